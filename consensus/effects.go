@@ -58,10 +58,17 @@ func (e *Effects) Reset() {
 		*e = Effects{}
 		return
 	}
-	e.Write, e.Replace, e.AsyncWrite, e.Confirm = e.Write[:0], false, false, false
-	e.Messages, e.Timers = e.Messages[:0], e.Timers[:0]
-	e.Replies, e.SelfProposed, e.Notes, e.arena = e.Replies[:0], e.SelfProposed[:0], e.Notes[:0], e.arena[:0]
-	e.Failure.Kind, e.lastData, e.sentBytes = NoFailure, nil, 0
+	e.Write = e.Write[:0]
+	e.Replace, e.AsyncWrite, e.Confirm = false, false, false
+	e.Messages = e.Messages[:0]
+	e.Timers = e.Timers[:0]
+	e.Replies = e.Replies[:0]
+	e.SelfProposed = e.SelfProposed[:0]
+	e.Notes = e.Notes[:0]
+	e.Failure.Kind = NoFailure
+	e.arena = e.arena[:0]
+	e.lastData = nil
+	e.sentBytes = 0
 }
 
 // CopyFrom overwrites e with a copy of other that shares no memory with it, except for the commands in SelfProposed.
@@ -118,7 +125,7 @@ func (e *Effects) Buffer() []byte {
 // bufferMin is the smallest capacity that Buffer returns, in bytes.
 const bufferMin = 64
 
-// growArena allocates a new arena with room for n bytes, at least twice as large as the old one. Soon one arena is
+// growArena allocates a new arena with room for size bytes, at least twice as large as the old one. Soon one arena is
 // large enough for a whole step. Slices of the old arena stay valid.
 func (e *Effects) growArena(size int) {
 	e.arena = make([]byte, 0, max(2*cap(e.arena), 2*size, 16*bufferMin))
@@ -126,7 +133,8 @@ func (e *Effects) growArena(size int) {
 
 // Send adds message m with data that was appended to Buffer. See OverBudget for its limit.
 func (e *Effects) Send(m Message, data []byte) {
-	if e.lastData = data; !e.drops(data) {
+	e.lastData = data
+	if !e.drops(data) {
 		e.lastData = e.storeInArena(data)
 		e.addMessage(&m, e.lastData)
 	}
@@ -188,7 +196,9 @@ func (e *Effects) SetTimer(t TimerID, after Duration) {
 }
 
 // CancelTimer stops a timer.
-func (e *Effects) CancelTimer(t TimerID) { e.Timers = append(e.Timers, TimerChange{t, -1}) }
+func (e *Effects) CancelTimer(t TimerID) {
+	e.Timers = append(e.Timers, TimerChange{Timer: t, After: -1})
+}
 
 // Note adds a note.
 func (e *Effects) Note(n Note) {
@@ -222,20 +232,37 @@ type NoteKind uint8
 
 // The kinds of notes.
 const (
-	NoteRule     NoteKind = iota + 1 // Rule fired with outcome Sub; Peer, Term, A-D are the numbers of its sentence
-	NoteRole                         // Sub is the new role
-	NoteTerm                         // Term is the new term, or promised ballot; A is the slot it was promised for, 0 when for all
-	NoteVote                         // Peer got this node's vote in Term; None: not voted
-	NoteTally                        // A-D: the NodeSet (low word first) that granted this node its vote or promise
-	NoteLeader                       // Peer is now the leader as far as this node knows; None: unknown
-	NoteEntry                        // index A holds an entry: Term, client Peer, request B, low half of the command's Hash C; Sub 1: learned or read from disk, not accepted (Paxos)
-	NoteTruncate                     // the entries from index A on are gone
-	NoteCommit                       // everything up to index A is committed
-	NoteChosen                       // index A is chosen, others before it may not be
-	NoteApply                        // index A was applied: Term, Peer, B, C as in NoteEntry; Sub 1: a repeated request, answered without effect
-	NoteProgress                     // this leader's next index for Peer is A, its match index B
-	NoteCompact                      // the entries up to index A now live in a snapshot
-	NoteMembers                      // A-D: set Sub of the node's Membership (see Membership.Sets); Term: the index of its entry
+	// NoteRule: Rule fired with outcome Sub. Peer, Term and A-D are the values in its sentence.
+	NoteRule NoteKind = iota + 1
+	// NoteRole: Sub is the new role.
+	NoteRole
+	// NoteTerm: Term is the new term, or the promised ballot. A is the slot of the promise, or 0 for all slots.
+	NoteTerm
+	// NoteVote: Peer got this node's vote in Term. None means that the node has not voted.
+	NoteVote
+	// NoteTally: A-D are the NodeSet (low word first) of the nodes that granted this node a vote or a promise.
+	NoteTally
+	// NoteLeader: Peer is now the leader as far as this node knows, or None.
+	NoteLeader
+	// NoteEntry: index A holds an entry of Term, with request B of client Peer. C is the low half of the command's
+	// Hash. Sub is 1 if the node has learned the entry or read it from disk, and has not accepted it (Paxos).
+	NoteEntry
+	// NoteTruncate: the entries from index A on were removed.
+	NoteTruncate
+	// NoteCommit: all entries up to index A are committed.
+	NoteCommit
+	// NoteChosen: index A is chosen. Earlier indexes may not be.
+	NoteChosen
+	// NoteApply: index A was applied. Term, Peer, B and C are as in NoteEntry. Sub is 1 for a repeated request,
+	// which has no effect.
+	NoteApply
+	// NoteProgress: this leader's next index for Peer is A, and its match index is B.
+	NoteProgress
+	// NoteCompact: the entries up to index A are now in a snapshot.
+	NoteCompact
+	// NoteMembers: A-D are set number Sub of the node's Membership (see Membership.Sets). Term holds the index of
+	// the entry with that Membership.
+	NoteMembers
 	noteKindEnd
 )
 

@@ -68,18 +68,16 @@ func TimeRule(id string) Rule {
 }
 
 // DeadlineTimer describes the timer of a Lessor.
-var DeadlineTimer = TimerInfo{Name: "deadline", Description: "When it expires, the node proposes to end what the state machine keeps only for a time."}
+var DeadlineTimer = TimerInfo{
+	Name:        "deadline",
+	Description: "When it expires, the node proposes to end what the state machine keeps only for a time.",
+}
 
 // Update starts to wait for the new deadlines of the machine, and sets the timer. It waits only if isLeader is set,
 // and forgets all waits otherwise. It adds delay to each wait.
 func (l *Lessor) Update(m Machine, isLeader bool, term Term, now Time, delay Duration, out *Effects) {
 	if !isLeader {
-		if l.timerRunning {
-			out.CancelTimer(l.Timer)
-		}
-		if l.isLeader {
-			*l = Lessor{Timer: l.Timer, Rule: l.Rule}
-		}
+		l.stop(out)
 		return
 	}
 	timed, ok := m.(Timed)
@@ -96,9 +94,26 @@ func (l *Lessor) Update(m Machine, isLeader bool, term Term, now Time, delay Dur
 		l.newestID = added[i].ID
 	}
 	l.setTimer(len(added), now, out)
-	mostlyObsolete := len(l.waits) > 2*expireBatchMax && len(added) > 0 && len(l.waits) > 2*len(timed.Deadlines(0))
-	if mostlyObsolete {
-		l.removeWaits(timed, 0, 0) // With a limit of 0, it removes only the waits for deadlines that are gone.
+	if len(added) > 0 {
+		l.pruneWaits(timed)
+	}
+}
+
+// stop cancels the timer and forgets all waits.
+func (l *Lessor) stop(out *Effects) {
+	if l.timerRunning {
+		out.CancelTimer(l.Timer)
+	}
+	if l.isLeader {
+		*l = Lessor{Timer: l.Timer, Rule: l.Rule}
+	}
+}
+
+// pruneWaits removes the waits for deadlines that the machine no longer has, once they are the majority of a long list.
+func (l *Lessor) pruneWaits(m Timed) {
+	if len(l.waits) > 2*expireBatchMax && len(l.waits) > 2*len(m.Deadlines(0)) {
+		const now, requestsMax = 0, 0 // Without requests, no deadline expires, so the time does not matter.
+		l.removeWaits(m, now, requestsMax)
 	}
 }
 

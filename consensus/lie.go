@@ -42,8 +42,14 @@ type LieInfo struct {
 
 // The World carries out these two lies itself, so they are the same in all algorithms.
 var (
-	SilentInfo = LieInfo{Silent, "Stay silent", "It sends nothing, but goes on listening. To the others that looks like a crash or a broken link."}
-	InventInfo = LieInfo{Invent, "Invent answers", "It answers every client with “red”, whatever the client has asked."}
+	SilentInfo = LieInfo{
+		Lie: Silent, Title: "Stay silent",
+		Description: "It sends nothing, but goes on listening. To the others that looks like a crash or a broken link.",
+	}
+	InventInfo = LieInfo{
+		Lie: Invent, Title: "Invent answers",
+		Description: "It answers every client with “red”, whatever the client has asked.",
+	}
 )
 
 // LieInfo returns the description of a lie, nil if the algorithm does not have it.

@@ -206,24 +206,34 @@ func (c *CommandInfo) argument(name, command string) string {
 	_, rest := cutWord(command)
 	for i := range c.Params {
 		p := &c.Params[i]
-		word, after := cutWord(rest)
-		if p.Keyword != "" {
-			for word != "" && word != p.Keyword {
-				word, after = cutWord(after)
-			}
-			if word != "" && p.Kind != ParamFlag {
-				word, _ = cutWord(after)
-			}
-			after = rest // Optional parameters come in any order, so the next search starts at the same place.
-		} else if p.Kind == ParamWords {
+		var word string
+		switch {
+		case p.Keyword != "":
+			word = p.optionalArgument(rest)
+		case p.Kind == ParamWords:
 			word = rest
+			_, rest = cutWord(rest)
+		default:
+			word, rest = cutWord(rest)
 		}
 		if p.Name == name {
 			return word
 		}
-		rest = after
 	}
 	return ""
+}
+
+// optionalArgument returns the word after the parameter's keyword in text, or the keyword itself for a flag. It returns
+// "" if text lacks the keyword.
+func (p *ParamInfo) optionalArgument(text string) string {
+	word, rest := cutWord(text)
+	for word != "" && word != p.Keyword {
+		word, rest = cutWord(rest)
+	}
+	if word != "" && p.Kind != ParamFlag {
+		word, _ = cutWord(rest)
+	}
+	return word
 }
 
 // AppendLoadCommand appends the n-th command of the built-in load to b. The number random selects a template of
@@ -232,7 +242,8 @@ func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, rando
 	if len(m.Load) == 0 {
 		return b
 	}
-	template := m.Load[random>>2%uint64(len(m.Load))] // Without the shift, the template could determine the first choice.
+	// The first choice depends on the lowest bits of random. The shift keeps it independent of the template.
+	template := m.Load[(random>>2)%uint64(len(m.Load))]
 	for {
 		before, word, after, found := cutPlaceholder(template)
 		b = append(b, before...)

@@ -100,7 +100,7 @@ type TimerInfo struct {
 type OptionInfo struct {
 	Name              string // "election-timeout-min"; unique, words joined by hyphens
 	Label             string
-	Unit              string // "ms" when the value is a Duration, "" for a plain number, "on" for 0 or 1, "node" for a NodeID or None
+	Unit              string // "ms": a Duration; "on": 0 or 1; "node": a NodeID or None; "": a plain number
 	Default, Min, Max int64
 	Description       string
 	Group             string // heading under which the page shows it; may be empty

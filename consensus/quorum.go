@@ -79,10 +79,12 @@ func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quo
 		q.ElectionSize, q.DecisionSize = TwoThirds(n), TwoThirds(n)
 		return q
 	}
-	q.ElectionSize, q.DecisionSize = QuorumSizes(n, int(optionByName(p.Quorum.ElectionOption)), int(optionByName(p.Quorum.DecisionOption)))
+	election, decision := optionByName(p.Quorum.ElectionOption), optionByName(p.Quorum.DecisionOption)
+	q.ElectionSize, q.DecisionSize = QuorumSizes(n, int(election), int(decision))
 	possible := min(q.ElectionSize, q.DecisionSize) >= 1 && max(q.ElectionSize, q.DecisionSize) <= n
-	if !possible || isOn(p.Quorum.OverlapRule) && q.ElectionSize+q.DecisionSize <= n {
-		q.ElectionSize, q.DecisionSize = QuorumSizes(n, 0, 0)
+	canBeDisjoint := q.ElectionSize+q.DecisionSize <= n
+	if !possible || canBeDisjoint && isOn(p.Quorum.OverlapRule) {
+		q.ElectionSize, q.DecisionSize = QuorumSizes(n, 0, 0) // majorities
 	}
 	return q
 }

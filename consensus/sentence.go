@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"cmp"
 	"math"
 	"strconv"
 )
@@ -56,27 +55,39 @@ func cutPlaceholder(s string) (before, name, after string, found bool) {
 }
 
 // appendValue appends the value of a placeholder. It returns false if the placeholder is unknown.
-func (t SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
+func (v SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
 	switch name {
 	case "node":
-		return append(b, t.Node.String()...), true
+		return append(b, v.Node.String()...), true
 	case "peer":
-		return append(b, t.Peer.String()...), true
+		return append(b, v.Peer.String()...), true
 	case "entry":
-		if t.Peer == None && t.B == SeqRed {
-			return append(b, cmp.Or(t.Entry, Red)...), true
-		}
-		if t.Peer == None {
-			return append(b, cmp.Or(t.Entry, "a no-op")...), true
-		}
-		return append(b, cmp.Or(t.Entry, "a value of "+t.Peer.String())...), true
+		return append(b, v.entryText()...), true
 	case "term":
-		return AppendTerm(b, t.Term, t.TermBase), true
+		return AppendTerm(b, v.Term, v.TermBase), true
 	}
+	return v.appendNumber(b, name)
+}
+
+// entryText returns the value of the placeholder {entry}.
+func (v SentenceValues) entryText() string {
+	switch {
+	case v.Entry != "":
+		return v.Entry
+	case v.Peer != None:
+		return "a value of " + v.Peer.String()
+	case v.B == SeqRed:
+		return Red
+	}
+	return "a no-op"
+}
+
+// appendNumber is appendValue for the placeholders {a} to {d}, which may have the suffix ":node" or ":term".
+func (v SentenceValues) appendNumber(b []byte, name string) ([]byte, bool) {
 	if name == "" || name[0] < 'a' || name[0] > 'd' {
 		return b, false
 	}
-	number := [...]uint32{t.A, t.B, t.C, t.D}[name[0]-'a']
+	number := [...]uint32{v.A, v.B, v.C, v.D}[name[0]-'a']
 	switch name[1:] {
 	case "":
 		return strconv.AppendUint(b, uint64(number), 10), true
@@ -86,7 +97,7 @@ func (t SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
 		}
 		return append(b, NodeID(number).String()...), true
 	case ":term":
-		return AppendTerm(b, Term(number), t.TermBase), true
+		return AppendTerm(b, Term(number), v.TermBase), true
 	}
 	return b, false
 }

@@ -46,9 +46,7 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 		s.longAnswerBytes += sizeIfLong(result) - sizeIfLong(last.result)
 		last.result = append([]byte(nil), result...)
 	}
-	if s.shared {
-		s.byClient, s.shared = slices.Clone(s.byClient), false
-	}
+	s.unshare()
 	if !found {
 		s.byClient = slices.Insert(s.byClient, i, session{})
 	}
@@ -56,10 +54,18 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	return result, false
 }
 
+// unshare copies byClient before a write, if a clone uses it too.
+func (s *Sessions) unshare() {
+	if s.shared {
+		s.byClient = slices.Clone(s.byClient)
+		s.shared = false
+	}
+}
+
 // find returns the position of a client's session, or where to insert it, and whether it exists.
 func (s *Sessions) find(client NodeID) (i int, found bool) {
-	if i := int(client - ClientFirst); i < len(s.byClient) && s.byClient[i].client == client {
-		return i, true // This is the usual case: all clients before it have a session too.
+	if usual := int(client - ClientFirst); usual < len(s.byClient) && s.byClient[usual].client == client {
+		return usual, true // All clients before it have a session too.
 	}
 	for i < len(s.byClient) && s.byClient[i].client < client {
 		i++
@@ -80,13 +86,23 @@ const (
 func (s *Sessions) Save(b []byte) []byte {
 	b = append(b, byte(len(s.byClient)))
 	for _, saved := range s.byClient {
-		b = binary.LittleEndian.AppendUint32(append(b, byte(saved.client)), saved.seq)
-		for size := chunkBytesMax; size == chunkBytesMax; saved.result = saved.result[size:] {
-			size = min(len(saved.result), chunkBytesMax)
-			b = append(binary.LittleEndian.AppendUint16(b, uint16(size)), saved.result[:size]...)
-		}
+		b = append(b, byte(saved.client))
+		b = binary.LittleEndian.AppendUint32(b, saved.seq)
+		b = appendChunks(b, saved.result)
 	}
 	return b
+}
+
+func appendChunks(b, answer []byte) []byte {
+	for {
+		size := min(len(answer), chunkBytesMax)
+		b = binary.LittleEndian.AppendUint16(b, uint16(size))
+		b = append(b, answer[:size]...)
+		if size < chunkBytesMax {
+			return b
+		}
+		answer = answer[size:]
+	}
 }
 
 // Load reads sessions from the front of b, as Save wrote them, and returns the rest. If b
@@ -95,7 +111,8 @@ func (s *Sessions) Load(b []byte) (rest []byte, ok bool) {
 	if len(b) == 0 {
 		return nil, false
 	}
-	loaded, rest := make([]session, b[0]), b[1:]
+	loaded := make([]session, b[0])
+	rest = b[1:]
 	for i := range loaded {
 		rest, ok = loaded[i].load(rest)
 		if !ok || i > 0 && loaded[i-1].client >= loaded[i].client {
@@ -114,18 +131,27 @@ func (v *session) load(b []byte) (rest []byte, ok bool) {
 	if len(b) < sessionHeaderBytes {
 		return nil, false
 	}
-	v.client, v.seq, b = NodeID(b[0]), binary.LittleEndian.Uint32(b[1:]), b[sessionHeaderBytes:]
-	for size := chunkBytesMax; size == chunkBytesMax; b = b[size:] {
-		if len(b) < chunkHeaderBytes {
-			return nil, false
-		}
-		size, b = int(binary.LittleEndian.Uint16(b)), b[chunkHeaderBytes:]
+	v.client = NodeID(b[0])
+	v.seq = binary.LittleEndian.Uint32(b[1:])
+	v.result, rest, ok = cutChunks(b[sessionHeaderBytes:])
+	return rest, ok && v.client.IsClient()
+}
+
+// cutChunks reads what appendChunks wrote from the front of b.
+func cutChunks(b []byte) (answer, rest []byte, ok bool) {
+	for len(b) >= chunkHeaderBytes {
+		size := int(binary.LittleEndian.Uint16(b))
+		b = b[chunkHeaderBytes:]
 		if len(b) < size {
-			return nil, false
+			break
 		}
-		v.result = append(v.result, b[:size]...)
+		answer = append(answer, b[:size]...)
+		b = b[size:]
+		if size < chunkBytesMax {
+			return answer, b, true
+		}
 	}
-	return b, v.client.IsClient()
+	return nil, nil, false
 }
 
 // LastSeq returns the number of the client's last applied request, or 0.

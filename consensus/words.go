@@ -15,7 +15,8 @@ var Concepts = [...]string{
 	ConceptAsk, ConceptGrant, ConceptRefusal, ConceptPropose, ConceptAccept, ConceptHeartbeat, ConceptAnnounce,
 	ConceptLog, ConceptIndex, ConceptValue, ConceptDecided, ConceptDecidedUpTo, ConceptBound, ConceptRepair, ConceptNoOp,
 	ConceptExecute, ConceptQuorum, ConceptPersist, ConceptRoundTrips,
-	ConceptPreVote, ConceptStickiness, ConceptCheckQuorum, ConceptTransfer, ConceptMembers, ConceptJoint, ConceptNonVoter, ConceptWitness,
+	ConceptPreVote, ConceptStickiness, ConceptCheckQuorum, ConceptTransfer,
+	ConceptMembers, ConceptJoint, ConceptNonVoter, ConceptWitness,
 	ConceptRecovery, ConceptSnapshot, ConceptReadIndex, ConceptLease, ConceptPipeline, ConceptParallelWrite, ConceptMissing,
 }
 

@@ -304,7 +304,7 @@ func (h *honest) question(t *testing.T, i int, is func(*frame.Question) bool) (f
 	defer cancel()
 	if _, err := h.bots[i].WaitUntil(ctx, func(v *bot.View) bool {
 		for _, q := range v.Questions.List {
-			if q.Kind == frame.OfLesson && uint64(q.Index) == h.posed && is(&q) {
+			if q.Kind == frame.QuestionFromLesson && uint64(q.Index) == h.posed && is(&q) {
 				found = q
 				return true
 			}

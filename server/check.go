@@ -50,7 +50,8 @@ type checkOptions struct {
 
 func newCheckFlags(o *checkOptions) *flag.FlagSet {
 	f := newFlags("check")
-	f.BoolVar(&o.verbose, "v", false, "also print what readers see: the captions at the moments that a page names, and the texts of lessons")
+	f.BoolVar(&o.verbose, "v", false,
+		"also print what readers see: the captions at the moments that a page names, and the texts of lessons")
 	f.StringVar(&o.siteURL, "site", "", "`URL` of the site with the short links of pages that name no site")
 	f.StringVar(&o.posterDir, "posters", "", "`DIR` for a picture of each figure, as SVG and as PNG")
 	return f
@@ -63,7 +64,8 @@ func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	worstStatus := statusOK
 	o.usedPosterNames = map[string]bool{}
 	for _, arg := range c.flags.Args() {
-		worstStatus = max(worstStatus, reportError(c.stderr, "check", o.checkArgument(ctx, arg, terminalWriter{c.stdout})))
+		err := o.checkArgument(ctx, arg, terminalWriter{c.stdout})
+		worstStatus = max(worstStatus, reportError(c.stderr, "check", err))
 	}
 	return &exitError{status: worstStatus}
 }
@@ -81,8 +83,12 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 	if err != nil {
 		return err
 	}
-	status, mentions, mistakes := statusOK, 0, 0
-	checker := o.newChecker(ctx, transcript)
+	return &exitError{status: checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout)}
+}
+
+// checkPages prints the mistakes of the pages, and returns the exit status.
+func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
+	var mentions, mistakes int
 	for _, p := range pages {
 		mentions += len(p.Mentions)
 		for _, m := range checker.Check(ctx, p) {
@@ -95,7 +101,7 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 		}
 	}
 	printSummary(stdout, formatCount(mentions, "figure or link", "figures and links"), mistakes)
-	return &exitError{status: status}
+	return status
 }
 
 // lessonFolder holds the lessons of a folder, and its pages for /why.
@@ -215,10 +221,19 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 	if err != nil {
 		return err
 	}
+	file := filepath.Join(o.posterDir, o.claimPosterName(posterName(page, id, run.Title)))
+	return errors.Join(
+		os.MkdirAll(o.posterDir, 0o755),
+		os.WriteFile(file+".svg", svg, 0o644),
+		os.WriteFile(file+".png", png, 0o644),
+	)
+}
+
+// posterName joins the name of a page and the id of a figure in it. A figure without an id is named by its title.
+func posterName(page, id, title string) string {
 	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // a page must not choose the folder
-	name := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page)) + "-" + cmp.Or(id, fileNameOf(run.Title))
-	file := filepath.Join(o.posterDir, o.claimPosterName(name))
-	return errors.Join(os.MkdirAll(o.posterDir, 0o755), os.WriteFile(file+".svg", svg, 0o644), os.WriteFile(file+".png", png, 0o644))
+	pageName := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page))
+	return pageName + "-" + cmp.Or(id, fileNameOf(title))
 }
 
 // claimPosterName returns a name that no other picture has: the given one, or that with a number from 2 on. It ignores

@@ -60,20 +60,9 @@ func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 	for ctx.Err() == nil && !explorer.Done {
 		explorer.Run(1) // one state at a time, so that Ctrl-C stops it at once
 	}
-	result := exploreResult{States: explorer.StateCount, Moves: explorer.MoveCount, Depth: explorer.Depth, All: explorer.VisitedAll()}
-	text := fmt.Sprintf("No promise broke in %d states, which are those within %d moves. There are more: allow less to happen, or more -states.", result.States, result.Depth)
-	found, err := explorer.Counterexample()
+	result, text, err := summarizeExploration(explorer)
 	if err != nil {
 		return err
-	}
-	if found != nil {
-		result.Broke = found.Invariant
-		text, err = result.recordRun(found.Script, fmt.Sprintf("%s can break after %d moves. No shorter way breaks a promise.", result.Broke, found.MoveCount))
-		if err != nil {
-			return err
-		}
-	} else if result.All {
-		text = fmt.Sprintf("All %d states are safe.", result.States)
 	}
 	if err := o.printResult(c.stdout, result, text, result.Broke); err != nil {
 		return err
@@ -82,4 +71,27 @@ func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 		return errors.New("it was stopped")
 	}
 	return nil
+}
+
+// summarizeExploration returns what an explorer has found, for the formats json and text.
+func summarizeExploration(explorer *explore.Explorer) (result exploreResult, text string, err error) {
+	result = exploreResult{
+		States: explorer.StateCount, Moves: explorer.MoveCount, Depth: explorer.Depth, All: explorer.VisitedAll(),
+	}
+	found, err := explorer.Counterexample()
+	if err != nil {
+		return result, "", err
+	}
+	switch {
+	case found != nil:
+		result.Broke = found.Invariant
+		sentence := fmt.Sprintf("%s can break after %d moves. No shorter way breaks a promise.", result.Broke, found.MoveCount)
+		text, err = result.recordRun(found.Script, sentence)
+	case result.All:
+		text = fmt.Sprintf("All %d states are safe.", result.States)
+	default:
+		text = fmt.Sprintf("No promise broke in %d states, which are those within %d moves. "+
+			"There are more: allow less to happen, or more -states.", result.States, result.Depth)
+	}
+	return result, text, err
 }

@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus/replay/rerun"
 	"parley/server/export"
+	"parley/server/links"
 	"parley/server/poster"
 )
 
@@ -43,12 +44,14 @@ type exportOptions struct {
 func newExportFlags(o *exportOptions) *flag.FlagSet {
 	f := newFlags("export")
 	f.StringVar(&o.Format, "format", "svg", "`FORM`: "+strings.Join(append(export.Formats, formatPage), ", "))
-	f.StringVar(&o.From, "t", "", "`MOMENT` to show: 1.84s, e40 (event 40) or m2 (marker 2). Without it, a typical moment of the run, or the beginning")
+	f.StringVar(&o.From, "t", "",
+		"`MOMENT` to show: 1.84s, e40 (event 40) or m2 (marker 2). Without it, a typical moment of the run, or the beginning")
 	f.StringVar(&o.Until, "until", "", "`MOMENT` at which the exported part ends")
 	f.StringVar(&o.View, "view", "", "`VIEW` of a picture: "+strings.Join(export.Views, ", "))
 	f.StringVar(&o.Theme, "theme", "", "`THEME` of a picture: "+strings.Join(export.Themes, ", "))
 	f.StringVar(&o.dir, "dir", "", "`DIR` for the pages (html) of several runs")
-	f.StringVar(&o.siteURL, "site", "", "`URL` of a site with the playground, for the link in a page (html). Without it, the page has no such link")
+	f.StringVar(&o.siteURL, "site", "",
+		"`URL` of a site with the playground, for the link in a page (html). Without it, the page has no such link")
 	f.IntVar(&o.Width, "width", 0, "`PIXELS` that a picture is wide")
 	f.IntVar(&o.Height, "height", 0, "`PIXELS` that a picture is high")
 	return f
@@ -71,13 +74,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	if err := src.checkReproducible(ctx); err != nil {
 		return err
 	}
-	o.From, o.Until = cmp.Or(o.From, src.look.T), cmp.Or(o.Until, src.look.Until)
-	o.Theme = cmp.Or(o.Theme, src.look.Theme)
-	for v := range strings.SplitSeq(src.look.View, ",") {
-		if o.View == "" && slices.Contains(export.Views, v) {
-			o.View = v
-		}
-	}
+	o.applyLinkDefaults(src.look)
 	exported, err := export.Make(ctx, &src.recording.Script, src.endTime(), o.Options)
 	switch {
 	case err == nil:
@@ -86,6 +83,17 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 		err = wrongInput(err)
 	}
 	return err
+}
+
+// applyLinkDefaults gives the options that no flag has set the values that the link selects.
+func (o *exportOptions) applyLinkDefaults(look links.Look) {
+	o.From, o.Until = cmp.Or(o.From, look.T), cmp.Or(o.Until, look.Until)
+	o.Theme = cmp.Or(o.Theme, look.Theme)
+	for v := range strings.SplitSeq(look.View, ",") {
+		if o.View == "" && slices.Contains(export.Views, v) {
+			o.View = v
+		}
+	}
 }
 
 // checkReproducible returns an error if the source is a recording that this program replays differently. That can happen

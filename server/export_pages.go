@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -43,37 +44,53 @@ func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
 		}
 		name := cmp.Or(s.address.Scenario, fileNameOf(figure.Title), "figure")
 		if o.dir == "" {
-			page, err := figure.SingleFile(name + ".html")
-			if err == nil {
-				_, err = c.stdout.Write(page)
-			}
+			return printPage(c.stdout, &figure, name)
+		}
+		name = claimFileName(usedNames, name)
+		if err := savePage(&figure, o.dir, name); err != nil {
 			return err
 		}
-		unique := name
-		for n := 2; usedNames[unique]; n++ {
-			unique = name + "-" + strconv.Itoa(n)
-		}
-		usedNames[unique] = true
-		if err := savePage(&figure, o.dir, unique); err != nil {
-			return err
-		}
-		folder := filepath.Base(o.dir)
-		embedding := snippet.Figure{
-			Site: folder, Title: figure.Title, Address: folder + "/" + unique + ".html", Picture: folder + "/" + unique + ".svg",
-			Attributes: []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
-		}
-		fmt.Fprintln(c.stdout, embedding.Snippet("html"))
+		fmt.Fprintln(c.stdout, embeddingHTML(&figure, filepath.Base(o.dir), name))
 	}
 	return nil
 }
 
-// savePage writes a page, the files that it needs, and its picture into a folder.
-func savePage(figure *offline.Figure, dir, name string) error {
-	page, scriptName, content, err := figure.WithSharedScript()
+// printPage writes a figure as one page that needs no other file.
+func printPage(stdout io.Writer, figure *offline.Figure, name string) error {
+	page, err := figure.SingleFile(name + ".html")
 	if err != nil {
 		return err
 	}
-	files := map[string][]byte{scriptName: content, name + ".html": page, name + ".svg": figure.Wide.SVG}
+	_, err = stdout.Write(page)
+	return err
+}
+
+// claimFileName adds a name to usedNames and returns it. If the name is taken, it gets a number from 2 on.
+func claimFileName(usedNames map[string]bool, name string) string {
+	free := name
+	for n := 2; usedNames[free]; n++ {
+		free = name + "-" + strconv.Itoa(n)
+	}
+	usedNames[free] = true
+	return free
+}
+
+// embeddingHTML returns the HTML that puts a saved page into an article.
+func embeddingHTML(figure *offline.Figure, folder, name string) string {
+	embedding := snippet.Figure{
+		Site: folder, Title: figure.Title, Address: folder + "/" + name + ".html", Picture: folder + "/" + name + ".svg",
+		Attributes: []snippet.Attribute{{Name: "height", Value: fmt.Sprint(figure.Narrow.Height, figure.Wide.Height)}},
+	}
+	return embedding.Snippet("html")
+}
+
+// savePage writes a page, the files that it needs, and its picture into a folder.
+func savePage(figure *offline.Figure, dir, name string) error {
+	page, scriptName, script, err := figure.WithSharedScript()
+	if err != nil {
+		return err
+	}
+	files := map[string][]byte{scriptName: script, name + ".html": page, name + ".svg": figure.Wide.SVG}
 	for _, name := range []string{"embed.js", "licenses.txt"} {
 		if files[name], err = figure.ReadSiteFile(name); err != nil {
 			return err
@@ -90,25 +107,25 @@ func savePage(figure *offline.Figure, dir, name string) error {
 	return nil
 }
 
-// offlineFigure makes the page of a run. The error is a sentence without a full stop.
+// offlineFigure makes the figure that an exported page shows. The error is a sentence without a full stop.
 func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Figure, error) {
 	look := s.look
 	look.T, look.Until = cmp.Or(o.From, look.T), cmp.Or(o.Until, look.Until)
 	look.View, look.Theme = cmp.Or(o.View, look.View), cmp.Or(o.Theme, look.Theme)
-	look, err := links.ParseLook(look.Query()) // the flags may be wrong
+	look, err := links.ParseLook(look.Query()) // encode and parse again, to validate the flags
 	if err != nil {
 		return offline.Figure{}, err
 	}
-	run, err := s.asRun()
+	run, err := s.runForCurrentEngine()
 	if err != nil {
 		return offline.Figure{}, err
 	}
 	return links.Figure(ctx, site.Content, run, look, strings.TrimSuffix(o.siteURL, "/"), poster.LocalBudget)
 }
 
-// asRun returns the source as a links.Run. A script is run first. A recording gets the current epochs, because the page
-// contains only the current engine. The caller must have called checkReproducible.
-func (s *source) asRun() (links.Run, error) {
+// runForCurrentEngine returns the source as a run of the current engine, which is the only one that the page contains.
+// A script is simulated, and a recording gets the current epochs. The caller must have called checkReproducible.
+func (s *source) runForCurrentEngine() (links.Run, error) {
 	if s.address.Scenario != "" {
 		run, _ := links.Named(s.address.Scenario)
 		return run, nil
@@ -117,17 +134,18 @@ func (s *source) asRun() (links.Run, error) {
 	if err != nil {
 		return links.Run{}, err
 	}
+	recording := s.recording
 	switch current := config.Epochs(); {
 	case !s.isRecorded:
-		if s.recording, err = rerun.Record(s.recording.Script, config, s.endTime(), defaultEventLimit); err != nil {
+		if recording, err = rerun.Record(recording.Script, config, s.endTime(), defaultEventLimit); err != nil {
 			return links.Run{}, err
 		}
-	case s.address.Code != "" && s.recording.Epochs == current:
-		return links.Read("#" + s.address.Code) // making a link takes much longer than reading it
+	case s.address.Code != "" && recording.Epochs == current:
+		return links.Read("#" + s.address.Code) // reuse the existing link, because encoding it again is slow
 	default:
-		s.recording.Epochs = current
+		recording.Epochs = current
 	}
-	return links.Read(s.recording.Text())
+	return links.Read(recording.Text())
 }
 
 const fileNameBytesMax = 60

@@ -93,7 +93,8 @@ func printMachinesHelp(w io.Writer) {
 			}
 		}
 		if m.Service.Name != "" {
-			fmt.Fprintf(w, "      With \"service open\" or \"service fenced\" in a script, there is a %s.\n      %s\n", m.Service.Name, m.Service.Description)
+			fmt.Fprintf(w, "      With \"service open\" or \"service fenced\" in a script, there is a %s.\n      %s\n",
+				m.Service.Name, m.Service.Description)
 		}
 	}
 }

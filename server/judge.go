@@ -43,8 +43,11 @@ type judgeOptions struct {
 }
 
 func newJudgeFlags(o *judgeOptions) *flag.FlagSet {
-	f, defaultSetup := newFlags("judge"), scenario.Defaults()
-	o.machine, o.nodes, o.effort, o.siteURL = defaultSetup.Machine, defaultSetup.Nodes, 1, "http://localhost:8080"
+	f := newFlags("judge")
+	defaultSetup := scenario.Defaults()
+	o.machine, o.nodes = defaultSetup.Machine, defaultSetup.Nodes
+	o.effort = 1
+	o.siteURL = "http://localhost:8080"
 	o.addEngineFlags(f)
 	numberFlag(f, &o.effort, "effort", 1, 1000, "do `N` times as many runs, and shorten them for N times as long")
 	textFlag(f, &o.siteURL, "site", checkOrigin, "`ADDRESS` of the Parley that links open")
@@ -82,14 +85,8 @@ type storyLine struct {
 }
 
 func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
-	hasEngineFlags := o.engine != "" || o.disabledRules != "" || o.engineOptions != ""
-	switch file := c.flags.Arg(0); {
-	case c.flags.NArg() > 1, file != "" && o.engine != "", file == "" && !hasEngineFlags:
-		return wrongUsage(errors.New("takes one FILE, behind its flags, or else -engine"))
-	case file != "" && !isEngineFile(file):
-		o.engine = "./" + file // otherwise it would be the name of an algorithm
-	case file != "":
-		o.engine = file
+	if err := o.setEngineFromArgs(c.flags); err != nil {
+		return wrongUsage(err)
 	}
 	setup, err := o.setup()
 	if err != nil {
@@ -107,7 +104,29 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	brokenInvariant, out := "", c.stdout
+	return o.printJudgement(c.stdout, result)
+}
+
+// setEngineFromArgs makes the argument FILE the engine. Without a FILE, the flags must select an engine.
+func (o *judgeOptions) setEngineFromArgs(flags *flag.FlagSet) error {
+	file := flags.Arg(0)
+	hasEngineFlags := o.engine != "" || o.disabledRules != "" || o.engineOptions != ""
+	hasSeveralEngines := flags.NArg() > 1 || file != "" && o.engine != ""
+	hasNoEngine := file == "" && !hasEngineFlags
+	switch {
+	case hasSeveralEngines, hasNoEngine:
+		return errors.New("takes one FILE, behind its flags, or else -engine")
+	case file != "" && !isEngineFile(file):
+		o.engine = "./" + file // otherwise it would be the name of an algorithm
+	case file != "":
+		o.engine = file
+	}
+	return nil
+}
+
+// printJudgement prints a judgement as text or json. If it has a fault, the error has statusViolated.
+func (o *judgeOptions) printJudgement(out io.Writer, result judgement) error {
+	brokenInvariant := ""
 	if len(result.Faults) > 0 {
 		brokenInvariant = result.Faults[0].Broke
 	}
@@ -126,12 +145,14 @@ func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showP
 	}
 	defer showProgress("")
 	outcomes := make(chan outcome, runtime.GOMAXPROCS(0))
-	for running := 0; !r.Done(); running-- {
-		for ; running < cap(outcomes); running++ {
+	running := 0
+	for !r.Done() {
+		for running < cap(outcomes) {
 			task, ok := r.Next()
 			if !ok {
 				break
 			}
+			running++
 			go func() {
 				result, err := j.Do(task)
 				outcomes <- outcome{task, result, err}
@@ -141,6 +162,7 @@ func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showP
 		case <-ctx.Done():
 			return errors.New("stopped before the end")
 		case o := <-outcomes:
+			running--
 			if o.err != nil {
 				return o.err
 			}
@@ -174,67 +196,87 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 	for _, t := range r.Trials {
 		verdict, why := t.Verdict()
 		runs, reached, _ := t.Tally()
-		result.Trials = append(result.Trials, judgedTrial{t.ID, t.Name, t.Description, verdict, phrase.English(why), runs, reached, t.FaultNumber})
+		result.Trials = append(result.Trials, judgedTrial{
+			ID: t.ID, Name: t.Name, Description: t.Description, Verdict: verdict, Why: phrase.English(why),
+			Runs: runs, Reached: reached, Fault: t.FaultNumber,
+		})
 	}
 	for _, f := range r.Faults {
-		script, err := f.MarkedScript(phrase.English)
+		fault, err := o.describeFault(f)
 		if err != nil {
 			return result, err
-		}
-		link, err := linkOf(script)
-		if err != nil {
-			return result, err
-		}
-		// link[1:] drops the "#". The link opens at the first marker, if there is one.
-		address := replay.Address{Code: link[1:], Marker: min(1, len(script.Markers))}
-		fault := judgedFault{
-			Title: script.Title, Broke: f.Kind, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
-			Script: script.String(), Link: o.siteURL + "/" + address.String(),
-		}
-		for _, line := range f.Story {
-			at := fmt.Sprintf("%.3f s", float64(line.At)/float64(consensus.Second))
-			fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Important})
 		}
 		result.Faults = append(result.Faults, fault)
 	}
 	return result, nil
 }
 
+// describeFault returns a fault in English, with the link of its run.
+func (o *judgeOptions) describeFault(f frame.Fault) (judgedFault, error) {
+	script, err := f.MarkedScript(phrase.English)
+	if err != nil {
+		return judgedFault{}, err
+	}
+	link, err := linkOf(script)
+	if err != nil {
+		return judgedFault{}, err
+	}
+	// link[1:] drops the "#". The link opens at the first marker, if there is one.
+	address := replay.Address{Code: link[1:], Marker: min(1, len(script.Markers))}
+	fault := judgedFault{
+		Title: script.Title, Broke: f.Kind, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
+		Script: script.String(), Link: o.siteURL + "/" + address.String(),
+	}
+	for _, line := range f.Story {
+		at := fmt.Sprintf("%.3f s", float64(line.At)/float64(consensus.Second))
+		fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Important})
+	}
+	return fault, nil
+}
+
 // text returns the judgement for a terminal: a line for each trial, and then the faults.
 func (j *judgement) text() string {
 	var b strings.Builder
 	for _, t := range j.Trials {
-		remark := t.Why
-		switch {
-		case t.Fault > 0:
-			remark = fmt.Sprintf("see fault %d", t.Fault)
-		case t.Verdict == report.Fails:
-			remark = "perhaps for the same reason; mend the faults below first"
-		case t.Verdict == report.Holds && t.Reached < t.Runs:
-			remark = fmt.Sprintf("in %d runs, of which %d reached their situation", t.Runs, t.Reached)
-		}
-		verdict := strings.ReplaceAll(string(t.Verdict), "-", " ")
-		if t.Verdict == report.Fails {
-			verdict = "FAILS"
-		}
-		fmt.Fprintf(&b, "%-21s %-12s %s\n", t.Name, verdict, cmp.Or(remark, fmt.Sprintf("in %d runs", t.Runs)))
+		t.print(&b)
 	}
 	for i, f := range j.Faults {
-		fmt.Fprintf(&b, "\nFault %d: %s\n\n", i+1, f.Title)
-		for _, line := range f.Story {
-			mark := " "
-			if line.Matters {
-				mark = ">"
-			}
-			fmt.Fprintf(&b, "%s %9s  %s\n", mark, line.At, line.Text)
-		}
-		if f.Output != "" {
-			fmt.Fprintf(&b, "\n    %s\n", strings.ReplaceAll(f.Output, "\n", "\n    "))
-		}
-		fmt.Fprintf(&b, "\n%s\n\n%s\n", f.Advice, f.Link)
+		f.print(&b, i+1)
 	}
 	if len(j.Faults) == 0 {
 		return b.String() + "\nNo fault was found. That is no proof: a larger -effort tries more runs."
 	}
 	return b.String() + "\nTo watch a run, start \"parley serve\" and open its link."
+}
+
+func (t judgedTrial) print(w io.Writer) {
+	remark := t.Why
+	switch {
+	case t.Fault > 0:
+		remark = fmt.Sprintf("see fault %d", t.Fault)
+	case t.Verdict == report.Fails:
+		remark = "perhaps for the same reason; mend the faults below first"
+	case t.Verdict == report.Holds && t.Reached < t.Runs:
+		remark = fmt.Sprintf("in %d runs, of which %d reached their situation", t.Runs, t.Reached)
+	}
+	verdict := strings.ReplaceAll(string(t.Verdict), "-", " ")
+	if t.Verdict == report.Fails {
+		verdict = "FAILS"
+	}
+	fmt.Fprintf(w, "%-21s %-12s %s\n", t.Name, verdict, cmp.Or(remark, fmt.Sprintf("in %d runs", t.Runs)))
+}
+
+func (f judgedFault) print(w io.Writer, number int) {
+	fmt.Fprintf(w, "\nFault %d: %s\n\n", number, f.Title)
+	for _, line := range f.Story {
+		mark := " "
+		if line.Matters {
+			mark = ">"
+		}
+		fmt.Fprintf(w, "%s %9s  %s\n", mark, line.At, line.Text)
+	}
+	if f.Output != "" {
+		fmt.Fprintf(w, "\n    %s\n", strings.ReplaceAll(f.Output, "\n", "\n    "))
+	}
+	fmt.Fprintf(w, "\n%s\n\n%s\n", f.Advice, f.Link)
 }

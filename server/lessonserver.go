@@ -60,23 +60,37 @@ func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
 		return err
 	}
 	folder.check(ctx, s.stdout, nil)
-	files, err := folder.whyPages.Site(ctx)
+	files, err := s.buildFiles(ctx, folder)
 	if err != nil {
 		return err
+	}
+	addReloadScript(files)
+	s.siteWithLessons = s.baseSite.WithFiles(files)
+	return nil
+}
+
+// buildFiles returns the files that the site has for the lessons and the /why pages of a folder, by their paths.
+func (s *lessonServer) buildFiles(ctx context.Context, folder lessonFolder) (map[string][]byte, error) {
+	files, err := folder.whyPages.Site(ctx)
+	if err != nil {
+		return nil, err
 	}
 	lessonFiles, err := lessons.Site(ctx, folder.lessons, string(s.baseSite.File("index.html")))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	maps.Copy(files, lessonFiles)
+	return files, nil
+}
+
+// addReloadScript adds reloadScript to the files, and makes each page load it.
+func addReloadScript(files map[string][]byte) {
 	for name, content := range files {
 		if filepath.Ext(name) == ".html" {
 			files[name] = append(content, `<script src="/learn/reload.js"></script>`...)
 		}
 	}
 	files["learn/reload.js"] = []byte(reloadScript)
-	s.siteWithLessons = s.baseSite.WithFiles(files)
-	return nil
 }
 
 // folderVersion returns a text that changes when a file in a folder is changed, added or removed.
@@ -103,13 +117,18 @@ func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		files.ServeHTTP(w, r)
 		return
 	}
+	s.waitForChange(r.Context(), version)
+}
+
+// waitForChange polls and reloads the folder until it no longer has the given version, or until ctx ends.
+func (s *lessonServer) waitForChange(ctx context.Context, version string) {
 	for {
 		select {
-		case <-r.Context().Done():
+		case <-ctx.Done():
 			return
 		case <-time.After(changePollInterval):
 		}
-		if err := s.reloadIfChanged(context.WithoutCancel(r.Context())); err != nil {
+		if err := s.reloadIfChanged(context.WithoutCancel(ctx)); err != nil {
 			fmt.Fprintln(s.stdout, err)
 		}
 		s.mu.Lock()

@@ -17,7 +17,8 @@ import (
 func listenAt(address, flag string) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return nil, fmt.Errorf("cannot listen on %s: another program does. Stop it, or choose another port with %s", address, flag)
+		return nil, fmt.Errorf("cannot listen on %s: another program does. Stop it, or choose another port with %s",
+			address, flag)
 	}
 	return l, err
 }
@@ -85,7 +86,9 @@ func newServer(h http.Handler, log *slog.Logger) *http.Server {
 const stopTimeout = 10 * time.Second
 
 // serveUntilDone serves connections until ctx ends. Then it stops the rooms and finishes the responses in progress.
-func serveUntilDone(ctx context.Context, l net.Listener, server *http.Server, log *slog.Logger, stopRooms func(context.Context) error) (err error) {
+func serveUntilDone(
+	ctx context.Context, l net.Listener, server *http.Server, log *slog.Logger, stopRooms func(context.Context) error,
+) (err error) {
 	serveErr := make(chan error, 1)
 	go func() { serveErr <- server.Serve(l) }()
 	log.Info("serving", "address", l.Addr().String())

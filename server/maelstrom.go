@@ -70,10 +70,12 @@ func newMaelstromFlags(o *maelstromOptions) *flag.FlagSet {
 		}
 		return nil
 	}, "`NAME` of the distribution of delays: constant, or uniform or exponential, which reorder messages")
-	f.Func("nemesis", "`FAULTS` with commas between them: partition, pause, kill (a node needs its own files to survive that)", o.setFaults)
+	f.Func("nemesis", "`FAULTS` with commas between them: partition, pause, kill (a node needs its own files to survive that)",
+		o.setFaults)
 	unitDurationFlag(f, &o.FaultInterval, "nemesis-interval", time.Second, "`SECONDS` that a fault lasts, and between two faults")
 	f.Uint64Var(&o.Seed, "seed", 0, "`NUMBER` that decides requests, delays and faults (default: a random one)")
-	f.StringVar(&o.outDir, "out", "parley-maelstrom", "`DIR` for the trace and the standard error of each node; the next run overwrites them")
+	f.StringVar(&o.outDir, "out", "parley-maelstrom",
+		"`DIR` for the trace and the standard error of each node; the next run overwrites them")
 	return f
 }
 
@@ -119,13 +121,16 @@ func (o *maelstromOptions) completeConfig(command []string) error {
 		return errors.New("-rate is a number from 0.01 to 10000")
 	case o.FaultInterval < 100*time.Millisecond:
 		return errors.New("-nemesis-interval is at least 100ms")
-	case perNode:
+	}
+	if perNode {
 		clients = min(clients*o.Nodes, consensus.ClientsMax)
 	}
 	if o.Seed == 0 {
 		o.Seed = 1 + rand.Uint64N(1_000_000)
 	}
-	o.Command, o.Clients, o.LogDir = command, clients, o.outDir
+	o.Command = command
+	o.Clients = clients
+	o.LogDir = o.outDir
 	return nil
 }
 
@@ -133,7 +138,7 @@ func (o *maelstromOptions) run(ctx context.Context, c *invocation) error {
 	if err := o.completeConfig(c.flags.Args()); err != nil {
 		return wrongUsage(err)
 	}
-	// A closed terminal or pipe must not end this program before it has ended the nodes.
+	// A closed terminal or pipe must not make this program exit before it has stopped the nodes.
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGHUP)
 	defer stop()
 	brokenPipes := make(chan os.Signal, 1)
@@ -148,18 +153,24 @@ func (o *maelstromOptions) run(ctx context.Context, c *invocation) error {
 		return err
 	}
 	defer file.Close()
-	trace := newSpool(file)
+	return o.runWithPage(ctx, c, newSpool(file))
+}
+
+// runWithPage calls runAndJudge. Unless -check is set, it also shows the trace: from the moment when the nodes are ready
+// until ctx ends.
+func (o *maelstromOptions) runWithPage(ctx context.Context, c *invocation, trace *spool) error {
+	serveTrace := func(w http.ResponseWriter, r *http.Request) { trace.serveAndFollow(ctx, w, r) }
 	var pageServer sync.WaitGroup
 	isPageShown := false
 	o.OnReady = func() {
 		isPageShown = !o.checkOnly
 		if isPageShown {
 			pageServer.Go(func() { // If the page fails, the run continues without it.
-				reportError(c.stderr, "maelstrom", o.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { trace.serveAndFollow(ctx, w, r) }))
+				reportError(c.stderr, "maelstrom", o.show(ctx, c, serveTrace))
 			})
 		}
 	}
-	err = o.runAndJudge(ctx, c, trace)
+	err := o.runAndJudge(ctx, c, trace)
 	if !isPageShown {
 		return err
 	}
@@ -168,13 +179,14 @@ func (o *maelstromOptions) run(ctx context.Context, c *invocation) error {
 		fmt.Fprintln(c.stdout, "The nodes have ended. The page stays until you press Ctrl-C.")
 	}
 	pageServer.Wait()
-	return &exitError{status: status}
+	return &exitError{status: status} // without err, which is printed already
 }
 
 // runAndJudge runs the cluster and prints the verdict.
 func (o *maelstromOptions) runAndJudge(ctx context.Context, c *invocation, trace *spool) error {
 	out := terminalWriter{c.stdout}
-	o.Trace, o.OnProgress = trace, func(sentence string) { fmt.Fprintln(out, sentence) }
+	o.Trace = trace
+	o.OnProgress = func(sentence string) { fmt.Fprintln(out, sentence) }
 	fmt.Fprintf(out, "Nodes: %d. Clients: %d. Time limit: %s. Seed: %d.\n", o.Nodes, o.Clients, o.TimeLimit, o.Seed)
 	history, err := maelstrom.Run(ctx, o.Config)
 	trace.markComplete()
@@ -182,10 +194,11 @@ func (o *maelstromOptions) runAndJudge(ctx context.Context, c *invocation, trace
 		return cmp.Or(err, errors.New("the run was stopped before all nodes had answered init"))
 	}
 	fmt.Fprintln(out)
-	verdict := history.Judge(out)
-	fmt.Fprintf(out, "\nThe logs of the nodes are in %s. The run was real, so it cannot be repeated. To look at it again:\n  parley open %s\n", o.outDir, trace.file.Name())
-	if errors.Is(verdict, maelstrom.ErrNotLinearizable) {
-		return &exitError{status: statusViolated, err: errors.Join(verdict, err)}
+	verdictErr := history.Judge(out)
+	fmt.Fprintf(out, "\nThe logs of the nodes are in %s. "+
+		"The run was real, so it cannot be repeated. To look at it again:\n  parley open %s\n", o.outDir, trace.file.Name())
+	if errors.Is(verdictErr, maelstrom.ErrNotLinearizable) {
+		return &exitError{status: statusViolated, err: errors.Join(verdictErr, err)}
 	}
-	return cmp.Or(err, verdict)
+	return cmp.Or(err, verdictErr)
 }

@@ -142,12 +142,7 @@ func newFlags(name string) *flag.FlagSet { return flag.NewFlagSet(name, flag.Con
 // runCommandLine runs one command line and returns the exit status.
 func runCommandLine(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	stderr = terminalWriter{stderr}
-	name := "serve"
-	if len(args) > 0 {
-		if _, known := findSubcommand(args[0]); known || !strings.HasPrefix(args[0], "-") {
-			name, args = args[0], args[1:]
-		}
-	}
+	name, args := splitCommandName(args)
 	sub, ok := findSubcommand(name)
 	if !ok {
 		fmt.Fprintf(stderr, "parley: there is no command %q (see `parley help`)\n", name)
@@ -164,21 +159,41 @@ func runCommandLine(ctx context.Context, args []string, stdin io.Reader, stdout,
 	return reportError(stderr, sub.flags.Name(), err)
 }
 
-// parseFlags reads the flags of a command. No flag takes a negative number.
+// splitCommandName separates the name of the command from its arguments. A command line without a name means "serve".
+func splitCommandName(args []string) (name string, rest []string) {
+	if len(args) > 0 {
+		if _, known := findSubcommand(args[0]); known || !strings.HasPrefix(args[0], "-") {
+			return args[0], args[1:]
+		}
+	}
+	return "serve", args
+}
+
+// parseFlags reads and checks the flags of a command.
 func (s subcommand) parseFlags(args []string) error {
 	s.flags.SetOutput(io.Discard) // reportError prints the errors
-	err := s.flags.Parse(args)
-	s.flags.Visit(func(f *flag.Flag) {
+	if err := s.flags.Parse(args); err != nil {
+		return wrongUsage(err)
+	}
+	if err := checkNotNegative(s.flags); err != nil {
+		return wrongUsage(err)
+	}
+	if !s.takesArgs && s.flags.NArg() > 0 {
+		return wrongUsage(fmt.Errorf("takes flags only, not %q", s.flags.Arg(0)))
+	}
+	return nil
+}
+
+// checkNotNegative returns an error for the first flag that was given a negative number.
+func checkNotNegative(flags *flag.FlagSet) (err error) {
+	flags.Visit(func(f *flag.Flag) {
 		if value, ok := f.Value.(flag.Getter); ok && err == nil && strings.HasPrefix(value.String(), "-") {
 			if _, isText := value.Get().(string); !isText {
 				err = fmt.Errorf("-%s cannot be negative, as %s is", f.Name, f.Value)
 			}
 		}
 	})
-	if err == nil && !s.takesArgs && s.flags.NArg() > 0 {
-		err = fmt.Errorf("takes flags only, not %q", s.flags.Arg(0))
-	}
-	return wrongUsage(err)
+	return err
 }
 
 // exitError is an error with an exit status.

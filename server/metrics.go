@@ -39,12 +39,14 @@ var latencyBuckets = []float64{0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60}
 func (h *metricsHandler) instrument(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		m := httpsnoop.CaptureMetrics(next, w, r)
-		route, seconds := strings.TrimPrefix(r.Pattern, "GET "), m.Duration.Seconds()
+		route := strings.TrimPrefix(r.Pattern, "GET ")
+		seconds := m.Duration.Seconds()
 		if w.Header().Get("Sec-WebSocket-Accept") != "" { // httpsnoop reports no status below 200
 			m.Code = http.StatusSwitchingProtocols
 		}
 		h.log.Debug("answered", "route", route, "status", m.Code, "seconds", seconds)
 		h.requestMetrics.GetOrCreateCounter(fmt.Sprintf(`parley_http_requests_total{route=%q,code="%d"}`, route, m.Code)).Inc()
-		h.requestMetrics.GetOrCreatePrometheusHistogramExt(fmt.Sprintf("parley_http_request_seconds{route=%q}", route), latencyBuckets).Update(seconds)
+		histogramName := fmt.Sprintf("parley_http_request_seconds{route=%q}", route)
+		h.requestMetrics.GetOrCreatePrometheusHistogramExt(histogramName, latencyBuckets).Update(seconds)
 	})
 }

@@ -59,12 +59,18 @@ func (o *openOptions) run(ctx context.Context, c *invocation) error {
 	if !o.checkOnly {
 		return o.showStream(ctx, c, input)
 	}
+	return checkTrace(ctx, name, input, terminalWriter{c.stdout})
+}
+
+// checkTrace judges a trace and prints the verdicts. If an invariant is broken, the error has statusViolated.
+func checkTrace(ctx context.Context, name string, input io.Reader, stdout io.Writer) error {
 	source, err := foreign.Read(contextReader{ctx, input}, foreign.Options{}, nil)
-	broken := source.Done && printVerdicts(terminalWriter{c.stdout}, &source)
-	switch {
-	case broken:
-		return &exitError{status: statusViolated}
-	case err != nil:
+	if source.Done {
+		if broken := printVerdicts(stdout, &source); broken {
+			return &exitError{status: statusViolated}
+		}
+	}
+	if err != nil {
 		return wrongInput(fmt.Errorf("%s: %w", name, err))
 	}
 	return nil
@@ -86,7 +92,8 @@ func (r contextReader) Read(p []byte) (int, error) {
 // printVerdicts prints the verdict of each check, and what the trace lacks for further checks. It reports whether an
 // invariant is broken.
 func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
-	fmt.Fprintf(w, "Format: %s. Length: %s.", s.Format, s.Length/consensus.Millisecond*consensus.Millisecond)
+	roundedLength := s.Length / consensus.Millisecond * consensus.Millisecond
+	fmt.Fprintf(w, "Format: %s. Length: %s.", s.Format, roundedLength)
 	if s.Nodes != nil {
 		fmt.Fprintf(w, " Nodes: %s.", strings.Join(s.Nodes, ", "))
 	}
@@ -98,7 +105,8 @@ func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
 		switch {
 		case len(c.Violation) > 0:
 			broken = true
-			fmt.Fprintf(w, "%s broke at %s.\n  %s\n", c.Name, s.TimeOfDay(c.ViolatedAt), phrase.English(strings.Join(c.Violation, "\n  ")))
+			explanation := phrase.English(strings.Join(c.Violation, "\n  "))
+			fmt.Fprintf(w, "%s broke at %s.\n  %s\n", c.Name, s.TimeOfDay(c.ViolatedAt), explanation)
 		case c.SkipReason != "":
 			fmt.Fprintf(w, "%s is not checked: %s.\n", c.Name, c.SkipReason)
 		default:

@@ -63,7 +63,9 @@ func (o *serveOptions) limitProxiedConnections(s *http.Server, connections *visi
 		conn := r.Context().Value(connKey{}).(net.Conn)
 		if !connections.Enter(conn, o.visitorOf(r)) {
 			w.Header().Set("Connection", "close") // otherwise the server would wait for the body of the request
-			return &answer.Refusal{Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute}
+			return &answer.Refusal{
+				Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute,
+			}
 		}
 		defer connections.Leave(conn)
 		next.ServeHTTP(w, r)
@@ -82,7 +84,10 @@ const (
 
 // limitRequests returns a handler that limits how often and how much each visitor fetches.
 func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
-	rate := &visitor.Limit{Burst: o.requestRate * int(requestBurstTime/time.Second), Every: time.Second / time.Duration(o.requestRate)}
+	rate := &visitor.Limit{
+		Burst: o.requestRate * int(requestBurstTime/time.Second),
+		Every: time.Second / time.Duration(o.requestRate),
+	}
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		client := o.visitorOf(r)
 		if wait := rate.Take(client); wait > 0 {

@@ -59,22 +59,9 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	if o.format != "text" && o.format != "json" && o.format != "link" {
 		return wrongUsage(fmt.Errorf("-format is text, json or link, not %q", o.format))
 	}
-	given := givenFlags(c.flags)
-	if !given["engine"] {
-		o.engine = ""
-	}
-	s := &source{}
-	s.recording.Script.Setup = scenario.Defaults()
-	if o.scriptFile != "" {
-		var err error
-		if s, err = c.readSource(ctx, o.scriptFile, o.engine); err != nil {
-			return err
-		}
-	}
-	script := s.recording.Script
-	script.Duration = cmp.Or(s.endTime(), script.End())
-	if err := o.overrideScript(&script, given); err != nil {
-		return wrongUsage(err)
+	script, err := o.buildScript(ctx, c)
+	if err != nil {
+		return err
 	}
 	if o.format != "link" {
 		return runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
@@ -84,6 +71,28 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 		_, err = fmt.Fprintln(c.stdout, link)
 	}
 	return err
+}
+
+// buildScript returns the script of -script, or else the default one, with the other flags applied to it.
+func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.Script, error) {
+	given := givenFlags(c.flags)
+	if !given["engine"] {
+		o.engine = "" // the default of the flag must not replace the engine of the script
+	}
+	s := &source{}
+	s.recording.Script.Setup = scenario.Defaults()
+	if o.scriptFile != "" {
+		var err error
+		if s, err = c.readSource(ctx, o.scriptFile, o.engine); err != nil {
+			return scenario.Script{}, err
+		}
+	}
+	script := s.recording.Script
+	script.Duration = cmp.Or(s.endTime(), script.End())
+	if err := o.overrideScript(&script, given); err != nil {
+		return scenario.Script{}, wrongUsage(err)
+	}
+	return script, nil
 }
 
 // overrideScript applies the given flags to a script, and checks the result.
@@ -129,21 +138,17 @@ func checkScript(s *scenario.Script) error {
 // eventsPerBatch is the number of events after which a run prints them, and checks whether it should stop.
 const eventsPerBatch = 4096
 
-// runAndPrint runs a script until s.For. It prints the trace as text or json, and then the runNotes. If the run breaks an
-// invariant, the error has statusViolated.
+// runAndPrint runs a script until s.Duration. It prints the trace as text or json, and then the runNotes. If the run
+// breaks an invariant, the error has statusViolated.
 func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) error {
 	world, err := registry.Start(s)
 	if err != nil {
 		return wrongInput(err)
 	}
-	var p printer = newTextPrinter(world)
-	if format == "json" {
-		p = jsonPrinter{journal.NewWriter(world.Protocol(), world.Text), world}
-	}
+	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
-	var notes runNotes
-	answerJudge, violations := search.NewJudge(world), 0
+	observer := runObserver{answerJudge: search.NewJudge(world)}
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
@@ -151,27 +156,50 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 		done = world.RunUntil(s.Duration, eventsPerBatch) || world.Full()
 		firstEvent, events := world.Drain()
 		for i := range events {
-			if events[i].Kind == trace.Violation {
-				violations++
-			}
-			notes.observe(&events[i])
-			answerJudge.Observe(&events[i], uint32(firstEvent+i))
+			observer.observe(&events[i], uint32(firstEvent+i))
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
 		}
 		if err := out.Flush(); err != nil {
 			return err
 		}
 	}
-	verdict := fmt.Errorf("invariants broke %d times", violations)
-	if promise, event, at := answerJudge.BrokenPromise(); promise != nil {
-		violations++
-		verdict = fmt.Errorf("%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
-	}
+	violations, verdict := observer.verdict()
 	out.Write(p.footer(violations))
-	if err := errors.Join(out.Flush(), notes.print(world, stderr), checkComplete(world, s.Duration)); err != nil || violations == 0 {
+	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr), checkComplete(world, s.Duration)); err != nil {
 		return err
 	}
-	return &exitError{status: statusViolated, err: verdict}
+	if violations > 0 {
+		return &exitError{status: statusViolated, err: verdict}
+	}
+	return nil
+}
+
+// runObserver collects from the events of a run what is reported at its end.
+type runObserver struct {
+	notes           runNotes
+	answerJudge     *search.Judge
+	violationEvents int
+}
+
+func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
+	if e.Kind == trace.Violation {
+		o.violationEvents++
+	}
+	o.notes.observe(e)
+	o.answerJudge.Observe(e, eventNumber)
+}
+
+// verdict returns the number of violations, and an error that describes them, or nil if there are none. All wrong
+// answers to clients together count as one violation.
+func (o *runObserver) verdict() (violations int, description error) {
+	if promise, event, at := o.answerJudge.BrokenPromise(); promise != nil {
+		return o.violationEvents + 1, fmt.Errorf(
+			"%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
+	}
+	if o.violationEvents > 0 {
+		return o.violationEvents, fmt.Errorf("invariants broke %d times", o.violationEvents)
+	}
+	return 0, nil
 }
 
 // checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
@@ -181,10 +209,11 @@ func checkComplete(w *sim.World, end consensus.Time) error {
 	case w.HaltReason() != "":
 		return fmt.Errorf("the run ends at %s: %s", w.Now(), phrase.English(w.HaltReason()))
 	case w.HoldsTooMuch():
-		return fmt.Errorf("the run is full at %s: its messages and disks take more than %d MiB; a shorter run (-for), or one with fewer and smaller messages, prints all of it",
-			w.Now(), sim.HeldMax>>20)
+		return fmt.Errorf("the run is full at %s: its messages and disks take more than %d MiB; "+
+			"a shorter run (-for), or one with fewer and smaller messages, prints all of it", w.Now(), sim.HeldMax>>20)
 	case w.Now() < end:
-		return fmt.Errorf("the run is full at %s: it has %d events; a shorter run (-for) or a lighter load prints all of it", w.Now(), w.EventCount())
+		return fmt.Errorf("the run is full at %s: it has %d events; a shorter run (-for) or a lighter load prints all of it",
+			w.Now(), w.EventCount())
 	case len(waiting) > 0:
 		return wrongInput(fmt.Errorf("%q was never done: no such message was sent until %s", waiting[0], end))
 	}
@@ -196,6 +225,13 @@ type printer interface {
 	header(scenario.Script) []byte
 	Event(line []byte, e *trace.Event) []byte // appends to line
 	footer(violations int) []byte
+}
+
+func newPrinter(w *sim.World, format string) printer {
+	if format == "json" {
+		return jsonPrinter{journal.NewWriter(w.Protocol(), w.Text), w}
+	}
+	return newTextPrinter(w)
 }
 
 // textPrinter makes a line for each event, for people and for grep.

@@ -20,7 +20,8 @@ type runNotes struct {
 // observe keeps an event if the notes depend on it.
 func (n *runNotes) observe(e *trace.Event) {
 	switch e.Kind {
-	case trace.Boot, trace.Crash, trace.Role, trace.Term, trace.Added, trace.Wipe, trace.Operate, trace.Option, trace.Clock, trace.Refused:
+	case trace.Boot, trace.Crash, trace.Role, trace.Term, trace.Added,
+		trace.Wipe, trace.Operate, trace.Option, trace.Clock, trace.Refused:
 		n.events = append(n.events, *e)
 	case trace.TimerFire:
 		if e.ID != 0 { // an action of the script has fired the timer

@@ -66,7 +66,8 @@ func (o *clusterOptions) addFlags(f *flag.FlagSet) {
 // addEngineFlags adds the flags that choose the algorithm, its rules and options, and the format of the result.
 func (o *clusterOptions) addEngineFlags(f *flag.FlagSet) {
 	d := scenario.Defaults()
-	f.StringVar(&o.engine, "engine", "", "`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+d.Engine+")")
+	f.StringVar(&o.engine, "engine", "",
+		"`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+d.Engine+")")
 	f.StringVar(&o.disabledRules, "off", "", "`RULES` that are switched off, with commas between them")
 	f.StringVar(&o.engineOptions, "options", "", "`VALUES` of options, with commas between them: pre-vote=on,heartbeat=20ms")
 	f.StringVar(&o.format, "format", "text", "text or json")
@@ -140,14 +141,18 @@ func newSearchFlags(o *searchOptions) *flag.FlagSet {
 	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "`TIME` after which the search gives up")
 	f.BoolVar(&o.findStalls, "stalls", false, "look for runs in which nobody makes progress, not for broken promises")
 	f.IntVar(&o.liars.Count, "liars", 0, "number of nodes that lie")
-	f.Func("lie", "`NAME` of a lie that they tell; without it they tell all, and with it at least one node lies", func(name string) error {
-		lie, err := scenario.ParseLie(name)
-		o.liars.Lies, o.liars.Count = append(o.liars.Lies, lie), max(o.liars.Count, 1)
-		return err
-	})
+	f.Func("lie", "`NAME` of a lie that they tell; without it they tell all, and with it at least one node lies", o.addLie)
 	f.BoolVar(&o.allowWipes, "wipes", false, "also erase disks, after which no algorithm keeps its promises")
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the search")
 	return f
+}
+
+// addLie reads a value of -lie.
+func (o *searchOptions) addLie(name string) error {
+	lie, err := scenario.ParseLie(name)
+	o.liars.Lies = append(o.liars.Lies, lie)
+	o.liars.Count = max(o.liars.Count, 1)
+	return err
 }
 
 // searchResult is what parley search prints as json.
@@ -161,19 +166,30 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	if o.timeLimit == 0 {
 		return wrongUsage(errors.New("-for is more than 0"))
 	}
-	hunts, err := o.runHunts(ctx)
+	hunts, err := o.newHunts()
+	if err != nil {
+		return wrongUsage(err)
+	}
+	if err := o.runHunts(ctx, hunts); err != nil {
+		return err
+	}
+	result, text, err := o.summarizeHunts(hunts)
 	if err != nil {
 		return err
 	}
-	var result searchResult
+	return o.printResult(c.stdout, result, text, result.Broke)
+}
+
+// summarizeHunts returns the totals of all hunts and the shortest run that they have found, for the formats json and text.
+func (o *searchOptions) summarizeHunts(hunts []*search.Hunt) (result searchResult, text string, err error) {
 	var best *search.Found
 	for _, h := range hunts {
-		result.Runs, result.Events = result.Runs+h.Runs, result.Events+h.Events
+		result.Runs += h.Runs
+		result.Events += h.Events
 		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
 			best = h.Best
 		}
 	}
-	var text string
 	switch {
 	case best == nil && o.findStalls:
 		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", result.Runs, result.Events)
@@ -181,22 +197,21 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 		text = fmt.Sprintf("No promise broke in %d runs with %d events.", result.Runs, result.Events)
 	case best.InvariantNumber == 0: // no invariant is broken, so the run has stalled
 		result.Stalled = best.Failure
-		text, err = result.recordRun(best.Script, "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "+stallSentences[result.Stalled])
+		const warning = "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "
+		text, err = result.recordRun(best.Script, warning+stallSentences[result.Stalled])
 	default:
 		result.Broke = best.Failure
-		text, err = result.recordRun(best.Script, fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Failure, best.At, result.Runs))
+		sentence := fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Failure, best.At, result.Runs)
+		text, err = result.recordRun(best.Script, sentence)
 	}
-	if err != nil {
-		return err
-	}
-	return o.printResult(c.stdout, result, text, result.Broke)
+	return result, text, err
 }
 
-// runHunts searches on all processors, until one of them is done or the time is up.
-func (o *searchOptions) runHunts(ctx context.Context) ([]*search.Hunt, error) {
+// newHunts returns a hunt (an independent search) for each processor, each with its own seed.
+func (o *searchOptions) newHunts() ([]*search.Hunt, error) {
 	setup, err := o.setup()
 	if err != nil {
-		return nil, wrongUsage(err)
+		return nil, err
 	}
 	newHunt := search.NewHunt
 	if o.findStalls {
@@ -204,16 +219,21 @@ func (o *searchOptions) runHunts(ctx context.Context) ([]*search.Hunt, error) {
 	}
 	hunts := make([]*search.Hunt, runtime.GOMAXPROCS(0))
 	for i := range hunts {
-		if hunts[i], err = newHunt(setup, o.seed+uint64(i)); err == nil {
-			err = hunts[i].SetLiars(o.liars)
+		if hunts[i], err = newHunt(setup, o.seed+uint64(i)); err != nil {
+			return nil, err
 		}
-		if err != nil {
-			return nil, wrongUsage(err)
+		if err := hunts[i].SetLiars(o.liars); err != nil {
+			return nil, err
 		}
 		if o.allowWipes {
 			hunts[i].AllowWipes()
 		}
 	}
+	return hunts, nil
+}
+
+// runHunts runs the hunts in parallel, until one of them is done or the time is up.
+func (o *searchOptions) runHunts(ctx context.Context, hunts []*search.Hunt) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeLimit)
 	defer cancel()
 	errs := make([]error, len(hunts))
@@ -227,5 +247,5 @@ func (o *searchOptions) runHunts(ctx context.Context) ([]*search.Hunt, error) {
 		})
 	}
 	workers.Wait()
-	return hunts, errors.Join(errs...)
+	return errors.Join(errs...)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"path/filepath"
 	"runtime"
@@ -64,15 +65,33 @@ func (o *serveOptions) serve(ctx context.Context, log *slog.Logger, stdout io.Wr
 	if strings.HasPrefix(o.metricsAddr, "/") {
 		parts = append(parts, site.Route{Pattern: "GET " + o.metricsAddr, Handler: metrics})
 	} else if o.metricsAddr != "" {
-		metricsListener, err := listenAt(o.metricsAddr, "-metrics")
+		metricsListener, err := serveMetricsAt(o.metricsAddr, metrics, log)
 		if err != nil {
 			return err
 		}
 		defer metricsListener.Close()
-		go newServer(site.Handler(http.NotFoundHandler(), site.Route{Pattern: "GET /metrics", Handler: metrics}), log).Serve(metricsListener)
-		log.Info("serving metrics", "address", "http://"+metricsListener.Addr().String()+"/metrics")
 	}
-	defer tuneRuntime(o.memoryBytes)()
+	undoTuning := tuneRuntime(o.memoryBytes)
+	defer undoTuning()
+	o.printAddresses(stdout, listener)
+	server := o.newPublicServer(metrics.instrument(site.Handler(files, parts...)), log)
+	return serveUntilDone(ctx, listener, server, log, rooms.Stop)
+}
+
+// serveMetricsAt serves /metrics at an address of its own, until the caller closes the listener.
+func serveMetricsAt(address string, metrics http.Handler, log *slog.Logger) (net.Listener, error) {
+	listener, err := listenAt(address, "-metrics")
+	if err != nil {
+		return nil, err
+	}
+	handler := site.Handler(http.NotFoundHandler(), site.Route{Pattern: "GET /metrics", Handler: metrics})
+	go newServer(handler, log).Serve(listener)
+	log.Info("serving metrics", "address", "http://"+listener.Addr().String()+"/metrics")
+	return listener, nil
+}
+
+// printAddresses prints where this machine and other devices find the site.
+func (o *serveOptions) printAddresses(stdout io.Writer, listener net.Listener) {
 	if url := localURL(o.addr, listener); o.announce != nil {
 		o.announce(url)
 	} else {
@@ -81,7 +100,6 @@ func (o *serveOptions) serve(ctx context.Context, log *slog.Logger, stdout io.Wr
 	for _, url := range urlsForOtherDevices(listener) {
 		fmt.Fprintf(stdout, "Other devices can open %s/\n", url)
 	}
-	return serveUntilDone(ctx, listener, o.newPublicServer(metrics.instrument(site.Handler(files, parts...)), log), log, rooms.Stop)
 }
 
 // tuneRuntime adapts Go's runtime to a server that may use memoryBytes. It returns a function that undoes this.
@@ -103,7 +121,8 @@ func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.H
 	work := newWorkLimiter(o.cpuTimePerMinute, o.visitorOf)
 	c := links.Config{
 		Page: pages.File("index.html"), Embed: pages.File("embed.html"), Site: site.Content, Gzip: site.Gzip,
-		Address: o.siteAddress(), ClientOf: o.visitorOf, Limit: &o.newLinkLimit, Work: work.run, OptionalWork: work.runIfAffordable,
+		Address: o.siteAddress(), ClientOf: o.visitorOf, Limit: &o.newLinkLimit,
+		Work: work.run, OptionalWork: work.runIfAffordable,
 		OnError: func(err error) { log.Error("a request failed", "error", err) },
 	}
 	if o.dataDir != "" {
@@ -115,9 +134,11 @@ func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.H
 }
 
 // openRooms starts the relay, and returns it with the handler of its pages. Without a data folder, rooms are in memory.
-func (o *serveOptions) openRooms(pages *site.Site, siteURLs func() []string, log *slog.Logger) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
+func (o *serveOptions) openRooms(
+	pages *site.Site, siteURLs func() []string, log *slog.Logger,
+) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
 	c := relay.Config{Store: new(relay.Memory), Limits: o.relayLimits, Origins: o.origins, ClientAddress: o.visitorOf, Log: log}
-	if o.url != "" { // behind a proxy, requests may have another host than the site's origin
+	if o.url != "" { // behind a proxy, the host of a request may differ from the site's origin
 		c.Origins = append(c.Origins, o.url)
 	}
 	if o.dataDir == "" {

@@ -55,15 +55,15 @@ func (e *scriptError) Error() string {
 }
 
 // readSources reads each LINK|FILE after the flags.
-func (c *invocation) readSources(ctx context.Context, allowSeveral bool) (all []*source, err error) {
-	switch n := c.flags.NArg(); {
+func (inv *invocation) readSources(ctx context.Context, allowSeveral bool) (all []*source, err error) {
+	switch n := inv.flags.NArg(); {
 	case n == 0:
 		return nil, wrongUsage(errors.New("takes a LINK or a FILE"))
 	case n > 1 && !allowSeveral:
-		return nil, wrongUsage(fmt.Errorf("takes one LINK or FILE, behind its flags, and not %q too", c.flags.Arg(1)))
+		return nil, wrongUsage(fmt.Errorf("takes one LINK or FILE, behind its flags, and not %q too", inv.flags.Arg(1)))
 	}
-	for _, arg := range c.flags.Args() {
-		s, err := c.readSource(ctx, arg, "")
+	for _, arg := range inv.flags.Args() {
+		s, err := inv.readSource(ctx, arg, "")
 		if err != nil {
 			return nil, err
 		}
@@ -73,9 +73,9 @@ func (c *invocation) readSources(ctx context.Context, allowSeveral bool) (all []
 }
 
 // readOneSource reads the one LINK|FILE after the flags.
-func (c *invocation) readOneSource(ctx context.Context) (*source, error) {
+func (inv *invocation) readOneSource(ctx context.Context) (*source, error) {
 	const allowSeveral = false
-	all, err := c.readSources(ctx, allowSeveral)
+	all, err := inv.readSources(ctx, allowSeveral)
 	if err != nil {
 		return nil, err
 	}
@@ -84,17 +84,26 @@ func (c *invocation) readOneSource(ctx context.Context) (*source, error) {
 
 // readSource reads a link, or a file with a link, a script, a recording or a journal. If engine is not empty, it will
 // replace the engine that a script names.
-func (c *invocation) readSource(ctx context.Context, arg, engine string) (*source, error) {
+func (inv *invocation) readSource(ctx context.Context, arg, engine string) (*source, error) {
 	s := &source{name: "the link"}
 	content := []byte(arg)
 	if !looksLikeLink(arg) {
 		var err error
-		if s.name, content, err = c.readFile(arg); err != nil {
+		if s.name, content, err = inv.readFile(arg); err != nil {
 			return nil, fmt.Errorf("cannot read %s: %w", s.name, withoutPath(err))
 		}
 	}
-	var err error
-	text := scenario.TrimByteOrderMark(string(content))
+	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), engine); err != nil {
+		return nil, wrongInput(&scriptError{s.name, err})
+	}
+	if engine == "" {
+		registry.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
+	}
+	return s, nil
+}
+
+// parse fills in s from a journal, a link, a recording or a script. For engine, see readSource.
+func (s *source) parse(ctx context.Context, text, engine string) (err error) {
 	switch trimmed := strings.TrimSpace(text); {
 	case strings.HasPrefix(trimmed, "{"):
 		err = s.readJournal([]byte(text))
@@ -105,19 +114,13 @@ func (c *invocation) readSource(ctx context.Context, arg, engine string) (*sourc
 	default:
 		s.recording, s.isRecorded, err = replay.ReadTextFor(text, registry.Known())
 	}
-	if err != nil {
-		return nil, wrongInput(&scriptError{s.name, err})
-	}
-	if engine == "" {
-		registry.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
-	}
-	return s, nil
+	return err
 }
 
 // readFile returns the name of a file for messages, and its content; - is standard input. If the file is too long, it
 // reads just enough for the parser to refuse it.
-func (c *invocation) readFile(name string) (displayName string, content []byte, err error) {
-	displayName, input := "standard input", c.stdin
+func (inv *invocation) readFile(name string) (displayName string, content []byte, err error) {
+	displayName, input := "standard input", inv.stdin
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
@@ -127,11 +130,16 @@ func (c *invocation) readFile(name string) (displayName string, content []byte, 
 		displayName, input = name, f
 	}
 	content, err = io.ReadAll(io.LimitReader(input, 2*replay.TextMax))
-	isJournal := bytes.Contains(content[:min(len(content), 4)], []byte("{")) // 3 bytes of a byte order mark may come first
-	if err == nil && isJournal {                                             // a journal is far longer than a script
+	if err == nil && looksLikeJournal(content) { // a journal may be far longer than a script
 		content, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(content), input), journal.SizeMax+1))
 	}
 	return displayName, content, err
+}
+
+// looksLikeJournal reports whether a file begins with a JSON object.
+func looksLikeJournal(content []byte) bool {
+	const byteOrderMarkBytes = 3 // such a mark may come first
+	return bytes.Contains(content[:min(len(content), byteOrderMarkBytes+1)], []byte("{"))
 }
 
 // looksLikeLink reports whether a text is a link of any kind, or the code of one. Other texts are scripts or names of files.
@@ -192,7 +200,9 @@ func (s *source) readJournal(content []byte) error {
 		return fmt.Errorf("its script: %v", err) // not wrapped, since the script's line is not a line of the file
 	}
 	s.recording, err = recordScript(script, j.End.Time)
-	s.recording.Epochs.Engine, s.recording.Digest, s.isRecorded = j.Epoch, j.Digest, true
+	s.recording.Epochs.Engine = j.Epoch
+	s.recording.Digest = j.Digest
+	s.isRecorded = true
 	return err
 }
 

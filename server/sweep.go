@@ -36,7 +36,8 @@ func newSweepFlags(o *sweepOptions) *flag.FlagSet {
 	f := newFlags("sweep")
 	f.StringVar(&o.csvFile, "csv", "", "write a line for each run to this `file`")
 	f.StringVar(&o.svgFile, "svg", "", "write the plot to this `file`")
-	f.StringVar(&o.resultsFile, "results", "", "write all values to this `file`, in the form from which the site makes its finished pictures")
+	f.StringVar(&o.resultsFile, "results", "",
+		"write all values to this `file`, in the form from which the site makes its finished pictures")
 	f.IntVar(&o.plotWidth, "width", 720, "width of the plot in pixels")
 	f.IntVar(&o.seeds, "seeds", 0, "number of seeds, if not that of the sweep")
 	return f
@@ -65,6 +66,11 @@ func (o *sweepOptions) run(ctx context.Context, c *invocation) error {
 		return wrongInput(&scriptError{name, err})
 	}
 	printTables(terminalWriter{c.stdout}, results)
+	return o.writeFiles(results)
+}
+
+// writeFiles writes the files that the flags name.
+func (o *sweepOptions) writeFiles(results sweep.Results) (err error) {
 	outputs := []struct{ name, content string }{
 		{o.csvFile, results.CSV()},
 		{o.svgFile, plot.SVG(results, o.plotWidth)},
@@ -79,13 +85,13 @@ func (o *sweepOptions) run(ctx context.Context, c *invocation) error {
 }
 
 // readSweep returns the text of a sweep, and its name for messages.
-func (c *invocation) readSweep(arg string) (name, text string, err error) {
+func (inv *invocation) readSweep(arg string) (name, text string, err error) {
 	if _, fragment, isLink := strings.Cut(arg, "#"); isLink {
 		code, _, _ := strings.Cut(fragment, "&")
 		text, err = replay.ReadTextCode(code)
 		return "the link", text, err
 	}
-	name, content, err := c.readFile(arg)
+	name, content, err := inv.readFile(arg)
 	return name, string(content), err
 }
 

@@ -56,14 +56,10 @@ func (v *viewer) show(ctx context.Context, c *invocation, serveTrace http.Handle
 	var o serveOptions
 	newServeFlags(&o) // sets the defaults
 	secretName := rand.Text()
-	o.addr, o.localOnly = v.addr, true
+	o.addr = v.addr
+	o.localOnly = true
 	o.requestRate = 1 << 20 // the bytes of a large trace count as many requests
-	o.extraParts = []site.Part{site.Route{Pattern: "GET /traces/" + secretName + ".txt", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // no deadline: a large trace takes long to read
-		w.Header().Set("Content-Type", "application/octet-stream")
-		w.Header().Set("Cache-Control", "no-store")
-		serveTrace(w, r)
-	})}}
+	o.extraParts = []site.Part{site.Route{Pattern: "GET /traces/" + secretName + ".txt", Handler: asTraceDownload(serveTrace)}}
 	o.announce = func(url string) {
 		url += "/#trace=" + secretName
 		fmt.Fprintf(c.stdout, "The trace is at %s (Ctrl-C stops it)\n", url)
@@ -72,6 +68,16 @@ func (v *viewer) show(ctx context.Context, c *invocation, serveTrace http.Handle
 		}
 	}
 	return o.serve(ctx, newLog(c.stderr, "text", slog.LevelError), c.stdout)
+}
+
+// asTraceDownload returns a handler that sets the headers of a trace, removes the write deadline, and calls serveTrace.
+func asTraceDownload(serveTrace http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // a large trace takes long to read
+		w.Header().Set("Content-Type", "application/octet-stream")
+		w.Header().Set("Cache-Control", "no-store")
+		serveTrace(w, r)
+	}
 }
 
 // openBrowser asks the system to open an address. If that fails, the user still has the printed address.
@@ -102,8 +108,9 @@ func (s *spool) Write(p []byte) (int, error) {
 	n, err := s.file.Write(p)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.size += int64(n)
 	close(s.grown)
-	s.size, s.grown = s.size+int64(n), make(chan struct{})
+	s.grown = make(chan struct{})
 	return n, err
 }
 
@@ -132,7 +139,10 @@ func (s *spool) serveAndFollow(ctx context.Context, w http.ResponseWriter, r *ht
 	for sent := int64(0); ; size, grown = s.state() {
 		n, err := io.Copy(w, io.NewSectionReader(s.file, sent, size-sent))
 		sent += n
-		if err != nil || grown == nil || http.NewResponseController(w).Flush() != nil {
+		if err != nil || grown == nil {
+			return
+		}
+		if err := http.NewResponseController(w).Flush(); err != nil {
 			return
 		}
 		select {

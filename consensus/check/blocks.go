@@ -71,9 +71,9 @@ func NewBlocks(p *consensus.Protocol, nodes int) *Blocks {
 // Observe handles the next event of the run and calls out for each violation that it causes.
 func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 	switch {
-	case e.Kind == trace.Lie, e.Kind == trace.Wipe, e.Kind == trace.Liar && consensus.Lie(e.Sub) != consensus.Honest:
+	case makesFaulty(e):
 		b.faulty.Add(e.Node)
-	case e.Kind == trace.Switch && e.Sub == 1: // The rule is switched off.
+	case e.Kind == trace.Switch && e.Sub == trace.SwitchedOff:
 		b.rulesEverOff = b.rulesEverOff.With(e.Rule)
 	case e.Kind == trace.Invoke && sendsCommands(e.Node):
 		c := e.Node - consensus.ClientFirst
@@ -84,10 +84,21 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 	case e.Kind == trace.Rule && e.Rule == b.decisionRule:
 		b.checkAgreement(e, out)
 	case e.Kind == trace.Apply && e.Peer != consensus.None && !b.reportedValidity:
-		if !sendsCommands(e.Peer) || e.B > b.lastRequest[e.Peer-consensus.ClientFirst] {
-			b.reportedValidity = true
-			b.reportViolation(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
-		}
+		b.checkValidity(e, out)
+	}
+}
+
+// makesFaulty reports whether the event shows that its node lies or has lost its disk.
+func makesFaulty(e *trace.Event) bool {
+	startsLying := e.Kind == trace.Liar && consensus.Lie(e.Sub) != consensus.Honest
+	return startsLying || e.Kind == trace.Lie || e.Kind == trace.Wipe
+}
+
+// checkValidity checks that a client has made the request that a node has applied.
+func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
+	if !sendsCommands(e.Peer) || e.B > b.lastRequest[e.Peer-consensus.ClientFirst] {
+		b.reportedValidity = true
+		b.reportViolation(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
 	}
 }
 
@@ -153,7 +164,9 @@ func findDoubleVote(nodeVotes []vote) (consensus.Term, bool) {
 
 // findBrokenLock looks for a precommit of a node that is followed by its prevote for another block, without a quorum
 // of prevotes for that block in between. It returns the rounds of the two votes.
-func findBrokenLock(nodeVotes []vote, quorumRounds map[uint32][]consensus.Term) (lockRound, prevoteRound consensus.Term, found bool) {
+func findBrokenLock(
+	nodeVotes []vote, quorumRounds map[uint32][]consensus.Term,
+) (lockRound, prevoteRound consensus.Term, found bool) {
 	// For each vote: a quorum of prevotes for its block overrides all locks before this round.
 	overriddenBefore := make([]consensus.Term, len(nodeVotes))
 	for i, v := range nodeVotes {
@@ -180,7 +193,8 @@ func (b *Blocks) prevoteQuorumRounds(votes []vote) map[uint32][]consensus.Term {
 	rounds, counts := map[uint32][]consensus.Term{}, map[vote]int{}
 	for _, v := range votes {
 		v.signer = consensus.None // Count the equal votes of all signers together.
-		if counts[v]++; !v.isPrecommit && counts[v] == consensus.TwoThirds(b.nodeCount) {
+		counts[v]++
+		if !v.isPrecommit && counts[v] == consensus.TwoThirds(b.nodeCount) {
 			rounds[v.value] = append(rounds[v.value], v.term)
 		}
 	}
@@ -199,7 +213,8 @@ func (b *Blocks) reportViolation(invariant string, v trace.Event, out func(trace
 func (b *Blocks) Clone() trace.Watcher {
 	clone := *b
 	for _, x := range []*Blocks{b, &clone} {
-		x.owner, x.decisions.shared, x.votes.shared = new(owner), true, true
+		x.owner = new(owner)
+		x.decisions.shared, x.votes.shared = true, true
 	}
 	return &clone
 }

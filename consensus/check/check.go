@@ -7,7 +7,7 @@
 //	slots.go   Slots, for algorithms that decide each slot independently
 //	blocks.go  Blocks, for algorithms that tolerate liars
 //	copies.go  Copies, for package copying
-//	sum.go     hashes of their states, for package explore
+//	hash.go    hashes of their states, for package explore
 //	vector.go  lists that are cheap to copy
 //
 // Below this package, answers judges what clients see while a run goes on, and linear checks whether
@@ -96,7 +96,7 @@ type Checker struct {
 	leaders        consensus.NodeSet
 	leaderByTerm   map[consensus.Term]consensus.NodeID // the first leader of each term
 	heldEntries    vector[heldEntry]                   // by index: an entry that some nodes have there
-	heldOtherTerms map[position]heldEntry              // entries of other terms than in heldEntries
+	heldOtherTerms map[position]heldEntry              // entries whose term differs from that in heldEntries
 	committed      vector[entry]                       // by index
 	commitSteps    []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
 	committedUpTo  uint32                              // entries up to here are in committed
@@ -106,7 +106,7 @@ type Checker struct {
 
 	restoringNode consensus.NodeID // the node that is noting its log after a Boot
 	reported      map[violationKey]struct{}
-	shared        bool // a clone also uses elected, heldOtherTerms, commitSteps and reported
+	shared        bool // a clone also uses leaderByTerm, heldOtherTerms, commitSteps and reported
 	owner         *owner
 }
 
@@ -174,9 +174,12 @@ type violationKey struct {
 // New returns a Checker for a run of the protocol with the given number of nodes.
 func New(p *consensus.Protocol, nodes int) *Checker {
 	c := &Checker{
-		roles: p.Roles, nodes: make([]node, max(0, min(nodes, consensus.NodesMax))),
-		leaderByTerm: map[consensus.Term]consensus.NodeID{}, heldOtherTerms: map[position]heldEntry{}, reported: map[violationKey]struct{}{},
-		owner: new(owner),
+		roles:          p.Roles,
+		nodes:          make([]node, max(0, min(nodes, consensus.NodesMax))),
+		leaderByTerm:   map[consensus.Term]consensus.NodeID{},
+		heldOtherTerms: map[position]heldEntry{},
+		reported:       map[violationKey]struct{}{},
+		owner:          new(owner),
 	}
 	for i, id := range [...]string{
 		ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, QuorumInForce, NoTrap,
@@ -224,15 +227,12 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Role:
 		c.setRole(n, e, out)
 	case trace.Term:
-		if e.Term != n.term {
-			n.term = e.Term
-			if n.isLeader {
-				c.checkElection(n, e, out)
-			}
-		}
+		c.setTerm(n, e, out)
 	case trace.Boot:
 		c.clearLeader(n, e.Node)
-		n.members, n.votes, n.starting = consensus.Membership{}, consensus.NodeSet{}, true
+		n.members = consensus.Membership{}
+		n.votes = consensus.NodeSet{}
+		n.starting = true
 		c.beginRestore(n, e.Node)
 	case trace.Crash:
 		c.clearLeader(n, e.Node)
@@ -241,8 +241,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 		}
 	case trace.Compact:
 		if e.A > n.lastIndex && e.A <= IndexMax {
-			c.removeEntriesFrom(n, n.baseIndex+1)
-			n.baseIndex, n.lastIndex, n.committedUpTo = e.A, e.A, e.A
+			c.resetLogAfter(n, e.A)
 		}
 	}
 }
@@ -253,7 +252,8 @@ func (c *Checker) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
 	for _, x := range []*Checker{c, &clone} {
-		x.owner, x.shared = new(owner), true
+		x.owner = new(owner)
+		x.shared = true
 		x.heldEntries.shared, x.committed.shared, x.applied.shared = true, true, true
 		for i := range x.nodes {
 			x.nodes[i].log.shared = true
@@ -266,7 +266,9 @@ func (c *Checker) Clone() trace.Watcher {
 func (c *Checker) unshare() {
 	if c.shared {
 		c.commitSteps = slices.Clone(c.commitSteps)
-		c.leaderByTerm, c.heldOtherTerms, c.reported = maps.Clone(c.leaderByTerm), maps.Clone(c.heldOtherTerms), maps.Clone(c.reported)
+		c.leaderByTerm = maps.Clone(c.leaderByTerm)
+		c.heldOtherTerms = maps.Clone(c.heldOtherTerms)
+		c.reported = maps.Clone(c.reported)
 		c.shared = false
 	}
 }

@@ -27,9 +27,8 @@ const (
 
 // Copies checks a cluster that copies without consensus:
 //
-//   - Durability: there are primaries, and none of them has a write that a client was told is
-//     done. Node is a primary, A how many writes were lost now, B and C the client and number of
-//     the last one.
+//   - Durability: there are primaries, and none of them has a certain acknowledged write. Node is a primary,
+//     and A is the number of newly lost writes. B and C are the client and the request number of the last one.
 //   - One Primary: Node became the primary while Peer was a primary.
 //   - Newest Wins: Node, a primary, follows Peer, which it had replaced.
 //   - At Most Once: Node carried out request B of Peer at index A, and had done so before.
@@ -41,11 +40,11 @@ type Copies struct {
 	nodes          []copyNode
 	requests       vector[requestState] // in the order in which they first appeared
 	requestCount   uint32
-	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers that are far
-	// apart, and each of them then costs a leaf. These leaves are small.
+	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers
+	// that are far apart. Each of them then needs its own leaf of the vector, so these cells are kept small.
 	requestIndex  [consensus.ClientsMax]vector[uint32]
 	atRisk        []request // acknowledged, not lost, and perhaps not in all logs
-	atRiskChecked int       // so many of atRisk were found with a primary, and nothing has changed for them
+	atRiskChecked int       // the length of the prefix of atRisk that a primary is known to have
 	shared        bool      // a clone also uses atRisk
 	entryNotes    uint32    // Entry notes so far
 	writesVisited int       // writes that reportLost has looked at so far; tests bound it
@@ -88,67 +87,112 @@ func NewCopies(p *consensus.Protocol, nodes int) *Copies {
 // Observe handles the next event of the run and calls out for each violation that it causes.
 func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	if e.Kind == trace.Answer && e.Node.IsClient() {
-		if state := c.stateOf(request{e.B, e.Node}); state != nil && state.loggedBy.Len() > 0 && !state.acknowledged {
-			state.acknowledged = true
-			c.markAtRisk(request{e.B, e.Node}, state)
-			c.reportLost(e, out)
-		}
+		c.handleAnswer(e, out)
 		return
 	}
-	if e.Node == 0 || int(e.Node) > len(c.nodes) {
+	if e.Node == consensus.None || int(e.Node) > len(c.nodes) {
 		return
 	}
 	n := &c.nodes[e.Node-1]
 	switch e.Kind {
 	case trace.Entry:
 		c.entryNotes++
-		if e.A == 0 || e.A > indexLimit(c.entryNotes) {
-			return
-		}
-		r := request{e.B, e.Peer}
-		*n.log.writable(c.owner, e.A) = r
-		n.lastIndex = max(n.lastIndex, e.A)
-		if state := c.stateOf(r); state != nil {
-			if state.loggedBy.Add(e.Node); state.isTracked && state.loggedBy.Len() == len(c.nodes) {
-				c.atRiskChecked = 0
-			}
-		}
+		c.setEntry(n, e)
 	case trace.Truncate:
-		c.atRiskChecked = 0
-		for ; e.A > 0 && n.lastIndex >= e.A; n.lastIndex-- {
-			r := n.log.get(n.lastIndex)
-			if state := c.stateOf(r); state != nil {
-				state.loggedBy.Remove(e.Node)
-				state.appliedBy.Remove(e.Node)
-				c.markAtRisk(r, state)
-			}
-		}
+		c.truncate(n, e)
 	case trace.Apply:
-		if state := c.stateOf(request{e.B, e.Peer}); state != nil && e.Sub == 0 {
-			if state.appliedBy.Has(e.Node) {
-				c.reportViolation(atMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
-			}
-			state.appliedBy.Add(e.Node)
-		}
+		c.handleApply(e, out)
 	case trace.Leader:
-		if e.Peer == consensus.None || e.Peer == e.Node || int(e.Peer) > len(c.nodes) {
-			return
-		}
-		if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeovers == c.nodes[e.Peer-1].takeovers {
-			c.reportViolation(newestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
-		}
-		n.lastPrimary, n.primaryTakeovers = e.Peer, c.nodes[e.Peer-1].takeovers
+		c.followPrimary(n, e, out)
 	case trace.Role:
 		c.setRole(n, e, out)
 	case trace.Crash, trace.Boot:
-		n.isPrimary, c.atRiskChecked = false, 0
-		for i := uint32(1); i <= n.lastIndex && e.Kind == trace.Boot; i++ { // After a start, the node carries out its log again.
-			if state := c.stateOf(n.log.get(i)); state != nil {
-				state.appliedBy.Remove(e.Node)
-			}
+		n.isPrimary = false
+		c.atRiskChecked = 0
+		if e.Kind == trace.Boot {
+			c.forgetApplied(n, e.Node)
 		}
 		c.reportLost(e, out)
 	}
+}
+
+// handleAnswer records that a write is acknowledged, and checks Durability.
+func (c *Copies) handleAnswer(e *trace.Event, out func(trace.Event)) {
+	r := request{e.B, e.Node}
+	state := c.stateOf(r)
+	if state == nil || state.loggedBy.Len() == 0 || state.acknowledged {
+		return
+	}
+	state.acknowledged = true
+	c.markAtRisk(r, state)
+	c.reportLost(e, out)
+}
+
+// setEntry stores a request in a node's log.
+func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
+	if e.A == 0 || e.A > indexLimit(c.entryNotes) {
+		return
+	}
+	r := request{e.B, e.Peer}
+	*n.log.writable(c.owner, e.A) = r
+	n.lastIndex = max(n.lastIndex, e.A)
+	state := c.stateOf(r)
+	if state == nil {
+		return
+	}
+	state.loggedBy.Add(e.Node)
+	if state.isTracked && state.loggedBy.Len() == len(c.nodes) {
+		c.atRiskChecked = 0 // The request is in all logs now, so reportLost can remove it from atRisk.
+	}
+}
+
+// truncate removes the end of a node's log. The removed requests are at risk again.
+func (c *Copies) truncate(n *copyNode, e *trace.Event) {
+	c.atRiskChecked = 0
+	if e.A == 0 {
+		return
+	}
+	for ; n.lastIndex >= e.A; n.lastIndex-- {
+		r := n.log.get(n.lastIndex)
+		if state := c.stateOf(r); state != nil {
+			state.loggedBy.Remove(e.Node)
+			state.appliedBy.Remove(e.Node)
+			c.markAtRisk(r, state)
+		}
+	}
+}
+
+// handleApply records that a node has carried out a request, and checks At Most Once.
+func (c *Copies) handleApply(e *trace.Event, out func(trace.Event)) {
+	state := c.stateOf(request{e.B, e.Peer})
+	if state == nil || e.Sub != 0 { // With trace.ApplyRepeated, the request has no effect.
+		return
+	}
+	if state.appliedBy.Has(e.Node) {
+		c.reportViolation(atMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
+	}
+	state.appliedBy.Add(e.Node)
+}
+
+// forgetApplied is called when a node starts, because the node then carries out its whole log again.
+func (c *Copies) forgetApplied(n *copyNode, id consensus.NodeID) {
+	for i := uint32(1); i <= n.lastIndex; i++ {
+		if state := c.stateOf(n.log.get(i)); state != nil {
+			state.appliedBy.Remove(id)
+		}
+	}
+}
+
+// followPrimary records that a node follows e.Peer, and checks Newest Wins.
+func (c *Copies) followPrimary(n *copyNode, e *trace.Event, out func(trace.Event)) {
+	if e.Peer == consensus.None || e.Peer == e.Node || int(e.Peer) > len(c.nodes) {
+		return
+	}
+	takeovers := c.nodes[e.Peer-1].takeovers
+	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeovers == takeovers {
+		c.reportViolation(newestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
+	}
+	n.lastPrimary, n.primaryTakeovers = e.Peer, takeovers
 }
 
 // setRole handles a new role of a node, and checks One Primary.
@@ -163,11 +207,13 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 			c.reportViolation(onePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}
 	}
-	n.isPrimary, c.atRiskChecked = isPrimary, 0
+	n.isPrimary = isPrimary
+	c.atRiskChecked = 0
 	c.reportLost(e, out)
 }
 
 // stateOf returns the state of a request, which the caller may change, or nil if no such request can exist.
+// It adds an empty state for a new request.
 func (c *Copies) stateOf(r request) *requestState {
 	if !r.client.IsClient() || r.seq == 0 || r.seq > IndexMax {
 		return nil
@@ -192,17 +238,35 @@ func (c *Copies) markAtRisk(r request, state *requestState) {
 // reportLost reports acknowledged writes that no primary has. It looks only at writes that are not
 // in all logs.
 func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
-	var primaries consensus.NodeSet
-	for i := range c.nodes {
-		if c.nodes[i].isPrimary {
-			primaries.Add(consensus.NodeID(i + 1))
-		}
-	}
+	primaries := c.primaries()
 	if primaries.Len() == 0 || len(c.atRisk) == 0 {
 		return
 	}
+	lostCount, lastLost := c.pruneAtRisk(primaries)
+	if lostCount == 0 {
+		return
+	}
+	node := primaries.Members()[0]
+	if primaries.Has(e.Node) {
+		node = e.Node
+	}
+	c.reportViolation(durability, trace.Event{Node: node, A: lostCount, B: uint32(lastLost.client), C: lastLost.seq}, out)
+}
+
+func (c *Copies) primaries() (set consensus.NodeSet) {
+	for i := range c.nodes {
+		if c.nodes[i].isPrimary {
+			set.Add(consensus.NodeID(i + 1))
+		}
+	}
+	return set
+}
+
+// pruneAtRisk removes two kinds of writes from atRisk: those that are in all logs, and those that are lost because no
+// primary has them.
+func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, lastLost request) {
 	c.unshare()
-	lostCount, lastLost, stillAtRisk := uint32(0), request{}, c.atRisk[:c.atRiskChecked]
+	stillAtRisk := c.atRisk[:c.atRiskChecked]
 	for _, r := range c.atRisk[c.atRiskChecked:] {
 		c.writesVisited++
 		state := c.stateOf(r)
@@ -212,17 +276,12 @@ func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 		case state.loggedBy.Intersect(primaries).Len() > 0:
 			stillAtRisk = append(stillAtRisk, r)
 		default:
-			lostCount, lastLost = lostCount+1, r
+			lostCount++
+			lastLost = r
 		}
 	}
 	c.atRisk, c.atRiskChecked = stillAtRisk, len(stillAtRisk)
-	if lostCount > 0 {
-		node := primaries.Members()[0]
-		if primaries.Has(e.Node) {
-			node = e.Node
-		}
-		c.reportViolation(durability, trace.Event{Node: node, A: lostCount, B: uint32(lastLost.client), C: lastLost.seq}, out)
-	}
+	return lostCount, lastLost
 }
 
 // reportViolation reports a violation if the protocol has that invariant.
@@ -245,7 +304,8 @@ func (c *Copies) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
 	for _, x := range []*Copies{c, &clone} {
-		x.owner, x.shared, x.requests.shared = new(owner), true, true
+		x.owner = new(owner)
+		x.shared, x.requests.shared = true, true
 		for i := range x.requestIndex {
 			x.requestIndex[i].shared = true
 		}

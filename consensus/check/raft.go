@@ -30,6 +30,17 @@ func (c *Checker) setRole(n *node, e *trace.Event, out func(trace.Event)) {
 	}
 }
 
+// setTerm handles a new term of a node. If the node is a leader, that counts as an election in the new term.
+func (c *Checker) setTerm(n *node, e *trace.Event, out func(trace.Event)) {
+	if e.Term == n.term {
+		return
+	}
+	n.term = e.Term
+	if n.isLeader {
+		c.checkElection(n, e, out)
+	}
+}
+
 // clearLeader records that a node is not a leader.
 func (c *Checker) clearLeader(n *node, id consensus.NodeID) {
 	n.isLeader = false
@@ -59,7 +70,8 @@ func (n *node) isReconfigured() bool { return n.members.Voters != consensus.Node
 // checkQuorum checks that the nodes that support a leader's decision are a quorum of its configuration.
 func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Event, out func(trace.Event)) {
 	if !n.members.IsQuorum(supporters) {
-		c.reportViolation(quorumInForce, violationKey{node: e.Node, term: n.term}, trace.Event{T: e.T, Node: e.Node, Term: n.term}, out)
+		c.reportViolation(quorumInForce, violationKey{node: e.Node, term: n.term},
+			trace.Event{T: e.T, Node: e.Node, Term: n.term}, out)
 	}
 }
 
@@ -67,7 +79,9 @@ func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Ev
 // starting is unknown, so that node may have it.
 func (c *Checker) holders(i uint32, want entry) (nodes consensus.NodeSet) {
 	for k := range c.nodes {
-		if n := &c.nodes[k]; n.starting || i <= n.baseIndex || i <= n.lastIndex && n.log.get(i) == want {
+		n := &c.nodes[k]
+		mayHaveIt := n.starting || i <= n.baseIndex
+		if mayHaveIt || n.knowsIndex(i) && n.log.get(i) == want {
 			nodes.Add(consensus.NodeID(k + 1))
 		}
 	}
@@ -77,23 +91,28 @@ func (c *Checker) holders(i uint32, want entry) (nodes consensus.NodeSet) {
 // checkCompleteness checks Leader Completeness: a leader has all entries that were committed in
 // earlier terms. It starts at n.committedUpTo, because the entries before it were checked.
 func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.Time, out func(trace.Event)) {
-	upTo := uint32(0)
-	for i := len(c.commitSteps) - 1; i >= 0; i-- {
-		if c.commitSteps[i].term < n.term {
-			upTo = c.commitSteps[i].upTo
-			break
-		}
-	}
+	upTo := c.committedBefore(n.term)
 	for n.committedUpTo < upTo {
 		c.entriesVisited++
 		i := n.committedUpTo + 1
-		if want := c.committed.get(i); i > n.lastIndex || i > n.baseIndex && knownToDiffer(n.log.get(i), want) {
+		want := c.committed.get(i)
+		if i > n.lastIndex || n.knowsIndex(i) && knownToDiffer(n.log.get(i), want) {
 			c.reportViolation(leaderCompleteness, violationKey{node: id, term: n.term},
 				trace.Event{T: now, Node: id, Peer: c.committerOf(i), Term: n.term, A: i, B: uint32(want.term)}, out)
 			return
 		}
 		n.committedUpTo = i
 	}
+}
+
+// committedBefore returns the highest index that was committed in an earlier term, or 0.
+func (c *Checker) committedBefore(term consensus.Term) uint32 {
+	for i := len(c.commitSteps) - 1; i >= 0; i-- {
+		if c.commitSteps[i].term < term {
+			return c.commitSteps[i].upTo
+		}
+	}
+	return 0
 }
 
 // committerOf returns a node that has committed index i, or None.
@@ -125,7 +144,8 @@ func (c *Checker) handleCommit(n *node, e *trace.Event, out func(trace.Event)) {
 	}
 	c.committedUpTo = max(c.committedUpTo, upTo)
 
-	if !c.addCommitStep(commitStep{upTo, n.term, e.Node}) || c.leaders.Len() == 0 {
+	isNew := c.addCommitStep(commitStep{upTo, n.term, e.Node})
+	if !isNew || c.leaders.Len() == 0 {
 		return
 	}
 	for i := range c.nodes {
@@ -195,8 +215,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 	replaced := false
 	switch {
 	case i > n.lastIndex+1: // the entries before it are unknown
-		c.removeEntriesFrom(n, n.baseIndex+1)
-		n.baseIndex, n.lastIndex, n.committedUpTo = i-1, i-1, i-1
+		c.resetLogAfter(n, i-1)
 	case i <= n.baseIndex:
 		return
 	case i <= n.lastIndex:
@@ -243,7 +262,8 @@ func (c *Checker) beginRestore(n *node, id consensus.NodeID) {
 		c.removeEntriesFrom(n, 1)
 		return
 	}
-	c.restoringNode, n.restoredUpTo = id, 0
+	c.restoringNode = id
+	n.restoredUpTo = 0
 }
 
 // isRestoreNote reports whether the event still belongs to the notes of a node's state after a
@@ -277,6 +297,12 @@ func (c *Checker) removeEntriesFrom(n *node, i uint32) {
 	}
 	n.committedUpTo = min(n.committedUpTo, n.lastIndex)
 	n.restoredUpTo = min(n.restoredUpTo, n.lastIndex)
+}
+
+// resetLogAfter empties a node's log, and lets it continue after an index. The entries up to that index are unknown.
+func (c *Checker) resetLogAfter(n *node, baseIndex uint32) {
+	c.removeEntriesFrom(n, n.baseIndex+1)
+	n.baseIndex, n.lastIndex, n.committedUpTo = baseIndex, baseIndex, baseIndex
 }
 
 // termBefore returns the term of the entry before index i, or 0 if it is unknown.

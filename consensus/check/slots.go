@@ -98,20 +98,24 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 	}
 	switch e.Kind {
 	case trace.Invoke:
-		if sendsCommands(e.Node) {
-			c := e.Node - consensus.ClientFirst
-			s.lastRequest[c] = max(s.lastRequest[c], e.B)
+		s.recordRequest(e.Node, e.B)
+	case trace.Entry, trace.Chosen, trace.Commit, trace.Apply, trace.Term, trace.Boot, trace.Rule:
+		if i := int(e.Node) - 1; i >= 0 && i < len(s.nodes) {
+			s.observeNode(&s.nodes[i], e, out)
 		}
-		return
-	case trace.Entry, trace.Chosen, trace.Commit, trace.Apply, trace.Term, trace.Boot, trace.Rule: // handled below
-	default:
-		return
 	}
-	i := int(e.Node) - 1
-	if i < 0 || i >= len(s.nodes) {
-		return
+}
+
+// recordRequest records that a client has sent the request with this number.
+func (s *Slots) recordRequest(client consensus.NodeID, seq uint32) {
+	if sendsCommands(client) {
+		c := client - consensus.ClientFirst
+		s.lastRequest[c] = max(s.lastRequest[c], seq)
 	}
-	n := &s.nodes[i]
+}
+
+// observeNode handles an event of a node.
+func (s *Slots) observeNode(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Boot:
 		*n = slotNode{slotPromises: n.slotPromises, globalPromise: n.globalPromise, startCount: n.startCount + 1, restoring: true}
@@ -121,23 +125,28 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 		}
 	case trace.Commit:
 		s.handleCommit(n, e, out)
-	default:
-		if e.Kind == trace.Entry {
-			s.entryNotes++
-		}
-		if e.A > indexLimit(s.entryNotes) {
-			return
-		}
-		switch e.Kind {
-		case trace.Term:
-			s.handlePromise(n, e, out)
-		case trace.Entry:
-			s.setEntry(n, e, out)
-		case trace.Chosen:
-			s.checkLearned(n, e.Node, e.A, out)
-		case trace.Apply:
-			s.handleExecution(n, e, out)
-		}
+	case trace.Entry:
+		s.entryNotes++
+		s.observeSlot(n, e, out)
+	case trace.Term, trace.Chosen, trace.Apply:
+		s.observeSlot(n, e, out)
+	}
+}
+
+// observeSlot handles a note about slot e.A, unless that slot is too far ahead.
+func (s *Slots) observeSlot(n *slotNode, e *trace.Event, out func(trace.Event)) {
+	if e.A > indexLimit(s.entryNotes) {
+		return
+	}
+	switch e.Kind {
+	case trace.Term:
+		s.handlePromise(n, e, out)
+	case trace.Entry:
+		s.setEntry(n, e, out)
+	case trace.Chosen:
+		s.checkLearned(n, e.Node, e.A, out)
+	case trace.Apply:
+		s.handleExecution(n, e, out)
 	}
 }
 
@@ -173,12 +182,12 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
 	*n.log.writable(s.owner, e.A) = v
-	if promised := max(n.globalPromise, n.slotPromises.get(e.A)); e.Sub == 0 && e.Term < promised {
+	isAcceptance := e.Sub == 0
+	if promised := max(n.globalPromise, n.slotPromises.get(e.A)); isAcceptance && e.Term < promised {
 		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
 	}
-	if n.restoring && n.startCount == 1 && sendsCommands(v.client) { // The value was on a disk when the run began.
-		c := v.client - consensus.ClientFirst
-		s.lastRequest[c] = max(s.lastRequest[c], v.seq)
+	if n.restoring && n.startCount == 1 { // The value was on a disk when the run began.
+		s.recordRequest(v.client, v.seq)
 	}
 	s.checkOneValue(v, e, out)
 }
@@ -211,15 +220,15 @@ func (s *Slots) rememberBallot(e *trace.Event) {
 // checkLearned checks the value that a node has learned for a slot.
 func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot uint32, out func(trace.Event)) {
 	v := n.log.get(slot)
-	if !s.isValid(v) {
+	if ok := s.validate(v); !ok {
 		s.reportViolation(validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
 	}
 	s.checkAgreement(v, id, slot, out)
 }
 
-// isValid reports whether a value is a no-op or a command that a client has sent. A client's request number must have
+// validate reports whether a value is a no-op or a command that a client has sent. A client's request number must have
 // the same command in all slots.
-func (s *Slots) isValid(v entry) bool {
+func (s *Slots) validate(v entry) bool {
 	if v.client == consensus.None {
 		return v.term != 0 && v.seq == 0 && v.hash == emptyCommandHash
 	}
@@ -230,12 +239,18 @@ func (s *Slots) isValid(v entry) bool {
 	if v.seq > indexLimit(s.entryNotes) { // Storing hashes for such high numbers would take too much memory.
 		return true
 	}
-	hash := s.commandHashes[c].get(v.seq)
-	if hash == 0 {
-		*s.commandHashes[c].writable(s.owner, v.seq) = v.hash + 1
-		return true
+	return s.claimRequest(v)
+}
+
+// claimRequest stores the hash of the first command that is seen for a request. It reports whether v has that command.
+func (s *Slots) claimRequest(v entry) bool {
+	hashes := &s.commandHashes[v.client-consensus.ClientFirst]
+	hashPlusOne := v.hash + 1 // 0 means unknown
+	if stored := hashes.get(v.seq); stored != 0 {
+		return stored == hashPlusOne
 	}
-	return hash == v.hash+1
+	*hashes.writable(s.owner, v.seq) = hashPlusOne
+	return true
 }
 
 // sendsCommands reports whether commands can come from id.
@@ -265,7 +280,9 @@ func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Even
 		}
 		return
 	}
-	for n.executedUpTo++; n.executedEarly.get(n.executedUpTo + 1); n.executedUpTo++ {
+	n.executedUpTo++
+	for n.executedEarly.get(n.executedUpTo + 1) {
+		n.executedUpTo++
 		s.slotsVisited++
 	}
 }
@@ -276,7 +293,8 @@ func (s *Slots) Clone() trace.Watcher {
 	clone := *s
 	clone.nodes = slices.Clone(s.nodes)
 	for _, x := range []*Slots{s, &clone} {
-		x.owner, x.shared = new(owner), true
+		x.owner = new(owner)
+		x.shared = true
 		x.chosen.shared, x.firstBallots.shared = true, true
 		for i := range x.commandHashes {
 			x.commandHashes[i].shared = true

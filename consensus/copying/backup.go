@@ -28,7 +28,7 @@ func (n *Node) handleCopy(m *consensus.Message, body *messageBody, out *consensu
 }
 
 // acceptEntries makes the log equal to the primary's. It removes the node's entries from the first difference on, and
-// appends those of the message.
+// appends those of the message. A backup applies entries at once.
 func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *consensus.Effects) {
 	firstAppended := consensus.Index(0)
 	for offset := range body.entries {
@@ -36,10 +36,8 @@ func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *c
 		if index <= n.matchIndex {
 			continue
 		}
-		if index <= n.lastIndex() {
-			if existing := &n.log[index-1]; existing.Term != e.Term || existing.Client != e.Client || existing.Seq != e.Seq {
-				n.discardFrom(primary, index, out)
-			}
+		if index <= n.lastIndex() && !isSameEntry(&n.log[index-1], e) {
+			n.discardFrom(primary, index, out)
 		}
 		if index > n.lastIndex() {
 			n.addEntry(out, *e)
@@ -59,6 +57,10 @@ func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *c
 		n.fireRule(out, ruleCopy, copyMany, primary, uint32(firstAppended), uint32(n.matchIndex))
 	}
 	n.applyUpTo(n.lastIndex(), out)
+}
+
+func isSameEntry(a, b *consensus.Entry) bool {
+	return a.Term == b.Term && a.Client == b.Client && a.Seq == b.Seq
 }
 
 // discardFrom removes the entries from index i on, because the primary does not have them.

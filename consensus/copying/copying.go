@@ -107,7 +107,8 @@ func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputRequest:
 		n.handleRequest(&in.Request, out)
 	case consensus.InputConfigure:
-		n.opt, n.rulesOff = readOptions(in.Settings.Options, n.nodes.Len()), in.Settings.Off
+		n.opt = readOptions(in.Settings.Options, n.nodes.Len())
+		n.rulesOff = in.Settings.Off
 		n.applyCopiedEntries(out) // fewer copies may be enough now
 	}
 	const noDelay = 0

@@ -61,17 +61,9 @@ func (n *Node) replayRecord(kind byte, payload []byte) (problem string) {
 // start starts the node as a backup with what its disk holds.
 func (n *Node) start(disk []byte, out *consensus.Effects) {
 	validBytes, _ := diskMark.Read("disk", disk, n.replayRecord)
-	out.Note(consensus.Note{Kind: consensus.NoteRole})
-	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.takeover})
-	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(n.lastIndex()) + 1})
-	for i := range n.log {
-		out.Note(n.log[i].Note(consensus.NoteEntry, consensus.Index(i+1)))
-	}
+	n.noteRestoredState(out)
 	if validBytes < len(disk) { // nothing can be appended after a broken record
-		out.Replace = true
-		rewritten, _ := encodeDisk(consensus.Disk{Term: n.takeover, Log: n.log}) // replayRecord has checked the entries
-		out.Write = append(out.Write, rewritten...)
-		n.saveWatermark(out)
+		n.rewriteDisk(out)
 	}
 	outcome := restartEmpty
 	if len(disk) > 0 {
@@ -85,4 +77,21 @@ func (n *Node) start(disk []byte, out *consensus.Effects) {
 	if len(disk) == 0 {
 		n.lastContact -= n.opt.takeoverTimeout // a new node may agree at once
 	}
+}
+
+func (n *Node) noteRestoredState(out *consensus.Effects) {
+	out.Note(consensus.Note{Kind: consensus.NoteRole})
+	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.takeover})
+	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(n.lastIndex()) + 1})
+	for i := range n.log {
+		out.Note(n.log[i].Note(consensus.NoteEntry, consensus.Index(i+1)))
+	}
+}
+
+// rewriteDisk replaces the contents of the disk with the node's current state.
+func (n *Node) rewriteDisk(out *consensus.Effects) {
+	out.Replace = true
+	rewritten, _ := encodeDisk(consensus.Disk{Term: n.takeover, Log: n.log}) // replayRecord has checked the entries
+	out.Write = append(out.Write, rewritten...)
+	n.saveWatermark(out)
 }

@@ -62,7 +62,8 @@ func decodeBody(b []byte) (body messageBody, ok bool) {
 	c := wire.Coder{In: b, Reading: true}
 	body.code(&c)
 	c.End()
-	return body, c.Problem == "" && body.primaryLastIndex <= LogMax && body.index <= LogMax+1-consensus.Index(len(body.entries))
+	fitsInLog := body.primaryLastIndex <= LogMax && body.index <= LogMax+1-consensus.Index(len(body.entries))
+	return body, c.Problem == "" && fitsInLog
 }
 
 // isWellFormed reports whether an entry is a command of a client or of the clock.

@@ -19,7 +19,8 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 	case n.isRead(request.Command):
 		n.fireRule(out, ruleRead, onlyOutcome, request.Client, request.Seq)
 		out.Answer(reply, n.machine.Apply(request.Command))
-	case !n.rulesOff.Has(ruleAtMostOnce) && n.answerRepeated(request, out): // nothing is left to do
+	case !n.rulesOff.Has(ruleAtMostOnce) && n.findRequest(request) > 0:
+		n.answerRepeated(request, out)
 	case len(n.pendingRequests) >= pendingRequestsMax || n.lastIndex() >= LogMax:
 		n.fireRule(out, ruleBusy, onlyOutcome, request.Client, request.Seq)
 		reply.Status = consensus.StatusBusy
@@ -49,24 +50,28 @@ func (n *Node) isRead(command []byte) bool {
 	return c != nil && c.ReadOnly
 }
 
-// answerRepeated handles a request that is in the log already. It returns false for any other request. The answer
-// still waits for enough copies, because an earlier primary may have written the entry without them.
-func (n *Node) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
+// findRequest returns the index of a request in the log, or 0 if it is not there.
+func (n *Node) findRequest(request *consensus.Request) consensus.Index {
 	i := n.lastIndex()
 	for i > 0 && (n.log[i-1].Client != request.Client || n.log[i-1].Seq > request.Seq) {
 		i--
 	}
 	if i == 0 || n.log[i-1].Seq < request.Seq {
-		return false
+		return 0
 	}
-	if i > n.lastApplied || n.countCopies(i) < n.opt.copiesNeeded {
+	return i
+}
+
+// answerRepeated handles a request that is in the log already. The answer still waits for enough copies, because an
+// earlier primary may have written the entry without them.
+func (n *Node) answerRepeated(request *consensus.Request, out *consensus.Effects) {
+	if i := n.findRequest(request); i > n.lastApplied || n.countCopies(i) < n.opt.copiesNeeded {
 		n.fireRule(out, ruleAtMostOnce, onceWaits, request.Client, request.Seq)
-		return true
+		return
 	}
 	n.fireRule(out, ruleAtMostOnce, onceRepeated, request.Client, request.Seq)
 	result, _ := n.sessions.Apply(n.machine, *request)
 	out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
-	return true
 }
 
 // sendEntries sends a backup the entries from index i on, as many as fit. A message without entries is a heartbeat.

@@ -4,7 +4,10 @@ import "parley/consensus"
 
 // Algorithm returns the algorithm of this package, for the registry.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: invertReply, ApplyLie: falsifyMessage, EncodeDisk: encodeDisk}
+	return consensus.Algorithm{
+		Protocol: &protocol, New: New, Describe: Describe,
+		InvertReply: invertReply, ApplyLie: falsifyMessage, EncodeDisk: encodeDisk,
+	}
 }
 
 var protocol = consensus.Protocol{
@@ -86,7 +89,7 @@ func readOptions(values []int64, nodeCount int) options {
 }
 
 // invariantTable lists the properties that users expect of such a system. The design guarantees only the last one.
-// A violation of the others is not a bug, and their Broken text explains what would prevent it.
+// A violation of the others is not a bug, and their Violation text explains what would prevent it.
 var invariantTable = []consensus.Invariant{
 	{
 		ID: durability, Name: "Durability", Source: "what a client expects of “done”",

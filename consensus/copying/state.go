@@ -54,16 +54,21 @@ func (n *Node) addEntry(out *consensus.Effects, e consensus.Entry) {
 	out.Note(e.Note(consensus.NoteEntry, n.lastIndex()))
 }
 
-// truncateLogFrom removes the entries from index i on. The machine cannot undo commands, so it
-// starts again and applies the remaining entries.
+// truncateLogFrom removes the entries from index i on, and their effect on the machine.
 func (n *Node) truncateLogFrom(out *consensus.Effects, i consensus.Index) {
-	n.log, n.watermark = n.log[:i-1:i-1], min(n.watermark, i-1)
+	n.log = slices.Clip(n.log[:i-1])
+	n.watermark = min(n.watermark, i-1)
 	out.Write = diskMark.AppendPair(out.Write, recordRemove, uint32(i), 0)
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(i)})
-	if n.lastApplied < i {
-		return
+	if n.lastApplied >= i {
+		n.rebuildMachine(out)
 	}
-	n.machine, n.sessions, n.lastApplied = n.emptyMachine.Clone(), consensus.Sessions{}, 0
+}
+
+// rebuildMachine applies the whole log to an empty machine, because a machine cannot undo commands.
+func (n *Node) rebuildMachine(out *consensus.Effects) {
+	n.machine, n.sessions = n.emptyMachine.Clone(), consensus.Sessions{}
+	n.lastApplied = 0
 	for n.lastApplied < n.lastIndex() {
 		n.applyNextEntry()
 	}

@@ -36,21 +36,29 @@ func (n *Node) hasTimedOut() bool { return n.now-n.lastContact >= n.opt.takeover
 
 // handleTakeoverTimeout takes over at once if the node needs no votes. Otherwise it asks the other nodes.
 func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
-	if n.opt.votesNeeded <= 1 {
-		n.setTakeover(out, n.newTakeoverName())
-		outcome := takeoverReplaces
-		if n.leader == consensus.None {
-			outcome = takeoverFirst
-		}
-		n.fireRule(out, ruleTakeover, outcome, n.leader)
-		n.becomePrimary(out)
-		return
-	}
-	if !n.hasTimedOut() { // the timer was made to expire early
+	switch {
+	case n.opt.votesNeeded <= 1:
+		n.takeOverAtOnce(out)
+	case n.hasTimedOut():
+		n.becomeCandidate(out)
+	default: // the timer was made to expire early
 		n.fireRule(out, ruleAsk, askTooEarly, consensus.None)
 		n.resetTakeoverTimer(out)
-		return
 	}
+}
+
+func (n *Node) takeOverAtOnce(out *consensus.Effects) {
+	n.setTakeover(out, n.newTakeoverName())
+	outcome := takeoverReplaces
+	if n.leader == consensus.None {
+		outcome = takeoverFirst
+	}
+	n.fireRule(out, ruleTakeover, outcome, n.leader)
+	n.becomePrimary(out)
+}
+
+// becomeCandidate asks all other nodes whether this one may take over.
+func (n *Node) becomeCandidate(out *consensus.Effects) {
 	n.resetTakeoverTimer(out)
 	n.setTakeover(out, n.newTakeoverName())
 	n.setRole(out, Candidate)
@@ -58,7 +66,8 @@ func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
 	n.setVotes(out, consensus.SetOf(n.id))
 	n.fireRule(out, ruleAsk, askSent, consensus.None, uint32(n.opt.votesNeeded))
 	for _, peer := range n.peers {
-		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, (&messageBody{sentAt: n.now}).appendTo(out.Buffer()))
+		body := messageBody{sentAt: n.now}
+		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, body.appendTo(out.Buffer()))
 	}
 }
 
@@ -77,7 +86,8 @@ func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus
 		n.resetTakeoverTimer(out)
 	}
 	n.fireRule(out, ruleAsk, outcome, m.From)
-	out.Send(consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}, body.appendTo(out.Buffer()))
+	reply := consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}
+	out.Send(reply, body.appendTo(out.Buffer()))
 }
 
 // handleAskReply handles a node's answer to the question whether this node may take over.
@@ -102,9 +112,10 @@ func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *cons
 // hasQuorum reports whether enough nodes still follow this one. A node counts if it has answered a recent message,
 // because then it cannot agree to another takeover before the next heartbeat.
 func (n *Node) hasQuorum() bool {
+	recentSpan := n.opt.takeoverTimeout - n.opt.heartbeatInterval
 	followers := 1
 	for _, peer := range n.peers {
-		if contact := n.progress[peer].lastContact; contact > 0 && n.now-contact < n.opt.takeoverTimeout-n.opt.heartbeatInterval {
+		if contact := n.progress[peer].lastContact; contact > 0 && n.now-contact < recentSpan {
 			followers++
 		}
 	}
@@ -131,7 +142,8 @@ func (n *Node) stepDown(leader consensus.NodeID, out *consensus.Effects) {
 	if n.role == Primary {
 		for _, pending := range n.pendingRequests {
 			n.fireRule(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
-			out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader, Leader: leader}, nil)
+			reply := consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader, Leader: leader}
+			out.Answer(reply, nil)
 		}
 		n.pendingRequests = n.pendingRequests[:0]
 		out.CancelTimer(HeartbeatTimer)

@@ -8,7 +8,7 @@
 // invariant, or shows that there is none. A way becomes a script, which a World plays like any other run.
 //
 //	explore.go      the breadth-first search
-//	needs.go        the options and operations that rules need
+//	operations.go   the options and operations that rules need
 //	node.go         the steps of a node without time
 //	model.go        a cluster without time, as tables
 //	fingerprint.go  decides which states of an engine are equal
@@ -105,7 +105,8 @@ const (
 // New returns an Explorer for a setup. It returns an error if the setup is invalid or has too many states.
 func New(setup scenario.Setup, bounds Bounds) (*Explorer, error) {
 	if setup.Nodes > NodesMax {
-		return nil, phrase.Errorf("there are too many orders of events with {1} nodes: explore at most {2}", setup.Nodes, NodesMax)
+		return nil, phrase.Errorf("there are too many orders of events with {1} nodes: explore at most {2}",
+			setup.Nodes, NodesMax)
 	}
 	m, err := newModel(setup, bounds.Crashes > 0)
 	if err != nil {
@@ -121,16 +122,21 @@ func New(setup scenario.Setup, bounds Bounds) (*Explorer, error) {
 		bounds.Operations = max(bounds.Operations, neededOperationsMin)
 	}
 	x := &Explorer{model: m, bounds: bounds, hashTable: make([]uint32, hashTableSizeMin)}
-	var first state
-	for i := range setup.Nodes {
-		stepIndex := m.startStep(consensus.NodeID(i+1), setup.Disks[consensus.NodeID(i+1)])
-		first.nodeStates[i] = m.steps[stepIndex].nextNodeState
-		first.sentSetIndex = m.nextMessageSet(first.sentSetIndex, stepIndex)
-		first.watcherIndex = m.nextWatcher(first.watcherIndex, stepIndex)
-	}
-	x.addState(first, origin{})
+	x.addState(initialState(m, &setup), origin{})
 	x.nextDepthStart = 1
 	return x, nil
+}
+
+// initialState returns the state after all nodes have started.
+func initialState(m *model, setup *scenario.Setup) (s state) {
+	for i := range setup.Nodes {
+		id := consensus.NodeID(i + 1)
+		stepIndex := m.startStep(id, setup.Disks[id])
+		s.nodeStates[i] = m.steps[stepIndex].nextNodeState
+		s.sentSetIndex = m.nextMessageSet(s.sentSetIndex, stepIndex)
+		s.watcherIndex = m.nextWatcher(s.watcherIndex, stepIndex)
+	}
+	return s
 }
 
 // addState adds a state, unless it is known or there are too many.
@@ -139,10 +145,7 @@ func (x *Explorer) addState(s state, from origin) {
 		return
 	}
 	if 2*len(x.states) >= len(x.hashTable) {
-		x.hashTable = make([]uint32, 2*len(x.hashTable))
-		for i := range x.states {
-			x.hashTable[x.tableIndex(&x.states[i])] = uint32(i + 1)
-		}
+		x.growHashTable()
 	}
 	slot := x.tableIndex(&s)
 	if x.hashTable[slot] != 0 {
@@ -153,7 +156,15 @@ func (x *Explorer) addState(s state, from origin) {
 	x.StateCount++
 	x.hashTable[slot] = uint32(x.StateCount)
 	if s.watcherIndex&brokenBit != 0 && x.firstBrokenState == 0 {
-		x.firstBrokenState, x.Done = uint32(x.StateCount-1), true
+		x.firstBrokenState = uint32(x.StateCount - 1)
+		x.Done = true
+	}
+}
+
+func (x *Explorer) growHashTable() {
+	x.hashTable = make([]uint32, 2*len(x.hashTable))
+	for i := range x.states {
+		x.hashTable[x.tableIndex(&x.states[i])] = uint32(i + 1)
 	}
 }
 
@@ -237,12 +248,15 @@ func (x *Explorer) expand(stateIndex uint32) {
 // at the node and sends nothing new is skipped.
 func (x *Explorer) tryMove(stateIndex uint32, bound, cost uint8, move compactMove) {
 	m, s := x.model, x.states[stateIndex]
-	nodeAfter, sent := m.steps[move.stepIndex].nextNodeState, m.nextMessageSet(s.sentSetIndex, move.stepIndex)
+	nodeAfter := m.steps[move.stepIndex].nextNodeState
+	sent := m.nextMessageSet(s.sentSetIndex, move.stepIndex)
 	if nodeAfter == s.nodeStates[move.node-1] && sent == s.sentSetIndex {
 		return
 	}
 	x.MoveCount++
-	s.nodeStates[move.node-1], s.sentSetIndex, s.watcherIndex = nodeAfter, sent, m.nextWatcher(s.watcherIndex, move.stepIndex)
+	s.nodeStates[move.node-1] = nodeAfter
+	s.sentSetIndex = sent
+	s.watcherIndex = m.nextWatcher(s.watcherIndex, move.stepIndex)
 	s.spentByBound[bound] += cost
 	x.addState(s, origin{stateIndex, move})
 }
@@ -286,12 +300,7 @@ func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 		full.Kind, full.Node = compact.kind, compact.node
 		switch compact.kind {
 		case Deliver:
-			full.MessageIndex = -1 // Of equal messages, deliver the one that has arrived least often.
-			for k, msg := range sent {
-				if msg == compact.argument && (full.MessageIndex < 0 || deliveries[k] < deliveries[full.MessageIndex]) {
-					full.MessageIndex = k
-				}
-			}
+			full.MessageIndex = leastDelivered(compact.argument, sent, deliveries)
 			deliveries[full.MessageIndex]++
 		case Timeout:
 			full.Timer = consensus.TimerID(compact.argument)
@@ -306,4 +315,15 @@ func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 		}
 	}
 	return scriptOf(m.config, moves, m.hasLooseWrites)
+}
+
+// leastDelivered returns the position in sent of the copy of a message that has arrived least often.
+func leastDelivered(msg uint32, sent []uint32, deliveries []int) int {
+	best := -1
+	for i := range sent {
+		if sent[i] == msg && (best < 0 || deliveries[i] < deliveries[best]) {
+			best = i
+		}
+	}
+	return best
 }

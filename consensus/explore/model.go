@@ -202,19 +202,25 @@ func (m *model) nextMessageSet(set, stepIndex uint32) uint32 {
 	union = slices.Compact(union)
 	next := set
 	if len(union) > len(m.messageSets[set]) {
-		h := uint64(0)
-		for _, msg := range union {
-			h += m.messages[msg].hash
-		}
-		var ok bool
-		if next, ok = m.setByHash[h]; !ok {
-			next = uint32(len(m.messageSets))
-			m.messageSets = append(m.messageSets, union)
-			m.setByHash[h] = next
-		}
+		next = m.internMessageSet(union)
 	}
 	m.setAfterStep[key] = next
 	return next
+}
+
+// internMessageSet returns the index of a set of messages. It adds the set if it is new.
+func (m *model) internMessageSet(set []uint32) uint32 {
+	h := uint64(0)
+	for _, msg := range set {
+		h += m.messages[msg].hash
+	}
+	index, ok := m.setByHash[h]
+	if !ok {
+		index = uint32(len(m.messageSets))
+		m.messageSets = append(m.messageSets, set)
+		m.setByHash[h] = index
+	}
+	return index
 }
 
 // nextWatcher returns the index of the watcher after a step. If the step breaks an invariant, it returns brokenBit with
@@ -227,19 +233,27 @@ func (m *model) nextWatcher(watcherIndex, stepIndex uint32) uint32 {
 	w := m.watchers[watcherIndex].Clone()
 	next := uint32(0)
 	for i := range m.steps[stepIndex].events {
-		w.Observe(&m.steps[stepIndex].events[i], func(violation trace.Event) { next = max(next, brokenBit|uint32(violation.Sub)) })
+		w.Observe(&m.steps[stepIndex].events[i], func(violation trace.Event) {
+			next = max(next, brokenBit|uint32(violation.Sub))
+		})
 	}
-	if next == 0 {
-		h := w.(hasher).Sum()
-		var ok bool
-		if next, ok = m.watcherByHash[h]; !ok {
-			next = uint32(len(m.watchers))
-			m.watchers = append(m.watchers, w)
-			m.watcherByHash[h] = next
-		}
+	if next&brokenBit == 0 {
+		next = m.internWatcher(w)
 	}
 	m.watcherAfterStep[key] = next
 	return next
+}
+
+// internWatcher returns the index of a watcher. It adds the watcher if it is new.
+func (m *model) internWatcher(w trace.Watcher) uint32 {
+	h := w.(hasher).Sum()
+	index, ok := m.watcherByHash[h]
+	if !ok {
+		index = uint32(len(m.watchers))
+		m.watchers = append(m.watchers, w)
+		m.watcherByHash[h] = index
+	}
+	return index
 }
 
 func messageHash(m *consensus.Message) uint64 {

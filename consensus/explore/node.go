@@ -31,7 +31,8 @@ func newNodeRunner(setup scenario.Setup) (r nodeRunner, err error) {
 		return r, err
 	}
 	p := r.config.Algorithm.Protocol
-	r.config.Setup, r.operationKinds = WithNeededOptions(setup, p), OperationKinds(&setup, p)
+	r.config.Setup = WithNeededOptions(setup, p)
+	r.operationKinds = OperationKinds(&setup, p)
 	r.settings, err = r.config.Settings()
 	return r, err
 }
@@ -46,7 +47,9 @@ func (r *nodeRunner) newEngine(id consensus.NodeID) consensus.Engine {
 
 // applyMove makes a move at a node, and passes each event to observe. Only a Deliver uses message. effects must be
 // empty; afterwards it holds the messages that the caller must send.
-func (r *nodeRunner) applyMove(n *node, move Move, message consensus.Message, effects *consensus.Effects, observe func(trace.Event)) {
+func (r *nodeRunner) applyMove(
+	n *node, move Move, message consensus.Message, effects *consensus.Effects, observe func(trace.Event),
+) {
 	var in consensus.Input
 	switch move.Kind {
 	case Crash:
@@ -69,21 +72,31 @@ func (r *nodeRunner) applyMove(n *node, move Move, message consensus.Message, ef
 	case Deliver:
 		in = consensus.Input{Kind: consensus.InputMessage, Message: message}
 	}
-	n.engine.Step(&in, effects)
+	r.stepEngine(n, &in, effects)
+	n.updateTimers(effects)
+	for i := range effects.Notes {
+		observe(eventOf(n.id, &effects.Notes[i]))
+	}
+}
+
+// stepEngine gives an input to the engine, and applies its writes. A write takes no time, so it is confirmed at once.
+func (r *nodeRunner) stepEngine(n *node, in *consensus.Input, effects *consensus.Effects) {
+	n.engine.Step(in, effects)
 	r.applyWrite(n, effects)
-	for effects.Confirm { // The write takes no time, so the engine gets its confirmation at once.
-		effects.Write, effects.Replace, effects.AsyncWrite, effects.Confirm = effects.Write[:0], false, false, false
+	for effects.Confirm {
+		effects.Write = effects.Write[:0]
+		effects.Replace, effects.AsyncWrite, effects.Confirm = false, false, false
 		n.engine.Step(&consensus.Input{Kind: consensus.InputDurable}, effects)
 		r.applyWrite(n, effects)
 	}
+}
+
+func (n *node) updateTimers(effects *consensus.Effects) {
 	for _, t := range effects.Timers {
 		n.runningTimers &^= 1 << t.Timer
 		if t.After >= 0 {
 			n.runningTimers |= 1 << t.Timer
 		}
-	}
-	for i := range effects.Notes {
-		observe(eventOf(n.id, &effects.Notes[i]))
 	}
 }
 

@@ -24,8 +24,9 @@ const (
 func TimelessSetup(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 	s.Dials = scenario.Defaults().Dials
 	d := &s.Dials
-	d[scenario.Latency], d[scenario.Jitter], d[scenario.DiskTime] = int64(messageTime), 0, 0
-	d[scenario.Pace], d[scenario.Patience] = 0, int64(scenario.PatienceMax)
+	d[scenario.Latency] = int64(messageTime)
+	d[scenario.Patience] = int64(scenario.PatienceMax)
+	d[scenario.Jitter], d[scenario.DiskTime], d[scenario.Pace] = 0, 0, 0
 	s.Options = slices.DeleteFunc(slices.Clone(s.Options), func(o scenario.Option) bool { return isTimeSpan(p, o.Name) })
 	for i := range p.Options {
 		if o := &p.Options[i]; isTimeSpan(p, o.Name) {
@@ -77,43 +78,45 @@ func scriptOf(config sim.Config, moves []Move, hasLooseWrites bool) (scenario.Sc
 		script.Setup.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
 	}
 	script.Setup.Clients = 0
+	messages, err := addMoveActions(&script, config, moves)
+	if err != nil {
+		return script, err
+	}
+	script.Actions = append(script.Actions, cutActions(messages, script.Duration)...)
+	slices.SortStableFunc(script.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
+	err = addMessageActions(&script, config, messages)
+	return script, err
+}
+
+// addMoveActions gives each move its earliest time, and adds the action that causes it. The script gets as much time and
+// as many clients as the moves need. The result is the messages that the moves send.
+func addMoveActions(script *scenario.Script, config sim.Config, moves []Move) (messages []*sentMessage, err error) {
 	seenRequests := map[int]bool{}
-	var messages []*sentMessage
 	var lastMoveAt [NodesMax + 1]consensus.Time
 	for i := range moves {
 		move := &moves[i]
 		at := max(lastMoveAt[move.Node]+movePause, messageTime)
-		action := scenario.Action{Node: move.Node}
 		switch move.Kind {
 		case Deliver:
 			m := messages[move.MessageIndex]
 			at = max(at, m.sentAt+messageTime)
 			m.arrivesAt = at
-		case Timeout:
-			action.Kind, action.Timer = scenario.Timeout, move.Timer
 		case Request:
-			n := len(seenRequests)
 			if seenRequests[move.RequestIndex] {
-				return script, errors.New("a client asks several times")
+				return nil, errors.New("a client asks several times")
 			}
+			req := nthRequest(config.Machine.Info, len(seenRequests))
 			seenRequests[move.RequestIndex] = true
-			req := nthRequest(config.Machine.Info, n)
-			action = scenario.Action{Kind: scenario.Request, Node: req.Client, Peer: move.Node, Text: string(req.Command)}
-			script.Setup.Clients = max(script.Setup.Clients, min(n+1, consensus.ClientsMax))
-		case Crash:
-			action.Kind = scenario.Crash
-		case Restart:
-			action.Kind = scenario.Restart
-		case Operate:
-			action = scenario.NewOperate(config.Algorithm.Protocol, move.Operations...)
-			action.Peer = move.Node
-		}
-		action.At = at
-		if move.Kind == Request { // The client sends it earlier, so that it arrives in time.
-			action.At -= messageTime
-		}
-		if action.Kind != 0 {
-			script.Actions = append(script.Actions, action)
+			script.Actions = append(script.Actions, scenario.Action{
+				At:   at - messageTime, // The client sends it earlier, so that it arrives in time.
+				Kind: scenario.Request, Node: req.Client, Peer: move.Node, Text: string(req.Command),
+			})
+			script.Setup.Clients = min(len(seenRequests), consensus.ClientsMax)
+		default:
+			if action := move.nodeAction(config.Algorithm.Protocol); action.Kind != 0 {
+				action.At = at
+				script.Actions = append(script.Actions, action)
+			}
 		}
 		lastMoveAt[move.Node] = at
 		script.Duration = max(script.Duration, at)
@@ -121,9 +124,24 @@ func scriptOf(config sim.Config, moves []Move, hasLooseWrites bool) (scenario.Sc
 			messages = append(messages, &sentMessage{from: move.Node, to: to, sentAt: at, arrivesAt: never})
 		}
 	}
-	script.Actions = append(script.Actions, cutActions(messages, script.Duration)...)
-	slices.SortStableFunc(script.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
-	return script, addMessageActions(&script, config, messages)
+	return messages, nil
+}
+
+// nodeAction returns the action for a move that is neither a Deliver nor a Request, without its time.
+func (move *Move) nodeAction(p *consensus.Protocol) scenario.Action {
+	action := scenario.Action{Node: move.Node}
+	switch move.Kind {
+	case Timeout:
+		action.Kind, action.Timer = scenario.Timeout, move.Timer
+	case Crash:
+		action.Kind = scenario.Crash
+	case Restart:
+		action.Kind = scenario.Restart
+	case Operate:
+		action = scenario.NewOperate(p, move.Operations...)
+		action.Peer = move.Node
+	}
+	return action
 }
 
 // cutActions returns cuts and heals that stop messages which never arrive. It sets stoppedByCut in these messages.
@@ -158,7 +176,8 @@ func cutsOfLink(messages []*sentMessage) (actions []scenario.Action) {
 			isCut = false
 			actions = append(actions, action)
 		case !anyArrives && !isCut && !slices.ContainsFunc(messages[:i], wouldBeStopped):
-			isCut, action.Kind = true, scenario.Cut
+			isCut = true
+			action.Kind = scenario.Cut
 			actions = append(actions, action)
 		}
 		for ; i < next; i++ {
@@ -200,7 +219,8 @@ func addMessageActions(script *scenario.Script, config sim.Config, messages []*s
 			case m.arrivesAt == never && !m.stoppedByCut && normalArrival <= script.Duration:
 				actions = append(actions, scenario.Action{Kind: scenario.Drop, Message: e.ID})
 			case m.arrivesAt > normalArrival:
-				actions = append(actions, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(m.arrivesAt - normalArrival)})
+				delay := m.arrivesAt - normalArrival
+				actions = append(actions, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(delay)})
 			}
 		}
 		for _, a := range actions {

@@ -44,7 +44,8 @@ func NewWalker(seed uint64) *Walker {
 // Next tries some ways, from the beginning with this setup or from a checkpoint of an earlier way. It returns the
 // first one on which an invariant breaks, otherwise nil.
 func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
-	if w.WalkCount++; w.seenOutcomes == nil || w.WalkCount%walksPerReset == 0 {
+	w.WalkCount++
+	if w.seenOutcomes == nil || w.WalkCount%walksPerReset == 0 {
 		w.checkpoints = checkpoints{seenOutcomes: map[outcomeSets]bool{}}
 	}
 	for movesMade := 0; movesMade < movesPerWalk; {
@@ -53,10 +54,7 @@ func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
 			return nil, err
 		}
 		startLen := len(c.moves)
-		endLen := startLen + extensionMovesMin<<w.rand.Below(3)
-		for lossyQuarters := w.rand.Below(3); len(c.moves) < endLen && c.brokenNumber == 0; {
-			w.runEpisode(c, w.rand.Below(4) < lossyQuarters)
-		}
+		w.extendWay(c)
 		movesMade += len(c.moves) - startLen
 		w.MoveCount += len(c.moves) - startLen
 		if c.brokenNumber != 0 {
@@ -64,6 +62,16 @@ func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
 		}
 	}
 	return nil, nil
+}
+
+// extendWay runs episodes until the way is longer by a random number of moves, or an invariant breaks.
+func (w *Walker) extendWay(c *cluster) {
+	endLen := len(c.moves) + extensionMovesMin<<w.rand.Below(3)
+	lossyQuarters := w.rand.Below(3) // none, a quarter or half of the episodes end with a loss of messages
+	for len(c.moves) < endLen && c.brokenNumber == 0 {
+		isLossy := w.rand.Below(4) < lossyQuarters
+		w.runEpisode(c, isLossy)
+	}
 }
 
 // oneIn returns true with probability 1/n.
@@ -114,18 +122,8 @@ func (w *Walker) runEpisode(c *cluster, lossy bool) {
 		return
 	}
 	ep.leader = members[w.rand.Below(int64(len(members)))]
-	ep.skipsCommand, ep.allowsReordering, ep.deliveriesOnly = w.oneIn(4), w.oneIn(4), !w.oneIn(4)
-	ep.allowsOperations = len(c.operationKinds) > 0 && !w.oneIn(3)
-	if w.oneIn(3) {
-		messages := c.config.Algorithm.Protocol.Messages
-		ep.blockedKind = messages[w.rand.Below(int64(len(messages)))].Kind
-	}
-	if c.config.Algorithm.Protocol.Leaderless && c.requestCount < requestsMax && !w.oneIn(4) {
-		ep.skipsCommand = true
-		w.makeMove(c, Move{Kind: Request, Node: ep.leader, RequestIndex: c.requestCount})
-	} else {
-		w.makeMove(c, w.drawTimeout(c, ep.leader))
-	}
+	w.drawRestrictions(c, &ep)
+	w.makeMove(c, w.firstMove(c, &ep))
 	for movesLeft := 1 + w.rand.Below(episodeMovesMax); movesLeft > 0 && c.brokenNumber == 0; movesLeft-- {
 		move, ok := w.nextMove(c, &ep, members[w.rand.Below(int64(len(members)))])
 		if ok {
@@ -137,10 +135,39 @@ func (w *Walker) runEpisode(c *cluster, lossy bool) {
 			w.deliverOldMessages(c)
 		}
 	}
-	if lossy { // On random links, the messages in flight are lost.
-		lossyLinks := w.rand.Uint64()
-		c.inFlight = slices.DeleteFunc(c.inFlight, func(f inFlightMessage) bool { return lossyLinks>>(f.From*NodesMax+f.To)&1 == 1 })
+	if lossy {
+		w.loseMessages(c)
 	}
+}
+
+// drawRestrictions chooses what may happen in an episode.
+func (w *Walker) drawRestrictions(c *cluster, ep *episode) {
+	ep.skipsCommand = w.oneIn(4)
+	ep.allowsReordering = w.oneIn(4)
+	ep.deliveriesOnly = !w.oneIn(4)
+	ep.allowsOperations = len(c.operationKinds) > 0 && !w.oneIn(3)
+	if w.oneIn(3) {
+		messages := c.config.Algorithm.Protocol.Messages
+		ep.blockedKind = messages[w.rand.Below(int64(len(messages)))].Kind
+	}
+}
+
+// firstMove returns the move with which the leader of an episode tries to lead. If it is a request, the leader gets no
+// second one after its election.
+func (w *Walker) firstMove(c *cluster, ep *episode) Move {
+	if c.config.Algorithm.Protocol.Leaderless && c.requestCount < requestsMax && !w.oneIn(4) {
+		ep.skipsCommand = true
+		return Move{Kind: Request, Node: ep.leader, RequestIndex: c.requestCount}
+	}
+	return w.drawTimeout(c, ep.leader)
+}
+
+// loseMessages drops the messages in flight on random links.
+func (w *Walker) loseMessages(c *cluster) {
+	lossyLinks := w.rand.Uint64() // a bit for each link
+	c.inFlight = slices.DeleteFunc(c.inFlight, func(f inFlightMessage) bool {
+		return lossyLinks>>(f.From*NodesMax+f.To)&1 == 1
+	})
 }
 
 // deliverOldMessages delivers messages of older terms to the node of the last move. A rule that is off would often
@@ -172,13 +199,7 @@ func (w *Walker) drawGroup(c *cluster) (group consensus.NodeSet) {
 func (w *Walker) nextMove(c *cluster, ep *episode, id consensus.NodeID) (Move, bool) {
 	if !ep.leaderElected && c.leaders.Has(ep.leader) {
 		ep.leaderElected = true
-		switch w.rand.Below(3) {
-		case 0: // From now on, another group gets the leader's messages. It may have missed the election.
-			ep.group, ep.firstSendIndex = w.drawGroup(c), c.sentCount
-			ep.group.Add(ep.leader)
-		case 1: // The leader is isolated.
-			ep.group = consensus.SetOf(ep.leader)
-		}
+		w.regroupAfterElection(c, ep)
 		if move, ok := w.drawOperation(c, ep); ok {
 			return move, true
 		}
@@ -191,6 +212,24 @@ func (w *Walker) nextMove(c *cluster, ep *episode, id consensus.NodeID) (Move, b
 			return move, true
 		}
 	}
+	return w.drawOrdinaryMove(c, ep, id)
+}
+
+// regroupAfterElection keeps the group of an episode, replaces it, or isolates the leader. Each is equally likely.
+func (w *Walker) regroupAfterElection(c *cluster, ep *episode) {
+	switch w.rand.Below(3) {
+	case 0: // From now on, another group gets the leader's messages. It may have missed the election.
+		ep.group = w.drawGroup(c)
+		ep.group.Add(ep.leader)
+		ep.firstSendIndex = c.sentCount
+	case 1:
+		ep.group = consensus.SetOf(ep.leader)
+	}
+}
+
+// drawOrdinaryMove usually returns a delivery within the group, and otherwise a move of node id. It returns false if no
+// message can be delivered.
+func (w *Walker) drawOrdinaryMove(c *cluster, ep *episode, id consensus.NodeID) (Move, bool) {
 	// The draws between crashDraw and firstDeliveryDraw that are not a request are a timeout.
 	const crashDraw, requestDraw, firstDeliveryDraw, drawCount = 0, 1, 4, 40
 	draw := int64(firstDeliveryDraw)
@@ -274,7 +313,9 @@ func (w *Walker) drawMessage(c *cluster, ep *episode) int {
 		if ep.allowsReordering {
 			return i
 		}
-		return slices.IndexFunc(c.inFlight, func(g inFlightMessage) bool { return g.From == f.From && g.To == f.To && ep.canDeliver(&g) })
+		return slices.IndexFunc(c.inFlight, func(g inFlightMessage) bool {
+			return g.From == f.From && g.To == f.To && ep.canDeliver(&g)
+		})
 	}
 	return -1
 }

@@ -33,8 +33,10 @@ func (w *Way) Script() (scenario.Script, error) { return scriptOf(w.config, w.mo
 // Shorten tries to leave out some moves, many at a time first, and keeps the shorter way if the same
 // invariant breaks. It returns false when no single move can be left out any more.
 func (w *Way) Shorten() bool {
-	if (w.beforeChunk == nil || w.chunkStart >= len(w.moves)) && !w.beginRound() {
-		return false
+	if w.beforeChunk == nil || w.chunkStart >= len(w.moves) {
+		if begun := w.beginRound(); !begun {
+			return false
+		}
 	}
 	from, to := w.chunkStart, min(w.chunkStart+w.chunkSize, len(w.moves))
 	c := w.beforeChunk.clone()
@@ -45,7 +47,8 @@ func (w *Way) Shorten() bool {
 		}
 	}
 	if c.brokenNumber == w.brokenNumber && len(c.moves) < len(w.moves) {
-		w.cluster, w.hasShrunk, w.chunkStart = c, true, len(w.beforeChunk.moves)
+		w.cluster, w.hasShrunk = c, true
+		w.chunkStart = len(w.beforeChunk.moves)
 		return true
 	}
 	for _, move := range w.moves[from:to] {
@@ -92,9 +95,10 @@ func Follow(script scenario.Script) (*Way, error) {
 	if err != nil {
 		return nil, err
 	}
-	var lastSeqByClient [consensus.ClientsMax]uint32
-	var unsent [consensus.NodesMax + 1][]inFlightMessage // by node: messages that it has sent on the way, but not yet in the World
-	inWorld := map[uint32]inFlightMessage{}              // by send number in the World: the same message on the way
+	follower := runFollower{
+		cluster: c, actions: script.Actions, protocol: world.Protocol(),
+		messagesBySendID: map[uint32]inFlightMessage{},
+	}
 	for c.brokenNumber == 0 {
 		world.RunUntil(script.Duration, eventBatchSize)
 		_, events := world.Drain()
@@ -102,48 +106,81 @@ func Follow(script scenario.Script) (*Way, error) {
 			return nil, nil
 		}
 		for i := range events {
-			e := &events[i]
-			move := Move{Node: e.Node}
-			switch e.Kind {
-			case trace.Invoke:
-				if e.Node.IsClient() {
-					lastSeqByClient[e.Node-consensus.ClientFirst] = e.B
-				}
-			case trace.Send:
-				if e.Node.IsNode() && e.Peer.IsNode() && len(unsent[e.Node]) > 0 {
-					inWorld[e.ID], unsent[e.Node] = unsent[e.Node][0], unsent[e.Node][1:]
-				}
-			case trace.Deliver:
-				if e.Peer.IsClient() {
-					client := int(e.Peer - consensus.ClientFirst)
-					move.Kind, move.RequestIndex = Request, int(lastSeqByClient[client]-1)*consensus.ClientsMax+client
-				} else if f, ok := inWorld[e.ID]; ok {
-					move = f.deliveryMove()
-				}
-			case trace.TimerFire:
-				move.Kind, move.Timer = Timeout, consensus.TimerID(e.Sub)
-			case trace.Boot:
-				move.Kind = Restart // tryMove ignores it if the node is up.
-			case trace.Crash:
-				move.Kind, unsent[e.Node] = Crash, nil
-			case trace.Operate:
-				move.Kind = Operate
-				move.Operations, _ = script.Actions[e.ID-1].Operations(world.Protocol()) // the World has checked them
-			}
-			if move.Kind == 0 || !move.Node.IsNode() || c.brokenNumber != 0 {
-				continue
-			}
-			inFlightBefore := len(c.inFlight)
-			deliveredCount := 0 // a delivery takes its message out of c.inFlight
-			if move.Kind == Deliver {
-				deliveredCount = 1
-			}
-			if c.tryMove(move) {
-				unsent[move.Node] = append(unsent[move.Node], c.inFlight[inFlightBefore-deliveredCount:]...)
+			follower.trackMessages(&events[i])
+			move := follower.moveOf(&events[i])
+			if move.Kind != 0 && move.Node.IsNode() && c.brokenNumber == 0 {
+				follower.repeatMove(move)
 			}
 		}
 	}
 	return &Way{cluster: c}, nil
+}
+
+// runFollower repeats the events of a World as moves of a cluster.
+type runFollower struct {
+	cluster  *cluster
+	actions  []scenario.Action
+	protocol *consensus.Protocol
+
+	lastSeqByClient [consensus.ClientsMax]uint32
+	// unsentByNode has the messages that a node has sent in the cluster, but not yet in the World.
+	unsentByNode [consensus.NodesMax + 1][]inFlightMessage
+	// messagesBySendID has the cluster's message for each Send event of the World.
+	messagesBySendID map[uint32]inFlightMessage
+}
+
+// trackMessages records which request or which message of the cluster the World has sent.
+func (r *runFollower) trackMessages(e *trace.Event) {
+	switch e.Kind {
+	case trace.Invoke:
+		if e.Node.IsClient() {
+			r.lastSeqByClient[e.Node-consensus.ClientFirst] = e.B
+		}
+	case trace.Send:
+		if e.Node.IsNode() && e.Peer.IsNode() && len(r.unsentByNode[e.Node]) > 0 {
+			r.messagesBySendID[e.ID] = r.unsentByNode[e.Node][0]
+			r.unsentByNode[e.Node] = r.unsentByNode[e.Node][1:]
+		}
+	case trace.Crash:
+		r.unsentByNode[e.Node] = nil
+	}
+}
+
+// moveOf returns the move for an event. Its Kind is 0 if the event is not a move.
+func (r *runFollower) moveOf(e *trace.Event) Move {
+	switch e.Kind {
+	case trace.Deliver:
+		if e.Peer.IsClient() {
+			client := int(e.Peer - consensus.ClientFirst)
+			index := int(r.lastSeqByClient[client]-1)*consensus.ClientsMax + client // the inverse of nthRequest
+			return Move{Kind: Request, Node: e.Node, RequestIndex: index}
+		}
+		if f, ok := r.messagesBySendID[e.ID]; ok {
+			return f.deliveryMove()
+		}
+	case trace.TimerFire:
+		return Move{Kind: Timeout, Node: e.Node, Timer: consensus.TimerID(e.Sub)}
+	case trace.Boot:
+		return Move{Kind: Restart, Node: e.Node} // tryMove ignores it if the node is up.
+	case trace.Crash:
+		return Move{Kind: Crash, Node: e.Node}
+	case trace.Operate:
+		operations, _ := r.actions[e.ID-1].Operations(r.protocol) // the World has checked them
+		return Move{Kind: Operate, Node: e.Node, Operations: operations}
+	}
+	return Move{}
+}
+
+// repeatMove makes a move in the cluster, and adds the messages that it sends to unsentByNode.
+func (r *runFollower) repeatMove(move Move) {
+	c := r.cluster
+	firstNew := len(c.inFlight)
+	if move.Kind == Deliver {
+		firstNew-- // a delivery takes its message out of c.inFlight
+	}
+	if c.tryMove(move) {
+		r.unsentByNode[move.Node] = append(r.unsentByNode[move.Node], c.inFlight[firstNew:]...)
+	}
 }
 
 // eventBatchSize is the number of events that Follow takes from the World at once.
@@ -187,7 +224,7 @@ const (
 // logEntry identifies an entry of a log.
 type logEntry struct {
 	term    consensus.Term
-	request uint32 // the client and the number of its request
+	request uint32 // the client in the highest byte, and the number of its request below
 }
 
 // inFlightMessage is a message that was sent and has not arrived.
@@ -235,7 +272,8 @@ func (c *cluster) tryMove(move Move) bool {
 	n := &c.nodes[move.Node-1]
 	c.addedOutcome, c.offRuleMattered, c.replacedByOlder = false, false, false
 	c.lastMoveNode, c.lastMessageTerm = move.Node, 0
-	if up := n.engine != nil; up == (move.Kind == Restart) { // A node that is down can only restart, and one that is up cannot.
+	isDown, isRestart := n.engine == nil, move.Kind == Restart
+	if isDown != isRestart { // A node that is down can only restart, and one that is up cannot.
 		return false
 	}
 	var message consensus.Message
@@ -257,20 +295,27 @@ func (c *cluster) tryMove(move Move) bool {
 		if k < 0 {
 			return false
 		}
-		move.MessageIndex, message, c.lastMessageTerm = c.inFlight[k].sendIndex, c.inFlight[k].Message, c.inFlight[k].Term
+		message = c.inFlight[k].Message
+		move.MessageIndex = c.inFlight[k].sendIndex
+		c.lastMessageTerm = message.Term
 		c.inFlight = slices.Delete(c.inFlight, k, k+1)
 	}
 	var effects consensus.Effects
 	c.applyMove(n, move, message, &effects, c.observe)
-	move.Receivers = nil
+	move.Receivers = c.sendMessages(&effects)
+	c.moves = append(c.moves, move)
+	return true
+}
+
+// sendMessages puts the messages of a step in flight, and returns their receivers.
+func (c *cluster) sendMessages(effects *consensus.Effects) (receivers []consensus.NodeID) {
 	for i := range effects.Messages { // The effects are not reused, so the data needs no copy.
 		m := &effects.Messages[i]
 		c.inFlight = append(c.inFlight, inFlightMessage{*m, c.sentCount, messageHash(m)})
 		c.sentCount++
-		move.Receivers = append(move.Receivers, m.To)
+		receivers = append(receivers, m.To)
 	}
-	c.moves = append(c.moves, move)
-	return true
+	return receivers
 }
 
 // oldestMessage returns the index of the message to a node that has the lowest term, or -1 if there is none.
@@ -301,29 +346,48 @@ func (c *cluster) findMessage(move *Move) int {
 
 // observe updates the cluster with an event of a move, and checks the invariants.
 func (c *cluster) observe(e trace.Event) {
-	if e.Kind == trace.Role {
-		c.leaders.Remove(e.Node)
-		if c.config.Algorithm.Protocol.Roles[e.Sub].IsLeader {
-			c.leaders.Add(e.Node)
-		}
-	}
-	if e.Kind == trace.Entry && e.A > 0 && int(e.A) <= len(c.logPrefixes) {
-		stored, written := &c.logPrefixes[e.A-1][e.Node-1], logEntry{e.Term, uint32(e.Peer)<<24 + e.B}
-		c.replacedByOlder = c.replacedByOlder || written.term < stored.term && written.request != stored.request
-		*stored = written
-	}
-	if e.Kind == trace.Rule {
-		c.offRuleMattered = c.offRuleMattered || c.settings.Off.Has(e.Rule)
-		c.addOutcome(sinceStart, &e)
-		if c.settings.Off.Has(e.Rule) || c.outcomes[sinceOffRule] != (outcomeSet{}) {
-			c.addOutcome(sinceOffRule, &e)
-		}
+	switch e.Kind {
+	case trace.Role:
+		c.observeRole(&e)
+	case trace.Entry:
+		c.observeEntry(&e)
+	case trace.Rule:
+		c.observeRule(&e)
 	}
 	c.watcher.Observe(&e, func(violation trace.Event) {
 		if c.brokenNumber == 0 {
 			c.brokenNumber = violation.Sub + 1
 		}
 	})
+}
+
+func (c *cluster) observeRole(e *trace.Event) {
+	c.leaders.Remove(e.Node)
+	if c.config.Algorithm.Protocol.Roles[e.Sub].IsLeader {
+		c.leaders.Add(e.Node)
+	}
+}
+
+func (c *cluster) observeEntry(e *trace.Event) {
+	index, client, seq := e.A, e.Peer, e.B
+	if index == 0 || int(index) > len(c.logPrefixes) {
+		return
+	}
+	stored := &c.logPrefixes[index-1][e.Node-1]
+	written := logEntry{e.Term, uint32(client)<<24 + seq}
+	if written.term < stored.term && written.request != stored.request {
+		c.replacedByOlder = true
+	}
+	*stored = written
+}
+
+func (c *cluster) observeRule(e *trace.Event) {
+	isOff := c.settings.Off.Has(e.Rule)
+	c.offRuleMattered = c.offRuleMattered || isOff
+	c.addOutcome(sinceStart, e)
+	if isOff || c.outcomes[sinceOffRule] != (outcomeSet{}) {
+		c.addOutcome(sinceOffRule, e)
+	}
 }
 
 // addOutcome adds the outcome of a rule to one of the two sets in c.outcomes.

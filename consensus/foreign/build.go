@@ -74,24 +74,40 @@ func (b *builder) addRecord(r Record) error {
 	if b.timeZone == nil && !r.Time.IsZero() {
 		b.timeZone = r.Time.Location()
 	}
-	held, queueName := &heldRecord{Record: r, bytesRead: b.bytesRead}, r.Node
-	switch {
-	case r.Request != nil || r.Answer != nil:
-		queueName = "" // all clients must have the same clock, or their history cannot be judged
-		if !b.hasBegun {
-			b.clients.addName(r.Node)
-		}
-	case r.Node != "" && b.admitNode(r.Node):
-		held.sentEnvelope, held.receivedEnvelope = b.envelopeOf(r.Sent, r.Node, outgoing), b.envelopeOf(r.Received, r.Node, incoming)
-		b.has.sentMessages, b.has.receivedMessages = b.has.sentMessages || held.sentEnvelope != nil, b.has.receivedMessages || held.receivedEnvelope != nil
-	case r.Partition != nil:
-		queueName, held.Node = "", ""
-	default:
-		return nil
+	held := &heldRecord{Record: r, bytesRead: b.bytesRead}
+	if queueName, ok := b.assignQueue(held); ok {
+		b.merger.hold(queueName, held)
+		b.applyHeldRecords(dueRecords)
 	}
-	b.merger.hold(queueName, held)
-	b.applyHeldRecords(dueRecords)
 	return nil
+}
+
+// sharedQueue is the name of the queue for clients and partitions. All clients must have the same clock, or their history
+// cannot be judged.
+const sharedQueue = ""
+
+// assignQueue registers the client or the node of a record, and returns the name of its queue. It returns false if the
+// record is to be ignored.
+func (b *builder) assignQueue(held *heldRecord) (queueName string, ok bool) {
+	if held.Request != nil || held.Answer != nil {
+		if !b.hasBegun {
+			b.clients.addName(held.Node)
+		}
+		return sharedQueue, true
+	}
+	if held.Node != "" && b.admitNode(held.Node) {
+		b.addEnvelopes(held)
+		return held.Node, true
+	}
+	held.Node = "" // Without a node, only a partition can be applied.
+	return sharedQueue, held.Partition != nil
+}
+
+func (b *builder) addEnvelopes(held *heldRecord) {
+	held.sentEnvelope = b.envelopeOf(held.Sent, held.Node, outgoing)
+	held.receivedEnvelope = b.envelopeOf(held.Received, held.Node, incoming)
+	b.has.sentMessages = b.has.sentMessages || held.sentEnvelope != nil
+	b.has.receivedMessages = b.has.receivedMessages || held.receivedEnvelope != nil
 }
 
 // checkRecord returns an error for numbers and names that are out of bounds.
@@ -122,7 +138,9 @@ func valueOf[T any](p *T) (v T) {
 
 // setAbout takes the title, the note and the names from the first record of a trace.
 func (b *builder) setAbout(a About) {
-	b.about, b.source.Title, b.source.Note = a, clip(a.Title, scenario.TitleMax), clip(a.Note, textCharsMax)
+	b.source.Title = clip(a.Title, scenario.TitleMax)
+	b.source.Note = clip(a.Note, textCharsMax)
+	b.about = a
 	b.about.Services = a.Services[:min(len(a.Services), nodesMax)]
 	for _, name := range a.Clients {
 		b.clients.addName(name)
@@ -215,9 +233,16 @@ func (b *builder) applyHeldRecords(all bool) {
 	}
 }
 
-// beginTrace numbers the nodes that are known so far, and finds the time at which the trace begins.
+// beginTrace fixes the first nodes, the start time and the number of clients.
 func (b *builder) beginTrace() {
 	b.hasBegun = true
+	b.addFirstNodes()
+	b.startTime = b.merger.earliestTimestamp()
+	b.clients.createSlots(b.about.Machine)
+}
+
+// addFirstNodes numbers the nodes that are known so far. Unless the trace lists them, they are sorted: "n2" before "n10".
+func (b *builder) addFirstNodes() {
 	b.nodeNames = slices.DeleteFunc(b.nodeNames, func(name string) bool { return slices.Contains(b.clients.names, name) })
 	if len(b.about.Nodes) == 0 {
 		slices.SortFunc(b.nodeNames, func(x, y string) int { return cmp.Or(cmp.Compare(len(x), len(y)), cmp.Compare(x, y)) })
@@ -225,13 +250,6 @@ func (b *builder) beginTrace() {
 	for range b.nodeNames {
 		b.addNode()
 	}
-	b.startTime = b.merger.latestTimestamp
-	for _, q := range b.merger.queues {
-		if i := slices.IndexFunc(q.records, func(h *heldRecord) bool { return !h.Time.IsZero() }); i >= 0 {
-			b.startTime = min(b.startTime, q.records[i].timestamp)
-		}
-	}
-	b.clients.createSlots(b.about.Machine)
 }
 
 // advanceTime sets b.now to the time of the first record of q. Time never goes back.
@@ -284,9 +302,7 @@ func (b *builder) applyToNode(n *node, record *heldRecord) {
 		b.sendMessage(n, record.sentEnvelope)
 	}
 	if record.Pause > 0 {
-		e := trace.Event{Kind: trace.Pause, Node: n.id}
-		e.A, e.B = trace.Halves(int64(b.now-b.part.startTime) + int64(min(record.Pause, pauseSecondsMax)*1e9))
-		b.emit(e)
+		b.showPause(n, record.Pause)
 	}
 	if record.Wake {
 		b.emit(trace.Event{Kind: trace.Wake, Node: n.id})
@@ -298,13 +314,22 @@ func (b *builder) applyToNode(n *node, record *heldRecord) {
 	}
 }
 
+func (b *builder) showPause(n *node, seconds float64) {
+	const nanosPerSecond = 1e9
+	wakeTime := int64(b.now-b.part.startTime) + int64(min(seconds, pauseSecondsMax)*nanosPerSecond)
+	e := trace.Event{Kind: trace.Pause, Node: n.id}
+	e.A, e.B = trace.Halves(wakeTime)
+	b.emit(e)
+}
+
 // setPartition replaces the partition. A node belongs to the first group that names it.
 func (b *builder) setPartition(groups [][]string) {
 	b.partition = nil
 	var placed consensus.NodeSet
 	for _, names := range groups {
 		if group := b.nodeSet(names).Minus(placed); group.Len() > 0 && len(b.partition) < scenario.GroupsMax {
-			b.partition, placed = append(b.partition, group), placed.Union(group)
+			b.partition = append(b.partition, group)
+			placed = placed.Union(group)
 		}
 	}
 	b.showPartition()

@@ -142,8 +142,14 @@ func (n *ccfNode) applyEvent(event *ccfEvent) []Record {
 	if count := len(event.Configurations); count > 0 {
 		record.Voters = slices.Sorted(maps.Keys(event.Configurations[count-1].Nodes))
 	}
-	n.isLeader, n.lastIndex = role == Leader, state.Last
+	n.isLeader = role == Leader
+	n.lastIndex = state.Last
+	n.recordMessage(event, &record)
+	return append(records, record)
+}
 
+// recordMessage puts the message of an event into a record. It keeps a received AppendEntries in n.lastRequest.
+func (n *ccfNode) recordMessage(event *ccfEvent, record *Record) {
 	switch {
 	case event.Packet == nil:
 	case strings.HasPrefix(event.Function, "send_"):
@@ -159,7 +165,6 @@ func (n *ccfNode) applyEvent(event *ccfEvent) []Record {
 			n.lastRequest = *event.Packet
 		}
 	}
-	return append(records, record)
 }
 
 // newEntries returns the entries that the node has appended since its last event, as far as their terms are known.
@@ -172,7 +177,8 @@ func (n *ccfNode) newEntries(e *ccfEvent) []Entry {
 		// The last entry is new and may replace another. CCF's scripts remove the event for that replacement.
 		previousIndex = min(previousIndex, e.State.Last-1)
 	}
-	return entriesOfTerm(max(previousIndex, n.lastRequest.PreviousIndex), min(e.State.Last, n.lastRequest.Index), n.lastRequest.EntriesTerm)
+	request := &n.lastRequest
+	return entriesOfTerm(max(previousIndex, request.PreviousIndex), min(e.State.Last, request.Index), request.EntriesTerm)
 }
 
 func (p *ccfPacket) toMessage() *Message {
@@ -185,7 +191,8 @@ func (p *ccfPacket) toMessage() *Message {
 			"idx": p.Index, "term_of_idx": p.EntriesTerm, "leader_commit_idx": p.Commit,
 		}
 	case AppendEntriesReply:
-		m.OK, m.Fields = new(p.Success == "OK"), map[string]any{"last_log_idx": p.LastLogIndex}
+		m.OK = new(p.Success == "OK")
+		m.Fields = map[string]any{"last_log_idx": p.LastLogIndex}
 	case RequestVote, PreVote:
 		m.Fields = map[string]any{"last_committable_idx": p.SignedIndex, "term_of_last_committable_idx": p.SignedTerm}
 	case RequestVoteReply, PreVoteReply:

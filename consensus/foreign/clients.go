@@ -60,17 +60,15 @@ func (c *clientTable) createSlots(machine string) {
 	}
 }
 
-// findSlot returns the slot of a client, or -1. If isRequest is true, a new client takes the slot of an idle one.
-func (c *clientTable) findSlot(name string, isRequest bool) int {
-	i := slices.Index(c.names, name)
-	if i < 0 && isRequest {
-		if i = slices.IndexFunc(c.slots, func(p *client) bool { return !p.isWaiting }); i >= 0 {
-			c.names[i] = name
-		} else {
-			c.hasDroppedRequest = true
-		}
+// takeIdleSlot gives a new client the slot of an idle one. It returns the slot, or -1 if all clients are waiting.
+func (c *clientTable) takeIdleSlot(name string) int {
+	slot := slices.IndexFunc(c.slots, func(other *client) bool { return !other.isWaiting })
+	if slot >= 0 {
+		c.names[slot] = name
+	} else {
+		c.hasDroppedRequest = true
 	}
-	return i
+	return slot
 }
 
 // isJudging reports whether the judge has seen every request so far.
@@ -80,7 +78,10 @@ func (c *clientTable) isJudging() bool {
 
 // applyToClient makes the events of a client's record.
 func (b *builder) applyToClient(r *Record) {
-	slot := b.clients.findSlot(r.Node, r.Request != nil)
+	slot := slices.Index(b.clients.names, r.Node)
+	if slot < 0 && r.Request != nil {
+		slot = b.clients.takeIdleSlot(r.Node)
+	}
 	if slot < 0 {
 		return
 	}
@@ -108,7 +109,8 @@ func (b *builder) beginRequest(slot int, r *Request) {
 		server: b.nodeID(r.To), command: table.clipText(r.Command),
 	}
 	table.slots[slot] = c
-	if table.requestCount++; table.isJudging() {
+	table.requestCount++
+	if table.isJudging() {
 		table.answerJudge.Invoke(c.id, c.seq, c.command)
 	}
 	b.emit(trace.Event{Kind: trace.Invoke, Node: c.id, Peer: c.server, B: c.seq, D: b.part.textNumber(c.command)})
@@ -133,16 +135,21 @@ func (b *builder) endRequest(slot int, answer Answer) {
 	if b.options.Growing || table.requestCount%requestsPerCheck == 0 {
 		b.judgeAnswers()
 	}
-	if !c.isRequestShown {
-		return
+	if c.isRequestShown {
+		b.showAnswer(c, from)
 	}
-	if from != consensus.None && !answer.Unknown {
-		b.emitDeliver(b.emitSend(trace.Event{Node: from, Peer: c.id, Sub: uint8(consensus.KindReply), Flags: consensus.FlagReply}))
+}
+
+// showAnswer shows how the request of a client has ended. from is the node that has answered, or None.
+func (b *builder) showAnswer(c *client, from consensus.NodeID) {
+	if from != consensus.None && !c.answer.Unknown {
+		reply := trace.Event{Node: from, Peer: c.id, Sub: uint8(consensus.KindReply), Flags: consensus.FlagReply}
+		b.emitDeliver(b.emitSend(reply))
 	}
 	e := trace.Event{Kind: trace.Answer, Node: c.id, Peer: from, B: c.seq, D: b.part.textNumber(c.answer.Result)}
-	if answer.Refused {
+	if c.answer.Refused {
 		e.Kind = trace.GiveUp
-	} else if answer.Unknown {
+	} else if c.answer.Unknown {
 		e.Kind, e.A = trace.GiveUp, 1 // A is the number of attempts.
 	}
 	b.emit(e)
@@ -167,7 +174,8 @@ func (b *builder) judgeAnswers() {
 	if table.answerJudge == nil || b.judge.firstViolations[linearizability] != nil {
 		return
 	}
-	if table.answerJudge.Run(); len(table.answerJudge.Anomalies) > 0 {
+	table.answerJudge.Run()
+	if len(table.answerJudge.Anomalies) > 0 {
 		wrong := table.endedRequests[table.answerJudge.Anomalies[0].AnswerEvent]
 		explanation := phrase.Format("{1} asked “{2}” and got “{3}”. No order of the requests explains that.",
 			shownName(wrong.name, "C"), wrong.command, wrong.answer.Result)

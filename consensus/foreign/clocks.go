@@ -66,41 +66,41 @@ func (e *clockEvent) ownCounter() uint32 { return e.clock[e.host.number] }
 
 // addEvent adds an event of the named host to the batch. The clock must have a counter for that host.
 func (batch *eventBatch) addEvent(name string, clock map[string]uint32, text string, unixNanos int64) error {
-	e := &clockEvent{text: text, unixNanos: unixNanos}
-	for _, other := range slices.Sorted(maps.Keys(clock)) {
-		h, err := nodeState(batch.hostsByName, other)
-		if err != nil {
-			return err
-		}
-		if len(batch.hostsByName) > len(batch.hostsByNumber) {
-			h.name, h.number, batch.hostsByNumber = other, len(batch.hostsByNumber), append(batch.hostsByNumber, h)
-		}
+	if err := batch.registerHosts(clock); err != nil {
+		return err
 	}
-	e.host, e.clock = batch.hostsByName[name], make(vectorClock, len(batch.hostsByName))
+	e := &clockEvent{host: batch.hostsByName[name], text: text, unixNanos: unixNanos}
+	e.clock = make(vectorClock, len(batch.hostsByName))
 	for other, counter := range clock {
 		e.clock[batch.hostsByName[other].number] = counter
 		e.clockSum += uint64(counter)
 	}
 	e.host.events = append(e.host.events, e)
-	if batch.sizeBytes += eventBaseBytes + len(text) + counterBytes*len(e.clock); batch.sizeBytes > batchBytesMax {
+	batch.sizeBytes += eventBaseBytes + len(text) + counterBytes*len(e.clock)
+	if batch.sizeBytes > batchBytesMax {
 		return batch.flush()
+	}
+	return nil
+}
+
+// registerHosts numbers the new hosts in a clock. It fails if there are too many hosts.
+func (batch *eventBatch) registerHosts(clock map[string]uint32) error {
+	for _, name := range slices.Sorted(maps.Keys(clock)) {
+		h, err := nodeState(batch.hostsByName, name)
+		if err != nil {
+			return err
+		}
+		if isNew := len(batch.hostsByName) > len(batch.hostsByNumber); isNew {
+			h.name, h.number = name, len(batch.hostsByNumber)
+			batch.hostsByNumber = append(batch.hostsByNumber, h)
+		}
 	}
 	return nil
 }
 
 // flush passes the records of all events to addRecord, and empties the batch. Each event comes after its causes.
 func (batch *eventBatch) flush() error {
-	var events []*clockEvent
-	for _, h := range batch.hostsByNumber {
-		slices.SortStableFunc(h.events, func(a, b *clockEvent) int { return cmp.Compare(a.ownCounter(), b.ownCounter()) })
-		events = append(events, h.events...)
-	}
-	for i, e := range events {
-		if i > 0 && events[i-1].host == e.host {
-			e.previous = events[i-1]
-		}
-		batch.findSenders(e)
-	}
+	events := batch.linkEvents()
 	for _, h := range batch.hostsByNumber {
 		h.events = nil
 	}
@@ -115,6 +115,21 @@ func (batch *eventBatch) flush() error {
 		}
 	}
 	return nil
+}
+
+// linkEvents links each event to its causes: the previous event of its host, and its senders. It returns all events.
+func (batch *eventBatch) linkEvents() (events []*clockEvent) {
+	for _, h := range batch.hostsByNumber {
+		slices.SortStableFunc(h.events, func(a, b *clockEvent) int { return cmp.Compare(a.ownCounter(), b.ownCounter()) })
+		events = append(events, h.events...)
+	}
+	for i, e := range events {
+		if i > 0 && events[i-1].host == e.host {
+			e.previous = events[i-1]
+		}
+		batch.findSenders(e)
+	}
+	return events
 }
 
 // sortByDepth computes the depth of each event of a batch, and sorts the events by it.
@@ -152,7 +167,8 @@ func (batch *eventBatch) findSenders(e *clockEvent) {
 			return other != sender && other.clock.counterOf(sender.host.number) >= sender.ownCounter()
 		}
 		if !slices.ContainsFunc(newCauses, knowsSender) {
-			e.senders, sender.receivers = append(e.senders, sender), append(sender.receivers, e.host)
+			e.senders = append(e.senders, sender)
+			sender.receivers = append(sender.receivers, e.host)
 		}
 	}
 }

@@ -115,10 +115,8 @@ func (r *etcdReader) readEvent(timestamp time.Time, e *etcdEvent) error {
 	}
 	record := Record{Time: timestamp, Node: e.Node}
 	switch {
-	case e.Name == "InitState": // The commit index of this event is that of the snapshot on the disk.
-		node.log.resize(e.LastIndex)
-		node.isStarting, node.unanswered, node.previous = true, nil, *e
-		record.Start, record.Snapshot, record.Last = true, e.State.Commit, &Entry{Index: e.LastIndex}
+	case e.Name == "InitState":
+		node.recordStart(e, &record)
 		return r.addRecord(record)
 	case node.isStarting && e.Name == "ApplyConfChange":
 		return nil
@@ -131,26 +129,56 @@ func (r *etcdReader) readEvent(timestamp time.Time, e *etcdEvent) error {
 		}
 	}
 	stateDiffers := e.State != node.previous.State || e.Role != node.previous.Role || e.LastIndex != node.previous.LastIndex
-	changed := node.isStarting || truncated || stateDiffers
-	if changed {
-		record.Term, record.Commit, record.Role = new(e.State.Term), new(e.State.Commit), etcdRoles[e.Role]
-		record.Vote, record.Last = new(e.State.Vote), &Entry{Index: e.LastIndex}
-		if e.State.Vote == "0" {
-			record.Vote = new("")
-		}
+	stateChanged := node.isStarting || truncated || stateDiffers
+	if stateChanged {
+		e.recordState(&record)
 	}
-	if e.Name == "ApplyConfChange" { // This event still has the old configuration.
-		e.Conf = node.previous.Conf
-	} else if !slices.Equal(e.Conf[0], node.previous.Conf[0]) {
-		record.Voters, changed = e.Conf[0], true
-	}
+	votersChanged := node.recordVoters(e, &record)
 	node.recordMessage(e, &record)
-	node.previous, node.isStarting = *e, false
+	node.previous = *e
+	node.isStarting = false
 	hasMessage := record.Sent != nil || record.Received != nil
-	if !changed && record.Entries == nil && !hasMessage {
+	hasNews := stateChanged || votersChanged || record.Entries != nil || hasMessage
+	if !hasNews {
 		return nil
 	}
 	return r.addRecord(record)
+}
+
+// recordStart resets the node for an InitState event, and puts the start into a record.
+func (n *etcdNode) recordStart(e *etcdEvent, record *Record) {
+	n.log.resize(e.LastIndex)
+	n.previous = *e
+	n.unanswered = nil
+	n.isStarting = true
+	record.Start = true
+	record.Snapshot = e.State.Commit // In this event, the commit index is that of the snapshot on the disk.
+	record.Last = &Entry{Index: e.LastIndex}
+}
+
+// recordState puts the node's state at an event into a record.
+func (e *etcdEvent) recordState(record *Record) {
+	record.Term = new(e.State.Term)
+	record.Commit = new(e.State.Commit)
+	record.Role = etcdRoles[e.Role]
+	record.Last = &Entry{Index: e.LastIndex}
+	record.Vote = new(e.State.Vote)
+	if e.State.Vote == "0" { // etcd's ID for nobody
+		record.Vote = new("")
+	}
+}
+
+// recordVoters puts the voters into a record if they have changed. An ApplyConfChange event still has the old
+// configuration, so its Conf is replaced by that of the previous event.
+func (n *etcdNode) recordVoters(e *etcdEvent, record *Record) (changed bool) {
+	if e.Name == "ApplyConfChange" {
+		e.Conf = n.previous.Conf
+	}
+	if slices.Equal(e.Conf[0], n.previous.Conf[0]) {
+		return false
+	}
+	record.Voters = e.Conf[0]
+	return true
 }
 
 // recordMessage puts the message of an event into a record. It skips a message that a node sends to itself.
@@ -159,37 +187,50 @@ func (n *etcdNode) recordMessage(e *etcdEvent, record *Record) {
 	if raw == nil || raw.From == raw.To {
 		return
 	}
+	message := raw.toMessage()
+	if raw.To == e.Node {
+		message.From = raw.From
+		record.Received = message
+		n.unanswered = raw
+		return
+	}
+	if message.Kind == AppendEntriesReply && n.unanswered != nil && n.unanswered.Term == raw.Term {
+		record.Leader = new(raw.To)
+	}
+	message.To = raw.To
+	record.Sent = message
+	n.unanswered = nil
+}
+
+// toMessage converts a message, without From and To.
+func (raw *etcdMessage) toMessage() *Message {
 	message := &Message{Kind: etcdKinds[raw.Type], Term: raw.Term, Fields: map[string]any{"type": raw.Type}}
 	switch raw.Type {
 	case "MsgVote":
 		message.Fields["index"], message.Fields["logTerm"] = raw.Index, raw.LogTerm
 	case "MsgApp":
 		message.Entries = int(min(raw.Entries, inferredEntriesMax))
-		message.Fields["index"], message.Fields["logTerm"], message.Fields["commit"] = raw.Index, raw.LogTerm, raw.Commit
+		message.Fields["index"], message.Fields["logTerm"] = raw.Index, raw.LogTerm
+		message.Fields["commit"] = raw.Commit
 	case "MsgHeartbeat":
 		message.Fields["commit"] = raw.Commit
 	case "MsgSnap":
 		message.Fields["index"] = raw.Entries
 	case "MsgAppResp":
-		message.OK, message.Fields["index"] = new(!raw.Reject), raw.Index
+		message.OK = new(!raw.Reject)
+		message.Fields["index"] = raw.Index
 		if raw.Reject {
 			message.Fields["rejectHint"], message.Fields["logTerm"] = raw.RejectHint, raw.LogTerm
 		}
 	case "MsgVoteResp", "MsgHeartbeatResp":
 		message.OK = new(!raw.Reject)
 	}
-	if raw.To == e.Node {
-		message.From, record.Received, n.unanswered = raw.From, message, raw
-		return
-	}
-	if message.Kind == AppendEntriesReply && n.unanswered != nil && n.unanswered.Term == raw.Term {
-		record.Leader = new(raw.To)
-	}
-	message.To, record.Sent, n.unanswered = raw.To, message, nil
+	return message
 }
 
-// inferLogChange puts into a record how the log has changed since the node's previous event. If unknown entries have
-// replaced the end of the log, truncated is true, and lastKept is the index of the last entry that remains.
+// inferLogChange works out how the log has changed since the node's previous event, and puts the change into the record
+// and into n.log. If unknown entries have replaced the end of the log, truncated is true, and lastKept is the index of
+// the last entry that remains.
 func (r *etcdReader) inferLogChange(n *etcdNode, e *etcdEvent, record *Record) (lastKept uint64, truncated bool) {
 	request := n.unanswered
 	hasInitialLog := n.previous.State.Term == 1 && n.previous.LastIndex == 0

@@ -25,14 +25,11 @@ func isJournal(head []byte) bool { return journalFirstLine.Match(head) }
 // readJournal is Read for a journal. If the digest does not match the events, it marks the journal as foreign and
 // judges it again.
 func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err error) {
-	var text bytes.Buffer
-	if _, err := text.ReadFrom(io.LimitReader(r, journalBytesMax+1)); err != nil {
+	text, err := readJournalText(r)
+	if err != nil {
 		return source, err
 	}
-	if text.Len() > journalBytesMax {
-		return source, phrase.Errorf("a journal has at most {1} MiB", journalBytesMax>>20)
-	}
-	parsed, err := journal.Read(text.Bytes(), func(engine string) *consensus.Protocol {
+	parsed, err := journal.Read(text, func(engine string) *consensus.Protocol {
 		a, _ := registry.Algorithm(engine) // journal.Read reports an engine that is missing
 		return a.Protocol
 	})
@@ -40,7 +37,8 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 		return source, err
 	}
 	if show != nil && parsed.Setup.Nodes > scenario.ShownNodesMax {
-		return source, phrase.Errorf("the page shows at most {1} nodes, and this journal has {2}", scenario.ShownNodesMax, parsed.Setup.Nodes)
+		return source, phrase.Errorf("the page shows at most {1} nodes, and this journal has {2}",
+			scenario.ShownNodesMax, parsed.Setup.Nodes)
 	}
 	config, err := registry.ConfigWithoutFile(parsed.Setup)
 	if err != nil {
@@ -62,7 +60,8 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 	if parsed.End != nil {
 		source.Length = min(max(source.Length, parsed.End.Time), scenario.RunMax)
 	}
-	source.Until, source.Checks = source.Length, journalVerdicts(parsed.Protocol, events)
+	source.Until = source.Length
+	source.Checks = journalVerdicts(parsed.Protocol, events)
 	if show != nil {
 		show(frame.Opened{
 			Protocol: *parsed.Protocol, Machine: *config.Machine.Info, Script: parsed.Script, Setup: script.Setup,
@@ -73,6 +72,17 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 		show(frame.Head{Time: source.Length, EventCount: uint32(len(events)), Digest: uint64(parsed.Digest), State: frame.Idle})
 	}
 	return source, nil
+}
+
+func readJournalText(r io.Reader) ([]byte, error) {
+	var text bytes.Buffer
+	if _, err := text.ReadFrom(io.LimitReader(r, journalBytesMax+1)); err != nil {
+		return nil, err
+	}
+	if text.Len() > journalBytesMax {
+		return nil, phrase.Errorf("a journal has at most {1} MiB", journalBytesMax>>20)
+	}
+	return text.Bytes(), nil
 }
 
 // judgeAgain replaces the Violation events of a journal with those that the checks find. If the journal has no Boot

@@ -73,7 +73,9 @@ func (j *invariantJudge) reset() {
 // resetLogChecker replaces logChecker with a new one that ignores the indexes up to shift.
 func (j *invariantJudge) resetLogChecker(shift uint64) {
 	j.logChecker = newChecker(leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety)
-	j.logChecker.indexShift, j.entriesChecked, j.firstHashes = shift, 0, map[entryKey]uint32{}
+	j.logChecker.indexShift = shift
+	j.entriesChecked = 0
+	j.firstHashes = map[entryKey]uint32{}
 }
 
 // newChecker returns a checker of the invariants with these names.
@@ -105,13 +107,15 @@ func (b *builder) judgeNode(n *node) {
 	}
 }
 
-// judgeElection gives the term and the role of a node to electionChecker.
+// judgeElection records the vote of a node, and gives its term and its role to electionChecker.
 func (b *builder) judgeElection(n *node) {
 	j := &b.judge
-	if mirrored := &j.electionChecker.nodes[n.id-1]; n.votedFor != consensus.None && (n.votedFor != mirrored.votedFor || n.term != mirrored.term) {
+	mirrored := &j.electionChecker.nodes[n.id-1]
+	isNewVote := n.votedFor != consensus.None && (n.votedFor != mirrored.votedFor || n.term != mirrored.term)
+	if isNewVote {
 		j.recordVote(vote{n.id, n.votedFor, n.term, b.now})
 	}
-	j.electionChecker.nodes[n.id-1].votedFor = n.votedFor
+	mirrored.votedFor = n.votedFor
 	if j.electionChecker.eventCount > checkerEventsMax {
 		j.electionChecker = newChecker(electionSafety)
 	}
@@ -125,7 +129,8 @@ func (b *builder) judgeElection(n *node) {
 func (b *builder) judgeLogOrReset(n *node) {
 	const aheadMax = check.AheadMax / 2
 	j := &b.judge
-	if last := n.log.lastIndex(); last <= j.logChecker.indexShift+j.entriesChecked+aheadMax && j.logChecker.eventCount <= checkerEventsMax {
+	isWithinReach := n.log.lastIndex() <= j.logChecker.indexShift+j.entriesChecked+aheadMax
+	if isWithinReach && j.logChecker.eventCount <= checkerEventsMax {
 		b.judgeLog(n)
 		return
 	}
@@ -141,18 +146,17 @@ func (b *builder) judgeLogOrReset(n *node) {
 
 // judgeLog gives the changes of a node to logChecker. A node counts as a leader only if its log is known.
 func (b *builder) judgeLog(n *node) {
-	j := &b.judge
-	c, observe, role := &j.logChecker, b.observerFor(&j.logChecker), n.role
 	if !n.isTermKnown {
 		return
 	}
+	j := &b.judge
+	c := &j.logChecker
+	observe := b.observerFor(c)
 	if !n.log.isEndKnown {
-		role = follower
-	}
-	c.emitTerm(n, role, observe)
-	if !n.log.isEndKnown {
+		c.emitTerm(n, follower, observe)
 		return
 	}
+	c.emitTerm(n, n.role, observe)
 	c.emitLog(n, min(n.log.firstRemoved.get(), n.log.firstUnknown.get()), j.setHash, func(e trace.Event) {
 		if e.Kind == trace.Entry && e.Term == 0 {
 			e.Kind = trace.Compact // The checker treats an unknown entry like one in a snapshot.
@@ -161,8 +165,14 @@ func (b *builder) judgeLog(n *node) {
 		}
 		observe(e)
 	})
-	c.emitRole(n, role, observe)
+	c.emitRole(n, n.role, observe)
 	c.emitCommit(n, observe)
+	j.emitApplies(n, observe)
+}
+
+// emitApplies emits an Apply event for each known entry that a node has committed since the last call.
+func (j *invariantJudge) emitApplies(n *node, observe func(trace.Event)) {
+	c := &j.logChecker
 	mirrored := &c.nodes[n.id-1]
 	for i := max(mirrored.appliedIndex, n.log.offset, n.log.snapshotIndex, c.indexShift) + 1; i <= mirrored.commitIndex; i++ {
 		e := trace.Event{Kind: trace.Apply, Node: n.id, A: c.eventIndex(i), Term: n.log.entryAt(i).term}
@@ -199,7 +209,8 @@ func (b *builder) reportViolation(c *checker, v trace.Event) {
 	if name == electionSafety {
 		sentences = append(sentences, b.explainTwoLeaders(&v))
 	}
-	v.A, v.ID = b.part.mirror.eventIndex(index), b.part.textNumber(strings.Join(sentences, "\n"))
+	v.A = b.part.mirror.eventIndex(index)
+	v.ID = b.part.textNumber(strings.Join(sentences, "\n"))
 	b.emit(v)
 	if b.judge.firstViolations[name] == nil {
 		b.judge.firstViolations[name] = &violation{b.now, sentences}
@@ -229,19 +240,16 @@ func (b *builder) violationSentence(invariant string, v *trace.Event, index stri
 // explainTwoLeaders describes the votes that elected two leaders in one term.
 func (b *builder) explainTwoLeaders(v *trace.Event) string {
 	votesFor := func(leader consensus.NodeID) []vote {
-		return slices.DeleteFunc(slices.Clone(b.judge.votes), func(o vote) bool { return o.term != v.Term || o.candidate != leader })
+		return slices.DeleteFunc(slices.Clone(b.judge.votes), func(o vote) bool {
+			return o.term != v.Term || o.candidate != leader
+		})
 	}
 	peerVotes, nodeVotes := votesFor(v.Peer), votesFor(v.Node)
 	b.setWallClock()
-	for _, x := range peerVotes {
-		if i := slices.IndexFunc(nodeVotes, func(y vote) bool { return y.voter == x.voter }); i >= 0 {
-			y := nodeVotes[i]
-			if y.seenAt < x.seenAt {
-				x, y = y, x
-			}
-			return phrase.Format("{1} voted for {2} at {3} and for {4} at {5}.",
-				b.nodeName(x.voter), b.nodeName(x.candidate), b.source.TimeOfDay(x.seenAt), b.nodeName(y.candidate), b.source.TimeOfDay(y.seenAt))
-		}
+	if first, second, found := findDoubleVote(peerVotes, nodeVotes); found {
+		return phrase.Format("{1} voted for {2} at {3} and for {4} at {5}.", b.nodeName(first.voter),
+			b.nodeName(first.candidate), b.source.TimeOfDay(first.seenAt),
+			b.nodeName(second.candidate), b.source.TimeOfDay(second.seenAt))
 	}
 	if len(peerVotes) == 0 || len(nodeVotes) == 0 {
 		return phrase.Format("The trace does not have the votes for both.")
@@ -255,4 +263,19 @@ func (b *builder) explainTwoLeaders(v *trace.Event) string {
 	}
 	return phrase.Format("The trace shows no node that voted twice. {1} had the votes of {2}, and {3} those of {4}.",
 		b.nodeName(v.Peer), voterNames(peerVotes), b.nodeName(v.Node), voterNames(nodeVotes))
+}
+
+// findDoubleVote returns the two votes of a voter that is in both lists, the earlier one first.
+func findDoubleVote(votes, otherVotes []vote) (first, second vote, found bool) {
+	for _, x := range votes {
+		i := slices.IndexFunc(otherVotes, func(y vote) bool { return y.voter == x.voter })
+		if i < 0 {
+			continue
+		}
+		if otherVotes[i].seenAt < x.seenAt {
+			return otherVotes[i], x, true
+		}
+		return x, otherVotes[i], true
+	}
+	return vote{}, vote{}, false
 }

@@ -94,12 +94,7 @@ func (b *builder) updateLog(n *node, r *Record, staysLeader bool) {
 	l := &n.log
 	staysLeader = staysLeader && l.isEndKnown && n.isTermKnown
 	if r.Snapshot > l.snapshotIndex {
-		if r.Snapshot > l.lastIndex() {
-			l.offset, l.entries = r.Snapshot, nil
-		} else if n.role != leader { // the snapshot may be from the leader, with other entries
-			l.markUnknown(n.commitIndex, r.Snapshot)
-		}
-		l.snapshotIndex = r.Snapshot
+		n.advanceSnapshot(r.Snapshot)
 	}
 	for _, e := range r.Entries {
 		if e.Index > 0 {
@@ -107,7 +102,8 @@ func (b *builder) updateLog(n *node, r *Record, staysLeader bool) {
 		}
 	}
 	if r.Last != nil {
-		if l.truncate(r.Last.Index + 1); r.Last.Index > 0 {
+		l.truncate(r.Last.Index + 1)
+		if r.Last.Index > 0 {
 			b.putEntry(n, *r.Last, staysLeader, fromLast)
 		}
 	}
@@ -116,39 +112,68 @@ func (b *builder) updateLog(n *node, r *Record, staysLeader bool) {
 	}
 }
 
+func (n *node) advanceSnapshot(index uint64) {
+	l := &n.log
+	if index > l.lastIndex() {
+		l.offset, l.entries = index, nil
+	} else if n.role != leader { // the snapshot may be from the leader, with other entries
+		l.markUnknown(n.commitIndex, index)
+	}
+	l.snapshotIndex = index
+}
+
 // The last argument of putEntry: the field of Record that the entry comes from.
 const fromLast, fromEntries = true, false
 
 // putEntry stores an entry in the log of a node. If isFromLast is true, the record gives only the end of the log, so
 // earlier entries may have changed too.
 func (b *builder) putEntry(n *node, e Entry, staysLeader, isFromLast bool) {
-	l, entry := &n.log, logEntry{term: consensus.Term(e.Term), data: clip(e.Data, dataCharsMax)}
-	b.has.entryTerms, b.has.entryData = b.has.entryTerms || e.Term != 0, b.has.entryData || e.Data != ""
-	if e.Data != "" {
-		entry.hash = uint32(consensus.Hash([]byte(e.Data))) | 1 // never 0, which means unknown
-	}
-	if old := l.entryAt(e.Index); old != nil && (knownToDiffer(old.term, entry.term) || knownToDiffer(old.hash, entry.hash)) {
+	b.has.entryTerms = b.has.entryTerms || e.Term != 0
+	b.has.entryData = b.has.entryData || e.Data != ""
+	l, entry := &n.log, newLogEntry(e)
+	if old := l.entryAt(e.Index); old != nil && old.conflictsWith(entry) {
 		l.truncate(e.Index)
 	}
 	if !b.has.entryTerms && !staysLeader { // a log of the same length may have other entries
 		l.markUnknown(n.commitIndex, l.lastIndex())
 	}
 	if e.Index > l.lastIndex() {
-		var gapTerm consensus.Term
-		switch lastEntry := valueOf(l.entryAt(l.lastIndex())); {
-		case staysLeader:
-			gapTerm = n.term
-		case entry.term != 0 && lastEntry.term == entry.term: // terms in a log do not decrease
-			gapTerm = entry.term
-		case isFromLast || e.Index > l.lastIndex()+1:
-			l.markUnknown(n.commitIndex, l.lastIndex())
-		}
-		l.extend(e.Index, gapTerm)
+		n.extendLog(e.Index, entry.term, staysLeader, isFromLast)
 	}
-	if old := l.entryAt(e.Index); old != nil && old.merge(entry) {
-		l.firstUpdated.add(e.Index)
+	if old := l.entryAt(e.Index); old != nil {
+		if changed := old.merge(entry); changed {
+			l.firstUpdated.add(e.Index)
+		}
 	}
 	b.fillUnknownEntries(n, e.Index)
+}
+
+// extendLog extends the log up to an entry with the given index and term. The new entries get a term if it can be
+// inferred. Otherwise the uncommitted entries before them may have been replaced.
+func (n *node) extendLog(index uint64, term consensus.Term, staysLeader, isFromLast bool) {
+	l := &n.log
+	var gapTerm consensus.Term
+	switch lastEntry := valueOf(l.entryAt(l.lastIndex())); {
+	case staysLeader:
+		gapTerm = n.term
+	case term != 0 && lastEntry.term == term: // terms in a log do not decrease
+		gapTerm = term
+	case isFromLast || index > l.lastIndex()+1:
+		l.markUnknown(n.commitIndex, l.lastIndex())
+	}
+	l.extend(index, gapTerm)
+}
+
+func newLogEntry(e Entry) logEntry {
+	entry := logEntry{term: consensus.Term(e.Term), data: clip(e.Data, dataCharsMax)}
+	if e.Data != "" {
+		entry.hash = uint32(consensus.Hash([]byte(e.Data))) | 1 // never 0, which means unknown
+	}
+	return entry
+}
+
+func (e *logEntry) conflictsWith(other logEntry) bool {
+	return knownToDiffer(e.term, other.term) || knownToDiffer(e.hash, other.hash)
 }
 
 // knownToDiffer reports whether x and y are different, and neither is 0 (unknown).
@@ -177,7 +202,10 @@ func (b *builder) fillUnknownEntries(n *node, index uint64) {
 		for i := index - 1; ; i-- {
 			entry, source := n.log.entryAt(i), other.log.entryAt(i)
 			canFill := entry != nil && entry.term == 0 && source != nil
-			if !canFill || !entry.merge(*source) {
+			if !canFill {
+				break
+			}
+			if changed := entry.merge(*source); !changed {
 				break
 			}
 			n.log.firstUpdated.add(i)

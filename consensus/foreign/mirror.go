@@ -48,7 +48,9 @@ func (m *mirror) emitRole(n *node, role uint8, emit func(trace.Event)) {
 func (m *mirror) emitLog(n *node, firstRemoved uint64, setData func(*trace.Event, *logEntry), emit func(trace.Event)) {
 	mirrored, l := &m.nodes[n.id-1], &n.log
 	if firstRemoved <= mirrored.lastIndex {
-		mirrored.lastIndex, mirrored.snapshotIndex, mirrored.appliedIndex = firstRemoved-1, min(mirrored.snapshotIndex, firstRemoved-1), min(mirrored.appliedIndex, firstRemoved-1)
+		mirrored.lastIndex = firstRemoved - 1
+		mirrored.snapshotIndex = min(mirrored.snapshotIndex, mirrored.lastIndex)
+		mirrored.appliedIndex = min(mirrored.appliedIndex, mirrored.lastIndex)
 		emit(trace.Event{Kind: trace.Truncate, Node: n.id, A: max(m.eventIndex(firstRemoved), 1)})
 	}
 	snapshot := l.snapshotIndex
@@ -83,27 +85,50 @@ func (m *mirror) emitCommit(n *node, emit func(trace.Event)) {
 // showNode emits the events that the page needs for the changes of a node.
 func (b *builder) showNode(n *node) {
 	p := &b.part
-	if !p.isOpen() || !b.fitIndexes(n) {
+	if !p.isOpen() {
+		return
+	}
+	if fits := b.fitIndexes(n); !fits {
 		return
 	}
 	m, mirrored := &p.mirror, &p.mirror.nodes[n.id-1]
+	setData := func(e *trace.Event, entry *logEntry) { e.C = p.textNumber(entry.data) }
+	b.showCrashAndBoot(n, mirrored)
+	m.emitTerm(n, n.role, b.emit)
+	b.showVoters(n, mirrored)
+	m.emitLog(n, n.log.firstRemoved.get(), setData, b.emit)
+	m.emitRole(n, n.role, b.emit)
+	b.showElection(n, mirrored)
+	m.emitCommit(n, b.emit)
+	if mirrored.isUp && !n.isUp { // The node was down when the part began. It has just got a Boot, and needs a Crash too.
+		b.showNode(n)
+	}
+}
+
+func (b *builder) showCrashAndBoot(n *node, mirrored *mirroredNode) {
 	if mirrored.isUp && (!n.isUp || n.startCount != mirrored.startCount) {
 		b.emit(trace.Event{Kind: trace.Crash, Node: n.id})
 		mirrored.crash()
 	}
 	if mirrored.startCount != n.startCount {
 		b.emit(trace.Event{Kind: trace.Boot, Node: n.id})
-		mirrored.isUp, mirrored.startCount = true, n.startCount
-		mirrored.snapshotIndex, mirrored.voters = 0, consensus.FirstNodes(p.initialMemberCount)
+		mirrored.isUp = true
+		mirrored.startCount = n.startCount
+		mirrored.snapshotIndex = 0
+		mirrored.voters = consensus.FirstNodes(b.part.initialMemberCount)
 	}
-	m.emitTerm(n, n.role, b.emit)
+}
+
+func (b *builder) showVoters(n *node, mirrored *mirroredNode) {
 	if n.voters != mirrored.voters && n.voters.Len() > 0 {
 		mirrored.voters = n.voters
-		configIndex := max(m.eventIndex(n.log.lastIndex()), 1) // A Members event carries an index in its field Term.
+		configIndex := max(b.part.mirror.eventIndex(n.log.lastIndex()), 1) // A Members event has an index in its field Term.
 		b.emitWithNodeSet(trace.Event{Kind: trace.Members, Node: n.id, Term: consensus.Term(configIndex)}, n.voters)
 	}
-	m.emitLog(n, n.log.firstRemoved.get(), func(e *trace.Event, entry *logEntry) { e.C = p.textNumber(entry.data) }, b.emit)
-	m.emitRole(n, n.role, b.emit)
+}
+
+// showElection shows changes of a node's vote, of the votes that it has received, and of its leader.
+func (b *builder) showElection(n *node, mirrored *mirroredNode) {
 	if n.votedFor != mirrored.votedFor {
 		mirrored.votedFor = n.votedFor
 		b.emit(trace.Event{Kind: trace.Vote, Node: n.id, Peer: n.votedFor, Term: n.term})
@@ -115,10 +140,6 @@ func (b *builder) showNode(n *node) {
 	if n.leader != mirrored.leader {
 		mirrored.leader = n.leader
 		b.emit(trace.Event{Kind: trace.Leader, Node: n.id, Peer: n.leader})
-	}
-	m.emitCommit(n, b.emit)
-	if mirrored.isUp && !n.isUp { // The node was down when the part began. It has just got a Boot, and needs a Crash too.
-		b.showNode(n)
 	}
 }
 

@@ -55,27 +55,19 @@ func (m *envelope) isPositiveReply(kind string) bool {
 const outgoing, incoming = true, false
 
 // envelopeOf returns the envelope of a message that a node sends or receives. It returns nil if m is nil, or if the peer
-// is the node itself or is not a node.
+// is the node itself or is not a node. It registers a peer that is new.
 func (b *builder) envelopeOf(m *Message, node string, isOutgoing bool) *envelope {
 	if m == nil {
 		return nil
 	}
 	key, peer := messageKey{from: m.From, to: node, id: m.ID}, m.From
 	if isOutgoing {
-		key.from, key.to, peer = node, m.To, m.To
+		key, peer = messageKey{from: node, to: m.To, id: m.ID}, m.To
 	}
 	if peer == node || !b.admitNode(peer) {
 		return nil
 	}
-	e := &envelope{key: key, kind: m.Kind, term: consensus.Term(m.Term), fields: formatFields(m)}
-	switch {
-	case m.OK != nil && *m.OK:
-		e.flags = consensus.FlagReply | consensus.FlagYes
-	case m.OK != nil:
-		e.flags = consensus.FlagReply | consensus.FlagNo
-	case strings.HasSuffix(m.Kind, " reply"):
-		e.flags = consensus.FlagReply
-	}
+	e := &envelope{key: key, kind: m.Kind, term: consensus.Term(m.Term), flags: replyFlags(m), fields: formatFields(m)}
 	if m.ID == "" {
 		e.key.contentHash = consensus.Hash([]byte(m.Kind+"\n"+e.fields)) ^ consensus.Mix(m.Term<<8|uint64(e.flags))
 	}
@@ -83,6 +75,19 @@ func (b *builder) envelopeOf(m *Message, node string, isOutgoing bool) *envelope
 		e.flags |= consensus.FlagPayload
 	}
 	return e
+}
+
+// replyFlags returns the flags that mark a reply, or 0 for any other message.
+func replyFlags(m *Message) consensus.MessageFlags {
+	switch {
+	case m.OK != nil && *m.OK:
+		return consensus.FlagReply | consensus.FlagYes
+	case m.OK != nil:
+		return consensus.FlagReply | consensus.FlagNo
+	case strings.HasSuffix(m.Kind, " reply"):
+		return consensus.FlagReply
+	}
+	return 0
 }
 
 // formatFields returns one line for each field of a message, with its name, a tab and its value. See frame.Source.
@@ -144,13 +149,28 @@ func (net *network) chooseArrival(candidates []*flight, now consensus.Time) int 
 	return i
 }
 
+// takeArrival ends the flight of a message that arrives now, and updates the average latency. The message must be in flight.
+func (net *network) takeArrival(key messageKey, now consensus.Time) *flight {
+	candidates := net.flightsByKey[key]
+	i := net.chooseArrival(candidates, now)
+	f := candidates[i]
+	removeAt(net.flightsByKey, key, i)
+	f.hasArrived = true
+	if len(candidates) == 1 { // Among equal messages, the choice was a guess.
+		latency := min(now-f.sentAt, skewMax)
+		net.averageLatency = ((latencySmoothing-1)*cmp.Or(net.averageLatency, latency) + latency) / latencySmoothing
+	}
+	return f
+}
+
 // kindNumber returns the number of a kind of message, and adds the kind if it is new.
 func (net *network) kindNumber(name string) uint8 {
 	name = cmp.Or(clip(name, labelCharsMax), "message")
 	i := slices.IndexFunc(net.kinds, func(m consensus.MessageInfo) bool { return m.Name == name })
 	if i < 0 && len(net.kinds) < kindsMax {
 		kind := consensus.KindEngine + consensus.MessageKind(len(net.kinds))
-		i, net.kinds = len(net.kinds), append(net.kinds, consensus.MessageInfo{Kind: kind, Name: name, Short: initials(name)})
+		i = len(net.kinds)
+		net.kinds = append(net.kinds, consensus.MessageInfo{Kind: kind, Name: name, Short: initials(name)})
 	}
 	if i < 0 {
 		i = kindsMax - 1
@@ -195,7 +215,8 @@ func (b *builder) sendMessage(n *node, m *envelope) {
 	} else if (&trace.State{Groups: b.partition}).Partitioned(n.id, to.id) {
 		f.lossCause = trace.CausePartition
 	}
-	net.flightsByKey[m.key], net.flightsByAge = append(net.flightsByKey[m.key], f), append(net.flightsByAge, f)
+	net.flightsByKey[m.key] = append(net.flightsByKey[m.key], f)
+	net.flightsByAge = append(net.flightsByAge, f)
 	if m.isPositiveReply(RequestVoteReply) {
 		b.judge.recordVote(vote{n.id, to.id, m.term, b.now})
 	}
@@ -211,14 +232,8 @@ func (b *builder) receiveMessage(n *node, m *envelope) {
 		b.judge.recordVote(vote{from.id, n.id, m.term, b.now})
 	}
 	var event *pendingEvent
-	if candidates := net.flightsByKey[m.key]; len(candidates) > 0 {
-		i := net.chooseArrival(candidates, b.now)
-		f := candidates[i]
-		removeAt(net.flightsByKey, m.key, i)
-		f.hasArrived, event = true, f.sendEvent
-		if latency := min(b.now-f.sentAt, skewMax); len(candidates) == 1 { // Among equal messages, the choice was a guess.
-			net.averageLatency = ((latencySmoothing-1)*cmp.Or(net.averageLatency, latency) + latency) / latencySmoothing
-		}
+	if net.isInFlight(m.key) {
+		event = net.takeArrival(m.key, b.now).sendEvent
 	} else {
 		net.unmatchedArrivals++
 	}
@@ -249,20 +264,26 @@ func (b *builder) expireFlights(now consensus.Time) {
 			break
 		}
 		net.flightsByAge[0] = nil
-		if f.hasArrived {
-			continue
-		}
-		removeAt(net.flightsByKey, f.key, slices.Index(net.flightsByKey[f.key], f))
-		if f.sendEvent == nil {
-			continue
-		}
-		f.sendEvent.setArrival(f.sendEvent.T + net.typicalLatency())
-		switch {
-		case !b.has.receivedMessages || b.merger.queuesByName[f.to.name] == nil: // The trace has no arrivals at this node.
-			f.sendEvent.endKind = trace.Deliver
-		case now-f.sentAt > overdueLatencies*net.typicalLatency() || !b.source.Done:
-			f.sendEvent.endKind, f.sendEvent.lossCause = trace.Loss, f.lossCause
+		if !f.hasArrived {
+			b.expireFlight(f, now)
 		}
 	}
 	b.part.drainPending()
+}
+
+// expireFlight ends a flight whose arrival is not in the trace. The message is shown as delivered, as lost, or as still
+// in flight.
+func (b *builder) expireFlight(f *flight, now consensus.Time) {
+	net := &b.network
+	removeAt(net.flightsByKey, f.key, slices.Index(net.flightsByKey[f.key], f))
+	if f.sendEvent == nil {
+		return
+	}
+	f.sendEvent.setArrival(f.sendEvent.T + net.typicalLatency())
+	switch {
+	case !b.has.receivedMessages || b.merger.queuesByName[f.to.name] == nil: // The trace has no arrivals at this node.
+		f.sendEvent.endKind = trace.Deliver
+	case now-f.sentAt > overdueLatencies*net.typicalLatency() || !b.source.Done:
+		f.sendEvent.endKind, f.sendEvent.lossCause = trace.Loss, f.lossCause
+	}
 }

@@ -38,8 +38,12 @@ type node struct {
 
 // crash clears what the node had in memory. It may have lost the end of its log too.
 func (n *node) crash() {
-	n.isUp, n.log.isEndKnown = false, false
-	n.role, n.leader, n.votesReceived, n.commitIndex = follower, consensus.None, consensus.NodeSet{}, 0
+	n.isUp = false
+	n.log.isEndKnown = false
+	n.role = follower
+	n.leader = consensus.None
+	n.votesReceived = consensus.NodeSet{}
+	n.commitIndex = 0
 }
 
 func (n *node) restart() {
@@ -51,13 +55,8 @@ func (n *node) restart() {
 // updateNode applies a record to the state of a node. It also makes the changes that follow from the rules of Raft.
 func (b *builder) updateNode(n *node, record *heldRecord) {
 	if record.Term != nil {
-		if term := consensus.Term(*record.Term); term != n.term && n.isTermKnown {
-			n.votedFor, n.leader, n.votesReceived = consensus.None, consensus.None, consensus.NodeSet{}
-			if n.role == leader { // the new role may be in the next record
-				n.role = follower
-			}
-		}
-		n.term, n.isTermKnown, b.has.terms = consensus.Term(*record.Term), true, true
+		n.setTerm(consensus.Term(*record.Term))
+		b.has.terms = true
 	}
 	if record.Vote != nil {
 		n.votedFor = b.nodeID(*record.Vote)
@@ -69,24 +68,51 @@ func (b *builder) updateNode(n *node, record *heldRecord) {
 	}
 	staysLeader := n.role == leader && (record.Role == "" || record.Role == Leader)
 	b.updateLog(n, &record.Record, staysLeader)
-	b.updateRole(n, record)
+	if record.Role != "" {
+		n.setRole(roleNumber(record.Role))
+		b.has.roles = true
+	}
+	b.countVotes(n, record)
+	b.updateLeader(n, record)
 	if record.Commit != nil {
-		n.commitIndex, b.has.commits = *record.Commit, true
+		n.commitIndex = *record.Commit
+		b.has.commits = true
 	}
 }
 
-// updateRole changes the role of a node, the votes that it has, and its leader.
-func (b *builder) updateRole(n *node, record *heldRecord) {
-	if record.Role != "" {
-		role := uint8(max(slices.Index(roleNames, record.Role), 0))
-		if role != n.role && role != leader {
-			n.votesReceived = consensus.NodeSet{}
-			if role != follower || n.leader == n.id {
-				n.leader = consensus.None
-			}
+// setTerm sets the term. A change of the term clears the votes and the leader.
+func (n *node) setTerm(term consensus.Term) {
+	if term != n.term && n.isTermKnown {
+		n.votedFor, n.leader = consensus.None, consensus.None
+		n.votesReceived = consensus.NodeSet{}
+		if n.role == leader { // the new role may be in the next record
+			n.role = follower
 		}
-		n.role, b.has.roles = role, true
 	}
+	n.term, n.isTermKnown = term, true
+}
+
+// roleNumber returns the number of a role. An unknown role counts as follower.
+func roleNumber(name string) uint8 {
+	if i := slices.Index(roleNames, name); i >= 0 {
+		return uint8(i)
+	}
+	return follower
+}
+
+// setRole sets the role, and clears the votes and the leader that the new role makes obsolete.
+func (n *node) setRole(role uint8) {
+	if role != n.role && role != leader {
+		n.votesReceived = consensus.NodeSet{}
+		if role != follower || n.leader == n.id {
+			n.leader = consensus.None
+		}
+	}
+	n.role = role
+}
+
+// countVotes adds a candidate's own vote, and a vote that it receives in the record.
+func (b *builder) countVotes(n *node, record *heldRecord) {
 	if n.role == candidate || n.role == preCandidate {
 		n.votesReceived.Add(n.id)
 	}
@@ -96,6 +122,10 @@ func (b *builder) updateRole(n *node, record *heldRecord) {
 	if isVote || isPreVote {
 		n.votesReceived.Add(b.nodeID(record.Received.From))
 	}
+}
+
+func (b *builder) updateLeader(n *node, record *heldRecord) {
+	received := record.receivedEnvelope
 	isFromLeader := received != nil && received.kind == AppendEntries && received.term == n.term
 	switch {
 	case n.role == leader:

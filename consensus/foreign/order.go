@@ -62,12 +62,24 @@ func (m *recordMerger) hold(name string, h *heldRecord) {
 	q := m.queuesByName[name]
 	if q == nil {
 		q = new(queue)
-		m.queuesByName[name], m.queues = q, append(m.queues, q)
+		m.queuesByName[name] = q
+		m.queues = append(m.queues, q)
 	}
 	q.records = append(q.records, h)
 	if h.sentEnvelope != nil {
 		m.heldSends[h.sentEnvelope.key] = append(m.heldSends[h.sentEnvelope.key], h)
 	}
+}
+
+// earliestTimestamp returns the earliest time at which the records of a queue begin.
+func (m *recordMerger) earliestTimestamp() consensus.Time {
+	earliest := m.latestTimestamp
+	for _, q := range m.queues {
+		if i := slices.IndexFunc(q.records, func(h *heldRecord) bool { return !h.Time.IsZero() }); i >= 0 {
+			earliest = min(earliest, q.records[i].timestamp)
+		}
+	}
+	return earliest
 }
 
 // nextQueue returns the queue with the earliest first record. A queue that waits for a message to be sent is chosen only
@@ -99,7 +111,10 @@ func (m *recordMerger) willBeSent(h *heldRecord) bool {
 func (q *queue) firstTime() consensus.Time { return q.records[0].timestamp + q.clockOffset }
 
 func (q *queue) isBefore(other *queue) bool {
-	return cmp.Or(cmp.Compare(q.firstTime(), other.firstTime()), cmp.Compare(q.records[0].filePosition, other.records[0].filePosition)) < 0
+	if q.firstTime() != other.firstTime() {
+		return q.firstTime() < other.firstTime()
+	}
+	return q.records[0].filePosition < other.records[0].filePosition
 }
 
 // takeFirst removes and returns the first record of a queue.

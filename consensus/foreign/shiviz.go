@@ -148,10 +148,16 @@ func (r *shivizReader) readLine(line []byte) (err error) {
 		r.separator, err = compilePattern(string(bytes.TrimSpace(line)))
 		return err
 	case r.separator.Regexp != nil && r.separator.Match(line):
-		r.unmatchedLines, r.isExecutionOver = r.unmatchedLines[:0], len(r.batch.hostsByName) > 0
+		r.unmatchedLines = r.unmatchedLines[:0]
+		r.isExecutionOver = len(r.batch.hostsByName) > 0
 		return nil
 	}
+	return r.readEventLine(line)
+}
 
+// readEventLine collects lines until there are enough for an event. If they match, it adds the event. Otherwise it drops
+// the oldest line.
+func (r *shivizReader) readEventLine(line []byte) error {
 	r.unmatchedLines = append(append(r.unmatchedLines, line...), '\n')
 	if bytes.Count(r.unmatchedLines, []byte{'\n'}) < r.eventPattern.lineCount {
 		return nil

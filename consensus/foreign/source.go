@@ -68,8 +68,12 @@ func (b *builder) describeSource() frame.Source {
 	for _, name := range b.clients.names {
 		s.Clients = append(s.Clients, shownName(name, "C"))
 	}
-	s.HasRoles, s.Messages, s.Latency = b.has.roles, slices.Clone(b.network.kinds), b.network.averageLatency
-	s.From, s.Until, s.Truncated, s.Length = p.startTime, p.endTime, p.isCut, b.now
+	s.HasRoles = b.has.roles
+	s.Messages = slices.Clone(b.network.kinds)
+	s.Latency = b.network.averageLatency
+	s.From, s.Until = p.startTime, p.endTime
+	s.Truncated = p.isCut
+	s.Length = b.now
 	s.IndexShift = int64(p.mirror.indexShift)
 	if b.options.Size > 0 {
 		s.PercentRead = uint8(min(100*b.bytesRead/b.options.Size, 100))
@@ -130,10 +134,11 @@ func (b *builder) describeGaps() (sentences []string) {
 	}
 	var skew consensus.Duration
 	for _, q := range b.merger.queues {
-		skew = max(skew, q.clockOffset/consensus.Millisecond*consensus.Millisecond)
+		skew = max(skew, q.clockOffset/consensus.Millisecond*consensus.Millisecond) // in whole milliseconds
 	}
 	has := b.has
-	addIf(!b.merger.hasTimestamps || b.merger.hasLogicalTimes, phrase.Format("The trace has no times. Its records are drawn at equal distances."))
+	addIf(!b.merger.hasTimestamps || b.merger.hasLogicalTimes,
+		phrase.Format("The trace has no times. Its records are drawn at equal distances."))
 	addIf(skew > 0, phrase.Format(
 		"The clocks of the nodes differ. Times were moved by up to {1}, so that no message arrives before it is sent.",
 		skew.String()))
@@ -148,9 +153,11 @@ func (b *builder) describeGaps() (sentences []string) {
 	addIf(has.logs && !has.entryTerms, phrase.Format("The trace has only the lengths of the logs."))
 	addIf(has.entryTerms && !has.entryData, phrase.Format("The trace has no commands. Entries are compared by their terms."))
 	addIf(!has.sentMessages && !has.receivedMessages, phrase.Format("The trace has no messages."))
-	addIf(has.sentMessages && !has.receivedMessages, phrase.Format("The trace does not say when messages arrive. All are drawn as if they did."))
+	addIf(has.sentMessages && !has.receivedMessages,
+		phrase.Format("The trace does not say when messages arrive. All are drawn as if they did."))
 	addIf(b.network.unmatchedArrivals > 0,
-		phrase.Format("Messages whose sending is not in the trace: {1}. They are drawn without a delay.", b.network.unmatchedArrivals))
+		phrase.Format("Messages whose sending is not in the trace: {1}. They are drawn without a delay.",
+			b.network.unmatchedArrivals))
 	addIf(b.clients.hasDroppedRequest, phrase.Format("Some requests are left out, because too many clients were waiting."))
 	return sentences
 }

@@ -45,6 +45,6 @@ func (f Did) InBounds() bool { return f.Why <= NewFile }
 
 // InBounds reports whether the mode, the time left and the kinds of the questions are valid.
 func (f Questions) InBounds() bool {
-	return f.Mode <= AsksAndObeys && f.MillisLeft <= AnswerMillisMax &&
-		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > WhoLies })
+	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax &&
+		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionWhoLies })
 }

@@ -112,7 +112,7 @@ func TestBounds(t *testing.T) {
 			Head{State: TooLarge + HeadState(beyond)}, Joined{PingMillis: PingMillisMax + uint32(beyond)}, Questions{MillisLeft: AnswerMillisMax + uint32(beyond)},
 			Room{Rights: MayAct + Rights(beyond)}, Room{Seats: []Seat{{}, {State: SeatGone + SeatState(beyond)}}},
 			Room{State: Over + RoomState(beyond)}, Room{Game: GameOver + Game(beyond)}, Room{Seats: make([]Seat, consensus.NodesMax+int(beyond))},
-			Joined{Token: text(TokenMax)}, Questions{Mode: AsksAndObeys + QuestionMode(beyond)}, Questions{List: []Question{{Kind: WhoLies + QuestionKind(beyond)}}},
+			Joined{Token: text(TokenMax)}, Questions{Mode: AsksAndAppliesAnswers + QuestionMode(beyond)}, Questions{List: []Question{{Kind: QuestionWhoLies + QuestionKind(beyond)}}},
 		} {
 			if _, _, err := Decode(Append(nil, 0, f)); (err != nil) != (beyond == 1) {
 				t.Errorf("%T %.60v: %v", f, f, err)

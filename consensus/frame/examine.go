@@ -71,7 +71,8 @@ type StoryLine struct {
 
 // Sentence returns the translated line, with its placeholders filled in.
 func (l *StoryLine) Sentence(translate func(string) string) string {
-	return consensus.FillSentence(translate(l.Text), consensus.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B})
+	values := consensus.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B}
+	return consensus.FillSentence(translate(l.Text), values)
 }
 
 // MarkedScript returns the script of the run, with a marker for each important line of the story. The first marker is

@@ -14,7 +14,7 @@
 //	room.go      the frames of live rooms
 //	question.go  the questions that a room asks; game.go has the stages of its game
 //	rights.go    which actions a member may do
-//	code.go      the short code of a room
+//	shortcode.go the short code of a room
 //	codec.go     the encoding; bounds.go has what Decode checks
 //	list.go      files of frames
 //

@@ -8,10 +8,9 @@ const QuestionsMax = 16
 // AnswerMillisMax is the longest time for which a room waits for answers.
 const AnswerMillisMax = 20_000
 
-// Questions of a live room. The room derives them from the run, so nobody has to write them.
+// Questions of a live room. The room derives them from the run, or takes them from its lesson.
 type (
-	// Choose answers a question. Choice 0 means that the World need not wait for this member, at this question or at
-	// later ones. The relay answers with Questions or Refused.
+	// Choose answers a question. The relay answers with Questions or Refused.
 	Choose struct {
 		Question uint32
 		Choice   Choice
@@ -29,14 +28,14 @@ type (
 	Question struct {
 		Number  uint32 // from 1 in each run
 		Kind    QuestionKind
-		Node    consensus.NodeID // ToNode: the node that gets the request; WillSurvive: the leader that crashed
-		Message uint32           // ToNode: the send number of the request
-		Term    consensus.Term   // WhoLeads: the term that the election is about
-		Index   consensus.Index  // WillSurvive: the index of the write; OfLesson: the step
-		Client  consensus.NodeID // WillSurvive: the client of the write
-		Seq     uint32           // WillSurvive: the number of the client's request
+		Node    consensus.NodeID // QuestionWillAccept: the receiver of the request; QuestionWillSurvive: the crashed leader
+		Message uint32           // QuestionWillAccept: the send number of the request
+		Term    consensus.Term   // QuestionWhoLeads: the term that the election is about
+		Index   consensus.Index  // QuestionWillSurvive: the index of the write; QuestionFromLesson: the step
+		Client  consensus.NodeID // QuestionWillSurvive: the client of the write
+		Seq     uint32           // QuestionWillSurvive: the number of the client's request
 		Open    bool             // the room still accepts answers
-		Right   Choice           // the right answer, as the run has shown it; 0: not known yet
+		Right   Choice           // the right answer, as the run has shown it, or NotKnownYet
 		Given   []MemberAnswer   // the answers so far
 	}
 	// MemberAnswer is the answer of one member to a Question.
@@ -51,10 +50,10 @@ type QuestionMode uint8
 
 // The modes.
 const (
-	AsksNever          QuestionMode = iota // the room asks no questions
-	AsksWithoutWaiting                     // the World keeps running while a question is open
-	AsksAndWaits                           // the World waits for the answers, for AnswerMillisMax at most
-	AsksAndObeys                           // a node also replies as its member chose, even if that is a lie
+	AsksNever             QuestionMode = iota // the room asks no questions
+	AsksWithoutWaiting                        // the World keeps running while a question is open
+	AsksAndWaits                              // the World waits for the answers, for AnswerMillisMax at most
+	AsksAndAppliesAnswers                     // a node also replies as its member chose, even if that is a lie
 )
 
 // QuestionKind is what a question is about.
@@ -62,26 +61,34 @@ type QuestionKind uint8
 
 // The kinds of questions.
 const (
-	// ToNode asks the member who runs Node whether that node accepts a request of another node.
-	ToNode QuestionKind = iota + 1
-	// WhoLeads asks all members without a node who wins the election.
-	WhoLeads
-	// WillSurvive asks all members without a node whether the next leader will have the last write of the crashed one.
-	WillSurvive
-	// OfLesson asks everybody the question of step Index, from 1, of the room's lesson. A Choice is the number of one of
-	// its answers, from 1. Only the pages know which answer is right.
-	OfLesson
-	// WhoLies asks everybody which node is the traitor of the Game.
-	WhoLies
+	// QuestionWillAccept asks whether Node will accept a request of another node. It goes to the member who runs Node.
+	QuestionWillAccept QuestionKind = iota + 1
+	// QuestionWhoLeads asks who will win the election. It goes to the members that run no node.
+	QuestionWhoLeads
+	// QuestionWillSurvive asks whether the next leader will have the last write of the crashed one. It goes to the
+	// members that run no node.
+	QuestionWillSurvive
+	// QuestionFromLesson asks everybody the question of step Index, from 1, of the room's lesson. Only the pages know
+	// which answer is right.
+	QuestionFromLesson
+	// QuestionWhoLies asks everybody which node is the traitor of the Game.
+	QuestionWhoLies
 )
 
-// Choice is an answer: a node, or one of the following.
+// Choice is an answer. For QuestionWhoLeads and QuestionWhoLies it is the ID of a node. For QuestionFromLesson it is the
+// number of one of the lesson's answers, from 1. Otherwise it is one of the constants below.
 type Choice uint8
 
-// Answers that are not nodes.
+// The zero Choice is no answer. Its meaning depends on the field.
+const (
+	SkipQuestions Choice = 0 // in Choose: the World need not wait for this member, at this question or at later ones
+	NotKnownYet   Choice = 0 // in Question.Right
+)
+
+// Answers that are neither nodes nor numbers.
 const (
 	Yes         Choice = 0xf0 + iota
-	No                 // for WhoLeads, it means that no node wins
-	Undecidable        // only in Question.RightKey: the run will never show the answer
+	No                 // for QuestionWhoLeads, it means that no node wins
+	Undecidable        // only in Question.Right: the run will never show the answer
 	Hidden             // only in MemberAnswer: the answer of another member, which is shown when the question is closed
 )

@@ -1,6 +1,10 @@
 package frame
 
-import "parley/consensus"
+import (
+	"strconv"
+
+	"parley/consensus"
+)
 
 // Source describes a trace that was read from a file and has no World. Its reader (package foreign) first sends Opened.
 // While it reads, it repeatedly sends Source, Events and Head.
@@ -21,7 +25,7 @@ type Source struct {
 
 	Nodes, Clients []string                // the names of the nodes and clients
 	Messages       []consensus.MessageInfo // the kinds of messages, which replace those of the protocol
-	IndexShift     int64                   // add it to an index in an event to get the real one, which may be too large for events
+	IndexShift     int64                   // the real index, which may not fit into an event, minus the event's index
 	Latency        consensus.Duration      // the latency of a typical message; 0: unknown
 	// Date is the day on which the trace begins, with its time zone. It is "" if the trace has no wall-clock times.
 	Date           string
@@ -55,7 +59,13 @@ func (s *Source) TimeOfDay(t consensus.Time) string {
 	const day = 24 * 3600 * consensus.Second
 	ms := (s.StartTimeOfDay + t%day + day) % day / consensus.Millisecond
 	hours, minutes, seconds := ms/3_600_000, ms/60_000%60, ms/1000%60
-	// Each number gets a leading 1, which digits removes again. That keeps its leading zeros.
-	digits := func(v consensus.Time) string { return consensus.FormatDecimal(int64(v), 1)[1:] }
-	return digits(100+hours) + ":" + digits(100+minutes) + ":" + digits(100+seconds) + "." + digits(1000+ms%1000)
+	return zeroPadded(hours, 2) + ":" + zeroPadded(minutes, 2) + ":" + zeroPadded(seconds, 2) + "." + zeroPadded(ms%1000, 3)
+}
+
+func zeroPadded(v consensus.Time, width int) string {
+	digits := strconv.Itoa(int(v))
+	for len(digits) < width {
+		digits = "0" + digits
+	}
+	return digits
 }

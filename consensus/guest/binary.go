@@ -144,21 +144,32 @@ type preparer struct {
 // prepare checks the file of an engine, and returns it with the limits for memory and work.
 func prepare(file []byte) ([]byte, layout, error) {
 	if len(file) > FileMax {
-		return nil, layout{}, phrase.Errorf("the file of an engine has at most {1} MiB: build it without debugging information", FileMax>>20)
+		return nil, layout{}, phrase.Errorf("the file of an engine has at most {1} MiB: build it without debugging information",
+			FileMax>>20)
 	}
 	if len(file) < len(header) || string(file[:len(header)]) != header {
 		return nil, layout{}, errors.New("this file is not a module of WebAssembly; \"parley new engine\" shows how to build one")
 	}
 	var p preparer
-	r, out := reader{unread: file[len(header):]}, append(make([]byte, 0, len(file)*3/2), header...)
+	prepared, err := p.rewriteModule(file)
+	if err != nil {
+		return nil, layout{}, err
+	}
+	return prepared, p.layout, nil
+}
+
+// rewriteModule rewrites each section of a file that has a valid header.
+func (p *preparer) rewriteModule(file []byte) ([]byte, error) {
+	r := reader{unread: file[len(header):]}
+	out := append(make([]byte, 0, len(file)*3/2), header...)
 	for allowedIDs := sectionOrder; len(r.unread) > 0; {
 		id, content := r.byte(), r.vector()
 		position := strings.IndexByte(allowedIDs, id)
 		switch {
 		case id == tagSection:
-			return nil, layout{}, errUnsupported
+			return nil, errUnsupported
 		case r.failed, id != customSection && position < 0:
-			return nil, layout{}, errDamaged
+			return nil, errDamaged
 		}
 		allowedIDs = allowedIDs[position+1:]
 		if id == exportSection && !p.sawSection[globalSection] { // The module has no globals: add a section for the fuel.
@@ -167,16 +178,16 @@ func prepare(file []byte) ([]byte, layout, error) {
 		}
 		content, err := p.rewriteSection(id, content)
 		if err != nil {
-			return nil, layout{}, err
+			return nil, err
 		}
 		if content != nil {
 			out = appendVector(append(out, id), content)
 		}
 	}
 	if !p.sawSection[exportSection] {
-		return nil, layout{}, missingExportError(exportStart)
+		return nil, missingExportError(exportStart)
 	}
-	return out, p.layout, nil
+	return out, nil
 }
 
 // rewriteSection returns the new content of a section, or nil if it is left out.
@@ -201,10 +212,7 @@ func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error)
 	case memorySection:
 		content, err = limitMemory(r)
 	case globalSection:
-		p.fuelIndex = r.listLength()               // The two new globals follow those of the module.
-		const mutableZero = "\x7f\x01\x41\x00\x0b" // a mutable i32 that begins as 0
-		content = append(append(appendNumber(nil, p.fuelIndex+2), r.unread...), mutableZero+mutableZero...)
-		err = skipGlobals(r, p.fuelIndex)
+		content, err = p.rewriteGlobals(r)
 	case exportSection:
 		content, err = p.rewriteExports(r)
 	case startSection:
@@ -260,7 +268,8 @@ func (p *preparer) readImport(r *reader) error {
 	}
 	f := findFunction(module, name)
 	if r.byte() != functionKind || f == nil {
-		return phrase.Errorf("the engine imports {1}, but it can only import functions of Parley and of WASI preview 1; see \"parley help engines\"", quotedName)
+		return phrase.Errorf("the engine imports {1}, but it can only import functions of Parley and of WASI preview 1; see \"parley help engines\"",
+			quotedName)
 	}
 	s := p.readType(r)
 	fits := s == i32Signature(f.paramCount, f.resultCount)
@@ -268,10 +277,12 @@ func (p *preparer) readImport(r *reader) error {
 		fits = s.fitsWASI(f.paramCount)
 	}
 	if !fits {
-		return phrase.Errorf("the engine imports {1} with the wrong type: it has {2} parameters and {3} results, each an i32", quotedName, f.paramCount, f.resultCount)
+		return phrase.Errorf("the engine imports {1} with the wrong type: it has {2} parameters and {3} results, each an i32",
+			quotedName, f.paramCount, f.resultCount)
 	}
-	p.signatures, p.functions = append(p.signatures, s), append(p.functions, f)
-	p.imports = append(p.imports, Import{module, name, []byte(s.params), s.results != ""})
+	p.signatures = append(p.signatures, s)
+	p.functions = append(p.functions, f)
+	p.imports = append(p.imports, Import{Module: module, Name: name, Params: []byte(s.params), HasResult: s.results != ""})
 	return nil
 }
 
@@ -292,6 +303,16 @@ func limitMemory(r *reader) ([]byte, error) {
 	return appendNumber(appendNumber([]byte{1, hasMaximum}, int(initial)), int(maximum)), nil
 }
 
+// rewriteGlobals adds two globals after those of the module: the fuel, and one for temporary values.
+func (p *preparer) rewriteGlobals(r *reader) ([]byte, error) {
+	const mutableZero = "\x7f\x01\x41\x00\x0b" // a mutable i32 that begins as 0
+	count := r.listLength()
+	p.fuelIndex = count
+	content := append(appendNumber(nil, count+2), r.unread...)
+	content = append(content, mutableZero+mutableZero...)
+	return content, skipGlobals(r, count)
+}
+
 // rewriteExports checks the exports, and adds the global with the fuel to them.
 func (p *preparer) rewriteExports(r *reader) ([]byte, error) {
 	count := r.listLength()
@@ -308,22 +329,32 @@ func (p *preparer) rewriteExports(r *reader) ([]byte, error) {
 		hasMemory = hasMemory || kind == memoryKind && name == "memory"
 	}
 	_, p.hasInitialize = functions[exportInitialize]
-	if _, isProgram := functions["_start"]; isProgram && !p.hasInitialize {
-		return nil, errors.New("the engine is a program with a main function: build it as a library (in Go: -buildmode=c-shared; in Rust: a cdylib)")
-	}
-	for _, want := range engineExports {
-		s, ok := functions[want.name]
-		if !ok && want.name != exportInitialize {
-			return nil, missingExportError(want.name)
-		}
-		if s != i32Signature(want.params, 0) {
-			return nil, phrase.Errorf("the engine exports {1} with the wrong type: it has {2} parameters, each an i32, and no result", want.name, want.params)
-		}
+	if err := checkExportedFunctions(functions); err != nil {
+		return nil, err
 	}
 	if !hasMemory {
 		return nil, missingExportError("memory")
 	}
 	return appendNumber(append(appendVector(content, []byte(FuelGlobal)), globalKind), p.fuelIndex), nil
+}
+
+// checkExportedFunctions returns an error unless the module is a library with the functions of engineExports.
+func checkExportedFunctions(functions map[string]signature) error {
+	_, hasInitialize := functions[exportInitialize]
+	if _, isProgram := functions["_start"]; isProgram && !hasInitialize {
+		return errors.New("the engine is a program with a main function: build it as a library (in Go: -buildmode=c-shared; in Rust: a cdylib)")
+	}
+	for _, want := range engineExports {
+		s, ok := functions[want.name]
+		if !ok && want.name != exportInitialize {
+			return missingExportError(want.name)
+		}
+		if s != i32Signature(want.params, 0) {
+			return phrase.Errorf("the engine exports {1} with the wrong type: it has {2} parameters, each an i32, and no result",
+				want.name, want.params)
+		}
+	}
+	return nil
 }
 
 func missingExportError(name string) error {
@@ -346,7 +377,8 @@ func (p *preparer) rewriteCode(r *reader) ([]byte, error) {
 			return nil, err
 		}
 		allLocals += locals
-		if content = appendVector(content, body); len(content) > 2*FileMax || allLocals > allLocalsMax {
+		content = appendVector(content, body)
+		if len(content) > 2*FileMax || allLocals > allLocalsMax {
 			return nil, errTooMuchCode
 		}
 	}
@@ -360,8 +392,8 @@ func joinSegments(content []byte) []byte {
 	r := reader{unread: content}
 	var image []byte
 	for range r.listLength() {
-		isActive, address := r.byte() == 0 && r.byte() == opConst, r.number()
-		if !isActive || r.byte() != opEnd || address > uint32(2*len(content)) {
+		address, ok := readFixedAddress(&r)
+		if !ok || address > uint32(2*len(content)) {
 			return content
 		}
 		data := r.vector()
@@ -372,4 +404,17 @@ func joinSegments(content []byte) []byte {
 		return content
 	}
 	return appendVector([]byte{1, 0, opConst, 0, opEnd}, image) // one segment, active, at address 0
+}
+
+// readFixedAddress reads the beginning of a data segment. It returns false unless the segment is active and its address
+// is a constant.
+func readFixedAddress(r *reader) (address uint32, ok bool) {
+	if flags := r.byte(); flags != 0 {
+		return 0, false
+	}
+	if op := r.byte(); op != opConst {
+		return 0, false
+	}
+	address = r.number()
+	return address, r.byte() == opEnd
 }

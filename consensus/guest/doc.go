@@ -1,5 +1,6 @@
 // Package guest runs an engine that a user has built, one WebAssembly file, as a consensus.Engine. The page calls
 // it an own engine. docs/engines.md is the manual for its authors, and imports.go has the functions that it can call.
+// Where that code must be told apart from the consensus.Engine that wraps it, it is called the guest.
 //
 // All rules are in this package: what an engine may import, how much memory and work it may use, and what its calls
 // mean. A [Runtime] only executes code. So a run is the same with wazero (package server/wasmhost) and in a browser.
@@ -14,8 +15,8 @@
 //
 //	module.go   Runtime, Load, and the cache of idle instances
 //	binary.go   reads the file, and adds the limits
-//	lengths.go  checks the lengths in the sections that need no change
-//	code.go     adds the fuel checks to one function
+//	sections.go checks the lengths in the sections that need no change
+//	fuel.go     adds the fuel checks to one function
 //	engine.go   the Engine, and its tape
 //	process.go  one running instance
 //	imports.go  the functions of the module "parley"

@@ -8,44 +8,45 @@ import (
 	"parley/consensus/phrase"
 )
 
-// New returns a node that runs the module. It is the function for consensus.Algorithm.New.
+// New returns an engine for one node, which runs the guest: the module's WebAssembly code.
+// It is the function for consensus.Algorithm.New.
 func (m *Module) New(c consensus.Config) consensus.Engine {
 	t := &tape{module: m, config: c}
-	return &engine{tape: t, node: t.newNode()}
+	return &engine{tape: t, nodeState: t.newNodeState()}
 }
 
 // engine implements consensus.Engine. It is a position on a tape, and the state of the node at that position.
 type engine struct {
 	tape      *tape
 	stepsDone int
-	node      node
+	nodeState nodeState
 }
 
 // tape records the steps of a node since its start.
 type tape struct {
 	module *Module
-	config consensus.Config // its Machine is only cloned, and never gets a command
+	config consensus.Config // its Machine is only cloned, and is never modified
 
 	mu    sync.Mutex
 	steps []step
 }
 
-// step is an input, and what the engine did with it.
+// step is a call into the guest, and the calls that the guest made in response.
 type step struct {
-	input
-	calls     []call
-	failure   consensus.Failure
-	tapeBytes int // the size of the tape up to and including this step
+	exportCall
+	importCalls []importCall
+	failure     consensus.Failure
+	tapeBytes   int // the size of the tape up to and including this step
 }
 
-// The bytes that a step and a call add to the size of a tape, without their data.
+// The bytes that a step and an importCall add to the size of a tape, without their data.
 const (
 	stepOverhead = 160
 	callOverhead = 64
 )
 
-// input is a call of an exported function.
-type input struct {
+// exportCall is a call from the host to a function that the guest exports.
+type exportCall struct {
 	export   string
 	args     [5]uint32
 	argCount int
@@ -53,49 +54,48 @@ type input struct {
 	data     string
 }
 
-// inputFor returns the call for an input of the World. It returns false if own engines get no such input.
-func inputFor(in *consensus.Input, c *consensus.Config) (exportCall input, ok bool) {
-	newInput := func(export string, data []byte, args ...uint32) input {
-		exportCall := input{export: export, argCount: len(args), now: in.Now, data: string(data)}
-		copy(exportCall.args[:], args)
-		return exportCall
+// exportCallFor returns the call for an input of the World. It returns false if guests get no such input.
+func exportCallFor(in *consensus.Input, c *consensus.Config) (call exportCall, ok bool) {
+	newCall := func(export string, data []byte, args ...uint32) exportCall {
+		call := exportCall{export: export, argCount: len(args), now: in.Now, data: string(data)}
+		copy(call.args[:], args)
+		return call
 	}
 	switch in.Kind {
 	case consensus.InputStart:
-		return newInput(exportStart, in.Disk, uint32(c.ID), uint32(c.Nodes.Len()), uint32(c.Seed), uint32(len(in.Disk))), true
+		return newCall(exportStart, in.Disk, uint32(c.ID), uint32(c.Nodes.Len()), uint32(c.Seed), uint32(len(in.Disk))), true
 	case consensus.InputMessage:
 		m := &in.Message
-		kind := uint32(m.Kind-consensus.KindEngine) + 1 // Engines count kinds from 1.
-		return newInput(exportMessage, m.Data, uint32(m.From), kind, uint32(m.Term), uint32(m.Flags), uint32(len(m.Data))), true
+		kind := uint32(m.Kind-consensus.KindEngine) + 1 // Guests count kinds from 1.
+		return newCall(exportMessage, m.Data, uint32(m.From), kind, uint32(m.Term), uint32(m.Flags), uint32(len(m.Data))), true
 	case consensus.InputTimer:
-		return newInput(exportTimer, nil, uint32(in.Timer)), true
+		return newCall(exportTimer, nil, uint32(in.Timer)), true
 	case consensus.InputRequest:
 		r := &in.Request
-		return newInput(exportRequest, r.Command, uint32(r.Client), r.Seq, uint32(len(r.Command))), true
+		return newCall(exportRequest, r.Command, uint32(r.Client), r.Seq, uint32(len(r.Command))), true
 	}
-	return input{}, false
+	return exportCall{}, false
 }
 
-// Step replays the next step from the tape, or runs the engine if the tape does not have it. If the step fails, out has
+// Step replays the next step from the tape, or runs the guest if the tape does not have it. If the step fails, out has
 // only the Failure.
 func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
-	exportCall, ok := inputFor(in, &e.tape.config)
+	call, ok := exportCallFor(in, &e.tape.config)
 	if !ok {
 		return
 	}
-	t := e.tape
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	e.node.beginStep(&exportCall, out)
-	if e.stepsDone < len(t.steps) && t.steps[e.stepsDone].input != exportCall { // The input differs: continue on a new tape.
-		e.tape = &tape{module: t.module, config: t.config, steps: slices.Clip(t.steps[:e.stepsDone])}
-	}
-	if e.stepsDone == len(e.tape.steps) {
-		e.tape.recordStep(exportCall, &e.node)
-	} else {
-		for i := range t.steps[e.stepsDone].calls {
-			e.node.execute(&t.steps[e.stepsDone].calls[i])
-		}
+	sharedTape := e.tape
+	sharedTape.mu.Lock()
+	defer sharedTape.mu.Unlock()
+	e.nodeState.beginStep(&call, out)
+	switch {
+	case e.stepsDone == len(sharedTape.steps):
+		sharedTape.recordStep(call, &e.nodeState)
+	case sharedTape.steps[e.stepsDone].exportCall == call:
+		sharedTape.steps[e.stepsDone].replay(&e.nodeState)
+	default: // A clone got a different input here. The new tape needs no lock, because no clone shares it yet.
+		e.tape = sharedTape.fork(e.stepsDone)
+		e.tape.recordStep(call, &e.nodeState)
 	}
 	if failure := e.tape.steps[e.stepsDone].failure; failure.Kind != consensus.NoFailure {
 		out.Reset()
@@ -104,39 +104,47 @@ func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 	}
 	e.stepsDone++
 	if in.Kind == consensus.InputMessage {
-		e.node.notes.countVote(&in.Message)
+		e.nodeState.notes.countVote(&in.Message)
 	}
-	e.node.notes.flush(t.config.ID, out)
+	e.nodeState.notes.flush(sharedTape.config.ID, out)
 }
 
 func (e *engine) Clone() consensus.Engine {
-	return &engine{tape: e.tape, stepsDone: e.stepsDone, node: e.node.clone()}
+	return &engine{tape: e.tape, stepsDone: e.stepsDone, nodeState: e.nodeState.clone()}
 }
 
-func (t *tape) newNode() node {
-	return node{id: t.config.ID, nodes: t.config.Nodes, machineInfo: t.config.Info, machine: t.config.Machine.Clone()}
+func (t *tape) newNodeState() nodeState {
+	return nodeState{id: t.config.ID, nodes: t.config.Nodes, machineInfo: t.config.Info, machine: t.config.Machine.Clone()}
 }
 
-// recordStep runs the engine for one more step, and adds the step to the tape. n is the node after the steps so far.
-func (t *tape) recordStep(in input, n *node) {
-	s := step{input: in}
+// fork returns a new tape that has the first stepCount steps of t.
+func (t *tape) fork(stepCount int) *tape {
+	return &tape{module: t.module, config: t.config, steps: slices.Clip(t.steps[:stepCount])}
+}
+
+// replay repeats the recorded calls of a step on n, without running the guest.
+func (s *step) replay(n *nodeState) {
+	for i := range s.importCalls {
+		n.execute(&s.importCalls[i])
+	}
+}
+
+// recordStep runs the guest for one more step, and adds the step to the tape. n is the state after the steps so far.
+func (t *tape) recordStep(call exportCall, n *nodeState) {
+	s := step{exportCall: call}
 	p, err := t.acquireProcess()
 	if err != nil {
-		s.failure = consensus.Failure{Kind: consensus.Halted, Text: phrase.Format("{1} could not start its engine: {2}", n.id.String(), err)}
+		s.failure = consensus.Failure{Kind: consensus.Halted,
+			Text: phrase.Format("{1} could not start its engine: {2}", n.id.String(), err)}
 		t.steps = append(t.steps, s)
 		return
 	}
-	s.calls, s.failure = p.runStep(&in, n)
-	s.tapeBytes = stepOverhead + len(in.data)
-	if len(t.steps) > 0 {
-		s.tapeBytes += t.steps[len(t.steps)-1].tapeBytes
-	}
-	for i := range s.calls {
-		s.tapeBytes += callOverhead + len(s.calls[i].data)
-	}
-	if s.tapeBytes > TapeMax && s.failure.Kind == consensus.NoFailure {
+	s.importCalls, s.failure = p.runStep(&call, n)
+	s.tapeBytes = t.sizeWith(&s)
+	if s.tapeBytes > TapeBytesMax && s.failure.Kind == consensus.NoFailure {
 		s.failure = consensus.Failure{Kind: consensus.Halted,
-			Text: phrase.Format("{1} has sent, received and written more than {2} MiB since its start; a shorter run has room", n.id.String(), TapeMax>>20)}
+			Text: phrase.Format("{1} has sent, received and written more than {2} MiB since its start; a shorter run has room",
+				n.id.String(), TapeBytesMax>>20)}
 	}
 	t.steps = append(t.steps, s)
 	if s.failure.Kind == consensus.NoFailure {
@@ -144,6 +152,18 @@ func (t *tape) recordStep(in input, n *node) {
 	} else {
 		p.instance.Close()
 	}
+}
+
+// sizeWith returns the size in bytes that the tape has with one more step.
+func (t *tape) sizeWith(s *step) int {
+	size := stepOverhead + len(s.data)
+	if len(t.steps) > 0 {
+		size += t.steps[len(t.steps)-1].tapeBytes
+	}
+	for i := range s.importCalls {
+		size += callOverhead + len(s.importCalls[i].data)
+	}
+	return size
 }
 
 // acquireProcess returns a process that has run all steps of the tape. If none is idle, a new process replays the steps.
@@ -155,11 +175,11 @@ func (t *tape) acquireProcess() (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := t.newNode()
+	n := t.newNodeState()
 	var discarded consensus.Effects
 	for i := range t.steps {
-		n.beginStep(&t.steps[i].input, &discarded)
-		p.runStep(&t.steps[i].input, &n)
+		n.beginStep(&t.steps[i].exportCall, &discarded)
+		p.runStep(&t.steps[i].exportCall, &n)
 		n.notes.flush(n.id, &discarded)
 		discarded.Reset()
 	}

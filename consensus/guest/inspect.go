@@ -20,14 +20,29 @@ const (
 
 // Inspect returns the state that the engine has reported, and the last lines that it has printed.
 func (e *engine) Inspect() consensus.State {
-	n, reported := &e.node, &e.node.notes
-	state := consensus.State{
-		Role: reported.current.role, Term: reported.current.term, Vote: reported.current.vote, Leader: reported.current.leader,
-		Commit: consensus.Index(reported.current.commit), Applied: consensus.Index(reported.lastApplied), FirstIndex: consensus.Index(reported.log.snapshotIndex + 1),
+	state := e.nodeState.notes.reportedState()
+	state.Fields = e.nodeState.inspectorFields()
+	if e.nodeState.usesMachine {
+		state.Machine = e.nodeState.machine.Inspect()
 	}
-	for _, entry := range reported.log.entries {
-		state.Entries = append(state.Entries, consensus.Entry{Term: consensus.Term(entry.term), Client: consensus.NodeID(entry.client), Seq: entry.seq})
+	return state
+}
+
+func (ns *notes) reportedState() consensus.State {
+	reported := consensus.State{
+		Role: ns.current.role, Term: ns.current.term, Vote: ns.current.vote, Leader: ns.current.leader,
+		Commit: consensus.Index(ns.current.commit), Applied: consensus.Index(ns.lastApplied),
+		FirstIndex: consensus.Index(ns.log.snapshotIndex + 1),
 	}
+	for _, entry := range ns.log.entries {
+		reported.Entries = append(reported.Entries,
+			consensus.Entry{Term: consensus.Term(entry.term), Client: consensus.NodeID(entry.client), Seq: entry.seq})
+	}
+	return reported
+}
+
+func (n *nodeState) inspectorFields() []consensus.Field {
+	reported := &n.notes
 	fields := consensus.FieldList{Group: "What the engine has noted"}
 	if reported.hasState {
 		fields.AddNumber("currentTerm", uint32(reported.current.term))
@@ -42,11 +57,7 @@ func (e *engine) Inspect() consensus.State {
 			fields.AddText(strconv.Itoa(i+1), phrase.Clip(line, valueMax))
 		}
 	}
-	state.Fields = fields.Fields
-	if n.usesMachine {
-		state.Machine = n.machine.Inspect()
-	}
-	return state
+	return fields.Fields
 }
 
 // Describe returns the fields of a message of an own engine. It is the function for consensus.Algorithm.Describe. A JSON

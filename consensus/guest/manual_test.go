@@ -39,7 +39,7 @@ func TestManualHasTheNumbers(t *testing.T) {
 		fmt.Sprintf("to imports | %d MiB", StepBytesMax>>20),
 		fmt.Sprintf("| %d units", StepFuel),
 		fmt.Sprintf("| %d calls", CallsMax),
-		fmt.Sprintf("its start | %d MiB", TapeMax>>20),
+		fmt.Sprintf("its start | %d MiB", TapeBytesMax>>20),
 		fmt.Sprintf("| timers | 0 to %d.", consensus.TimersMax-1),
 		fmt.Sprintf("to %d have no names", KindsMax),
 		fmt.Sprintf("C1 is client %d.", consensus.ClientFirst),

@@ -22,8 +22,8 @@ const (
 	CallsMax = 20_000
 	// StepBytesMax is the largest number of bytes that one step may give to imports.
 	StepBytesMax = 8 << 20
-	// TapeMax is the largest size of the inputs and effects of one node since its start, in bytes.
-	TapeMax = 64 << 20
+	// TapeBytesMax is the largest size of the inputs and effects of one node since its start.
+	TapeBytesMax = 64 << 20
 )
 
 // Runtime executes WebAssembly.

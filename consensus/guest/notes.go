@@ -73,13 +73,13 @@ func (l *log) entriesAfter(index uint32) []logEntry {
 	return l.entries[index-l.snapshotIndex:]
 }
 
-func (s *notes) clone() notes {
-	c := *s
+func (ns *notes) clone() notes {
+	c := *ns
 	c.log.entries, c.applyNotes = slices.Clip(c.log.entries), nil
 	return c
 }
 
-func (n *node) noteState(c *call) (uint32, error) {
+func (n *nodeState) noteState(c *importCall) (uint32, error) {
 	role, term, commit := c.args[0], consensus.Term(c.args[1]), c.args[4]
 	if role >= roleCount {
 		return 0, errors.New("the roles are 0 (follower), 1 (candidate), 2 (leader) and 3 (pre-candidate)")
@@ -92,16 +92,22 @@ func (n *node) noteState(c *call) (uint32, error) {
 
 // trimKnownEntries removes the leading entries that the node already has from a call of note_log. It stores their number
 // in the call, in place of the address.
-func (n *node) trimKnownEntries(c *call) {
-	known, knownCount := n.notes.log.entriesAfter(c.args[0]-1), 0
-	for knownCount < len(known) && len(c.data) > knownCount*logEntrySize && known[knownCount] == readLogEntry(c.data[knownCount*logEntrySize:]) {
+func (n *nodeState) trimKnownEntries(c *importCall) {
+	const firstIndexArg, addressArg = 0, 1
+	knownCount := 0
+	for _, known := range n.notes.log.entriesAfter(c.args[firstIndexArg] - 1) {
+		if len(c.data) == 0 || known != readLogEntry(c.data) {
+			break
+		}
+		c.data = c.data[logEntrySize:]
 		knownCount++
 	}
-	c.args[1], c.data = uint32(knownCount), slices.Clone(c.data[knownCount*logEntrySize:])
+	c.args[addressArg] = uint32(knownCount)
+	c.data = slices.Clone(c.data) // so that the tape does not keep the removed bytes
 }
 
 // noteLog replaces the log. trimKnownEntries must have trimmed the call.
-func (n *node) noteLog(c *call) (uint32, error) {
+func (n *nodeState) noteLog(c *importCall) (uint32, error) {
 	s := &n.notes
 	firstIndex, knownCount, entryCount := c.args[0], c.args[1], c.args[2]
 	if firstIndex < 1 || uint64(firstIndex)+uint64(entryCount) > indexLimit {
@@ -126,7 +132,7 @@ func (n *node) noteLog(c *call) (uint32, error) {
 func indexError() error { return phrase.Errorf("the indexes of a log are 1 to {1}", indexLimit-1) }
 
 // addApplied notes that an entry was applied.
-func (s *notes) addApplied(index, client, seq uint32, repeated bool) error {
+func (ns *notes) addApplied(index, client, seq uint32, repeated bool) error {
 	if index < 1 || index >= indexLimit {
 		return indexError()
 	}
@@ -141,21 +147,23 @@ func (s *notes) addApplied(index, client, seq uint32, repeated bool) error {
 	if repeated {
 		note.Sub = 1 // see consensus.NoteApply
 	}
-	s.applyNotes, s.lastApplied = append(s.applyNotes, note), index
+	ns.applyNotes = append(ns.applyNotes, note)
+	ns.lastApplied = index
 	return nil
 }
 
 // countVote counts a handled message if it grants a vote. The page draws the votes of a candidate, but engines do not
 // report them.
-func (s *notes) countVote(m *consensus.Message) {
-	if s.previous.role == Candidate && m.Term == s.previous.term && m.Flags&consensus.FlagYes != 0 {
-		s.votes.Add(m.From)
+func (ns *notes) countVote(m *consensus.Message) {
+	if ns.previous.role == Candidate && m.Term == ns.previous.term && m.Flags&consensus.FlagYes != 0 {
+		ns.votes.Add(m.From)
 	}
 }
 
 // flush adds the notes for what has changed in a step.
-func (s *notes) flush(self consensus.NodeID, out *consensus.Effects) {
-	current, previous, isFirst := s.current, s.previous, s.hasState && !s.stateFlushed
+func (ns *notes) flush(self consensus.NodeID, out *consensus.Effects) {
+	current, previous := ns.current, ns.previous
+	isFirst := ns.hasState && !ns.stateFlushed
 	termChanged := current.term != previous.term
 	stepsDown := previous.role == Leader && (current.role != Leader || termChanged)
 	voteChanged := current.vote != previous.vote || current.vote != consensus.None && termChanged
@@ -169,10 +177,10 @@ func (s *notes) flush(self consensus.NodeID, out *consensus.Effects) {
 	if isFirst || voteChanged {
 		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: current.vote, Term: current.term})
 	}
-	if s.hasLog {
-		s.flushLog(out)
+	if ns.hasLog {
+		ns.flushLog(out)
 	}
-	s.flushVotes(self, out)
+	ns.flushVotes(self, out)
 	if current.role != previous.role {
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: current.role})
 	}
@@ -182,50 +190,47 @@ func (s *notes) flush(self consensus.NodeID, out *consensus.Effects) {
 	if current.commit != previous.commit {
 		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: current.commit})
 	}
-	s.flushApplied(out)
-	s.previous, s.stateFlushed = current, s.hasState
+	ns.flushApplied(out)
+	ns.previous, ns.stateFlushed = current, ns.hasState
 }
 
 // flushVotes adds a note if the votes for this node have changed.
-func (s *notes) flushVotes(self consensus.NodeID, out *consensus.Effects) {
-	if s.current.role == Follower || s.current.term != s.previous.term {
-		s.votes, s.previousVotes = consensus.NodeSet{}, consensus.NodeSet{}
+func (ns *notes) flushVotes(self consensus.NodeID, out *consensus.Effects) {
+	if ns.current.role == Follower || ns.current.term != ns.previous.term {
+		ns.votes, ns.previousVotes = consensus.NodeSet{}, consensus.NodeSet{}
 	}
-	if s.current.role == Candidate {
-		s.votes.Add(self)
+	if ns.current.role == Candidate {
+		ns.votes.Add(self)
 	}
-	if s.votes != s.previousVotes {
-		out.NoteTally(s.votes)
+	if ns.votes != ns.previousVotes {
+		out.NoteTally(ns.votes)
 	}
-	s.previousVotes = s.votes
+	ns.previousVotes = ns.votes
 }
 
 // flushApplied adds the notes for the applied entries, with their terms if the log still has them.
-func (s *notes) flushApplied(out *consensus.Effects) {
-	for _, note := range s.applyNotes {
-		if entries := s.log.entriesAfter(note.A - 1); len(entries) > 0 {
+func (ns *notes) flushApplied(out *consensus.Effects) {
+	for _, note := range ns.applyNotes {
+		if entries := ns.log.entriesAfter(note.A - 1); len(entries) > 0 {
 			note.Term = consensus.Term(entries[0].term)
 		}
 		out.Note(note)
 	}
-	s.applyNotes = s.applyNotes[:0]
+	ns.applyNotes = ns.applyNotes[:0]
 }
 
 // flushLog adds the notes for the changes of the log.
-func (s *notes) flushLog(out *consensus.Effects) {
-	current, previous := &s.log, &s.previousLog
-	sameUpTo := max(s.unchangedUpTo, current.snapshotIndex) // up to this index, the trace has the entries
-	for a, b := current.entriesAfter(sameUpTo), previous.entriesAfter(sameUpTo); len(a) > 0 && len(b) > 0 && a[0] == b[0]; a, b = a[1:], b[1:] {
-		sameUpTo++
-	}
-	committed := max(s.previous.commit, previous.snapshotIndex)
-	staysLeader := s.previous.role == Leader && s.current.role == Leader
+func (ns *notes) flushLog(out *consensus.Effects) {
+	current, previous := &ns.log, &ns.previousLog
+	sameUpTo := ns.lastUnchangedIndex() // up to this index, the trace has the entries
+	committed := max(ns.previous.commit, previous.snapshotIndex)
+	staysLeader := ns.previous.role == Leader && ns.current.role == Leader
 	switch {
 	case current.snapshotIndex > committed && previous.lastIndex() > committed && !staysLeader:
 		// A snapshot from the leader replaces entries that were not committed here. They may have been wrong.
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: committed + 1})
 		sameUpTo = current.snapshotIndex
-	case !s.logFlushed: // The trace has the log from before a crash.
+	case !ns.logFlushed: // The trace has the log from before a crash.
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: current.lastIndex() + 1})
 	case sameUpTo < previous.lastIndex():
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: sameUpTo + 1})
@@ -240,5 +245,19 @@ func (s *notes) flushLog(out *consensus.Effects) {
 		}
 		out.Note(note)
 	}
-	s.previousLog, s.logFlushed, s.unchangedUpTo = *current, true, current.lastIndex()
+	ns.previousLog, ns.logFlushed = *current, true
+	ns.unchangedUpTo = current.lastIndex()
+}
+
+// lastUnchangedIndex returns the index up to which the log is in the snapshot, or is the same as at the last flush.
+func (ns *notes) lastUnchangedIndex() uint32 {
+	index := max(ns.unchangedUpTo, ns.log.snapshotIndex)
+	current, previous := ns.log.entriesAfter(index), ns.previousLog.entriesAfter(index)
+	for i := range min(len(current), len(previous)) {
+		if current[i] != previous[i] {
+			break
+		}
+		index++
+	}
+	return index
 }

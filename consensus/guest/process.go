@@ -16,9 +16,9 @@ type process struct {
 	sleptTime consensus.Duration // how far WASI's clock is ahead of the node's
 
 	// These belong to the step that is running.
-	node      *node
+	nodeState *nodeState
 	now       consensus.Time
-	calls     []call
+	calls     []importCall
 	callCount int // the number of calls of imports
 	byteCount int // the number of bytes that imports have read or written
 	failure   consensus.Failure
@@ -30,32 +30,42 @@ func newProcess(t *tape) (p *process, err error) {
 	return p, err
 }
 
-// runStep gives the engine an input. It returns the calls that have changed n or its effects.
-func (p *process) runStep(in *input, n *node) ([]call, consensus.Failure) {
-	p.node, p.now, p.calls, p.callCount, p.byteCount = n, in.now, nil, 0, 0
+// runStep makes a call into the guest. It returns the calls of imports that have changed n or its effects.
+func (p *process) runStep(call *exportCall, n *nodeState) ([]importCall, consensus.Failure) {
+	p.nodeState, p.now = n, call.now
+	p.calls, p.callCount, p.byteCount = nil, 0, 0
 	printedBefore := n.outputBytes
-	p.instance.SetFuel(StepFuel)
-	var trap error
-	if in.export == exportStart && p.tape.module.layout.hasInitialize {
-		trap = p.instance.Call(exportInitialize)
-	}
-	if trap == nil {
-		trap = p.instance.Call(in.export, in.args[:in.argCount]...)
-	}
-	switch {
-	case trap == nil, p.hasFailed(): // nothing to add
-	case p.instance.Fuel() < 0:
-		p.fail(consensus.Halted, phrase.Errorf("{1} did not finish a step in {2}. Look for a loop without an end: an engine must return, and wait with a timer.",
-			n.id.String(), in.export))
-	default:
-		p.fail(consensus.Trapped, trap)
+	if trap := p.callExport(call); trap != nil && !p.hasFailed() {
+		p.failAfterTrap(trap, call.export)
 	}
 	if p.failure.Kind == consensus.Trapped {
 		printedInStep := n.outputTail[max(0, len(n.outputTail)-(n.outputBytes-printedBefore)):]
 		p.failure.Text = describeTrap(printedInStep, p.failure.Text)
 	}
-	p.node = nil
+	p.nodeState = nil
 	return p.calls, p.failure
+}
+
+// callExport refills the fuel, and calls a function of the guest. The error is a trap.
+func (p *process) callExport(call *exportCall) error {
+	p.instance.SetFuel(StepFuel)
+	if call.export == exportStart && p.tape.module.layout.hasInitialize {
+		if trap := p.instance.Call(exportInitialize); trap != nil {
+			return trap
+		}
+	}
+	return p.instance.Call(call.export, call.args[:call.argCount]...)
+}
+
+// failAfterTrap ends the step. The trap crashes the node, or halts the run if the engine has used up its fuel.
+func (p *process) failAfterTrap(trap error, export string) {
+	if p.instance.Fuel() >= 0 {
+		p.fail(consensus.Trapped, trap)
+		return
+	}
+	p.fail(consensus.Halted, phrase.Errorf(
+		"{1} did not finish a step in {2}. Look for a loop without an end: an engine must return, and wait with a timer.",
+		p.nodeState.id.String(), export))
 }
 
 // describeTrap puts the output of a step before the text of its trap. The runtimes of Go and Rust print the location
@@ -84,8 +94,11 @@ func (p *process) fail(kind consensus.FailureKind, cause error) {
 
 // handleImport handles a call of an import. It is the Host of the instance.
 func (p *process) handleImport(importIndex int, args []uint32) uint32 {
-	if p.callCount++; p.callCount > CallsMax {
-		p.fail(consensus.Halted, phrase.Errorf("{1} called Parley more than {2} times in one step. Look for a loop without an end.", p.node.id.String(), CallsMax))
+	p.callCount++
+	if p.callCount > CallsMax {
+		p.fail(consensus.Halted, phrase.Errorf(
+			"{1} called Parley more than {2} times in one step. Look for a loop without an end.",
+			p.nodeState.id.String(), CallsMax))
 	}
 	if p.hasFailed() {
 		return 0
@@ -94,24 +107,24 @@ func (p *process) handleImport(importIndex int, args []uint32) uint32 {
 	if f.runOnProcess != nil {
 		return f.runOnProcess(p, args)
 	}
-	c := call{function: f}
+	c := importCall{function: f}
 	copy(c.args[:], args)
 	if f.elementSize > 0 {
 		address, length := args[f.paramCount-2], args[f.paramCount-1]
 		c.data = p.readMemory(address, uint64(length)*uint64(f.elementSize))
 	}
 	if f.trimCall != nil {
-		f.trimCall(p.node, &c)
+		f.trimCall(p.nodeState, &c)
 	}
 	return p.executeCall(c)
 }
 
 // executeCall carries out a call, and keeps it for the tape.
-func (p *process) executeCall(c call) uint32 {
+func (p *process) executeCall(c importCall) uint32 {
 	if p.hasFailed() {
 		return 0
 	}
-	result, err := p.node.execute(&c)
+	result, err := p.nodeState.execute(&c)
 	if err != nil {
 		p.fail(consensus.Trapped, phrase.Errorf("a wrong call of {1}: {2}", c.function.name, err))
 	}

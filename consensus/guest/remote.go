@@ -26,18 +26,9 @@ var ErrImpossible = errors.New("the tab has sent effects that no own engine can 
 func AdmitRemote(effects *consensus.Effects, self consensus.NodeID, nodeCount int) error {
 	if effects.Failure.Kind != consensus.NoFailure {
 		text := sanitizePhrase(phrase.Clip(effects.Failure.Text, consensus.FailureTextMax))
-		*effects = consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Clip(text, consensus.FailureTextMax)}}
+		text = phrase.Clip(text, consensus.FailureTextMax) // The replacement characters can make it longer.
+		*effects = consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: text}}
 		return nil
-	}
-	possible := !effects.AsyncWrite && !effects.Confirm && len(effects.SelfProposed) == 0
-	for _, m := range effects.Messages {
-		isToPeer := m.To != consensus.None && m.To != self && int(m.To) <= nodeCount
-		hasValidKind := m.Kind >= consensus.KindEngine && m.Kind < consensus.KindEngine+KindsMax
-		hasValidFlags := m.Flags&^allFlags == 0
-		possible = possible && isToPeer && hasValidKind && hasValidFlags
-	}
-	for _, t := range effects.Timers {
-		possible = possible && t.Timer < consensus.TimersMax
 	}
 	for i := range effects.Replies {
 		r := &effects.Replies[i]
@@ -45,19 +36,46 @@ func AdmitRemote(effects *consensus.Effects, self consensus.NodeID, nodeCount in
 		if len(r.Result) > RemoteResultMax {
 			return phrase.Errorf("in a room, an answer has at most {1} bytes", RemoteResultMax)
 		}
-		hasValidStatus := r.Status == consensus.StatusDone || r.Status == consensus.StatusNotLeader
-		possible = possible && r.Client.IsClient() && int(r.Leader) <= nodeCount && hasValidStatus
 	}
 	for _, n := range effects.Notes {
 		if n.Kind != consensus.NoteTally && n.A > RemoteIndexMax {
 			return phrase.Errorf("in a room, the indexes of a log are 1 to {1}", RemoteIndexMax)
 		}
-		possible = possible && isPossibleNote(n, nodeCount)
 	}
-	if !possible {
+	if !arePossibleEffects(effects, self, nodeCount) {
 		return ErrImpossible
 	}
 	return nil
+}
+
+// arePossibleEffects reports whether the functions that an engine can import can produce these effects.
+func arePossibleEffects(effects *consensus.Effects, self consensus.NodeID, nodeCount int) bool {
+	possible := !effects.AsyncWrite && !effects.Confirm && len(effects.SelfProposed) == 0
+	for _, m := range effects.Messages {
+		possible = possible && isPossibleMessage(m, self, nodeCount)
+	}
+	for _, t := range effects.Timers {
+		possible = possible && t.Timer < consensus.TimersMax
+	}
+	for _, r := range effects.Replies {
+		possible = possible && isPossibleReply(r, nodeCount)
+	}
+	for _, n := range effects.Notes {
+		possible = possible && isPossibleNote(n, nodeCount)
+	}
+	return possible
+}
+
+func isPossibleMessage(m consensus.Message, self consensus.NodeID, nodeCount int) bool {
+	isToPeer := m.To != consensus.None && m.To != self && int(m.To) <= nodeCount
+	hasValidKind := m.Kind >= consensus.KindEngine && m.Kind < consensus.KindEngine+KindsMax
+	hasValidFlags := m.Flags&^allFlags == 0
+	return isToPeer && hasValidKind && hasValidFlags
+}
+
+func isPossibleReply(r consensus.Reply, nodeCount int) bool {
+	hasValidStatus := r.Status == consensus.StatusDone || r.Status == consensus.StatusNotLeader
+	return r.Client.IsClient() && int(r.Leader) <= nodeCount && hasValidStatus
 }
 
 // isPossibleNote reports whether notes.flush can produce n. It builds a note from only the fields that n's kind uses,

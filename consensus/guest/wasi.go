@@ -81,6 +81,6 @@ func writeFile(p *process, args []uint32) uint32 {
 		text = append(text, p.readMemory(le.Uint32(iovecs), uint64(le.Uint32(iovecs[4:])))...)
 	}
 	p.writeMemory(writtenAddress, le.AppendUint32(nil, uint32(len(text))))
-	p.executeCall(call{function: printFunction, data: text})
+	p.executeCall(importCall{function: printFunction, data: text})
 	return wasiSuccess
 }

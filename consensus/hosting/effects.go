@@ -11,6 +11,7 @@ import (
 const (
 	doneHeadMax = 64                    // bytes reserved for the fields of a Done before its effects
 	partMax     = SizeMax - doneHeadMax // bytes of effects in one Done
+	lengthMax   = 1 << 30               // for lists and bytes in effects, which have no bounds of their own
 )
 
 // EncodeDone returns the encoded Done frames that carry the effects of one step. If the effects are
@@ -31,12 +32,13 @@ func EncodeDone(place Place, fx *consensus.Effects) [][]byte {
 
 // AppendEffects adds the encoding of effects to b:
 //
-//	Replace, Loose, Confirm flags, Write; lists:
-//	Messages   To, Kind, Flags bytes, Term number, a flag (same data as the message before), else Data
-//	Timers     Timer byte, After signed
-//	Replies    Client byte, Seq number, Status, Leader bytes, Result
-//	Own        Client byte, Seq number, Command
-//	Notes      Kind, Peer, Sub bytes, Rule, Term, A, B, C, D numbers
+//	Flags         Replace, AsyncWrite, Confirm
+//	Write         bytes
+//	Messages      a list of: To, Kind, Flags, Term, a flag (same data as the message before), otherwise Data
+//	Timers        a list of: Timer, After
+//	Replies       a list of: Client, Seq, Status, Leader, Result
+//	SelfProposed  a list of: Client, Seq, Command
+//	Notes         a list of: Kind, Peer, Sub, Rule, Term, A, B, C, D
 //
 // The kind of the Failure follows as a byte, and its text if there is a failure.
 //
@@ -64,21 +66,24 @@ func DecodeEffects(b []byte) (*consensus.Effects, error) {
 
 // codeEffects encodes or decodes effects, depending on c.Reading. AppendEffects describes the form.
 func codeEffects(c *wire.Coder, fx *consensus.Effects) {
-	const lengthMax = 1 << 30 // The lengths have no bounds of their own.
-	codeBytes := func(c *wire.Coder, v *[]byte) {
-		n := c.Length(len(*v), lengthMax, 1)
-		if !c.Reading {
-			c.Out = append(c.Out, *v...)
-			return
-		}
-		*v, c.In = c.In[:n:n], c.In[n:]
-	}
 	c.Flag(&fx.Replace)
 	c.Flag(&fx.AsyncWrite)
 	c.Flag(&fx.Confirm)
 	codeBytes(c, &fx.Write)
+	codeMessages(c, &fx.Messages)
+	wire.List(c, &fx.Timers, lengthMax, codeTimerChange)
+	wire.List(c, &fx.Replies, lengthMax, codeReply)
+	wire.List(c, &fx.SelfProposed, lengthMax, codeRequest)
+	wire.List(c, &fx.Notes, lengthMax, codeNote)
+	c.Byte((*byte)(&fx.Failure.Kind))
+	if fx.Failure.Kind != consensus.NoFailure {
+		c.Text(&fx.Failure.Text, lengthMax)
+	}
+}
+
+func codeMessages(c *wire.Coder, messages *[]consensus.Message) {
 	var lastData []byte
-	wire.List(c, &fx.Messages, lengthMax, func(c *wire.Coder, m *consensus.Message) {
+	wire.List(c, messages, lengthMax, func(c *wire.Coder, m *consensus.Message) {
 		c.Byte((*byte)(&m.To))
 		c.Byte((*byte)(&m.Kind))
 		c.Byte((*byte)(&m.Flags))
@@ -92,37 +97,46 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 		codeBytes(c, &m.Data)
 		lastData = m.Data
 	})
-	wire.List(c, &fx.Timers, lengthMax, func(c *wire.Coder, t *consensus.TimerChange) {
-		c.Byte((*byte)(&t.Timer))
-		c.Int64((*int64)(&t.After))
-	})
-	wire.List(c, &fx.Replies, lengthMax, func(c *wire.Coder, r *consensus.Reply) {
-		c.Byte((*byte)(&r.Client))
-		c.Uint32(&r.Seq)
-		c.Byte((*byte)(&r.Status))
-		c.Byte((*byte)(&r.Leader))
-		codeBytes(c, &r.Result)
-	})
-	wire.List(c, &fx.SelfProposed, lengthMax, func(c *wire.Coder, q *consensus.Request) {
-		c.Byte((*byte)(&q.Client))
-		c.Uint32(&q.Seq)
-		codeBytes(c, &q.Command)
-	})
-	wire.List(c, &fx.Notes, lengthMax, func(c *wire.Coder, n *consensus.Note) {
-		c.Byte((*byte)(&n.Kind))
-		c.Byte((*byte)(&n.Peer))
-		c.Byte(&n.Sub)
-		rule := uint32(n.Rule)
-		c.Uint32(&rule)
-		n.Rule = consensus.RuleID(rule)
-		c.Uint32((*uint32)(&n.Term))
-		c.Uint32(&n.A)
-		c.Uint32(&n.B)
-		c.Uint32(&n.C)
-		c.Uint32(&n.D)
-	})
-	c.Byte((*byte)(&fx.Failure.Kind))
-	if fx.Failure.Kind != consensus.NoFailure {
-		c.Text(&fx.Failure.Text, lengthMax)
+}
+
+func codeTimerChange(c *wire.Coder, t *consensus.TimerChange) {
+	c.Byte((*byte)(&t.Timer))
+	c.Int64((*int64)(&t.After))
+}
+
+func codeReply(c *wire.Coder, r *consensus.Reply) {
+	c.Byte((*byte)(&r.Client))
+	c.Uint32(&r.Seq)
+	c.Byte((*byte)(&r.Status))
+	c.Byte((*byte)(&r.Leader))
+	codeBytes(c, &r.Result)
+}
+
+func codeRequest(c *wire.Coder, q *consensus.Request) {
+	c.Byte((*byte)(&q.Client))
+	c.Uint32(&q.Seq)
+	codeBytes(c, &q.Command)
+}
+
+func codeNote(c *wire.Coder, n *consensus.Note) {
+	c.Byte((*byte)(&n.Kind))
+	c.Byte((*byte)(&n.Peer))
+	c.Byte(&n.Sub)
+	rule := uint32(n.Rule)
+	c.Uint32(&rule)
+	n.Rule = consensus.RuleID(rule)
+	c.Uint32((*uint32)(&n.Term))
+	c.Uint32(&n.A)
+	c.Uint32(&n.B)
+	c.Uint32(&n.C)
+	c.Uint32(&n.D)
+}
+
+func codeBytes(c *wire.Coder, v *[]byte) {
+	n := c.Length(len(*v), lengthMax, 1)
+	if !c.Reading {
+		c.Out = append(c.Out, *v...)
+		return
 	}
+	*v, c.In = c.In[:n:n], c.In[n:]
 }

@@ -90,7 +90,8 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			enum("lie", "the lie that made it", inRule, lieNames).omitIfZero(inRule))},
 		trace.Deliver: {"node received a message from peer", messageFields()},
 		trace.Loss: {"a message from peer to node was lost", messageFields(
-			enum("cause", "loss (the dial), cut, partition, down (the receiver), dropped (an action), full (the inbox), or silent (a liar)",
+			enum("cause",
+				"loss (the dial), cut, partition, down (the receiver), dropped (an action), full (the inbox), or silent (a liar)",
 				inRule, causeNames))},
 		trace.Duplicate: {"a message from node to peer will arrive twice", messageFields(
 			number("of", "the message that was copied", inA),
@@ -106,8 +107,9 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 		trace.TimerCancel: {"a timer was stopped", []field{timer}},
 		trace.TimerFire:   {"a timer expired", []field{timer, action}},
 
-		trace.Write: {"a write to the disk began", []field{byteCount, number("durable", "when it will be durable", wide(inB, inC))}},
-		trace.Sync:  {"a write became durable", []field{byteCount}},
+		trace.Write: {"a write to the disk began", []field{byteCount,
+			number("durable", "when it will be durable", wide(inB, inC))}},
+		trace.Sync: {"a write became durable", []field{byteCount}},
 		trace.WriteLost: {"a write was lost in a crash", []field{byteCount,
 			optionalNumber("torn", "how many of the bytes are on the disk", inB)}},
 
@@ -146,7 +148,8 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 		trace.Refuse: {"peer refused a client's request", []field{peer, requestNumber,
 			enum("status", "why", inSub, statusNames),
 			endpoint("leader", "the leader that peer named", inA)}},
-		trace.GiveUp: {"a client got no answer; its command may or may not have been carried out", []field{requestNumber, attempts}},
+		trace.GiveUp: {"a client got no answer; its command may or may not have been carried out", []field{
+			requestNumber, attempts}},
 
 		trace.Boot: {"node started", []field{
 			enum("disk", "used or new", inSub, nameTable{"new", "used"}),
@@ -178,7 +181,8 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 		trace.Option: {"an option of the engine was set", []field{
 			enum("option", "its name", inSub, options),
 			number("value", "the new value", wide(inA, inB)), action}},
-		trace.Switch: {"a rule was switched off or on", []field{rule, enum("to", "off or on", inSub, nameTable{"on", "off"}), action}},
+		trace.Switch: {"a rule was switched off or on", []field{rule,
+			enum("to", "off or on", inSub, nameTable{"on", "off"}), action}},
 		trace.Refused: {"an action of the script was impossible", []field{peer, action,
 			text("why", "the reason, in a sentence"), textNumber}},
 

@@ -39,10 +39,7 @@ func Read(b []byte, findProtocol func(engine string) *consensus.Protocol) (*Jour
 	if r.journal.Protocol == nil {
 		return nil, &Error{0, "this is not a journal: its first line must have the kind \"begin\""}
 	}
-	for n := uint32(0); len(r.textsByNumber) > 0; n++ { // A number that no event uses gets an empty text.
-		r.journal.Log.AddText(r.textsByNumber[n])
-		delete(r.textsByNumber, n)
-	}
+	r.moveTextsToLog()
 	return r.journal, nil
 }
 
@@ -127,7 +124,9 @@ func (r *reader) readBegin(b []byte) error {
 	if p == nil {
 		return phrase.Errorf("there is no algorithm {1}", strconv.Quote(j.Engine))
 	}
-	j.Setup, j.Protocol, r.formats, r.nodeCount = script.Setup, p, lineFormats(p, nil), script.Setup.Nodes
+	j.Setup, j.Protocol = script.Setup, p
+	r.formats = lineFormats(p, nil)
+	r.nodeCount = script.Setup.Nodes
 	return nil
 }
 
@@ -140,9 +139,14 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	if number, given := values["event"]; given && string(number) != strconv.Itoa(j.Log.Len()) {
 		return phrase.Errorf("its number is not {1}", j.Log.Len())
 	}
-	e, fields := trace.Event{Kind: k, T: -1}, slices.Concat(commonFields, r.formats[k].fields)
+	e := trace.Event{Kind: k, T: -1} // checkEvent refuses this time, so the line must have one.
+	fields := slices.Concat(commonFields, r.formats[k].fields)
 	for _, f := range fields {
-		if value, ok := values[f.name]; ok && f.read != nil && !f.read(&e, value) {
+		value, given := values[f.name]
+		if !given || f.read == nil {
+			continue
+		}
+		if ok := f.read(&e, value); !ok {
 			return wrongFieldError(f.name)
 		}
 	}
@@ -152,19 +156,26 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	if err := r.checkEvent(&e); err != nil {
 		return err
 	}
-	// An event with a text ends with two fields: the text and its number. Most crashes leave both out.
-	if last := len(fields) - 1; fields[last].name == textNumber.name && fields[last].write(&e) != nil {
-		var text string
-		if json.Unmarshal(values[fields[last-1].name], &text) != nil || values[textNumber.name] == nil {
-			return errors.New("it has a text without a number, or a number without a text")
-		}
-		if err := r.addText(e.D, text); err != nil {
-			return err
-		}
+	if err := r.readText(&e, fields, values); err != nil {
+		return err
 	}
 	j.Log.Append(e)
 	j.Digest = j.Digest.Add(&e)
 	return nil
+}
+
+// readText stores the text of an event, if it has one. Such an event ends with two fields: the text and its number. Most
+// crashes leave both out.
+func (r *reader) readText(e *trace.Event, fields []field, values map[string]json.RawMessage) error {
+	textField, numberField := fields[len(fields)-2], fields[len(fields)-1]
+	if numberField.name != textNumber.name || numberField.write(e) == nil {
+		return nil
+	}
+	var text string
+	if json.Unmarshal(values[textField.name], &text) != nil || values[numberField.name] == nil {
+		return errors.New("it has a text without a number, or a number without a text")
+	}
+	return r.addText(e.D, text)
 }
 
 // checkEvent returns an error if the event cannot follow the events so far.
@@ -206,4 +217,12 @@ func (r *reader) addText(n uint32, text string) error {
 	}
 	r.textsByNumber[n] = text
 	return nil
+}
+
+// moveTextsToLog adds the texts of all events to the log, in the order of their numbers.
+func (r *reader) moveTextsToLog() {
+	for n := uint32(0); len(r.textsByNumber) > 0; n++ { // A number that no event uses gets an empty text.
+		r.journal.Log.AddText(r.textsByNumber[n])
+		delete(r.textsByNumber, n)
+	}
 }

@@ -18,16 +18,16 @@ type clue struct {
 
 // nodeStep is what a node did with one input.
 type nodeStep struct {
-	input         trace.Event // a Deliver, a TimerFire or a Boot
-	before, after *trace.Node
-	leader        *trace.Node // the sender of the input, if it leads the node's term; otherwise nil
-	cluster       *trace.State
-	yesReplies    []trace.Event     // since the node became a candidate
-	tornWriters   consensus.NodeSet // the nodes whose last step before this one ended with a torn write
-	isLeader      bool              // after the step
-	wasLeader     bool
-	usesDisk      bool // some node has written in this run
-	setsFlagYes   bool // see Judge.setsFlagYes
+	input            trace.Event // a Deliver, a TimerFire or a Boot
+	before, after    *trace.Node
+	leader           *trace.Node // the sender of the input, if it leads the node's term; otherwise nil
+	cluster          *trace.State
+	yesReplies       []trace.Event // since the node became a candidate
+	followsTornWrite bool          // the node's previous step ended with a torn write
+	isLeader         bool          // after the step
+	wasLeader        bool
+	usesDisk         bool // some node has written in this run
+	setsFlagYes      bool // see Judge.setsFlagYes
 }
 
 // firstClue returns the first clue before the fault, or nil.
@@ -35,49 +35,87 @@ func (r *run) firstClue() *clue {
 	if !r.judge.isLikeRaft {
 		return nil
 	}
-	events, roles := r.events, r.judge.protocol.Roles
-	s := nodeStep{cluster: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
-	s.usesDisk = slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Write })
-	s.setsFlagYes = r.judge.setsFlagYes
-	var lastInputs [consensus.NodesMax + 1]trace.Event
-	var yesReplies [consensus.NodesMax + 1][]trace.Event
+	tracker := stepTracker{roles: r.judge.protocol.Roles, cluster: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
+	usesDisk := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Write })
 	for i := 0; i <= r.fault.eventIndex; i++ {
-		e := &events[i]
-		if e.Node.IsNode() && isInput(e) {
-			if lastInputs[e.Node] = *e; !roles[s.cluster.Node(e.Node).Role].CollectsVotes {
-				yesReplies[e.Node] = nil
-			} else if isYesReply(e) {
-				yesReplies[e.Node] = append(yesReplies[e.Node], *e)
-			}
-		}
-		if isTornWrite(e) {
-			s.tornWriters.Add(e.Node)
-		}
-		if !e.Kind.IsNote() {
-			s.cluster.Apply(e)
+		if e := &r.events[i]; !e.Kind.IsNote() {
+			tracker.observe(e)
 			continue
 		}
-		before := *s.cluster.Node(e.Node)
-		before.Log = slices.Clone(before.Log)
-		for ; i < len(events) && isInStep(&events[i], e.Node); i++ {
-			s.cluster.Apply(&events[i])
+		notes := notesOfStep(r.events[i:])
+		i += len(notes) - 1
+		s := tracker.applyStep(notes)
+		s.usesDisk, s.setsFlagYes = usesDisk, r.judge.setsFlagYes
+		if c := s.findClue(); c != nil {
+			c.eventIndex = i
+			return c
 		}
-		i--
-		s.input, s.yesReplies, s.leader = lastInputs[e.Node], yesReplies[e.Node], nil
-		s.before, s.after = &before, s.cluster.Node(e.Node)
-		s.isLeader, s.wasLeader = roles[s.after.Role].IsLeader, roles[before.Role].IsLeader
-		if from := s.cluster.Node(s.input.Peer); s.input.Kind == trace.Deliver && from != nil {
-			if roles[from.Role].IsLeader && from.Term == s.after.Term {
-				s.leader = from
-			}
+	}
+	return nil
+}
+
+// notesOfStep returns the leading events that belong to one step of one node. The first event must be a note.
+func notesOfStep(events []trace.Event) []trace.Event {
+	end := 1
+	for end < len(events) && isInStep(&events[end], events[0].Node) {
+		end++
+	}
+	return events[:end]
+}
+
+// stepTracker follows the events of a run, and describes each step of a node.
+type stepTracker struct {
+	roles       []consensus.RoleInfo
+	cluster     *trace.State
+	lastInputs  [consensus.NodesMax + 1]trace.Event   // by node
+	yesReplies  [consensus.NodesMax + 1][]trace.Event // by node
+	tornWriters consensus.NodeSet                     // the nodes whose last step ended with a torn write
+}
+
+// observe applies an event that is not a note.
+func (t *stepTracker) observe(e *trace.Event) {
+	if e.Node.IsNode() && isInput(e) {
+		t.lastInputs[e.Node] = *e
+		if !t.roles[t.cluster.Node(e.Node).Role].CollectsVotes {
+			t.yesReplies[e.Node] = nil
+		} else if isYesReply(e) {
+			t.yesReplies[e.Node] = append(t.yesReplies[e.Node], *e)
 		}
-		for _, check := range [...]func() *clue{s.checkRestart, s.checkVote, s.checkElection, s.checkFollower, s.checkCommit} {
-			if c := check(); c != nil {
-				c.eventIndex = i
-				return c
-			}
+	}
+	if isTornWrite(e) {
+		t.tornWriters.Add(e.Node)
+	}
+	t.cluster.Apply(e)
+}
+
+// applyStep applies the notes of one step, and returns that step.
+func (t *stepTracker) applyStep(notes []trace.Event) nodeStep {
+	id := notes[0].Node
+	before := *t.cluster.Node(id)
+	before.Log = slices.Clone(before.Log)
+	for i := range notes {
+		t.cluster.Apply(&notes[i])
+	}
+	s := nodeStep{
+		input: t.lastInputs[id], before: &before, after: t.cluster.Node(id), cluster: t.cluster,
+		yesReplies: t.yesReplies[id], followsTornWrite: t.tornWriters.Has(id),
+	}
+	t.tornWriters.Remove(id)
+	s.isLeader, s.wasLeader = t.roles[s.after.Role].IsLeader, t.roles[before.Role].IsLeader
+	if sender := t.cluster.Node(s.input.Peer); s.input.Kind == trace.Deliver && sender != nil {
+		if t.roles[sender.Role].IsLeader && sender.Term == s.after.Term {
+			s.leader = sender
 		}
-		s.tornWriters.Remove(e.Node)
+	}
+	return s
+}
+
+// findClue returns the clue for the first rule that the step breaks, or nil.
+func (s *nodeStep) findClue() *clue {
+	for _, check := range [...]func() *clue{s.checkRestart, s.checkVote, s.checkElection, s.checkFollower, s.checkCommit} {
+		if c := check(); c != nil {
+			return c
+		}
 	}
 	return nil
 }
@@ -144,7 +182,7 @@ func (s *nodeStep) checkRestart() *clue {
 			text: phrase.Format("{1} has forgotten that it voted for {2} in term {3}.",
 				name, s.before.Vote.String(), int(s.before.Term)),
 			advice: phrase.Format("The vote must survive a crash. Write it together with the term, before the node replies (Figure 2, State).")}
-	case s.firstChangedIndex() > 0 && !s.tornWriters.Has(s.after.ID):
+	case s.firstChangedIndex() > 0 && !s.followsTornWrite:
 		// A torn write is excused: it can have removed entries that it was about to replace.
 		return &clue{id: "log-not-stored",
 			text:   phrase.Format("{1} has lost its entries from index {2} on in the crash.", name, int(s.firstChangedIndex())),
@@ -155,6 +193,16 @@ func (s *nodeStep) checkRestart() *clue {
 
 // lastTerm returns the term of a node's last entry. It is 0 if that is unknown.
 func lastTerm(n *trace.Node) consensus.Term { return n.At(n.LastIndex()).Term }
+
+// hasOlderLog reports whether the log of a candidate is known to be less up to date than that of a voter.
+func hasOlderLog(candidate, voter *trace.Node) bool {
+	haveLastEntries := candidate.LastIndex() > candidate.SnapshotIndex && voter.LastIndex() > voter.SnapshotIndex
+	if !haveLastEntries && candidate.LastIndex() != 0 {
+		return false
+	}
+	candidateTerm, voterTerm := lastTerm(candidate), lastTerm(voter)
+	return candidateTerm < voterTerm || candidateTerm == voterTerm && candidate.LastIndex() < voter.LastIndex()
+}
 
 // checkVote looks for a term that decreases, a second vote in a term, and a vote for a candidate with an older log.
 func (s *nodeStep) checkVote() *clue {
@@ -170,14 +218,11 @@ func (s *nodeStep) checkVote() *clue {
 			advice: phrase.Format("A node votes once in a term. Clear the vote only when the term grows, not whenever the node becomes a follower (section 5.2).")}
 	case s.after.Vote == s.before.Vote && s.after.Term == s.before.Term: // The vote is not new.
 	case candidate == nil || candidate.Term != s.after.Term: // The candidate may have another log by now.
-	case candidate.LastIndex() > candidate.SnapshotIndex && s.after.LastIndex() > s.after.SnapshotIndex || candidate.LastIndex() == 0: // The last terms are known.
-		candidateTerm, voterTerm := lastTerm(candidate), lastTerm(s.after)
-		if candidateTerm < voterTerm || candidateTerm == voterTerm && candidate.LastIndex() < s.after.LastIndex() {
-			return &clue{id: "vote-for-old-log",
-				text: phrase.Format("{1} votes for {2}, whose log is less up to date than its own.",
-					name, candidate.ID.String()),
-				advice: phrase.Format("Compare the terms of the last entries first, and the lengths of the logs only if those are equal (section 5.4.1).")}
-		}
+	case hasOlderLog(candidate, s.after):
+		return &clue{id: "vote-for-old-log",
+			text: phrase.Format("{1} votes for {2}, whose log is less up to date than its own.",
+				name, candidate.ID.String()),
+			advice: phrase.Format("Compare the terms of the last entries first, and the lengths of the logs only if those are equal (section 5.4.1).")}
 	}
 	return nil
 }
@@ -196,7 +241,8 @@ func (s *nodeStep) checkElection() *clue {
 	}
 	voters, lastReplyIsOld := consensus.SetOf(s.after.ID), false
 	for _, e := range s.yesReplies {
-		if lastReplyIsOld = e.Term < s.after.Term; !lastReplyIsOld {
+		lastReplyIsOld = e.Term < s.after.Term
+		if !lastReplyIsOld {
 			voters.Add(e.Peer)
 		}
 	}
@@ -232,7 +278,13 @@ func (s *nodeStep) checkFollower() *clue {
 				name, int(changedIndex)),
 			advice: phrase.Format("A message can arrive after later ones. Remove entries only from the first one whose term conflicts (Figure 2, AppendEntries 3).")}
 	}
-	last := s.after.LastIndex()
+	return s.checkConsistency(changedIndex)
+}
+
+// checkConsistency looks for a follower that appends or commits although one of its entries is not the leader's.
+// changedIndex is the result of firstChangedIndex.
+func (s *nodeStep) checkConsistency(changedIndex consensus.Index) *clue {
+	name, last := s.after.ID.String(), s.after.LastIndex()
 	for i := s.after.SnapshotIndex + 1; i <= last; i++ {
 		switch {
 		case hasEntryOf(s.leader, s.after, i):
@@ -277,50 +329,81 @@ func (s *nodeStep) checkCommit() *clue {
 	return nil
 }
 
+// requestID identifies a request of a client.
+type requestID struct {
+	client node
+	number uint32
+}
+
+// requestHistory is what has happened to a request so far.
+type requestHistory struct {
+	command             string
+	isLogged, isApplied bool   // by any node
+	firstApplyIndex     uint32 // the log index at which it was first applied
+}
+
 // answerClue explains a wrong answer by what the nodes have applied. It returns nil if that explains nothing.
 func (r *run) answerClue() *clue {
 	isApply := func(e trace.Event) bool { return e.Kind == trace.Apply }
 	if len(r.answerJudge.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
 		return nil
 	}
-	type request struct {
-		client node
-		number uint32
+	histories := map[requestID]*requestHistory{}
+	historyOf := func(client node, number uint32) *requestHistory {
+		id := requestID{client, number}
+		if histories[id] == nil {
+			histories[id] = new(requestHistory)
+		}
+		return histories[id]
 	}
-	firstApplyIndex := map[request]uint32{}
-	commands := map[request]string{}
-	logged := map[request]bool{}
 	for i := range r.events[:r.fault.eventIndex+1] {
 		switch e := &r.events[i]; e.Kind {
 		case trace.Invoke:
-			commands[request{e.Node, e.B}] = r.world.Text(e.D)
+			historyOf(e.Node, e.B).command = r.world.Text(e.D)
 		case trace.Entry:
-			logged[request{e.Peer, e.B}] = true
+			historyOf(e.Peer, e.B).isLogged = true
 		case trace.Apply:
-			req := request{e.Peer, e.B}
-			isExecuted := e.Sub == 0 && e.Peer.IsClient() // Sub marks a repeated request that the node has skipped.
-			if firstIndex, wasApplied := firstApplyIndex[req]; !wasApplied {
-				firstApplyIndex[req] = e.A
-			} else if firstIndex < e.A && isExecuted && !r.isRead(commands[req]) {
-				return &clue{id: "applied-twice", eventIndex: i,
-					text: phrase.Format("{1} carries out \"{2}\" a second time, at index {3}.",
-						e.Node.String(), commands[req], int(e.A)),
-					advice: phrase.Format("A client repeats a request when it gets no answer. Remember the last number and answer of each client, also in snapshots (section 8).")}
+			if h := historyOf(e.Peer, e.B); !h.isApplied {
+				h.isApplied, h.firstApplyIndex = true, e.A
+			} else if c := r.checkRepeatedApply(i, h); c != nil {
+				return c
 			}
 		case trace.Answer:
-			req := request{e.Node, e.B}
-			switch _, wasApplied := firstApplyIndex[req]; {
-			case wasApplied:
-			case !r.isRead(commands[req]), logged[req] && i == r.fault.eventIndex:
-				return &clue{id: "answer-without-apply", eventIndex: i,
-					text:   phrase.Format("No node has applied \"{1}\", but {2} has answered it.", commands[req], e.Peer.String()),
-					advice: phrase.Format("Answer when the entry is applied, and take client and number from that entry. After a change of leader, another request can be at the same index.")}
-			case i == r.fault.eventIndex && r.judge.notesLog:
-				return &clue{id: "local-read", eventIndex: i,
-					text:   phrase.Format("{1} has answered this read from its own state, without the log.", e.Peer.String()),
-					advice: phrase.Format("A node may be behind or deposed without knowing it. Put reads into the log, or commit an entry of the term and then confirm the lead with a majority for each read (section 8).")}
+			if c := r.checkAnswer(i, historyOf(e.Node, e.B)); c != nil {
+				return c
 			}
 		}
+	}
+	return nil
+}
+
+// checkRepeatedApply looks for a write that takes effect a second time. The event applies a request that was applied before.
+func (r *run) checkRepeatedApply(eventIndex int, h *requestHistory) *clue {
+	e := &r.events[eventIndex]
+	isExecuted := e.Sub == 0 && e.Peer.IsClient() // Sub marks a repeated request that the node has skipped.
+	if e.A <= h.firstApplyIndex || !isExecuted || r.isRead(h.command) {
+		return nil
+	}
+	return &clue{id: "applied-twice", eventIndex: eventIndex,
+		text: phrase.Format("{1} carries out \"{2}\" a second time, at index {3}.",
+			e.Node.String(), h.command, int(e.A)),
+		advice: phrase.Format("A client repeats a request when it gets no answer. Remember the last number and answer of each client, also in snapshots (section 8).")}
+}
+
+// checkAnswer looks for an answer to a request that no node has applied.
+func (r *run) checkAnswer(eventIndex int, h *requestHistory) *clue {
+	e := &r.events[eventIndex]
+	isWrongAnswer := eventIndex == r.fault.eventIndex
+	switch {
+	case h.isApplied:
+	case !r.isRead(h.command), h.isLogged && isWrongAnswer:
+		return &clue{id: "answer-without-apply", eventIndex: eventIndex,
+			text:   phrase.Format("No node has applied \"{1}\", but {2} has answered it.", h.command, e.Peer.String()),
+			advice: phrase.Format("Answer when the entry is applied, and take client and number from that entry. After a change of leader, another request can be at the same index.")}
+	case isWrongAnswer && r.judge.notesLog:
+		return &clue{id: "local-read", eventIndex: eventIndex,
+			text:   phrase.Format("{1} has answered this read from its own state, without the log.", e.Peer.String()),
+			advice: phrase.Format("A node may be behind or deposed without knowing it. Put reads into the log, or commit an entry of the term and then confirm the lead with a majority for each read (section 8).")}
 	}
 	return nil
 }

@@ -162,7 +162,8 @@ func (d *driver) setGlobalDial(dial scenario.Dial, value int64) {
 
 // delayNextMessage delays the next message from one node to another, so that later ones overtake it.
 func (d *driver) delayNextMessage(from, to node, span consensus.Duration) (arrival consensus.Time) {
-	if d.waitForSend(from, to); d.isStopped() {
+	d.waitForSend(from, to)
+	if d.isStopped() {
 		return 0
 	}
 	for _, f := range slices.Backward(d.state.Messages) {
@@ -216,6 +217,7 @@ const (
 // The first attempts are quick, because the node may only be some terms behind. Later attempts wait longer, because voters
 // may ignore candidates for a while after they have heard from a leader.
 func (d *driver) campaign(n node, attempts int) bool {
+	isLeader := func() bool { return d.isLeader(n) }
 	for attempt := range attempts {
 		if d.isStopped() || d.isLeader(n) {
 			break
@@ -227,15 +229,21 @@ func (d *driver) campaign(n node, attempts int) bool {
 		if attempt >= quickAttempts {
 			waitTime = max(5*hopTime, d.judge.electionTime/8)
 		}
-		if !d.waitUntil(waitTime, func() bool { return d.isLeader(n) }) && d.judge.notesRole && !d.isStopped() {
-			// With PreVote, the election itself has only just begun.
-			role := d.judge.protocol.Roles[d.state.Node(n).Role]
-			if isCandidate := role.CollectsVotes && !role.IsPreVote; isCandidate && d.now()-d.lastTermChange(n) < 2*hopTime {
-				d.waitUntil(2*hopTime, func() bool { return d.isLeader(n) })
-			}
+		hasWon := d.waitUntil(waitTime, isLeader)
+		if !hasWon && !d.isStopped() && d.isNewCandidate(n) { // With PreVote, the election itself has only just begun.
+			d.waitUntil(2*hopTime, isLeader)
 		}
 	}
 	return !d.isStopped() && d.isLeader(n)
+}
+
+// isNewCandidate reports whether a node is known to be a candidate whose votes cannot have arrived yet.
+func (d *driver) isNewCandidate(n node) bool {
+	if !d.judge.notesRole {
+		return false
+	}
+	role := d.judge.protocol.Roles[d.state.Node(n).Role]
+	return role.CollectsVotes && !role.IsPreVote && d.now()-d.lastTermChange(n) < 2*hopTime
 }
 
 // lastTermChange returns when a node last changed its term.
@@ -262,7 +270,9 @@ func (d *driver) sendCommand(via node, command string) node {
 	if d.isStopped() {
 		return consensus.None
 	}
-	idleIndex := slices.IndexFunc(d.state.Clients, func(c trace.ClientState) bool { return !c.HasRequest && !c.Pause.Running() })
+	idleIndex := slices.IndexFunc(d.state.Clients, func(c trace.ClientState) bool {
+		return !c.HasRequest && !c.Pause.Running()
+	})
 	if idleIndex < 0 {
 		return consensus.None
 	}
@@ -363,7 +373,16 @@ func (d *driver) finish() {
 		return
 	}
 	missReason := d.missReason
-	d.missReason = ""
+	d.missReason = "" // Otherwise the following steps would be skipped.
+	d.endDisturbances()
+	d.readAllKeys()
+	d.judgeAnswers()
+	d.missReason = cmp.Or(missReason, d.doubtReason)
+	d.require(!d.isOver(), phrase.Format("the run had too many events"))
+}
+
+// endDisturbances heals the network, restarts all nodes, and resets the dials of the network and the disks.
+func (d *driver) endDisturbances() {
 	d.heal()
 	d.restart(d.allNodes()...)
 	for _, t := range slices.Clone(d.state.Dials) {
@@ -371,10 +390,6 @@ func (d *driver) finish() {
 			d.setDial(dial, t.From, t.To, d.setup.Dials[dial])
 		}
 	}
-	d.readAllKeys()
-	d.judgeAnswers()
-	d.missReason = cmp.Or(missReason, d.doubtReason)
-	d.require(!d.isOver(), phrase.Format("the run had too many events"))
 }
 
 // snapshotRequests is the number of requests within which an engine must make a snapshot. Otherwise the judge skips
@@ -387,7 +402,8 @@ func (d *driver) loadUntilSnapshot(n node) bool {
 	d.setGlobalDial(scenario.Pace, fastPace)
 	d.nodesWithSnapshot.Remove(n)
 	const shrinkMarginBytes = 32 // A tiny disk can shrink without a snapshot.
-	answersBefore, largestSize, hasSnapshot := d.answerCount, 0, false
+	answersBefore := d.answerCount
+	largestSize, hasSnapshot := 0, false
 	d.waitUntil(100*min(d.judge.electionTime, electionTimeMin), func() bool {
 		size := len(d.world.Disk(n))
 		largestSize = max(largestSize, size)

@@ -59,13 +59,16 @@ type Judge struct {
 // in a first run.
 func New(s scenario.Setup) (*Judge, error) {
 	j := &Judge{setup: scenario.Defaults()}
-	j.setup.Engine, j.setup.File, j.setup.EarlierEpochs, j.setup.Options, j.setup.RulesOff = s.Engine, s.File, s.EarlierEpochs, s.Options, s.RulesOff
+	j.setup.Engine, j.setup.File, j.setup.EarlierEpochs = s.Engine, s.File, s.EarlierEpochs
+	j.setup.Options, j.setup.RulesOff = s.Options, s.RulesOff
 	config, err := registry.Config(j.setup)
 	if err != nil {
 		return nil, err
 	}
 	j.protocol = config.Algorithm.Protocol
-	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool { return i.ID == check.ElectionSafety })
+	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool {
+		return i.ID == check.ElectionSafety
+	})
 	j.allowsEarlyTimeouts = !slices.ContainsFunc(j.protocol.Options, func(o consensus.OptionInfo) bool {
 		return o.NeedsClocks && s.OptionValue(j.protocol, o.Name) != 0
 	})
@@ -84,7 +87,8 @@ func (j *Judge) measureEngine() error {
 	j.electionTime = electionTimeMax // so that nothing counts as a stall
 	d := j.newDriver(0, 1)
 	d.setup.Dials[scenario.Patience] = int64(electionTimeMin)
-	if d.start(3); d.err != nil {
+	d.start(3)
+	if d.err != nil {
 		return d.err
 	}
 	electionTime := d.measureElectionTime()
@@ -126,11 +130,13 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 		case trace.Entry:
 			j.notesLog = true
 		case trace.TimerFire:
-			if firedNode = e.Node; e.Sub == 0 {
+			firedNode = e.Node
+			if e.Sub == 0 {
 				expiries++
 			}
 		case trace.Deliver:
-			firedNode, j.setsFlagYes = consensus.None, j.setsFlagYes || isYesReply(e)
+			firedNode = consensus.None
+			j.setsFlagYes = j.setsFlagYes || isYesReply(e)
 		case trace.Send:
 			if e.Node == firedNode && j.answersRequests {
 				j.heartbeatKind = e.Sub
@@ -181,8 +187,18 @@ func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 	if r.fault == nil {
 		return frame.Examined{}, phrase.Errorf("the run that showed a fault did not show it a second time")
 	}
-	shrinker := search.NewShrinkerWith(*r.asFound(), func(candidate scenario.Script) (*search.Found, int, error) {
-		if len(candidate.Setup.Options) < len(script.Setup.Options) { // Without an option, the engine would behave differently.
+	r, err = j.replay(j.shrinkScript(r, len(script.Setup.Options), effort))
+	if err != nil {
+		return frame.Examined{}, err
+	}
+	return frame.Examined{Fault: r.faultWithStory()}, nil
+}
+
+// shrinkScript returns the shortest script with the fault of a run that it finds within its budget. The script keeps all
+// of its optionCount options, because the engine would behave differently without one of them.
+func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Script {
+	shrinker := search.NewShrinkerWith(*faulty.asFound(), func(candidate scenario.Script) (*search.Found, int, error) {
+		if len(candidate.Setup.Options) < optionCount {
 			return nil, 0, nil
 		}
 		r, err := j.replay(candidate)
@@ -192,16 +208,13 @@ func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 		return r.asFound(), len(r.events), nil
 	})
 	runsLeft := shortenRunsMax * effort
-	if r.fault.id == faultNoLeader || r.fault.id == faultUnanswered { // Each such run is long.
+	if faulty.fault.id == faultNoLeader || faulty.fault.id == faultUnanswered { // Each such run is long.
 		runsLeft /= 5
 	}
 	for runsLeft > 0 && shrinker.Events < shortenEventsMax*effort && shrinker.Next() {
 		runsLeft--
 	}
-	if r, err = j.replay(shrinker.Best.Script); err != nil {
-		return frame.Examined{}, err
-	}
-	return frame.Examined{Fault: r.faultWithStory()}, nil
+	return shrinker.Best.Script
 }
 
 // replay runs a script to its end, or until something is wrong.

@@ -1,8 +1,6 @@
 package judge
 
 import (
-	"slices"
-
 	"parley/consensus"
 	"parley/consensus/phrase"
 	"parley/consensus/scenario"
@@ -108,7 +106,8 @@ func lateVote(d *driver) {
 
 // firstRequests has no disturbances. Clients ask all nodes at once.
 func firstRequests(d *driver) {
-	if d.start(d.chooseClusterSize()); d.isStopped() {
+	d.start(d.chooseClusterSize())
+	if d.isStopped() {
 		return
 	}
 	d.expectAnswer()
@@ -126,7 +125,7 @@ func catchUp(d *driver) {
 		d.writeAndWait(n1)
 	}
 	d.restart(n3)
-	d.crash(node(1 + d.choose(2)))
+	d.crash([]node{n1, n2}[d.choose(2)])
 	d.readAllKeys()
 }
 
@@ -222,7 +221,10 @@ func powerCut(d *driver) {
 	d.writeAndWait(n1)
 	d.writeAndWait(n1)
 	d.crash(n1, n2, n3)
-	d.restart(d.allNodes()[d.choose(2):]...)
+	if d.choose(2) == 0 {
+		d.restart(n1)
+	}
+	d.restart(n2, n3)
 	d.readAllKeys()
 }
 
@@ -324,8 +326,10 @@ func figure7(d *driver) {
 	d.compareWithFigure(func() bool {
 		return d.logsConflict(n1, n3) && d.state.Node(n2).LastIndex() > d.state.Node(n4).LastIndex()
 	})
-	for range 3 * d.choose(2) {
-		d.writeAndWait(n3)
+	if d.choose(2) == 1 {
+		for range 3 {
+			d.writeAndWait(n3)
+		}
 	}
 	if d.choose(2) == 0 { // Otherwise N1 and N2 still act as leaders.
 		d.reboot(n1, n2)
@@ -338,24 +342,21 @@ func figure7(d *driver) {
 }
 
 // figure8 follows Figure 8 of the paper. An entry of N1 reaches a majority only in a later term. N5 has another entry at
-// that index, from a term in between.
+// that index, from a term in between. The comments (a) to (e) name the parts of the figure.
 //
 // Many leaders begin their term with an entry, and send it together with the old ones. Then the old ones arrive alone only if a
 // message is full. So in some variants N3 is far behind, and N1 has many old entries.
 func figure8(d *driver) {
 	const lastPlainVariant, missingPerVariant = 3, 45
 	variant := d.choose(6)
-	missingEntries, oldEntries := max(0, variant-lastPlainVariant)*missingPerVariant, 1 // of N3 and of N1
-	if missingEntries > 0 {
-		d.setup.Clients, oldEntries = clientCount+20, 20 // Each old entry blocks a client.
-	}
-	d.startWithLeader(5)
-	if missingEntries > 0 {
-		d.crash(n3)
-		d.setGlobalDial(scenario.Pace, fastPace)
-		d.waitUntil(10*d.judge.electionTime, func() bool { return d.answerCount >= missingEntries-8 })
-		d.setGlobalDial(scenario.Pace, 0)
-		d.wait(d.judge.electionTime / 2)
+	oldEntries := 1 // of N1
+	if variant <= lastPlainVariant {
+		d.startWithLeader(5)
+	} else {
+		oldEntries = 20
+		d.setup.Clients = clientCount + oldEntries // Each old entry blocks a client.
+		d.startWithLeader(5)
+		d.leaveBehind(n3, (variant-lastPlainVariant)*missingPerVariant)
 	}
 	d.wait(2 * hopTime)
 	d.connectOnly(n1, n2) // (a)
@@ -395,17 +396,29 @@ func figure8(d *driver) {
 	d.compareWithFigure(func() bool { return matchesFigure })
 }
 
+// leaveBehind crashes a node at the beginning of a run, and lets the other nodes commit about that many entries.
+func (d *driver) leaveBehind(n node, entries int) {
+	const pendingRequests = 8 // These are still answered after the load has ended.
+	d.crash(n)
+	d.setGlobalDial(scenario.Pace, fastPace)
+	d.waitUntil(10*d.judge.electionTime, func() bool { return d.answerCount >= entries-pendingRequests })
+	d.setGlobalDial(scenario.Pace, 0)
+	d.wait(d.judge.electionTime / 2)
+}
+
 func isSameRequest(a, b trace.Cell) bool {
 	return a.HasEntry && b.HasEntry && a.Client == b.Client && a.Seq == b.Seq
 }
 
 // logsConflict reports whether two nodes have different entries at some index.
 func (d *driver) logsConflict(a, b node) bool {
-	other, index := d.state.Node(b), consensus.Index(0)
-	return slices.ContainsFunc(d.state.Node(a).Log, func(c trace.Cell) bool {
-		index++
-		return c.HasEntry && other.At(index).HasEntry && c.Term != other.At(index).Term
-	})
+	for i, entry := range d.state.Node(a).Log {
+		other := d.state.Node(b).At(consensus.Index(i + 1))
+		if entry.HasEntry && other.HasEntry && entry.Term != other.Term {
+			return true
+		}
+	}
+	return false
 }
 
 // compareWithFigure sets doubtReason unless the logs are those of the figure. The play continues in any case.

@@ -101,6 +101,9 @@ func (r *run) observeEvents() {
 		r.state.Apply(e)
 		r.answerJudge.Observe(e, uint32(len(r.events)-1))
 		r.trackLeaders(e)
+		if e.Kind == trace.Compact {
+			r.nodesWithSnapshot.Add(e.Node)
+		}
 		r.checkProgress(e)
 		if e.Kind == trace.Violation {
 			r.recordFault(r.judge.protocol.Invariants[e.Sub].ID, e.T)
@@ -125,14 +128,12 @@ func (r *run) judgeAnswers() {
 	}
 }
 
-// trackLeaders updates leaders, terms and nodesWithSnapshot.
+// trackLeaders updates leaders and terms.
 func (r *run) trackLeaders(e *trace.Event) {
 	isSendBetweenNodes := e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
 	switch {
 	case e.Kind == trace.Crash:
 		r.leaders.Remove(e.Node)
-	case e.Kind == trace.Compact:
-		r.nodesWithSnapshot.Add(e.Node)
 	case e.Kind == trace.Term:
 		r.terms[e.Node] = e.Term
 	case e.Kind == trace.Role && r.judge.protocol.Roles[e.Sub].IsLeader:
@@ -156,39 +157,73 @@ func (r *run) stallLimit() consensus.Duration {
 	return r.judge.electionTime * consensus.Duration(stallTimeouts+r.backlogAttempts/heartbeatsPerTimeout)
 }
 
-// checkProgress looks for a healthy cluster that does not work.
+// checkProgress counts answers, requests and elections, and looks for a healthy cluster that does not work.
 func (r *run) checkProgress(e *trace.Event) {
 	switch e.Kind {
-	case trace.TimerFire, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Dial, trace.Pause, trace.Wake:
-		if e.Kind != trace.TimerFire || e.ID != 0 { // A timer counts as a disturbance only if an action made it expire.
-			r.healthy, r.backlogAttempts = r.isHealthy(), r.attemptCount
-			r.unansweredFor, r.electionCount = 0, 0
-			r.lastAttemptAt, r.lastLeaderAt = e.T, e.T
+	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Dial, trace.Pause, trace.Wake:
+		r.recordDisturbance(e.T)
+	case trace.TimerFire:
+		if e.ID != 0 { // An action has made the timer expire.
+			r.recordDisturbance(e.T)
 		}
 	case trace.Answer:
 		r.answerCount++
-		r.unansweredFor, r.electionCount, r.lastAttemptAt = 0, 0, e.T
+		r.resetProgressCounters(e.T)
 	case trace.Invoke, trace.Retry:
-		r.attemptCount++
-		// A client that asks rarely gives the cluster few chances, so long pauses do not count in full.
-		r.unansweredFor += min(e.T-r.lastAttemptAt, r.judge.electionTime)
-		if r.lastAttemptAt = e.T; r.healthy && r.unansweredFor >= r.stallLimit() {
-			if r.judge.notesRole && !r.judge.protocol.Leaderless && e.T-r.lastLeaderAt > r.stallLimit()/2 {
-				r.recordFault(faultNoLeader, e.T)
-			}
-			r.recordFault(faultUnanswered, e.T)
-		}
+		r.recordAttempt(e.T)
+		r.checkStall(e.T)
 	case trace.Role:
-		expectsStableLeader := r.judge.isLikeRaft && r.healthy && len(r.state.Groups) == 0
-		if r.leaders.Has(e.Node) && expectsStableLeader {
-			if r.electionCount++; r.electionCount > electionsMax {
-				r.recordFault(faultUnstableLeader, e.T)
-			}
-		}
+		r.checkStableLeader(e)
 	case trace.Send:
 		if r.healthy && len(r.state.Messages) > inFlightMax {
 			r.recordFault(faultFlood, e.T)
 		}
+	}
+}
+
+// recordDisturbance gives the cluster new time to make progress.
+func (r *run) recordDisturbance(now consensus.Time) {
+	r.healthy = r.isHealthy()
+	r.backlogAttempts = r.attemptCount
+	r.lastLeaderAt = now
+	r.resetProgressCounters(now)
+}
+
+func (r *run) resetProgressCounters(now consensus.Time) {
+	r.unansweredFor, r.electionCount = 0, 0
+	r.lastAttemptAt = now
+}
+
+// recordAttempt counts a request or a retry of a client.
+func (r *run) recordAttempt(now consensus.Time) {
+	r.attemptCount++
+	// A client that asks rarely gives the cluster few chances, so long pauses do not count in full.
+	r.unansweredFor += min(now-r.lastAttemptAt, r.judge.electionTime)
+	r.lastAttemptAt = now
+}
+
+// checkStall records a fault if a healthy cluster has not answered for too long.
+func (r *run) checkStall(now consensus.Time) {
+	if !r.healthy || r.unansweredFor < r.stallLimit() {
+		return
+	}
+	expectsLeader := r.judge.notesRole && !r.judge.protocol.Leaderless
+	if expectsLeader && now-r.lastLeaderAt > r.stallLimit()/2 {
+		r.recordFault(faultNoLeader, now)
+	} else {
+		r.recordFault(faultUnanswered, now)
+	}
+}
+
+// checkStableLeader counts a change of role if it is an election in a healthy cluster. Too many of them are a fault.
+func (r *run) checkStableLeader(e *trace.Event) {
+	expectsStableLeader := r.judge.isLikeRaft && r.healthy && len(r.state.Groups) == 0
+	if !expectsStableLeader || !r.leaders.Has(e.Node) {
+		return
+	}
+	r.electionCount++
+	if r.electionCount > electionsMax {
+		r.recordFault(faultUnstableLeader, e.T)
 	}
 }
 

@@ -44,24 +44,11 @@ func unreliableNetwork(d *driver) {
 // kinds of disturbances.
 func targetedDisturbances(d *driver) {
 	const rounds = 25
-	d.setup.Clients = 4
-	dials := &d.setup.Dials
-	dials[scenario.Patience] = int64(electionTimeMin / 2)
-	dials[scenario.Reorder] = int64(d.randomBelow(2)) * scenario.Million
-	dials[scenario.TornTail] = int64(d.randomBelow(2)) * scenario.Million
-	dials[scenario.Copies] = int64(d.randomBelow(2)) * scenario.Million / 8
-	d.start(3 + 2*(d.randomBelow(3)/2))                      // One run in three has five nodes.
-	d.setGlobalDial(scenario.Pace, 10_000<<d.randomBelow(3)) // 10, 20 or 40 requests per second
+	d.startWithRandomSetup()
 	d.campaign(d.randomNode(), quickAttempts)
 	enabledBits := 1 | d.randomBelow(1<<len(disturbances)) // one bit for each of the disturbances that this run uses
 	for range rounds {
-		awaitedKind, victim := criticalEvents[d.randomBelow(len(criticalEvents))], d.leader()
-		d.waitForEvent(4*hopTime, func(e trace.Event) bool {
-			if e.Kind == awaitedKind && e.Node.IsNode() {
-				victim = e.Node
-			}
-			return e.Kind == awaitedKind
-		})
+		victim := d.waitForVictim(criticalEvents[d.randomBelow(len(criticalEvents))])
 		i := d.randomBelow(len(disturbances))
 		for enabledBits>>i&1 == 0 {
 			i = d.randomBelow(len(disturbances))
@@ -69,6 +56,31 @@ func targetedDisturbances(d *driver) {
 		disturbances[i](d, victim)
 	}
 	d.setGlobalDial(scenario.Pace, 0)
+}
+
+// startWithRandomSetup starts a cluster under load, with random dials for the network and the disks.
+func (d *driver) startWithRandomSetup() {
+	d.setup.Clients = 4
+	dials := &d.setup.Dials
+	dials[scenario.Patience] = int64(electionTimeMin / 2)
+	dials[scenario.Reorder] = int64(d.randomBelow(2)) * scenario.Million
+	dials[scenario.TornTail] = int64(d.randomBelow(2)) * scenario.Million
+	dials[scenario.Copies] = int64(d.randomBelow(2)) * scenario.Million / 8
+	d.start([]int{3, 3, 5}[d.randomBelow(3)])
+	d.setGlobalDial(scenario.Pace, 10_000<<d.randomBelow(3)) // 10, 20 or 40 requests per second
+}
+
+// waitForVictim waits briefly for an event of a kind, and returns the node where it happened. If there is no such node,
+// it returns the leader from before the wait.
+func (d *driver) waitForVictim(kind trace.Kind) node {
+	victim := d.leader()
+	d.waitForEvent(4*hopTime, func(e trace.Event) bool {
+		if e.Kind == kind && e.Node.IsNode() {
+			victim = e.Node
+		}
+		return e.Kind == kind
+	})
+	return victim
 }
 
 // criticalEvents are the events for which targetedDisturbances waits.
@@ -103,7 +115,8 @@ var disturbances = [...]func(d *driver, victim node){
 // scaled for a slower engine.
 func randomStorm(d *driver) {
 	script, err := search.Storm(d.judge.setup, d.rand.Uint64())
-	if d.err = err; err != nil {
+	if err != nil {
+		d.err = err
 		return
 	}
 	timeScale := d.judge.electionTime / electionTimeMin

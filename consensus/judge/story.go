@@ -71,42 +71,66 @@ func (r *run) summary() frame.Fault {
 
 // faultWithStory returns the fault with its story.
 func (r *run) faultWithStory() frame.Fault {
-	result, cause := r.summary(), r.findClue()
-	lastLine := frame.StoryLine{At: r.fault.time, Important: true}
-	_, lastLine.Text, result.Advice = r.describeFault()
-	if r.brokenInvariant() != nil {
-		e := &r.events[r.fault.eventIndex]
-		lastLine.Node, lastLine.Peer, lastLine.Term, lastLine.A, lastLine.B = e.Node, e.Peer, e.Term, e.A, e.B
+	result := r.summary()
+	cause := r.findClue()
+	result.Story = abridge(append(r.narrate(cause), r.faultLine()))
+	result.Output = r.panicText()
+	_, _, result.Advice = r.describeFault()
+	if cause != nil {
+		result.Advice = cause.advice
 	}
-	if missed := r.missedWrite(); missed != "" {
-		lastLine.Text = phrase.Format("No single machine gives this answer. It ignores \"{1}\", which was answered before.", missed)
+	return result
+}
+
+// narrate returns the lines for the events up to the fault, with an important line for its cause. cause may be nil.
+func (r *run) narrate(cause *clue) (story []frame.StoryLine) {
+	lastIndex := r.fault.eventIndex
+	if cause != nil {
+		lastIndex = max(lastIndex, cause.eventIndex)
 	}
 	t := narrator{run: r, state: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
-	for i := range r.events {
+	for i := range r.events[:lastIndex+1] {
 		e := &r.events[i]
-		if i > r.fault.eventIndex && (cause == nil || i > cause.eventIndex) {
-			break
-		}
 		text := t.sentence(e)
-		if n := len(result.Story); text != "" && (n == 0 || result.Story[n-1].Text != text) {
-			result.Story = append(result.Story, frame.StoryLine{At: e.T, Text: text})
+		t.observe(e)
+		isRepeated := len(story) > 0 && story[len(story)-1].Text == text
+		if text != "" && !isRepeated {
+			story = append(story, frame.StoryLine{At: e.T, Text: text})
 		}
-		if t.state.Apply(e); cause != nil && cause.eventIndex == i {
-			result.Story, result.Advice = append(result.Story, frame.StoryLine{At: e.T, Text: cause.text, Important: true}), cause.advice
+		if cause != nil && cause.eventIndex == i {
+			story = append(story, frame.StoryLine{At: e.T, Text: cause.text, Important: true})
 		}
 	}
-	result.Story, result.Output = abridge(append(result.Story, lastLine)), r.panicText()
-	return result
+	return story
+}
+
+// faultLine returns the last line of the story, which describes the fault.
+func (r *run) faultLine() frame.StoryLine {
+	line := frame.StoryLine{At: r.fault.time, Important: true}
+	_, line.Text, _ = r.describeFault()
+	if r.brokenInvariant() != nil {
+		e := &r.events[r.fault.eventIndex]
+		line.Node, line.Peer, line.Term, line.A, line.B = e.Node, e.Peer, e.Term, e.A, e.B
+	}
+	if missed := r.missedWrite(); missed != "" {
+		line.Text = phrase.Format("No single machine gives this answer. It ignores \"{1}\", which was answered before.", missed)
+	}
+	return line
 }
 
 // missedWrite returns a command that a wrong answer ignores, or "".
 func (r *run) missedWrite() string {
-	if anomalies := r.answerJudge.Anomalies; len(anomalies) > 0 && int(anomalies[0].AnswerEvent) == r.fault.eventIndex && len(anomalies[0].Contradicted) > 0 {
-		answer := &r.events[anomalies[0].Contradicted[0]]
-		for _, e := range r.events {
-			if e.Kind == trace.Invoke && e.Node == answer.Node && e.B == answer.B {
-				return r.world.Text(e.D)
-			}
+	if len(r.answerJudge.Anomalies) == 0 {
+		return ""
+	}
+	anomaly := r.answerJudge.Anomalies[0]
+	if int(anomaly.AnswerEvent) != r.fault.eventIndex || len(anomaly.Contradicted) == 0 {
+		return ""
+	}
+	answer := &r.events[anomaly.Contradicted[0]]
+	for _, e := range r.events {
+		if e.Kind == trace.Invoke && e.Node == answer.Node && e.B == answer.B {
+			return r.world.Text(e.D)
 		}
 	}
 	return ""
@@ -197,36 +221,49 @@ type narrator struct {
 	lastInput         *trace.Event // the last input of any node
 }
 
+// observe updates the narrator with an event. Call it after sentence, which needs the state before the event.
+func (nr *narrator) observe(e *trace.Event) {
+	if isInput(e) {
+		nr.lastInput = e
+	}
+	switch e.Kind {
+	case trace.Boot:
+		nr.restoring.Add(e.Node)
+	case trace.Deliver, trace.TimerFire:
+		nr.restoring.Remove(e.Node)
+	case trace.Delay:
+		nr.delayedMessageIDs = append(nr.delayedMessageIDs, e.ID)
+	}
+	nr.state.Apply(e)
+}
+
 // isIsolated reports whether a partition separates a node from all others.
-func (t *narrator) isIsolated(id node) bool {
-	return !slices.ContainsFunc(t.state.Nodes, func(n trace.Node) bool { return n.ID != id && !t.state.Partitioned(id, n.ID) })
+func (nr *narrator) isIsolated(id node) bool {
+	return !slices.ContainsFunc(nr.state.Nodes, func(n trace.Node) bool { return n.ID != id && !nr.state.Partitioned(id, n.ID) })
 }
 
 // sentence returns the line for an event, or "" if the story leaves the event out.
-func (t *narrator) sentence(e *trace.Event) string {
+func (nr *narrator) sentence(e *trace.Event) string {
 	name, peer := e.Node.String(), e.Peer.String()
-	if isInput(e) {
-		t.lastInput = e
-	}
 	switch e.Kind {
 	case trace.Crash:
 		if e.Sub != trace.CrashTrapped {
 			return phrase.Format("{1} crashes.", name)
 		}
-		if input := t.lastInput; input.Kind == trace.Deliver && input.Peer.IsNode() {
+		if input := nr.lastInput; input.Kind == trace.Deliver && input.Peer.IsNode() {
 			return phrase.Format("{1} gets a message of term {2} from {3}: {4}.",
-				name, int(input.Term), input.Peer.String(), t.messageName(input))
+				name, int(input.Term), input.Peer.String(), nr.messageName(input))
 		}
 	case trace.WriteLost:
 		if isTornWrite(e) {
 			return phrase.Format("{1} was writing {2} bytes. Only the first {3} are on its disk.", name, int(e.A), int(e.B))
 		}
 	case trace.Deliver:
-		if t.restoring.Remove(e.Node); slices.Contains(t.delayedMessageIDs, e.ID) {
+		if slices.Contains(nr.delayedMessageIDs, e.ID) {
 			return phrase.Format("The delayed message from {1} reaches {2}.", peer, name)
 		}
 	case trace.Boot:
-		if t.restoring.Add(e.Node); e.ID != 0 { // An action has caused it.
+		if e.ID != 0 { // An action has caused it.
 			return phrase.Format("{1} restarts.", name)
 		}
 	case trace.Pause:
@@ -234,48 +271,54 @@ func (t *narrator) sentence(e *trace.Event) string {
 	case trace.Cut:
 		return phrase.Format("Messages from {1} to {2} are lost from now on.", name, peer)
 	case trace.Heal, trace.Partition:
-		return t.networkSentence(e)
+		return nr.networkSentence(e)
 	case trace.Delay:
-		t.delayedMessageIDs = append(t.delayedMessageIDs, e.ID)
-		return phrase.Format("A message from {1} to {2} is delayed: {3}.", name, peer, t.messageName(e))
+		return phrase.Format("A message from {1} to {2} is delayed: {3}.", name, peer, nr.messageName(e))
 	case trace.Dial:
-		return t.dialSentence(e)
+		return nr.dialSentence(e)
 	case trace.Vote:
-		switch n := t.state.Node(e.Node); {
-		case t.restoring.Has(e.Node): // The node has read the vote from its disk.
-		case e.Peer == e.Node && t.judge.protocol.Roles[n.Role].CollectsVotes && t.isIsolated(e.Node):
-			// An isolated node campaigns again and again.
-		case e.Peer == e.Node:
-			return phrase.Format("{1} stands for election in term {2}.", name, int(n.Term))
-		case e.Peer != consensus.None:
-			return phrase.Format("{1} votes for {2} in term {3}.", name, peer, int(n.Term))
-		}
+		return nr.voteSentence(e)
 	case trace.Role:
-		if t.judge.protocol.Roles[e.Sub].IsLeader {
-			return phrase.Format("{1} becomes the leader of term {2}.", name, int(t.state.Node(e.Node).Term))
+		if nr.judge.protocol.Roles[e.Sub].IsLeader {
+			return phrase.Format("{1} becomes the leader of term {2}.", name, int(nr.state.Node(e.Node).Term))
 		}
 	case trace.TimerFire:
-		if t.restoring.Remove(e.Node); e.ID != 0 && !t.judge.notesRole {
+		if e.ID != 0 && !nr.judge.notesRole {
 			return phrase.Format("The election timer of {1} expires.", name)
 		}
 	case trace.Commit:
-		if t.judge.protocol.Roles[t.state.Node(e.Node).Role].IsLeader {
+		if nr.judge.protocol.Roles[nr.state.Node(e.Node).Role].IsLeader {
 			return phrase.Format("{1} commits up to index {2}.", name, int(e.A))
 		}
 	case trace.Send:
-		if c := t.state.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
-			return phrase.Format("{1} sends \"{2}\" to {3}.", name, t.world.Text(c.CommandTextID), peer)
+		if c := nr.state.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
+			return phrase.Format("{1} sends \"{2}\" to {3}.", name, nr.world.Text(c.CommandTextID), peer)
 		}
 	case trace.Answer:
 		return phrase.Format("{1} gets the answer \"{2}\" to \"{3}\" from {4}.",
-			name, t.world.Text(e.D), t.world.Text(t.state.Client(e.Node).CommandTextID), peer)
+			name, nr.world.Text(e.D), nr.world.Text(nr.state.Client(e.Node).CommandTextID), peer)
+	}
+	return ""
+}
+
+// voteSentence describes a new vote. It returns "" if the story leaves the vote out.
+func (nr *narrator) voteSentence(e *trace.Event) string {
+	name, peer := e.Node.String(), e.Peer.String()
+	switch n := nr.state.Node(e.Node); {
+	case nr.restoring.Has(e.Node): // The node has read the vote from its disk.
+	case e.Peer == e.Node && nr.judge.protocol.Roles[n.Role].CollectsVotes && nr.isIsolated(e.Node):
+		// An isolated node campaigns again and again.
+	case e.Peer == e.Node:
+		return phrase.Format("{1} stands for election in term {2}.", name, int(n.Term))
+	case e.Peer != consensus.None:
+		return phrase.Format("{1} votes for {2} in term {3}.", name, peer, int(n.Term))
 	}
 	return ""
 }
 
 // messageName returns the name of the kind of a message between nodes.
-func (t *narrator) messageName(e *trace.Event) string {
-	for _, m := range t.judge.protocol.Messages {
+func (nr *narrator) messageName(e *trace.Event) string {
+	for _, m := range nr.judge.protocol.Messages {
 		if m.Kind == consensus.MessageKind(e.Sub) {
 			return m.Name
 		}
@@ -284,13 +327,15 @@ func (t *narrator) messageName(e *trace.Event) string {
 }
 
 // networkSentence describes the action behind a Heal or a Partition, which can have several events.
-func (t *narrator) networkSentence(e *trace.Event) string {
-	a := &t.world.Actions()[e.ID-1]
+func (nr *narrator) networkSentence(e *trace.Event) string {
+	a := &nr.world.Actions()[e.ID-1]
 	switch {
 	case a.Kind == scenario.Partition:
-		rest, groups := consensus.FirstNodes(len(t.state.Nodes)), []string{}
+		var groups []string
+		rest := consensus.FirstNodes(len(nr.state.Nodes))
 		for _, g := range a.Groups {
-			rest, groups = rest.Minus(g), append(groups, g.String())
+			groups = append(groups, g.String())
+			rest = rest.Minus(g)
 		}
 		if rest.Len() > 0 {
 			groups = append(groups, rest.String())
@@ -303,7 +348,7 @@ func (t *narrator) networkSentence(e *trace.Event) string {
 }
 
 // dialSentence describes a changed setting. It returns "" for the settings of clients.
-func (t *narrator) dialSentence(e *trace.Event) string {
+func (nr *narrator) dialSentence(e *trace.Event) string {
 	dial := scenario.Dial(e.Sub)
 	value := scenario.FormatDial(dial, trace.Wide(e.A, e.B))
 	switch {

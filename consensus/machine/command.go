@@ -39,8 +39,26 @@ func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem st
 
 // parseArguments reads and checks the arguments of a command.
 func (c *Command) parseArguments(info *consensus.CommandInfo, rest []byte) (problem string) {
+	rest, ok := c.parseRequired(info.Params, rest)
+	if !ok {
+		return usageSentence(info)
+	}
+	if ok := c.parseOptional(info.Params, rest); !ok {
+		return usageSentence(info)
+	}
 	for i := range info.Params {
-		p := &info.Params[i]
+		if problem := c.parseValue(i, &info.Params[i]); problem != "" {
+			return problem
+		}
+	}
+	return ""
+}
+
+// parseRequired reads the arguments without a keyword, and returns the text after them. It returns false if one is missing.
+func (c *Command) parseRequired(params []consensus.ParamInfo, text []byte) (rest []byte, ok bool) {
+	rest = text
+	for i := range params {
+		p := &params[i]
 		if p.Keyword != "" { // the optional parameters begin here
 			break
 		}
@@ -50,18 +68,10 @@ func (c *Command) parseArguments(info *consensus.CommandInfo, rest []byte) (prob
 			c.Words[i], rest = CutWord(rest)
 		}
 		if len(c.Words[i]) == 0 {
-			return usageSentence(info)
+			return nil, false
 		}
 	}
-	if !c.parseOptional(info.Params, rest) {
-		return usageSentence(info)
-	}
-	for i := range info.Params {
-		if problem := c.checkArgument(i, &info.Params[i]); problem != "" {
-			return problem
-		}
-	}
-	return ""
+	return rest, true
 }
 
 // parseOptional reads the arguments that begin with a keyword. It returns false if a keyword is unknown or repeated,
@@ -83,28 +93,35 @@ func (c *Command) parseOptional(params []consensus.ParamInfo, text []byte) bool 
 	return true
 }
 
-// checkArgument returns what is wrong with argument i, or "". It stores the value of a number in Numbers.
-func (c *Command) checkArgument(i int, p *consensus.ParamInfo) (problem string) {
+// parseValue reads argument i as a number or as text. It returns what is wrong with the argument, or "".
+func (c *Command) parseValue(i int, p *consensus.ParamInfo) (problem string) {
 	word := c.Words[i]
 	switch {
 	case word == nil || p.Max == 0: // left out, or without a limit
 	case p.Kind == consensus.ParamNumber:
-		for j, digit := range word {
-			switch {
-			case digit == '-' && j == 0 && len(word) > 1:
-				return "the " + p.Name + " cannot be negative"
-			case digit < '0' || digit > '9':
-				return "the " + p.Name + " is not a whole number"
-			}
-			c.Numbers[i] = c.Numbers[i]*10 + int64(digit-'0')
-			if c.Numbers[i] > p.Max {
-				return "the " + p.Name + " is too large: at most " + strconv.FormatInt(p.Max, 10)
-			}
-		}
+		return c.parseNumber(i, p)
 	case int64(len(word)) > p.Max:
 		return "the " + p.Name + " is too long: at most " + strconv.FormatInt(p.Max, 10) + " bytes"
 	case !utf8.Valid(word):
 		return "the " + p.Name + " is not valid UTF-8 text"
+	}
+	return ""
+}
+
+// parseNumber stores the value of argument i in Numbers, or returns what is wrong with it.
+func (c *Command) parseNumber(i int, p *consensus.ParamInfo) (problem string) {
+	word := c.Words[i]
+	if len(word) > 1 && word[0] == '-' {
+		return "the " + p.Name + " cannot be negative"
+	}
+	for _, digit := range word {
+		if digit < '0' || digit > '9' {
+			return "the " + p.Name + " is not a whole number"
+		}
+		c.Numbers[i] = c.Numbers[i]*10 + int64(digit-'0')
+		if c.Numbers[i] > p.Max {
+			return "the " + p.Name + " is too large: at most " + strconv.FormatInt(p.Max, 10)
+		}
 	}
 	return ""
 }

@@ -7,8 +7,8 @@
 //
 //  1. Make a folder. Package bank is a good model.
 //  2. Describe the machine in a consensus.MachineInfo: its commands, a sample load (Load), what a
-//     student writes in a live room (Own), and the groups of fields that show its state (Groups).
-//     Forms, scripts and Command.Parse read this description.
+//     student writes in a live room (MemberWrites), and the groups of fields that show its state
+//     (Groups). Forms, scripts and Command.Parse read this description.
 //  3. Implement consensus.Saver, which is a consensus.Machine that can save its state. Save and
 //     Load of this package do that for a state in exported fields. If a part of the state can
 //     expire, also implement consensus.Timed; see Leases. If clients get locks or leases,

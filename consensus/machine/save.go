@@ -12,7 +12,8 @@ func Save(b []byte, m any) []byte {
 // Load replaces the state of a machine with what Save wrote. It returns false and changes nothing if b is not such a state,
 // or if the machine has a method Check that refuses the state.
 func Load[M any](b []byte, m *M) bool {
-	c, loaded := wire.Coder{In: b, Reading: true}, new(M)
+	c := wire.Coder{In: b, Reading: true}
+	loaded := new(M)
 	c.Value(loaded)
 	c.End()
 	if c.Problem != "" {

@@ -126,7 +126,9 @@ func encodeDisk(source consensus.Disk, promisePerSlot bool) ([]byte, error) {
 // the state before the damage, and an error with the position. More than gapMax empty slots in a row count as damage. A
 // torn write does not count as damage; see record.Mark.Read.
 func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
-	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, payload []byte) string { return d.applyRecord(kind, payload, gapMax) })
+	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, payload []byte) string {
+		return d.applyRecord(kind, payload, gapMax)
+	})
 	return d, validBytes, err
 }
 
@@ -148,13 +150,7 @@ func IsSparse(disk []byte) bool {
 func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem string) {
 	le := binary.LittleEndian
 	if kind == recordQuorums && len(payload) == quorumsPayloadBytes {
-		acceptors := consensus.NodeSet{le.Uint64(payload), le.Uint64(payload[8:])}
-		q := quorums{acceptors: acceptors, phase1: int(payload[16]), phase2: int(payload[17])}
-		if !q.arePossible() {
-			return "has invalid quorums"
-		}
-		d.Acceptors, d.Phase1, d.Phase2 = q.acceptors, q.phase1, q.phase2
-		return ""
+		return d.applyQuorums(payload)
 	}
 	if len(payload) < record.PairSize {
 		return "has an unknown kind"
@@ -163,15 +159,30 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem strin
 	if Round(ballot) == 0 || ballot >= BallotMax {
 		return "has an invalid ballot"
 	}
-	isPair := len(payload) == record.PairSize // only a slot and a ballot
-	if kind == recordPromise && slot == 0 && isPair {
+	if kind == recordPromise && slot == 0 && len(payload) == record.PairSize { // a promise for all slots
 		d.Promised = ballot
 		return ""
 	}
 	if slot == 0 || slot > SlotMax || int(slot) > len(d.Slots)+gapMax+1 {
 		return "has an invalid slot"
 	}
-	s := d.ensureSlot(slot)
+	return d.ensureSlot(slot).applyRecord(kind, ballot, payload)
+}
+
+// applyQuorums applies a record of the kind recordQuorums, or returns what is wrong with it.
+func (d *Disk) applyQuorums(payload []byte) (problem string) {
+	acceptors := consensus.NodeSet{binary.LittleEndian.Uint64(payload), binary.LittleEndian.Uint64(payload[8:])}
+	q := quorums{acceptors: acceptors, phase1: int(payload[16]), phase2: int(payload[17])}
+	if !q.arePossible() {
+		return "has invalid quorums"
+	}
+	d.Acceptors, d.Phase1, d.Phase2 = q.acceptors, q.phase1, q.phase2
+	return ""
+}
+
+// applyRecord applies a record about this slot, or returns what is wrong with it.
+func (s *Slot) applyRecord(kind byte, ballot consensus.Term, payload []byte) (problem string) {
+	isPair := len(payload) == record.PairSize // only a slot and a ballot
 	switch {
 	case kind == recordPromise && isPair:
 		s.Promised = ballot
@@ -187,7 +198,8 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem strin
 		if !isWellFormed(e) {
 			return "has an invalid value"
 		}
-		s.Accepted, s.Chosen = e, s.Chosen || kind == recordChosenValue
+		s.Accepted = e
+		s.Chosen = s.Chosen || kind == recordChosenValue
 	default:
 		return "has an unknown kind"
 	}

@@ -44,7 +44,7 @@
 //	                   have the others
 //	synod_options.go   the options of Synod; multi_options.go: those of Multi-Paxos
 //	protocol.go        the rest of both Protocols
-//	code.go            the pseudocode
+//	pseudocode.go      the pseudocode
 //	words.go           the words of the legend, and the headlines
 //	inspect.go         the state that the page and the tests see
 package paxos

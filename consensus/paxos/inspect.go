@@ -26,50 +26,64 @@ func (s *synod) Inspect() consensus.State {
 	fields.AddText("now", synodRoles[s.role].Name)
 	fields.addQuorums(s.quorums)
 
-	fields.Group = "Acceptor, open slots"
-	for i := range min(len(s.openSlots), listedSlotsMax) {
-		slot, inst := s.base+consensus.Index(i+1), &s.openSlots[i]
-		if s.isChosen(slot) {
-			continue
-		}
-		name := phrase.Format("slot {1}", int(slot))
-		fields.addBallot(phrase.Format("{1}: promised", name), inst.promised)
-		fields.AddText(phrase.Format("{1}: accepted", name), proposalText(s.log.entryAt(slot)))
-	}
+	fields.addOpenSlots(s)
 
 	fields.Group = "Proposer"
-	for i := range s.proposals {
-		p := &s.proposals[i]
-		name := phrase.Format("slot {1}", int(p.slot))
-		fields.addBallot(phrase.Format("{1}: ballot", name), p.ballot)
-		phaseNames := [...]string{phaseBackOff: phrase.Format("interrupted, waits"), phaseOne: "1", phaseTwo: "2"}
-		fields.AddText(phrase.Format("{1}: phase", name), phaseNames[p.phase])
-		if p.hasOwnValue {
-			fields.AddText(phrase.Format("{1}: own value", name), p.ownValue.String())
-		}
-		if p.phase == phaseOne {
-			fields.AddText(phrase.Format("{1}: promises", name), p.promisedBy.String())
-			fields.AddText(phrase.Format("{1}: highest accepted", name), proposalText(p.highestVote))
-		}
-		if p.hasProposed {
-			fields.AddText(phrase.Format("{1}: proposed", name), proposalText(p.value))
-			fields.AddText(phrase.Format("{1}: accepted by", name), p.acceptedBy.String())
-		}
-		if p.preemptions > 0 {
-			fields.AddNumber(phrase.Format("{1}: times interrupted", name), uint32(p.preemptions))
-		}
+	for i := range s.proposerStates {
+		fields.addProposerState(&s.proposerStates[i])
 	}
 	fields.AddNumber("requests waiting", uint32(len(s.waitingRequests)))
 	fields.addLearner(&s.replica)
 	if s.opt.tellLearners {
-		for i := range min(len(s.openSlots), listedSlotsMax) {
-			if inst := &s.openSlots[i]; inst.acceptedBy.Len() > 0 {
-				fields.AddText(phrase.Format("slot {1}: known to be accepted", int(s.base)+i+1), phrase.Format("{1} by {2}", proposalText(inst.value), inst.acceptedBy.String()))
-			}
-		}
+		fields.addKnownVotes(s)
 	}
 	state.Fields = fields.Fields
 	return state
+}
+
+// addOpenSlots adds the state of the acceptor in each slot that is not chosen.
+func (f *fieldList) addOpenSlots(s *synod) {
+	f.Group = "Acceptor, open slots"
+	for i := range min(len(s.openSlots), listedSlotsMax) {
+		slot, open := s.base+consensus.Index(i+1), &s.openSlots[i]
+		if s.isChosen(slot) {
+			continue
+		}
+		name := phrase.Format("slot {1}", int(slot))
+		f.addBallot(phrase.Format("{1}: promised", name), open.promised)
+		f.AddText(phrase.Format("{1}: accepted", name), proposalText(s.log.entryAt(slot)))
+	}
+}
+
+func (f *fieldList) addProposerState(p *proposerState) {
+	name := phrase.Format("slot {1}", int(p.slot))
+	f.addBallot(phrase.Format("{1}: ballot", name), p.ballot)
+	phaseNames := [...]string{phaseBackOff: phrase.Format("interrupted, waits"), phaseOne: "1", phaseTwo: "2"}
+	f.AddText(phrase.Format("{1}: phase", name), phaseNames[p.phase])
+	if p.hasOwnValue {
+		f.AddText(phrase.Format("{1}: own value", name), p.ownValue.String())
+	}
+	if p.phase == phaseOne {
+		f.AddText(phrase.Format("{1}: promises", name), p.promisedBy.String())
+		f.AddText(phrase.Format("{1}: highest accepted", name), proposalText(p.highestVote))
+	}
+	if p.hasProposed {
+		f.AddText(phrase.Format("{1}: proposed", name), proposalText(p.value))
+		f.AddText(phrase.Format("{1}: accepted by", name), p.acceptedBy.String())
+	}
+	if p.preemptions > 0 {
+		f.AddNumber(phrase.Format("{1}: times interrupted", name), uint32(p.preemptions))
+	}
+}
+
+// addKnownVotes adds the votes (accepted proposals) that the node has counted as a learner.
+func (f *fieldList) addKnownVotes(s *synod) {
+	for i := range min(len(s.openSlots), listedSlotsMax) {
+		if open := &s.openSlots[i]; open.acceptedBy.Len() > 0 {
+			f.AddText(phrase.Format("slot {1}: known to be accepted", int(s.base)+i+1),
+				phrase.Format("{1} by {2}", proposalText(open.value), open.acceptedBy.String()))
+		}
+	}
 }
 
 // listedSlotsMax bounds how many open slots are listed one by one.
@@ -91,25 +105,10 @@ func (m *multi) Inspect() consensus.State {
 	fields.addBallot("highest ballot seen", m.highestSeen)
 
 	if m.role == Proposer {
-		fields.Group = "Phase 1 (scout)"
-		fields.addBallot("ballot", m.ballot)
-		fields.AddNumber("from slot", uint32(m.preparedFrom))
-		fields.AddText("promises", m.promisedBy.String())
-		for i := range min(len(m.recoveredVotes), listedSlotsMax) {
-			fields.AddText(phrase.Format("highest accepted, slot {1}", int(m.recoveredVotes[i].slot)), proposalText(m.recoveredVotes[i].entry))
-		}
+		fields.addPhase1(m)
 	}
 	if m.role == Leader {
-		fields.Group = "Leader"
-		fields.addBallot("ballot", m.ballot)
-		fields.AddNumber("next slot (slot_in)", uint32(m.nextSlot))
-		fields.AddNumber("window", uint32(m.opt.windowSlots))
-		fields.AddNumber("chosen before its time, up to", uint32(m.inheritedCommit))
-		fields.AddNumber("requests waiting", uint32(len(m.waitingRequests)))
-		for i := range min(len(m.openSlots), listedSlotsMax) {
-			open := &m.openSlots[i]
-			fields.AddText(phrase.Format("slot {1}: accepted by", int(open.slot)), open.acceptedBy.String())
-		}
+		fields.addLeader(m)
 		for i, peer := range m.peers {
 			state.Progress = append(state.Progress, consensus.Progress{Peer: peer, Next: m.nextSlot, Match: m.matchSlots[i]})
 		}
@@ -119,39 +118,68 @@ func (m *multi) Inspect() consensus.State {
 	return state
 }
 
+func (f *fieldList) addPhase1(m *multi) {
+	f.Group = "Phase 1 (scout)"
+	f.addBallot("ballot", m.ballot)
+	f.AddNumber("from slot", uint32(m.preparedFrom))
+	f.AddText("promises", m.promisedBy.String())
+	for i := range min(len(m.recoveredVotes), listedSlotsMax) {
+		recovered := &m.recoveredVotes[i]
+		f.AddText(phrase.Format("highest accepted, slot {1}", int(recovered.slot)), proposalText(recovered.entry))
+	}
+}
+
+func (f *fieldList) addLeader(m *multi) {
+	f.Group = "Leader"
+	f.addBallot("ballot", m.ballot)
+	f.AddNumber("next slot (slot_in)", uint32(m.nextSlot))
+	f.AddNumber("window", uint32(m.opt.windowSlots))
+	f.AddNumber("chosen before its time, up to", uint32(m.inheritedCommit)) // chosen under earlier leaders
+	f.AddNumber("requests waiting", uint32(len(m.waitingRequests)))
+	for i := range min(len(m.openSlots), listedSlotsMax) {
+		open := &m.openSlots[i]
+		f.AddText(phrase.Format("slot {1}: accepted by", int(open.slot)), open.acceptedBy.String())
+	}
+}
+
 // DescribeSynod returns the fields of a message of Synod in the papers' terms.
 func DescribeSynod(m consensus.Message) []consensus.Field {
-	return describeMessage(m, "slot", KindAsk)
+	return describeMessage(m, messageFormat{phase1Label: "slot", lastKind: KindAsk})
 }
 
 // DescribeMulti returns the fields of a message of Multi-Paxos in the papers' terms.
 func DescribeMulti(m consensus.Message) []consensus.Field {
-	return describeMessage(m, "from slot", KindHeartbeat)
+	return describeMessage(m, messageFormat{phase1Label: "from slot", lastKind: KindHeartbeat, acceptHasCommit: true})
 }
 
-// describeMessage returns the fields of a message of either algorithm. phase1Label names the slot of a prepare or a
-// promise. Kinds of messages after lastKind do not belong to the algorithm.
-func describeMessage(m consensus.Message, phase1Label string, lastKind consensus.MessageKind) []consensus.Field {
+// messageFormat holds what differs between the messages of Synod and of Multi-Paxos.
+type messageFormat struct {
+	phase1Label     string                // the name of the slot in a prepare or a promise
+	lastKind        consensus.MessageKind // later kinds do not belong to the algorithm
+	acceptHasCommit bool
+}
+
+func describeMessage(m consensus.Message, format messageFormat) []consensus.Field {
 	fields := fieldList{}
 	fields.addBallot("ballot", m.Term)
 	body, ok := decode(m.Kind, m.Data)
-	if !ok || m.Kind > lastKind {
+	if !ok || m.Kind > format.lastKind {
 		fields.AddText("data", phrase.Format("{1} bytes, not a valid Paxos message", len(m.Data)))
 		return fields.Fields
 	}
 	switch m.Kind {
 	case KindPrepare:
-		fields.AddNumber(phase1Label, uint32(body.slot))
+		fields.AddNumber(format.phase1Label, uint32(body.slot))
 	case KindPromise:
-		fields.AddNumber(phase1Label, uint32(body.slot))
+		fields.AddNumber(format.phase1Label, uint32(body.slot))
 		if body.commit > 0 {
 			fields.AddNumber("chosen up to", uint32(body.commit))
 		}
-		fields.addVotes("accepted", &body)
+		fields.addVotes("accepted", &body, true /* markChosen */)
 	case KindAccept:
 		fields.AddNumber("slot", uint32(body.slot))
 		fields.AddText("value", body.value.String())
-		if lastKind == KindHeartbeat { // only Multi-Paxos uses this field
+		if format.acceptHasCommit {
 			fields.AddNumber("chosen up to", uint32(body.commit))
 		}
 	case KindAccepted:
@@ -165,7 +193,7 @@ func describeMessage(m consensus.Message, phase1Label string, lastKind consensus
 		fields.AddNumber("in phase", uint32(body.phase))
 	case KindLearn:
 		fields.AddNumber("all chosen up to", uint32(body.commit))
-		fields.addVotes("chosen", &body)
+		fields.addVotes("chosen", &body, false /* markChosen */)
 	case KindAsk:
 		fields.AddNumber("from slot", uint32(body.slot))
 		fields.AddNumber("knows of slots up to", uint32(body.highestSlot))
@@ -181,7 +209,8 @@ type fieldList struct{ consensus.FieldList }
 func (f *fieldList) addBallot(name string, b consensus.Term) { f.AddText(name, ballotText(b)) }
 
 func (f *fieldList) addQuorums(q quorums) {
-	f.AddText("quorums", phrase.Format("{1} for phase 1, {2} for phase 2, of {3} acceptors", q.phase1, q.phase2, q.acceptors.Len()))
+	f.AddText("quorums",
+		phrase.Format("{1} for phase 1, {2} for phase 2, of {3} acceptors", q.phase1, q.phase2, q.acceptors.Len()))
 }
 
 // addLearner adds which slots are chosen and executed.
@@ -198,7 +227,7 @@ func (f *fieldList) addLearner(r *replica) {
 const listedVotesMax = 64
 
 // addVotes adds the votes of a message, and their number under the given name.
-func (f *fieldList) addVotes(name string, body *messageBody) {
+func (f *fieldList) addVotes(name string, body *messageBody, markChosen bool) {
 	if body.voteCount == 0 {
 		f.AddText(name, "none")
 		return
@@ -208,7 +237,7 @@ func (f *fieldList) addVotes(name string, body *messageBody) {
 	for range min(body.voteCount, listedVotesMax) {
 		v := rest.nextVote()
 		text := proposalText(v.entry)
-		if v.chosen && name != "chosen" {
+		if v.chosen && markChosen {
 			text += ", chosen"
 		}
 		f.AddText(phrase.Format("slot {1}", int(v.slot)), text)

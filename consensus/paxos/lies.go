@@ -6,38 +6,72 @@ import "parley/consensus"
 // next round. A nack becomes an acceptance, or a promise that reports no accepted proposal.
 func oppositeReply(m consensus.Message) (consensus.Message, bool) {
 	body, ok := decode(m.Kind, m.Data)
-	phase := phaseOne
-	switch {
-	case !ok:
-		return m, false
-	case m.Kind == KindNack && body.phase == phaseOne:
-		m.Kind, m.Term, m.Data = KindPromise, body.refusedBallot, appendPromise(nil, body.slot, 0)
-	case m.Kind == KindNack:
-		m.Kind, m.Term, m.Data = KindAccepted, body.refusedBallot, appendAccepted(nil, body.slot)
-	case m.Kind == KindAccepted:
-		phase = phaseTwo
-		fallthrough
-	case m.Kind == KindPromise:
-		next := nextBallot(m.Term, Owner(m.Term), uniqueBallot)
-		if next == 0 {
-			return m, false
-		}
-		m.Kind, m.Data, m.Term = KindNack, appendNack(nil, body.slot, m.Term, phase), next
-	default:
+	if !ok {
 		return m, false
 	}
-	m.Flags = m.Flags&^consensus.FlagPayload ^ (consensus.FlagYes | consensus.FlagNo) // no payload; yes and no swap
+	switch m.Kind {
+	case KindNack:
+		return positiveReplyFor(m, &body), true
+	case KindPromise:
+		return nackFor(m, body.slot, phaseOne)
+	case KindAccepted:
+		return nackFor(m, body.slot, phaseTwo)
+	}
+	return m, false
+}
+
+// positiveReplyFor turns a nack into a promise or an acceptance of the refused ballot.
+func positiveReplyFor(m consensus.Message, body *messageBody) consensus.Message {
+	if body.phase == phaseOne {
+		m.Kind, m.Data = KindPromise, appendPromise(nil, body.slot, 0)
+	} else {
+		m.Kind, m.Data = KindAccepted, appendAccepted(nil, body.slot)
+	}
+	m.Term = body.refusedBallot
+	m.Flags = oppositeFlags(m.Flags)
+	return m
+}
+
+// nackFor turns a promise or an acceptance into a nack. It returns false if there is no higher ballot.
+func nackFor(m consensus.Message, slot consensus.Index, phase byte) (consensus.Message, bool) {
+	higherBallot := nextBallot(m.Term, Owner(m.Term), uniqueBallot)
+	if higherBallot == 0 {
+		return m, false
+	}
+	m.Kind, m.Data = KindNack, appendNack(nil, slot, m.Term, phase)
+	m.Term = higherBallot
+	m.Flags = oppositeFlags(m.Flags)
 	return m, true
 }
 
+// oppositeFlags swaps FlagYes and FlagNo, and clears FlagPayload.
+func oppositeFlags(flags consensus.MessageFlags) consensus.MessageFlags {
+	return (flags &^ consensus.FlagPayload) ^ (consensus.FlagYes | consensus.FlagNo)
+}
+
 var lieTable = []consensus.LieInfo{
-	{Lie: consensus.TwoFaced, Title: "Tell some nodes “red”", Description: "While it leads, it sends some nodes other commands than the rest: their last word is “red”."},
-	{Lie: consensus.VoteTwice, Title: "Vote twice", Description: "It says that it has accepted a proposal, although it has promised a higher ballot."},
+	{
+		Lie: consensus.TwoFaced, Title: "Tell some nodes “red”",
+		Description: "While it leads, it sends some nodes other commands than the rest: their last word is “red”.",
+	},
+	{
+		Lie: consensus.VoteTwice, Title: "Vote twice",
+		Description: "It says that it has accepted a proposal, although it has promised a higher ballot.",
+	},
 	{Lie: consensus.VoteAll, Title: "Say yes to everybody", Description: "It promises and accepts every ballot, however old."},
 	consensus.SilentInfo,
-	{Lie: consensus.ClaimTerm, Title: "Claim a higher ballot", Description: "Its proposals claim a ballot for which nobody has given a promise."},
-	{Lie: consensus.Bluff, Title: "Claim another value", Description: "Its promises report “red” instead of what it has accepted, and with the highest ballot."},
-	{Lie: consensus.Forget, Title: "Forget what it has accepted", Description: "Its promises report nothing that it has accepted."},
+	{
+		Lie: consensus.ClaimTerm, Title: "Claim a higher ballot",
+		Description: "Its proposals claim a ballot for which nobody has given a promise.",
+	},
+	{
+		Lie: consensus.Bluff, Title: "Claim another value",
+		Description: "Its promises report “red” instead of what it has accepted, and with the highest ballot.",
+	},
+	{
+		Lie: consensus.Forget, Title: "Forget what it has accepted",
+		Description: "Its promises report nothing that it has accepted.",
+	},
 	consensus.InventInfo,
 }
 
@@ -45,25 +79,26 @@ var lieTable = []consensus.LieInfo{
 const claimedExtraRounds = 10
 
 // applyLie implements Algorithm.ApplyLie. It returns what a lying node sends instead of m, or nil if the lie does not change m.
-func applyLie(kind consensus.Lie, m consensus.Message) []consensus.Message {
+func applyLie(lie consensus.Lie, m consensus.Message) []consensus.Message {
 	body, ok := decode(m.Kind, m.Data)
 	switch {
 	case !ok:
 		return nil
-	case kind == consensus.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
+	case lie == consensus.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
 		m.Data = appendAccept(nil, body.slot, body.commit, forgeEntry(body.value))
-	case kind == consensus.TwoFaced && m.Kind == KindLearn && body.voteCount > 0:
+	case lie == consensus.TwoFaced && m.Kind == KindLearn && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendLearn(nil, body.commit), &m, body)
-	case m.Kind == KindNack && (kind == consensus.VoteAll || kind == consensus.VoteTwice && body.phase == phaseTwo):
+	case m.Kind == KindNack && (lie == consensus.VoteAll || lie == consensus.VoteTwice && body.phase == phaseTwo):
 		m, _ = oppositeReply(m)
-	case kind == consensus.ClaimTerm && m.Kind == KindAccept:
+	case lie == consensus.ClaimTerm && m.Kind == KindAccept:
 		for range claimedExtraRounds {
 			m.Term = max(m.Term, nextBallot(m.Term, Owner(m.Term), uniqueBallot))
 		}
-	case kind == consensus.Bluff && m.Kind == KindPromise && body.voteCount > 0:
+	case lie == consensus.Bluff && m.Kind == KindPromise && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)
-	case kind == consensus.Forget && m.Kind == KindPromise && body.voteCount > 0:
-		m.Data, m.Flags = appendPromise(nil, body.slot, 0), m.Flags&^consensus.FlagPayload
+	case lie == consensus.Forget && m.Kind == KindPromise && body.voteCount > 0:
+		m.Data = appendPromise(nil, body.slot, 0)
+		m.Flags &^= consensus.FlagPayload
 	default:
 		return nil
 	}

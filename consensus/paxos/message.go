@@ -224,7 +224,11 @@ func (r *reader) readValue() consensus.Entry {
 		r.invalid = true
 		return consensus.Entry{}
 	}
-	e := consensus.Entry{Client: consensus.NodeID(head[0]), Seq: binary.LittleEndian.Uint32(head[1:]), Command: r.readBytes(commandSize)}
+	e := consensus.Entry{
+		Client:  consensus.NodeID(head[0]),
+		Seq:     binary.LittleEndian.Uint32(head[1:]),
+		Command: r.readBytes(commandSize),
+	}
 	if !isWellFormed(e) {
 		r.invalid = true
 	}

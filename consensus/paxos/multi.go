@@ -170,7 +170,8 @@ func (m *multi) handleTimer(t consensus.TimerID, now consensus.Time, out *consen
 // quorums never change, unless the rule that quorums overlap is off.
 func (m *multi) configure(settings *consensus.Settings, out *consensus.Effects) {
 	old := m.opt
-	m.disabledRules, m.opt = settings.Off, readMultiOptions(settings.Options, m.nodes)
+	m.disabledRules = settings.Off
+	m.opt = readMultiOptions(settings.Options, m.nodes)
 	m.setQuorums(m.opt.quorums, out)
 	timeoutChanged := m.opt.electionTimeoutMin != old.electionTimeoutMin || m.opt.electionTimeoutMax != old.electionTimeoutMax
 	switch {

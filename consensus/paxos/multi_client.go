@@ -13,13 +13,24 @@ func (m *multi) handleRequest(request *consensus.Request, out *consensus.Effects
 		m.fire(out, ruleMalformed, onlyOutcome, request.Client)
 	case m.role != Leader:
 		m.redirect(request, out)
-	case m.handleDuplicate(request, out) || m.refuseIfBusy(request, m.opt.pendingMax, out): // nothing more to do
 	default:
-		m.dropOlderRequests(request)
-		m.waitingRequests = append(m.waitingRequests, pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)})
-		if m.fillWindow(out) == 0 {
-			m.fire(out, ruleWindow, onlyOutcome, request.Client, request.Seq, uint32(m.opt.windowSlots))
-		}
+		m.admitRequest(request, out)
+	}
+}
+
+// admitRequest queues a request at the leader, unless it is a duplicate or the leader is busy.
+func (m *multi) admitRequest(request *consensus.Request, out *consensus.Effects) {
+	if isDuplicate := m.handleDuplicate(request, out); isDuplicate {
+		return
+	}
+	if refused := m.refuseIfBusy(request, m.opt.pendingMax, out); refused {
+		return
+	}
+	m.dropOlderRequests(request)
+	pending := pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)}
+	m.waitingRequests = append(m.waitingRequests, pending)
+	if proposed := m.fillWindow(out); proposed == 0 {
+		m.fire(out, ruleWindow, onlyOutcome, request.Client, request.Seq, uint32(m.opt.windowSlots))
 	}
 }
 

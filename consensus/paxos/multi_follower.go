@@ -34,7 +34,7 @@ func (m *multi) handleHeartbeat(msg *consensus.Message, body *messageBody, out *
 		m.sendNack(msg, m.firstUnchosen(), m.term, phaseTwo, out)
 		return
 	}
-	if !m.followLeader(msg, out) {
+	if follows := m.followLeader(msg, out); !follows {
 		return
 	}
 	m.fireBallot(out, ruleHeartbeat, heartbeatReceived, msg.From, msg.Term, uint32(body.commit))
@@ -69,48 +69,71 @@ func (m *multi) learnUpToCommit(msg *consensus.Message, commit consensus.Index, 
 	}
 	m.executeChosen(out)
 	if commit > m.commit && !m.awaitsDecisions {
-		m.awaitsDecisions = true
-		m.fire(out, ruleAsk, askSent, msg.From, uint32(m.firstUnchosen()))
-		m.askForChosen(msg.From, commit, out)
+		m.requestDecisions(msg.From, commit, out)
 	}
+}
+
+// requestDecisions asks a node for the chosen values up to its commit index.
+func (m *multi) requestDecisions(peer consensus.NodeID, commit consensus.Index, out *consensus.Effects) {
+	m.awaitsDecisions = true
+	m.fire(out, ruleAsk, askSent, peer, uint32(m.firstUnchosen()))
+	m.askForChosen(peer, commit, out)
 }
 
 // handleLearn handles chosen values from a node that was asked, or an announcement of the
 // leader.
 func (m *multi) handleLearn(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if msg.Flags&consensus.FlagReply == 0 {
-		if isBallotOf(msg.Term, msg.From) && msg.Term >= m.term && m.followLeader(msg, out) {
-			m.learnUpToCommit(msg, body.commit, out)
-		}
+		m.handleAnnouncement(msg, body.commit, out)
+	} else {
+		m.handleDecisions(msg, body, out)
+	}
+}
+
+// handleAnnouncement handles the commit index that a leader has announced.
+func (m *multi) handleAnnouncement(msg *consensus.Message, commit consensus.Index, out *consensus.Effects) {
+	if !isBallotOf(msg.Term, msg.From) || msg.Term < m.term {
 		return
 	}
-	learned := 0
+	if follows := m.followLeader(msg, out); follows {
+		m.learnUpToCommit(msg, commit, out)
+	}
+}
+
+// handleDecisions handles a reply with chosen values. If the reply was useful and its sender has more, it asks again.
+func (m *multi) handleDecisions(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
+	learned := m.learnDecisions(msg.From, body, out)
+	m.executeChosen(out)
+	m.awaitsDecisions = false
+	if learned > 0 {
+		m.stalledHeartbeats = 0
+		if body.commit > m.commit {
+			m.requestDecisions(msg.From, body.commit, out)
+		}
+	}
+	m.closeChosenSlots()
+	m.fillWindow(out)
+}
+
+// learnDecisions learns the chosen values of a message, and returns how many are new. A leader steps down if one of
+// them contradicts its own proposal.
+func (m *multi) learnDecisions(from consensus.NodeID, body *messageBody, out *consensus.Effects) (learned int) {
 	for range body.voteCount {
 		v := body.nextVote()
 		if !v.chosen || m.isChosen(v.slot) {
 			continue
 		}
 		if m.contradictsProposal(v) {
-			m.fireBallot(out, rulePreempted, preemptedByDecision, msg.From, v.entry.Term, uint32(v.slot), uint32(m.ballot))
+			m.fireBallot(out, rulePreempted, preemptedByDecision, from, v.entry.Term, uint32(v.slot), uint32(m.ballot))
 			m.stepDown(out)
 			m.resetElectionTimer(out)
 		}
 		if m.learn(v.slot, v.entry, out) {
 			learned++
-			m.fireBallot(out, ruleLearn, learnNew, msg.From, v.entry.Term, uint32(v.slot), v.entry.Seq)
+			m.fireBallot(out, ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
 		}
 	}
-	m.executeChosen(out)
-	if learned > 0 {
-		m.stalledHeartbeats = 0
-	}
-	m.awaitsDecisions = learned > 0 && body.commit > m.commit // the sender has more decisions
-	if m.awaitsDecisions {
-		m.fire(out, ruleAsk, askSent, msg.From, uint32(m.firstUnchosen()))
-		m.askForChosen(msg.From, body.commit, out)
-	}
-	m.closeChosenSlots()
-	m.fillWindow(out)
+	return learned
 }
 
 // contradictsProposal reports whether a decision differs from this leader's proposal in that slot.

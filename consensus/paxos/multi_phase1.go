@@ -22,20 +22,27 @@ func (m *multi) startPhase1(out *consensus.Effects) {
 	m.setPromisedBy(consensus.NodeSet{}, out)
 	m.setPromisedBallot(ballot, out)
 	m.setRole(out, Proposer)
-	m.ballot, m.recoveredVotes = ballot, m.recoveredVotes[:0]
-	m.preparedFrom, m.inheritedCommit = m.firstUnchosen(), m.commit
+	m.ballot = ballot
+	m.recoveredVotes = m.recoveredVotes[:0]
+	m.preparedFrom = m.firstUnchosen()
+	m.inheritedCommit = m.commit
 	m.fire(out, rulePrepare, onlyOutcome, consensus.None, uint32(m.preparedFrom), uint32(m.quorums.phase1))
 	if !unique {
 		m.fire(out, ruleUniqueBallots, uniqueOff, consensus.None, uint32(m.preparedFrom))
 	}
 	m.broadcast(m.nodes, consensus.Message{Kind: KindPrepare, Term: ballot}, appendPrepare(out.Buffer(), m.preparedFrom), out)
+	m.countOwnPromise(out)
+	m.endPhase1(out)
+}
+
+// countOwnPromise counts the proposer's own promise, with the proposals that it has accepted.
+func (m *multi) countOwnPromise(out *consensus.Effects) {
 	m.setPromisedBy(consensus.SetOf(m.id), out)
 	for slot := m.preparedFrom; slot <= m.log.lastSlot; slot++ {
 		if e := m.log.entryAt(slot); e.Term > 0 && !m.isChosen(slot) {
 			m.considerVote(m.id, slot, e, out)
 		}
 	}
-	m.endPhase1(out)
 }
 
 // resendPrepare repeats the request to the nodes that have not replied.
@@ -82,7 +89,8 @@ func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *co
 // the receiver and the ballot.
 func (m *multi) buildPromise(first consensus.Index, out *consensus.Effects) (promise consensus.Message, voteCount int) {
 	b := appendPromise(out.Buffer(), first, m.commit)
-	commandBytes, flags := 0, consensus.FlagReply|consensus.FlagYes
+	commandBytes := 0
+	flags := consensus.FlagReply | consensus.FlagYes
 	for slot := first; slot <= m.log.lastSlot; slot++ {
 		if slot <= m.commit && (voteCount >= learnValuesMax || commandBytes >= learnBytesMax) {
 			slot = m.commit // skip the other chosen values
@@ -97,7 +105,8 @@ func (m *multi) buildPromise(first consensus.Index, out *consensus.Effects) (pro
 		commandBytes += len(e.Command)
 		flags |= payloadFlag(e)
 	}
-	return consensus.Message{From: m.id, Kind: KindPromise, Flags: flags, Data: setVoteCount(b, KindPromise, voteCount)}, voteCount
+	b = setVoteCount(b, KindPromise, voteCount)
+	return consensus.Message{From: m.id, Kind: KindPromise, Flags: flags, Data: b}, voteCount
 }
 
 // countPromise handles a promise, with the accepted proposals that it reports.
@@ -112,36 +121,35 @@ func (m *multi) countPromise(msg *consensus.Message, body *messageBody, out *con
 	promises := m.promisedBy
 	promises.Add(msg.From)
 	m.setPromisedBy(promises, out)
-	m.fire(out, rulePhase1Quorum, quorumCounted, msg.From, uint32(m.preparedFrom), uint32(m.quorums.countAcceptors(promises)), uint32(m.quorums.phase1))
+	m.fire(out, rulePhase1Quorum, quorumCounted, msg.From,
+		uint32(m.preparedFrom), uint32(m.quorums.countAcceptors(promises)), uint32(m.quorums.phase1))
 	m.inheritedCommit = max(m.inheritedCommit, body.commit)
+	m.collectVotes(msg.From, body, out)
+	m.executeChosen(out)
+	m.endPhase1(out)
+}
+
+// collectVotes learns the chosen values that a promise reports, and considers its other proposals.
+func (m *multi) collectVotes(from consensus.NodeID, body *messageBody, out *consensus.Effects) {
 	for range body.voteCount {
 		v := body.nextVote()
 		switch {
 		case v.slot < m.preparedFrom: // not asked for
 		case v.chosen:
 			if m.learn(v.slot, v.entry, out) {
-				m.fireBallot(out, ruleLearn, learnNew, msg.From, v.entry.Term, uint32(v.slot), v.entry.Seq)
+				m.fireBallot(out, ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
 			}
 		default:
-			m.considerVote(msg.From, v.slot, v.entry, out)
+			m.considerVote(from, v.slot, v.entry, out)
 		}
 	}
-	m.executeChosen(out)
-	m.endPhase1(out)
 }
 
 // considerVote: of the reported proposals for a slot, the one with the highest ballot counts,
 // in whatever order they arrive (Paxos Made Simple, section 2.2, P2c; pmax in Figure 7 of
 // Paxos Made Moderately Complex). If the rule is off, the last one counts.
 func (m *multi) considerVote(from consensus.NodeID, slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
-	i := len(m.recoveredVotes)
-	for i > 0 && m.recoveredVotes[i-1].slot >= slot {
-		i--
-	}
-	if i == len(m.recoveredVotes) || m.recoveredVotes[i].slot != slot {
-		m.recoveredVotes = slices.Insert(m.recoveredVotes, i, recoveredVote{slot: slot})
-	}
-	best := &m.recoveredVotes[i]
+	best := m.ensureRecoveredVote(slot)
 	replaces := e.Term > best.entry.Term || m.disabledRules.Has(ruleAdoptHighest)
 	if replaces && !sameValue(best.entry, e) {
 		best.acceptedBy = consensus.NodeSet{}
@@ -159,6 +167,18 @@ func (m *multi) considerVote(from consensus.NodeID, slot consensus.Index, e cons
 	if sameValue(best.entry, e) {
 		best.acceptedBy.Add(from)
 	}
+}
+
+// ensureRecoveredVote returns the element of recoveredVotes for a slot. It inserts an empty one if there is none.
+func (m *multi) ensureRecoveredVote(slot consensus.Index) *recoveredVote {
+	i := len(m.recoveredVotes)
+	for i > 0 && m.recoveredVotes[i-1].slot >= slot {
+		i--
+	}
+	if i == len(m.recoveredVotes) || m.recoveredVotes[i].slot != slot {
+		m.recoveredVotes = slices.Insert(m.recoveredVotes, i, recoveredVote{slot: slot})
+	}
+	return &m.recoveredVotes[i]
 }
 
 // endPhase1: the proposer becomes the leader once a quorum has promised. If the rule is
@@ -183,7 +203,9 @@ func (m *multi) becomeLeader(out *consensus.Effects) {
 	m.setRole(out, Leader)
 	m.setLeader(m.id, out)
 	m.leaderBallot = m.ballot
-	m.nextSlot, m.openSlots, m.stalledHeartbeats = m.inheritedCommit+1, m.openSlots[:0], 0
+	m.nextSlot = m.inheritedCommit + 1
+	m.openSlots = m.openSlots[:0]
+	m.stalledHeartbeats = 0
 	m.matchSlots = append(m.matchSlots[:0], make([]consensus.Index, len(m.peers))...)
 	for i := range m.peers {
 		m.noteProgress(i, out)
@@ -193,11 +215,12 @@ func (m *multi) becomeLeader(out *consensus.Effects) {
 	if len(m.recoveredVotes) == 0 && m.inheritedCommit < m.preparedFrom {
 		outcome = onePhase1NoValues
 	}
-	m.fire(out, ruleOnePhase1, outcome, consensus.None, uint32(m.preparedFrom), uint32(m.inheritedCommit), uint32(len(m.recoveredVotes)))
+	m.fire(out, ruleOnePhase1, outcome, consensus.None,
+		uint32(m.preparedFrom), uint32(m.inheritedCommit), uint32(len(m.recoveredVotes)))
 	out.CancelTimer(ElectionTimer)
 	out.SetTimer(HeartbeatTimer, m.opt.heartbeatInterval)
 	m.catchUp(out)
-	if m.fillWindow(out) == 0 {
+	if proposed := m.fillWindow(out); proposed == 0 {
 		m.sendHeartbeat(out)
 	}
 }
@@ -249,7 +272,10 @@ func (m *multi) handleNack(msg *consensus.Message, body *messageBody, out *conse
 // lets the other node lead. If both tried again at once, they could interrupt one another
 // forever (Paxos Made Simple, section 2.4; Paxos Made Moderately Complex, section 3).
 func (m *multi) preempt(higherBallot consensus.Term, proposer consensus.NodeID, out *consensus.Effects) {
-	outcome := m.role - Proposer // the rule has one sentence for a Proposer, followed by one for a Leader
+	outcome := preemptedAsProposer
+	if m.role == Leader {
+		outcome = preemptedAsLeader
+	}
 	m.fireBallot(out, rulePreempted, outcome, proposer, higherBallot, 0, uint32(m.ballot))
 	m.stepDown(out)
 	if m.disabledRules.Has(ruleStableLeader) {
@@ -267,7 +293,8 @@ func (m *multi) stepDown(out *consensus.Effects) {
 	wasLeader := m.role == Leader
 	m.setRole(out, Acceptor)
 	m.setPromisedBy(consensus.NodeSet{}, out)
-	m.ballot, m.recoveredVotes, m.openSlots, m.matchSlots = 0, nil, nil, nil
+	m.ballot = 0
+	m.recoveredVotes, m.openSlots, m.matchSlots = nil, nil, nil
 	m.setLeader(consensus.None, out)
 	if wasLeader {
 		out.CancelTimer(HeartbeatTimer)

@@ -38,9 +38,12 @@ func (m *multi) fillWindow(out *consensus.Effects) (proposed int) {
 // section 2.2, P2c). An empty slot before such a slot gets a no-op (section 3). All other slots are free for clients.
 // The result earlierAcks has the acceptors of earlier ballots, which count only if ruleOneBallot is off.
 // ok is false if there is nothing to propose in the slot.
-func (m *multi) pickValue(slot consensus.Index, out *consensus.Effects) (earlierAcks consensus.NodeSet, value consensus.Entry, ok bool) {
+func (m *multi) pickValue(
+	slot consensus.Index, out *consensus.Effects,
+) (earlierAcks consensus.NodeSet, value consensus.Entry, ok bool) {
 	if len(m.recoveredVotes) > 0 {
 		recovered := &m.recoveredVotes[0]
+		e := &recovered.entry
 		switch {
 		case recovered.slot > slot && m.disabledRules.Has(ruleFillGaps):
 			m.fire(out, ruleFillGaps, fillOff, consensus.None, uint32(slot))
@@ -49,22 +52,30 @@ func (m *multi) pickValue(slot consensus.Index, out *consensus.Effects) (earlier
 			m.fire(out, ruleFillGaps, fillNoop, consensus.None, uint32(slot), uint32(recovered.slot))
 			return earlierAcks, noop, true
 		case !m.disabledRules.Has(ruleAdopt):
-			m.fire(out, ruleAdopt, adoptBound, recovered.entry.Client, uint32(slot), uint32(recovered.entry.Term), recovered.entry.Seq)
+			m.fire(out, ruleAdopt, adoptBound, e.Client, uint32(slot), uint32(e.Term), e.Seq)
 			if m.disabledRules.Has(ruleOneBallot) {
 				earlierAcks = recovered.acceptedBy
 			}
-			return earlierAcks, recovered.entry, true
+			return earlierAcks, *e, true
 		}
-		m.fire(out, ruleAdopt, adoptOff, recovered.entry.Client, uint32(slot), uint32(recovered.entry.Term), recovered.entry.Seq)
+		m.fire(out, ruleAdopt, adoptOff, e.Client, uint32(slot), uint32(e.Term), e.Seq)
 	}
+	if command, found := m.assignRequest(slot, out); found {
+		return earlierAcks, command, true
+	}
+	return earlierAcks, noop, len(m.recoveredVotes) > 0
+}
+
+// assignRequest gives the slot to the oldest request that has none, and returns that request as a value.
+func (m *multi) assignRequest(slot consensus.Index, out *consensus.Effects) (value consensus.Entry, found bool) {
 	for i := range m.waitingRequests {
 		if w := &m.waitingRequests[i]; w.slot == 0 {
 			w.slot = slot
 			m.fire(out, ruleRequest, requestTaken, w.client, uint32(slot), w.seq)
-			return earlierAcks, consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}, true
+			return consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}, true
 		}
 	}
-	return earlierAcks, noop, len(m.recoveredVotes) > 0
+	return noop, false
 }
 
 // acceptSlot is phase 2a for one slot: the leader accepts the value itself and asks all
@@ -73,13 +84,18 @@ func (m *multi) acceptSlot(slot consensus.Index, v consensus.Entry, earlierAcks 
 	v.Term = m.ballot
 	m.storeAccepted(slot, v, out)
 	m.fire(out, ruleAccept, onlyOutcome, v.Client, uint32(slot), v.Seq, uint32(m.quorums.phase2))
-	m.broadcast(m.nodes, consensus.Message{Kind: KindAccept, Term: m.ballot, Flags: payloadFlag(v)},
-		appendAccept(out.Buffer(), slot, m.commit, v), out)
+	m.broadcastAccept(m.nodes, slot, v, out)
 	if earlierAcks.Len() > 0 {
 		m.fire(out, ruleOneBallot, oneBallotOffRecovered, v.Client, uint32(slot), uint32(earlierAcks.Len()))
 	}
 	m.openSlots = append(m.openSlots, openSlot{slot: slot, acceptedBy: earlierAcks.Union(consensus.SetOf(m.id))})
 	m.endPhase2(len(m.openSlots)-1, out)
+}
+
+// broadcastAccept sends an accept request to the other nodes of a set, and returns their number.
+func (m *multi) broadcastAccept(to consensus.NodeSet, slot consensus.Index, v consensus.Entry, out *consensus.Effects) int {
+	request := consensus.Message{Kind: KindAccept, Term: m.ballot, Flags: payloadFlag(v)}
+	return m.broadcast(to, request, appendAccept(out.Buffer(), slot, m.commit, v), out)
 }
 
 // handleAccept handles an accept request, phase 2b: an acceptor accepts the value unless it has
@@ -109,8 +125,9 @@ func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *con
 	default:
 		m.acceptValue(msg, body.slot, v, out)
 	}
-	out.Send(consensus.Message{From: m.id, To: msg.From, Kind: KindAccepted, Term: msg.Term, Flags: consensus.FlagReply | consensus.FlagYes},
-		appendAccepted(out.Buffer(), body.slot))
+	const flags = consensus.FlagReply | consensus.FlagYes
+	reply := consensus.Message{From: m.id, To: msg.From, Kind: KindAccepted, Term: msg.Term, Flags: flags}
+	out.Send(reply, appendAccepted(out.Buffer(), body.slot))
 	m.learnUpToCommit(msg, body.commit, out)
 }
 
@@ -149,21 +166,27 @@ func (m *multi) countAccepted(msg *consensus.Message, body *messageBody, out *co
 		m.fireBallot(out, ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
-	for i, peer := range m.peers {
-		if peer == msg.From && body.slot > m.matchSlots[i] {
-			m.matchSlots[i] = body.slot
-			m.noteProgress(i, out)
-		}
-	}
+	m.raiseMatchSlot(msg.From, body.slot, out)
 	i := m.findOpenSlot(body.slot)
 	if i < 0 || m.openSlots[i].acceptedBy.Has(msg.From) {
 		return // chosen already, or a duplicate
 	}
 	open := &m.openSlots[i]
 	open.acceptedBy.Add(msg.From)
-	m.fire(out, ruleChosen, chosenCounted, msg.From, uint32(body.slot), uint32(m.quorums.countAcceptors(open.acceptedBy)), uint32(m.quorums.phase2))
-	if m.endPhase2(i, out) {
+	acceptorCount := m.quorums.countAcceptors(open.acceptedBy)
+	m.fire(out, ruleChosen, chosenCounted, msg.From, uint32(body.slot), uint32(acceptorCount), uint32(m.quorums.phase2))
+	if chosen := m.endPhase2(i, out); chosen {
 		m.fillWindow(out)
+	}
+}
+
+// raiseMatchSlot records that a peer has accepted a slot, if that is its highest one so far.
+func (m *multi) raiseMatchSlot(from consensus.NodeID, slot consensus.Index, out *consensus.Effects) {
+	for i, peer := range m.peers {
+		if peer == from && slot > m.matchSlots[i] {
+			m.matchSlots[i] = slot
+			m.noteProgress(i, out)
+		}
 	}
 }
 
@@ -177,15 +200,16 @@ func (m *multi) findOpenSlot(slot consensus.Index) int {
 // reports whether the value is chosen.
 func (m *multi) endPhase2(i int, out *consensus.Effects) bool {
 	open := m.openSlots[i]
+	acceptorCount := m.quorums.countAcceptors(open.acceptedBy)
 	outcome := chosenQuorum
-	if m.quorums.countAcceptors(open.acceptedBy) < m.quorums.phase2 {
+	if acceptorCount < m.quorums.phase2 {
 		if !m.disabledRules.Has(ruleChosen) {
 			return false
 		}
 		outcome = chosenOff
 	}
 	v := m.log.entryAt(open.slot)
-	m.fire(out, ruleChosen, outcome, v.Client, uint32(open.slot), uint32(m.quorums.countAcceptors(open.acceptedBy)), uint32(m.quorums.phase2), v.Seq)
+	m.fire(out, ruleChosen, outcome, v.Client, uint32(open.slot), uint32(acceptorCount), uint32(m.quorums.phase2), v.Seq)
 	m.openSlots = slices.Delete(m.openSlots, i, i+1)
 	oldCommit := m.commit
 	m.learn(open.slot, v, out)
@@ -197,11 +221,17 @@ func (m *multi) endPhase2(i int, out *consensus.Effects) bool {
 	return true
 }
 
-// handleHeartbeatTimer runs at each heartbeat: the leader sends heartbeats, and repeats requests that got
-// no quorum since the last one.
+// handleHeartbeatTimer does the periodic work of a leader.
 func (m *multi) handleHeartbeatTimer(out *consensus.Effects) {
 	out.SetTimer(HeartbeatTimer, m.opt.heartbeatInterval)
 	m.sendHeartbeat(out)
+	m.resendOverdueAccepts(out)
+	m.catchUp(out)
+}
+
+// resendOverdueAccepts repeats the accept requests that were already open at the last heartbeat, and marks the others
+// as overdue for the next one.
+func (m *multi) resendOverdueAccepts(out *consensus.Effects) {
 	for i := range m.openSlots {
 		open := &m.openSlots[i]
 		if !open.overdue {
@@ -209,11 +239,9 @@ func (m *multi) handleHeartbeatTimer(out *consensus.Effects) {
 			continue
 		}
 		v := m.log.entryAt(open.slot)
-		receivers := m.broadcast(m.nodes.Minus(open.acceptedBy), consensus.Message{Kind: KindAccept, Term: m.ballot, Flags: payloadFlag(v)},
-			appendAccept(out.Buffer(), open.slot, m.commit, v), out)
+		receivers := m.broadcastAccept(m.nodes.Minus(open.acceptedBy), open.slot, v, out)
 		m.fire(out, ruleRetransmit, retransmitAccept, consensus.None, uint32(open.slot), uint32(receivers))
 	}
-	m.catchUp(out)
 }
 
 func (m *multi) sendHeartbeat(out *consensus.Effects) {
@@ -223,5 +251,7 @@ func (m *multi) sendHeartbeat(out *consensus.Effects) {
 
 // noteProgress notes the highest slot that a peer has accepted.
 func (m *multi) noteProgress(peerIndex int, out *consensus.Effects) {
-	out.Note(consensus.Note{Kind: consensus.NoteProgress, Peer: m.peers[peerIndex], A: uint32(m.nextSlot), B: uint32(m.matchSlots[peerIndex])})
+	out.Note(consensus.Note{
+		Kind: consensus.NoteProgress, Peer: m.peers[peerIndex], A: uint32(m.nextSlot), B: uint32(m.matchSlots[peerIndex]),
+	})
 }

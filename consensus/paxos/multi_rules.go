@@ -23,7 +23,10 @@ const (
 	redirectDeposed      = redirectTo + 2
 
 	oneBallotOffRecovered uint8 = 0
-	preemptedByDecision   uint8 = 2 // 0 and 1 are for a preempted proposer and leader
+
+	preemptedAsProposer uint8 = 0
+	preemptedAsLeader   uint8 = 1
+	preemptedByDecision uint8 = 2
 )
 
 // The outcomes of the rules of Multi-Paxos only.
@@ -77,7 +80,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 	},
 },
 	consensus.Rule{
-		ID: "failure-detector", Title: "Replace a silent leader", Source: paperModerate + "section 3; " + paperSimple + "section 2.4",
+		ID: "failure-detector", Title: "Replace a silent leader",
+		Source:      paperModerate + "section 3; " + paperSimple + "section 2.4",
 		Description: "A node that hears nothing from a leader during its election timeout tries to become the leader. A wrong suspicion costs time, never safety.",
 		Sentences: []string{
 			detectorLeaderSilent: "{node} heard nothing from its leader {peer} during its election timeout and tries to become the leader.",
@@ -96,7 +100,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 		DecisiveOutcomes: 1 << stableLeaderOff,
 	},
 	consensus.Rule{
-		ID: "one-phase-1", Title: "One phase 1 for all slots", Source: paperSimple + "section 3; " + paperModerate + "Figures 6 and 7",
+		ID: "one-phase-1", Title: "One phase 1 for all slots",
+		Source:      paperSimple + "section 3; " + paperModerate + "Figures 6 and 7",
 		Description: "A leader runs phase 1 once for all slots. After that, each slot takes one round trip.",
 		Sentences: []string{
 			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report that all slots up to {b} are chosen, and accepted values in {c} later slots.",
@@ -104,7 +109,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 		},
 	},
 	consensus.Rule{
-		ID: "window", Title: "Limit the open slots", Source: paperSimple + "section 3, α; " + paperModerate + "section 2.1, WINDOW",
+		ID: "window", Title: "Limit the open slots",
+		Source:      paperSimple + "section 3, α; " + paperModerate + "section 2.1, WINDOW",
 		Description: "A leader proposes only in a limited number of slots after the last one up to which all are chosen.",
 		Sentences:   []string{"{node} lets request {a} of {peer} wait: all {b} slots of its window are in use."},
 	},
@@ -137,7 +143,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 		},
 	},
 	consensus.Rule{
-		ID: "announce", Title: "Announce decisions immediately", Source: paperSimple + "section 2.3; " + paperModerate + "Figure 6, decision",
+		ID: "announce", Title: "Announce decisions immediately",
+		Source:        paperSimple + "section 2.3; " + paperModerate + "Figure 6, decision",
 		Description:   "With the option \"announce\", a leader tells all others immediately that a value is chosen, instead of with its next message.",
 		Sentences:     []string{"{node} announces that all slots up to {a} are chosen."},
 		QuietOutcomes: 1 << onlyOutcome,

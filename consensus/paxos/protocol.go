@@ -5,23 +5,31 @@ import "parley/consensus"
 // Synod returns the Synod protocol, for the registry.
 func Synod() consensus.Algorithm {
 	const promisePerSlot = true
-	return consensus.Algorithm{Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod, InvertReply: oppositeReply, ApplyLie: applyLie,
-		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) }}
+	return consensus.Algorithm{
+		Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod,
+		InvertReply: oppositeReply, ApplyLie: applyLie,
+		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
+	}
 }
 
 // MultiPaxos returns Multi-Paxos, for the registry.
 func MultiPaxos() consensus.Algorithm {
 	const promisePerSlot = false
-	return consensus.Algorithm{Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti, InvertReply: oppositeReply, ApplyLie: applyLie,
-		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) }}
+	return consensus.Algorithm{
+		Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti,
+		InvertReply: oppositeReply, ApplyLie: applyLie,
+		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
+	}
 }
 
 // MultiPaxosEpoch1 returns the first version of Multi-Paxos, which old shared links need to replay their runs.
-// It has a bug: a node that has led while it was more than AheadMax slots behind treats its own disk as
+// It has a bug: a node that has led while it lagged by more than AheadMax slots treats its own disk as
 // damaged, and forgets what it has accepted.
 func MultiPaxosEpoch1() consensus.Algorithm {
-	a, protocol := MultiPaxos(), multiProtocol
-	protocol.Epoch, a.Protocol = 1, &protocol
+	protocol := multiProtocol
+	protocol.Epoch = 1
+	a := MultiPaxos()
+	a.Protocol = &protocol
 	a.New = func(c consensus.Config) consensus.Engine {
 		m := newMulti(c).(*multi)
 		m.diskGapMax = AheadMax
@@ -35,7 +43,10 @@ var synodProtocol = consensus.Protocol{
 	TermWord: "ballot", IndexWord: "slot", TermBase: ballotsPerRound,
 	Leaderless: true,
 	HasSlots:   true,
-	Quorum:     consensus.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", AcceptorsOption: "acceptors", OverlapRule: "synod.quorums-meet"},
+	Quorum: consensus.QuorumInfo{
+		ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", AcceptorsOption: "acceptors",
+		OverlapRule: "synod.quorums-meet",
+	},
 	Rules:      synodRules,
 	Invariants: invariantTable,
 	Messages:   synodMessages,
@@ -51,8 +62,10 @@ var synodProtocol = consensus.Protocol{
 var multiProtocol = consensus.Protocol{
 	Name: "multipaxos", Title: "Multi-Paxos", Epoch: 2,
 	TermWord: "ballot", IndexWord: "slot", TermBase: ballotsPerRound,
-	HasSlots:   true,
-	Quorum:     consensus.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "multipaxos.quorums-meet"},
+	HasSlots: true,
+	Quorum: consensus.QuorumInfo{
+		ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "multipaxos.quorums-meet",
+	},
 	Rules:      multiRules,
 	Invariants: invariantTable,
 	Messages:   multiMessages,
@@ -80,17 +93,20 @@ var invariantTable = []consensus.Invariant{
 		Violation:   "{node} has learned a value for slot {a} that no client has sent.",
 	},
 	{
-		ID: monotonicity, Name: "Promise Monotonicity", Source: paperSimple + "section 2.2, P1a; " + paperModerate + "section 2.2, A1 and A2",
+		ID: monotonicity, Name: "Promise Monotonicity",
+		Source:      paperSimple + "section 2.2, P1a; " + paperModerate + "section 2.2, A1 and A2",
 		Description: "An acceptor never lowers its promise, and never accepts a proposal with a ballot below it.",
 		Violation:   "{node} used ballot {term} after it had promised the higher ballot {b:term} (slot {a}; 0 means all slots).",
 	},
 	{
-		ID: oneValuePerBallot, Name: "One Value a Ballot", Source: paperSimple + "section 2.2; " + paperModerate + "section 2.2, A4",
+		ID: oneValuePerBallot, Name: "One Value a Ballot",
+		Source:      paperSimple + "section 2.2; " + paperModerate + "section 2.2, A4",
 		Description: "At most one value is proposed in a slot with the same ballot.",
 		Violation:   "{node} and {peer} accepted different values in slot {a} with the same ballot {term}.",
 	},
 	{
-		ID: noGapExecuted, Name: "No Gap Executed", Source: paperSimple + "section 3; " + paperModerate + "section 2.1, R2 and R3",
+		ID: noGapExecuted, Name: "No Gap Executed",
+		Source:      paperSimple + "section 3; " + paperModerate + "section 2.1, R2 and R3",
 		Description: "A node executes a slot only after it has executed all earlier slots.",
 		Violation:   "{node} executed slot {a} before slot {b}.",
 	},
@@ -144,15 +160,18 @@ var (
 
 var synodRoles = [...]consensus.RoleInfo{
 	SynodIdle: {
-		Name: "waiting", Description: "Proposes nothing at the moment. As an acceptor it promises and accepts; as a learner it executes chosen values.",
+		Name:         "waiting",
+		Description:  "Proposes nothing at the moment. As an acceptor it promises and accepts; as a learner it executes chosen values.",
 		WaitSentence: "{node} waits another {left} before it tries again with a higher ballot.",
 	},
 	SynodPreparing: {
-		Name: "preparing", CollectsVotes: true, Description: "A proposer in phase 1: it asks the acceptors to promise its ballot.",
+		Name: "preparing", CollectsVotes: true,
+		Description:  "A proposer in phase 1: it asks the acceptors to promise its ballot.",
 		WaitSentence: "{node} cannot propose a value yet: {have} of {nodes} acceptors promised ballot {term}, {need} are needed.",
 	},
 	SynodProposing: {
-		Name: "proposing", IsLeader: true, CollectsVotes: true, Description: "A proposer in phase 2: it asks the acceptors to accept its value.",
+		Name: "proposing", IsLeader: true, CollectsVotes: true,
+		Description:  "A proposer in phase 2: it asks the acceptors to accept its value.",
 		WaitSentence: "The value of {node} is not chosen yet: {have} of {nodes} acceptors accepted it with ballot {term}, {need} are needed.",
 	},
 }
@@ -163,23 +182,36 @@ var multiRoles = [...]consensus.RoleInfo{
 		WaitSentence: "{node} will not try to become the leader for another {left}.",
 	},
 	Proposer: {
-		Name: "proposer", CollectsVotes: true, Description: "A node in phase 1: it asks for promises for all slots, to become the leader.",
+		Name: "proposer", CollectsVotes: true,
+		Description:  "A node in phase 1: it asks for promises for all slots, to become the leader.",
 		WaitSentence: "{node} cannot lead yet: {have} of {nodes} acceptors promised ballot {term}, {need} are needed.",
 	},
 	Leader: {
-		Name: "leader", IsLeader: true, Description: "The distinguished proposer: it proposes the clients' commands, each in its own slot.",
+		Name: "leader", IsLeader: true,
+		Description:  "The distinguished proposer: it proposes the clients' commands, each in its own slot.",
 		WaitSentence: "{command} is not chosen in slot {index} yet: {have} of {nodes} acceptors accepted it with ballot {term}, {need} are needed.",
 	},
 }
 
 var synodTimers = [...]consensus.TimerInfo{
-	RetryTimer:         {Name: "retry", DrawnAsArc: true, Description: "When it expires, a proposer repeats its request to the acceptors that have not replied, or tries a higher ballot after a back-off."},
-	LearnTimer:         {Name: "learn", Description: "When it expires, the node asks another one for chosen values, and checks slots that stay open."},
+	RetryTimer: {
+		Name: "retry", DrawnAsArc: true,
+		Description: "When it expires, a proposer repeats its request to the acceptors that have not replied, or tries a higher ballot after a back-off.",
+	},
+	LearnTimer: {
+		Name:        "learn",
+		Description: "When it expires, the node asks another one for chosen values, and checks slots that stay open.",
+	},
 	SynodDeadlineTimer: consensus.DeadlineTimer,
 }
 
 var multiTimers = [...]consensus.TimerInfo{
-	ElectionTimer:  {Name: "election timeout", DrawnAsArc: true, Description: "When it expires, the node tries to become the leader. Each message from a leader and each promise restarts it."},
-	HeartbeatTimer: {Name: "heartbeat", Description: "When it expires, the leader sends heartbeats, and repeats requests without a reply."},
-	DeadlineTimer:  consensus.DeadlineTimer,
+	ElectionTimer: {
+		Name: "election timeout", DrawnAsArc: true,
+		Description: "When it expires, the node tries to become the leader. Each message from a leader and each promise restarts it.",
+	},
+	HeartbeatTimer: {
+		Name: "heartbeat", Description: "When it expires, the leader sends heartbeats, and repeats requests without a reply.",
+	},
+	DeadlineTimer: consensus.DeadlineTimer,
 }

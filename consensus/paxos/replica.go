@@ -26,7 +26,7 @@ type replica struct {
 	term consensus.Term
 
 	// The slots, as far as the node knows.
-	// Invariant, while all rules are on: applied <= commit <= log.last.
+	// Invariant, while all rules are on: applied <= commit <= log.lastSlot.
 	log            slotLog         // accepted proposals, and chosen values
 	commit         consensus.Index // all slots up to here are known to be chosen
 	notedCommit    consensus.Index // the commit index of the last note
@@ -129,23 +129,35 @@ func (r *replica) noteQuorums(outcome uint8, wanted quorums, out *consensus.Effe
 // The disk.
 
 // restore loads the state from the disk, notes it, and executes the chosen values. The
-// caller has noted the promises before. A Truncate note removes entries that the trace
-// still shows but the disk has lost.
+// caller has noted the promises before.
 func (r *replica) restore(d *Disk, out *consensus.Effects) {
 	r.initialQuorums = quorums{d.Acceptors, d.Phase1, d.Phase2}
 	r.quorumsSaved = d.Phase1 > 0
-	for i := range d.Slots {
-		if s, slot := &d.Slots[i], consensus.Index(i+1); s.Accepted.Term > 0 {
-			r.log.set(slot, s.Accepted)
-			switch {
-			case !s.Chosen:
-			case slot == r.commit+1:
-				r.commit = slot
-			default:
-				r.chosenAhead.add(slot)
-			}
+	r.loadSlots(d.Slots)
+	r.noteRestoredSlots(out)
+	r.execute(out)
+}
+
+// loadSlots fills the log, and records which slots are chosen.
+func (r *replica) loadSlots(slots []Slot) {
+	for i := range slots {
+		s, slot := &slots[i], consensus.Index(i+1)
+		if s.Accepted.Term == 0 {
+			continue
+		}
+		r.log.set(slot, s.Accepted)
+		switch {
+		case s.Chosen && slot == r.commit+1:
+			r.commit = slot
+		case s.Chosen:
+			r.chosenAhead.add(slot)
 		}
 	}
+}
+
+// noteRestoredSlots notes all slots after a start. Its Truncate note removes entries that the trace still shows but the
+// disk has lost.
+func (r *replica) noteRestoredSlots(out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(r.commit + 1)})
 	for i := consensus.Index(1); i <= r.log.lastSlot; i++ {
 		if r.log.entryAt(i).Term > 0 {
@@ -157,7 +169,6 @@ func (r *replica) restore(d *Disk, out *consensus.Effects) {
 		out.Note(consensus.Note{Kind: consensus.NoteChosen, A: uint32(i)})
 	}
 	r.noteCommit(out)
-	r.execute(out)
 }
 
 // persistBeforeReply ends each step: an acceptor writes its promises and accepted proposals
@@ -233,14 +244,17 @@ func (r *replica) broadcast(receivers consensus.NodeSet, m consensus.Message, da
 }
 
 // sendNack informs a proposer that the acceptor has promised a higher ballot (Paxos Made Simple, section 2.5).
-func (r *replica) sendNack(m *consensus.Message, slot consensus.Index, promised consensus.Term, phase byte, out *consensus.Effects) {
+func (r *replica) sendNack(
+	m *consensus.Message, slot consensus.Index, promised consensus.Term, phase byte, out *consensus.Effects,
+) {
 	if r.disabledRules.Has(ruleNack) {
 		r.fireBallot(out, ruleNack, nackOff, m.From, promised, uint32(slot), uint32(m.Term))
 		return
 	}
 	r.fireBallot(out, ruleNack, nackSent, m.From, promised, uint32(slot), uint32(m.Term))
-	out.Send(consensus.Message{From: r.id, To: m.From, Kind: KindNack, Term: promised, Flags: consensus.FlagReply | consensus.FlagNo},
-		appendNack(out.Buffer(), slot, m.Term, phase))
+	const flags = consensus.FlagReply | consensus.FlagNo
+	nack := consensus.Message{From: r.id, To: m.From, Kind: KindNack, Term: promised, Flags: flags}
+	out.Send(nack, appendNack(out.Buffer(), slot, m.Term, phase))
 }
 
 // Notes. Each change of a variable adds a note to the trace, so that the notes of a run describe the whole state.
@@ -255,7 +269,10 @@ func (r *replica) fire(out *consensus.Effects, rule consensus.RuleID, outcome ui
 }
 
 // fireBallot is like fire, for a rule that is about a ballot other than the node's own.
-func (r *replica) fireBallot(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, ballot consensus.Term, numbers ...uint32) {
+func (r *replica) fireBallot(
+	out *consensus.Effects, rule consensus.RuleID, outcome uint8,
+	peer consensus.NodeID, ballot consensus.Term, numbers ...uint32,
+) {
 	out.Fire(rule, outcome, peer, ballot, numbers...)
 }
 

@@ -20,7 +20,8 @@ type pendingRequest struct {
 // queueExpiries queues a command for each deadline that has passed, like the request of a client.
 func (r *replica) queueExpiries(expiries []consensus.Request) {
 	for _, request := range expiries {
-		r.waitingRequests = append(r.waitingRequests, pendingRequest{client: request.Client, seq: request.Seq, command: request.Command})
+		pending := pendingRequest{client: request.Client, seq: request.Seq, command: request.Command}
+		r.waitingRequests = append(r.waitingRequests, pending)
 	}
 }
 
@@ -33,7 +34,7 @@ func (r *replica) handleDuplicate(request *consensus.Request, out *consensus.Eff
 	switch lastSeq := r.sessions.LastSeq(request.Client); {
 	case request.Seq == lastSeq:
 		r.fire(out, ruleOnce, onceRemembered, request.Client, request.Seq)
-		result, _ := r.sessions.Apply(r.machine, *request)
+		result, _ := r.sessions.Apply(r.machine, *request) // only looks up the stored answer
 		r.reply(request.Client, request.Seq, consensus.StatusDone, r.id, result, out)
 		return true
 	case request.Seq < lastSeq:
@@ -50,7 +51,9 @@ func (r *replica) handleDuplicate(request *consensus.Request, out *consensus.Eff
 }
 
 // answerExecutedRequest replies to the request whose command was executed, and drops older requests of the same client.
-func (r *replica) answerExecutedRequest(client consensus.NodeID, seq uint32, slot consensus.Index, result []byte, out *consensus.Effects) {
+func (r *replica) answerExecutedRequest(
+	client consensus.NodeID, seq uint32, slot consensus.Index, result []byte, out *consensus.Effects,
+) {
 	for i := 0; i < len(r.waitingRequests); {
 		pending := &r.waitingRequests[i]
 		isSuperseded := pending.seq < seq && client != consensus.Clock // an expiry does not replace earlier ones
@@ -69,7 +72,9 @@ func (r *replica) answerExecutedRequest(client consensus.NodeID, seq uint32, slo
 
 func (r *replica) dropWaiting(i int) { r.waitingRequests = slices.Delete(r.waitingRequests, i, i+1) }
 
-func (r *replica) reply(client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects) {
+func (r *replica) reply(
+	client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects,
+) {
 	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: status, Leader: leader}, result)
 }
 

@@ -18,15 +18,7 @@ func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.
 	if r.isChosen(slot) || slot > r.commit+AheadMax {
 		return false
 	}
-	if stored := r.log.entryAt(slot); stored.Term > 0 && sameValue(stored, e) {
-		r.unsavedRecords = appendBallotRecord(r.unsavedRecords, recordChosenBallot, slot, stored.Term)
-	} else {
-		e = withCopiedCommand(e)
-		r.log.set(slot, e)
-		out.Write = diskMark.AppendEntry(out.Write, recordChosenValue, slot, &e)
-		const justAccepted = false
-		r.noteEntry(slot, justAccepted, out)
-	}
+	r.storeChosenValue(slot, e, out)
 	if slot != r.firstUnchosen() {
 		r.chosenAhead.add(slot)
 		out.Note(consensus.Note{Kind: consensus.NoteChosen, A: uint32(slot)})
@@ -37,6 +29,19 @@ func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.
 		r.commit++
 	}
 	return true
+}
+
+// storeChosenValue writes a chosen value to the log and the disk. If they hold it already, the ballot is enough.
+func (r *replica) storeChosenValue(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
+	if stored := r.log.entryAt(slot); stored.Term > 0 && sameValue(stored, e) {
+		r.unsavedRecords = appendBallotRecord(r.unsavedRecords, recordChosenBallot, slot, stored.Term)
+		return
+	}
+	e = withCopiedCommand(e)
+	r.log.set(slot, e)
+	out.Write = diskMark.AppendEntry(out.Write, recordChosenValue, slot, &e)
+	const justAccepted = false
+	r.noteEntry(slot, justAccepted, out)
 }
 
 // executeChosen notes the new commit index and executes the chosen slots.
@@ -55,13 +60,7 @@ func (r *replica) execute(out *consensus.Effects) {
 		return
 	}
 	if r.disabledRules.Has(ruleInOrder) {
-		for _, slot := range r.chosenAhead {
-			if !r.appliedAhead.has(slot) {
-				r.appliedAhead.add(slot)
-				r.fire(out, ruleInOrder, orderOff, consensus.None, uint32(slot), uint32(r.firstUnchosen()))
-				r.perform(slot, out)
-			}
-		}
+		r.executeOutOfOrder(out)
 	}
 	first := r.applied + 1
 	for r.applied < r.commit {
@@ -76,6 +75,17 @@ func (r *replica) execute(out *consensus.Effects) {
 			outcome = orderMany
 		}
 		r.fire(out, ruleInOrder, outcome, consensus.None, uint32(first), uint32(r.applied))
+	}
+}
+
+// executeOutOfOrder executes the chosen slots that follow an open one. It runs only if the rule of order is off.
+func (r *replica) executeOutOfOrder(out *consensus.Effects) {
+	for _, slot := range r.chosenAhead {
+		if !r.appliedAhead.has(slot) {
+			r.appliedAhead.add(slot)
+			r.fire(out, ruleInOrder, orderOff, consensus.None, uint32(slot), uint32(r.firstUnchosen()))
+			r.perform(slot, out)
+		}
 	}
 }
 

@@ -155,7 +155,9 @@ const (
 // ruleTable returns the rules of an algorithm: first the shared rules, then its own. It puts the algorithm's name in
 // front of each ID, and adds moreSentences to the shared rules. neededForProgress is a shared rule without which
 // this algorithm can get stuck.
-func ruleTable(name string, neededForProgress consensus.RuleID, moreSentences map[consensus.RuleID][]string, ownRules ...consensus.Rule) []consensus.Rule {
+func ruleTable(
+	name string, neededForProgress consensus.RuleID, moreSentences map[consensus.RuleID][]string, ownRules ...consensus.Rule,
+) []consensus.Rule {
 	rules := slices.Concat(sharedRules[:], ownRules)
 	for i := range rules {
 		r := &rules[i]

@@ -223,8 +223,8 @@ func TestStory_IndependentDecisions(t *testing.T) {
 		t.Errorf("decisions by slot were executed: %v", got)
 	}
 	for id := consensus.NodeID(1); id <= 5; id++ {
-		if e := h.engines[id].(*synod); len(e.openSlots) != 0 || len(e.proposals) != 0 {
-			t.Errorf("%v still remembers %d instances and %d proposals", id, len(e.openSlots), len(e.proposals))
+		if e := h.engines[id].(*synod); len(e.openSlots) != 0 || len(e.proposerStates) != 0 {
+			t.Errorf("%v still remembers %d instances and %d proposals", id, len(e.openSlots), len(e.proposerStates))
 		}
 	}
 }

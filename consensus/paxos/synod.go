@@ -18,9 +18,9 @@ type synod struct {
 	base      consensus.Index
 	openSlots []instance
 
-	// The proposer's state: at most one proposal for a slot, ascending by slot.
-	proposals []proposal
-	retry     retryTimer
+	// The proposer has at most one state for a slot, ascending by slot.
+	proposerStates []proposerState
+	retry          retryTimer
 
 	nextPeerToAsk int // a position in peers
 }
@@ -82,7 +82,7 @@ func (s *synod) Step(in *consensus.Input, out *consensus.Effects) {
 	}
 	s.noteRole(out)
 	s.persistBeforeReply(out)
-	s.retry.update(in.Now, s.proposals, out)
+	s.retry.update(in.Now, s.proposerStates, out)
 	s.lessor.Update(s.machine, s.isProposer() && s.isLearner, s.term, in.Now, s.deadlineDelay(), out)
 }
 
@@ -99,7 +99,14 @@ func (s *synod) start(disk []byte, out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteTerm})
 	s.restore(&state, out)
 	s.base = s.commit
-	lastPosition := len(state.Slots) - 1
+	s.restoreBallots(&state, out)
+	s.setQuorums(s.opt.quorums, out)
+	s.finishRestart(&state, len(disk), validBytes, err, out)
+	s.startLearnTimer(out)
+}
+
+// restoreBallots restores the ballots of the undecided slots, and the node's latest promise.
+func (s *synod) restoreBallots(state *Disk, out *consensus.Effects) {
 	for i := range state.Slots {
 		slot, stored := consensus.Index(i+1), &state.Slots[i]
 		if slot > s.commit {
@@ -107,20 +114,18 @@ func (s *synod) start(disk []byte, out *consensus.Effects) {
 			inst.promised = stored.Promised
 			inst.highestSeen = max(inst.promised, stored.LastTried, stored.Accepted.Term)
 		}
-		if stored.Promised > 0 && (slot > s.commit || i == lastPosition) {
+		isLastSlot := i == len(state.Slots)-1
+		if stored.Promised > 0 && (slot > s.commit || isLastSlot) {
 			s.setTerm(stored.Promised, slot, out)
 		}
 	}
-	s.setQuorums(s.opt.quorums, out)
-	s.finishRestart(&state, len(disk), validBytes, err, out)
-	s.startLearnTimer(out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages.
 func (s *synod) receive(m *consensus.Message, out *consensus.Effects) {
 	body, ok := s.decodeAndValidate(m)
 	if !ok || m.Kind == KindHeartbeat {
-		s.fire(out, ruleMalformed, 0, m.From)
+		s.fire(out, ruleMalformed, onlyOutcome, m.From)
 		return
 	}
 	switch m.Kind {
@@ -144,7 +149,7 @@ func (s *synod) receive(m *consensus.Message, out *consensus.Effects) {
 func (s *synod) handleTimer(t consensus.TimerID, now consensus.Time, out *consensus.Effects) {
 	switch t {
 	case RetryTimer:
-		s.retry.expire(s.proposals)
+		s.retry.expire(s.proposerStates)
 		s.retryProposals(out)
 	case LearnTimer:
 		s.findMissedDecisions(out)
@@ -159,7 +164,8 @@ func (s *synod) handleTimer(t consensus.TimerID, now consensus.Time, out *consen
 // unless the rule that quorums overlap is off.
 func (s *synod) configure(settings *consensus.Settings, out *consensus.Effects) {
 	old := s.opt
-	s.disabledRules, s.opt = settings.Off, readSynodOptions(settings.Options, s.nodes)
+	s.disabledRules = settings.Off
+	s.opt = readSynodOptions(settings.Options, s.nodes)
 	s.isLearner = s.opt.learners.Has(s.id)
 	s.setQuorums(s.opt.quorums, out)
 	if s.opt.learnInterval != old.learnInterval {
@@ -173,7 +179,7 @@ func (s *synod) Clone() consensus.Engine {
 	c := *s
 	c.replica = s.replica.clone()
 	c.openSlots = slices.Clone(s.openSlots)
-	c.proposals = slices.Clone(s.proposals)
+	c.proposerStates = slices.Clone(s.proposerStates)
 	return &c
 }
 
@@ -196,7 +202,7 @@ func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *cons
 	if slot <= s.commit+AheadMax {
 		return true
 	}
-	s.fire(out, ruleAhead, 0, from, uint32(slot), uint32(s.commit+AheadMax))
+	s.fire(out, ruleAhead, onlyOutcome, from, uint32(slot), uint32(s.commit+AheadMax))
 	return false
 }
 
@@ -209,8 +215,8 @@ func (s *synod) setTerm(ballot consensus.Term, slot consensus.Index, out *consen
 // noteRole notes the role of the node: that of its most advanced proposal.
 func (s *synod) noteRole(out *consensus.Effects) {
 	role := SynodIdle
-	for i := range s.proposals {
-		switch s.proposals[i].phase {
+	for i := range s.proposerStates {
+		switch s.proposerStates[i].phase {
 		case phaseTwo:
 			role = SynodProposing
 		case phaseOne:

@@ -28,14 +28,22 @@ func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *cons
 		s.storePromise(body.slot, m.Term, out)
 	}
 	s.fireBallot(out, rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(accepted.Term))
-	b := appendPromise(out.Buffer(), body.slot, 0)
-	count, flags := 0, consensus.FlagReply|consensus.FlagYes
-	if accepted.Term > 0 {
-		b = appendVote(b, vote{slot: body.slot, entry: accepted})
-		count, flags = 1, flags|payloadFlag(accepted)
-	}
-	out.Send(consensus.Message{From: s.id, To: m.From, Kind: KindPromise, Term: m.Term, Flags: flags}, setVoteCount(b, KindPromise, count))
+	s.sendPromise(m, body.slot, accepted, out)
 	s.giveWay(body.slot, m.Term, out)
+}
+
+// sendPromise replies to a prepare request. The reply reports the accepted proposal, if there is one.
+func (s *synod) sendPromise(m *consensus.Message, slot consensus.Index, accepted consensus.Entry, out *consensus.Effects) {
+	reply := consensus.Message{From: s.id, To: m.From, Kind: KindPromise, Term: m.Term}
+	reply.Flags = consensus.FlagReply | consensus.FlagYes
+	b := appendPromise(out.Buffer(), slot, 0)
+	voteCount := 0
+	if accepted.Term > 0 {
+		b = appendVote(b, vote{slot: slot, entry: accepted})
+		voteCount = 1
+		reply.Flags |= payloadFlag(accepted)
+	}
+	out.Send(reply, setVoteCount(b, KindPromise, voteCount))
 }
 
 func (s *synod) storePromise(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
@@ -68,16 +76,24 @@ func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *conse
 		s.storeAccepted(body.slot, value, out)
 	}
 	s.fireBallot(out, ruleAccepted, outcome, m.From, m.Term, uint32(body.slot))
-	reply := consensus.Message{From: s.id, To: m.From, Kind: KindAccepted, Term: m.Term, Flags: consensus.FlagReply | consensus.FlagYes}
 	s.giveWay(body.slot, m.Term, out)
+	s.sendAccepted(m, body.slot, value, out)
+	if s.opt.tellLearners {
+		s.notifyLearners(body.slot, value, m.From, out)
+		s.executeAndPropose(out)
+	}
+}
+
+// sendAccepted replies to an accept request. The reply repeats the value if learners count the acceptors themselves.
+func (s *synod) sendAccepted(m *consensus.Message, slot consensus.Index, value consensus.Entry, out *consensus.Effects) {
+	reply := consensus.Message{From: s.id, To: m.From, Kind: KindAccepted, Term: m.Term}
+	reply.Flags = consensus.FlagReply | consensus.FlagYes
 	if !s.opt.tellLearners {
-		out.Send(reply, appendAccepted(out.Buffer(), body.slot))
+		out.Send(reply, appendAccepted(out.Buffer(), slot))
 		return
 	}
 	reply.Flags |= payloadFlag(value)
-	out.Send(reply, appendAcceptedValue(out.Buffer(), body.slot, value))
-	s.notifyLearners(body.slot, value, m.From, out)
-	s.executeAndPropose(out)
+	out.Send(reply, appendAcceptedValue(out.Buffer(), slot, value))
 }
 
 // raisePromise: an acceptor that accepts a proposal also promises its ballot. Otherwise an
@@ -100,8 +116,8 @@ func (s *synod) raisePromise(slot consensus.Index, m *consensus.Message, promise
 func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, skippedNode consensus.NodeID, out *consensus.Effects) {
 	to := s.opt.learners
 	to.Remove(skippedNode)
-	s.broadcast(to, consensus.Message{Kind: KindAccepted, Term: v.Term, Flags: consensus.FlagReply | consensus.FlagYes | payloadFlag(v)},
-		appendAcceptedValue(out.Buffer(), slot, v), out)
+	m := consensus.Message{Kind: KindAccepted, Term: v.Term, Flags: consensus.FlagReply | consensus.FlagYes | payloadFlag(v)}
+	s.broadcast(to, m, appendAcceptedValue(out.Buffer(), slot, v), out)
 	if s.isLearner {
 		s.countForLearner(slot, s.id, v, out)
 	}
@@ -109,7 +125,7 @@ func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, skippedN
 
 // giveWay: if the node is also a proposer in this slot, it abandons a ballot that is lower than the given one.
 func (s *synod) giveWay(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
-	if p := s.proposal(slot); p != nil && p.phase != phaseBackOff && ballot > p.ballot {
+	if p := s.proposerStateAt(slot); p != nil && p.phase != phaseBackOff && ballot > p.ballot {
 		s.preempt(p, ballot, out)
 	}
 }
@@ -134,7 +150,7 @@ func (s *synod) answerDecided(peer consensus.NodeID, slot consensus.Index, out *
 	if !s.isChosen(slot) {
 		return false
 	}
-	s.fire(out, ruleAnswerWithDecision, 0, peer, uint32(slot))
+	s.fire(out, ruleAnswerWithDecision, onlyOutcome, peer, uint32(slot))
 	s.announceTo(peer, slot, s.log.entryAt(slot), consensus.FlagReply|consensus.FlagYes, out)
 	return true
 }

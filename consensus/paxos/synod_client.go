@@ -52,16 +52,26 @@ func (s *synod) handleRequest(request *consensus.Request, out *consensus.Effects
 	needsLearner := !asksForSlot && !s.isLearner // this node could not return the result of the command
 	switch {
 	case !request.Valid():
-		s.fire(out, ruleMalformed, 0, request.Client)
+		s.fire(out, ruleMalformed, onlyOutcome, request.Client)
 	case !s.isProposer() || needsLearner && s.redirectTarget() != consensus.None:
 		s.redirect(request, out)
 	case asksForSlot:
 		s.requestSlot(request, out)
-	case !s.handleDuplicate(request, out) && !s.refuseIfBusy(request, s.opt.pendingMax, out):
-		s.dropOlderRequests(request)
-		s.waitingRequests = append(s.waitingRequests, pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)})
-		s.executeAndPropose(out)
+	default:
+		s.requestExecution(request, out)
 	}
+}
+
+// requestExecution handles a request for a command of the state machine, which may be chosen in any slot.
+func (s *synod) requestExecution(request *consensus.Request, out *consensus.Effects) {
+	if s.handleDuplicate(request, out) || s.refuseIfBusy(request, s.opt.pendingMax, out) {
+		return
+	}
+	s.dropOlderRequests(request)
+	s.waitingRequests = append(s.waitingRequests, pendingRequest{
+		client: request.Client, seq: request.Seq, command: slices.Clone(request.Command),
+	})
+	s.executeAndPropose(out)
 }
 
 // redirect: a node that cannot serve a client sends it to a proposer. It prefers one that is also a
@@ -92,7 +102,8 @@ func (s *synod) redirectTarget() consensus.NodeID {
 func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) {
 	slot, _, problem := parseSlotCommand(request.Command)
 	if problem == "" && slot > s.commit+AheadMax {
-		problem = "slot " + strconv.Itoa(int(slot)) + " is too far ahead: the first open one is " + strconv.Itoa(int(s.firstUnchosen()))
+		problem = "slot " + strconv.Itoa(int(slot)) +
+			" is too far ahead: the first open one is " + strconv.Itoa(int(s.firstUnchosen()))
 	}
 	switch {
 	case problem != "":
@@ -103,7 +114,10 @@ func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) 
 		s.replyDecided(request.Client, request.Seq, slot, out)
 	case s.isWaiting(request):
 		s.fire(out, ruleOnce, onceWaits, request.Client, request.Seq, uint32(slot))
-	case !s.refuseIfBusy(request, s.opt.pendingMax, out):
+	default:
+		if s.refuseIfBusy(request, s.opt.pendingMax, out) {
+			return
+		}
 		s.dropOlderRequests(request)
 		s.fire(out, ruleSlotRequest, slotRequestTaken, request.Client, uint32(slot), request.Seq)
 		s.waitingRequests = append(s.waitingRequests, pendingRequest{
@@ -115,7 +129,9 @@ func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) 
 }
 
 func (s *synod) isWaiting(request *consensus.Request) bool {
-	return slices.ContainsFunc(s.waitingRequests, func(w pendingRequest) bool { return w.client == request.Client && w.seq == request.Seq })
+	return slices.ContainsFunc(s.waitingRequests, func(w pendingRequest) bool {
+		return w.client == request.Client && w.seq == request.Seq
+	})
 }
 
 // proposeWaiting proposes the waiting commands, each in the first undecided slot in which this node
@@ -137,7 +153,7 @@ func (s *synod) proposeWaiting(out *consensus.Effects) {
 		}
 		s.fire(out, ruleRequest, outcome, w.client, uint32(slot), w.seq, uint32(w.lostSlots))
 		if s.proposeRequest(i, slot, out) {
-			i = -1 // start again: the slot is decided, so s.waiting has changed
+			i = -1 // start again: the slot is decided, so waitingRequests has changed
 		}
 	}
 }
@@ -152,14 +168,17 @@ const lossesMax = 100
 // freeSlot returns the first slot in which a command may be proposed, if the window is not
 // full. For a command that has lost often, it is a later one.
 func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
-	first := s.firstUnchosen() + consensus.Index(max(losses, lossesBeforeSkip)-lossesBeforeSkip)
+	first := s.firstUnchosen()
+	if losses > lossesBeforeSkip {
+		first += consensus.Index(losses - lossesBeforeSkip)
+	}
 	for slot := first; slot <= min(s.commit+AheadMax, SlotMax); slot++ {
 		if s.isChosen(slot) {
 			continue
 		}
-		p := s.proposal(slot)
+		p := s.proposerStateAt(slot)
 		if p == nil {
-			return slot, len(s.proposals) < s.opt.window
+			return slot, len(s.proposerStates) < s.opt.window
 		}
 		if !p.hasOwnValue && p.phase != phaseTwo {
 			return slot, true
@@ -168,19 +187,19 @@ func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
 	return 0, false
 }
 
-// proposeRequest proposes the command of waiting[i] in a slot, and reports whether this decided the
+// proposeRequest proposes the command of waitingRequests[i] in a slot, and reports whether this decided the
 // slot at once. If the node already proposes another value there, the command waits for the
 // outcome.
 func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effects) (decided bool) {
 	w := &s.waitingRequests[i]
 	ownValue := consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}
-	if p := s.proposal(slot); p != nil {
+	if p := s.proposerStateAt(slot); p != nil {
 		if !p.hasOwnValue && p.phase != phaseTwo {
 			p.ownValue, p.hasOwnValue = ownValue, true
 		}
 		return false
 	}
-	s.propose(proposal{slot: slot, ownValue: ownValue, hasOwnValue: true}, out)
+	s.propose(proposerState{slot: slot, ownValue: ownValue, hasOwnValue: true}, out)
 	return s.isChosen(slot)
 }
 
@@ -190,14 +209,15 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 	for i := 0; i < len(s.waitingRequests); {
 		w := &s.waitingRequests[i]
 		switch {
-		case w.slot != slot:
+		case w.slot != slot: // it waits for another slot
 		case w.hasFixedSlot:
 			s.fire(out, ruleSlotRequest, slotRequestDecided, w.client, uint32(slot), w.seq)
 			s.replyDecided(w.client, w.seq, slot, out)
 			s.dropWaiting(i)
 			continue
 		case w.client != v.Client || w.seq != v.Seq:
-			w.slot, w.lostSlots = 0, min(w.lostSlots+1, lossesMax)
+			w.slot = 0 // proposeWaiting will choose another one
+			w.lostSlots = min(w.lostSlots+1, lossesMax)
 		case !s.isLearner:
 			s.fire(out, ruleAnswer, answerChosen, w.client, uint32(slot), w.seq)
 			s.reply(w.client, w.seq, consensus.StatusDone, s.id, []byte("chosen in slot "+strconv.Itoa(int(slot))), out)
@@ -210,7 +230,8 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 
 // replyDecided answers with the value that is chosen in a slot.
 func (s *synod) replyDecided(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
-	s.reply(client, seq, consensus.StatusDone, s.id, []byte("slot "+strconv.Itoa(int(slot))+": "+valueText(s.log.entryAt(slot))), out)
+	answer := "slot " + strconv.Itoa(int(slot)) + ": " + valueText(s.log.entryAt(slot))
+	s.reply(client, seq, consensus.StatusDone, s.id, []byte(answer), out)
 }
 
 // valueText returns a value as people read it.

@@ -34,7 +34,8 @@ func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID,
 		}
 		outcome = chosenOff
 	}
-	s.fireBallot(out, ruleChosen, outcome, inst.value.Client, inst.value.Term, uint32(slot), uint32(acceptorCount), uint32(s.quorums.phase2), inst.value.Seq)
+	s.fireBallot(out, ruleChosen, outcome, inst.value.Client, inst.value.Term,
+		uint32(slot), uint32(acceptorCount), uint32(s.quorums.phase2), inst.value.Seq)
 	s.decide(slot, inst.value, out)
 }
 
@@ -49,7 +50,7 @@ func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consen
 		}
 		learned++
 		s.fireBallot(out, ruleLearn, learnNew, m.From, v.entry.Term, uint32(v.slot), v.entry.Seq)
-		wasProposing := s.proposal(v.slot) != nil
+		wasProposing := s.proposerStateAt(v.slot) != nil
 		s.decide(v.slot, v.entry, out)
 		if wasProposing && m.Flags&consensus.FlagReply != 0 {
 			to := s.nodes
@@ -94,7 +95,7 @@ func (s *synod) forgetDecided(out *consensus.Effects) {
 	s.openSlots = slices.Delete(s.openSlots, 0, storedCount)
 	s.base = s.commit
 	if hadPromises {
-		s.fire(out, ruleForget, 0, consensus.None, uint32(s.base)-uint32(decidedCount)+1, uint32(s.base))
+		s.fire(out, ruleForget, onlyOutcome, consensus.None, uint32(s.base)-uint32(decidedCount)+1, uint32(s.base))
 	}
 }
 
@@ -111,7 +112,9 @@ func (s *synod) announce(slot consensus.Index, v consensus.Entry, to consensus.N
 }
 
 // announceTo sends the chosen value of a slot to one node.
-func (s *synod) announceTo(peer consensus.NodeID, slot consensus.Index, v consensus.Entry, flags consensus.MessageFlags, out *consensus.Effects) {
+func (s *synod) announceTo(
+	peer consensus.NodeID, slot consensus.Index, v consensus.Entry, flags consensus.MessageFlags, out *consensus.Effects,
+) {
 	b := appendDecision(out.Buffer(), s.commit, slot, v)
 	out.Send(consensus.Message{From: s.id, To: peer, Kind: KindLearn, Term: v.Term, Flags: flags | payloadFlag(v)}, b)
 }
@@ -130,18 +133,23 @@ const emptyProbesMax = 5
 // knows, a proposer finds out with a proposal of its own, which must adopt a value that may
 // have been chosen (section 2.3, last paragraph).
 func (s *synod) findMissedDecisions(out *consensus.Effects) {
-	if len(s.peers) > 0 {
-		peer := s.peers[s.nextPeerToAsk%len(s.peers)]
-		s.nextPeerToAsk = (s.nextPeerToAsk + 1) % len(s.peers)
-		s.fire(out, ruleAsk, askSent, peer, uint32(s.firstUnchosen()))
-		s.askForChosen(peer, s.highestSlot(), out)
-	}
+	s.askNextPeer(out)
 	lastBlocking := s.blockingSlot()
 	for i := 0; i < len(s.openSlots); i++ {
 		slot := s.base + consensus.Index(i+1)
 		s.probeIfIdle(slot, slot <= lastBlocking, out)
 	}
 	s.executeAndPropose(out)
+}
+
+func (s *synod) askNextPeer(out *consensus.Effects) {
+	if len(s.peers) == 0 {
+		return
+	}
+	peer := s.peers[s.nextPeerToAsk%len(s.peers)]
+	s.nextPeerToAsk = (s.nextPeerToAsk + 1) % len(s.peers)
+	s.fire(out, ruleAsk, askSent, peer, uint32(s.firstUnchosen()))
+	s.askForChosen(peer, s.highestSlot(), out)
 }
 
 // probeIfIdle counts a tick of the learn timer for an open slot. If the slot has been idle for long, a proposer starts
@@ -152,16 +160,22 @@ func (s *synod) probeIfIdle(slot consensus.Index, fillsGap bool, out *consensus.
 	mayHaveValue := inst.highestSeen > 0 || inst.mayBeDecided
 	isIdle := inst.idleTicks >= 2<<inst.emptyProbes // see emptyProbesMax
 	switch {
-	case s.isChosen(slot) || s.proposal(slot) != nil:
+	case s.isChosen(slot) || s.proposerStateAt(slot) != nil:
 		return
 	case !mayHaveValue && !fillsGap:
 		return
-	case !s.isProposer() || len(s.proposals) >= s.opt.window || !isIdle:
+	case !s.isProposer() || len(s.proposerStates) >= s.opt.window || !isIdle:
 		return
 	case s.rand.Uint64()&1 == 0: // so that two nodes rarely try at the same time
 		return
 	}
-	inst.idleTicks, inst.mayBeDecided = 0, false
+	inst.idleTicks = 0
+	inst.mayBeDecided = false
+	s.probeSlot(slot, fillsGap, mayHaveValue, out)
+}
+
+// probeSlot starts a proposal without a client's value: to fill a gap, or to find out whether a value is chosen.
+func (s *synod) probeSlot(slot consensus.Index, fillsGap, mayHaveValue bool, out *consensus.Effects) {
 	if fillsGap && s.disabledRules.Has(ruleFillGaps) {
 		s.fire(out, ruleFillGaps, fillOff, consensus.None, uint32(slot))
 		fillsGap = false
@@ -169,12 +183,12 @@ func (s *synod) probeIfIdle(slot consensus.Index, fillsGap bool, out *consensus.
 	switch {
 	case fillsGap:
 		s.fire(out, ruleFillGaps, fillStarts, consensus.None, uint32(slot))
-		s.propose(proposal{slot: slot, fillsGap: true}, out)
+		s.propose(proposerState{slot: slot, fillsGap: true}, out)
 	case mayHaveValue && s.disabledRules.Has(ruleFindOut):
 		s.fire(out, ruleFindOut, findOutOff, consensus.None, uint32(slot))
 	case mayHaveValue:
 		s.fire(out, ruleFindOut, findOutStarts, consensus.None, uint32(slot))
-		s.propose(proposal{slot: slot}, out)
+		s.propose(proposerState{slot: slot}, out)
 	}
 }
 

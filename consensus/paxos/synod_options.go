@@ -91,8 +91,9 @@ type synodOptions struct {
 
 func readSynodOptions(given []int64, nodes consensus.NodeSet) synodOptions {
 	value := func(i int) int64 { return consensus.OptionValue(synodOptionTable[:], given, i) }
+	acceptors := nodes.Masked(value(optSynodAcceptors))
 	o := synodOptions{
-		quorums:       quorumsOfSizes(nodes.Masked(value(optSynodAcceptors)), int(value(optSynodPhase1)), int(value(optSynodPhase2))),
+		quorums:       quorumsOfSizes(acceptors, int(value(optSynodPhase1)), int(value(optSynodPhase2))),
 		proposers:     nodes.Masked(value(optSynodProposers)),
 		learners:      nodes.Masked(value(optSynodLearners)),
 		tellLearners:  value(optSynodTellLearners) == 1,

@@ -7,8 +7,8 @@ import (
 	"parley/consensus"
 )
 
-// proposal is the state of a proposer in one slot.
-type proposal struct {
+// proposerState is the state of a proposer in one slot.
+type proposerState struct {
 	slot   consensus.Index
 	ballot consensus.Term // the ballot of the latest attempt
 	phase  uint8
@@ -33,40 +33,40 @@ type proposal struct {
 	waitStartsNow bool               // the wait was set in this step, so no time of it has passed
 }
 
-// preemptionsMax limits proposal.preemptions.
+// preemptionsMax limits proposerState.preemptions.
 const preemptionsMax = 32
 
-// proposal returns the proposal of a slot, or nil. The pointer is valid until a proposal is
+// proposerStateAt returns the proposer's state in a slot, or nil. The pointer is valid until a state is
 // added or removed.
-func (s *synod) proposal(slot consensus.Index) *proposal {
-	i := sort.Search(len(s.proposals), func(i int) bool { return s.proposals[i].slot >= slot })
-	if i == len(s.proposals) || s.proposals[i].slot != slot {
+func (s *synod) proposerStateAt(slot consensus.Index) *proposerState {
+	i := sort.Search(len(s.proposerStates), func(i int) bool { return s.proposerStates[i].slot >= slot })
+	if i == len(s.proposerStates) || s.proposerStates[i].slot != slot {
 		return nil
 	}
-	return &s.proposals[i]
+	return &s.proposerStates[i]
 }
 
 func (s *synod) dropProposal(slot consensus.Index) {
-	if s.proposal(slot) != nil {
-		s.proposals = slices.DeleteFunc(s.proposals, func(p proposal) bool { return p.slot == slot })
+	if s.proposerStateAt(slot) != nil {
+		s.proposerStates = slices.DeleteFunc(s.proposerStates, func(p proposerState) bool { return p.slot == slot })
 		s.retry.dirty = true
 	}
 }
 
 // propose starts a proposal in a slot without one.
-func (s *synod) propose(p proposal, out *consensus.Effects) {
-	i := len(s.proposals)
-	for i > 0 && s.proposals[i-1].slot > p.slot {
+func (s *synod) propose(p proposerState, out *consensus.Effects) {
+	i := len(s.proposerStates)
+	for i > 0 && s.proposerStates[i-1].slot > p.slot {
 		i--
 	}
-	s.proposals = slices.Insert(s.proposals, i, p)
-	s.prepareSlot(&s.proposals[i], out)
+	s.proposerStates = slices.Insert(s.proposerStates, i, p)
+	s.prepareSlot(&s.proposerStates[i], out)
 }
 
 // prepareSlot is phase 1a: the proposer chooses an unused ballot and asks the acceptors to
 // promise it (section 2.2, phase 1 (a)). It writes the ballot to disk, so that it never
 // uses it again (section 2.5).
-func (s *synod) prepareSlot(p *proposal, out *consensus.Effects) {
+func (s *synod) prepareSlot(p *proposerState, out *consensus.Effects) {
 	inst := s.instance(p.slot)
 	inst.idleTicks = 0
 	unique := !s.disabledRules.Has(ruleUniqueBallots)
@@ -76,13 +76,16 @@ func (s *synod) prepareSlot(p *proposal, out *consensus.Effects) {
 		s.dropProposal(p.slot)
 		return
 	}
-	p.ballot, p.phase, p.promisedBy, p.highestVote = ballot, phaseOne, consensus.NodeSet{}, consensus.Entry{}
+	p.ballot = ballot
+	p.phase = phaseOne
+	p.promisedBy = consensus.NodeSet{}
+	p.highestVote = consensus.Entry{}
 	if !s.disabledRules.Has(ruleOneBallot) {
 		p.acceptedBy, p.hasProposed = consensus.NodeSet{}, false
 	}
 	inst.highestSeen = ballot
 	s.setWait(p, s.opt.retryInterval)
-	s.fireBallot(out, rulePrepare, 0, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
+	s.fireBallot(out, rulePrepare, onlyOutcome, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
 	if !unique {
 		s.fireBallot(out, ruleUniqueBallots, uniqueOff, consensus.None, ballot, uint32(p.slot))
 	}
@@ -92,21 +95,26 @@ func (s *synod) prepareSlot(p *proposal, out *consensus.Effects) {
 		out.NoteTally(p.promisedBy)
 		return
 	}
-	s.storePromise(p.slot, ballot, out)
+	s.promiseOwnBallot(p, out)
+	s.endPhase1(p, out)
+}
+
+// promiseOwnBallot is phase 1b of a proposer that is also an acceptor. It needs no message.
+func (s *synod) promiseOwnBallot(p *proposerState, out *consensus.Effects) {
+	s.storePromise(p.slot, p.ballot, out)
 	p.promisedBy.Add(s.id)
 	out.NoteTally(p.promisedBy)
 	s.considerVote(p, s.id, s.log.entryAt(p.slot), out)
-	s.endPhase1(p, out)
 }
 
 // countPromise handles a promise, which may report an accepted proposal (section 2.2, phase
 // 2 (a)).
 func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	p := s.proposal(body.slot)
+	p := s.proposerStateAt(body.slot)
 	inPhase1 := p != nil && p.phase == phaseOne
 	isValid := s.quorums.acceptors.Has(m.From) && body.voteCount <= 1 // a slot has at most one vote
 	if !inPhase1 || !isValid || !s.isCurrentPromise(p, m, out) {
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
+		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	if p.promisedBy.Has(m.From) {
@@ -114,7 +122,8 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 	}
 	p.promisedBy.Add(m.From)
 	out.NoteTally(p.promisedBy)
-	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.countAcceptors(p.promisedBy)), uint32(s.quorums.phase1))
+	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot,
+		uint32(p.slot), uint32(s.quorums.countAcceptors(p.promisedBy)), uint32(s.quorums.phase1))
 	if body.voteCount == 1 {
 		s.considerVote(p, m.From, body.nextVote().entry, out)
 	}
@@ -123,9 +132,9 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 
 // isCurrentPromise: only promises for the proposer's current ballot count (section 2.2, phase 2 (a)). If the rule
 // is off, those for its earlier ballots count too.
-func (s *synod) isCurrentPromise(p *proposal, m *consensus.Message, out *consensus.Effects) bool {
+func (s *synod) isCurrentPromise(p *proposerState, m *consensus.Message, out *consensus.Effects) bool {
 	if m.Term < p.ballot && s.disabledRules.Has(ruleCurrentPromises) && !p.promisedBy.Has(m.From) {
-		s.fireBallot(out, ruleCurrentPromises, 0, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
+		s.fireBallot(out, ruleCurrentPromises, onlyOutcome, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
 		return true
 	}
 	return m.Term == p.ballot
@@ -133,7 +142,7 @@ func (s *synod) isCurrentPromise(p *proposal, m *consensus.Message, out *consens
 
 // considerVote: of the reported proposals, the one with the highest ballot counts, in whatever
 // order they arrive (section 2.2, P2c). If the rule is off, the last one counts.
-func (s *synod) considerVote(p *proposal, from consensus.NodeID, e consensus.Entry, out *consensus.Effects) {
+func (s *synod) considerVote(p *proposerState, from consensus.NodeID, e consensus.Entry, out *consensus.Effects) {
 	switch {
 	case e.Term == 0:
 		return
@@ -150,33 +159,39 @@ func (s *synod) considerVote(p *proposal, from consensus.NodeID, e consensus.Ent
 
 // endPhase1 starts phase 2 once a quorum has promised. If the rule is off, one promise is
 // enough.
-func (s *synod) endPhase1(p *proposal, out *consensus.Effects) {
+func (s *synod) endPhase1(p *proposerState, out *consensus.Effects) {
 	count := s.quorums.countAcceptors(p.promisedBy)
 	switch {
 	case count >= s.quorums.phase1:
-		s.fireBallot(out, rulePhase1Quorum, quorumReached, consensus.None, p.ballot, uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
+		s.fireBallot(out, rulePhase1Quorum, quorumReached, consensus.None, p.ballot,
+			uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
 	case s.disabledRules.Has(rulePhase1Quorum) && count > 0:
-		s.fireBallot(out, rulePhase1Quorum, quorumOff, consensus.None, p.ballot, uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
+		s.fireBallot(out, rulePhase1Quorum, quorumOff, consensus.None, p.ballot,
+			uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
 	default:
 		return
 	}
 	if v, ok := s.pickValue(p, out); ok {
 		s.acceptSlot(p, v, out)
+	} else {
+		s.endEmptyProbe(p, out)
 	}
 }
 
 // pickValue: the proposer must propose the reported value with the highest ballot. It may propose its own value only if
-// none was reported (section 2.2, P2c). A proposer that only looks for a decision (see probeIfIdle) ends its proposal if
-// no value was reported. Then the second result is false.
-func (s *synod) pickValue(p *proposal, out *consensus.Effects) (consensus.Entry, bool) {
+// none was reported (section 2.2, P2c). The second result is false if there is no value to propose. This happens to a
+// proposer that only looks for a decision; see probeSlot.
+func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.Entry, bool) {
 	reported := p.highestVote.Term > 0
 	ignoresReports := s.disabledRules.Has(ruleAdopt) && (p.hasOwnValue || p.fillsGap)
 	switch {
 	case reported && !ignoresReports:
-		s.fireBallot(out, ruleAdopt, adoptBound, p.highestVote.Client, p.ballot, uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
+		s.fireBallot(out, ruleAdopt, adoptBound, p.highestVote.Client, p.ballot,
+			uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
 		return p.highestVote, true
 	case reported:
-		s.fireBallot(out, ruleAdopt, adoptOff, p.highestVote.Client, p.ballot, uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
+		s.fireBallot(out, ruleAdopt, adoptOff, p.highestVote.Client, p.ballot,
+			uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
 	case p.hasOwnValue:
 		s.fireBallot(out, ruleAdopt, adoptOwnValue, p.ownValue.Client, p.ballot, uint32(p.slot), 0, p.ownValue.Seq)
 	}
@@ -187,23 +202,28 @@ func (s *synod) pickValue(p *proposal, out *consensus.Effects) (consensus.Entry,
 		s.fireBallot(out, ruleFillGaps, fillNoop, consensus.None, p.ballot, uint32(p.slot))
 		return noop, true
 	}
+	return noop, false
+}
+
+// endEmptyProbe ends a proposal that has found no value to propose.
+func (s *synod) endEmptyProbe(p *proposerState, out *consensus.Effects) {
 	inst := s.instance(p.slot)
 	inst.emptyProbes = min(inst.emptyProbes+1, emptyProbesMax)
 	s.fireBallot(out, ruleFindOut, findOutNothing, consensus.None, p.ballot, uint32(p.slot))
 	s.dropProposal(p.slot)
-	return noop, false
 }
 
 // acceptSlot is phase 2a: the proposer asks the acceptors to accept the value with its
 // ballot (section 2.2, phase 2 (a)).
-func (s *synod) acceptSlot(p *proposal, v consensus.Entry, out *consensus.Effects) {
+func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.Effects) {
 	v.Term = p.ballot
-	p.phase, p.value, p.hasProposed = phaseTwo, v, true
+	p.phase = phaseTwo
+	p.value, p.hasProposed = v, true
 	if n := p.acceptedBy.Len(); n > 0 {
 		s.fireBallot(out, ruleOneBallot, oneBallotCarried, v.Client, p.ballot, uint32(p.slot), uint32(n))
 	}
 	s.setWait(p, s.opt.retryInterval)
-	s.fireBallot(out, ruleAccept, 0, v.Client, p.ballot, uint32(p.slot), v.Seq, uint32(s.quorums.phase2))
+	s.fireBallot(out, ruleAccept, onlyOutcome, v.Client, p.ballot, uint32(p.slot), v.Seq, uint32(s.quorums.phase2))
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(v)},
 		appendAccept(out.Buffer(), p.slot, 0, v), out)
 	if s.isAcceptor() {
@@ -224,10 +244,10 @@ func (s *synod) acceptSlot(p *proposal, v consensus.Entry, out *consensus.Effect
 // counts them too.
 func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if s.isChosen(body.slot) || !s.quorums.acceptors.Has(m.From) || !s.isInReach(body.slot, m.From, out) {
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
+		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 		return
 	}
-	p := s.proposal(body.slot)
+	p := s.proposerStateAt(body.slot)
 	switch {
 	case p != nil && p.hasProposed && s.mayCountAccepted(p, m, out):
 		if p.acceptedBy.Has(m.From) {
@@ -235,10 +255,11 @@ func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *cons
 		}
 		p.acceptedBy.Add(m.From)
 		out.NoteTally(p.acceptedBy)
-		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot, uint32(p.slot), uint32(s.quorums.countAcceptors(p.acceptedBy)), uint32(s.quorums.phase2))
+		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot,
+			uint32(p.slot), uint32(s.quorums.countAcceptors(p.acceptedBy)), uint32(s.quorums.phase2))
 		s.endPhase2(body.slot, out)
 	case !body.hasValue:
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
+		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 	}
 	if body.hasValue && s.isLearner && !s.isChosen(body.slot) {
 		s.observeValue(body.slot, m.Term)
@@ -249,7 +270,7 @@ func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *cons
 
 // mayCountAccepted: only acceptors of the same ballot count together (section 2.2). If the rule is
 // off, those of earlier ballots count too.
-func (s *synod) mayCountAccepted(p *proposal, m *consensus.Message, out *consensus.Effects) bool {
+func (s *synod) mayCountAccepted(p *proposerState, m *consensus.Message, out *consensus.Effects) bool {
 	if m.Term == p.ballot {
 		return true
 	}
@@ -263,7 +284,7 @@ func (s *synod) mayCountAccepted(p *proposal, m *consensus.Message, out *consens
 // endPhase2: the value is chosen once a quorum has accepted it, and the proposer announces
 // it (section 2.3). If the rule is off, one acceptor is enough.
 func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
-	p := s.proposal(slot)
+	p := s.proposerStateAt(slot)
 	if p == nil { // the learner of this node has detected the decision
 		s.executeAndPropose(out)
 		return
@@ -289,10 +310,10 @@ func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
 
 // handleNack handles the reply that an acceptor has promised a higher ballot.
 func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	p := s.proposal(body.slot)
+	p := s.proposerStateAt(body.slot)
 	rejectsCurrentBallot := p != nil && p.phase != phaseBackOff && p.ballot == body.refusedBallot
 	if !rejectsCurrentBallot || m.Term <= p.ballot {
-		s.fireBallot(out, ruleStale, 0, m.From, m.Term, uint32(body.slot))
+		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	s.observeBallot(body.slot, m.Term)
@@ -304,8 +325,11 @@ func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consens
 // 2.2). Later it tries again with an even higher ballot. It waits for a random time first,
 // which doubles each time, so that one of two proposers can finish. Without this wait they
 // can interrupt one another forever (section 2.4).
-func (s *synod) preempt(p *proposal, higherBallot consensus.Term, out *consensus.Effects) {
-	outcome := p.phase - phaseOne // the rule has one sentence for each phase
+func (s *synod) preempt(p *proposerState, higherBallot consensus.Term, out *consensus.Effects) {
+	outcome := preemptedInPhase1
+	if p.phase == phaseTwo {
+		outcome = preemptedInPhase2
+	}
 	s.fireBallot(out, rulePreempted, outcome, Owner(higherBallot), higherBallot, uint32(p.slot), uint32(p.ballot))
 	p.phase = phaseBackOff
 	p.preemptions = min(p.preemptions+1, preemptionsMax)
@@ -315,32 +339,38 @@ func (s *synod) preempt(p *proposal, higherBallot consensus.Term, out *consensus
 		s.fire(out, ruleBackOff, backOffOff, Owner(higherBallot), uint32(p.slot))
 		return
 	}
+	wait := s.drawBackOff(p.preemptions)
+	s.setWait(p, wait)
+	s.fire(out, ruleBackOff, backOffWaits, Owner(higherBallot),
+		uint32(p.slot), uint32(wait/consensus.Millisecond), uint32(p.preemptions))
+}
+
+// drawBackOff returns a random wait. Its range doubles with each preemption after the first.
+func (s *synod) drawBackOff(preemptions uint8) consensus.Duration {
 	span := s.opt.backOffMin
-	for i := uint8(1); i < p.preemptions && span < s.opt.backOffMax; i++ {
+	for i := uint8(1); i < preemptions && span < s.opt.backOffMax; i++ {
 		span *= 2
 	}
-	wait := waitWithoutBackOff + consensus.Duration(s.rand.Below(int64(min(span, s.opt.backOffMax))))
-	s.setWait(p, wait)
-	s.fire(out, ruleBackOff, backOffWaits, Owner(higherBallot), uint32(p.slot), uint32(wait/consensus.Millisecond), uint32(p.preemptions))
+	return waitWithoutBackOff + consensus.Duration(s.rand.Below(int64(min(span, s.opt.backOffMax))))
 }
 
 // retryProposals continues the proposals whose wait is over. After a higher ballot a
 // proposer tries a new one; otherwise it repeats its request to the acceptors that have not
 // replied.
 func (s *synod) retryProposals(out *consensus.Effects) {
-	for p := s.dueProposal(); p != nil; p = s.dueProposal() {
+	for p := s.dueProposerState(); p != nil; p = s.dueProposerState() {
 		switch p.phase {
 		case phaseBackOff:
 			s.prepareSlot(p, out)
 		case phaseOne:
 			s.setWait(p, s.opt.retryInterval)
-			n := s.broadcast(s.quorums.acceptors.Minus(p.promisedBy), consensus.Message{Kind: KindPrepare, Term: p.ballot},
-				appendPrepare(out.Buffer(), p.slot), out)
+			m := consensus.Message{Kind: KindPrepare, Term: p.ballot}
+			n := s.broadcast(s.quorums.acceptors.Minus(p.promisedBy), m, appendPrepare(out.Buffer(), p.slot), out)
 			s.fireBallot(out, ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		case phaseTwo:
 			s.setWait(p, s.opt.retryInterval)
-			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)},
-				appendAccept(out.Buffer(), p.slot, 0, p.value), out)
+			m := consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)}
+			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), m, appendAccept(out.Buffer(), p.slot, 0, p.value), out)
 			s.fireBallot(out, ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		}
 	}

@@ -27,6 +27,10 @@ const ( // of ruleOneBallot
 	oneBallotOff
 	oneBallotCarried
 )
+const ( // of rulePreempted
+	preemptedInPhase1 uint8 = iota
+	preemptedInPhase2
+)
 const ( // of ruleBackOff
 	backOffWaits uint8 = iota
 	backOffOff
@@ -114,7 +118,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleID][]string{
 		ID: "forget", Title: "Delete what is no longer needed", Source: paperModerate + "section 4.2",
 		Description:   "A node deletes its promise and its accepted proposal in a slot when that slot and all earlier ones are decided.",
 		Sentences:     []string{"{node} deletes its promises for slots {a} to {b}: these slots are decided."},
-		QuietOutcomes: 1,
+		QuietOutcomes: 1 << onlyOutcome,
 	},
 	consensus.Rule{
 		ID: "one-decision-a-slot", Title: "One decision per slot", Source: paperSimple + "sections 2.1 and 3",

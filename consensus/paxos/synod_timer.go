@@ -2,18 +2,18 @@ package paxos
 
 import "parley/consensus"
 
-// dueProposal returns the first proposal whose wait is over, or nil.
-func (s *synod) dueProposal() *proposal {
-	for i := range s.proposals {
-		if p := &s.proposals[i]; p.wait <= 0 {
+// dueProposerState returns the first proposerState whose wait is over, or nil.
+func (s *synod) dueProposerState() *proposerState {
+	for i := range s.proposerStates {
+		if p := &s.proposerStates[i]; p.wait <= 0 {
 			return p
 		}
 	}
 	return nil
 }
 
-// setWait sets the wait of a proposal, from now on.
-func (s *synod) setWait(p *proposal, d consensus.Duration) {
+// setWait sets the wait of p, from now on.
+func (s *synod) setWait(p *proposerState, d consensus.Duration) {
 	p.wait, p.waitStartsNow = max(d, 1), true
 	s.retry.dirty = true
 }
@@ -28,16 +28,16 @@ type retryTimer struct {
 }
 
 // expire subtracts the duration of the timer from all waits.
-func (t *retryTimer) expire(proposals []proposal) {
-	for i := range proposals {
-		proposals[i].wait = max(proposals[i].wait-t.duration, 0)
+func (t *retryTimer) expire(states []proposerState) {
+	for i := range states {
+		states[i].wait = max(states[i].wait-t.duration, 0)
 	}
 	t.running, t.dirty = false, true
 }
 
-// update starts the timer with the shortest wait, or stops it if there is no proposal. It does nothing if no wait has
+// update starts the timer with the shortest wait, or stops it if there is no wait. It does nothing if no wait has
 // changed.
-func (t *retryTimer) update(now consensus.Time, proposals []proposal, out *consensus.Effects) {
+func (t *retryTimer) update(now consensus.Time, states []proposerState, out *consensus.Effects) {
 	if !t.dirty {
 		return
 	}
@@ -46,24 +46,30 @@ func (t *retryTimer) update(now consensus.Time, proposals []proposal, out *conse
 	if t.running {
 		elapsed = min(max(now-t.startedAt, 0), t.duration)
 	}
-	shortest := consensus.Duration(-1)
-	for i := range proposals {
-		p := &proposals[i]
-		if !p.waitStartsNow {
-			p.wait = max(p.wait-elapsed, 1)
-		}
-		p.waitStartsNow = false
-		if shortest < 0 || p.wait < shortest {
-			shortest = p.wait
-		}
-	}
-	if shortest < 0 {
+	if len(states) == 0 {
 		if t.running {
 			t.running = false
 			out.CancelTimer(RetryTimer)
 		}
 		return
 	}
-	t.running, t.startedAt, t.duration = true, now, shortest
-	out.SetTimer(RetryTimer, shortest)
+	t.running = true
+	t.startedAt = now
+	t.duration = shortenWaits(states, elapsed)
+	out.SetTimer(RetryTimer, t.duration)
+}
+
+// shortenWaits subtracts the elapsed time from the waits that began before this step, and returns the shortest wait.
+func shortenWaits(states []proposerState, elapsed consensus.Duration) (shortest consensus.Duration) {
+	for i := range states {
+		p := &states[i]
+		if !p.waitStartsNow {
+			p.wait = max(p.wait-elapsed, 1)
+		}
+		p.waitStartsNow = false
+		if i == 0 || p.wait < shortest {
+			shortest = p.wait
+		}
+	}
+	return shortest
 }

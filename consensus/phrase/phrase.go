@@ -48,12 +48,14 @@ func Split(phrase string) (format string, values []string) {
 	for i, r := range phrase {
 		switch {
 		case r == valueBegin:
-			if depth++; depth == 1 {
+			depth++
+			if depth == 1 {
 				b.WriteString(placeholder(len(values)))
 				valueStart = i + len(string(valueBegin))
 			}
 		case r == valueEnd && depth > 0:
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				values = append(values, phrase[valueStart:i])
 			}
 		case depth == 0:

@@ -17,18 +17,26 @@ type pendingRequest struct {
 // handleRequest handles a client's request (§5.1, §8). Reads are commands like all others, unless an option
 // lets them bypass the log; see read.go.
 func (r *Raft) handleRequest(request *consensus.Request, out *consensus.Effects) {
-	switch {
-	case !request.Valid():
-		r.fire(out, ruleMalformed, 0, request.Client)
-	case r.tryReadWithoutLog(request, out):
-	case r.role != Leader:
+	if !request.Valid() {
+		r.fire(out, ruleMalformed, onlyOutcome, request.Client)
+		return
+	}
+	if r.tryReadWithoutLog(request, out) {
+		return
+	}
+	if r.role != Leader {
 		r.redirect(request.Client, request.Seq, out)
-	case r.answerRepeated(request, out):
+		return
+	}
+	if r.answerRepeated(request, out) {
+		return
+	}
+	switch {
 	case r.transferee != consensus.None:
 		r.fire(out, ruleTransfer, transferBusy, request.Client, request.Seq, uint32(r.transferee))
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	case len(r.pendingRequests) >= r.opt.pendingMax || r.log.last() >= LogMax:
-		r.fire(out, ruleBusy, 0, request.Client, request.Seq, uint32(len(r.pendingRequests)))
+		r.fire(out, ruleBusy, onlyOutcome, request.Client, request.Seq, uint32(len(r.pendingRequests)))
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	default:
 		r.propose(request, out)
@@ -90,7 +98,7 @@ func (r *Raft) answerClient(i consensus.Index, result []byte, out *consensus.Eff
 	}
 	pending := r.pendingRequests[0]
 	r.pendingRequests = slices.Delete(r.pendingRequests, 0, 1)
-	r.fire(out, ruleAnswerApplied, 0, pending.client, uint32(i), pending.seq)
+	r.fire(out, ruleAnswerApplied, onlyOutcome, pending.client, uint32(i), pending.seq)
 	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: r.id}, result)
 }
 

@@ -21,15 +21,21 @@ func (r *Raft) advanceCommit(out *consensus.Effects) {
 		return
 	}
 	r.setCommit(out, newCommit)
-	switch copies := r.countCopies(c.voters, newCommit); {
-	case copies < majority(c.voters):
-		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(newCommit), uint32(copies), uint32(len(c.voters)))
-	case c.IsJoint():
-		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(newCommit), uint32(r.countCopies(c.outgoing, newCommit)), uint32(copies))
-	default:
-		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(newCommit), uint32(copies), uint32(len(c.voters)))
-	}
+	r.fireCommitted(newCommit, out)
 	r.apply(out)
+}
+
+// fireCommitted fires the rule by which the leader has committed index i, with the number of its copies.
+func (r *Raft) fireCommitted(i consensus.Index, out *consensus.Effects) {
+	c := r.config()
+	switch copies := r.countCopies(c.voters, i); {
+	case copies < majority(c.voters):
+		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(copies), uint32(len(c.voters)))
+	case c.IsJoint():
+		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.countCopies(c.outgoing, i)), uint32(copies))
+	default:
+		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(i), uint32(copies), uint32(len(c.voters)))
+	}
 }
 
 // majority returns how many of the voters are more than half.
@@ -94,7 +100,7 @@ func (r *Raft) followCommit(leader consensus.NodeID, commit, lastNew consensus.I
 		return
 	}
 	r.setCommit(out, i)
-	r.fire(out, ruleFollowerCommit, 0, leader, uint32(i))
+	r.fire(out, ruleFollowerCommit, onlyOutcome, leader, uint32(i))
 	r.apply(out)
 }
 

@@ -42,7 +42,7 @@
 //	options.go           the options that users can set; presets.go has the values of real systems
 //	rules.go             the table of rules; mechanism_rules.go has those of the mechanisms
 //	protocol.go          the rest of the Protocol
-//	code.go              the pseudocode
+//	pseudocode.go        the pseudocode
 //	words.go             Raft's names for what other algorithms have too
 //	inspect.go           the state that the page and the tests see
 package raft

@@ -22,13 +22,21 @@ func (r *Raft) becomeFollower(out *consensus.Effects) {
 	r.setRole(out, Follower)
 	r.setVotes(out, consensus.NodeSet{})
 	if wasLeader {
-		r.progress, r.transferee, r.round, r.lease = nil, consensus.None, 0, lease{}
-		r.rejectPending(out)
-		r.rejectReads(out)
-		for _, t := range [...]consensus.TimerID{HeartbeatTimer, QuorumTimer, TransferTimer, LeaseTimer} {
-			out.CancelTimer(t)
-		}
+		r.endLeadership(out)
 		r.resetElectionTimer(out)
+	}
+}
+
+// endLeadership drops the state and the timers of a leader, and rejects the requests that wait for it.
+func (r *Raft) endLeadership(out *consensus.Effects) {
+	r.progress = nil
+	r.transferee = consensus.None
+	r.round = 0
+	r.lease = lease{}
+	r.rejectPending(out)
+	r.rejectReads(out)
+	for _, t := range [...]consensus.TimerID{HeartbeatTimer, QuorumTimer, TransferTimer, LeaseTimer} {
+		out.CancelTimer(t)
 	}
 }
 
@@ -43,7 +51,7 @@ func (r *Raft) stepDown(out *consensus.Effects) {
 // down or follows a leader, as if a new term began.
 func (r *Raft) keepVote(out *consensus.Effects) {
 	if r.rulesOff.Has(ruleKeepVote) && r.vote != consensus.None {
-		r.fire(out, ruleKeepVote, 0, r.vote)
+		r.fire(out, ruleKeepVote, onlyOutcome, r.vote)
 		r.setVote(out, consensus.None)
 	}
 }
@@ -157,7 +165,8 @@ func (r *Raft) logIsUpToDate(candidate consensus.NodeID, request voteRequest, ou
 	if r.rulesOff.Has(ruleUpToDate) {
 		outcome = upToDateOff
 	}
-	r.fire(out, ruleUpToDate, outcome, candidate, uint32(index), uint32(term), uint32(request.lastIndex), uint32(request.lastTerm))
+	r.fire(out, ruleUpToDate, outcome, candidate,
+		uint32(index), uint32(term), uint32(request.lastIndex), uint32(request.lastTerm))
 	return outcome == upToDateOff
 }
 
@@ -179,9 +188,10 @@ func (r *Raft) fireVoteGranted(candidate consensus.NodeID, out *consensus.Effect
 
 // countVote handles the reply to a RequestVote.
 func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.Effects) {
-	switch {
-	case r.ignoreStale(m, out):
+	if r.ignoreStale(m, out) {
 		return
+	}
+	switch {
 	case r.role != Candidate:
 		r.fire(out, ruleStaleReply, staleElection, m.From)
 		return
@@ -192,12 +202,14 @@ func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.E
 	votes := r.votes
 	votes.Add(m.From)
 	r.setVotes(out, votes)
-	switch c := r.config(); {
-	case r.winIfElected(out):
-	case c.IsJoint():
+	if r.winIfElected(out) {
+		return
+	}
+	if c := r.config(); c.IsJoint() {
 		r.fireJoint(out, jointCounted, m.From, votes)
-	default:
-		r.fire(out, ruleMajorityWins, majorityCounted, m.From, uint32(votes.Intersect(c.Voters).Len()), uint32(majority(c.voters)))
+	} else {
+		voteCount := votes.Intersect(c.Voters).Len()
+		r.fire(out, ruleMajorityWins, majorityCounted, m.From, uint32(voteCount), uint32(majority(c.voters)))
 	}
 }
 
@@ -214,7 +226,8 @@ func (r *Raft) ignoreStale(m *consensus.Message, out *consensus.Effects) bool {
 // less is enough. The result reports whether the candidate has won.
 func (r *Raft) winIfElected(out *consensus.Effects) bool {
 	c := r.config()
-	votes, outcome := r.votes.Intersect(c.Voters).Len(), majorityWon
+	votes := r.votes.Intersect(c.Voters).Len()
+	outcome := majorityWon
 	if !c.IsQuorum(r.votes) {
 		if !r.rulesOff.Has(ruleMajorityWins) || votes < majority(c.voters)-1 {
 			return false
@@ -259,7 +272,7 @@ func (r *Raft) becomeLeader(out *consensus.Effects) {
 // candidate becomes a follower, and a follower learns its leader (§5.2).
 func (r *Raft) followLeader(m *consensus.Message, out *consensus.Effects) {
 	if r.role != Follower {
-		r.fire(out, ruleCandidateStepDown, 0, m.From)
+		r.fire(out, ruleCandidateStepDown, onlyOutcome, m.From)
 		r.stepDown(out)
 	}
 	r.keepVote(out)

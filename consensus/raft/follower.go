@@ -52,15 +52,25 @@ func (r *Raft) isConsistent(leader consensus.NodeID, request *appendRequest, out
 		r.fire(out, ruleConsistency, consistencyOff, leader, uint32(request.prevIndex), uint32(request.prevTerm))
 		return true
 	}
-	refusal := appendReply{prevIndex: request.prevIndex, conflictTerm: ownTerm, conflictIndex: r.log.last() + 1, wiped: r.wiped, round: request.round}
+	r.rejectEntries(leader, request, ownTerm, out)
+	return false
+}
+
+// rejectEntries replies with the place where the logs differ. ownTerm is the term of the follower's entry at
+// prevIndex, or 0 if it has none.
+func (r *Raft) rejectEntries(leader consensus.NodeID, request *appendRequest, ownTerm consensus.Term, out *consensus.Effects) {
+	refusal := appendReply{
+		prevIndex: request.prevIndex, conflictTerm: ownTerm, conflictIndex: r.log.last() + 1,
+		wiped: r.wiped, round: request.round,
+	}
 	if ownTerm == 0 {
 		r.fire(out, ruleConsistency, consistencyShortLog, leader, uint32(request.prevIndex), uint32(r.log.last()))
 	} else {
 		refusal.conflictIndex = r.firstOfTerm(request.prevIndex)
-		r.fire(out, ruleConsistency, consistencyWrongTerm, leader, uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
+		r.fire(out, ruleConsistency, consistencyWrongTerm, leader,
+			uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
 	}
 	r.sendAppendReply(leader, &refusal, out)
-	return false
 }
 
 // firstOfTerm returns the first index with the same term as entry i.
@@ -74,7 +84,8 @@ func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
 // storeEntries appends the entries that the log lacks, and returns the index of the last new
 // entry (Figure 2, receiver 3 and 4).
 func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) (lastNew consensus.Index) {
-	i, rest := min(request.prevIndex, r.log.last()), request.entries // i is prevIndex, unless the consistency check is off
+	i := min(request.prevIndex, r.log.last()) // prevIndex, unless the consistency check is off
+	rest := request.entries
 	firstAppended := consensus.Index(0)
 	for range request.count {
 		var e consensus.Entry
@@ -114,7 +125,9 @@ func (r *Raft) keepLaterEntries(leader consensus.NodeID, lastNew consensus.Index
 // entry there has another term, it is removed together with all that follow it (§5.3;
 // Figure 2, receiver 3). If the rule is off, the existing entry stays and the leader's is
 // skipped.
-func (r *Raft) resolveConflict(leader consensus.NodeID, i consensus.Index, term consensus.Term, out *consensus.Effects) (mustAppend bool) {
+func (r *Raft) resolveConflict(
+	leader consensus.NodeID, i consensus.Index, term consensus.Term, out *consensus.Effects,
+) (mustAppend bool) {
 	if i > r.log.last() {
 		return true
 	}

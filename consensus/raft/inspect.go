@@ -183,7 +183,8 @@ func (f *fieldList) addEntries(request *appendRequest) {
 		if e.Client == consensus.None && e.Seq == seqStub {
 			text = "without its command"
 		}
-		f.AddText(phrase.Format("entries[{1}]", i), phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), text))
+		f.AddText(phrase.Format("entries[{1}]", i),
+			phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), text))
 	}
 }
 

@@ -51,6 +51,7 @@ func lie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 	honestData := m.Data
 	refuses := m.Flags&consensus.FlagNo != 0
 	hasEntries := m.Kind == KindAppendEntries && m.Flags&consensus.FlagPayload != 0
+	refusesVote := refuses && m.Kind == KindRequestVoteReply
 	switch {
 	case kind == consensus.TwoFaced && hasEntries:
 		m.Data = rewriteEntries(&m, func(e *consensus.Entry) {
@@ -58,7 +59,7 @@ func lie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 				e.Command = consensus.Forge(e.Command)
 			}
 		})
-	case kind == consensus.VoteTwice && refuses && m.Kind == KindRequestVoteReply, kind == consensus.VoteAll && refuses:
+	case kind == consensus.VoteTwice && refusesVote, kind == consensus.VoteAll && refuses:
 		m, _ = contrary(m)
 	case kind == consensus.ClaimTerm && hasEntries:
 		m.Term = min(m.Term+claimedTermJump, TermMax)

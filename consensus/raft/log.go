@@ -6,32 +6,32 @@ import (
 	"parley/consensus"
 )
 
-// log is a server's log in memory; the first index is 1 (Figure 2). It is a list of full chunks, which never change,
+// log is a server's log in memory; the first index is 1 (Figure 2). It is a list of full segments, which never change,
 // and a tail that grows. Copies share this memory, so a copy costs the same for every length. The original keeps
 // appending to the shared tail. A copy, or a log that was truncated, allocates its own tail when it grows.
 //
-// A chunk holds its entries without pointers, so that the garbage collector need not scan
+// A segment holds its entries without pointers, so that the garbage collector need not scan
 // them.
 type log struct {
-	fullChunks []chunk // each has exactly chunkSize entries
-	tail       chunk   // has fewer than chunkSize entries
+	fullSegments []segment // each has exactly segmentSize entries
+	tail         segment   // has fewer than segmentSize entries
 
-	offset   consensus.Index // the index before the first entry of the chunks; offset <= base
+	offset   consensus.Index // the index before the first entry of the segments; offset <= base
 	base     consensus.Index // the entries up to here were compacted (§7)
 	baseTerm consensus.Term  // the term of the entry at base
 }
 
-// chunkSize is the number of entries of a chunk. An append to a copy copies at most this
+// segmentSize is the number of entries of a segment. An append to a copy copies at most this
 // many.
-const chunkSize = 64
+const segmentSize = 64
 
-// chunk holds consecutive entries; their commands follow one another in one slice.
-type chunk struct {
+// segment holds consecutive entries; their commands follow one another in one slice.
+type segment struct {
 	entries  []storedEntry
 	commands []byte
 }
 
-// storedEntry is an entry without pointers. Its command is in chunk.commands, from the commandEnd of the previous
+// storedEntry is an entry without pointers. Its command is in segment.commands, from the commandEnd of the previous
 // entry up to its own commandEnd.
 type storedEntry struct {
 	term       consensus.Term
@@ -41,37 +41,37 @@ type storedEntry struct {
 }
 
 // commandStart returns where the command of entry n begins.
-func (c *chunk) commandStart(n int) uint32 {
+func (c *segment) commandStart(n int) uint32 {
 	if n == 0 {
 		return 0
 	}
 	return c.entries[n-1].commandEnd
 }
 
-func (c *chunk) add(e *consensus.Entry) {
+func (c *segment) add(e *consensus.Entry) {
 	c.commands = append(c.commands, e.Command...)
 	c.entries = append(c.entries, storedEntry{e.Term, e.Seq, uint32(len(c.commands)), e.Client})
 }
 
 // prefix returns the first n entries. The memory after them is never written again.
-func (c *chunk) prefix(n int) chunk {
+func (c *segment) prefix(n int) segment {
 	end := c.commandStart(n)
-	return chunk{c.entries[:n:n], c.commands[:end:end]}
+	return segment{c.entries[:n:n], c.commands[:end:end]}
 }
 
-// find returns the chunk that holds index i, and the position in it. The index must be in
+// find returns the segment that holds index i, and the position in it. The index must be in
 // the log.
-func (l *log) find(i consensus.Index) (*chunk, int) {
+func (l *log) find(i consensus.Index) (*segment, int) {
 	n := int(i - 1 - l.offset)
-	if c := n / chunkSize; c < len(l.fullChunks) {
-		return &l.fullChunks[c], n % chunkSize
+	if c := n / segmentSize; c < len(l.fullSegments) {
+		return &l.fullSegments[c], n % segmentSize
 	}
-	return &l.tail, n - len(l.fullChunks)*chunkSize
+	return &l.tail, n - len(l.fullSegments)*segmentSize
 }
 
 // last returns the index of the last entry, 0 when the log is empty.
 func (l *log) last() consensus.Index {
-	return l.offset + consensus.Index(len(l.fullChunks)*chunkSize+len(l.tail.entries))
+	return l.offset + consensus.Index(len(l.fullSegments)*segmentSize+len(l.tail.entries))
 }
 
 // at returns the entry at index i, which must be in the log. Its command is shared and must
@@ -116,15 +116,16 @@ func (l *log) lastTerm() consensus.Term { return l.term(l.last()) }
 func (l *log) add(e *consensus.Entry) {
 	tail := &l.tail
 	if len(tail.entries) == cap(tail.entries) {
-		tail.entries = append(make([]storedEntry, 0, chunkSize), tail.entries...)
-		if k := len(l.fullChunks); k > 0 && tail.commands == nil {
-			tail.commands = make([]byte, 0, len(l.fullChunks[k-1].commands)+chunkSize) // this chunk will be about as large as the last one
+		tail.entries = append(make([]storedEntry, 0, segmentSize), tail.entries...)
+		if k := len(l.fullSegments); k > 0 && tail.commands == nil {
+			// This segment will be about as large as the last one.
+			tail.commands = make([]byte, 0, len(l.fullSegments[k-1].commands)+segmentSize)
 		}
 	}
 	tail.add(e)
-	if len(tail.entries) == chunkSize {
-		l.fullChunks = append(l.fullChunks, *tail)
-		*tail = chunk{}
+	if len(tail.entries) == segmentSize {
+		l.fullSegments = append(l.fullSegments, *tail)
+		*tail = segment{}
 	}
 }
 
@@ -132,23 +133,24 @@ func (l *log) add(e *consensus.Entry) {
 func (l *log) truncate(i consensus.Index) {
 	c, n := l.find(i)
 	l.tail = c.prefix(n)
-	if keptChunks := int(i-1-l.offset) / chunkSize; keptChunks < len(l.fullChunks) {
-		l.fullChunks = l.fullChunks[:keptChunks:keptChunks]
+	if keptSegments := int(i-1-l.offset) / segmentSize; keptSegments < len(l.fullSegments) {
+		l.fullSegments = l.fullSegments[:keptSegments:keptSegments]
 	}
 }
 
 // compact removes the entries up to index i, which must be in the log.
 func (l *log) compact(i consensus.Index) {
 	l.base, l.baseTerm = i, l.term(i)
-	if removedChunks := int(i-l.offset) / chunkSize; removedChunks > 0 {
-		l.fullChunks, l.offset = slices.Clone(l.fullChunks[removedChunks:]), l.offset+consensus.Index(removedChunks*chunkSize)
+	if removedSegments := int(i-l.offset) / segmentSize; removedSegments > 0 {
+		l.fullSegments = slices.Clone(l.fullSegments[removedSegments:])
+		l.offset += consensus.Index(removedSegments * segmentSize)
 	}
 }
 
-// bytesUpTo returns the size of the commands in the full chunks up to index i, which must be in the log.
+// bytesUpTo returns the size of the commands in the full segments up to index i, which must be in the log.
 func (l *log) bytesUpTo(i consensus.Index) (bytes int) {
-	for c := range int(i-l.offset) / chunkSize {
-		bytes += len(l.fullChunks[c].commands)
+	for c := range int(i-l.offset) / segmentSize {
+		bytes += len(l.fullSegments[c].commands)
 	}
 	return bytes
 }
@@ -159,7 +161,8 @@ func logAfter(s *snapshot) log { return log{offset: s.index, base: s.index, base
 // share returns a copy. The shared part is never written again.
 func (l *log) share() log {
 	c := *l
-	c.fullChunks, c.tail = slices.Clip(l.fullChunks), l.tail.prefix(len(l.tail.entries))
+	c.fullSegments = slices.Clip(l.fullSegments)
+	c.tail = l.tail.prefix(len(l.tail.entries))
 	return c
 }
 

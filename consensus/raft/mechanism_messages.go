@@ -7,10 +7,10 @@ import (
 	"parley/consensus"
 )
 
-// installRequest is the body of an InstallSnapshot: one piece of a snapshot (Figure 13).
+// installRequest is the body of an InstallSnapshot: one chunk of a snapshot (Figure 13).
 type installRequest struct {
 	lastIncluded position // lastIncludedIndex and lastIncludedTerm
-	offset       uint32   // where the piece begins in the snapshot, in bytes
+	offset       uint32   // where the chunk begins in the snapshot, in bytes
 	totalSize    uint32   // of the whole snapshot; the paper's done is offset+len(data) == totalSize
 	round        uint32   // as in appendRequest
 	data         []byte
@@ -23,15 +23,17 @@ type position struct {
 }
 
 func (q *installRequest) append(b []byte) []byte {
-	return append(appendNumbers(b, uint32(q.lastIncluded.index), uint32(q.lastIncluded.term), q.offset, q.totalSize, q.round), q.data...)
+	b = appendNumbers(b, uint32(q.lastIncluded.index), uint32(q.lastIncluded.term), q.offset, q.totalSize, q.round)
+	return append(b, q.data...)
 }
 
 func decodeInstallRequest(b []byte, term consensus.Term) (body installRequest, ok bool) {
-	body.data, ok = decodeNumbers(b, (*uint32)(&body.lastIncluded.index), (*uint32)(&body.lastIncluded.term), &body.offset, &body.totalSize, &body.round)
+	body.data, ok = decodeNumbers(b, (*uint32)(&body.lastIncluded.index), (*uint32)(&body.lastIncluded.term),
+		&body.offset, &body.totalSize, &body.round)
 	validIndex := body.lastIncluded.index >= 1 && body.lastIncluded.index <= LogMax
 	validTerm := body.lastIncluded.term >= 1 && body.lastIncluded.term <= term
-	validPiece := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
-	return body, ok && validIndex && validTerm && validPiece
+	validChunk := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
+	return body, ok && validIndex && validTerm && validChunk
 }
 
 // installReply is the body of an InstallSnapshot's answer.

@@ -106,15 +106,16 @@ func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 // decision needs a majority of the old voters and one of the new voters (§6).
 func (r *Raft) beginChange(next consensus.Membership, out *consensus.Effects) {
 	if !r.hasCommittedInTerm() { // see checkChange
-		r.fire(out, ruleChangeAfterCommit, 0, consensus.None)
+		r.fire(out, ruleChangeAfterCommit, onlyOutcome, consensus.None)
 	}
-	oldVoters, i := r.config().Voters, uint32(r.log.last()+1)
+	oldVoters := r.config().Voters
+	index := uint32(r.log.last() + 1)
 	changes := oldVoters.Minus(next.Voters).Len() + next.Voters.Minus(oldVoters).Len()
 	if changes > 1 || changes == 1 && r.opt.alwaysJoint {
 		next.Outgoing = oldVoters
-		r.fire(out, ruleJoint, jointEntered, consensus.None, i, uint32(oldVoters.Len()), uint32(next.Voters.Len()))
+		r.fire(out, ruleJoint, jointEntered, consensus.None, index, uint32(oldVoters.Len()), uint32(next.Voters.Len()))
 	} else {
-		r.fire(out, ruleConfig, configAppended, consensus.None, i, uint32(next.Voters.Len()), uint32(next.Voters.Len()/2+1))
+		r.fire(out, ruleConfig, configAppended, consensus.None, index, uint32(next.Voters.Len()), uint32(next.Voters.Len()/2+1))
 	}
 	r.appendConfig(next, out)
 }
@@ -130,6 +131,7 @@ func (r *Raft) finishChange(out *consensus.Effects) {
 func (r *Raft) leaveJointIfDue(out *consensus.Effects) {
 	switch c := r.config(); {
 	case !c.IsJoint() || !r.opt.autoLeave || r.log.last() >= LogMax:
+		return
 	case r.commit >= c.index && r.hasCommittedInTerm():
 		r.leaveJoint(jointLeft, out)
 	case r.rulesOff.Has(ruleJointCommitted):
@@ -149,7 +151,7 @@ func (r *Raft) leaveJoint(outcome uint8, out *consensus.Effects) {
 // configuration is committed. Then it steps down (§6; thesis 4.2.2).
 func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
 	if c := r.config(); !c.HasVote(r.id) && r.commit >= c.index {
-		r.fire(out, ruleLeaderRemoved, 0, consensus.None, uint32(c.index))
+		r.fire(out, ruleLeaderRemoved, onlyOutcome, consensus.None, uint32(c.index))
 		r.broadcastHeartbeat(out) // so that the followers learn the commit index
 		r.stepDown(out)
 	}
@@ -177,7 +179,8 @@ func (r *Raft) mayLead(out *consensus.Effects) bool {
 func (r *Raft) fireJoint(out *consensus.Effects, outcome uint8, peer consensus.NodeID, votes consensus.NodeSet) {
 	c := r.config()
 	r.fire(out, ruleJoint, outcome, peer,
-		uint32(votes.Intersect(c.Outgoing).Len()), uint32(len(c.outgoing)), uint32(votes.Intersect(c.Voters).Len()), uint32(len(c.voters)))
+		uint32(votes.Intersect(c.Outgoing).Len()), uint32(len(c.outgoing)),
+		uint32(votes.Intersect(c.Voters).Len()), uint32(len(c.voters)))
 }
 
 // forceNewCluster makes this server the only voter and the leader, without asking anybody. This is not Raft. It is what
@@ -185,7 +188,7 @@ func (r *Raft) fireJoint(out *consensus.Effects, outcome uint8, peer consensus.N
 func (r *Raft) forceNewCluster(out *consensus.Effects) {
 	r.becomeFollower(out)
 	r.setTerm(out, r.term+1)
-	r.fire(out, ruleForce, 0, consensus.None, uint32(r.log.last()))
+	r.fire(out, ruleForce, onlyOutcome, consensus.None, uint32(r.log.last()))
 	r.setVote(out, r.id)
 	alone := consensus.Membership{Voters: consensus.SetOf(r.id), Witnesses: r.config().Witnesses}
 	r.setRole(out, Candidate)

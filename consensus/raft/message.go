@@ -13,9 +13,9 @@ const (
 	KindRequestVoteReply                                   // a server grants or denies it
 	KindAppendEntries                                      // a leader sends entries, or a heartbeat without any
 	KindAppendEntriesReply                                 // a follower accepted or rejected them
-	KindPreVote                                            // a server asks whether it would get a vote; the term is that of the election
+	KindPreVote                                            // a server asks if it would get a vote in the message's term
 	KindPreVoteReply                                       // a grant has the term of the PreVote, a refusal the sender's own term
-	KindInstallSnapshot                                    // a leader sends a piece of its snapshot
+	KindInstallSnapshot                                    // a leader sends a chunk of its snapshot
 	KindInstallSnapshotReply                               // a follower reports how many bytes of the snapshot it has
 	KindReadIndex                                          // a follower asks which index it must apply before a read
 	KindReadIndexReply                                     // the leader names the index
@@ -129,7 +129,9 @@ func decodeAppendRequest(b []byte, term consensus.Term) (body appendRequest, ok 
 		prevIndex: consensus.Index(le.Uint32(b)), prevTerm: consensus.Term(le.Uint32(b[4:])),
 		commit: consensus.Index(le.Uint32(b[8:])), count: int(le.Uint16(b[12:])), entries: b[appendRequestSize:],
 	}
-	if body.prevIndex > LogMax-consensus.Index(body.count) || body.commit > LogMax || (body.prevIndex == 0) != (body.prevTerm == 0) {
+	fitsInLog := body.prevIndex <= LogMax-consensus.Index(body.count) && body.commit <= LogMax
+	validPrev := (body.prevIndex == 0) == (body.prevTerm == 0)
+	if !fitsInLog || !validPrev {
 		return body, false
 	}
 	rest := body.entries

@@ -202,8 +202,7 @@ func (r *Raft) membershipAfter(operations []consensus.Operation) (consensus.Memb
 	return m, nil
 }
 
-// checkMember returns an error if an operation does not apply to its server. A learner has caught up when it has nine
-// tenths of the committed entries, as in etcd.
+// checkMember returns an error if an operation does not apply to its server.
 func (r *Raft) checkMember(o consensus.Operation) error {
 	c, name := r.config(), o.Node.String()
 	addsMember := o.Kind <= opAddWitness
@@ -218,8 +217,14 @@ func (r *Raft) checkMember(o consensus.Operation) error {
 		return phrase.Errorf("{1} is a voter already", name)
 	case o.Kind == opDemote && kind != consensus.Voter:
 		return phrase.Errorf("{1} is not a voter", name)
-	case o.Kind == opPromote && 10*r.progress[o.Node].match < 9*r.commit:
-		return phrase.Errorf("{1} has not caught up yet: it has {2} of {3} committed entries", name, int(r.progress[o.Node].match), int(r.commit))
+	case o.Kind == opPromote && !r.isLearnerCaughtUp(o.Node):
+		return phrase.Errorf("{1} has not caught up yet: it has {2} of {3} committed entries",
+			name, int(r.progress[o.Node].match), int(r.commit))
 	}
 	return nil
+}
+
+// isLearnerCaughtUp reports whether a learner has nine tenths of the committed entries, as etcd demands.
+func (r *Raft) isLearnerCaughtUp(id consensus.NodeID) bool {
+	return 10*r.progress[id].match >= 9*r.commit
 }

@@ -51,8 +51,8 @@ func (d *diskContents) baseIndex() consensus.Index { return snapshotOf(d.snapsho
 
 func (d *diskContents) append(b []byte) []byte {
 	b = appendState(b, d.Term, d.Vote)
-	for piece := range slices.Chunk(d.snapshot, snapshotRecordBytesMax) {
-		b = record.Close(append(diskMark.Open(b, recordSnapshot, len(piece)), piece...), len(b))
+	for chunk := range slices.Chunk(d.snapshot, snapshotRecordBytesMax) {
+		b = record.Close(append(diskMark.Open(b, recordSnapshot, len(chunk)), chunk...), len(b))
 	}
 	for i := range d.Log {
 		b = diskMark.AppendEntry(b, recordEntry, d.baseIndex()+consensus.Index(i+1), &d.Log[i])
@@ -120,30 +120,9 @@ func (d *diskContents) applyRecord(kind byte, payload []byte) (problem string) {
 
 // start starts the server with the state on its disk (section 5.5).
 func (r *Raft) start(disk []byte, out *consensus.Effects) {
-	contents, validBytes, err := readDisk(disk)
-	r.term, r.vote = contents.Term, contents.Vote
-	if s := snapshotOf(contents.snapshot); len(contents.snapshot) > 0 && (s.term > contents.Term || !r.restore(s)) {
-		contents.Log, validBytes, err = nil, 0, errors.New("raft disk: the snapshot is invalid")
-	}
-	for _, e := range contents.Log {
-		r.log.add(&e)
-		if e.Client == consensus.None {
-			r.trackEntry(&e, r.log.last())
-		}
-	}
+	validBytes, err := r.loadDisk(disk)
 	r.noteState(out)
-	switch {
-	case err != nil:
-		r.fire(out, ruleRestart, restartDamaged, consensus.None, uint32(r.log.last()), uint32(len(disk)-validBytes))
-	case validBytes < len(disk):
-		r.fire(out, ruleRestart, restartTorn, consensus.None, uint32(r.log.last()), uint32(len(disk)-validBytes))
-	case r.snapshot.index > 0:
-		r.fire(out, ruleRestart, restartSnapshot, consensus.None, uint32(r.log.last()), uint32(r.snapshot.index))
-	case len(disk) > 0:
-		r.fire(out, ruleRestart, restartIntact, consensus.None, uint32(r.log.last()))
-	default:
-		r.fire(out, ruleRestart, restartEmpty, consensus.None)
-	}
+	r.fireRestart(len(disk), validBytes, err, out)
 	if validBytes < len(disk) { // nothing can be appended after a broken record
 		r.rewriteDisk(out)
 	}
@@ -151,6 +130,43 @@ func (r *Raft) start(disk []byte, out *consensus.Effects) {
 		r.recordLeaderContact()
 	}
 	r.resetElectionTimer(out)
+}
+
+// loadDisk restores the persistent state. Its results are like those of readDisk. If the snapshot is invalid, only the
+// term and the vote are restored.
+func (r *Raft) loadDisk(disk []byte) (validBytes int, err error) {
+	contents, validBytes, err := readDisk(disk)
+	r.term, r.vote = contents.Term, contents.Vote
+	if len(contents.snapshot) > 0 {
+		if s := snapshotOf(contents.snapshot); s.term > contents.Term || !r.restore(s) {
+			return 0, errors.New("raft disk: the snapshot is invalid")
+		}
+	}
+	for _, e := range contents.Log {
+		r.log.add(&e)
+		if e.Client == consensus.None {
+			r.trackEntry(&e, r.log.last())
+		}
+	}
+	return validBytes, err
+}
+
+// fireRestart fires ruleRestart, with the condition of the disk as the outcome.
+func (r *Raft) fireRestart(diskBytes, validBytes int, damage error, out *consensus.Effects) {
+	lastIndex := uint32(r.log.last())
+	lostBytes := uint32(diskBytes - validBytes)
+	switch {
+	case damage != nil:
+		r.fire(out, ruleRestart, restartDamaged, consensus.None, lastIndex, lostBytes)
+	case validBytes < diskBytes:
+		r.fire(out, ruleRestart, restartTorn, consensus.None, lastIndex, lostBytes)
+	case r.snapshot.index > 0:
+		r.fire(out, ruleRestart, restartSnapshot, consensus.None, lastIndex, uint32(r.snapshot.index))
+	case diskBytes > 0:
+		r.fire(out, ruleRestart, restartIntact, consensus.None, lastIndex)
+	default:
+		r.fire(out, ruleRestart, restartEmpty, consensus.None)
+	}
 }
 
 // rewriteDisk replaces the contents of the disk by the server's present state.

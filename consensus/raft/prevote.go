@@ -16,7 +16,8 @@ func (r *Raft) recordLeaderContact() {
 // hasLiveLeader reports whether the server leads, or had contact with a leader within the shortest election timeout.
 // If so, it also fires the given rule, with the reason as the outcome.
 func (r *Raft) hasLiveLeader(rule consensus.RuleID, candidate consensus.NodeID, out *consensus.Effects) bool {
-	sinceContact, outcome := r.now-r.leaderContact.receivedAt, heardLeader
+	sinceContact := r.now - r.leaderContact.receivedAt
+	outcome := heardLeader
 	switch {
 	case r.role == Leader:
 		outcome = heardItself
@@ -67,7 +68,8 @@ func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *con
 		r.fire(out, rulePreVote, preVoteBehind, m.From)
 	default:
 		r.fire(out, rulePreVote, preVoteGranted, m.From, uint32(m.Term))
-		granted, reply.Term = true, m.Term
+		granted = true
+		reply.Term = m.Term
 	}
 	reply.Flags = replyFlags(granted)
 	out.Send(reply, voteReply{granted}.append(out.Buffer()))
@@ -86,8 +88,10 @@ func (r *Raft) shouldAnswerStalePreVote(m *consensus.Message, out *consensus.Eff
 
 // countPreVote handles the reply to a PreVote. The election starts when a majority has granted it.
 func (r *Raft) countPreVote(m *consensus.Message, reply voteReply, out *consensus.Effects) {
+	if !reply.granted && r.adoptNewerTerm(m, out) {
+		return // the server is a follower again
+	}
 	switch {
-	case !reply.granted && r.adoptNewerTerm(m, out): // the server is a follower again
 	case r.role != PreCandidate || reply.granted && m.Term != r.term+1:
 		r.fire(out, ruleStaleReply, stalePreVote, m.From)
 	case !reply.granted:

@@ -128,7 +128,7 @@ func (r *Raft) receive(m *consensus.Message, out *consensus.Effects) {
 	validSender := m.From.IsNode() && m.From != r.id
 	validTerm := m.Term <= TermMax && (m.Term > 0 || m.Kind == KindPreVoteReply)
 	if !validSender || !validTerm || !r.dispatch(m, out) {
-		r.fire(out, ruleMalformed, 0, m.From)
+		r.fire(out, ruleMalformed, onlyOutcome, m.From)
 	}
 }
 
@@ -232,7 +232,8 @@ func (r *Raft) handleTimer(t consensus.TimerID, out *consensus.Effects) {
 // configure applies new settings. A timer restarts if its duration changed.
 func (r *Raft) configure(s *consensus.Settings, out *consensus.Effects) {
 	old := r.opt
-	r.opt, r.rulesOff = readOptions(s.Options), s.Off
+	r.opt = readOptions(s.Options)
+	r.rulesOff = s.Off
 	if r.role != Leader {
 		if r.opt.electionMin != old.electionMin || r.opt.electionMax != old.electionMax {
 			r.resetElectionTimer(out)
@@ -269,7 +270,9 @@ func (r *Raft) Clone() consensus.Engine {
 }
 
 // send sends a message with the server's term. The caller builds data by appending to out.Buffer().
-func (r *Raft) send(out *consensus.Effects, to consensus.NodeID, kind consensus.MessageKind, flags consensus.MessageFlags, data []byte) {
+func (r *Raft) send(
+	out *consensus.Effects, to consensus.NodeID, kind consensus.MessageKind, flags consensus.MessageFlags, data []byte,
+) {
 	out.Send(consensus.Message{From: r.id, To: to, Kind: kind, Flags: flags, Term: r.term}, data)
 }
 
@@ -281,6 +284,6 @@ func replyFlags(granted bool) consensus.MessageFlags {
 	return consensus.FlagReply | consensus.FlagNo
 }
 
-// milliseconds returns a duration as an argument for a rule's sentence. It returns 0 for a negative duration, which a clock that
-// was set back can cause.
+// milliseconds returns a duration as an argument for a rule's sentence. It returns 0 for a negative duration, which a
+// clock that was set back can cause.
 func milliseconds(d consensus.Duration) uint32 { return uint32(max(d, 0) / consensus.Millisecond) }

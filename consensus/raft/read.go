@@ -38,7 +38,7 @@ func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effe
 	case command == nil || !command.ReadOnly:
 		return false
 	case r.opt.localReads:
-		r.answerRead(&read, ruleLocalRead, 0, out)
+		r.answerRead(&read, ruleLocalRead, onlyOutcome, out)
 	case r.role == Leader:
 		r.confirmRead(read, out)
 	case r.opt.followerReads && r.leader != consensus.None:
@@ -112,16 +112,26 @@ func (r *Raft) receiveRead(m *consensus.Message, body readMessage, out *consensu
 func (r *Raft) serveReads(out *consensus.Effects) {
 	waiting := r.pendingReads[:0]
 	for _, read := range r.pendingReads {
-		reachedReadIndex := read.hasReadIndex && r.applied >= read.readIndex
-		switch {
-		case r.role == Leader && r.serveAsLeader(&read, out): // answered
-		case r.role != Leader && reachedReadIndex && !r.isWitness():
-			r.answerRead(&read, ruleFollowerRead, followerAnswers, out)
-		default:
+		var answered bool
+		if r.role == Leader {
+			answered = r.serveAsLeader(&read, out)
+		} else {
+			answered = r.serveAsFollower(&read, out)
+		}
+		if !answered {
 			waiting = append(waiting, read)
 		}
 	}
 	r.pendingReads = waiting
+}
+
+// serveAsFollower answers a read if the log is applied up to its readIndex. It reports whether it did.
+func (r *Raft) serveAsFollower(read *pendingRead, out *consensus.Effects) bool {
+	if !read.hasReadIndex || r.applied < read.readIndex || r.isWitness() {
+		return false
+	}
+	r.answerRead(read, ruleFollowerRead, followerAnswers, out)
+	return true
 }
 
 // serveAsLeader answers a read if the leadership is confirmed and the commit index is current. It reports whether it

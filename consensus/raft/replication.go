@@ -13,9 +13,9 @@ func (r *Raft) appendAsLeader(out *consensus.Effects, e *consensus.Entry) {
 
 // replicateAll sends each follower its missing entries, as far as the limit of messages in flight allows (§5.3).
 func (r *Raft) replicateAll(out *consensus.Effects) {
-	var lastSent batch
+	var lastEncoded batch
 	for _, peer := range r.config().peers {
-		r.replicate(peer, &lastSent, out)
+		r.replicate(peer, &lastEncoded, out)
 	}
 }
 
@@ -29,16 +29,17 @@ type batch struct {
 
 // replicate: while the leader has entries from a follower's nextIndex on, it sends them (§5.3; Figure 2, leaders). The
 // number of messages in flight is limited. The result is the number of messages sent.
-func (r *Raft) replicate(peer consensus.NodeID, lastSent *batch, out *consensus.Effects) (messages int) {
+func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consensus.Effects) (messages int) {
 	p := &r.progress[peer]
 	if p.next <= r.log.base { // the entries are compacted
-		return r.beginSnapshot(peer, lastSent, out)
+		return r.beginSnapshot(peer, lastEncoded, out)
 	}
 	p.snapshot = nil // a late reply can show that the follower needs none
 	// Entries that exceed the budget of this step follow after the follower's next reply.
 	for p.next <= r.log.last() && p.maySend(r.opt.inflight) && !out.OverBudget() {
 		entryCount := r.batchSize(p.next)
-		r.sendAppend(peer, batch{firstIndex: p.next, entryCount: entryCount, asStubs: r.config().Witnesses.Has(peer)}, lastSent, out)
+		b := batch{firstIndex: p.next, entryCount: entryCount, asStubs: r.config().Witnesses.Has(peer)}
+		r.sendAppend(peer, b, lastEncoded, out)
 		oldNext := p.next
 		p.recordSent(p.next + consensus.Index(entryCount) - 1)
 		if p.next != oldNext {
@@ -63,17 +64,17 @@ func (r *Raft) batchSize(i consensus.Index) int {
 	return n
 }
 
-// sendAppend sends an AppendEntries with the entries of b, if any. It reuses the last encoding if b equals lastSent.
-func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastSent *batch, out *consensus.Effects) {
+// sendAppend sends an AppendEntries with the entries of b, if any. It reuses the last encoding if b equals lastEncoded.
+func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastEncoded *batch, out *consensus.Effects) {
 	m := consensus.Message{From: r.id, To: peer, Kind: KindAppendEntries, Term: r.term}
 	if b.entryCount > 0 {
 		m.Flags = consensus.FlagPayload
 	}
-	if b == *lastSent {
+	if b == *lastEncoded {
 		out.Resend(m)
 		return
 	}
-	*lastSent = b
+	*lastEncoded = b
 	prev := b.firstIndex - 1
 	request := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: b.entryCount, round: r.round}
 	data := request.appendHead(out.Buffer())
@@ -101,12 +102,12 @@ func (r *Raft) sendHeartbeats(out *consensus.Effects) {
 // everything that was sent before, so it also detects lost messages (§5.3: the leader
 // retries AppendEntries indefinitely).
 func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
-	var lastSent batch
+	var lastEncoded batch
 	for _, peer := range r.config().peers {
 		if p := &r.progress[peer]; p.next <= r.log.base {
-			r.sendPiece(peer, &lastSent, out)
+			r.sendChunk(peer, &lastEncoded, out)
 		} else {
-			r.sendAppend(peer, batch{firstIndex: p.next}, &lastSent, out)
+			r.sendAppend(peer, batch{firstIndex: p.next}, &lastEncoded, out)
 		}
 	}
 }
@@ -114,42 +115,50 @@ func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
 // acceptReply reports whether a reply to AppendEntries or InstallSnapshot comes from a follower of this leader. If so,
 // it records that the follower is active. Even a rejection shows that the follower still accepts this leader.
 func (r *Raft) acceptReply(m *consensus.Message, round uint32, out *consensus.Effects) bool {
-	switch {
-	case r.adoptNewerTerm(m, out) || r.ignoreStale(m, out): // the reply is from another term
-	case r.role != Leader:
-		r.fire(out, ruleStaleReply, staleDeposed, m.From)
-	case !r.config().members.Has(m.From):
-		r.fire(out, ruleStaleReply, staleNonMember, m.From)
-	default:
-		p := &r.progress[m.From]
-		// Each flag is set only if the option that reads it is on.
-		p.repliedSinceCheck, p.repliedSinceHeartbeat = r.opt.checkQuorum, r.opt.preferredLeader != consensus.None
-		if round > p.ackedRound && round <= r.round {
-			p.ackedRound = round
-			r.extendLease(out)
-		}
-		return true
+	if r.adoptNewerTerm(m, out) || r.ignoreStale(m, out) {
+		return false // the reply is from another term
 	}
-	return false
+	if r.role != Leader {
+		r.fire(out, ruleStaleReply, staleDeposed, m.From)
+		return false
+	}
+	if !r.config().members.Has(m.From) {
+		r.fire(out, ruleStaleReply, staleNonMember, m.From)
+		return false
+	}
+	r.recordFollowerActive(m.From, round, out)
+	return true
+}
+
+// recordFollowerActive records that a follower has replied, and to which round of heartbeats.
+func (r *Raft) recordFollowerActive(peer consensus.NodeID, round uint32, out *consensus.Effects) {
+	p := &r.progress[peer]
+	// Each flag is set only if the option that reads it is on.
+	p.repliedSinceCheck = r.opt.checkQuorum
+	p.repliedSinceHeartbeat = r.opt.preferredLeader != consensus.None
+	if round > p.ackedRound && round <= r.round {
+		p.ackedRound = round
+		r.extendLease(out)
+	}
 }
 
 // handleAppendReply handles the reply to an AppendEntries (§5.3; Figure 2, leaders).
 func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out *consensus.Effects) {
 	p := &r.progress[peer]
-	var lastSent batch
+	var lastEncoded batch
 	switch {
 	case reply.match > r.log.last(): // the follower claims more entries than the leader has
-		r.fire(out, ruleMalformed, 0, peer)
+		r.fire(out, ruleMalformed, onlyOutcome, peer)
 	case reply.success:
 		r.advanceMatch(peer, reply.match, out)
 	case reply.wiped && reply.conflictTerm == 0 && reply.conflictIndex <= p.match:
 		r.forgetMatch(peer, reply.conflictIndex, out)
-		r.replicate(peer, &lastSent, out)
+		r.replicate(peer, &lastEncoded, out)
 	case p.isStaleRejection(reply.prevIndex):
 		r.fire(out, ruleStaleReply, staleRejection, peer, uint32(reply.prevIndex))
 	default:
 		r.backtrack(peer, reply, out)
-		r.replicate(peer, &lastSent, out)
+		r.replicate(peer, &lastEncoded, out)
 	}
 }
 
@@ -157,14 +166,14 @@ func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out 
 // disk was wiped would never catch up, so the leader starts again where that follower's log ends.
 func (r *Raft) forgetMatch(peer consensus.NodeID, next consensus.Index, out *consensus.Effects) {
 	p := &r.progress[peer]
-	r.fire(out, ruleLostLog, 0, peer, uint32(p.match), uint32(next))
+	r.fire(out, ruleLostLog, onlyOutcome, peer, uint32(p.match), uint32(next))
 	p.match = 0
 	p.becomeProbe(next)
 	r.noteProgress(out, peer)
 }
 
 // advanceMatch: a success advances nextIndex and matchIndex of the follower (Figure 2,
-// leaders), and may commit entries.
+// leaders), and may commit entries. The leader then sends the next entries, and continues a handover to this follower.
 func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *consensus.Effects) {
 	p := &r.progress[peer]
 	oldNext, oldMatch := p.next, p.match
@@ -174,12 +183,12 @@ func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *c
 		r.noteProgress(out, peer)
 	}
 	if advanced {
-		r.fire(out, ruleMatchIndex, 0, peer, uint32(p.match))
+		r.fire(out, ruleMatchIndex, onlyOutcome, peer, uint32(p.match))
 		r.advanceCommit(out)
 	}
-	var lastSent batch
+	var lastEncoded batch
 	firstSent := p.next
-	if sent := r.replicate(peer, &lastSent, out); sent > 0 && firstSent > r.log.base {
+	if sent := r.replicate(peer, &lastEncoded, out); sent > 0 && firstSent > r.log.base {
 		r.fire(out, ruleReplicate, replicateMore, peer, uint32(firstSent))
 	} else if !advanced && sent == 0 {
 		r.fire(out, ruleHeartbeat, heartbeatAnswered, peer)

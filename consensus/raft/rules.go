@@ -42,6 +42,9 @@ const (
 	basicRulesEnd
 )
 
+// onlyOutcome is the outcome of a rule that has only one sentence.
+const onlyOutcome uint8 = 0
+
 // The outcomes of the rules, as positions in Rule.Sentences. The outcome of ruleTermNewer is the
 // earlier role of the server.
 const ( // of ruleRestart
@@ -64,7 +67,7 @@ const ( // of ruleStaleReply
 	staleDeposed
 	staleNonMember
 	stalePreVote
-	stalePiece
+	staleChunk
 )
 const ( // of ruleElectionTimeout
 	electionFirst uint8 = iota
@@ -106,8 +109,10 @@ const ( // of ruleLeaderAppendOnly
 	appendOnlyAdded uint8 = iota
 	appendOnlyRival
 )
-const replicateMore uint8 = 0 // of ruleReplicate
-const (                       // of ruleConsistency
+const ( // of ruleReplicate
+	replicateMore uint8 = iota
+)
+const ( // of ruleConsistency
 	consistencyShortLog uint8 = iota
 	consistencyWrongTerm
 	consistencyOff
@@ -224,7 +229,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleDeposed:   "{node} ignores a reply from {peer}: {node} is no longer the leader.",
 			staleNonMember: "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVote:   "{node} ignores a late reply from {peer} to its PreVote.",
-			stalePiece:     "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
+			staleChunk:     "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
 		},
 	},
 	ruleElectionTimeout - 1: {
@@ -394,7 +399,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.match-index", Title: "Track the log of each follower", Source: paper + "section 5.3; Figure 2, Leaders",
 		Description:   "When a follower has accepted entries, the leader advances nextIndex and matchIndex for it.",
 		Sentences:     []string{"{node} learns that {peer}'s log matches its own up to index {a}."},
-		QuietOutcomes: 1,
+		QuietOutcomes: 1 << onlyOutcome,
 	},
 	ruleCommitMajority - 1: {
 		ID: "raft.commit-majority", Title: "Commit with a majority", Source: paper + "section 5.3; Figure 2, Leaders",

@@ -61,7 +61,8 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 	if !r.canCompact() {
 		return
 	}
-	removable, remaining := int(r.compactableIndex()-r.snapshot.index), int(r.log.last()-r.compactableIndex())
+	removable := int(r.compactableIndex() - r.snapshot.index)
+	remaining := int(r.log.last() - r.compactableIndex())
 	const rewrittenPerRemoved = 4 // a compaction rewrites about this many entries at most for each one that it removes
 	if removable >= max(r.opt.snapshotEvery, len(r.snapshot.data)/consensus.CommandMax, remaining/rewrittenPerRemoved) {
 		r.compact(out)
@@ -73,21 +74,29 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 func (r *Raft) compact(out *consensus.Effects) {
 	lastIncluded := r.compactableIndex()
 	r.configs = r.configs[r.countConfigsUpTo(lastIncluded)-1:]
-	members := r.membersToSave(out)
-	data := append(appendNumbers(nil, uint32(lastIncluded), uint32(r.log.term(lastIncluded)), uint32(len(members))), members...)
 	r.hasStubs = r.isWitness()
-	if !r.hasStubs {
-		data = r.machine.(consensus.Saver).Save(r.sessionsToSave(out).Save(data))
-	}
+	data := r.encodeSnapshot(lastIncluded, out)
 	r.snapshot = snapshotOf(data)
 	r.rewriteDisk(out)
-	r.fire(out, ruleCompact, 0, consensus.None, uint32(lastIncluded), uint32(len(data)))
+	r.fire(out, ruleCompact, onlyOutcome, consensus.None, uint32(lastIncluded), uint32(len(data)))
 	if base := int(lastIncluded) - r.opt.snapshotKeeps; base > int(r.log.base) {
 		r.log.compact(consensus.Index(base))
 		r.noteCompacted(out)
 		r.probeCompacted(out)
 	}
 	r.trailingLogBytes = r.log.bytesUpTo(lastIncluded)
+}
+
+// encodeSnapshot returns snapshot.data for the present state, which includes the entries up to lastIncluded.
+func (r *Raft) encodeSnapshot(lastIncluded consensus.Index, out *consensus.Effects) []byte {
+	members := r.membersToSave(out)
+	data := appendNumbers(nil, uint32(lastIncluded), uint32(r.log.term(lastIncluded)), uint32(len(members)))
+	data = append(data, members...)
+	if r.isWitness() {
+		return data
+	}
+	data = r.sessionsToSave(out).Save(data)
+	return r.machine.(consensus.Saver).Save(data)
 }
 
 // CachedBytes implements consensus.Caching.
@@ -130,7 +139,7 @@ func (r *Raft) membersToSave(out *consensus.Effects) []byte {
 		return nil
 	}
 	if r.rulesOff.Has(ruleSnapshotMembers) {
-		r.fire(out, ruleSnapshotMembers, 0, consensus.None)
+		r.fire(out, ruleSnapshotMembers, onlyOutcome, consensus.None)
 		return nil
 	}
 	return c.Append(nil)
@@ -139,7 +148,7 @@ func (r *Raft) membersToSave(out *consensus.Effects) []byte {
 // sessionsToSave: a snapshot has the sessions of the clients, because they are a part of the state (thesis 6.3).
 func (r *Raft) sessionsToSave(out *consensus.Effects) *consensus.Sessions {
 	if r.rulesOff.Has(ruleSnapshotSessions) {
-		r.fire(out, ruleSnapshotSessions, 0, consensus.None)
+		r.fire(out, ruleSnapshotSessions, onlyOutcome, consensus.None)
 		return new(consensus.Sessions)
 	}
 	return &r.sessions

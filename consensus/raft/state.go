@@ -63,7 +63,10 @@ func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
 	i := r.log.last()
 	out.Write = diskMark.AppendEntry(out.Write, recordEntry, i, e)
 	noteEntry(out, e, i)
-	if e.Client == consensus.None && e.Seq != consensus.SeqNoOp && r.trackEntry(e, i) {
+	if e.Client != consensus.None || e.Seq == consensus.SeqNoOp {
+		return
+	}
+	if isConfig := r.trackEntry(e, i); isConfig {
 		r.noteConfig(out)
 	}
 }

@@ -78,7 +78,7 @@ func (r *Raft) yieldToPriority(out *consensus.Effects) {
 		p.repliedSinceHeartbeat = false
 	}
 	if best != r.id && r.transferee == consensus.None && r.hasCommittedInTerm() {
-		r.fire(out, rulePriority, 0, best)
+		r.fire(out, rulePriority, onlyOutcome, best)
 		r.beginTransfer(best, out)
 	}
 }

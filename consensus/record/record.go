@@ -33,6 +33,9 @@ func (m Mark) Open(b []byte, kind byte, size int) []byte {
 	return append(b, kind, lo, hi, byte(m)^kind^lo^hi)
 }
 
+// markOf returns the Mark with which the head of a record was written.
+func markOf(head []byte) Mark { return Mark(head[0] ^ head[1] ^ head[2] ^ head[3]) }
+
 // Close ends the record that begins at b[start]: it appends the checksum.
 func Close(b []byte, start int) []byte {
 	return binary.LittleEndian.AppendUint32(b, uint32(consensus.Hash(b[start:])))
@@ -78,7 +81,7 @@ func VisitEntries(disk []byte, visit func(e consensus.Entry)) {
 	if len(disk) < HeadSize {
 		return
 	}
-	m := Mark(disk[0] ^ disk[1] ^ disk[2] ^ disk[3])
+	m := markOf(disk)
 	_, _ = m.Read("disk", disk, func(kind byte, payload []byte) string { // the engine reports damage
 		if kind >= firstEntryKind && kind <= lastEntryKind && len(payload) >= EntrySize {
 			_, e := DecodeEntry(payload)
@@ -91,7 +94,9 @@ func VisitEntries(disk []byte, visit func(e consensus.Entry)) {
 // Read passes each record in b to visit, which may keep the payload. It returns the number of bytes of valid records.
 // It ignores an incomplete last record: a crash interrupted that write before the node sent anything that depends on
 // it. Read stops at any other damage, or if visit returns a problem. The error then has diskName and the position.
-func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []byte) (problem string)) (validBytes int, err error) {
+func (m Mark) Read(
+	diskName string, b []byte, visit func(kind byte, payload []byte) (problem string),
+) (validBytes int, err error) {
 	damaged := func(problem string) (int, error) {
 		return validBytes, errors.New(diskName + ": the record at byte " + strconv.Itoa(validBytes) + " " + problem)
 	}
@@ -101,10 +106,10 @@ func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []by
 		if len(rest) < HeadSize {
 			return validBytes, nil
 		}
-		if rest[0]^rest[1]^rest[2]^rest[3] != byte(m) {
+		if markOf(rest) != m {
 			return damaged("is not a record")
 		}
-		payloadEnd := HeadSize + int(rest[1]) + int(rest[2])<<8
+		payloadEnd := HeadSize + int(binary.LittleEndian.Uint16(rest[1:]))
 		if len(rest) < payloadEnd+ChecksumSize {
 			return validBytes, nil
 		}

@@ -78,18 +78,13 @@ func findRow(name string) (Row, error) {
 		}
 		knownNames = append(knownNames, a.Protocol.Name)
 	}
-	return Row{}, phrase.Errorf("there is no engine {1}; the engines are {2}", strconv.Quote(name), strings.Join(knownNames, ", "))
+	return Row{}, phrase.Errorf("there is no engine {1}; the engines are {2}",
+		strconv.Quote(name), strings.Join(knownNames, ", "))
 }
 
 // Known returns the names that a scenario may use.
 func Known() scenario.Catalog {
-	known := scenario.Catalog{EncodeDisk: func(engine string, d consensus.Disk) ([]byte, error) {
-		a, err := Algorithm(engine)
-		if err != nil {
-			return nil, err
-		}
-		return a.EncodeDisk(d)
-	}, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
+	known := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
 	for _, m := range machines {
 		known.Machines = append(known.Machines, m().Info)
 	}
@@ -100,6 +95,14 @@ func Known() scenario.Catalog {
 		known.EarlierProtocols = append(known.EarlierProtocols, r.Algorithm().Protocol)
 	}
 	return known
+}
+
+func encodeDisk(engine string, d consensus.Disk) ([]byte, error) {
+	a, err := Algorithm(engine)
+	if err != nil {
+		return nil, err
+	}
+	return a.EncodeDisk(d)
 }
 
 // inspectDisk starts a node from a disk and returns what the node has read. It returns the zero Disk for a disk that
@@ -115,7 +118,9 @@ func inspectDisk(engine string, disk []byte) consensus.Disk {
 }
 
 // startAlone starts a node from a disk, without a cluster.
-func startAlone(a consensus.Algorithm, m consensus.Machine, info *consensus.MachineInfo, disk []byte, out *consensus.Effects) consensus.Engine {
+func startAlone(
+	a consensus.Algorithm, m consensus.Machine, info *consensus.MachineInfo, disk []byte, out *consensus.Effects,
+) consensus.Engine {
 	e := a.New(consensus.Config{ID: 1, Nodes: consensus.SetOf(1), Machine: m, Info: info})
 	e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: disk}, out)
 	return e
@@ -124,11 +129,17 @@ func startAlone(a consensus.Algorithm, m consensus.Machine, info *consensus.Mach
 // storedIndexMax is the highest log index on a disk in a setup. The size limit of such a disk allows no more entries.
 const storedIndexMax = 4096
 
-// checkDisk returns an error for a disk of a setup that would cost much more memory than its size. A program that shows
-// a run needs memory for each index, even in a snapshot or in a gap. checkDisk also refuses all disks for an algorithm
-// whose Disk function always fails, because such an engine trusts its disk.
+// checkDisksSupported returns an error if a setup cannot give disks to an algorithm, because its engine trusts its
+// disk. The EncodeDisk of such an algorithm refuses every disk, even an empty one.
+func checkDisksSupported(a consensus.Algorithm) error {
+	_, err := a.EncodeDisk(consensus.Disk{})
+	return err
+}
+
+// checkDisk returns an error if a setup may not contain a disk. The disk must not hold an invented state, or cost much
+// more memory than its size. A program that shows a run needs memory for each index, even in a snapshot or in a gap.
 func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
-	if _, err := a.EncodeDisk(consensus.Disk{}); err != nil {
+	if err := checkDisksSupported(a); err != nil {
 		return err
 	}
 	if paxos.IsSparse(disk) {
@@ -184,7 +195,8 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 			return sim.Config{}, err
 		}
 	}
-	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: row.Watch(algorithm.Protocol, setup.Nodes)}, nil
+	watcher := row.Watch(algorithm.Protocol, setup.Nodes)
+	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: watcher}, nil
 }
 
 // Start returns a World at time 0 that will carry out the actions of a script.

@@ -39,35 +39,40 @@ func ParseAddress(link string) (Address, error) {
 		// ReadLink will return the right error for it.
 		return Address{Code: link}, nil
 	}
-	for i, more := 0, true; more; i++ {
-		var param string
-		param, link, more = strings.Cut(link, "&")
-		key, value, hasValue := strings.Cut(param, "=")
-		switch {
-		case i == 0 && key == "s" && isScenarioName(value):
-			address.Scenario = value
-		case i == 0 && key == "s" && hasValue: // not a valid name
-			return Address{}, &Error{Empty, ""}
-		case i == 0:
-			address.Code = param
-		case key == "t":
-			if t, ok := parseMoment(value); ok {
-				address.At, address.HasAt, address.Marker = t, true, 0
-			} else if n, ok := parseMarker(value); ok {
-				address.At, address.HasAt, address.Marker = 0, false, n
-			}
-		case key == "until":
-			if t, ok := parseMoment(value); ok {
-				address.Until = t
-			}
-		case key == "view":
-			address.View = parseView(value)
-		}
+	run, params, _ := strings.Cut(link, "&")
+	if name, isScenario := strings.CutPrefix(run, "s="); !isScenario {
+		address.Code = run
+	} else if isScenarioName(name) {
+		address.Scenario = name
 	}
 	if address.Code == "" && address.Scenario == "" {
 		return Address{}, &Error{Empty, ""}
 	}
+	for param := range strings.SplitSeq(params, "&") {
+		key, value, _ := strings.Cut(param, "=")
+		address.setParameter(key, value)
+	}
 	return address, nil
+}
+
+// setParameter applies one parameter of a link. It ignores an unknown key and an invalid time.
+func (a *Address) setParameter(key, value string) {
+	switch key {
+	case "t": // a time or a marker; the last one counts
+		if t, ok := parseMoment(value); ok {
+			a.At, a.HasAt = t, true
+			a.Marker = 0
+		} else if n, ok := parseMarker(value); ok {
+			a.At, a.HasAt = 0, false
+			a.Marker = n
+		}
+	case "until":
+		if t, ok := parseMoment(value); ok {
+			a.Until = t
+		}
+	case "view":
+		a.View = parseView(value)
+	}
 }
 
 // String returns the address with its #.

@@ -90,7 +90,8 @@ func (r *Recording) encodeBinary() (head, body, noise []byte) {
 // decodeHead reads the head at the beginning of b, and returns the rest.
 func decodeHead(b []byte) (r Recording, rest []byte, err error) {
 	h := wire.Coder{In: b, Reading: true}
-	if r.codeHead(&h); h.Problem != "" {
+	r.codeHead(&h)
+	if h.Problem != "" {
 		return r, nil, &Error{Malformed, h.Problem}
 	}
 	_, err = defaultsOf(r.Epochs)
@@ -108,7 +109,8 @@ func (r *Recording) decodeBody(body, noise []byte) error {
 	if err := r.Validate(); err != nil {
 		return &Error{Malformed, phrase.Of(err)}
 	}
-	if _, canonicalBody, canonicalNoise := r.encodeBinary(); string(canonicalBody) != string(body) || string(canonicalNoise) != string(noise) {
+	_, canonicalBody, canonicalNoise := r.encodeBinary()
+	if string(canonicalBody) != string(body) || string(canonicalNoise) != string(noise) {
 		return &Error{Malformed, "it is not in its canonical form"}
 	}
 	return nil
@@ -222,8 +224,8 @@ func (r *Recording) codeDigests(c *coder) {
 func (r *Recording) changedFields(defaults *scenario.Setup) (fields uint64) {
 	s := &r.Script.Setup
 	for i, differs := range [...]bool{ // in the order of fieldTitle to fieldDisks
-		r.Script.Title != "", s.Machine != defaults.Machine, s.Nodes != defaults.Nodes, s.Clients != defaults.Clients, s.Seed != defaults.Seed,
-		r.Script.Duration != 0, len(s.Options) > 0, len(s.RulesOff) > 0, diskCount(s) > 0,
+		r.Script.Title != "", s.Machine != defaults.Machine, s.Nodes != defaults.Nodes, s.Clients != defaults.Clients,
+		s.Seed != defaults.Seed, r.Script.Duration != 0, len(s.Options) > 0, len(s.RulesOff) > 0, diskCount(s) > 0,
 	} {
 		if differs {
 			fields |= 1 << i
@@ -242,11 +244,16 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	setup := &r.Script.Setup
 	fields := r.changedFields(defaults)
 	c.Uint64(&fields)
-	if fields>>(len(setup.Dials)-1) >= fieldDials {
+	firstUnknownBit := uint64(fieldDials) << (len(setup.Dials) - 1) // the bit after that of the last dial
+	if fields >= firstUnknownBit {
 		c.Fail("it has an unknown field")
 	}
 	if c.Reading {
-		setup.Machine, setup.Nodes, setup.Clients, setup.Seed, setup.Dials = defaults.Machine, defaults.Nodes, defaults.Clients, defaults.Seed, defaults.Dials
+		setup.Machine = defaults.Machine
+		setup.Nodes = defaults.Nodes
+		setup.Clients = defaults.Clients
+		setup.Seed = defaults.Seed
+		setup.Dials = defaults.Dials
 	}
 	has := func(bit uint64) bool { return fields&bit != 0 && c.Problem == "" }
 	if has(fieldTitle) {
@@ -327,17 +334,24 @@ func codeActions(c *coder, list *[]scenario.Action, nodes int) {
 		*list = make([]scenario.Action, n)
 	}
 	actions := *list
-	units := make([]byte, n)
-	for i := range units {
-		a := &actions[i]
-		units[i] = unitOf(int64(a.At))
-		b := byte(a.Kind)*byte(len(powersOfTen)) + units[i]
-		c.Byte(&b)
-		a.Kind, units[i] = scenario.ActionKind(b/byte(len(powersOfTen))), b%byte(len(powersOfTen))
-	}
+	units := codeKindsAndUnits(c, actions)
 	codeTimes(c, actions, units)
 	codeMessages(c, actions)
 	codeActionFields(c, actions, nodes)
+}
+
+// codeKindsAndUnits encodes one byte for each action, with its kind and the unit of its time. It returns the units.
+func codeKindsAndUnits(c *coder, actions []scenario.Action) (units []byte) {
+	const unitCount = byte(len(powersOfTen))
+	units = make([]byte, len(actions))
+	for i := range actions {
+		a := &actions[i]
+		b := byte(a.Kind)*unitCount + unitOf(int64(a.At))
+		c.Byte(&b)
+		a.Kind = scenario.ActionKind(b / unitCount)
+		units[i] = b % unitCount
+	}
+	return units
 }
 
 // codeActionFields encodes one column for each remaining field. A column has a value only for the actions whose kind has
@@ -359,18 +373,21 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 	codeColumn(func(a *scenario.Action) {
 		drift := int64(a.Drift)
 		c.Int64(&drift)
-		if a.Drift = int32(drift); int64(a.Drift) != drift {
+		a.Drift = int32(drift)
+		if int64(a.Drift) != drift {
 			c.Fail("a drift is out of range")
 		}
 	}, scenario.FieldDrift)
 	codeColumn(func(a *scenario.Action) { codeValue(&c.Coder, &a.Value) },
-		scenario.FieldOptionValue, scenario.FieldDialValue, scenario.FieldDelay, scenario.FieldPause, scenario.FieldOffset, scenario.FieldLie)
+		scenario.FieldOptionValue, scenario.FieldDialValue, scenario.FieldDelay,
+		scenario.FieldPause, scenario.FieldOffset, scenario.FieldLie)
 	codeColumn(func(a *scenario.Action) { codeGroups(c, &a.Groups, nodes) }, scenario.FieldGroups, scenario.FieldAudience)
 	textBytes := 0 // a few bytes of the body can repeat a long text, so bodyBytesMax does not bound this
 	codeColumn(func(a *scenario.Action) {
 		codeAfterPrefix(c, &a.Text, lastTextByKind[a.Kind])
 		lastTextByKind[a.Kind] = a.Text
-		if textBytes += len(a.Text); c.Reading && textBytes > scenario.TextMax {
+		textBytes += len(a.Text)
+		if c.Reading && textBytes > scenario.TextMax {
 			c.Fail("its texts are too long")
 		}
 	}, scenario.FieldCommand, scenario.FieldRule, scenario.FieldOption)
@@ -411,16 +428,15 @@ func codeTimes(c *coder, actions []scenario.Action, units []byte) {
 	}
 }
 
-// codeMessages encodes the number of each message as its difference from the one before. The zigzag encoding maps small
-// differences of either sign to small numbers.
+// codeMessages encodes the number of each message as its difference from the one before.
 func codeMessages(c *coder, actions []scenario.Action) {
 	zigzag := make([]uint64, len(actions))
 	var differences []*uint64
 	previous := uint32(0)
 	for i := range actions {
 		if a := &actions[i]; a.Kind.Has(scenario.FieldMessage) {
-			difference := int32(a.Message - previous)
-			zigzag[i], previous = uint64(uint32(difference)<<1^uint32(difference>>31)), a.Message
+			zigzag[i] = uint64(toZigzag(int32(a.Message - previous)))
+			previous = a.Message
 			differences = append(differences, &zigzag[i])
 		}
 	}
@@ -432,11 +448,17 @@ func codeMessages(c *coder, actions []scenario.Action) {
 				c.Fail("a message's number is out of range")
 				return
 			}
-			previous += uint32(zigzag[i])>>1 ^ -(uint32(zigzag[i]) & 1)
+			previous += uint32(fromZigzag(uint32(zigzag[i])))
 			a.Message = previous
 		}
 	}
 }
+
+// toZigzag maps 0, -1, 1, -2 and so on to 0, 1, 2, 3, so that small numbers of either sign stay small.
+func toZigzag(n int32) uint32 { return uint32(n)<<1 ^ uint32(n>>31) }
+
+// fromZigzag is the inverse of toZigzag.
+func fromZigzag(z uint32) int32 { return int32(z>>1 ^ -(z & 1)) }
 
 // codeNoisy encodes numbers whose low bits are random. The body gets the count of those bits and the high bits of
 // each number. The noise gets the low bits. It encodes nothing for an empty list.
@@ -454,7 +476,8 @@ func codeNoisy(c *coder, numbers []*uint64) {
 		c.Uint64(&highPart)
 		lowPart := *v & (1<<lowBitCount - 1)
 		c.codeLowBits(&lowPart, uint(lowBitCount))
-		if highPart<<lowBitCount>>lowBitCount != highPart || c.Problem != "" {
+		overflows := highPart<<lowBitCount>>lowBitCount != highPart
+		if overflows || c.Problem != "" {
 			c.Fail("a number is too large")
 			return
 		}
@@ -530,11 +553,12 @@ func codeMoment(c *wire.Coder, t *consensus.Time) {
 	unit := unitOf(int64(*t))
 	v := uint64(int64(*t)/powersOfTen[unit]*10 + int64(unit))
 	c.Uint64(&v)
-	if v/10 > uint64(int64(scenario.RunMax)/powersOfTen[v%10]) {
+	count, unitSize := v/10, powersOfTen[v%10]
+	if count > uint64(int64(scenario.RunMax)/unitSize) {
 		c.Fail("a time is too late")
 		return
 	}
-	*t = consensus.Time(int64(v/10) * powersOfTen[v%10])
+	*t = consensus.Time(int64(count) * unitSize)
 }
 
 // codeValue encodes a number of any size: the unit, and how many units it has.
@@ -547,7 +571,8 @@ func codeValue(c *wire.Coder, v *int64) {
 		c.Fail("a value has an unknown unit")
 		return
 	}
-	if *v = n * powersOfTen[unit]; *v/powersOfTen[unit] != n {
+	*v = n * powersOfTen[unit]
+	if *v/powersOfTen[unit] != n {
 		c.Fail("a value is too large")
 	}
 }

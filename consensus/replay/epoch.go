@@ -25,7 +25,11 @@ const WorldEpochs = uint32(len(epochDefaults))
 // defaultsOf returns the default setup for the epoch of the World. For an unknown epoch, the error is an *Error.
 func defaultsOf(e Epochs) (*scenario.Setup, error) {
 	if e.World < 1 || e.World > WorldEpochs {
-		return nil, &Error{TooNew, "epoch " + strconv.FormatUint(uint64(e.World), 10) + " of the World"}
+		return nil, unknownWorldError(e)
 	}
 	return &epochDefaults[e.World-1], nil
+}
+
+func unknownWorldError(e Epochs) error {
+	return &Error{TooNew, "epoch " + strconv.FormatUint(uint64(e.World), 10) + " of the World"}
 }

@@ -114,7 +114,8 @@ func decodeVersion1(code string) ([]byte, error) {
 	}
 	declaredLength := int(b[0]) | int(b[1])<<8 | int(b[2])<<16
 	packed := b[prefixSize:]
-	checksumMatches := crc32.ChecksumIEEE(packed) == binary.LittleEndian.Uint32(b[lengthSize:]) // if so, only the length can be wrong
+	// If the checksum matches, only the length can be wrong.
+	checksumMatches := crc32.ChecksumIEEE(packed) == binary.LittleEndian.Uint32(b[lengthSize:])
 	switch {
 	case len(packed) < declaredLength && !checksumMatches:
 		return nil, &Error{Truncated, ""}

@@ -83,7 +83,8 @@ func (r *Recording) Validate() error {
 		return err
 	}
 	if r.End < 0 || r.End > scenario.RunMax {
-		return phrase.Errorf("the end can be 0s to {1}, not {2}", scenario.FormatSpan(scenario.RunMax), scenario.FormatSpan(r.End))
+		return phrase.Errorf("the end can be 0s to {1}, not {2}",
+			scenario.FormatSpan(scenario.RunMax), scenario.FormatSpan(r.End))
 	}
 	if n := len(r.Script.Actions); n > 0 && r.Script.Actions[n-1].At > r.End {
 		return phrase.Errorf("the recording ends at {1}, before its last action", scenario.FormatSpan(r.End))

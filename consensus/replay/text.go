@@ -33,7 +33,8 @@ func (r *Recording) TextFor(known scenario.Catalog) string {
 // formatText returns the text form. formatScript returns the lines of a script without actions and markers.
 func (r *Recording) formatText(formatScript func(scenario.Script) string) string {
 	s := r.Script
-	s.Actions, s.Markers, s.Setup.EarlierEpochs = nil, nil, Epochs{} // The first line has the epochs.
+	s.Actions, s.Markers = nil, nil
+	s.Setup.EarlierEpochs = Epochs{} // The first line has the epochs.
 	var b []byte
 	appendLine := func(text string) { b = append(append(b, text...), '\n') }
 	appendLine(r.Epochs.String())
@@ -68,46 +69,58 @@ func ReadTextFor(text string, known scenario.Catalog) (r Recording, isRecording 
 
 func readText(text string, known *scenario.Catalog) (r Recording, isRecording bool, err error) {
 	if len(text) > TextMax {
-		return r, false, &scenario.Error{Why: "the text has " + strconv.Itoa(len(text)) + " bytes, at most " + strconv.Itoa(TextMax) + " are allowed"}
+		return r, false, &scenario.Error{
+			Why: "the text has " + strconv.Itoa(len(text)) + " bytes, at most " + strconv.Itoa(TextMax) + " are allowed",
+		}
 	}
-	text = scenario.TrimByteOrderMark(text)
-	reader := textReader{}
-	// script collects the lines of the script. Empty lines replace all other lines, so that errors have the right
-	// line number.
+	var reader textReader
+	script, err := reader.readLines(scenario.TrimByteOrderMark(text))
+	if err != nil {
+		return Recording{}, true, err
+	}
+	if known != nil {
+		reader.recording.Script, err = scenario.ParseFor(script, *known)
+	} else {
+		reader.recording.Script, err = scenario.Parse(script)
+	}
+	if err != nil || !reader.isRecording {
+		return reader.recording, reader.isRecording, err
+	}
+	r, err = reader.finishRecording()
+	return r, true, err
+}
+
+// readLines reads the lines that are not part of the script, and returns the script. Empty lines replace those lines
+// in it, so that errors of the script have the right line number.
+func (t *textReader) readLines(text string) (string, error) {
 	script := make([]byte, 0, len(text))
 	lineNumber := 0
-	for more := true; more; {
-		var line string
-		line, text, more = strings.Cut(text, "\n")
+	for line := range strings.SplitSeq(text, "\n") {
 		lineNumber++
-		consumed, err := reader.readLine(firstWords(line))
+		consumed, err := t.readLine(firstWords(line))
 		if err != nil {
-			return Recording{}, true, &scenario.Error{Line: lineNumber, Text: lineExcerpt(line), Why: phrase.Of(err)}
+			return "", &scenario.Error{Line: lineNumber, Text: lineExcerpt(line), Why: phrase.Of(err)}
 		}
 		if !consumed {
 			script = append(script, line...)
 		}
 		script = append(script, '\n')
 	}
-	if known != nil {
-		reader.recording.Script, err = scenario.ParseFor(string(script), *known)
-	} else {
-		reader.recording.Script, err = scenario.Parse(string(script))
+	return string(script), nil
+}
+
+// finishRecording returns the recording after all lines are read, or an error if it is too new, incomplete or invalid.
+func (t *textReader) finishRecording() (Recording, error) {
+	if t.recording.KnownDigits == 0 {
+		t.recording.KnownDigits = DigestDigits // there are no actions
 	}
-	if err != nil || !reader.isRecording {
-		return reader.recording, reader.isRecording, err
+	if t.recording.Epochs.World > WorldEpochs {
+		return Recording{}, unknownWorldError(t.recording.Epochs)
 	}
-	if reader.recording.KnownDigits == 0 {
-		reader.recording.KnownDigits = DigestDigits // there are no actions
+	if err := t.checkComplete(); err != nil {
+		return Recording{}, &scenario.Error{Why: phrase.Of(err)}
 	}
-	if reader.recording.Epochs.World > WorldEpochs {
-		_, err = defaultsOf(reader.recording.Epochs)
-		return Recording{}, true, err
-	}
-	if err := reader.checkComplete(); err != nil {
-		return Recording{}, true, &scenario.Error{Why: phrase.Of(err)}
-	}
-	return reader.recording, true, nil
+	return t.recording, nil
 }
 
 // checkComplete returns an error if a line is missing at the end of the text, or if the recording is not valid.
@@ -129,7 +142,8 @@ const wordsMax = 5
 // firstWords returns the first wordsMax words of a line.
 func firstWords(line string) (words []string) {
 	for word := range strings.FieldsSeq(line) {
-		if words = append(words, word); len(words) == wordsMax {
+		words = append(words, word)
+		if len(words) == wordsMax {
 			break
 		}
 	}
@@ -167,20 +181,25 @@ func (t *textReader) readLine(words []string) (consumed bool, err error) {
 	case "end":
 		err = t.readEnd(words)
 	default:
-		isMarker := len(words) >= 3 && words[2] == "mark"
-		if words[0] == "at" && !isMarker { // an action
-			if t.digestDue && t.recording.KnownDigits > 0 {
-				return false, errors.New("the action above needs its digest in the next line")
-			}
-			t.digestDue = true
-		}
-		if t.hasEnded {
-			return false, errors.New("the recording has already ended in a line above")
-		}
-		return false, nil
+		return false, t.trackScriptLine(words)
 	}
 	t.isRecording = true
 	return true, err
+}
+
+// trackScriptLine records that a digest is due after an action. It returns an error if the line is out of place.
+func (t *textReader) trackScriptLine(words []string) error {
+	isMarker := len(words) >= 3 && words[2] == "mark"
+	if words[0] == "at" && !isMarker { // an action
+		if t.digestDue && t.recording.KnownDigits > 0 {
+			return errors.New("the action above needs its digest in the next line")
+		}
+		t.digestDue = true
+	}
+	if t.hasEnded {
+		return errors.New("the recording has already ended in a line above")
+	}
+	return nil
 }
 
 // readEpochs reads the first line.

@@ -9,8 +9,8 @@ import (
 	"parley/consensus/phrase"
 )
 
-// NewLiar returns the action that makes a node lie to the nodes in audience. See Action for the meaning of an empty
-// audience.
+// NewLiar returns the action that makes a node lie to the nodes in audience. An empty audience means everybody, or for
+// consensus.TwoFaced half of the honest nodes.
 func NewLiar(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSet) Action {
 	a := Action{Kind: Liar, Node: node, Value: int64(lie)}
 	if audience.Len() > 0 {

@@ -20,7 +20,7 @@ type logLine struct {
 }
 
 const (
-	// logEntriesMax bounds the entries of a log line, so that parseEntry can give each a unique sequence number.
+	// logEntriesMax bounds the entries of a log line, so that each has a unique sequenceNumber.
 	logEntriesMax = 99
 	// roundMax is the largest term, and the largest round of a ballot.
 	roundMax = 100_000
@@ -58,28 +58,9 @@ func (p *parser) buildDisk(line logLine) error {
 		return phrase.Errorf("with a log line, a run has at most {1} clients: the commands in the log come from another one",
 			consensus.ClientsMax-1)
 	}
-	var contents consensus.Disk
-	for more := line.entries != ""; more; {
-		var text string
-		text, line.entries, more = cutAndTrim(line.entries, "|")
-		s := scanner{rest: text}
-		entry, err := p.parseEntry(&s, consensus.Index(len(contents.Log)+1))
-		if err != nil {
-			return err
-		}
-		n := len(contents.Log)
-		if n == logEntriesMax {
-			return phrase.Errorf("a log line has at most {1} entries", logEntriesMax)
-		}
-		if n > 0 && entry.Term < contents.Log[n-1].Term && !p.protocol.HasSlots {
-			return phrase.Errorf("the {1}s of a log never fall, but entry {2} has a lower one than the entry before it",
-				p.protocol.TermWord, n+1)
-		}
-		if entry.Seq > 0 {
-			entry.Client = consensus.Client(client)
-		}
-		contents.Term = max(contents.Term, entry.Term)
-		contents.Log = append(contents.Log, entry)
+	contents, err := p.parseEntries(line.entries, consensus.Client(client))
+	if err != nil {
+		return err
 	}
 	if err := p.parseTermAndVote(line.head, &contents); err != nil {
 		return err
@@ -92,20 +73,61 @@ func (p *parser) buildDisk(line logLine) error {
 	return setup.checkDisks()
 }
 
-// parseEntry reads one entry: its term, and its command if it has one. Equal entries in different logs must
-// be the same request. So the sequence number is computed from the index and the term. In an algorithm with
-// slots, a later ballot can propose a value again, so there the hash of the command replaces the term.
+// parseEntries reads the part of a log line after the colon. It returns a disk with these entries and their highest
+// term. All commands get the given client as their sender.
+func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk consensus.Disk, err error) {
+	for more := rest != ""; more; {
+		var text string
+		text, rest, more = cutAndTrim(rest, "|")
+		entry, err := p.parseEntry(&scanner{rest: text}, consensus.Index(len(disk.Log)+1))
+		if err != nil {
+			return disk, err
+		}
+		if err := p.checkNextEntry(disk.Log, entry); err != nil {
+			return disk, err
+		}
+		if entry.Seq > 0 {
+			entry.Client = sender
+		}
+		disk.Term = max(disk.Term, entry.Term)
+		disk.Log = append(disk.Log, entry)
+	}
+	return disk, nil
+}
+
+// checkNextEntry returns an error if the entry cannot be appended to the log.
+func (p *parser) checkNextEntry(log []consensus.Entry, entry consensus.Entry) error {
+	n := len(log)
+	if n == logEntriesMax {
+		return phrase.Errorf("a log line has at most {1} entries", logEntriesMax)
+	}
+	if n > 0 && entry.Term < log[n-1].Term && !p.protocol.HasSlots {
+		return phrase.Errorf("the {1}s of a log never fall, but entry {2} has a lower one than the entry before it",
+			p.protocol.TermWord, n+1)
+	}
+	return nil
+}
+
+// parseEntry reads one entry: its term, and its command if it has one.
 func (p *parser) parseEntry(s *scanner, index consensus.Index) (e consensus.Entry, err error) {
 	if e.Term, err = p.parseTerm(s.next()); err != nil || s.rest == "" {
 		return e, err
 	}
 	command, err := parseText(s.takeRest(), "command")
-	e.Command, e.Seq = []byte(command), uint32(e.Term)*(logEntriesMax+1)+uint32(index)
+	e.Command = []byte(command)
+	e.Seq = p.sequenceNumber(e, index)
+	return e, cmp.Or(err, checkCommand(command))
+}
+
+// sequenceNumber returns the number of the request in an entry. Equal entries in different logs must be the same
+// request, so the number is computed from the index and the term. In an algorithm with slots, a later ballot can
+// propose a value again, so there the hash of the command replaces the term.
+func (p *parser) sequenceNumber(e consensus.Entry, index consensus.Index) uint32 {
 	if p.protocol.HasSlots {
 		const hashBits = 20
-		e.Seq = uint32(index)<<hashBits | uint32(consensus.Hash(e.Command))&(1<<hashBits-1)
+		return uint32(index)<<hashBits | uint32(consensus.Hash(e.Command))&(1<<hashBits-1)
 	}
-	return e, cmp.Or(err, checkCommand(command))
+	return uint32(e.Term)*(logEntriesMax+1) + uint32(index)
 }
 
 // parseTermAndVote reads the part of a log line before the colon.
@@ -136,7 +158,8 @@ func (p *parser) parseTermAndVote(text string, disk *consensus.Disk) (err error)
 		}
 	}
 	if s.rest != "" {
-		return phrase.Errorf("write the {1} and the vote of the node before the colon, not {2}; for example: log n1 {3} {4}: {5} set x 1",
+		return phrase.Errorf(
+			"write the {1} and the vote of the node before the colon, not {2}; for example: log n1 {3} {4}: {5} set x 1",
 			p.protocol.TermWord, quote(s.rest), p.protocol.TermWord, p.exampleTerm(), p.exampleTerm())
 	}
 	return nil
@@ -176,7 +199,8 @@ func (s *Setup) logLineFor(id consensus.NodeID, catalog *Catalog) string {
 	if catalog.DecodeDisk == nil || i < 0 {
 		return ""
 	}
-	protocol, d := catalog.Protocols[i], catalog.DecodeDisk(s.Engine, s.Disks[id])
+	protocol := catalog.Protocols[i]
+	d := catalog.DecodeDisk(s.Engine, s.Disks[id])
 	if len(d.Log) > logEntriesMax {
 		return ""
 	}

@@ -19,7 +19,9 @@ var PartialFaultNames = [...]string{"quorum-loss", "constrained-election", "chai
 // Cuts returns the actions that cause the fault. It needs at least three nodes. The hub is the next node after the
 // leader. In a constrained election, the link between the hub and the leader is cut first, and the other links after
 // lag. A client must write in between, so that the hub's log falls behind.
-func (f PartialFault) Cuts(nodes consensus.NodeSet, leader consensus.NodeID, at consensus.Time, lag consensus.Duration) (actions []Action) {
+func (f PartialFault) Cuts(
+	nodes consensus.NodeSet, leader consensus.NodeID, at consensus.Time, lag consensus.Duration,
+) (actions []Action) {
 	cutBothWays := func(a, b consensus.NodeID) {
 		actions = append(actions, Action{At: at, Kind: Cut, Node: a, Peer: b}, Action{At: at, Kind: Cut, Node: b, Peer: a})
 	}

@@ -70,18 +70,23 @@ func (s *Setup) writeLines(writeLine func(string), logLineFor func(consensus.Nod
 		writeLine("off " + r)
 	}
 	for id := consensus.NodeID(1); id <= consensus.NodesMax; id++ {
-		disk := s.Disks[id]
-		if logLineFor != nil && len(disk) > 0 {
-			if text := logLineFor(id); text != "" {
-				writeLine(text)
-				continue
-			}
+		s.writeDiskLines(id, writeLine, logLineFor)
+	}
+}
+
+// writeDiskLines writes the disk of a node: as a "log" line if that is possible, otherwise as "stored" lines.
+func (s *Setup) writeDiskLines(id consensus.NodeID, writeLine func(string), logLineFor func(consensus.NodeID) string) {
+	disk := s.Disks[id]
+	if logLineFor != nil && len(disk) > 0 {
+		if text := logLineFor(id); text != "" {
+			writeLine(text)
+			return
 		}
-		for len(disk) > 0 {
-			n := min(len(disk), bytesPerStoredLine)
-			writeLine("stored " + endpointName(id) + " " + formatHex(disk[:n]))
-			disk = disk[n:]
-		}
+	}
+	for len(disk) > 0 {
+		n := min(len(disk), bytesPerStoredLine)
+		writeLine("stored " + endpointName(id) + " " + formatHex(disk[:n]))
+		disk = disk[n:]
 	}
 }
 

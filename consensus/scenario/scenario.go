@@ -14,13 +14,13 @@
 //	operation.go the operations in the line of an operator
 //	lie.go       the line that makes a node a liar
 //	partial.go   the cuts of partial connectivity
-//	own.go       how scripts name the file of an engine that a user supplies
-//	shown.go     what the page can show
+//	ownengine.go how scripts name the file of an engine that a user supplies
+//	views.go     what the page can show
 //	marker.go    captions
 //	epoch.go     the epochs of a run, as scripts name them
 //	validate.go  what is allowed: in general (Validate), and for one algorithm (ValidateFor)
 //	value.go     times, shares, rates and numbers as text
-//	words.go     words, quoted texts, and names of nodes
+//	scanner.go   words, quoted texts, and names of nodes
 package scenario
 
 import "parley/consensus"

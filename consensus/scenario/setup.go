@@ -36,13 +36,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		script.Title, err = parseText(s.takeRest(), word)
 		err = cmp.Or(err, checkTitle(script.Title))
 	case "engine":
-		if setup.Engine = s.next(); setup.Engine == OwnEngine {
-			setup.File, err = parseFileDigest(s.next())
-		}
-		if err == nil && s.peek() == "epoch" {
-			setup.EarlierEpochs, err = ParseEpochs(strings.Fields(s.takeRest()))
-		}
-		err = cmp.Or(checkName(setup.Engine, word), err)
+		err = setup.parseEngine(s)
 	case "machine":
 		setup.Machine = s.next()
 		err = checkName(setup.Machine, word)
@@ -72,6 +66,18 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	return cmp.Or(p.recordSetting(word), err, s.expectEnd())
 }
 
+// parseEngine reads the rest of an "engine" line: the name, the file of an own engine, and optional epochs.
+func (s *Setup) parseEngine(line *scanner) (err error) {
+	s.Engine = line.next()
+	if s.Engine == OwnEngine {
+		s.File, err = parseFileDigest(line.next())
+	}
+	if err == nil && line.peek() == "epoch" {
+		s.EarlierEpochs, err = ParseEpochs(strings.Fields(line.takeRest()))
+	}
+	return cmp.Or(checkName(s.Engine, "engine"), err)
+}
+
 // parseStored reads a "stored" line, and appends its bytes to the disk of the node.
 func (p *parser) parseStored(s *scanner) error {
 	id, err := parseEndpoint(s.next())
@@ -82,26 +88,37 @@ func (p *parser) parseStored(s *scanner) error {
 		return errors.New("clients have no disk")
 	}
 	setup := &p.script.Setup
-	disk := setup.Disks[id]
-	for more := true; more; more = s.rest != "" {
-		digits := s.next()
-		if len(digits) == 0 || len(digits)%2 != 0 {
-			return errors.New("write bytes as pairs of hexadecimal digits: stored n1 0a1b2c3d")
-		}
-		for i := 0; i < len(digits); i += 2 {
-			b, err := strconv.ParseUint(digits[i:i+2], 16, 8)
-			if err != nil {
-				return phrase.Errorf("{1} is not a pair of hexadecimal digits", quote(digits[i:i+2]))
-			}
-			disk = append(disk, byte(b))
-		}
+	data, err := parseHex(s)
+	if err != nil {
+		return err
 	}
+	disk := append(setup.Disks[id], data...)
 	if len(disk) > DiskMax {
 		return phrase.Errorf("a disk has at most {1} bytes at the beginning", DiskMax)
 	}
 	setup.setDisk(id, disk)
 	p.settingLines["stored "+endpointName(id)] = sourceLine{p.lineNumber, clip(p.lineText)}
 	return nil
+}
+
+// parseHex reads one or more words of hexadecimal digits, up to the end of the line.
+func parseHex(s *scanner) (data []byte, err error) {
+	for {
+		digits := s.next()
+		if len(digits) == 0 || len(digits)%2 != 0 {
+			return nil, errors.New("write bytes as pairs of hexadecimal digits: stored n1 0a1b2c3d")
+		}
+		for i := 0; i < len(digits); i += 2 {
+			b, err := strconv.ParseUint(digits[i:i+2], 16, 8)
+			if err != nil {
+				return nil, phrase.Errorf("{1} is not a pair of hexadecimal digits", quote(digits[i:i+2]))
+			}
+			data = append(data, byte(b))
+		}
+		if s.rest == "" {
+			return data, nil
+		}
+	}
 }
 
 func (s *Setup) setDisk(id consensus.NodeID, disk []byte) {
@@ -114,16 +131,10 @@ func (s *Setup) setDisk(id consensus.NodeID, disk []byte) {
 // dialSetting returns the dial that a SetDial sets, with its node or link: "disk n3".
 func (a *Action) dialSetting() string { return a.formatField(FieldDial) + a.formatField(FieldLink) }
 
-// parseDials reads a line of dials. A dial of one node or link becomes an action at time 0.
+// parseDials reads the rest of a line of dials. d is the first of them.
 func (p *parser) parseDials(d Dial, s *scanner) error {
 	for {
-		a := Action{Kind: SetDial, Dial: d}
-		if err := cmp.Or(a.parseLink(s), a.parseField(FieldDialValue, s), p.recordSetting(a.dialSetting())); err != nil {
-			return err
-		}
-		if a.AppliesEverywhere() {
-			p.script.Setup.Dials[d] = a.Value
-		} else if err := p.addAction(a); err != nil {
+		if err := p.parseOneDial(d, s); err != nil {
 			return err
 		}
 		if s.rest == "" {
@@ -138,12 +149,49 @@ func (p *parser) parseDials(d Dial, s *scanner) error {
 	}
 }
 
-// finishSetup does the checks that need the complete setup. Later calls do nothing.
+// parseOneDial reads what follows the name of a dial. A value for one node or link becomes an action at time 0.
+func (p *parser) parseOneDial(d Dial, s *scanner) error {
+	a := Action{Kind: SetDial, Dial: d}
+	if err := a.parseLink(s); err != nil {
+		return err
+	}
+	if err := a.parseField(FieldDialValue, s); err != nil {
+		return err
+	}
+	if err := p.recordSetting(a.dialSetting()); err != nil {
+		return err
+	}
+	if !a.AppliesEverywhere() {
+		return p.addAction(a)
+	}
+	p.script.Setup.Dials[d] = a.Value
+	return nil
+}
+
+// finishSetup does the checks that need the complete setup, and builds the disks of the log lines. Later calls do nothing.
 func (p *parser) finishSetup() error {
 	if p.setupDone {
 		return nil
 	}
 	p.setupDone = true
+	if err := p.validateSetup(); err != nil {
+		return err
+	}
+	if len(p.logLines) > 0 && (p.catalog == nil || p.catalog.EncodeDisk == nil) {
+		return p.errorAtSetting("log "+endpointName(p.logLines[0].node),
+			"a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
+	}
+	if p.catalog == nil {
+		return nil
+	}
+	if err := p.checkAgainstCatalog(); err != nil {
+		return err
+	}
+	return p.buildDisks()
+}
+
+// validateSetup does the checks that need no catalog. The only actions so far are the dials of single nodes and links.
+func (p *parser) validateSetup() error {
 	setup := &p.script.Setup
 	for id := consensus.NodeID(setup.Nodes + 1); id <= consensus.NodesMax; id++ {
 		if len(setup.Disks[id]) > 0 {
@@ -158,18 +206,10 @@ func (p *parser) finishSetup() error {
 			return p.errorAtSetting(a.dialSetting(), phrase.Of(err))
 		}
 	}
-	if len(p.logLines) > 0 && (p.catalog == nil || p.catalog.EncodeDisk == nil) {
-		return p.errorAtSetting("log "+endpointName(p.logLines[0].node),
-			"a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
-	}
-	if p.catalog == nil {
-		return nil
-	}
-	return p.checkAgainstCatalog()
+	return nil
 }
 
-// checkAgainstCatalog checks the setup against the algorithms and state machines of the program. It then builds the
-// disks of the log lines, which needs the algorithm.
+// checkAgainstCatalog checks the setup against the algorithms and state machines of the program.
 func (p *parser) checkAgainstCatalog() error {
 	if err := cmp.Or(p.resolveProtocol(), p.checkMachine()); err != nil {
 		return err
@@ -185,6 +225,10 @@ func (p *parser) checkAgainstCatalog() error {
 			return p.errorAtSetting("off "+r, phrase.Of(err))
 		}
 	}
+	return nil
+}
+
+func (p *parser) buildDisks() error {
 	for _, l := range p.logLines {
 		if err := p.buildDisk(l); err != nil {
 			return p.errorAtSetting("log "+endpointName(l.node), phrase.Of(err))
@@ -195,7 +239,8 @@ func (p *parser) checkAgainstCatalog() error {
 
 // resolveProtocol sets p.protocol to the algorithm of the setup. If there is none, the error lists the available ones.
 func (p *parser) resolveProtocol() error {
-	setup, names := &p.script.Setup, ""
+	setup := &p.script.Setup
+	names := ""
 	for _, protocol := range p.catalog.Protocols {
 		names += " " + protocol.Name
 		if protocol.Name == setup.Engine {
@@ -219,7 +264,8 @@ func (p *parser) resolveProtocol() error {
 // checkMachine returns an error if the program does not have the state machine, or if the setup needs a service that
 // this machine does not use.
 func (p *parser) checkMachine() error {
-	setup, names := &p.script.Setup, ""
+	setup := &p.script.Setup
+	names := ""
 	for _, m := range p.catalog.Machines {
 		if m.Name != setup.Machine {
 			names += " " + m.Name

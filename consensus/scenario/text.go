@@ -105,8 +105,8 @@ func parse(text string, catalog *Catalog) (Script, error) {
 		return Script{}, err
 	}
 	if n := len(p.script.String()); n > TextMax {
-		return Script{}, &Error{Why: phrase.Format("the script is too long: in its canonical form it has {1} bytes, at most {2} are allowed",
-			n, TextMax)}
+		return Script{}, &Error{Why: phrase.Format(
+			"the script is too long: in its canonical form it has {1} bytes, at most {2} are allowed", n, TextMax)}
 	}
 	return p.script, nil
 }
@@ -140,17 +140,7 @@ func (p *parser) parseLine(line string) error {
 	s := scanner{rest: line}
 	word := s.next()
 	if word == "at" {
-		if err := p.finishSetup(); err != nil {
-			return err
-		}
-		m, isMarker, err := parseMarker(line)
-		switch {
-		case err != nil:
-			return err
-		case isMarker:
-			return p.addMarker(m)
-		}
-		return p.parseAndAddAction(line)
+		return p.parseTimedLine(line)
 	}
 	isSetting := slices.Contains(settingWords, word)
 	dial, isDial := DialNamed(word)
@@ -160,7 +150,8 @@ func (p *parser) parseLine(line string) error {
 	case isSetting:
 		return p.parseSetting(word, &s)
 	case isDial && p.setupDone:
-		return phrase.Errorf("write settings before the first action; to change a dial during the run, add a time: at 1s {1}", clip(line))
+		return phrase.Errorf("write settings before the first action; to change a dial during the run, add a time: at 1s {1}",
+			clip(line))
 	case isDial:
 		return p.parseDials(dial, &s)
 	case actionNamed(word) != 0 || word == "mark":
@@ -168,6 +159,21 @@ func (p *parser) parseLine(line string) error {
 	}
 	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})",
 		quote(word), strings.Join(settingWords, ", "), dialNames())
+}
+
+// parseTimedLine reads an action or a marker. The first such line ends the setup.
+func (p *parser) parseTimedLine(line string) error {
+	if err := p.finishSetup(); err != nil {
+		return err
+	}
+	m, isMarker, err := parseMarker(line)
+	switch {
+	case err != nil:
+		return err
+	case isMarker:
+		return p.addMarker(m)
+	}
+	return p.parseAndAddAction(line)
 }
 
 // parseAndAddAction reads an action line. The action may name nodes that earlier actions have added.

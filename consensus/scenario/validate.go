@@ -23,6 +23,10 @@ func (s *Setup) Validate() error {
 	if s.Clients < 0 || s.Clients > consensus.ClientsMax {
 		return phrase.Errorf("a run has {1} clients, not {2}", rangeText(0, consensus.ClientsMax), s.Clients)
 	}
+	return cmp.Or(s.checkDials(), s.checkOptions(), s.checkRulesOff(), s.checkDisks())
+}
+
+func (s *Setup) checkDials() error {
 	for d := Latency; d < dialsEnd; d++ {
 		if err := DialTable[d].checkRange(s.Dials[d]); err != nil {
 			return err
@@ -31,6 +35,10 @@ func (s *Setup) Validate() error {
 	if s.Dials[0] != 0 {
 		return errors.New("there is no dial number 0")
 	}
+	return nil
+}
+
+func (s *Setup) checkOptions() error {
 	if len(s.Options) > OptionsMax {
 		return phrase.Errorf("a setup has at most {1} options", OptionsMax)
 	}
@@ -42,6 +50,10 @@ func (s *Setup) Validate() error {
 			return phrase.Errorf("option {1} is set twice", o.Name)
 		}
 	}
+	return nil
+}
+
+func (s *Setup) checkRulesOff() error {
 	if len(s.RulesOff) > RulesOffMax {
 		return phrase.Errorf("at most {1} rules can be off", RulesOffMax)
 	}
@@ -53,7 +65,7 @@ func (s *Setup) Validate() error {
 			return phrase.Errorf("rule {1} is switched off twice", r)
 		}
 	}
-	return s.checkDisks()
+	return nil
 }
 
 // checkDisks returns an error if a disk is too large or belongs to no node.
@@ -256,6 +268,20 @@ func (s *Script) Validate() error {
 	if err := cmp.Or(checkTitle(s.Title), s.Setup.Validate(), checkTime(s.Duration)); err != nil {
 		return err
 	}
+	if err := s.checkActions(); err != nil {
+		return err
+	}
+	if err := s.checkMarkers(); err != nil {
+		return err
+	}
+	if n := len(s.String()); n > TextMax {
+		return phrase.Errorf("the script has {1} bytes, at most {2} are allowed", n, TextMax)
+	}
+	return nil
+}
+
+// checkActions returns an error if an action is out of its bounds or not in the order of time.
+func (s *Script) checkActions() error {
 	if len(s.Actions) > ActionsMax {
 		return phrase.Errorf("a script has at most {1} actions, not {2}", ActionsMax, len(s.Actions))
 	}
@@ -268,12 +294,6 @@ func (s *Script) Validate() error {
 		if i > 0 && s.Actions[i].At < s.Actions[i-1].At {
 			return phrase.Errorf("action {1} comes after a later one; put actions in the order of time", i+1)
 		}
-	}
-	if err := s.checkMarkers(); err != nil {
-		return err
-	}
-	if n := len(s.String()); n > TextMax {
-		return phrase.Errorf("the script has {1} bytes, at most {2} are allowed", n, TextMax)
 	}
 	return nil
 }

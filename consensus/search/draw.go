@@ -33,9 +33,14 @@ func (s *Search) drawSeed() uint64 { return uint64(1 + s.rand.Below(seedMax)) }
 func (s *Search) drawLink(run *scenario.Script) (from, to consensus.NodeID) {
 	from, to = s.drawNode(run), s.drawNode(run)
 	if from == to {
-		to = from%consensus.NodeID(run.Setup.Nodes) + 1
+		to = nodeAfter(run, from)
 	}
 	return from, to
+}
+
+// nodeAfter returns the next node. After the last node comes the first.
+func nodeAfter(run *scenario.Script, id consensus.NodeID) consensus.NodeID {
+	return id%consensus.NodeID(run.Setup.Nodes) + 1
 }
 
 // drawTime returns a time below a bound. All such times are equally frequent.
@@ -80,26 +85,11 @@ func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 // drawNewScript returns a run that is not a mutation of an earlier one.
 func (s *Search) drawNewScript() scenario.Script {
 	run := scenario.Script{Setup: s.setup, Duration: consensus.Time(1+s.rand.Below(4)) * consensus.Second}
-	run.Setup.Seed = s.drawSeed()
-	run.Setup.Nodes = s.drawNodeCount()
-	run.Setup.Clients = 1 + int(s.rand.Below(4))
-	dials := &run.Setup.Dials
-	dials[scenario.Pace], dials[scenario.Patience] = 5_000+s.rand.Below(100_000), int64(5*ms+s.drawSpan(400*ms))
-	for i := range swarmDials {
-		if s.oneIn(3) {
-			s.drawDial(dials, i)
-		}
-	}
-	s.drawOptions(&run.Setup)
+	s.drawSetup(&run.Setup)
 	if s.oneIn(2) {
 		s.addStages(&run)
 	} else {
-		faultMask := 1 + s.rand.Below(1<<len(s.faults)-1) // bit i: this run has faults of kind i
-		for at := s.drawTime(400 * ms); at < run.Duration; at += s.drawTime(500 * ms) {
-			if i := s.rand.Below(int64(len(s.faults))); faultMask>>i&1 != 0 {
-				s.faults[i](s, at, &run)
-			}
-		}
+		s.addScatteredFaults(&run)
 	}
 	switch {
 	case s.seeksStalls:
@@ -111,9 +101,35 @@ func (s *Search) drawNewScript() scenario.Script {
 	}
 	s.addLiars(&run)
 	if len(s.operationKinds) > 0 && !s.seeksStalls && !s.oneIn(3) {
-		run.Setup.Nodes = s.addOperator(&run)
+		s.addOperator(&run)
+		s.startNodesLate(&run)
 	}
 	return run
+}
+
+// drawSetup draws the seed, the numbers of nodes and clients, the load, and some dials and options.
+func (s *Search) drawSetup(setup *scenario.Setup) {
+	setup.Seed = s.drawSeed()
+	setup.Nodes = s.drawNodeCount()
+	setup.Clients = 1 + int(s.rand.Below(4))
+	setup.Dials[scenario.Pace] = 5_000 + s.rand.Below(100_000) // 5 to 105 commands a second
+	setup.Dials[scenario.Patience] = int64(5*ms + s.drawSpan(400*ms))
+	for i := range swarmDials {
+		if s.oneIn(3) {
+			s.drawDial(&setup.Dials, i)
+		}
+	}
+	s.drawOptions(setup)
+}
+
+// addScatteredFaults chooses some kinds of faults, and adds such faults at random times.
+func (s *Search) addScatteredFaults(run *scenario.Script) {
+	faultMask := 1 + s.rand.Below(1<<len(s.faults)-1) // bit i: this run has faults of kind i
+	for at := s.drawTime(400 * ms); at < run.Duration; at += s.drawTime(500 * ms) {
+		if i := s.rand.Below(int64(len(s.faults))); faultMask>>i&1 != 0 {
+			s.faults[i](s, at, run)
+		}
+	}
 }
 
 // addRequests replaces the built-in load. All clients use the same part of the state, and soon repeat a request that
@@ -123,17 +139,14 @@ func (s *Search) addRequests(run *scenario.Script) {
 	if err != nil {
 		return
 	}
-	run.Setup.Clients = 2 + int(s.rand.Below(3))
-	run.Setup.Dials[scenario.Pace], run.Setup.Dials[scenario.Patience] = 0, int64(10*ms+s.drawSpan(80*ms))
-	if s.oneIn(2) { // copies of requests arrive late
-		run.Setup.Dials[scenario.Copies], run.Setup.Dials[scenario.Jitter] = scenario.Million/4, int64(10*ms+s.drawSpan(100*ms))
-		run.Setup.Dials[scenario.Reorder] = scenario.Million / 2
-	}
+	s.drawImpatientClients(&run.Setup)
 	if s.oneIn(2) {
 		s.loseAnswers(run)
 	}
-	part, gapMax := "", int64(5*ms)<<s.rand.Below(4)
-	for at, commandNumber := consensus.Time(200*ms), uint32(0); at < run.Duration; commandNumber++ {
+	part := "" // the part of the state that the first command uses
+	gapMax := int64(5*ms) << s.rand.Below(4)
+	at := consensus.Time(200 * ms)
+	for commandNumber := uint32(0); at < run.Duration; commandNumber++ {
 		client := consensus.Client(1 + int(s.rand.Below(int64(run.Setup.Clients))))
 		command := string(machine.Info.AppendLoadCommand(nil, commandNumber, client, s.rand.Uint64()))
 		if part == "" {
@@ -146,26 +159,49 @@ func (s *Search) addRequests(run *scenario.Script) {
 	}
 }
 
+// drawImpatientClients sets up a few clients that repeat their requests soon, and switches the built-in load off.
+func (s *Search) drawImpatientClients(setup *scenario.Setup) {
+	setup.Clients = 2 + int(s.rand.Below(3))
+	setup.Dials[scenario.Pace] = 0
+	setup.Dials[scenario.Patience] = int64(10*ms + s.drawSpan(80*ms))
+	if s.oneIn(2) { // copies of requests arrive late
+		setup.Dials[scenario.Copies] = scenario.Million / 4
+		setup.Dials[scenario.Jitter] = int64(10*ms + s.drawSpan(100*ms))
+		setup.Dials[scenario.Reorder] = scenario.Million / 2
+	}
+}
+
 // hideDecision replaces the faults of a run with faults that hide a decision from most nodes. Gossip is slow. The second or
 // third proposer gets no messages from the proposer before it. One node cannot send to any other while the first requests
 // are decided. If nodes forward all messages, a decision stays hidden only when all of this happens together.
 func (s *Search) hideDecision(run *scenario.Script) {
-	run.Setup.Dials, run.Setup.Options = scenario.Defaults().Dials, slices.Clone(s.setup.Options)
-	run.Setup.Clients, run.Duration = 2, consensus.Second
-	for _, o := range s.protocol.Options {
-		if strings.HasSuffix(o.Name, "-interval") && !hasOption(&run.Setup, o.Name) {
-			run.Setup.Options = append(run.Setup.Options, scenario.Option{Name: o.Name, Value: int64(consensus.Second)})
-		}
-	}
+	run.Duration = consensus.Second
+	run.Setup.Clients = 2
+	run.Setup.Dials = scenario.Defaults().Dials
 	run.Setup.Dials[scenario.Pace] = 100_000 // 100 commands a second
-	earlierProposer, isolated, at := consensus.NodeID(1+s.rand.Below(2)), s.drawNode(run), s.drawTime(100*ms)
-	run.Actions = []scenario.Action{{Kind: scenario.Cut, Node: earlierProposer, Peer: earlierProposer%consensus.NodeID(run.Setup.Nodes) + 1}}
+	run.Setup.Options = slices.Clone(s.setup.Options)
+	s.slowDownGossip(&run.Setup)
+
+	proposer := consensus.NodeID(1 + s.rand.Below(2))
+	nextProposer := nodeAfter(run, proposer)
+	isolated := s.drawNode(run)
+	at := s.drawTime(100 * ms)
+	run.Actions = []scenario.Action{{Kind: scenario.Cut, Node: proposer, Peer: nextProposer}}
 	for to := consensus.NodeID(1); int(to) <= run.Setup.Nodes; to++ {
 		if to != isolated {
 			run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Cut, Node: isolated, Peer: to})
 		}
 	}
-	run.Actions = append(run.Actions, scenario.Action{At: at + 20*ms, Kind: scenario.Heal, Node: earlierProposer, Peer: run.Actions[0].Peer})
+	run.Actions = append(run.Actions, scenario.Action{At: at + 20*ms, Kind: scenario.Heal, Node: proposer, Peer: nextProposer})
+}
+
+// slowDownGossip sets each interval of the algorithm to a second, unless the setup has a value for it.
+func (s *Search) slowDownGossip(setup *scenario.Setup) {
+	for _, o := range s.protocol.Options {
+		if strings.HasSuffix(o.Name, "-interval") && !hasOption(setup, o.Name) {
+			setup.Options = append(setup.Options, scenario.Option{Name: o.Name, Value: int64(consensus.Second)})
+		}
+	}
 }
 
 func hasOption(setup *scenario.Setup, name string) bool {
@@ -227,14 +263,11 @@ func (s *Search) drawOptions(setup *scenario.Setup) {
 	setup.Options = slices.Clone(setup.Options)
 	for _, option := range p.Options {
 		isQuorumSize := option.Name == p.Quorum.ElectionOption || option.Name == p.Quorum.DecisionOption
-		// Gossip repairs most faults before they matter, unless it is much slower than the timeouts.
-		isFixedTime := option.Unit == "ms" && (!p.IsByzantine() || s.seeksStalls)
 		varies := varyOthers
 		if isQuorumSize {
 			varies = overlapRuleOff || varyQuorums
 		}
-		isFixed := isFixedTime || hasOption(setup, option.Name) || option.Name == p.Quorum.AcceptorsOption
-		if !varies || isFixed || !s.mayDrawOption(&option) {
+		if !varies || s.isOptionFixed(setup, &option) {
 			continue
 		}
 		value := option.Min + s.rand.Below(min(option.Max-option.Min, 3)+1)
@@ -250,6 +283,17 @@ func (s *Search) drawOptions(setup *scenario.Setup) {
 		}
 		setup.Options = append(setup.Options, scenario.Option{Name: option.Name, Value: value})
 	}
+}
+
+// isOptionFixed reports whether drawOptions must leave an option as it is.
+func (s *Search) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) bool {
+	// Times vary only in Byzantine algorithms: their gossip repairs most faults before they matter, unless it is much
+	// slower than the timeouts.
+	timesVary := s.protocol.IsByzantine() && !s.seeksStalls
+	if o.Unit == "ms" && !timesVary {
+		return true
+	}
+	return hasOption(setup, o.Name) || o.Name == s.protocol.Quorum.AcceptorsOption || !s.mayDrawOption(o)
 }
 
 // swarmDials are the dials that some runs change, each with its largest value.
@@ -282,20 +326,26 @@ func (s *Search) mutate(original keptRun) scenario.Script {
 		s.drawDial(&run.Setup.Dials, int(s.rand.Below(int64(len(swarmDials)))))
 	}
 	for range 1 + s.rand.Below(3) {
-		n := int64(len(run.Actions))
-		switch i := s.rand.Below(n); {
-		case n == 0 || s.oneIn(3):
-			at := s.drawTime(run.Duration)
-			if !s.oneIn(4) {
-				at = max(0, drawElement(s, original.moments)+s.drawSpan(80*ms)-s.drawSpan(40*ms))
-			}
-			s.faults[s.rand.Below(int64(len(s.faults)))](s, at, &run)
-		case s.oneIn(2):
-			run.Actions = slices.Delete(run.Actions, int(i), int(i)+1)
-		default:
-			run.Actions[i].At = max(0, run.Actions[i].At+s.drawTime(100*ms)-50*ms)
-		}
+		s.mutateActions(&run, original.moments)
 	}
 	run.Setup.Nodes = original.Setup.Nodes
 	return run
+}
+
+// mutateActions makes one change: it adds a fault, usually near one of the moments, or deletes or moves an action.
+func (s *Search) mutateActions(run *scenario.Script, moments []consensus.Time) {
+	i := int(s.rand.Below(int64(len(run.Actions))))
+	switch {
+	case len(run.Actions) == 0 || s.oneIn(3):
+		at := s.drawTime(run.Duration)
+		if !s.oneIn(4) {
+			at = max(0, drawElement(s, moments)+s.drawSpan(80*ms)-s.drawSpan(40*ms))
+		}
+		addFault := drawElement(s, s.faults)
+		addFault(s, at, run)
+	case s.oneIn(2):
+		run.Actions = slices.Delete(run.Actions, i, i+1)
+	default:
+		run.Actions[i].At = max(0, run.Actions[i].At+s.drawTime(100*ms)-50*ms)
+	}
 }

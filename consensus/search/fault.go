@@ -52,10 +52,12 @@ func cutLink(s *Search, at consensus.Time, run *scenario.Script) {
 
 // slowLink delays the messages that one node sends to another during a short time.
 func slowLink(s *Search, at consensus.Time, run *scenario.Script) {
-	slow := scenario.Action{At: at, Kind: scenario.SetDial, Dial: scenario.Latency, Value: int64(50*ms + s.drawTime(faultSpanMax))}
+	latency := 50*ms + s.drawTime(faultSpanMax)
+	slow := scenario.Action{At: at, Kind: scenario.SetDial, Dial: scenario.Latency, Value: int64(latency)}
 	slow.Node, slow.Peer = s.drawLink(run)
 	restore := slow
-	restore.At, restore.Value = at+s.drawSpan(80*ms), run.Setup.Dials[scenario.Latency]
+	restore.At = at + s.drawSpan(80*ms)
+	restore.Value = run.Setup.Dials[scenario.Latency]
 	run.Actions = append(run.Actions, slow, restore)
 }
 

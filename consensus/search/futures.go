@@ -30,13 +30,7 @@ func Futures(run scenario.Script, at consensus.Time, tries int) (broken int, err
 	for range tries {
 		world := present.Clone()
 		world.Reseed(s.rand.Uint64())
-		future := scenario.Script{Setup: *present.PresentSetup(), Duration: futureSpanMax}
-		s.addStages(&future)
-		normalizeActions(&future)
-		for i := range future.Actions {
-			future.Actions[i].At += at
-		}
-		if err := world.Schedule(future.Actions); err != nil {
+		if err := world.Schedule(s.drawFuture(present.PresentSetup(), at)); err != nil {
 			return 0, err
 		}
 		world.RunUntil(at+futureSpanMax, futureEventsMax)
@@ -47,7 +41,18 @@ func Futures(run scenario.Script, at consensus.Time, tries int) (broken int, err
 	return broken, nil
 }
 
-// drainViolation reports whether a promise broke since the last call.
+// drawFuture returns the faults of a future that begins at time start.
+func (s *Search) drawFuture(setup *scenario.Setup, start consensus.Time) []scenario.Action {
+	future := scenario.Script{Setup: *setup, Duration: futureSpanMax}
+	s.addStages(&future)
+	normalizeActions(&future)
+	for i := range future.Actions {
+		future.Actions[i].At += start
+	}
+	return future.Actions
+}
+
+// drainViolation drains the events of a World, and reports whether an invariant breaks in them.
 func drainViolation(w *sim.World, run *scenario.Script) bool {
 	_, events := w.Drain()
 	for i := range events {

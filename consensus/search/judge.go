@@ -56,14 +56,21 @@ func (j *Judge) Observe(e *trace.Event, number uint32) {
 	case trace.GiveUp:
 		j.Abandon(e.Node, e.B)
 	case trace.Apply:
-		client := int(e.Peer) - int(consensus.ClientFirst)
-		isFromClient := client >= 0 && client < consensus.ClientsMax
-		if e.Peer == consensus.Clock {
-			j.Apply(e.Peer, e.B)
-		} else if isFromClient && e.B > j.lastAppliedSeq[client] { // Only the first node that applies a request counts.
-			j.lastAppliedSeq[client] = e.B
-			j.Apply(e.Peer, e.B)
-		}
+		j.observeApply(e.Peer, e.B)
+	}
+}
+
+// observeApply records that a node has applied a request. For a client, only the first node that applies it counts.
+func (j *Judge) observeApply(sender consensus.NodeID, seq uint32) {
+	if sender == consensus.Clock {
+		j.Apply(sender, seq)
+		return
+	}
+	client := int(sender) - int(consensus.ClientFirst)
+	isFromClient := client >= 0 && client < consensus.ClientsMax
+	if isFromClient && seq > j.lastAppliedSeq[client] {
+		j.lastAppliedSeq[client] = seq
+		j.Apply(sender, seq)
 	}
 }
 

@@ -45,8 +45,10 @@ func (s *Search) SetLiars(l Liars) error {
 			return phrase.Errorf("the lie {1} has no meaning in {2}", lie.String(), s.protocol.Title)
 		}
 	}
-	s.liars, s.usesWalker = l, false                  // The walker has no liars.
-	s.faults, s.operationKinds = commonFaults[:], nil // An operator would only distract from the lies.
+	s.liars = l
+	s.usesWalker = false // The walker has no liars.
+	s.faults = commonFaults[:]
+	s.operationKinds = nil // An operator would only distract from the lies.
 	return nil
 }
 
@@ -64,22 +66,11 @@ func (s *Search) drawNodeCount() int {
 // addLiars makes some nodes lie. They often have the same audience (the nodes that they lie to), as if they had agreed
 // on it. Now and then a liar changes its lie.
 func (s *Search) addLiars(run *scenario.Script) {
-	liarCount, lies := s.liars.Count, s.liars.Lies
-	if liarCount == 0 && s.protocol.IsByzantine() && !s.oneIn(4) {
-		liarCount = consensus.LiarsMax(run.Setup.Nodes)
-	}
-	if liarCount == 0 {
+	liars := s.drawLiars(run)
+	if liars.Len() == 0 {
 		return
 	}
-	if len(lies) == 0 {
-		for _, info := range s.protocol.Lies {
-			lies = append(lies, info.Lie)
-		}
-	}
-	var liars consensus.NodeSet
-	for liars.Len() < liarCount {
-		liars.Add(s.drawNode(run))
-	}
+	lies := s.allowedLies()
 	lie, audience := drawElement(s, lies), s.drawAudience(run, liars)
 	for _, id := range liars.Members() {
 		for at := consensus.Time(0); at < run.Duration; at += 1 + s.drawTime(4*consensus.Second) {
@@ -94,6 +85,29 @@ func (s *Search) addLiars(run *scenario.Script) {
 			run.Actions = append(run.Actions, a)
 		}
 	}
+}
+
+// drawLiars returns the nodes that lie in a run. The set may be empty.
+func (s *Search) drawLiars(run *scenario.Script) (liars consensus.NodeSet) {
+	count := s.liars.Count
+	if count == 0 && s.protocol.IsByzantine() && !s.oneIn(4) {
+		count = consensus.LiarsMax(run.Setup.Nodes)
+	}
+	for liars.Len() < count {
+		liars.Add(s.drawNode(run))
+	}
+	return liars
+}
+
+// allowedLies returns the lies that SetLiars has chosen, or else all lies of the algorithm.
+func (s *Search) allowedLies() (lies []consensus.Lie) {
+	if len(s.liars.Lies) > 0 {
+		return s.liars.Lies
+	}
+	for _, info := range s.protocol.Lies {
+		lies = append(lies, info.Lie)
+	}
+	return lies
 }
 
 // drawAudience returns a random set of honest nodes. An empty set means the usual audience of a lie.

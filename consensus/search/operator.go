@@ -50,33 +50,38 @@ func (s *Search) needsRightClocks() bool {
 	})
 }
 
-// addOperator lets an operator work on the cluster throughout a run. It returns how many of the nodes are there from the
-// beginning. The other nodes are added early in the run.
-func (s *Search) addOperator(run *scenario.Script) (initialNodes int) {
+// addOperator lets an operator work on the cluster throughout a run. Sometimes it also shuts a node down for good.
+func (s *Search) addOperator(run *scenario.Script) {
 	gapMax := int64(100*ms) << s.rand.Below(4)
 	for at := consensus.Time(0); at < run.Duration; at += consensus.Time(1 + s.rand.Below(gapMax)) {
 		addOperatorRequests(s, at, run)
 	}
 	if s.oneIn(4) {
-		run.Actions = append(run.Actions, scenario.Action{At: s.drawTime(run.Duration), Kind: scenario.Remove, Node: s.drawNode(run)})
+		run.Actions = append(run.Actions,
+			scenario.Action{At: s.drawTime(run.Duration), Kind: scenario.Remove, Node: s.drawNode(run)})
 	}
+}
+
+// startNodesLate sometimes lets a run begin with fewer nodes. Actions add the other nodes early in the run.
+func (s *Search) startNodesLate(run *scenario.Script) {
 	needsAllAtStart := len(s.setup.RulesOff) > 0 || len(s.setup.Disks) > 0 || run.Setup.Nodes > scenario.GrownNodesMax
 	if needsAllAtStart || s.oneIn(2) {
-		return run.Setup.Nodes
+		return
 	}
-	initialNodes = 1 + int(s.rand.Below(int64(run.Setup.Nodes)))
+	initialNodes := 1 + int(s.rand.Below(int64(run.Setup.Nodes)))
 	at := consensus.Time(0)
 	for id := initialNodes + 1; id <= run.Setup.Nodes; id++ {
 		at += s.drawSpan(400 * ms)
 		run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Add, Node: consensus.NodeID(id)})
 	}
-	return initialNodes
+	run.Setup.Nodes = initialNodes
 }
 
 // normalizeActions sorts the actions by time. It leaves out those that name a node which does not exist at their time.
 func normalizeActions(run *scenario.Script) {
 	slices.SortStableFunc(run.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
-	currentSetup, kept := run.Setup, run.Actions[:0]
+	currentSetup := run.Setup
+	kept := run.Actions[:0]
 	for _, a := range run.Actions {
 		a.Groups = renamedGroups(a.Groups, func(id consensus.NodeID) consensus.NodeID {
 			if int(id) > currentSetup.Nodes {
@@ -109,7 +114,8 @@ func dropNode(run *scenario.Script, p *consensus.Protocol, dropped consensus.Nod
 	run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool { return a.Node == dropped || a.Peer == dropped })
 	for i := range run.Actions {
 		a := &run.Actions[i]
-		a.Node, a.Peer, a.Groups = rename(a.Node), rename(a.Peer), renamedGroups(a.Groups, rename)
+		a.Node, a.Peer = rename(a.Node), rename(a.Peer)
+		a.Groups = renamedGroups(a.Groups, rename)
 		if a.Kind == scenario.Operate {
 			operations, _ := a.Operations(p) // no error: the script has already run
 			operations = slices.DeleteFunc(operations, func(o consensus.Operation) bool { return o.Node == dropped })
@@ -119,12 +125,15 @@ func dropNode(run *scenario.Script, p *consensus.Protocol, dropped consensus.Nod
 			a.Text = scenario.NewOperate(p, operations...).Text
 		}
 	}
-	run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Operate && a.Text == "" })
+	run.Actions = slices.DeleteFunc(run.Actions, isEmptyOperate)
 }
+
+func isEmptyOperate(a scenario.Action) bool { return a.Kind == scenario.Operate && a.Text == "" }
 
 // renamedGroups returns groups with other names for their nodes. It leaves out nodes that are renamed to None, and
 // groups that become empty.
-func renamedGroups(groups []consensus.NodeSet, rename func(consensus.NodeID) consensus.NodeID) (renamed []consensus.NodeSet) {
+func renamedGroups(groups []consensus.NodeSet, rename func(consensus.NodeID) consensus.NodeID) []consensus.NodeSet {
+	var renamed []consensus.NodeSet
 	for _, g := range groups {
 		var kept consensus.NodeSet
 		for _, id := range g.Members() {

@@ -71,11 +71,13 @@ func New(setup scenario.Setup, seed uint64) (*Search, error) {
 		return nil, err
 	}
 	s.usesWalker = s.protocol.IsExplorable() && !s.needsRightClocks()
-	canBreakPromise, canStall := len(setup.RulesOff) == 0, false
+	canBreakPromise := len(setup.RulesOff) == 0
+	canStall := false
 	for _, id := range setup.RulesOff {
 		if i, ok := s.protocol.Rule(id); ok {
 			r := &s.protocol.Rules[i-1]
-			canBreakPromise, canStall = canBreakPromise || r.Protects != "", canStall || r.NeededForProgress
+			canBreakPromise = canBreakPromise || r.Protects != ""
+			canStall = canStall || r.NeededForProgress
 			s.needsClients = s.needsClients || isAboutAnswers(r.Protects)
 		}
 	}
@@ -129,6 +131,16 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 	}
 	s.Runs++
 	s.Events += result.eventCount
+	s.keepForMutation(script, &result)
+	if result.found == nil || !s.usesWalker {
+		return result.found, nil, nil
+	}
+	way, err := explore.Follow(result.found.Script)
+	return result.found, way, err
+}
+
+// keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.
+func (s *Search) keepForMutation(script scenario.Script, result *trial) {
 	novel := keptRun{Script: script}
 	for pair, at := range result.pairTimes { // any order: the moments are sorted
 		if _, ok := s.seenPairs[pair]; !ok {
@@ -143,11 +155,6 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 	if result.nearMissTimes != nil {
 		s.keepRun(&s.nearMisses, keptRun{script, result.nearMissTimes})
 	}
-	if result.found == nil || !s.usesWalker {
-		return result.found, nil, nil
-	}
-	way, err := explore.Follow(result.found.Script)
-	return result.found, way, err
 }
 
 // tryWalk tries random orders of events, without time. That finds orders which a run with random times rarely has.

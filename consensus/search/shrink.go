@@ -64,7 +64,8 @@ func (s *Shrinker) Next() bool {
 			continue // such a run is not possible
 		}
 		if found != nil && found.Failure == s.Best.Failure && found.Size() <= s.Best.Size() {
-			s.Best, s.roundImproved = *found, true
+			s.Best = *found
+			s.roundImproved = true
 			s.nextStep-- // try the same step again
 		}
 		return true
@@ -79,7 +80,8 @@ func (s *Shrinker) Next() bool {
 // planRound lists the steps of a round, with the large changes first.
 func (s *Shrinker) planRound() {
 	best := &s.Best.Script
-	s.steps, s.nextStep, s.roundImproved = nil, 0, false
+	s.steps, s.nextStep = nil, 0
+	s.roundImproved = false
 	s.addStep(s.dropEnd)
 	s.planFewerNodes()
 	s.addStep(dropClient)
@@ -116,13 +118,19 @@ func (s *Shrinker) planFewerNodes() {
 	grown := s.Best.Script.Setup
 	grown.IncludeAddedNodes(s.Best.Script.Actions)
 	for added := grown.Nodes - s.Best.Script.Setup.Nodes; added >= 0; added-- {
-		s.addStep(func(run *scenario.Script) bool {
-			dropped, all, fewest := run.Setup.Nodes+added, run.Setup, fewestNodes(run)
-			all.IncludeAddedNodes(run.Actions)
-			dropNode(run, s.protocol, consensus.NodeID(dropped))
-			return dropped <= all.Nodes && all.Nodes > fewest
-		})
+		s.addStep(func(run *scenario.Script) bool { return s.dropNodeIfAllowed(run, run.Setup.Nodes+added) })
 	}
+}
+
+// dropNodeIfAllowed removes the node with that number, unless the run does not have it or would have too few nodes.
+func (s *Shrinker) dropNodeIfAllowed(run *scenario.Script, number int) bool {
+	grown := run.Setup
+	grown.IncludeAddedNodes(run.Actions)
+	if number > grown.Nodes || grown.Nodes <= fewestNodes(run) {
+		return false
+	}
+	dropNode(run, s.protocol, consensus.NodeID(number))
+	return true
 }
 
 // planFewerActions adds steps that drop actions, many at a time first. Then it tries other seeds, with which fewer
@@ -146,10 +154,10 @@ func (s *Shrinker) planFewerActions() {
 
 // dropEnd drops the part of the run after the broken promise.
 func (s *Shrinker) dropEnd(run *scenario.Script) bool {
-	end, actions := run.Duration, len(run.Actions)
+	oldDuration, oldActionCount := run.Duration, len(run.Actions)
 	run.Duration = min(run.Duration, s.Best.At+1)
 	run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool { return a.At > s.Best.At })
-	return run.Duration != end || len(run.Actions) != actions
+	return run.Duration != oldDuration || len(run.Actions) != oldActionCount
 }
 
 // dropClient removes the last client, unless it is the only one.

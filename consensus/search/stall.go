@@ -52,17 +52,23 @@ type dialPlace struct {
 
 // observe takes the next event of the run.
 func (p *progressTracker) observe(e *trace.Event, roles []consensus.RoleInfo) {
+	p.trackFaults(e)
+	p.trackProgress(e, roles)
+	if p.hasFault() {
+		p.lastFaultAt = e.T
+	}
+}
+
+// trackFaults records which faults are in effect.
+func (p *progressTracker) trackFaults(e *trace.Event) {
 	switch e.Kind {
 	case trace.Boot, trace.Wake:
 		p.downNodes.Remove(e.Node)
-	case trace.Pause:
+	case trace.Pause, trace.Crash:
 		p.downNodes.Add(e.Node)
 	case trace.Removed:
 		p.downNodes.Remove(e.Node)
 		p.removedNodes++
-	case trace.Crash:
-		p.downNodes.Add(e.Node)
-		p.isLeader[e.Node] = false
 	case trace.Cut:
 		p.cutLinks++
 	case trace.Heal:
@@ -76,23 +82,34 @@ func (p *progressTracker) observe(e *trace.Event, roles []consensus.RoleInfo) {
 		} else {
 			p.changedDials[place] = true
 		}
+	}
+}
+
+// trackProgress records requests, answers, leaders and attempts to lead.
+func (p *progressTracker) trackProgress(e *trace.Event, roles []consensus.RoleInfo) {
+	switch e.Kind {
+	case trace.Crash:
+		p.isLeader[e.Node] = false
 	case trace.Invoke:
 		if e.Node.IsClient() && !p.clientWaiting {
 			p.clientWaiting, p.waitingSince = true, e.T
 		}
 	case trace.Answer:
-		p.clientWaiting, p.leadAttempts, p.lastAnswerAt = false, 0, e.T
+		p.clientWaiting = false
+		p.leadAttempts = 0
+		p.lastAnswerAt = e.T
 	case trace.Role:
 		p.isLeader[e.Node] = roles[e.Sub].IsLeader
 		if roles[e.Sub].CollectsVotes {
 			p.leadAttempts++
 		}
 	}
+}
+
+func (p *progressTracker) hasFault() bool {
 	networkFault := p.cutLinks > 0 || p.partitioned
 	nodeFault := p.downNodes.Len() > 0 || 2*p.removedNodes >= p.initialNodes
-	if networkFault || nodeFault || len(p.changedDials) > 0 {
-		p.lastFaultAt = e.T
-	}
+	return networkFault || nodeFault || len(p.changedDials) > 0
 }
 
 // hasRecovered reports whether a client got an answer more than half a second after the last fault.
@@ -153,39 +170,55 @@ func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
 	faultsEnd := s.drawTime(consensus.Second)
 	run.Actions = run.Actions[:0]
 	if !s.oneIn(4) {
-		kindCount := int64(len(faultsWithRightClocks))
-		faultMask := 1 + s.rand.Below(1<<kindCount-1) // bit i: this run has faults of kind i
-		for at := consensus.Time(0); at < faultsEnd; at += consensus.Time(1 + s.rand.Below(int64(200*ms))) {
-			if i := s.rand.Below(kindCount); faultMask>>i&1 != 0 {
-				faultsWithRightClocks[i](s, at, run)
-			}
-		}
+		s.addFaultsBefore(run, faultsEnd)
 	}
 	if len(s.protocol.Operations) > 0 && s.oneIn(2) {
 		s.loseMinority(run, faultsEnd)
 	}
-	for _, a := range run.Actions { // The calm begins after the last restart, and after the last pause.
-		faultsEnd = max(faultsEnd, a.At)
-		if a.Kind == scenario.Pause {
-			faultsEnd = max(faultsEnd, a.At+consensus.Time(a.Value))
-		}
-	}
+	faultsEnd = max(faultsEnd, endOfActions(run.Actions))
 	run.Actions = append(run.Actions, scenario.Action{At: faultsEnd, Kind: scenario.Heal})
 	if s.oneIn(2) { // until then, messages get lost
 		loss := scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million / 2 >> s.rand.Below(3)}
 		run.Actions = append(run.Actions, loss, scenario.Action{At: faultsEnd, Kind: scenario.SetDial, Dial: scenario.LossRate})
 	}
 	run.Duration = faultsEnd + faultFreeTime
-	run.Setup.Dials = scenario.Defaults().Dials
-	// The load is 20 to 160 commands a second.
-	run.Setup.Dials[scenario.Pace] = 20_000 << s.rand.Below(4)
-	if s.oneIn(2) { // without jitter, nodes that compete stay in step
-		run.Setup.Dials[scenario.Jitter] = 0
+	s.drawStallSetup(&run.Setup)
+}
+
+// addFaultsBefore chooses some kinds of faults, and adds such faults at random times before end.
+func (s *Search) addFaultsBefore(run *scenario.Script, end consensus.Time) {
+	kindCount := int64(len(faultsWithRightClocks))
+	faultMask := 1 + s.rand.Below(1<<kindCount-1) // bit i: this run has faults of kind i
+	for at := consensus.Time(0); at < end; at += consensus.Time(1 + s.rand.Below(int64(200*ms))) {
+		if i := s.rand.Below(kindCount); faultMask>>i&1 != 0 {
+			faultsWithRightClocks[i](s, at, run)
+		}
 	}
-	run.Setup.Clients = 1 + int(s.rand.Below(6))
+}
+
+// endOfActions returns when all actions have happened and all pauses are over.
+func endOfActions(actions []scenario.Action) (end consensus.Time) {
+	for _, a := range actions {
+		end = max(end, a.At)
+		if a.Kind == scenario.Pause {
+			end = max(end, a.At+consensus.Time(a.Value))
+		}
+	}
+	return end
+}
+
+// drawStallSetup resets the dials, and draws a load and timeouts with which a cluster may stall.
+func (s *Search) drawStallSetup(setup *scenario.Setup) {
+	setup.Dials = scenario.Defaults().Dials
+	// The load is 20 to 160 commands a second.
+	setup.Dials[scenario.Pace] = 20_000 << s.rand.Below(4)
+	if s.oneIn(2) { // without jitter, nodes that compete stay in step
+		setup.Dials[scenario.Jitter] = 0
+	}
+	setup.Clients = 1 + int(s.rand.Below(6))
 	for _, o := range s.protocol.Options { // the first timeouts of a round may be too short for the network
-		if strings.HasPrefix(o.Name, "timeout-") && !hasOption(&run.Setup, o.Name) && s.oneIn(2) {
-			run.Setup.Options = append(run.Setup.Options, scenario.Option{Name: o.Name, Value: o.Min})
+		if strings.HasPrefix(o.Name, "timeout-") && !hasOption(setup, o.Name) && s.oneIn(2) {
+			setup.Options = append(setup.Options, scenario.Option{Name: o.Name, Value: o.Min})
 		}
 	}
 }
@@ -196,6 +229,7 @@ func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
 func (s *Search) loseMinority(run *scenario.Script, at consensus.Time) {
 	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(run)})
 	for range (run.Setup.Nodes - 1) / 2 {
-		run.Actions = append(run.Actions, scenario.Action{At: at + s.drawTime(80*ms), Kind: scenario.Remove, Node: s.drawNode(run)})
+		run.Actions = append(run.Actions,
+			scenario.Action{At: at + s.drawTime(80*ms), Kind: scenario.Remove, Node: s.drawNode(run)})
 	}
 }

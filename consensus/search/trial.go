@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
+	"parley/consensus/sim"
 	"parley/consensus/trace"
 )
 
@@ -58,9 +59,12 @@ type trial struct {
 	lastRule [consensus.NodesMax + 1]consensus.RuleID // by node
 }
 
-// observeRule records the rule of an event in pairTimes and nearMissTimes. Event.Rule also holds the cause of a Loss
-// and the lie of a Send, so these count as rules. That is harmless: it only affects which runs are tried next.
+// observeRule records the rule of an event, if it has one, in pairTimes and nearMissTimes. Event.Rule also holds the cause
+// of a Loss and the lie of a Send, so these count as rules. That is harmless: it only affects which runs are tried next.
 func (t *trial) observeRule(e *trace.Event) {
+	if e.Rule == 0 || !e.Node.IsNode() {
+		return
+	}
 	pair := rulePair{t.lastRule[e.Node], e.Rule}
 	if _, ok := t.pairTimes[pair]; !ok {
 		t.pairTimes[pair] = e.T
@@ -92,55 +96,88 @@ func runTrial(script scenario.Script, seeksStalls bool) (result trial, err error
 		return result, err
 	}
 	result.pairTimes = map[rulePair]consensus.Time{}
-	protocol := world.Protocol()
-	judge := NewJudge(world)
 	for _, id := range script.Setup.RulesOff {
-		if r, ok := protocol.Rule(id); ok {
+		if r, ok := world.Protocol().Rule(id); ok {
 			result.rulesOff = result.rulesOff.With(r)
 		}
 	}
-	liveness := progressTracker{
+	if seeksStalls {
+		result.found = result.findStall(world, script)
+	} else {
+		result.found = result.findViolation(world, script)
+	}
+	return result, nil
+}
+
+// findViolation runs the World until an invariant breaks or a client gets a wrong answer. It returns nil if no promise
+// is broken.
+func (t *trial) findViolation(world *sim.World, script scenario.Script) *Found {
+	judge := NewJudge(world)
+	for {
+		first, events, isLast := t.runBatch(world, script.Duration)
+		for i := range events {
+			e := &events[i]
+			if e.Kind != trace.Violation {
+				t.observeRule(e)
+			} else if found := newFound(script, world.Protocol(), int(e.Sub), e.T, first+i); found != nil {
+				t.eventCount = first + i + 1
+				return found
+			}
+			judge.Observe(e, uint32(first+i))
+		}
+		judge.Run()
+		if len(judge.Anomalies) > 0 {
+			return firstWrongAnswer(judge, script)
+		}
+		if isLast {
+			return nil
+		}
+	}
+}
+
+// firstWrongAnswer describes the first anomaly of a judge. It returns nil if the algorithm promises nothing about answers.
+func firstWrongAnswer(judge *Judge, script scenario.Script) *Found {
+	protocol := judge.world.Protocol()
+	invariant := linearizabilityIndex(protocol)
+	if invariant < 0 {
+		return nil
+	}
+	event := judge.Anomalies[0].AnswerEvent
+	return newFound(script, protocol, invariant, judge.answerTimes[event], int(event))
+}
+
+// findStall runs the World to the end of the script. It returns nil if the cluster makes progress after the last fault.
+func (t *trial) findStall(world *sim.World, script scenario.Script) *Found {
+	protocol := world.Protocol()
+	progress := progressTracker{
 		initialNodes: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{},
 	}
 	for {
-		world.RunUntil(script.Duration, eventsPerJudging)
-		first, events := world.Drain()
+		_, events, isLast := t.runBatch(world, script.Duration)
 		for i := range events {
-			e := &events[i]
-			switch {
-			case e.Kind == trace.Violation && !seeksStalls:
-				result.found = newFound(script, protocol, int(e.Sub), e.T, first+i)
-			case e.Rule != 0 && e.Node.IsNode():
-				result.observeRule(e)
-			}
-			if result.found != nil {
-				result.eventCount = first + i + 1
-				return result, nil
-			}
-			if seeksStalls {
-				liveness.observe(e, protocol.Roles)
-			} else {
-				judge.Observe(e, uint32(first+i))
-			}
+			t.observeRule(&events[i])
+			progress.observe(&events[i], protocol.Roles)
 		}
-		result.eventCount = first + len(events)
-		judge.Run()
-		if len(judge.Anomalies) > 0 {
-			if i := linearizabilityIndex(protocol); i >= 0 {
-				wrongAnswer := judge.Anomalies[0].AnswerEvent
-				result.found = newFound(script, protocol, i, judge.answerTimes[wrongAnswer], int(wrongAnswer))
-			}
-			return result, nil
+		if world.ActionsDone() == len(world.Actions()) && progress.hasRecovered() {
+			return nil
 		}
-		if seeksStalls && world.ActionsDone() == len(world.Actions()) && liveness.hasRecovered() {
-			return result, nil
-		}
-		why := liveness.stallReason(world.Now(), protocol)
-		if seeksStalls && world.Now() >= script.Duration && why != "" {
-			result.found = &Found{Script: script, Failure: why, At: world.Now(), Events: result.eventCount}
-		}
-		if world.Now() >= script.Duration || result.eventCount > trialEventsMax || len(events) == 0 {
-			return result, nil
+		if isLast {
+			break
 		}
 	}
+	reason := progress.stallReason(world.Now(), protocol)
+	if world.Now() < script.Duration || reason == "" {
+		return nil
+	}
+	return &Found{Script: script, Failure: reason, At: world.Now(), Events: t.eventCount}
+}
+
+// runBatch runs the World for about eventsPerJudging events, but not past time end. It returns the new events, the number
+// of the first one, and whether the trial ends after them.
+func (t *trial) runBatch(world *sim.World, end consensus.Time) (first int, events []trace.Event, isLast bool) {
+	world.RunUntil(end, eventsPerJudging)
+	first, events = world.Drain()
+	t.eventCount = first + len(events)
+	isLast = world.Now() >= end || t.eventCount > trialEventsMax || len(events) == 0
+	return first, events, isLast
 }

@@ -172,7 +172,9 @@ func (w *World) crashNode(n *node, cause uint32) {
 
 // stopNode stops a node, and adds the given Crash event to the trace.
 func (w *World) stopNode(n *node, crash trace.Event) {
-	n.up, n.wakeKeySeq, n.processorKeySeq, n.sendingUntil = false, 0, 0, 0
+	n.up = false
+	n.wakeKeySeq, n.processorKeySeq = 0, 0 // Their keys in the queue become stale.
+	n.sendingUntil = 0
 	n.crashCount++
 	w.host.Crash(n.id)
 	w.countCache(n)
@@ -324,14 +326,20 @@ func (w *World) prepareMessageAction(a *scenario.Action) (performer, error) {
 		case scenario.Copy:
 			w.duplicateFlight(slot, consensus.Mix(w.seeds.copy^uint64(cause)))
 		case scenario.Hold:
-			f.dueAt += consensus.Duration(a.Value)
-			e := w.events.add(w.now, trace.Delay)
-			e.Node, e.Peer = f.from, f.to
-			e.A, e.B = trace.Halves(int64(f.dueAt))
-			w.observeMessage(f, e)
-			w.scheduleArrival(slot)
+			w.delayFlight(slot, consensus.Duration(a.Value))
 		}
 	}, nil
+}
+
+// delayFlight lets a message in flight arrive later.
+func (w *World) delayFlight(slot uint32, delay consensus.Duration) {
+	f := &w.flights[slot]
+	f.dueAt += delay
+	e := w.events.add(w.now, trace.Delay)
+	e.Node, e.Peer = f.from, f.to
+	e.A, e.B = trace.Halves(int64(f.dueAt))
+	w.observeMessage(f, e)
+	w.scheduleArrival(slot)
 }
 
 // setOption sets an option of all engines.
@@ -360,7 +368,7 @@ func (w *World) prepareRuleSwitch(a *scenario.Action) (performer, error) {
 		e := trace.Event{Kind: trace.Switch, ID: cause, Rule: r}
 		if off {
 			w.settings.Off = w.settings.Off.With(r)
-			e.Sub = 1
+			e.Sub = trace.SwitchedOff
 		} else {
 			w.settings.Off = w.settings.Off.Without(r)
 		}
@@ -435,6 +443,6 @@ func (w *World) endpointID(index int) consensus.NodeID {
 
 // formatTime returns a time in seconds with three decimals: "1.204 s".
 func formatTime(t consensus.Time) string {
-	ms := strconv.FormatInt(1000+int64(t/consensus.Millisecond%1000), 10)[1:] // with leading zeros
+	ms := strconv.FormatInt(1000+int64(t/consensus.Millisecond%1000), 10)[1:] // 1007 becomes "007"
 	return strconv.FormatInt(int64(t/consensus.Second), 10) + "." + ms + " s"
 }

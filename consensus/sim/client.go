@@ -59,23 +59,31 @@ func (w *World) giveCommand(c *client, next pendingCommand) {
 		c.pendingCommands = append(c.pendingCommands, next)
 		return
 	}
-	c.busy, c.attempts, c.commandTextID, c.answers = true, 0, next.textID, nil
+	c.busy = true
+	c.commandTextID = next.textID
+	c.attempts, c.answers = 0, nil
 	c.seq++
 	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: next.cause, B: c.seq, D: next.textID}
 	if next.target == consensus.Service {
 		e.Peer = next.target
 	}
 	w.emit(e)
-	to := next.target
-	if to == consensus.None {
-		to = c.leader
-	}
-	if to == consensus.None {
-		draw := consensus.Mix(w.seeds.client ^ uint64(c.id)<<32 ^ uint64(c.seq))
-		to = consensus.NodeID(1 + scaleBelow(draw, int64(len(w.nodes))))
-	}
+	to := w.firstTarget(c, next.target)
 	c.roundRobinNode = to
 	w.sendCommand(c, to)
+}
+
+// firstTarget returns where a client first sends its command: to the requested target, or else to the node that answered
+// last, or else to a random node.
+func (w *World) firstTarget(c *client, requested consensus.NodeID) consensus.NodeID {
+	switch {
+	case requested != consensus.None:
+		return requested
+	case c.leader != consensus.None:
+		return c.leader
+	}
+	draw := consensus.Mix(w.seeds.client ^ uint64(c.id)<<32 ^ uint64(c.seq))
+	return consensus.NodeID(1 + scaleBelow(draw, int64(len(w.nodes))))
 }
 
 // sendCommand sends the client's command to a node.
@@ -84,7 +92,8 @@ func (w *World) sendCommand(c *client, to consensus.NodeID) {
 		w.emit(trace.Event{Kind: trace.Retry, Node: c.id, Peer: to, A: c.attempts, B: c.seq})
 	}
 	c.attempts++
-	c.lastTarget, c.backingOff = to, false
+	c.lastTarget = to
+	c.backingOff = false
 	w.setWaitEnd(c, w.now+w.patience())
 	slot := w.newFlight(c.id, to, consensus.KindRequest, consensus.FlagPayload, 0)
 	f := &w.flights[slot]
@@ -121,6 +130,12 @@ func (w *World) nextRoundRobinNode(id consensus.NodeID) consensus.NodeID {
 		}
 	}
 	return id
+}
+
+// nodeBefore returns the node before id. Before the first node comes the last.
+func (w *World) nodeBefore(id consensus.NodeID) consensus.NodeID {
+	index := int(id) - 1
+	return consensus.NodeID((index-1+len(w.nodes))%len(w.nodes) + 1)
 }
 
 // retryCommand sends the command again, or gives up after scenario.AttemptsMax attempts.
@@ -190,7 +205,8 @@ func (w *World) handleAnswer(c *client, from consensus.NodeID, result []byte) {
 // handleRefusal sends the command to the leader that a refusal names, or lets the client wait before its next attempt.
 func (w *World) handleRefusal(c *client, status consensus.Status, leader consensus.NodeID) {
 	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: c.lastTarget, Sub: uint8(status), A: uint32(leader), B: c.seq})
-	if status == consensus.StatusNotLeader && w.isNode(leader) && leader != c.lastTarget && !c.redirected {
+	namesOtherLeader := status == consensus.StatusNotLeader && w.isNode(leader) && leader != c.lastTarget
+	if namesOtherLeader && !c.redirected {
 		c.redirected = true
 		w.retryCommand(c, leader)
 		return
@@ -199,7 +215,7 @@ func (w *World) handleRefusal(c *client, status consensus.Status, leader consens
 	c.backingOff, c.redirected = true, false
 	if status == consensus.StatusBusy {
 		// Go back to the node before the busy one, so that the client asks the busy node again.
-		c.roundRobinNode = consensus.NodeID((int(c.lastTarget)+len(w.nodes)-2)%len(w.nodes) + 1)
+		c.roundRobinNode = w.nodeBefore(c.lastTarget)
 	}
 	w.setWaitEnd(c, w.now+w.patience()/scenario.BackoffDivisor)
 }

@@ -46,7 +46,8 @@ func (w *World) startWrite(n *node, fx *consensus.Effects) bool {
 	return n.awaitsDisk
 }
 
-// makeDurable makes bytes durable. For replace and confirm, see the last two fields of pendingWrite.
+// makeDurable appends bytes to a node's disk. With replace, they replace its contents. With confirm, the node gets an
+// input that reports the write.
 func (w *World) makeDurable(n *node, b []byte, replace, confirm bool) {
 	if confirm {
 		n.inbox = append(n.inbox, inboxItem{ref: itemDurable})
@@ -97,6 +98,15 @@ func (w *World) loseWrites(n *node) {
 	if len(n.writes) == 0 {
 		return
 	}
+	survivingBytes := w.drawTornTail(n)
+	n.disk.append(n.unsynced[:survivingBytes])
+	w.heldBytes += diskFactor*int(survivingBytes) - len(n.unsynced)
+	w.emit(trace.Event{Kind: trace.WriteLost, Node: n.id, A: uint32(len(n.unsynced)), B: uint32(survivingBytes)})
+	n.unsynced, n.writes = resetBuffer(n.unsynced), n.writes[:0]
+}
+
+// drawTornTail returns how many of a node's unsynced bytes survive its crash.
+func (w *World) drawTornTail(n *node) int64 {
 	tailBytes := int64(0) // the appended bytes before the first write that replaces the disk
 	for _, pending := range n.writes {
 		if pending.replacesDisk {
@@ -104,13 +114,9 @@ func (w *World) loseWrites(n *node) {
 		}
 		tailBytes += int64(pending.size)
 	}
-	survivingBytes := int64(0)
 	draw := consensus.Mix(w.seeds.disk ^ uint64(n.id)<<32 ^ uint64(n.crashCount))
 	if tailBytes > 1 && hitsChance(drawFor(draw, purposeLoss), w.dialSets[n.dialSetIndex].dials[scenario.TornTail]) {
-		survivingBytes = 1 + scaleBelow(drawFor(draw, purposeTailSize), tailBytes-1)
+		return 1 + scaleBelow(drawFor(draw, purposeTailSize), tailBytes-1)
 	}
-	n.disk.append(n.unsynced[:survivingBytes])
-	w.heldBytes += diskFactor*int(survivingBytes) - len(n.unsynced)
-	w.emit(trace.Event{Kind: trace.WriteLost, Node: n.id, A: uint32(len(n.unsynced)), B: uint32(survivingBytes)})
-	n.unsynced, n.writes = resetBuffer(n.unsynced), n.writes[:0]
+	return 0
 }

@@ -50,12 +50,12 @@
 //	world.go      the state of a World, and what can be read from it
 //	step.go       one step: the next event, and the effects of an engine
 //	act.go        actions: how they are checked, recorded and carried out
-//	machine.go    pauses of nodes, wiped disks, added and removed machines, and operators
+//	operations.go pauses of nodes, wiped disks, added and removed machines, and operators
 //	lie.go        how liars change messages, and how many equal answers clients need
 //	await.go      actions that wait until their message is sent
 //	setup.go      the validation of a Config
 //	node.go       starts, inboxes, timers, and how effects are applied
-//	held.go       how many bytes a World holds, and how many it may hold
+//	memory.go     how many bytes a World holds, and how many it may hold
 //	host.go       Work, Host, and the engines in memory
 //	disk.go       writes, and which of their bytes survive a crash
 //	storage.go    the bytes of a disk

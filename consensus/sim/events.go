@@ -44,7 +44,8 @@ func (b *eventBuffer) add(at consensus.Time, kind trace.Kind) *trace.Event {
 // addMany adds count events. The caller must set all their fields.
 func (b *eventBuffer) addMany(count int) []trace.Event {
 	n := len(b.undrained)
-	startsBlock, crossesBlock := n&(eventsPerBlock-1) == 0, n>>blockBits != (n+count)>>blockBits
+	startsBlock := n&(eventsPerBlock-1) == 0
+	crossesBlock := n>>blockBits != (n+count)>>blockBits
 	if startsBlock || crossesBlock {
 		n = b.grow(count)
 	}

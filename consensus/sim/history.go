@@ -161,7 +161,8 @@ func (h *History) SeekTime(t consensus.Time) *World {
 func (h *History) rewindCursor(isEarlyEnough func(*World) bool) *World {
 	// isEarlyEnough is always true for the first checkpoint.
 	latest := sort.Search(len(h.checkpoints)-1, func(i int) bool { return !isEarlyEnough(h.checkpoints[i+1]) })
-	checkpoint, c := h.checkpoints[latest], h.cursor
+	checkpoint := h.checkpoints[latest]
+	c := h.cursor
 	cursorIsUsable := c != nil && isEarlyEnough(c) && c.EventCount() >= checkpoint.EventCount() && c.now >= checkpoint.now
 	if !cursorIsUsable {
 		h.cursor = checkpoint.Clone()
@@ -178,28 +179,33 @@ func (h *History) rewindCursor(isEarlyEnough func(*World) bool) *World {
 // Act returns how many events stay, and whether it has dropped anything. The error can be shown to the user.
 // After an error the run is the same, except that the head may be further ahead.
 func (h *History) Act(a scenario.Action) (keptEvents int, forked bool, err error) {
-	head := h.head
-	if a.At >= head.now {
+	base := h.head // the World in which the action happens
+	if a.At >= base.now {
 		h.RunUntil(a.At, 0)
 	} else {
-		head = h.SeekTime(max(a.At, 0)).Clone()
+		base = h.SeekTime(max(a.At, 0)).Clone()
 	}
-	keptEvents = head.EventCount()
-	forked = keptEvents < h.head.EventCount() || head.actionsDone < len(h.head.plan)
-	trial := head.Clone() // an impossible action must not change the run
-	trial.dropFutureActions()
-	if err := trial.Act(a); err != nil {
+	keptEvents = base.EventCount()
+	forked = keptEvents < h.head.EventCount() || base.actionsDone < len(h.head.plan)
+	if err := tryOnClone(base, a); err != nil {
 		return 0, false, err
 	}
-	if head != h.head {
-		h.replaceHead(head)
+	if base != h.head {
+		h.replaceHead(base)
 	}
-	head.dropFutureActions()
-	if err := head.Act(a); err != nil {
+	base.dropFutureActions()
+	if err := base.Act(a); err != nil {
 		panic("sim: the same actions gave another run: " + err.Error())
 	}
 	h.recordStep(keptEvents)
 	return keptEvents, forked, nil
+}
+
+// tryOnClone returns an error if the action is impossible in a World. It leaves that World unchanged.
+func tryOnClone(w *World, a scenario.Action) error {
+	clone := w.Clone()
+	clone.dropFutureActions()
+	return clone.Act(a)
 }
 
 // Insert runs on to a.At and does an action there. Unlike Act, it keeps the later actions, and it

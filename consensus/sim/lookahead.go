@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"slices"
-
 	"parley/consensus"
 	"parley/consensus/scenario"
 )
@@ -42,20 +40,26 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 	for i := range w.nodes {
 		n, input := &w.nodes[i], &firstInputs[i]
 		waitsForInput := w.isIdle(n) && len(n.inbox) == 0
-		isKnownFirst := input.found && !input.tied
-		if !waitsForInput || !isKnownFirst || input.at > until {
-			continue
-		}
-		if slices.ContainsFunc(n.writes, func(x pendingWrite) bool { return x.needsConfirmation && x.durableAt <= input.at }) {
-			continue
-		}
-		// Of two events at the same time, the one that is already in the queue comes first.
-		newArrival := nextStepAt + w.shortestLatency(i)
-		if input.at < newArrival || input.at == newArrival && !input.postponed {
+		if waitsForInput && input.at <= until && w.isInputCertain(i, input, nextStepAt) {
 			list = w.appendQueueWork(list, n, input)
 		}
 	}
 	return list
+}
+
+// isInputCertain reports whether no other input can reach the node with that index before the given one.
+func (w *World) isInputCertain(nodeIndex int, input *firstInput, nextStepAt consensus.Time) bool {
+	if !input.found || input.tied {
+		return false
+	}
+	for _, write := range w.nodes[nodeIndex].writes {
+		if write.needsConfirmation && write.durableAt <= input.at {
+			return false
+		}
+	}
+	// Of two events at the same time, the one that is already in the queue comes first.
+	newArrival := nextStepAt + w.shortestLatency(nodeIndex)
+	return input.at < newArrival || input.at == newArrival && !input.postponed
 }
 
 // appendInboxWork appends the work for the first input in the inbox of a node.
@@ -159,7 +163,8 @@ func (w *World) findFirstInputs(byNode []firstInput) {
 			if t.keySeq != k.seq() || t.expiresAt == never || t.inInbox {
 				continue
 			}
-			to, postponed = id, t.expiresAt != k.at
+			to = id
+			postponed = t.expiresAt != k.at
 			k.at = t.expiresAt
 		default:
 			continue

@@ -173,14 +173,17 @@ func (w *World) newFlight(
 	}
 	w.sentCount++
 	f := &w.flights[slot]
-	f.id, f.keySeq, f.sentAt, f.dueAt, f.data = w.sentCount, 0, w.now, 0, f.data[:0]
+	f.id, f.keySeq = w.sentCount, 0
+	f.sentAt, f.dueAt = w.now, 0
+	f.data = f.data[:0]
 	f.from, f.to, f.kind, f.flags, f.term = from, to, kind, flags, term
 	f.lie, f.lossCause, f.arrived = consensus.Honest, 0, false
 	return slot
 }
 
-// sendFlight decides when a message arrives and whether it is lost, and adds its Send event. All random
-// numbers follow from the link and the number of messages sent on it before.
+// sendFlight puts a new message on its link. It decides when the message arrives, and whether it is lost or copied. Then
+// it does the actions that have waited for the message. All random numbers follow from the link and the number of
+// messages sent on it before.
 func (w *World) sendFlight(slot, hash uint32) {
 	f := &w.flights[slot]
 	w.heldBytes += flightSize + len(f.data)
@@ -195,11 +198,7 @@ func (w *World) sendFlight(slot, hash uint32) {
 		l.lastOrderedArrival = f.dueAt
 	}
 	f.lossCause = w.drawLossCause(l, f, drawFor(base, purposeLoss))
-	e := w.events.add(w.now, trace.Send)
-	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleID(f.lie)
-	e.A, e.B = trace.Halves(int64(f.dueAt))
-	e.C, e.D = uint32(len(f.data)), hash
-	w.observeMessage(f, e)
+	w.addSendEvent(f, hash)
 	w.scheduleArrival(slot)
 	if hitsChance(drawFor(base, purposeCopy), dials[scenario.Copies]) {
 		w.duplicateFlight(slot, base)
@@ -207,6 +206,14 @@ func (w *World) sendFlight(slot, hash uint32) {
 	if len(w.waitingActions) > 0 {
 		w.doWaitingActions(w.flights[slot])
 	}
+}
+
+func (w *World) addSendEvent(f *flight, hash uint32) {
+	e := w.events.add(w.now, trace.Send)
+	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleID(f.lie)
+	e.A, e.B = trace.Halves(int64(f.dueAt))
+	e.C, e.D = uint32(len(f.data)), hash
+	w.observeMessage(f, e)
 }
 
 // transitTime returns how long a message is in flight, and whether others may overtake it. jitter, reorder and delay
@@ -301,28 +308,41 @@ func (w *World) handleFlightKey(slot uint32) {
 	case f.lossCause != 0:
 		w.loseFlight(slot, f.lossCause)
 	case f.to.IsClient():
-		if c := &w.clients[f.to-consensus.ClientFirst]; c.paused {
-			f.arrived, f.keySeq = true, 0
-			c.inbox = append(c.inbox, slot)
-			return
-		}
-		w.deliverToClient(slot)
+		w.arriveAtClient(slot)
 	case f.to == consensus.Service:
 		w.serveWrite(slot)
 	default:
-		n := w.node(f.to)
-		switch {
-		case !n.up:
-			w.loseFlight(slot, trace.CauseDown)
-		case !n.isBlocked(): // the inbox is empty, see takeReadyInput
-			w.deliverToNode(n, slot)
-		case len(n.inbox) >= InboxMax:
-			w.loseFlight(slot, trace.CauseFull)
-		default:
-			f.arrived, f.keySeq = true, 0
-			n.inbox = append(n.inbox, inboxItem{ref: itemMessage | slot})
-			w.makeReady(n)
-		}
+		w.arriveAtNode(slot)
+	}
+}
+
+// arriveAtClient delivers a message, or puts it into the inbox of a paused client.
+func (w *World) arriveAtClient(slot uint32) {
+	f := &w.flights[slot]
+	if c := &w.clients[f.to-consensus.ClientFirst]; c.paused {
+		f.arrived, f.keySeq = true, 0
+		c.inbox = append(c.inbox, slot)
+		return
+	}
+	w.deliverToClient(slot)
+}
+
+// arriveAtNode delivers a message, or puts it into the inbox of a blocked node. The message is lost if the node is down
+// or its inbox is full.
+func (w *World) arriveAtNode(slot uint32) {
+	f := &w.flights[slot]
+	n := w.node(f.to)
+	switch {
+	case !n.up:
+		w.loseFlight(slot, trace.CauseDown)
+	case !n.isBlocked(): // the inbox is empty, see takeReadyInput
+		w.deliverToNode(n, slot)
+	case len(n.inbox) >= InboxMax:
+		w.loseFlight(slot, trace.CauseFull)
+	default:
+		f.arrived, f.keySeq = true, 0
+		n.inbox = append(n.inbox, inboxItem{ref: itemMessage | slot})
+		w.makeReady(n)
 	}
 }
 

@@ -199,13 +199,15 @@ func (w *World) sendMessages(n *node, messages []consensus.Message) {
 	for i := range messages {
 		m := &messages[i]
 		if !sameMemory(m.Data, previousData) {
-			previousData, data, hash = m.Data, m.Data, uint32(consensus.Hash(m.Data))
+			previousData, data = m.Data, m.Data
+			hash = uint32(consensus.Hash(m.Data))
 			if len(data) > copiedDataMax {
 				data = slices.Clone(data)
 			}
 		}
 		m.Data = data
-		if n.lies == nil || !w.sendLie(n, *m) {
+		sentLie := n.lies != nil && w.sendLie(n, *m)
+		if !sentLie {
 			w.sendMessage(n.id, m, hash)
 		}
 	}

@@ -105,28 +105,39 @@ func (w *World) resourceIndex(name string) int {
 // updateRights changes the rights of a client after the answer to its current command. An answer of the cluster can
 // grant or end a right. A refusal of the service ends the right.
 func (w *World) updateRights(c *client, from consensus.NodeID, answer string) {
-	prefix, token := string(w.texts.at(c.commandTextID)), "" // prefix is the beginning of the write that the right allows.
-	switch {
-	case from == consensus.Service && answer == writeAccepted:
-		return
-	case from == consensus.Service: // It has refused the write.
-	case w.service() == nil:
-		return
-	default:
-		if prefix, token = w.config.Machine.Info.ServiceWriteParts(prefix, answer); prefix == "" {
-			return
+	command := string(w.texts.at(c.commandTextID))
+	if from == consensus.Service {
+		if answer != writeAccepted {
+			w.revokeRights(c, command)
 		}
+		return
 	}
+	if w.service() == nil {
+		return
+	}
+	prefix, token := w.config.Machine.Info.ServiceWriteParts(command, answer)
+	if prefix == "" {
+		return
+	}
+	w.revokeRights(c, prefix)
+	if token != "" {
+		w.grantRight(c, prefix+" "+token)
+	}
+}
+
+// revokeRights ends a client's rights to all writes that begin with the words of prefix.
+func (w *World) revokeRights(c *client, prefix string) {
 	c.writeRights = slices.DeleteFunc(c.writeRights, func(r writeRight) bool {
 		return strings.HasPrefix(w.Text(r.textID)+" ", prefix+" ")
 	})
-	if token == "" {
-		return
-	}
-	text := prefix + " " + token
+}
+
+// grantRight allows a client the write with that text, and records the newest holder of the resource.
+func (w *World) grantRight(c *client, text string) {
 	c.writeRights = append(c.writeRights, writeRight{textID: w.addText([]byte(text)), sendWhenFree: true})
 	granted := consensus.ParseServiceWrite(text)
-	if target := &w.resources[w.resourceIndex(granted.Resource)]; granted.Token > target.highestGrantedToken {
+	i := w.resourceIndex(granted.Resource)
+	if target := &w.resources[i]; granted.Token > target.highestGrantedToken {
 		target.highestGrantedToken, target.holder = granted.Token, granted.Holder
 	}
 }
@@ -163,5 +174,6 @@ func (w *World) serveWrite(slot uint32) {
 	target.highestWrittenToken = max(target.highestWrittenToken, parsed.Token)
 	w.freeFlight(slot)
 	w.emit(e)
-	w.sendReply(consensus.Service, &consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(answer)})
+	reply := consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(answer)}
+	w.sendReply(consensus.Service, &reply)
 }

@@ -235,34 +235,46 @@ func (w *World) finishWork(fx *consensus.Effects) {
 		fx.Reset()
 		return
 	}
+	w.recordInput(n, work)
+	switch fx.Failure.Kind {
+	case consensus.Trapped:
+		w.stopTrappedNode(n, fx.Failure.Text)
+		fx.Reset()
+		return
+	case consensus.Absent:
+		w.crashNode(n, 0)
+		fx.Reset()
+		return
+	}
+	if len(fx.Write) > 0 || fx.Replace {
+		if mustWait := w.startWrite(n, fx); mustWait {
+			return // finishWrite applies the effects
+		}
+	}
+	w.applyEffects(n, fx)
+	w.makeReady(n)
+}
+
+// recordInput adds the event for the input that a node has handled. If that is a message, it also frees its slot.
+func (w *World) recordInput(n *node, work *Work) {
 	switch work.Input.Kind {
 	case consensus.InputStart:
-		diskHasData := uint8(0)
+		bootKind := uint8(0)
 		if n.disk.size > 0 {
-			diskHasData = 1
+			bootKind = trace.BootFromDisk
 		}
-		w.emit(trace.Event{Kind: trace.Boot, Node: n.id, ID: work.cause, Sub: diskHasData, A: uint32(n.disk.size)})
+		w.emit(trace.Event{Kind: trace.Boot, Node: n.id, ID: work.cause, Sub: bootKind, A: uint32(n.disk.size)})
 	case consensus.InputTimer:
 		w.emit(trace.Event{Kind: trace.TimerFire, Node: n.id, ID: work.cause, Sub: uint8(work.Input.Timer)})
 	case consensus.InputMessage, consensus.InputRequest:
 		w.addDeliverEvent(work.flightSlot)
 		w.freeFlight(work.flightSlot)
 	}
-	if fx.Failure.Kind == consensus.Trapped {
-		w.heldBytes += consensus.FailureTextMax // The real length of the text differs between programs.
-		reason := w.texts.add([]byte(fx.Failure.Text))
-		w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: reason})
-		fx.Reset()
-		return
-	}
-	if fx.Failure.Kind == consensus.Absent {
-		w.crashNode(n, 0)
-		fx.Reset()
-		return
-	}
-	if (len(fx.Write) > 0 || fx.Replace) && w.startWrite(n, fx) {
-		return // finishWrite applies the effects
-	}
-	w.applyEffects(n, fx)
-	w.makeReady(n)
+}
+
+// stopTrappedNode crashes a node because of a mistake in its engine.
+func (w *World) stopTrappedNode(n *node, reason string) {
+	w.heldBytes += consensus.FailureTextMax // The real length of the text differs between programs.
+	textID := w.texts.add([]byte(reason))
+	w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: textID})
 }

@@ -36,7 +36,7 @@ func (s *storage) append(b []byte) {
 
 // clone returns an independent copy. The slices of the copy are clipped, because s keeps appending to the same arrays.
 func (s *storage) clone() storage {
-	return storage{slices.Clip(s.fullChunks), slices.Clip(s.openChunk), s.size}
+	return storage{fullChunks: slices.Clip(s.fullChunks), openChunk: slices.Clip(s.openChunk), size: s.size}
 }
 
 // bytes returns all bytes as one slice, which must not be changed.

@@ -101,22 +101,34 @@ func New(config Config) (*World, error) {
 	w.reportFunc = w.addReport
 	w.texts.add(nil) // text 0 is the empty one
 	w.initNetwork(setup.Dials)
-	for i := range w.nodes {
-		id := consensus.NodeID(i + 1)
-		w.nodes[i] = newNode(id, setup.Disks[id])
-		w.heldBytes += diskFactor * len(setup.Disks[id])
-		w.startNode(&w.nodes[i], 0) // 0: no action has caused the start
-	}
+	w.startFirstNodes()
 	for i := range w.clients {
 		w.clients[i] = client{id: consensus.Client(i + 1), waitEnd: never, keyTime: never}
 	}
+	w.emitRulesOff()
+	w.restartLoad()
+	return w, nil
+}
+
+// startFirstNodes creates the nodes of the setup with their disks, and starts them.
+func (w *World) startFirstNodes() {
+	const noAction = 0 // the number of the action that has caused the start
+	for i := range w.nodes {
+		id := consensus.NodeID(i + 1)
+		disk := w.config.Setup.Disks[id]
+		w.nodes[i] = newNode(id, disk)
+		w.heldBytes += diskFactor * len(disk)
+		w.startNode(&w.nodes[i], noAction)
+	}
+}
+
+// emitRulesOff adds an event for each rule that is switched off.
+func (w *World) emitRulesOff() {
 	for r := consensus.RuleID(1); int(r) <= len(w.protocol.Rules); r++ {
-		if settings.Off.Has(r) {
+		if w.settings.Off.Has(r) {
 			w.emit(trace.Event{Kind: trace.Switch, Rule: r, Sub: trace.SwitchedOff})
 		}
 	}
-	w.restartLoad()
-	return w, nil
 }
 
 // Clone returns an independent World that continues in the same way. It has no events to drain.
@@ -160,7 +172,8 @@ func (w *World) Clone() *World {
 
 // Reseed gives the World other random numbers from now on, and drops its future actions.
 func (w *World) Reseed(seed uint64) {
-	w.seeds, w.waitingActions = seedsOf(seed), nil
+	w.seeds = seedsOf(seed)
+	w.waitingActions = nil
 	w.dropFutureActions()
 }
 
@@ -197,7 +210,7 @@ func (w *World) Text(i uint32) string { return string(w.texts.at(i)) }
 // Setup returns the setup of the run.
 func (w *World) Setup() *scenario.Setup { return &w.config.Setup }
 
-// PresentSetup returns the setup with the machines that were added so far. Actions are validated with it.
+// PresentSetup returns the setup with the nodes that were added so far. Actions are validated with it.
 func (w *World) PresentSetup() *scenario.Setup {
 	s := w.config.Setup
 	s.Nodes = len(w.nodes)

@@ -44,7 +44,8 @@ type window struct{ from, to consensus.Time }
 // expand returns the plan of the run with these values of the axes.
 func (s *Sweep) expand(axisValues [2]string, seed int) (*plan, error) {
 	p := &plan{
-		sweep: s, seed: seed, random: consensus.Rand(consensus.Mix(uint64(seed))), nodeCount: scenario.Defaults().Nodes, regionCount: 1,
+		sweep: s, seed: seed, random: consensus.Rand(consensus.Mix(uint64(seed))),
+		nodeCount: scenario.Defaults().Nodes, regionCount: 1,
 		variables: map[string]string{s.Axes[0].Name: axisValues[0], s.Axes[1].Name: axisValues[1]},
 	}
 	for _, in := range s.Inputs {
@@ -54,20 +55,28 @@ func (s *Sweep) expand(axisValues [2]string, seed int) (*plan, error) {
 		if err := p.expandLine(line, i+1); err != nil {
 			return nil, s.errorAt(i+1, err)
 		}
-		if len(p.lines) > scenario.ActionsMax {
-			return nil, s.errorAt(i+1, phrase.Errorf("a script has at most {1} actions", scenario.ActionsMax))
-		}
-		if p.scriptBytes > scenario.TextMax {
-			return nil, s.errorAt(i+1, phrase.Errorf("the script has {1} bytes, at most {2} are allowed", p.scriptBytes, scenario.TextMax))
+		if err := p.checkScriptSize(); err != nil {
+			return nil, s.errorAt(i+1, err)
 		}
 	}
 	return p, nil
 }
 
+func (p *plan) checkScriptSize() error {
+	if len(p.lines) > scenario.ActionsMax {
+		return phrase.Errorf("a script has at most {1} actions", scenario.ActionsMax)
+	}
+	if p.scriptBytes > scenario.TextMax {
+		return phrase.Errorf("the script has {1} bytes, at most {2} are allowed", p.scriptBytes, scenario.TextMax)
+	}
+	return nil
+}
+
 // expandLine applies one line of the sweep to the plan.
 func (p *plan) expandLine(line string, sourceLine int) (err error) {
 	keyword, rest, _ := strings.Cut(line, " ")
-	alreadyParsed := keyword != "measure" && slices.Contains(sharedKeywords, keyword) // The window of a measure can differ by run.
+	// Parse has read the shared lines. Only a measure is read again, because its window can differ between runs.
+	alreadyParsed := keyword != "measure" && slices.Contains(sharedKeywords, keyword)
 	switch {
 	case line == "" || line[0] == '#' || alreadyParsed:
 		return nil
@@ -80,9 +89,7 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 	line = strings.TrimSpace(keyword + " " + rest)
 	switch {
 	case keyword == "let":
-		name, _, expression, partErr := parseNamed(rest)
-		p.variables[name], err = p.evaluate(expression)
-		return cmp.Or(partErr, err)
+		return p.setVariable(rest)
 	case keyword == "measure":
 		return p.addWindow(strings.Fields(rest)[1:])
 	case keyword == "paper":
@@ -101,12 +108,21 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 	return nil
 }
 
+// setVariable reads "timeout: 10 * rtt".
+func (p *plan) setVariable(text string) error {
+	name, _, expression, nameErr := parseNamed(text)
+	value, err := p.evaluate(expression)
+	p.variables[name] = value
+	return cmp.Or(nameErr, err)
+}
+
 // expandWhen reads "size is 3, 5: LINE".
 func (p *plan) expandWhen(text string, sourceLine int) error {
 	condition, line, _ := strings.Cut(text, ": ")
 	name, list, _ := strings.Cut(condition, " is ")
 	axis := slices.IndexFunc(p.sweep.Axes[:], func(a Axis) bool { return a.Name == name })
-	if word, _, _ := strings.Cut(line, " "); axis < 0 || line == "" || slices.Contains(sharedKeywords, word) {
+	keyword, _, _ := strings.Cut(line, " ")
+	if axis < 0 || line == "" || slices.Contains(sharedKeywords, keyword) {
 		return errors.New("name a setting that varies, some of its values, and a line of a script: when size is 3, 5: loss 1%")
 	}
 	for _, value := range splitList(list) {
@@ -170,7 +186,8 @@ func (p *plan) addPaperValue(words []string) error {
 // that latency.
 func (p *plan) addRegions(text string, sourceLine int) (err error) {
 	count, latency, found := strings.Cut(text, " latency ")
-	if p.regionCount, err = strconv.Atoi(count); !found || err != nil || p.regionCount < 1 {
+	p.regionCount, err = strconv.Atoi(count)
+	if !found || err != nil || p.regionCount < 1 {
 		return errors.New("write regions as regions 3 latency 30ms, below the line for the nodes")
 	}
 	for from := range p.nodeCount {
@@ -193,7 +210,8 @@ func (p *plan) addPartialFault(text string, sourceLine int) error {
 	at, err := scenario.ParseSpan(moment)
 	fault := slices.Index(scenario.PartialFaultNames[:], name)
 	if err != nil || fault < 0 || p.nodeCount < 3 {
-		return phrase.Errorf("write a partial fault as at 1s partial chained; the faults are {1}, and they need three nodes", strings.Join(scenario.PartialFaultNames[:], ", "))
+		return phrase.Errorf("write a partial fault as at 1s partial chained; the faults are {1}, and they need three nodes",
+			strings.Join(scenario.PartialFaultNames[:], ", "))
 	}
 	const leader = 1 // withNodeNames puts in the real leader later.
 	placeholder := func(id consensus.NodeID) string {
@@ -208,7 +226,8 @@ func (p *plan) addPartialFault(text string, sourceLine int) error {
 	return nil
 }
 
-// addScriptLine adds a line of the script. A line that names a region is added once for each node of that region.
+// addScriptLine adds a line of the script, and remembers the number of nodes if the line sets it. A line that names a
+// region is added once for each node of that region.
 func (p *plan) addScriptLine(line string, sourceLine int) {
 	words := strings.Fields(line)
 	if count, err := strconv.Atoi(words[len(words)-1]); words[0] == "nodes" && err == nil {
@@ -228,7 +247,8 @@ func (p *plan) addScriptLine(line string, sourceLine int) {
 
 // appendVerbatim adds a line unchanged. If the script is too long, it only counts the bytes, and expand returns the error.
 func (p *plan) appendVerbatim(text string, sourceLine int) {
-	if p.scriptBytes += len(text); p.scriptBytes <= scenario.TextMax {
+	p.scriptBytes += len(text)
+	if p.scriptBytes <= scenario.TextMax {
 		p.lines = append(p.lines, scriptLine{text, sourceLine})
 	}
 }
@@ -259,13 +279,14 @@ func withNodeNames(line string, leader consensus.NodeID) string {
 		switch id := numberAfter("follower", word); {
 		case word == "leader":
 			words[i] = nodeName(int(leader))
-		case id >= int(leader):
+		case id >= int(leader): // The numbers of the followers skip the leader.
 			words[i] = nodeName(id + 1)
 		case id > 0:
 			words[i] = nodeName(id)
 		}
 	}
-	if action = strings.Join(words, " "); hasCommand {
+	action = strings.Join(words, " ")
+	if hasCommand {
 		return action + ":" + command
 	}
 	return action

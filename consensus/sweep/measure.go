@@ -67,7 +67,8 @@ func (r *run) countEvents(w window, matches func(*trace.Event) bool) (count int6
 	events := r.eventsIn(w)
 	for i := len(events) - 1; i >= 0; i-- {
 		if matches(&events[i]) {
-			count, firstAt = count+1, events[i].T
+			count++
+			firstAt = events[i].T
 		}
 	}
 	return count, firstAt
@@ -81,59 +82,76 @@ func isSentBetweenNodes(e *trace.Event) bool {
 
 // leaderlessTime adds up the periods in which no leader reaches a quorum. Point.At is the beginning of the longest period.
 func (r *run) leaderlessTime(w window) Point {
-	setup, protocol := &r.script.Setup, r.world.Protocol()
-	optionValue := func(i int) int64 { return setup.OptionValue(protocol, protocol.Options[i].Name) }
-	quorums := protocol.Quorums(setup.Nodes, optionValue, consensus.RuleSet(0))
-	state := trace.NewState(setup.Nodes, setup.Clients)
-	total, hasLeader := Point{At: w.from}, false
-	var changedAt, longest consensus.Time
+	quorum := r.decisionQuorum()
+	state := trace.NewState(r.script.Setup.Nodes, r.script.Setup.Clients)
+	total := Point{At: w.from}
+	var longest consensus.Duration
+	periodStart := w.from // of the present period without a leader; never before the window
+	hadLeader := false
 	for _, e := range r.eventsIn(window{0, w.to}) {
-		switch e.Kind {
-		case trace.Role, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Added, trace.Pause, trace.Wake:
-			state.Apply(&e)
-		default:
+		if !affectsLeadership(e.Kind) {
 			continue
 		}
-		if r.hasWorkingLeader(state, quorums.DecisionSize) == hasLeader {
-			continue
-		}
-		hasLeader = !hasLeader
-		if hasLeader && e.T > w.from {
-			changedAt = max(changedAt, w.from)
-			total.Value += int64(e.T - changedAt)
-			if e.T-changedAt > longest {
-				longest, total.At = e.T-changedAt, changedAt
+		state.Apply(&e)
+		hasLeader := r.hasWorkingLeader(state, quorum)
+		switch {
+		case hadLeader && !hasLeader:
+			periodStart = max(e.T, w.from)
+		case !hadLeader && hasLeader && e.T > w.from:
+			period := e.T - periodStart
+			total.Value += int64(period)
+			if period > longest {
+				longest, total.At = period, periodStart
 			}
 		}
-		changedAt = e.T
+		hadLeader = hasLeader
 	}
-	if !hasLeader {
-		return Point{Never, max(changedAt, w.from)}
+	if !hadLeader {
+		return Point{Never, periodStart}
 	}
 	return total
 }
 
+// decisionQuorum returns the number of nodes that a decision needs, with the options of the setup and all rules on.
+func (r *run) decisionQuorum() int {
+	setup, protocol := &r.script.Setup, r.world.Protocol()
+	optionValue := func(i int) int64 { return setup.OptionValue(protocol, protocol.Options[i].Name) }
+	return protocol.Quorums(setup.Nodes, optionValue, consensus.RuleSet(0)).DecisionSize
+}
+
+// affectsLeadership reports whether an event of this kind can change the result of hasWorkingLeader.
+func affectsLeadership(kind trace.Kind) bool {
+	switch kind {
+	case trace.Role, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Added, trace.Pause, trace.Wake:
+		return true
+	}
+	return false
+}
+
 // hasWorkingLeader reports whether some leader can exchange messages with a quorum, itself included.
 func (r *run) hasWorkingLeader(state *trace.State, quorum int) bool {
-	isRunning := func(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
 	for i := range state.Nodes {
-		leader, reachable := &state.Nodes[i], 0
-		if !isRunning(leader) || !r.world.Protocol().Roles[leader.Role].IsLeader {
-			continue
-		}
-		for k := range state.Nodes {
-			a, b := leader.ID, state.Nodes[k].ID
-			connected := !state.Partitioned(a, b) && !state.Cuts[a].Has(b) && !state.Cuts[b].Has(a)
-			if isRunning(&state.Nodes[k]) && connected {
-				reachable++
-			}
-		}
-		if reachable >= quorum {
+		n := &state.Nodes[i]
+		if isRunning(n) && r.world.Protocol().Roles[n.Role].IsLeader && countReachable(state, n.ID) >= quorum {
 			return true
 		}
 	}
 	return false
 }
+
+// countReachable counts the running nodes that can exchange messages with a node.
+func countReachable(state *trace.State, from consensus.NodeID) (count int) {
+	for i := range state.Nodes {
+		to := state.Nodes[i].ID
+		connected := !state.Partitioned(from, to) && !state.Cuts[from].Has(to) && !state.Cuts[to].Has(from)
+		if isRunning(&state.Nodes[i]) && connected {
+			count++
+		}
+	}
+	return count
+}
+
+func isRunning(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
 
 // electionCount counts how often a node becomes the leader.
 func (r *run) electionCount(w window) Point {
@@ -150,7 +168,8 @@ func (r *run) splitVotePercent(w window) Point {
 		if e.Kind == trace.Term {
 			terms[e.Node] = e.Term
 			if firstTerm == 0 && e.Term > 0 {
-				firstTerm, p = e.Term, Point{100 * One, e.T}
+				firstTerm = e.Term
+				p = Point{100 * One, e.T}
 			}
 		} else if r.isElection(&e) && terms[e.Node] == firstTerm {
 			return Point{0, p.At}
@@ -170,16 +189,25 @@ func (r *run) electionBytes(w window) Point {
 		case e.Kind == trace.Crash:
 			isCandidate[e.Node] = false
 		case isSentBetweenNodes(&e) && (isCandidate[e.Node] || isCandidate[e.Peer]):
-			p.Value += int64(e.C) * One
+			p.Value += int64(e.C) * One // C is the size of the message.
 		}
 	}
 	return p
 }
 
-// waitPercentile returns a percentile of the times from a request until it is applied somewhere, or answered. It counts
-// the requests that were made in the window, and were applied or answered before the run ended.
+// waitPercentile returns a percentile of requestWaits, or Never if there are none.
 func (r *run) waitPercentile(w window, endKind trace.Kind, percent int) Point {
-	var waits []Point
+	waits := r.requestWaits(w, endKind)
+	if len(waits) == 0 {
+		return Point{Never, w.from}
+	}
+	slices.SortStableFunc(waits, func(a, b Point) int { return cmp.Compare(a.Value, b.Value) })
+	return waits[Rank(len(waits), percent)]
+}
+
+// requestWaits returns the time from each request of the window to its first event of endKind, which is Apply or Answer.
+// It leaves out requests that have no such event before the run ends.
+func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
 	var openRequests [consensus.ClientsMax]*trace.Event // by client: its Invoke
 	events := r.eventsIn(window{w.from, r.script.Duration})
 	for i := range events {
@@ -190,19 +218,16 @@ func (r *run) waitPercentile(w window, endKind trace.Kind, percent int) Point {
 		if !client.IsClient() {
 			continue
 		}
-		switch request := &openRequests[client-consensus.ClientFirst]; {
+		clientIndex := client - consensus.ClientFirst
+		switch request := openRequests[clientIndex]; {
 		case e.Kind == trace.Invoke && e.T <= w.to:
-			*request = e
-		case e.Kind == endKind && *request != nil && (*request).B == e.B:
-			waits = append(waits, Point{int64(e.T - (*request).T), (*request).T})
-			*request = nil
+			openRequests[clientIndex] = e
+		case e.Kind == endKind && request != nil && request.B == e.B: // B is the number of the request.
+			waits = append(waits, Point{int64(e.T - request.T), request.T})
+			openRequests[clientIndex] = nil
 		}
 	}
-	if len(waits) == 0 {
-		return Point{Never, w.from}
-	}
-	slices.SortStableFunc(waits, func(a, b Point) int { return cmp.Compare(a.Value, b.Value) })
-	return waits[Rank(len(waits), percent)]
+	return waits
 }
 
 // Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
@@ -243,9 +268,10 @@ func (r *run) progressPercent(w window) Point {
 func (r *run) answeredPercent(w window) Point {
 	answers, _ := r.countEvents(w, isAnswer)
 	requestsMade, _ := r.countEvents(w, func(e *trace.Event) bool { return e.Kind == trace.Invoke && e.Node.IsClient() })
-	const pacePeriod = 1000 * int64(consensus.Second) // The dial counts thousandths of a request per second.
+	const pacePeriod = 1000 * int64(consensus.Second) // The setting Pace counts thousandths of a request per second.
 	requestsDue := mulDiv(r.script.Setup.Dials[scenario.Pace], int64(w.to-w.from), pacePeriod)
-	return Point{min(mulDiv(answers, 100*One, max(requestsMade, requestsDue, 1)), 100*One), r.longestOutage(w).At}
+	percent := mulDiv(answers, 100*One, max(requestsMade, requestsDue, 1))
+	return Point{min(percent, 100*One), r.longestOutage(w).At}
 }
 
 // throughput returns the number of answers per second.

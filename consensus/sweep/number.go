@@ -38,11 +38,19 @@ func ParseNumber(text string) (Number, error) {
 	if t, err := scenario.ParseSpan(text); err == nil && unit != "" && t >= 0 {
 		return Number{int64(t), "ms"}, nil
 	}
-	millionths, err := scenario.ParseSpan(digits + "ms") // A nanosecond is a millionth of a millisecond.
+	millionths, err := parseMillionths(digits)
 	if err != nil || !slices.Contains([]string{"", "%", "/s", "Mbit/s"}, unit) {
-		return Number{}, phrase.Errorf("{1} is neither a number nor a name; write spaces around + - * / and ^", strconv.Quote(text))
+		return Number{}, phrase.Errorf("{1} is neither a number nor a name; write spaces around + - * / and ^",
+			strconv.Quote(text))
 	}
-	return Number{int64(millionths), unit}, nil
+	return Number{millionths, unit}, nil
+}
+
+// parseMillionths reads a decimal number in fixed-point form. It uses the parser of times, because a nanosecond is a
+// millionth of a millisecond.
+func parseMillionths(digits string) (int64, error) {
+	nanoseconds, err := scenario.ParseSpan(digits + "ms")
+	return int64(nanoseconds), err
 }
 
 // evaluate computes an expression. If the expression is only the name of a variable, the result need not be a number.
@@ -50,7 +58,8 @@ func (p *plan) evaluate(expression string) (string, error) {
 	if value, ok := p.variables[expression]; ok {
 		return value, nil
 	}
-	c := calculation{plan: p, unreadWords: strings.Fields(strings.NewReplacer("(", " ( ", ")", " ) ").Replace(expression))}
+	spaced := strings.NewReplacer("(", " ( ", ")", " ) ").Replace(expression)
+	c := calculation{plan: p, unreadWords: strings.Fields(spaced)}
 	n := c.readExpression(0)
 	if len(c.unreadWords) > 0 {
 		c.fail(phrase.Errorf("the line should end before {1}", strconv.Quote(c.unreadWords[0])))
@@ -131,7 +140,8 @@ func (c *calculation) applyOperator(a Number, operator string, b Number) Number 
 		}
 	}
 	if n.Value < 0 {
-		c.fail(phrase.Errorf("{1} cannot be computed: look at the units; a result cannot be negative", a.String()+" "+operator+" "+b.String()))
+		c.fail(phrase.Errorf("{1} cannot be computed: look at the units; a result cannot be negative",
+			a.String()+" "+operator+" "+b.String()))
 	}
 	return n
 }

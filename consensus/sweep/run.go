@@ -65,12 +65,13 @@ func (s *Sweep) Link(number, measure int) (string, error) {
 
 var errNoRun = errors.New("the sweep has no such run")
 
-// execute simulates and measures one run. In the returned script, For is the time at which the run ended.
+// execute simulates and measures one run. In the returned script, Duration is the time at which the run ended.
 func (s *Sweep) execute(number int) (scenario.Script, []Point, error) {
 	if number < 0 || number >= s.RunCount() {
 		return scenario.Script{}, nil, errNoRun
 	}
-	runPlan, err := s.expand(s.Cells[number%len(s.Cells)].Values, number/len(s.Cells)+1)
+	cell, seed := number%len(s.Cells), number/len(s.Cells)+1 // the inverse of RunNumber
+	runPlan, err := s.expand(s.Cells[cell].Values, seed)
 	if err != nil || runPlan.skipped {
 		return scenario.Script{}, nil, err
 	}
@@ -78,20 +79,34 @@ func (s *Sweep) execute(number int) (scenario.Script, []Point, error) {
 	if err != nil {
 		return scenario.Script{}, nil, err
 	}
-	end := current.script.End()
-	for eventsChecked, reached := 0, false; !reached; eventsChecked = len(current.events) {
-		if reached = current.runBatch(end); !reached && current.world.Full() {
-			return current.script, nil, phrase.Errorf("a run is too large at {1}; let it end earlier", current.world.Now().String())
-		}
-		for i := eventsChecked; i < len(current.events) && runPlan.endsAtElection; i++ {
-			if e := &current.events[i]; e.T > runPlan.windows[0].from && current.isElection(e) {
-				end, reached = min(end, e.T), true
-			}
-		}
+	end, err := runPlan.runToEnd(current)
+	if err != nil {
+		return current.script, nil, err
 	}
 	current.script.Duration = end
 	points, err := runPlan.measureAll(current)
 	return current.script, points, err
+}
+
+// runToEnd runs to the end of the script, or to the election that ends the run. It returns the time of that end.
+func (p *plan) runToEnd(r *run) (consensus.Time, error) {
+	scriptEnd := r.script.End()
+	eventsChecked := 0
+	for {
+		reachedEnd := r.runBatch(scriptEnd)
+		if !reachedEnd && r.world.Full() {
+			return 0, phrase.Errorf("a run is too large at {1}; let it end earlier", r.world.Now().String())
+		}
+		for i := eventsChecked; i < len(r.events); i++ {
+			if e := &r.events[i]; p.endsAtElection && e.T > p.windows[0].from && r.isElection(e) {
+				return min(scriptEnd, e.T), nil
+			}
+		}
+		if reachedEnd {
+			return scriptEnd, nil
+		}
+		eventsChecked = len(r.events)
+	}
 }
 
 // measureAll returns a point for each measure of a run that has ended.
@@ -100,7 +115,8 @@ func (p *plan) measureAll(r *run) ([]Point, error) {
 	points := make([]Point, len(p.sweep.Measures))
 	for i, m := range p.sweep.Measures {
 		w := p.windows[i]
-		if w.to = min(cmp.Or(w.to, end), end); w.from >= w.to {
+		w.to = min(cmp.Or(w.to, end), end)
+		if w.from >= w.to {
 			return nil, phrase.Errorf("the measure {1} begins when the run has ended; add a line such as for 20s", m.Name)
 		}
 		points[i] = m.compute(r, w)
@@ -114,13 +130,38 @@ func (p *plan) measureAll(r *run) ([]Point, error) {
 // startRun returns the run with all its actions scheduled. If a line names the leader or a follower, startRun first runs
 // to the time of that line, because the leader is not known before.
 func (p *plan) startRun() (*run, error) {
-	dependsOnLeader := func(l scriptLine) bool { return withNodeNames(l.text, 1) != withNodeNames(l.text, consensus.NodesMax) }
-	firstDependent := slices.IndexFunc(p.lines, dependsOnLeader)
-	lineCount := firstDependent + 1
+	firstDependent := slices.IndexFunc(p.lines, scriptLine.dependsOnLeader)
 	if firstDependent < 0 {
-		lineCount = len(p.lines)
+		r, err := p.newRun(len(p.lines))
+		if err != nil {
+			return nil, err
+		}
+		return r, r.world.Schedule(r.script.Actions)
 	}
-	script, err := p.parseScript(lineCount, 1) // Any leader will do: the action that depends on it is not scheduled from this script.
+	r, err := p.newRun(firstDependent + 1)
+	if err != nil {
+		return nil, err
+	}
+	independentActions := len(r.script.Actions) - 1
+	if err := r.world.Schedule(r.script.Actions[:independentActions]); err != nil {
+		return nil, err
+	}
+	r.runUntil(r.script.Actions[independentActions].At)
+	if r.script, err = p.parseScript(len(p.lines), r.lastLeader()); err != nil {
+		return nil, err
+	}
+	return r, r.world.Schedule(r.script.Actions[independentActions:])
+}
+
+// dependsOnLeader reports whether two different leaders give the line different texts.
+func (l scriptLine) dependsOnLeader() bool {
+	return withNodeNames(l.text, 1) != withNodeNames(l.text, consensus.NodesMax)
+}
+
+// newRun returns a run at time 0 for the first lineCount lines of the plan. No action is scheduled yet.
+func (p *plan) newRun(lineCount int) (*run, error) {
+	const anyLeader = 1 // startRun parses the script again before it schedules an action that depends on the leader.
+	script, err := p.parseScript(lineCount, anyLeader)
 	if err != nil {
 		return nil, err
 	}
@@ -129,23 +170,20 @@ func (p *plan) startRun() (*run, error) {
 		return nil, err
 	}
 	config.Watch = nil // no measure reads the checks
-	r := &run{script: script}
-	if r.world, err = sim.New(config); err != nil {
+	world, err := sim.New(config)
+	if err != nil {
 		return nil, err
 	}
-	if firstDependent < 0 {
-		return r, r.world.Schedule(script.Actions)
+	return &run{script: script, world: world}, nil
+}
+
+// runUntil runs to time t, or until the World is full.
+func (r *run) runUntil(t consensus.Time) {
+	for {
+		if reached := r.runBatch(t); reached || r.world.Full() {
+			return
+		}
 	}
-	independentActions := len(script.Actions) - 1
-	if err := r.world.Schedule(script.Actions[:independentActions]); err != nil {
-		return nil, err
-	}
-	for !r.runBatch(script.Actions[independentActions].At) && !r.world.Full() {
-	}
-	if r.script, err = p.parseScript(len(p.lines), r.lastLeader()); err != nil {
-		return nil, err
-	}
-	return r, r.world.Schedule(r.script.Actions[independentActions:])
 }
 
 // runBatch runs for a few events, at most to time t, and reports whether it has reached t.

@@ -84,7 +84,8 @@ type PaperValue struct {
 // Parse reads a sweep. An error is a *scenario.Error.
 func Parse(text string) (*Sweep, error) {
 	if len(text) > textBytesMax {
-		return nil, &scenario.Error{Why: phrase.Format("the script has {1} bytes, at most {2} are allowed", len(text), textBytesMax)}
+		why := phrase.Format("the script has {1} bytes, at most {2} are allowed", len(text), textBytesMax)
+		return nil, &scenario.Error{Why: why}
 	}
 	s := &Sweep{Seeds: defaultSeeds, Plot: Plots[0], knownNames: registry.Known()}
 	s.Axes[0].Values, s.Axes[1].Values = []string{""}, []string{""}
@@ -95,20 +96,15 @@ func Parse(text string) (*Sweep, error) {
 		}
 	}
 	if len(s.Measures) == 0 {
-		return nil, &scenario.Error{Why: phrase.Format("a sweep needs a line such as measure leaderless; the measures are {1}", measureNames())}
+		why := phrase.Format("a sweep needs a line such as measure leaderless; the measures are {1}", measureNames())
+		return nil, &scenario.Error{Why: why}
 	}
 	for _, first := range s.Axes[0].Values {
 		for _, second := range s.Axes[1].Values {
-			cell := Cell{Values: [2]string{first, second}}
-			const seed, leader = 1, 1 // One run is enough to check the lines of a cell.
-			p, err := s.expand(cell.Values, seed)
-			if err == nil && !p.skipped {
-				_, err = p.parseScript(len(p.lines), leader)
-			}
+			cell, err := s.newCell([2]string{first, second})
 			if err != nil {
 				return nil, err
 			}
-			cell.Skipped, cell.PaperValues = p.skipped, p.paperValues
 			s.Cells = append(s.Cells, cell)
 		}
 	}
@@ -116,6 +112,21 @@ func Parse(text string) (*Sweep, error) {
 		return nil, &scenario.Error{Why: phrase.Format("a sweep has at most {1} runs, not {2}", runsMax, s.RunCount())}
 	}
 	return s, nil
+}
+
+// newCell returns the cell with these values of the axes, or an error if its script is invalid.
+func (s *Sweep) newCell(values [2]string) (Cell, error) {
+	const seed, leader = 1, 1 // One run is enough to check the lines of a cell.
+	p, err := s.expand(values, seed)
+	if err != nil {
+		return Cell{}, err
+	}
+	if !p.skipped {
+		if _, err := p.parseScript(len(p.lines), leader); err != nil {
+			return Cell{}, err
+		}
+	}
+	return Cell{Values: values, Skipped: p.skipped, PaperValues: p.paperValues}, nil
 }
 
 // errorAt returns an error for the line with that number, from 1.
@@ -180,14 +191,12 @@ func (s *Sweep) parseInput(text string) error {
 	if len(words) != 5 || words[1] != "from" || words[3] != "to" {
 		return errors.New("write an input as input rtt (Round trip): 2ms from 1ms to 300ms")
 	}
-	in := Input{Name: name, Label: label}
-	for i, n := range []*Number{&in.Value, &in.Min, &in.Max} {
-		var partErr error
-		*n, partErr = ParseNumber(words[2*i])
-		err = cmp.Or(err, partErr)
-	}
-	s.Inputs = append(s.Inputs, in)
-	inRange := in.Value.Unit == in.Max.Unit && in.Min.Value <= in.Value.Value && in.Value.Value <= in.Max.Value
+	value, valueErr := ParseNumber(words[0])
+	lowest, lowestErr := ParseNumber(words[2])
+	highest, highestErr := ParseNumber(words[4])
+	err = cmp.Or(err, valueErr, lowestErr, highestErr)
+	s.Inputs = append(s.Inputs, Input{Name: name, Label: label, Value: value, Min: lowest, Max: highest})
+	inRange := value.Unit == highest.Unit && lowest.Value <= value.Value && value.Value <= highest.Value
 	if err == nil && !inRange {
 		return phrase.Errorf("{1} can be {2} to {3}, not {4}", label, words[2], words[4], words[0])
 	}

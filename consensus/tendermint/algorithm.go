@@ -27,7 +27,8 @@ func (t *Tendermint) uncheckedRounds() rounds {
 
 // startRound begins a round of the present height (lines 11 to 13).
 func (t *Tendermint) startRound(round int, out *consensus.Effects) {
-	t.round, t.step, t.appliedOnce = round, propose, onceFlags{}
+	t.round, t.step = round, propose
+	t.appliedOnce = onceFlags{}
 	out.CancelTimer(ProposeTimer)
 	out.CancelTimer(PrevoteTimer)
 	out.CancelTimer(PrecommitTimer)
@@ -45,6 +46,12 @@ func (t *Tendermint) uponRoundStart(out *consensus.Effects) bool {
 		t.scheduleTimeout(ProposeTimer, t.options.proposeTimeout, out) // line 21
 		return true
 	}
+	t.proposeBlock(out)
+	return true
+}
+
+// proposeBlock proposes the node's valid value, or a new block if it has none (lines 15 to 19).
+func (t *Tendermint) proposeBlock(out *consensus.Effects) {
 	proposal := statement{kind: KindProposal, validRound: noRound}
 	switch {
 	case t.validRound == noRound:
@@ -59,7 +66,6 @@ func (t *Tendermint) uponRoundStart(out *consensus.Effects) bool {
 		t.fireRule(out, ruleValidValue, validValueProposed, proposal.value, t.termOfRound(t.validRound))
 	}
 	t.broadcast(proposal, out) // line 19
-	return true
 }
 
 // isIdle reports whether the node is in round 0, and has neither a command nor a statement of the present height.
@@ -143,7 +149,8 @@ func (t *Tendermint) uponPrevotesForBlock(out *consensus.Effects) bool {
 	t.writeRecord(recordValid, r.certificate(p, KindPrevote), out)
 	if t.step == prevote {
 		t.lockedValue, t.lockedRound = p.value, t.round
-		t.fireRule(out, rulePrecommit, 0, p.value, t.noteQuorum(r.votersFor(KindPrevote, p.value), out))
+		votes := t.noteQuorum(r.votersFor(KindPrevote, p.value), out)
+		t.fireRule(out, rulePrecommit, 0, p.value, votes)
 		t.castVote(KindPrecommit, p.value, out)
 	}
 	t.validValue, t.validRound = p.block, t.round
@@ -181,7 +188,8 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 		if p == nil {
 			continue
 		}
-		v, votes := p.value, t.noteQuorum(r.votersFor(KindPrecommit, p.value), out)
+		v := p.value
+		votes := t.noteQuorum(r.votersFor(KindPrecommit, v), out)
 		out.Fire(ruleDecide, 0, v.client, r.term, uint32(len(t.commandLog)+1), v.seq, v.hash, votes)
 		certificate := r.certificate(p, KindPrecommit)
 		t.writeRecord(recordDecided, certificate, out)
@@ -201,7 +209,8 @@ func (t *Tendermint) decide(certificate []statement, answerClients bool, out *co
 	t.uncheckedTerms = allTerms
 	t.lockedValue, t.lockedRound = nilValue, noRound
 	t.validValue, t.validRound = nil, noRound
-	t.messageLogBytes -= t.messageLog.dropBefore(t.height - heightsKept)
+	droppedBytes := t.messageLog.dropBefore(t.height - heightsKept)
+	t.messageLogBytes -= droppedBytes
 	t.startRound(0, out)
 }
 
@@ -245,7 +254,8 @@ func (t *Tendermint) onTimeoutPrecommit(out *consensus.Effects) {
 
 // castVote broadcasts a prevote or a precommit, and enters the step of that name.
 func (t *Tendermint) castVote(kind consensus.MessageKind, v value, out *consensus.Effects) {
-	t.step, t.lastVote = stepAfter(kind), v
+	t.step = stepAfter(kind)
+	t.lastVote = v
 	out.CancelTimer(ProposeTimer)
 	out.CancelTimer(PrevoteTimer)
 	t.broadcast(statement{kind: kind, value: v}, out)

@@ -70,29 +70,34 @@ func isCommand(e *consensus.Entry) bool {
 	return (e.Client.IsClient() || e.Client == consensus.Clock) && e.Seq > 0
 }
 
-// executeBlock appends a decided block to the log, and applies its commands. A request is applied once, even if it is
-// in several blocks. The node answers the clients only if answerClients is set.
+// executeBlock appends a decided block to the log, and applies its commands. The node answers the clients only if
+// answerClients is set.
 func (t *Tendermint) executeBlock(proposal *statement, answerClients bool, out *consensus.Effects) {
 	t.noteBlock(proposal, out)
-	t.lastNoted.proposal = nil
+	t.lastNoted.proposal = nil // The block is decided now, so no later note may truncate it.
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(len(t.commandLog) + len(proposal.block))})
 	for _, e := range proposal.block {
 		e.Term = termOf(t.height, 0)
 		t.commandLog = append(t.commandLog, e)
-		note := e.Note(consensus.NoteApply, consensus.Index(len(t.commandLog)))
-		if e.Client == consensus.None {
-			out.Note(note)
-			continue
-		}
-		t.dropSuperseded(&e)
-		result, repeated := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
-		if repeated {
-			note.Sub = 1 // marks a repeated request; see consensus.NoteApply
-		}
+		t.applyEntry(&e, consensus.Index(len(t.commandLog)), answerClients, out)
+	}
+}
+
+// applyEntry applies a decided entry. A request takes effect once, even if it is in several blocks.
+func (t *Tendermint) applyEntry(e *consensus.Entry, index consensus.Index, answerClients bool, out *consensus.Effects) {
+	note := e.Note(consensus.NoteApply, index)
+	if e.Client == consensus.None {
 		out.Note(note)
-		if answerClients && !repeated && e.Client.IsClient() {
-			t.answerClient(&e, result, out)
-		}
+		return
+	}
+	t.dropSuperseded(e)
+	result, repeated := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
+	if repeated {
+		note.Sub = 1 // marks a repeated request; see consensus.NoteApply
+	}
+	out.Note(note)
+	if answerClients && !repeated && e.Client.IsClient() {
+		t.answerClient(e, result, out)
 	}
 }
 

@@ -34,7 +34,7 @@ func (t *Tendermint) acceptStatement(s statement, out *consensus.Effects) {
 	}
 	if t.addToMessageLog(s) {
 		t.uncheckedTerms = t.uncheckedTerms.extendedTo(s.term)
-		out.Fire(ruleHold, s.holdOutcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
+		out.Fire(ruleSignatures, s.holdOutcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
 		t.collectEvidence(&s, out)
 	}
 }
@@ -82,11 +82,10 @@ func (t *Tendermint) scheduleGossip(out *consensus.Effects) {
 
 // sendStatus sends the next node in turn a summary of each round that this node holds.
 func (t *Tendermint) sendStatus(out *consensus.Effects) {
-	n := len(t.nodes)
-	if n == 1 {
+	if len(t.nodes) == 1 {
 		return
 	}
-	peer := t.nodes[(slices.Index(t.nodes, t.id)+1+t.statusesSent%(n-1))%n] // never the node itself
+	peer := t.nextGossipPeer()
 	t.statusesSent++
 	var body messageBody
 	for _, r := range t.messageLog.ofHeights(0, t.height) {
@@ -97,9 +96,15 @@ func (t *Tendermint) sendStatus(out *consensus.Effects) {
 	t.scheduleGossip(out)
 }
 
+// nextGossipPeer returns the receiver of the next status. The other nodes take turns.
+func (t *Tendermint) nextGossipPeer() consensus.NodeID {
+	peerCount := len(t.nodes) - 1
+	distance := 1 + t.statusesSent%peerCount
+	return t.nodes[(slices.Index(t.nodes, t.id)+distance)%len(t.nodes)]
+}
+
 // answerStatus replies to a status. A peer that is behind gets the decisions that it lacks, each with its precommits.
-// It also gets each round whose summary differs, unless the peer holds more statements of that round. This node gets
-// those statements when it sends its own status.
+// It also gets each round of which it may lack statements.
 func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSummaries []summary, out *consensus.Effects) {
 	var body messageBody
 	bodyBytes := 0
@@ -113,9 +118,7 @@ func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSum
 		add(t.decision[h-1])
 	}
 	for _, r := range t.messageLog.ofHeights(peerHeight-heightsKept, peerHeight) {
-		ownSummary := r.summary()
-		i, found := slices.BinarySearchFunc(peerSummaries, r.term, func(m summary, t consensus.Term) int { return cmp.Compare(m.term, t) })
-		if !found || peerSummaries[i] != ownSummary && peerSummaries[i].statementCount <= ownSummary.statementCount {
+		if peerMayLack(r.summary(), peerSummaries) {
 			add(r.statements)
 		}
 	}
@@ -123,6 +126,17 @@ func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSum
 		out.Fire(ruleGossip, gossipStatementsSent, peer, t.term(), uint32(len(body.statements)))
 		out.Send(consensus.Message{From: t.id, To: peer, Kind: KindGossip, Term: t.term()}, body.encode())
 	}
+}
+
+// peerMayLack reports whether a peer has no summary of a round, or a different one. A peer with more statements of the
+// round does not count: this node gets those statements when it sends its own status.
+func peerMayLack(own summary, peerSummaries []summary) bool {
+	compareTerm := func(s summary, term consensus.Term) int { return cmp.Compare(s.term, term) }
+	i, found := slices.BinarySearchFunc(peerSummaries, own.term, compareTerm)
+	if !found {
+		return true
+	}
+	return peerSummaries[i] != own && peerSummaries[i].statementCount <= own.statementCount
 }
 
 // addToMessageLog adds a statement without checking it, and reports whether it is new.

@@ -94,7 +94,7 @@ func TestStatementsAreKeptOnlyForNearbyHeights(t *testing.T) {
 	for distance, want := range map[int]bool{-heightsKept - 1: false, -heightsKept: true, heightsAhead: true, heightsAhead + 1: false} {
 		term := termOf(n.height+distance, 0)
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})
-		if kept := len(n.messageLog.ofTerm(term).statements) > 0; kept != want || n.fired(ruleHold, uint8(consensus.PrevoteNil)) != want {
+		if kept := len(n.messageLog.ofTerm(term).statements) > 0; kept != want || n.fired(ruleSignatures, uint8(consensus.PrevoteNil)) != want {
 			t.Errorf("%d heights away, a vote is kept: %v", distance, kept)
 		}
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})

@@ -3,14 +3,15 @@ package tendermint
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/phrase"
 )
 
 // notedState is the state that the notes of a node have reported so far. Notes use the concepts that all algorithms
-// share. Here the leader is the proposer of the round. The vote is the proposer of the block on which the node is locked.
-// The log ends with the undecided block that the node supports.
+// share. NoteLeader names the proposer of the round. NoteVote names the proposer of the block on which the node is
+// locked. The noted log has the decided entries, followed by the undecided block that the node supports.
 type notedState struct {
 	term     consensus.Term
 	role     uint8
@@ -25,7 +26,7 @@ func (t *Tendermint) noteChanges(out *consensus.Effects) {
 	if role := t.role(); role != noted.role {
 		noted.role = role
 		if role == Validator {
-			noted.tally = consensus.NodeSet{} // a validator has not voted
+			noted.tally = consensus.NodeSet{} // This role comes before the first vote, and its note clears the tally.
 		}
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
 	}
@@ -47,10 +48,15 @@ func (t *Tendermint) noteChanges(out *consensus.Effects) {
 
 // role returns Proposer, or the role that belongs to the step.
 func (t *Tendermint) role() uint8 {
-	if t.proposer(t.term()) == t.id {
+	switch {
+	case t.proposer(t.term()) == t.id:
 		return Proposer
+	case t.step == prevote:
+		return Prevoted
+	case t.step == precommit:
+		return Precommitted
 	}
-	return uint8(t.step)
+	return Validator
 }
 
 // currentLock returns the term of the node's lock and the proposer of that term, or zeros if there is no lock.
@@ -64,11 +70,13 @@ func (t *Tendermint) currentLock() (consensus.Term, consensus.NodeID) {
 
 // tally returns the nodes whose vote equals the last one of this node.
 func (t *Tendermint) tally() consensus.NodeSet {
-	if t.step == propose {
-		return consensus.NodeSet{}
+	switch t.step {
+	case prevote:
+		return t.currentRound().votersFor(KindPrevote, t.lastVote)
+	case precommit:
+		return t.currentRound().votersFor(KindPrecommit, t.lastVote)
 	}
-	lastVoteKind := KindProposal + consensus.MessageKind(t.step) // the inverse of stepAfter
-	return t.currentRound().votersFor(lastVoteKind, t.lastVote)
+	return consensus.NodeSet{}
 }
 
 // supportedProposal returns the proposal on which the node is locked, or else the one for which it has just prevoted,
@@ -82,11 +90,12 @@ func (t *Tendermint) supportedProposal() *statement {
 
 // noteBlock notes that the log ends with the block of a proposal. If p is nil, the log ends with the decided entries.
 func (t *Tendermint) noteBlock(p *statement, out *consensus.Effects) {
-	old, nextIndex := t.lastNoted.proposal, consensus.Index(len(t.commandLog)+1)
+	old := t.lastNoted.proposal
 	if old != nil && p != nil && old.value == p.value {
 		return
 	}
 	t.lastNoted.proposal = p
+	nextIndex := consensus.Index(len(t.commandLog) + 1)
 	if old != nil {
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(nextIndex)})
 	}
@@ -111,8 +120,10 @@ func (t *Tendermint) Inspect() consensus.State {
 	_, lockProposer := t.currentLock()
 	decided := consensus.Index(len(t.commandLog))
 	return consensus.State{
-		Role: t.role(), Term: t.term(), Vote: lockProposer, Leader: t.proposer(t.term()), Commit: decided, Applied: decided,
-		FirstIndex: 1, Entries: append(slices.Clip(t.commandLog), t.undecidedEntries()...), Fields: t.fields(), Machine: t.machine.Inspect(),
+		Role: t.role(), Term: t.term(), Vote: lockProposer, Leader: t.proposer(t.term()),
+		Commit: decided, Applied: decided,
+		FirstIndex: 1, Entries: append(slices.Clip(t.commandLog), t.undecidedEntries()...),
+		Fields: t.fields(), Machine: t.machine.Inspect(),
 	}
 }
 
@@ -149,7 +160,8 @@ func (v value) String() string {
 	case v.client == consensus.None && v.seq == consensus.SeqRed:
 		return consensus.Red
 	}
-	return "#" + strconv.FormatUint(uint64(v.hash>>16|1<<16), 16)[1:] // four digits, with leading zeros
+	digits := strconv.FormatUint(uint64(v.hash>>16), 16) // the upper half of the hash: at most four digits
+	return "#" + strings.Repeat("0", 4-len(digits)) + digits
 }
 
 // listedStatementsMax bounds the fields of one list of statements or summaries.
@@ -179,11 +191,12 @@ func Describe(m consensus.Message) []consensus.Field {
 	f.AddNumber("height", uint32(heightOf(m.Term)))
 	f.AddNumber("round", uint32(roundOf(m.Term)))
 	addStatementFields(&f, body.statements)
+	commands := body.commands
 	if m.Kind == KindProposal {
 		f.AddText("validRound", strconv.Itoa(body.statements[0].validRound))
-		body.commands = body.statements[0].block
+		commands = body.statements[0].block
 	}
-	for i, e := range body.commands[:min(len(body.commands), BlockMax)] {
+	for i, e := range commands[:min(len(commands), BlockMax)] {
 		f.AddText(phrase.Format("command {1}", i+1), e.String())
 	}
 	for _, r := range body.summaries[:min(len(body.summaries), listedStatementsMax)] {

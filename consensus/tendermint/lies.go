@@ -27,15 +27,8 @@ func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consen
 	if !ok || len(body.statements) == 0 {
 		return nil
 	}
-	if m.Kind == KindGossip { // The liar leaves out those of its own statements that it has falsified.
-		countBefore := len(body.statements)
-		wasFalsified := func(s statement) bool { return s.signer == m.From && falsify(lieKind, s) != nil }
-		body.statements = slices.DeleteFunc(body.statements, wasFalsified)
-		if len(body.statements) == countBefore {
-			return nil
-		}
-		m.Data = body.encode()
-		return []consensus.Message{m}
+	if m.Kind == KindGossip {
+		return censorGossip(lieKind, m, body)
 	}
 	for _, s := range falsify(lieKind, body.statements[0]) {
 		replacements = append(replacements, s.message())
@@ -43,9 +36,22 @@ func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consen
 	return replacements
 }
 
+// censorGossip returns the gossip message without the liar's own statements that the lie changes, or nil if it has none.
+func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) []consensus.Message {
+	countBefore := len(body.statements)
+	wasFalsified := func(s statement) bool { return s.signer == m.From && falsify(lieKind, s) != nil }
+	body.statements = slices.DeleteFunc(body.statements, wasFalsified)
+	if len(body.statements) == countBefore {
+		return nil
+	}
+	m.Data = body.encode()
+	return []consensus.Message{m}
+}
+
 // falsify returns the statements that a liar makes instead of s, or nil if it tells the truth.
 func falsify(lieKind consensus.Lie, s statement) []statement {
-	red, isVote := s.withRedBlock(), s.kind != KindProposal
+	red := s.withRedBlock()
+	isVote := s.kind != KindProposal
 	switch {
 	case lieKind == consensus.TwoFaced && s.value != red.value,
 		lieKind == consensus.Forget && s.value != red.value && roundOf(s.term) > 0:

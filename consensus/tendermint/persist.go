@@ -20,8 +20,11 @@ const (
 )
 
 func (t *Tendermint) writeRecord(kind byte, statements []statement, out *consensus.Effects) {
-	payload, start := (&messageBody{statements: statements}).encode(), len(out.Write)
-	out.Write = record.Close(append(recordMark.Open(out.Write, kind, len(payload)), payload...), start)
+	payload := (&messageBody{statements: statements}).encode()
+	recordStart := len(out.Write)
+	out.Write = recordMark.Open(out.Write, kind, len(payload))
+	out.Write = append(out.Write, payload...)
+	out.Write = record.Close(out.Write, recordStart)
 }
 
 // start starts the node with the state on its disk. With an empty disk, it starts in round 0 of the first height (line
@@ -30,16 +33,10 @@ func (t *Tendermint) start(disk []byte, out *consensus.Effects) {
 	// These notes clear the log and the vote that the node has reported before a crash.
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: 1})
 	out.Note(consensus.Note{Kind: consensus.NoteVote})
-	// The node ignores everything after a damaged record.
-	validBytes, _ := recordMark.Read("tendermint disk", disk, func(kind byte, payload []byte) (problem string) {
-		body, ok := decodeBody(payload)
-		if !ok || len(body.statements) == 0 || !t.replayRecord(kind, body.statements, out) {
-			return "is invalid"
-		}
-		return ""
-	})
-	if validBytes < len(disk) { // nothing can be appended after a damaged record
-		out.Write, out.Replace = append(out.Write, disk[:validBytes]...), true
+	validBytes := t.replayDisk(disk, out)
+	if validBytes < len(disk) { // Cut off the damaged part, so that later records can be read.
+		out.Write = append(out.Write, disk[:validBytes]...)
+		out.Replace = true
 	}
 	outcome := restartEmpty
 	if validBytes > 0 {
@@ -47,6 +44,20 @@ func (t *Tendermint) start(disk []byte, out *consensus.Effects) {
 	}
 	t.fireRule(out, ruleRestart, outcome, nilValue, 0)
 	t.scheduleGossip(out)
+}
+
+// replayDisk restores the state from the records of a disk, up to the first damaged one.
+func (t *Tendermint) replayDisk(disk []byte, out *consensus.Effects) (validBytes int) {
+	validBytes, _ = recordMark.Read("tendermint disk", disk, func(kind byte, payload []byte) (problem string) {
+		body, ok := decodeBody(payload)
+		if ok && len(body.statements) > 0 {
+			if replayed := t.replayRecord(kind, body.statements, out); replayed {
+				return ""
+			}
+		}
+		return "is invalid"
+	})
+	return validBytes
 }
 
 // replayRecord restores the state that a record describes. It returns false if the record does not fit the state so far.
@@ -60,7 +71,9 @@ func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consen
 	}
 	switch {
 	case kind == recordSigned:
-		t.round, t.step, t.lastVote, t.appliedOnce.roundBegun = roundOf(first.term), stepAfter(first.kind), first.value, true
+		t.round, t.step = roundOf(first.term), stepAfter(first.kind)
+		t.lastVote = first.value
+		t.appliedOnce.roundBegun = true
 		if first.kind == KindPrecommit && first.value != nilValue {
 			t.lockedValue, t.lockedRound = first.value, t.round
 		}

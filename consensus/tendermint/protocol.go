@@ -4,14 +4,17 @@ import "parley/consensus"
 
 // Algorithm returns the description and the functions that a host needs to run Tendermint.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: invertVote, ApplyLie: applyLie, EncodeDisk: encodeDisk}
+	return consensus.Algorithm{
+		Protocol: &protocol, New: New, Describe: Describe,
+		InvertReply: invertVote, ApplyLie: applyLie, EncodeDisk: encodeDisk,
+	}
 }
 
 var protocol = consensus.Protocol{
 	Name: "tendermint", Title: "Tendermint", Epoch: 1,
 	TermWord: "round", IndexWord: "index", TermBase: consensus.RoundsPerHeight,
 	Byzantine: consensus.ByzantineInfo{
-		QuorumRule: ruleTable[ruleTwoThirds-1].ID, StatementRule: ruleTable[ruleHold-1].ID,
+		QuorumRule: ruleTable[ruleTwoThirds-1].ID, StatementRule: ruleTable[ruleSignatures-1].ID,
 		EvidenceRule: ruleTable[ruleEvidence-1].ID, DecisionRule: ruleTable[ruleDecide-1].ID,
 	},
 	Rules:      ruleTable[:],
@@ -30,27 +33,27 @@ var protocol = consensus.Protocol{
 // behaves. The checks use them only after agreement has broken, to identify the liar.
 var invariantTable = []consensus.Invariant{
 	{
-		ID: agreement, Name: "Agreement", Source: paperSource + "section II-C",
+		ID: invariantAgreement, Name: "Agreement", Source: paperSource + "section II-C",
 		Description: "No two honest nodes decide different blocks at the same height, as long as fewer than a third of the nodes lie.",
 		Violation:   "{node} and {peer} are honest, and have decided different blocks at height {b}, from index {a} on.",
 	},
 	{
-		ID: validity, Name: "Validity", Source: paperSource + "section II-C",
+		ID: invariantValidity, Name: "Validity", Source: paperSource + "section II-C",
 		Description: "A decided block is valid: clients have sent its commands.",
 		Violation:   "{node} has executed a command at index {a} that no client has sent.",
 	},
 	{
-		ID: linearizability, Name: "Linearizability", Source: paperSource + "section II-B",
+		ID: invariantLinearizability, Name: "Linearizability", Source: paperSource + "section II-B",
 		Description: "To its clients the cluster behaves like one machine that executes each request exactly once, at some moment between the request and its answer.",
 		Violation:   "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
 	},
 	{
-		ID: oneVote, Name: "One vote a round", Source: accountabilitySource, IdentifiesLiar: true,
+		ID: invariantOneVote, Name: "One vote a round", Source: accountabilitySource, IdentifiesLiar: true,
 		Description: "An honest node signs one prevote and one precommit in a round.",
 		Violation:   "{node} is guilty: two votes in round {term} contradict each other, and {node} has signed both.",
 	},
 	{
-		ID: lockRespected, Name: "Lock respected", Source: accountabilitySource, IdentifiesLiar: true,
+		ID: invariantLockRespected, Name: "Lock respected", Source: accountabilitySource, IdentifiesLiar: true,
 		Description: "An honest node that has precommitted a block prevotes for another one only after a quorum has done so.",
 		Violation:   "{node} is guilty: it precommitted one block in round {a:term}, and prevoted for another in round {term}. The messages of all nodes together show that no quorum had freed it from its lock.",
 	},

@@ -24,7 +24,7 @@ const (
 	ruleTimeoutPrevote
 	ruleTimeoutPrecommit
 	ruleGrowingTimeouts
-	ruleHold
+	ruleSignatures // a node holds a signed proposal or vote; its entry in ruleTable explains signatures
 	ruleGossip
 	ruleEvidence
 	ruleAnswer
@@ -33,7 +33,7 @@ const (
 	ruleEnd // one more than the last rule
 )
 
-// The outcomes of the rules, as positions in Rule.Sentences. The outcomes of ruleHold are the values of
+// The outcomes of the rules, as positions in Rule.Sentences. The outcomes of ruleSignatures are the values of
 // consensus.Statement, and those of ruleEvidence are the values of step.
 const ( // of ruleRestart
 	restartEmpty uint8 = iota
@@ -59,11 +59,11 @@ const ( // of ruleGossip
 
 // The IDs of the invariants.
 const (
-	agreement       = "tendermint.agreement"
-	validity        = "tendermint.validity"
-	linearizability = "tendermint.linearizability"
-	oneVote         = "tendermint.one-vote"
-	lockRespected   = "tendermint.lock-respected"
+	invariantAgreement       = "tendermint.agreement"
+	invariantValidity        = "tendermint.validity"
+	invariantLinearizability = "tendermint.linearizability"
+	invariantOneVote         = "tendermint.one-vote"
+	invariantLockRespected   = "tendermint.lock-respected"
 )
 
 // The beginnings of Rule.Source.
@@ -77,8 +77,11 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleRestart - 1: {
 		ID: "tendermint.restart", Title: "Start from the disk", Source: linesSource + "1 to 10",
 		Description: "A node writes its votes, its lock and its decisions to its disk before it sends anything. After a crash it goes on from there, and so never contradicts itself.",
-		Protects:    agreement,
-		Sentences:   []string{restartEmpty: "{node} starts with an empty disk.", restartFromDisk: "{node} starts from its disk, in round {term}."},
+		Protects:    invariantAgreement,
+		Sentences: []string{
+			restartEmpty:    "{node} starts with an empty disk.",
+			restartFromDisk: "{node} starts from its disk, in round {term}.",
+		},
 	},
 	ruleSpreadCommand - 1: {
 		ID: "tendermint.spread", Title: "Pass on commands", Source: linesSource + "17 and 18",
@@ -111,25 +114,26 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	rulePrevote - 1: {
 		ID: "tendermint.prevote", Title: "Prevote for the proposal", Source: linesSource + "22 to 27",
 		Description: "A node prevotes once in a round, for the first proposal that it gets. It tells all nodes, so that they can compare.",
-		Protects:    agreement,
+		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} prevotes for {entry}, which {a:node} has proposed in round {term}."},
 	},
+	// A locked node may prevote for the block if its lock is from the round of the proof or from an earlier one.
 	rulePrevoteAgain - 1: {
 		ID: "tendermint.prevote-again", Title: "Prevote for a proven block", Source: linesSource + "28 to 33",
 		Description: "A block of an earlier round needs proof: the prevotes of a quorum in that round. They free a node from a lock that is not younger.",
-		Protects:    agreement,
+		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} prevotes for {entry} in round {term}: it holds the prevotes of a quorum that {a:node} refers to."},
 	},
 	ruleValidBlock - 1: {
 		ID: "tendermint.valid-block", Title: "Vote for valid blocks only", Source: linesSource + "23, 29, 36 and 50",
 		Description: "A node never votes for a block that is too large, or that has a command which no client can have sent.",
-		Protects:    validity,
+		Protects:    invariantValidity,
 		Sentences:   []string{"{node} prevotes for nil in round {term}: the block of {a:node} is not valid."},
 	},
 	ruleLock - 1: {
 		ID: "tendermint.lock", Title: "Keep the lock", Source: linesSource + "23, 29, 38 and 39",
 		Description: "A node that has precommitted a block is locked on it. It prevotes for no other block, because some node may have decided this one.",
-		Protects:    agreement, Switchable: true,
+		Protects:    invariantAgreement, Switchable: true,
 		WhenOff: "Nodes change their minds in the next round. One node has decided the first block, and the others decide a second one.",
 		Sentences: []string{
 			lockKept:    "{node} prevotes for nil, and not for {entry}: it is locked on another block since round {a:term}.",
@@ -146,7 +150,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	rulePrecommit - 1: {
 		ID: "tendermint.precommit", Title: "Lock and precommit", Source: linesSource + "36 to 41",
 		Description: "When a quorum has prevoted for the proposed block, a node locks it and precommits it. No other block can get a quorum in this round.",
-		Protects:    agreement,
+		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} locks {entry} and precommits it: {a} nodes have prevoted for it in round {term}."},
 	},
 	rulePrecommitNil - 1: {
@@ -163,13 +167,13 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleDecide - 1: {
 		ID: "tendermint.decide", Title: "Decide with a quorum of precommits", Source: linesSource + "49 to 54",
 		Description: "When a quorum has precommitted a block in the same round, a node decides it, executes its commands and goes on to the next height.",
-		Protects:    agreement,
+		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} decides the block with {entry}: {d} nodes have precommitted it in round {term}."},
 	},
 	ruleTwoThirds - 1: {
 		ID: "tendermint.two-thirds", Title: "More than two thirds", Source: paperSource + "section IV, Lemma 1",
 		Description: "A quorum is more than two thirds of the nodes. Two quorums share more than a third, so at least one honest node, which does not vote twice.",
-		Protects:    agreement, Switchable: true,
+		Protects:    invariantAgreement, Switchable: true,
 		WhenOff:   "A majority is enough. Among three or five nodes, two majorities can share only the liar, and decide different blocks.",
 		Sentences: []string{"{node} is content with {a} votes, which are only a majority: the rule of two thirds is off."},
 	},
@@ -204,7 +208,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		},
 		QuietOutcomes: 1 << timeoutsGrown, DecisiveOutcomes: 1 << timeoutsFixed,
 	},
-	ruleHold - 1: {
+	ruleSignatures - 1: {
 		ID: "tendermint.signatures", Title: "Proposals and votes are signed", Source: paperSource + "section II-A",
 		Description: "Nobody can speak in another's name, or change a vote that they pass on. Real nodes use signatures for that. Parley computes none: its simulated network guarantees the same.",
 		Sentences: []string{
@@ -237,14 +241,16 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		},
 	},
 	ruleAnswer - 1: {
-		ID: "tendermint.answer", Title: "All nodes answer the client", Source: "Castro and Liskov, Practical Byzantine Fault Tolerance, 1999",
+		ID: "tendermint.answer", Title: "All nodes answer the client",
+		Source:        "Castro and Liskov, Practical Byzantine Fault Tolerance, 1999",
 		Description:   "Each node executes a request once, and answers the client. The client believes an answer when more nodes have given it than can lie.",
-		Protects:      linearizability,
+		Protects:      invariantLinearizability,
 		Sentences:     []string{"{node} answers request {b} of {peer}."},
 		QuietOutcomes: 1,
 	},
 	ruleMalformed - 1: {
-		ID: "tendermint.malformed-ignored", Title: "Ignore invalid messages", Source: "Parley: messages can come from untrusted programs",
+		ID: "tendermint.malformed-ignored", Title: "Ignore invalid messages",
+		Source:      "Parley: messages can come from untrusted programs",
 		Description: "A node ignores invalid messages, and proposals of a node whose turn it is not.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 	},

@@ -42,7 +42,7 @@ func (s *statement) equal(other *statement) bool {
 	return s.kind == other.kind && s.signer == other.signer && s.value == other.value && s.validRound == other.validRound
 }
 
-// holdOutcome returns the outcome of ruleHold that describes the statement.
+// holdOutcome returns the outcome of ruleSignatures that describes the statement.
 func (s *statement) holdOutcome() consensus.Statement {
 	switch {
 	case s.kind == KindProposal:

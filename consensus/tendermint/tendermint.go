@@ -51,7 +51,15 @@ const (
 )
 
 // stepAfter returns the step of a node that has made a statement of this kind.
-func stepAfter(kind consensus.MessageKind) step { return step(kind - KindProposal) }
+func stepAfter(kind consensus.MessageKind) step {
+	switch kind {
+	case KindPrevote:
+		return prevote
+	case KindPrecommit:
+		return precommit
+	}
+	return propose
+}
 
 // noRound is the lockedRound and the validRound of a node that has no such value.
 const noRound = -1
@@ -103,11 +111,15 @@ func (t *Tendermint) Step(in *consensus.Input, out *consensus.Effects) {
 	}
 	t.applyRules(out)
 	t.noteChanges(out)
-	// No node leads for long, so every node watches the deadlines of the state machine, as a leader would. Each has
-	// a different delay, so that usually only one node reports a deadline.
+	t.watchDeadlines(in.Now, out)
+}
+
+// watchDeadlines sets the timer for the next deadline of the state machine. No node leads for long, so every node does
+// this, as a leader would. Each has a different delay, so that usually only one node reports a deadline.
+func (t *Tendermint) watchDeadlines(now consensus.Time, out *consensus.Effects) {
 	const isLeader = true
 	delay := consensus.Duration(slices.Index(t.nodes, t.id)) * t.options.proposeTimeout
-	t.lessor.Update(t.machine, isLeader, t.term(), in.Now, delay, out)
+	t.lessor.Update(t.machine, isLeader, t.term(), now, delay, out)
 }
 
 // handleMessage passes a message to its handler. It ignores invalid messages and those from outside the cluster.

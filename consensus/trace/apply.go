@@ -21,16 +21,7 @@ func (s *State) Apply(e *Event) {
 	case Violation:
 		s.ViolationCount++
 	case Pause, Wake:
-		var pause Timer
-		if e.Kind == Pause {
-			pause.Due = consensus.Time(Wide(e.A, e.B))
-			pause.Span = pause.Due - e.T
-		}
-		if c := s.Client(e.Node); c != nil {
-			c.Pause = pause
-		} else if n := s.Node(e.Node); n != nil {
-			n.Pause = pause
-		}
+		s.applyPause(e)
 	case Added:
 		if e.Node.IsNode() && int(e.Node) == len(s.Nodes)+1 {
 			s.addNode()
@@ -48,6 +39,20 @@ func (s *State) Apply(e *Event) {
 	}
 }
 
+// applyPause begins or ends the pause of a client or a node.
+func (s *State) applyPause(e *Event) {
+	var pause Timer
+	if e.Kind == Pause {
+		pause.Due = consensus.Time(Wide(e.A, e.B))
+		pause.Span = pause.Due - e.T
+	}
+	if c := s.Client(e.Node); c != nil {
+		c.Pause = pause
+	} else if n := s.Node(e.Node); n != nil {
+		n.Pause = pause
+	}
+}
+
 // applyNodeLifecycle applies the events of one node that also need the state of the cluster.
 func (s *State) applyNodeLifecycle(n *Node, e *Event) {
 	switch e.Kind {
@@ -55,24 +60,32 @@ func (s *State) applyNodeLifecycle(n *Node, e *Event) {
 		n.clearVolatile()
 		n.Up, n.UpOrDownSince = true, e.T
 		n.BootCount++
-		n.SnapshotIndex, n.Members, n.MembersIndex = 0, consensus.Membership{Voters: s.Founders}, 0
+		n.SnapshotIndex = 0
+		n.Members, n.MembersIndex = consensus.Membership{Voters: s.Founders}, 0
 	case Wipe:
-		n.Term, n.PromisedSlot, n.Vote, n.Log, n.SnapshotIndex, n.HighestChosen = 0, 0, consensus.None, nil, 0, 0
+		n.Term, n.PromisedSlot, n.Vote = 0, 0, consensus.None
+		n.Log, n.SnapshotIndex, n.HighestChosen = nil, 0, 0
 		n.Members, n.MembersIndex = consensus.Membership{Voters: s.Founders}, 0
 		s.Wiped.Add(n.ID)
 	case Removed:
 		s.Removed.Add(n.ID)
 	case Compact:
-		i := consensus.Index(e.A)
-		nearSomeLog := slices.ContainsFunc(s.Nodes, func(other Node) bool { return i <= other.LastIndex()+GapMax })
-		if i > LogMax || !nearSomeLog {
-			return
-		}
-		if i > n.LastIndex() {
-			n.writableCell(i)
-		}
-		n.SnapshotIndex, n.Applied = i, max(n.Applied, i)
+		s.applySnapshot(n, consensus.Index(e.A))
 	}
+}
+
+// applySnapshot records that a node has a snapshot up to index i. The snapshot can come from another node, so i may be
+// beyond the node's own log. An index far beyond all logs is ignored.
+func (s *State) applySnapshot(n *Node, i consensus.Index) {
+	nearSomeLog := slices.ContainsFunc(s.Nodes, func(other Node) bool { return i <= other.LastIndex()+GapMax })
+	if i > LogMax || !nearSomeLog {
+		return
+	}
+	if i > n.LastIndex() {
+		n.writableCell(i) // extends the log to i
+	}
+	n.SnapshotIndex = i
+	n.Applied = max(n.Applied, i)
 }
 
 // applyServed records a write that the service has accepted.
@@ -99,14 +112,7 @@ func (s *State) applyNetwork(e *Event) {
 			c.AskedNode = e.Peer
 		}
 	case Duplicate:
-		f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
-		if original := s.Flight(e.A); original != nil {
-			f = *original
-			f.StartPlace = original.Place(e.T)
-		}
-		f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.A
-		f.Start, f.Due = e.T, consensus.Time(Wide(e.B, e.C))
-		s.addFlight(f)
+		s.applyDuplicate(e)
 	case Delay:
 		if f := s.Flight(e.ID); f != nil {
 			f.StartPlace = f.Place(e.T)
@@ -121,18 +127,35 @@ func (s *State) applyNetwork(e *Event) {
 			s.Messages = slices.Delete(s.Messages, i, i+1)
 		}
 	case Loss:
-		i, ok := s.findFlight(e.ID)
-		if !ok {
-			return
-		}
-		lost := LostFlight{Flight: s.Messages[i], LostAt: e.T, Cause: Cause(e.Rule)}
-		lost.LostPlace = lost.Place(e.T)
-		s.Messages = slices.Delete(s.Messages, i, i+1)
-		if len(s.LostMessages) == LostMax {
-			s.LostMessages = slices.Delete(s.LostMessages, 0, 1)
-		}
-		s.LostMessages = append(s.LostMessages, lost)
+		s.applyLoss(e)
 	}
+}
+
+// applyDuplicate adds a copy of a message. The copy starts at the present place of the original.
+func (s *State) applyDuplicate(e *Event) {
+	f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
+	if original := s.Flight(e.A); original != nil {
+		f = *original
+		f.StartPlace = original.Place(e.T)
+	}
+	f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.A
+	f.Start, f.Due = e.T, consensus.Time(Wide(e.B, e.C))
+	s.addFlight(f)
+}
+
+// applyLoss moves a message from Messages to LostMessages.
+func (s *State) applyLoss(e *Event) {
+	i, ok := s.findFlight(e.ID)
+	if !ok {
+		return
+	}
+	lost := LostFlight{Flight: s.Messages[i], LostAt: e.T, Cause: Cause(e.Rule)}
+	lost.LostPlace = lost.Place(e.T)
+	s.Messages = slices.Delete(s.Messages, i, i+1)
+	if len(s.LostMessages) == LostMax {
+		s.LostMessages = slices.Delete(s.LostMessages, 0, 1)
+	}
+	s.LostMessages = append(s.LostMessages, lost)
 }
 
 // findFlight returns the index in Messages of the message with that send number, or the index where it
@@ -279,7 +302,8 @@ func (n *Node) applyLog(e *Event) {
 	if i > LogMax {
 		return
 	}
-	if beyondGapMax := i > n.LastIndex()+GapMax; beyondGapMax && (e.Kind == Entry || e.Kind == Chosen || e.Kind == Term) {
+	canExtendLog := e.Kind == Entry || e.Kind == Chosen || e.Kind == Term
+	if canExtendLog && i > n.LastIndex()+GapMax {
 		return
 	}
 	switch e.Kind {
@@ -288,7 +312,10 @@ func (n *Node) applyLog(e *Event) {
 			return
 		}
 		old := n.At(i)
-		c := Cell{Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, HasEntry: true, Chosen: old.Chosen, PromisedBallot: old.PromisedBallot}
+		c := Cell{
+			Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, HasEntry: true,
+			Chosen: old.Chosen, PromisedBallot: old.PromisedBallot,
+		}
 		if c != old { // A node that starts reports its whole log again. That must not copy a shared log.
 			*n.writableCell(i) = c
 		}

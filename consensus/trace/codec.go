@@ -41,7 +41,8 @@ func (e *Event) Decode(b []byte) error {
 		Kind: Kind(b[32]), Node: consensus.NodeID(b[33]), Peer: consensus.NodeID(b[34]), Sub: b[35],
 		Rule: consensus.RuleID(le.Uint16(b[36:])), Flags: consensus.MessageFlags(b[38]),
 	}
-	isKnownKind, padding := e.Kind != None && e.Kind < kindCount, b[39]
+	isKnownKind := e.Kind != None && e.Kind < kindCount
+	padding := b[39]
 	if !isKnownKind || e.T < 0 || padding != 0 {
 		return ErrEvent
 	}

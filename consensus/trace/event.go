@@ -13,7 +13,7 @@
 //	state.go  the cluster at one moment
 //	apply.go  how each event changes that state
 //	text.go   events as lines of text, for terminals and tests
-//	words.go  the names of kinds and causes
+//	names.go  the names of kinds and causes
 //	watch.go  the interface for checks that look at every event
 package trace
 
@@ -79,7 +79,7 @@ const (
 	// Faults and other actions. ID is the number of the action that caused the event, from 1,
 	// or 0 if none did.
 	Boot      // Node started with A bytes on its disk; Sub is 0 or BootFromDisk
-	Crash     // Sub is CrashTrapped if an own engine has failed; then text D says how
+	Crash     // Sub is CrashTrapped if an engine written by the user has failed; then text D says how
 	Cut       // messages from Node to Peer are lost from now on
 	Heal      // messages from Node to Peer arrive again
 	Partition // group Sub, from 0, is the NodeSet; group 0 replaces the last partition, and an empty set ends it
@@ -90,7 +90,7 @@ const (
 	Refused   // the action was impossible; text D says why
 
 	// The checks. These events are not part of the digest.
-	Violation // invariant Sub (index into Protocol.Invariants) is broken; Node, Peer, Term and A-D are the values in its sentence
+	Violation // invariant Sub (index into Protocol.Invariants) is broken; Node, Peer, Term and A-D fill its sentence
 
 	// Pauses of clients and nodes.
 	Pause // Node does nothing until Wide(A,B), unless an action wakes it; ID is the action
@@ -244,11 +244,13 @@ func (d Digest) AddAll(events []Event) Digest {
 // weightedSum returns a number that changes when one word of the event changes, because each word has its
 // own odd factor. The processor can compute the products in parallel.
 func (e *Event) weightedSum() uint64 {
+	smallFields := uint64(e.Kind) | uint64(e.Node)<<8 | uint64(e.Peer)<<16 | uint64(e.Sub)<<24 |
+		uint64(e.Rule)<<32 | uint64(e.Flags)<<48
 	return uint64(e.T)*0x9e3779b97f4a7c15 +
 		(uint64(e.Term)|uint64(e.ID)<<32)*0xbf58476d1ce4e5b9 +
 		(uint64(e.A)|uint64(e.B)<<32)*0x94d049bb133111eb +
 		(uint64(e.C)|uint64(e.D)<<32)*0xd6e8feb86659fd93 +
-		(uint64(e.Kind)|uint64(e.Node)<<8|uint64(e.Peer)<<16|uint64(e.Sub)<<24|uint64(e.Rule)<<32|uint64(e.Flags)<<48)*0xc2b2ae3d27d4eb4f
+		smallFields*0xc2b2ae3d27d4eb4f
 }
 
 // String returns the digest as 16 hexadecimal digits.

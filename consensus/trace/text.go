@@ -53,7 +53,8 @@ func (p *Printer) describe(e *Event) string {
 	case Send, Deliver, Loss, Duplicate, Delay, Lie:
 		return p.describeMessage(e) + describeDelivery(e)
 	case TimerSet:
-		return p.timerName(e.Sub) + ": expires " + formatWideSeconds(e.A, e.B) + ", after " + consensus.Duration(Wide(e.C, e.D)).String()
+		return p.timerName(e.Sub) + ": expires " + formatWideSeconds(e.A, e.B) +
+			", after " + consensus.Duration(Wide(e.C, e.D)).String()
 	case TimerCancel, TimerFire:
 		return p.timerName(e.Sub)
 	case Write:
@@ -72,7 +73,8 @@ func (p *Printer) describe(e *Event) string {
 	case Served:
 		return p.requestText(e.Peer, e.B) + ": " + p.text(e.D) +
 			textIf(e.Sub == ServedStale, ", without exclusion") + textIf(e.Sub == ServedRefused, ", refused")
-	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused, Pause, Wake, Wipe, Added, Removed, Operate, Liar:
+	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused,
+		Pause, Wake, Wipe, Added, Removed, Operate, Liar:
 		return p.describeAction(e) + textIf(e.ID != 0, " (action "+itoa(e.ID)+")")
 	case Remark:
 		return p.text(e.D)
@@ -137,7 +139,8 @@ func (p *Printer) describeNote(e *Event) string {
 	case Chosen:
 		return index
 	case Members:
-		return consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)] + " " + cmp.Or(nodeList(e.NodeSet()), "none")
+		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
+		return setName + " " + cmp.Or(nodeList(e.NodeSet()), "none")
 	case Progress:
 		return e.Peer.String() + " next " + itoa(e.A) + ", match " + itoa(e.B)
 	}
@@ -231,15 +234,22 @@ func (p *Printer) describeAction(e *Event) string {
 
 // describeMessage returns the send number, the kind and the term of a message.
 func (p *Printer) describeMessage(e *Event) string {
-	name := "kind " + itoa(e.Sub)
-	clientMessages := []consensus.MessageInfo{{Kind: consensus.KindRequest, Name: "Request"}, {Kind: consensus.KindReply, Name: "Reply"}}
+	sign := textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-")
+	return "#" + itoa(e.ID) + " " + p.messageName(e.Sub) + sign + textIf(e.Term != 0, " "+p.termText(e.Term))
+}
+
+func (p *Printer) messageName(kind uint8) string {
+	name := "kind " + itoa(kind)
+	clientMessages := []consensus.MessageInfo{
+		{Kind: consensus.KindRequest, Name: "Request"},
+		{Kind: consensus.KindReply, Name: "Reply"},
+	}
 	for _, m := range append(clientMessages, p.Protocol.Messages...) {
-		if uint8(m.Kind) == e.Sub {
+		if uint8(m.Kind) == kind {
 			name = m.Name
 		}
 	}
-	return "#" + itoa(e.ID) + " " + name + textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-") +
-		textIf(e.Term != 0, " "+p.termText(e.Term))
+	return name
 }
 
 func (p *Printer) describeOption(i uint8, value int64) string {
@@ -311,7 +321,8 @@ func formatWideSeconds(lo, hi uint32) string { return formatSeconds(consensus.Ti
 // formatSeconds returns a time with nine decimals, so that times are aligned.
 func formatSeconds(t consensus.Time) string {
 	nanos, second := consensus.Magnitude(int64(t)), uint64(consensus.Second)
-	decimals := strconv.FormatUint(second+nanos%second, 10)[1:] // adding a second keeps the leading zeros
+	decimals := strconv.FormatUint(nanos%second, 10)
+	decimals = strings.Repeat("0", 9-len(decimals)) + decimals
 	return textIf(t < 0, "-") + strconv.FormatUint(nanos/second, 10) + "." + decimals + "s"
 }
 

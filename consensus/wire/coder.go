@@ -114,7 +114,8 @@ func (c *Coder) Length(n, maxLen, minElementBytes int) int {
 	length := uint64(n)
 	c.Uint64(&length)
 	if length > uint64(maxLen) {
-		c.Fail("a list or text has " + strconv.FormatUint(length, 10) + " elements, at most " + strconv.Itoa(maxLen) + " are allowed")
+		c.Fail("a list or text has " + strconv.FormatUint(length, 10) + " elements, at most " +
+			strconv.Itoa(maxLen) + " are allowed")
 		return 0
 	}
 	if c.Problem != "" {

@@ -32,11 +32,13 @@ func (c *Coder) codeValue(v reflect.Value) {
 	case reflect.String:
 		codeScalar(c, func(s *string) { c.Text(s, unboundedLen) }, v.String(), v.SetString)
 	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		if n := codeScalar(c, c.Int64, v.Int(), v.SetInt); v.Int() != n {
+		n := codeScalar(c, c.Int64, v.Int(), v.SetInt)
+		if v.Int() != n { // SetInt has truncated n
 			c.Fail("a number is too large")
 		}
 	case reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		if n := codeScalar(c, c.Uint64, v.Uint(), v.SetUint); v.Uint() != n {
+		n := codeScalar(c, c.Uint64, v.Uint(), v.SetUint)
+		if v.Uint() != n { // SetUint has truncated n
 			c.Fail("a number is too large")
 		}
 	case reflect.Struct:
@@ -110,7 +112,8 @@ func (c *Coder) codeMap(v reflect.Value) {
 		if i > 0 && key.Uint() <= previousKey {
 			c.Fail("the keys of a map are not in rising order")
 		}
-		if previousKey = key.Uint(); c.Reading {
+		previousKey = key.Uint()
+		if c.Reading {
 			v.SetMapIndex(key, element)
 		}
 	}
@@ -135,9 +138,11 @@ func (u Union) TypeNumber(message any) byte {
 
 // Append adds the encoding of a message to b, without the number of its type. It panics if a SelfCoder fails.
 func (u Union) Append(b []byte, message any) []byte {
-	c, v := Coder{Out: b}, reflect.New(reflect.TypeOf(message)).Elem()
+	v := reflect.New(reflect.TypeOf(message)).Elem() // codeValue needs an addressable copy
 	v.Set(reflect.ValueOf(message))
-	if c.codeValue(v); c.Problem != "" {
+	c := Coder{Out: b}
+	c.codeValue(v)
+	if c.Problem != "" {
 		panic("wire: " + c.Problem)
 	}
 	return c.Out

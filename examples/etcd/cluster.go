@@ -158,7 +158,8 @@ func (c *cluster) handleReady(n *node) {
 	}
 }
 
-// apply carries out changes of the membership. There is no other state machine.
+// apply records the index of a committed entry, and carries out a change of the membership. The example has no other
+// state machine.
 func (n *node) apply(e *raftpb.Entry) {
 	n.applied = e.GetIndex()
 	var change interface {

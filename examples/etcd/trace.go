@@ -66,7 +66,9 @@ var messageKinds = map[raftpb.MessageType]string{
 func describeMessage(m *raftpb.Message) tracer.Message {
 	message := tracer.Message{
 		Kind: cmp.Or(messageKinds[m.GetType()], m.GetType().String()), Term: m.GetTerm(), Entries: len(m.GetEntries()),
-		Fields: map[string]any{"type": m.GetType().String(), "index": m.GetIndex(), "logTerm": m.GetLogTerm(), "commit": m.GetCommit()},
+		Fields: map[string]any{
+			"type": m.GetType().String(), "index": m.GetIndex(), "logTerm": m.GetLogTerm(), "commit": m.GetCommit(),
+		},
 	}
 	if raft.IsResponseMsg(m.GetType()) {
 		message.OK = new(!m.GetReject())

@@ -27,23 +27,19 @@ func partitionAndHeal(c *cluster) {
 	others := slices.DeleteFunc(slices.Clone(c.nodes), func(n *node) bool { return n == oldLeader })
 	minority, majority := []*node{oldLeader, others[0]}, others[1:]
 	c.partition(minority, majority)
-	oldLeader.Apply([]byte("set a 4"), 0)
+	oldLeader.Apply([]byte("set a 4"), noTimeout)
 	c.commit(majority, "set a 5", "set b 6")
 
 	c.partition()
 	lastIndex := c.commit(c.nodes, "set c 7").LastIndex()
-	for _, n := range c.nodes {
-		for n.AppliedIndex() < lastIndex {
-			time.Sleep(pollInterval)
-		}
-	}
-	time.Sleep(pollInterval) // the state machines run a little behind that index
+	c.awaitApplied(lastIndex)
 }
 
 const (
 	electionTimeout = 200 * time.Millisecond
 	pollInterval    = 20 * time.Millisecond // also the pause between two commands
 	messageLatency  = 5 * time.Millisecond  // in each direction
+	noTimeout       = 0                     // for Raft.Apply
 )
 
 type cluster struct {
@@ -64,19 +60,27 @@ func newCluster(trace io.Writer, names ...string) *cluster {
 		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(name), Address: raft.ServerAddress(name)})
 	}
 	for _, member := range members.Servers {
-		config := raft.DefaultConfig()
-		config.LocalID, config.LogOutput = member.ID, io.Discard
-		config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
-		disk := raft.NewInmemStore()
-		_, network := raft.NewInmemTransport(member.Address)
-		r, err := newTracedRaft(c.trace.Node(string(member.ID)), c.done, config,
-			&raft.MockFSM{}, disk, disk, raft.NewInmemSnapshotStore(), slowNetwork{network})
-		must(err)
-		must(r.BootstrapCluster(members).Error())
-		c.nodes = append(c.nodes, &node{r, network})
+		c.startNode(member, members)
 	}
 	connectAll(c.nodes)
 	return c
+}
+
+// startNode adds a node with an empty disk. It is not connected yet.
+func (c *cluster) startNode(self raft.Server, members raft.Configuration) {
+	config := raft.DefaultConfig()
+	config.LocalID = self.ID
+	config.LogOutput = io.Discard
+	config.HeartbeatTimeout = electionTimeout
+	config.ElectionTimeout = electionTimeout
+	config.LeaderLeaseTimeout = electionTimeout
+	disk := raft.NewInmemStore()
+	_, network := raft.NewInmemTransport(self.Address)
+	r, err := newTracedRaft(c.trace.Node(string(self.ID)), c.done, config,
+		&raft.MockFSM{}, disk, disk, raft.NewInmemSnapshotStore(), slowNetwork{network})
+	must(err)
+	must(r.BootstrapCluster(members).Error())
+	c.nodes = append(c.nodes, &node{r, network})
 }
 
 // partition lets only the nodes within each group reach each other. Without groups, it heals the network.
@@ -98,15 +102,21 @@ func (c *cluster) partition(groups ...[]*node) {
 // slowNetwork delays messages, so that one can watch them.
 type slowNetwork struct{ *raft.InmemTransport }
 
-func (n slowNetwork) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse) error {
+func (n slowNetwork) AppendEntries(
+	id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse,
+) error {
 	return withLatency(func() error { return n.InmemTransport.AppendEntries(id, to, request, reply) })
 }
 
-func (n slowNetwork) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, reply *raft.RequestVoteResponse) error {
+func (n slowNetwork) RequestVote(
+	id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, reply *raft.RequestVoteResponse,
+) error {
 	return withLatency(func() error { return n.InmemTransport.RequestVote(id, to, request, reply) })
 }
 
-func (n slowNetwork) RequestPreVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, reply *raft.RequestPreVoteResponse) error {
+func (n slowNetwork) RequestPreVote(
+	id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, reply *raft.RequestPreVoteResponse,
+) error {
 	return withLatency(func() error { return n.InmemTransport.RequestPreVote(id, to, request, reply) })
 }
 
@@ -127,13 +137,33 @@ func connectAll(nodes []*node) {
 // commit submits each command to the nodes in turn, until one of them has committed it. It returns the last leader.
 func (c *cluster) commit(nodes []*node, commands ...string) (leader *node) {
 	for _, command := range commands {
-		for leader = nil; leader == nil; time.Sleep(pollInterval) {
-			if i := slices.IndexFunc(nodes, func(n *node) bool { return n.Apply([]byte(command), 0).Error() == nil }); i >= 0 {
-				leader = nodes[i]
-			}
+		leader = nil
+		for leader == nil {
+			leader = tryCommit(nodes, command)
+			time.Sleep(pollInterval)
 		}
 	}
 	return leader
+}
+
+// tryCommit returns the first node that commits the command, or nil if none does.
+func tryCommit(nodes []*node, command string) *node {
+	for _, n := range nodes {
+		if err := n.Apply([]byte(command), noTimeout).Error(); err == nil {
+			return n
+		}
+	}
+	return nil
+}
+
+// awaitApplied waits until all nodes have applied the entries up to an index.
+func (c *cluster) awaitApplied(index uint64) {
+	for _, n := range c.nodes {
+		for n.AppliedIndex() < index {
+			time.Sleep(pollInterval)
+		}
+	}
+	time.Sleep(pollInterval) // The state machines run a little later than AppliedIndex reports.
 }
 
 func (c *cluster) stop() {

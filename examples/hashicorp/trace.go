@@ -18,11 +18,18 @@ func newTracedRaft(
 ) (*raft.Raft, error) {
 	trace.Start()
 	transport := &tracedTransport{network, trace, make(chan raft.RPC)}
-	node, err := raft.NewRaft(config,
-		tracedFSM{machine, trace}, tracedLogStore{logs, trace}, tracedStableStore{stable, trace, config.LocalID}, snapshots, transport)
+	node, err := raft.NewRaft(config, tracedFSM{machine, trace}, tracedLogStore{logs, trace},
+		tracedStableStore{stable, trace, config.LocalID}, snapshots, transport)
 	if err != nil {
 		return nil, err
 	}
+	traceRoles(trace, node)
+	go transport.forwardRequests(done)
+	return node, nil
+}
+
+// traceRoles reports each later change of the node's role.
+func traceRoles(trace tracer.Node, node *raft.Raft) {
 	// The node calls the filter of an observer synchronously. A channel would report the role too late, so the observer
 	// has none, and its filter rejects every observation.
 	const blocking = false
@@ -39,8 +46,6 @@ func newTracedRaft(
 		}
 		return false
 	}))
-	go transport.forwardRequests(done)
-	return node, nil
 }
 
 // tracedFSM reports the index of each applied entry as the commit index.
@@ -122,23 +127,34 @@ func (t *tracedTransport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddres
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
-func (t *tracedTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse) error {
+func (t *tracedTransport) AppendEntries(
+	id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, reply *raft.AppendEntriesResponse,
+) error {
 	return t.traceCall(id, request, reply, func() error { return t.fullTransport.AppendEntries(id, to, request, reply) })
 }
 
-func (t *tracedTransport) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, reply *raft.RequestVoteResponse) error {
+func (t *tracedTransport) RequestVote(
+	id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, reply *raft.RequestVoteResponse,
+) error {
 	return t.traceCall(id, request, reply, func() error { return t.fullTransport.RequestVote(id, to, request, reply) })
 }
 
-func (t *tracedTransport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, reply *raft.RequestPreVoteResponse) error {
+func (t *tracedTransport) RequestPreVote(
+	id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, reply *raft.RequestPreVoteResponse,
+) error {
 	return t.traceCall(id, request, reply, func() error { return t.fullTransport.RequestPreVote(id, to, request, reply) })
 }
 
-func (t *tracedTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, request *raft.InstallSnapshotRequest, reply *raft.InstallSnapshotResponse, data io.Reader) error {
+func (t *tracedTransport) InstallSnapshot(
+	id raft.ServerID, to raft.ServerAddress, request *raft.InstallSnapshotRequest, reply *raft.InstallSnapshotResponse,
+	data io.Reader,
+) error {
 	return t.traceCall(id, request, reply, func() error { return t.fullTransport.InstallSnapshot(id, to, request, reply, data) })
 }
 
-func (t *tracedTransport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, reply *raft.TimeoutNowResponse) error {
+func (t *tracedTransport) TimeoutNow(
+	id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, reply *raft.TimeoutNowResponse,
+) error {
 	return t.traceCall(id, request, reply, func() error { return t.fullTransport.TimeoutNow(id, to, request, reply) })
 }
 
@@ -191,11 +207,13 @@ func describeMessage(message any) tracer.Message {
 	case *raft.AppendEntriesResponse:
 		return tracer.Message{Kind: tracer.AppendEntriesReply, Term: m.Term, OK: &m.Success, Fields: fields{"lastLog": m.LastLog}}
 	case *raft.RequestVoteRequest:
-		return tracer.Message{Kind: tracer.RequestVote, Term: m.Term, Fields: fields{"lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm}}
+		return tracer.Message{Kind: tracer.RequestVote, Term: m.Term,
+			Fields: fields{"lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm}}
 	case *raft.RequestVoteResponse:
 		return tracer.Message{Kind: tracer.RequestVoteReply, Term: m.Term, OK: &m.Granted}
 	case *raft.RequestPreVoteRequest:
-		return tracer.Message{Kind: tracer.PreVote, Term: m.Term, Fields: fields{"lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm}}
+		return tracer.Message{Kind: tracer.PreVote, Term: m.Term,
+			Fields: fields{"lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm}}
 	case *raft.RequestPreVoteResponse:
 		return tracer.Message{Kind: tracer.PreVoteReply, Term: m.Term, OK: &m.Granted}
 	case *raft.InstallSnapshotRequest:

@@ -45,15 +45,22 @@ func Read(t *testing.T, file []byte) *Run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, check := range run.Checks {
+	run.collectViolations(t)
+	return run
+}
+
+// collectViolations fills Violations. The test fails if a check was skipped, unless it is that of linearizability: the
+// traces of the examples have no clients.
+func (r *Run) collectViolations(t *testing.T) {
+	t.Helper()
+	for _, check := range r.Checks {
 		if check.SkipReason != "" && check.Name != "Linearizability" {
 			t.Errorf("%s is not checked: %s", check.Name, check.SkipReason)
 		}
 		for _, sentence := range check.Violation {
-			run.Violations[check.Name] = append(run.Violations[check.Name], phrase.English(sentence))
+			r.Violations[check.Name] = append(r.Violations[check.Name], phrase.English(sentence))
 		}
 	}
-	return run
 }
 
 // CheckHealed checks the trace of a cluster whose leader was cut off and replaced, and whose partition then ended.
@@ -70,12 +77,19 @@ func (r *Run) CheckHealed(t *testing.T, minCommands int) {
 	if firstElection := r.Elections[0]; lastElection.Term <= firstElection.Term {
 		t.Errorf("the terms of the leaders go from %d to %d", firstElection.Term, lastElection.Term)
 	}
-	if r.CountByKind[trace.Loss] == 0 || r.CountByKind[trace.Deliver] < r.CountByKind[trace.Send]/2 {
-		t.Errorf("of %d messages, %d arrive and %d are lost", r.CountByKind[trace.Send], r.CountByKind[trace.Deliver], r.CountByKind[trace.Loss])
+	sent, delivered, lost := r.CountByKind[trace.Send], r.CountByKind[trace.Deliver], r.CountByKind[trace.Loss]
+	if lost == 0 || delivered < sent/2 {
+		t.Errorf("of %d messages, %d arrive and %d are lost", sent, delivered, lost)
 	}
 	if r.CountByKind[trace.Truncate] == 0 {
 		t.Error("the old leader keeps the entries that it has not committed")
 	}
+	r.checkFinalState(t, lastElection, minCommands)
+}
+
+// checkFinalState checks that every node follows the winner of the last election, and has committed its whole log.
+func (r *Run) checkFinalState(t *testing.T, lastElection trace.Event, minCommands int) {
+	t.Helper()
 	leader := r.FinalState.Node(lastElection.Node)
 	for _, n := range r.FinalState.Nodes {
 		followsLastLeader := n.Term == lastElection.Term && n.Leader == lastElection.Node

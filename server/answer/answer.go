@@ -18,10 +18,11 @@ import (
 // Send answers with a body that must not be cached. The body may have several pieces. Its type is JSON unless the
 // caller has set Content-Type.
 func Send(w http.ResponseWriter, r *http.Request, status int, body ...[]byte) {
-	h, size := w.Header(), 0
+	size := 0
 	for _, piece := range body {
 		size += len(piece)
 	}
+	h := w.Header()
 	h.Set("Content-Type", cmp.Or(h.Get("Content-Type"), JSON))
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Length", strconv.Itoa(size))
@@ -59,7 +60,8 @@ func Serve(w http.ResponseWriter, r *http.Request, mediaType string, body []byte
 func AcceptsEncoding(r *http.Request, encoding string) bool {
 	for item := range strings.SplitSeq(strings.ReplaceAll(r.Header.Get("Accept-Encoding"), " ", ""), ",") {
 		if name, weight, hasWeight := strings.Cut(item, ";q="); name == encoding {
-			return !hasWeight || strings.Trim(weight, "0.") != ""
+			isWeightZero := hasWeight && strings.Trim(weight, "0.") == ""
+			return !isWeightZero
 		}
 	}
 	return false

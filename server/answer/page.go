@@ -31,7 +31,8 @@ func ParsePage(name string, page []byte, slots ...Slot) (Page, error) {
 			return p, errors.New(name + " has no " + s.After + " after " + s.Before)
 		}
 		end += begin
-		p.fixedParts, p.slotDefaults = append(p.fixedParts, page[:begin]), append(p.slotDefaults, page[begin:end])
+		p.fixedParts = append(p.fixedParts, page[:begin])
+		p.slotDefaults = append(p.slotDefaults, page[begin:end])
 		page = page[end:]
 	}
 	p.fixedParts = append(p.fixedParts, page)

@@ -32,7 +32,8 @@ func TooOften(wait time.Duration, format string) error {
 
 // OverGeneralLimit returns a Refusal for a visitor who has exceeded the rate limit that counts requests of all kinds.
 func OverGeneralLimit(wait time.Duration) error {
-	reason := phrase.Format("Your network has asked this server for very much in a short time. Try again in {1} seconds.", formatSeconds(wait))
+	reason := phrase.Format("Your network has asked this server for very much in a short time. Try again in {1} seconds.",
+		formatSeconds(wait))
 	return &Refusal{Status: http.StatusTooManyRequests, Reason: reason, RetryAfter: wait}
 }
 
@@ -112,11 +113,13 @@ func Form(w http.ResponseWriter, r *http.Request, status int, title, description
 	label, _ = texts.Translate(acceptLanguage, label)
 	button, _ = texts.Translate(acceptLanguage, button)
 	const controlStyle = `font: inherit; box-sizing: border-box; width: 100%; padding: 12px; margin: 0 0 12px; `
-	body := plainPage(w, r, title, description, `<form>
-<input name="code" aria-label="`+html.EscapeString(label)+`" required autofocus autocomplete="off" autocapitalize="characters" spellcheck="false" maxlength="16" style="`+controlStyle+`font: 600 32px ui-monospace, monospace; letter-spacing: 0.2em; text-transform: uppercase; text-align: center">
-<button style="`+controlStyle+`border: 0; border-radius: 8px; font-weight: 600; background: CanvasText; color: Canvas">`+html.EscapeString(button)+`</button>
-</form>
-`)
+	input := `<input name="code" aria-label="` + html.EscapeString(label) + `" required autofocus autocomplete="off" ` +
+		`autocapitalize="characters" spellcheck="false" maxlength="16" style="` + controlStyle +
+		`font: 600 32px ui-monospace, monospace; letter-spacing: 0.2em; text-transform: uppercase; text-align: center">`
+	submit := `<button style="` + controlStyle +
+		`border: 0; border-radius: 8px; font-weight: 600; background: CanvasText; color: Canvas">` +
+		html.EscapeString(button) + `</button>`
+	body := plainPage(w, r, title, description, "<form>\n"+input+"\n"+submit+"\n</form>\n")
 	w.Header().Add("Vary", "Accept-Language")
 	Send(w, r, status, body)
 }

@@ -65,7 +65,7 @@ func formatAtLine(page string, line int, text string) string {
 	return fmt.Sprintf("%s:%d: %s", page, line, text)
 }
 
-// ErrDiffers means that a recording gives another run than the recorded one.
+// ErrDiffers means that a recording gives a run that differs from the recorded one.
 var ErrDiffers = errors.New("the run is not the one that was recorded")
 
 // mentionsMax is the largest number of Mentions and Gotos that are checked in one page.
@@ -98,22 +98,28 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 		}
 	}
 	for _, link := range p.Gotos {
-		run, ok := figures[link.Figure]
-		switch {
-		case !ok:
-			addMistake(link.Line, fmt.Errorf("data-parley-goto names the figure %q, and no parley-play has that id", link.Figure))
-		case link.Moment == "":
-			addMistake(link.Line, errors.New("data-parley-goto is written as figure#moment, and there is no moment"))
-		case run != nil:
-			caption, err := run.captionAt(ctx, link.Moment)
-			addMistake(link.Line, err)
-			if err == nil && c.Captions != nil {
-				fmt.Fprintln(c.Captions, formatAtLine(p.Name, link.Line, link.Figure+"#"+link.Moment+": "+caption))
-			}
-		}
+		addMistake(link.Line, c.checkGoto(ctx, p, link, figures))
 	}
 	slices.SortStableFunc(mistakes, func(a, b Mistake) int { return a.Line - b.Line })
 	return mistakes
+}
+
+// checkGoto returns an error unless a link leads to a moment of one of the figures. It prints the caption of that moment.
+func (c *Checker) checkGoto(ctx context.Context, p *Page, link Goto, figures map[string]*Run) error {
+	run, ok := figures[link.Figure]
+	switch {
+	case !ok:
+		return fmt.Errorf("data-parley-goto names the figure %q, and no parley-play has that id", link.Figure)
+	case link.Moment == "":
+		return errors.New("data-parley-goto is written as figure#moment, and there is no moment")
+	case run == nil: // the figure cannot be checked
+		return nil
+	}
+	caption, err := run.captionAt(ctx, link.Moment)
+	if err == nil && c.Captions != nil {
+		fmt.Fprintln(c.Captions, formatAtLine(p.Name, link.Line, link.Figure+"#"+link.Moment+": "+caption))
+	}
+	return err
 }
 
 // checkMention returns the run that a mention refers to, or nil if it refers to something else, such as a lesson.
@@ -154,32 +160,46 @@ func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*
 	if err != nil || m.RawAddress == "" {
 		return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
 	}
-	if name, ok := strings.CutPrefix(u.Path, lessonPath); ok {
-		if name, _, _ = strings.Cut(name, "/"); c.HasLesson != nil && !c.HasLesson(name) {
-			return nil, fmt.Errorf("there is no lesson %q", name)
-		}
-		return nil, nil
+	switch {
+	case strings.HasPrefix(u.Path, lessonPath):
+		return nil, c.checkLessonExists(u.Path)
+	case strings.HasPrefix(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html":
+		return nil, checkSweepCode(u.Fragment)
+	case path.Ext(u.Path) == ".html" && u.Host == "":
+		return c.checkExportedPage(ctx, p, u.Path)
 	}
-	if strings.HasPrefix(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html" {
-		text, err := replay.ReadTextCode(u.Fragment)
-		if err == nil {
-			_, err = sweep.Parse(text)
-		}
-		return nil, err
+	return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
+}
+
+func (c *Checker) checkLessonExists(urlPath string) error {
+	name, _, _ := strings.Cut(strings.TrimPrefix(urlPath, lessonPath), "/")
+	if c.HasLesson != nil && !c.HasLesson(name) {
+		return fmt.Errorf("there is no lesson %q", name)
 	}
-	if path.Ext(u.Path) != ".html" || u.Host != "" {
-		return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
+	return nil
+}
+
+// checkSweepCode returns an error unless code is the encoded script of an experiment.
+func checkSweepCode(code string) error {
+	text, err := replay.ReadTextCode(code)
+	if err == nil {
+		_, err = sweep.Parse(text)
 	}
-	content, err := Load(ctx, resolveName(p.Name, u.Path))
+	return err
+}
+
+// checkExportedPage checks the run in a page that `parley export` has made. urlPath leads from p to that page.
+func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string) (*Run, error) {
+	content, err := Load(ctx, resolveName(p.Name, urlPath))
 	if err != nil {
 		return nil, fmt.Errorf("read the figure: %w", err)
 	}
-	for _, mention := range Parse(u.Path, content).Mentions {
+	for _, mention := range Parse(urlPath, content).Mentions {
 		if mention.Element == "meta" {
 			return c.checkMention(ctx, p, &mention)
 		}
 	}
-	return nil, fmt.Errorf("%s %w", u.Path, errNotFigure)
+	return nil, fmt.Errorf("%s %w", urlPath, errNotFigure)
 }
 
 // checkLink replays a link unless that was done before, and checks that the moments in look exist in the run.
@@ -188,16 +208,7 @@ func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (
 	if err != nil {
 		return nil, err
 	}
-	key := address.Code + address.Scenario
-	cached := c.runCache[key]
-	if cached == nil {
-		cached = new(Run)
-		cached.err = cached.open(ctx, &address)
-		if c.runCache == nil {
-			c.runCache = map[string]*Run{}
-		}
-		c.runCache[key] = cached
-	}
+	cached := c.openOnce(ctx, &address)
 	if cached.err != nil {
 		return nil, cached.err
 	}
@@ -211,6 +222,21 @@ func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (
 		}
 	}
 	return &run, nil
+}
+
+// openOnce returns the run of an address from the cache, or else opens it and adds it to the cache.
+func (c *Checker) openOnce(ctx context.Context, address *replay.Address) *Run {
+	key := address.Code + address.Scenario
+	if run := c.runCache[key]; run != nil {
+		return run
+	}
+	run := new(Run)
+	run.err = run.open(ctx, address)
+	if c.runCache == nil {
+		c.runCache = map[string]*Run{}
+	}
+	c.runCache[key] = run
+	return run
 }
 
 // open prepares the run of a link. It runs a recording again, and returns an error if the result differs.
@@ -229,7 +255,8 @@ func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 		if r.Run, err = links.Read(a.Code); err != nil {
 			return err
 		}
-		rec.Script, r.end = r.Script, rec.End // r.Script selects the engine version that made the recording
+		r.end = rec.End
+		rec.Script = r.Script // r.Script selects the engine version that made the recording
 		if err := checkUnchanged(ctx, &rec); err != nil {
 			return err
 		}
@@ -262,15 +289,9 @@ func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err
 	if err != nil {
 		return "", err
 	}
-	t := named.T
-	if named.Event >= 0 { // the moment is given as an event, so play the run to find its time
-		hasReachedEvent := func() bool { return r.simulation.View.Includes(named, r.simulation.World.Now()) }
-		if err := r.simulation.AdvanceUntil(ctx, func() bool { return hasReachedEvent() || r.endsBefore(r.simulation.World.Now()) }); err != nil {
-			return "", err
-		}
-		if t = r.simulation.View.Cursor(named).T; !hasReachedEvent() {
-			t = r.end + 1 // the run ends before the event
-		}
+	t, err := r.timeOf(ctx, named)
+	if err != nil {
+		return "", err
 	}
 	if r.endsBefore(t) {
 		return "", fmt.Errorf("the run ends at %s, before %s", scenario.FormatSpan(r.end), moment)
@@ -281,6 +302,23 @@ func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err
 		}
 	}
 	return caption, nil
+}
+
+// timeOf returns the time of a moment. If the moment is given as an event, it plays the run up to that event. If the run
+// ends first, it returns a time after the end.
+func (r *Run) timeOf(ctx context.Context, moment view.NamedMoment) (consensus.Time, error) {
+	if moment.Event < 0 { // the moment is given as a time
+		return moment.T, nil
+	}
+	hasReachedEvent := func() bool { return r.simulation.View.Includes(moment, r.simulation.World.Now()) }
+	shouldStop := func() bool { return hasReachedEvent() || r.endsBefore(r.simulation.World.Now()) }
+	if err := r.simulation.AdvanceUntil(ctx, shouldStop); err != nil {
+		return 0, err
+	}
+	if !hasReachedEvent() {
+		return r.end + 1, nil
+	}
+	return r.simulation.View.Cursor(moment).T, nil
 }
 
 func (r *Run) endsBefore(t consensus.Time) bool { return r.end > 0 && t > r.end }

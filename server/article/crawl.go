@@ -30,26 +30,13 @@ func Crawl(ctx context.Context, address string) (pages []*Page, err error) {
 		return nil, err
 	}
 	root = root.JoinPath("/")
-	isPageBelowRoot := func(u *url.URL) bool {
-		isSameSite := u.Scheme == root.Scheme && u.Host == root.Host
-		isPage := path.Ext(u.Path) == "" || isHTML(u.Path)
-		return isSameSite && isPage && strings.HasPrefix(u.Path, root.Path)
-	}
-	siteClient := defaultClient // a copy that follows only redirects below the address
-	siteClient.CheckRedirect = func(r *http.Request, redirects []*http.Request) error {
-		if !isPageBelowRoot(r.URL) {
-			return http.ErrUseLastResponse
-		}
-		if len(redirects) >= redirectsMax {
-			return errors.New("there are too many redirects")
-		}
-		return nil
-	}
-	queue, wasQueued := []*url.URL{root}, map[string]bool{root.String(): true}
+	siteClient := newClientBelow(root)
+	queue := []*url.URL{root}
+	wasQueued := map[string]bool{root.String(): true}
 	for len(queue) > 0 {
 		u := queue[0]
 		queue = queue[1:]
-		content, status, err := fetch(ctx, &siteClient, u.String(), pageBytesMax)
+		content, status, err := fetch(ctx, siteClient, u.String(), pageBytesMax)
 		switch {
 		case err != nil:
 			return nil, err
@@ -60,12 +47,7 @@ func Crawl(ctx context.Context, address string) (pages []*Page, err error) {
 		}
 		p := Parse(u.String(), content)
 		pages = append(pages, p)
-		for _, link := range p.hrefs {
-			target, err := u.Parse(link)
-			if _, isRun := ParseAddress(link); err != nil || isRun || !isPageBelowRoot(target) {
-				continue
-			}
-			target.Fragment, target.RawFragment, target.RawQuery = "", "", ""
+		for _, target := range linkedPagesBelow(root, u, p.hrefs) {
 			if wasQueued[target.String()] {
 				continue
 			}
@@ -77,4 +59,38 @@ func Crawl(ctx context.Context, address string) (pages []*Page, err error) {
 		}
 	}
 	return pages, nil
+}
+
+// linkedPagesBelow returns the pages below root to which the links of a page lead, without fragments and queries.
+func linkedPagesBelow(root, page *url.URL, hrefs []string) (targets []*url.URL) {
+	for _, link := range hrefs {
+		target, err := page.Parse(link)
+		if _, isRun := ParseAddress(link); err != nil || isRun || !isPageBelow(root, target) {
+			continue
+		}
+		target.Fragment, target.RawFragment, target.RawQuery = "", "", ""
+		targets = append(targets, target)
+	}
+	return targets
+}
+
+// newClientBelow returns a client that follows only redirects to pages below root.
+func newClientBelow(root *url.URL) *http.Client {
+	client := defaultClient
+	client.CheckRedirect = func(r *http.Request, redirects []*http.Request) error {
+		if !isPageBelow(root, r.URL) {
+			return http.ErrUseLastResponse
+		}
+		if len(redirects) >= redirectsMax {
+			return errors.New("there are too many redirects")
+		}
+		return nil
+	}
+	return &client
+}
+
+func isPageBelow(root, u *url.URL) bool {
+	isSameSite := u.Scheme == root.Scheme && u.Host == root.Host
+	isPage := path.Ext(u.Path) == "" || isHTML(u.Path)
+	return isSameSite && isPage && strings.HasPrefix(u.Path, root.Path)
 }

@@ -40,6 +40,11 @@ func (m *Mention) isFigure() bool { return m.Element == "parley-play" || m.Eleme
 // embedsPage reports whether the element embeds a page instead of naming a run. The page may be from `parley export`.
 func (m *Mention) embedsPage() bool { return m.address.ID == "" && m.address.Link == "" }
 
+// isRelativeLink reports whether the element is not a figure, and names a run by an address without a site.
+func (m *Mention) isRelativeLink() bool {
+	return m.address.Site == "" && !m.isFigure() && !m.embedsPage()
+}
+
 // Goto is a link that controls a figure: data-parley-goto="figure#moment".
 type Goto struct {
 	Line           int
@@ -54,22 +59,31 @@ func Parse(name string, content []byte) *Page {
 	p := &Page{Name: name}
 	if isMarkdown(name) {
 		content = withoutCode(content)
-		for _, m := range markdownLink.FindAllSubmatchIndex(content, -1) {
-			start, end := m[2], m[3] // of the link's address
-			line := 1 + bytes.Count(content[:start], []byte("\n"))
-			p.addMention(Mention{Line: line, Element: "a", RawAddress: string(content[start:end])})
-		}
+		p.addMarkdownLinks(content)
 	}
+	p.addElements(content)
+	if !p.isOnParleySite { // on other sites, a relative link does not lead to a run
+		p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool { return m.isRelativeLink() })
+	}
+	return p
+}
+
+// addMarkdownLinks records the runs in links of the form [text](address).
+func (p *Page) addMarkdownLinks(content []byte) {
+	for _, m := range markdownLink.FindAllSubmatchIndex(content, -1) {
+		start, end := m[2], m[3] // of the link's address
+		line := 1 + bytes.Count(content[:start], []byte("\n"))
+		p.addMention(Mention{Line: line, Element: "a", RawAddress: string(content[start:end])})
+	}
+}
+
+// addElements calls addElement for each start tag.
+func (p *Page) addElements(content []byte) {
 	tokenizer := html.NewTokenizer(bytes.NewReader(content))
 	for line := 1; ; {
 		kind := tokenizer.Next()
-		if kind == html.ErrorToken {
-			// Outside a figure, a relative address leads to a run only if the page is on a Parley site.
-			p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool {
-				isRelativeLink := m.address.Site == "" && !m.isFigure() && !m.embedsPage()
-				return isRelativeLink && !p.isOnParleySite
-			})
-			return p
+		if kind == html.ErrorToken { // the end of the page
+			return
 		}
 		tokenLine := line
 		line += bytes.Count(tokenizer.Raw(), []byte("\n"))
@@ -92,25 +106,13 @@ func (p *Page) addElement(line int, tag html.Token) {
 	m := Mention{Line: line, Element: tag.Data, ID: attributes["id"], RawAddress: attributes["src"], look: url.Values{}}
 	switch tag.Data {
 	case "parley-play":
-		for _, name := range lookAttributes {
-			if value, ok := attributes[name]; ok {
-				if name == "loop" { // an attribute without a value
-					value = "1"
-				}
-				m.look.Set(name, value)
-			}
-		}
+		m.look = lookOf(attributes)
 	case "a":
 		m.RawAddress = attributes["href"]
 		p.hrefs = append(p.hrefs, m.RawAddress)
 	case "iframe", "img": // src is the address
 	case "script":
-		if u, err := url.Parse(m.RawAddress); err == nil && path.Base(u.Path) == "embed.js" {
-			p.isOnParleySite = u.Host == ""
-			if !p.isOnParleySite {
-				p.parleySite = cmp.Or(u.Scheme, "https") + "://" + u.Host
-			}
-		}
+		p.detectParleySite(m.RawAddress)
 		return
 	case "meta":
 		if attributes["name"] != "parley-recording" {
@@ -121,6 +123,32 @@ func (p *Page) addElement(line int, tag html.Token) {
 		return
 	}
 	p.addMention(m)
+}
+
+// lookOf returns the lookAttributes among the attributes of a figure.
+func lookOf(attributes map[string]string) url.Values {
+	look := url.Values{}
+	for _, name := range lookAttributes {
+		if value, ok := attributes[name]; ok {
+			if name == "loop" { // an attribute without a value
+				value = "1"
+			}
+			look.Set(name, value)
+		}
+	}
+	return look
+}
+
+// detectParleySite records the site of a script, if that script is embed.js.
+func (p *Page) detectParleySite(scriptAddress string) {
+	u, err := url.Parse(scriptAddress)
+	if err != nil || path.Base(u.Path) != "embed.js" {
+		return
+	}
+	p.isOnParleySite = u.Host == ""
+	if !p.isOnParleySite {
+		p.parleySite = cmp.Or(u.Scheme, "https") + "://" + u.Host
+	}
 }
 
 // addMention adds m if it has the address of a run. An element that may be a figure is added even without one, so

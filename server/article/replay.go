@@ -15,7 +15,9 @@ const eventsPerBatch = 100_000
 // Replay runs a recording again, up to maxEvents events (0: as many as a run can have). It returns the verdict and the
 // epochs (the versions of behaviour) that this program used. If ctx ends first, the state of the verdict is
 // rerun.Running. An error means that this program cannot run the recording.
-func Replay(ctx context.Context, rec *replay.Recording, maxEvents int) (verdict rerun.Verdict, epochs scenario.Epochs, err error) {
+func Replay(
+	ctx context.Context, rec *replay.Recording, maxEvents int,
+) (verdict rerun.Verdict, epochs scenario.Epochs, err error) {
 	config, err := registry.Config(rec.Script.Setup)
 	if err != nil {
 		return verdict, epochs, err

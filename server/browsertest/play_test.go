@@ -15,7 +15,7 @@ func answers(c *class, bots []*bot.Bot) {
 		v := b.View()
 		for _, q := range v.Questions.List {
 			choice := frame.Yes
-			if q.Kind == frame.WhoLeads {
+			if q.Kind == frame.QuestionWhoLeads {
 				choice = 2
 			}
 			if _, err := b.Do(c.t.Context(), frame.Choose{Question: q.Number, Choice: choice}); err != nil {
@@ -60,7 +60,7 @@ func TestAClassPlays(t *testing.T) {
 		}
 	}
 	teacher.pick("#room-asking", "3") // wrong answers stand
-	c.until("the room asks", func(v *bot.View) bool { return v.Questions.Mode == frame.AsksAndObeys })
+	c.until("the room asks", func(v *bot.View) bool { return v.Questions.Mode == frame.AsksAndAppliesAnswers })
 	teacher.Click(`#rooming [data-act="start"]`)
 
 	ada.WaitText("#card", "N2 asks for your vote in term 1")

@@ -29,7 +29,8 @@ func Lock(dir string) (unlock func() error, err error) {
 	case err != nil:
 		return nil, fmt.Errorf("cannot write to the data folder: %w", err)
 	case !locked:
-		return nil, fmt.Errorf("another program uses the data folder %s. Stop that program, or choose another folder with -data", dir)
+		return nil, fmt.Errorf("another program uses the data folder %s. "+
+			"Stop that program, or choose another folder with -data", dir)
 	}
 	return lock.Unlock, nil
 }
@@ -114,7 +115,8 @@ func (f *Folder) Read(name string) ([]byte, error) {
 	if n := len(b) - crc32.Size; n >= 0 && binary.BigEndian.Uint32(b[n:]) == checksum(b[:n]) {
 		return b[:n], nil
 	}
-	f.log.Error("a file of the data folder is damaged. It is renamed, and the server goes on without it", "file", path+damagedSuffix)
+	f.log.Error("a file of the data folder is damaged. It is renamed, and the server goes on without it",
+		"file", path+damagedSuffix)
 	return nil, errors.Join(fs.ErrNotExist, os.Rename(path, path+damagedSuffix))
 }
 

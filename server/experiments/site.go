@@ -162,6 +162,14 @@ func (b *builder) addAll() error {
 			return err
 		}
 	}
+	if err := b.addPapers(); err != nil {
+		return err
+	}
+	return b.addFigurePage()
+}
+
+// addPapers adds the page /papers, and the experiments that it shows.
+func (b *builder) addPapers() error {
 	sections := slices.Clone(papers)
 	for i, p := range papers {
 		for _, name := range p.sweepNames {
@@ -173,11 +181,14 @@ func (b *builder) addAll() error {
 		}
 	}
 	papersPage := pageData{Path: "papers", Title: pageText("papers.title"), About: pageText("papers.about"), Papers: sections}
-	if err := b.addPage("papers", papersPage); err != nil {
-		return err
-	}
+	return b.addPage("papers", papersPage)
+}
+
+// addFigurePage adds the page that articles show in an iframe. It has no results, because its address holds the sweep.
+func (b *builder) addFigurePage() error {
 	empty := experiment{Name: menuExperiments[0], Own: true, Embedded: true}
-	return b.addPage("figure", pageData{Path: "experiments/figure", Title: pageText("nav.experiments"), Embedded: true, Experiment: empty})
+	figurePage := pageData{Path: "experiments/figure", Title: pageText("nav.experiments"), Embedded: true, Experiment: empty}
+	return b.addPage("figure", figurePage)
 }
 
 // addExperiment adds the page and the picture of a sweep. The keys of its texts begin with textKey.
@@ -186,25 +197,38 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	if err != nil {
 		return experiment{}, err
 	}
-	width := wideWidth
-	if len(results.Inputs) > 1 {
-		width = besideFormWidth
-	}
-	e := experiment{ // package plot escapes all texts
-		Name: name, Text: script, Form: template.HTML(plot.Form(results.Sweep)), Advice: template.HTML(plot.AdviceHTML(results)),
-		Wide: template.HTML(plot.SVG(results, width)), Narrow: template.HTML(plot.SVG(results, narrowWidth)), Tables: template.HTML(plot.HTML(results)),
-	}
+	e := renderExperiment(name, script, results)
 	p := pageData{
 		Path: "experiments/" + name, Menu: menuExperiments, Experiment: e,
 		Title: pageText(textKey + ".title"), About: pageText(textKey + ".about"), Limits: pageText(textKey + ".limits"),
 	}
 	p.Experiment.Own = true
 	b.files[b.filePath(p.Path)+".svg"] = []byte(plot.SVG(results, articleWidth))
-	if err = b.addPage("page", p); err == nil && name == menuExperiments[0] {
-		p.Path = "experiments"
-		err = b.addPage("page", p)
+	if err := b.addPage("page", p); err != nil {
+		return e, err
 	}
-	return e, err
+	if name == menuExperiments[0] { // it is also the page /experiments
+		p.Path = "experiments"
+		return e, b.addPage("page", p)
+	}
+	return e, nil
+}
+
+// renderExperiment makes the HTML of a sweep and its results. Package plot escapes all texts.
+func renderExperiment(name, script string, results sweep.Results) experiment {
+	width := wideWidth
+	if len(results.Inputs) > 1 {
+		width = besideFormWidth
+	}
+	return experiment{
+		Name:   name,
+		Text:   script,
+		Form:   template.HTML(plot.Form(results.Sweep)),
+		Advice: template.HTML(plot.AdviceHTML(results)),
+		Wide:   template.HTML(plot.SVG(results, width)),
+		Narrow: template.HTML(plot.SVG(results, narrowWidth)),
+		Tables: template.HTML(plot.HTML(results)),
+	}
 }
 
 // addPage executes a template, and adds the result to the files.

@@ -69,20 +69,43 @@ func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Op
 	if isStillSVG && hasDefaultSize {
 		return poster.Draw(ctx, script, poster.Options{Moment: o.From, View: o.View, Theme: o.Theme}, poster.LocalBudget)
 	}
-	var moments [2]*view.NamedMoment // From and Until; nil if the option is empty
-	for i, text := range []string{o.From, o.Until} {
-		if text == "" {
-			continue
-		}
-		moment, err := view.ParseNamedMoment(text, script.Markers)
-		if err != nil {
-			return nil, err
-		}
-		moments[i] = &moment
-		if moment.Event < 0 { // the moment is given as a time
+	from, err := parseOptionalMoment(o.From, script.Markers)
+	if err != nil {
+		return nil, err
+	}
+	until, err := parseOptionalMoment(o.Until, script.Markers)
+	if err != nil {
+		return nil, err
+	}
+	moments := []*view.NamedMoment{from, until}
+	for _, moment := range moments {
+		if moment != nil && moment.Event < 0 { // the moment is given as a time
 			end = max(end, moment.T)
 		}
 	}
+	run, err := playPast(ctx, script, end, moments)
+	if err != nil {
+		return nil, err
+	}
+	return o.encode(run, script, from, until, min(end, run.World.Now()))
+}
+
+// parseOptionalMoment returns nil for an empty text.
+func parseOptionalMoment(text string, markers []scenario.Marker) (*view.NamedMoment, error) {
+	if text == "" {
+		return nil, nil
+	}
+	moment, err := view.ParseNamedMoment(text, markers)
+	if err != nil {
+		return nil, err
+	}
+	return &moment, nil
+}
+
+// playPast runs a script a little past end, and further if one of the moments comes later. It ignores nil moments.
+func playPast(
+	ctx context.Context, script *scenario.Script, end consensus.Time, moments []*view.NamedMoment,
+) (*poster.Run, error) {
 	run, err := poster.Open(script, poster.LocalBudget)
 	if err != nil {
 		return nil, err
@@ -98,14 +121,16 @@ func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Op
 			}
 		}
 	}
-	fromMoment, untilMoment := moments[0], moments[1]
-	return o.encode(run, script, fromMoment, untilMoment, min(end, run.World.Now()))
+	return run, nil
 }
 
 // encode returns the file for a run that has been played to its end. from and until are nil if their option is empty.
-func (o *Options) encode(r *poster.Run, script *scenario.Script, from, until *view.NamedMoment, end consensus.Time) ([]byte, error) {
+func (o *Options) encode(
+	r *poster.Run, script *scenario.Script, from, until *view.NamedMoment, end consensus.Time,
+) ([]byte, error) {
 	run := &r.View
-	cursor, timeRange := run.FigureStart(script.Markers), web.Range{Until: end}
+	cursor := run.FigureStart(script.Markers)
+	timeRange := web.Range{Until: end}
 	if from != nil {
 		cursor = run.Cursor(*from)
 		timeRange = web.Range{From: cursor.T, Until: max(cursor.T, end)}
@@ -129,7 +154,9 @@ func (o *Options) encode(r *poster.Run, script *scenario.Script, from, until *vi
 // drawPicture draws the run at a cursor. If hasUntil is set, the diagram shows the time range, and the ring is animated.
 func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool) ([]byte, error) {
 	run := &r.View
-	picture, viewName, scheme := r.Scene(cursor), cmp.Or(o.View, "ring"), poster.Schemes[o.Theme]
+	viewName := cmp.Or(o.View, "ring")
+	scheme := poster.Schemes[o.Theme]
+	picture := r.Scene(cursor)
 	picture.Dark = o.Theme == "dark"
 	size := o.pictureSize(viewName, run)
 	switch {
@@ -138,8 +165,10 @@ func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.R
 		if !hasFrom {
 			timeRange.From = max(0, timeRange.Until-picture.DiagramSpan)
 		}
-		picture.DiagramStart, picture.DiagramSpan = timeRange.From, max(timeRange.Until-timeRange.From, consensus.Millisecond)
-		picture.Cursor, picture.Frontier = run.Moment(timeRange.Until), timeRange.Until // so that the whole range is drawn as past
+		picture.DiagramStart = timeRange.From
+		picture.DiagramSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
+		// With the cursor at its end, the whole range is drawn as past.
+		picture.Cursor, picture.Frontier = run.Moment(timeRange.Until), timeRange.Until
 	case o.Format == "png":
 		return nil, errors.New("only an svg can move: leave out -until for a png")
 	case !hasFrom:

@@ -36,7 +36,9 @@ func Check(ctx context.Context, lessons map[string]lesson.Files, transcript io.W
 			}
 			c.checkLanguage(name, lang)
 		}
-		slices.SortStableFunc(c.mistakes, func(a, b lesson.Mistake) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
+		slices.SortStableFunc(c.mistakes, func(a, b lesson.Mistake) int {
+			return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line)
+		})
 		for _, m := range slices.Compact(c.mistakes) {
 			m.File = name + "/" + m.File
 			mistakes = append(mistakes, m)
@@ -109,15 +111,7 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 		c.addMistake(file, 0, err.Error())
 		return
 	}
-	mistakesBefore := len(c.mistakes)
-	for i := range steps {
-		for fact, line := range steps[i].FactLines() {
-			if err := fact.Fits(&run.View); err != nil {
-				c.addMistake("lesson.txt", line, err.Error())
-			}
-		}
-	}
-	if len(c.mistakes) > mistakesBefore {
+	if ok := c.checkFactsFit(steps, run); !ok {
 		return
 	}
 	places, unreached := lesson.Locate(steps, &run.View, end)
@@ -126,15 +120,33 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 	}
 	if unreached != "" {
 		step := &steps[len(places)]
-		why := "no node answers a request with yes or no after the step before it"
-		switch unreached {
-		case "when":
-			why = "the run never comes to this step: \"" + step.When.String() + "\" is not true after the step before it"
-		case "until":
-			why = "the run never shows the answer: \"" + step.Until.String() + "\" is not true after the question"
-		}
-		c.addMistake("lesson.txt", step.Line, why+", until the run ends at "+scenario.FormatSpan(end))
+		c.addMistake("lesson.txt", step.Line, whyUnreached(step, unreached)+", until the run ends at "+scenario.FormatSpan(end))
 	}
+}
+
+// checkFactsFit records a mistake for each fact of the steps that does not fit the run. It reports whether all fit.
+func (c *checker) checkFactsFit(steps []lesson.Step, run *poster.Run) bool {
+	allFit := true
+	for i := range steps {
+		for fact, line := range steps[i].FactLines() {
+			if err := fact.Fits(&run.View); err != nil {
+				c.addMistake("lesson.txt", line, err.Error())
+				allFit = false
+			}
+		}
+	}
+	return allFit
+}
+
+// whyUnreached explains why a run does not reach a step. keyword names the line that failed, see lesson.Locate.
+func whyUnreached(step *lesson.Step, keyword string) string {
+	switch keyword {
+	case "when":
+		return "the run never comes to this step: \"" + step.When.String() + "\" is not true after the step before it"
+	case "until":
+		return "the run never shows the answer: \"" + step.Until.String() + "\" is not true after the question"
+	}
+	return "no node answers a request with yes or no after the step before it"
 }
 
 // The values of the last argument of lesson.ValuesAt.
@@ -146,6 +158,24 @@ func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []less
 	wait := c.checkWait(step, run, place.PreviousEnd, place.Start, "between the step before and this one")
 	c.printLine("\n%s %s at %s, after %s", step.Kind, step.ID, view.FormatTime(place.Start), wait)
 	wait = c.checkWait(step, run, place.Start, place.End, "between the question and its answer")
+	c.checkAnswers(step, place)
+	valuesBefore := lesson.ValuesAt(&run.View, steps, places, i, beforeAnswer)
+	valuesAfter := lesson.ValuesAt(&run.View, steps, places, i, afterAnswer)
+	c.checkTexts(l, step, &valuesBefore, &valuesAfter)
+	switch step.Kind {
+	case lesson.Predict:
+		c.printLine("  The run shows the answer %s at %s, after %s.", place.RightKey, view.FormatTime(place.End), wait)
+	case lesson.Decide:
+		request := &place.Request
+		c.printLine("  %s asks %s; yes is %t. %s", request.Peer, request.Node, request.Accepted, request.Explanation(&run.View))
+		c.printFilled(l, &valuesAfter, step.Text.Line, "    ", step.Text.Why)
+	case lesson.Do:
+		c.checkSolution(l, step, place, valuesAfter)
+	}
+}
+
+// checkAnswers records a mistake for each answer that the lesson marks as right or wrong while the run shows the opposite.
+func (c *checker) checkAnswers(step *lesson.Step, place *lesson.Place) {
 	for _, answer := range step.Answers {
 		switch isTrue := slices.Contains(place.TrueKeys, answer.Key); {
 		case answer.IsRight && !isTrue:
@@ -156,26 +186,19 @@ func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []less
 				"this answer is not wrong: when the run has shown the answer, \""+answer.Fact.String()+"\" is true")
 		}
 	}
-	valuesBefore := lesson.ValuesAt(&run.View, steps, places, i, beforeAnswer)
-	valuesAfter := lesson.ValuesAt(&run.View, steps, places, i, afterAnswer)
+}
+
+// checkTexts prints the texts of a step and checks their placeholders, with the values from before and after the answer.
+func (c *checker) checkTexts(l *lesson.Lesson, step *lesson.Step, valuesBefore, valuesAfter *lesson.Values) {
 	text := &step.Text
-	c.printFilled(l, &valuesBefore, text.Line, "  # ", text.Title)
-	c.printFilled(l, &valuesBefore, text.Line, "  ", text.Paragraphs...)
-	c.printFilled(l, &valuesBefore, text.Line, "  ? ", text.Question)
+	c.printFilled(l, valuesBefore, text.Line, "  # ", text.Title)
+	c.printFilled(l, valuesBefore, text.Line, "  ", text.Paragraphs...)
+	c.printFilled(l, valuesBefore, text.Line, "  ? ", text.Question)
 	for _, answer := range text.Answers {
-		c.printFilled(l, &valuesBefore, answer.Line, "  - ", answer.Text)
-		c.printFilled(l, &valuesAfter, answer.Line, "    ", answer.Why)
+		c.printFilled(l, valuesBefore, answer.Line, "  - ", answer.Text)
+		c.printFilled(l, valuesAfter, answer.Line, "    ", answer.Why)
 	}
-	c.printFilled(l, &valuesBefore, text.Line, "  ! ", text.Hints...)
-	switch step.Kind {
-	case lesson.Predict:
-		c.printLine("  The run shows the answer %s at %s, after %s.", place.RightKey, view.FormatTime(place.End), wait)
-	case lesson.Decide:
-		c.printLine("  %s asks %s; yes is %t. %s", place.Request.Peer, place.Request.Node, place.Request.Accepted, place.Request.Explanation(&run.View))
-		c.printFilled(l, &valuesAfter, text.Line, "    ", text.Why)
-	case lesson.Do:
-		c.checkSolution(l, step, place, valuesAfter)
-	}
+	c.printFilled(l, valuesBefore, text.Line, "  ! ", text.Hints...)
 }
 
 // checkWait returns, as text, the real time that a reader waits while the run plays between two moments. It records a
@@ -197,7 +220,8 @@ func (c *checker) printFilled(l *lesson.Lesson, values *lesson.Values, line int,
 	for _, text := range rawTexts {
 		filled, unknown := values.Fill(text)
 		if unknown != nil {
-			c.addMistake(l.Text.File, line, "nothing has the name {"+strings.Join(unknown, "}, {")+"} here; docs/lessons.md lists the names")
+			c.addMistake(l.Text.File, line,
+				"nothing has the name {"+strings.Join(unknown, "}, {")+"} here; docs/lessons.md lists the names")
 		}
 		if text != "" {
 			c.printLine("%s%s", prefix, filled)
@@ -207,22 +231,10 @@ func (c *checker) printFilled(l *lesson.Lesson, values *lesson.Values, line int,
 
 // checkSolution plays the solution of a task, and records a mistake if it does not reach the goal.
 func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *lesson.Place, values lesson.Values) {
-	text := lesson.TruncateScript(c.files[step.Run+".txt"], place.Start)
-	var lastActionTime consensus.Time
-	for _, line := range step.Solution {
-		action, err := lesson.ResolveSolutionLine(line.Text, place.Start)
-		if err != nil {
-			c.addMistake("lesson.txt", line.Number, err.Error())
-			return
-		}
-		text += action + "\n"
-		script, ok := c.parseScript("lesson.txt", text, line.Number)
-		if !ok {
-			return
-		}
-		lastActionTime = script.Actions[len(script.Actions)-1].At
+	script, lastActionTime, ok := c.solutionScript(step, place.Start)
+	if !ok {
+		return
 	}
-	script, _ := scenario.ParseFor(text, registry.Known()) // the loop has checked this text
 	run, err := Play(c.ctx, script, lastActionTime+goalTimeout)
 	if err != nil {
 		c.addMistake("lesson.txt", step.Line, err.Error())
@@ -233,15 +245,40 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 	switch {
 	case !ok:
 		c.addMistake("lesson.txt", step.Solution[0].Number,
-			"the solution does not reach the goal: \""+step.Goal.String()+"\" is not true within "+scenario.FormatSpan(goalTimeout))
+			"the solution does not reach the goal: \""+step.Goal.String()+"\" is not true within "+
+				scenario.FormatSpan(goalTimeout))
 		return
 	case goalTime == place.Start:
 		c.addMistake("lesson.txt", step.Line, "the goal is already reached at the beginning: \""+step.Goal.String()+"\"")
 	}
 	c.printLine("  The solution reaches the goal %s after the last action.", view.FormatTime(goalTime-lastActionTime))
-	values.Run, values.Now, values.Node = &run.View, goalTime, judge.LastActor
+	values.Run = &run.View
+	values.Now = goalTime
+	values.Node = judge.LastActor
 	values.ActionCount, values.BestActionCount = len(step.Solution), len(step.Solution)
 	c.printFilled(l, &values, step.Text.Line, "  = ", step.Text.SolvedText)
+}
+
+// solutionScript returns the script of a task's run up to start, followed by the solution. It adds and parses one line at
+// a time, so that a mistake is recorded at its own line. ok is false after a mistake.
+func (c *checker) solutionScript(
+	step *lesson.Step, start consensus.Time,
+) (script scenario.Script, lastActionTime consensus.Time, ok bool) {
+	text := lesson.TruncateScript(c.files[step.Run+".txt"], start)
+	for _, line := range step.Solution {
+		action, err := lesson.ResolveSolutionLine(line.Text, start)
+		if err != nil {
+			c.addMistake("lesson.txt", line.Number, err.Error())
+			return scenario.Script{}, 0, false
+		}
+		text += action + "\n"
+		if script, ok = c.parseScript("lesson.txt", text, line.Number); !ok {
+			return scenario.Script{}, 0, false
+		}
+		lastActionTime = script.Actions[len(script.Actions)-1].At
+	}
+	script, _ = scenario.ParseFor(text, registry.Known()) // the loop has checked this text
+	return script, lastActionTime, true
 }
 
 // parseScript parses a script, and records its mistake if it has one. The mistake is reported at the given line of the

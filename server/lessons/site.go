@@ -48,37 +48,55 @@ func Site(ctx context.Context, lessons map[string]lesson.Files, indexHTML string
 		for i, l := range course {
 			files := lessons[l.Name]
 			if lang == texts.English {
-				if momentsFiles[l.Name], err = addPages(ctx, site, l, indexHTML, files); err != nil {
+				runs := &lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
+				if momentsFiles[l.Name], err = runs.predictionMoments(ctx); err == nil {
+					err = addPages(ctx, site, runs, indexHTML)
+				}
+				if err != nil {
 					return nil, fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
 				}
 			}
-			bundle := lesson.Files{lang + ".txt": files[l.Text.File], lesson.MomentsFile: momentsFiles[l.Name]}
-			for name, text := range files { // add the files that all languages share
-				if !slices.Contains(files.Languages(), strings.TrimSuffix(name, ".txt")) {
-					bundle[name] = text
-				}
-			}
-			if i+1 < len(course) {
-				bundle[lesson.NextFile] = course[i+1].Name + "\n" + course[i+1].Text.Title
-			}
-			site["learn/"+l.Name+"."+lang+".txt"] = []byte(lesson.Bundle(bundle))
+			site["learn/"+l.Name+"."+lang+".txt"] = bundleLesson(l, files, lang, momentsFiles[l.Name], course[i+1:])
 		}
-		list := ""
-		for _, l := range course {
-			list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
-		}
-		site["learn/list."+lang+".txt"] = []byte(list)
-		page, err := cataloguePage(course, lang)
-		if err != nil {
+		if err := addCatalogue(site, course, lang); err != nil {
 			return nil, err
 		}
-		name := "index"
-		if lang != texts.English {
-			name = lang
-		}
-		site["learn/"+name+".html"] = page
 	}
 	return site, nil
+}
+
+// bundleLesson returns the file that the page of a lesson downloads. moments is the content of lesson.MomentsFile.
+func bundleLesson(l *lesson.Lesson, files lesson.Files, lang, moments string, laterLessons []*lesson.Lesson) []byte {
+	bundle := lesson.Files{lang + ".txt": files[l.Text.File], lesson.MomentsFile: moments}
+	for name, text := range files { // add the files that all languages share
+		if !slices.Contains(files.Languages(), strings.TrimSuffix(name, ".txt")) {
+			bundle[name] = text
+		}
+	}
+	if len(laterLessons) > 0 {
+		next := laterLessons[0]
+		bundle[lesson.NextFile] = next.Name + "\n" + next.Text.Title
+	}
+	return []byte(lesson.Bundle(bundle))
+}
+
+// addCatalogue adds the list of all lessons in a language, as a text file and as a page.
+func addCatalogue(site map[string][]byte, course []*lesson.Lesson, lang string) error {
+	list := ""
+	for _, l := range course {
+		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
+	}
+	site["learn/list."+lang+".txt"] = []byte(list)
+	page, err := cataloguePage(course, lang)
+	if err != nil {
+		return err
+	}
+	name := "index"
+	if lang != texts.English {
+		name = lang
+	}
+	site["learn/"+name+".html"] = page
+	return nil
 }
 
 // parseCourse returns the lessons in a language, in the order of the course. It leaves out lessons that cannot be parsed;
@@ -95,36 +113,25 @@ func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson
 	return course
 }
 
-// addPages adds the page of a lesson and its pictures in all languages. It returns the content of
-// lesson.MomentsFile: the run and the time of each Predict step.
-func addPages(ctx context.Context, site map[string][]byte, l *lesson.Lesson, indexHTML string, files lesson.Files) (moments string, err error) {
+// addPages adds the page of a lesson and its pictures in all languages.
+func addPages(ctx context.Context, site map[string][]byte, runs *lessonRuns, indexHTML string) error {
+	l := runs.lesson
 	basePath := "learn/" + l.Name
-	runs := lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
-	for i := range l.Steps {
-		if s := &l.Steps[i]; s.Kind == lesson.Predict {
-			_, places, err := runs.locateUpTo(ctx, i)
-			if err != nil {
-				return "", err
-			}
-			if len(places) > 0 {
-				moments += s.Run + " " + scenario.FormatSpan(places[len(places)-1].Start) + "\n"
-			}
-		}
-	}
-	if err := addCover(ctx, site, basePath, &runs); err != nil {
-		return "", err
+	if err := addCover(ctx, site, basePath, runs); err != nil {
+		return err
 	}
 	r, places, err := runs.locateUpTo(ctx, 0)
 	if err != nil {
-		return "", err
+		return err
 	}
 	for _, lang := range texts.Codes() {
 		for _, size := range firstStepSizes {
-			site[basePath+".first"+size.name+"."+lang+".svg"] = r.Ring(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
+			file := basePath + ".first" + size.name + "." + lang + ".svg"
+			site[file] = r.Ring(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
 		}
 	}
-	site[basePath+".html"], err = lessonPage(l, indexHTML, files, r, places)
-	return moments, err
+	site[basePath+".html"], err = lessonPage(l, indexHTML, runs.files, r, places)
+	return err
 }
 
 // addCover adds the pictures that represent a lesson in the catalogue and in link previews.
@@ -135,7 +142,8 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 	if err != nil {
 		return err
 	}
-	cursor, plain := cursorAfter(r, places, 0), l.Steps[step].Simplified
+	isSimplified := l.Steps[step].Simplified
+	cursor := cursorAfter(r, places, 0)
 	if l.Steps[step].Kind == lesson.Do {
 		const delay = 4 * consensus.Millisecond // by then the messages have moved away from the nodes and do not hide them
 		cursor = cursorAfter(r, places, delay)
@@ -145,10 +153,11 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 		if lang == texts.English {
 			file = basePath + ".svg"
 		}
-		site[file] = r.Ring(cursor, lang, plain, poster.Width, poster.Height)
+		site[file] = r.Ring(cursor, lang, isSimplified, poster.Width, poster.Height)
 	}
 	preview := r.Moment(cursor, l.Text.Title, l.Text.About)
-	preview.Scene.Simplified, preview.Scene.HidesOverrides = plain, true
+	preview.Scene.Simplified = isSimplified
+	preview.Scene.HidesOverrides = true
 	site[basePath+".png"], err = raster.Card(preview, "")
 	return err
 }
@@ -183,28 +192,12 @@ var firstStepSizes = []struct {
 // texts in all languages, and the style sheet shows only the reader's language. So the page is right before any script
 // runs.
 func lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
-	type version struct {
-		Lang, Number, Title string
-		Paragraphs          []template.HTML
-	}
-	var versions []version
+	var versions []firstStepText
 	titleByLanguage := map[string]string{}
 	for _, lang := range texts.Codes() {
 		translated, _ := lesson.Parse(l.Name, files, lang)
-		fill := func(text string) string {
-			if len(places) == 0 {
-				return lesson.BlankPlaceholders(text)
-			}
-			v := lesson.ValuesAt(&r.View, translated.Steps, places, 0, beforeAnswer)
-			text, _ = v.Fill(text)
-			return text
-		}
-		number := numberLabel(translated, lang)
-		entry := version{Lang: lang, Number: number, Title: strings.ReplaceAll(fill(translated.Steps[0].Text.Title), "**", "")}
-		for _, p := range translated.Steps[0].Text.Paragraphs {
-			entry.Paragraphs = append(entry.Paragraphs, Bold(fill(p)))
-		}
-		versions, titleByLanguage[lang] = append(versions, entry), translated.Text.Title
+		versions = append(versions, newFirstStepText(translated, lang, r, places))
+		titleByLanguage[lang] = translated.Text.Title
 	}
 	var card bytes.Buffer
 	isTask := l.Steps[0].Kind == lesson.Do // a task hides the buttons, because continuing would reveal the answer
@@ -214,29 +207,45 @@ func lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poste
 	return adaptIndex(indexHTML, l, card.String(), titleByLanguage, isTask)
 }
 
+// firstStepText is the first step of a lesson in one language, for the template "card".
+type firstStepText struct {
+	Lang, Number, Title string
+	Paragraphs          []template.HTML
+}
+
+// newFirstStepText fills the placeholders of the first step with the values of the run.
+func newFirstStepText(l *lesson.Lesson, lang string, r *poster.Run, places []lesson.Place) firstStepText {
+	fill := func(text string) string {
+		if len(places) == 0 {
+			return lesson.BlankPlaceholders(text)
+		}
+		v := lesson.ValuesAt(&r.View, l.Steps, places, 0, beforeAnswer)
+		text, _ = v.Fill(text)
+		return text
+	}
+	title := strings.ReplaceAll(fill(l.Steps[0].Text.Title), "**", "")
+	step := firstStepText{Lang: lang, Number: numberLabel(l, lang), Title: title}
+	for _, p := range l.Steps[0].Text.Paragraphs {
+		step.Paragraphs = append(step.Paragraphs, Bold(fill(p)))
+	}
+	return step
+}
+
 // adaptIndex turns index.html into the page of a lesson. card is the HTML of the first step.
 func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage map[string]string, isTask bool) ([]byte, error) {
 	escape := template.HTMLEscapeString
-	page := translatableElement.ReplaceAllStringFunc(indexHTML, func(element string) string {
-		m := translatableElement.FindStringSubmatch(element)
-		tagStart, key, otherAttributes := m[1], m[2], m[3]
-		return tagStart + otherAttributes + ">" + inAllLanguages(func(lang string) string { return lookupText(lang, key) })
-	})
-	pictureStyle := ""
-	for _, lang := range texts.Codes() {
-		for _, size := range firstStepSizes {
-			pictureStyle += "--" + lang + size.name + ":url(/learn/" + l.Name + ".first" + size.name + "." + lang + ".svg);"
-		}
-	}
+	page := translateElements(indexHTML)
+	lessonMeta := `<meta name="parley-lesson" content="` + l.Name + `" data-task="` + strconv.FormatBool(isTask) + `">`
+	headline := inAllLanguages(func(lang string) string { return titleByLanguage[lang] })
 	for _, change := range [][2]string{
 		{between(page, "<title>", "</title>"), escape(l.Text.Title) + " · Parley"},
 		{between(page, `<meta name="description" content="`, `">`), escape(l.Text.About)},
 		{`"/learn/parley.png"`, `"/learn/` + l.Name + `.png"`},
-		{`<script src=`, `<meta name="parley-lesson" content="` + l.Name + `" data-task="` + strconv.FormatBool(isTask) + `">` + "\n    <script src="},
+		{`<script src=`, lessonMeta + "\n    <script src="},
 		{`data-mode=""`, `data-lesson data-mode="lesson"`},
-		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + inAllLanguages(func(lang string) string { return titleByLanguage[lang] })},
+		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + headline},
 		{`<aside class="panels"`, card + `<aside class="panels"`},
-		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), `<i class="static first" style="` + pictureStyle + `"></i>`},
+		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), firstStepPicture(l.Name)},
 	} {
 		original, replacement := change[0], change[1]
 		if original == "" || !strings.Contains(page, original) {
@@ -245,6 +254,27 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		page = strings.ReplaceAll(page, original, replacement)
 	}
 	return []byte(page), nil
+}
+
+// firstStepPicture returns the element that shows the cluster at the first step of a lesson. It has a CSS variable
+// with the address of the picture for each language and size.
+func firstStepPicture(lessonName string) string {
+	style := ""
+	for _, lang := range texts.Codes() {
+		for _, size := range firstStepSizes {
+			style += "--" + lang + size.name + ":url(/learn/" + lessonName + ".first" + size.name + "." + lang + ".svg);"
+		}
+	}
+	return `<i class="static first" style="` + style + `"></i>`
+}
+
+// translateElements gives each translatableElement its text in all languages.
+func translateElements(indexHTML string) string {
+	return translatableElement.ReplaceAllStringFunc(indexHTML, func(element string) string {
+		m := translatableElement.FindStringSubmatch(element)
+		tagStart, key, otherAttributes := m[1], m[2], m[3]
+		return tagStart + otherAttributes + ">" + inAllLanguages(func(lang string) string { return lookupText(lang, key) })
+	})
 }
 
 // translatableElement matches the elements of index.html whose texts boot.js translates.
@@ -303,12 +333,30 @@ func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []
 			return nil, nil, err
 		}
 	}
-	r, firstStep := lr.runByName[name], step
+	r := lr.runByName[name]
+	firstStep := step
 	for firstStep > 0 && steps[firstStep-1].Run == name {
 		firstStep--
 	}
 	places, _ := lesson.Locate(steps[firstStep:step+1], &r.View, end)
 	return r, places, nil
+}
+
+// predictionMoments returns the content of lesson.MomentsFile: the run and the time of each Predict step.
+func (lr *lessonRuns) predictionMoments(ctx context.Context) (moments string, err error) {
+	for i, step := range lr.lesson.Steps {
+		if step.Kind != lesson.Predict {
+			continue
+		}
+		_, places, err := lr.locateUpTo(ctx, i)
+		if err != nil {
+			return "", err
+		}
+		if len(places) > 0 {
+			moments += step.Run + " " + scenario.FormatSpan(places[len(places)-1].Start) + "\n"
+		}
+	}
+	return moments, nil
 }
 
 //go:embed pages.html

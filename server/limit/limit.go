@@ -50,11 +50,17 @@ func (b *Bucket) afterTaking(now int64, r Rate, n int) Bucket {
 }
 
 // Table has a bucket for each visitor, and for each network around them. The zero value is ready to use.
-type Table struct{ buckets map[Network]Bucket }
+type Table struct {
+	buckets         map[Network]Bucket
+	sizeAfterShrink int
+}
 
-// bucketsMax bounds the buckets of a Table. At this size it drops the full buckets. If that frees less than half, it drops
-// all buckets: some visitors then get tokens too early, but the scan of the table stays rare.
-const bucketsMax = 300_000
+// A Table shrinks whenever its size has doubled, within these bounds. So it is not much larger than the number of
+// visitors who have recently taken tokens.
+const (
+	bucketsMin = 64
+	bucketsMax = 300_000
+)
 
 // Take takes n tokens for a visitor. If the visitor or a network has fewer, it takes nothing and returns how long to
 // wait.
@@ -71,11 +77,8 @@ func (t *Table) Take(now int64, v Visitor, r Rate, n int) (wait int64) {
 
 // Spend takes n tokens for a visitor, even if fewer are left.
 func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
-	if len(t.buckets) >= bucketsMax {
-		maps.DeleteFunc(t.buckets, func(_ Network, b Bucket) bool { return int64(b) <= now })
-		if len(t.buckets) > bucketsMax/2 {
-			clear(t.buckets)
-		}
+	if len(t.buckets) >= max(2*t.sizeAfterShrink, bucketsMin) {
+		t.shrink(now)
 	}
 	if t.buckets == nil {
 		t.buckets = map[Network]Bucket{}
@@ -85,6 +88,16 @@ func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
 		b.Spend(now, network.rate(r), n)
 		t.buckets[network] = b
 	}
+}
+
+// shrink drops the full buckets. If more than half of bucketsMax remain, it drops them too. Some visitors then get
+// tokens too early, but the table stays bounded.
+func (t *Table) shrink(now int64) {
+	maps.DeleteFunc(t.buckets, func(_ Network, b Bucket) bool { return int64(b) <= now })
+	if len(t.buckets) > bucketsMax/2 {
+		clear(t.buckets)
+	}
+	t.sizeAfterShrink = len(t.buckets)
 }
 
 // TimeUntilFull returns how many nanoseconds it takes until the buckets of a visitor and of their networks are full again.

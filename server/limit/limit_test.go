@@ -170,7 +170,7 @@ func TestAPartOfATokenIsNotLeft(t *testing.T) {
 
 // A full table forgets the buckets that have filled up, and keeps those in use.
 func TestAFullTableKeepsBusyVisitors(t *testing.T) {
-	table, busy := Table{map[Network]Bucket{}}, VisitorOf("192.0.2.1")
+	table, busy := Table{buckets: map[Network]Bucket{}}, VisitorOf("192.0.2.1")
 	table.Spend(0, busy, PerSecond(1, 1), 10)
 	for i := range uint64(bucketsMax) {
 		table.buckets[Network{hash: i}] = second
@@ -188,5 +188,16 @@ func TestNeighboursAreAnonymous(t *testing.T) {
 		if a, b := VisitorOf(pair[0]), VisitorOf(pair[1]); a == b || (a.Anonymous() == b.Anonymous()) != same {
 			t.Errorf("%v are %x and %x", pair, a, b)
 		}
+	}
+}
+
+// Each room has tables, and a stranger can come from a new address twice a second all night.
+func TestATableForgetsVisitorsWhoAreGone(t *testing.T) {
+	var table Table
+	for i := range 10_000 {
+		table.Take(int64(i)*500_000_000, VisitorOf(fmt.Sprintf("10.%d.%d.1", i/256, i%256)), PerSecond(1, 10), 1)
+	}
+	if len(table.buckets) > 2*bucketsMin {
+		t.Errorf("the table has %d buckets", len(table.buckets))
 	}
 }

@@ -36,27 +36,36 @@ func VisitorOf(address string) Visitor {
 	if address == "" {
 		return 0
 	}
+	var hashes [len(levels)]uint64
+	for i, name := range networkNames(address) {
+		h := fnv.New64a()
+		_, _ = h.Write([]byte(name))
+		hashes[i] = h.Sum64() ^ h.Sum64()>>32 // mixes the high bits into the low ones, which are kept
+	}
+	own, nearNetwork, wideNetwork := hashes[0]&0xffffffff, hashes[1]&0xffff, hashes[2]&0xffff
+	return Visitor(wideNetwork<<levels[2].shift | nearNetwork<<levels[1].shift | own)
+}
+
+// networkNames returns the prefix of an address for each of the levels. If the text is no address, each name is that text.
+func networkNames(address string) (names [len(levels)]string) {
 	a, err := netip.ParseAddr(address)
 	if p, prefixErr := netip.ParsePrefix(address); prefixErr == nil {
 		a, err = p.Addr(), nil
 	}
 	a = a.Unmap().WithZone("")
-	var hashes [len(levels)]uint64
 	for i, l := range levels {
-		name := address
-		if err == nil {
-			bits := l.bits6
-			if a.Is4() {
-				bits = l.bits4
-			}
-			p, _ := a.Prefix(bits) // bits fits the kind of address
-			name = p.String()
+		if err != nil {
+			names[i] = address
+			continue
 		}
-		h := fnv.New64a()
-		_, _ = h.Write([]byte(name))
-		hashes[i] = h.Sum64() ^ h.Sum64()>>32
+		bits := l.bits6
+		if a.Is4() {
+			bits = l.bits4
+		}
+		p, _ := a.Prefix(bits) // bits fits the kind of address
+		names[i] = p.String()
 	}
-	return Visitor(hashes[2]&0xffff<<48 | hashes[1]&0xffff<<32 | hashes[0]&0xffffffff)
+	return names
 }
 
 // Anonymous returns the same value for all visitors of a network of 24 bits (IPv4) or 48 bits (IPv6).
@@ -76,7 +85,8 @@ func (v Visitor) Networks() (all [len(levels)]Network) {
 // cannot use up any of its counters.
 func (v Visitor) CounterKeys() (keys []string) {
 	for _, n := range v.Networks() {
-		keys = append(keys, strconv.Itoa(int(n.level))+" "+strconv.FormatUint(n.hash, 36)+" "+strconv.Itoa(rand.IntN(n.QuotaFactor())))
+		counter := rand.IntN(n.QuotaFactor())
+		keys = append(keys, strconv.Itoa(int(n.level))+" "+strconv.FormatUint(n.hash, 36)+" "+strconv.Itoa(counter))
 	}
 	return keys
 }

@@ -1,7 +1,7 @@
 package limit
 
 import (
-	"math"
+	"cmp"
 	"slices"
 	"sync"
 )
@@ -17,6 +17,7 @@ type Queue struct {
 // waiter is a goroutine that waits in Enter.
 type waiter struct {
 	usage    func() int64
+	rank     int64
 	admitted chan struct{} // closed when it can work
 }
 
@@ -25,14 +26,15 @@ func NewQueue(slots int) *Queue { return &Queue{freeSlots: slots} }
 
 // Enter waits until the caller can work. It returns false if cancel is closed before that. Otherwise the caller has to
 // call Leave. The queue calls usage whenever it chooses the next goroutine, so work that was done meanwhile counts.
-func (q *Queue) Enter(usage func() int64, cancel <-chan struct{}) bool {
+// Among waiters with the same usage, the lowest rank goes first, and then the one that came first.
+func (q *Queue) Enter(usage func() int64, rank int64, cancel <-chan struct{}) bool {
 	q.mu.Lock()
 	if q.freeSlots > 0 {
 		q.freeSlots--
 		q.mu.Unlock()
 		return true
 	}
-	w := &waiter{usage, make(chan struct{})}
+	w := &waiter{usage, rank, make(chan struct{})}
 	q.waiters = append(q.waiters, w)
 	q.mu.Unlock()
 	select {
@@ -58,9 +60,10 @@ func (q *Queue) Leave() {
 		q.freeSlots++
 		return
 	}
-	next, least := 0, int64(math.MaxInt64)
+	next, least := 0, int64(0)
 	for i, w := range q.waiters {
-		if usage := w.usage(); usage < least {
+		usage := w.usage()
+		if i == 0 || cmp.Or(cmp.Compare(usage, least), cmp.Compare(w.rank, q.waiters[next].rank)) < 0 {
 			next, least = i, usage
 		}
 	}

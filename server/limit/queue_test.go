@@ -12,7 +12,7 @@ func TestTheLightestWaiterGoesFirst(t *testing.T) {
 		entered := make(chan int64, 10)
 		enter := func(used int64, cancel <-chan struct{}) {
 			go func() {
-				if q.Enter(func() int64 { return used }, cancel) {
+				if q.Enter(func() int64 { return used }, 0, cancel) {
 					entered <- used
 				}
 			}()

@@ -24,11 +24,13 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 		return err
 	}
 	var before, programs, after []byte
-	if refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
-		if before, after, err = h.offlinePage(ctx, id, run, look, h.config.Address.OriginOf(r)); err == nil {
+	refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
+		before, after, err = h.offlinePage(ctx, id, run, look, h.config.Address.OriginOf(r))
+		if err == nil {
 			programs, err = h.offlinePrograms()
 		}
-	}); refused != nil {
+	})
+	if refused != nil {
 		return refused
 	}
 	if err != nil {
@@ -58,11 +60,14 @@ func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look
 
 // Figure returns the figure of a run that works without a server. home is the site that the figure links to, or "" for
 // no link.
-func Figure(ctx context.Context, site offline.ReadFileFunc, run Run, look Look, home string, budget poster.Budget) (figure offline.Figure, err error) {
+func Figure(
+	ctx context.Context, site offline.ReadFileFunc, run Run, look Look, home string, budget poster.Budget,
+) (figure offline.Figure, err error) {
 	if run.needsEngineFile() {
 		return figure, errNoFigure
 	}
-	run, look = run.translated(look.Lang), look.WithScenarioView(&run)
+	look = look.WithScenarioView(&run)
+	run = run.translated(look.Lang)
 	figure = offline.Figure{ReadSiteFile: site, HomeURL: home, Title: run.Title}
 	embed, err := site("embed.html")
 	if err != nil {
@@ -73,16 +78,23 @@ func Figure(ctx context.Context, site offline.ReadFileFunc, run Run, look Look, 
 		return figure, err
 	}
 	figure.Page = run.fillEmbedPage(page, look.Query().Encode(), "/#"+run.Link, "data:,")
+	err = drawFigurePictures(ctx, &figure, &run, look, budget)
+	return figure, err
+}
+
+// drawFigurePictures sets the placeholder of a figure, and its narrow and its wide picture.
+func drawFigurePictures(ctx context.Context, figure *offline.Figure, run *Run, look Look, budget poster.Budget) (err error) {
 	options := look.PosterOptions()
-	options.Width = 0 // the picture inside the page shows one part
+	options.Width = 0 // the placeholder shows one part
 	if figure.Placeholder, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
-		return figure, err
+		return err
 	}
 	for width, picture := range map[int]*offline.Picture{narrowWidth: &figure.Narrow, wideWidth: &figure.Wide} {
-		options.Width, picture.Height = width, poster.FigureHeight(&run.Script, look.View, options.Interactive, width)
+		options.Width = width
+		picture.Height = poster.FigureHeight(&run.Script, look.View, options.Interactive, width)
 		if picture.SVG, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
-			return figure, err
+			return err
 		}
 	}
-	return figure, nil
+	return nil
 }

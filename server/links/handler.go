@@ -76,16 +76,21 @@ func New(c Config) (*Handler, error) {
 	}
 	h := &Handler{config: c, recordingPost: answer.Post{
 		BytesMax: SizeMax, Throttle: visitor.ForRequests(c.Limit, c.ClientOf),
-		WrongMethod:    "A recording is sent to this address (POST) to get a short link.",
-		ForeignOrigin:  "Short links are made from the playground's own pages, not by another site in a visitor's name.",
-		TooLarge:       phrase.Format("A recording that gets a short link has at most {1} bytes; keep this one as a file.", SizeMax),
+		WrongMethod:   "A recording is sent to this address (POST) to get a short link.",
+		ForeignOrigin: "Short links are made from the playground's own pages, not by another site in a visitor's name.",
+		TooLarge: phrase.Format(
+			"A recording that gets a short link has at most {1} bytes; keep this one as a file.", SizeMax),
 		IncompleteBody: "The recording did not arrive whole.",
 		NotUTF8:        "A recording is text (UTF-8), and this is not.",
 		EmptyBody:      "There is no recording in the request: send its text, or its link.",
 		TooOften:       "You have made many short links in a short time. In {1} seconds there can be another; the full link works now.",
 	}}
 	if c.Read == nil {
-		h.config.Read, h.config.FindScenario, h.config.DrawPoster, h.config.DrawCard, h.config.PlainPicture = Read, Named, drawPoster, drawCard, poster.PlaceholderSVG()
+		h.config.Read = Read
+		h.config.FindScenario = Named
+		h.config.DrawPoster = drawPoster
+		h.config.DrawCard = drawCard
+		h.config.PlainPicture = poster.PlaceholderSVG()
 	}
 	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.Site, Page: c.Embed}).Programs)
 	var err error
@@ -110,7 +115,8 @@ func (h *Handler) Mount(mux *http.ServeMux) {
 // address.
 func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
 	if h.config.Store == nil {
-		return answer.Refuse(http.StatusServiceUnavailable, "This server keeps no short links: it was started without a folder for them (-data). The full link works everywhere.")
+		return answer.Refuse(http.StatusServiceUnavailable,
+			"This server keeps no short links: it was started without a folder for them (-data). The full link works everywhere.")
 	}
 	text, err := h.recordingPost.Read(w, r)
 	if err != nil {
@@ -121,15 +127,19 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(run.Link) > SizeMax {
-		return answer.Refuse(http.StatusRequestEntityTooLarge, phrase.Format("As a link, this recording has {1} characters; a short one takes at most {2}. Keep it as a file.", len(run.Link), SizeMax))
+		return answer.Refuse(http.StatusRequestEntityTooLarge, phrase.Format(
+			"As a link, this recording has {1} characters; a short one takes at most {2}. Keep it as a file.",
+			len(run.Link), SizeMax))
 	}
 	id, err := Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
 	switch {
 	case errors.Is(err, ErrFull):
-		return answer.Refuse(http.StatusInsufficientStorage, "This server has no room for more short links. The full link works everywhere.")
+		return answer.Refuse(http.StatusInsufficientStorage,
+			"This server has no room for more short links. The full link works everywhere.")
 	case err != nil:
 		h.reportFailure("keep a short link", err)
-		return answer.Refuse(http.StatusInternalServerError, "The server could not keep the link. That is not your fault. The full link works everywhere.")
+		return answer.Refuse(http.StatusInternalServerError,
+			"The server could not keep the link. That is not your fault. The full link works everywhere.")
 	}
 	address := h.config.Address.OriginOf(r) + "/s/" + id
 	w.Header().Set("Location", address)
@@ -165,11 +175,13 @@ func (h *Handler) serveLink(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) serveJSON(w http.ResponseWriter, r *http.Request, id string) error {
 	var document []byte
 	cacheControl := "public, max-age=31536000, immutable"
-	if err := h.workOnRun(r, id, func(_ context.Context, run Run) {
-		if document = run.JSON(); run.scenarioName() != "" {
+	err := h.workOnRun(r, id, func(_ context.Context, run Run) {
+		document = run.JSON()
+		if run.scenarioName() != "" {
 			cacheControl = "no-cache" // a later version may change the scenario
 		}
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	answer.AllowAnyOrigin(w.Header())
@@ -185,7 +197,10 @@ func (h *Handler) reportFailure(action string, err error) {
 
 // busyRefusal returns the refusal for a request that has to be repeated after some time.
 func busyRefusal(wait time.Duration) error {
-	return &answer.Refusal{Status: http.StatusServiceUnavailable, Reason: "This server is busy, or has worked much for you in the last minute. Try again a little later.", RetryAfter: wait}
+	return &answer.Refusal{
+		Status: http.StatusServiceUnavailable, RetryAfter: wait,
+		Reason: "This server is busy, or has worked much for you in the last minute. Try again a little later.",
+	}
 }
 
 // doWork calls f, which needs much processor time. The error is an *answer.Refusal.
@@ -242,7 +257,8 @@ func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, 
 	refused := h.doWork(r, func() {
 		run, readErr := h.config.Read(string(content))
 		if readErr != nil {
-			err = answer.Refuse(http.StatusInternalServerError, phrase.Format("This version of Parley cannot read the recording of this link: {1}.", readErr))
+			err = answer.Refuse(http.StatusInternalServerError,
+				phrase.Format("This version of Parley cannot read the recording of this link: {1}.", readErr))
 			return
 		}
 		use(run)
@@ -253,7 +269,9 @@ func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, 
 // loadRecording returns what is stored for a short link. The error is an *answer.Refusal.
 func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	if !isID(id) {
-		return nil, answer.Refuse(http.StatusNotFound, phrase.Format("This is not a short link: it needs at least {1} letters, digits, - and _ after /s/. It may have been cut off.", idLengthMin))
+		return nil, answer.Refuse(http.StatusNotFound, phrase.Format(
+			"This is not a short link: it needs at least {1} letters, digits, - and _ after /s/. It may have been cut off.",
+			idLengthMin))
 	}
 	if h.config.Store == nil {
 		return nil, answer.Refuse(http.StatusNotFound, "This server keeps no short links.")
@@ -261,10 +279,12 @@ func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	content, err := h.config.Store.Get(r.Context(), id)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		return nil, answer.Refuse(http.StatusNotFound, "There is no run under this short link here. It may have been mistyped, or made on another server.")
+		return nil, answer.Refuse(http.StatusNotFound,
+			"There is no run under this short link here. It may have been mistyped, or made on another server.")
 	case err != nil:
 		h.reportFailure("look up a short link", err)
-		return nil, answer.Refuse(http.StatusInternalServerError, "The server could not look the link up. That is not your fault. Try again.")
+		return nil, answer.Refuse(http.StatusInternalServerError,
+			"The server could not look the link up. That is not your fault. Try again.")
 	case !MatchesID(id, content):
 		h.reportFailure("look up a short link", phrase.Errorf("the file has another recording under {1}", id))
 		return nil, answer.Refuse(http.StatusInternalServerError, "The recording of this link is damaged, so it is not shown.")

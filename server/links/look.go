@@ -48,21 +48,45 @@ func ParseLook(q url.Values) (Look, error) {
 	for _, f := range l.allFields() {
 		*f.Value = q.Get(f.Name)
 	}
+	if err := cmp.Or(l.checkWords(), l.checkModeNotReserved(), l.checkView(), l.checkChoices()); err != nil {
+		return Look{}, err
+	}
+	return l, nil
+}
+
+// checkWords checks the length and the characters of the moments and the language.
+func (l *Look) checkWords() error {
 	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ"
 	for _, word := range []string{l.T, l.Until, l.Lang} {
 		if len(word) > wordBytesMax || strings.Trim(word, wordLetters) != "" {
-			return Look{}, errors.New("a moment is written as 1.84s, e40 or m2, and a language as en")
+			return errors.New("a moment is written as 1.84s, e40 or m2, and a language as en")
 		}
 	}
+	return nil
+}
+
+func (l *Look) checkModeNotReserved() error {
 	if l.Mode == "challenge" {
-		return Look{}, errors.New("the mode challenge is reserved; there is watch or play")
+		return errors.New("the mode challenge is reserved; there is watch or play")
+	}
+	return nil
+}
+
+// checkView checks that the view is empty, or a short list of known parts.
+func (l *Look) checkView() error {
+	if l.View == "" {
+		return nil
 	}
 	for part := range strings.SplitSeq(l.View, ",") {
-		isUnknown := l.View != "" && !slices.Contains(scenario.Views, part)
-		if isUnknown || len(l.View) > viewBytesMax {
-			return Look{}, phrase.Errorf("The view is one or more of: {1}", strings.Join(scenario.Views, ", "))
+		if !slices.Contains(scenario.Views, part) || len(l.View) > viewBytesMax {
+			return phrase.Errorf("The view is one or more of: {1}", strings.Join(scenario.Views, ", "))
 		}
 	}
+	return nil
+}
+
+// checkChoices checks the parameters that have a fixed list of values.
+func (l *Look) checkChoices() error {
 	for _, param := range []struct {
 		name, value string
 		known       []string
@@ -71,16 +95,16 @@ func ParseLook(q url.Values) (Look, error) {
 		{"loop", l.Loop, loops}, {"width", l.Width, widths},
 	} {
 		if param.value != "" && !slices.Contains(param.known, param.value) {
-			return Look{}, phrase.Errorf("The {1} is one of: {2}", param.name, strings.Join(param.known, ", "))
+			return phrase.Errorf("The {1} is one of: {2}", param.name, strings.Join(param.known, ", "))
 		}
 	}
-	return l, nil
+	return nil
 }
 
 // WithLinkDefaults returns the look with its empty fields filled from a full link.
 func (l Look) WithLinkDefaults(a replay.Address) Look {
 	switch {
-	case l.T != "":
+	case l.T != "": // the look has a moment already
 	case a.Marker > 0:
 		l.T = "m" + strconv.Itoa(a.Marker)
 	case a.HasAt:

@@ -44,23 +44,18 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	if format := query.Get("format"); format != "" && format != "json" { // section 2.3.2
 		return answer.Refuse(http.StatusNotImplemented, "oEmbed is answered as JSON here (format=json).")
 	}
-	maxSize := [2]int{embedWidth, math.MaxInt} // width and height
-	for i, name := range []string{"maxwidth", "maxheight"} {
-		if s := query.Get(name); s != "" {
-			n, err := strconv.Atoi(s)
-			if err != nil || n < embedSizeMin {
-				return answer.Refuse(http.StatusBadRequest, phrase.Format("{1} is a number of pixels, at least {2}.", name, embedSizeMin))
-			}
-			maxSize[i] = min(maxSize[i], n)
-		}
+	width, err := boundedSize(query, "maxwidth", embedWidth)
+	if err != nil {
+		return err
 	}
-	if query.Get("url") == "" {
-		return answer.Refuse(http.StatusBadRequest, "oEmbed needs the address to embed (url=…).")
+	heightMax, err := boundedSize(query, "maxheight", math.MaxInt)
+	if err != nil {
+		return err
 	}
 	origin := h.config.Address.OriginOf(r)
-	address, err := url.Parse(query.Get("url"))
-	if err != nil || address.Scheme+"://"+address.Host != origin || address.User != nil {
-		return answer.Refuse(http.StatusNotFound, phrase.Format("The address to embed is not of this site ({1}).", origin))
+	address, err := parseSiteAddress(query.Get("url"), origin)
+	if err != nil {
+		return err
 	}
 	look, err := ParseLook(address.Query())
 	if err != nil {
@@ -74,22 +69,53 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	if run.needsEngineFile() {
 		return answer.Refuse(http.StatusNotFound, phrase.Format("This run cannot be embedded: {1}.", errNoFigure))
 	}
-	width := maxSize[0]
-	height := min(maxSize[1], poster.FigureHeight(&run.Script, look.WithScenarioView(&run).View, look.Mode == "play", width))
-	iframe := answer.Tag("iframe", "src", origin+embedded.pagePath, "title", run.Title,
-		"width", strconv.Itoa(width), "height", strconv.Itoa(height), "loading", "lazy", "style", "border:0;max-width:100%")
+	height := min(heightMax, poster.FigureHeight(&run.Script, look.WithScenarioView(&run).View, look.Mode == "play", width))
 	answer.AllowAnyOrigin(w.Header())
-	return h.sendAnswer(w, r, answer.JSON, answer.MustJSON(richAnswer{
-		Version: "1.0", Type: "rich", Title: run.Title, ProviderName: "Parley", ProviderURL: origin + "/", CacheAge: oembedCacheSeconds,
-		HTML: strings.TrimSpace(iframe) + "</iframe>", Width: width, Height: height,
-		ThumbnailURL: origin + embedded.thumbnailPath, ThumbnailWidth: poster.Width, ThumbnailHeight: poster.Height,
-	}), "public, max-age=3600")
+	document := answer.MustJSON(embedded.toRichAnswer(origin, run.Title, width, height))
+	return h.sendAnswer(w, r, answer.JSON, document, "public, max-age=3600")
+}
+
+// boundedSize returns size, or the value of the named parameter if that is smaller. The error is an *answer.Refusal.
+func boundedSize(query url.Values, name string, size int) (int, error) {
+	if query.Get(name) == "" {
+		return size, nil
+	}
+	bound, err := strconv.Atoi(query.Get(name))
+	if err != nil || bound < embedSizeMin {
+		return 0, answer.Refuse(http.StatusBadRequest,
+			phrase.Format("{1} is a number of pixels, at least {2}.", name, embedSizeMin))
+	}
+	return min(size, bound), nil
+}
+
+// parseSiteAddress parses the address to embed, which must have the site's origin. The error is an *answer.Refusal.
+func parseSiteAddress(text, origin string) (*url.URL, error) {
+	if text == "" {
+		return nil, answer.Refuse(http.StatusBadRequest, "oEmbed needs the address to embed (url=…).")
+	}
+	address, err := url.Parse(text)
+	if err != nil || address.Scheme+"://"+address.Host != origin || address.User != nil {
+		return nil, answer.Refuse(http.StatusNotFound, phrase.Format("The address to embed is not of this site ({1}).", origin))
+	}
+	return address, nil
 }
 
 // embedding is a run, with the paths of its page for iframes and of its picture.
 type embedding struct {
 	run                     Run
 	pagePath, thumbnailPath string
+}
+
+// toRichAnswer returns the oEmbed answer with an iframe of this size in CSS pixels.
+func (e *embedding) toRichAnswer(origin, title string, width, height int) richAnswer {
+	iframe := answer.Tag("iframe", "src", origin+e.pagePath, "title", title,
+		"width", strconv.Itoa(width), "height", strconv.Itoa(height), "loading", "lazy", "style", "border:0;max-width:100%")
+	return richAnswer{
+		Version: "1.0", Type: "rich", Title: title,
+		ProviderName: "Parley", ProviderURL: origin + "/", CacheAge: oembedCacheSeconds,
+		HTML: strings.TrimSpace(iframe) + "</iframe>", Width: width, Height: height,
+		ThumbnailURL: origin + e.thumbnailPath, ThumbnailWidth: poster.Width, ThumbnailHeight: poster.Height,
+	}
 }
 
 // embeddingOf finds the run of a short or a full link of this site. The error is an *answer.Refusal.

@@ -23,14 +23,18 @@ var (
 	// embedSlots are the places in the page for iframes that are filled: the title, the rest of
 	// the head, the run's name, the link to the playground, the poster and its description.
 	embedSlots = []answer.Slot{
-		{Before: "<title>", After: "</title>"}, {Before: `<meta name="robots" content="noindex">`}, {Before: `id="name">`, After: "<"},
-		{Before: `id="open" href="`, After: `"`}, {Before: `id="still" src="`, After: `"`}, {Before: `alt="`, After: `"`},
+		{Before: "<title>", After: "</title>"},
+		{Before: `<meta name="robots" content="noindex">`},
+		{Before: `id="name">`, After: "<"},
+		{Before: `id="open" href="`, After: `"`},
+		{Before: `id="still" src="`, After: `"`},
+		{Before: `alt="`, After: `"`},
 	}
 )
 
 // recordingTag returns the element that holds a page's run, as a link without #. The page reads the run from it.
 func (r *Run) recordingTag() string {
-	return answer.Tag("meta", "name", "parley-recording", "content", r.Link)
+	return metaTag("parley-recording", r.Link)
 }
 
 // servePlayground answers GET /s/ID: the playground with the run in it.
@@ -40,30 +44,41 @@ func (h *Handler) servePlayground(w http.ResponseWriter, r *http.Request, id str
 		look = Look{} // the run is more important than how it looks
 	}
 	run = run.translated(look.Lang) // chats show the title in the language of the link
-	shortLink := h.config.Address.OriginOf(r) + "/s/" + id
-	address, picture := withQuery(shortLink, look.Query()), withQuery(shortLink+".png", look.Query())
-	meta := func(name, content string) string {
-		attribute := "property"
-		if !strings.HasPrefix(name, "og:") {
-			attribute = "name"
-		}
-		return answer.Tag("meta", attribute, name, "content", content)
-	}
-	robots := ""
+	head := "\n" + run.previewTags(h.config.Address.OriginOf(r), id, look)
 	if run.scenarioName() == "" { // search engines must not list texts that visitors have written
-		robots = meta("robots", "noindex")
+		head += metaTag("robots", "noindex")
 	}
-	head := "\n" + answer.Tag("link", "rel", "canonical", "href", shortLink) +
-		answer.Tag("link", "rel", "alternate", "type", "application/json+oembed", "title", run.Title,
-			"href", h.config.Address.OriginOf(r)+"/oembed?"+url.Values{"format": {"json"}, "url": {address}}.Encode()) +
-		meta("og:type", "website") + meta("og:site_name", "Parley") + meta("og:title", run.Title) +
-		meta("og:description", run.Description) + meta("og:url", address) +
-		meta("og:image", picture) + meta("og:image:type", pictureTypes["png"]) +
-		meta("og:image:width", strconv.Itoa(raster.CardWidth)) + meta("og:image:height", strconv.Itoa(raster.CardHeight)) +
-		meta("og:image:alt", run.Title) + meta("twitter:card", "summary_large_image") +
-		robots + run.recordingTag()
+	head += run.recordingTag()
 	page := h.playgroundTemplate.Fill(html.EscapeString(run.Title)+" – Parley", html.EscapeString(run.Description), head)
 	return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
+}
+
+// previewTags returns the elements from which chat apps and other sites make a preview of a short link.
+func (r *Run) previewTags(origin, id string, look Look) string {
+	shortLink := origin + "/s/" + id
+	address := withQuery(shortLink, look.Query())
+	oembedURL := origin + "/oembed?" + url.Values{"format": {"json"}, "url": {address}}.Encode()
+	return answer.Tag("link", "rel", "canonical", "href", shortLink) +
+		answer.Tag("link", "rel", "alternate", "type", "application/json+oembed", "title", r.Title, "href", oembedURL) +
+		metaTag("og:type", "website") +
+		metaTag("og:site_name", "Parley") +
+		metaTag("og:title", r.Title) +
+		metaTag("og:description", r.Description) +
+		metaTag("og:url", address) +
+		metaTag("og:image", withQuery(shortLink+".png", look.Query())) +
+		metaTag("og:image:type", pictureTypes["png"]) +
+		metaTag("og:image:width", strconv.Itoa(raster.CardWidth)) +
+		metaTag("og:image:height", strconv.Itoa(raster.CardHeight)) +
+		metaTag("og:image:alt", r.Title) +
+		metaTag("twitter:card", "summary_large_image")
+}
+
+// metaTag returns a meta element. Those of Open Graph (og:) have their name in the attribute "property".
+func metaTag(name, content string) string {
+	if strings.HasPrefix(name, "og:") {
+		return answer.Tag("meta", "property", name, "content", content)
+	}
+	return answer.Tag("meta", "name", name, "content", content)
 }
 
 // lessonStepPattern finds a lesson, or a step of it, in an address: leader-crash/3.
@@ -81,7 +96,8 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	id := r.URL.Query().Get("s")
 	if lesson := lessonStepPattern.FindStringSubmatch(r.URL.Query().Get("lesson")); lesson != nil && id == "" {
 		nameAndStep, name := lesson[0], lesson[1]
-		page := h.embedTemplate.Fill("Parley", "", "Parley", "/learn/"+nameAndStep, "/learn/"+name+".svg", "A lesson on a cluster")
+		page := h.embedTemplate.Fill("Parley", "", "Parley", "/learn/"+nameAndStep, "/learn/"+name+".svg",
+			"A lesson on a cluster")
 		return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
 	}
 	if id == "" {
@@ -93,7 +109,8 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	}
 	run = run.translated(look.Lang)
 	defaults := Look{}.WithScenarioView(&run).Query().Encode()
-	page := run.fillEmbedPage(h.embedTemplate, defaults, withQuery("/s/"+id, look.Query()), withQuery("/s/"+id+".svg", look.Query()))
+	playgroundURL, posterURL := withQuery("/s/"+id, look.Query()), withQuery("/s/"+id+".svg", look.Query())
+	page := run.fillEmbedPage(h.embedTemplate, defaults, playgroundURL, posterURL)
 	return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
 }
 
@@ -110,11 +127,12 @@ func withQuery(address string, q url.Values) string {
 func (r *Run) fillEmbedPage(embed answer.Page, defaultQuery, playgroundURL, posterURL string) []byte {
 	tags := r.recordingTag()
 	if defaultQuery != "" {
-		tags += answer.Tag("meta", "name", "parley-look", "content", defaultQuery)
+		tags += metaTag("parley-look", defaultQuery)
 	}
 	return embed.Fill(
 		html.EscapeString(r.Title)+" – Parley", "\n"+tags,
-		html.EscapeString(r.Title), html.EscapeString(playgroundURL), html.EscapeString(posterURL), html.EscapeString(r.Title+". "+r.Description),
+		html.EscapeString(r.Title), html.EscapeString(playgroundURL), html.EscapeString(posterURL),
+		html.EscapeString(r.Title+". "+r.Description),
 	)
 }
 

@@ -100,22 +100,34 @@ func Named(name string) (Run, bool) {
 	}, true
 }
 
-// readRecording reads a recording, and returns it with its link. If the text is a link, it returns that link, because
-// making a link takes a hundred times as long as reading it.
+// readRecording reads a recording, as a text or as a link, and returns it with its link.
 func readRecording(text string) (rec replay.Recording, link string, err error) {
-	if strings.ContainsAny(text, " \n") { // a link has neither
-		rec, recorded, err := replay.ReadTextFor(text, registry.Known())
-		switch {
-		case err != nil:
-			return rec, "", err
-		case !recorded:
-			return rec, "", errors.New("it is a script, which does not say what came of it: parley run -format link makes a recording of it")
-		}
-		if link, err = rec.Link(); link != "" {
-			err = nil // the error only means that the link is too long to share in full; it can still be stored
-		}
-		return rec, link, err
+	if strings.ContainsAny(text, " \n") { // a link has no spaces and no line breaks
+		return readRecordingText(text)
 	}
+	return readRecordingLink(text)
+}
+
+// readRecordingText reads the text of a recording, and makes its link.
+func readRecordingText(text string) (rec replay.Recording, link string, err error) {
+	rec, isRecording, err := replay.ReadTextFor(text, registry.Known())
+	switch {
+	case err != nil:
+		return rec, "", err
+	case !isRecording:
+		return rec, "", errors.New(
+			"it is a script, which does not say what came of it: parley run -format link makes a recording of it")
+	}
+	link, err = rec.Link()
+	if link == "" {
+		return rec, "", err
+	}
+	return rec, link, nil // an error only means that the link is too long to share in full; it can still be stored
+}
+
+// readRecordingLink reads a full link. It returns the code of that link and makes no new one, because making a link takes
+// a hundred times as long as reading it.
+func readRecordingLink(text string) (rec replay.Recording, link string, err error) {
 	a, err := replay.ParseAddress(text)
 	if err != nil {
 		return rec, "", err
@@ -140,7 +152,8 @@ func defaultTitle(s *scenario.Setup, p *consensus.Protocol) string {
 // describeRun returns the description of a run, as a phrase.
 func describeRun(rec *replay.Recording, p *consensus.Protocol) string {
 	if rec.Script.Setup.File != 0 {
-		return phrase.Format("A run of an own engine, {1} long. To open it, you need the file of that engine.", scenario.FormatSpan(rec.End))
+		return phrase.Format("A run of an own engine, {1} long. To open it, you need the file of that engine.",
+			scenario.FormatSpan(rec.End))
 	}
 	return phrase.Format("A run of {1}, {2} long. Nodes: {3}. Rewind it, or change what happens.",
 		p.Title, scenario.FormatSpan(rec.End), rec.Script.Setup.Nodes)
@@ -197,20 +210,30 @@ func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if run.OtherEpoch || run.needsEngineFile() {
-		return raster.Card(poster.PlaceholderMoment(phrase.English(run.Title), phrase.English(run.Description)), algorithm.Protocol.Title)
-	}
-	options := look.PosterOptions()
-	moment, err := poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
-	if err == nil && options.Lang != "" && !raster.HasGlyphs(moment.Title+moment.Description) { // no installed font has these characters
-		options.Lang = ""
-		moment, err = poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
-	}
-	switch {
-	case errors.Is(err, poster.ErrBudget):
-		moment = poster.PlaceholderMoment(phrase.English(run.Title), phrase.English(run.Description))
-	case err != nil:
+	moment, err := findCardMoment(ctx, &run, look)
+	if errors.Is(err, poster.ErrBudget) {
+		moment = run.placeholderMoment()
+	} else if err != nil {
 		return nil, err
 	}
 	return raster.Card(moment, algorithm.Protocol.Title)
+}
+
+// findCardMoment returns the moment that a card shows. Its texts are English if no font has those of the look's language.
+func findCardMoment(ctx context.Context, run *Run, look Look) (*poster.Moment, error) {
+	if run.OtherEpoch || run.needsEngineFile() {
+		return run.placeholderMoment(), nil
+	}
+	options := look.PosterOptions()
+	moment, err := poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
+	if err != nil || options.Lang == "" || raster.HasGlyphs(moment.Title+moment.Description) {
+		return moment, err
+	}
+	options.Lang = ""
+	return poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
+}
+
+// placeholderMoment returns a moment that has the run's title and description, but does not show the run.
+func (r *Run) placeholderMoment() *poster.Moment {
+	return poster.PlaceholderMoment(phrase.English(r.Title), phrase.English(r.Description))
 }

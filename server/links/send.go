@@ -26,26 +26,35 @@ var compressedTypes = []string{answer.HTML, answer.JSON, pictureTypes["svg"]}
 // sendAnswer compresses an answer and calls answer.Serve, unless too many bytes of large answers are being sent.
 func (h *Handler) sendAnswer(w http.ResponseWriter, r *http.Request, mediaType string, body []byte, cacheControl string) error {
 	return h.whileSending(r, len(body), func() error {
-		if h.config.Gzip != nil && slices.Contains(compressedTypes, mediaType) {
-			w.Header().Add("Vary", "Accept-Encoding")
-			// The whole answer is compressed first. A compressor that waits for a slow reader would hold a megabyte.
-			compress := func() {
-				body = h.config.Gzip(body)
-				w.Header().Set("Content-Encoding", "gzip")
-			}
-			switch {
-			case !answer.AcceptsEncoding(r, "gzip"):
-			case len(body) <= smallAnswerMax:
-				h.config.OptionalWork(r, compress) // so a page never waits behind a picture
-			default:
-				if err := h.doWork(r, compress); err != nil {
-					return err
-				}
-			}
+		encoded, err := h.compressIfAccepted(w, r, mediaType, body)
+		if err != nil {
+			return err
 		}
-		answer.Serve(w, r, mediaType, body, cacheControl)
+		answer.Serve(w, r, mediaType, encoded, cacheControl)
 		return nil
 	})
+}
+
+// compressIfAccepted returns the body to send, and sets the headers that describe its encoding. The whole body is
+// compressed at once, because a compressor that waits for a slow reader would hold a megabyte.
+func (h *Handler) compressIfAccepted(w http.ResponseWriter, r *http.Request, mediaType string, body []byte) ([]byte, error) {
+	if h.config.Gzip == nil || !slices.Contains(compressedTypes, mediaType) {
+		return body, nil
+	}
+	w.Header().Add("Vary", "Accept-Encoding")
+	if !answer.AcceptsEncoding(r, "gzip") {
+		return body, nil
+	}
+	compress := func() {
+		body = h.config.Gzip(body)
+		w.Header().Set("Content-Encoding", "gzip")
+	}
+	if len(body) <= smallAnswerMax {
+		h.config.OptionalWork(r, compress) // so a page never waits behind a picture
+		return body, nil
+	}
+	err := h.doWork(r, compress)
+	return body, err
 }
 
 // whileSending calls send, which holds size bytes until the visitor has read them. It returns a refusal
@@ -67,5 +76,8 @@ func (h *Handler) addInFlight(receiver limit.Visitor, bytes int) bool {
 	defer h.mu.Unlock()
 	h.bytesInFlight.Add(receiver, bytes)
 	visitorBytes := h.bytesInFlight.AmountOf(receiver)
-	return visitorBytes <= inFlightGuaranteed || visitorBytes <= inFlightPerVisitorMax && h.bytesInFlight.Total() <= inFlightTotalMax
+	if visitorBytes <= inFlightGuaranteed {
+		return true
+	}
+	return visitorBytes <= inFlightPerVisitorMax && h.bytesInFlight.Total() <= inFlightTotalMax
 }

@@ -117,7 +117,8 @@ func (r *run) sendRequest() {
 		return
 	}
 	if len(w.operations) == requestsMax {
-		r.stop(fmt.Errorf("the clients have sent %d requests, which is the limit. Choose a lower -rate or -time-limit", requestsMax))
+		r.stop(fmt.Errorf("the clients have sent %d requests, which is the limit. Choose a lower -rate or -time-limit",
+			requestsMax))
 		return
 	}
 	gapSeconds := 2 * w.random.Float64() / r.Rate // uniform, with the mean 1/Rate
@@ -126,13 +127,21 @@ func (r *run) sendRequest() {
 	if len(idle) == 0 {
 		return
 	}
-	c, op := idle[w.random.IntN(len(idle))], w.nextOperation()
+	c := idle[w.random.IntN(len(idle))]
+	r.beginRequest(c, w.nextOperation())
+}
+
+// beginRequest sends the request of a client to its node, and schedules its timeout.
+func (r *run) beginRequest(c *client, op *operation) {
+	w := &r.workload
 	w.eventCount++
-	op.client, op.node, op.requestTime, op.requestEvent = c.name, c.node.name, r.wallTime(), w.eventCount
+	op.client, op.node = c.name, c.node.name
+	op.requestTime, op.requestEvent = r.wallTime(), w.eventCount
 	op.answer.Unknown = true
 	op.key.requestCount++
 	op.key.openCount++
-	c.pending, w.operations = op, append(w.operations, op)
+	c.pending = op
+	w.operations = append(w.operations, op)
 	r.record(foreign.Record{Node: c.name, Request: &foreign.Request{To: op.node, Command: op.command()}})
 	r.tryEnqueue(c.node, newMessage(c.name, op.node, op.body()).line)
 	r.schedule(r.Timeout, func() {
@@ -163,12 +172,14 @@ func (r *run) handleAnswer(c *client, from string, m *message) {
 	case kind == "error":
 		answer.Unknown, answer.Result = true, "error "+strconv.FormatUint(code, 10)
 	case kind != op.kind+"_ok":
-		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`, op.kind, clip(toJSON(m.Body)))
+		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`,
+			op.kind, clip(toJSON(m.Body)))
 		return
 	case op.kind == "read":
 		answer.Result = readResult(m.Body["value"])
 	default:
-		answer.Result, op.key.value = kv.OK, op.number
+		answer.Result = kv.OK
+		op.key.value = op.number
 	}
 	r.endRequest(c, answer)
 }
@@ -189,7 +200,8 @@ func (r *run) endRequest(c *client, answer foreign.Answer) {
 	o := c.pending
 	c.pending = nil
 	r.workload.eventCount++
-	o.answer, o.endTime, o.endEvent = answer, r.wallTime(), r.workload.eventCount
+	o.answer = answer
+	o.endTime, o.endEvent = r.wallTime(), r.workload.eventCount
 	if !answer.Unknown || o.kind == "read" {
 		o.key.openCount--
 	}

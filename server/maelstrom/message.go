@@ -53,7 +53,8 @@ func newMessage(src, dest string, body object) *message {
 // parseMessage reads a line. Its errors begin with "which", because the caller puts the quoted line before them.
 func parseMessage(line []byte) (*message, error) {
 	if !json.Valid(line) {
-		return nil, errors.New("which is not JSON. Standard output is only for messages, one on each line. Write everything else to standard error")
+		return nil, errors.New(
+			"which is not JSON. Standard output is only for messages, one on each line. Write everything else to standard error")
 	}
 	m := &message{line: line}
 	decoder := json.NewDecoder(bytes.NewReader(line))

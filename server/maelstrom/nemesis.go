@@ -15,26 +15,33 @@ var Faults = map[string]func(r *run, victims []*node) (end func()){
 	"pause":     (*run).pauseNodes,
 }
 
-// beginFault begins a fault, and schedules its end and the next fault. Half of the faults aim at a node that
-// seems to lead, because most mistakes show when the leader changes.
+// beginFault begins a fault, and schedules its end and the next fault.
 func (r *run) beginFault(random *rand.Rand) {
 	if r.workload.isDraining {
 		return
 	}
-	nodes := slices.Clone(r.nodes)
-	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	if leader := slices.IndexFunc(nodes, func(n *node) bool { return n.raft.isLeader }); random.IntN(2) == 0 && leader >= 0 {
-		nodes[0], nodes[leader] = nodes[leader], nodes[0]
-	}
-	victimsMax := max(1, (len(nodes)-1)/2)
-	chosen := nodes[:1+random.IntN(victimsMax)]
-	victims := slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return !slices.Contains(chosen, n) })
+	victims := r.chooseVictims(random)
 	kind := r.Faults[random.IntN(len(r.Faults))]
 	end := Faults[kind](r, victims)
 	r.schedule(r.FaultInterval, func() {
 		end()
 		r.schedule(r.FaultInterval, func() { r.beginFault(random) })
 	})
+}
+
+// chooseVictims returns a random minority of at least one node, in the order of r.nodes. Half of the choices aim at a
+// node that seems to lead, because most mistakes show when the leader changes.
+func (r *run) chooseVictims(random *rand.Rand) []*node {
+	nodes := slices.Clone(r.nodes)
+	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	aimsAtLeader := random.IntN(2) == 0
+	leader := slices.IndexFunc(nodes, func(n *node) bool { return n.raft.isLeader })
+	if aimsAtLeader && leader >= 0 {
+		nodes[0], nodes[leader] = nodes[leader], nodes[0]
+	}
+	victimsMax := max(1, (len(nodes)-1)/2)
+	chosen := nodes[:1+random.IntN(victimsMax)]
+	return slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return !slices.Contains(chosen, n) })
 }
 
 func (r *run) partitionNodes(victims []*node) (end func()) {
@@ -67,8 +74,9 @@ func (r *run) killNodes(victims []*node) (end func()) {
 func (r *run) pauseNodes(victims []*node) (end func()) {
 	setPaused := func(paused bool, record foreign.Record) {
 		for _, n := range victims {
-			n.isPaused, record.Node = paused, n.name
+			n.isPaused = paused
 			_ = pauseGroup(n.process.pid, paused) // It fails only if the process has ended, which handleOutput reports.
+			record.Node = n.name
 			r.record(record)
 		}
 	}

@@ -38,15 +38,17 @@ func (r *run) route(from *node, m *message) {
 		r.handleInit(from, m)
 	case r.nodeNamed(m.Dest) != nil || m.Dest == linKV || m.Dest == linTSO:
 		if r.network.inFlightBytes > inFlightBytesMax {
-			r.fail(from.name, "has sent a message while more than %d MiB were on their way. Send fewer or smaller messages", inFlightBytesMax>>20)
+			r.fail(from.name, "has sent a message while more than %d MiB were on their way. Send fewer or smaller messages",
+				inFlightBytesMax>>20)
 			return
 		}
 		r.send(from.raft.recordOfSent(from.name, m), m)
 	case m.Dest == "n0":
 		r.fail(from.name, "has sent a message to n0, but the first node is n1. Use the node_ids of init, or choose -from-zero")
 	default:
-		r.fail(from.name, "has sent a message to %q, which does not exist. It can send to the node_ids of init, to the src of a request, "+
-			"and to the services %s and %s", clip(m.Dest), linKV, linTSO)
+		r.fail(from.name, "has sent a message to %q, which does not exist. "+
+			"It can send to the node_ids of init, to the src of a request, and to the services %s and %s",
+			clip(m.Dest), linKV, linTSO)
 	}
 }
 
@@ -70,12 +72,16 @@ func (r *run) send(record foreign.Record, m *message) {
 // deliver hands a message to a node or a service, unless it is lost.
 func (r *run) deliver(received *foreign.Message, m *message) {
 	from, to := r.nodeNamed(received.From), r.nodeNamed(m.Dest)
-	switch isolated := r.network.isolated; {
-	case slices.Contains(isolated, from) != slices.Contains(isolated, to): // The partition stops it.
-	case to == nil: // It goes to a service.
+	isPartitioned := slices.Contains(r.network.isolated, from) != slices.Contains(r.network.isolated, to)
+	if isPartitioned {
+		return
+	}
+	if to == nil { // It goes to a service.
 		r.record(foreign.Record{Node: m.Dest, Received: received})
 		r.handleServiceRequest(m)
-	case r.tryEnqueue(to, m.line):
+		return
+	}
+	if enqueued := r.tryEnqueue(to, m.line); enqueued {
 		r.record(foreign.Record{Node: to.name, Received: received})
 		to.raft.noteReceived(received.From, m)
 	}

@@ -57,12 +57,16 @@ func (r *run) startNode(n *node) {
 	}
 	p, err := startProcess(r.ctx, r.Command, n, r.outputs)
 	if err != nil {
-		r.stop(fmt.Errorf("%w. Name a file that can be run, such as ./my-node, or an interpreter and a script, such as python3 raft.py", err))
+		r.stop(fmt.Errorf(
+			"%w. Name a file that can be run, such as ./my-node, or an interpreter and a script, such as python3 raft.py", err))
 		return
 	}
-	n.process, n.isInitialized, n.raft = p, false, raftGuess{}
+	n.process = p
+	n.isInitialized = false
+	n.raft = raftGuess{}
 	r.record(foreign.Record{Node: n.name, Start: true})
-	p.tryEnqueue(newMessage(initClient, n.name, object{"type": "init", "msg_id": 1, "node_id": n.name, "node_ids": nodeNames(r.nodes)}).line)
+	body := object{"type": "init", "msg_id": 1, "node_id": n.name, "node_ids": nodeNames(r.nodes)}
+	p.tryEnqueue(newMessage(initClient, n.name, body).line)
 	r.awaitInit(n, p)
 }
 
@@ -74,8 +78,9 @@ func (r *run) awaitInit(n *node, p *process) {
 		case n.isPaused:
 			r.awaitInit(n, p)
 		default:
-			r.fail(n.name, `has not answered init in %s. It must read a line from standard input, write a reply of the type "init_ok" `+
-				"and a line break to standard output, and flush. Its standard error is in %s", r.InitTimeout, n.log.file.Name())
+			r.fail(n.name, `has not answered init in %s. It must read a line from standard input, `+
+				`write a reply of the type "init_ok" and a line break to standard output, and flush. `+
+				"Its standard error is in %s", r.InitTimeout, n.log.file.Name())
 		}
 	})
 }
@@ -112,14 +117,17 @@ func (r *run) handleOutput(out processOutput) {
 	n := out.node
 	switch {
 	case errors.Is(out.err, errLongLine):
-		r.fail(n.name, "has written more than %d MiB without a line break. End each message with one, and send long logs in parts", lineBytesMax>>20)
+		r.fail(n.name, "has written more than %d MiB without a line break. "+
+			"End each message with one, and send long logs in parts", lineBytesMax>>20)
 	case out.err != nil:
-		r.fail(n.name, "has ended by itself (%v). A node must go on reading its standard input. Its standard error is in %s", out.err, n.log.file.Name())
+		r.fail(n.name, "has ended by itself (%v). A node must go on reading its standard input. Its standard error is in %s",
+			out.err, n.log.file.Name())
 		r.record(foreign.Record{Node: n.name, Crash: true})
 	case r.outputLineCount == outputLinesMax:
 		busiest := slices.MaxFunc(r.nodes, func(a, b *node) int { return a.outputLineCount - b.outputLineCount })
 		r.fail(busiest.name, "has written %d lines, and all nodes together %d, which is the limit. "+
-			"Look for a loop that sends without waiting, or choose a lower -rate or -time-limit", busiest.outputLineCount, outputLinesMax)
+			"Look for a loop that sends without waiting, or choose a lower -rate or -time-limit",
+			busiest.outputLineCount, outputLinesMax)
 	default:
 		r.outputLineCount++
 		n.outputLineCount++
@@ -148,7 +156,8 @@ func (r *run) tryEnqueue(n *node, line []byte) bool {
 	enqueued := n.process.tryEnqueue(line)
 	if !enqueued && !n.isPaused && !n.warnedOfFullInbox {
 		n.warnedOfFullInbox = true
-		r.announce("%s reads its standard input too slowly or not at all, so messages to it are lost. Look for a handler that blocks", n.name)
+		r.announce("%s reads its standard input too slowly or not at all, so messages to it are lost. "+
+			"Look for a handler that blocks", n.name)
 	}
 	return enqueued
 }

@@ -54,16 +54,7 @@ func termOrIndex(body any, name string) (uint64, bool) {
 
 // traceMessage converts a message to its form in the trace.
 func traceMessage(m *message) *foreign.Message {
-	traced := &foreign.Message{To: m.Dest, Kind: guessKind(m), Fields: object{}}
-	for _, name := range slices.Sorted(maps.Keys(m.Body)) {
-		value := m.Body[name]
-		if encoded := toJSON(value); len(encoded) > clipBytesMax {
-			value = clip(encoded)
-		}
-		if name != "type" && len(traced.Fields) < fieldsMax {
-			traced.Fields[clip(name)] = value
-		}
-	}
+	traced := &foreign.Message{To: m.Dest, Kind: guessKind(m), Fields: clippedFields(m.Body)}
 	traced.Term, _ = termOrIndex(m.Body, "term")
 	for _, name := range []string{"votegranted", "granted", "success"} {
 		if ok, found := fieldValue(m.Body, name).(bool); found {
@@ -73,6 +64,21 @@ func traceMessage(m *message) *foreign.Message {
 	entries, _ := fieldValue(m.Body, "entries").([]any)
 	traced.Entries = len(entries)
 	return traced
+}
+
+// clippedFields returns at most fieldsMax fields of a body, without its type. Long names and values are cut off.
+func clippedFields(body object) object {
+	fields := object{}
+	for _, name := range slices.Sorted(maps.Keys(body)) {
+		value := body[name]
+		if encoded := toJSON(value); len(encoded) > clipBytesMax {
+			value = clip(encoded)
+		}
+		if name != "type" && len(fields) < fieldsMax {
+			fields[clip(name)] = value
+		}
+	}
+	return fields
 }
 
 // guessKind returns the kind of Raft's message that the type of a message names. Other types are returned as they are.
@@ -121,7 +127,8 @@ func (g *raftGuess) noteReceived(from string, m *message) {
 	g.unanswered[requestID{from, clip(toJSON(m.Body["msg_id"]))}] = g.readEntries(m)
 }
 
-// recordOfSent returns the record of a message that the node has sent, with the state that the message implies.
+// recordOfSent returns the record of a message that the node has sent, with the state that the message implies. It also
+// updates the guess to that state.
 func (g *raftGuess) recordOfSent(node string, m *message) foreign.Record {
 	sent := traceMessage(m)
 	record := foreign.Record{Node: node, Sent: sent}
@@ -146,7 +153,9 @@ func (g *raftGuess) recordOfSent(node string, m *message) foreign.Record {
 	default:
 		return record
 	}
-	record.Term, g.term, g.isLeader = &sent.Term, sent.Term, record.Role == foreign.Leader
+	record.Term = &sent.Term
+	g.term = sent.Term
+	g.isLeader = record.Role == foreign.Leader
 	return record
 }
 
@@ -160,7 +169,8 @@ func (g *raftGuess) readEntries(m *message) *appendEntries {
 	request := new(appendEntries)
 	add := func(term uint64, entry any) {
 		if index > 0 && (len(request.entries) > 0 || !g.hasEntry(index, term)) { // after the first new entry, all are added
-			request.entries = append(request.entries, foreign.Entry{Index: index, Term: term, Data: findCommand(entry, commandDepthMax)})
+			command := findCommand(entry, commandDepthMax)
+			request.entries = append(request.entries, foreign.Entry{Index: index, Term: term, Data: command})
 		}
 	}
 	term, _ := termOrIndex(m.Body, "prevlogterm")
@@ -198,7 +208,8 @@ func (g *raftGuess) applyAppendEntries(record *foreign.Record, request *appendEn
 	}
 	record.Entries = request.entries
 	if request.commitIndex > g.commitIndex {
-		record.Commit, g.commitIndex = &request.commitIndex, request.commitIndex
+		g.commitIndex = request.commitIndex
+		record.Commit = &request.commitIndex
 	}
 }
 

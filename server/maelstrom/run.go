@@ -143,12 +143,19 @@ func (r *run) loop() {
 		case out := <-r.outputs:
 			r.handleOutput(out)
 		case <-timer.C:
-			for now := r.elapsed(); len(r.tasks) > 0 && r.tasks[0].due <= now && r.ctx.Err() == nil; {
-				do := r.tasks[0].do
-				r.tasks[0], r.tasks = task{}, r.tasks[1:]
-				do()
-			}
+			r.doDueTasks()
 		}
+	}
+}
+
+// doDueTasks does the tasks whose time has come, unless the run is stopped meanwhile.
+func (r *run) doDueTasks() {
+	now := r.elapsed()
+	for len(r.tasks) > 0 && r.tasks[0].due <= now && r.ctx.Err() == nil {
+		do := r.tasks[0].do
+		r.tasks[0] = task{} // so that the function can be collected
+		r.tasks = r.tasks[1:]
+		do()
 	}
 }
 

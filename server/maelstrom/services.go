@@ -40,16 +40,23 @@ func (r *run) handleServiceRequest(request *message) {
 
 // execute carries out a request, and returns the body of the reply.
 func (s *services) execute(m *message) object {
-	key := toJSON(m.Body["key"])
-	value, found := s.store[key]
 	kind := m.kind()
 	isStoreRequest := kind == "read" || kind == "write" || kind == "cas"
 	switch {
 	case m.Dest == linTSO && kind == "ts":
 		s.lastTimestamp++
 		return object{"type": "ts_ok", "ts": s.lastTimestamp}
-	case m.Dest == linTSO || !isStoreRequest:
-		return errorBody(codeNotSupported, "the service does not know this type of request")
+	case m.Dest != linTSO && isStoreRequest:
+		return s.executeOnStore(m)
+	}
+	return errorBody(codeNotSupported, "the service does not know this type of request")
+}
+
+// executeOnStore carries out a read, a write or a cas of lin-kv.
+func (s *services) executeOnStore(m *message) object {
+	key := toJSON(m.Body["key"])
+	value, found := s.store[key]
+	switch kind := m.kind(); {
 	case kind == "write":
 		return s.put(key, toJSON(m.Body["value"]), "write_ok")
 	case !found && (kind == "read" || m.Body["create_if_not_exists"] != true):
@@ -74,7 +81,8 @@ func (s *services) put(key, value, replyType string) object {
 	if s.store == nil {
 		s.store = map[string]string{}
 	}
-	s.store[key], s.storeBytes = value, size
+	s.store[key] = value
+	s.storeBytes = size
 	return object{"type": replyType}
 }
 

@@ -22,8 +22,9 @@ func (h *History) IsEmpty() bool { return len(h.operations) == 0 }
 // The verdicts other than success.
 var (
 	ErrNotLinearizable = errors.New("the answers are not linearizable")
-	errUndecided       = errors.New("the search for an order of the requests took too long, so there is no verdict. Choose a lower -concurrency")
-	errNoSuccess       = errors.New("no write succeeded, so there is nothing to judge. Look at the logs of the nodes. " +
+	errUndecided       = errors.New("the search for an order of the requests took too long, so there is no verdict. " +
+		"Choose a lower -concurrency")
+	errNoSuccess = errors.New("no write succeeded, so there is nothing to judge. Look at the logs of the nodes. " +
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
 )
 
@@ -42,7 +43,8 @@ func (h *History) Judge(w io.Writer) error {
 		}
 	}
 	total := len(h.operations)
-	fmt.Fprintf(w, "Requests: %d. Succeeded: %d. Refused: %d. Outcome unknown: %d.\n", total, total-refused-unknown, refused, unknown)
+	fmt.Fprintf(w, "Requests: %d. Succeeded: %d. Refused: %d. Outcome unknown: %d.\n",
+		total, total-refused-unknown, refused, unknown)
 	switch verdict := checkOrder(h.operations); {
 	case verdict.Outcome == linear.Broken:
 		h.writeCounterexample(w, strings.TrimPrefix(verdict.Key, "k"))
@@ -74,7 +76,8 @@ func checkOrder(operations []*operation) linear.Verdict {
 
 // dependsOn reports whether the operation has seen, or expects, the value that another one writes.
 func (o *operation) dependsOn(other *operation) bool {
-	return other.kind != "read" && (o.expectedValue == other.number || o.kind == "read" && o.answer.Result == strconv.Itoa(other.number))
+	hasReadValue := o.kind == "read" && o.answer.Result == strconv.Itoa(other.number)
+	return other.kind != "read" && (o.expectedValue == other.number || hasReadValue)
 }
 
 // precedes reports whether the operation ended before another one was requested.
@@ -103,26 +106,37 @@ func shrink(operations []*operation) []*operation {
 
 // writeCounterexample writes the operations on a key that cannot be ordered.
 func (h *History) writeCounterexample(w io.Writer, key string) {
-	minimal := shrink(slices.DeleteFunc(slices.Clone(h.operations), func(o *operation) bool { return strconv.Itoa(o.key.number) != key }))
+	hasOtherKey := func(o *operation) bool { return strconv.Itoa(o.key.number) != key }
+	minimal := shrink(slices.DeleteFunc(slices.Clone(h.operations), hasOtherKey))
 	fmt.Fprintf(w, "Not linearizable: no order of these requests for key %s explains their answers.\n\n", key)
 	var lines strings.Builder // A terminal needs whole characters in each Write.
 	table := tabwriter.NewWriter(&lines, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "sent\tended\tclient\tnode\trequest\tanswer")
 	for _, o := range minimal {
-		ended, answer := formatClock(o.endTime), o.answer.Result
-		switch {
-		case o.answer.Unknown:
-			ended, answer = "", "unknown: it may happen at any later time, or never"
-		case o.answer.Refused:
-			answer = "error: " + answer
+		ended := formatClock(o.endTime)
+		if o.answer.Unknown {
+			ended = ""
 		}
-		if o.answer.From != "" && o.answer.From != o.node {
-			answer += " (from " + o.answer.From + ")"
-		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", formatClock(o.requestTime), ended, o.client, o.node, o.describe(), answer)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n",
+			formatClock(o.requestTime), ended, o.client, o.node, o.describe(), o.describeAnswer())
 	}
 	table.Flush()
 	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(minimal))
+}
+
+// describeAnswer returns the outcome of the request, and its sender if that is not the node that was asked.
+func (o *operation) describeAnswer() string {
+	answer := o.answer.Result
+	switch {
+	case o.answer.Unknown:
+		answer = "unknown: it may happen at any later time, or never"
+	case o.answer.Refused:
+		answer = "error: " + answer
+	}
+	if o.answer.From != "" && o.answer.From != o.node {
+		answer += " (from " + o.answer.From + ")"
+	}
+	return answer
 }
 
 // describe returns the request in the words of the protocol.
@@ -146,7 +160,8 @@ func explainViolation(minimal []*operation) string {
 		return fmt.Sprintf("%s has read %s, although the request that writes it was refused. "+
 			"A node that cannot be sure must answer with the error 0 or 13, or not at all.", last.client, last.answer.Result)
 	case len(minimal) == 2 && last.answer.Result == kv.NoKey && first.precedes(last):
-		return fmt.Sprintf("%s has found no value, although %s had been told before that its write was done.", last.client, first.client)
+		return fmt.Sprintf("%s has found no value, although %s had been told before that its write was done.",
+			last.client, first.client)
 	case len(minimal) == 3 && isStaleRead(first, minimal[1], last):
 		return fmt.Sprintf("%s has found the old value %d, although %s had been told before that %d had replaced it.",
 			last.client, first.number, minimal[1].client, minimal[1].number)

@@ -57,11 +57,13 @@ var (
 
 // unusedAsset matches the assets that a figure never loads: those for exporting files, QR codes, drafts of figures,
 // workers, live rooms, traces, the recorded first run, and the example of an own engine.
-var unusedAsset = regexp.MustCompile(`^/assets/(?:files|qr|draft|rehearse|canvas|room|traces|first[a-z-]*)\.|^/assets/example\.[0-9a-f]+\.wasm`)
+var unusedAsset = regexp.MustCompile(
+	`^/assets/(?:files|qr|draft|rehearse|canvas|room|traces|first[a-z-]*)\.|^/assets/example\.[0-9a-f]+\.wasm`)
 
 // securityPolicy is the Content-Security-Policy of a page. It forbids all connections, so the page cannot depend on one
 // by mistake. %s is replaced by further sources of scripts.
-const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; worker-src blob:; style-src 'unsafe-inline'; img-src data:"
+const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-unsafe-eval' blob: data: %s; " +
+	"worker-src blob:; style-src 'unsafe-inline'; img-src data:"
 
 // SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
 // That HTML refers to the file by name.
@@ -81,7 +83,8 @@ func (f *Figure) AroundPrograms(name string) (before, after []byte, err error) {
 		return nil, nil, err
 	}
 	head, rest, err := f.splitAtScripts("")
-	advice := "<!-- To show this figure in an article, put this file beside the article, and the next line into it.\n" + f.embedHTML(name) + "\n-->\n"
+	advice := "<!-- To show this figure in an article, put this file beside the article, and the next line into it.\n" +
+		f.embedHTML(name) + "\n-->\n"
 	notice := "<!--\n" + strings.ReplaceAll(string(licences), "-->", "-- >") + "-->\n"
 	return []byte(head + advice + "<script>"), []byte("</script>\n" + rest + notice), err
 }
@@ -113,25 +116,31 @@ func (f *Figure) Programs() ([]byte, error) {
 		if _, known := files[name]; known || unusedAsset.MatchString(name) {
 			continue
 		}
-		isScript := path.Ext(name) == ".js"
-		if !isScript {
-			if gzipped, err := f.ReadSiteFile(name[1:] + ".gz"); err == nil { // the site has most files compressed
-				files[name] = siteFile{gzipped: gzipped}
-				continue
-			}
-		}
-		content, err := f.ReadSiteFile(name[1:])
+		file, err := f.readAsset(name)
 		if err != nil {
 			return nil, fmt.Errorf("read a file of the site: %w", err)
 		}
-		if isScript {
-			files[name] = siteFile{script: content}
-			todo = append(todo, assetReference.FindAllString(string(content), -1)...)
-		} else {
-			files[name] = siteFile{gzipped: compress(content)}
-		}
+		files[name] = file
+		todo = append(todo, assetReference.FindAllString(string(file.script), -1)...)
 	}
 	return encodeFiles("self.parleyFiles = ", files, ";\n"+escapeScript(serveScript)), nil
+}
+
+// readAsset reads the file at an address of the site, such as /assets/app.js, in the form in which a page embeds it.
+func (f *Figure) readAsset(address string) (siteFile, error) {
+	name := strings.TrimPrefix(address, "/")
+	if path.Ext(name) == ".js" {
+		script, err := f.ReadSiteFile(name)
+		return siteFile{script: script}, err
+	}
+	if gzipped, err := f.ReadSiteFile(name + ".gz"); err == nil { // the site has most files compressed
+		return siteFile{gzipped: gzipped}, nil
+	}
+	content, err := f.ReadSiteFile(name)
+	if err != nil {
+		return siteFile{}, err
+	}
+	return siteFile{gzipped: compress(content)}, nil
 }
 
 // siteFile is a file that is embedded in a page. One field is set: scripts stay text, and other files are compressed.
@@ -211,7 +220,8 @@ func (f *Figure) splitAtScripts(scriptSources string) (head, rest string, err er
 	if !ok {
 		return "", "", fmt.Errorf("the site's page for figures has no %s", charset)
 	}
-	head = before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + fmt.Sprintf(securityPolicy, scriptSources) + `">` + "\n"
+	policy := fmt.Sprintf(securityPolicy, scriptSources)
+	head = before + charset + "\n" + `<meta http-equiv="Content-Security-Policy" content="` + policy + `">` + "\n"
 	return head, base + after, nil
 }
 

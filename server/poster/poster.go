@@ -80,37 +80,48 @@ func Draw(ctx context.Context, script *scenario.Script, options Options, budget 
 }
 
 // runToMoment runs a script up to the moment that the options name.
-func runToMoment(ctx context.Context, script *scenario.Script, options Options, budget Budget) (r *Run, at view.Cursor, err error) {
+func runToMoment(
+	ctx context.Context, script *scenario.Script, options Options, budget Budget,
+) (r *Run, at view.Cursor, err error) {
 	if script.Setup.Nodes > nodesMax {
 		return nil, at, fmt.Errorf("%w: it has %d nodes, and pictures have room for %d", ErrBudget, script.Setup.Nodes, nodesMax)
 	}
-	var moment *view.NamedMoment
-	if options.Moment != "" {
-		parsed, err := view.ParseNamedMoment(options.Moment, script.Markers)
-		if err != nil {
-			return nil, at, &OptionsError{err}
-		}
-		moment = &parsed
+	if options.Moment == "" {
+		return runToFigureStart(ctx, script, budget)
+	}
+	moment, err := view.ParseNamedMoment(options.Moment, script.Markers)
+	if err != nil {
+		return nil, at, &OptionsError{err}
 	}
 	if r, err = Open(script, budget); err != nil {
 		return nil, at, err
 	}
-	until := defaultLength
-	if moment != nil {
-		if err := r.AdvanceTo(ctx, *moment); err != nil {
-			return nil, at, err
-		}
-		until = r.View.Cursor(*moment).T + Lookahead
-	} else if len(script.Markers) > 0 {
-		until = script.Markers[0].At + Lookahead
-	}
-	if err := r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= until }); err != nil {
+	if err := r.AdvanceTo(ctx, moment); err != nil {
 		return nil, at, err
 	}
-	if moment != nil {
-		return r, r.View.Cursor(*moment), nil
+	if err := r.advanceToTime(ctx, r.View.Cursor(moment).T+Lookahead); err != nil {
+		return nil, at, err
+	}
+	return r, r.View.Cursor(moment), nil
+}
+
+// runToFigureStart runs a script up to the moment at which its figure begins.
+func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budget) (r *Run, at view.Cursor, err error) {
+	if r, err = Open(script, budget); err != nil {
+		return nil, at, err
+	}
+	until := defaultLength
+	if len(script.Markers) > 0 {
+		until = script.Markers[0].At + Lookahead
+	}
+	if err := r.advanceToTime(ctx, until); err != nil {
+		return nil, at, err
 	}
 	return r, r.View.FigureStart(script.Markers), nil
+}
+
+func (r *Run) advanceToTime(ctx context.Context, until consensus.Time) error {
+	return r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= until })
 }
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
@@ -138,7 +149,8 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
 	defer useLanguage(lang)()
 	s := r.Scene(at)
-	s.Simplified, s.HidesOverrides = showNames, true
+	s.Simplified = showNames
+	s.HidesOverrides = true
 	return scene.SVG("ring", s, width, height, scene.Picture{Title: r.World.Protocol().Title, Description: r.View.Headline(at)})
 }
 
@@ -149,7 +161,8 @@ func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byt
 	at := r.View.Opening()
 	return scene.AnimateRing(r.Scene(at), width, height, scene.MovingPicture{
 		Picture: scene.Picture{Title: r.World.Protocol().Title, Scheme: Schemes[theme], Transparent: true},
-		From:    at.T, Until: at.T + view.SpeedDefault.VirtualDuration(view.PosterLoopDuration), Duration: view.PosterLoopDuration, PageControlled: true,
+		From:    at.T, Until: at.T + view.SpeedDefault.VirtualDuration(view.PosterLoopDuration),
+		Duration: view.PosterLoopDuration, PageControlled: true,
 	})
 }
 
@@ -170,18 +183,31 @@ func FigureHeight(script *scenario.Script, parts string, interactive bool, width
 	return f.Height(width)
 }
 
-// choosePart returns the first part in options.View that posters support, or else "ring".
+// choosePart returns the first part in options.View that posters support, or else "ring". The error wraps ErrBudget if
+// that part is a diagram with too many events.
 func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
 	for part := range strings.SplitSeq(options.View, ",") {
-		if part != "ring" && part != "logs" && part != "diagram" {
-			continue
+		switch part {
+		case "ring", "logs":
+			return part, nil
+		case "diagram":
+			if err := r.checkDiagramBudget(s.DiagramStart); err != nil {
+				return "", err
+			}
+			return part, nil
 		}
-		if n := r.View.CountEventsUntil(s.DiagramStart+diagramSpan) - r.View.CountEventsUntil(s.DiagramStart); part == "diagram" && n > r.budget.DiagramEvents {
-			return "", fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d", ErrBudget, n, scenario.FormatSpan(diagramSpan), r.budget.DiagramEvents)
-		}
-		return part, nil
 	}
 	return "ring", nil
+}
+
+// checkDiagramBudget returns an error if a diagram that begins at start has more events than the budget allows.
+func (r *Run) checkDiagramBudget(start consensus.Time) error {
+	eventCount := r.View.CountEventsUntil(start+diagramSpan) - r.View.CountEventsUntil(start)
+	if eventCount > r.budget.DiagramEvents {
+		return fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d",
+			ErrBudget, eventCount, scenario.FormatSpan(diagramSpan), r.budget.DiagramEvents)
+	}
+	return nil
 }
 
 // Scene returns the scene of a moment. In a diagram, the moment is at three quarters of the width.

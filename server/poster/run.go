@@ -105,13 +105,7 @@ const (
 // without a full stop. It wraps ErrBudget if the run costs too much, or goes beyond the deadline of ctx.
 func (r *Run) AdvanceUntil(ctx context.Context, isDone func() bool) error {
 	for !isDone() && !r.World.Full() && r.World.Now() < scenario.RunMax {
-		until, eventLimit := min(r.World.Now()+timePerCheck, scenario.RunMax), r.World.EventCount()+eventsPerCheck
-		for ctx.Err() == nil && max(r.ioBytes, r.World.HeldBytes()) <= r.budget.Bytes && r.World.EventCount() < eventLimit {
-			if !r.World.StepUntil(until) {
-				r.World.RunUntil(until, 0) // nothing more happens: this sets the clock
-				break
-			}
-		}
+		r.advanceToNextCheck(ctx)
 		if err := r.drainEvents(); err != nil {
 			return err
 		}
@@ -120,6 +114,19 @@ func (r *Run) AdvanceUntil(ctx context.Context, isDone func() bool) error {
 		}
 	}
 	return nil
+}
+
+// advanceToNextCheck runs the World for eventsPerCheck events or for timePerCheck. It stops earlier if ctx ends, or if the
+// budget of bytes is exceeded.
+func (r *Run) advanceToNextCheck(ctx context.Context) {
+	until := min(r.World.Now()+timePerCheck, scenario.RunMax)
+	eventLimit := r.World.EventCount() + eventsPerCheck
+	for ctx.Err() == nil && max(r.ioBytes, r.World.HeldBytes()) <= r.budget.Bytes && r.World.EventCount() < eventLimit {
+		if stepped := r.World.StepUntil(until); !stepped {
+			r.World.RunUntil(until, 0) // nothing more happens: this sets the clock
+			return
+		}
+	}
 }
 
 // checkBudget returns an error if the run has exceeded its budget, or if ctx has ended.

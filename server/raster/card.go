@@ -47,6 +47,12 @@ func Card(moment *poster.Moment, fallbackTitle string) ([]byte, error) {
 	if !HasGlyphs(description) {
 		description = ""
 	}
+	c.drawCardTexts(title, description, drawing)
+	return c.encodePNG()
+}
+
+// drawCardTexts draws the left side of a card, in the colours of the drawing: the title, the description and "Parley".
+func (c *canvas) drawCardTexts(title, description string, drawing scene.Drawing) {
 	y := textTop
 	for _, block := range []struct {
 		text     string
@@ -65,8 +71,8 @@ func Card(moment *poster.Moment, fallbackTitle string) ([]byte, error) {
 		}
 		y += blockGap
 	}
-	c.drawText(c.image, "Parley", cardMargin, CardHeight-cardMargin, brandSize, typeface{bold: true}, withAlpha(drawing.Theme.Accent, 1))
-	return c.encodePNG()
+	brandColour := withAlpha(drawing.Theme.Accent, 1)
+	c.drawText(c.image, "Parley", cardMargin, CardHeight-cardMargin, brandSize, typeface{bold: true}, brandColour)
 }
 
 // fitText wraps a text at the first of sizes at which it has at most linesMax lines. If the text is too long even at the
@@ -92,9 +98,11 @@ func (w *writer) wrap(text string, size float64, style typeface, widthMax float6
 	line, word := "", ""
 	appendWord := func() {
 		if line != "" && w.measureText(line+word, size, style) > widthMax {
-			lines, line = append(lines, strings.TrimSpace(line)), ""
+			lines = append(lines, strings.TrimSpace(line))
+			line = ""
 		}
-		line, word = line+word, ""
+		line += word
+		word = ""
 	}
 	for _, c := range text {
 		mayBeginLine := c >= firstCJK && !strings.ContainsRune(closingMarks, c)

@@ -63,7 +63,9 @@ var cjkFontFiles = []string{
 
 // findSystemFont returns the first of cjkFontFiles that the system has, or nil.
 func findSystemFont(weight string) *sfnt.Font {
-	folders := []string{"/usr/share/fonts", "/usr/local/share/fonts", "/System/Library/Fonts", "/Library/Fonts", `C:\Windows\Fonts`}
+	folders := []string{
+		"/usr/share/fonts", "/usr/local/share/fonts", "/System/Library/Fonts", "/Library/Fonts", `C:\Windows\Fonts`,
+	}
 	if home, err := os.UserHomeDir(); err == nil {
 		folders = append(folders, home+"/.local/share/fonts", home+"/.fonts", home+"/Library/Fonts")
 	}

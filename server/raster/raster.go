@@ -65,41 +65,49 @@ const paletteSize = 256
 // reduceColours keeps only the most frequent colours of a picture. Rarer colours are at the edges of lines and letters,
 // where the nearest colour is good enough. So the file is half as large, and is made in half the time.
 func reduceColours(src *image.RGBA) *image.Paletted {
-	type run struct { // a sequence of pixels with the same colour
-		color.RGBA
-		end int
-	}
-	var runs []run
-	counts := map[color.RGBA]int{}
-	pixel := func(i int) color.RGBA {
-		return color.RGBA{src.Pix[4*i], src.Pix[4*i+1], src.Pix[4*i+2], src.Pix[4*i+3]}
-	}
-	for i, n := 0, len(src.Pix)/4; i < n; {
-		c, start := pixel(i), i
-		for i < n && pixel(i) == c {
-			i++
-		}
-		runs = append(runs, run{c, i})
-		counts[c] += i - start
-	}
-	byFrequency := slices.SortedFunc(maps.Keys(counts), func(a, b color.RGBA) int {
-		return cmp.Or(counts[b]-counts[a], int(a.R)-int(b.R), int(a.G)-int(b.G), int(a.B)-int(b.B))
+	runs, pixelsByColour := findColourRuns(src)
+	byFrequency := slices.SortedFunc(maps.Keys(pixelsByColour), func(a, b color.RGBA) int {
+		return cmp.Or(pixelsByColour[b]-pixelsByColour[a], int(a.R)-int(b.R), int(a.G)-int(b.G), int(a.B)-int(b.B))
 	})
 	dst := image.NewPaletted(src.Rect, nil)
 	for _, c := range byFrequency[:min(len(byFrequency), paletteSize)] {
 		dst.Palette = append(dst.Palette, c)
 	}
-	indexes := map[color.RGBA]uint8{}
+	indexByColour := map[color.RGBA]uint8{}
 	for _, c := range byFrequency {
-		indexes[c] = uint8(dst.Palette.Index(c))
+		indexByColour[c] = uint8(dst.Palette.Index(c))
 	}
 	offset := 0
 	for _, r := range runs {
-		for index := indexes[r.RGBA]; offset < r.end; offset++ {
+		for index := indexByColour[r.colour]; offset < r.end; offset++ {
 			dst.Pix[offset] = index
 		}
 	}
 	return dst
+}
+
+// colourRun is a sequence of pixels with the same colour.
+type colourRun struct {
+	colour color.RGBA
+	end    int // the index of the pixel after its last one
+}
+
+// findColourRuns splits the pixels of a picture into runs, and counts the pixels of each colour.
+func findColourRuns(src *image.RGBA) (runs []colourRun, pixelsByColour map[color.RGBA]int) {
+	pixelsByColour = map[color.RGBA]int{}
+	pixel := func(i int) color.RGBA {
+		return color.RGBA{src.Pix[4*i], src.Pix[4*i+1], src.Pix[4*i+2], src.Pix[4*i+3]}
+	}
+	pixelCount := len(src.Pix) / 4
+	for i := 0; i < pixelCount; {
+		colour, start := pixel(i), i
+		for i < pixelCount && pixel(i) == colour {
+			i++
+		}
+		runs = append(runs, colourRun{colour, i})
+		pixelsByColour[colour] += i - start
+	}
+	return runs, pixelsByColour
 }
 
 // drawShapes draws shapes with their origin at x, y. The constants of scene.Op document the arguments of each shape.

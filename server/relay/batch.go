@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// batchingConn sends several small messages with one system call. A latecomer gets two messages for each action of a
-// run, and a system call for each of them would keep all processors busy.
+// batchingConn sends several small messages with one system call. A tab that joins late gets two messages for each
+// action of the run, and a system call for each of them would keep all processors busy.
 type batchingConn struct {
 	net.Conn
 	holdsBack atomic.Bool  // more messages follow at once
@@ -17,7 +17,7 @@ type batchingConn struct {
 // heldBytesMax is how many bytes a batchingConn holds back at most.
 const heldBytesMax = 4 << 10
 
-// batch calls write, which writes one message. If moreFollow is true, the message may stay behind until the next write.
+// batch calls write, which writes one message. If moreFollow is true, the message may be held back until the next write.
 // batch reports whether a system call was made.
 func (b *batchingConn) batch(moreFollow bool, write func() error) (sent bool, err error) {
 	sendsBefore := b.sends.Load()

@@ -23,6 +23,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"parley/server/limit"
+
 	"parley/server/room"
 )
 
@@ -210,7 +212,7 @@ func serveFan() {
 	mux := http.NewServeMux()
 	store := new(Memory)
 	for n := range 100 {
-		_ = store.Write(fanRoom(n), []byte(`{"Expires":1000000000000}`))
+		_ = store.Write(fanRoom(n), fmt.Appendf(nil, `{"Expires":1000000000000,"Maker":%d}`, limit.VisitorOf(fanRoom(n))))
 	}
 	r, err := New(Config{Store: store, ClientAddress: func(r *http.Request) string { return "port " + r.RemoteAddr }, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 1000 })})
 	if err != nil {

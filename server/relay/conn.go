@@ -47,7 +47,10 @@ func (o *outgoingMessage) size() int { return len(o.data) + outgoingOverhead }
 
 func newConn(r *Relay, ws *websocket.Conn, tcp *meteredConn, address string) *conn {
 	ws.SetReadLimit(hosting.SizeMax)
-	return &conn{relay: r, ws: ws, tcp: tcp, address: address, visitor: limit.VisitorOf(address), wakeWriter: make(chan struct{}, 1)}
+	return &conn{
+		relay: r, ws: ws, tcp: tcp, address: address, visitor: limit.VisitorOf(address),
+		wakeWriter: make(chan struct{}, 1),
+	}
 }
 
 // serve runs the connection until it has ended.
@@ -56,7 +59,8 @@ func (c *conn) serve() {
 	readerDone := make(chan struct{})
 	writer.Go(func() { c.writeLoop(readerDone) })
 	c.runner.postEvent(connEvent{kind: eventOpened, conn: c})
-	c.runner.postEvent(connEvent{kind: c.readLoop(), conn: c})
+	ending := c.readLoop()
+	c.runner.postEvent(connEvent{kind: ending, conn: c})
 	close(readerDone)
 	c.close(&room.Closure{}) // the client is gone, so no close frame is sent
 	writer.Wait()
@@ -154,7 +158,8 @@ func (c *conn) dequeue() (outgoingMessage, *room.Closure) {
 		c.mu.Lock()
 		if len(c.queue) > 0 {
 			o := c.queue[0]
-			c.queue[0], c.queue = outgoingMessage{}, c.queue[1:]
+			c.queue[0] = outgoingMessage{} // so that its data can be collected
+			c.queue = c.queue[1:]
 			c.mu.Unlock()
 			return o, nil
 		}
@@ -186,16 +191,11 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 		}
 		slowTimer.Reset(timeout)
 		cost, err := c.writeMessage(message)
+		slowTimer.Stop()
 		if err != nil {
-			// The write may have failed because the tab was closed. So the reader gets time to find its close frame.
-			slowTimer.Stop()
-			if !c.isClosing() {
-				_ = c.tcp.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
-				<-readerDone
-			}
+			c.awaitCloseFrame(readerDone)
 			return
 		}
-		slowTimer.Stop()
 		c.throttle(cost, readerDone)
 		if message.reportWritten {
 			go c.runner.postEvent(connEvent{kind: eventWritten, conn: c})
@@ -203,8 +203,16 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 	}
 }
 
+// awaitCloseFrame gives the reader time to find a close frame. A write may fail only because the tab was closed.
+func (c *conn) awaitCloseFrame(readerDone <-chan struct{}) {
+	if !c.isClosing() {
+		_ = c.tcp.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
+		<-readerDone
+	}
+}
+
 // The smallest costs of writing, in bytes of a visitor's download rate. Tiny messages take more processor time than
-// their size says. A hundred tabs of one visitor can still be written to 80 times a second each.
+// their size suggests. At these costs, a hundred tabs of one visitor can still get 80 writes a second each.
 const (
 	messageCostMin    = 256
 	systemCallCostMin = 2 << 10
@@ -231,7 +239,8 @@ func (c *conn) writeMessage(o outgoingMessage) (cost int, err error) {
 // throttle counts bytes against the visitor's download rate. The rate is counted in pieces of room.PieceSize bytes.
 // When a piece is complete, throttle waits until the rate allows the next one, or until cancel is closed.
 func (c *conn) throttle(bytes int, cancel <-chan struct{}) {
-	if c.partialPieceBytes += bytes; c.partialPieceBytes < room.PieceSize {
+	c.partialPieceBytes += bytes
+	if c.partialPieceBytes < room.PieceSize {
 		return
 	}
 	wait := c.relay.spendPieces(c.visitor, c.partialPieceBytes/room.PieceSize)
@@ -273,7 +282,8 @@ func (c *conn) readLoop() eventKind {
 		case kind == websocket.MessageBinary:
 			c.runner.postEvent(connEvent{kind: eventFrame, conn: c, data: data})
 		case string(data) == hosting.Ping:
-			c.enqueue(outgoingMessage{kind: websocket.MessageText, data: []byte(hosting.Pong)}) // a full queue drops it, and the tab notices that
+			pong := outgoingMessage{kind: websocket.MessageText, data: []byte(hosting.Pong)}
+			c.enqueue(pong) // a full queue drops it, and the tab notices that
 			c.runner.postEvent(connEvent{kind: eventPing, conn: c})
 		default:
 			c.abort(room.CloseText)

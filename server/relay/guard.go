@@ -31,17 +31,21 @@ func (r *Relay) collectGarbageIfLow() {
 // room's memory is free, or nil.
 //
 // Something other than rooms may use the memory, and then evicting a small room does not help. So small rooms stay until
-// the use is critical. The suspect (see updateSuspect) goes first if the use is critical or if it is too large by itself.
+// the use is critical. The suspect (see findSuspect) goes first if the use is critical or if it is too large by itself.
 func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	suspect := r.updateSuspect()
-	if r.lowOnMemory = used > allowed; !r.lowOnMemory {
+	r.updateRecentAllocations()
+	suspect := r.findSuspect()
+	r.lowOnMemory = used > allowed
+	if !r.lowOnMemory {
 		return nil
 	}
 	isCritical := used > allowed/6*7 // a sixth above the limit
 	isSuspectTooLarge := suspect != nil && suspect.runner.recentAllocBytes > allowed/4
-	victim := r.chooseVictim(func(e *roomEntry) bool { return e.runner != nil && (isCritical || !r.usesLittleMemory(e.Maker)) })
+	victim := r.chooseVictim(func(e *roomEntry) bool {
+		return e.runner != nil && (isCritical || !r.usesLittleMemory(e.Maker))
+	})
 	if isSuspectTooLarge || isCritical && suspect != nil {
 		victim = suspect
 	}
@@ -52,19 +56,31 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	return victim.runner.ended
 }
 
-// updateSuspect updates how much each room has allocated recently. It returns the room that accounts for more than half
-// of all recent allocations and estimated sizes, or nil. A smaller part proves nothing: Go counts allocations for the
-// whole program, so a small room on a busy server is charged with those of others. The caller holds r.mu.
-func (r *Relay) updateSuspect() (heaviest *roomEntry) {
+// updateRecentAllocations updates how much each room has allocated recently. The caller holds r.mu.
+func (r *Relay) updateRecentAllocations() {
+	for _, e := range r.rooms {
+		if e.isRunning() {
+			decayed := e.runner.recentAllocBytes / 8 * 7 // older allocations lose an eighth of their weight at each check
+			e.runner.recentAllocBytes = decayed + int(e.runner.newAllocBytes.Swap(0))
+		}
+	}
+}
+
+// isRunning reports whether a room is awake and is not being evicted.
+func (e *roomEntry) isRunning() bool { return e.runner != nil && !isClosed(e.runner.evicted) }
+
+// findSuspect returns the room that accounts for more than half of all recent allocations and estimated sizes, or nil.
+// A smaller part proves nothing: Go counts allocations for the whole program, so a small room on a busy server is
+// charged with those of others. The caller holds r.mu.
+func (r *Relay) findSuspect() (heaviest *roomEntry) {
 	total := r.usage.memory.Total()
 	for _, e := range r.rooms {
-		if awake := e.runner; awake != nil && !isClosed(awake.evicted) {
-			decayed := awake.recentAllocBytes / 8 * 7 // older allocations lose an eighth of their weight at each check
-			awake.recentAllocBytes = decayed + int(awake.newAllocBytes.Swap(0))
-			total += awake.recentAllocBytes
-			if heaviest == nil || awake.recentAllocBytes > heaviest.runner.recentAllocBytes {
-				heaviest = e
-			}
+		if !e.isRunning() {
+			continue
+		}
+		total += e.runner.recentAllocBytes
+		if heaviest == nil || e.runner.recentAllocBytes > heaviest.runner.recentAllocBytes {
+			heaviest = e
 		}
 	}
 	if heaviest == nil || heaviest.runner.recentAllocBytes+heaviest.memoryBytes <= total/2 {

@@ -71,17 +71,19 @@ var effortRate = limit.PerSecond(20_000, 100_000)
 // than its rules have counted. This is rare, since an ordinary event takes about a microsecond.
 const timePerEffort = 5 * time.Microsecond
 
-// spendEffort charges the work of a room to the visitor who has created it, and reports whether their share is used up.
-// Work beyond the share is not charged, so the share recovers soon after the work ends.
-func (r *Relay) spendEffort(visitor limit.Visitor, effort int) (exhausted bool) {
+// spendEffort charges the work of a room to its maker. Work that was done in a slot makes no debt, so the share is back
+// soon after the work ends.
+func (r *Relay) spendEffort(maker limit.Visitor, effort int, hadSlot bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	now, table := int64(r.now()), &r.usage.effort
-	isExhausted := func() bool { return table.Take(now, visitor, effortRate, 0) > 0 } // taking 0 tokens only checks
-	if !isExhausted() {
-		table.Spend(now, visitor, effortRate, effort)
+	if !hadSlot || r.hasEffortLeft(maker) {
+		r.usage.effort.Spend(int64(r.now()), maker, effortRate, effort)
 	}
-	return isExhausted()
+}
+
+// hasEffortLeft reports whether a maker has not used up their share of the processors. The caller holds r.mu.
+func (r *Relay) hasEffortLeft(maker limit.Visitor) bool {
+	return r.usage.effort.Take(int64(r.now()), maker, effortRate, 0) == 0
 }
 
 // spendPieces counts the pieces (room.PieceSize) that were sent to a visitor, and returns how long the next must wait.

@@ -71,7 +71,8 @@ func (r *Relay) chooseVictim(isCandidate func(*roomEntry) bool) (largest *roomEn
 // its tabs wake it when there is memory again. A room that is already asleep takes memory only in the Memory store, so it
 // is removed. The caller holds r.mu.
 func (r *Relay) evict(e *roomEntry, tooLarge bool) {
-	r.config.Log.Warn("a room is evicted, since memory runs out", "room", shortID(e.id), "KiB", e.memoryBytes>>10, "ended", tooLarge)
+	r.config.Log.Warn("a room is evicted, since memory runs out",
+		"room", shortID(e.id), "KiB", e.memoryBytes>>10, "ended", tooLarge)
 	r.metrics.roomsEvicted.Inc()
 	r.setMemory(e, 0)
 	if e.runner == nil {
@@ -98,15 +99,16 @@ func (r *Relay) enforceQueueLimit() {
 	var backlogged []*conn
 	bytesByConn := map[*conn]int{}
 	for c := range r.conns {
-		if bytesByConn[c] = c.queueSize(); bytesByConn[c] > 0 {
-			shares.Add(c.visitor, bytesByConn[c])
+		if bytes := c.queueSize(); bytes > 0 {
+			bytesByConn[c] = bytes
+			shares.Add(c.visitor, bytes)
 			backlogged = append(backlogged, c)
 		}
 	}
 	slices.SortFunc(backlogged, func(a, b *conn) int {
 		return cmp.Or(shares.Compare(b.visitor, a.visitor), bytesByConn[b]-bytesByConn[a])
 	})
-	remaining := shares.Total() // r.queued falls only when the writers have noticed the abort
+	remaining := shares.Total() // r.queuedBytes falls only when the writers have noticed the abort
 	for _, c := range backlogged {
 		if int64(remaining) <= bytesMax/4*3 {
 			break

@@ -146,11 +146,12 @@ func TestWakingRoomsCountAtOnce(t *testing.T) {
 		runtime.Gosched()
 		reading.Add(-1)
 		c.OnRestoreProgress(0, 1)
-		read.Add(1)
-		<-allRead
+		for read.Add(1); !isClosed(allRead); time.Sleep(time.Millisecond) {
+			c.OnRestoreProgress(0, 1) // others get their turns
+		}
 		return nil, errors.New("the test is over")
 	}
-	b.relay.throttledRooms.Enter(func() int64 { return 0 }, nil)
+	b.relay.throttledRooms.Enter(func() int64 { return 0 }, 0, nil)
 	for i := range rooms {
 		b.dial(strconv.Itoa(i), from("stranger"))
 	}

@@ -10,8 +10,8 @@ import (
 	"parley/server/limit"
 )
 
-// hijacker remembers the connection below a WebSocket, so that the relay can set deadlines on it. While the library
-// closes a socket, it would otherwise wait forever for the rest of a frame.
+// hijacker remembers the connection below a WebSocket, so that the relay can set deadlines on it. Without deadlines,
+// coder/websocket can wait forever for the rest of a frame while it closes a socket.
 type hijacker struct {
 	http.ResponseWriter
 	conn *meteredConn
@@ -35,7 +35,7 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return h.conn, buffers, err
 }
 
-// meteredConn limits the traffic from a client that no room sees: control frames of WebSocket, empty fragments, and
+// meteredConn limits client traffic that never reaches a room: control frames of WebSocket, empty fragments, and
 // data that arrives while the socket is being closed.
 type meteredConn struct {
 	batchingConn
@@ -59,7 +59,7 @@ func (m *meteredConn) Read(p []byte) (int, error) {
 	m.mu.Lock()
 	now := int64(time.Since(m.openedAt))
 	m.overheadBucket.Spend(now, overheadRate, n)
-	wait := m.overheadBucket.Take(now, overheadRate, 0)
+	wait := m.overheadBucket.Take(now, overheadRate, 0) // takes no tokens, and only asks how long to wait
 	m.mu.Unlock()
 	time.Sleep(time.Duration(wait))
 	return n, err

@@ -48,7 +48,7 @@ type Relay struct {
 	rooms       map[string]*roomEntry // by ID
 	conns       map[*conn]struct{}
 	usage       usage
-	lastTurnTag int64 // see turns.go
+	virtualTime int64 // of the fair queue in nanoseconds, see turns.go
 	lowOnMemory bool  // set by guardMemory
 }
 
@@ -56,7 +56,8 @@ type Relay struct {
 type usage struct {
 	joins, effort, pieces      limit.Table  // rates: see joinRate, effortRate and room.PieceRate
 	connections, rooms, memory limit.Shares // amounts; memory is in bytes
-	waitingRooms               limit.Shares // rooms that wait in Relay.throttledRooms
+	unthrottledRooms           limit.Shares // rooms that are at work without a slot
+	slotTime                   limit.Table  // on the virtual clock, see turns.go
 }
 
 const (

@@ -90,17 +90,40 @@ func TestEffortIsShared(t *testing.T) {
 	busy.expect("worked")
 	busy.say("a") // the next step counts the work
 	busy.expect("a")
-	if !b.relay.spendEffort(limit.VisitorOf("a client"), 0) {
+	b.relay.mu.Lock()
+	if b.relay.hasEffortLeft(limit.VisitorOf("a client")) {
 		t.Error("the maker of a busy room has effort left")
 	}
+	b.relay.mu.Unlock()
 	for range max(1, runtime.GOMAXPROCS(0)/2) {
-		b.relay.throttledRooms.Enter(func() int64 { return 0 }, nil)
+		b.relay.throttledRooms.Enter(func() int64 { return 0 }, 0, nil)
 		defer b.relay.throttledRooms.Leave()
 	}
 	class, _ := b.relay.Create(t.Context(), "teacher", "script")
 	pupil := b.enter(class.ID, "")
 	pupil.say("a")
 	pupil.expect("a")
+}
+
+// awaitTurnAfter charges a room's effort so far, and waits for its next turn.
+func (r *runner) awaitTurnAfter(totalEffort int) {
+	r.charge(totalEffort)
+	r.awaitTurn()
+}
+
+// A long turn without a slot is charged in full, even if another room has used up the share meanwhile.
+func TestOnlyWorkInASlotMakesNoDebt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for hadSlot, wantsEffortLeft := range map[bool]bool{true: true, false: false} {
+			r, maker := newAwakeRooms(1000), limit.VisitorOf("192.0.2.1")
+			r.startedAt = time.Now()
+			r.spendEffort(maker, effortRate.Burst+1, false)
+			r.spendEffort(maker, effortRate.Burst, hadSlot)
+			if time.Sleep(time.Second); r.hasEffortLeft(maker) != wantsEffortLeft {
+				t.Errorf("a second after a turn (in a slot: %v), effort is left: %v", hadSlot, !wantsEffortLeft)
+			}
+		}
+	})
 }
 
 // Work that the rules do not count is charged by the processor time that it takes.
@@ -112,17 +135,18 @@ func TestProcessorTimeCountsAsEffort(t *testing.T) {
 	if stop(); awake.unchargedCPUTime <= 0 {
 		t.Errorf("the runner has measured %v", awake.unchargedCPUTime)
 	}
-	if awake.awaitTurn(0); awake.hasTurn {
+	if awake.awaitTurnAfter(0); awake.turn.hasSlot {
 		t.Error("a room is busy after a moment of work")
 	}
+	awake.endTurn()
 	awake.unchargedCPUTime = time.Minute
-	if awake.awaitTurn(0); !awake.hasTurn || awake.unchargedCPUTime != 0 {
+	if awake.awaitTurnAfter(0); !awake.turn.hasSlot || awake.unchargedCPUTime != 0 {
 		t.Error("a room is not busy after a minute of work")
 	}
 }
 
-// Guests have made a class work hard for a long time. Then a stranger keeps many light rooms waiting. The class still waits
-// for only a few of their turns.
+// Guests have made a class work hard for a long time. Then a stranger keeps many rooms waiting, whose last turns were
+// light. The class waits for only one of their turns.
 func TestNoRoomStarves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newAwakeRooms(1000)
@@ -130,7 +154,8 @@ func TestNoRoomStarves(t *testing.T) {
 		class, effort := r.open("192.0.2.1", 30, 1), 0
 		for range 100 {
 			effort += 1_000_000
-			class.awaitTurn(effort)
+			class.awaitTurnAfter(effort)
+			time.Sleep(time.Second / 10)
 			class.endTurn()
 		}
 		var strangerTurns atomic.Int64
@@ -139,22 +164,50 @@ func TestNoRoomStarves(t *testing.T) {
 		for range 48 {
 			strangers.Go(func() {
 				for !stop.Load() {
-					r.awaitSlot(limit.VisitorOf("198.51.100.1"), 100, nil)
+					turn := r.beginTurn(limit.VisitorOf("198.51.100.1"), 0, true, nil)
 					strangerTurns.Add(1)
-					time.Sleep(time.Millisecond)
-					r.throttledRooms.Leave()
+					time.Sleep(50 * time.Millisecond)
+					r.endTurn(turn)
 				}
 			})
 		}
-		time.Sleep(500 * time.Millisecond)
+		time.Sleep(time.Second + time.Millisecond)
 		before := strangerTurns.Load()
-		class.awaitTurn(effort + 500)
-		if waited := strangerTurns.Load() - before; !class.hasTurn || waited > 5 {
-			t.Errorf("the class has waited for %d turns of the stranger; throttled: %v", waited, class.hasTurn)
+		class.awaitTurnAfter(effort + 1_000_000)
+		if waited := strangerTurns.Load() - before; !class.turn.hasSlot || waited > 1 {
+			t.Errorf("the class has waited for %d turns of the stranger; throttled: %v", waited, class.turn.hasSlot)
 		}
 		stop.Store(true)
 		class.endTurn()
 		strangers.Wait()
+	})
+}
+
+// Work is charged afterwards. A maker's rooms that all begin at the same moment still take only a few processors.
+func TestRoomsThatBeginTogetherTakeTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newAwakeRooms(1000)
+		r.startedAt, r.throttledRooms = time.Now(), limit.NewQueue(1)
+		var begun atomic.Int64
+		var rooms sync.WaitGroup
+		for range 10 {
+			awake := r.open("192.0.2.1", 1, 1)
+			rooms.Go(func() {
+				awake.awaitTurnAfter(0)
+				begun.Add(1)
+				time.Sleep(time.Second)
+				awake.endTurn()
+			})
+		}
+		if synctest.Wait(); begun.Load() != unthrottledRoomsMax+1 {
+			t.Errorf("%d rooms work at once", begun.Load())
+		}
+		neighbour := r.open("192.0.2.2", 30, 1)
+		if neighbour.awaitTurn(); !neighbour.turn.unthrottled {
+			t.Error("the rooms that wait throttle a class in the same network")
+		}
+		neighbour.endTurn()
+		rooms.Wait()
 	})
 }
 
@@ -164,17 +217,17 @@ func TestALightRoomGoesFirst(t *testing.T) {
 		r := newAwakeRooms(1000)
 		r.startedAt, r.throttledRooms = time.Now(), limit.NewQueue(0)
 		var order []int
-		for _, effort := range []int{900_000, 300_000, 10} {
+		for _, effort := range []int{900_000, 800_000, 10} {
 			awake := r.open("192.0.2.1", 1, 1)
 			go func() {
-				awake.awaitTurn(effort)
+				awake.awaitTurnAfter(effort)
 				order = append(order, effort)
 				awake.endTurn()
 			}()
 			synctest.Wait()
 		}
 		r.throttledRooms.Leave()
-		if synctest.Wait(); !slices.Equal(order, []int{10, 300_000, 900_000}) {
+		if synctest.Wait(); !slices.Equal(order, []int{10, 800_000, 900_000}) {
 			t.Errorf("the rooms with these efforts went in this order: %v", order)
 		}
 	})

@@ -36,18 +36,20 @@ func (r *Relay) Create(_ context.Context, clientAddress, script string) (created
 	defer func() {
 		if p := recover(); p != nil {
 			r.metrics.roomsFailed.Inc()
-			r.config.Log.Error("a script has broken the World", "panic", fmt.Sprint(p), "script", script, "stack", string(debug.Stack()))
+			r.config.Log.Error("a script has broken the World",
+				"panic", fmt.Sprint(p), "script", script, "stack", string(debug.Stack()))
 			err = errors.New("the World cannot be made")
 		}
 	}()
-	for created.ID == "" || r.idOfCode(frame.Code(created.ID)) != "" { // two rooms rarely get the same short code
-		created = roomhttp.Created{ID: room.NewID(), Token: room.NewToken()}
-	}
+	created = roomhttp.Created{ID: r.newRoomID(), Token: room.NewToken()}
 	rules, err := r.newRoom(r.roomConfig(), created.ID, script, created.Token, r.now())
 	if err != nil {
 		return created, &roomhttp.ScriptError{Err: err}
 	}
-	e := &roomEntry{id: created.ID, summary: summary{About: rules.About(), Maker: limit.VisitorOf(clientAddress), Saved: r.now()}}
+	e := &roomEntry{
+		id:      created.ID,
+		summary: summary{About: rules.About(), Maker: limit.VisitorOf(clientAddress), Saved: r.now()},
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err := r.reserveSlot(e.Maker); err != nil {
@@ -59,6 +61,15 @@ func (r *Relay) Create(_ context.Context, clientAddress, script string) (created
 	r.metrics.roomsCreated.Inc()
 	r.config.Log.Info("room created", "room", shortID(e.id), "engine", e.Engine)
 	return created, nil
+}
+
+// newRoomID returns a random ID whose short code is not in use. It rarely needs a second try.
+func (r *Relay) newRoomID() string {
+	for {
+		if id := room.NewID(); r.idOfCode(frame.Code(id)) == "" {
+			return id
+		}
+	}
 }
 
 // reserveSlot returns nil if a visitor may create a room. If the relay has as many rooms as it allows, it removes

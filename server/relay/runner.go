@@ -49,7 +49,7 @@ type runner struct {
 	// For the relay, when memory runs out.
 	evicted          chan struct{} // closed when the room has to free its memory
 	evictionClosure  *room.Closure // set before evicted is closed
-	newAllocBytes    atomic.Int64  // allocated by the program while the rules ran, since the last updateSuspect
+	newAllocBytes    atomic.Int64  // allocated by the program while the rules ran, since the last memory check
 	recentAllocBytes int           // a decaying sum of newAllocBytes; guarded by Relay.mu
 
 	// For the runner's goroutine only.
@@ -63,7 +63,8 @@ type runner struct {
 	chargedEffort    int           // rules.Effort at the last awaitTurn
 	unchargedBytes   int           // written to or read from the store since the last awaitTurn
 	unchargedCPUTime time.Duration // used by the rules since the last awaitTurn
-	hasTurn          bool          // the room holds a slot of Relay.throttledRooms
+	lastTurnEffort   int
+	turn             *turn // nil while the room waits for something to do
 }
 
 // connEvent is something that has happened to a connection.
@@ -94,7 +95,8 @@ const batchEventsMax = 64
 // startRunner wakes a room. If rules is nil, the runner restores the room from the store. The caller holds r.mu.
 func (r *Relay) startRunner(e *roomEntry, rules rules) {
 	e.runner = &runner{
-		relay: r, entry: e, rules: rules, connByPeer: map[room.Peer]*conn{}, emptySince: time.Now(), memoryStoreBytes: e.memoryBytes,
+		relay: r, entry: e, rules: rules, connByPeer: map[room.Peer]*conn{},
+		emptySince: time.Now(), memoryStoreBytes: e.memoryBytes,
 		events: make(chan connEvent), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
 	}
 	r.goroutines.Go(e.runner.run)
@@ -126,40 +128,53 @@ func (r *runner) run() {
 	}()
 	if r.rules == nil {
 		r.closure = r.restore()
+		r.charge(r.chargedEffort)
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for r.closure == nil {
 		r.endTurn()
-		var first *connEvent
-		select {
-		case e := <-r.events:
-			first = &e
-		case <-timer.C:
-		case <-r.wake:
-		case <-r.evicted:
-		case <-r.relay.stopping:
-		}
-		r.awaitTurn(r.rules.Effort())
+		first := r.awaitWork(timer)
+		r.awaitTurn()
 		r.closure = r.step(first)
+		r.charge(r.rules.Effort())
 		timer.Reset(r.untilNextStep())
 	}
 }
 
-// awaitTurn charges the room's maker for the work since the last call. If the maker's share is used up, it waits for a turn.
-func (r *runner) awaitTurn(totalEffort int) {
-	spent := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort)) + r.unchargedBytes/room.BytesPerEffort
-	r.chargedEffort, r.unchargedBytes, r.unchargedCPUTime = totalEffort, 0, 0
-	if isThrottled := r.relay.spendEffort(r.entry.Maker, spent); isThrottled {
-		r.hasTurn = r.relay.awaitSlot(r.entry.Maker, spent, r.evicted)
+// awaitWork waits until the room has something to do. It returns the event, or nil if something else ended the wait.
+func (r *runner) awaitWork(timer *time.Timer) *connEvent {
+	select {
+	case e := <-r.events:
+		return &e
+	case <-timer.C:
+	case <-r.wake:
+	case <-r.evicted:
+	case <-r.relay.stopping:
 	}
+	return nil
+}
+
+// charge charges the room's maker for the work since the last call. It is called at the end of a turn.
+func (r *runner) charge(totalEffort int) {
+	computed := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
+	r.lastTurnEffort = computed + r.unchargedBytes/room.BytesPerEffort
+	r.chargedEffort = totalEffort
+	r.unchargedBytes, r.unchargedCPUTime = 0, 0
+	r.relay.spendEffort(r.entry.Maker, r.lastTurnEffort, r.turn != nil && r.turn.hasSlot)
+}
+
+// awaitTurn waits until the room may work, or is evicted.
+func (r *runner) awaitTurn() {
+	const isWaking = false
+	r.turn = r.relay.beginTurn(r.entry.Maker, r.lastTurnEffort, isWaking, r.evicted)
 }
 
 // endTurn lets the next throttled room work.
 func (r *runner) endTurn() {
-	if r.hasTurn {
-		r.hasTurn = false
-		r.relay.throttledRooms.Leave()
+	if r.turn != nil {
+		r.relay.endTurn(r.turn)
+		r.turn = nil
 	}
 }
 
@@ -192,29 +207,55 @@ const restoringBytesPerRecordByte = 4
 func (r *runner) restore() *room.Closure {
 	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
 	r.unchargedBytes = r.entry.recordBytes
-	r.hasTurn = r.relay.awaitSlot(r.entry.Maker, r.unchargedBytes/room.BytesPerEffort, r.evicted)
+	const isWaking = true
+	r.turn = r.relay.beginTurn(r.entry.Maker, r.unchargedBytes/room.BytesPerEffort, isWaking, r.evicted)
+	if isClosed(r.evicted) {
+		return r.evictionClosure
+	}
 	if isClosed(r.relay.stopping) {
 		return room.CloseRestart
 	}
 	stored, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
-		config, stopMeasuring := r.relay.roomConfig(), r.startMeasuring()
-		recordMemory := min(restoringBytesPerRecordByte*len(record), config.Limits.MemoryBytes)
-		config.OnRestoreProgress = func(effort, memory int) bool {
-			stopMeasuring()
-			r.reportMemory(max(memory, recordMemory))
-			r.endTurn()
-			r.awaitTurn(effort)
-			stopMeasuring = r.startMeasuring()
-			return !isClosed(r.evicted) && !isClosed(r.relay.stopping)
-		}
-		r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
-		stopMeasuring()
+		err = r.replayRecord(record)
 	}
+	if err != nil {
+		return r.handleRestoreError(err)
+	}
+	r.reportMemory(r.rules.Stats().MemoryBytes)
+	r.wasEntered, r.wasStored = true, true
+	r.chargedEffort = min(r.chargedEffort, r.rules.Effort())
+	r.relay.metrics.roomsRestored.Inc()
+	r.log(slog.LevelInfo, "room restored", "events", stored.Events)
+	return nil
+}
+
+// replayRecord sets r.rules from a record. While that is in progress, the room reports its memory and takes turns with
+// other rooms. It gives up if the room is evicted or the relay stops.
+func (r *runner) replayRecord(record []byte) (err error) {
+	config := r.relay.roomConfig()
+	stopMeasuring := r.startMeasuring()
+	recordMemory := min(restoringBytesPerRecordByte*len(record), config.Limits.MemoryBytes)
+	config.OnRestoreProgress = func(effort, memory int) bool {
+		stopMeasuring()
+		r.reportMemory(max(memory, recordMemory))
+		r.charge(effort)
+		r.endTurn()
+		r.awaitTurn()
+		stopMeasuring = r.startMeasuring()
+		return !isClosed(r.evicted) && !isClosed(r.relay.stopping)
+	}
+	r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
+	stopMeasuring()
+	return err
+}
+
+// handleRestoreError logs an error that concerns the operator, and returns how to close the connections.
+func (r *runner) handleRestoreError(err error) *room.Closure {
 	switch {
-	case err != nil && isClosed(r.evicted):
+	case isClosed(r.evicted):
 		return r.evictionClosure
-	case err != nil && isClosed(r.relay.stopping):
+	case isClosed(r.relay.stopping):
 		return room.CloseRestart
 	case errors.Is(err, room.ErrTooLarge):
 		r.log(slog.LevelWarn, "a room is not restored, since it takes too much memory")
@@ -224,15 +265,9 @@ func (r *runner) restore() *room.Closure {
 	case errors.Is(err, errStoreRead):
 		r.log(slog.LevelError, "a room cannot be read", "error", err)
 		return room.CloseReadFailed
-	case err != nil:
-		r.log(slog.LevelError, "a room cannot be restored", "error", err)
-		return room.CloseOtherVersion
 	}
-	r.reportMemory(r.rules.Stats().MemoryBytes)
-	r.wasEntered, r.wasStored, r.chargedEffort = true, true, min(r.chargedEffort, r.rules.Effort())
-	r.relay.metrics.roomsRestored.Inc()
-	r.log(slog.LevelInfo, "room restored", "events", stored.Events)
-	return nil
+	r.log(slog.LevelError, "a room cannot be restored", "error", err)
+	return room.CloseOtherVersion
 }
 
 // isAbandoned reports whether the room has had connections and has none now.
@@ -255,30 +290,52 @@ func (r *runner) untilNextStep() time.Duration {
 func (r *runner) step(first *connEvent) *room.Closure {
 	r.runRules(first)
 	r.reportMemory(r.rules.Stats().MemoryBytes)
-	r.relay.mu.Lock()
-	removed, hasNoConns, eviction := r.relay.rooms[r.entry.id] != r.entry, r.entry.connCount == 0, r.evictionClosure
-	r.relay.mu.Unlock()
-	if eviction == room.CloseTooLarge {
+	status := r.readStatus()
+	if status.eviction == room.CloseTooLarge {
 		r.rules.EndRun(r.relay.now())
 	}
 	if closure := r.saveAndSend(); closure != nil {
 		return closure
 	}
-	evictedUnused := eviction != nil && !r.wasEntered // such a room has no record from which it could be restored
+	return r.endOrSleepIfDue(status)
+}
+
+// roomStatus is a copy of the facts about a room that Relay.mu guards.
+type roomStatus struct {
+	isRemoved bool
+	hasConns  bool
+	eviction  *room.Closure // nil unless the room is evicted
+}
+
+func (r *runner) readStatus() roomStatus {
+	r.relay.mu.Lock()
+	defer r.relay.mu.Unlock()
+	return roomStatus{
+		isRemoved: r.relay.rooms[r.entry.id] != r.entry,
+		hasConns:  r.entry.connCount != 0,
+		eviction:  r.evictionClosure,
+	}
+}
+
+// endOrSleepIfDue decides whether the room ends or goes to sleep, and stores it before it sleeps. Its result is that of step.
+func (r *runner) endOrSleepIfDue(status roomStatus) *room.Closure {
+	evictedUnused := status.eviction != nil && !r.wasEntered // such a room has no record from which it could be restored
 	switch {
-	case removed || r.rules.Over(r.relay.now()) || evictedUnused:
+	case status.isRemoved || r.rules.Over(r.relay.now()) || evictedUnused:
 		r.relay.metrics.roomsEnded.Inc()
 		r.log(slog.LevelInfo, "room ended")
 		return room.CloseNoRoom
-	case eviction != nil:
+	case status.eviction != nil:
 		r.saveBeforeSleep()
-		return eviction
+		return status.eviction
 	case isClosed(r.relay.stopping):
 		r.saveBeforeSleep()
 		return room.CloseRestart
 	case r.isAbandoned() && time.Since(r.emptySince) >= r.relay.config.Limits.SleepAfter:
-		if hasNoConns && r.saveBeforeSleep() {
-			return room.CloseRestart // a tab that comes at this moment connects again
+		if !status.hasConns {
+			if saved := r.saveBeforeSleep(); saved {
+				return room.CloseRestart // a tab that comes at this moment connects again
+			}
 		}
 		r.emptySince = time.Now() // try to sleep again later
 	}
@@ -294,7 +351,10 @@ func (r *runner) runRules(first *connEvent) {
 		r.handleEvent(*first)
 	}
 	for range batchEventsMax - 1 {
-		if r.rules.Effort() >= effortLimit || r.relay.now() >= deadline || !r.handlePendingEvent() {
+		if r.rules.Effort() >= effortLimit || r.relay.now() >= deadline {
+			break
+		}
+		if handled := r.handlePendingEvent(); !handled {
 			break
 		}
 	}
@@ -346,47 +406,61 @@ func (r *runner) disconnect(c *conn, orderly bool) {
 	r.rules.Disconnect(r.relay.now(), c.peer, orderly)
 }
 
-// saveAndSend stores the room if the rules ask for that, and then sends its frames. If the room cannot be stored, nobody
-// may see these frames, since a restart would undo them. In that case it returns how to close the connections, and the
-// room is later restored from its last record.
+// saveAndSend stores the room if the rules ask for that, and then sends its frames. It returns nil if the room stays
+// awake, and otherwise how to close its connections.
 func (r *runner) saveAndSend() *room.Closure {
-	for r.wasEntered {
+	if !r.wasEntered {
+		return nil
+	}
+	for { // delivering can disconnect a client, for which the rules make more frames
 		if err := r.save(r.rules.Unsaved()); err != nil {
-			closure := room.CloseStoreFailed
-			if errors.Is(err, syscall.ENOSPC) {
-				closure = room.CloseDiskFull
-			}
-			if r.wasStored {
-				return closure
-			}
-			for _, c := range r.connByPeer { // a room that was never stored stays in memory
-				c.close(closure)
-				r.disconnect(c, notOrderly)
-			}
-			r.rules.Outs() // discards the frames
-			break
+			return r.handleSaveError(err)
 		}
 		outs := r.rules.Outs()
 		if len(outs) == 0 {
-			break
+			return nil
 		}
 		for _, out := range outs {
 			r.deliver(out)
 		}
 		r.relay.enforceQueueLimit()
 	}
+}
+
+// handleSaveError keeps clients from seeing the frames of a state that is not stored, since a restart would undo them.
+// If the room has an earlier record, it returns how to close the connections, and the room is later restored from that
+// record. A room that was never stored loses its connections, but stays awake; then the result is nil.
+func (r *runner) handleSaveError(err error) *room.Closure {
+	closure := room.CloseStoreFailed
+	if errors.Is(err, syscall.ENOSPC) {
+		closure = room.CloseDiskFull
+	}
+	if r.wasStored {
+		return closure
+	}
+	for _, c := range r.connByPeer {
+		c.close(closure)
+		r.disconnect(c, notOrderly)
+	}
+	r.rules.Outs() // discards the frames
 	return nil
 }
 
 // deliver queues a frame of the rules for its connection, and closes the connection if the rules ask for that.
 func (r *runner) deliver(out room.Out) {
-	message := outgoingMessage{kind: websocket.MessageBinary, data: out.Frame, reportWritten: out.ReportDrained}
-	switch c := r.connByPeer[out.Peer]; {
-	case c == nil: // the connection has ended
-	case out.Frame != nil && !c.enqueue(message):
-		c.abort(room.CloseTooSlow)
-		r.disconnect(c, notOrderly)
-	case out.Close != 0:
+	c := r.connByPeer[out.Peer]
+	if c == nil { // the connection has ended
+		return
+	}
+	if out.Frame != nil {
+		message := outgoingMessage{kind: websocket.MessageBinary, data: out.Frame, reportWritten: out.ReportDrained}
+		if enqueued := c.enqueue(message); !enqueued {
+			c.abort(room.CloseTooSlow)
+			r.disconnect(c, notOrderly)
+			return
+		}
+	}
+	if out.Close != 0 {
 		c.close(&room.Closure{Code: out.Close, Reason: out.CloseReason})
 		delete(r.connByPeer, c.peer)
 		r.emptySince = time.Now()
@@ -405,7 +479,8 @@ func (r *runner) save(record []byte) error {
 		r.log(slog.LevelError, "a room cannot be stored", "error", err)
 		return err
 	}
-	r.wasStored, r.unchargedBytes = true, r.unchargedBytes+len(record)+writeOverheadBytes
+	r.wasStored = true
+	r.unchargedBytes += len(record) + writeOverheadBytes
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
 		r.memoryStoreBytes = len(record)
 	}
@@ -434,7 +509,8 @@ func (r *runner) finish() {
 		relay.removeRoom(e)
 	}
 	removed := relay.rooms[e.id] != e
-	e.runner, e.tooLarge = nil, r.closure == room.CloseTooLarge
+	e.runner = nil
+	e.tooLarge = r.closure == room.CloseTooLarge
 	if !removed {
 		relay.setMemory(e, r.memoryStoreBytes)
 		relay.enforceMemoryLimits(e.Maker)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"parley/server/limit"
 	"parley/server/room"
 	"parley/server/roomhttp"
 )
@@ -35,17 +36,20 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 		return // Accept has answered
 	}
 	c := newConn(r, ws, hijacked.conn, r.config.ClientAddress(request))
-	refusal := r.admitConn(c, request.PathValue("id"))
-	if refusal == nil {
-		return
+	if refusal := r.admitConn(c, request.PathValue("id")); refusal != nil {
+		r.refuseConn(c, refusal)
 	}
+}
+
+// refuseConn closes a connection that was not admitted. The client gets the reason if a slot for refusals is free.
+func (r *Relay) refuseConn(c *conn, refusal *room.Closure) {
 	r.recordClosure(c, refusal)
 	select {
 	case r.refusalSlots <- struct{}{}:
 		c.closeHandshake(refusal)
 		<-r.refusalSlots
 	default: // too many refused sockets are open
-		_ = ws.CloseNow()
+		_ = c.ws.CloseNow()
 	}
 }
 
@@ -54,27 +58,50 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 func (r *Relay) admitConn(c *conn, id string) *room.Closure {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	e, limits := r.rooms[id], &r.config.Limits
+	if refusal := r.chargeJoin(c.visitor); refusal != nil {
+		return refusal
+	}
+	e := r.rooms[id]
 	switch {
-	case isClosed(r.stopping):
-		return room.CloseRestart
-	case r.usage.connections.AmountOf(c.visitor) >= limits.ConnsPerVisitor:
-		return room.CloseVisitorFull
-	case r.usage.joins.Take(int64(r.now()), c.visitor, limits.joinRate(), 1) > 0:
-		return room.CloseTooOften
 	case e == nil:
 		return room.CloseNoRoom
 	case e.tooLarge:
 		return room.CloseTooLarge
 	case e.runner == nil && !r.hasMemoryFor(e.Maker):
 		return room.CloseNoMemory
-	case len(r.conns) >= limits.Connections && !r.evictConnection(c):
-		return room.CloseServerFull
+	}
+	if len(r.conns) >= r.config.Limits.Connections {
+		if evicted := r.evictConnection(c); !evicted {
+			return room.CloseServerFull
+		}
 	}
 	if e.runner == nil {
 		r.startRunner(e, nil)
 	}
-	c.runner, e.wasEntered = e.runner, true
+	r.startConn(c, e)
+	return nil
+}
+
+// chargeJoin counts a new connection against a visitor's rate. It returns the reason if the visitor may not connect now.
+// The caller holds r.mu.
+func (r *Relay) chargeJoin(visitor limit.Visitor) *room.Closure {
+	limits := &r.config.Limits
+	switch {
+	case isClosed(r.stopping):
+		return room.CloseRestart
+	case r.usage.connections.AmountOf(visitor) >= limits.ConnsPerVisitor:
+		return room.CloseVisitorFull
+	}
+	if wait := r.usage.joins.Take(int64(r.now()), visitor, limits.joinRate(), 1); wait > 0 {
+		return room.CloseTooOften
+	}
+	return nil
+}
+
+// startConn counts a connection for a room that is awake, and serves it in a new goroutine. The caller holds r.mu.
+func (r *Relay) startConn(c *conn, e *roomEntry) {
+	c.runner = e.runner
+	e.wasEntered = true
 	e.connCount++
 	r.conns[c] = struct{}{}
 	r.usage.connections.Add(c.visitor, 1)
@@ -84,7 +111,6 @@ func (r *Relay) admitConn(c *conn, id string) *room.Closure {
 		defer r.mu.Unlock()
 		r.removeConn(c)
 	})
-	return nil
 }
 
 // evictConnection frees a slot for newcomer: it closes a connection of the visitor who has the most. That visitor must have

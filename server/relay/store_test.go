@@ -147,10 +147,12 @@ func TestWritesCountAsEffort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newAwakeRooms(1 << 20)
 		r.startedAt, r.throttledRooms, r.config.Store = time.Now(), limit.NewQueue(1), new(Memory)
-		awake, writes := r.open("192.0.2.1", 1, 1), 0
-		for awake.rules = new(echo); !awake.hasTurn && writes < 10_000; writes++ {
+		awake, writes, isThrottled := r.open("192.0.2.1", 1, 1), 0, false
+		for awake.rules = new(echo); !isThrottled && writes < 10_000; writes++ {
 			_ = awake.save([]byte("x"))
-			awake.awaitTurn(0)
+			awake.awaitTurnAfter(0)
+			isThrottled = awake.turn.hasSlot
+			awake.endTurn()
 		}
 		if writes < 500 || writes > 1000 {
 			t.Errorf("a room waits for others after %d writes", writes)

@@ -1,33 +1,85 @@
 package relay
 
 import (
+	"time"
+
 	"parley/server/limit"
 	"parley/server/room"
 )
 
-// Rooms whose maker has used up their share of the processors take turns, and so do rooms that wake up. The order is
-// that of self-clocked fair queueing (Golestani, 1994). A room that begins to wait gets a tag: the tag of the room that
-// went last, plus its own cost. The smallest tag goes next. So a light room hardly waits, no room waits without an end,
-// and nothing that a room has done before its last turn counts against it.
+// A room needs a slot of Relay.throttledRooms if its maker has used up their share of the processors, if other rooms of
+// that maker are at work, or if it wakes up.
+//
+// Makers get the slots by start-time fair queueing (Goyal, Vin and Cheng, 1996). A virtual clock shows how much slot
+// time a maker who always waits has had. The maker who is least ahead of it goes next. So a class that has used little
+// waits for one turn of each stranger, however many rooms they have. A maker is never ahead by more than their last turns.
 
-// turnEffortMin is the effort that each turn counts for, in addition to the work that the room has done.
-const turnEffortMin = room.SliceEffort / 16
+const (
+	// unthrottledRoomsMax is how many rooms of a maker may work at once without a slot. Work is charged afterwards, so
+	// all of them could otherwise begin a long step at the same moment.
+	unthrottledRoomsMax = 2
+	// delayPerEffort orders the rooms of one maker. A room counts as if it had begun to wait this much later for each
+	// unit of effort in its last turn. So a light room goes first, and a heavy one does not wait for ever.
+	delayPerEffort = room.Millisecond / 4
+)
 
-// awaitSlot waits for a slot of throttledRooms, and returns false if cancel is closed first. effort is the cost of the room's
-// last turn. It counts once for each waiting room of the maker, so a maker gains nothing by having many rooms.
-func (r *Relay) awaitSlot(maker limit.Visitor, effort int, cancel <-chan struct{}) bool {
+// slotTimeRate makes a limit.Table add up slot time on the virtual clock. A token is a microsecond.
+var slotTimeRate = limit.Rate{Every: int64(time.Microsecond)}
+
+// turn is the time in which a room works without a break.
+type turn struct {
+	maker       limit.Visitor
+	unthrottled bool // it has needed no slot
+	hasSlot     bool
+	start       room.Moment
+}
+
+// beginTurn waits until a room may work. effort is the cost of its last turn. If cancel is closed first, the turn has no
+// slot, and the room should end soon. The caller has to call endTurn.
+func (r *Relay) beginTurn(maker limit.Visitor, effort int, isWaking bool, cancel <-chan struct{}) *turn {
+	t := &turn{maker: maker}
 	r.mu.Lock()
-	r.usage.waitingRooms.Add(maker, 1)
-	tag := r.lastTurnTag + int64(turnEffortMin+effort)*int64(r.usage.waitingRooms.AmountOf(maker))
+	t.unthrottled = !isWaking && r.hasEffortLeft(maker) && r.usage.unthrottledRooms.AmountOf(maker) < unthrottledRoomsMax
+	if t.unthrottled {
+		r.usage.unthrottledRooms.Add(maker, 1)
+	}
 	r.mu.Unlock()
 
-	admitted := r.throttledRooms.Enter(func() int64 { return tag }, cancel)
+	if !t.unthrottled {
+		t.hasSlot = r.awaitSlot(maker, effort, cancel)
+	}
+	t.start = r.now()
+	return t
+}
 
+// awaitSlot waits for a slot of throttledRooms, and returns false if cancel is closed first.
+func (r *Relay) awaitSlot(maker limit.Visitor, effort int, cancel <-chan struct{}) bool {
+	lead := func() int64 {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.usage.slotTime.TimeUntilFull(r.virtualTime, maker)
+	}
+	rank := r.now() + room.Moment(effort)*delayPerEffort
+	if !r.throttledRooms.Enter(lead, int64(rank), cancel) {
+		return false
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.usage.waitingRooms.Add(maker, -1)
-	if admitted {
-		r.lastTurnTag = max(r.lastTurnTag, tag)
+	r.virtualTime += r.usage.slotTime.TimeUntilFull(r.virtualTime, maker)
+	return true
+}
+
+// endTurn charges the time for which a turn has held a slot, and lets the next room have the slot.
+func (r *Relay) endTurn(t *turn) {
+	r.mu.Lock()
+	if t.unthrottled {
+		r.usage.unthrottledRooms.Add(t.maker, -1)
 	}
-	return admitted
+	if t.hasSlot {
+		r.usage.slotTime.Spend(r.virtualTime, t.maker, slotTimeRate, int(time.Duration(r.now()-t.start).Microseconds()))
+	}
+	r.mu.Unlock()
+	if t.hasSlot {
+		r.throttledRooms.Leave()
+	}
 }

@@ -67,7 +67,8 @@ type allowance struct {
 // After an error the node crashes.
 func (r *Room) checkOwnEffects(s *seat, answer []byte) (*consensus.Effects, error) {
 	if len(answer) == 0 || len(answer) > ownStepBytesMax {
-		return nil, phrase.Errorf("in a room, a step writes and sends at most {1} KiB, and about 1 MiB a second", ownStepBytesMax>>10)
+		return nil, phrase.Errorf("in a room, a step writes and sends at most {1} KiB, and about 1 MiB a second",
+			ownStepBytesMax>>10)
 	}
 	fx, err := hosting.DecodeEffects(answer)
 	if err != nil {
@@ -76,22 +77,43 @@ func (r *Room) checkOwnEffects(s *seat, answer []byte) (*consensus.Effects, erro
 	if err := guest.AdmitRemote(fx, s.node, r.script.Setup.Nodes); err != nil {
 		return nil, err
 	}
-	spent, now := &s.ownEngine.Allowance, int64(r.currentWork.At)
-	step := allowance{LastIndex: spent.LastIndex}
+	if err := r.checkUsage(s, fx); err != nil {
+		return nil, err
+	}
+	if err := s.ownEngine.Allowance.chargeRates(r.currentWork, fx); err != nil {
+		return nil, err
+	}
+	return fx, nil
+}
+
+// checkUsage returns an error if a step is too large, or if the node has no space left in the run or on its disk.
+func (r *Room) checkUsage(s *seat, fx *consensus.Effects) error {
+	spent := &s.ownEngine.Allowance
+	step := allowance{LastIndex: spent.LastIndex} // counts this step alone
 	step.charge(fx, 0)
 	switch {
 	case step.Used.Bytes > ownStepUsageMax.Bytes || step.Used.Events > ownStepUsageMax.Events:
-		return nil, guest.ErrImpossible
+		return guest.ErrImpossible
 	case !r.hasShareLeft(spent.Used):
-		return nil, errShareExhausted
+		return errShareExhausted
 	case len(fx.Write) > 0 && !fx.Replace && r.world.DiskSize(s.node)+len(fx.Write) > ownDiskBytesMax:
-		return nil, phrase.Errorf("in a room, a disk holds at most {1} KiB", ownDiskBytesMax>>10)
-	case r.currentWork.Input.Kind == consensus.InputTimer && spent.timerBucket.Take(now, ownTimerRate, 1) != 0:
-		return nil, errors.New("the timers of the engine expire too often: in a room, wait at least a millisecond")
-	case spent.messageBucket.Take(now, ownMessageRate, messageCost(&r.currentWork.Input, fx)) != 0:
-		return nil, errors.New("the engine sends too many messages: in a room, about ten in a millisecond")
+		return phrase.Errorf("in a room, a disk holds at most {1} KiB", ownDiskBytesMax>>10)
 	}
-	return fx, nil
+	return nil
+}
+
+// chargeRates counts the timer and the messages of a step, and returns an error if one of their rates is exceeded.
+func (a *allowance) chargeRates(w *sim.Work, fx *consensus.Effects) error {
+	now := int64(w.At)
+	if w.Input.Kind == consensus.InputTimer {
+		if wait := a.timerBucket.Take(now, ownTimerRate, 1); wait != 0 {
+			return errors.New("the timers of the engine expire too often: in a room, wait at least a millisecond")
+		}
+	}
+	if wait := a.messageBucket.Take(now, ownMessageRate, messageCost(&w.Input, fx)); wait != 0 {
+		return errors.New("the engine sends too many messages: in a room, about ten in a millisecond")
+	}
+	return nil
 }
 
 // messageCost returns how many messages a step counts for. One short reply is free, so that the victim of a flood does

@@ -31,29 +31,34 @@ func (r *Room) handleDone(now Moment, c *conn, part *hosting.Done, frameBytes in
 	isAhead := part.Boot > s.boot || runsNode && part.Boot == s.boot && part.Seq > s.seq
 	switch {
 	case runsNode && s.currentTask != nil && s.currentTask.Place == part.Place:
-		if t := s.currentTask; r.collectPart(c, s, t, part, frameBytes) {
+		t := s.currentTask
+		if isComplete := r.collectPart(c, s, t, part, frameBytes); isComplete {
 			t.answered = true
 			r.recordLatency(now, s, t)
 		}
 	case runsNode && s.overdueTask != nil && s.overdueTask.Place == part.Place:
 		t := s.overdueTask
-		if !r.collectPart(c, s, t, part, frameBytes) {
-			return
-		}
-		r.recordLatency(now, s, t)
-		s.clearOverdue()
-		r.stateChanged = true
-		if !r.catchUp(c, s, part.Place) {
-			r.restartInTab(s)
-		}
-		if consensus.Hash(t.effects) != t.expectedHash {
-			r.rejectTab(now, s)
+		if isComplete := r.collectPart(c, s, t, part, frameBytes); isComplete {
+			r.handleLateAnswer(now, c, s, t)
 		}
 	case r.hasOwnEngines(): // the work may be unknown, since a killed relay forgets the steps that nobody has seen
 	case isInvalid || isAhead:
 		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("{1} was never given that work", part.Node.String()))
 	}
 	// Anything else was answered before, or belongs to an engine that has crashed.
+}
+
+// handleLateAnswer lets a tab catch up when it has answered its overdue task. If the answer is wrong, the tab loses its node.
+func (r *Room) handleLateAnswer(now Moment, c *conn, s *seat, t *task) {
+	r.recordLatency(now, s, t)
+	s.clearOverdue()
+	r.stateChanged = true
+	if caughtUp := r.catchUp(c, s, t.Place); !caughtUp {
+		r.restartInTab(s)
+	}
+	if consensus.Hash(t.effects) != t.expectedHash {
+		r.rejectTab(now, s)
+	}
 }
 
 // collectPart keeps a part of a tab's answer. It reports whether that completes the answer. Answers do not count for the
@@ -65,14 +70,11 @@ func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameB
 	if part.Offset == 0 {
 		t.effects = nil // the tab has connected again, and sends its answer from the beginning
 	}
-	m, isLong := c.member, len(part.Effects) < int(part.Size)
-	continuesAnswer := int(part.Offset) == len(t.effects) && len(part.Effects) > 0 && len(t.effects)+len(part.Effects) <= int(part.Size)
-	switch {
-	case part.Size > hosting.EffectsMax,
-		isLong && !r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partRates, visitorPartRate, 1):
+	if !r.allowPart(c.member, part) {
 		r.discardAnswers(s)
 		return false
-	case !continuesAnswer:
+	}
+	if !t.isContinuedBy(part) {
 		r.closeConn(c, hosting.CloseMalformed, "a part of an answer does not follow the one before")
 		return false
 	}
@@ -85,6 +87,23 @@ func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameB
 	return len(t.effects) == int(part.Size)
 }
 
+// allowPart counts a part of a long answer, and reports whether the size of the answer and the rate of parts are allowed.
+func (r *Room) allowPart(m *member, part *hosting.Done) bool {
+	if part.Size > hosting.EffectsMax {
+		return false
+	}
+	if len(part.Effects) >= int(part.Size) {
+		return true // the answer has only this part
+	}
+	return r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partRates, visitorPartRate, 1)
+}
+
+// isContinuedBy reports whether a part has the next bytes of the task's answer.
+func (t *task) isContinuedBy(part *hosting.Done) bool {
+	received := len(t.effects)
+	return int(part.Offset) == received && len(part.Effects) > 0 && received+len(part.Effects) <= int(part.Size)
+}
+
 // answerBytes returns how many bytes the answers of all tabs take, and the seat whose answers take most.
 func (r *Room) answerBytes() (total int, largest *seat) {
 	largestBytes := 0
@@ -93,7 +112,8 @@ func (r *Room) answerBytes() (total int, largest *seat) {
 		for _, t := range r.seats[i].tasks() {
 			bytes += len(t.effects)
 		}
-		if total += bytes; bytes > largestBytes {
+		total += bytes
+		if bytes > largestBytes {
 			largestBytes, largest = bytes, &r.seats[i]
 		}
 	}
@@ -113,7 +133,7 @@ func (r *Room) discardAnswers(s *seat) {
 	r.takeOver(s, frame.SeatMoved)
 }
 
-// latencySmoothing is the weight of the moving average: a new sample counts for one part in so many.
+// latencySmoothing sets how slowly the moving average follows: a new sample has the weight 1/latencySmoothing.
 const latencySmoothing = 8
 
 // recordLatency adds the time that an answer took to the seat's moving average. It charges the room's credit if the
@@ -179,6 +199,7 @@ func (r *Room) handleWantDisk(c *conn, f hosting.WantDisk) {
 		r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node})
 		return
 	}
-	work.Disk.HasBytes, work.Input.Disk = true, disk
+	work.Disk.HasBytes = true
+	work.Input.Disk = disk
 	r.sendFrame(c, hosting.Append(nil, work))
 }

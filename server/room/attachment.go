@@ -64,18 +64,7 @@ func (r *Room) Attachment(p Peer) []byte {
 	if c == nil {
 		return nil
 	}
-	a := attachment{state: attachedBeforeHello}
-	switch {
-	case c.waitingHello != nil:
-		a.state = attachedSecondTab
-	case c.member != nil:
-		a = attachment{
-			state: attachedMember, memberNumber: c.member.number, workerInstance: c.workerInstance, lastReceivedAt: c.lastReceivedAt,
-			runNumber: r.number, places: r.placesOfTab(c),
-			eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
-		}
-	}
-	a.visitor = uint64(c.visitor)
+	a := r.attachmentOf(c)
 	if r.isRunning() && c.lastAttachment != nil && a.differsLittleFrom(c.lastAttachment) {
 		return nil
 	}
@@ -86,6 +75,22 @@ func (r *Room) Attachment(p Peer) []byte {
 	}
 	c.lastAttachment, c.encodedAttachment = &a, string(coder.Out)
 	return coder.Out
+}
+
+// attachmentOf returns the present state of a connection.
+func (r *Room) attachmentOf(c *conn) attachment {
+	visitor := uint64(c.visitor)
+	switch {
+	case c.waitingHello != nil:
+		return attachment{state: attachedSecondTab, visitor: visitor}
+	case c.member == nil:
+		return attachment{state: attachedBeforeHello, visitor: visitor}
+	}
+	return attachment{
+		state: attachedMember, visitor: visitor, memberNumber: c.member.number, workerInstance: c.workerInstance,
+		lastReceivedAt: c.lastReceivedAt, runNumber: r.number, places: r.placesOfTab(c),
+		eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
+	}
 }
 
 // placesOfTab returns, for each node in a tab, the place of the last work that was sent to the tab.
@@ -136,7 +141,8 @@ func (r *Room) Reattach(now Moment, p Peer, encoded []byte) bool {
 		return false
 	}
 	c := &conn{
-		peer: p, visitor: Visitor(a.visitor), lastReceivedAt: min(a.lastReceivedAt, now), member: m, workerInstance: a.workerInstance,
+		peer: p, visitor: Visitor(a.visitor), lastReceivedAt: min(a.lastReceivedAt, now),
+		member: m, workerInstance: a.workerInstance,
 		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}
 	r.connByPeer[p] = c
@@ -154,7 +160,8 @@ func (r *Room) noteArrival(now Moment, m *member) {
 	if !r.unattended {
 		return
 	}
-	r.unattended, r.attendedSince, r.targetUpdatedAt = false, now, now
+	r.unattended = false
+	r.attendedSince, r.targetUpdatedAt = now, now
 	for _, other := range r.members {
 		if other != m && other.conn == nil {
 			other.disconnectedAt = max(other.disconnectedAt, now) // nobody could take their nodes meanwhile

@@ -36,6 +36,15 @@ func (r *Room) removeMember(now Moment, owner, m *member) error {
 	case m == owner:
 		return errors.New("you own this room: leave it if you want to go")
 	}
+	r.closeTabsOf(m)
+	r.freeSeatsOf(m, owner)
+	r.members = slices.DeleteFunc(r.members, func(other *member) bool { return other == m })
+	r.addBan(now, m)
+	return nil
+}
+
+// closeTabsOf closes the connections of a member who is removed.
+func (r *Room) closeTabsOf(m *member) {
 	const reason = "the owner has sent you away"
 	if c := r.secondTab(m); c != nil {
 		r.closeConn(c, hosting.CloseRemoved, reason)
@@ -43,6 +52,10 @@ func (r *Room) removeMember(now Moment, owner, m *member) error {
 	if m.conn != nil {
 		r.closeConn(m.conn, hosting.CloseRemoved, reason)
 	}
+}
+
+// freeSeatsOf gives the relay the seats that a member holds or would get later.
+func (r *Room) freeSeatsOf(m, initiator *member) {
 	for i := range r.pendingOps {
 		if r.pendingOps[i].newHolder == m {
 			r.pendingOps[i].newHolder = nil
@@ -50,7 +63,7 @@ func (r *Room) removeMember(now Moment, owner, m *member) error {
 	}
 	for i := range r.seats {
 		if s := &r.seats[i]; s.holder == m && !r.hasPendingMove(s) {
-			r.assignSeat(s, owner, nil)
+			r.assignSeat(s, initiator, nil)
 		}
 	}
 	for i := range r.spareHolders {
@@ -58,13 +71,15 @@ func (r *Room) removeMember(now Moment, owner, m *member) error {
 			r.spareHolders[i] = nil
 		}
 	}
-	r.members = slices.DeleteFunc(r.members, func(o *member) bool { return o == m })
+}
+
+// addBan keeps a removed member from coming back. If there are too many bans, the oldest is dropped.
+func (r *Room) addBan(now Moment, m *member) {
 	if m.isOwner {
 		r.ownerKeyHash = tokenHash{} // the removed owner knows the key; no token has this hash
 	}
 	newBan := ban{Secret: m.tokenHash, From: m.visitor, Until: now + r.config.Limits.BanDuration, Total: m.watchOnly}
 	r.bans = append(r.bans[max(0, len(r.bans)-bansMax+1):], newBan)
-	return nil
 }
 
 // checkBan reports whether newcomers from an address can only watch. If they cannot enter at all, it also returns the
@@ -77,7 +92,8 @@ func (r *Room) checkBan(now Moment, visitor Visitor) (watchOnly bool, refusal st
 		watchOnly = true
 		if b.Total {
 			minutes := strconv.Itoa(int((b.Until-now)/Minute) + 1)
-			refusal = phrase.Format("the owner has sent away somebody from your network: newcomers from there can come in again in {1} min", minutes)
+			refusal = phrase.Format(
+				"the owner has sent away somebody from your network: newcomers from there can come in again in {1} min", minutes)
 		}
 	}
 	return watchOnly, refusal

@@ -91,7 +91,8 @@ var guestFlushRate = limit.PerSecond(10, 100)
 func (r *Room) requestFlush(cause *member) {
 	r.flushRequested = true
 	if !r.flushAtOnce {
-		r.flushAtOnce = cause != nil && cause.isOwner || r.guestFlushBucket.Take(int64(r.now), guestFlushRate, 1) == 0
+		byOwner := cause != nil && cause.isOwner
+		r.flushAtOnce = byOwner || r.guestFlushBucket.Take(int64(r.now), guestFlushRate, 1) == 0
 	}
 	if cause != nil && cause.conn != nil {
 		cause.conn.flushAtOnce = true
@@ -105,23 +106,31 @@ func (r *Room) flush(now Moment) {
 		return
 	}
 	if toAll {
-		r.flushRequested, r.flushAtOnce, r.lastFlush = false, false, now
-		if r.roomStateDue(now) {
-			r.broadcastRate.Spend(int64(now), roomStateRate, 1)
-			r.broadcastRoom()
-			r.stateChanged, r.latenciesChanged, r.lastBroadcast = false, false, now
-		}
+		r.flushRequested, r.flushAtOnce = false, false
+		r.lastFlush = now
+		r.broadcastRoomIfDue(now)
 	}
 	r.updateHead()
 	for _, c := range r.conns {
 		if c.member == nil || !toAll && !c.flushAtOnce {
 			continue
 		}
-		if c.flushAtOnce = false; len(c.roomRequests) > 0 {
+		c.flushAtOnce = false
+		if len(c.roomRequests) > 0 {
 			r.replyWithRoom(c, r.roomState())
 		}
 		r.sendTrace(c)
 	}
+}
+
+func (r *Room) broadcastRoomIfDue(now Moment) {
+	if !r.roomStateDue(now) {
+		return
+	}
+	r.broadcastRate.Spend(int64(now), roomStateRate, 1)
+	r.broadcastRoom()
+	r.stateChanged, r.latenciesChanged = false, false
+	r.lastBroadcast = now
 }
 
 // flushInterval returns the time between two flushes. A room with a tape is stored at each flush, so the interval grows
@@ -208,7 +217,9 @@ func (r *Room) roomState() *frame.Room {
 	}
 	for i := range r.seats {
 		s := &r.seats[i]
-		seat := frame.Seat{State: s.state(), LatencyMicros: s.latencyMicros, Member: memberNumberOf(s.holder), Failure: s.ownEngine.Failure}
+		seat := frame.Seat{
+			State: s.state(), LatencyMicros: s.latencyMicros, Member: memberNumberOf(s.holder), Failure: s.ownEngine.Failure,
+		}
 		if r.hasOwnEngines() && s.holder != nil {
 			seat.File = s.holder.engineFile
 		}
@@ -263,8 +274,10 @@ func (r *Room) sendTrace(c *conn) {
 			break
 		}
 		r.sendFrame(c, f)
-		if bytesLeft -= max(len(f), frameCost); bytesLeft < 0 {
-			r.outs[len(r.outs)-1].ReportDrained, c.awaitsDrain = true, true
+		bytesLeft -= max(len(f), frameCost)
+		if bytesLeft < 0 {
+			r.outs[len(r.outs)-1].ReportDrained = true
+			c.awaitsDrain = true
 			return
 		}
 	}

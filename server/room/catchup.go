@@ -12,31 +12,37 @@ const catchUpBytesMax = 256 << 10
 // catchUp sends a tab the work that it has missed since its engine's last input (tabPlace). It reports whether the
 // tab can continue from there.
 func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {
-	completedSeq, missing := r.lastCompletedSeq(s), s.catchUpInputs
-	switch {
-	case tabPlace.Boot == s.boot && tabPlace.Seq > completedSeq: // the tab has already taken the input that the World waits for
-		if s.currentTask == nil || tabPlace.Seq != s.currentTask.Seq {
-			return false
-		}
-		missing = nil
-	case tabPlace.Boot == s.boot && tabPlace.Boot > 0: // the tab needs all inputs after its last one
-		for len(missing) > 0 && missing[0].seq <= tabPlace.Seq {
-			missing = missing[1:]
-		}
-		if uint32(len(missing)) != completedSeq-tabPlace.Seq {
-			return false
-		}
-	case len(missing) == 0 || missing[0].seq != 1: // the tab needs a new engine, but the start is no longer kept
+	missing, ok := r.missedInputs(s, tabPlace)
+	if !ok {
 		return false
 	}
 	for _, in := range missing {
 		r.sendFrame(c, in.frame)
 	}
-	s.tabBehind, s.workerInstance, r.dirty = false, c.workerInstance, true
+	s.tabBehind = false
+	s.workerInstance = c.workerInstance
+	r.dirty = true
 	if !r.inLesson() {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
 	return true
+}
+
+// missedInputs returns the inputs that an engine at tabPlace lacks, and whether the seat still has all of them.
+func (r *Room) missedInputs(s *seat, tabPlace hosting.Place) ([]catchUpInput, bool) {
+	completedSeq := r.lastCompletedSeq(s)
+	inputs := s.catchUpInputs
+	switch {
+	case tabPlace.Boot == s.boot && tabPlace.Seq > completedSeq: // the tab has already taken the input that the World waits for
+		return nil, s.currentTask != nil && tabPlace.Seq == s.currentTask.Seq
+	case tabPlace.Boot == s.boot && tabPlace.Boot > 0: // the tab needs all inputs after its last one
+		for len(inputs) > 0 && inputs[0].seq <= tabPlace.Seq {
+			inputs = inputs[1:]
+		}
+		return inputs, uint32(len(inputs)) == completedSeq-tabPlace.Seq
+	default: // the tab needs a new engine, so the inputs must begin with the node's start
+		return inputs, len(inputs) > 0 && inputs[0].seq == 1
+	}
 }
 
 // continueWithoutTab stops waiting for a tab. Only the relay's engine takes the next inputs.

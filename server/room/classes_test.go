@@ -311,7 +311,7 @@ func (s *school) restarts(end func()) {
 	end()
 	for _, q := range shown {
 		if !slices.ContainsFunc(s.room.questions.list, func(o question) bool {
-			return o.Number == q.Number && len(o.Given) >= len(q.Given) || o.Number > q.Number && o.Kind == frame.OfLesson && q.Kind == frame.OfLesson
+			return o.Number == q.Number && len(o.Given) >= len(q.Given) || o.Number > q.Number && o.Kind == frame.QuestionFromLesson && q.Kind == frame.QuestionFromLesson
 		}) {
 			s.Errorf("after a restart of the server, the room has lost the question %+v", q)
 		}
@@ -376,7 +376,7 @@ func (s *school) answers(p *pupil) {
 		}
 		if n := s.draw.Below(100); p.habit == 0 && n < 50 || p.habit == 1 && n < 2 {
 			choice := frame.Choice(1 + s.draw.Below(4))
-			if q.Kind == frame.ToNode || q.Kind == frame.WillSurvive {
+			if q.Kind == frame.QuestionWillAccept || q.Kind == frame.QuestionWillSurvive {
 				choice = frame.Yes + choice%2
 			}
 			p.ask(frame.Choose{Question: q.Number, Choice: choice})

@@ -44,22 +44,29 @@ func (r *Room) Receive(now Moment, p Peer, b []byte) {
 func (r *Room) handleMessage(now Moment, c *conn, message []byte) {
 	c.noteAlive(now)
 	r.pastEffort++
-	switch {
-	case len(message) > hosting.SizeMax:
+	if len(message) > hosting.SizeMax {
 		r.closeConn(c, closeTooBig, "a frame is too large")
 		return
-	case !r.chargeMessage(now, c, len(message)):
+	}
+	if accepted := r.chargeMessage(now, c, len(message)); !accepted {
 		return
+	}
+	switch {
 	case hosting.HasOtherVersion(message):
 		r.closeConn(c, hosting.CloseVersion, "this page is of another version than the relay: load it anew")
-		return
 	case c.member != nil && hosting.IsPageFrame(message):
 		r.rejectSecondTab(c)
 		r.handleCommand(now, c, message)
-		return
+	default:
+		r.handleHostingFrame(now, c, message)
 	}
+}
+
+// handleHostingFrame handles a frame of package hosting. The first frame of a connection must be Hello.
+func (r *Room) handleHostingFrame(now Moment, c *conn, message []byte) {
 	f, err := hosting.Decode(message)
-	if err != nil && (c.member != nil || !hosting.IsPageFrame(message)) {
+	isEarlyCommand := c.member == nil && hosting.IsPageFrame(message) // refused below, because it is not Hello
+	if err != nil && !isEarlyCommand {
 		r.closeConn(c, hosting.CloseMalformed, err.Error())
 		return
 	}
@@ -107,7 +114,6 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 		r.closeConn(c, hosting.CloseMalformed, err.Error())
 		return
 	}
-	changesRoom, isNoOp := false, false
 	switch f := f.(type) {
 	case frame.ActLine:
 		err = r.requestAction(c, request, f)
@@ -118,19 +124,24 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 	case frame.GetRun:
 		err = r.sendEarlierRun(c, request, f.Number)
 	case frame.Conduct:
-		isNoOp = f.Verb == frame.Rename && cleanName(f.Text) == c.member.name // no limit of changes counts it
-		err, changesRoom = r.handleConduct(now, c, &f), true
+		if err = r.handleConduct(now, c, &f); err == nil {
+			r.announceChange(c, request)
+		}
 	case frame.Load:
-		err, changesRoom = r.loadRun(now, c.member, f, frame.NoGame), true
+		if err = r.loadRun(now, c.member, f, frame.NoGame); err == nil {
+			r.announceChange(c, request)
+		}
 	default:
 		r.closeConn(c, hosting.CloseMalformed, "this is no command for a room")
 	}
 	if err != nil {
 		r.refuse(c, request, err)
-	} else if changesRoom {
-		c.roomRequests = append(c.roomRequests, request)
-		r.stateChanged = true
-		r.dirty = r.dirty || !isNoOp
-		r.requestFlush(c.member)
 	}
+}
+
+// announceChange makes the next flush send the state of the room, which is also the reply to the request.
+func (r *Room) announceChange(c *conn, request uint32) {
+	c.roomRequests = append(c.roomRequests, request)
+	r.stateChanged, r.dirty = true, true
+	r.requestFlush(c.member)
 }

@@ -8,6 +8,17 @@ func (r *Room) Next() (Moment, bool) {
 		return 0, false
 	}
 	next := earliestMoment{}
+	r.addConnDeadlines(&next)
+	r.addSilenceDeadlines(&next)
+	if !r.unattended {
+		r.addWorldDeadlines(&next)
+		r.addBroadcastDeadlines(&next)
+	}
+	return next.moment, next.found
+}
+
+// addConnDeadlines adds the time limits for Hello, and the moment at which an empty room expires.
+func (r *Room) addConnDeadlines(next *earliestMoment) {
 	for _, c := range r.conns {
 		if c.member == nil {
 			next.add(c.deadline)
@@ -16,27 +27,17 @@ func (r *Room) Next() (Moment, bool) {
 	if len(r.conns) == 0 {
 		next.add(r.emptySince + r.retentionTime())
 	}
-	r.addSilenceDeadlines(&next)
-	if r.unattended {
-		return next.moment, next.found
-	}
+}
+
+// addWorldDeadlines adds the moments at which the World continues, or a late tab is shown as away.
+func (r *Room) addWorldDeadlines(next *earliestMoment) {
 	for i := range r.seats {
-		if s := &r.seats[i]; s.overdueTask != nil && !s.shownAsAway {
-			next.add(s.overdueTask.waitingSince() + r.config.Limits.ShowAwayAfter)
+		if at, found := r.awayDeadline(&r.seats[i]); found {
+			next.add(at)
 		}
 	}
 	if until := r.waitDeadline(); until != 0 {
 		next.add(until)
-	}
-	if r.hasUpdates(r.now) {
-		next.add(r.lastFlush + r.flushInterval())
-	} else if r.stateChanged {
-		next.add(r.now + Moment(roomStateRate.Every))
-	} else if r.latenciesChanged {
-		next.add(r.lastBroadcast + latencyInterval)
-	}
-	if at, found := r.questions.nextBroadcast(); found {
-		next.add(at)
 	}
 	switch {
 	case r.stoppedMidway:
@@ -44,7 +45,30 @@ func (r *Room) Next() (Moment, bool) {
 	case r.isRunning() && r.currentWork == nil && !r.runIsOver() && !r.world.Idle():
 		next.add(r.now + tickInterval)
 	}
-	return next.moment, next.found
+}
+
+// addBroadcastDeadlines adds the moments at which pending changes may be sent to the tabs.
+func (r *Room) addBroadcastDeadlines(next *earliestMoment) {
+	switch {
+	case r.hasUpdates(r.now):
+		next.add(r.lastFlush + r.flushInterval())
+	case r.stateChanged:
+		next.add(r.now + Moment(roomStateRate.Every))
+	case r.latenciesChanged:
+		next.add(r.lastBroadcast + latencyInterval)
+	}
+	if at, found := r.questions.nextBroadcast(); found {
+		next.add(at)
+	}
+}
+
+// awayDeadline returns when the tab of a seat is to be shown as away. It returns false if the tab is not late, or is
+// shown as away already.
+func (r *Room) awayDeadline(s *seat) (Moment, bool) {
+	if s.overdueTask == nil || s.shownAsAway {
+		return 0, false
+	}
+	return s.overdueTask.waitingSince() + r.config.Limits.ShowAwayAfter, true
 }
 
 // earliestMoment collects the minimum of several moments.
@@ -61,30 +85,39 @@ func (e *earliestMoment) add(t Moment) {
 
 // passDeadlines closes the connections whose time is up, and marks the tabs whose answers are long overdue.
 func (r *Room) passDeadlines(now Moment) {
-	for i := 0; i < len(r.conns); i++ {
-		c := r.conns[i]
-		switch {
-		case c.member != nil || now < c.deadline:
-			continue
-		case c.waitingHello != nil: // the other tab with its token has not answered
-			hello := c.waitingHello
-			m := r.memberByToken(hello.Token)
-			c.waitingHello = nil
-			if m != nil && m.conn != nil {
-				r.closeConn(m.conn, hosting.CloseDuplicateTab, "another tab sits here with the same token, and this one did not answer")
-			}
-			if m != nil {
-				r.connectMember(now, c, m, hello)
-			}
-		default:
-			r.closeConn(c, hosting.CloseBadHello, "nothing was said")
-		}
-		i = -1 // the list has changed
-	}
+	r.expireHellos(now)
 	r.closeSilentConns(now)
 	for i := range r.seats {
-		if s := &r.seats[i]; s.overdueTask != nil && !s.shownAsAway && now >= s.overdueTask.waitingSince()+r.config.Limits.ShowAwayAfter {
-			s.shownAsAway, r.stateChanged = true, true
+		s := &r.seats[i]
+		if at, found := r.awayDeadline(s); found && now >= at {
+			s.shownAsAway = true
+			r.stateChanged = true
 		}
 	}
+}
+
+// expireHellos handles the connections that have not become members by their deadline.
+func (r *Room) expireHellos(now Moment) {
+	isExpired := func(c *conn) bool { return c.member == nil && now >= c.deadline }
+	for c := find(r.conns, isExpired); c != nil; c = find(r.conns, isExpired) {
+		if c.waitingHello != nil {
+			r.replaceFirstTab(now, c)
+		} else {
+			r.closeConn(c, hosting.CloseBadHello, "nothing was said")
+		}
+	}
+}
+
+// replaceFirstTab gives a member's second tab the place of the first one, which has not answered in time.
+func (r *Room) replaceFirstTab(now Moment, second *conn) {
+	hello := second.waitingHello
+	second.waitingHello = nil
+	m := r.memberByToken(hello.Token)
+	if m == nil {
+		return
+	}
+	if m.conn != nil {
+		r.closeConn(m.conn, hosting.CloseDuplicateTab, "another tab sits here with the same token, and this one did not answer")
+	}
+	r.connectMember(now, second, m, hello)
 }

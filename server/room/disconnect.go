@@ -14,9 +14,7 @@ const (
 	connBroken = false // the connection was lost, and the tab may come back
 )
 
-// removeConn removes a connection. If the tab has closed it (orderly), its nodes crash, unless the room runs
-// a lesson or the member has made nodes crash too often. In all other cases the relay's engines continue, and the tab may
-// catch up later.
+// removeConn removes a connection, and disconnects its member if it has one.
 func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 	if r.connByPeer[c.peer] != c {
 		return
@@ -26,10 +24,14 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 	if len(r.conns) == 0 {
 		r.emptySince = now
 	}
-	m := c.member
-	if m == nil || m.conn != c {
-		return
+	if m := c.member; m != nil && m.conn == c {
+		r.disconnectMember(now, m, orderly)
 	}
+}
+
+// disconnectMember marks a member as absent. After an orderly close their nodes crash, unless the room runs a lesson.
+// Otherwise the relay's engines continue, and the tab may catch up later.
+func (r *Room) disconnectMember(now Moment, m *member, orderly bool) {
 	m.conn, m.disconnectedAt = nil, now
 	r.stateChanged, r.dirty = true, true
 	for i := range r.seats {
@@ -38,14 +40,8 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 			continue
 		}
 		s.clearOverdue()
-		if !orderly || r.inLesson() {
-			continue
-		}
-		runsInTab := r.hasBegun() && s.runner == m && !s.engineLost
-		avoidableCrash := runsInTab && !r.hasOwnEngines() // the relay has an engine that can continue
-		if !avoidableCrash || r.allowCrash(m) {
-			s.tabClosed = s.holder == m
-			r.markEngineLost(s, frame.TabGone)
+		if orderly && !r.inLesson() {
+			r.crashWithTab(s, m)
 		}
 	}
 	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
@@ -55,12 +51,25 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 	}
 }
 
+// crashWithTab lets a node crash because a member has closed their tab. If the member has made nodes crash too often,
+// the relay's engine continues instead.
+func (r *Room) crashWithTab(s *seat, m *member) {
+	runsInTab := r.hasBegun() && s.runner == m && !s.engineLost
+	relayCanContinue := runsInTab && !r.hasOwnEngines()
+	if relayCanContinue && !r.allowCrash(m) {
+		return
+	}
+	s.tabClosed = s.holder == m
+	r.markEngineLost(s, frame.TabGone)
+}
+
 // markEngineLost is called when the engine in a tab is lost. The relay's engine does the rest of the node's
 // work until the node has crashed. In a lesson the node does not crash.
 func (r *Room) markEngineLost(s *seat, reason frame.Reason) {
-	s.workerInstance, r.dirty = 0, true
-	tabHadEngine := s.runner != nil && !s.engineLost
-	if r.inLesson() || !tabHadEngine || !r.hasBegun() || !r.world.Up(s.node) {
+	s.workerInstance = 0
+	r.dirty = true
+	isUp := r.hasBegun() && r.world.Up(s.node)
+	if r.inLesson() || !s.tabHasEngine() || !isUp {
 		return
 	}
 	s.engineLost = true
@@ -88,7 +97,8 @@ func (r *Room) onCrash(id consensus.NodeID) {
 	if c := s.tab(); c != nil {
 		r.sendFrame(c, forgetFrame(id))
 	}
-	s.runner, s.engineLost, s.crashedWithTab, s.tabBehind = nil, false, false, false
+	s.runner = nil
+	s.engineLost, s.crashedWithTab, s.tabBehind = false, false, false
 	s.catchUpInputs, s.catchUpBytes = nil, 0
 	s.clearOverdue()
 }
@@ -127,13 +137,20 @@ func (r *Room) resumeSeat(now Moment, s *seat, c *conn, hello *hosting.Hello) {
 		r.sendFrame(c, forgetFrame(s.node))
 	case s.currentTask != nil && s.currentTask.isStart && !s.currentTask.answered:
 		r.transmitTask(now, s) // a start does not depend on earlier inputs
-	case r.catchUp(c, s, tabPlace):
-		if t := s.currentTask; t != nil {
-			t.answered = t.answered && tabPlace == t.Place // otherwise another tab has answered
-			r.transmitTask(now, s)
-		}
 	default:
+		r.catchUpOrRestart(now, s, c, tabPlace)
+	}
+}
+
+// catchUpOrRestart sends a tab what it has missed and its unanswered task. If the tab cannot catch up, its node restarts.
+func (r *Room) catchUpOrRestart(now Moment, s *seat, c *conn, tabPlace hosting.Place) {
+	if caughtUp := r.catchUp(c, s, tabPlace); !caughtUp {
 		r.restartInTab(s)
+		return
+	}
+	if t := s.currentTask; t != nil {
+		t.answered = t.answered && tabPlace == t.Place // otherwise another tab has answered
+		r.transmitTask(now, s)
 	}
 }
 

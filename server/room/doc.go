@@ -41,7 +41,7 @@
 //
 // # Own engines
 //
-// With the script line "engine own tabs", each tab runs a file of its own, and the relay has no engines (own.go). It takes
+// With the script line "engine own tabs", each tab runs a file of its own, and the relay has no engines (ownengine.go). It takes
 // any effects that an own engine can have, within the node's share of the room (allowance.go), and stores them (tape.go).
 // A node whose tab is gone, has no file or does not answer in time crashes. Such a run has no lessons, no questions and no
 // recording.
@@ -58,7 +58,7 @@
 //	conn.go        the frames of a connection; hello.go: its first one; answers.go: the effects of its nodes
 //	closure.go     the codes and reasons with which connections are closed
 //	member.go      members and their rates; ban.go: removed members; rights.go: what members may do
-//	conduct.go     changes to the room: play, pause, who runs a node
+//	requests.go    changes to the room: play, pause, who runs a node
 //	run.go         the present run; load.go: the next run, and earlier ones
 //	operations.go  actions in the run
 //	world.go       how the World advances; pace.go: how far it may run now
@@ -66,7 +66,7 @@
 //	game.go        the game "Who is it?", in which each tab gets the events of its own node only
 //	wait.go        whether the World waits for a tab or for people, and until when
 //	seat.go        where a node runs; disconnect.go, catchup.go: when its tab goes and comes back
-//	own.go         nodes of own engines; allowance.go: what they may do; tape.go: how their steps are stored
+//	ownengine.go   nodes of own engines; allowance.go: what they may do; tape.go: how their steps are stored
 //	keepalive.go   tabs that vanish without closing their connection
 //	broadcast.go   what is sent to the tabs
 //	record.go      how a room is stored; restore.go: how it is restored

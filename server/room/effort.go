@@ -50,10 +50,10 @@ func (r *Room) isSliceOver(s workSlice) bool {
 func (r *Room) Effort() int { return r.pastEffort + r.run.effort() + r.sentBytes/sentBytesPerEffort }
 
 // effort returns the part of Room.Effort that this run has caused.
-func (n *run) effort() int {
-	effort := n.world.EventCount() + actionEffort*n.world.ActionsDone() + n.host.ioBytes/BytesPerEffort + n.host.commandEffort
-	if n.hasOwnEngines() {
-		effort += n.tape.rawBytes / tapeBytesPerEffort
+func (r *run) effort() int {
+	effort := r.world.EventCount() + actionEffort*r.world.ActionsDone() + r.host.ioBytes/BytesPerEffort + r.host.commandEffort
+	if r.hasOwnEngines() {
+		effort += r.tape.rawBytes / tapeBytesPerEffort
 	}
 	return effort
 }

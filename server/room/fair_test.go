@@ -80,10 +80,10 @@ func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
 		l.pump()
 		ada.conduct(frame.AskQuestion, 0, uint64(step+1))
 		begun := l.now
-		for l.until(Second / 4); ada.openQuestion(frame.OfLesson, 0).Number != 0; l.until(Second / 4) {
+		for l.until(Second / 4); ada.openQuestion(frame.QuestionFromLesson, 0).Number != 0; l.until(Second / 4) {
 			meanwhile(mallory)
 			for _, x := range tabs[1:] {
-				if q := x.openQuestion(frame.OfLesson, 0); !x.has(q) {
+				if q := x.openQuestion(frame.QuestionFromLesson, 0); !x.has(q) {
 					x.ask(frame.Choose{Question: q.Number, Choice: 1})
 				}
 			}
@@ -117,7 +117,7 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	ada.conduct(frame.AskQuestion, 0, 1)
 	l.until(Second)
 	answer := func(x *tab, c frame.Choice) {
-		x.ask(frame.Choose{Question: x.openQuestion(frame.OfLesson, 0).Number, Choice: c})
+		x.ask(frame.Choose{Question: x.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: c})
 		l.until(Second)
 	}
 	sees := func(x *tab, want ...frame.Choice) {
@@ -139,7 +139,7 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	sees(ben, 2, frame.Hidden)
 	sees(cleo, frame.Hidden, 3)
 	sees(late, frame.Hidden, frame.Hidden)
-	l.refuses(late, frame.Choose{Question: late.openQuestion(frame.OfLesson, 0).Number, Choice: frame.Hidden}, "this is no answer to the question")
+	l.refuses(late, frame.Choose{Question: late.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: frame.Hidden}, "this is no answer to the question")
 	l.kill()
 	for _, x := range []*tab{ada, ben, cleo, late} {
 		x.connect()

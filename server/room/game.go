@@ -57,7 +57,7 @@ func (r *Room) advanceGame(owner *member) error {
 		return errors.New("the room plays no game now")
 	}
 	if g.Stage == frame.GameLobby {
-		if err := r.dealRoles(); err != nil {
+		if err := r.beginGame(); err != nil {
 			return err
 		}
 	}
@@ -68,13 +68,11 @@ func (r *Room) advanceGame(owner *member) error {
 		g.Until = consensus.Millisecond // the nodes start
 	case frame.GameVote:
 		g.Until = r.world.Now()
-		r.addQuestion(question{Question: frame.Question{Kind: frame.WhoLies}, Before: math.MaxInt64})
+		r.addQuestion(question{Question: frame.Question{Kind: frame.QuestionWhoLies}, Before: math.MaxInt64})
 	case frame.GameOver:
 		r.revealTraitor(owner)
 	default:
-		turn := g.Stage.Turn() // each turn has its own client, node and key
-		number, key := strconv.Itoa(turn), string(rune('a'+turn-1))
-		r.queueGameAction(owner, "request c"+number+" via n"+number+": set "+key+" blue")
+		r.queueTurnRequest(owner, g.Stage.Turn())
 	}
 	r.questions.changed = true
 	if r.state != frame.Over {
@@ -84,40 +82,74 @@ func (r *Room) advanceGame(owner *member) error {
 	return nil
 }
 
-// dealRoles gives each node to a different guest, and draws the traitor. Guests who have chosen a node come first. The traitor
-// begins with a lie to one player, so that there is something to find even if they do nothing.
-func (r *Room) dealRoles() error {
-	guests := slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool {
-		return m.isOwner || m.conn == nil || m.isExcused() && r.nodesOf(m).Len() == 0 // a tab on a projector is excused
-	})
-	if len(guests) < 2 {
+// queueTurnRequest queues the client request with which a turn begins. Each turn has its own client, node and key.
+func (r *Room) queueTurnRequest(owner *member, turn int) {
+	number := strconv.Itoa(turn)
+	key := string(rune('a' + turn - 1))
+	r.queueGameAction(owner, "request c"+number+" via n"+number+": set "+key+" blue")
+}
+
+// beginGame gives the nodes to the players, draws the traitor, and sets the pace of the game.
+func (r *Room) beginGame() error {
+	players := r.eligiblePlayers()
+	if len(players) < 2 {
 		return errors.New("the game needs at least two people besides the owner, and is best with four or more")
 	}
-	rand.Shuffle(len(guests), func(i, j int) { guests[i], guests[j] = guests[j], guests[i] })
+	rand.Shuffle(len(players), func(i, j int) { players[i], players[j] = players[j], players[i] })
+	seats := r.seatPlayers(players)
+	r.drawTraitor(seats)
+	r.pace = gamePace
+	r.hurryEnabled = true
+	return nil
+}
+
+// eligiblePlayers returns the connected members who are not owners. It leaves out spectators, such as a tab on a
+// projector: they have no node, and do not answer questions.
+func (r *Room) eligiblePlayers() []*member {
+	return slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool {
+		isSpectator := m.isExcused() && r.nodesOf(m).Len() == 0
+		return m.isOwner || m.conn == nil || isSpectator
+	})
+}
+
+// freeOtherSeats lets each player keep the first seat that they hold, and frees all other seats. It returns the
+// players who have no seat.
+func (r *Room) freeOtherSeats(players []*member) (unseated []*member) {
+	unseated = slices.Clone(players)
 	for i := range r.seats {
-		if at := slices.Index(guests, r.seats[i].holder); at >= 0 {
-			guests = slices.Delete(guests, at, at+1)
+		if at := slices.Index(unseated, r.seats[i].holder); at >= 0 {
+			unseated = slices.Delete(unseated, at, at+1)
 		} else {
 			r.setHolder(&r.seats[i], nil)
 		}
 	}
-	var players []*seat
+	return unseated
+}
+
+// seatPlayers gives each player one seat, as long as there are seats. It returns the seats that have a player.
+func (r *Room) seatPlayers(players []*member) (taken []*seat) {
+	unseated := r.freeOtherSeats(players)
 	for i := range r.seats {
 		s := &r.seats[i]
-		if s.holder == nil && len(guests) > 0 {
-			r.setHolder(s, guests[0])
-			guests = guests[1:]
+		if s.holder == nil && len(unseated) > 0 {
+			r.setHolder(s, unseated[0])
+			unseated = unseated[1:]
 		}
 		if s.holder != nil {
-			players = append(players, s)
+			taken = append(taken, s)
 		}
 	}
-	order := rand.Perm(len(players))
-	traitor, victim := players[order[0]], players[order[1]]
-	r.game.Traitor, r.pace, r.hurryEnabled = traitor.node, gamePace, true
+	return taken
+}
+
+// drawTraitor makes a random player the traitor, who lies to another random player from the beginning. So there is
+// something to find even if the traitor does nothing.
+func (r *Room) drawTraitor(seats []*seat) {
+	order := rand.Perm(len(seats))
+	traitor, victim := seats[order[0]], seats[order[1]]
+	r.game.Traitor = traitor.node
 	firstLie := scenario.NewLiar(traitor.node, consensus.TwoFaced, consensus.SetOf(victim.node))
 	r.pendingOps = append(r.pendingOps, operation{kind: opGame, initiator: traitor.holder, action: firstLie})
-	return nil
 }
 
 // revealTraitor names the traitor, and sends everybody the whole run.
@@ -167,7 +199,8 @@ func (r *Room) addToNodeTraces(e *trace.Event) {
 		isLocal := e.Node == id && !isNetwork && e.Kind != trace.Violation
 		if e.Kind == trace.Invoke || isLocal {
 			observed := &r.nodeTraces[id]
-			observed.events, observed.digest = append(observed.events, *e), observed.digest.Add(e)
+			observed.events = append(observed.events, *e)
+			observed.digest = observed.digest.Add(e)
 			if e.Kind == trace.Liar {
 				observed.lies = observed.lies.With(consensus.Lie(e.Sub), e.NodeSet())
 			}

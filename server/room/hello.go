@@ -17,15 +17,21 @@ func (r *Room) handleHello(now Moment, c *conn, hello *hosting.Hello) {
 	}
 	want := hosting.Engine{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
 	if !slices.Contains(hello.Engines, want) {
-		r.sendFrame(c, frame.Append(nil, 0, frame.Wanted{Engine: want.Name, EngineEpoch: want.Epoch, WorldEpoch: want.WorldEpoch}))
+		reply := frame.Wanted{Engine: want.Name, EngineEpoch: want.Epoch, WorldEpoch: want.WorldEpoch}
+		r.sendFrame(c, frame.Append(nil, 0, reply))
 		r.closeConn(c, closeNormal, "the room needs another engine")
 		return
 	}
 	isOwner := hashToken(hello.Token) == r.ownerKeyHash
 	if hello.Token == "" || isOwner {
 		r.admitNewcomer(now, c, hello, isOwner)
-		return
+	} else {
+		r.readmitMember(now, c, hello)
 	}
+}
+
+// readmitMember connects a tab that has sent the token of a member, or closes its connection with the reason.
+func (r *Room) readmitMember(now Moment, c *conn, hello *hosting.Hello) {
 	m := r.memberByToken(hello.Token)
 	switch {
 	case m == nil && r.isBanned(hello.Token):
@@ -42,7 +48,8 @@ func (r *Room) handleHello(now Moment, c *conn, hello *hosting.Hello) {
 	case r.secondTab(m) != nil:
 		r.closeConn(c, hosting.CloseDuplicateTab, "another tab sits here with the same token")
 	default: // another tab uses the token; it keeps its place if it answers in time
-		c.waitingHello, c.deadline = hello, now+r.config.Limits.ProbeTimeout
+		c.waitingHello = hello
+		c.deadline = now + r.config.Limits.ProbeTimeout
 		r.sendFrame(m.conn, hosting.Append(nil, hosting.Ask{}))
 	}
 }
@@ -57,14 +64,19 @@ func (r *Room) admitNewcomer(now Moment, c *conn, hello *hosting.Hello, isOwner 
 		r.closeConn(c, hosting.CloseRemoved, refusal)
 		return
 	}
-	if wait := r.joinRates.Take(int64(now), c.visitor, visitorJoinRate, 1); wait > 0 && c.visitor != 0 && !isOwner {
+	wait := r.joinRates.Take(int64(now), c.visitor, visitorJoinRate, 1)
+	if wait > 0 && c.visitor != 0 && !isOwner {
 		seconds := int(Moment(wait)/Second) + 1
 		r.closeConn(c, closeTryAgainLater,
 			phrase.Format("many people from your network have joined this room: try again in {1} s", seconds))
 		return
 	}
 	privileged := isOwner || r.isOwnerAddress(c.visitor)
-	if hasSlot := r.makeMemberSlot(c.visitor) || privileged && r.evictStranger(); !hasSlot {
+	hasSlot := r.makeMemberSlot(c.visitor)
+	if !hasSlot && privileged {
+		hasSlot = r.evictStranger()
+	}
+	if !hasSlot {
 		r.closeConn(c, closeTryAgainLater, "this room is full")
 		return
 	}
@@ -72,7 +84,8 @@ func (r *Room) admitNewcomer(now Moment, c *conn, hello *hosting.Hello, isOwner 
 	m := r.addMember(hashToken(hello.Token), hello.Name)
 	m.isOwner = isOwner
 	r.setMisses(m, r.missesByVisitor.AmountOf(c.visitor))
-	if m.watchOnly = watchOnly; watchOnly {
+	m.watchOnly = watchOnly
+	if watchOnly {
 		m.name = defaultName
 	}
 	r.connectMember(now, c, m, hello)
@@ -98,7 +111,9 @@ func (r *Room) connectMember(now Moment, c *conn, m *member, hello *hosting.Hell
 	if m.name == defaultName && !m.watchOnly { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
 	}
-	c.member, c.workerInstance, c.deadline = m, hello.Instance, 0
+	c.member = m
+	c.workerInstance = hello.Instance
+	c.deadline = 0
 	m.conn, m.visitor = c, c.visitor
 	if r.unattended && r.questions.deadline != 0 {
 		r.questions.deadline += now - r.unattendedSince // nobody could answer meanwhile
@@ -107,17 +122,22 @@ func (r *Room) connectMember(now Moment, c *conn, m *member, hello *hosting.Hell
 	r.setFile(m, hello.File)
 	r.stateChanged, r.dirty = true, true
 	r.requestFlush(m)
-	r.sendFrame(c, frame.Append(nil, 0, frame.Joined{
-		Room: r.id, Token: hello.Token, Member: m.number, PingMillis: uint32(r.config.Limits.PingInterval / Millisecond),
-	}))
-	c.roomRequests = append(c.roomRequests, 0)
-	r.replyWithRoom(c, r.roomState())
-	if r.questionMode != frame.AsksNever || r.game.Stage != frame.NoGame {
-		r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(m)))
-	}
-	if !r.resumeTrace(c, hello) {
+	r.sendWelcome(c, hello.Token)
+	if resumed := r.resumeTrace(c, hello); !resumed {
 		r.sendSetup(c)
 	}
 	r.resumeSeats(now, c, hello)
 	r.sendTrace(c)
+}
+
+// sendWelcome sends the first frames to a tab that has joined: its token, the state of the room, and the questions.
+func (r *Room) sendWelcome(c *conn, token string) {
+	r.sendFrame(c, frame.Append(nil, 0, frame.Joined{
+		Room: r.id, Token: token, Member: c.member.number, PingMillis: uint32(r.config.Limits.PingInterval / Millisecond),
+	}))
+	c.roomRequests = append(c.roomRequests, 0) // the number 0 marks a frame that answers no request
+	r.replyWithRoom(c, r.roomState())
+	if r.questionMode != frame.AsksNever || r.game.Stage != frame.NoGame {
+		r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
+	}
 }

@@ -23,8 +23,10 @@ const pingQueryTimeout = Second
 // each ping, or for the last one when it is asked.
 func (r *Room) Pinged(now Moment, p Peer, pingedAt Moment) {
 	r.now = now
-	if c := r.connByPeer[p]; c != nil && !r.endedByOwner && r.chargeMessage(now, c, len(hosting.Ping)) {
-		c.noteAlive(min(pingedAt, now))
+	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
+		if accepted := r.chargeMessage(now, c, len(hosting.Ping)); accepted {
+			c.noteAlive(min(pingedAt, now))
+		}
 	}
 	r.update(now)
 }
@@ -48,7 +50,7 @@ func (r *Room) closeSilentConns(now Moment) {
 		case now >= c.pingQueriedAt+pingQueryTimeout:
 			r.removeConn(now, c, connBroken)
 			r.sendClose(c, hosting.CloseIdle, "nothing was heard of this tab for too long")
-			i = -1 // the list has changed
+			i = -1 // the list has changed: begin again
 		}
 	}
 }

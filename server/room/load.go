@@ -30,7 +30,7 @@ const (
 	getRunCost = 10
 )
 
-// loadRun replaces the present run with a new one, which waits in the lobby.
+// loadRun handles an owner's request to replace the present run with a new one, which waits in the lobby.
 func (r *Room) loadRun(now Moment, m *member, request frame.Load, stage frame.Game) error {
 	if !m.isOwner {
 		return r.ownersOnlyError()
@@ -38,8 +38,22 @@ func (r *Room) loadRun(now Moment, m *member, request frame.Load, stage frame.Ga
 	if err := r.chargeRequest(now, m, loadCost); err != nil {
 		return err
 	}
+	next, err := r.prepareRun(request, stage)
+	if err != nil {
+		return err
+	}
+	r.settlePendingOps(errors.New("the room has gone on to another run"))
+	r.archiveRun()
+	r.switchRun(next)
+	r.forgiveMissedQuestions()
+	r.resendRun()
+	return nil
+}
+
+// prepareRun makes the run that a request describes. The error is the reason for a refusal.
+func (r *Room) prepareRun(request frame.Load, stage frame.Game) (*run, error) {
 	if strings.Trim(request.Lesson, lessonNameLetters) != "" {
-		return errors.New("there is no such lesson")
+		return nil, errors.New("there is no such lesson")
 	}
 	r.pastEffort += len(request.Script) / scriptBytesPerEffort
 	next, err := r.newRun(r.number+1, request.Script)
@@ -50,26 +64,31 @@ func (r *Room) loadRun(now Moment, m *member, request frame.Load, stage frame.Ga
 		err = errors.New("a lesson needs the engines of Parley")
 	}
 	if err != nil {
-		return phrase.Errorf("this cannot run in the room: {1}", err)
+		return nil, phrase.Errorf("this cannot run in the room: {1}", err)
 	}
-	next.lesson, next.game.Stage = request.Lesson, stage
-	if r.finishMoment() {
-		r.archiveRun()
-	}
+	next.lesson = request.Lesson
+	next.game.Stage = stage
+	return next, nil
+}
+
+// switchRun makes next the present run.
+func (r *Room) switchRun(next *run) {
 	r.pastEffort += r.run.effort()
 	r.carrySeatsOver(next)
 	r.run = next
 	r.questions.changed = true
+	r.drainEvents()
+	r.extendHorizon(0)
+}
+
+// forgiveMissedQuestions makes the World wait again for the members who have missed at most one question.
+func (r *Room) forgiveMissedQuestions() {
 	for _, m := range r.members {
-		if m.missedQuestions <= 1 { // one missed question is forgiven when a run begins
+		if m.missedQuestions <= 1 {
 			m.missedQuestions = 0
 			r.setProbation(m, 0)
 		}
 	}
-	r.drainEvents()
-	r.extendHorizon(0)
-	r.resendRun()
-	return nil
 }
 
 // carrySeatsOver stops the engines in the tabs, and gives the members the same nodes in the next run.
@@ -97,49 +116,69 @@ func (r *Room) resendRun() {
 	r.broadcastRoom()
 	for _, c := range r.conns {
 		if c.member != nil {
-			c.eventsSent, c.textsSent, c.actionsSent, c.headVersion, c.pendingReplies = 0, 0, 0, 0, nil
+			c.eventsSent, c.textsSent, c.actionsSent = 0, 0, 0
+			c.headVersion = 0
+			c.pendingReplies = nil
 			r.sendSetup(c)
 		}
 	}
 }
 
-// finishMoment does all steps at the present virtual time, so that the recording ends after them. It returns false if there is
-// nothing to record: the run has not begun, or cannot be repeated, or the moment takes too much effort.
-func (r *Room) finishMoment() bool {
-	r.settlePendingOps(errors.New("the room has gone on to another run"))
+// archiveRun adds the recording of the present run to the earlier runs, if the run has begun and can be replayed.
+func (r *Room) archiveRun() {
 	if !r.hasBegun() || r.hasOwnEngines() {
-		return false
+		return
 	}
-	for effortLimit := r.Effort() + momentEffortMax; r.currentWork != nil || r.stepWorld(r.now, r.world.Now()); {
+	if finished := r.finishMoment(); !finished {
+		return
+	}
+	r.earlierRuns = append(r.earlierRuns, earlierRun{
+		frame.Earlier{Number: r.number, Title: r.title()},
+		frame.Past{Script: r.recording(), End: r.world.Now(), Digest: uint64(r.world.Digest())},
+	})
+	r.trimEarlierRuns()
+}
+
+// finishMoment does all steps at the present virtual time, so that the recording ends after them. It gives up and
+// returns false if that takes more than momentEffortMax.
+func (r *Room) finishMoment() bool {
+	effortLimit := r.Effort() + momentEffortMax
+	for {
+		if r.currentWork == nil {
+			if stepped := r.stepWorld(r.now, r.world.Now()); !stepped {
+				break
+			}
+		}
 		if r.Effort() > effortLimit {
 			return false
 		}
-		if r.currentWork == nil {
-			continue
+		if r.currentWork != nil {
+			r.completeWorkAtRelay()
 		}
-		r.effectsBuffer.Reset()
-		r.host.Step(r.currentWork, &r.effectsBuffer)
-		if err := r.world.Complete(r.currentWork, &r.effectsBuffer); err != nil {
-			panic("room: " + err.Error())
-		}
-		r.seat(r.currentWork.Node).currentTask = nil
-		r.currentWork = nil
 	}
 	r.drainEvents()
 	return true
 }
 
-// archiveRun keeps the recording of the run, and drops the oldest recordings beyond the limits.
-func (r *Room) archiveRun() {
-	r.earlierRuns = append(r.earlierRuns, earlierRun{
-		frame.Earlier{Number: r.number, Title: r.title()},
-		frame.Past{Script: r.recording(), End: r.world.Now(), Digest: uint64(r.world.Digest())},
-	})
+// completeWorkAtRelay completes the present work with the relay's engine, and does not wait for a tab.
+func (r *Room) completeWorkAtRelay() {
+	r.effectsBuffer.Reset()
+	r.host.Step(r.currentWork, &r.effectsBuffer)
+	if err := r.world.Complete(r.currentWork, &r.effectsBuffer); err != nil {
+		panic("room: " + err.Error())
+	}
+	r.seat(r.currentWork.Node).currentTask = nil
+	r.currentWork = nil
+}
+
+// trimEarlierRuns drops the oldest recordings until the rest is within the limits.
+func (r *Room) trimEarlierRuns() {
 	totalBytes := 0
 	for i := len(r.earlierRuns) - 1; i >= 0; i-- {
-		if totalBytes += len(r.earlierRuns[i].Script); totalBytes > earlierBytesMax || len(r.earlierRuns)-i > frame.RunsMax {
+		totalBytes += len(r.earlierRuns[i].Script)
+		if totalBytes > earlierBytesMax || len(r.earlierRuns)-i > frame.RunsMax {
 			r.earlierRuns = slices.Delete(r.earlierRuns, 0, i+1)
-			break
+			return
 		}
 	}
 }

@@ -120,29 +120,42 @@ func (r *Room) allowCrash(m *member) bool {
 	if m.isOwner {
 		return true
 	}
-	return !r.isRecordingNearlyFull() && r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeRates, visitorChangeRate, 1)
+	if r.isRecordingNearlyFull() {
+		return false
+	}
+	return r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeRates, visitorChangeRate, 1)
 }
 
-// makeMemberSlot reports whether a newcomer can become a member. If the room is full, it removes a member
-// who is gone and holds no seat, if possible one from the same address. Among these it takes the one who left first.
+// makeMemberSlot reports whether a newcomer can become a member. If the room is full, it removes an absent member.
 func (r *Room) makeMemberSlot(visitor Visitor) bool {
 	if len(r.members) < min(r.config.Limits.Members, frame.MembersMax) {
 		return true
 	}
-	var victim *member
+	victim := r.replaceableMember(visitor)
+	r.members = slices.DeleteFunc(r.members, func(m *member) bool { return m == victim })
+	return victim != nil
+}
+
+// replaceableMember returns a guest who is gone and holds no seat, or nil. It prefers guests from the newcomer's address,
+// and then the guest who left first.
+func (r *Room) replaceableMember(newcomer Visitor) *member {
+	isPreferred := func(a, b *member) bool {
+		aSharesAddress, bSharesAddress := a.visitor == newcomer, b.visitor == newcomer
+		if aSharesAddress != bSharesAddress {
+			return aSharesAddress
+		}
+		return a.disconnectedAt < b.disconnectedAt
+	}
+	var best *member
 	for _, m := range r.members {
 		if m.conn != nil || m.isOwner || r.hasSeat(m) {
 			continue
 		}
-		switch {
-		case victim == nil, m.visitor == visitor && victim.visitor != visitor:
-			victim = m
-		case (m.visitor == visitor) == (victim.visitor == visitor) && m.disconnectedAt < victim.disconnectedAt:
-			victim = m
+		if best == nil || isPreferred(m, best) {
+			best = m
 		}
 	}
-	r.members = slices.DeleteFunc(r.members, func(m *member) bool { return m == victim })
-	return victim != nil
+	return best
 }
 
 // isOwnerAddress reports whether an address is that of an owner. A class in a school shares it with its teacher.
@@ -168,7 +181,8 @@ func (r *Room) evictStranger() bool {
 // with more nodes also counts.
 func (r *Room) hasSeat(m *member) bool {
 	return slices.ContainsFunc(r.seats, func(s seat) bool { return s.holder == m || s.runner == m }) ||
-		slices.ContainsFunc(r.pendingOps, func(op operation) bool { return op.newHolder == m }) || slices.Contains(r.spareHolders, m)
+		slices.ContainsFunc(r.pendingOps, func(op operation) bool { return op.newHolder == m }) ||
+		slices.Contains(r.spareHolders, m)
 }
 
 // memberByNumber returns the member with that number, nil if there is none.

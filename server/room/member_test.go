@@ -182,7 +182,7 @@ func lessonRoom(t *testing.T) (l *lab, ada, fay, gil *tab) {
 func (l *lab) pose(owner *tab, step uint64) uint32 {
 	owner.conduct(frame.AskQuestion, 0, step)
 	l.until(Second)
-	return owner.openQuestion(frame.OfLesson, 0).Number
+	return owner.openQuestion(frame.QuestionFromLesson, 0).Number
 }
 
 func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
@@ -299,8 +299,8 @@ func TestARefusalCostsNeitherRate(t *testing.T) {
 func TestWhichChoicesAreAnswers(t *testing.T) {
 	r := newLab(t, "nodes 3\n", 1).room
 	for kind, want := range map[frame.QuestionKind][]frame.Choice{
-		frame.WhoLeads: {1, 2, 3, frame.No}, frame.WhoLies: {1, 2, 3}, frame.OfLesson: {1, 2, 3, 4},
-		frame.ToNode: {frame.Yes, frame.No}, frame.WillSurvive: {frame.Yes, frame.No},
+		frame.QuestionWhoLeads: {1, 2, 3, frame.No}, frame.QuestionWhoLies: {1, 2, 3}, frame.QuestionFromLesson: {1, 2, 3, 4},
+		frame.QuestionWillAccept: {frame.Yes, frame.No}, frame.QuestionWillSurvive: {frame.Yes, frame.No},
 	} {
 		for n := range 256 {
 			if c := frame.Choice(n); r.isValidChoice(&question{Question: frame.Question{Kind: kind}}, c) != slices.Contains(want, c) {

@@ -53,22 +53,31 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 		err = r.checkAction(c.member, &a)
 	}
 	if err == nil {
-		r.pendingOps = append(r.pendingOps, operation{kind: opRequest, action: a, requestConn: c, requestNumber: request, initiator: c.member})
+		r.pendingOps = append(r.pendingOps, operation{
+			kind: opRequest, action: a, requestConn: c, requestNumber: request, initiator: c.member,
+		})
 	}
 	return err
 }
 
-// checkAction returns an error if a member may not do an action now.
-func (r *Room) checkAction(m *member, a *scenario.Action) error {
+// checkRights returns an error if an action is not one that the member may do.
+func (r *Room) checkRights(m *member, a *scenario.Action) error {
 	switch {
 	case m.watchOnly:
 		return errWatchOnly
 	case r.game.Stage.IsSecret():
-		if err := r.checkGameAction(m, a); err != nil {
-			return err
-		}
+		return r.checkGameAction(m, a)
 	case !m.isOwner && !r.rights.Allows(a, r.nodesOf(m)):
 		return r.rightsError(a)
+	}
+	return nil
+}
+
+// checkAction returns an error if a member may not do an action now. It sets a.At to the present time, because the time
+// counts for the size of the recording.
+func (r *Room) checkAction(m *member, a *scenario.Action) error {
+	if err := r.checkRights(m, a); err != nil {
+		return err
 	}
 	switch {
 	case !r.hasBegun():
@@ -83,7 +92,8 @@ func (r *Room) checkAction(m *member, a *scenario.Action) error {
 		return err
 	}
 	if !m.isOwner && r.isRecordingNearlyFull() {
-		return errors.New("the members have done as much as the recording of this run can hold for them: only the owner can act now")
+		return errors.New(
+			"the members have done as much as the recording of this run can hold for them: only the owner can act now")
 	}
 	if s := r.seat(a.Node); a.Kind == scenario.Restart && s != nil {
 		return r.checkRestart(s)
@@ -95,7 +105,8 @@ func (r *Room) checkAction(m *member, a *scenario.Action) error {
 func (r *Room) checkRestart(s *seat) error {
 	switch {
 	case s.holder != nil && s.tabClosed:
-		return phrase.Errorf("{1} runs in the tab of {2}, which is gone: it starts when the tab is back, or when somebody else gets the seat",
+		return phrase.Errorf(
+			"{1} runs in the tab of {2}, which is gone: it starts when the tab is back, or when somebody else gets the seat",
 			s.node.String(), s.holder.name)
 	case r.hasOwnEngines() && !s.hasFile():
 		return phrase.Errorf("{1} has no engine: it starts when somebody takes it and brings a file", s.node.String())
@@ -171,7 +182,7 @@ func (r *Room) crashWithoutEngine(s *seat, reason frame.Reason) {
 	if !r.world.Up(s.node) {
 		return
 	}
-	if r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, nil, reason) != nil {
+	if err := r.crashNode(s, nil, reason); err != nil {
 		r.endedEarly = true // the run cannot continue without the node's engine
 		return
 	}
@@ -213,9 +224,14 @@ func (r *Room) applyAction(a scenario.Action, initiator *member, reason frame.Re
 	return nil
 }
 
+// crashNode crashes a node that is up.
+func (r *Room) crashNode(s *seat, initiator *member, reason frame.Reason) error {
+	return r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, initiator, reason)
+}
+
 // restartNode starts a node that is down.
 func (r *Room) restartNode(s *seat, initiator *member, reason frame.Reason) {
-	if r.applyAction(scenario.Action{Kind: scenario.Restart, Node: s.node}, initiator, reason) == nil {
+	if err := r.applyAction(scenario.Action{Kind: scenario.Restart, Node: s.node}, initiator, reason); err == nil {
 		s.crashedWithTab = false
 	}
 }
@@ -228,8 +244,8 @@ func (r *Room) moveSeat(s *seat, op operation) {
 		return
 	}
 	byOwner := op.initiator != nil && op.initiator.isOwner
-	op.withoutCrash = op.withoutCrash || r.isRecordingNearlyFull() && !byOwner
-	if r.inLesson() || op.withoutCrash && !s.crashedWithTab {
+	avoidsCrash := op.withoutCrash || r.isRecordingNearlyFull() && !byOwner
+	if r.inLesson() || avoidsCrash && !s.crashedWithTab {
 		r.handOver(s, op.newHolder)
 		return
 	}
@@ -240,7 +256,7 @@ func (r *Room) moveSeat(s *seat, op operation) {
 			reason = frame.TabGone
 		}
 		s.engineLost = false
-		if r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, op.initiator, reason) != nil {
+		if err := r.crashNode(s, op.initiator, reason); err != nil {
 			return
 		}
 		restart = true
@@ -260,9 +276,12 @@ func (r *Room) handOver(s *seat, newHolder *member) {
 	}
 	r.setHolder(s, newHolder)
 	s.runner, s.tabBehind = nil, false
-	if newHolder != nil && r.world.Up(s.node) {
-		s.runner, s.tabBehind = newHolder, true
-		if c := s.tab(); c != nil && !r.catchUp(c, s, hosting.Place{}) {
+	if newHolder == nil || !r.world.Up(s.node) {
+		return
+	}
+	s.runner, s.tabBehind = newHolder, true
+	if c := s.tab(); c != nil {
+		if caughtUp := r.catchUp(c, s, hosting.Place{}); !caughtUp {
 			s.runner, s.tabBehind = nil, false
 		}
 	}
@@ -270,7 +289,9 @@ func (r *Room) handOver(s *seat, newHolder *member) {
 
 // setHolder makes a member the holder of a seat; nil is the relay.
 func (r *Room) setHolder(s *seat, m *member) {
-	s.holder, s.latencyMicros, s.tabClosed = m, 0, false
+	s.holder = m
+	s.latencyMicros = 0
+	s.tabClosed = false
 	s.ownEngine.Failure = ""
 	s.clearOverdue()
 	if m != nil {

@@ -37,17 +37,27 @@ func (r *Room) updateTarget(now Moment) {
 	}
 	worldTime := r.world.Now()
 	r.targetTime = min(max(r.targetTime, worldTime), worldTime+r.virtualSpan(lagMax))
-	advance := r.virtualSpan(elapsed)
-	if r.hurryEnabled && r.currentWork == nil && r.world.InFlight() == 0 {
-		if next, more := r.world.NextStepTime(); more {
-			tickMillis := consensus.Duration(min(elapsed, hurryTickMax) / Millisecond)
-			advance = max(advance, (next-r.targetTime)*tickMillis/consensus.Duration(hurryTime/Millisecond))
-		} else if len(r.pendingOps) == 0 {
-			advance = 0 // nothing is left to happen
-		}
-	}
-	r.targetTime += advance
+	r.targetTime += r.targetAdvance(elapsed)
 	r.extendHorizon(r.clampToQuestion(r.targetTime + r.virtualSpan(sendAheadTime)))
+}
+
+// targetAdvance returns how far the target moves in a span of real time. With hurryEnabled, it moves faster than the
+// pace while no work and no message is under way.
+func (r *Room) targetAdvance(elapsed Moment) consensus.Duration {
+	atPace := r.virtualSpan(elapsed)
+	mayHurry := r.hurryEnabled && r.currentWork == nil && r.world.InFlight() == 0
+	if !mayHurry {
+		return atPace
+	}
+	next, more := r.world.NextStepTime()
+	switch {
+	case more:
+		tickMillis := consensus.Duration(min(elapsed, hurryTickMax) / Millisecond)
+		return max(atPace, (next-r.targetTime)*tickMillis/consensus.Duration(hurryTime/Millisecond))
+	case len(r.pendingOps) == 0:
+		return 0 // nothing is left to happen
+	}
+	return atPace
 }
 
 // resetTarget drops the time that the World is behind, so that it continues from its present moment.

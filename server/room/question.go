@@ -15,7 +15,7 @@ import (
 // before the moment that shows the answer, until all awaited members have answered, but at most for frame.AnswerMillisMax
 // (wait.go). What the run shows later is the right answer.
 //
-// A node always replies as its engine does. If the room obeys its members (frame.AsksAndObeys) and one of them has
+// A node always replies as its engine does. If the room obeys its members (frame.AsksAndAppliesAnswers) and one of them has
 // answered otherwise, an action inverts the reply while it is on its way. So the lie is in the recording.
 
 // questions is the state of the questions of a run.
@@ -34,7 +34,7 @@ type questions struct {
 type question struct {
 	frame.Question
 	Before consensus.Time   // the World does not pass this moment while the question is open
-	Peer   consensus.NodeID // ToNode: the node that has sent the request
+	Peer   consensus.NodeID // QuestionWillAccept: the node that has sent the request
 }
 
 func (q *question) isAnsweredBy(m *member) bool {
@@ -81,27 +81,39 @@ func (r *Room) updateQuestions(e *trace.Event) {
 			r.onReply(e)
 		}
 	case trace.Deliver:
-		for i := range r.questions.list {
-			if q := &r.questions.list[i]; q.Kind == frame.ToNode && q.Message == e.ID && q.Open {
-				q.Open, r.questions.changed = false, true
-			}
-		}
+		r.onDeliver(e)
 	case trace.Loss, trace.Crash:
-		for i := range r.questions.list {
-			q := &r.questions.list[i]
-			requestLost := e.Kind == trace.Loss && q.Message == e.ID
-			receiverCrashed := e.Kind == trace.Crash && q.Node == e.Node
-			if q.Kind == frame.ToNode && (requestLost || receiverCrashed) {
-				r.revealAnswer(q, frame.Undecidable)
-			}
+		r.onLossOrCrash(e)
+	}
+}
+
+// onDeliver closes the question about a request that has arrived.
+func (r *Room) onDeliver(e *trace.Event) {
+	for i := range r.questions.list {
+		if q := &r.questions.list[i]; q.Kind == frame.QuestionWillAccept && q.Message == e.ID && q.Open {
+			q.Open = false
+			r.questions.changed = true
+		}
+	}
+}
+
+// onLossOrCrash ends the questions about requests that will get no reply.
+func (r *Room) onLossOrCrash(e *trace.Event) {
+	for i := range r.questions.list {
+		q := &r.questions.list[i]
+		requestLost := e.Kind == trace.Loss && q.Message == e.ID
+		receiverCrashed := e.Kind == trace.Crash && q.Node == e.Node
+		if q.Kind == frame.QuestionWillAccept && (requestLost || receiverCrashed) {
+			r.revealAnswer(q, frame.Undecidable)
 		}
 	}
 }
 
 // revealAnswer closes a question with the answer that the run has given.
 func (r *Room) revealAnswer(q *question, correct frame.Choice) {
-	if q.Right == 0 {
-		q.Right, q.Open, r.questions.changed = correct, false, true
+	if q.Right == frame.NotKnownYet {
+		q.Right, q.Open = correct, false
+		r.questions.changed = true
 	}
 }
 
@@ -116,33 +128,39 @@ func (r *Room) onRequest(e *trace.Event) {
 	if !hasReply || !isCandidate && !mayAskAboutEntries {
 		return // heartbeats are not worth a question
 	}
-	stopTime := consensus.Time(trace.Wide(e.A, e.B)) - 1 // just before the request arrives
-	if isCandidate && r.lesson == "" {                   // a lesson asks everybody its own questions
+	arrival := consensus.Time(trace.Wide(e.A, e.B))
+	stopTime := arrival - 1
+	if isCandidate && r.lesson == "" { // a lesson asks everybody its own questions
 		r.askWhoWins(e, stopTime)
 	}
+	if asked := r.askReceiver(e, stopTime); asked && !isCandidate {
+		r.questions.quietUntil = r.now + quietTime
+	}
+}
+
+// askReceiver asks the member whose node gets the request e what the node replies. It reports whether it has asked.
+func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
 	if s := r.seat(e.Peer); s.holder == nil || s.holder.conn == nil {
-		return
+		return false
 	}
 	for i := range r.questions.list {
-		if q := &r.questions.list[i]; q.Kind == frame.ToNode && q.Node == e.Peer {
+		if q := &r.questions.list[i]; q.Kind == frame.QuestionWillAccept && q.Node == e.Peer {
 			if q.Open {
-				return // a node has one open question at a time
+				return false // a node has one open question at a time
 			}
 			r.revealAnswer(q, frame.Undecidable)
 		}
 	}
-	if !isCandidate {
-		r.questions.quietUntil = r.now + quietTime
-	}
 	r.addQuestion(question{
-		Question: frame.Question{Kind: frame.ToNode, Node: e.Peer, Message: e.ID}, Before: stopTime, Peer: e.Node,
+		Question: frame.Question{Kind: frame.QuestionWillAccept, Node: e.Peer, Message: e.ID}, Before: stopTime, Peer: e.Node,
 	})
+	return true
 }
 
 // askWhoWins asks who wins the election of the request e, unless that question was asked already.
 func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
 	for i := range r.questions.list {
-		if q := &r.questions.list[i]; q.Kind == frame.WhoLeads && q.Right == 0 {
+		if q := &r.questions.list[i]; q.Kind == frame.QuestionWhoLeads && q.Right == frame.NotKnownYet {
 			if e.Term <= q.Term || r.protocol.Leaderless { // without leaders, competing proposers share one question
 				q.Before = min(q.Before, stopTime) // the World stops before the first request arrives
 				return
@@ -150,25 +168,33 @@ func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
 			r.revealAnswer(q, frame.No)
 		}
 	}
-	r.addQuestion(question{Question: frame.Question{Kind: frame.WhoLeads, Term: e.Term}, Before: stopTime})
+	r.addQuestion(question{Question: frame.Question{Kind: frame.QuestionWhoLeads, Term: e.Term}, Before: stopTime})
 }
 
 // onElected answers the questions about an election that a node has won.
 func (r *Room) onElected(id consensus.NodeID) {
 	for i := range r.questions.list {
 		switch q := &r.questions.list[i]; q.Kind {
-		case frame.WhoLeads:
+		case frame.QuestionWhoLeads:
 			r.revealAnswer(q, frame.Choice(id))
-		case frame.WillSurvive:
+		case frame.QuestionWillSurvive:
 			correct := frame.No
-			if state, ok := r.world.Inspect(id); ok && q.Index >= state.FirstIndex && int(q.Index-state.FirstIndex) < len(state.Entries) {
-				if e := &state.Entries[q.Index-state.FirstIndex]; e.Client == q.Client && e.Seq == q.Seq {
-					correct = frame.Yes
-				}
+			if r.hasEntry(id, q) {
+				correct = frame.Yes
 			}
 			r.revealAnswer(q, correct)
 		}
 	}
+}
+
+// hasEntry reports whether the log of a node has the entry that a question is about.
+func (r *Room) hasEntry(id consensus.NodeID, q *question) bool {
+	state, isUp := r.world.Inspect(id)
+	if !isUp || q.Index < state.FirstIndex || int(q.Index-state.FirstIndex) >= len(state.Entries) {
+		return false
+	}
+	entry := &state.Entries[q.Index-state.FirstIndex]
+	return entry.Client == q.Client && entry.Seq == q.Seq
 }
 
 // onReply answers the question about a request when its receiver has replied. If the room obeys its members and they
@@ -176,8 +202,8 @@ func (r *Room) onElected(id consensus.NodeID) {
 func (r *Room) onReply(e *trace.Event) {
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
-		sameNodes := q.Kind == frame.ToNode && q.Node == e.Node && q.Peer == e.Peer
-		awaitsReply := !q.Open && q.Right == 0
+		sameNodes := q.Kind == frame.QuestionWillAccept && q.Node == e.Node && q.Peer == e.Peer
+		awaitsReply := !q.Open && q.Right == frame.NotKnownYet
 		if !sameNodes || !awaitsReply {
 			continue
 		}
@@ -187,7 +213,8 @@ func (r *Room) onReply(e *trace.Event) {
 		}
 		r.revealAnswer(q, correct)
 		for _, g := range q.Given {
-			if m := r.memberByNumber(g.Member); m != nil && g.Choice != correct && r.questionMode == frame.AsksAndObeys {
+			m := r.memberByNumber(g.Member)
+			if m != nil && g.Choice != correct && r.questionMode == frame.AsksAndAppliesAnswers {
 				r.pendingOps = append(r.pendingOps, operation{kind: opLie, messageID: e.ID, initiator: m})
 			}
 		}
@@ -207,7 +234,8 @@ func (r *Room) survivalQuestion(a *scenario.Action) *question {
 	state, _ := r.world.Inspect(a.Node)
 	for i := len(state.Entries) - 1; i >= 0 && state.FirstIndex+consensus.Index(i) > state.Commit; i-- {
 		if e := &state.Entries[i]; e.Client.IsClient() {
-			q := frame.Question{Kind: frame.WillSurvive, Node: a.Node, Index: state.FirstIndex + consensus.Index(i), Client: e.Client, Seq: e.Seq}
+			index := state.FirstIndex + consensus.Index(i)
+			q := frame.Question{Kind: frame.QuestionWillSurvive, Node: a.Node, Index: index, Client: e.Client, Seq: e.Seq}
 			return &question{Question: q}
 		}
 	}
@@ -220,8 +248,8 @@ func (r *Room) addQuestion(q question) {
 	noneOpen := !slices.ContainsFunc(questions.list, func(old question) bool { return old.Open })
 	// A finished question stays on the screen until a new one of its kind replaces it.
 	questions.list = slices.DeleteFunc(questions.list, func(old question) bool {
-		finished := old.Right != 0 || old.Kind == frame.OfLesson
-		forOtherNode := old.Kind == frame.ToNode && old.Node != q.Node
+		finished := old.Right != frame.NotKnownYet || old.Kind == frame.QuestionFromLesson
+		forOtherNode := old.Kind == frame.QuestionWillAccept && old.Node != q.Node
 		return old.Kind == q.Kind && finished && (!forOtherNode || noneOpen)
 	})
 	if r.unattended || len(questions.list) >= frame.QuestionsMax {
@@ -246,25 +274,26 @@ func (r *Room) askLessonQuestion(step uint64) error {
 		return errors.New("the room runs no lesson with this step")
 	}
 	for i := range r.questions.list {
-		if q := &r.questions.list[i]; q.Kind == frame.OfLesson && uint64(q.Index) >= step {
+		if q := &r.questions.list[i]; q.Kind == frame.QuestionFromLesson && uint64(q.Index) >= step {
 			return nil
 		}
 	}
 	if r.awaitsLessonQuestion() {
 		r.questions.lessonStopTime, r.questions.deadline = 0, 0 // people have the whole time for their answers
 	}
-	r.addQuestion(question{Question: frame.Question{Kind: frame.OfLesson, Index: consensus.Index(step)}, Before: r.world.Now()})
+	q := frame.Question{Kind: frame.QuestionFromLesson, Index: consensus.Index(step)}
+	r.addQuestion(question{Question: q, Before: r.world.Now()})
 	return nil
 }
 
 // isValidChoice reports whether a choice is an answer to a question.
 func (r *Room) isValidChoice(q *question, c frame.Choice) bool {
 	switch q.Kind {
-	case frame.WhoLeads:
+	case frame.QuestionWhoLeads:
 		return c == frame.No || c >= 1 && int(c) <= len(r.seats)
-	case frame.WhoLies:
+	case frame.QuestionWhoLies:
 		return c >= 1 && int(c) <= len(r.seats)
-	case frame.OfLesson:
+	case frame.QuestionFromLesson:
 		return c >= 1 && c <= lessonAnswersMax
 	}
 	return c == frame.Yes || c == frame.No
@@ -275,43 +304,46 @@ func (r *Room) recordChoice(m *member, f frame.Choose) error {
 	if err := r.chargeRequest(r.now, m, 1); err != nil {
 		return err
 	}
-	if f.Choice == 0 { // the member wants to skip questions; this works even if none is open
+	if f.Choice == frame.SkipQuestions { // this works even if none is open
 		r.excuse(m)
 		return nil
 	}
-	for i := range r.questions.list {
-		q := &r.questions.list[i]
-		if q.Number != f.Question || !q.Open {
-			continue
-		}
-		switch {
-		case m.watchOnly:
-			return errWatchOnly
-		case !r.mayAnswer(q, m):
-			return errors.New("this question is for somebody else")
-		case !r.isValidChoice(q, f.Choice):
-			return errors.New("this is no answer to the question")
-		}
-		if !q.isAnsweredBy(m) {
-			r.setProbation(m, max(m.probationAnswers-1, 0))
-		}
-		q.Given = slices.DeleteFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == m.number })
-		if len(q.Given) < frame.MembersMax {
-			q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: f.Choice})
-		}
-		r.questions.changed = true
-		return nil
+	i := slices.IndexFunc(r.questions.list, func(q question) bool { return q.Number == f.Question && q.Open })
+	if i < 0 {
+		return errors.New("this question is closed: the run has gone on")
 	}
-	return errors.New("this question is closed: the run has gone on")
+	q := &r.questions.list[i]
+	switch {
+	case m.watchOnly:
+		return errWatchOnly
+	case !r.mayAnswer(q, m):
+		return errors.New("this question is for somebody else")
+	case !r.isValidChoice(q, f.Choice):
+		return errors.New("this is no answer to the question")
+	}
+	if !q.isAnsweredBy(m) {
+		r.setProbation(m, max(m.probationAnswers-1, 0))
+	}
+	q.setAnswer(m, f.Choice)
+	r.questions.changed = true
+	return nil
+}
+
+// setAnswer adds a member's answer, or replaces their earlier one.
+func (q *question) setAnswer(m *member, choice frame.Choice) {
+	q.Given = slices.DeleteFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == m.number })
+	if len(q.Given) < frame.MembersMax {
+		q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: choice})
+	}
 }
 
 // mayAnswer reports whether a member may answer a question. A question to a node is for its holder. Questions of the
 // lesson and the game are for everybody, and all others are for members without a node.
 func (r *Room) mayAnswer(q *question, m *member) bool {
 	switch q.Kind {
-	case frame.ToNode:
+	case frame.QuestionWillAccept:
 		return r.seat(q.Node).holder == m
-	case frame.OfLesson, frame.WhoLies:
+	case frame.QuestionFromLesson, frame.QuestionWhoLies:
 		return true
 	}
 	return r.nodesOf(m) == consensus.NodeSet{}
@@ -323,9 +355,9 @@ func (r *Room) runToTarget(now Moment) bool {
 	until := r.clampToQuestion(r.targetTime)
 	if r.questionMode != frame.AsksNever && !r.hasOwnEngines() {
 		if next, more := r.world.NextStepTime(); more && next <= until {
-			more = r.stepWorld(now, next) || r.world.Now() >= next // false if the World cannot reach that time
+			stepped := r.stepWorld(now, next)
 			r.drainEvents()
-			return more
+			return stepped || r.world.Now() >= next // false if the World cannot reach that time
 		}
 	}
 	return r.stepWorld(now, until)

@@ -15,7 +15,7 @@ import (
 // openQuestion returns the open question of a kind. Its number is 0 if there is none.
 func (x *tab) openQuestion(kind frame.QuestionKind, node consensus.NodeID) (q frame.Question) {
 	for _, o := range x.asked.List {
-		if o.Open && o.Kind == kind && (kind != frame.ToNode || o.Node == node) {
+		if o.Open && o.Kind == kind && (kind != frame.QuestionWillAccept || o.Node == node) {
 			return o
 		}
 	}
@@ -25,15 +25,15 @@ func (x *tab) openQuestion(kind frame.QuestionKind, node consensus.NodeID) (q fr
 // answer lets the tabs of nodes answer what their node is asked, and the others say who wins.
 func (l *lab) answer(tabs []*tab, c frame.Choice, viewers []*tab, leader frame.Choice) {
 	for i, x := range tabs {
-		if q := x.openQuestion(frame.ToNode, consensus.NodeID(i+1)); q.Number != 0 {
+		if q := x.openQuestion(frame.QuestionWillAccept, consensus.NodeID(i+1)); q.Number != 0 {
 			x.ask(frame.Choose{Question: q.Number, Choice: c})
 		}
 	}
 	for _, x := range viewers {
-		if q := x.openQuestion(frame.WhoLeads, 0); q.Number != 0 {
+		if q := x.openQuestion(frame.QuestionWhoLeads, 0); q.Number != 0 {
 			x.ask(frame.Choose{Question: q.Number, Choice: leader})
 		}
-		if q := x.openQuestion(frame.WillSurvive, 0); q.Number != 0 {
+		if q := x.openQuestion(frame.QuestionWillSurvive, 0); q.Number != 0 {
 			x.ask(frame.Choose{Question: q.Number, Choice: frame.No})
 		}
 	}
@@ -63,7 +63,7 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 	l.until(Second)
 	projector.ask(frame.Choose{})
 	l.refuses(fay, frame.Conduct{Verb: frame.SetQuestionMode, Value: 1}, "only the owner does that, and that is Ada")
-	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndObeys))
+	tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndAppliesAnswers))
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.waits(fay)
 	at := l.room.world.Now()
@@ -72,11 +72,11 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 	}
 	toNodes := 0
 	for _, q := range fay.asked.List {
-		if q.Kind == frame.ToNode {
+		if q.Kind == frame.QuestionWillAccept {
 			toNodes++
 		}
 	}
-	if toNodes != 4 || fay.openQuestion(frame.WhoLeads, 0).Number == 0 {
+	if toNodes != 4 || fay.openQuestion(frame.QuestionWhoLeads, 0).Number == 0 {
 		t.Fatalf("the questions are %+v", fay.asked.List)
 	}
 	tabs[0].act("latency 20ms") // does not let the moment pass
@@ -86,7 +86,7 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 			t.Errorf("an action has ended the question %+v", q)
 		}
 	}
-	who := fay.openQuestion(frame.WhoLeads, 0).Number
+	who := fay.openQuestion(frame.QuestionWhoLeads, 0).Number
 	l.refuses(fay, frame.Choose{Question: who, Choice: frame.Yes}, "this is no answer to the question")
 	l.refuses(fay, frame.Choose{Question: who, Choice: 6}, "this is no answer to the question")
 	l.refuses(tabs[1], frame.Choose{Question: who, Choice: 1}, "this question is for somebody else")
@@ -113,7 +113,7 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 		l.answer(tabs, frame.Yes, []*tab{fay, gil}, 3)
 		l.until(Second)
 		for _, q := range fay.asked.List {
-			if q.Kind == frame.WhoLeads && q.Right >= 1 && q.Right <= 5 {
+			if q.Kind == frame.QuestionWhoLeads && q.Right >= 1 && q.Right <= 5 {
 				leader = q.Right
 			}
 		}
@@ -198,7 +198,7 @@ func TestWillTheWriteSurvive(t *testing.T) {
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		l.until(Second)
 		var got frame.Question
-		if i := slices.IndexFunc(l.room.questions.list, func(q question) bool { return q.Kind == frame.WillSurvive }); i >= 0 {
+		if i := slices.IndexFunc(l.room.questions.list, func(q question) bool { return q.Kind == frame.QuestionWillSurvive }); i >= 0 {
 			got = ada.asked.List[i]
 		}
 		if got.Right != c.want || (got.Node == 1 && got.Index == 2 && got.Client == consensus.Client(1) && got.Seq == 1) != (c.want != 0) {
@@ -218,7 +218,7 @@ func TestWhoGetsThePromises(t *testing.T) {
 	tabs[0].conduct(frame.Play, 0, 0)
 	tabs[0].act("request c1 via n3: set x 1")
 	l.waits(fay)
-	first := fay.openQuestion(frame.WhoLeads, 0).Number
+	first := fay.openQuestion(frame.QuestionWhoLeads, 0).Number
 	for range 30 {
 		l.answer(tabs, frame.Yes, []*tab{fay}, 3)
 		l.until(Second)
@@ -227,7 +227,7 @@ func TestWhoGetsThePromises(t *testing.T) {
 		t.Fatal("nothing was asked")
 	}
 	for _, q := range fay.asked.List {
-		if q.Kind == frame.WhoLeads && (q.Number != first || q.Right != 3) {
+		if q.Kind == frame.QuestionWhoLeads && (q.Number != first || q.Right != 3) {
 			t.Errorf("question %d was asked, and then %+v", first, q)
 		}
 	}
@@ -252,7 +252,7 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 		ada.ask(pose)
 		l.until(Second)
 	}
-	q := fay.openQuestion(frame.OfLesson, 0)
+	q := fay.openQuestion(frame.QuestionFromLesson, 0)
 	if len(fay.asked.List) != 1 || q.Index != 3 || fay.asked.MillisLeft == 0 {
 		t.Fatalf("the room asks %+v", fay.asked)
 	}
@@ -301,7 +301,7 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	stands(15 * Second)
 	ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
 	stands(15 * Second) // nobody has answered
-	q := fay.openQuestion(frame.OfLesson, 0)
+	q := fay.openQuestion(frame.QuestionFromLesson, 0)
 	due += consensus.Second
 	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 	fay.ask(frame.Choose{Question: q.Number, Choice: 1})
@@ -319,7 +319,7 @@ func describeQuestions(list []question) string {
 	var all []string
 	for _, q := range list {
 		subject := q.Node.String()
-		if q.Kind == frame.WhoLeads {
+		if q.Kind == frame.QuestionWhoLeads {
 			subject = fmt.Sprint("term ", q.Term)
 		}
 		state := map[frame.Choice]string{0: "closed", frame.Yes: "yes", frame.No: "no", frame.Undecidable: "moot"}[q.Right]
@@ -408,7 +408,7 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 // only in a room that obeys.
 func TestOnlyWrongAnswersAreObeyed(t *testing.T) {
 	const script = "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 0s latency n1 > n2 20ms\nat 1ms timeout n1\n"
-	for asking, lies := range map[frame.QuestionMode]int{frame.AsksAndWaits: 0, frame.AsksAndObeys: 1} {
+	for asking, lies := range map[frame.QuestionMode]int{frame.AsksAndWaits: 0, frame.AsksAndAppliesAnswers: 1} {
 		l, tabs := class(t, script, 64)
 		ada := tabs[0]
 		ada.conduct(frame.SetQuestionMode, 0, uint64(asking))
@@ -419,7 +419,7 @@ func TestOnlyWrongAnswersAreObeyed(t *testing.T) {
 		}
 		for i, choice := range []frame.Choice{frame.Yes, frame.No, frame.Yes, frame.Yes} {
 			x := tabs[i+1]
-			x.ask(frame.Choose{Question: x.openQuestion(frame.ToNode, x.node()).Number, Choice: choice})
+			x.ask(frame.Choose{Question: x.openQuestion(frame.QuestionWillAccept, x.node()).Number, Choice: choice})
 			l.pump()
 			x.answeredOnce()
 		}
@@ -461,7 +461,7 @@ func TestWhenAWriteHasSurvived(t *testing.T) {
 		seq    uint32
 		want   frame.Choice
 	}{{2, c1, 1, frame.Yes}, {2, c1 + 1, 1, frame.No}, {2, c1, 2, frame.No}, {1, c1, 1, frame.No}, {3, c1, 1, frame.No}, {0, c1, 1, frame.No}} {
-		l.room.questions.list = []question{{Question: frame.Question{Kind: frame.WillSurvive, Index: c.index, Client: c.client, Seq: c.seq}}}
+		l.room.questions.list = []question{{Question: frame.Question{Kind: frame.QuestionWillSurvive, Index: c.index, Client: c.client, Seq: c.seq}}}
 		if l.room.onElected(1); l.room.questions.list[0].Right != c.want {
 			t.Errorf("%+v: the answer is %d", c, l.room.questions.list[0].Right)
 		}

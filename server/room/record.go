@@ -92,7 +92,8 @@ func (r *Room) Stop(now Moment) []byte {
 	if r.endedByOwner {
 		return nil
 	}
-	r.now, r.horizon = now, 0
+	r.now = now
+	r.horizon = 0 // encodeRecord raises it to what members have seen
 	return r.encodeRecord()
 }
 
@@ -103,8 +104,15 @@ func (r *Room) encodeRecord() []byte {
 	sentAheadTo, _ := r.latestSentAhead()
 	r.horizon = max(r.clampToQuestion(r.horizon), r.world.Now(), sentAheadTo)
 	r.dirty = false
+	if r.hasOwnEngines() {
+		r.tape.unsaved = false
+	}
+	return r.makeRecord().encode()
+}
+
+func (r *Room) makeRecord() *record {
 	q := &r.questions
-	rec := record{
+	rec := &record{
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
 		Script: r.script.String(), Lesson: r.lesson, Actions: r.actions, Earlier: r.earlierRuns, Game: r.game,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
@@ -114,7 +122,7 @@ func (r *Room) encodeRecord() []byte {
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0),
 	}
 	if r.hasOwnEngines() {
-		rec.Tape, r.tape.unsaved = r.tape.deflated.Bytes(), false
+		rec.Tape = r.tape.deflated.Bytes()
 	}
 	for _, m := range r.members {
 		rec.Members = append(rec.Members, memberRecord{
@@ -136,7 +144,7 @@ func (r *Room) encodeRecord() []byte {
 		b.Until -= r.now
 		rec.Bans = append(rec.Bans, b)
 	}
-	return rec.encode()
+	return rec
 }
 
 // memberNumberOf returns the number of a member, 0 for nobody.

@@ -15,7 +15,8 @@ import (
 var ErrTooLarge = errors.New("the run of the room needs more memory than the server has")
 
 // errDiverged means that replaying a record gives a different run from the one that was stored.
-var errDiverged = errors.New("the run of the room is no longer what its record says: it was made with another version of the engine")
+var errDiverged = errors.New(
+	"the run of the room is no longer what its record says: it was made with another version of the engine")
 
 // Restore makes the room of a record, and replays its run as far as members may have seen it. If another version of the
 // engine has made the run and it does not replay, it begins again in the lobby.
@@ -41,8 +42,12 @@ func Restore(c Config, id string, encoded []byte, now Moment) (*Room, error) {
 // resetRun changes a record so that its script begins again in the lobby, as the next run.
 func (rec *record) resetRun(scriptActions int) {
 	rec.Boots += uint32(1 + len(rec.Actions) + scriptActions) // no node can have started more often
-	rec.Run, rec.State, rec.Horizon, rec.Actions, rec.Tape = rec.Run+1, frame.Lobby, 0, nil, nil
-	rec.Questions, rec.LastQuestion, rec.QuestionDue, rec.AnswerTime = nil, 0, 0, 0
+	rec.Run++
+	rec.State = frame.Lobby
+	rec.Horizon = 0
+	rec.Actions, rec.Tape = nil, nil
+	rec.Questions, rec.LastQuestion = nil, 0
+	rec.QuestionDue, rec.AnswerTime = 0, 0
 	for i := range rec.Seats {
 		rec.Seats[i].Own = ownSeat{}
 	}
@@ -56,9 +61,13 @@ func (r *Room) restore(rec *record) (err error) {
 	}
 	r.game = rec.Game
 	r.drainEvents()
-	r.earlierBoots, r.lesson, r.horizon, r.earlierRuns = rec.Boots, rec.Lesson, rec.Horizon, rec.Earlier
-	r.state, r.endedEarly = rec.State, rec.State == frame.Over
-	r.rights, r.pace, r.hurryEnabled = rec.Rights, rec.Pace, rec.Hurry
+	r.earlierBoots, r.earlierRuns = rec.Boots, rec.Earlier
+	r.lesson = rec.Lesson
+	r.horizon = rec.Horizon
+	r.state = rec.State
+	r.endedEarly = rec.State == frame.Over
+	r.rights = rec.Rights
+	r.pace, r.hurryEnabled = rec.Pace, rec.Hurry
 	r.restoreMembers(rec)
 	if err := r.replayRun(rec); err != nil {
 		return err
@@ -76,7 +85,8 @@ func (r *Room) restore(rec *record) (err error) {
 
 // restoreMembers makes the members of a record. None of them is connected.
 func (r *Room) restoreMembers(rec *record) {
-	r.ownerKeyHash, r.nextMemberNumber = rec.Key, rec.NextMember
+	r.ownerKeyHash = rec.Key
+	r.nextMemberNumber = rec.NextMember
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
@@ -113,7 +123,7 @@ func (r *Room) scheduleActions(rec *record) (indexes []int, err error) {
 	return indexes, r.world.Schedule(append(plan, scripted...))
 }
 
-// replayRun runs the World up to the horizon of a record, with the relay's engines or with the tape.
+// replayRun brings the run to the state that a record describes.
 func (r *Room) replayRun(rec *record) error {
 	actionIndexes, err := r.scheduleActions(rec)
 	if err != nil {
@@ -126,8 +136,14 @@ func (r *Room) replayRun(rec *record) error {
 		r.restoreQuestions(rec)
 		return nil
 	}
+	return r.replayToHorizon(rec, actionIndexes)
+}
+
+// replayToHorizon runs the World up to the horizon of a record, with the relay's engines or with the tape. The error is
+// errDiverged if the run does not pass through the state at which the record was made.
+func (r *Room) replayToHorizon(rec *record, actionIndexes []int) error {
 	reachedRecord := false // the run has reached the event at which the record was made
-	checkDigest := func() {
+	restoreQuestionsIfReached := func() {
 		if !reachedRecord && r.world.EventCount() == rec.Events && r.world.Digest() == rec.Digest {
 			reachedRecord = true
 			r.restoreQuestions(rec)
@@ -136,20 +152,19 @@ func (r *Room) replayRun(rec *record) error {
 	r.host.onStep = func(w *sim.Work) {
 		s := r.seat(w.Node)
 		s.boot, s.seq = r.nextBootAndSeq(s, w)
-		r.keepInput(s, w) // the tab may have missed it
-		checkDigest()     // the record may have been made while a tab was at work
+		r.keepInput(s, w)           // the tab may have missed it
+		restoreQuestionsIfReached() // the record may have been made while a tab was at work
 	}
 	step := func() bool { return r.world.StepUntil(rec.Horizon) }
 	if r.hasOwnEngines() {
-		step = r.replayTape(rec, checkDigest)
+		step = r.replayTape(rec, restoreQuestionsIfReached)
 	}
-	checkDigest()
-	for slice := r.beginSlice(); step(); {
-		if n := len(r.actions); n < len(actionIndexes) && r.world.ActionsDone() == actionIndexes[n]+1 {
-			r.recordAction(rec.Actions[n].Did, r.log.Len())
-		}
+	restoreQuestionsIfReached()
+	slice := r.beginSlice()
+	for step() {
+		r.recordReplayedAction(rec, actionIndexes)
 		r.drainEvents()
-		checkDigest()
+		restoreQuestionsIfReached()
 		if !r.isSliceOver(slice) {
 			continue
 		}
@@ -167,6 +182,14 @@ func (r *Room) replayRun(rec *record) error {
 	return nil
 }
 
+// recordReplayedAction records the next action of a record, if the World has just done it.
+func (r *Room) recordReplayedAction(rec *record, actionIndexes []int) {
+	next := len(r.actions)
+	if next < len(actionIndexes) && r.world.ActionsDone() == actionIndexes[next]+1 {
+		r.recordAction(rec.Actions[next].Did, r.log.Len())
+	}
+}
+
 // isTooLargeToRestore reports whether restoring has to be given up. It allows a quarter more than the limits, since a run
 // ends a little beyond them.
 func (r *Room) isTooLargeToRestore() bool {
@@ -180,7 +203,9 @@ func (r *Room) isTooLargeToRestore() bool {
 // restoreQuestions makes the questions as they were when the record was made. Later events may answer them.
 func (r *Room) restoreQuestions(rec *record) {
 	q := &r.questions
-	r.questionMode, q.list, q.lastNumber, q.lessonStopTime = rec.Asking, rec.Questions, rec.LastQuestion, rec.QuestionDue
+	r.questionMode = rec.Asking
+	q.list, q.lastNumber = rec.Questions, rec.LastQuestion
+	q.lessonStopTime = rec.QuestionDue
 	if rec.AnswerTime > 0 {
 		q.deadline = r.now + rec.AnswerTime
 	}
@@ -189,24 +214,32 @@ func (r *Room) restoreQuestions(rec *record) {
 // restoreSeats puts the members on their seats: their tabs may still have the engines.
 func (r *Room) restoreSeats(rec *record) {
 	for i, stored := range rec.Seats {
-		s, isUp := r.seat(consensus.NodeID(i+1)), r.hasBegun() && r.world.Up(consensus.NodeID(i+1))
-		if s == nil { // the run begins anew, without the machines that were added
+		s := r.seat(consensus.NodeID(i + 1))
+		if s == nil { // the run begins again, without the nodes that were added
 			break
 		}
-		s.holder, s.ownEngine = r.memberByNumber(stored.Member), stored.Own
-		if !isUp || s.holder == nil && !r.inLesson() {
-			s.catchUpInputs, s.catchUpBytes = nil, 0
-		}
-		if s.holder == nil {
-			continue
-		}
-		s.tabClosed, s.crashedWithTab = stored.Gone, stored.Fallen && !isUp
-		if !isUp {
-			continue
-		}
-		s.runner, s.workerInstance, s.tabBehind = s.holder, stored.Instance, !r.hasOwnEngines()
-		if s.tabClosed || stored.Lost {
-			r.markEngineLost(s, frame.TabGone)
-		}
+		r.restoreSeat(s, stored)
+	}
+}
+
+func (r *Room) restoreSeat(s *seat, stored seatRecord) {
+	isUp := r.hasBegun() && r.world.Up(s.node)
+	s.holder = r.memberByNumber(stored.Member)
+	s.ownEngine = stored.Own
+	if !isUp || s.holder == nil && !r.inLesson() {
+		s.catchUpInputs, s.catchUpBytes = nil, 0
+	}
+	if s.holder == nil {
+		return
+	}
+	s.tabClosed = stored.Gone
+	s.crashedWithTab = stored.Fallen && !isUp
+	if !isUp {
+		return
+	}
+	s.runner, s.workerInstance = s.holder, stored.Instance
+	s.tabBehind = !r.hasOwnEngines()
+	if s.tabClosed || stored.Lost {
+		r.markEngineLost(s, frame.TabGone)
 	}
 }

@@ -103,7 +103,8 @@ func New(c Config, id, script, key string, now Moment) (*Room, error) {
 		return nil, err
 	}
 	r.drainEvents()
-	r.ownerKeyHash, r.dirty = hashToken(key), true
+	r.ownerKeyHash = hashToken(key)
+	r.dirty = true
 	return r, nil
 }
 
@@ -113,7 +114,8 @@ func newEmptyRoom(c Config, id string, now Moment) *Room {
 		c.Limits = DefaultLimits()
 	}
 	return &Room{
-		config: c, id: id, pace: PaceDefault, hurryEnabled: true, rights: frame.MayRequest, nextMemberNumber: 1, connByPeer: map[Peer]*conn{},
+		config: c, id: id, pace: PaceDefault, hurryEnabled: true,
+		rights: frame.MayRequest, nextMemberNumber: 1, connByPeer: map[Peer]*conn{},
 		unattended: true, now: now, unattendedSince: now, emptySince: now, targetUpdatedAt: now,
 	}
 }
@@ -127,21 +129,27 @@ func (r *Room) Connect(now Moment, p Peer, from Visitor) {
 	c := &conn{peer: p, visitor: from, lastReceivedAt: now, deadline: now + r.config.Limits.HelloTimeout}
 	r.connByPeer[p] = c
 	r.conns = append(r.conns, c)
+	r.limitConns(c)
+	r.update(now)
+}
+
+// limitConns closes a connection if the room has too many, now that c was added.
+func (r *Room) limitConns(c *conn) {
 	visitorConns := 0
 	for _, other := range r.conns {
-		if other.visitor == from && from != 0 {
+		if other.visitor == c.visitor && c.visitor != 0 {
 			visitorConns++
 		}
 	}
 	switch {
 	case visitorConns > r.config.Limits.ConnsPerVisitor:
-		r.closeConn(c, closeTryAgainLater, "there are too many connections from your network to this room: close some tabs, or try again later")
+		r.closeConn(c, closeTryAgainLater,
+			"there are too many connections from your network to this room: close some tabs, or try again later")
 	case len(r.conns) > r.config.Limits.connectionsMax():
 		// A tab sends Hello at once. So the oldest connection that has not done so is the least likely to be a member's.
 		oldest := r.conns[slices.IndexFunc(r.conns, func(other *conn) bool { return other.member == nil })]
 		r.closeConn(oldest, closeTryAgainLater, "there are too many connections to this room: try again later")
 	}
-	r.update(now)
 }
 
 // Drained is called when a frame with Out.ReportDrained was written.
@@ -199,8 +207,11 @@ func (r *Room) Outs() []Out {
 func (r *Room) Stats() Stats {
 	s := r.stats
 	answerSize, _ := r.answerBytes()
-	s.MemoryBytes, s.Retention = r.memoryBytes()+answerSize, r.retentionTime()
-	s.Events, s.Actions, s.Digest = r.world.EventCount(), r.world.ActionsDone(), r.world.Digest()
+	s.MemoryBytes = r.memoryBytes() + answerSize
+	s.Retention = r.retentionTime()
+	s.Events = r.world.EventCount()
+	s.Actions = r.world.ActionsDone()
+	s.Digest = r.world.Digest()
 	return s
 }
 

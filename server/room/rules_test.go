@@ -61,7 +61,7 @@ func TestEverySentence(t *testing.T) {
 	l.refuses(ben, frame.Load{Script: "nodes 3\n"}, "only the owner does that, and that is Ada")
 	l.refuses(ben, frame.GetRun{Number: 7}, "the room does not keep run 7 any more")
 	l.refuses(ada, ask(frame.SetRights, 0, 0, 4), "there are no such rights")
-	l.refuses(ada, ask(frame.SetQuestionMode, 0, 0, uint64(frame.AsksAndObeys)+1), "a room cannot ask like that")
+	l.refuses(ada, ask(frame.SetQuestionMode, 0, 0, uint64(frame.AsksAndAppliesAnswers)+1), "a room cannot ask like that")
 	l.refuses(ada, line("crash n1"), "nothing can be done yet: the run begins when Ada starts it")
 	l.refuses(ben, ask(frame.Play, 0, 0, 0), "only the owner does that, and that is Ada")
 	l.refuses(ada, ask(frame.Pause, 0, 0, 0), "the run has not begun")

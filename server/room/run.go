@@ -20,7 +20,7 @@ type run struct {
 	machine      *consensus.MachineInfo
 	world        *sim.World
 	host         *host
-	tape         *tape     // nil unless each tab runs an own engine, see own.go
+	tape         *tape     // nil unless each tab runs an own engine, see ownengine.go
 	log          trace.Log // the events; the World keeps their texts
 	actions      []doneAction
 	scriptSize   int  // bytes of its recording
@@ -94,54 +94,61 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	created := &run{
 		number: number, script: parsed, protocol: config.Algorithm.Protocol, machine: config.Machine.Info,
 		host:  &host{Host: sim.NewHost(&config), onCrash: r.onCrash},
-		seats: make([]seat, parsed.Setup.Nodes, max(parsed.Setup.Nodes, scenario.GrownNodesMax)), scriptSize: len(parsed.String()),
-	}
-	for i := range created.seats {
-		created.seats[i].node = consensus.NodeID(i + 1)
+		seats: newSeats(parsed.Setup.Nodes), scriptSize: len(parsed.String()),
 	}
 	if parsed.Setup.File == scenario.FilesInTabs {
 		created.tape = new(tape)
 	}
-	config.Host, created.host.scriptSize = created.host, &created.scriptSize
+	created.host.scriptSize = &created.scriptSize
+	config.Host = created.host
 	created.world, err = sim.New(config)
 	return created, err
 }
 
+// newSeats reserves capacity for nodes that are added later, so that pointers to seats stay valid.
+func newSeats(nodes int) []seat {
+	seats := make([]seat, nodes, max(nodes, scenario.GrownNodesMax))
+	for i := range seats {
+		seats[i].node = consensus.NodeID(i + 1)
+	}
+	return seats
+}
+
 // recording returns the recording of the run so far as a script: setup, and all actions that
 // were done.
-func (n *run) recording() string {
-	s := n.script
-	s.Actions = n.world.Actions()[:n.world.ActionsDone()]
+func (r *run) recording() string {
+	s := r.script
+	s.Actions = r.world.Actions()[:r.world.ActionsDone()]
 	return s.String()
 }
 
 // title returns the title of the script, or else that of its algorithm.
-func (n *run) title() string {
-	if n.script.Title != "" {
-		return n.script.Title
+func (r *run) title() string {
+	if r.script.Title != "" {
+		return r.script.Title
 	}
-	return n.protocol.Title
+	return r.protocol.Title
 }
 
 // seat returns the seat of a node, nil if there is no such node. It creates the seats of nodes that were added
 // during the run.
-func (n *run) seat(id consensus.NodeID) *seat {
-	for len(n.seats) < int(id) && len(n.seats) < n.world.PresentSetup().Nodes {
-		n.seats = append(n.seats, seat{node: consensus.NodeID(len(n.seats) + 1), boot: n.earlierBoots})
+func (r *run) seat(id consensus.NodeID) *seat {
+	for len(r.seats) < int(id) && len(r.seats) < r.world.PresentSetup().Nodes {
+		r.seats = append(r.seats, seat{node: consensus.NodeID(len(r.seats) + 1), boot: r.earlierBoots})
 	}
-	if id < 1 || int(id) > len(n.seats) {
+	if id < 1 || int(id) > len(r.seats) {
 		return nil
 	}
-	return &n.seats[id-1]
+	return &r.seats[id-1]
 }
 
 // inLesson reports whether the run belongs to a lesson or a game. Such a run must follow its plan, wherever its nodes
 // run. If a tab is closed or sends wrong effects, the relay's engine continues without it. No node crashes when it moves
 // to another tab.
-func (n *run) inLesson() bool { return n.lesson != "" || n.game.Stage != frame.NoGame }
+func (r *run) inLesson() bool { return r.lesson != "" || r.game.Stage != frame.NoGame }
 
 // hasOwnEngines reports whether each tab runs its own WebAssembly file as the engine. Then the relay has no engines.
-func (n *run) hasOwnEngines() bool { return n.tape != nil }
+func (r *run) hasOwnEngines() bool { return r.tape != nil }
 
 // hasBegun reports whether the run has left the lobby.
-func (n *run) hasBegun() bool { return n.state != frame.Lobby }
+func (r *run) hasBegun() bool { return r.state != frame.Lobby }

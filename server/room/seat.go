@@ -79,9 +79,12 @@ func (s *seat) tasks() []*task {
 
 func (s *seat) clearOverdue() { s.overdueTask, s.shownAsAway = nil, false }
 
+// tabHasEngine reports whether the node's engine is in a tab. That tab may be disconnected at present.
+func (s *seat) tabHasEngine() bool { return s.runner != nil && !s.engineLost }
+
 // tab returns the connection of the tab that has the engine, nil if there is none.
 func (s *seat) tab() *conn {
-	if s.runner == nil || s.engineLost {
+	if !s.tabHasEngine() {
 		return nil
 	}
 	return s.runner.conn

@@ -35,10 +35,13 @@ func (t *tape) add(fx *consensus.Effects) int {
 	if t.compressor == nil {
 		t.compressor, _ = flate.NewWriter(&t.deflated, compressionLevel) // fails only for an invalid level
 	}
-	sizeBefore, encoded := t.deflated.Len(), hosting.AppendEffects(nil, fx)
-	_, _ = t.compressor.Write(append(binary.AppendUvarint(nil, uint64(len(encoded))), encoded...)) // writing to a buffer cannot fail
+	sizeBefore := t.deflated.Len()
+	encoded := hosting.AppendEffects(nil, fx)
+	length := binary.AppendUvarint(nil, uint64(len(encoded)))
+	_, _ = t.compressor.Write(append(length, encoded...)) // writing to a buffer cannot fail
 	_ = t.compressor.Flush()
-	t.rawBytes, t.unsaved = t.rawBytes+len(encoded), true
+	t.rawBytes += len(encoded)
+	t.unsaved = true
 	return t.deflated.Len() - sizeBefore
 }
 

@@ -51,7 +51,7 @@ func (r *Room) questionDeadline() (until Moment) {
 	if questions.deadline == 0 || r.awaitsLessonQuestion() {
 		return questions.deadline
 	}
-	askedAt, allExcused := questions.deadline-frame.AnswerMillisMax*Millisecond, true
+	allExcused := true
 	for _, m := range r.members {
 		if r.isAsked(m) && !m.isExcused() {
 			allExcused = false
@@ -62,6 +62,7 @@ func (r *Room) questionDeadline() (until Moment) {
 	}
 	canStillAnswer := func(m *member) bool { return m.conn != nil && !m.watchOnly && r.hasUnanswered(m) }
 	if allExcused && slices.ContainsFunc(r.members, canStillAnswer) {
+		askedAt := questions.deadline - frame.AnswerMillisMax*Millisecond
 		until = askedAt + allExcusedWait
 	}
 	return until
@@ -96,7 +97,8 @@ func (r *Room) chargeWait(now Moment, t *task) {
 // questionStopTime returns the virtual time at which the World stops for a question. There it waits for the answers of
 // members, or until a page has asked the next question of the lesson.
 func (r *Room) questionStopTime() consensus.Time {
-	questions, stop := &r.questions, consensus.Time(math.MaxInt64)
+	questions := &r.questions
+	stop := consensus.Time(math.MaxInt64)
 	if r.questionMode < frame.AsksAndWaits {
 		return stop
 	}
@@ -142,7 +144,7 @@ func (r *Room) hasUnanswered(m *member) bool {
 
 // isAddressedTo reports whether a question is open and is addressed to a member.
 func (r *Room) isAddressedTo(q *question, m *member) bool {
-	return q.Open && r.mayAnswer(q, m) && (q.Kind == frame.ToNode || !m.isOwner)
+	return q.Open && r.mayAnswer(q, m) && (q.Kind == frame.QuestionWillAccept || !m.isOwner)
 }
 
 // updateAnswerTimer starts the time for answers when the World stops at a question. It lets the World continue when all
@@ -152,16 +154,23 @@ func (r *Room) updateAnswerTimer(now Moment) {
 		return
 	}
 	questions := &r.questions
-	if stopped := r.world.Now() >= r.questionStopTime(); stopped != (questions.deadline != 0) {
-		questions.deadline, questions.changed = 0, true
-		if stopped {
-			questions.deadline = now + frame.AnswerMillisMax*Millisecond
-		}
-		r.resetTarget()
+	isAtQuestion := r.world.Now() >= r.questionStopTime()
+	switch {
+	case isAtQuestion && questions.deadline == 0:
+		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
+	case !isAtQuestion && questions.deadline != 0:
+		r.setAnswerDeadline(0)
 	}
 	if questions.deadline != 0 && r.currentWork == nil && now >= r.waitDeadline() {
 		r.closeQuestions()
 	}
+}
+
+// setAnswerDeadline starts the time for answers, or ends it if the deadline is 0.
+func (r *Room) setAnswerDeadline(deadline Moment) {
+	r.questions.deadline = deadline
+	r.questions.changed = true
+	r.resetTarget()
 }
 
 // excuse lets the World continue without a member's answers, until the member answers again.
@@ -171,7 +180,8 @@ func (r *Room) excuse(m *member) { r.setProbation(m, max(m.probationAnswers, 1))
 // address. After one miss, the member has to give one answer before the World waits for them again. Each further miss
 // doubles that number. So nobody can make the class wait often by answering now and then, or by joining again.
 func (r *Room) setMisses(m *member, misses int) {
-	if m.missedQuestions = misses; misses > 0 {
+	m.missedQuestions = misses
+	if misses > 0 {
 		r.setProbation(m, 1<<min(misses-1, probationDoublingsMax))
 	}
 }
@@ -188,6 +198,20 @@ func (r *Room) closeQuestions() {
 	if questions.deadline == 0 {
 		return
 	}
+	r.recordMisses()
+	for i := range questions.list {
+		questions.list[i].Open = false
+	}
+	if r.awaitsLessonQuestion() {
+		questions.lessonStopTime = 0
+	}
+	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers
+	r.setAnswerDeadline(0)
+}
+
+// recordMisses counts a miss for each member whose answer the World has waited for in vain, and one for each of their
+// addresses.
+func (r *Room) recordMisses() {
 	var countedVisitors []Visitor
 	for _, m := range r.members {
 		deadline := r.answerDeadline(m)
@@ -201,17 +225,19 @@ func (r *Room) closeQuestions() {
 			r.setMisses(m, m.missedQuestions+1)
 			if m.visitor != 0 && !slices.Contains(countedVisitors, m.visitor) {
 				countedVisitors = append(countedVisitors, m.visitor)
-				r.missesByVisitor.Add(m.visitor, 1)
+				r.countMiss(m.visitor)
 			}
 		}
 	}
-	for i := range questions.list {
-		questions.list[i].Open = false
+}
+
+// missesMax bounds the memory of Room.missesByVisitor. A class does not miss that many questions.
+const missesMax = 1000
+
+// countMiss records that a visitor has not answered a question in time. After missesMax, the room forgets all of them.
+func (r *Room) countMiss(v Visitor) {
+	if r.missesByVisitor.Total() >= missesMax {
+		r.missesByVisitor = limit.Shares{}
 	}
-	if r.awaitsLessonQuestion() {
-		questions.lessonStopTime = 0
-	}
-	questions.deadline, questions.changed = 0, true
-	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers
-	r.resetTarget()
+	r.missesByVisitor.Add(v, 1)
 }

@@ -92,7 +92,7 @@ func TestAQuestionSurvivesARestart(t *testing.T) {
 		}
 	}
 	back()
-	ben.ask(frame.Choose{Question: ben.openQuestion(frame.OfLesson, 0).Number, Choice: 2})
+	ben.ask(frame.Choose{Question: ben.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 2})
 	l.until(100 * Millisecond)
 	back()
 	if l.until(11 * Second); l.room.world.Now() <= due || ada.asked.List[0].Open || len(ada.asked.List[0].Given) != 1 {

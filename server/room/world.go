@@ -26,18 +26,7 @@ func (r *Room) runWorld(now Moment) {
 	if !r.hasBegun() {
 		return
 	}
-	for slice := r.beginSlice(); ; {
-		if r.currentWork == nil && !r.advance(now) {
-			break // nothing is due
-		}
-		if r.currentWork != nil && !r.completeWork(now) {
-			break // a tab has to answer first
-		}
-		if r.isSliceOver(slice) {
-			r.stoppedMidway = true
-			break
-		}
-	}
+	r.runSlice(now)
 	r.drainEvents()
 	r.updateAnswerTimer(now)
 	r.sendAhead(now)
@@ -46,9 +35,31 @@ func (r *Room) runWorld(now Moment) {
 	}
 }
 
+// runSlice lets the World take steps until nothing is due, a tab has to answer first, or the slice of work is over.
+func (r *Room) runSlice(now Moment) {
+	slice := r.beginSlice()
+	for {
+		if r.currentWork == nil {
+			if advanced := r.advance(now); !advanced {
+				return
+			}
+		}
+		if r.currentWork != nil {
+			if completed := r.completeWork(now); !completed {
+				return
+			}
+		}
+		if r.isSliceOver(slice) {
+			r.stoppedMidway = true
+			return
+		}
+	}
+}
+
 // runIsOver reports whether nothing more can happen in the run.
 func (r *Room) runIsOver() bool {
-	return r.endedEarly || r.world.Full() || r.world.EventCount() >= r.config.Limits.Events || r.memoryBytes() >= r.config.Limits.MemoryBytes
+	limits := &r.config.Limits
+	return r.endedEarly || r.world.Full() || r.world.EventCount() >= limits.Events || r.memoryBytes() >= limits.MemoryBytes
 }
 
 // advance takes the next step: a pending operation, or else the World's next work. It reports whether there was one.
@@ -76,12 +87,15 @@ func (r *Room) advanceToOperation(now Moment) {
 	if !sentAhead {
 		until = r.world.Now()
 		if r.pendingOps[0].kind != opLie { // a lie is not delayed, because its message could be delivered in the meantime
-			until = r.clampToQuestion((until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit)
+			roundedUp := (until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit
+			until = r.clampToQuestion(roundedUp)
 		}
 		r.extendHorizon(until)
 	}
+	if stepped := r.stepWorld(now, until); stepped {
+		return
+	}
 	switch {
-	case r.stepWorld(now, until):
 	case !sentAhead:
 		op := r.pendingOps[0]
 		r.pendingOps = r.pendingOps[1:]
@@ -116,14 +130,19 @@ func (r *Room) stepToNotable(now Moment) bool {
 	if stop := r.clampToQuestion(next); stop < next { // people answer first
 		r.extendHorizon(stop)
 		r.stepWorld(now, stop)
-		r.stepping, r.stateChanged = false, true
+		r.endStepping()
 		return false
 	}
 	r.extendHorizon(next)
-	if !r.stepWorld(now, next) && r.world.Now() < next {
+	if stepped := r.stepWorld(now, next); !stepped && r.world.Now() < next {
 		r.stepping = false // the World cannot reach that time
 	}
 	return true
+}
+
+func (r *Room) endStepping() {
+	r.stepping = false
+	r.stateChanged = true
 }
 
 // isNotable reports whether an event is worth stopping for.
@@ -141,7 +160,9 @@ func (r *Room) dispatchWork(now Moment, w *sim.Work) {
 	s := r.seat(w.Node)
 	s.boot, s.seq = r.nextBootAndSeq(s, w)
 	if w.Input.Kind == consensus.InputStart {
-		r.stateChanged = r.stateChanged || int(w.Node) > r.script.Setup.Nodes // the tabs may not know its seat
+		if int(w.Node) > r.script.Setup.Nodes { // the node was added during the run, so the tabs may not know its seat
+			r.stateChanged = true
+		}
 		r.assignEngine(s)
 	}
 	if t := s.currentTask; t != nil { // it was sent ahead
@@ -250,7 +271,7 @@ func (r *Room) completeWork(now Moment) bool {
 	}
 	t := s.currentTask
 	answered := t != nil && t.answered
-	expectsAnswer := s.runner != nil && !s.engineLost && !s.tabBehind
+	expectsAnswer := s.tabHasEngine() && !s.tabBehind
 	if expectsAnswer && !answered {
 		r.continueWithoutTab(now, s)
 	}
@@ -283,8 +304,7 @@ func (r *Room) verifyEffects(s *seat, t *task, answered bool) (fx *consensus.Eff
 	r.effectsBuffer.Reset()
 	r.host.Step(r.currentWork, &r.effectsBuffer)
 	isOverdue := t != nil && t == s.overdueTask
-	tabHasEngine := s.runner != nil && !s.engineLost
-	if !tabHasEngine || !answered && !isOverdue {
+	if !s.tabHasEngine() || !answered && !isOverdue {
 		return &r.effectsBuffer, false
 	}
 	expected := hosting.AppendEffects(nil, &r.effectsBuffer)
@@ -308,9 +328,9 @@ func (r *Room) rejectTab(now Moment, s *seat) {
 	tab := s.tab()
 	r.takeOver(s, frame.BadTabAnswer)
 	if tab != nil {
-		const orderly = true
-		r.removeConn(now, tab, orderly)
-		r.sendClose(tab, hosting.CloseWrongEffects, s.node.String()+"'s engine does not answer like this tab: the server runs the node now. Load the page again")
+		r.removeConn(now, tab, connClosed)
+		r.sendClose(tab, hosting.CloseWrongEffects,
+			s.node.String()+"'s engine does not answer like this tab: the server runs the node now. Load the page again")
 	}
 }
 
@@ -361,7 +381,7 @@ func (r *Room) drainEvents() {
 			r.addToNodeTraces(&events[i])
 		}
 		if r.stepping && isNotable(events[i].Kind) {
-			r.stepping, r.stateChanged = false, true
+			r.endStepping()
 		}
 	}
 }
@@ -369,7 +389,8 @@ func (r *Room) drainEvents() {
 // markRunOver ends a run in which nothing more can happen (see runIsOver), and settles its pending operations.
 func (r *Room) markRunOver() {
 	if r.state != frame.Over {
-		r.state, r.stepping = frame.Over, false
+		r.state = frame.Over
+		r.stepping = false
 		r.stateChanged, r.dirty = true, true
 		r.horizon = r.world.Now()
 	}

@@ -39,7 +39,8 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 	}
 	code := frame.ParseCode(typed)
 	if code == "" {
-		h.serveCodeForm(w, r, http.StatusNotFound, "This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
+		h.serveCodeForm(w, r, http.StatusNotFound,
+			"This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
 		return nil
 	}
 	if wait := visitor.ForRequests(h.config.GuessLimit, h.config.Client)(r); wait > 0 {

@@ -130,18 +130,8 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	created, err := h.config.Rooms.Create(r.Context(), h.config.Client(r), script)
-	var problem *ScriptError
-	switch {
-	case errors.As(err, &problem):
-		return answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("There can be no room of this script: {1}.", problem.Err))
-	case errors.Is(err, ErrFull):
-		return answer.Refuse(http.StatusInsufficientStorage, "The server has no place for another room now. Try again later, or use the playground without a room.")
-	case errors.Is(err, ErrClientQuota):
-		return answer.Refuse(http.StatusTooManyRequests, "Your network has as many rooms as the server allows. End one that you do not need.")
-	case errors.Is(err, ErrStopping):
-		return &answer.Refusal{Status: http.StatusServiceUnavailable, Reason: "The server restarts. Try again in a few seconds.", RetryAfter: 5 * time.Second}
-	case err != nil:
-		return answer.Refuse(http.StatusInternalServerError, "The server could not make the room. Try again.")
+	if err != nil {
+		return creationRefusal(err)
 	}
 	address := h.config.Address.OriginOf(r) + "/r/" + created.ID
 	w.Header().Set("Location", address)
@@ -154,16 +144,40 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// creationRefusal turns an error of Rooms.Create into the answer for the visitor.
+func creationRefusal(err error) error {
+	var problem *ScriptError
+	switch {
+	case errors.As(err, &problem):
+		return answer.Refuse(http.StatusUnprocessableEntity,
+			phrase.Format("There can be no room of this script: {1}.", problem.Err))
+	case errors.Is(err, ErrFull):
+		return answer.Refuse(http.StatusInsufficientStorage,
+			"The server has no place for another room now. Try again later, or use the playground without a room.")
+	case errors.Is(err, ErrClientQuota):
+		return answer.Refuse(http.StatusTooManyRequests,
+			"Your network has as many rooms as the server allows. End one that you do not need.")
+	case errors.Is(err, ErrStopping):
+		return &answer.Refusal{
+			Status: http.StatusServiceUnavailable, Reason: "The server restarts. Try again in a few seconds.",
+			RetryAfter: 5 * time.Second,
+		}
+	}
+	return answer.Refuse(http.StatusInternalServerError, "The server could not make the room. Try again.")
+}
+
 // serveRoomPage answers GET /r/ID: the playground, with the room's ID and number of nodes in a meta element.
 func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 	id := r.PathValue("id")
 	if !room.ValidID(id) {
-		return answer.Refuse(http.StatusNotFound, "This is not the address of a room: after /r/ it has 26 letters and digits. It may have been cut off.")
+		return answer.Refuse(http.StatusNotFound,
+			"This is not the address of a room: after /r/ it has 26 letters and digits. It may have been cut off.")
 	}
 	about, err := h.config.Rooms.Find(r.Context(), id)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		return answer.Refuse(http.StatusNotFound, "There is no room at this address: it has ended, nobody was in it for long, or the address was mistyped. In the playground you can open another one.")
+		return answer.Refuse(http.StatusNotFound,
+			"There is no room at this address: it has ended, nobody was in it for long, or the address was mistyped. In the playground you can open another one.")
 	case err != nil:
 		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	}
@@ -173,7 +187,8 @@ func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 	}
 	// Anybody who knows the address can enter the room, so search engines must not list it.
 	head := "\n" + answer.Tag("meta", "name", "robots", "content", "noindex") +
-		answer.Tag("meta", "name", "parley-room", "content", id, "data-nodes", strconv.Itoa(about.Nodes), "data-kept", strconv.FormatBool(h.config.Persistent))
+		answer.Tag("meta", "name", "parley-room", "content", id,
+			"data-nodes", strconv.Itoa(about.Nodes), "data-kept", strconv.FormatBool(h.config.Persistent))
 	answer.Serve(w, r, answer.HTML, h.page.Fill(title, "", head), "no-cache")
 	return nil
 }
@@ -188,5 +203,6 @@ var RefuseSocket answer.Handler = func(w http.ResponseWriter, r *http.Request) e
 		return answer.Refuse(http.StatusForbidden, "Pages of this origin may not come into the rooms of this server.")
 	}
 	w.Header().Set("Upgrade", "websocket")
-	return answer.Refuse(http.StatusUpgradeRequired, "This is the address of a room's socket. A person goes to /r/ and the room's ID.")
+	return answer.Refuse(http.StatusUpgradeRequired,
+		"This is the address of a room's socket. A person goes to /r/ and the room's ID.")
 }

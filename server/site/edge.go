@@ -48,13 +48,23 @@ func EdgeHeaders(names []string) (string, error) {
 			addRule("/"+name, headers, replaceHeaders)
 		}
 	}
-	if ruleCount > edgeRulesMax {
-		return "", fmt.Errorf("the site needs %d rules for its headers, and there may be %d: put files into folders that share theirs", ruleCount, edgeRulesMax)
-	}
-	for line := range strings.Lines(b.String()) {
-		if len(line) > edgeLineMax {
-			return "", fmt.Errorf("a header has %d characters, and may have %d: %.60s…", len(line), edgeLineMax, line)
-		}
+	if err := checkEdgeLimits(b.String(), ruleCount); err != nil {
+		return "", err
 	}
 	return b.String(), nil
+}
+
+// checkEdgeLimits returns an error if Cloudflare would not accept the file _headers.
+func checkEdgeLimits(text string, ruleCount int) error {
+	if ruleCount > edgeRulesMax {
+		return fmt.Errorf(
+			"the site needs %d rules for its headers, and there may be %d: put files into folders that share theirs",
+			ruleCount, edgeRulesMax)
+	}
+	for line := range strings.Lines(text) {
+		if len(line) > edgeLineMax {
+			return fmt.Errorf("a header has %d characters, and may have %d: %.60s…", len(line), edgeLineMax, line)
+		}
+	}
+	return nil
 }

@@ -43,7 +43,8 @@ func Handler(pages http.Handler, parts ...Part) http.Handler {
 
 // NotFound answers a request for which there is no file.
 var NotFound = answer.ReadOnly(func(http.ResponseWriter, *http.Request) error {
-	return answer.Refuse(http.StatusNotFound, "There is no page at this address. It may have been mistyped, or belong to another version of Parley.")
+	return answer.Refuse(http.StatusNotFound,
+		"There is no page at this address. It may have been mistyped, or belong to another version of Parley.")
 })
 
 // ServeHTTP answers a request for a file.
@@ -53,7 +54,8 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		NotFound.ServeHTTP(w, r)
 		return
 	}
-	h, content := w.Header(), f.plain
+	h := w.Header()
+	content := f.plain
 	switch {
 	case f.brotli != nil && answer.AcceptsEncoding(r, "br"):
 		h.Set("Content-Encoding", "br")

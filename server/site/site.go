@@ -165,16 +165,22 @@ func (s *Site) WithFiles(files map[string][]byte) *Site {
 	site := &Site{files: maps.Clone(s.files)}
 	for name, content := range files {
 		if path.Ext(name) == ".html" {
-			for asset := range s.files {
-				if m := hashedAssetPattern.FindStringSubmatch("/" + asset); m != nil {
-					withoutHash := m[1] + m[2]
-					content = bytes.ReplaceAll(content, []byte(`"`+withoutHash+`"`), []byte(`"/`+asset+`"`))
-				}
-			}
+			content = s.addAssetHashes(content)
 		}
 		site.add(name, content)
 	}
 	return site
+}
+
+// addAssetHashes returns a page in which the quoted paths of assets have their hashes.
+func (s *Site) addAssetHashes(page []byte) []byte {
+	for asset := range s.files {
+		if m := hashedAssetPattern.FindStringSubmatch("/" + asset); m != nil {
+			withoutHash := m[1] + m[2]
+			page = bytes.ReplaceAll(page, []byte(`"`+withoutHash+`"`), []byte(`"/`+asset+`"`))
+		}
+	}
+	return page
 }
 
 // WithOrigin returns a copy of the site in which the URLs in meta elements begin with origin. Some chat programs show

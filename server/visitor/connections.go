@@ -40,8 +40,13 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	from := limit.VisitorOf(client)
-	if c.openCounts.AmountOf(from) >= c.PerClientMax || len(c.clientByConn) >= c.TotalMax && !c.evictFor(from) {
+	if c.openCounts.AmountOf(from) >= c.PerClientMax {
 		return false
+	}
+	if len(c.clientByConn) >= c.TotalMax {
+		if evicted := c.evictFor(from); !evicted {
+			return false
+		}
 	}
 	if c.clientByConn == nil {
 		c.clientByConn = map[io.Closer]limit.Visitor{}
@@ -62,7 +67,8 @@ func (c *Connections) evictFor(newcomer limit.Visitor) bool {
 		if c.openCounts.HasMore(owner, victimClient) {
 			victim, victimClient = conn, owner
 		}
-		if sampled++; sampled == sampleSize {
+		sampled++
+		if sampled == sampleSize {
 			break
 		}
 	}

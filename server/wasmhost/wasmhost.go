@@ -23,23 +23,7 @@ type instanceKey struct{}
 func (Runtime) Compile(binary []byte, imports []guest.Import) (guest.Program, error) {
 	ctx := context.Background()
 	p := program{runtime: wazero.NewRuntime(ctx)}
-	modules := map[string]wazero.HostModuleBuilder{}
-	for i, imported := range imports {
-		if modules[imported.Module] == nil {
-			modules[imported.Module] = p.runtime.NewHostModuleBuilder(imported.Module)
-		}
-		var results []api.ValueType
-		if imported.HasResult {
-			results = append(results, api.ValueTypeI32)
-		}
-		modules[imported.Module].NewFunctionBuilder().WithGoFunction(hostFunction(i, imported), imported.Params, results).Export(imported.Name)
-	}
-	var err error
-	for _, m := range modules {
-		if _, err = m.Instantiate(ctx); err != nil {
-			break
-		}
-	}
+	err := instantiateImports(ctx, p.runtime, imports)
 	if err == nil {
 		p.compiled, err = p.runtime.CompileModule(ctx, binary)
 	}
@@ -47,6 +31,29 @@ func (Runtime) Compile(binary []byte, imports []guest.Import) (guest.Program, er
 		return nil, errors.Join(err, p.runtime.Close(ctx))
 	}
 	return p, nil
+}
+
+// instantiateImports adds the modules with the imported functions to a runtime.
+func instantiateImports(ctx context.Context, runtime wazero.Runtime, imports []guest.Import) error {
+	modules := map[string]wazero.HostModuleBuilder{}
+	for i, imported := range imports {
+		if modules[imported.Module] == nil {
+			modules[imported.Module] = runtime.NewHostModuleBuilder(imported.Module)
+		}
+		var results []api.ValueType
+		if imported.HasResult {
+			results = append(results, api.ValueTypeI32)
+		}
+		modules[imported.Module].NewFunctionBuilder().
+			WithGoFunction(hostFunction(i, imported), imported.Params, results).
+			Export(imported.Name)
+	}
+	for _, m := range modules {
+		if _, err := m.Instantiate(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // hostFunction returns the implementation of an import. It passes each call to the guest.Host of the calling instance.
@@ -57,7 +64,8 @@ func hostFunction(importIndex int, imported guest.Import) api.GoFunc {
 		for _, v := range stack[:len(imported.Params)] {
 			inst.importArgs = append(inst.importArgs, uint32(v))
 		}
-		if result := inst.host(importIndex, inst.importArgs); imported.HasResult {
+		result := inst.host(importIndex, inst.importArgs)
+		if imported.HasResult {
 			stack[0] = uint64(result)
 		}
 	}

@@ -18,20 +18,7 @@ import (
 // that is not nil.
 func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []lesson.Mistake) {
 	for _, p := range f.Pages {
-		pageMistakes := slices.Clone(p.mistakes)
-		for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.files}, transcript) {
-			// The script of a variant is derived from another part, so its line numbers are not those of the file.
-			if part := path.Base(m.File); m.Line == 0 || p.changesByPart[part] != nil {
-				m.Line = p.firstLineByPart[part]
-			}
-			pageMistakes = append(pageMistakes, m)
-		}
-		if len(pageMistakes) == 0 {
-			for _, problem := range f.unmetRequirements(p) {
-				pageMistakes = append(pageMistakes, lesson.Mistake{Why: problem})
-			}
-		}
-		for _, m := range pageMistakes {
+		for _, m := range f.checkPage(ctx, p, transcript) {
 			m.File = p.Name + ".txt"
 			mistakes = append(mistakes, m)
 		}
@@ -42,6 +29,28 @@ func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []le
 	return mistakes
 }
 
+// checkPage returns the mistakes of a page as a lesson. If it has none, it returns the unmet requirements for pages.
+func (f *Folder) checkPage(ctx context.Context, p *Page, transcript io.Writer) []lesson.Mistake {
+	mistakes := slices.Clone(p.mistakes)
+	for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.files}, transcript) {
+		// The script of a variant is derived from another part, so its line numbers are not those of the file.
+		if part := path.Base(m.File); m.Line == 0 || p.changesByPart[part] != nil {
+			m.Line = p.firstLineByPart[part]
+		}
+		mistakes = append(mistakes, m)
+	}
+	if len(mistakes) > 0 {
+		return mistakes
+	}
+	for _, problem := range f.unmetRequirements(p) {
+		mistakes = append(mistakes, lesson.Mistake{Why: problem})
+	}
+	return mistakes
+}
+
+// requireFunc reports a problem unless a requirement is met.
+type requireFunc func(isMet bool, problem string)
+
 // unmetRequirements returns a message for each requirement that a page does not meet. It checks only the requirements
 // that pages have in addition to those of lessons, so the page must already be a correct lesson.
 func (f *Folder) unmetRequirements(p *Page) (problems []string) {
@@ -50,7 +59,16 @@ func (f *Folder) unmetRequirements(p *Page) (problems []string) {
 			problems = append(problems, problem)
 		}
 	}
-	require(p.Number > 0 && (p.IsFailure() || len(p.ReaderGroups) > 0), `the first line is "question 3 operating", "outage 1" or "warning 2"`)
+	f.checkHeader(p, require)
+	p.checkNotes(require)
+	p.checkRuns(require)
+	return problems
+}
+
+// checkHeader checks the lines before the first part of a page.
+func (f *Folder) checkHeader(p *Page, require requireFunc) {
+	require(p.Number > 0 && (p.IsFailure() || len(p.ReaderGroups) > 0),
+		`the first line is "question 3 operating", "outage 1" or "warning 2"`)
 	require(len(p.Sources) > 0, `a line "source https://… its name" is missing`)
 	for _, name := range p.RelatedNames {
 		require(f.pageByName(name) != nil, "there is no page "+name)
@@ -58,6 +76,10 @@ func (f *Folder) unmetRequirements(p *Page) (problems []string) {
 	for _, id := range p.Explains {
 		require(controlLabel(p.protocol(), id) != "", "the algorithm has no rule, option or operation "+id)
 	}
+}
+
+// checkNotes checks that each language has the required notes, with as many lines as in English.
+func (p *Page) checkNotes(require requireFunc) {
 	requiredNotes := []string{"words", "advice"}
 	if p.IsFailure() {
 		requiredNotes = noteNames
@@ -70,8 +92,13 @@ func (f *Folder) unmetRequirements(p *Page) (problems []string) {
 				lang+`.txt and en.txt differ in their number of lines "`+name+`:"`)
 		}
 	}
+}
+
+// checkRuns checks the number of runs, and the kinds of their steps.
+func (p *Page) checkRuns(require requireFunc) {
 	l, _ := lesson.Parse(p.Name, p.files, texts.English)
-	runs, variantCount := lessons.StepsByRun(l), 0
+	runs := lessons.StepsByRun(l)
+	variantCount := 0
 	for i, steps := range runs {
 		if steps[0].Run != cureRunName {
 			require(steps[0].Kind == lesson.Predict, "the run "+steps[0].Run+" must begin with a prediction")
@@ -87,7 +114,6 @@ func (f *Folder) unmetRequirements(p *Page) (problems []string) {
 	require(variantCount == 2 || variantCount == 3, "a page has two or three variants")
 	hasCure := len(runs) == variantCount+2 // the other two are the first run and the cure
 	require(p.IsFailure() == hasCure, `each failure has a run "`+cureRunName+`", and no question has one`)
-	return problems
 }
 
 // protocol returns the algorithm of the first run. If the script names no known algorithm, the result is empty.

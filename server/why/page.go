@@ -103,16 +103,16 @@ func parsePage(name, text string) *Page {
 	part := ""
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
+		lineNumber := i + 1
 		switch nextPart, beginsPart := strings.CutPrefix(line, partPrefix); {
 		case beginsPart:
 			part = nextPart
-			p.files[part], p.firstLineByPart[part] = strings.Repeat("\n", i+1), i+1
+			p.files[part] = strings.Repeat("\n", lineNumber)
+			p.firstLineByPart[part] = lineNumber
 		case part == "":
-			p.readHeaderLine(i+1, line)
-		case p.readNote(part, line):
-			p.files[part] += "\n"
+			p.readHeaderLine(lineNumber, line)
 		default:
-			p.files[part] += line + "\n"
+			p.readPartLine(part, line)
 		}
 	}
 	p.deriveVariants()
@@ -139,20 +139,24 @@ func (p *Page) readHeaderLine(lineNumber int, line string) {
 	case words[0] == "see":
 		p.RelatedNames = append(p.RelatedNames, words[1:]...)
 	default:
-		p.addMistake(lineNumber, `a page begins with lines such as "question 3 operating", "source https://… its name", "explains pre-vote" and "see wipe"`)
+		p.addMistake(lineNumber, `a page begins with lines such as "question 3 operating", "source https://… its name", `+
+			`"explains pre-vote" and "see wipe"`)
 	}
 }
 
-// readNote stores a line if it is a note, and reports whether it is one.
-func (p *Page) readNote(part, line string) bool {
-	name, text, _ := strings.Cut(line, ": ")
-	if !slices.Contains(noteNames, name) {
-		return false
+// readPartLine adds a line to its part. A note is stored separately, and leaves an empty line in the part.
+func (p *Page) readPartLine(part, line string) {
+	if name, text, _ := strings.Cut(line, ": "); slices.Contains(noteNames, name) {
+		p.addNote(part, name, text)
+		line = ""
 	}
+	p.files[part] += line + "\n"
+}
+
+func (p *Page) addNote(part, name, text string) {
 	lang := strings.TrimSuffix(part, ".txt")
 	if p.notesByLanguage[lang] == nil {
 		p.notesByLanguage[lang] = map[string][]string{}
 	}
 	p.notesByLanguage[lang][name] = append(p.notesByLanguage[lang][name], text)
-	return true
 }

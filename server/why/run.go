@@ -89,22 +89,29 @@ func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesso
 	if unreached != "" {
 		return nil, errors.New("the run never comes to the step " + steps[len(places)].ID)
 	}
-	r.markedScript.Title, r.markedScript.Markers = parsed.Text.Title, nil
+	r.markedScript.Title = parsed.Text.Title
+	r.markedScript.Markers = nil
 	for i := range steps {
 		const unanswered, answered = false, true
 		before := lesson.ValuesAt(&playback.View, steps, places, i, unanswered)
 		after := lesson.ValuesAt(&playback.View, steps, places, i, answered)
 		r.addStep(&steps[i], &places[i], &before, &after)
 	}
-	r.Figure = figure{
-		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: viewOf(parsed),
+	r.Figure, err = r.newFigure(lang, viewOf(parsed), places, end)
+	return r, err
+}
+
+// newFigure returns the figure of a run whose steps have been added. It shows the time from the first step to the last.
+func (r *run) newFigure(lang, parts string, places []lesson.Place, end consensus.Time) (f figure, err error) {
+	const interactive = false
+	f = figure{
+		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: parts,
 		From: scenario.FormatSpan(places[0].Start), Until: scenario.FormatSpan(places[len(places)-1].End),
 	}
-	const hasActions = false
-	r.Figure.Narrow = poster.FigureHeight(&r.markedScript, r.Figure.View, hasActions, narrowWidth)
-	r.Figure.Wide = poster.FigureHeight(&r.markedScript, r.Figure.View, hasActions, wideWidth)
-	r.Figure.Code, err = encodeLink(r.markedScript, end)
-	return r, err
+	f.Narrow = poster.FigureHeight(&r.markedScript, parts, interactive, narrowWidth)
+	f.Wide = poster.FigureHeight(&r.markedScript, parts, interactive, wideWidth)
+	f.Code, err = encodeLink(r.markedScript, end)
+	return f, err
 }
 
 // addStep adds the texts and the markers of a step. before and after are the values before and after its answer.
@@ -114,23 +121,30 @@ func (r *run) addStep(step *lesson.Step, place *lesson.Place, before, after *les
 		return filled
 	}
 	title := fill(before, step.Text.Title)
-	r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: place.Start, Caption: title})
+	r.addMarker(place.Start, title)
 	if step.Kind == lesson.Tell {
 		text := lessons.Bold(fill(before, strings.Join(step.Text.Paragraphs, " ")))
 		r.Timeline = append(r.Timeline, timelineItem{scenario.FormatSpan(place.Start), title, text})
 		return
 	}
-	r.Title, r.Question, r.Answered = title, fill(before, step.Text.Question), place.End
+	r.Title = title
+	r.Question = fill(before, step.Text.Question)
+	r.Answered = place.End
 	for _, paragraph := range step.Text.Paragraphs {
 		r.Situation = append(r.Situation, lessons.Bold(fill(before, paragraph)))
 	}
 	for _, a := range step.Text.Answers {
 		c := choice{fill(before, a.Text), lessons.Bold(fill(after, a.Why)), a.Key == place.RightKey}
-		if r.Choices = append(r.Choices, c); c.Right {
+		r.Choices = append(r.Choices, c)
+		if c.Right {
 			r.outcome = timelineItem{scenario.FormatSpan(place.End), title, c.Why}
-			r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: place.End, Caption: r.Question + " → " + c.Text})
+			r.addMarker(place.End, r.Question+" → "+c.Text)
 		}
 	}
+}
+
+func (r *run) addMarker(at consensus.Time, caption string) {
+	r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: at, Caption: caption})
 }
 
 // viewOf returns figure.View for a page: the ring, and the diagram if the first step shows it, or else the logs.
@@ -160,7 +174,8 @@ func (r *run) drawPictures(ctx context.Context, site map[string][]byte, basePath
 	f.Picture, f.PictureTime = "/"+basePath, pictureTime
 	for _, width := range []int{narrowWidth, wideWidth} {
 		options := poster.Options{Moment: pictureTime, View: f.View, Lang: f.Lang, Width: width}
-		if site[fmt.Sprintf("%s.%d.svg", basePath, width)], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
+		file := fmt.Sprintf("%s.%d.svg", basePath, width)
+		if site[file], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
 			return err
 		}
 	}

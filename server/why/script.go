@@ -22,21 +22,28 @@ func (p *Page) deriveVariants() {
 		if !isVariant {
 			continue
 		}
-		script := statements(p.files[firstScriptPart])
-		for _, change := range changes {
-			sign, line, _ := strings.Cut(change, " ")
-			switch i := slices.Index(script, line); {
-			case sign == "+":
-				script = append(script, line)
-			case sign == "-" && i >= 0:
-				script = slices.Delete(script, i, i+1)
-			default:
-				p.addMistake(p.firstLineByPart[part], `"`+change+`" neither adds a line nor removes one that `+firstScriptPart+" has")
-			}
-		}
-		slices.SortStableFunc(script, func(a, b string) int { return cmp.Compare(timeOf(a), timeOf(b)) })
-		p.files[part], p.changesByPart[part] = strings.Join(script, "\n")+"\n", changes
+		p.files[part] = p.applyChanges(part, changes)
+		p.changesByPart[part] = changes
 	}
+}
+
+// applyChanges returns the first script with the changes that a part lists. It records invalid changes as mistakes.
+func (p *Page) applyChanges(part string, changes []string) string {
+	script := statements(p.files[firstScriptPart])
+	for _, change := range changes {
+		sign, line, _ := strings.Cut(change, " ")
+		switch i := slices.Index(script, line); {
+		case sign == "+":
+			script = append(script, line)
+		case sign == "-" && i >= 0:
+			script = slices.Delete(script, i, i+1)
+		default:
+			p.addMistake(p.firstLineByPart[part],
+				`"`+change+`" neither adds a line nor removes one that `+firstScriptPart+" has")
+		}
+	}
+	slices.SortStableFunc(script, func(a, b string) int { return cmp.Compare(timeOf(a), timeOf(b)) })
+	return strings.Join(script, "\n") + "\n"
 }
 
 // statements returns the lines of a script, without empty lines and comments.

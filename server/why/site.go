@@ -103,7 +103,8 @@ func (f *Folder) addPage(ctx context.Context, site map[string][]byte, page *Page
 	file := pageAddress(lang, page.Name)[1:]
 	view := &pageView{
 		pageHead: pageHead{lang, page.Name, parsed.Text.Title, parsed.Text.About, "/" + file + ".png"},
-		Page:     page, Name: page.Name, Answer: parsed.Text.Summary, Read: parsed.Text.PaperSection, Notes: page.notesByLanguage[lang],
+		Page:     page, Name: page.Name, Answer: parsed.Text.Summary, Read: parsed.Text.PaperSection,
+		Notes: page.notesByLanguage[lang],
 	}
 	for _, steps := range lessons.StepsByRun(parsed) {
 		r, err := page.playRun(ctx, parsed, steps, lang)
@@ -114,29 +115,48 @@ func (f *Folder) addPage(ctx context.Context, site map[string][]byte, page *Page
 			return nil, err
 		}
 	}
-	for _, line := range view.Notes["seen"] {
-		title, text, _ := strings.Cut(line, " | ")
-		view.Seen = append(view.Seen, timelineItem{Title: title, Text: lessons.Bold(text)})
-	}
-	for _, id := range page.Explains {
-		label, _ := texts.Translate(lang, controlLabel(page.protocol(), id))
-		if slices.ContainsFunc(page.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
-			label = pageLabel(lang, "option") + label // an option and its rule can have the same label
-		}
-		view.Controls = append(view.Controls, Link{label, view.First.Figure.Playground() + "&show=" + id})
-	}
+	view.Seen = parseSymptoms(view.Notes["seen"])
+	view.Controls = page.controlLinks(lang, view.First.Figure)
 	for _, name := range page.RelatedNames {
 		view.Related = append(view.Related, Link{f.pageByName(name).title(lang), pageAddress(lang, name)})
 	}
-	card, err := poster.FindMoment(ctx, &view.First.markedScript, poster.Options{Lang: lang}, poster.LocalBudget)
+	preview, err := view.drawPreview(ctx)
 	if err != nil {
 		return nil, err
 	}
-	card.Title, card.Description = view.Title, view.About
-	if site[file+".png"], err = raster.Card(card, page.title(texts.English)); err != nil {
+	site[file+".png"] = preview
+	return view, renderPage(site, "page", view.pageHead, view)
+}
+
+// parseSymptoms reads lines of the form "title | text".
+func parseSymptoms(lines []string) (symptoms []timelineItem) {
+	for _, line := range lines {
+		title, text, _ := strings.Cut(line, " | ")
+		symptoms = append(symptoms, timelineItem{Title: title, Text: lessons.Bold(text)})
+	}
+	return symptoms
+}
+
+// controlLinks returns a link for each control that the page explains. It opens a figure's run in the playground.
+func (p *Page) controlLinks(lang string, f figure) (links []Link) {
+	for _, id := range p.Explains {
+		label, _ := texts.Translate(lang, controlLabel(p.protocol(), id))
+		if slices.ContainsFunc(p.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
+			label = pageLabel(lang, "option") + label // an option and its rule can have the same label
+		}
+		links = append(links, Link{label, f.Playground() + "&show=" + id})
+	}
+	return links
+}
+
+// drawPreview returns the PNG that chats show for a link to the page.
+func (v *pageView) drawPreview(ctx context.Context) ([]byte, error) {
+	moment, err := poster.FindMoment(ctx, &v.First.markedScript, poster.Options{Lang: v.Lang}, poster.LocalBudget)
+	if err != nil {
 		return nil, err
 	}
-	return view, renderPage(site, "page", view.pageHead, view)
+	moment.Title, moment.Description = v.Title, v.About
+	return raster.Card(moment, v.Page.title(texts.English))
 }
 
 // title returns the title of a page in a language.
@@ -149,16 +169,10 @@ func (p *Page) title(lang string) string {
 func (v *pageView) addRun(ctx context.Context, site map[string][]byte, r *run) error {
 	file := pageAddress(v.Lang, v.Name)[1:] + "." + r.Name
 	if v.IsFailure() && (v.First == nil || r.Name == cureRunName) {
-		// The failure and its cure are shown side by side. Their pictures show how they end.
-		finalState := *r
-		finalState.Figure.ID += "-end"
-		if r.Choices != nil {
-			finalState.Timeline = append([]timelineItem{r.outcome}, r.Timeline...)
-		}
-		if err := finalState.drawPictures(ctx, site, file+"-end", r.Figure.Until); err != nil {
+		if err := v.addToPair(ctx, site, file+"-end", *r); err != nil {
 			return err
 		}
-		v.Pair, r.Timeline = append(v.Pair, finalState), nil
+		r.Timeline = nil // the pair shows it
 	}
 	switch {
 	case v.First == nil:
@@ -171,14 +185,29 @@ func (v *pageView) addRun(ctx context.Context, site map[string][]byte, r *run) e
 	return r.drawPictures(ctx, site, file, r.Figure.From)
 }
 
-func (f *Folder) addOverviewAndGlossary(site map[string][]byte, views []*pageView, lang string) error {
-	type group struct {
-		Name  string
-		Pages []*pageView
+// addToPair adds a copy of a failure's run or of its cure to Pair. The two are shown side by side, with pictures of their ends.
+func (v *pageView) addToPair(ctx context.Context, site map[string][]byte, basePath string, r run) error {
+	r.Figure.ID += "-end"
+	if r.Choices != nil {
+		r.Timeline = append([]timelineItem{r.outcome}, r.Timeline...)
 	}
-	var groups []group
+	if err := r.drawPictures(ctx, site, basePath, r.Figure.Until); err != nil {
+		return err
+	}
+	v.Pair = append(v.Pair, r)
+	return nil
+}
+
+// pageGroup is a section of the overview.
+type pageGroup struct {
+	Name  string
+	Pages []*pageView
+}
+
+// groupPages returns a group for each of readerGroups, and one for the failures.
+func groupPages(views []*pageView) (groups []pageGroup) {
 	for _, name := range append(slices.Clone(readerGroups), "failures") {
-		g := group{Name: name}
+		g := pageGroup{Name: name}
 		for _, v := range views {
 			if slices.Contains(v.ReaderGroups, name) || v.IsFailure() && name == "failures" {
 				g.Pages = append(g.Pages, v)
@@ -186,15 +215,20 @@ func (f *Folder) addOverviewAndGlossary(site map[string][]byte, views []*pageVie
 		}
 		groups = append(groups, g)
 	}
+	return groups
+}
+
+func (f *Folder) addOverviewAndGlossary(site map[string][]byte, views []*pageView, lang string) error {
 	overview := pageHead{lang, "", pageLabel(lang, "overview"), pageLabel(lang, "overview.about"), views[0].Picture}
-	if err := renderPage(site, "overview", overview, groups); err != nil {
+	if err := renderPage(site, "overview", overview, groupPages(views)); err != nil {
 		return err
 	}
 	tables, err := f.glossaryTables(lang)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", glossaryFile, err)
 	}
-	return renderPage(site, "words", pageHead{lang, "words", pageLabel(lang, "words.title"), pageLabel(lang, "words.about"), views[0].Picture}, tables)
+	glossary := pageHead{lang, "words", pageLabel(lang, "words.title"), pageLabel(lang, "words.about"), views[0].Picture}
+	return renderPage(site, "words", glossary, tables)
 }
 
 // renderPage adds an HTML page to the site. Its template gets the head, and the content as Body.

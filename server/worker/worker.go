@@ -49,10 +49,8 @@ const readyPrefix = "Parley is at "
 
 // Start starts a Worker, and returns when it answers. The error is ErrNotBuilt if the folder has no built Worker.
 func Start(options Options) (*Local, error) {
-	for _, requiredFile := range []string{"local.mjs", "api/app.wasm", "node_modules/wrangler/package.json"} {
-		if _, err := os.Stat(filepath.Join(options.Folder, filepath.FromSlash(requiredFile))); err != nil {
-			return nil, ErrNotBuilt
-		}
+	if !isBuilt(options.Folder) {
+		return nil, ErrNotBuilt
 	}
 	dataFolder, err := filepath.Abs(options.DataFolder)
 	if err = errors.Join(err, os.MkdirAll(dataFolder, 0o755)); err != nil {
@@ -63,8 +61,10 @@ func Start(options Options) (*Local, error) {
 		return nil, err
 	}
 	local := &Local{logFile: log.Name(), exited: make(chan struct{})}
-	local.cmd = exec.Command("node", "local.mjs", "--address", cmp.Or(options.Address, "127.0.0.1:0"), "--data", dataFolder, "--until-eof")
-	local.cmd.Dir, local.cmd.Stderr = options.Folder, log
+	address := cmp.Or(options.Address, "127.0.0.1:0")
+	local.cmd = exec.Command("node", "local.mjs", "--address", address, "--data", dataFolder, "--until-eof")
+	local.cmd.Dir = options.Folder
+	local.cmd.Stderr = log
 	if local.stdin, err = local.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
@@ -76,7 +76,7 @@ func Start(options Options) (*Local, error) {
 		return nil, fmt.Errorf("start the Worker with node: %w", err)
 	}
 	urls := make(chan string, 1)
-	go local.copyOutput(output, log, urls)
+	go local.watchProcess(output, log, urls)
 	select {
 	case local.URL = <-urls:
 		return local, nil
@@ -87,8 +87,18 @@ func Start(options Options) (*Local, error) {
 	}
 }
 
-// copyOutput copies the output of the Worker to the log until the Worker exits. It sends the Worker's URL to urls.
-func (l *Local) copyOutput(output io.Reader, log *os.File, urls chan<- string) {
+// isBuilt reports whether a folder has the files that `make worker` builds.
+func isBuilt(folder string) bool {
+	for _, requiredFile := range []string{"local.mjs", "api/app.wasm", "node_modules/wrangler/package.json"} {
+		if _, err := os.Stat(filepath.Join(folder, filepath.FromSlash(requiredFile))); err != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// watchProcess copies the Worker's output to the log, and sends its URL to urls. It closes l.exited when the Worker exits.
+func (l *Local) watchProcess(output io.Reader, log *os.File, urls chan<- string) {
 	lines := bufio.NewScanner(output)
 	for lines.Scan() {
 		if rest, ok := strings.CutPrefix(lines.Text(), readyPrefix); ok {
@@ -116,7 +126,7 @@ func (l *Local) Stop() error {
 	}
 }
 
-// Kill ends the Worker without a warning, like a machine that fails.
+// Kill ends the Worker without a warning, like a machine that fails. It works on Linux only.
 func (l *Local) Kill() error {
 	pid, err := l.WorkerdPID()
 	if err != nil {

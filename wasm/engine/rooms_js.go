@@ -74,7 +74,7 @@ func (p *platform) Close(code int)                        { p.script.Call("close
 func (p *platform) SetAlarm(delay int)                    { p.script.Call("alarm", delay) }
 func (p *platform) Report(why string)                     { p.script.Call("report", why) }
 
-// Draw returns a random number. The script draws 16 bits at a time.
+// RandomBits returns 64 random bits. The script draws 16 bits at a time.
 func (p *platform) RandomBits() (n uint64) {
 	for range 4 {
 		n = n<<16 | uint64(p.script.Call("draw").Int())

@@ -22,42 +22,57 @@ import (
 	"parley/web/texts"
 )
 
+// editedFigure is the figure in the editor. It is nil until the editor is opened.
+var editedFigure *draft.Draft
+
 func main() {
-	js.Global().Set("parleyMake", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		order := args[1]
-		timeField := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
-		request := maker.Order{
-			Kind: order.Get("kind").String(), From: timeField("from"), Until: timeField("until"), At: timeField("at"),
-			Events: order.Get("events").Int(), Frontier: timeField("frontier"), Dark: order.Get("dark").Bool(),
-		}
-		b, err := maker.Make(framesOf(args[0]), request)
-		if err != nil {
-			return phrase.Of(err)
-		}
-		return newUint8Array(b)
-	}))
-	js.Global().Set("parleyUse", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		texts.Use("", args[0].String())
-		return nil
-	}))
-	var figure *draft.Draft
-	js.Global().Set("parleyDraft", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		site, code, example := args[1].String(), args[2].String(), args[3].String()
-		run, err := maker.DecodeRun(framesOf(args[0]))
-		if err == nil {
-			figure, err = draft.New(site, code, example, run)
-		}
-		if err != nil {
-			return texts.Get("link.refused", "why", texts.Error(err))
-		}
-		return editorState(figure)
-	}))
-	js.Global().Set("parleyEdit", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		figure.Do(args[0].String(), args[1].String())
-		return editorState(figure)
-	}))
+	exportFunc("parleyMake", makeFile)
+	exportFunc("parleyUse", useTexts)
+	exportFunc("parleyDraft", openEditor)
+	exportFunc("parleyEdit", editFigure)
 	js.Global().Call("parleyFilesReady")
 	select {}
+}
+
+// exportFunc makes f a global function of JavaScript.
+func exportFunc(name string, f func(args []js.Value) any) {
+	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any { return f(args) }))
+}
+
+func makeFile(args []js.Value) any {
+	order := args[1]
+	timeField := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
+	request := maker.Order{
+		Kind: order.Get("kind").String(), From: timeField("from"), Until: timeField("until"), At: timeField("at"),
+		Events: order.Get("events").Int(), Frontier: timeField("frontier"), Dark: order.Get("dark").Bool(),
+	}
+	b, err := maker.Make(framesOf(args[0]), request)
+	if err != nil {
+		return phrase.Of(err)
+	}
+	return newUint8Array(b)
+}
+
+func useTexts(args []js.Value) any {
+	texts.Use("", args[0].String())
+	return nil
+}
+
+func openEditor(args []js.Value) any {
+	site, code, example := args[1].String(), args[2].String(), args[3].String()
+	run, err := maker.DecodeRun(framesOf(args[0]))
+	if err == nil {
+		editedFigure, err = draft.New(site, code, example, run)
+	}
+	if err != nil {
+		return texts.Get("link.refused", "why", texts.Error(err))
+	}
+	return editorState(editedFigure)
+}
+
+func editFigure(args []js.Value) any {
+	editedFigure.Do(args[0].String(), args[1].String())
+	return editorState(editedFigure)
 }
 
 // editorState returns the state of the editor as an object for draft.js.

@@ -55,13 +55,16 @@ func onStart(self, nodeCount, seed, diskSize uint32) {
 	machineName := string(readInput(prepareMachineName()))
 	lines := "engine " + algorithm + "\nmachine " + machineName + "\n" + strings.NewReplacer(";", "\n", "_", " ").Replace(setup)
 	config := must(registry.Config(must(scenario.Parse(lines)).Setup))
-	nodeID, protocol, kindOffset = consensus.NodeID(self), config.Algorithm.Protocol, 1
+	nodeID = consensus.NodeID(self)
+	protocol = config.Algorithm.Protocol
+	kindOffset = 1
 	if protocol.HasSlots {
 		kindOffset = registry.FirstPaxosKind
 	}
 	engine = config.Algorithm.New(consensus.Config{
-		ID: nodeID, Nodes: consensus.FirstNodes(int(nodeCount)), Seed: consensus.Mix(uint64(seed)), Settings: must(config.Settings()),
-		Machine: machineWithoutDeadlines{config.Machine.New().(consensus.Saver)}, Info: config.Machine.Info,
+		ID: nodeID, Nodes: consensus.FirstNodes(int(nodeCount)), Seed: consensus.Mix(uint64(seed)),
+		Settings: must(config.Settings()),
+		Machine:  machineWithoutDeadlines{config.Machine.New().(consensus.Saver)}, Info: config.Machine.Info,
 	})
 	step(consensus.Input{Kind: consensus.InputStart, Disk: disk})
 }
@@ -91,11 +94,22 @@ func step(in consensus.Input) {
 	in.Now = consensus.Time(time.Now().UnixNano())
 	effects.Reset()
 	engine.Step(&in, &effects)
+	writeDisk()
+	setTimers()
+	sendMessages()
+	sendReplies()
+	reportState(effects.Notes)
+}
+
+func writeDisk() {
 	if address, size := addressAndSize(effects.Write); effects.Replace {
 		replaceDisk(address, size)
 	} else if size > 0 {
 		appendDisk(address, size)
 	}
+}
+
+func setTimers() {
 	for _, t := range effects.Timers {
 		microseconds := int32(-1) // stops the timer
 		if t.After >= 0 {
@@ -103,10 +117,16 @@ func step(in consensus.Input) {
 		}
 		setTimer(uint32(t.Timer), microseconds)
 	}
+}
+
+func sendMessages() {
 	for _, m := range effects.Messages {
 		address, size := addressAndSize(m.Data)
 		send(uint32(m.To), uint32(m.Kind-consensus.KindEngine)+kindOffset, uint32(m.Term), uint32(m.Flags), address, size)
 	}
+}
+
+func sendReplies() {
 	for _, r := range effects.Replies {
 		if address, size := addressAndSize(r.Result); r.Status == consensus.StatusDone {
 			answer(uint32(r.Client), r.Seq, address, size)
@@ -114,7 +134,6 @@ func step(in consensus.Input) {
 			refuse(uint32(r.Client), r.Seq, uint32(r.Leader))
 		}
 	}
-	reportState(effects.Notes)
 }
 
 // reportState updates the node's state from the notes of a step, and reports it to Parley. Paxos reports no log,
@@ -136,8 +155,9 @@ func reportState(notes []consensus.Note) {
 		case consensus.NoteApply:
 			noteApply(n.A, uint32(n.Peer), n.B, uint32(n.Sub))
 		case consensus.NoteEntry, consensus.NoteTruncate, consensus.NoteCompact:
-			if logChanged = !protocol.HasSlots; logChanged {
+			if !protocol.HasSlots {
 				changeLog(n)
+				logChanged = true
 			}
 		}
 	}
@@ -168,7 +188,8 @@ func changeLog(n consensus.Note) {
 	case consensus.NoteTruncate:
 		log = log[:offsetOf(n.A)]
 	case consensus.NoteCompact:
-		log, firstIndex = log[offsetOf(n.A+1):], n.A+1
+		log = log[offsetOf(n.A+1):]
+		firstIndex = n.A + 1
 	}
 }
 

@@ -43,6 +43,18 @@ var cachedSweep struct {
 	sweep *sweep.Sweep
 }
 
+// parseCached is sweep.Parse with the cache.
+func parseCached(text string) (*sweep.Sweep, error) {
+	if cachedSweep.sweep == nil || text != cachedSweep.text {
+		s, err := sweep.Parse(text)
+		if err != nil {
+			return nil, err
+		}
+		cachedSweep.text, cachedSweep.sweep = text, s
+	}
+	return cachedSweep.sweep, nil
+}
+
 // handleRequest carries out the command in the field "do". All requests except "read" have the text of a sweep.
 func handleRequest(request js.Value) (object, error) {
 	command := request.Get("do").String()
@@ -50,16 +62,16 @@ func handleRequest(request js.Value) (object, error) {
 		text, err := replay.ReadTextCode(request.Get("code").String())
 		return object{"text": text}, err
 	}
-	if text := request.Get("text").String(); cachedSweep.sweep == nil || text != cachedSweep.text {
-		s, err := sweep.Parse(text)
-		if err != nil {
-			return nil, err
-		}
-		cachedSweep.text, cachedSweep.sweep = text, s
+	text := request.Get("text").String()
+	s, err := parseCached(text)
+	if err != nil {
+		return nil, err
 	}
-	switch s := cachedSweep.sweep; command {
+	switch command {
 	case "open":
-		return object{"runs": s.RunCount(), "measures": len(s.Measures), "form": plot.Form(s), "code": replay.TextCode(cachedSweep.text)}, nil
+		return object{
+			"runs": s.RunCount(), "measures": len(s.Measures), "form": plot.Form(s), "code": replay.TextCode(text),
+		}, nil
 	case "run":
 		return runBatch(s, request.Get("first").Int(), request.Get("count").Int())
 	case "link":

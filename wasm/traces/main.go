@@ -23,7 +23,8 @@ import (
 func main() {
 	script := js.Global().Get("parleyTrace")
 	options := foreign.Options{
-		From: consensus.Time(script.Get("from").Float()), Size: int64(script.Get("size").Float()), Growing: script.Get("growing").Bool(),
+		From: consensus.Time(script.Get("from").Float()), Size: int64(script.Get("size").Float()),
+		Growing: script.Get("growing").Bool(),
 	}
 	reader := &fileReader{script: script, chunks: make(chan js.Value, 1)}
 	reader.onChunk = js.FuncOf(func(_ js.Value, args []js.Value) any {
@@ -50,19 +51,19 @@ type fileReader struct {
 	unread  js.Value // the rest of the last chunk
 }
 
-func (s *fileReader) Read(p []byte) (int, error) {
-	if !s.unread.Truthy() || s.unread.Length() == 0 {
-		s.script.Call("read", s.onChunk)
-		switch chunk := <-s.chunks; chunk.Type() {
+func (r *fileReader) Read(p []byte) (int, error) {
+	if !r.unread.Truthy() || r.unread.Length() == 0 {
+		r.script.Call("read", r.onChunk)
+		switch chunk := <-r.chunks; chunk.Type() {
 		case js.TypeNull:
 			return 0, io.EOF
 		case js.TypeString:
 			return 0, errors.New(chunk.String())
 		default:
-			s.unread = chunk
+			r.unread = chunk
 		}
 	}
-	n := js.CopyBytesToGo(p, s.unread)
-	s.unread = s.unread.Call("subarray", n)
+	n := js.CopyBytesToGo(p, r.unread)
+	r.unread = r.unread.Call("subarray", n)
 	return n, nil
 }

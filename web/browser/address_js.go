@@ -16,15 +16,25 @@ func (b *browser) openInitialAddress() {
 	b.connectOutside()
 	b.initialPath = js.Global().Get("location").Get("pathname").String()
 	b.address = b.currentAddress()
+	b.readRoomSize()
+	b.takeOwnerKey()
+	b.page.StartWith(b.address)
+}
+
+// readRoomSize passes to the page the size of the room, which the server has put into a meta element.
+func (b *browser) readRoomSize() {
 	if meta := b.document.Call("querySelector", "meta[name=parley-room]"); meta.Truthy() {
 		nodeCount, _ := strconv.Atoi(meta.Get("dataset").Get("nodes").String())
 		b.page.SetRoomSize(meta.Get("content").String(), min(nodeCount, consensus.NodesMax))
 	}
+}
+
+// takeOwnerKey moves the key of a room's owner from the address bar to the page, if the address has such a key.
+func (b *browser) takeOwnerKey() {
 	fullAddress := b.address + js.Global().Get("location").Get("hash").String()
 	if withoutKey := b.page.TakeOwnerKey(fullAddress); withoutKey != fullAddress {
 		b.outside.ShowAddress(withoutKey, true /* replace */)
 	}
-	b.page.StartWith(b.address)
 }
 
 // listenFiles passes the files that the visitor opens to the page.
@@ -82,28 +92,36 @@ func (b *browser) currentAddress() string {
 
 // listenAddress opens the new address when the visitor edits the address bar, or presses Back or Forward.
 func (b *browser) listenAddress() {
-	onAddressChange := callback.Func(func([]js.Value) {
-		address, history := b.currentAddress(), js.Global().Get("history")
-		state := history.Get("state")
-		hasSavedRun := state.Truthy() && state.Get("script").Truthy()
-		if address == b.address && !hasSavedRun {
-			return
-		}
-		b.address = address
-		script, cursor, frontier := "", 0., 0.
-		if hasSavedRun {
-			script = state.Get("script").String()
-			if address == "" {
-				address = state.Get("origin").String()
-			}
-			cursor, frontier = state.Get("cursor").Float(), state.Get("frontier").Float()
-			history.Call("replaceState", js.Null(), "") // the run is open again, so the saved copy will be out of date
-		}
-		b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
-		b.afterInput()
-	})
-	js.Global().Call("addEventListener", "popstate", onAddressChange)
-	js.Global().Call("addEventListener", "hashchange", onAddressChange)
+	listener := callback.Func(func([]js.Value) { b.onAddressChange() })
+	js.Global().Call("addEventListener", "popstate", listener)
+	js.Global().Call("addEventListener", "hashchange", listener)
+}
+
+func (b *browser) onAddressChange() {
+	address := b.currentAddress()
+	state := js.Global().Get("history").Get("state")
+	hasSavedRun := state.Truthy() && state.Get("script").Truthy()
+	if address == b.address && !hasSavedRun {
+		return
+	}
+	b.address = address
+	if hasSavedRun {
+		b.restoreSavedRun(address, state)
+	} else {
+		b.page.RestoreHistoryEntry(address, "" /* no script */, 0, 0)
+	}
+	b.afterInput()
+}
+
+// restoreSavedRun opens the run that saveHistoryEntry has stored in state.
+func (b *browser) restoreSavedRun(address string, state js.Value) {
+	script := state.Get("script").String()
+	if address == "" {
+		address = state.Get("origin").String()
+	}
+	cursor, frontier := state.Get("cursor").Float(), state.Get("frontier").Float()
+	js.Global().Get("history").Call("replaceState", js.Null(), "") // the saved copy will soon be out of date
+	b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
 }
 
 // savedScriptBytesMax bounds the script in an entry of the browser's history.

@@ -2,7 +2,7 @@
 //
 //	loop_js.go       the start, the animation loop, and when components are rendered
 //	surfaces_js.go   the surfaces on which package scene draws the animations
-//	panel_js.go      the position of the popover, and the focus of dialogs
+//	popover_js.go    the position of the popover, and the focus of dialogs
 //	scroll_js.go     scrolls changed content into view
 //	keys_js.go       the keyboard
 //	worker_js.go     the Web Workers that run Worlds

@@ -13,41 +13,7 @@ var ctrlShortcuts = map[string]string{"z": "Undo", "y": "Redo"}
 
 // listenKeys passes keys to the page, unless the field or button with the focus needs them.
 func (b *browser) listenKeys() {
-	b.document.Call("addEventListener", "keydown", callback.Func(func(args []js.Value) {
-		event := args[0]
-		key := event.Get("key").String()
-		shift := event.Get("shiftKey").Bool()
-		if event.Get("ctrlKey").Bool() || event.Get("metaKey").Bool() {
-			if key = ctrlShortcuts[strings.ToLower(key)]; key == "Undo" && shift {
-				key = "Redo"
-			}
-		}
-		if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() {
-			return
-		}
-		target := event.Get("target")
-		if target.Call("matches", "input, select, textarea").Bool() && fieldUsesKey(target, key) && key != "Escape" {
-			return
-		}
-		if key == "Tab" {
-			b.usesPointer = false
-		}
-		// Space presses the button that has the focus. If the button got the focus by a click, Space plays or pauses
-		// instead.
-		if key == " " && !b.usesPointer && target.Call("matches", "button, [role=button], a").Bool() {
-			return
-		}
-		if (key == "ArrowLeft" || key == "ArrowRight") && target.Call("matches", "[role=tab]").Bool() {
-			b.selectAdjacentTab(target, key == "ArrowRight")
-			event.Call("preventDefault")
-			return
-		}
-		if b.page.PressKey(page.Key{Name: key, Shift: shift}) {
-			event.Call("preventDefault")
-			b.handledKey = key
-			b.afterInput()
-		}
-	}))
+	b.document.Call("addEventListener", "keydown", callback.Func(func(args []js.Value) { b.onKeyDown(args[0]) }))
 	b.document.Call("addEventListener", "keyup", callback.Func(func(args []js.Value) {
 		if b.handledKey != "" && args[0].Get("key").String() == b.handledKey {
 			b.handledKey = ""
@@ -57,6 +23,48 @@ func (b *browser) listenKeys() {
 	b.document.Call("addEventListener", "pointerdown", callback.Func(func([]js.Value) {
 		b.usesPointer = true
 	}), true /* capture */)
+}
+
+func (b *browser) onKeyDown(event js.Value) {
+	key, target := keyName(event), event.Get("target")
+	if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() || b.targetUsesKey(target, key) {
+		return
+	}
+	if key == "Tab" {
+		b.usesPointer = false
+	}
+	if (key == "ArrowLeft" || key == "ArrowRight") && target.Call("matches", "[role=tab]").Bool() {
+		b.selectAdjacentTab(target, key == "ArrowRight")
+		event.Call("preventDefault")
+		return
+	}
+	if b.page.PressKey(page.Key{Name: key, Shift: event.Get("shiftKey").Bool()}) {
+		event.Call("preventDefault")
+		b.handledKey = key
+		b.afterInput()
+	}
+}
+
+// keyName returns the name under which the page receives the key of an event, or "" for an unknown shortcut.
+func keyName(event js.Value) string {
+	key := event.Get("key").String()
+	if !event.Get("ctrlKey").Bool() && !event.Get("metaKey").Bool() {
+		return key
+	}
+	shortcut := ctrlShortcuts[strings.ToLower(key)]
+	if shortcut == "Undo" && event.Get("shiftKey").Bool() {
+		return "Redo"
+	}
+	return shortcut
+}
+
+// targetUsesKey reports whether a key is for the element that has the focus, and not for the page.
+func (b *browser) targetUsesKey(target js.Value, key string) bool {
+	if target.Call("matches", "input, select, textarea").Bool() && fieldUsesKey(target, key) && key != "Escape" {
+		return true
+	}
+	// Space presses the button that has the focus. If the button got the focus by a click, Space plays or pauses instead.
+	return key == " " && !b.usesPointer && target.Call("matches", "button, [role=button], a").Bool()
 }
 
 // fieldUsesKey reports whether a form field reacts to a key itself.

@@ -17,7 +17,8 @@ import (
 // renderIntervalMs is the shortest time between two renders, unless the visitor has done something.
 const renderIntervalMs = 100
 
-// browser connects a page.Page to the document, and drives it with animation frames.
+// browser connects a page.Page to the document, and drives it with animation frames. To render is to update the
+// components in the DOM. To paint is to draw the animated scene, which is done far more often.
 type browser struct {
 	page     *page.Page
 	embedded embeddedContent // nil: the page is not in an article
@@ -69,33 +70,22 @@ func start() {
 	boot := js.Global().Get("parley")
 	b := &browser{document: js.Global().Get("document")}
 	b.html = b.document.Get("documentElement")
-	callback.Pause()
+	callback.Yield()
 	texts.Use(boot.Get("language").String(), boot.Get("texts").String())
-	if run, ok := strings.CutSuffix(b.document.Get("title").String(), " – Parley"); ok { // the page of a run, see server/links
-		b.document.Set("title", texts.Say(run)+" – Parley")
-	}
-	workers := make([]*worker, boot.Get("engines").Length())
-	links := make([]player.Link, len(workers))
-	for i := range workers {
-		workers[i] = newWorker(b, i)
-		links[i] = workers[i]
-	}
+	b.translateTitle()
+	workers, links := b.newWorkers(boot.Get("engines").Length())
 	b.page = page.New(links, storage{})
 	b.page.Fold = page.ParseFolds(b.html.Get("dataset").Get("fold").String()) // boot.js has set it
-	if !isEmbedded() {
-		b.openInitialAddress()
-		b.listenFiles()
-	} else if !b.tryEmbedLesson() {
-		b.embedFigure()
-	}
+	b.openContent()
 	b.screen = new(components.Screen)
 	b.watchPreferences()
+	b.page.OnThemeChange = b.applyTheme
 
 	b.frameCallback = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
-	callback.Pause()
-	if record := boot.Get("record"); record.Truthy() {
-		b.page.PlayAhead(bytesOf(record))
-		callback.Pause()
+	callback.Yield()
+	if prerecordedRun := boot.Get("prerecordedRun"); prerecordedRun.Truthy() {
+		b.page.PlayPrerecorded(bytesOf(prerecordedRun))
+		callback.Yield()
 	}
 	b.renderFirst()
 	b.listenKeys()
@@ -103,11 +93,8 @@ func start() {
 	if b.embedded == nil {
 		b.listenAddress()
 	}
-	if watched := boot.Get("watched"); watched.Truthy() {
-		secondsField := func(name string) consensus.Duration {
-			return consensus.Duration(watched.Get(name).Float() * float64(consensus.Second))
-		}
-		b.page.ContinueFrom(secondsField("seen"), secondsField("at"), watched.Get("playing").Bool())
+	if previewPosition := boot.Get("previewPosition"); previewPosition.Truthy() {
+		b.continuePlayback(previewPosition)
 	}
 	for _, w := range workers {
 		w.listen()
@@ -115,10 +102,50 @@ func start() {
 	b.requestFrame()
 }
 
+// translateTitle translates the name of a run in the document's title. Package server/links has put it there.
+func (b *browser) translateTitle() {
+	if run, ok := strings.CutSuffix(b.document.Get("title").String(), " – Parley"); ok {
+		b.document.Set("title", texts.Say(run)+" – Parley")
+	}
+}
+
+// newWorkers returns the workers, and the same workers as links for the player.
+func (b *browser) newWorkers(count int) ([]*worker, []player.Link) {
+	workers := make([]*worker, count)
+	links := make([]player.Link, count)
+	for i := range workers {
+		workers[i] = newWorker(b, i)
+		links[i] = workers[i]
+	}
+	return workers, links
+}
+
+// openContent opens what the address asks for: on the site itself, or as a lesson or a figure in an article.
+func (b *browser) openContent() {
+	if !isEmbedded() {
+		b.openInitialAddress()
+		b.listenFiles()
+		return
+	}
+	isLesson := b.tryEmbedLesson()
+	if !isLesson {
+		b.embedFigure()
+	}
+}
+
+// continuePlayback continues the run where the preview is: the animated picture shown while the program was loading.
+func (b *browser) continuePlayback(previewPosition js.Value) {
+	secondsField := func(name string) consensus.Duration {
+		return consensus.Duration(previewPosition.Get(name).Float() * float64(consensus.Second))
+	}
+	latestSeen, current := secondsField("seen"), secondsField("at")
+	b.page.ContinueFrom(latestSeen, current, previewPosition.Get("playing").Bool())
+}
+
 // afterInput is called after an input of the visitor. The next animation frame renders the result.
 func (b *browser) afterInput() {
 	p := b.page.Player
-	p.NeedsRenderNow, p.NeedsRedraw = true, true
+	p.NeedsRenderNow, p.NeedsPaint = true, true
 	b.requestFrame()
 }
 
@@ -134,35 +161,49 @@ func (b *browser) requestFrame() {
 func (b *browser) onFrame(now float64) {
 	b.frameRequested = false
 	p := b.page.Player
+	b.advanceTime(now)
+	rendered := b.renderIfDue(now)
+	if rendered && !p.Playing {
+		b.page.StoreRun()
+	}
+	// Creating the first painter is slow, so it waits for the next animation frame. It waits only once, because a
+	// slow device renders in every frame.
+	hasNoPainterYet := b.painters.sides[0].ring == nil
+	b.paintSkipped = rendered && hasNoPainterYet && !b.paintSkipped
+	if p.NeedsPaint && !b.paintSkipped {
+		mayLackPainters := b.paint() // each call creates at most one painter
+		p.NeedsPaint = mayLackPainters
+	}
+	b.reportToArticle(now)
+	needsNextFrame := p.NeedsPaint || b.page.IsAnimating() || p.NeedsRender || b.page.HasFadingNotices()
+	if needsNextFrame {
+		b.requestFrame()
+	} else {
+		b.lastFrameAt = 0
+	}
+}
+
+// advanceTime passes to the page the time since the last animation frame.
+func (b *browser) advanceTime(now float64) {
 	elapsed := consensus.Duration((now - b.lastFrameAt) * float64(consensus.Millisecond))
 	if b.lastFrameAt == 0 {
 		elapsed = 0
 	}
 	b.lastFrameAt = now
 	b.page.Tick(elapsed)
-	skipPaint := false
-	if p.NeedsRenderNow || p.NeedsRender && now-b.renderedAt >= renderIntervalMs {
-		p.NeedsRender, p.NeedsRenderNow = false, false
-		b.renderedAt = now
-		b.render()
-		// Creating the first painter is slow, so it waits for the next animation frame. It waits only once, because a
-		// slow device renders in every frame.
-		skipPaint = b.painters.sides[0].ring == nil && !b.paintSkipped
-		if !p.Playing {
-			b.page.StoreRun()
-		}
+}
+
+// renderIfDue renders if a render is due, and reports whether it did.
+func (b *browser) renderIfDue(now float64) bool {
+	p := b.page.Player
+	isDue := p.NeedsRenderNow || p.NeedsRender && now-b.renderedAt >= renderIntervalMs
+	if !isDue {
+		return false
 	}
-	b.paintSkipped = skipPaint
-	if p.NeedsRedraw && !skipPaint {
-		p.NeedsRedraw = b.paint()
-	}
-	b.reportToArticle(now)
-	needsNextFrame := p.NeedsRedraw || b.page.IsAnimating() || p.NeedsRender || b.page.HasFadingNotices()
-	if needsNextFrame {
-		b.requestFrame()
-	} else {
-		b.lastFrameAt = 0
-	}
+	p.NeedsRender, p.NeedsRenderNow = false, false
+	b.renderedAt = now
+	b.render()
+	return true
 }
 
 // render updates the document to the state of the page.
@@ -195,7 +236,7 @@ func (b *browser) afterRender() {
 	if screen := b.screen; screen.Mode != "" {
 		b.document.Set("title", screen.Top.Headline+" · "+texts.Get("page.name"))
 	}
-	b.scrollCard()
+	b.updateCard()
 	b.scrollToHighlights()
 	b.scrollFeed()
 }
@@ -235,11 +276,13 @@ func (b *browser) watchPreferences() {
 	watch("(prefers-color-scheme: dark)", b.page.SetSystemDark)
 	watch("(prefers-reduced-motion: reduce)", func(reduced bool) { b.page.Player.ReducedMotion = reduced })
 	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
-	b.page.OnThemeChange = func(theme string) {
-		if theme == "" {
-			b.html.Get("dataset").Delete("theme")
-		} else {
-			b.html.Get("dataset").Set("theme", theme)
-		}
+}
+
+// applyTheme writes the theme that the visitor has chosen to the root element. "" stands for the system's theme.
+func (b *browser) applyTheme(theme string) {
+	if theme == "" {
+		b.html.Get("dataset").Delete("theme")
+	} else {
+		b.html.Get("dataset").Set("theme", theme)
 	}
 }

@@ -33,19 +33,26 @@ func (b *browser) scrollRules() {
 	}
 }
 
-// scrollCard scrolls the card when its content has changed: to the explanation of an answer, or else to the top. On the
-// teacher's screen and the projector it always scrolls to the top, where the question is.
-func (b *browser) scrollCard() {
+// explanationSelector finds the visible explanation of an answer, except on the teacher's screen and the projector.
+const explanationSelector = ".page:not([data-play=lead], [data-play=wall]) " +
+	":is(.done:not([hidden]), .answers button[aria-pressed=true]:has(.because:not([hidden])))"
+
+// updateCard sets the link of the card and scrolls it, when its content has changed.
+func (b *browser) updateCard() {
 	key := b.screen.Card.ContentKey
 	if key == b.renderedCardKey {
 		return
 	}
 	b.renderedCardKey = key
-	if !b.screen.Card.Open {
-		return
+	if b.screen.Card.Open {
+		b.setCardLink()
+		b.scrollCard()
 	}
-	b.setCardLink()
-	explanation := b.document.Call("querySelector", ".page:not([data-play=lead], [data-play=wall]) :is(.done:not([hidden]), .answers button[aria-pressed=true]:has(.because:not([hidden])))")
+}
+
+// scrollCard scrolls the card to the explanation of an answer, or else to the top, where the question is.
+func (b *browser) scrollCard() {
+	explanation := b.document.Call("querySelector", explanationSelector)
 	if explanation.Truthy() {
 		explanation.Call("scrollIntoView", map[string]any{"block": "nearest"})
 	} else {

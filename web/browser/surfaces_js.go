@@ -119,7 +119,8 @@ func (b *browser) paint() bool {
 		sidePainter := &b.painters.sides[i]
 		if ring := sidePainter.ring; ring != nil {
 			ring.ForProjector = p.Room() != nil && p.Room().IsWall
-			ring.Title, ring.Marks = title, components.Marks(p)
+			ring.Title = title
+			ring.Marks = components.Marks(p)
 			ring.Paint(s)
 		}
 		if logs := sidePainter.logs; logs != nil && p.IsPanelVisible(page.TabLogs) {
@@ -127,17 +128,27 @@ func (b *browser) paint() bool {
 			logs.Paint(s)
 		}
 		if diagram := sidePainter.diagram; diagram != nil && p.IsPanelVisible(page.TabDiagram) {
-			diagram.Title, diagram.HideTimeAxis, diagram.Milestones = title, i+1 < len(p.Player.Sides), milestones[i]
+			isLastSide := i == len(p.Player.Sides)-1
+			diagram.Title = title
+			diagram.HideTimeAxis = !isLastSide
+			diagram.Milestones = milestones[i]
 			diagram.Paint(s)
 		}
 	}
-	if timeline := b.painters.timeline; timeline != nil {
-		timeline.OtherRuns = nil
-		for _, side := range p.Player.Sides[1:] {
-			timeline.OtherRuns = append(timeline.OtherRuns, &side.Run)
-		}
-		timeline.Markers, timeline.RiskPoints = p.Player.Markers, p.Futures.RiskPoints()
-		timeline.Paint(p.Scene(p.Player.Sides[0]))
-	}
+	b.paintTimeline()
 	return createdPainter
+}
+
+func (b *browser) paintTimeline() {
+	p, timeline := b.page, b.painters.timeline
+	if timeline == nil {
+		return
+	}
+	timeline.OtherRuns = nil
+	for _, side := range p.Player.Sides[1:] {
+		timeline.OtherRuns = append(timeline.OtherRuns, &side.Run)
+	}
+	timeline.Markers = p.Player.Markers
+	timeline.RiskPoints = p.Futures.RiskPoints()
+	timeline.Paint(p.Scene(p.Player.Sides[0]))
 }

@@ -21,7 +21,8 @@ func newWorker(b *browser, side int) *worker {
 }
 
 func (w *worker) Send(f frame.Frame) uint32 {
-	if w.lastRequest++; w.lastRequest == 0 {
+	w.lastRequest++
+	if w.lastRequest == 0 { // the counter has wrapped around
 		w.lastRequest = 1
 	}
 	w.handle.Call("send", arrayOf(frame.Append(nil, w.lastRequest, f)))

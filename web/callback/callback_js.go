@@ -41,9 +41,9 @@ func Do(f func()) {
 	isCallbackRunning = false
 }
 
-// Pause lets the browser react to the visitor before the running callback continues. Calls from the
+// Yield lets the browser react to the visitor before the running callback continues. Calls from the
 // browser still wait until that callback has finished.
-func Pause() {
+func Yield() {
 	done := make(chan struct{})
 	f := js.FuncOf(func(js.Value, []js.Value) any {
 		close(done)

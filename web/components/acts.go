@@ -68,31 +68,36 @@ func newActs(p *page.Page) Acts {
 	if n := p.RequestsWaiting(); n > 0 {
 		c.RequestBadge = texts.Count("acts.waiting", n)
 	}
-	if p.Traits().HasShareButton && !p.Share.IsRunChanged() {
+	if !isLessonOrFigure(p) && !p.Share.IsRunChanged() {
 		c.Title = texts.Say(p.Share.Title)
 	}
 	if s.IsTrace {
 		c.adaptToTrace(s)
 	}
-	if p.Player.Phase != player.Running {
-		return c
+	if p.Player.Phase == player.Running {
+		c.offerNext(p)
+		c.enableButtons(p)
 	}
-	if next := p.Player.AdjacentMarker(1); next >= 0 && p.Traits().HasShareButton {
+	return c
+}
+
+// offerNext offers the author's next caption or, after the last one, the next scenario.
+func (c *Acts) offerNext(p *page.Page) {
+	if next := p.Player.AdjacentMarker(1); next >= 0 && !isLessonOrFigure(p) {
 		c.NextCaptionLabel = texts.Get("acts.next", "n", strconv.Itoa(next+1), "all", strconv.Itoa(len(p.Player.Markers)))
 	}
-	if c.NextCaptionLabel == "" && p.Traits().HasCompareButton && !p.Player.IsComparing() {
+	isSingleRunInPlayground := p.Traits().HasCompareButton && !p.Player.IsComparing()
+	if c.NextCaptionLabel == "" && isSingleRunInPlayground {
 		c.Sequel, c.SequelTitle = sequel(p)
 	}
-	c.enableButtons(p)
-	return c
 }
 
 // enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
 func (c *Acts) enableButtons(p *page.Page) {
 	s := p.Side()
 	c.CanQuiz = p.CanStartQuiz()
-	st := s.State()
-	c.CanRequest, c.CanDuel = len(st.Clients) > 0, p.CanDuel()
+	c.CanRequest = len(s.State().Clients) > 0
+	c.CanDuel = p.CanDuel()
 	if !c.CanRequest {
 		c.RequestHint = texts.Get("acts.request.none")
 	}
@@ -128,11 +133,25 @@ func caption(p *page.Page) string {
 	if i := p.CaptionMarker(); i >= 0 && p.Player.Markers[i].Caption != "" {
 		return texts.Say(p.Player.Markers[i].Caption)
 	}
-	if s.HasRun() && (p.HasActed || len(p.Player.Markers) > 0 || lacksStableLeader(s) && s.RequestCount() > 0) {
+	if s.HasRun() && !needsHint(p) {
 		if last := s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
 			return last[0].Text
 		}
 	}
+	return visitorHint(p)
+}
+
+// needsHint reports whether the visitor has yet to act, in a run without captions. The side must have a run.
+func needsHint(p *page.Page) bool {
+	if p.HasActed || len(p.Player.Markers) > 0 {
+		return false
+	}
+	return !lacksStableLeader(p.Side()) || p.Side().RequestCount() == 0
+}
+
+// visitorHint suggests what a new visitor can do first.
+func visitorHint(p *page.Page) string {
+	s := p.Side()
 	switch f := p.Figure(); {
 	case f != nil && f.Mode() == "watch": // the reader cannot follow the hints
 		return ""
@@ -151,9 +170,11 @@ func caption(p *page.Page) string {
 // lacksStableLeader reports whether the algorithm has no leader, or one that rotates. The side must have a run.
 func lacksStableLeader(s *player.Side) bool { return s.IsLeaderless() || s.Run.Protocol.IsByzantine() }
 
-// leaderlessKey returns the key of a text, or that of its variant for algorithms without a stable leader.
+// leaderlessKey returns the key of a text, or that of its variant for algorithms without a stable leader. The empty
+// feed is an exception: it keeps its usual text if the leader rotates.
 func leaderlessKey(s *player.Side, key string) string {
-	if s.IsLeaderless() || s.HasRun() && s.Run.Protocol.IsByzantine() && key != "why.empty" {
+	leaderRotates := s.HasRun() && s.Run.Protocol.IsByzantine()
+	if s.IsLeaderless() || leaderRotates && key != "why.empty" {
 		return "leaderless." + key
 	}
 	return key

@@ -31,12 +31,28 @@ type Bar struct {
 func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	c.Top.CanOpenRoom, c.Top.RoomHint = true, texts.Get("room.button.inside")
 	if r.Synced && r.Status.State == frame.Lobby && p.Side().HasRun() {
-		key := "room.headline"
-		if c.Acts.Title != "" {
-			key = "room.headline-titled"
-		}
-		c.Top.Headline = texts.Get(key, "title", c.Acts.Title, "algorithm", p.Side().Title(), "n", strconv.Itoa(len(r.Status.Seats)))
+		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
 	}
+	c.restrictActions(p, r)
+	if text := p.LessonStatus(); text != "" {
+		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
+	}
+	c.Transport.adaptToRoom(r)
+	if r.Synced {
+		c.Bar = newBar(p, r)
+	}
+}
+
+func lobbyHeadline(p *page.Page, r *live.Room, runTitle string) string {
+	key := "room.headline"
+	if runTitle != "" {
+		key = "room.headline-titled"
+	}
+	return texts.Get(key, "title", runTitle, "algorithm", p.Side().Title(), "n", strconv.Itoa(len(r.Status.Seats)))
+}
+
+// restrictActions disables what this member may not do now. The caption explains why, or what an action would cause.
+func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 	switch why := r.WhyCannotAct(); {
 	case r.Phase != player.Running: // there is nothing to act on
 	case r.LooksBack && r.Status.OwnEngines:
@@ -50,38 +66,19 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 		c.Acts.restrictToRights(p, r)
 		c.Popover.restrictToRights(p, r)
 	}
-	if text := p.LessonStatus(); text != "" {
-		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
-	}
-	c.Transport.adaptToRoom(r)
-	if r.Synced {
-		c.Bar = newBar(p, r)
-	}
 }
 
 func newBar(p *page.Page, r *live.Room) Bar {
-	c := Bar{Page: p, Shown: true, StatusText: r.StatusText(), State: "live", LatestAction: r.LastActionText, OwnNodesLabel: texts.Get("room.you-watch")}
-	switch {
-	case r.Connection.State == frame.Closed:
-		c.State = "closed"
-	case r.Connection.State != frame.Connected:
-		c.State = "lost"
-	case r.Status.State != frame.Playing || r.LooksBack:
-		c.State = "wait"
+	c := Bar{
+		Page: p, Shown: true, State: barState(r), StatusText: r.StatusText(),
+		LatestAction: r.LastActionText, OwnNodesLabel: texts.Get("room.you-watch"),
 	}
 	for i := range r.Status.Seats {
 		c.Seats = append(c.Seats, seatRow(r, i))
 	}
 	if ownNodes := r.NodesOf(r.MyNumber); ownNodes.Len() > 0 {
-		s := p.Side()
 		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(ownNodes))
-		if line, ok := s.Run.LastRefusal(s.Cursor, ownNodes); ok && s.HasRun() {
-			c.RefusalText = texts.Get("room.refused", "text", line.Text)
-			c.RefusalHint, c.RefusalEvent = texts.Get("why.jump"), line.Event
-			if line.Rule != 0 {
-				c.RefusalHint = texts.Get("why.rule", "says", s.Run.RuleDescription(line.Rule), "source", line.Source)
-			}
-		}
+		c.fillRefusal(p.Side(), ownNodes)
 	}
 	if r.WhyCannotPlay() == "" && !r.LooksBack {
 		c.Buttons = playButtons(r)
@@ -90,6 +87,33 @@ func newBar(p *page.Page, r *live.Room) Bar {
 		c.Buttons = append(c.Buttons, roomButton("bring", "", p.ToggleEngineDialog))
 	}
 	return c
+}
+
+// barState returns the value of Bar.State.
+func barState(r *live.Room) string {
+	switch {
+	case r.Connection.State == frame.Closed:
+		return "closed"
+	case r.Connection.State != frame.Connected:
+		return "lost"
+	case r.Status.State != frame.Playing || r.LooksBack:
+		return "wait"
+	}
+	return "live"
+}
+
+// fillRefusal fills in the latest refusal by one of the nodes, if there is one.
+func (c *Bar) fillRefusal(s *player.Side, nodes consensus.NodeSet) {
+	line, ok := s.Run.LastRefusal(s.Cursor, nodes)
+	if !ok || !s.HasRun() {
+		return
+	}
+	c.RefusalEvent = line.Event
+	c.RefusalText = texts.Get("room.refused", "text", line.Text)
+	c.RefusalHint = texts.Get("why.jump")
+	if line.Rule != 0 {
+		c.RefusalHint = texts.Get("why.rule", "says", s.Run.RuleDescription(line.Rule), "source", line.Source)
+	}
 }
 
 // Marks returns the labels of the nodes in a live room: who runs each node, and whether their tab is connected. It

@@ -98,21 +98,37 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 		key = "learn.challenge"
 	}
 	c.Heading = texts.Get(key, "n", strconv.Itoa(plan.Number), "part", texts.Get("learn.part."+plan.Part))
-	if l.Name == "" {
+	if isStory := l.Name == ""; isStory {
 		c.LeaveLabel = texts.Get("story.back")
 	}
 	c.ContentKey = strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed)
-	c.ProgressText = texts.Get("learn.progress", "n", strconv.Itoa(min(l.StepIndex+1, stepCount)), "all", strconv.Itoa(stepCount))
+	c.fillProgress(l.StepIndex, stepCount)
+	c.fillNavigation(l)
+	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
+		c.CompareLabel = storyCompareLabel(l)
+	}
+	if l.StepIndex == stepCount {
+		c.fillSummary(p, l)
+	}
+}
+
+func (c *Card) fillProgress(stepIndex, stepCount int) {
+	stepNumber := min(stepIndex+1, stepCount) // the summary counts as the last step
+	c.ProgressText = texts.Get("learn.progress", "n", strconv.Itoa(stepNumber), "all", strconv.Itoa(stepCount))
 	for i := range stepCount {
 		state := ""
 		switch {
-		case i < l.StepIndex:
+		case i < stepIndex:
 			state = "done"
-		case i == l.StepIndex:
+		case i == stepIndex:
 			state = "now"
 		}
 		c.StepStates = append(c.StepStates, state)
 	}
+}
+
+// fillNavigation sets the buttons that lead to the previous and the next step.
+func (c *Card) fillNavigation(l *page.Lesson) {
 	c.CanGoNext = l.Phase == player.Running
 	c.CanGoBack = c.CanGoNext && l.StepIndex > 0
 	c.IsAdvancing, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
@@ -121,33 +137,35 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 	} else if c.AwaitsAnswer {
 		c.NextLabel = texts.Get("learn.show")
 	}
-	atLastStep := l.StepIndex >= stepCount-1 && !c.IsAdvancing
-	if tolerant := l.TolerantAlgorithm(); tolerant != "" && atLastStep {
-		c.CompareLabel = texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
+}
+
+// storyCompareLabel returns the label of the button that compares the run of a story with a safe run, or "" if there is none.
+func storyCompareLabel(l *page.Lesson) string {
+	switch rulesOff, tolerant := l.DisabledRuleCount(), l.TolerantAlgorithm(); {
+	case rulesOff > 1:
+		return texts.Get("story.compare.all")
+	case rulesOff == 1:
+		return texts.Get("story.compare")
+	case tolerant != "":
+		return texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
 	}
-	if off := l.DisabledRuleCount(); off > 0 && atLastStep {
-		c.CompareLabel = texts.Get("story.compare")
-		if off > 1 {
-			c.CompareLabel = texts.Get("story.compare.all")
-		}
-	}
-	if l.StepIndex == stepCount {
-		c.fillSummary(p, l)
-	}
+	return ""
 }
 
 // fillSummary fills in the card after the last step.
 func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
 	plan := l.Plan
 	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Summary)}
-	if c.DecisiveMomentText, c.DecisiveMomentTime = p.Futures.DecisiveMoment(); c.DecisiveMomentText != "" {
+	c.DecisiveMomentText, c.DecisiveMomentTime = p.Futures.DecisiveMoment()
+	if c.DecisiveMomentText != "" {
 		c.addParagraph(c.DecisiveMomentText)
 	}
 	if plan.Text.PaperSection != "" {
 		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
 	}
 	_, next := l.NextLesson()
-	c.NextLabel, c.HidesNext = texts.Get("learn.next", "title", next), next == "" && l.Name != ""
+	c.NextLabel = texts.Get("learn.next", "title", next)
+	c.HidesNext = next == "" && l.Name != ""
 	if c.LeaveLabel != "" {
 		c.NextLabel = c.LeaveLabel
 	}
@@ -174,7 +192,8 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 // fillTask fills in the hints and the buttons of a task, and the verdict once it is solved.
 func (c *Card) fillTask(l *page.Lesson, s *lesson.Step) {
 	text := &s.Text
-	c.HasTask, c.HasMoreHints = true, l.HintsShown < len(text.Hints) && !l.AnswerRevealed
+	c.HasTask = true
+	c.HasMoreHints = l.HintsShown < len(text.Hints) && !l.AnswerRevealed
 	for _, h := range text.Hints[:l.HintsShown] {
 		c.Hints = append(c.Hints, l.Fill(h))
 	}

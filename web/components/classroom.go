@@ -23,15 +23,28 @@ const (
 // adaptToClass shows the questions of a room. Members see their choices. The teacher and the wall (the
 // view for a projector) see everybody's answers.
 func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
-	part := r.Role()
-	if part == live.RoleNone || !p.Side().HasRun() || r.Phase != player.Running {
+	role := r.Role()
+	if role == live.RoleNone || !p.Side().HasRun() || r.Phase != player.Running {
 		return
 	}
-	c.RoomPart = string(part)
-	c.HasQuizLayout = part != live.RoleTeacher || p.Narrow // the card has the layout of the quiz
+	c.RoomPart = string(role)
+	c.HasQuizLayout = role != live.RoleTeacher || p.Narrow // the card has the layout of the quiz
 	c.Card = Card{Page: p, Open: true, Heading: texts.Get("learn.title"), HidesNext: true}
+	c.adaptToRole(p, r)
+	switch {
+	case r.Status.Game != frame.NoGame:
+		c.adaptToGame(p, r)
+	case role.AnswersQuestions() && r.Status.State == frame.Lobby:
+		c.Card.fillLobby(p, r)
+	default:
+		c.Card.fillClass(p, r)
+	}
+}
+
+// adaptToRole adds what only the wall shows, or only a member who runs a node.
+func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 	card := &c.Card
-	switch part {
+	switch r.Role() {
 	case live.RoleWall:
 		c.WallShowsLogs = p.ShowsLogs()
 		card.Title = c.Top.Headline
@@ -44,27 +57,25 @@ func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 		c.Mine = newMine(p, r.MyNode())
 		c.Mine.Shown = !p.SeesCluster
 	}
-	if r.Status.Game != frame.NoGame {
-		c.adaptToGame(p, r)
-		return
-	}
-	if part.AnswersQuestions() && r.Status.State == frame.Lobby {
-		card.showLobby(p, r)
-		return
-	}
-	q := r.ShownQuestion()
-	if q != nil && (part == live.RoleTeacher || !p.IsQuestionOutdated(q)) { // the teacher reads the lesson below the cluster
-		card.ContentKey = strconv.Itoa(int(q.Number)) + ariaBool(q.Open)
-		card.showRoomQuestion(p, r, q)
+}
+
+// fillClass fills in the current question or the status of the lesson. Below it follows the overview of the class, or
+// what the member can do.
+func (c *Card) fillClass(p *page.Page, r *live.Room) {
+	role, q := r.Role(), r.ShownQuestion()
+	// The teacher's card keeps an outdated question, because the teacher reads the lesson below the cluster.
+	if q != nil && (role == live.RoleTeacher || !p.IsQuestionOutdated(q)) {
+		c.ContentKey = strconv.Itoa(int(q.Number)) + strconv.FormatBool(q.Open)
+		c.fillRoomQuestion(p, r, q)
 	} else if status := p.LessonStatus(); status != "" {
-		card.addParagraph(status)
+		c.addParagraph(status)
 	} else if !r.IsWall {
-		card.addParagraph(texts.Get("play.nothing." + string(part)))
+		c.addParagraph(texts.Get("play.nothing." + string(role)))
 	}
-	if !part.AnswersQuestions() {
-		card.addClassOverview(p, r)
+	if !role.AnswersQuestions() {
+		c.addClassOverview(p, r)
 	} else if !p.IsLessonRunning() && !owesAnswer(r, q) {
-		card.addMemberActions(p, r)
+		c.addMemberActions(p, r)
 	}
 }
 
@@ -73,8 +84,8 @@ func owesAnswer(r *live.Room, q *frame.Question) bool {
 	return q != nil && q.Open && live.ChoiceOf(q, r.MyNumber) == 0
 }
 
-// showLobby explains to a member what the room waits for, and what their part will be.
-func (c *Card) showLobby(p *page.Page, r *live.Room) {
+// fillLobby explains to a member what the room waits for, and what their role will be.
+func (c *Card) fillLobby(p *page.Page, r *live.Room) {
 	c.Title = r.StatusText()
 	if id := r.MyNode(); id != consensus.None {
 		c.addParagraph(texts.Get("play.lobby.node", "node", id.String()))
@@ -89,8 +100,8 @@ func (c *Card) showLobby(p *page.Page, r *live.Room) {
 	}
 }
 
-// showRoomQuestion shows a question of the room.
-func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
+// fillRoomQuestion fills in a question of the room.
+func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
@@ -104,14 +115,17 @@ func (c *Card) showRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 
 // addAnswerCounts shows the number of answers while a question is open, and their distribution afterwards.
 func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
-	switch n := len(q.Given); {
+	switch {
 	case q.Open && !r.Role().AnswersQuestions():
-		c.ResultText = parseSpans(texts.Count("play.answered", n))
-		return
-	case q.Open || q.Kind == frame.ToNode:
-		return
+		c.ResultText = parseSpans(texts.Count("play.answered", len(q.Given)))
+	case !q.Open && q.Kind != frame.QuestionWillAccept:
+		c.addDistribution(q)
 	}
-	rightCount := -1
+}
+
+// addDistribution shows how many members gave each answer, and how many were right.
+func (c *Card) addDistribution(q *frame.Question) {
+	rightCount := -1 // stays negative if the right answer is not known
 	for i := range c.Answers {
 		a := &c.Answers[i]
 		for _, g := range q.Given {
@@ -151,14 +165,28 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 		c.addAwaitedNames(names)
 		return
 	}
-	if n, all := p.NextRunNumber(); n > 0 && r.Role() == live.RoleTeacher {
+	c.addTeacherButton(p, r)
+	if c.Question == "" && !p.IsLessonRunning() {
+		c.addClientTotals(p.Side())
+	}
+}
+
+// addTeacherButton offers the teacher the next run, or else the results.
+func (c *Card) addTeacherButton(p *page.Page, r *live.Room) {
+	if r.Role() != live.RoleTeacher {
+		return
+	}
+	if n, all := p.NextRunNumber(); n > 0 {
 		c.enableNext(texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all)))
-	} else if r.Role() == live.RoleTeacher && len(r.Results) > 0 && !p.IsLessonRunning() {
+	} else if len(r.Results) > 0 && !p.IsLessonRunning() {
 		c.enableNext(texts.Get("room.results"))
 	}
-	history := run.ClientHistory(p.Side().Cursor, 1)
-	hasRequests := history.Answered+history.LostWrites+history.Unanswered > 0
-	if c.Question == "" && !p.IsLessonRunning() && hasRequests {
+}
+
+// addClientTotals sums up what clients saw, if they have sent requests.
+func (c *Card) addClientTotals(s *player.Side) {
+	history := s.Run.ClientHistory(s.Cursor, 1)
+	if history.Answered+history.LostWrites+history.Unanswered > 0 {
 		c.Hints = []string{
 			texts.Get("play.acknowledged", "n", strconv.Itoa(history.Answered)),
 			texts.Get("play.lost", "n", strconv.Itoa(history.LostWrites)),
@@ -169,12 +197,12 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 
 // addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules require.
 func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Question) {
-	if cardQuestion != nil && cardQuestion.Open && cardQuestion.Kind == frame.OfLesson {
+	if cardQuestion != nil && cardQuestion.Open && cardQuestion.Kind == frame.QuestionFromLesson {
 		return // an open question of the lesson needs the space
 	}
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]
-		if q.Kind != frame.ToNode || q.Right == frame.Undecidable || q.Open {
+		if q.Kind != frame.QuestionWillAccept || q.Right == frame.Undecidable || q.Open {
 			continue
 		}
 		given := frame.Choice(0)
@@ -182,18 +210,24 @@ func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Q
 			given = q.Given[0].Choice
 		}
 		if len(c.Table) == 0 {
-			message := ""
-			if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
-				message = run.MessageName(run.Event(sent).Sub)
-			}
-			c.Table = append(c.Table, [3]string{message, texts.Get("play.people"), texts.Get("play.rules")})
+			c.Table = append(c.Table, nodeAnswersHeading(run, q))
 		}
 		position := len(c.Table)
 		if given != 0 && given != q.Right { // a projector may cut off the last rows, so mistakes come first
 			position = 1 // below the heading
 		}
-		c.Table = slices.Insert(c.Table, position, [3]string{r.NodeWithMemberName(q.Node), choiceLabel(given), choiceLabel(q.Right)})
+		row := [3]string{r.NodeWithMemberName(q.Node), choiceLabel(given), choiceLabel(q.Right)}
+		c.Table = slices.Insert(c.Table, position, row)
 	}
+}
+
+// nodeAnswersHeading returns the first row of the table of answers. It names the message that q is about.
+func nodeAnswersHeading(run *view.Run, q *frame.Question) [3]string {
+	message := ""
+	if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
+		message = run.MessageName(run.Event(sent).Sub)
+	}
+	return [3]string{message, texts.Get("play.people"), texts.Get("play.rules")}
 }
 
 // choiceLabel returns the word for yes or no, or a dash for no answer.
@@ -265,7 +299,7 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 		}
 		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
 	}
-	why := r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.NextClient()})
-	c.HidesNext, c.CanGoNext = why != "", why == ""
+	c.CanGoNext = r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.NextClient()}) == ""
+	c.HidesNext = !c.CanGoNext
 	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(nextCommand))
 }

@@ -64,19 +64,10 @@ func newClients(p *page.Page) Clients {
 	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
-	lostState := ""
 	if history.HasWrongAnswer {
 		c.State = "wrong"
 	}
-	if history.LostWrites > 0 {
-		lostState = "wrong"
-	}
-	c.Numbers = []Number{
-		{view.FormatInt(int64(history.Answered)), texts.Get("seen.answered"), texts.Get("metric.done.says"), ""},
-		{view.FormatInt(int64(history.LostWrites)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), lostState},
-		{view.FormatInt(int64(history.Unanswered)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
-		{view.FormatMillis(history.Outage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
-	}
+	c.Numbers = clientTotals(&history)
 	if history.Lanes != nil {
 		c.LanesCaption = texts.Get("seen.lanes", "span", view.FormatMillis(history.Span))
 	}
@@ -90,6 +81,20 @@ func newClients(p *page.Page) Clients {
 	return c
 }
 
+// clientTotals returns the numbers above the lanes.
+func clientTotals(history *view.ClientHistory) []Number {
+	lostState := ""
+	if history.LostWrites > 0 {
+		lostState = "wrong"
+	}
+	return []Number{
+		{view.FormatInt(int64(history.Answered)), texts.Get("seen.answered"), texts.Get("metric.done.says"), ""},
+		{view.FormatInt(int64(history.LostWrites)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), lostState},
+		{view.FormatInt(int64(history.Unanswered)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
+		{view.FormatMillis(history.Outage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
+	}
+}
+
 // opBar returns the bar of an operation.
 func opBar(run *view.Run, b *view.Bar) OpBar {
 	const minWidth = 0.01 // of the lane, so that a very short operation is visible
@@ -98,8 +103,10 @@ func opBar(run *view.Run, b *view.Bar) OpBar {
 		result = b.StateText
 	}
 	bar := OpBar{
-		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, minWidth)), Event: b.InvokeEvent, State: opStateNames[b.State],
-		Description: texts.Get("seen.bar", "client", run.Name(b.Client), "command", b.Command, "result", result, "latency", b.Latency),
+		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, minWidth)),
+		Event: b.InvokeEvent, State: opStateNames[b.State],
+		Description: texts.Get("seen.bar", "client", run.Name(b.Client), "command", b.Command,
+			"result", result, "latency", b.Latency),
 	}
 	if b.EndEvent >= 0 {
 		bar.Event = b.EndEvent

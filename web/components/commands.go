@@ -59,47 +59,71 @@ func newCommands(p *page.Page) Commands {
 		Page: p, CanSend: p.Player.Phase == player.Running && len(s.State().Clients) > 0,
 		Machines: machineChoices(p), Description: texts.Say(machine.Description),
 	}
+	c.addScenarios(p)
+	c.addCommandChoices(machine, chosen)
+	c.IsFreeText = chosen == nil
+	if c.IsFreeText {
+		c.CommandHelp = texts.Or("store.other.says."+s.Run.Protocol.Name, texts.Get("store.other.says"))
+	} else {
+		c.fillForm(p, chosen)
+	}
+	c.addReadModes(s)
+	c.fillContents(s)
+	c.Ops = lastOperations(p, maxOpsBelowForm)
+	return c
+}
+
+// addScenarios lists the scenarios of the library that are about the run's machine.
+func (c *Commands) addScenarios(p *page.Page) {
 	for _, e := range p.Library {
-		if e.Machine == machine.Name && p.Player.Offers(e.Engine) {
+		if e.Machine == p.Side().Run.Machine.Name && p.Player.Offers(e.Engine) {
 			c.Scenarios = append(c.Scenarios, Button{
 				Name: e.Name, Label: player.AlgorithmTitle(e.Engine), Description: texts.Say(e.Summary),
 			})
 		}
 	}
+}
+
+// addCommandChoices lists the commands that a client can send, and last the choice to type one. chosen is nil for that choice.
+func (c *Commands) addCommandChoices(machine *consensus.MachineInfo, chosen *consensus.CommandInfo) {
 	for i := range machine.Commands {
 		if command := &machine.Commands[i]; !command.FromClock {
 			c.Commands = append(c.Commands, Choice{command.Name, command.Usage(), command == chosen})
 		}
 	}
 	c.Commands = append(c.Commands, Choice{page.FreeTextCommand, texts.Get("store.other"), chosen == nil})
-	if c.IsFreeText = chosen == nil; c.IsFreeText {
-		c.CommandHelp = texts.Or("store.other.says."+s.Run.Protocol.Name, texts.Get("store.other.says"))
-	} else {
-		c.CommandHelp = texts.Say(chosen.Description)
-		if chosen.Refusals != "" {
-			c.CommandHelp = texts.Get("store.refuses", "says", c.CommandHelp, "what", texts.Say(chosen.Refusals))
-		}
-		for i := range chosen.Params {
-			info := &chosen.Params[i]
-			param := Param{
-				ID: "param-" + info.Name, Label: view.Label(texts.Say(info.Name)), Description: texts.Say(info.Description),
-				IsFlag: info.Kind == consensus.ParamFlag, Field: p.Forms.Param(info),
-			}
-			if info.Keyword != "" {
-				param.Placeholder = texts.Get("store.optional")
-			}
-			c.Params = append(c.Params, param)
-		}
+}
+
+// fillForm fills in the help and the parameters of a command.
+func (c *Commands) fillForm(p *page.Page, command *consensus.CommandInfo) {
+	c.CommandHelp = texts.Say(command.Description)
+	if command.Refusals != "" {
+		c.CommandHelp = texts.Get("store.refuses", "says", c.CommandHelp, "what", texts.Say(command.Refusals))
 	}
-	c.addReadModes(s)
-	if id := s.ShownNode(); id != consensus.None {
-		s.RequestDetail(id, 0) // the worker's reply is shown with the next render
-		if s.Detail.Node == id {
-			c.ContentsTitle, c.Contents = texts.Get("store.holds", "node", id.String()), s.Run.MachineState(&s.Detail)
+	for i := range command.Params {
+		info := &command.Params[i]
+		param := Param{
+			ID: "param-" + info.Name, Label: view.Label(texts.Say(info.Name)), Description: texts.Say(info.Description),
+			IsFlag: info.Kind == consensus.ParamFlag, Field: p.Forms.Param(info),
 		}
+		if info.Keyword != "" {
+			param.Placeholder = texts.Get("store.optional")
+		}
+		c.Params = append(c.Params, param)
 	}
-	c.Ops = lastOperations(p, maxOpsBelowForm)
-	return c
+}
+
+// fillContents asks the worker for the contents of the shown node's machine, and fills in its latest reply.
+func (c *Commands) fillContents(s *player.Side) {
+	id := s.ShownNode()
+	if id == consensus.None {
+		return
+	}
+	s.RequestDetail(id, 0) // the reply is shown with the next render
+	if s.Detail.Node == id {
+		c.ContentsTitle = texts.Get("store.holds", "node", id.String())
+		c.Contents = s.Run.MachineState(&s.Detail)
+	}
 }
 
 // addReadModes lists the read modes. The name of each choice is the index of its option. Reads through the log need no
@@ -109,7 +133,8 @@ func (c *Commands) addReadModes(s *player.Side) {
 		return
 	}
 	chosenMode := s.Run.ReadOption(s.State())
-	c.ReadModes, c.ReadModeTradeoff = []Choice{{"", texts.Get("store.reads.log"), chosenMode < 0}}, texts.Get("store.reads.log.says")
+	c.ReadModes = []Choice{{"", texts.Get("store.reads.log"), chosenMode < 0}}
+	c.ReadModeTradeoff = texts.Get("store.reads.log.says")
 	for i, o := range s.Run.Protocol.Options {
 		if o.Purpose == consensus.ChoosesReads {
 			c.ReadModes = append(c.ReadModes, Choice{strconv.Itoa(i), texts.Say(o.Label), i == chosenMode})

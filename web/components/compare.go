@@ -14,30 +14,40 @@ import (
 
 // adaptToComparison adapts the screen to a comparison of two runs.
 func (c *Screen) adaptToComparison(p *page.Page) {
-	first := p.Player.Sides[0]
-	c.PartnersHint = texts.Get("compare.with", "side", first.Title())
-	second := p.Player.Sides[1]
-	if second.Algorithm() == first.Algorithm() {
-		c.Partners = append(c.Partners, Choice{second.Algorithm(), second.Title(), true})
+	c.PartnersHint = texts.Get("compare.with", "side", p.Player.Sides[0].Title())
+	c.Partners = partnerChoices(p.Player)
+	if headlines := sideHeadlines(p.Player); headlines != nil {
+		c.Top.Headline = strings.Join(headlines, "\n")
 	}
-	for _, name := range p.Player.Algorithms() {
-		if name != first.Algorithm() {
-			c.Partners = append(c.Partners, Choice{name, p.Player.Title(name), name == second.Algorithm()})
-		}
-	}
-	// Each headline has a line of its own.
-	var headlines []string
 	for _, s := range p.Player.Sides {
-		if s.HasRun() {
-			headlines = append(headlines, p.Player.WithSideTitle(s, firstSentence(s.Run.Headline(s.Cursor))))
-		}
 		if p.Player.Phase == player.Running && s.Leader() != consensus.None {
 			c.Acts.CanCrash, c.Acts.CrashHint = true, texts.Get("compare.crash.says")
 		}
 	}
-	if headlines != nil {
-		c.Top.Headline = strings.Join(headlines, "\n")
+}
+
+// partnerChoices returns the algorithms with which the first run can be compared.
+func partnerChoices(p *player.Player) (list []Choice) {
+	first, second := p.Sides[0], p.Sides[1]
+	if second.Algorithm() == first.Algorithm() {
+		list = append(list, Choice{second.Algorithm(), second.Title(), true})
 	}
+	for _, name := range p.Algorithms() {
+		if name != first.Algorithm() {
+			list = append(list, Choice{name, p.Title(name), name == second.Algorithm()})
+		}
+	}
+	return list
+}
+
+// sideHeadlines returns a short headline for each side that has a run.
+func sideHeadlines(p *player.Player) (headlines []string) {
+	for _, s := range p.Sides {
+		if s.HasRun() {
+			headlines = append(headlines, p.WithSideTitle(s, firstSentence(s.Run.Headline(s.Cursor))))
+		}
+	}
+	return headlines
 }
 
 // firstSentence returns the first sentence of a text. It shortens headlines that have little space.
@@ -68,7 +78,8 @@ func newNumbers(p *page.Page) Numbers {
 	c := Numbers{Page: p, FirstTitle: a.Title(), SecondTitle: b.Title()}
 	if a.HasRun() && b.HasRun() {
 		one, other := a.Run.Metrics(a.Cursor), b.Run.Metrics(b.Cursor)
-		c.Verdict, c.Metrics = comparisonVerdict(c.FirstTitle, c.SecondTitle, one, other), view.Compare(one, other)
+		c.Verdict = comparisonVerdict(c.FirstTitle, c.SecondTitle, one, other)
+		c.Metrics = view.Compare(one, other)
 		c.Difference = describeDifference(a, b)
 		c.Outages = newOutages(p, [2]string{c.FirstTitle, c.SecondTitle}, &one, &other)
 	}
@@ -108,19 +119,7 @@ func Milestones(p *page.Page) (byDiagram [2][]scene.Milestone) {
 	}
 	var bySide [2][]scene.Milestone
 	for i, s := range p.Player.Sides {
-		metrics := s.Run.Metrics(s.Cursor)
-		addMilestone := func(delay consensus.Time, start consensus.Time, key string) {
-			if delay >= 0 && start >= 0 {
-				bySide[i] = append(bySide[i], scene.Milestone{T: start + delay, Text: texts.Get(key)})
-			}
-		}
-		if metrics.FaultAt >= 0 {
-			addMilestone(metrics.LeaderAfter, metrics.FaultAt, "compare.mark-leader")
-			addMilestone(metrics.ServedAfter, metrics.FaultAt, "compare.mark-answer")
-		} else {
-			addMilestone(metrics.FirstLeaderAt, 0, "compare.mark-leader")
-			addMilestone(metrics.FirstDecisionAt, 0, "compare.mark-decided")
-		}
+		bySide[i] = sideMilestones(s)
 	}
 	for i := range bySide {
 		byDiagram[i] = bySide[i]
@@ -130,4 +129,22 @@ func Milestones(p *page.Page) (byDiagram [2][]scene.Milestone) {
 		}
 	}
 	return byDiagram
+}
+
+// sideMilestones returns the milestones that one side has reached.
+func sideMilestones(s *player.Side) (list []scene.Milestone) {
+	metrics := s.Run.Metrics(s.Cursor)
+	addMilestone := func(delay consensus.Time, start consensus.Time, key string) {
+		if delay >= 0 && start >= 0 {
+			list = append(list, scene.Milestone{T: start + delay, Text: texts.Get(key)})
+		}
+	}
+	if metrics.FaultAt >= 0 {
+		addMilestone(metrics.LeaderAfter, metrics.FaultAt, "compare.mark-leader")
+		addMilestone(metrics.ServedAfter, metrics.FaultAt, "compare.mark-answer")
+	} else {
+		addMilestone(metrics.FirstLeaderAt, 0, "compare.mark-leader")
+		addMilestone(metrics.FirstDecisionAt, 0, "compare.mark-decided")
+	}
+	return list
 }

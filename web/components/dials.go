@@ -78,42 +78,60 @@ func (d Dial) SetSwitch(on bool) {
 	}
 }
 
-// optionGroups returns the presets and the options of the algorithm. The first group has the options without a group.
+// optionGroups returns the presets and the options of the algorithm. The first group has the presets, and the options
+// that name no group.
 func optionGroups(p *page.Page) []DialGroup {
-	s := p.Side()
-	protocol := s.Run.Protocol
-	groups := []DialGroup{{Title: texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name))}}
-	var activePreset consensus.Preset
-	for _, preset := range protocol.Presets {
-		values := protocol.Defaults()
-		for _, v := range preset.Values {
-			values[s.Run.OptionIndex(v.Option)] = v.Value
-		}
-		b := Button{
-			Name: preset.Name, Label: texts.Say(preset.Title), Description: texts.Say(preset.Description),
-			Do: func() { p.SetOptions(values) },
-		}
-		if b.Pressed = slices.Equal(values, s.Run.Options(s.State())); b.Pressed {
-			activePreset, groups[0].Description = preset, b.Description
-		}
-		groups[0].Presets = append(groups[0].Presets, b)
+	protocol := p.Side().Run.Protocol
+	buttons, activePreset := presetButtons(p)
+	groups := []DialGroup{{Title: texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name)), Presets: buttons}}
+	if activePreset != nil {
+		groups[0].Description = texts.Say(activePreset.Description)
 	}
 	for i, o := range protocol.Options {
 		title := cmp.Or(texts.Say(o.Group), groups[0].Title)
 		groupIndex := slices.IndexFunc(groups, func(g DialGroup) bool { return g.Title == title })
 		if groupIndex < 0 {
-			groupIndex, groups = len(groups), append(groups, DialGroup{Title: title, StartsClosed: true})
+			groupIndex = len(groups)
+			groups = append(groups, DialGroup{Title: title, StartsClosed: true})
 		}
 		dial := newOption(p, i)
-		for _, v := range activePreset.Values {
-			if v.Option == o.Name {
-				dial.Source = texts.Get("list.value", "name", texts.Say(activePreset.Title), "value", texts.Say(v.Source))
-			}
+		if activePreset != nil {
+			citePreset(&dial, activePreset, o.Name)
 		}
-		groups[groupIndex].Dials = append(groups[groupIndex].Dials, dial)
-		groups[groupIndex].HasLinkedOption = groups[groupIndex].HasLinkedOption || o.Name == p.NamedByLink
+		group := &groups[groupIndex]
+		group.Dials = append(group.Dials, dial)
+		group.HasLinkedOption = group.HasLinkedOption || o.Name == p.NamedByLink
 	}
 	return groups
+}
+
+// presetButtons returns a button for each preset of the algorithm. active is the preset whose values the run has, or nil.
+func presetButtons(p *page.Page) (buttons []Button, active *consensus.Preset) {
+	s := p.Side()
+	for _, preset := range s.Run.Protocol.Presets {
+		values := s.Run.Protocol.Defaults()
+		for _, v := range preset.Values {
+			values[s.Run.OptionIndex(v.Option)] = v.Value
+		}
+		isActive := slices.Equal(values, s.Run.Options(s.State()))
+		if isActive {
+			active = &preset
+		}
+		buttons = append(buttons, Button{
+			Name: preset.Name, Label: texts.Say(preset.Title), Description: texts.Say(preset.Description),
+			Pressed: isActive, Do: func() { p.SetOptions(values) },
+		})
+	}
+	return buttons, active
+}
+
+// citePreset names the preset as the source of the option's value, if the preset sets that option.
+func citePreset(d *Dial, preset *consensus.Preset, option string) {
+	for _, v := range preset.Values {
+		if v.Option == option {
+			d.Source = texts.Get("list.value", "name", texts.Say(preset.Title), "value", texts.Say(v.Source))
+		}
+	}
 }
 
 // newDial returns the setting for a dial of the World.
@@ -150,8 +168,8 @@ func newOption(p *page.Page, i int) Dial {
 	dial.Tradeoff, dial.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
 	dial.Question = questionLink(p, info.Name)
 	dial.IsSwitch, dial.IsOn = info.Unit == "on", s.Option(i) != 0
-	for v := int64(0); info.Unit == "node" && v <= max(s.Option(i), int64(len(s.State().Nodes))); v++ {
-		dial.Choices = append(dial.Choices, Choice{strconv.FormatInt(v, 10), s.Run.FormatOption(i, v), v == s.Option(i)})
+	if info.Unit == "node" {
+		dial.Choices = nodeOptionChoices(s, i)
 	}
 	if !field.Dirty {
 		dial.Text = formatForDisplay(scenario.FormatOption(info, s.Option(i)))
@@ -163,6 +181,15 @@ func newOption(p *page.Page, i int) Dial {
 	dial.OnCommit = func(text string) { p.SetOption(i, text) }
 	dial.OnSlide, dial.OnSlideEnd = dial.OnEdit, dial.OnCommit
 	return dial
+}
+
+// nodeOptionChoices returns the choices for option i, whose value is a node, or 0 for none.
+func nodeOptionChoices(s *player.Side, i int) (list []Choice) {
+	current := s.Option(i)
+	for v := range max(current, int64(len(s.State().Nodes))) + 1 {
+		list = append(list, Choice{strconv.FormatInt(v, 10), s.Run.FormatOption(i, v), v == current})
+	}
+	return list
 }
 
 // formatForDisplay takes a value in the syntax of scripts. It puts a narrow space before the unit, and writes µ for micro.

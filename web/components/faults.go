@@ -23,8 +23,7 @@ func (c *Popover) fillNode(p *page.Page) {
 		c.Open = false
 		return
 	}
-	name := id.String()
-	c.Kind, c.Title, c.WaitsFor = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
+	c.Kind, c.Title, c.Details = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
 	if l := p.Lesson(); l != nil && l.HasPlainLabels() && node.Up {
 		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", s.Run.RoleName(node.Role))
 	}
@@ -32,37 +31,51 @@ func (c *Popover) fillNode(p *page.Page) {
 	if s.State().Removed.Has(id) {
 		return
 	}
-	if !node.Up {
-		c.addButton("restart", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "main"
+	if node.Up {
+		c.addRunningNodeButtons(p, id)
 	} else {
-		c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
-		if node.Pause.Running() {
-			c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", name).Class = "main"
-		} else if p.Lesson() == nil {
-			c.addButton("pause", "", func() { p.PauseProcess(id, nodePauseDuration) }, "client", name, "time", view.FormatSpan(nodePauseDuration))
-		}
-		timer := texts.Get("pop.no-timer")
-		t, hasTimer := s.RunningTimer(node)
-		if hasTimer {
-			timer = s.Run.TimerName(uint8(t))
-		}
-		c.addButton("timeout", "t", func() { p.ExpireTimer(id) }, "node", name, "timer", timer).Disabled = !hasTimer
-		c.addButton("request", "r", func() { p.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0
+		c.addButton("restart", "c", func() { p.CrashOrRestart(id) }, "node", id.String()).Class = "main"
 	}
 	if len(s.State().Nodes) > 1 {
-		c.addButton("cut-to", "x", func() { p.AskForLinkEnd(id) }, "node", name)
-		c.addButton("isolate", "", func() { p.Isolate(id) }, "node", name)
-		// Only lessons about Byzantine algorithms offer lies. In other lessons, a lie would make the tasks trivial.
-		if len(s.Run.Protocol.Lies) > 0 && (p.Lesson() == nil || s.Run.Protocol.IsByzantine()) {
-			c.addButton("lie", "", func() { p.OpenLiePopover(id) }, "node", name)
-		}
+		c.addPeerFaults(p, id)
 	}
 	if p.Lesson() == nil {
-		c.addButton("wipe", "", func() { p.Act(scenario.Action{Kind: scenario.Wipe, Node: id}) }, "node", name)
-		c.addButton("destroy", "", func() { p.Act(scenario.Action{Kind: scenario.Remove, Node: id}) }, "node", name)
+		c.addButton("wipe", "", func() { p.Act(scenario.Action{Kind: scenario.Wipe, Node: id}) }, "node", id.String())
+		c.addButton("destroy", "", func() { p.Act(scenario.Action{Kind: scenario.Remove, Node: id}) }, "node", id.String())
 	}
 	c.addButton("inspect", "", p.Inspect)
 	c.addNodeSettings(id)
+}
+
+// addRunningNodeButtons offers to crash, pause or wake a node, to expire its timer, and to send it a request.
+func (c *Popover) addRunningNodeButtons(p *page.Page, id consensus.NodeID) {
+	s := p.Side()
+	node, name := s.Node(id), id.String()
+	c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
+	if node.Pause.Running() {
+		c.addButton("wake", "", func() { p.WakeProcess(id) }, "process", name).Class = "main"
+	} else if p.Lesson() == nil {
+		pause := func() { p.PauseProcess(id, nodePauseDuration) }
+		c.addButton("pause", "", pause, "process", name, "time", view.FormatSpan(nodePauseDuration))
+	}
+	timerName := texts.Get("pop.no-timer")
+	timer, hasTimer := s.RunningTimer(node)
+	if hasTimer {
+		timerName = s.Run.TimerName(uint8(timer))
+	}
+	c.addButton("timeout", "t", func() { p.ExpireTimer(id) }, "node", name, "timer", timerName).Disabled = !hasTimer
+	c.addButton("request", "r", func() { p.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0
+}
+
+// addPeerFaults offers the faults that need other nodes: cut links, and lies.
+func (c *Popover) addPeerFaults(p *page.Page, id consensus.NodeID) {
+	c.addButton("cut-to", "x", func() { p.AskForLinkEnd(id) }, "node", id.String())
+	c.addButton("isolate", "", func() { p.Isolate(id) }, "node", id.String())
+	// Only lessons about Byzantine algorithms offer lies. In other lessons, a lie would make the tasks trivial.
+	protocol := p.Side().Run.Protocol
+	if len(protocol.Lies) > 0 && (p.Lesson() == nil || protocol.IsByzantine()) {
+		c.addButton("lie", "", func() { p.OpenLiePopover(id) }, "node", id.String())
+	}
 }
 
 var clientPauseDurations = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, 10 * consensus.Second}
@@ -72,10 +85,10 @@ func (c *Popover) fillClient(p *page.Page) {
 	c.describeSelection(p)
 	id := p.Side().Selected.Node
 	if client := p.Side().State().Client(id); client != nil && client.Pause.Running() {
-		c.addButton("wake", "", func() { p.WakeProcess(id) }, "client", id.String()).Class = "main"
+		c.addButton("wake", "", func() { p.WakeProcess(id) }, "process", id.String()).Class = "main"
 	} else if client != nil {
 		for _, d := range clientPauseDurations {
-			c.addButton("pause", "", func() { p.PauseProcess(id, d) }, "client", id.String(), "time", view.FormatSpan(d))
+			c.addButton("pause", "", func() { p.PauseProcess(id, d) }, "process", id.String(), "time", view.FormatSpan(d))
 		}
 	}
 	c.addButton("inspect", "", p.Inspect)
@@ -85,7 +98,7 @@ func (c *Popover) fillClient(p *page.Page) {
 func (c *Popover) fillService(p *page.Page) {
 	if groups := c.describeSelection(p).Groups; len(groups) > 0 { // the service may not exist at this moment
 		for _, row := range groups[0].Rows {
-			c.WaitsFor = append(c.WaitsFor, texts.Get("list.value", "name", row.Name, "value", row.Value))
+			c.Details = append(c.Details, texts.Get("list.value", "name", row.Name, "value", row.Value))
 		}
 	}
 	_, fenced := p.Side().Run.HasService(p.Side().State())
@@ -104,7 +117,7 @@ func (c *Popover) fillMessage(p *page.Page) {
 		c.Description = s.Run.MessageDescription(flight.Kind)
 		for _, end := range [...]consensus.NodeID{flight.From, flight.To} {
 			if command := s.Run.AwaitedCommand(s.Cursor, end); command != "" {
-				c.WaitsFor = append(c.WaitsFor, texts.Get("pop.awaited", "client", end.String(), "command", command))
+				c.Details = append(c.Details, texts.Get("pop.awaited", "client", end.String(), "command", command))
 			}
 		}
 		c.addButton("drop", "d", func() { p.DropMessage(id) }).Class = "danger"
@@ -147,9 +160,9 @@ func (c *Popover) fillLink(p *page.Page) {
 	}
 }
 
-// fillLinkTo asks for the other end of a link.
-func (c *Popover) fillLinkTo(p *page.Page) {
-	from := p.Popover.From
+// fillLinkEndChoice asks for the other end of a link.
+func (c *Popover) fillLinkEndChoice(p *page.Page) {
+	from := p.Popover.Node
 	c.Kind = "link-to"
 	c.Title, c.Description = texts.Get("pop.link-to", "node", from.String()), texts.Get("pop.link-to.says", "node", from.String())
 	for i := range p.Side().State().Nodes {
@@ -174,6 +187,13 @@ func (c *Popover) fillPartition(p *page.Page) {
 	}
 	button := c.addButton("partition-now", "", p.PartitionGroups)
 	button.Class, button.Disabled = "main", one.Len() == 0 || other.Len() == 0
+	c.addPartitionPresets(p)
+	c.addPartialFaults(p)
+}
+
+// addPartitionPresets offers the usual partitions that are possible at this moment.
+func (c *Popover) addPartitionPresets(p *page.Page) {
+	s := p.Side()
 	for _, preset := range [...]struct {
 		name  string
 		split player.Split
@@ -182,35 +202,43 @@ func (c *Popover) fillPartition(p *page.Page) {
 		if g == nil || preset.split == player.SplitLeader && s.Leader() == consensus.None {
 			continue
 		}
-		c.addButton(preset.name, "", func() { p.PartitionBy(preset.split) }, "groups", formatGroups(g...)).Aside = formatGroups(g...)
+		groupsText := formatGroups(g...)
+		c.addButton(preset.name, "", func() { p.PartitionBy(preset.split) }, "groups", groupsText).Aside = groupsText
 	}
-	c.addPartialFaults(p)
 }
 
 // fillLie offers the lies of the algorithm, and the nodes to which they can be told.
 func (c *Popover) fillLie(p *page.Page) {
-	s, id := p.Side(), p.Popover.From
-	n := s.Node(id)
-	if n == nil {
+	s, id := p.Side(), p.Popover.Node
+	if s.Node(id) == nil {
 		c.Open = false
 		return
 	}
 	c.Kind, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
 	c.Description = texts.Get("pop.lie.usual")
-	if p.Popover.Group.Len() > 0 {
-		c.Description = texts.Get("pop.lie.chosen", "names", view.ListNodes(p.Popover.Group))
+	if p.Popover.ChosenNodes.Len() > 0 {
+		c.Description = texts.Get("pop.lie.chosen", "names", view.ListNodes(p.Popover.ChosenNodes))
 	}
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {
 			button := c.addButton("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
-			button.Pressed, button.Class = p.Popover.Group.Has(to), "toggle"
+			button.Pressed, button.Class = p.Popover.ChosenNodes.Has(to), "toggle"
 		}
 	}
+	c.Sections = []Section{lieSection(p, id)}
+}
+
+// lieSection returns a button for each lie that a node can tell. A node that lies already can also become honest.
+func lieSection(p *page.Page, id consensus.NodeID) Section {
+	s := p.Side()
+	n := s.Node(id)
 	lies := Section{Heading: texts.Get("pop.lie.which")}
 	addLieButton := func(lie consensus.Lie) {
 		title, description := s.Run.LieTitle(lie)
 		isActive := lie != consensus.Honest && (view.Audience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
-		lies.Buttons = append(lies.Buttons, Button{Name: lie.String(), Label: title, Aside: description, Pressed: isActive, Do: func() { p.StartLying(lie) }})
+		lies.Buttons = append(lies.Buttons, Button{
+			Name: lie.String(), Label: title, Aside: description, Pressed: isActive, Do: func() { p.StartLying(lie) },
+		})
 	}
 	if n.Lies != nil {
 		addLieButton(consensus.Honest)
@@ -218,7 +246,7 @@ func (c *Popover) fillLie(p *page.Page) {
 	for _, info := range s.Run.Protocol.Lies {
 		addLieButton(info.Lie)
 	}
-	c.Sections = []Section{lies}
+	return lies
 }
 
 // formatGroups formats groups of nodes, for example "N1, N2 | N3".

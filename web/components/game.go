@@ -16,65 +16,92 @@ var traitorLies = []consensus.Lie{consensus.Honest, consensus.TwoFaced, consensu
 
 // adaptToGame shows the current stage of the game "Who is it?". The teacher's card explains what to do, and for how long.
 func (c *Screen) adaptToGame(p *page.Page, r *live.Room) {
-	game, part, card := r.Status.Game, r.Role(), &c.Card
-	stage := "turn" // as in the keys of texts
+	game := r.Status.Game
+	if game.IsSecret() { // these texts would describe a run that this tab sees only in part
+		c.Top.Headline = texts.Get("game.headline")
+		c.Mine.EmptyInboxText, c.Mine.Description = "", ""
+	}
+	c.Mine.Shown = r.Role() == live.RoleNode && game.IsSecret()
+	c.Card.Title = gameText(r, gameStageKey(game))
+	c.Card.ContentKey = "game " + strconv.Itoa(int(game))
+	c.Card.fillGameButtons(r)
+	c.Card.fillGameStage(p, r)
+	if r.Role() == live.RoleNode && game.Turn() > 0 {
+		c.Card.addReceivedTable(p, r)
+	} else if r.Role() == live.RoleTeacher {
+		c.Card.addParagraph(gameText(r, gameStageKey(game)+".lead"))
+	}
+}
+
+// gameStageKey returns the name of a stage in the keys of texts.
+func gameStageKey(game frame.Game) string {
 	switch game {
 	case frame.GameLobby:
-		stage = "lobby"
+		return "lobby"
 	case frame.GameTraitorChosen:
-		stage = "dealt"
+		return "dealt"
 	case frame.GameVote:
-		stage = "vote"
+		return "vote"
 	case frame.GameOver:
-		stage = "over"
+		return "over"
 	}
-	turn := game.Turn()
+	return "turn"
+}
+
+// gameText returns the text game.KEY. It fills in the placeholders for the turn and the member's node, and those in extraArgs.
+func gameText(r *live.Room, key string, extraArgs ...string) string {
+	turn := r.Status.Game.Turn()
 	args := []string{
-		"n", strconv.Itoa(turn), "all", strconv.Itoa(frame.GameTurns), "next", strconv.Itoa(turn + 1), "node", r.MyNode().String(),
+		"n", strconv.Itoa(turn), "all", strconv.Itoa(frame.GameTurns), "next", strconv.Itoa(turn + 1),
+		"node", r.MyNode().String(),
 	}
-	addText := func(key string) {
-		card.addParagraph(texts.Get("game."+key, args...))
-	}
-	card.Title, card.ContentKey = texts.Get("game."+stage, args...), "game "+strconv.Itoa(int(game))
-	if game.IsSecret() {
-		c.Top.Headline, c.Mine.EmptyInboxText, c.Mine.Description = texts.Get("game.headline"), "", ""
-	}
-	c.Mine.Shown = part == live.RoleNode && game.IsSecret()
+	return texts.Get("game."+key, append(args, extraArgs...)...)
+}
+
+// fillGameButtons offers the playback once the run is no longer secret, and lets the teacher begin the next stage.
+func (c *Card) fillGameButtons(r *live.Room) {
+	game := r.Status.Game
 	if !r.IsWall {
-		card.CanGoBack, card.BackLabel = !game.IsSecret(), texts.Get("game.play-back")
+		c.CanGoBack, c.BackLabel = !game.IsSecret(), texts.Get("game.play-back")
 	}
-	if part == live.RoleTeacher {
-		card.enableNext(texts.Get("game."+stage+".on", args...))
-		if turn == frame.GameTurns {
-			card.NextLabel = texts.Get("game.last-turn.on")
+	if r.Role() == live.RoleTeacher {
+		c.enableNext(gameText(r, gameStageKey(game)+".on"))
+		if game.Turn() == frame.GameTurns {
+			c.NextLabel = texts.Get("game.last-turn.on")
 		}
 	}
-	switch {
+}
+
+// fillGameStage fills in what this member has to know or to do at the current stage.
+func (c *Card) fillGameStage(p *page.Page, r *live.Room) {
+	switch game := r.Status.Game; {
 	case game == frame.GameLobby && r.IsWall:
-		card.addJoinAddress(p, r)
+		c.addJoinAddress(p, r)
 	case game == frame.GameLobby:
-		addText("rules")
+		c.addParagraph(gameText(r, "rules"))
 	case game == frame.GameOver || game == frame.GameVote:
-		if q := r.ShownQuestion(); q != nil {
-			card.showRoomQuestion(p, r, q)
-			if !q.Open {
-				args = append(args, "traitor", r.NodeWithMemberName(consensus.NodeID(q.Right)))
-				addText(gameResultKey(q))
-				addText("proof")
-			}
-		}
-	case part != live.RoleNode:
-		addText(stage + ".all")
+		c.fillGameVote(p, r)
+	case r.Role() != live.RoleNode:
+		c.addParagraph(gameText(r, gameStageKey(game)+".all"))
 	case r.Questions.IsTraitor:
-		addText("traitor")
-		card.addLieSettings(p, r)
+		c.addParagraph(gameText(r, "traitor"))
+		c.addLieSettings(p, r)
 	default:
-		addText(stage + ".honest")
+		c.addParagraph(gameText(r, gameStageKey(game)+".honest"))
 	}
-	if part == live.RoleNode && turn > 0 {
-		card.addReceivedTable(p, r)
-	} else if part == live.RoleTeacher {
-		addText(stage + ".lead")
+}
+
+// fillGameVote asks who the traitor is. Once the vote is closed, it names the traitor and the winner.
+func (c *Card) fillGameVote(p *page.Page, r *live.Room) {
+	q := r.ShownQuestion()
+	if q == nil {
+		return
+	}
+	c.fillRoomQuestion(p, r, q)
+	if !q.Open {
+		traitor := r.NodeWithMemberName(consensus.NodeID(q.Right))
+		c.addParagraph(gameText(r, gameResultKey(q), "traitor", traitor))
+		c.addParagraph(gameText(r, "proof", "traitor", traitor))
 	}
 }
 

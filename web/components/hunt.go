@@ -29,6 +29,7 @@ func newHunt(p *page.Page) Hunt {
 	switch s, e := p.Side(), p.Explorer.Exploration(); {
 	case e != nil:
 		c.fillExploration(e)
+		c.fillExploreButton(e)
 	case !s.HasRun() || !p.Traits().OwnsRun: // no search is offered
 	case s.HasOwnEngine():
 		c.ExploreStatus = texts.Get("every.own")
@@ -38,7 +39,8 @@ func newHunt(p *page.Page) Hunt {
 		c.ExploreStatus = texts.Get("every.gossip")
 	}
 	if h := p.Hunter.Hunt(); h != nil {
-		c.Shown, c.Running, c.CanOpen = true, h.Running, h.Script != "" && !h.Running
+		c.Shown, c.Running = true, h.Running
+		c.CanOpen = h.Script != "" && !h.Running
 		c.ShortestExample = p.Hunter.ShortestExample()
 		c.offerSearches(p)
 		c.fillProgress(p, h)
@@ -54,7 +56,8 @@ func (c *Hunt) offerSearches(p *page.Page) {
 		c.SafetySearchLabel, c.Status = texts.Get("hunt.start.disaster"), texts.Count("hunt.says.liars", liars.Len())
 	}
 	if p.Side().HasOwnEngine() {
-		c.SafetySearchLabel, c.StallSearchLabel, c.Status = texts.Get("hunt.start.own"), texts.Get("hunt.start.stalls"), texts.Get("hunt.says.own")
+		c.SafetySearchLabel, c.StallSearchLabel = texts.Get("hunt.start.own"), texts.Get("hunt.start.stalls")
+		c.Status = texts.Get("hunt.says.own")
 	}
 	if p.Hunter.WipesDisks() {
 		c.SafetySearchLabel, c.Status = texts.Get("hunt.start.disaster"), texts.Get("hunt.says.wipes")
@@ -66,7 +69,8 @@ func (c *Hunt) offerSearches(p *page.Page) {
 		c.StallSearchLabel, c.Status = texts.Get("hunt.start.stalls"), texts.Get("hunt.says.stalls")
 	}
 	if safetyRule != nil {
-		c.SafetySearchLabel, c.Status = texts.Get("hunt.start.breaks"), texts.Get("hunt.says.breaks", "name", texts.Say(safetyRule.Title))
+		c.SafetySearchLabel = texts.Get("hunt.start.breaks")
+		c.Status = texts.Get("hunt.says.breaks", "name", texts.Say(safetyRule.Title))
 	}
 }
 
@@ -88,7 +92,8 @@ func (c *Hunt) fillProgress(p *page.Page, h *search.Hunt) {
 		c.Status = texts.Get("hunt.found", "name", p.Side().Run.InvariantName(h.BrokenInvariant-1),
 			"runs", runs, "actions", strconv.Itoa(int(h.Actions)))
 	case h.StallReason != "":
-		c.Status = texts.Join(texts.Get("hunt.stalled", "runs", runs), texts.Get("stall."+strings.ReplaceAll(h.StallReason, " ", "-")))
+		reason := texts.Get("stall." + strings.ReplaceAll(h.StallReason, " ", "-"))
+		c.Status = texts.Join(texts.Get("hunt.stalled", "runs", runs), reason)
 	}
 }
 
@@ -109,6 +114,10 @@ func (c *Hunt) fillExploration(e *search.Exploration) {
 	if e.Done && e.Script == "" && c.Hunter.ShortestExample() != "" {
 		c.ExploreStatus = texts.Join(c.ExploreStatus, texts.Get("every.longer"))
 	}
+}
+
+// fillExploreButton offers the next step of the exhaustive search: to start, stop or continue it, or to open its result.
+func (c *Hunt) fillExploreButton(e *search.Exploration) {
 	switch {
 	case e.Running:
 		c.ExploreLabel, c.OnExplore = texts.Get("trials.stop"), c.Explorer.Stop

@@ -50,10 +50,25 @@ func newJudging(p *page.Page) Judging {
 	if result == nil {
 		return c
 	}
-	if c.Running = p.Judge.Running; c.Running {
+	c.Running = p.Judge.Running
+	if c.Running {
 		c.ButtonLabel = texts.Get("trials.stop")
 	}
 	c.FinishedRuns, c.TotalRuns = result.Progress()
+	c.fillStatus(result)
+	for i := range result.Trials {
+		c.Trials = append(c.Trials, newJudgedTrial(&result.Trials[i], result.Done()))
+	}
+	if result.Done() {
+		for i := range result.Faults {
+			c.Faults = append(c.Faults, newJudgedFault(&result.Faults[i], i+1))
+		}
+	}
+	return c
+}
+
+// fillStatus describes the progress or the result of the trials, and adapts the button to it.
+func (c *Judging) fillStatus(result *report.Report) {
 	done, all := strconv.Itoa(c.FinishedRuns), strconv.Itoa(c.TotalRuns)
 	switch {
 	case result.Done() && len(result.Faults) == 0:
@@ -69,28 +84,6 @@ func newJudging(p *page.Page) Judging {
 	default:
 		c.Status = texts.Get("judge.progress", "n", done, "all", all)
 	}
-	for i := range result.Trials {
-		t := &result.Trials[i]
-		verdict, why := t.Verdict()
-		row := JudgedTrial{
-			Name: texts.Sentence(t.Name), Description: texts.Sentence(t.Description), State: string(verdict),
-			Verdict: texts.Get("judge.verdict." + string(verdict)), Reason: texts.Sentence(why),
-		}
-		switch {
-		case verdict != report.Fails || !result.Done(): // there is no fault to refer to
-		case t.FaultNumber > 0:
-			row.Verdict = texts.Get("judge.fault", "n", strconv.Itoa(t.FaultNumber))
-		default:
-			row.Reason = texts.Get("judge.follows")
-		}
-		c.Trials = append(c.Trials, row)
-	}
-	if result.Done() {
-		for i := range result.Faults {
-			c.Faults = append(c.Faults, newJudgedFault(&result.Faults[i], i+1))
-		}
-	}
-	return c
 }
 
 // Toggle starts the trials, or stops them.
@@ -100,6 +93,22 @@ func (c *Judging) Toggle() {
 	} else {
 		c.Judge.Start()
 	}
+}
+
+func newJudgedTrial(t *report.Trial, isReportDone bool) JudgedTrial {
+	verdict, why := t.Verdict()
+	row := JudgedTrial{
+		Name: texts.Sentence(t.Name), Description: texts.Sentence(t.Description), State: string(verdict),
+		Verdict: texts.Get("judge.verdict." + string(verdict)), Reason: texts.Sentence(why),
+	}
+	switch {
+	case verdict != report.Fails || !isReportDone: // there is no fault to refer to
+	case t.FaultNumber > 0:
+		row.Verdict = texts.Get("judge.fault", "n", strconv.Itoa(t.FaultNumber))
+	default:
+		row.Reason = texts.Get("judge.follows")
+	}
+	return row
 }
 
 func newJudgedFault(f *frame.Fault, number int) JudgedFault {

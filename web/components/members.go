@@ -1,6 +1,7 @@
 package components
 
 import (
+	"cmp"
 	"strconv"
 
 	"parley/consensus"
@@ -27,12 +28,15 @@ type MemberRow struct {
 	Buttons                  []Button
 }
 
+// seatStateNames holds the value of SeatRow.State for each state of a frame.Seat.
+var seatStateNames = [...]string{"relay", "here", "away", "gone"}
+
 // seatRow returns the row of seat i.
 func seatRow(r *live.Room, i int) SeatRow {
 	seat := r.Status.Seats[i]
 	id := consensus.NodeID(i + 1)
 	row := SeatRow{Node: id, Name: id.String(), IsMine: seat.Member == r.MyNumber, MemberName: texts.Get("room.relay")}
-	row.State = [...]string{"relay", "here", "away", "gone"}[seat.State]
+	row.State = seatStateNames[seat.State]
 	row.StateText = texts.Get("room.seat." + row.State)
 	if seat.Member != 0 {
 		row.MemberName = r.NameOrYou(seat.Member)
@@ -74,7 +78,9 @@ func (row *SeatRow) adaptToOwnEngines(s frame.Seat) {
 
 // formatLatency formats the time that a tab took to answer, rounded to whole milliseconds and at least 1 ms.
 func formatLatency(micros uint32) string {
-	return view.FormatSpan(max(1, (consensus.Duration(micros)+500)/1000) * consensus.Millisecond)
+	const microsPerMilli = 1000
+	millis := (consensus.Duration(micros) + microsPerMilli/2) / microsPerMilli
+	return view.FormatSpan(max(1, millis) * consensus.Millisecond)
 }
 
 // addButtons adds the buttons with which this member can take, release or assign the seat.
@@ -121,9 +127,14 @@ func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 		row.State = "away"
 		addClause("room.is-away")
 	}
-	if !r.IsOwner() || member.Number == r.MyNumber || !r.IsConnected() {
-		return row
+	if r.IsOwner() && member.Number != r.MyNumber && r.IsConnected() {
+		row.addOwnerButtons(p, r, member)
 	}
+	return row
+}
+
+// addOwnerButtons adds the buttons with which an owner removes another member, or makes them an owner too.
+func (row *MemberRow) addOwnerButtons(p *page.Page, r *live.Room, member *frame.Member) {
 	number := member.Number
 	if member.Connected && !member.Owner {
 		appoint := func() { r.SendRequest(frame.Conduct{Verb: frame.MakeOwner, Member: number}) }
@@ -132,12 +143,9 @@ func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 	remove := confirmingButton(p, "remove", "remove-"+strconv.Itoa(int(number)), func() {
 		r.SendRequest(frame.Conduct{Verb: frame.Remove, Member: number})
 	}, "who", member.Name)
-	if remove.Class == "" {
-		remove.Class = "plain"
-	}
+	remove.Class = cmp.Or(remove.Class, "plain")
 	if member.Owner && remove.Description != "" {
 		remove.Description = texts.Join(texts.Sentence(remove.Description), texts.Get("room.remove-owner"))
 	}
 	row.Buttons = append(row.Buttons, remove)
-	return row
 }

@@ -53,6 +53,13 @@ func newMine(p *page.Page, id consensus.NodeID) Mine {
 	if node.Up && node.Leader != consensus.None && node.Leader != id {
 		mine.Description = texts.Get("play.follows", "node", node.Leader.String())
 	}
+	mine.Log = lastEntries(run, node)
+	mine.Inbox = inboxLines(run, state, id)
+	return mine
+}
+
+// lastEntries returns the end of a node's log.
+func lastEntries(run *view.Run, node *trace.Node) (entries []Entry) {
 	firstIndex := max(node.SnapshotIndex+1, 1)
 	if node.LastIndex() > maxEntriesShown {
 		firstIndex = max(firstIndex, node.LastIndex()-maxEntriesShown+1)
@@ -66,15 +73,20 @@ func newMine(p *page.Page, id consensus.NodeID) Mine {
 			if i <= node.Commit || e.Chosen {
 				entry.State = "committed"
 			}
-			mine.Log = append(mine.Log, entry)
+			entries = append(entries, entry)
 		}
 	}
+	return entries
+}
+
+// inboxLines describes the next messages that will reach a node. It omits routine messages, such as heartbeats.
+func inboxLines(run *view.Run, state *trace.State, id consensus.NodeID) (lines []string) {
 	flights := slices.Clone(state.Messages)
 	slices.SortFunc(flights, func(a, b trace.Flight) int { return int(a.Due - b.Due) })
 	for i := range flights {
-		if f := &flights[i]; f.To == id && len(mine.Inbox) < maxInboxShown && !run.IsRoutine(f.ID) {
-			mine.Inbox = append(mine.Inbox, texts.Get("play.mail", "message", run.MessageName(f.Kind), "peer", run.Name(f.From)))
+		if f := &flights[i]; f.To == id && len(lines) < maxInboxShown && !run.IsRoutine(f.ID) {
+			lines = append(lines, texts.Get("play.mail", "message", run.MessageName(f.Kind), "peer", run.Name(f.From)))
 		}
 	}
-	return mine
+	return lines
 }

@@ -15,10 +15,12 @@ func (c *Popover) addNodeTabs(p *page.Page) {
 	if len(p.Side().Run.Protocol.Operations) == 0 || p.Lesson() != nil {
 		return
 	}
-	showsFaults := p.Popover.Kind == page.PopoverNode
+	onFaultsPage := p.Popover.Kind == page.PopoverNode
+	showFaults := func() { p.ShowPopoverPage(page.PopoverNode) }
+	showOperations := func() { p.ShowPopoverPage(page.PopoverOperate) }
 	c.Tabs = []Button{
-		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: showsFaults, Do: func() { p.ShowPopoverPage(page.PopoverNode) }},
-		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !showsFaults, Do: func() { p.ShowPopoverPage(page.PopoverOperate) }},
+		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: onFaultsPage, Do: showFaults},
+		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !onFaultsPage, Do: showOperations},
 	}
 }
 
@@ -26,7 +28,8 @@ func (c *Popover) addNodeTabs(p *page.Page) {
 // selected node exists at this moment.
 func (c *Popover) beginOperatorPage(p *page.Page, kind string) bool {
 	s := p.Side()
-	if c.Open = s.Node(s.Selected.Node) != nil; c.Open {
+	c.Open = s.Node(s.Selected.Node) != nil
+	if c.Open {
 		c.Kind, c.Title = kind, page.NodeTitle(s, s.Selected.Node)
 		c.addNodeTabs(p)
 		c.Question = questionLink(p, questionIDByPage[kind])
@@ -85,10 +88,13 @@ func (c *Popover) fillOperate(p *page.Page) {
 // transferTarget returns the node to which the menu of a node offers to transfer the leadership. That is the node itself,
 // or the next voter if the node leads already.
 func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Membership) consensus.NodeID {
+	if id != p.Side().Leader() {
+		return id
+	}
 	nodes := p.Side().State().Nodes
 	for i := range nodes {
-		n := &nodes[(int(id)+i)%len(nodes)]
-		if id == p.Side().Leader() && view.IsRunning(n) && members.Kind(n.ID) == consensus.Voter {
+		n := &nodes[(int(id)+i)%len(nodes)] // IDs begin at 1, so the search begins with the node after id
+		if view.IsRunning(n) && members.Kind(n.ID) == consensus.Voter {
 			return n.ID
 		}
 	}
@@ -114,15 +120,24 @@ func (c *Popover) fillVoters(p *page.Page) {
 	if !c.beginOperatorPage(p, "voters") {
 		return
 	}
-	s := p.Side()
 	c.Title, c.Description = texts.Get("pop.voters.title"), texts.Get("pop.voters.how")
+	c.addVoterToggles(p)
+	changes := p.VoterChanges()
+	b := c.addButton("change-now", "", func() { p.Operate(changes...) })
+	b.Class, b.Disabled = "main", len(changes) == 0
+	c.addLeaveJointSetting(p)
+}
+
+// addVoterToggles adds a button for each machine that can become a voter.
+func (c *Popover) addVoterToggles(p *page.Page) {
+	s := p.Side()
 	// The list offers at least two new machines, and always one more than are chosen.
 	existing := len(s.State().Nodes)
-	chosenNew := p.Popover.Group.Minus(consensus.FirstNodes(existing)).Len()
+	chosenNew := p.Popover.ChosenNodes.Minus(consensus.FirstNodes(existing)).Len()
 	offered := existing + max(2, chosenNew+1)
 	for _, id := range consensus.FirstNodes(min(offered, scenario.GrownNodesMax)).Members() {
 		b := Button{
-			Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.Group.Has(id),
+			Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.ChosenNodes.Has(id),
 			Do: func() { p.ToggleGroup(id) },
 		}
 		b.Disabled = s.State().Removed.Has(id) && !b.Pressed
@@ -131,9 +146,11 @@ func (c *Popover) fillVoters(p *page.Page) {
 		}
 		c.Buttons = append(c.Buttons, b)
 	}
-	changes := p.VoterChanges()
-	b := c.addButton("change-now", "", func() { p.Operate(changes...) })
-	b.Class, b.Disabled = "main", len(changes) == 0
+}
+
+// addLeaveJointSetting adds the option that decides how a joint configuration ends, if the algorithm has it.
+func (c *Popover) addLeaveJointSetting(p *page.Page) {
+	s := p.Side()
 	if i := s.Run.Protocol.OptionFor(consensus.LeavesJoint); i >= 0 {
 		label, description := s.Run.OptionLabel(i)
 		const on, off = 1, 0

@@ -19,7 +19,7 @@ type Popover struct {
 	*page.Page
 	Open                     bool
 	Kind, Title, Description string
-	WaitsFor                 []string // what the selected object waits for
+	Details                  []string // lines below Description: what the selected object waits for, or stores
 	Tabs                     []Button // the pages of a node's menu
 	Buttons                  []Button
 	Sections                 []Section
@@ -72,7 +72,7 @@ func newPopover(p *page.Page) Popover {
 	case page.PopoverLink:
 		c.fillLink(p)
 	case page.PopoverLinkTo:
-		c.fillLinkTo(p)
+		c.fillLinkEndChoice(p)
 	case page.PopoverPartition:
 		c.fillPartition(p)
 	case page.PopoverLie:
@@ -108,9 +108,10 @@ func (c *Popover) fillLegend(p *page.Page) {
 	if len(p.Futures.RiskPoints()) > 0 {
 		c.Description = texts.Join(c.Description, texts.Get("futures.curve"))
 	}
-	if p.Traits().HasShareButton {
+	if p.Traits().HasGlossary {
 		c.Buttons = append(c.Buttons, Button{
-			Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"), Do: func() { p.LookUpWords("") },
+			Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"),
+			Do: func() { p.LookUpWords("") },
 		})
 	}
 	if l := p.Lesson(); l == nil || l.HasTask() {
@@ -157,7 +158,7 @@ func (c *Popover) fillEntry(p *page.Page) {
 // describeSelection fills in the inspector's description of the selected object, and returns it.
 func (c *Popover) describeSelection(p *page.Page) view.Inspection {
 	inspection := p.Side().Run.Inspect(p.Side().Cursor, p.Side().Selected, nil)
-	c.Kind, c.Title, c.Description, c.WaitsFor = "looked", inspection.Title, inspection.Description, inspection.Waits
+	c.Kind, c.Title, c.Description, c.Details = "looked", inspection.Title, inspection.Description, inspection.Waits
 	return inspection
 }
 
@@ -166,8 +167,8 @@ func (c *Popover) fillBranches(p *page.Page) {
 	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
 	for i, b := range p.Branches() {
 		c.Buttons = append(c.Buttons, Button{
-			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatSpan(b.Frontier)), Aside: b.LastAction,
-			Pressed: b.IsShown, Do: func() { p.OpenBranch(i) },
+			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatSpan(b.Frontier)),
+			Aside: b.LastAction, Pressed: b.IsShown, Do: func() { p.OpenBranch(i) },
 		})
 	}
 }

@@ -1,7 +1,6 @@
 package components
 
 import (
-	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/scenario"
 	"parley/web/live"
@@ -25,48 +24,63 @@ func (c *Acts) restrictToRights(p *page.Page, r *live.Room) {
 	if !n.Up {
 		labelKey = "pop.restart"
 	}
-	c.OwnNodeLabel, c.OwnNodeHint = texts.Get(labelKey+".mine", "node", id.String()), texts.Get(labelKey+".says", "node", id.String())
+	c.OwnNodeLabel = texts.Get(labelKey+".mine", "node", id.String())
+	c.OwnNodeHint = texts.Get(labelKey+".says", "node", id.String())
 }
 
 // restrictToRights disables the buttons and settings that a member may not use, and shows the reason.
 func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
-	s := p.Side()
-	kind, node, peer := scenario.Crash, s.Selected.Node, consensus.None
-	switch p.Popover.Kind {
-	case page.PopoverClient:
-		kind = scenario.Request
-	case page.PopoverLink:
-		kind, node, peer = scenario.Cut, s.Selected.Link[0], s.Selected.Link[1]
-	case page.PopoverLinkTo:
-		kind, node = scenario.Cut, p.Popover.From
-	case page.PopoverMessage:
-		kind = scenario.Drop
-	case page.PopoverPartition:
-		kind = scenario.Partition
-	case page.PopoverService:
-		kind = scenario.SetDial
-	case page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
-		kind, node = scenario.Operate, consensus.None
-	case page.PopoverNode: // its buttons need the right to crash the node
-	default:
+	action, ok := popoverAction(p)
+	if !ok {
 		return
 	}
-	if why := r.WhyForbidden(scenario.Action{Kind: scenario.SetDial, Node: node, Peer: peer}); why != "" {
+	whyForbidden := func(kind scenario.ActionKind) string {
+		return r.WhyForbidden(scenario.Action{Kind: kind, Node: action.Node, Peer: action.Peer})
+	}
+	if why := whyForbidden(scenario.SetDial); why != "" {
 		c.disableSettings(why)
 	}
 	for i := range c.Buttons {
-		button, buttonKind := &c.Buttons[i], kind
+		button := &c.Buttons[i]
+		kind := action.Kind
 		switch button.Name {
+		case "inspect": // it changes nothing
+			continue
 		case "request":
-			buttonKind = scenario.Request
+			kind = scenario.Request
 		case "wipe", "destroy":
-			buttonKind = scenario.Wipe
+			kind = scenario.Wipe
 		case "lie":
-			buttonKind = scenario.Liar
+			kind = scenario.Liar
 		}
-		if why := r.WhyForbidden(scenario.Action{Kind: buttonKind, Node: node, Peer: peer}); why != "" && button.Name != "inspect" {
+		if why := whyForbidden(kind); why != "" {
 			button.Disabled, button.Description = true, why
 			c.Description = why
 		}
 	}
+}
+
+// popoverAction returns an action that needs the same rights as most buttons of the open popover. ok is false if rights
+// do not restrict that popover.
+func popoverAction(p *page.Page) (action scenario.Action, ok bool) {
+	selected := p.Side().Selected
+	switch p.Popover.Kind {
+	case page.PopoverNode:
+		return scenario.Action{Kind: scenario.Crash, Node: selected.Node}, true
+	case page.PopoverClient:
+		return scenario.Action{Kind: scenario.Request, Node: selected.Node}, true
+	case page.PopoverLink:
+		return scenario.Action{Kind: scenario.Cut, Node: selected.Link[0], Peer: selected.Link[1]}, true
+	case page.PopoverLinkTo:
+		return scenario.Action{Kind: scenario.Cut, Node: p.Popover.Node}, true
+	case page.PopoverMessage:
+		return scenario.Action{Kind: scenario.Drop, Node: selected.Node}, true
+	case page.PopoverPartition:
+		return scenario.Action{Kind: scenario.Partition, Node: selected.Node}, true
+	case page.PopoverService:
+		return scenario.Action{Kind: scenario.SetDial, Node: selected.Node}, true
+	case page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
+		return scenario.Action{Kind: scenario.Operate}, true
+	}
+	return scenario.Action{}, false
 }

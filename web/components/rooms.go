@@ -19,7 +19,7 @@ import (
 	"parley/web/view"
 )
 
-// Rooms is the dialog of live rooms.
+// Rooms is the dialog of live rooms. A room has one seat for each node: the tab of the member in a seat runs that node.
 type Rooms struct {
 	*page.Page
 	Kind, Title, Description   string // Kind: "create", "join", "wait", "lobby", "room", "results" or "closed"
@@ -34,10 +34,10 @@ type Rooms struct {
 	Link, CopyLabel, QRAddress string
 	JoinCode, JoinAddress      string   // the code that people type to join, and the address at which they type it
 	UnreachableReason          string   // why phones cannot join
-	Sites                      []Choice // addresses of the server, if there are several
+	ServerAddresses            []Choice // only if there are several
 	IsCodeEnlarged             bool     // code and QR code fill the window
 	EnlargeLabel               string
-	SeatChoices                []Choice // nodes to choose from when joining
+	SeatChoices                []Choice // seats to choose from when joining
 	Seats                      []SeatRow
 	Members                    []MemberRow
 	Speed                      view.Speed
@@ -58,7 +58,7 @@ func (c *Rooms) SlideSpeed(value string) {
 }
 
 func newRooms(p *page.Page) Rooms {
-	dialog, r, s := &p.RoomDialog, p.Room(), p.Side()
+	dialog, r := &p.RoomDialog, p.Room()
 	c := Rooms{Page: p, Kind: "create"}
 	if !dialog.Open {
 		return c
@@ -72,18 +72,10 @@ func newRooms(p *page.Page) Rooms {
 	c.Title = texts.Get("room.title." + c.Kind)
 	switch c.Kind {
 	case "create":
-		c.Description, c.AsksName = texts.Get("room.says-create"), true
-		if s.HasRun() && dialog.OwnEngines {
-			c.Description = texts.Get("room.says-engines", "n", strconv.Itoa(s.Run.Setup.Nodes))
-		} else if s.HasRun() {
-			setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
-			c.Description = texts.Join(c.Description, setup)
-		}
-		create := roomButton("create", "main", p.CreateRoom)
-		create.Disabled = dialog.IsCreating || p.Player.Phase != player.Running
-		c.Buttons = append(c.Buttons, create)
+		c.fillCreate(p)
 	case "join":
-		c.Description, c.AsksName, c.SeatChoices = texts.Get("room.says-join"), true, seatChoices(r.NodeCount, r.WantedNode)
+		c.Description, c.AsksName = texts.Get("room.says-join"), true
+		c.SeatChoices = seatChoices(r.NodeCount, r.WantedNode)
 		c.Buttons = append(c.Buttons,
 			roomButton("join", "main", func() { p.JoinRoom(true) }),
 			roomButton("watch", "", func() { p.JoinRoom(false) }))
@@ -97,14 +89,29 @@ func newRooms(p *page.Page) Rooms {
 	case "closed":
 		c.Description = r.StatusText()
 		c.addClosedButtons(p, r)
-		c.offerResults(p, r)
+		c.addResultsButton(p, r)
 	default:
 		c.fillForMember(p, r)
 	}
 	return c
 }
 
-// seatChoices returns the nodes that a visitor can ask for when joining, with "any" first. It lists all of them, because
+// fillCreate fills in the dialog that creates a room.
+func (c *Rooms) fillCreate(p *page.Page) {
+	dialog, s := &p.RoomDialog, p.Side()
+	c.Description, c.AsksName = texts.Get("room.says-create"), true
+	if s.HasRun() && dialog.OwnEngines {
+		c.Description = texts.Get("room.says-engines", "n", strconv.Itoa(s.Run.Setup.Nodes))
+	} else if s.HasRun() {
+		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
+		c.Description = texts.Join(c.Description, setup)
+	}
+	create := roomButton("create", "main", p.CreateRoom)
+	create.Disabled = dialog.IsCreating || p.Player.Phase != player.Running
+	c.Buttons = append(c.Buttons, create)
+}
+
+// seatChoices returns the seats that a visitor can ask for when joining, with "any" first. It lists all of them, because
 // the relay reports the free ones to members only.
 func seatChoices(nodes int, chosen consensus.NodeID) (list []Choice) {
 	if nodes == 0 {
@@ -119,28 +126,25 @@ func seatChoices(nodes int, chosen consensus.NodeID) (list []Choice) {
 
 // addClosedButtons adds the buttons for a room that has closed this tab's connection. The tab still has the run so far.
 func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
-	code := r.Connection.CloseCode
 	rejoin := roomButton("again", "", func() { r.Rejoin(p.Site()) })
-	switch code {
+	joinAsNewMember := roomButton("anew", "main", p.JoinAsNewMember)
+	createRoom := roomButton("another", "", p.CreateAnotherRoom)
+	leave := roomButton("playground", "", p.LeaveRoom)
+	if canKeepRun := r.Phase == player.Running && p.Side().Head.EventCount > 0 && !r.Status.OwnEngines; canKeepRun {
+		leave = roomButton("keep", "", p.LeaveRoom)
+	}
+	switch r.Connection.CloseCode {
 	case hosting.CloseVersion:
-		c.Buttons = append(c.Buttons, roomButton("reload", "main", p.Reload))
-	case hosting.CloseDuplicateTab, hosting.CloseUnknownToken, hosting.CloseRemoved:
-		c.Buttons = append(c.Buttons, roomButton("anew", "main", p.JoinAsNewMember))
-		if code == hosting.CloseDuplicateTab {
-			c.Buttons = append(c.Buttons, rejoin)
-		}
+		c.Buttons = append(c.Buttons, roomButton("reload", "main", p.Reload), leave)
+	case hosting.CloseDuplicateTab:
+		c.Buttons = append(c.Buttons, joinAsNewMember, rejoin, leave)
+	case hosting.CloseUnknownToken, hosting.CloseRemoved:
+		c.Buttons = append(c.Buttons, joinAsNewMember, leave)
 	case hosting.CloseNoRoom, hosting.CloseEnded, hosting.CloseRunTooLarge: // there is no room to rejoin
+		c.Buttons = append(c.Buttons, leave, createRoom)
 	default:
 		rejoin.Class = "main"
-		c.Buttons = append(c.Buttons, rejoin)
-	}
-	leaveName := "playground"
-	if r.Phase == player.Running && p.Side().Head.EventCount > 0 && !r.Status.OwnEngines {
-		leaveName = "keep"
-	}
-	c.Buttons = append(c.Buttons, roomButton(leaveName, "", p.LeaveRoom))
-	if code == hosting.CloseNoRoom || code == hosting.CloseEnded || code == hosting.CloseRunTooLarge {
-		c.Buttons = append(c.Buttons, roomButton("another", "", p.CreateAnotherRoom))
+		c.Buttons = append(c.Buttons, rejoin, leave)
 	}
 }
 
@@ -152,6 +156,22 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 		c.CopyLabel = texts.Get("share.copied")
 	}
 	c.fillInvitation(p, r)
+	c.addSeatsAndMembers(p, r)
+	c.Speed, c.SkipsIdleTime = view.SpeedOf(r.Status.Pace), r.Status.SkipIdle
+	asksQuestions := r.Questions.Mode != frame.AsksNever && !r.Status.OwnEngines
+	if r.Status.State == frame.Lobby && r.IsOwner() && asksQuestions {
+		c.Description = texts.Join(c.Description, texts.Get("room.asking.lobby"))
+	}
+	c.IsOwner = r.IsOwner()
+	if c.IsOwner {
+		c.fillNextRuns(p)
+		c.fillSettings(r)
+	}
+	c.addEarlierRuns(p, r)
+	c.addMemberButtons(p, r)
+}
+
+func (c *Rooms) addSeatsAndMembers(p *page.Page, r *live.Room) {
 	for i := range r.Status.Seats {
 		row := seatRow(r, i)
 		if r.IsConnected() {
@@ -162,21 +182,14 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	for i := range r.Status.Members {
 		c.Members = append(c.Members, memberRow(p, r, &r.Status.Members[i]))
 	}
-	c.Speed, c.SkipsIdleTime = view.SpeedOf(r.Status.Pace), r.Status.SkipIdle
-	asksQuestions := r.Questions.Mode != frame.AsksNever && !r.Status.OwnEngines
-	if r.Status.State == frame.Lobby && r.IsOwner() && asksQuestions {
-		c.Description = texts.Join(c.Description, texts.Get("room.asking.lobby"))
-	}
-	if c.IsOwner = r.IsOwner(); c.IsOwner {
-		c.offerRuns(p)
-		c.offerSettings(r)
-	}
+}
+
+func (c *Rooms) addEarlierRuns(p *page.Page, r *live.Room) {
 	for _, e := range r.Status.EarlierRuns {
 		number := strconv.Itoa(int(e.Number))
 		label := texts.Get("room.earlier", "n", number, "title", texts.Say(e.Title))
 		c.EarlierRuns = append(c.EarlierRuns, Button{Name: number, Label: label, Do: func() { p.OpenEarlierRun(e.Number) }})
 	}
-	c.addMemberButtons(p, r)
 }
 
 // addMemberButtons adds the buttons at the bottom of a member's dialog.
@@ -184,13 +197,14 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	if r.WhyCannotPlay() == "" {
 		c.Buttons = append(c.Buttons, playButtons(r)...)
 	}
-	c.offerResults(p, r)
+	c.addResultsButton(p, r)
 	c.Buttons = append(c.Buttons, roomButton("wall", "", p.ShowWall))
 	leave := confirmingButton(p, "leave", "leave", p.LeaveRoom)
-	if ownNodes := r.NodesOf(r.MyNumber); p.RoomDialog.ConfirmKey == "leave" && ownNodes.Len() > 0 && r.CrashesWithTab() {
+	isConfirming := p.RoomDialog.ConfirmKey == "leave"
+	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.CrashesWithTab() {
 		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(ownNodes))
 	}
-	if r.Status.OwnEngines && leave.Class == "" {
+	if r.Status.OwnEngines && !isConfirming {
 		leave.Description = texts.Get("room.leave.engines")
 	}
 	c.Buttons = append(c.Buttons, leave)
@@ -202,24 +216,30 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	}
 }
 
-// offerResults adds the button that shows the results, once there are any.
-func (c *Rooms) offerResults(p *page.Page, r *live.Room) {
+// addResultsButton adds the button that shows the results, once there are any.
+func (c *Rooms) addResultsButton(p *page.Page, r *live.Room) {
 	if len(r.Results) > 0 {
 		c.Buttons = append(c.Buttons, roomButton("results", "", p.ShowResults))
 	}
 }
 
-// offerRuns lists what can run in the room next: the same once more, a lesson, a scenario, or another algorithm.
-func (c *Rooms) offerRuns(p *page.Page) {
+// fillNextRuns lists what can run in the room next: the same once more, a lesson, a scenario, or another algorithm.
+func (c *Rooms) fillNextRuns(p *page.Page) {
 	c.NextRunDefaults = []Choice{
 		{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: page.NextSameRun, Title: texts.Get("room.next-same")},
 	}
-	if now := &p.Room().Status; now.State == frame.Lobby && now.Title != "" { // the next run has been chosen already
-		c.NextRunDefaults = []Choice{{Title: texts.Say(now.Title), Chosen: true}}
+	if status := &p.Room().Status; status.State == frame.Lobby && status.Title != "" { // the next run has been chosen already
+		c.NextRunDefaults = []Choice{{Title: texts.Say(status.Title), Chosen: true}}
 	}
 	if p.Player.ByzantineAlgorithm != "" {
 		c.NextRunDefaults = append(c.NextRunDefaults, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})
 	}
+	groups := append(lessonGroups(p), scenarioGroup(p), algorithmGroup(p))
+	c.NextRunGroups = slices.DeleteFunc(groups, func(g ChoiceGroup) bool { return len(g.Choices) == 0 })
+}
+
+// lessonGroups returns the lessons that can run next, with one group for each part of the course.
+func lessonGroups(p *page.Page) (groups []ChoiceGroup) {
 	for _, part := range lesson.Parts {
 		g := ChoiceGroup{Title: texts.Get("learn.part." + part)}
 		if part != lesson.Challenges {
@@ -230,22 +250,30 @@ func (c *Rooms) offerRuns(p *page.Page) {
 				g.Choices = append(g.Choices, Choice{Name: page.NextLessonPrefix + l.Name, Title: l.Title})
 			}
 		}
-		c.NextRunGroups = append(c.NextRunGroups, g)
+		groups = append(groups, g)
 	}
-	scenarios := ChoiceGroup{Title: texts.Get("learn.scenarios")}
-	algorithms := ChoiceGroup{Title: texts.Get("room.next-algorithms")}
+	return groups
+}
+
+func scenarioGroup(p *page.Page) ChoiceGroup {
+	g := ChoiceGroup{Title: texts.Get("learn.scenarios")}
 	for _, e := range p.Library {
-		scenarios.Choices = append(scenarios.Choices, Choice{Name: e.Name, Title: texts.Say(e.Title)})
+		g.Choices = append(g.Choices, Choice{Name: e.Name, Title: texts.Say(e.Title)})
 	}
+	return g
+}
+
+func algorithmGroup(p *page.Page) ChoiceGroup {
+	g := ChoiceGroup{Title: texts.Get("room.next-algorithms")}
 	for _, name := range p.Player.OfferedAlgorithms {
 		if name != scenario.EngineOf(p.Side().Script) { // the current algorithm is offered as NextSameRun
-			algorithms.Choices = append(algorithms.Choices, Choice{Name: page.NextAlgorithmPrefix + name, Title: player.AlgorithmTitle(name)})
+			g.Choices = append(g.Choices, Choice{Name: page.NextAlgorithmPrefix + name, Title: player.AlgorithmTitle(name)})
 		}
 	}
 	if !p.HasRoomEngines() {
-		algorithms.Choices = append(algorithms.Choices, Choice{Name: page.NextEngines, Title: texts.Get("room.own-engines")})
+		g.Choices = append(g.Choices, Choice{Name: page.NextEngines, Title: texts.Get("room.own-engines")})
 	}
-	c.NextRunGroups = slices.DeleteFunc(append(c.NextRunGroups, scenarios, algorithms), func(g ChoiceGroup) bool { return len(g.Choices) == 0 })
+	return g
 }
 
 // fillInvitation shows how others join: by a short code or a QR code, at an address that phones reach.
@@ -260,7 +288,7 @@ func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 	c.JoinAddress, c.JoinCode = joinAddressAndCode(p, r)
 	if len(p.Share.Sites) > 1 {
 		for _, site := range p.Share.Sites {
-			c.Sites = append(c.Sites, Choice{site, site, site == p.Share.Site()})
+			c.ServerAddresses = append(c.ServerAddresses, Choice{Name: site, Title: site, Chosen: site == p.Share.Site()})
 		}
 	}
 	c.IsCodeEnlarged, c.EnlargeLabel = p.RoomDialog.ShowsLargeCode, texts.Get("room.large")
@@ -276,14 +304,14 @@ func joinAddressAndCode(p *page.Page, r *live.Room) (address, code string) {
 	return host + "/join", code[:3] + " " + code[3:]
 }
 
-// offerSettings lists the rights that an owner can give to members, and the ways to ask questions.
-func (c *Rooms) offerSettings(r *live.Room) {
+// fillSettings lists the rights that an owner can give to members, and the ways to ask questions.
+func (c *Rooms) fillSettings(r *live.Room) {
 	for i := range frame.MayAct + 1 {
 		n := strconv.Itoa(int(i))
-		c.Rights = append(c.Rights, Choice{n, texts.Get("room.rights." + n), i == r.Status.Rights})
+		c.Rights = append(c.Rights, Choice{Name: n, Title: texts.Get("room.rights." + n), Chosen: i == r.Status.Rights})
 	}
-	for i := frame.AsksNever; i <= frame.AsksAndObeys; i++ {
+	for i := frame.AsksNever; i <= frame.AsksAndAppliesAnswers; i++ {
 		n := strconv.Itoa(int(i))
-		c.QuestionModes = append(c.QuestionModes, Choice{n, texts.Get("room.asking." + n), i == r.Questions.Mode})
+		c.QuestionModes = append(c.QuestionModes, Choice{Name: n, Title: texts.Get("room.asking." + n), Chosen: i == r.Questions.Mode})
 	}
 }

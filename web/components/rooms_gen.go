@@ -314,7 +314,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					if len(c.Sites) > 0 {
+					if len(c.ServerAddresses) > 0 {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "select", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "room-site"}}}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("aria-label", T("room.site"))
@@ -329,7 +329,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = vgparent
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 							vgparent.AppendChild(vgn)
-							for vgiterkeyt, o := range c.Sites {
+							for vgiterkeyt, o := range c.ServerAddresses {
 								var vgiterkey interface{} = vgiterkeyt
 								_ = vgiterkey
 								o := o

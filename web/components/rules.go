@@ -26,49 +26,66 @@ type RuleRow struct {
 	CanCompareReplay       bool   // the replay can be shown beside the original run
 }
 
-func ruleRows(p *page.Page) []RuleRow {
+// ruleRows returns the rules that the run uses, and the unused ones that the visitor has asked to see.
+func ruleRows(p *page.Page) (rows []RuleRow) {
 	s := p.Side()
 	applied := s.Run.LastFiredRules(s.Cursor, s.Selected.Node)
-	order := p.Rules.Order(p.Side().Run.Protocol)
-	var rows []RuleRow
-	for _, id := range order {
-		isUsed := s.Run.IsRuleInUse(s.State(), id)
-		if !isUsed && !p.Rules.ShowsUnused && id != p.Rules.OpenRule {
+	for _, id := range p.Rules.Order(s.Run.Protocol) {
+		isUsed, isExpanded := s.Run.IsRuleInUse(s.State(), id), id == p.Rules.OpenRule
+		if !isUsed && !p.Rules.ShowsUnused && !isExpanded {
 			continue
 		}
-		rows = append(rows, RuleRow{IsUnused: !isUsed})
-		row := &rows[len(rows)-1]
-		if option := s.Run.OptionIndex(s.Run.Protocol.Rules[id-1].Option); option >= 0 && !isUsed {
-			label, _ := s.Run.OptionLabel(option)
-			row.EnableHint = texts.Get("rules.needs", "option", label)
-		} else if !isUsed {
-			row.EnableHint = texts.Get("rules.needs-operator")
-		}
-		row.RuleView, row.AppliesNow = s.Run.RuleView(s.Cursor, id), applied.Has(id)
-		row.IsExpanded, row.Question = id == p.Rules.OpenRule, questionLink(p, row.Key)
-		if p.Replay.CanStart(id) {
-			key := "on"
-			if row.Off {
-				key = "off"
-			}
-			row.SwitchedNote, row.ReplayLabel = texts.Get("rules.since."+key), texts.Get("rules.replay."+key)
-			row.CanCompareReplay = !p.Player.IsComparing()
+		row := RuleRow{RuleView: s.Run.RuleView(s.Cursor, id), AppliesNow: applied.Has(id), IsExpanded: isExpanded}
+		row.Question = questionLink(p, row.Key)
+		if !isUsed {
+			row.IsUnused, row.EnableHint = true, enableHint(&s.Run, id)
 		}
 		if row.Protects != "" {
 			row.Source = texts.Get("rules.protects", "name", row.Protects, "source", row.Source)
 		}
-		key := "rules.off"
-		if row.Off {
-			key = "rules.on"
+		if p.Replay.CanStart(id) {
+			row.offerReplay(p)
 		}
-		if row.Switchable {
-			row.EffectWhenOff = texts.Get("rules.without", "without", row.EffectWhenOff)
-		} else {
-			key, row.EffectWhenOff = "rules.always", texts.Get("rules.no-switch")
-		}
-		row.SwitchHint = texts.Get(key, "name", row.Name)
+		row.describeSwitch()
+		rows = append(rows, row)
 	}
 	return rows
+}
+
+// enableHint explains what would make an unused rule apply: an option, or else an operation.
+func enableHint(run *view.Run, id consensus.RuleID) string {
+	option := run.OptionIndex(run.Protocol.Rules[id-1].Option)
+	if option < 0 {
+		return texts.Get("rules.needs-operator")
+	}
+	label, _ := run.OptionLabel(option)
+	return texts.Get("rules.needs", "option", label)
+}
+
+// offerReplay offers to replay the same faults, for a rule that was switched during the run.
+func (row *RuleRow) offerReplay(p *page.Page) {
+	state := "on"
+	if row.Off {
+		state = "off"
+	}
+	row.SwitchedNote = texts.Get("rules.since." + state)
+	row.ReplayLabel = texts.Get("rules.replay." + state)
+	row.CanCompareReplay = !p.Player.IsComparing()
+}
+
+// describeSwitch fills in the tooltip of the rule's switch, and what happens without the rule.
+func (row *RuleRow) describeSwitch() {
+	if !row.Switchable {
+		row.SwitchHint = texts.Get("rules.always", "name", row.Name)
+		row.EffectWhenOff = texts.Get("rules.no-switch")
+		return
+	}
+	hintKey := "rules.off"
+	if row.Off {
+		hintKey = "rules.on"
+	}
+	row.SwitchHint = texts.Get(hintKey, "name", row.Name)
+	row.EffectWhenOff = texts.Get("rules.without", "without", row.EffectWhenOff)
 }
 
 // moreRulesLabel returns the label of the button that shows or hides the mechanisms that the run does not use. It

@@ -60,22 +60,14 @@ var phaseNames = [...]string{"waiting", "opening", "running", "lost"} // by play
 // Show returns the components for the current state of the page. It does not fill in those that are hidden.
 func Show(p *page.Page) Screen {
 	panel := p.VisibleTab()
-	if r := p.Room(); panel == page.TabInspect && p.Player.Phase == player.Running && (r == nil || !r.Status.Game.IsSecret()) {
-		s := p.Side()
-		s.RequestDetail(s.Selected.Node, s.Selected.Message) // the worker's reply is shown with the next render
-	}
-	for _, s := range p.Player.Sides {
-		if s.HasRun() && p.Player.Phase == player.Running {
-			s.RequestVerdict()
-		}
-	}
+	requestWorkerData(p, panel)
 	c := Screen{
 		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p},
 		Transport: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
 	}
 	c.Acts.OpenMenu = c.Popover.Kind
 	if p.Side().HasRun() {
-		c.showPanels(p, panel)
+		c.fillPanels(p, panel)
 	}
 	if p.Player.IsComparing() {
 		c.adaptToComparison(p)
@@ -93,6 +85,24 @@ func Show(p *page.Page) Screen {
 	return c
 }
 
+// requestWorkerData asks the workers for the details of the selection, and for their verdicts on what clients saw. The
+// replies are shown with the next render.
+func requestWorkerData(p *page.Page, panel page.Tab) {
+	if p.Player.Phase != player.Running {
+		return
+	}
+	isRunSecret := p.Room() != nil && p.Room().Status.Game.IsSecret()
+	if panel == page.TabInspect && !isRunSecret {
+		s := p.Side()
+		s.RequestDetail(s.Selected.Node, s.Selected.Message)
+	}
+	for _, s := range p.Player.Sides {
+		if s.HasRun() {
+			s.RequestVerdict()
+		}
+	}
+}
+
 // Loading returns the static screen that is shown while the program loads. Buttons that will soon work are already
 // enabled: boot.js records a click, and repeats it when the program runs.
 func Loading(p *page.Page) Screen {
@@ -107,8 +117,8 @@ func Loading(p *page.Page) Screen {
 	return c
 }
 
-// showPanels fills in the visible panels beside the scene.
-func (c *Screen) showPanels(p *page.Page, panel page.Tab) {
+// fillPanels fills in the visible panels beside the scene.
+func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
 	panelsVisible := p.Narrow || !p.Fold.Panels
 	dialsInTab := p.Narrow && panel == page.TabDials
 	dialsInDrawer := !p.Narrow && !p.Fold.Drawer
@@ -148,6 +158,10 @@ func (c *Screen) showPanels(p *page.Page, panel page.Tab) {
 		c.Lexicon = newLexicon(p)
 	}
 }
+
+// isLessonOrFigure reports whether the page shows a lesson, or a figure in an article. Both lack the features that belong
+// to a run which can be shared, such as its title and its origin.
+func isLessonOrFigure(p *page.Page) bool { return !p.Traits().HasShareButton }
 
 // tabIndex lets the keyboard reach the chosen tab only. Arrow keys lead to the others.
 func tabIndex(chosen bool) int {

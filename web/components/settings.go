@@ -25,7 +25,9 @@ type clockChoice struct {
 }
 
 var clockChoices = []clockChoice{
-	{}, {offsetNanos: 100e6}, {offsetNanos: 1e9}, {offsetNanos: 10e9}, {offsetNanos: -100e6}, {offsetNanos: -1e9}, {offsetNanos: -10e9},
+	{},
+	{offsetNanos: 100e6}, {offsetNanos: 1e9}, {offsetNanos: 10e9},
+	{offsetNanos: -100e6}, {offsetNanos: -1e9}, {offsetNanos: -10e9},
 	{driftPPM: 10_000}, {driftPPM: scenario.DriftMax}, {driftPPM: -10_000}, {driftPPM: -scenario.DriftMax},
 }
 

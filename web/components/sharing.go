@@ -36,21 +36,34 @@ func newSharing(p *page.Page) Sharing {
 	if !dialog.IsOpen {
 		return c
 	}
-	firstSide := p.Player.Sides[0]
-	if firstSide.HasOwnEngine() {
+	if p.Player.Sides[0].HasOwnEngine() {
 		c.FigureEditorHint = texts.Get("draft.offer.own")
 	}
-	for _, kind := range share.ExportFormats {
-		if kind.Name == "json" && p.Side().Run.Source.FromLogs { // a journal has no place for names and fields
-			continue
-		}
-		c.Exports = append(c.Exports, Choice{Name: kind.Name, Title: texts.Get("export." + kind.Name + ".says")})
-	}
-	if c.SharesLesson = dialog.Lesson != nil; c.SharesLesson {
+	c.Exports = exportChoices(p)
+	if dialog.Lesson != nil {
+		c.SharesLesson = true
 		c.Heading, c.Description = texts.Get("share.lesson.title"), texts.Get("share.lesson")
 		c.addRows(dialog)
-		return c
+	} else {
+		c.fillRun(p)
 	}
+	return c
+}
+
+// exportChoices returns the formats in which the run can be saved.
+func exportChoices(p *page.Page) (list []Choice) {
+	for _, format := range share.ExportFormats {
+		if format.Name == "json" && p.Side().Run.Source.FromLogs { // our JSON cannot hold a real system's names and fields
+			continue
+		}
+		list = append(list, Choice{Name: format.Name, Title: texts.Get("export." + format.Name + ".says")})
+	}
+	return list
+}
+
+// fillRun offers the link to the run, once it is ready.
+func (c *Sharing) fillRun(p *page.Page) {
+	dialog, firstSide := p.Share, p.Player.Sides[0]
 	if dialog.LinkError != "" {
 		c.Description = texts.Get("share.wrong", "why", dialog.LinkError)
 	}
@@ -58,34 +71,42 @@ func newSharing(p *page.Page) Sharing {
 		c.EngineFileNote = texts.Get("room.share-trace")
 	}
 	if !dialog.HasLink || dialog.Outside == nil {
-		return c
+		return
 	}
-	switch {
-	case !dialog.Link.FitsInLink:
-		c.Description = texts.Get("share.long")
-	case dialog.ExampleName() != "":
-		c.Description = texts.Get("share.says-example")
-	default:
-		c.Description = texts.Count("share.says", len(dialog.Link.Code))
-		if dialog.WhyUnreachable() == "" && !firstSide.HasOwnEngine() {
-			c.Description = texts.Join(c.Description, texts.Get("share.same"))
-		}
-	}
+	c.Description = describeLink(dialog, firstSide.HasOwnEngine())
 	if firstSide.HasOwnEngine() {
 		c.EngineFileNote = texts.Get("share.needs-file", "name", firstSide.FileName)
 		if p.RunsExampleEngine() {
 			c.EngineFileNote = texts.Get("share.example-engine")
 		}
 	}
-	switch {
-	case dialog.ShortLink != "" || dialog.Link.Code == "": // there is nothing to shorten
-	case dialog.Shortening:
-		c.ShortLinkLabel = texts.Get("share.asking")
-	default:
-		c.ShortLinkLabel = texts.Get("share.make-short")
-	}
+	c.ShortLinkLabel = shortLinkLabel(dialog)
 	c.addRows(dialog)
-	return c
+}
+
+// describeLink explains what the link contains, or that the run is too long for a link.
+func describeLink(s *share.Share, hasOwnEngine bool) string {
+	switch {
+	case !s.Link.FitsInLink:
+		return texts.Get("share.long")
+	case s.ExampleName() != "":
+		return texts.Get("share.says-example")
+	}
+	description := texts.Count("share.says", len(s.Link.Code))
+	if s.WhyUnreachable() == "" && !hasOwnEngine {
+		return texts.Join(description, texts.Get("share.same"))
+	}
+	return description
+}
+
+func shortLinkLabel(s *share.Share) string {
+	switch {
+	case s.ShortLink != "" || s.Link.Code == "": // there is nothing to shorten
+		return ""
+	case s.Shortening:
+		return texts.Get("share.asking")
+	}
+	return texts.Get("share.make-short")
 }
 
 // Export makes a file of the scene that is shown.
@@ -95,7 +116,10 @@ func (c *Sharing) Export(name string) { c.Share.Export(name, c.Scene(c.Side())) 
 func (c *Sharing) addRows(s *share.Share) {
 	items, qrAddress := s.Items()
 	for _, item := range items {
-		r := ShareRow{Name: item.Name, Label: texts.Get("share." + item.Name), Text: item.Text, CopyLabel: copyLabel(s, item.Name), LineCount: "3"}
+		r := ShareRow{
+			Name: item.Name, Label: texts.Get("share." + item.Name), Text: item.Text,
+			CopyLabel: copyLabel(s, item.Name), LineCount: "3",
+		}
 		if item.Name == "link" || item.Name == "short" {
 			r.LineCount = "1"
 		}

@@ -9,6 +9,7 @@ import (
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
+	"parley/web/view"
 )
 
 // Top is the bar at the top.
@@ -54,74 +55,114 @@ func newTop(p *page.Page) Top {
 	s, traits := p.Side(), p.Traits()
 	running := p.Player.Phase == player.Running
 	mayChoose := traits.OwnsRun || p.Room() != nil && p.Room().IsOwner()
+	canPairRun := !p.Player.Sides[0].IsTrace && len(p.Player.OfferedAlgorithms) > 1
 	c := Top{
-		Page: p, IsAlgorithmFixed: s.IsTrace || !mayChoose,
-		Headline: texts.Get("status.starting"), ThemeLabel: texts.Get("top.to-dark"), Language: texts.Language(),
-		Origin:      newOrigin(p),
-		CanCompare:  running && traits.HasCompareButton && !p.Player.Sides[0].IsTrace && len(p.Player.OfferedAlgorithms) > 1,
-		CompareHint: texts.Get("compare.off.says"),
-		CanOpenRoom: running && traits.HasRoomButton, RoomHint: texts.Get("room.button.says"),
-		CanShare: running && (traits.HasShareButton || p.Lesson() != nil),
+		Page:              p,
+		Algorithms:        algorithmChoices(p),
+		IsAlgorithmFixed:  s.IsTrace || !mayChoose,
+		LessonSwitchLabel: lessonSwitchLabel(p),
+		Headline:          headline(s),
+		Origin:            newOrigin(p),
+		CanCompare:        running && traits.HasCompareButton && canPairRun,
+		CompareHint:       compareHint(p),
+		CanShare:          running && (traits.HasShareButton || p.Lesson() != nil),
+		CanOpenRoom:       running && traits.HasRoomButton,
+		RoomHint:          texts.Get("room.button.says"),
+		ThemeLabel:        themeLabel(p),
+		Language:          texts.Language(),
 	}
-	if p.Lesson() != nil {
-		c.LessonSwitchLabel = texts.Get("learn.explore")
-	} else if p.PausedLesson() != nil {
-		c.LessonSwitchLabel = texts.Get("learn.return")
+	if s.HasRun() {
+		c.Machines = machineChoices(p)
+		c.fillWarning(s)
 	}
-	if p.Dark {
-		c.ThemeLabel = texts.Get("top.to-light")
-	}
-	engine := p.Player.Sides[0].Algorithm()
-	offered := p.Player.Algorithms()
-	if len(offered) == 0 { // the engine is still being loaded
-		offered = []string{engine}
-	}
-	for _, name := range offered {
-		c.Algorithms = append(c.Algorithms, Choice{name, p.Player.Title(name), name == engine && !p.EngineDialog.Open})
-	}
-	if traits.OwnsRun {
-		c.Algorithms = append(c.Algorithms, Choice{page.OwnEngineChoice, texts.Get("own.entry"), p.EngineDialog.Open})
-	}
-	if !s.HasRun() {
-		return c
-	}
-	c.Machines = machineChoices(p)
-	if !p.Player.IsComparing() {
-		c.CompareHint = texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm()))
-	}
-	if s.IsTrace {
-		c.CompareHint = texts.Get("trace.only")
-	}
-	c.Headline = s.Run.Headline(s.Cursor)
-	if s.HaltReason() != "" && s.Cursor.T >= s.Head.Time {
-		c.Headline = firstSentence(s.HaltReason())
-	}
-	c.showLostPromises(s)
 	return c
 }
 
-// showLostPromises names the rules that are off, or else the first promise that is lost for another reason.
-func (c *Top) showLostPromises(s *player.Side) {
-	var rulesOff, hints []string
-	for i := range s.Run.Protocol.Rules {
-		if rule := consensus.RuleID(i + 1); s.State().RulesOff.Has(rule) {
-			v := s.Run.RuleView(s.Cursor, rule)
-			rulesOff = append(rulesOff, v.Name)
-			hints = append(hints, v.Name)
-			if v.Protects != "" {
-				hints = append(hints, texts.Get("promise.one", "name", v.Protects))
+// algorithmChoices returns the algorithms that can be chosen. The last choice may be to load an own engine.
+func algorithmChoices(p *page.Page) (list []Choice) {
+	current := p.Player.Sides[0].Algorithm()
+	offered := p.Player.Algorithms()
+	if len(offered) == 0 { // the worker is still being loaded
+		offered = []string{current}
+	}
+	for _, name := range offered {
+		list = append(list, Choice{name, p.Player.Title(name), name == current && !p.EngineDialog.Open})
+	}
+	if p.Traits().OwnsRun {
+		list = append(list, Choice{page.OwnEngineChoice, texts.Get("own.entry"), p.EngineDialog.Open})
+	}
+	return list
+}
+
+func lessonSwitchLabel(p *page.Page) string {
+	switch {
+	case p.Lesson() != nil:
+		return texts.Get("learn.explore")
+	case p.PausedLesson() != nil:
+		return texts.Get("learn.return")
+	}
+	return ""
+}
+
+// headline describes the state of the cluster at the cursor, or why the run has ended there.
+func headline(s *player.Side) string {
+	switch {
+	case !s.HasRun():
+		return texts.Get("status.starting")
+	case s.HaltReason() != "" && s.Cursor.T >= s.Head.Time:
+		return firstSentence(s.HaltReason())
+	}
+	return s.Run.Headline(s.Cursor)
+}
+
+// compareHint returns the tooltip of the button that begins or ends a comparison.
+func compareHint(p *page.Page) string {
+	switch s := p.Side(); {
+	case s.HasRun() && s.IsTrace:
+		return texts.Get("trace.only")
+	case s.HasRun() && !p.Player.IsComparing():
+		return texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm()))
+	}
+	return texts.Get("compare.off.says")
+}
+
+func themeLabel(p *page.Page) string {
+	if p.Dark {
+		return texts.Get("top.to-light")
+	}
+	return texts.Get("top.to-dark")
+}
+
+// fillWarning names the rules that are off, or else the first promise that is lost for another reason. The tooltip
+// lists all of them.
+func (c *Top) fillWarning(s *player.Side) {
+	var hints []string
+	if rules := disabledRules(s); len(rules) > 0 {
+		c.Warning = texts.Count("top.rules-off", len(rules), "name", rules[0].Name)
+		for _, rule := range rules {
+			hints = append(hints, rule.Name)
+			if rule.Protects != "" {
+				hints = append(hints, texts.Get("promise.one", "name", rule.Protects))
 			}
 		}
-	}
-	if len(rulesOff) > 0 {
-		c.Warning = texts.Count("top.rules-off", len(rulesOff), "name", rulesOff[0])
 		hints = append(hints, texts.Get("top.rules-off.says"))
 	}
 	for _, lost := range s.Run.LostPromises(s.Cursor) {
-		c.Warning, c.lostPromisesReason = cmp.Or(c.Warning, lost.Label), texts.Join(c.lostPromisesReason, lost.Why)
+		c.Warning = cmp.Or(c.Warning, lost.Label)
+		c.lostPromisesReason = texts.Join(c.lostPromisesReason, lost.Why)
 		hints = append(hints, lost.Why)
 	}
 	c.WarningHint = strings.Join(hints, "\n")
+}
+
+// disabledRules returns the rules that are off at the cursor.
+func disabledRules(s *player.Side) (rules []view.RuleView) {
+	for i := range s.Run.Protocol.Rules {
+		if id := consensus.RuleID(i + 1); s.State().RulesOff.Has(id) {
+			rules = append(rules, s.Run.RuleView(s.Cursor, id))
+		}
+	}
+	return rules
 }
 
 // Origin is the badge that shows whether the run still matches the link or file that it came from.
@@ -133,7 +174,7 @@ type Origin struct {
 func newOrigin(p *page.Page) (origin Origin) {
 	o, phase := p.Share.Origin, p.Player.Phase
 	switch {
-	case o == nil || !p.Traits().HasShareButton: // there is no origin to show
+	case o == nil || isLessonOrFigure(p): // there is no origin to show
 	case !p.Side().HasRun() || phase == player.Opening: // the run is not known yet
 	case p.Share.IsRunChanged():
 		origin = Origin{State: "changed", Label: texts.Get("link.changed"), Description: texts.Get("link.changed.says")}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/consensus/frame"
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
@@ -29,6 +30,9 @@ type TraceCheck struct {
 	BrokenAt         consensus.Time
 }
 
+// checkStateOrder is the order in which the panel lists the verdicts.
+var checkStateOrder = []string{"broken", "holds", "unchecked"}
+
 // partSteps is the number of positions of the slider that chooses where the shown part begins.
 const partSteps = 1000
 
@@ -41,46 +45,70 @@ func (c *Trace) SlidePart(value string) {
 func newTrace(p *page.Page) Trace {
 	run := &p.Side().Run
 	source := &run.Source
-	formatTime := func(t consensus.Time) string { return run.FormatTime(t - source.From) }
 	c := Trace{
-		Page: p, Title: cmp.Or(source.Title, texts.Get("trace.title")), Note: texts.Sentence(source.Note), SourceText: texts.Get("trace.own"),
-	}
-	if source.Foreign {
-		c.SourceText = texts.Get("trace.foreign", "format", source.Format, "span", view.FormatSpan(source.Length))
-	}
-	if source.Date != "" {
-		c.SourceText = texts.Join(c.SourceText, texts.Get("trace.date", "date", source.Date))
-	}
-	holdsKey := "trace.holds"
-	if !source.Done {
-		progress := texts.Get("trace.growing")
-		if !source.Growing {
-			progress = readingPercentText(source.PercentRead)
-		}
-		holdsKey, c.SourceText = "trace.holds-so-far", texts.Join(c.SourceText, progress)
+		Page: p, Title: cmp.Or(source.Title, texts.Get("trace.title")),
+		SourceText: describeSource(source), Note: texts.Sentence(source.Note),
 	}
 	if source.Truncated || source.From > 0 {
-		c.PartText = texts.Get("trace.part", "from", formatTime(source.From), "until", formatTime(source.Until), "first", formatTime(0), "last", formatTime(source.Length))
+		c.PartText = texts.Get("trace.part",
+			"from", formatTraceTime(run, source.From), "until", formatTraceTime(run, source.Until),
+			"first", formatTraceTime(run, 0), "last", formatTraceTime(run, source.Length))
 		c.PartStartStep = int(source.From / max(source.Length/partSteps, 1))
 	}
 	for _, invariant := range source.Checks {
-		name := texts.Say(invariant.Name)
-		check := TraceCheck{State: "holds", Verdict: texts.Get(holdsKey, "name", name), BrokenAt: invariant.ViolatedAt}
-		if invariant.SkipReason != "" {
-			check.State, check.Verdict = "unchecked", texts.Get("trace.unchecked", "name", name, "why", texts.Sentence(invariant.SkipReason))
-		}
-		for _, sentence := range invariant.Violation {
-			check.State, check.Verdict = "broken", texts.Get("trace.broke", "name", name, "time", formatTime(invariant.ViolatedAt))
-			check.Details = texts.Join(check.Details, texts.Sentence(sentence))
-		}
-		c.Checks = append(c.Checks, check)
+		c.Checks = append(c.Checks, newTraceCheck(run, invariant))
 	}
-	// The alphabetical order of the states puts broken invariants first, and unchecked ones last.
-	slices.SortStableFunc(c.Checks, func(x, y TraceCheck) int { return cmp.Compare(x.State, y.State) })
+	slices.SortStableFunc(c.Checks, func(x, y TraceCheck) int {
+		return cmp.Compare(slices.Index(checkStateOrder, x.State), slices.Index(checkStateOrder, y.State))
+	})
 	for _, sentence := range source.Missing {
 		c.MissingData = append(c.MissingData, texts.Sentence(sentence))
 	}
 	return c
+}
+
+// describeSource describes where a trace comes from, and whether it has been read to its end.
+func describeSource(source *frame.Source) string {
+	text := texts.Get("trace.own")
+	if source.Foreign {
+		text = texts.Get("trace.foreign", "format", source.Format, "span", view.FormatSpan(source.Length))
+	}
+	if source.Date != "" {
+		text = texts.Join(text, texts.Get("trace.date", "date", source.Date))
+	}
+	switch {
+	case source.Done:
+		return text
+	case source.Growing:
+		return texts.Join(text, texts.Get("trace.growing"))
+	}
+	return texts.Join(text, readingPercentText(source.PercentRead))
+}
+
+func newTraceCheck(run *view.Run, invariant frame.Check) TraceCheck {
+	name := texts.Say(invariant.Name)
+	check := TraceCheck{BrokenAt: invariant.ViolatedAt}
+	switch {
+	case len(invariant.Violation) > 0:
+		check.State = "broken"
+		check.Verdict = texts.Get("trace.broke", "name", name, "time", formatTraceTime(run, invariant.ViolatedAt))
+		for _, sentence := range invariant.Violation {
+			check.Details = texts.Join(check.Details, texts.Sentence(sentence))
+		}
+	case invariant.SkipReason != "":
+		check.State = "unchecked"
+		check.Verdict = texts.Get("trace.unchecked", "name", name, "why", texts.Sentence(invariant.SkipReason))
+	case run.Source.Done:
+		check.State, check.Verdict = "holds", texts.Get("trace.holds", "name", name)
+	default:
+		check.State, check.Verdict = "holds", texts.Get("trace.holds-so-far", "name", name)
+	}
+	return check
+}
+
+// formatTraceTime formats a time that counts from the beginning of the whole trace, not of the part that is shown.
+func formatTraceTime(run *view.Run, t consensus.Time) string {
+	return run.FormatTime(t - run.Source.From)
 }
 
 // readingPercentText describes how much of a trace has been read.
@@ -100,7 +128,8 @@ func (c *Screen) ShowTraces() { c.TogglePopover(page.PopoverTraces) }
 
 // adaptToTrace replaces the buttons that need a simulation with the buttons for a trace.
 func (c *Acts) adaptToTrace(s *player.Side) {
-	c.IsTrace, c.HidesClusterFaults, c.Caption = true, true, texts.Get("trace.says")
+	c.IsTrace, c.HidesClusterFaults = true, true
+	c.Caption = texts.Get("trace.says")
 	switch {
 	case !s.Run.Source.Foreign:
 		c.ContinueClass, c.ContinueHint = "main", texts.Get("trace.go-on.own")

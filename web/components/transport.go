@@ -72,21 +72,7 @@ func newTransport(p *page.Page) Transport {
 func (c *Transport) adaptToRoom(r *live.Room) {
 	c.AtEnd = !r.LooksBack && r.Phase == player.Running
 	c.ToEndHint = texts.Get("room.live-says")
-	why := r.WhyCannotPlay()
-	switch playing := r.Status.State == frame.Playing; {
-	case r.LooksBack && r.Playing:
-		c.PlayHint = texts.Get("room.pause-own")
-	case r.LooksBack:
-		c.PlayHint = texts.Get("room.play-own")
-	case why == "" && playing:
-		c.PlayHint = texts.Get("room.pause-all")
-	case why == "":
-		c.PlayHint = texts.Get("room.play-all")
-	case playing:
-		c.PlayHint = texts.Get("room.freeze-own")
-	default:
-		c.PlayHint = why
-	}
+	c.PlayHint = roomPlayHint(r)
 	if r.LooksBack || !r.Synced {
 		return
 	}
@@ -94,4 +80,22 @@ func (c *Transport) adaptToRoom(r *live.Room) {
 	if why := r.WhyOwnersOnly(); why != "" {
 		c.SpeedDisabled, c.SpeedHint = true, why
 	}
+}
+
+// roomPlayHint returns the tooltip of the play button in a live room.
+func roomPlayHint(r *live.Room) string {
+	why := r.WhyCannotPlay()
+	switch playing := r.Status.State == frame.Playing; {
+	case r.LooksBack && r.Playing:
+		return texts.Get("room.pause-own")
+	case r.LooksBack:
+		return texts.Get("room.play-own")
+	case why == "" && playing:
+		return texts.Get("room.pause-all")
+	case why == "":
+		return texts.Get("room.play-all")
+	case playing:
+		return texts.Get("room.freeze-own")
+	}
+	return why
 }

@@ -66,25 +66,32 @@ func newOutages(p *page.Page, titles [2]string, first, second *view.Metrics) Out
 		})
 	}
 	for side := range outages {
-		o := &outages[side]
-		bar := OutageBar{Title: titles[side], Total: texts.Get("outage.open")}
-		if o.Served {
-			bar.Total = formatSpan(o.Total())
-		}
-		var offset consensus.Duration
-		for i, d := range o.Parts {
-			if d > 0 {
-				bar.Segments = append(bar.Segments, PhaseSegment{
-					Kind: outagePhases[i],
-					X:    formatPercent(float64(offset) / float64(longest)), Width: formatPercent(float64(d) / float64(longest)),
-				})
-			}
-			offset += d
-		}
-		c.Bars = append(c.Bars, bar)
+		c.Bars = append(c.Bars, newOutageBar(titles[side], &outages[side], longest))
 	}
-	c.addTrials(p.Trials.Results(), titles)
+	results := p.Trials.Results()
+	c.fillProgress(results)
+	if c.FinishedTrials > 0 {
+		c.fillPickedTrial(results)
+		c.addPlots(results, titles)
+	}
 	return c
+}
+
+// newOutageBar returns the bar of an outage. An outage that lasts as long as fullWidth fills the whole width.
+func newOutageBar(title string, o *view.Outage, fullWidth consensus.Duration) OutageBar {
+	bar := OutageBar{Title: title, Total: texts.Get("outage.open")}
+	if o.Served {
+		bar.Total = formatSpan(o.Total())
+	}
+	percentOf := func(d consensus.Duration) string { return formatPercent(float64(d) / float64(fullWidth)) }
+	var offset consensus.Duration
+	for i, d := range o.Parts {
+		if d > 0 {
+			bar.Segments = append(bar.Segments, PhaseSegment{Kind: outagePhases[i], X: percentOf(offset), Width: percentOf(d)})
+		}
+		offset += d
+	}
+	return bar
 }
 
 // formatPhaseDuration formats the duration of a phase, which is 0 if the phase did not occur.
@@ -95,8 +102,8 @@ func formatPhaseDuration(d consensus.Duration) string {
 	return formatSpan(d)
 }
 
-// addTrials adds the progress of the trials, and a plot of the results for each side.
-func (c *Outages) addTrials(results *search.TrialResults, titles [2]string) {
+// fillProgress describes how far the trials are, and labels the button that starts or continues them.
+func (c *Outages) fillProgress(results *search.TrialResults) {
 	c.Running, c.FinishedTrials, c.TotalTrials = results.Running, results.SeedsDone(), search.SeedsMax
 	total := strconv.Itoa(c.TotalTrials)
 	switch {
@@ -107,41 +114,59 @@ func (c *Outages) addTrials(results *search.TrialResults, titles [2]string) {
 	case c.FinishedTrials < c.TotalTrials:
 		c.StartLabel = texts.Get("trials.go-on", "n", strconv.Itoa(c.FinishedTrials))
 	}
-	if c.FinishedTrials == 0 {
-		return
-	}
+}
+
+// fillPickedTrial describes the trial that the slider points to, and offers to open it.
+func (c *Outages) fillPickedTrial(results *search.TrialResults) {
+	c.PickedTrial = min(results.PickedIndex, c.FinishedTrials-1)
+	seed := strconv.Itoa(c.PickedTrial + 1)
+	c.PickedText = texts.Get("trials.seed", "seed", seed,
+		"one", formatClientWait(results.Runs[0][c.PickedTrial]), "other", formatClientWait(results.Runs[1][c.PickedTrial]))
+	c.OpenLabel = texts.Get("trials.open", "seed", seed)
+}
+
+// addPlots adds a plot of the finished trials for each side. Both plots have the same axis.
+func (c *Outages) addPlots(results *search.TrialResults, titles [2]string) {
 	bySide := [2][]view.Outage{results.Outages(0)[:c.FinishedTrials], results.Outages(1)[:c.FinishedTrials]}
 	shortest, longest := outageRange(bySide)
-	c.AxisMin, c.AxisMax, c.PickedTrial = formatSpan(max(0, shortest)), formatSpan(longest), min(results.PickedIndex, c.FinishedTrials-1)
+	c.AxisMin, c.AxisMax = formatSpan(max(0, shortest)), formatSpan(longest)
 	for side, outages := range bySide {
 		plot := PlotView{
 			Plot: view.NewPlot(outages, shortest, longest), Title: titles[side],
 			ViewBox: "0 0 " + strconv.Itoa(view.PlotWidth) + " " + strconv.Itoa(view.PlotHeight),
 		}
-		plot.Description = texts.Get("trials.none", "side", plot.Title)
-		if plot.MedianTime >= 0 {
-			plot.Description = texts.Get("trials.spread", "side", plot.Title,
-				"median", formatSpan(plot.MedianTime), "low", formatSpan(plot.LowTime), "high", formatSpan(plot.HighTime))
-		}
-		if plot.UnservedRuns > 0 && plot.MedianTime >= 0 {
-			plot.Description = texts.Join(plot.Description, texts.Count("trials.missing", plot.UnservedRuns))
-		}
-		var dots []byte // an SVG path: a line of length 0 with round ends looks like a dot
-		for i, d := range plot.Plot.Dots {
-			if d.Y > 0 {
-				dots = append(dots, "M"+strconv.Itoa(d.X)+" "+strconv.Itoa(d.Y)+"h0"...)
-			}
-			if d.Y > 0 && i == c.PickedTrial {
-				plot.PickedDots = []view.Dot{d}
-			}
-		}
-		plot.DotsPath = string(dots)
+		plot.Description = plot.describeSpread()
+		plot.drawDots(c.PickedTrial)
 		c.Plots = append(c.Plots, plot)
 	}
-	seed := strconv.Itoa(c.PickedTrial + 1)
-	c.PickedText = texts.Get("trials.seed", "seed", seed,
-		"one", formatClientWait(results.Runs[0][c.PickedTrial]), "other", formatClientWait(results.Runs[1][c.PickedTrial]))
-	c.OpenLabel = texts.Get("trials.open", "seed", seed)
+}
+
+// describeSpread describes the distribution of the outages in words.
+func (v *PlotView) describeSpread() string {
+	if v.MedianTime < 0 {
+		return texts.Get("trials.none", "side", v.Title)
+	}
+	text := texts.Get("trials.spread", "side", v.Title,
+		"median", formatSpan(v.MedianTime), "low", formatSpan(v.LowTime), "high", formatSpan(v.HighTime))
+	if v.UnservedRuns > 0 {
+		return texts.Join(text, texts.Count("trials.missing", v.UnservedRuns))
+	}
+	return text
+}
+
+// drawDots sets DotsPath and PickedDots.
+func (v *PlotView) drawDots(pickedTrial int) {
+	var path []byte // of SVG: a line of length 0 with round ends looks like a dot
+	for i, d := range v.Plot.Dots {
+		if d.Y <= 0 { // the trial has no dot
+			continue
+		}
+		path = append(path, "M"+strconv.Itoa(d.X)+" "+strconv.Itoa(d.Y)+"h0"...)
+		if i == pickedTrial {
+			v.PickedDots = []view.Dot{d}
+		}
+	}
+	v.DotsPath = string(path)
 }
 
 // outageRange returns the shortest and the longest outage that has ended. shortest is -1 if none has ended.

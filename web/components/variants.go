@@ -18,7 +18,7 @@ type VariantRow struct {
 
 // addPartialFaults adds the faults of partial connectivity to the menu of partitions, and a button that opens their table.
 func (c *Popover) addPartialFaults(p *page.Page) {
-	if !p.Traits().HasCompareButton {
+	if !p.Traits().HasCompareButton { // the table is a comparison too
 		return
 	}
 	section := Section{Heading: texts.Get("partial.title")}
@@ -48,9 +48,11 @@ func (c *Popover) fillVariants(p *page.Page) {
 	}
 	for _, r := range p.Variants.Results() {
 		row := VariantRow{
-			Title:      player.VariantTitle(scenario.EngineOf(r.FirstRun.Script), r.FirstRun.Options),
-			ServedRuns: texts.Get("partial.of", "n", strconv.Itoa(r.ServingRuns), "all", strconv.Itoa(r.TotalRuns)),
-			Outage:     view.FormatMillis(r.MedianOutage), LeaderCount: strconv.Itoa(int(r.MedianElections)), IsStuck: r.ServingRuns == 0,
+			Title:       player.VariantTitle(scenario.EngineOf(r.FirstRun.Script), r.FirstRun.Options),
+			ServedRuns:  texts.Get("partial.of", "n", strconv.Itoa(r.ServingRuns), "all", strconv.Itoa(r.TotalRuns)),
+			Outage:      view.FormatMillis(r.MedianOutage),
+			LeaderCount: strconv.Itoa(int(r.MedianElections)),
+			IsStuck:     r.ServingRuns == 0,
 		}
 		if row.IsStuck {
 			row.Outage = texts.Get("partial.never")

@@ -12,7 +12,9 @@ func comparisonVerdict(xTitle, yTitle string, x, y view.Metrics) string {
 	if x.LostWrites+y.LostWrites == 0 {
 		return compareRecovery(xTitle, yTitle, x, y)
 	}
-	lost := texts.Join(texts.Count("compare.lost", x.LostWrites, "side", xTitle), texts.Count("compare.lost", y.LostWrites, "side", yTitle))
+	lost := texts.Join(
+		texts.Count("compare.lost", x.LostWrites, "side", xTitle),
+		texts.Count("compare.lost", y.LostWrites, "side", yTitle))
 	return texts.Join(lost, compareRecovery(xTitle, yTitle, x, y))
 }
 

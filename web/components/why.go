@@ -47,43 +47,53 @@ func (c *Why) ShowLine(line FeedRow) {
 }
 
 func newWhy(p *page.Page) Why {
-	pageSize := feedLines
-	if p.Player.IsComparing() {
-		pageSize = feedLinesCompared
-	}
-	// One extra line shows whether older lines exist.
-	query := view.FeedQuery{LinesBefore: pageSize + 1, LinesAfter: max(feedLinesAhead, p.PinnedLines()), Level: p.Player.Level, Until: p.Player.Frontier}
-	if p.FeedPagesBack > 0 {
-		query.LinesBefore, query.LinesAfter = pageSize*(p.FeedPagesBack+1)+1, 0
-	}
-	lines := mergedFeed(p, query)
-	c := Why{Page: p}
-	if p.Narrow && p.OffersFirstLesson() {
-		c.Notice = texts.Get("page.about") // a phone has no space for this text beside the ring
-	}
-	pastCount := 0
-	for pastCount < len(lines) && !lines[pastCount].AfterCursor {
-		pastCount++
-	}
-	futureCount := min(len(lines)-pastCount, query.LinesAfter)
-	lines = lines[:pastCount+futureCount]
-	if excess := pastCount - (query.LinesBefore - 1); excess > 0 {
-		c.HasOlder = true
-		lines = lines[excess:]
-	}
-	if p.FeedPagesBack > 0 {
-		lines = lines[:max(0, len(lines)-pageSize*p.FeedPagesBack)]
-	}
+	lines, hasOlder := visibleFeed(p)
+	c := Why{Page: p, HasOlder: hasOlder}
 	if len(lines) == 0 && p.Player.Phase == player.Running {
-		c.Notice = texts.Get(leaderlessKey(p.Side(), "why.empty"))
-		if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
-			c.Notice = r.StatusText()
-		}
+		c.Notice = emptyFeedNotice(p)
+	} else if p.Narrow && p.OffersFirstLesson() {
+		c.Notice = texts.Get("page.about") // a phone has no space for this text beside the ring
 	}
 	for i := len(lines) - 1; i >= 0; i-- {
 		c.Lines = append(c.Lines, newFeedRow(p, &lines[i]))
 	}
 	return c
+}
+
+// visibleFeed returns the page of the feed that the visitor has turned to, the oldest line first.
+func visibleFeed(p *page.Page) (lines []sideLine, hasOlder bool) {
+	pageSize := feedLines
+	if p.Player.IsComparing() {
+		pageSize = feedLinesCompared
+	}
+	maxPast, maxFuture := pageSize, max(feedLinesAhead, p.PinnedLines())
+	if p.FeedPagesBack > 0 {
+		maxPast, maxFuture = pageSize*(p.FeedPagesBack+1), 0
+	}
+	lines = mergedFeed(p, view.FeedQuery{
+		LinesBefore: maxPast + 1, // one extra line shows whether older lines exist
+		LinesAfter:  maxFuture,
+		Level:       p.Player.Level,
+		Until:       p.Player.Frontier,
+	})
+	pastCount := 0
+	for pastCount < len(lines) && !lines[pastCount].AfterCursor {
+		pastCount++
+	}
+	futureCount := min(len(lines)-pastCount, maxFuture)
+	lines = lines[max(0, pastCount-maxPast) : pastCount+futureCount]
+	if p.FeedPagesBack > 0 { // drop the newer pages
+		lines = lines[:max(0, len(lines)-pageSize*p.FeedPagesBack)]
+	}
+	return lines, pastCount > maxPast
+}
+
+// emptyFeedNotice explains why nothing has happened yet.
+func emptyFeedNotice(p *page.Page) string {
+	if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
+		return r.StatusText()
+	}
+	return texts.Get(leaderlessKey(p.Side(), "why.empty"))
 }
 
 // sideLine is a line of a side's feed.

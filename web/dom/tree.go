@@ -55,7 +55,9 @@ func (t *Tree) Update(component vugu.Builder, results *vugu.BuildResults) string
 	if t.nodesByID == nil {
 		t.nodesByID = map[int]*node{}
 	}
-	t.removed, t.buildResults, t.changesJSON = t.removed[:0], results, t.changesJSON[:0]
+	t.removed = t.removed[:0]
+	t.changesJSON = t.changesJSON[:0]
+	t.buildResults = results
 	t.updateChildren(&t.root, t.appendWanted(nil, component, &vugu.VGNode{Component: component}))
 	return "[" + strings.TrimPrefix(string(t.changesJSON), ",") + "]"
 }
@@ -120,7 +122,8 @@ func (t *Tree) updateChildren(parent *node, want []wantedNode) {
 		if !isInPlace {
 			t.addChange("place", n.id, parent.id, previousID)
 		}
-		n.siblingIndex, n.isReused = i, false
+		n.siblingIndex = i
+		n.isReused = false
 		previousID = n.id
 		children = append(children, n)
 	}
@@ -135,15 +138,17 @@ func matchNodes(rendered []*node, want []wantedNode) []*node {
 	for _, extraKey := range [...]string{"class", ""} { // the second pass ignores the class
 		firstFree := 0
 		for i, w := range want {
+			if found[i] != nil {
+				continue
+			}
 			for firstFree < len(rendered) && rendered[firstFree].isReused {
 				firstFree++
 			}
 			for _, n := range rendered[firstFree:] {
-				if found[i] != nil {
-					break
-				}
 				if !n.isReused && n.component == w.component && canUpdate(n.vg, w.vg, extraKey) {
-					found[i], n.isReused = n, true
+					found[i] = n
+					n.isReused = true
+					break
 				}
 			}
 		}
@@ -220,23 +225,28 @@ func (t *Tree) updateNode(n *node, vg *vugu.VGNode) {
 	}
 	t.updateAttributes(n, old)
 	t.updateHandlers(n, old)
-	if vg.InnerHTML != nil {
-		t.updateChildren(n, nil)
-	}
-	if html := innerHTML(vg); html != innerHTML(old) {
-		t.addChange("fill", n.id, html)
-	}
-	if vg.InnerHTML == nil {
-		var want []wantedNode
-		for c := vg.FirstChild; c != nil; c = c.NextSibling {
-			want = t.appendWanted(want, nil, c)
-		}
-		t.updateChildren(n, want)
-	}
+	t.updateContent(n, old)
 	// A visitor can change properties too, so dom.js compares each with its value on the page. They are set last,
 	// because a select element needs its options before its value.
 	for _, p := range vg.Prop {
 		t.addChange("property", n.id, p.Key, vjson.RawMessage(p.JSONVal))
+	}
+}
+
+// updateContent updates the inner HTML or the children of an element. An element never has both.
+func (t *Tree) updateContent(n *node, old *vugu.VGNode) {
+	if n.vg.InnerHTML != nil {
+		t.updateChildren(n, nil)
+	}
+	if html := innerHTML(n.vg); html != innerHTML(old) {
+		t.addChange("fill", n.id, html)
+	}
+	if n.vg.InnerHTML == nil {
+		var want []wantedNode
+		for c := n.vg.FirstChild; c != nil; c = c.NextSibling {
+			want = t.appendWanted(want, nil, c)
+		}
+		t.updateChildren(n, want)
 	}
 }
 
@@ -271,7 +281,9 @@ func (t *Tree) updateHandlers(n *node, old *vugu.VGNode) {
 
 // hasHandler reports whether an element has a handler for a type of event.
 func hasHandler(vg *vugu.VGNode, eventType string) bool {
-	return slices.ContainsFunc(vg.DOMEventHandlerSpecList, func(h vugu.DOMEventHandlerSpec) bool { return h.EventType == eventType })
+	return slices.ContainsFunc(vg.DOMEventHandlerSpecList, func(h vugu.DOMEventHandlerSpec) bool {
+		return h.EventType == eventType
+	})
 }
 
 // addChange adds a change: its name, the ID of the node, and other values.

@@ -26,7 +26,7 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 	for _, mark := range timeline.Marks {
 		at := roundUp(d.run.Event(mark.FirstEvent).T)
 		isTooClose := len(markers) > 0 && at-markers[len(markers)-1].At < commitGap
-		if mark.Mark == view.MarkCommit && (isTooClose || d.isBeforeAnyRequest(mark.FirstEvent)) {
+		if mark.Kind == view.MarkCommit && (isTooClose || d.isBeforeAnyRequest(mark.FirstEvent)) {
 			continue
 		}
 		if (len(markers) == 0 || markers[len(markers)-1].At != at) && at <= d.original.End {
@@ -91,11 +91,15 @@ func captionID(index int) string { return "draft-caption-" + strconv.Itoa(index)
 // suggestCaptions adds a caption at each notable moment of the figure that has none.
 func (d *Draft) suggestCaptions(int, string) error {
 	for _, caption := range d.notableMoments() {
-		if d.isInTimeRange(caption.At) && !slices.ContainsFunc(d.captions, func(o scenario.Marker) bool { return o.At == caption.At }) {
+		if d.isInTimeRange(caption.At) && !d.hasCaptionAt(caption.At) {
 			d.insertCaption(caption)
 		}
 	}
 	return d.validate()
+}
+
+func (d *Draft) hasCaptionAt(at consensus.Time) bool {
+	return slices.ContainsFunc(d.captions, func(caption scenario.Marker) bool { return caption.At == at })
 }
 
 // editCaption replaces the text of a caption, and returns an error if the text is not valid.
@@ -123,25 +127,35 @@ const (
 	moveLater   = true
 )
 
-// moveCaption moves a caption to the next or the previous stop of the cursor at the level view.Story.
+// moveCaption moves a caption one step of the run later or earlier, if that is possible.
 func (d *Draft) moveCaption(index int, later bool) error {
 	if index >= len(d.captions) {
 		return nil
 	}
-	from := d.captions[index].At
-	to, position := from, d.run.Moment(from).Events
-	for to == from {
+	if to, ok := d.adjacentStop(d.captions[index].At, later); ok {
+		caption := d.takeCaption(index)
+		caption.At = to
+		d.insertCaption(caption)
+	}
+	return nil
+}
+
+// adjacentStop returns the nearest moment after or before from at which a step through the run stops. It steps at the
+// level view.Story. ok is false if there is no such moment.
+func (d *Draft) adjacentStop(from consensus.Time, later bool) (to consensus.Time, ok bool) {
+	position := d.run.Moment(from).Events
+	for {
 		next := d.run.PrevStop(position, view.Story)
 		if later {
 			next = d.run.NextStop(position, view.Story)
 		}
-		if to = roundUp(d.run.At(next).T); next == position || to > d.original.End {
-			return nil
+		to = roundUp(d.run.At(next).T)
+		if next == position || to > d.original.End {
+			return 0, false
+		}
+		if to != from {
+			return to, true
 		}
 		position = next
 	}
-	caption := d.takeCaption(index)
-	caption.At = to
-	d.insertCaption(caption)
-	return nil
 }

@@ -81,44 +81,69 @@ var editsByName = map[string]func(d *Draft, n int, value string) error{
 //	uncopied   no value; copying failed
 func (d *Draft) Do(edit, value string) {
 	name, argument, _ := strings.Cut(edit, " ")
-	captionIndex, _ := strconv.Atoi(argument)
 	d.focusFieldID, d.copiedFieldID = "", ""
 	if name != "copied" {
 		d.problem = ""
 	}
-	old := d.figure
-	var err error
-	switch applyEdit := editsByName[name]; {
-	case applyEdit != nil:
-		err = applyEdit(d, captionIndex, value)
-	case name == "undo" && len(d.undoStack) > 0:
-		d.figure, d.undoStack = d.undoStack[len(d.undoStack)-1], d.undoStack[:len(d.undoStack)-1]
-		return
-	case name == "part":
-		d.setPart(argument, value != "")
-	case name == "show" && captionIndex < len(d.captions):
-		d.previewMoment = scenario.FormatSpan(d.captions[captionIndex].At)
-	case name == "phone":
+	switch name {
+	case "undo":
+		d.undo()
+	case "show":
+		d.previewCaption(argument)
+	case "phone":
 		d.phonePreview = value != ""
-	case name == "form":
+	case "form":
 		d.snippetForm = value
-	case name == "short":
+	case "short":
 		d.shortID, d.shortenedCode = value, d.Code()
-	case name == "saved":
+	case "saved":
 		d.savedHTML, d.savedAddress = value, d.OfflineAddress()
-	case name == "copied":
+	case "copied":
 		d.copiedFieldID = value
-	case name == "refused":
+	case "refused":
 		d.problem = cmp.Or(texts.Sentence(value), texts.Get("share.short-failed"))
-	case name == "uncopied":
+	case "uncopied":
 		d.problem = texts.Get("share.not-copied")
 	default:
-		err = d.setAttribute(name, value)
+		d.editFigure(name, argument, value)
 	}
-	if err != nil {
-		d.figure, d.problem = old, texts.Error(err)
+}
+
+// editFigure applies an edit that can be undone. A refused edit leaves the figure as it was.
+func (d *Draft) editFigure(name, argument, value string) {
+	old := d.figure
+	if err := d.applyEdit(name, argument, value); err != nil {
+		d.figure = old
+		d.problem = texts.Error(err)
 	} else if !d.figureEquals(&old) {
 		d.undoStack = append(d.undoStack, old)
+	}
+}
+
+func (d *Draft) applyEdit(name, argument, value string) error {
+	if edit := editsByName[name]; edit != nil {
+		captionIndex, _ := strconv.Atoi(argument)
+		return edit(d, captionIndex, value)
+	}
+	if name == "part" {
+		d.setPart(argument, value != "")
+		return nil
+	}
+	return d.setAttribute(name, value)
+}
+
+// undo restores the figure as it was before the last edit, if there was one.
+func (d *Draft) undo() {
+	if last := len(d.undoStack) - 1; last >= 0 {
+		d.figure = d.undoStack[last]
+		d.undoStack = d.undoStack[:last]
+	}
+}
+
+// previewCaption moves the preview to the moment of a caption.
+func (d *Draft) previewCaption(indexText string) {
+	if index, _ := strconv.Atoi(indexText); index < len(d.captions) {
+		d.previewMoment = scenario.FormatSpan(d.captions[index].At)
 	}
 }
 
@@ -146,10 +171,12 @@ func (d *Draft) setAttribute(name, value string) error {
 
 // timeRange returns the first and the last moment of the figure.
 func (d *Draft) timeRange() (from, until consensus.Time) {
-	if from, _ = scenario.ParseSpan(d.look.T); d.look.T == "" {
+	from, _ = scenario.ParseSpan(d.look.T)
+	if d.look.T == "" {
 		from = d.run.FigureStart(d.captions).T
 	}
-	if until, _ = scenario.ParseSpan(d.look.Until); d.look.Until == "" {
+	until, _ = scenario.ParseSpan(d.look.Until)
+	if d.look.Until == "" {
 		until = d.original.End
 	}
 	return from, until

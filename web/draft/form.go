@@ -24,18 +24,18 @@ func fillHTML(html string, args ...string) string {
 			return b.String()
 		}
 		name, rest, _ := strings.Cut(after, "}")
-		value, found := "", false
-		for i := 0; i < len(args) && !found; i += 2 {
-			if args[i] == name {
-				value, found = args[i+1], true
-			}
-		}
-		if !found {
-			value = texts.Get(name)
-		}
-		b.WriteString(snippet.EscapeHTML(value))
+		b.WriteString(snippet.EscapeHTML(placeholderValue(name, args)))
 		html = rest
 	}
+}
+
+func placeholderValue(name string, args []string) string {
+	for i := 0; i < len(args); i += 2 {
+		if args[i] == name {
+			return args[i+1]
+		}
+	}
+	return texts.Get(name)
 }
 
 // choice is an option of a list.
@@ -43,7 +43,8 @@ type choice struct{ value, title string }
 
 // dropDown returns the HTML of a drop-down list. If the chosen value is not among the choices, it is added.
 func dropDown(name, label, chosen string, choices []choice) string {
-	html := fillHTML(`<label class="row"><span>{label}</span><select id="draft-{name}" data-do="{name}">`, "name", name, "label", label)
+	html := fillHTML(`<label class="row"><span>{label}</span><select id="draft-{name}" data-do="{name}">`,
+		"name", name, "label", label)
 	found := false
 	for _, c := range choices {
 		selected := ""
@@ -83,7 +84,8 @@ func (d *Draft) Form() string {
 	}
 	html := fillHTML(`<header><h2 id="draft-heading">{draft.title}</h2><button type="button" data-do="undo"`) + disabled +
 		fillHTML(`>{notice.undo}</button><button type="button" class="main" data-page="copy draft-snippet">{copy}</button>
-<button type="button" class="plain icon i-close" data-page="close" aria-label="{pop.close}" title="{pop.close}"></button></header>`,
+<button type="button" class="plain icon i-close" data-page="close" aria-label="{pop.close}" title="{pop.close}">`+
+			`</button></header>`,
 			"copy", d.copyLabel("draft-snippet", "draft.copy.figure"))
 	if d.problem != "" {
 		html += fillHTML(`<p class="problem" role="alert">{problem}</p>`, "problem", d.problem)
@@ -100,8 +102,8 @@ func (d *Draft) partsSection() string {
 		if d.showsPart(p) {
 			checked = " checked"
 		}
-		html += fillHTML(`<label class="check"><input type="checkbox" id="draft-part-{part}" data-do="part {part}"`, "part", p) + checked +
-			fillHTML(`><span>{title}</span></label>`, "title", texts.Get("draft.part."+p))
+		html += fillHTML(`<label class="check"><input type="checkbox" id="draft-part-{part}" data-do="part {part}"`, "part", p)
+		html += checked + fillHTML(`><span>{title}</span></label>`, "title", texts.Get("draft.part."+p))
 	}
 	return html + `</div></section>`
 }
@@ -119,7 +121,8 @@ func (d *Draft) previewSection() string {
 	if d.phonePreview {
 		size = "width:320px;height:" + narrow + "px"
 	}
-	return fillHTML(`<section class="shown" aria-label="{draft.preview}"><div class="forms" role="group" aria-label="{draft.width}">
+	return fillHTML(`<section class="shown" aria-label="{draft.preview}">`+
+		`<div class="forms" role="group" aria-label="{draft.width}">
 <button type="button" data-do="phone" value="" aria-pressed="{wide}">{draft.wide}</button>
 <button type="button" data-do="phone" value="yes" aria-pressed="{phone}">{draft.phone}</button></div>
 <div id="draft-preview" style="{size}"></div>
@@ -145,18 +148,22 @@ func (d *Draft) rangeSection() string {
 // captionsSection returns the fields for the title and the captions.
 func (d *Draft) captionsSection() string {
 	html := fillHTML(`<section><h3>{draft.captions}</h3>
-<label class="row"><span>{share.run-title}</span><input type="text" id="draft-title" data-do="title" maxlength="120" autocomplete="off" value="{title}"></label>
+<label class="row"><span>{share.run-title}</span>`+
+		`<input type="text" id="draft-title" data-do="title" maxlength="120" autocomplete="off" value="{title}"></label>
 <p class="aside">{draft.captions.says}</p><ol>`, "title", texts.Say(d.title))
 	for i, caption := range d.captions {
 		outOfRange := ""
 		if !d.isInTimeRange(caption.At) {
 			outOfRange = " data-off"
 		}
-		html += "<li" + outOfRange + fillHTML(`><button type="button" class="plain" data-do="show {i}" title="{draft.show}">{time}</button>
+		html += "<li" + outOfRange
+		html += fillHTML(`><button type="button" class="plain" data-do="show {i}" title="{draft.show}">{time}</button>
 <textarea id="{id}" data-do="caption {i}" rows="2" maxlength="400" aria-label="{says}">{text}</textarea>
-<button type="button" class="plain icon i-back" data-do="earlier {i}" aria-label="{draft.earlier}" title="{draft.earlier}"></button>
+<button type="button" class="plain icon i-back" data-do="earlier {i}" aria-label="{draft.earlier}" title="{draft.earlier}">`+
+			`</button>
 <button type="button" class="plain icon i-on" data-do="later {i}" aria-label="{draft.later}" title="{draft.later}"></button>
-<button type="button" class="plain icon i-close" data-do="delete {i}" aria-label="{draft.delete}" title="{draft.delete}"></button></li>`,
+<button type="button" class="plain icon i-close" data-do="delete {i}" aria-label="{draft.delete}" title="{draft.delete}">`+
+			`</button></li>`,
 			"i", strconv.Itoa(i), "id", captionID(i), "time", view.FormatSpan(caption.At), "text", texts.Say(caption.Caption),
 			"says", texts.Get("draft.caption", "n", strconv.Itoa(i+1)))
 	}
@@ -185,20 +192,23 @@ func (d *Draft) exportSection() string {
 		html += fillHTML(`<button type="button" data-do="form" value="{form}" aria-pressed="{on}">{title}</button>`,
 			"form", f, "on", strconv.FormatBool(f == d.snippetForm), "title", texts.Get("share."+f))
 	}
-	html += fillHTML(`</div><textarea id="draft-snippet" readonly rows="6" spellcheck="false" aria-label="{draft.copy}">{snippet}</textarea>
+	html += fillHTML(`</div>`+
+		`<textarea id="draft-snippet" readonly rows="6" spellcheck="false" aria-label="{draft.copy}">{snippet}</textarea>
 <button type="button" class="main" data-page="copy draft-snippet">{copy}</button><p class="aside">{draft.copy.says}</p>`,
 		"snippet", d.Snippet(), "copy", d.copyLabel("draft-snippet", "share.copy"))
 	if links := d.CaptionLinks(); links != "" {
 		html += fillHTML(`<h3 class="links">{draft.links}</h3><p class="aside">{draft.links.says}</p>
 <textarea id="draft-links" readonly rows="4" spellcheck="false" aria-label="{draft.links}">{links}</textarea>
-<button type="button" data-page="copy draft-links">{copy}</button>`, "links", links, "copy", d.copyLabel("draft-links", "share.copy"))
+<button type="button" data-page="copy draft-links">{copy}</button>`,
+			"links", links, "copy", d.copyLabel("draft-links", "share.copy"))
 	}
 	html += fillHTML(`<h3 class="links">{draft.whole}</h3><p class="aside">{draft.whole.says}</p>
 <button type="button" data-page="save">{draft.whole.save}</button>`)
 	if d.savedHTML != "" && d.savedAddress == d.OfflineAddress() {
 		html += fillHTML(`<p class="aside">{draft.whole.saved}</p>
 <textarea id="draft-saved" readonly rows="4" spellcheck="false" aria-label="{draft.whole.saved}">{saved}</textarea>
-<button type="button" data-page="copy draft-saved">{copy}</button>`, "saved", d.savedHTML, "copy", d.copyLabel("draft-saved", "share.copy"))
+<button type="button" data-page="copy draft-saved">{copy}</button>`,
+			"saved", d.savedHTML, "copy", d.copyLabel("draft-saved", "share.copy"))
 	}
 	return html + `</section>`
 }

@@ -86,7 +86,8 @@ func (d *Draft) displayTitle() string {
 // elementID returns the ID of the figure's element, which is made of the first ASCII words of the title.
 func (d *Draft) elementID() string {
 	const wordsMax = 4
-	words := strings.FieldsFunc(strings.ToLower(d.title), func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') })
+	isSeparator := func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') }
+	words := strings.FieldsFunc(strings.ToLower(d.title), isSeparator)
 	if words == nil {
 		return "run"
 	}

@@ -47,8 +47,18 @@ func Journal(run *view.Run, script string, until consensus.Time) []byte {
 const commandsMax = 3
 
 // describeEvent returns the sentence about an event. If the event appends or commits entries, their commands follow in
-// brackets. The trace has those entries right before the event.
+// brackets.
 func describeEvent(run *view.Run, i int) string {
+	commands := commandsOf(run, i)
+	if len(commands) == 0 {
+		return run.Sentence(i)
+	}
+	return texts.Get("list.aside", "before", run.Sentence(i), "aside", strings.Join(commands, ", "))
+}
+
+// commandsOf returns the last commandsMax commands that event i appends or commits, after "…" if there are more. The
+// trace has their entries right before the event.
+func commandsOf(run *view.Run, i int) []string {
 	var commands []string
 	described := run.Event(i)
 	for k := i; k >= 0 && len(commands) <= commandsMax; k-- {
@@ -62,14 +72,11 @@ func describeEvent(run *view.Run, i int) string {
 			commands = append(commands, command)
 		}
 	}
-	if len(commands) == 0 {
-		return run.Sentence(i)
-	}
 	if len(commands) > commandsMax {
 		commands[commandsMax] = "…"
 	}
 	slices.Reverse(commands)
-	return texts.Get("list.aside", "before", run.Sentence(i), "aside", strings.Join(commands, ", "))
+	return commands
 }
 
 // requestOf returns the client and the number of the request that event i appends or commits. ok is false for other

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/consensus/scenario"
 	"parley/consensus/trace"
 	"parley/web/texts"
 	"parley/web/view"
@@ -19,51 +20,54 @@ const MermaidMax = 400
 // the diagram ends with a note that says so. See mermaid.js.org/syntax/sequenceDiagram.
 func Mermaid(run *view.Run, r Range, story Story) []byte {
 	first, end := r.eventRange(run)
-	m := mermaidWriter{run: run}
 	title := run.Protocol.Title + ", " + r.String()
 	if story.Title != "" {
 		title = texts.Say(story.Title)
 	}
-	m.writeHeader(title, run.NodesAfter(end), run.State(first))
-	markers := story.Markers
-	for len(markers) > 0 && markers[0].At < r.From {
+	nodeCount := run.NodesAfter(end)
+	initialState := run.State(first)
+	m := mermaidWriter{
+		run:             run,
+		allNodes:        nodeSpan(nodeCount),
+		highestCommit:   highestCommitOf(initialState),
+		pendingCaptions: markersFrom(story.Markers, r.From),
+	}
+	m.writeHeader(title, nodeCount, initialState)
+	m.writeEvents(first, end, r.Until)
+	return m.output
+}
+
+// nodeSpan returns Mermaid's notation for all nodes: the first and the last one, as in "N1,N5".
+func nodeSpan(nodeCount int) string {
+	if nodeCount > 1 {
+		return "N1,N" + strconv.Itoa(nodeCount)
+	}
+	return "N1"
+}
+
+// highestCommitOf returns the highest index that any node knows to be committed.
+func highestCommitOf(st *trace.State) (index consensus.Index) {
+	for i := range st.Nodes {
+		index = max(index, st.Nodes[i].Commit)
+	}
+	return index
+}
+
+// markersFrom returns the markers at a moment and after it.
+func markersFrom(markers []scenario.Marker, from consensus.Time) []scenario.Marker {
+	for len(markers) > 0 && markers[0].At < from {
 		markers = markers[1:]
 	}
-	writeCaptions := func(until consensus.Time) {
-		for ; len(markers) > 0 && markers[0].At <= until; markers = markers[1:] {
-			if text := texts.Say(markers[0].Caption); text != "" {
-				m.writeLine("    Note over ", m.allNodes, ": ", escapeMermaid(text))
-			}
-		}
-	}
-	itemCount := 0
-	for i := first; i < end; i++ {
-		e := run.Event(i)
-		writeCaptions(e.T - 1)
-		isSend := e.Kind == trace.Send
-		if !isSend && !m.needsNote(e) {
-			continue
-		}
-		if itemCount++; itemCount > MermaidMax {
-			m.writeLine("    Note over ", m.allNodes, ": ", escapeMermaid("… "+view.FormatTime(e.T)+" – "+view.FormatTime(r.Until)))
-			return m.output
-		}
-		if isSend {
-			m.writeMessage(e, r.Until)
-		} else {
-			m.writeNote(e, describeEvent(run, i))
-		}
-	}
-	writeCaptions(r.Until)
-	return m.output
+	return markers
 }
 
 // mermaidWriter writes a sequence diagram.
 type mermaidWriter struct {
-	run           *view.Run
-	output        []byte
-	allNodes      string          // the first and the last node, for notes over all of them
-	highestCommit consensus.Index // the highest index that a node knows to be committed
+	run             *view.Run
+	output          []byte
+	allNodes        string            // for notes over all nodes
+	highestCommit   consensus.Index   // commits up to this index get no further note
+	pendingCaptions []scenario.Marker // not written yet; in the order of time
 }
 
 // writeLine writes the parts as one line.
@@ -87,28 +91,54 @@ func (m *mermaidWriter) writeHeader(title string, nodeCount int, st *trace.State
 	if exists, _ := m.run.HasService(st); exists {
 		m.writeLine("    participant ", participantName(consensus.Service), " as ", escapeMermaid(m.run.ServiceName()))
 	}
-	m.allNodes = "N1"
-	if nodeCount > 1 {
-		m.allNodes += ",N" + strconv.Itoa(nodeCount)
+}
+
+// writeEvents writes the events from first up to, but not including, end, with the captions between them. until is
+// the end of the time range.
+func (m *mermaidWriter) writeEvents(first, end int, until consensus.Time) {
+	itemCount := 0
+	for i := first; i < end; i++ {
+		e := m.run.Event(i)
+		m.writeCaptions(e.T - 1)
+		isSend := e.Kind == trace.Send
+		if !isSend && !m.needsNote(e) {
+			continue
+		}
+		if itemCount == MermaidMax {
+			m.writeNoteOver(m.allNodes, "… "+view.FormatTime(e.T)+" – "+view.FormatTime(until))
+			return
+		}
+		itemCount++
+		if isSend {
+			m.writeMessage(e, until)
+		} else {
+			m.writeNote(e, describeEvent(m.run, i))
+		}
+		if e.Kind == trace.Commit || e.Kind == trace.Chosen {
+			m.highestCommit = consensus.Index(e.A)
+		}
 	}
-	for i := range st.Nodes {
-		m.highestCommit = max(m.highestCommit, st.Nodes[i].Commit)
+	m.writeCaptions(until)
+}
+
+// writeCaptions writes the pending captions up to a moment.
+func (m *mermaidWriter) writeCaptions(until consensus.Time) {
+	for len(m.pendingCaptions) > 0 && m.pendingCaptions[0].At <= until {
+		if text := texts.Say(m.pendingCaptions[0].Caption); text != "" {
+			m.writeNoteOver(m.allNodes, text)
+		}
+		m.pendingCaptions = m.pendingCaptions[1:]
 	}
 }
 
-// needsNote reports whether an event gets a note. Only the first commit of an index gets one. To recognise it,
-// needsNote updates highestCommit.
+// needsNote reports whether an event gets a note. Only the first commit of an index gets one.
 func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 	switch e.Kind {
 	case trace.Role:
 		role := m.run.Role(e.Sub)
 		return role.IsLeader || role.CollectsVotes
 	case trace.Commit, trace.Chosen:
-		if index := consensus.Index(e.A); index > m.highestCommit {
-			m.highestCommit = index
-			return true
-		}
-		return false
+		return consensus.Index(e.A) > m.highestCommit
 	case trace.Boot:
 		return e.T > 0
 	case trace.Crash, trace.Cut, trace.Heal, trace.Invoke, trace.Answer, trace.GiveUp, trace.Violation, trace.Switch,
@@ -157,7 +187,11 @@ func (m *mermaidWriter) writeNote(e *trace.Event, text string) {
 	default:
 		over = participantName(e.Node)
 	}
-	m.writeLine("    Note over ", over, ": ", escapeMermaid(view.FormatTime(e.T)+" · "+text))
+	m.writeNoteOver(over, view.FormatTime(e.T)+" · "+text)
+}
+
+func (m *mermaidWriter) writeNoteOver(participants, text string) {
+	m.writeLine("    Note over ", participants, ": ", escapeMermaid(text))
 }
 
 // escapeMermaid returns a text as one line, with entity codes for all characters that Mermaid could read as syntax

@@ -15,5 +15,5 @@
 //	script.go        reading and changing the script of a run
 //	story.go         a lesson that explains a run that a search has found
 //	storysteps.go    which events form the steps of a story; storytitles.go: their titles
-//	storycauses.go   which votes and missed rules led to the end of a story
+//	storycauses.go   which votes and skipped checks led to the end of a story
 package lesson

@@ -259,12 +259,13 @@ func (s *subject) parse(words []string) ([]string, error) {
 	case words[0] == "a":
 		n = 1
 	case words[0] == "no":
-		n, s.isNone = 1, true
+		n = 1
+		s.isNone = true
 	case words[0] == "all":
 		n = 0
 	case err != nil || n < 1:
-		return nil, errors.New("a fact begins with a node or a client: n2, c1, a node, 3 nodes, all nodes, no node, a client, not " +
-			strings.TrimPrefix(words[0], `"`))
+		return nil, errors.New("a fact begins with a node or a client: " +
+			"n2, c1, a node, 3 nodes, all nodes, no node, a client, not " + strings.TrimPrefix(words[0], `"`))
 	}
 	s.minCount = n
 	if len(words) > 1 {
@@ -298,7 +299,6 @@ func parseNodeID(word string) consensus.NodeID {
 // Fits returns an error if the fact names a node, role, message, rule or invariant that the run does not have. The
 // error is a sentence without a full stop.
 func (f *Fact) Fits(run *view.Run) error {
-	protocol := run.Protocol
 	st := run.State(run.Len()) // machines can be added during a run
 	for i := range f.clauses {
 		c := &f.clauses[i]
@@ -307,33 +307,40 @@ func (f *Fact) Fits(run *view.Run) error {
 				return errors.New("the run has no " + id.String())
 			}
 		}
-		var names []string
-		switch {
-		case c.object == "":
-			continue
-		case c.verb.name == "is":
-			names = []string{"up", "down"}
-			for i := range protocol.Roles {
-				names = append(names, protocol.Roles[i].Name)
-			}
-		case c.verb.name == "sent" || c.verb.name == "received":
-			for i := range protocol.Messages {
-				names = append(names, protocol.Messages[i].Name)
-			}
-		case c.verb.name == "used":
-			for i := range protocol.Rules {
-				names = append(names, protocol.Rules[i].ID)
-			}
-		case c.verb == &verbBroke:
-			for i := range protocol.Invariants {
-				names = append(names, protocol.Invariants[i].ID)
-			}
-		default:
+		if c.object == "" {
 			continue
 		}
-		if !slices.Contains(names, c.object) {
-			return errors.New("\"" + c.verb.name + "\" must be followed by one of " + strings.Join(names, ", ") + ", not " + c.object)
+		if names, isRestricted := c.allowedObjects(run); isRestricted && !slices.Contains(names, c.object) {
+			list := strings.Join(names, ", ")
+			return errors.New("\"" + c.verb.name + "\" must be followed by one of " + list + ", not " + c.object)
 		}
 	}
 	return nil
+}
+
+// allowedObjects returns the names that may follow the verb of the clause in a run. isRestricted is false if any text may.
+func (c *clause) allowedObjects(run *view.Run) (names []string, isRestricted bool) {
+	protocol := run.Protocol
+	switch {
+	case c.verb.name == "is":
+		names = []string{"up", "down"}
+		for i := range protocol.Roles {
+			names = append(names, protocol.Roles[i].Name)
+		}
+	case c.verb.name == "sent" || c.verb.name == "received":
+		for i := range protocol.Messages {
+			names = append(names, protocol.Messages[i].Name)
+		}
+	case c.verb.name == "used":
+		for i := range protocol.Rules {
+			names = append(names, protocol.Rules[i].ID)
+		}
+	case c.verb == &verbBroke:
+		for i := range protocol.Invariants {
+			names = append(names, protocol.Invariants[i].ID)
+		}
+	default:
+		return nil, false
+	}
+	return names, true
 }

@@ -38,16 +38,15 @@ func NewJudge(run *view.Run, fact *Fact, stepStart view.Cursor) *Judge {
 
 // reset moves the judge back to the beginning of the step.
 func (j *Judge) reset() {
-	j.nextEvent, j.now, j.forksAtReset = j.stepStart.Events, j.stepStart.T, j.run.Forks()
+	j.nextEvent, j.now = j.stepStart.Events, j.stepStart.T
+	j.forksAtReset = j.run.Forks()
 	j.actors = make([]idSet, len(j.fact.clauses))
 	j.trueSince = make([]consensus.Time, len(j.fact.clauses))
 	for i := range j.trueSince {
 		j.trueSince[i] = -1
 	}
 	if j.stepStart == (view.Cursor{}) { // the nodes start at this moment
-		for ; j.hasEventBy(0); j.nextEvent++ {
-			j.recordActor(j.run.Event(j.nextEvent))
-		}
+		j.readEventsUntil(0)
 	}
 	j.updateClauses()
 }
@@ -81,21 +80,30 @@ func (j *Judge) advanceTo(t consensus.Time, stopWhenTrue bool) (consensus.Time, 
 		if (stopWhenTrue && isTrue) || reachedEnd {
 			return j.now, isTrue
 		}
-		// Go to the next event, or to the moment at which a clause has been true for long enough.
-		nextTime := t
-		if j.nextEvent < j.run.Len() {
-			nextTime = min(nextTime, j.run.Event(j.nextEvent).T)
-		}
-		for i := range j.fact.clauses {
-			if end, ok := j.durationEnd(i); ok && end > j.now {
-				nextTime = min(nextTime, end)
-			}
-		}
-		j.now = max(j.now, nextTime)
-		for ; j.hasEventBy(j.now); j.nextEvent++ {
-			j.recordActor(j.run.Event(j.nextEvent))
-		}
+		j.now = max(j.now, j.nextChangeTime(t))
+		j.readEventsUntil(j.now)
 		j.updateClauses()
+	}
+}
+
+// nextChangeTime returns the next moment at which the fact can change: that of the next event, or the one at which a
+// clause has been true for long enough. The result is at most limit.
+func (j *Judge) nextChangeTime(limit consensus.Time) consensus.Time {
+	next := limit
+	if j.nextEvent < j.run.Len() {
+		next = min(next, j.run.Event(j.nextEvent).T)
+	}
+	for i := range j.fact.clauses {
+		if end, ok := j.durationEnd(i); ok && end > j.now {
+			next = min(next, end)
+		}
+	}
+	return next
+}
+
+func (j *Judge) readEventsUntil(t consensus.Time) {
+	for ; j.hasEventBy(t); j.nextEvent++ {
+		j.recordActor(j.run.Event(j.nextEvent))
 	}
 }
 
@@ -122,7 +130,8 @@ func (j *Judge) updateClauses() {
 		switch isTrue := j.clauseHolds(i); {
 		case !isTrue && demandsAbsence && c.minDuration > 0:
 			// "no client got for 1s" is about the last second, so each matching event restarts the period.
-			j.actors[i], j.trueSince[i] = idSet{}, j.now
+			j.actors[i] = idSet{}
+			j.trueSince[i] = j.now
 		case !isTrue:
 			j.trueSince[i] = -1
 		case j.trueSince[i] < 0:
@@ -221,7 +230,8 @@ func (j *Judge) clauseHolds(i int) bool {
 		return j.actors[i] != idSet{}
 	case &verbWriteLost, &verbWrongAnswer:
 		wrong, lost := j.run.CountWrongAnswers(j.stepStart.Events, j.nextEvent)
-		return (lost > 0 || c.verb == &verbWrongAnswer && wrong > 0) != c.negated
+		happened := lost > 0 || (c.verb == &verbWrongAnswer && wrong > 0) // a lost write counts as a wrong answer
+		return happened != c.negated
 	}
 	st := j.run.State(j.nextEvent)
 	switch c.verb {
@@ -244,10 +254,11 @@ func (j *Judge) holdsForSubject(i int, st *trace.State) bool {
 		}
 		return isTrue
 	}
-	firstID, total, matchCount := consensus.Client(1), len(st.Clients), 0
+	firstID, total := consensus.Client(1), len(st.Clients)
 	if !c.subject.isClient {
 		firstID, total = 1, len(st.Nodes)
 	}
+	matchCount := 0
 	for k := range total {
 		if id := firstID + consensus.NodeID(k); j.holdsForID(i, st, id) != c.negated {
 			matchCount++

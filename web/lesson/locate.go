@@ -30,12 +30,9 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 			begin = view.Cursor{}
 		}
 		if step.When != nil {
-			judge := NewJudge(run, step.When, begin)
-			at, ok := judge.FirstTrueTime(end)
-			if !ok {
+			if found := place.findStart(step, run, begin, end); !found {
 				return places, "when"
 			}
-			place.Start, place.nodeBeforeAnswer = at, judge.LastActor
 		}
 		if i == 0 {
 			place.PreviousEnd = place.Start // the page opens the run at the first step
@@ -43,29 +40,59 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 		place.End = place.Start
 		switch step.Kind {
 		case Predict:
-			if step.Until == nil {
+			if found := place.findPredictionEnd(step, run, end); !found {
 				return places, "until"
 			}
-			judge := NewJudge(run, step.Until, run.Moment(place.Start))
-			at, ok := judge.FirstTrueTime(end)
-			if !ok {
-				return places, "until"
-			}
-			place.End, place.nodeAfterAnswer = at, judge.LastActor
 			place.judgeAnswers(step, run)
 		case Decide:
-			// The step's fact may be the arrival of the request itself. So the search includes this moment.
-			request, ok := NextRequest(run, run.CountEventsUntil(place.Start-1))
-			if !ok || request.AnsweredAt > end {
+			if found := place.findRequest(run, end); !found {
 				return places, "decide"
 			}
-			place.Request, place.Start, place.End = request, max(place.PreviousEnd, request.JustBeforeArrival()), request.AnsweredAt
-			place.nodeBeforeAnswer, place.nodeAfterAnswer = request.Node, request.Node
 		}
 		places = append(places, place)
 		previousEnd = place.End
 	}
 	return places, ""
+}
+
+// findStart sets Start to the first moment between begin and end at which the step's fact When is true. It reports
+// whether there is such a moment.
+func (p *Place) findStart(s *Step, run *view.Run, begin view.Cursor, end consensus.Time) bool {
+	judge := NewJudge(run, s.When, begin)
+	at, ok := judge.FirstTrueTime(end)
+	if ok {
+		p.Start = at
+		p.nodeBeforeAnswer = judge.LastActor
+	}
+	return ok
+}
+
+// findPredictionEnd sets End to the first moment between Start and end at which the step's fact Until is true. It
+// reports whether there is such a moment.
+func (p *Place) findPredictionEnd(s *Step, run *view.Run, end consensus.Time) bool {
+	if s.Until == nil {
+		return false
+	}
+	judge := NewJudge(run, s.Until, run.Moment(p.Start))
+	at, ok := judge.FirstTrueTime(end)
+	if ok {
+		p.End = at
+		p.nodeAfterAnswer = judge.LastActor
+	}
+	return ok
+}
+
+// findRequest places a Decide step at the first request from Start on. It reports whether that request is answered by end.
+func (p *Place) findRequest(run *view.Run, end consensus.Time) bool {
+	// The step's fact may be the arrival of the request itself. So the search includes the events at Start.
+	request, ok := NextRequest(run, run.CountEventsUntil(p.Start-1))
+	if !ok || request.AnsweredAt > end {
+		return false
+	}
+	p.Request = request
+	p.Start, p.End = max(p.PreviousEnd, request.JustBeforeArrival()), request.AnsweredAt
+	p.nodeBeforeAnswer, p.nodeAfterAnswer = request.Node, request.Node
+	return true
 }
 
 // judgeAnswers finds the answers that are true.

@@ -54,90 +54,111 @@ type parser struct {
 }
 
 // reportMistake records a mistake in the current line.
-func (r *parser) reportMistake(why string) {
-	r.mistakes = append(r.mistakes, Mistake{r.fileName, r.lineNumber, why})
+func (p *parser) reportMistake(why string) {
+	p.mistakes = append(p.mistakes, Mistake{p.fileName, p.lineNumber, why})
 }
 
 // readLine reads a line of lesson.txt.
-func (r *parser) readLine(line string) {
+func (p *parser) readLine(line string) {
 	word, rest, _ := strings.Cut(line, " ")
 	rest = strings.TrimSpace(rest)
-	l := r.lesson
+	l := p.lesson
 	switch word {
 	case "lesson", "challenge":
-		number, part, _ := strings.Cut(rest, " ")
-		l.Number, l.Part, l.IsChallenge = r.readNumber(number), strings.TrimSpace(part), word == "challenge"
-		if l.IsChallenge {
-			l.Part = Challenges
-		}
-		if !slices.Contains(Parts, l.Part) {
-			r.reportMistake("write the number and the part of the course: \"lesson 4 raft\"; the parts are " +
-				strings.Join(Parts[:len(Parts)-1], ", "))
-		}
+		p.readHeading(word, rest)
 	case "plain":
-		r.simplified = true
+		p.simplified = true
 	case "read":
 		l.ReadingURL = rest
 		if !strings.HasPrefix(rest, "https://") {
-			r.reportMistake("write an address after \"read\": read https://raft.github.io/raft.pdf")
+			p.reportMistake("write an address after \"read\": read https://raft.github.io/raft.pdf")
 		}
 	case "run":
-		r.runName, r.simplified = strings.TrimSuffix(rest, ".txt"), false
+		p.runName = strings.TrimSuffix(rest, ".txt")
+		p.simplified = false
 	case "tell", "predict", "do", "decide":
-		if rest == "" || strings.Contains(rest, " ") {
-			r.reportMistake("a step has a name of one word: \"" + word + " crash\"")
-		}
-		if slices.ContainsFunc(l.Steps, func(s Step) bool { return s.ID == rest }) {
-			r.reportMistake("there is already a step " + rest)
-		}
-		r.checkLastStep()
-		l.Steps = append(l.Steps, Step{ID: rest, Kind: Kind(word), Run: r.runName, Simplified: r.simplified, Line: r.lineNumber})
+		p.beginStep(Kind(word), rest)
 	default:
 		if len(l.Steps) == 0 {
-			r.reportMistake("the first line is \"lesson 4 raft\"; a step follows it, for example \"tell start\"")
+			p.reportMistake("the first line is \"lesson 4 raft\"; a step follows it, for example \"tell start\"")
 			return
 		}
-		r.readStepLine(&l.Steps[len(l.Steps)-1], word, rest)
+		p.readStepLine(&l.Steps[len(l.Steps)-1], word, rest)
 	}
 }
 
+// readHeading reads the first line, such as "lesson 4 raft" or "challenge 2". word is its first word.
+func (p *parser) readHeading(word, rest string) {
+	l := p.lesson
+	number, part, _ := strings.Cut(rest, " ")
+	l.Number = p.readNumber(number)
+	l.IsChallenge = word == "challenge"
+	l.Part = strings.TrimSpace(part)
+	if l.IsChallenge {
+		l.Part = Challenges
+	}
+	if !slices.Contains(Parts, l.Part) {
+		p.reportMistake("write the number and the part of the course: \"lesson 4 raft\"; the parts are " +
+			strings.Join(Parts[:len(Parts)-1], ", "))
+	}
+}
+
+// beginStep checks the step before, which is now complete, and adds a new one.
+func (p *parser) beginStep(kind Kind, id string) {
+	l := p.lesson
+	if id == "" || strings.Contains(id, " ") {
+		p.reportMistake("a step has a name of one word: \"" + string(kind) + " crash\"")
+	}
+	if slices.ContainsFunc(l.Steps, func(s Step) bool { return s.ID == id }) {
+		p.reportMistake("there is already a step " + id)
+	}
+	p.checkLastStep()
+	l.Steps = append(l.Steps, Step{ID: id, Kind: kind, Run: p.runName, Simplified: p.simplified, Line: p.lineNumber})
+}
+
 // readStepLine reads a line that belongs to a step. word is its first word.
-func (r *parser) readStepLine(step *Step, word, rest string) {
+func (p *parser) readStepLine(step *Step, word, rest string) {
 	switch {
 	case word == "when":
-		step.When = r.readFact(rest)
+		step.When = p.readFact(rest)
 	case word == "show":
 		step.VisibleParts = strings.Fields(rest)
 		for _, part := range step.VisibleParts {
 			if !slices.Contains(ShowableParts, part) && part != "nothing" {
-				r.reportMistake("a step can show " + strings.Join(ShowableParts, ", ") + " or nothing, not " + part)
+				p.reportMistake("a step can show " + strings.Join(ShowableParts, ", ") + " or nothing, not " + part)
 			}
 		}
 	case word == "until" && step.Kind == Predict:
-		step.Until = r.readFact(rest)
+		step.Until = p.readFact(rest)
 	case (word == "right" || word == "wrong") && step.Kind == Predict:
-		key, fact, hasFact := strings.Cut(rest, ":")
-		a := Answer{Key: strings.TrimSpace(key), IsRight: word == "right", Line: r.lineNumber}
-		if hasFact {
-			a.Fact = r.readFact(strings.TrimSpace(fact))
-		} else if a.IsRight {
-			r.reportMistake("the run judges the right answer: write what is true then, \"right " + a.Key + ": n4 is leader\"")
-		}
-		step.Answers = append(step.Answers, a)
+		step.Answers = append(step.Answers, p.readAnswer(word, rest))
 	case word == "goal" && step.Kind == Do:
-		step.Goal = r.readFact(rest)
+		step.Goal = p.readFact(rest)
 	case word == "buttons" && step.Kind == Do:
 		step.Buttons = strings.Fields(rest)
 		for _, b := range step.Buttons {
 			if !slices.Contains(Buttons, b) && b != "none" {
-				r.reportMistake("a task can have the buttons " + strings.Join(Buttons, ", ") + " or none, not " + b)
+				p.reportMistake("a task can have the buttons " + strings.Join(Buttons, ", ") + " or none, not " + b)
 			}
 		}
 	case word == "solution" && step.Kind == Do:
-		step.Solution = append(step.Solution, Line{rest, r.lineNumber})
+		step.Solution = append(step.Solution, Line{rest, p.lineNumber})
 	default:
-		r.reportMistake("a step of the kind " + string(step.Kind) + " has no line \"" + word + "\"; it has " + allowedLines[step.Kind])
+		p.reportMistake("a step of the kind " + string(step.Kind) + " has no line \"" + word + "\"; it has " +
+			allowedLines[step.Kind])
 	}
+}
+
+// readAnswer reads a line such as "right n4: n4 is leader". word is its first word.
+func (p *parser) readAnswer(word, rest string) Answer {
+	key, fact, hasFact := strings.Cut(rest, ":")
+	a := Answer{Key: strings.TrimSpace(key), IsRight: word == "right", Line: p.lineNumber}
+	if hasFact {
+		a.Fact = p.readFact(strings.TrimSpace(fact))
+	} else if a.IsRight {
+		p.reportMistake("the run judges the right answer: write what is true then, \"right " + a.Key + ": n4 is leader\"")
+	}
+	return a
 }
 
 // allowedLines are the lines that each kind of step can have.
@@ -149,13 +170,13 @@ var allowedLines = map[Kind]string{
 }
 
 // checkLastStep checks the last step once all its lines are read.
-func (r *parser) checkLastStep() {
-	if len(r.lesson.Steps) == 0 {
+func (p *parser) checkLastStep() {
+	if len(p.lesson.Steps) == 0 {
 		return
 	}
-	s := &r.lesson.Steps[len(r.lesson.Steps)-1]
-	savedLine := r.lineNumber
-	r.lineNumber = s.Line
+	s := &p.lesson.Steps[len(p.lesson.Steps)-1]
+	savedLine := p.lineNumber
+	p.lineNumber = s.Line
 	rightCount := 0
 	for _, a := range s.Answers {
 		if a.IsRight {
@@ -166,33 +187,33 @@ func (r *parser) checkLastStep() {
 	answerCountOK := len(s.Answers) >= answersMin && len(s.Answers) <= answersMax
 	switch {
 	case s.Kind == Predict && (rightCount != 1 || !answerCountOK):
-		r.reportMistake("a question has two to four answers, and one of them is right")
+		p.reportMistake("a question has two to four answers, and one of them is right")
 	case s.Kind == Predict && s.Until == nil:
-		r.reportMistake("add a line \"until\" that says when the run has shown the answer")
+		p.reportMistake("add a line \"until\" that says when the run has shown the answer")
 	case s.Kind == Do && s.Goal == nil:
-		r.reportMistake("add a line \"goal\" that says what the reader has to reach")
+		p.reportMistake("add a line \"goal\" that says what the reader has to reach")
 	case s.Kind == Do && len(s.Solution) == 0:
-		r.reportMistake("a task needs a solution that the test can play: \"solution at +10ms crash n1\"")
+		p.reportMistake("a task needs a solution that the test can play: \"solution at +10ms crash n1\"")
 	}
-	r.lineNumber = savedLine
+	p.lineNumber = savedLine
 }
 
 // readFact parses a fact of the current line. It reports a mistake and returns nil if the fact is malformed.
-func (r *parser) readFact(text string) *Fact {
+func (p *parser) readFact(text string) *Fact {
 	f, err := ParseFact(text)
 	if err != nil {
-		r.reportMistake(err.Error())
+		p.reportMistake(err.Error())
 		return nil
 	}
-	f.Line = r.lineNumber
+	f.Line = p.lineNumber
 	return f
 }
 
 // readNumber parses the number of a lesson, and reports a mistake if it is out of range.
-func (r *parser) readNumber(word string) int {
+func (p *parser) readNumber(word string) int {
 	n, err := strconv.Atoi(word)
 	if err != nil || n < 1 || n > 99 {
-		r.reportMistake("write a number from 1 to 99, not \"" + word + "\"")
+		p.reportMistake("write a number from 1 to 99, not \"" + word + "\"")
 	}
 	return n
 }

@@ -12,21 +12,23 @@ import (
 
 // Values are the numbers and names from a run that fill the placeholders of a text.
 type Values struct {
-	Run                          *view.Run
-	Since, Now                   consensus.Time            // the period of {elapsed} and {messages}; other values are taken at Now
-	Node                         consensus.NodeID          // the node that {node} names
-	ActionCount, BestActionCount int                       // of the reader's solution of a task, and of the shortest known one
-	StepStarts                   map[string]consensus.Time // by Step.ID
+	Run             *view.Run
+	Since, Now      consensus.Time            // the period of {elapsed} and {messages}; other values are taken at Now
+	Node            consensus.NodeID          // the node that {node} names
+	ActionCount     int                       // of the reader's solution of a task
+	BestActionCount int                       // of the shortest known solution
+	StepStarts      map[string]consensus.Time // by Step.ID
 }
 
 // ValuesAt returns the values for the text of a step. If answered is set, it returns those for the explanations
 // that follow the answer. steps and places belong to run.
 func ValuesAt(run *view.Run, steps []Step, places []Place, step int, answered bool) Values {
 	p := &places[step]
-	v := Values{Run: run, Since: p.PreviousEnd, Now: p.Start, Node: p.nodeBeforeAnswer, StepStarts: map[string]consensus.Time{}}
+	v := Values{Run: run, Since: p.PreviousEnd, Now: p.Start, Node: p.nodeBeforeAnswer}
 	if answered {
 		v.Since, v.Now, v.Node = p.Start, p.End, p.nodeAfterAnswer
 	}
+	v.StepStarts = map[string]consensus.Time{}
 	for i := range places[:step+1] {
 		v.StepStarts[steps[i].ID] = places[i].Start
 	}
@@ -86,20 +88,9 @@ func (v *Values) lookup(name string) (string, bool) {
 	case "majority":
 		return strconv.Itoa(v.Run.Members(st).Voters.Len()/2 + 1), true
 	case "messages":
-		sentCount := 0
-		for i := v.Run.CountEventsUntil(v.Since); i < eventCount; i++ {
-			if e := v.Run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
-				sentCount++
-			}
-		}
-		return strconv.Itoa(sentCount), true
+		return strconv.Itoa(countNodeMessages(v.Run, v.Run.CountEventsUntil(v.Since), eventCount)), true
 	case "answer":
-		for i := eventCount - 1; i >= 0; i-- {
-			if e := v.Run.Event(i); e.Kind == trace.Answer {
-				return texts.Answer(v.Run.Text(e.D)), true
-			}
-		}
-		return "", false
+		return lastClientAnswer(v.Run, eventCount)
 	case "actions":
 		return strconv.Itoa(v.ActionCount), v.BestActionCount > 0
 	case "best":
@@ -111,6 +102,26 @@ func (v *Values) lookup(name string) (string, bool) {
 	}
 	if i := v.Run.OptionIndex(name); i >= 0 {
 		return v.Run.FormatOption(i, v.Run.Option(st, i)), true
+	}
+	return "", false
+}
+
+// countNodeMessages counts the messages that nodes send to nodes, in the events from first to just before end.
+func countNodeMessages(run *view.Run, first, end int) (count int) {
+	for i := first; i < end; i++ {
+		if e := run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
+			count++
+		}
+	}
+	return count
+}
+
+// lastClientAnswer returns the last answer that a client got in the first eventCount events, if there is one.
+func lastClientAnswer(run *view.Run, eventCount int) (string, bool) {
+	for i := eventCount - 1; i >= 0; i-- {
+		if e := run.Event(i); e.Kind == trace.Answer {
+			return texts.Answer(run.Text(e.D)), true
+		}
 	}
 	return "", false
 }

@@ -37,7 +37,9 @@ func PlayLegs(legs []Leg, t consensus.Time, realTime consensus.Duration) (consen
 		if runTimeLeft := consensus.Duration(float64(realTimeLeft-realTime) / legSlowdown); runTimeLeft > 0 {
 			return leg.To - runTimeLeft, legs
 		}
-		t, realTime, legs = leg.To, max(0, realTime-realTimeLeft), legs[1:]
+		t = leg.To
+		realTime = max(0, realTime-realTimeLeft)
+		legs = legs[1:]
 	}
 	return t, nil
 }

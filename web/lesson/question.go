@@ -60,7 +60,8 @@ func StepQuestion(run *view.Run, steps []Step, places []Place, step int, reveale
 	for _, a := range text.Answers { // not in the order of lesson.txt, which often begins with the right answer
 		o := Option{Key: a.Key, Text: fill(a.Text, beforeAnswer)}
 		if revealed {
-			o.Why, q.RightKey = fill(a.Why, afterAnswer), place.RightKey
+			o.Why = fill(a.Why, afterAnswer)
+			q.RightKey = place.RightKey
 		}
 		q.Options = append(q.Options, o)
 	}
@@ -110,7 +111,8 @@ func (r *Request) comparisonRows(run *view.Run, send *trace.Event, withVotes boo
 		if n.LastIndex() == 0 {
 			return texts.Get("decide.empty")
 		}
-		return texts.Get("decide.entry", "index", strconv.Itoa(int(n.LastIndex())), "term", run.TermText(n.At(n.LastIndex()).Term))
+		index := n.LastIndex()
+		return texts.Get("decide.entry", "index", strconv.Itoa(int(index)), "term", run.TermText(n.At(index).Term))
 	}
 	if withVotes {
 		rows = append(rows, [3]string{texts.Get("decide.vote", "term", run.TermText(send.Term)), vote(node), vote(peer)})

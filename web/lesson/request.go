@@ -19,35 +19,40 @@ type Request struct {
 	replyEvent int // the event that sent the answer
 }
 
-// yesOrNoFlags marks the answers to requests: each answer has one of the two flags.
-const yesOrNoFlags = consensus.FlagYes | consensus.FlagNo
+// sendsYesOrNo reports whether an event sends the answer to a request.
+func sendsYesOrNo(e *trace.Event) bool {
+	return e.Kind == trace.Send && e.Flags&(consensus.FlagYes|consensus.FlagNo) != 0
+}
 
 // NextRequest returns the first request that a node receives at firstEvent or later, and answers
 // with yes or no. Routine messages such as heartbeats do not count. ok is false if there is none so far.
 func NextRequest(run *view.Run, firstEvent int) (r Request, ok bool) {
 	for i := firstEvent; i < run.Len(); i++ {
 		e := run.Event(i)
-		isAnswer := e.Kind == trace.Send && e.Flags&yesOrNoFlags != 0
 		isBetweenNodes := e.Node.IsNode() && e.Peer.IsNode()
-		if !isAnswer || !isBetweenNodes || run.IsRoutine(e.ID) {
+		if !sendsYesOrNo(e) || !isBetweenNodes || run.IsRoutine(e.ID) {
 			continue
 		}
 		// A node takes one input after the other, so it answers what it received last.
-		for k := i - 1; k >= firstEvent; k-- {
-			delivery := run.Event(k)
-			if delivery.Kind != trace.Deliver || delivery.Node != e.Node {
-				continue
-			}
-			if delivery.Peer == e.Peer && delivery.Flags&consensus.FlagReply == 0 {
-				return Request{
-					Node: e.Node, Peer: e.Peer, MessageID: delivery.ID, ArrivesAt: delivery.T,
-					AnsweredAt: e.T, Accepted: e.Flags&consensus.FlagYes != 0, replyEvent: i,
-				}, true
-			}
-			break
+		delivery := lastDeliveryTo(run, e.Node, firstEvent, i)
+		if delivery != nil && delivery.Peer == e.Peer && delivery.Flags&consensus.FlagReply == 0 {
+			return Request{
+				Node: e.Node, Peer: e.Peer, MessageID: delivery.ID, ArrivesAt: delivery.T,
+				AnsweredAt: e.T, Accepted: e.Flags&consensus.FlagYes != 0, replyEvent: i,
+			}, true
 		}
 	}
 	return r, false
+}
+
+// lastDeliveryTo returns the last delivery to a node in the events from first to just before end, or nil.
+func lastDeliveryTo(run *view.Run, node consensus.NodeID, first, end int) *trace.Event {
+	for i := end - 1; i >= first; i-- {
+		if e := run.Event(i); e.Kind == trace.Deliver && e.Node == node {
+			return e
+		}
+	}
+	return nil
 }
 
 // RequestOf returns the request that was sent as a message, and whether the node has answered it. AnsweredAt and
@@ -64,9 +69,10 @@ func RequestOf(run *view.Run, messageID uint32) (r Request, answered bool) {
 	}
 	for i := endIndex; i < run.Len(); i++ {
 		reply := run.Event(i)
-		isAnswer := reply.Kind == trace.Send && reply.Flags&yesOrNoFlags != 0
-		if isAnswer && reply.Node == r.Node && reply.Peer == r.Peer {
-			r.AnsweredAt, r.Accepted, r.replyEvent = reply.T, reply.Flags&consensus.FlagYes != 0, i
+		if sendsYesOrNo(reply) && reply.Node == r.Node && reply.Peer == r.Peer {
+			r.AnsweredAt = reply.T
+			r.Accepted = reply.Flags&consensus.FlagYes != 0
+			r.replyEvent = i
 			return r, true
 		}
 	}

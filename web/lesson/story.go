@@ -51,31 +51,42 @@ func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.Rule, e.Sub}
 // that is off would have made a difference. It also returns the cursor of each step, because many events can have
 // the same time.
 func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
-	steps := collectSteps(run, &outcome, includeAttempts)
-	switch n := len(steps); {
-	case outcome.StallReason != "":
-		steps = steps[:min(n, stallStepsMax)]
-	case n > storyStepsMax:
-		steps = collectSteps(run, &outcome, omitAttempts)
-		steps = steps[max(0, len(steps)-storyStepsMax):]
-	}
+	steps := middleSteps(run, &outcome)
 	header, first := firstStep(run, &outcome)
 	steps = slices.Insert(steps, 0, first)
-	breachText := texts.Join(outcome.Breach.Text, describeConflict(run, &outcome))
-	switch n := len(steps); {
-	case outcome.StallReason != "":
-		sentences := []string{texts.Get("stall." + outcome.StallReason), texts.Get("story.warning")}
-		steps = append(steps, storyStep{end: outcome.End, title: texts.Get("story.stall"), sentences: sentences})
-	case n > 1 && steps[n-1].end.T == outcome.End.T && steps[n-1].titleWeight != weightMissedRule:
-		// The promise breaks at the time of the last step, so that step also describes the breach.
-		steps[n-1].addSentence(outcome.End, breachText, texts.Get("story.broken", "name", outcome.Breach.Name), weightBreach)
-	default:
-		title := texts.Get("story.broken", "name", outcome.Breach.Name)
-		steps = append(steps, storyStep{end: outcome.End, title: title, sentences: []string{breachText}})
-	}
-
+	steps = appendEnding(steps, run, &outcome)
 	stepsText, sections, cursors := formatSteps(steps)
 	return Files{stepsFile: stepsText, "run.txt": outcome.Script, texts.Language() + ".txt": header + sections}, cursors
+}
+
+// middleSteps returns the steps between the introduction and the ending, within the bounds of a story.
+func middleSteps(run *view.Run, outcome *Outcome) []storyStep {
+	steps := collectSteps(run, outcome, includeAttempts)
+	switch {
+	case outcome.StallReason != "":
+		return steps[:min(len(steps), stallStepsMax)]
+	case len(steps) > storyStepsMax:
+		steps = collectSteps(run, outcome, omitAttempts)
+		return steps[max(0, len(steps)-storyStepsMax):]
+	}
+	return steps
+}
+
+// appendEnding describes the stall or the broken promise at the end of a story. steps begins with the introduction.
+func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storyStep {
+	if outcome.StallReason != "" {
+		sentences := []string{texts.Get("stall." + outcome.StallReason), texts.Get("story.warning")}
+		return append(steps, storyStep{end: outcome.End, title: texts.Get("story.stall"), sentences: sentences})
+	}
+	title := texts.Get("story.broken", "name", outcome.Breach.Name)
+	text := texts.Join(outcome.Breach.Text, describeConflict(run, outcome))
+	last := &steps[len(steps)-1]
+	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight != weightSkippedCheck {
+		// The promise breaks at the time of the last step, so that step also describes the breach.
+		last.addSentence(outcome.End, text, title, weightBreach)
+		return steps
+	}
+	return append(steps, storyStep{end: outcome.End, title: title, sentences: []string{text}})
 }
 
 // formatSteps returns the contents of lesson.txt, the sections of the texts, and the cursor of each step.
@@ -99,31 +110,47 @@ func formatSteps(steps []storyStep) (stepsText, sectionsText string, cursors []v
 // firstStep returns the header of the lesson's texts, and the first step. That step names the rules that are off
 // and affect the outcome. If no rule is off, it describes the first lie, if there is one.
 func firstStep(run *view.Run, outcome *Outcome) (header string, first storyStep) {
-	disabledRule, otherRules := mainDisabledRule(run, outcome)
-	if title, lie := firstLie(run, outcome); disabledRule.Name == "" && title != "" {
-		return "title: " + texts.Get("story.liar", "lie", title) + "\nabout: " + lie + "\nlearned: " + texts.Get("story.liar.learned") + "\n",
-			storyStep{title: title, sentences: []string{lie, texts.Get("story.liar.watch", "name", outcome.Breach.Name)}}
+	if rule, otherRules := mainDisabledRule(run, outcome); rule.Name != "" {
+		return disabledRuleHeader(&rule), disabledRuleStep(&rule, otherRules, outcome)
 	}
-	if disabledRule.Name == "" {
-		return "title: " + texts.Get("story.way") + "\nabout: " + texts.Get("story.way") + "\nlearned: " + texts.Get("story.other") + "\n",
-			storyStep{title: texts.Get("story.start"), sentences: []string{texts.Get("story.shortest")}}
+	if title, lie := firstLie(run, outcome); title != "" {
+		header = "title: " + texts.Get("story.liar", "lie", title) + "\n" +
+			"about: " + lie + "\n" +
+			"learned: " + texts.Get("story.liar.learned") + "\n"
+		sentences := []string{lie, texts.Get("story.liar.watch", "name", outcome.Breach.Name)}
+		return header, storyStep{title: title, sentences: sentences}
 	}
-	first = storyStep{title: texts.Get("story.off"), sentences: []string{texts.Get("story.rule", "name", disabledRule.Name, "says", disabledRule.Description)}}
-	if disabledRule.Source != "" {
-		first.sentences = append(first.sentences, texts.Get("story.source", "source", disabledRule.Source))
+	header = "title: " + texts.Get("story.way") + "\n" +
+		"about: " + texts.Get("story.way") + "\n" +
+		"learned: " + texts.Get("story.other") + "\n"
+	return header, storyStep{title: texts.Get("story.start"), sentences: []string{texts.Get("story.shortest")}}
+}
+
+// disabledRuleHeader returns the header of the texts for a story about a rule that is off.
+func disabledRuleHeader(rule *view.RuleView) string {
+	consequence := texts.Get("wait.without", "without", rule.EffectWhenOff)
+	return "title: " + texts.Get("story.title", "rule", rule.Name) + "\n" +
+		"about: " + consequence + "\n" +
+		"read: " + rule.Source + "\n" +
+		"learned: " + texts.Join(consequence, texts.Get("story.learned", "says", rule.Description)) + "\n"
+}
+
+// disabledRuleStep returns the first step of a story about a rule that is off.
+func disabledRuleStep(rule *view.RuleView, otherRules []string, outcome *Outcome) storyStep {
+	sentences := []string{texts.Get("story.rule", "name", rule.Name, "says", rule.Description)}
+	if rule.Source != "" {
+		sentences = append(sentences, texts.Get("story.source", "source", rule.Source))
 	}
 	switch {
 	case outcome.StallReason != "":
-		first.sentences = append(first.sentences, texts.Get("story.watch-stall"))
+		sentences = append(sentences, texts.Get("story.watch-stall"))
 	case outcome.breaksPromise():
-		first.sentences = append(first.sentences, texts.Get("story.watch", "name", outcome.Breach.Name))
+		sentences = append(sentences, texts.Get("story.watch", "name", outcome.Breach.Name))
 	}
 	if len(otherRules) > 0 {
-		first.sentences = append(first.sentences, texts.Get("story.others", "names", view.List(otherRules)))
+		sentences = append(sentences, texts.Get("story.others", "names", view.List(otherRules)))
 	}
-	consequence := texts.Get("wait.without", "without", disabledRule.EffectWhenOff)
-	return "title: " + texts.Get("story.title", "rule", disabledRule.Name) + "\nabout: " + consequence + "\nread: " + disabledRule.Source + "\n" +
-		"learned: " + texts.Join(consequence, texts.Get("story.learned", "says", disabledRule.Description)) + "\n", first
+	return storyStep{title: texts.Get("story.off"), sentences: sentences}
 }
 
 // firstLie returns the title of the first lie that a node is set to tell, and a sentence about it. Both are "" if no node lies.

@@ -1,6 +1,7 @@
 package lesson
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -9,13 +10,13 @@ import (
 	"parley/web/view"
 )
 
-// decisiveMisses returns the misses that led to the outcome, as a set of event indexes. A miss is an event at which a
-// rule that is off would have made a difference. Harmless misses, such as a write that no crash interrupts, are left
-// out, unless all misses are harmless.
-func decisiveMisses(run *view.Run, outcome *Outcome) map[int]bool {
-	all, harmful, lastByTopic := map[int]bool{}, map[int]bool{}, map[topic]int{}
+// decisiveSkippedChecks returns the skipped checks that led to the outcome, as a set of event indexes. A node skips a
+// check when a rule is off that would have made it act differently. Harmless ones are left out, unless all are harmless.
+func decisiveSkippedChecks(run *view.Run, outcome *Outcome) map[int]bool {
+	all, harmful := map[int]bool{}, map[int]bool{}
+	lastByTopic := map[topic]int{}
 	for i := range outcome.End.Events {
-		if !isRuleMissed(run, i) {
+		if !isSkippedCheck(run, i) {
 			continue
 		}
 		all[i] = true
@@ -23,10 +24,11 @@ func decisiveMisses(run *view.Run, outcome *Outcome) map[int]bool {
 			continue
 		}
 		eventTopic := topicOf(run.Event(i))
-		if wrongAnswerOf(run, outcome) != nil && lastByTopic[eventTopic] > 0 {
-			delete(harmful, lastByTopic[eventTopic]) // only the last miss on this topic led to the wrong answer
+		if earlier := lastByTopic[eventTopic]; earlier > 0 && wrongAnswerOf(run, outcome) != nil {
+			delete(harmful, earlier) // only the last skipped check on a topic led to the wrong answer
 		}
-		harmful[i], lastByTopic[eventTopic] = true, i
+		harmful[i] = true
+		lastByTopic[eventTopic] = i
 	}
 	if len(harmful) == 0 {
 		return all
@@ -42,29 +44,44 @@ func wrongAnswerOf(run *view.Run, outcome *Outcome) *trace.Event {
 	return nil
 }
 
-// isHarmless reports whether a missed rule had no effect on the end of the story. That is the case if the node's write
-// was not interrupted, if its commit does not include the broken index, or if another node gave the wrong answer.
+// isHarmless reports whether the check that was skipped at an event had no effect on the outcome.
 func isHarmless(run *view.Run, outcome *Outcome, event int) bool {
+	if isWrongAnswerFromOtherNode(run, outcome, event) {
+		return true
+	}
+	if write := writeOf(run, event); write >= 0 {
+		return !isInterrupted(run, outcome, write)
+	}
+	return commitsOnlyOtherIndexes(run, outcome, event)
+}
+
+// isWrongAnswerFromOtherNode reports whether the rule of an event protects against the wrong answer that ends the run,
+// but that answer came from a different node.
+func isWrongAnswerFromOtherNode(run *view.Run, outcome *Outcome, event int) bool {
 	e := run.Event(event)
 	answer := wrongAnswerOf(run, outcome)
-	if answer != nil && answer.Peer != e.Node && run.RuleView(outcome.End, e.Rule).Protects == outcome.Breach.Name {
-		return true // another node gave the wrong answer
+	if answer == nil || answer.Peer == e.Node {
+		return false
 	}
-	first, end := run.Block(event)
-	if w := writeOf(run, event); w >= 0 {
-		return !isInterrupted(run, outcome, w)
-	}
+	return run.RuleView(outcome.End, e.Rule).Protects == outcome.Breach.Name
+}
+
+// commitsOnlyOtherIndexes reports whether a node commits entries at a Rule event, but not the entry at which the logs
+// contradict each other in the end. It returns false if the outcome is not about such an entry.
+func commitsOnlyOtherIndexes(run *view.Run, outcome *Outcome, event int) bool {
 	commits := occursBeforeRule(run, event, trace.Commit) || findAfterRule(run, event, trace.Commit) >= 0
 	if outcome.Breach.Index == 0 || !commits {
 		return false
 	}
-	commitBefore := run.State(first).Nodes[e.Node-1].Commit
-	commitAfter := run.State(end).Nodes[e.Node-1].Commit
+	node := run.Event(event).Node
+	first, end := run.Block(event)
+	commitBefore := run.State(first).Node(node).Commit
+	commitAfter := run.State(end).Node(node).Commit
 	return outcome.Breach.Index <= commitBefore || outcome.Breach.Index > commitAfter
 }
 
-// writeOf returns the Write event that a Rule event is about, or -1. The rule about writes is the
-// last one that a node uses when it writes.
+// writeOf returns the index of the Write event that a Rule event is about, or -1. When a node writes to its disk, the
+// trace has the Write event just before the events of that step, and the last Rule event of the step is about the write.
 func writeOf(run *view.Run, event int) int {
 	e := run.Event(event)
 	first, end := run.Block(event)
@@ -105,7 +122,9 @@ func electedCandidates(run *view.Run, outcome *Outcome) map[candidate]bool {
 	if !outcome.breaksPromise() || run.Protocol.IsByzantine() {
 		return nil
 	}
-	elected, lastTerm, leaderCount := map[candidate]bool{}, consensus.Term(0), 0
+	elected := map[candidate]bool{}
+	var lastTerm consensus.Term
+	leaderCount := 0
 	for i := range outcome.End.Events {
 		if run.Event(i).Kind != trace.Rule {
 			continue
@@ -115,7 +134,8 @@ func electedCandidates(run *view.Run, outcome *Outcome) map[candidate]bool {
 			if term != lastTerm {
 				clear(elected)
 			}
-			elected[candidate{run.Event(i).Node, term}], lastTerm = true, term
+			elected[candidate{run.Event(i).Node, term}] = true
+			lastTerm = term
 		}
 	}
 	if leaderCount < 2 {
@@ -182,34 +202,66 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 	return texts.Get("story.rivals", "node", node.ID.String(), "own", nodeCommand, "peer", peer.ID.String(), "other", peerCommand)
 }
 
-// mainDisabledRule returns the rule that is off and explains the outcome best. It also returns the names of the other
-// rules that are off and would have made a difference.
+// suspectRule is a rule that is off, with the evidence that it caused the outcome.
+type suspectRule struct {
+	view.RuleView
+	lastSkipEvent   int  // the last event at which its check was skipped; -1: none
+	protectsPromise bool // it protects the promise that breaks; if none breaks, it protects none
+}
+
+func (r suspectRule) wasSkipped() bool { return r.lastSkipEvent >= 0 }
+
+// mainDisabledRule returns the rule that is off and explains the outcome best, or the zero value if no rule is off. It
+// also returns the names of the other rules whose checks were skipped.
 func mainDisabledRule(run *view.Run, outcome *Outcome) (bestRule view.RuleView, others []string) {
-	lastMiss := make([]int, len(run.Protocol.Rules)+1) // by rule: 1 + the index of its last miss; 0 if it has none
-	for i := range outcome.End.Events {
-		if isRuleMissed(run, i) {
-			lastMiss[run.Event(i).Rule] = i + 1
-		}
+	suspects := suspectRules(run, outcome)
+	if len(suspects) == 0 {
+		return view.RuleView{}, nil
 	}
-	bestScore := 0
-	for id := 1; id < len(lastMiss); id++ {
-		r := run.RuleView(outcome.End, consensus.RuleID(id))
-		if !r.Off {
-			continue
-		}
-		// A rule with a miss ranks first, and then a rule that protects the broken promise. The later miss breaks a tie.
-		// run.Len() is the unit of the score, because no event index is larger.
-		score := 1
-		if r.Protects == outcome.Breach.Name { // if no promise breaks, this prefers a rule that protects none
-			score += run.Len()
-		}
-		if lastMiss[id] > 0 {
-			score += 2*run.Len() + lastMiss[id]
+	best := slices.MaxFunc(suspects, func(a, b suspectRule) int {
+		return cmp.Or(
+			compareBools(a.wasSkipped(), b.wasSkipped()),
+			compareBools(a.protectsPromise, b.protectsPromise),
+			cmp.Compare(a.lastSkipEvent, b.lastSkipEvent),
+		)
+	})
+	for _, r := range suspects {
+		if r.wasSkipped() && r.Name != best.Name {
 			others = append(others, r.Name)
 		}
-		if score > bestScore {
-			bestRule, bestScore = r, score
+	}
+	return best.RuleView, others
+}
+
+// suspectRules returns the rules that are off at the end of the run.
+func suspectRules(run *view.Run, outcome *Outcome) (suspects []suspectRule) {
+	lastSkipByRule := map[consensus.RuleID]int{}
+	for i := range outcome.End.Events {
+		if isSkippedCheck(run, i) {
+			lastSkipByRule[run.Event(i).Rule] = i
 		}
 	}
-	return bestRule, slices.DeleteFunc(others, func(name string) bool { return name == bestRule.Name })
+	for i := range run.Protocol.Rules {
+		rule := run.RuleView(outcome.End, consensus.RuleID(i+1))
+		if !rule.Off {
+			continue
+		}
+		suspect := suspectRule{RuleView: rule, lastSkipEvent: -1, protectsPromise: rule.Protects == outcome.Breach.Name}
+		if event, ok := lastSkipByRule[rule.ID]; ok {
+			suspect.lastSkipEvent = event
+		}
+		suspects = append(suspects, suspect)
+	}
+	return suspects
+}
+
+// compareBools orders false before true.
+func compareBools(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
 }

@@ -18,7 +18,8 @@ type storyStep struct {
 
 // addSentence adds a sentence to the step. The step keeps the title with the highest weight.
 func (s *storyStep) addSentence(end view.Cursor, text, title string, weight int) {
-	s.end, s.sentences = end, append(s.sentences, text)
+	s.end = end
+	s.sentences = append(s.sentences, text)
 	if weight > s.titleWeight {
 		s.title, s.titleWeight = title, weight
 	}
@@ -37,11 +38,7 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 			}
 			mentioned[topicOf(e)] = true
 		}
-		lineEnd := view.Cursor{T: line.T}
-		_, lineEnd.Events = run.Block(line.Event)
-		if outcome.breaksPromise() {
-			lineEnd.Events = min(lineEnd.Events, outcome.Breach.Event)
-		}
+		lineEnd := cursorAfterLine(run, outcome, line.Line)
 		if n := len(steps); n == 0 || role.IsLeader || steps[n-1].endsBefore(run, lineEnd, line.weight) {
 			steps = append(steps, storyStep{})
 		}
@@ -51,16 +48,31 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 			step.leader = e.Node
 		}
 	}
-	hadMissedRule := false
-	for i := range steps {
-		if steps[i].titleWeight == weightMissedRule {
-			if hadMissedRule {
-				steps[i].title = texts.Get("story.missing-again")
-			}
-			hadMissedRule = true
-		}
-	}
+	retitleRepeatedSkips(steps)
 	return steps
+}
+
+// cursorAfterLine returns the cursor after the events of a line. It is never past the event that breaks the promise.
+func cursorAfterLine(run *view.Run, outcome *Outcome, line view.Line) view.Cursor {
+	_, end := run.Block(line.Event)
+	if outcome.breaksPromise() {
+		end = min(end, outcome.Breach.Event)
+	}
+	return view.Cursor{T: line.T, Events: end}
+}
+
+// retitleRepeatedSkips changes the title of each step about a skipped check, except the first, to say that it happens again.
+func retitleRepeatedSkips(steps []storyStep) {
+	isRepeat := false
+	for i := range steps {
+		if steps[i].titleWeight != weightSkippedCheck {
+			continue
+		}
+		if isRepeat {
+			steps[i].title = texts.Get("story.missing-again")
+		}
+		isRepeat = true
+	}
 }
 
 // endsBefore reports whether a sentence at a cursor, with a title of that weight, must begin a new step.
@@ -82,18 +94,8 @@ type titledLine struct {
 func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected []titledLine) {
 	from, end := storyRange(run, outcome)
 	lines := run.Feed(end, view.FeedQuery{LinesBefore: feedLinesMax})
-	// If the outcome is a wrong answer or a stall, the logs are correct, and the story leaves out their changes.
-	isAboutLogs := outcome.StallReason == "" && (!outcome.breaksPromise() || run.Event(outcome.Breach.Event).Kind == trace.Violation)
-	relevantAnswers := map[int]bool{} // the indexes of the Answer events that the story includes
-	for _, line := range lines {
-		if run.Event(line.Event).Kind == trace.Answer && outcome.StallReason == "" {
-			if isAboutLogs {
-				clear(relevantAnswers) // keep only the last answer
-			}
-			relevantAnswers[line.Event] = true
-		}
-	}
-	decisive, elected := decisiveMisses(run, outcome), electedCandidates(run, outcome)
+	relevantAnswers := selectAnswers(run, outcome, lines)
+	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
 	for _, line := range lines {
 		if line.T <= from || outcome.breaksPromise() && line.Event >= outcome.Breach.Event {
 			continue
@@ -103,8 +105,9 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		case weight > 0: // the line has a title already
 		case isVote && elected[c]:
 			line.Text = texts.Join(line.Text, explainVoteByLogs(run, line.Event))
-			title, weight = texts.Get("story.votes", "node", run.Event(line.Event).Node.String(), "peer", c.node.String()), weightVote
-		case relevantAnswers[line.Event] || isAboutLogs && changesLog(run, line.Event):
+			voter := run.Event(line.Event).Node
+			title, weight = texts.Get("story.votes", "node", voter.String(), "peer", c.node.String()), weightVote
+		case relevantAnswers[line.Event], isAboutLogs(run, outcome) && changesLog(run, line.Event):
 			title, weight = minorTitle(run, line.Event), weightMinor
 		default:
 			continue
@@ -112,6 +115,34 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		selected = append(selected, titledLine{line, title, weight})
 	}
 	return selected
+}
+
+// isAboutLogs reports whether a story describes how the logs change. It does not if the outcome is a stall or a wrong
+// answer, because then the logs are correct.
+func isAboutLogs(run *view.Run, outcome *Outcome) bool {
+	if outcome.StallReason != "" {
+		return false
+	}
+	return !outcome.breaksPromise() || run.Event(outcome.Breach.Event).Kind == trace.Violation
+}
+
+// selectAnswers returns the indexes of the Answer events that a story includes: none for a stall, the last one for a
+// story about logs, and otherwise all.
+func selectAnswers(run *view.Run, outcome *Outcome, lines []view.Line) map[int]bool {
+	if outcome.StallReason != "" {
+		return nil
+	}
+	answers := map[int]bool{}
+	for _, line := range lines {
+		if run.Event(line.Event).Kind != trace.Answer {
+			continue
+		}
+		if isAboutLogs(run, outcome) {
+			clear(answers)
+		}
+		answers[line.Event] = true
+	}
+	return answers
 }
 
 // storyRange returns the part of the run that a story covers. That part begins after from, which is -1 for the

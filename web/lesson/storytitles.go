@@ -12,21 +12,21 @@ import (
 
 // The weights of titles, from the least to the most important. A step gets the title with the highest weight.
 const (
-	weightMinor      = iota + 1 // entries, answers
-	weightFault                 // a node or a link fails, or works again
-	weightVote                  // a node votes for the last leader
-	weightCandidacy             // a node wants to lead
-	weightCrash                 // a node crashes: a new step begins
-	weightLeader                // a node leads: a new step begins
-	weightLie                   // a node lies
-	weightMissedRule            // a rule that is off would have made a difference
-	weightBreach                // the promise breaks
+	weightMinor        = iota + 1 // entries, answers
+	weightFault                   // a node or a link fails, or works again
+	weightVote                    // a node votes for the last leader
+	weightCandidacy               // a node wants to lead
+	weightCrash                   // a node crashes: a new step begins
+	weightLeader                  // a node leads: a new step begins
+	weightLie                     // a node lies
+	weightSkippedCheck            // a node skips a check, because its rule is off
+	weightBreach                  // the promise breaks
 )
 
 // titleOf returns a title for a line of the feed, and its weight: 0 if a story may leave the line
-// out. If withAttempts is set, attempts to lead have a weight too. isDecisiveMiss is true if a rule that is off
-// would have changed the outcome here.
-func titleOf(run *view.Run, line view.Line, withAttempts, isDecisiveMiss bool) (title string, weight int) {
+// out. If withAttempts is set, attempts to lead have a weight too. isDecisiveSkip is true if the line is about a
+// skipped check that led to the outcome.
+func titleOf(run *view.Run, line view.Line, withAttempts, isDecisiveSkip bool) (title string, weight int) {
 	e := run.Event(line.Event)
 	node := e.Node.String()
 	switch e.Kind {
@@ -47,23 +47,33 @@ func titleOf(run *view.Run, line view.Line, withAttempts, isDecisiveMiss bool) (
 	case trace.Heal:
 		return texts.Get("story.heal"), weightMinor
 	case trace.Rule:
-		if !isDecisiveMiss && run.Protocol.IsByzantine() { // such an algorithm has no elections, so its decisions get the titles
+		if isDecisiveSkip {
+			return texts.Get("story.missing"), weightSkippedCheck
+		}
+		if run.Protocol.IsByzantine() { // such an algorithm has no elections, so its decisions get the titles
 			return decisionTitle(run, e)
 		}
-		role, term := roleAfter(run, line.Event)
-		switch {
-		case isDecisiveMiss:
-			return texts.Get("story.missing"), weightMissedRule
-		case role.IsLeader:
-			return strings.TrimSuffix(run.LeaderSentence(e.Node, term), texts.Get("list.stop")), weightLeader
-		case isRuleMissed(run, line.Event): // the rule is off, but that had no effect
-		case withAttempts && (role.CollectsVotes || becameCandidate(run, line.Event)):
-			key := "story.seeks"
-			if run.Protocol.Leaderless {
-				key = "story.prepares"
-			}
-			return texts.Get(key, "node", node), weightCandidacy
+		return electionTitle(run, line.Event, withAttempts)
+	}
+	return "", 0
+}
+
+// electionTitle returns a title and its weight if a node becomes leader at a Rule event, or, if withAttempts is set,
+// tries to. Otherwise the weight is 0.
+func electionTitle(run *view.Run, event int, withAttempts bool) (title string, weight int) {
+	node := run.Event(event).Node
+	role, term := roleAfter(run, event)
+	switch {
+	case role.IsLeader:
+		return strings.TrimSuffix(run.LeaderSentence(node, term), texts.Get("list.stop")), weightLeader
+	case isSkippedCheck(run, event): // a skipped check that did not lead to the outcome
+		return "", 0
+	case withAttempts && (role.CollectsVotes || becameCandidate(run, event)):
+		key := "story.seeks"
+		if run.Protocol.Leaderless {
+			key = "story.prepares"
 		}
+		return texts.Get(key, "node", node.String()), weightCandidacy
 	}
 	return "", 0
 }
@@ -77,8 +87,8 @@ func decisionTitle(run *view.Run, e *trace.Event) (title string, weight int) {
 	return "", 0
 }
 
-// isRuleMissed reports whether a rule that is off would have made a difference at an event.
-func isRuleMissed(run *view.Run, event int) bool {
+// isSkippedCheck reports whether a node skips a check at an event: a rule is off that would have made it act differently.
+func isSkippedCheck(run *view.Run, event int) bool {
 	e := run.Event(event)
 	return e.Kind == trace.Rule && run.State(event).RulesOff.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].IsDecisive(e.Sub)
 }

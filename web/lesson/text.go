@@ -45,69 +45,73 @@ func (s *Section) Answer(key string) AnswerText {
 }
 
 // readTexts reads a file of texts. It stores each section in its step, and returns the texts before the first section.
-func (r *parser) readTexts(file, text string) (header Text) {
-	r.fileName, r.lineNumber = file, 0
+func (p *parser) readTexts(file, text string) (header Text) {
+	p.fileName, p.lineNumber = file, 0
 	header.File = file
 	if text == "" {
-		r.reportMistake("the file is missing")
+		p.reportMistake("the file is missing")
 		return header
 	}
 	sections := map[string]*Section{}
 	var section *Section
 	for line := range strings.Lines(text) {
-		r.lineNumber++
+		p.lineNumber++
 		line = strings.TrimSpace(line)
 		switch id, isSection := strings.CutPrefix(line, "== "); {
 		case line == "":
 		case isSection:
-			if id = strings.TrimSpace(id); sections[id] != nil {
-				r.reportMistake("there are two sections " + id)
+			id = strings.TrimSpace(id)
+			if sections[id] != nil {
+				p.reportMistake("there are two sections " + id)
 			}
-			section = &Section{Line: r.lineNumber}
+			section = &Section{Line: p.lineNumber}
 			sections[id] = section
 		case section == nil:
-			r.readHeaderLine(&header, line)
+			p.readHeaderLine(&header, line)
 		default:
-			r.readSectionLine(section, line)
+			p.readSectionLine(section, line)
 		}
 	}
-	r.checkHeader(&header)
-	r.assignSections(sections)
+	p.checkHeader(&header)
+	p.assignSections(sections)
 	return header
 }
 
 // checkHeader reports the lines that are missing before the first section.
-func (r *parser) checkHeader(t *Text) {
-	r.lineNumber = 0
-	for _, head := range []struct{ name, text string }{{"title", t.Title}, {"about", t.About}, {"learned", t.Summary}, {"read", t.PaperSection}} {
-		if head.text == "" {
-			r.reportMistake("the line \"" + head.name + ":\" is missing")
+func (p *parser) checkHeader(t *Text) {
+	p.lineNumber = 0
+	required := []struct{ name, text string }{
+		{"title", t.Title}, {"about", t.About}, {"learned", t.Summary}, {"read", t.PaperSection},
+	}
+	for _, line := range required {
+		if line.text == "" {
+			p.reportMistake("the line \"" + line.name + ":\" is missing")
 		}
 	}
 }
 
 // assignSections gives each step its section. It reports steps without a section, and sections without a step.
-func (r *parser) assignSections(sections map[string]*Section) {
-	for i := range r.lesson.Steps {
-		step := &r.lesson.Steps[i]
+func (p *parser) assignSections(sections map[string]*Section) {
+	for i := range p.lesson.Steps {
+		step := &p.lesson.Steps[i]
 		section := sections[step.ID]
 		delete(sections, step.ID)
 		if section == nil {
-			r.lineNumber = 0
-			r.reportMistake("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
+			p.lineNumber = 0
+			p.reportMistake("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
 			continue
 		}
 		step.Text = *section
-		r.checkSection(step)
+		p.checkSection(step)
 	}
 	for _, id := range slices.Sorted(maps.Keys(sections)) {
-		r.lineNumber = sections[id].Line
-		r.reportMistake("lesson.txt has no step " + id)
+		p.lineNumber = sections[id].Line
+		p.reportMistake("lesson.txt has no step " + id)
 	}
 }
 
 // readHeaderLine reads a line before the first section.
-func (r *parser) readHeaderLine(t *Text, line string) {
+func (p *parser) readHeaderLine(t *Text, line string) {
 	name, text, _ := strings.Cut(line, ":")
 	text = strings.TrimSpace(text)
 	switch name {
@@ -120,12 +124,12 @@ func (r *parser) readHeaderLine(t *Text, line string) {
 	case "read":
 		t.PaperSection = text
 	default:
-		r.reportMistake("only the lines title:, about:, learned: and read: may come before the first section")
+		p.reportMistake("only the lines title:, about:, learned: and read: may come before the first section")
 	}
 }
 
 // readSectionLine reads a line of a section.
-func (r *parser) readSectionLine(s *Section, line string) {
+func (p *parser) readSectionLine(s *Section, line string) {
 	mark, text := line[:1], strings.TrimSpace(line[1:])
 	switch mark {
 	case "#":
@@ -138,7 +142,7 @@ func (r *parser) readSectionLine(s *Section, line string) {
 		s.SolvedText = text
 	case "-":
 		key, description, _ := strings.Cut(text, ":")
-		s.Answers = append(s.Answers, AnswerText{Key: key, Text: strings.TrimSpace(description), Line: r.lineNumber})
+		s.Answers = append(s.Answers, AnswerText{Key: key, Text: strings.TrimSpace(description), Line: p.lineNumber})
 	case ">":
 		switch n := len(s.Answers); {
 		case n > 0 && s.Answers[n-1].Why == "":
@@ -146,7 +150,7 @@ func (r *parser) readSectionLine(s *Section, line string) {
 		case n == 0 && s.Why == "":
 			s.Why = text
 		default:
-			r.reportMistake("a line with > explains the answer before it, once")
+			p.reportMistake("a line with > explains the answer before it, once")
 		}
 	default:
 		s.Paragraphs = append(s.Paragraphs, line)
@@ -154,33 +158,40 @@ func (r *parser) readSectionLine(s *Section, line string) {
 }
 
 // checkSection reports what a step needs and its section does not have.
-func (r *parser) checkSection(step *Step) {
+func (p *parser) checkSection(step *Step) {
 	section := &step.Text
-	r.lineNumber = section.Line
+	p.lineNumber = section.Line
 	if section.Title == "" {
-		r.reportMistake("the title is missing: \"# N3 has crashed\"")
+		p.reportMistake("the title is missing: \"# N3 has crashed\"")
 	}
 	if section.Why != "" && step.Kind != Decide {
-		r.reportMistake("a line with > explains the answer before it")
+		p.reportMistake("a line with > explains the answer before it")
 	}
 	if step.Kind == Predict && section.Question == "" {
-		r.reportMistake("the question is missing: \"? Who will be the next leader?\"")
+		p.reportMistake("the question is missing: \"? Who will be the next leader?\"")
 	}
 	if step.Kind == Do && (len(section.Hints) == 0 || section.SolvedText == "") {
-		r.reportMistake("a task needs a hint, \"! Crash the leader.\", and what is said when it is solved, \"= N4 leads now.\"")
+		p.reportMistake("a task needs a hint, \"! Crash the leader.\", and what is said when it is solved, \"= N4 leads now.\"")
 	}
 	if len(section.Paragraphs) == 0 && step.Kind != Predict && step.Kind != Decide {
-		r.reportMistake("the text is missing")
+		p.reportMistake("the text is missing")
 	}
+	p.checkAnswerTexts(step)
+}
+
+// checkAnswerTexts reports answers without texts, and texts without an answer.
+func (p *parser) checkAnswerTexts(step *Step) {
+	section := &step.Text
 	for _, a := range step.Answers {
 		if text := section.Answer(a.Key); text.Text == "" || text.Why == "" {
-			r.reportMistake("the answer " + a.Key + " needs its text and an explanation: \"- " + a.Key + ": N4\" and \"> Its timer ran out first.\"")
+			p.reportMistake("the answer " + a.Key + " needs its text and an explanation: " +
+				"\"- " + a.Key + ": N4\" and \"> Its timer ran out first.\"")
 		}
 	}
 	for _, a := range section.Answers {
 		if !slices.ContainsFunc(step.Answers, func(b Answer) bool { return a.Key == b.Key }) {
-			r.lineNumber = a.Line
-			r.reportMistake("the step " + step.ID + " has no answer " + a.Key)
+			p.lineNumber = a.Line
+			p.reportMistake("the step " + step.ID + " has no answer " + a.Key)
 		}
 	}
 }

@@ -5,7 +5,7 @@
 //	tokens.go    the tokens with which a tab returns to its place
 //	follow.go    the cursor, which follows the relay or shows the past
 //	rights.go    what this member may do
-//	conduct.go   requests to the relay
+//	requests.go  requests to the relay
 //	load.go      requests that start another run, or fetch an earlier one
 //	question.go  the questions that the room asks
 //	results.go   the answers that the class has given

@@ -35,6 +35,11 @@ func (r *Room) Tick(elapsed consensus.Duration) {
 		}
 		return
 	}
+	r.followRelay(elapsed)
+}
+
+// followRelay moves the cursor towards the relay's time: smoothly, or in steps if motion is reduced.
+func (r *Room) followRelay(elapsed consensus.Duration) {
 	gap := r.relayTime() - r.T()
 	switch {
 	case gap <= 0:
@@ -44,11 +49,12 @@ func (r *Room) Tick(elapsed consensus.Duration) {
 		pace := float64(r.Status.Pace) / float64(consensus.Second)
 		excessLag := float64(gap) - pace*float64(followLag)
 		move := pace*float64(elapsed) + excessLag*float64(elapsed)/float64(lagCorrectionTime)
-		gap = min(gap, max(consensus.Time(move), 1))
-	case r.WaitsForStep(elapsed):
-		return
+		r.Show(r.T() + min(gap, max(consensus.Time(move), 1)))
+	default:
+		if !r.WaitsForStep(elapsed) {
+			r.Show(r.T() + gap)
+		}
 	}
-	r.Show(r.T() + gap)
 }
 
 // playPast advances the cursor through the past. When the cursor reaches the relay's time, it follows the relay again.
@@ -62,27 +68,39 @@ func (r *Room) playPast(elapsed consensus.Duration) {
 
 // handleHead updates the cursor after the relay has reported a new time. The first report starts the run on the page.
 func (r *Room) handleHead() {
-	s := r.Sides[0]
 	switch {
 	case r.Phase == player.Running && r.LooksBack:
 		r.Frontier = max(r.Frontier, r.relayTime())
 	case r.Phase == player.Running:
-		if r.T() >= r.relayTime() { // show actions that were done while the run is paused
-			eventsBefore := s.Cursor.Events
-			if r.Show(r.relayTime()); s.Cursor.Events > eventsBefore {
-				r.Announcement = s.Run.Announcement(eventsBefore, s.Cursor.Events)
-			}
+		if r.T() >= r.relayTime() { // actions add events even while the run is paused
+			r.showNewEvents()
 		}
-	case s.HasRun() && r.Phase != player.Lost:
-		r.Phase = player.Running
-		r.LooksBack, r.LastActionText = false, ""
-		r.Playing = r.Status.State == frame.Playing
-		r.Show(r.relayTime())
-		r.FollowsCursor, r.NeedsRenderNow = true, true
-		if r.replayPending {
-			r.replayPending = false
-			r.PlayFromStart()
-		}
+	case r.Sides[0].HasRun() && r.Phase != player.Lost:
+		r.startShowingRun()
+	}
+}
+
+// showNewEvents moves the cursor to the relay's time, and announces the events that it passes.
+func (r *Room) showNewEvents() {
+	s := r.Sides[0]
+	eventsBefore := s.Cursor.Events
+	r.Show(r.relayTime())
+	if s.Cursor.Events > eventsBefore {
+		r.Announcement = s.Run.Announcement(eventsBefore, s.Cursor.Events)
+	}
+}
+
+// startShowingRun shows a newly received run at the relay's time. A game that has just ended plays from its start.
+func (r *Room) startShowingRun() {
+	r.Phase = player.Running
+	r.LooksBack = false
+	r.LastActionText = ""
+	r.Playing = r.Status.State == frame.Playing
+	r.Show(r.relayTime())
+	r.FollowsCursor, r.NeedsRenderNow = true, true
+	if r.replayPending {
+		r.replayPending = false
+		r.PlayFromStart()
 	}
 }
 
@@ -94,7 +112,8 @@ func (r *Room) updateFollowing() {
 	}
 	s := r.Sides[0]
 	if r.T() >= r.relayTime() && s.Cursor.Events >= int(s.Head.EventCount) {
-		r.LooksBack, r.Playing = false, r.Status.State == frame.Playing
+		r.LooksBack = false
+		r.Playing = r.Status.State == frame.Playing
 	} else if !r.LooksBack {
 		r.stopFollowing()
 	}
@@ -107,18 +126,19 @@ func (r *Room) stopFollowing() {
 	r.Announcement = texts.Get("room.looks-back")
 }
 
-// Live reports whether the cursor follows the relay.
+// IsLive reports whether the cursor follows the relay.
 func (r *Room) IsLive() bool { return !r.LooksBack }
 
-// Moves reports whether the next animation frame changes the picture, because the cursor moves or the time for answers
-// runs down.
+// IsAnimating reports whether the next animation frame changes the picture, because the cursor moves or the time for
+// answers runs down.
 func (r *Room) IsAnimating() bool {
 	if r.Phase != player.Running {
 		return false
 	}
 	countsDown := r.Questions.MillisLeft > countdownMinMillis
 	playsPast := r.LooksBack && r.Playing
-	return countsDown || playsPast || !r.LooksBack && r.T() < r.relayTime()
+	catchesUp := !r.LooksBack && r.T() < r.relayTime()
+	return countsDown || playsPast || catchesUp
 }
 
 // End returns the time that the room's run has reached.

@@ -146,7 +146,7 @@ func TestNamesLoseInvisibleCharacters(t *testing.T) {
 
 func TestALostConnectionAllowsNothing(t *testing.T) {
 	r, link := joined(cleo, storage{})
-	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{{Number: 1, Kind: frame.WhoLeads, Open: true}}})
+	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{{Number: 1, Kind: frame.QuestionWhoLeads, Open: true}}})
 	r.Joining = true
 	r.Receive(frame.Line{State: frame.Lost, RetryMillis: 1000})
 	r.AnswerQuestion(1)

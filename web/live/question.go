@@ -16,9 +16,9 @@ func (r *Room) IsForMe(q *frame.Question) bool {
 func (r *Room) isForMember(q *frame.Question, member uint32) bool {
 	nodes := r.NodesOf(member)
 	switch q.Kind {
-	case frame.ToNode:
+	case frame.QuestionWillAccept:
 		return nodes.Has(q.Node)
-	case frame.OfLesson, frame.WhoLies:
+	case frame.QuestionFromLesson, frame.QuestionWhoLies:
 		return true
 	}
 	return nodes == consensus.NodeSet{}
@@ -30,9 +30,9 @@ func (r *Room) awaitsAnswer(q *frame.Question, member uint32) bool {
 }
 
 // AwaitedNames returns the members whose answers the run waits for: first those with a node ("N3 Ada"), then the
-// others. Owners without a node need not answer.
-func (r *Room) AwaitedNames() (nodeNames []string) {
-	var otherNames []string
+// others. Owners without a node need not answer, nor do members who are excused from all questions.
+func (r *Room) AwaitedNames() []string {
+	var nodeNames, otherNames []string
 	for i := range r.Status.Members {
 		m := &r.Status.Members[i]
 		for j := range r.Questions.List {
@@ -40,7 +40,7 @@ func (r *Room) AwaitedNames() (nodeNames []string) {
 			if !m.Connected || m.Excused || !r.awaitsAnswer(q, m.Number) {
 				continue
 			}
-			if q.Kind == frame.ToNode {
+			if q.Kind == frame.QuestionWillAccept {
 				nodeNames = append(nodeNames, r.NodeWithMemberName(q.Node))
 			} else if !m.Owner && !slices.Contains(otherNames, m.Name) {
 				otherNames = append(otherNames, m.Name)
@@ -61,7 +61,7 @@ func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
 }
 
 // isForEverybody reports whether a question is for the whole class.
-func isForEverybody(q frame.Question) bool { return q.Kind != frame.ToNode }
+func isForEverybody(q frame.Question) bool { return q.Kind != frame.QuestionWillAccept }
 
 // ShownQuestion returns the question that this tab shows, or nil. A question that this member still has to answer
 // comes first, then the latest open one, then the latest one. The wall and the teacher prefer questions for the whole class.
@@ -70,7 +70,7 @@ func (r *Room) ShownQuestion() *frame.Question {
 	isAnswering := r.Role().AnswersQuestions()
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]
-		if !isAnswering && q.Kind == frame.ToNode && slices.ContainsFunc(r.Questions.List, isForEverybody) {
+		if !isAnswering && q.Kind == frame.QuestionWillAccept && slices.ContainsFunc(r.Questions.List, isForEverybody) {
 			continue
 		}
 		if isAnswering && !r.IsForMe(q) && !r.IsOwner() { // an owner with a node also sees the questions for others
@@ -172,8 +172,13 @@ func (r *Room) SecondsLeft() int { return secondsRoundedUp(r.Questions.MillisLef
 
 // tickQuestions counts down the time for answers.
 func (r *Room) tickQuestions(elapsed consensus.Duration) {
-	if left := r.Questions.MillisLeft; left > 0 {
-		r.Questions.MillisLeft = left - min(left-countdownMinMillis, uint32(elapsed/consensus.Millisecond))
-		r.NeedsRenderNow = r.NeedsRenderNow || r.Questions.MillisLeft/millisPerSecond != left/millisPerSecond
+	before := r.Questions.MillisLeft
+	if before == 0 {
+		return
+	}
+	after := before - min(before-countdownMinMillis, uint32(elapsed/consensus.Millisecond))
+	r.Questions.MillisLeft = after
+	if after/millisPerSecond != before/millisPerSecond {
+		r.NeedsRenderNow = true
 	}
 }

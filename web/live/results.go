@@ -124,13 +124,24 @@ func (r *Result) Score() (s Score) {
 	return s
 }
 
+// answerOf returns the text of a member's answer, or "" if they gave none.
+func (r *Result) answerOf(member uint32) string {
+	for _, a := range r.Answers {
+		if a.Member == member {
+			return a.Text
+		}
+	}
+	return ""
+}
+
 // Pupils returns everybody who has answered, sorted by their latest names.
 func (all Results) Pupils() (pupils []Pupil) {
 	for _, result := range all {
 		for _, a := range result.Answers {
 			i := slices.IndexFunc(pupils, func(p Pupil) bool { return p.Member == a.Member })
 			if i < 0 {
-				i, pupils = len(pupils), append(pupils, Pupil{Member: a.Member})
+				i = len(pupils)
+				pupils = append(pupils, Pupil{Member: a.Member})
 			}
 			pupils[i].Name = a.Name
 			pupils[i].add(a.Text, result.RightAnswer)
@@ -146,17 +157,14 @@ func (all Results) CSV() string {
 	header := []string{texts.Get("results.name"), texts.Get("results.right"), texts.Get("results.answered")}
 	rightAnswers := []string{texts.Get("results.right-answer"), "", ""}
 	for _, result := range all {
-		header, rightAnswers = append(header, result.Question), append(rightAnswers, result.RightAnswer)
+		header = append(header, result.Question)
+		rightAnswers = append(rightAnswers, result.RightAnswer)
 	}
 	table := "\ufeff" + csvRow(header) + csvRow(rightAnswers)
 	for _, p := range all.Pupils() {
 		row := []string{p.Name, strconv.Itoa(p.Correct), strconv.Itoa(p.Total)}
 		for _, result := range all {
-			text := ""
-			if i := slices.IndexFunc(result.Answers, func(a Answer) bool { return a.Member == p.Member }); i >= 0 {
-				text = result.Answers[i].Text
-			}
-			row = append(row, text)
+			row = append(row, result.answerOf(p.Member))
 		}
 		table += csvRow(row)
 	}

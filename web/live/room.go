@@ -2,6 +2,7 @@ package live
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -50,8 +51,12 @@ type Room struct {
 // New returns the room with an ID. This tab has not joined it yet.
 func New(p *player.Player, storage player.Storage, id string) *Room {
 	return &Room{
-		Player: p, storage: storage, ID: id, Token: storage.Load(tabTokenPrefix + id), OwnerKey: findToken(storage, ownerKeyList, id),
-		Results: decodeResults(storage.Load(resultsStorageKey), id),
+		Player:   p,
+		storage:  storage,
+		ID:       id,
+		Token:    storage.Load(tabTokenPrefix + id),
+		OwnerKey: findToken(storage, ownerKeyList, id),
+		Results:  decodeResults(storage.Load(resultsStorageKey), id),
 	}
 }
 
@@ -67,7 +72,8 @@ func (r *Room) BorrowToken() {
 // calls Join again later.
 func (r *Room) Join(site string) {
 	side := r.Sides[0]
-	r.Joining, r.Connection = true, frame.Line{}
+	r.Joining = true
+	r.Connection = frame.Line{}
 	if !side.WorkerReady || site == "" {
 		r.Phase = player.Waiting
 		return
@@ -76,8 +82,9 @@ func (r *Room) Join(site string) {
 	if rest, found := strings.CutPrefix(site, "http"); found {
 		site = "ws" + rest
 	}
+	address := site + "/rooms/" + r.ID + "/socket"
 	token := cmp.Or(r.Token, r.OwnerKey)
-	r.joinRequest = side.Send(frame.Join{Address: site + "/rooms/" + r.ID + "/socket", Room: r.ID, Token: token, Name: r.VisitorName})
+	r.joinRequest = side.Send(frame.Join{Address: address, Room: r.ID, Token: token, Name: r.VisitorName})
 }
 
 // Rejoin joins again after the connection was closed.
@@ -125,13 +132,15 @@ func (r *Room) Receive(f frame.Frame) bool {
 	case frame.Line:
 		r.handleConnection(f)
 	case frame.Joined:
-		r.MyNumber, r.Token, r.Joining, r.tokenIsBorrowed = f.Member, f.Token, false, false
+		r.MyNumber, r.Token = f.Member, f.Token
+		r.Joining, r.tokenIsBorrowed = false, false
 		r.Connection = frame.Line{State: frame.Connected}
 		StoreToken(r.storage, r.ID, f.Token)
 	case frame.Room:
 		r.handleRoom(f)
 	case frame.Questions:
-		r.Questions, r.NeedsRenderNow = f, true
+		r.Questions = f
+		r.NeedsRenderNow = true
 	case frame.Did:
 		r.LastActionText = r.describeAction(f)
 		if f.Member != r.MyNumber {
@@ -152,29 +161,44 @@ func (r *Room) Receive(f frame.Frame) bool {
 
 // handleConnection records the new state of the connection, and forgets tokens that the relay has refused.
 func (r *Room) handleConnection(f frame.Line) {
-	r.Connection, r.NeedsRenderNow = f, true
+	r.Connection = f
+	r.NeedsRenderNow = true
 	if f.State == frame.Connected && f.Why != "" {
-		r.Notify(player.Notice{Kind: player.NoticeInfo, Text: texts.Get("room.no-disk")})
+		r.showNote(texts.Get("room.no-disk"))
 		return
 	}
 	if f.State == frame.Closed {
 		r.Joining = false
-		tokenRefused, memberRemoved := f.CloseCode == hosting.CloseUnknownToken, f.CloseCode == hosting.CloseRemoved
-		if r.tokenIsBorrowed && (f.CloseCode == hosting.CloseDuplicateTab || tokenRefused) {
-			if tokenRefused {
-				removeToken(r.storage, memberTokenList, r.ID, r.Token)
-			}
-			r.Token, r.tokenIsBorrowed, r.Connection = "", false, frame.Line{} // the visitor is asked for a name
+		if r.tokenIsBorrowed && (f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken) {
+			r.dropBorrowedToken(f)
 			return
 		}
-		if memberRemoved || tokenRefused && r.Token == "" { // a tab without a token has joined with the owner's key
-			r.forgetOwnerKey()
-		}
-		if tokenRefused || memberRemoved {
-			r.removeStoredToken()
-		}
+		r.forgetInvalidTokens(f)
 	}
 	r.Announcement = r.StatusText()
+}
+
+// dropBorrowedToken returns to the state before joining, so that the visitor is asked for a name.
+func (r *Room) dropBorrowedToken(closed frame.Line) {
+	if closed.CloseCode == hosting.CloseUnknownToken {
+		removeToken(r.storage, memberTokenList, r.ID, r.Token)
+	}
+	r.Token, r.tokenIsBorrowed = "", false
+	r.Connection = frame.Line{}
+}
+
+// forgetInvalidTokens forgets the token and the owner's key if the close code shows that they are no longer valid.
+func (r *Room) forgetInvalidTokens(closed frame.Line) {
+	switch closed.CloseCode {
+	case hosting.CloseRemoved:
+		r.forgetOwnerKey()
+		r.removeStoredToken()
+	case hosting.CloseUnknownToken:
+		if r.Token == "" { // a tab without a token has joined with the owner's key
+			r.forgetOwnerKey()
+		}
+		r.removeStoredToken()
+	}
 }
 
 func (r *Room) removeStoredToken() {
@@ -188,7 +212,7 @@ func (r *Room) forgetOwnerKey() {
 	r.OwnerKey = ""
 }
 
-// handleRoom handles the new state of the room.
+// handleRoom stores the new state of the room, and reacts to what has changed.
 func (r *Room) handleRoom(f frame.Room) {
 	before, isFirstState := r.Status, !r.Synced
 	r.Status, r.Synced = f, true
@@ -196,40 +220,54 @@ func (r *Room) handleRoom(f frame.Room) {
 		r.Questions.List = nil // the questions belong to the previous run
 	}
 	r.replayPending = f.Game == frame.GameOver && (r.replayPending || before.Game.IsSecret())
-	for i := range before.Members {
-		if m := &before.Members[i]; m.Owner && r.findMember(m.Number) == nil {
-			r.forgetOwnerKey()
-		}
+	if r.hasLostOwner(before.Members) {
+		r.forgetOwnerKey()
 	}
 	r.cleanNames()
 	if isFirstState {
-		if r.WantsNode {
-			r.requestNode()
-		}
-		if r.JustCreated {
-			r.SetAsking(frame.AsksAndWaits)
-		}
-		r.WantsNode, r.JustCreated = false, false
+		r.sendFirstRequests()
 	}
-	me := r.findMember(r.MyNumber)
-	mustAnswer := me != nil && !me.Owner && !me.Excused
-	if r.IsWall && mustAnswer {
-		r.Sides[0].Send(frame.Choose{}) // an empty choice excuses the wall from all questions
+	if r.IsWall {
+		r.optOutOfQuestions()
 	}
 	if f.State != before.State {
 		r.Announcement = r.StatusText()
+		r.NeedsRenderNow = true
 	}
 	if !r.LooksBack {
 		r.Playing = f.State == frame.Playing
 	}
-	r.NeedsRenderNow = r.NeedsRenderNow || f.State != before.State
+}
+
+// hasLostOwner reports whether an owner among the earlier members is no longer a member.
+func (r *Room) hasLostOwner(earlier []frame.Member) bool {
+	return slices.ContainsFunc(earlier, func(m frame.Member) bool { return m.Owner && r.findMember(m.Number) == nil })
+}
+
+// sendFirstRequests asks the relay for what the visitor chose before joining: a node, and questions in a new room.
+func (r *Room) sendFirstRequests() {
+	if r.WantsNode {
+		r.requestNode()
+	}
+	if r.JustCreated {
+		r.SetAsking(frame.AsksAndWaits)
+	}
+	r.WantsNode, r.JustCreated = false, false
+}
+
+// optOutOfQuestions asks the relay not to wait for this member's answers.
+func (r *Room) optOutOfQuestions() {
+	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && !me.Excused {
+		r.Sides[0].Send(frame.Choose{Choice: frame.SkipQuestions})
+	}
 }
 
 // cleanNames makes the names of members and files safe to show, and translates the name of the wall.
 func (r *Room) cleanNames() {
 	for i := range r.Status.Members {
 		member := &r.Status.Members[i]
-		if member.Name = cleanName(member.Name); member.Name == WallName {
+		member.Name = cleanName(member.Name)
+		if member.Name == WallName {
 			member.Name = texts.Get("room.wall")
 		}
 	}

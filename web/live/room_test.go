@@ -123,10 +123,10 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 }
 
 func TestWhichQuestionATabShows(t *testing.T) {
-	closed := frame.Question{Number: 9, Kind: frame.WhoLeads}
-	forClass := frame.Question{Number: 2, Kind: frame.WhoLeads, Open: true}
-	forBen := frame.Question{Number: 3, Kind: frame.ToNode, Node: 2, Open: true}
-	answered := frame.Question{Number: 4, Kind: frame.OfLesson, Open: true, Given: []frame.MemberAnswer{{Member: ben, Choice: 1}}}
+	closed := frame.Question{Number: 9, Kind: frame.QuestionWhoLeads}
+	forClass := frame.Question{Number: 2, Kind: frame.QuestionWhoLeads, Open: true}
+	forBen := frame.Question{Number: 3, Kind: frame.QuestionWillAccept, Node: 2, Open: true}
+	answered := frame.Question{Number: 4, Kind: frame.QuestionFromLesson, Open: true, Given: []frame.MemberAnswer{{Member: ben, Choice: 1}}}
 	for _, c := range []struct {
 		me    uint32
 		asked []frame.Question
@@ -166,7 +166,7 @@ func TestWhoHasYetToAnswer(t *testing.T) {
 		"[N2 Ben Cleo]":     func(r *Room) { r.Questions.List[1].Given = []frame.MemberAnswer{{Member: ben, Choice: 1}} },
 	} {
 		r, _ := joined(anna, storage{})
-		r.Questions.List = []frame.Question{{Kind: frame.WhoLeads, Open: true}, {Kind: frame.OfLesson, Open: true}, {Kind: frame.ToNode, Node: 2, Open: true}}
+		r.Questions.List = []frame.Question{{Kind: frame.QuestionWhoLeads, Open: true}, {Kind: frame.QuestionFromLesson, Open: true}, {Kind: frame.QuestionWillAccept, Node: 2, Open: true}}
 		if change(r); fmt.Sprint(r.AwaitedNames()) != want {
 			t.Errorf("the run waits for %v, want %s", r.AwaitedNames(), want)
 		}
@@ -175,7 +175,7 @@ func TestWhoHasYetToAnswer(t *testing.T) {
 
 func TestQuestionsEndWithTheirRun(t *testing.T) {
 	r, _ := joined(cleo, storage{})
-	r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{{Kind: frame.WhoLeads}}})
+	r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{{Kind: frame.QuestionWhoLeads}}})
 	next := class()
 	for next.RunNumber = 1; next.RunNumber <= 2; next.RunNumber++ {
 		if r.Receive(next); (r.ShownQuestion() != nil) != (next.RunNumber == 1) {
@@ -490,7 +490,7 @@ func TestAWallExcusesItselfFromAnswering(t *testing.T) {
 func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) {
 	r, link := joined(ben, storage{})
 	r.Status.Members[ben-1].Owner = true
-	forClass, forBen := frame.Question{Number: 5, Kind: frame.WhoLeads, Open: true}, frame.Question{Number: 3, Kind: frame.ToNode, Node: 2, Open: true}
+	forClass, forBen := frame.Question{Number: 5, Kind: frame.QuestionWhoLeads, Open: true}, frame.Question{Number: 3, Kind: frame.QuestionWillAccept, Node: 2, Open: true}
 	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{forClass, forBen}})
 	r.AnswerQuestion(2)
 	r.Questions.List[1].Open = false

@@ -38,13 +38,20 @@ func (p *Page) actOnEachSide(options Act, actionFor func(*player.Side) (scenario
 			return nil
 		}
 		a.At = max(a.At, s.Cursor.T)
-		if !p.HasActed && a.Kind != scenario.Request {
-			p.HasActed = true
-			p.storage.Store(storageKeyHasActed, "yes")
+		if a.Kind != scenario.Request {
+			p.recordHasActed()
 		}
 		return frame.NewActLine(a)
 	}
 	p.ApplyAct(options)
+}
+
+// recordHasActed records that the visitor has injected a fault, also for later visits.
+func (p *Page) recordHasActed() {
+	if !p.HasActed {
+		p.HasActed = true
+		p.storage.Store(storageKeyHasActed, "yes")
+	}
 }
 
 // ActLine is like Act, but takes the action as a line of a script without a time: "crash n3".
@@ -215,27 +222,36 @@ func (p *Page) PartitionBy(preset player.Split) {
 // Isolate separates a node from all others. Existing groups stay apart. In a live room, a member who may act only on
 // this node cuts its links instead.
 func (p *Page) Isolate(id consensus.NodeID) {
-	st := p.Side().State()
 	if r := p.Room(); r != nil && r.WhyForbidden(scenario.Action{Kind: scenario.Partition}) != "" {
-		for i := range st.Nodes {
-			to := consensus.NodeID(i + 1)
-			if to != id && !st.Cuts[id].Has(to) {
-				p.ToggleLink(id, to)
-			}
-			if to != id && !st.Cuts[to].Has(id) {
-				p.ToggleLink(to, id)
-			}
-		}
+		p.cutAllLinks(id)
 		return
 	}
 	alone := consensus.SetOf(id)
 	groups := []consensus.NodeSet{alone}
-	for _, g := range st.Groups {
-		if g.Remove(id); g.Len() > 0 {
+	for _, g := range p.Side().State().Groups {
+		g.Remove(id)
+		if g.Len() > 0 {
 			groups = append(groups, g)
 		}
 	}
 	p.Partition(groups...) // all other nodes form one more group
+}
+
+// cutAllLinks cuts the links from and to a node that are not cut yet.
+func (p *Page) cutAllLinks(id consensus.NodeID) {
+	st := p.Side().State()
+	for i := range st.Nodes {
+		peer := consensus.NodeID(i + 1)
+		if peer == id {
+			continue
+		}
+		if !st.Cuts[id].Has(peer) {
+			p.ToggleLink(id, peer)
+		}
+		if !st.Cuts[peer].Has(id) {
+			p.ToggleLink(peer, id)
+		}
+	}
 }
 
 // DropMessage drops a message in flight.
@@ -281,7 +297,8 @@ func (p *Page) SwitchRule(id consensus.RuleID, off bool) {
 	if off {
 		kind = scenario.SwitchOff
 	}
-	recordings := p.Replay.scriptsToReplay()
+	scripts := p.Replay.scriptsToReplay() // Act makes the replay forget them
 	p.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
-	p.Replay.originalScripts, p.Rules.OpenRule = recordings, id
+	p.Replay.originalScripts = scripts
+	p.Rules.OpenRule = id
 }

@@ -90,17 +90,24 @@ func (p *Page) OpenAddress(address string) { p.openOrigin(&share.Origin{Address:
 
 // OpenText opens a recording, or a script, as text.
 func (p *Page) OpenText(text string) {
-	switch {
-	case len(text) > frame.RecordingMax:
+	if len(text) > frame.RecordingMax {
 		p.RefuseTrace(texts.Get("link.file.large"))
-	case !p.loadInRoom(text) && p.checkCanReplace():
+		return
+	}
+	if p.loadInRoom(text) {
+		return
+	}
+	if p.checkCanReplace() {
 		p.openOrigin(&share.Origin{Address: strings.TrimRight(text, "\n") + "\n", IsFile: true})
 	}
 }
 
 // OpenExample opens a scenario that comes with Parley, at its own address.
 func (p *Page) OpenExample(name string) {
-	if name == "" || p.Player.Phase != player.Running || p.loadInRoom("s="+name) || !p.checkCanReplace() {
+	if name == "" || p.Player.Phase != player.Running {
+		return
+	}
+	if p.loadInRoom("s="+name) || !p.checkCanReplace() {
 		return
 	}
 	if p.outside != nil {
@@ -140,17 +147,26 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	case script == "" && address != "":
 		p.OpenAddress(address)
 		return
-	case script == "" && !inRoom, p.Player.Phase == player.Lost:
+	case script == "" && !inRoom:
+		return // there is nothing to restore
+	case p.Player.Phase == player.Lost:
 		return // the visitor must press "Start again" first
 	}
 	if p.Player.Phase == player.Running && !inRoom {
 		p.rememberRun()
 	}
+	p.openHistoryScript(address, script, &player.Goal{Cursor: cursor, Frontier: frontier})
+}
+
+// openHistoryScript opens the script of a history entry at the goal, or the default run if script is "". address is
+// the link from which the visitor began, or "".
+func (p *Page) openHistoryScript(address, script string, goal *player.Goal) {
 	p.leaveRun()
 	p.pendingOrigin, p.Share.Origin = nil, nil // a link that was still loading is abandoned
-	p.Player.Goal = &player.Goal{Cursor: cursor, Frontier: frontier}
+	p.Player.Goal = goal
 	if script == "" {
-		script, p.Player.Goal = defaultScript(), nil
+		script = defaultScript()
+		p.Player.Goal = nil
 	}
 	if address != "" {
 		p.Share.Origin = &share.Origin{Address: address, ChangedBeforeReload: true}
@@ -182,7 +198,8 @@ func (p *Page) ToggleShare() {
 	}
 	p.Pause()
 	p.Player.RoundCursor() // the link contains the current moment
-	p.Popover, p.RoomDialog.Open = Popover{}, false
+	p.Popover = Popover{}
+	p.RoomDialog.Open = false
 	p.closeEngineDialog()
 	p.Share.Offer(p.End(), p.Traits().OwnsRun)
 }

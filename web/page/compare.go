@@ -23,15 +23,7 @@ func (p *Page) setSideTitles() {
 	if !a.HasRun() || !b.HasRun() || a.Run.Protocol.Name != b.Run.Protocol.Name {
 		return
 	}
-	for i, option := range a.Run.Protocol.Options {
-		valueA, valueB := a.Run.Option(a.Run.State(0), i), b.Run.Option(b.Run.State(0), i)
-		switch isSwitch := option.Unit == "on"; {
-		case isSwitch && valueA > valueB:
-			a.VariantOptions = append(a.VariantOptions, option.Label)
-		case isSwitch && valueA < valueB:
-			b.VariantOptions = append(b.VariantOptions, option.Label)
-		}
-	}
+	a.VariantOptions, b.VariantOptions = differingOptions(a, b)
 	if len(a.Run.Setup.RulesOff) == len(b.Run.Setup.RulesOff) {
 		return
 	}
@@ -39,6 +31,20 @@ func (p *Page) setSideTitles() {
 	if len(a.Run.Setup.RulesOff) > len(b.Run.Setup.RulesOff) {
 		a.TitleKey, b.TitleKey = b.TitleKey, a.TitleKey
 	}
+}
+
+// differingOptions returns the labels of the options that are on at the start of only one of two sides.
+func differingOptions(a, b *player.Side) (onlyA, onlyB []string) {
+	for i, option := range a.Run.Protocol.Options {
+		valueA, valueB := a.Run.Option(a.Run.State(0), i), b.Run.Option(b.Run.State(0), i)
+		switch isSwitch := option.Unit == "on"; {
+		case isSwitch && valueA > valueB:
+			onlyA = append(onlyA, option.Label)
+		case isSwitch && valueA < valueB:
+			onlyB = append(onlyB, option.Label)
+		}
+	}
+	return onlyA, onlyB
 }
 
 // endComparison ends a comparison, if there is one. The first run stays.
@@ -59,7 +65,8 @@ func (p *Page) FocusSide(side int) {
 		return
 	}
 	p.Player.FocusedIndex = side
-	p.Popover, p.Rules.OpenRule = Popover{}, 0
+	p.Popover = Popover{}
+	p.Rules.OpenRule = 0
 	if s := p.Side(); s.HasRun() {
 		p.Forms.reset(s.Run.Setup, s.Run.Protocol)
 		p.ArrangeRules()

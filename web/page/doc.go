@@ -14,20 +14,20 @@
 //	quiz.go      questions about the running cluster
 //	room*.go     the page in a live room: its dialog, lessons, questions, results and own engines
 //
-//	page.go      the state, and frames from workers
-//	window.go    the time range of the diagram, and what the scene shows
-//	open.go      opening and replacing runs
-//	newrun.go    new runs
-//	link.go      runs from links and files
-//	trace.go     traces from files, which have no World
-//	address.go   the address bar, Back, and sharing
-//	compare.go   a second run beside the first
-//	partial.go   the faults of partial connectivity, and variants of algorithms under them
-//	story.go     runs that package search has found, and their stories
-//	replay.go    the same faults again with other rules
-//	own.go       the files of own engines
-//	undo.go      Undo, Redo and branches
-//	storage.go   the state that survives a reload
+//	page.go          the state, and frames from workers
+//	window.go        the time range of the diagram, and what the scene shows
+//	open.go          opening and replacing runs
+//	newrun.go        new runs
+//	link.go          runs from links and files
+//	trace.go         traces from files, which have no World
+//	address.go       the address bar, Back, and sharing
+//	compare.go       a second run beside the first
+//	partialfault.go  the faults of partial connectivity, and variants of algorithms under them
+//	story.go         runs that package search has found, and their stories
+//	replay.go        the same faults again with other rules
+//	ownengine.go     the files of own engines
+//	undo.go          Undo, Redo and branches
+//	storage.go       the state that survives a reload
 //
 //	act.go        actions on the cluster
 //	request.go    requests of clients

@@ -19,7 +19,8 @@ type clickedLine struct {
 // PinFeed keeps the lines of the feed in place after a click on one of them, as long as that line's moment is shown.
 // laterLines is the number of lines about later events.
 func (p *Page) PinFeed(laterLines int) {
-	p.FeedPagesBack, p.clickedLine = 0, clickedLine{cursor: p.Side().Cursor, laterLines: laterLines}
+	p.FeedPagesBack = 0
+	p.clickedLine = clickedLine{cursor: p.Side().Cursor, laterLines: laterLines}
 }
 
 // PinnedLines returns how many lines of later events the feed keeps, 0 when no line was clicked.
@@ -32,7 +33,8 @@ func (p *Page) PinnedLines() int {
 
 // ShowRoutineEvents chooses whether the feed and the step buttons include routine events.
 func (p *Page) ShowRoutineEvents(on bool) {
-	p.FeedPagesBack, p.Player.Level = 0, 0
+	p.FeedPagesBack = 0
+	p.Player.Level = 0
 	if on {
 		p.Player.Level = view.Everything
 	}

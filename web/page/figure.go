@@ -58,11 +58,15 @@ func (p *Page) ShowsCode() bool {
 
 // EnterFigure turns the page into a figure. code is the link of the run, without the #. send sends messages to the article.
 func (p *Page) EnterFigure(code string, look snippet.Look, send func(Message)) *Figure {
-	f := &Figure{playground: playground{p}, player: p.Player, authorLink: code, Look: look, sendToArticle: send, lastMarker: noMarker}
+	f := &Figure{
+		playground: playground{p}, player: p.Player,
+		authorLink: code, Look: look, sendToArticle: send, lastMarker: noMarker,
+	}
 	f.pacer = &pacer{Player: p.Player, figure: f, lastMarker: noMarker}
 	p.enterMode(f, f.pacer)
 	p.SetSpeed(parseSpeed(look.Speed))
-	p.Fold, p.Tab = Folds{Drawer: true}, TabCode
+	p.Fold = Folds{Drawer: true}
+	p.Tab = TabCode
 	p.showFigureParts(look.View)
 	p.SetTheme(look.Theme)
 	p.HasActed = true // the author's captions replace the hints
@@ -91,7 +95,7 @@ func (f *Figure) ApplyAct(a Act) {
 	}
 }
 
-// OpenFirstRun opens the author's run. If why is not empty, opening has failed: Begin passes why to OnFail and opens no run.
+// OpenFirstRun opens the author's run. If why is not empty, opening has failed, and OnFail gets that reason.
 func (f *Figure) OpenFirstRun(s *player.Side, why string) {
 	switch {
 	case why == "" && s.Script != "":
@@ -124,10 +128,7 @@ func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber
 	case frame.Opened:
 		f.handleOpened(s)
 	case frame.Head:
-		f.player.Stops.ActivityEnd = 0
-		if f.stopMoment != nil && s.Run.Includes(*f.stopMoment, s.Head.Time) {
-			f.player.Stops.ActivityEnd = s.Run.Cursor(*f.stopMoment).T
-		}
+		f.updateStop(s)
 		if phase != player.Running && f.player.Phase == player.Running {
 			f.showStart()
 		}
@@ -137,9 +138,19 @@ func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber
 	}
 }
 
+// updateStop makes the player stop at stopMoment, once the run has been computed that far.
+func (f *Figure) updateStop(s *player.Side) {
+	f.player.Stops.ActivityEnd = 0
+	if f.stopMoment != nil && s.Run.Includes(*f.stopMoment, s.Head.Time) {
+		f.player.Stops.ActivityEnd = s.Run.Cursor(*f.stopMoment).T
+	}
+}
+
 // handleOpened resets the figure for a run that was opened. The first run is the author's, and supplies the defaults.
 func (f *Figure) handleOpened(s *player.Side) {
-	f.seekTarget, f.lastViolationPlusOne, f.lastMarker = nil, 0, noMarker
+	f.seekTarget = nil
+	f.lastViolationPlusOne = 0
+	f.lastMarker = noMarker
 	f.editedByReader = f.authorScript != "" && s.Script != f.authorScript
 	origin := f.page.Share.Origin
 	if origin != nil && !f.editedByReader && f.player.Goal == nil {
@@ -151,10 +162,14 @@ func (f *Figure) handleOpened(s *player.Side) {
 	}
 	f.authorScript = s.Script
 	f.startMoment, f.stopMoment = f.parseMoment(f.Look.T), f.parseMoment(f.Look.Until)
-	if origin == nil {
-		return
+	if origin != nil {
+		f.takeDefaultsFrom(origin)
 	}
-	// The author's link supplies what the figure's own address leaves out.
+}
+
+// takeDefaultsFrom takes the start, the stop and the parts from the author's link, where the figure's own address
+// leaves them out.
+func (f *Figure) takeDefaultsFrom(origin *share.Origin) {
 	if f.Look.T == "" && origin.Linked.HasAt {
 		f.startMoment = momentAtTime(origin.Linked.At)
 	}
@@ -194,7 +209,8 @@ func (f *Figure) showStart() {
 	case f.editedByReader:
 		return
 	case f.startMoment != nil:
-		f.player.Playing, f.playsAfterSeek = false, !f.opensPaused
+		f.player.Playing = false
+		f.playsAfterSeek = !f.opensPaused
 		f.seekTarget = f.startMoment
 	default:
 		s := f.player.Sides[0]
@@ -220,30 +236,33 @@ func (f *Figure) continueSeek() {
 		return
 	}
 	s := f.player.Sides[0]
-	if s.Run.Includes(*f.seekTarget, s.Head.Time) || s.Head.State != frame.Running {
-		if f.seekTarget.Event >= s.Run.Len() {
-			f.reportMissingEvent(s)
-			return
-		}
-		cursor := s.Run.Cursor(*f.seekTarget)
-		cursor.T = min(cursor.T, s.Head.Time)
-		f.seekTarget = nil
-		f.player.FollowsCursor, f.player.NeedsRenderNow = true, true
-		f.player.ShowAt(s, cursor)
-		f.player.Playing = f.playsAfterSeek
-		if f.playsAfterSeek {
-			f.startCursor, f.playsAfterSeek = cursor, false
-		}
-		return
-	}
-	until := s.Head.Time + seekStep
-	if f.seekTarget.Event < 0 { // the target is a time
-		until = f.seekTarget.T
-	} else if s.Head.Time > f.player.Frontier+seekMax {
+	isComputed := s.Run.Includes(*f.seekTarget, s.Head.Time) || s.Head.State != frame.Running
+	switch {
+	case isComputed && f.seekTarget.Event >= s.Run.Len():
 		f.reportMissingEvent(s)
-		return
+	case isComputed:
+		f.finishSeek(s)
+	case f.seekTarget.Event < 0: // the target is a time
+		s.Advance(f.seekTarget.T)
+	case s.Head.Time > f.player.Frontier+seekMax:
+		f.reportMissingEvent(s)
+	default:
+		s.Advance(s.Head.Time + seekStep)
 	}
-	s.Advance(until)
+}
+
+// finishSeek shows seekTarget, or the end of the run if that is earlier.
+func (f *Figure) finishSeek(s *player.Side) {
+	cursor := s.Run.Cursor(*f.seekTarget)
+	cursor.T = min(cursor.T, s.Head.Time)
+	f.seekTarget = nil
+	f.player.FollowsCursor, f.player.NeedsRenderNow = true, true
+	f.player.ShowAt(s, cursor)
+	f.player.Playing = f.playsAfterSeek
+	if f.playsAfterSeek {
+		f.startCursor = cursor
+		f.playsAfterSeek = false
+	}
 }
 
 // reportMissingEvent reports that the run does not have the event of seekTarget, and ends the seek.

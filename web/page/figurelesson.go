@@ -59,31 +59,46 @@ func (f *FramedLesson) Command(name, value string) {
 // Report sends the article a message for each change since the last call.
 func (f *FramedLesson) Report() {
 	l := f.page.Lesson()
-	if l == nil || l.Failure != "" && f.lastStep == stepAfterFailure {
-		return
+	switch {
+	case l == nil:
+	case l.Failure != "":
+		f.reportFailure(l)
+	case l.Phase == player.Running:
+		f.reportReady(l)
+		f.reportTime(l)
+		f.reportStep(l)
 	}
-	if l.Failure != "" {
+}
+
+func (f *FramedLesson) reportFailure(l *Lesson) {
+	if f.lastStep != stepAfterFailure {
 		f.lastStep = stepAfterFailure
 		f.sendError(l.Failure)
+	}
+}
+
+func (f *FramedLesson) reportReady(l *Lesson) {
+	if f.readySent {
 		return
 	}
-	if l.Phase != player.Running {
-		return
-	}
+	f.readySent = true
 	s := l.Sides[0]
-	if !f.readySent {
-		f.readySent = true
-		f.sendToArticle(Message{
-			"type": "ready", "title": l.Plan.Text.Title, "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
-			"markers": len(l.Plan.Steps), "end": int64(l.Frontier), "view": "ring", "mode": "play",
-			"height": scene.LessonHeights,
-		})
+	f.sendToArticle(Message{
+		"type": "ready", "title": l.Plan.Text.Title, "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
+		"markers": len(l.Plan.Steps), "end": int64(l.Frontier), "view": "ring", "mode": "play",
+		"height": scene.LessonHeights,
+	})
+}
+
+func (f *FramedLesson) reportTime(l *Lesson) {
+	message := Message{"type": "time", "t": int64(l.T()), "events": l.Sides[0].Cursor.Events, "playing": l.Playing}
+	if f.lastTimeMessage["t"] != message["t"] || f.lastTimeMessage["playing"] != message["playing"] {
+		f.lastTimeMessage = message
+		f.sendToArticle(message)
 	}
-	timeMessage := Message{"type": "time", "t": int64(l.T()), "events": s.Cursor.Events, "playing": l.Playing}
-	if f.lastTimeMessage["t"] != timeMessage["t"] || f.lastTimeMessage["playing"] != timeMessage["playing"] {
-		f.lastTimeMessage = timeMessage
-		f.sendToArticle(timeMessage)
-	}
+}
+
+func (f *FramedLesson) reportStep(l *Lesson) {
 	if step := l.StepIndex + 1; step != f.lastStep && step <= len(l.Plan.Steps) {
 		f.lastStep = step
 		caption := l.Fill(l.Plan.Steps[l.StepIndex].Text.Title)

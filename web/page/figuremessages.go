@@ -34,13 +34,7 @@ func (f *Figure) Command(name, value string) {
 	case "pause":
 		f.player.Playing = false
 	case "seek":
-		if f.authorScript == "" { // the run is not open yet
-			f.Look.T, f.opensPaused = value, true // the figure will begin at that moment
-		} else if moment := f.parseMoment(value); moment != nil {
-			f.player.Playing, f.playsAfterSeek = false, false
-			f.seekTarget = moment
-			f.continueSeek()
-		}
+		f.seek(value)
 	case "step":
 		steps, err := strconv.Atoi(value)
 		if err != nil || steps < -commandStepsMax || steps > commandStepsMax {
@@ -56,6 +50,18 @@ func (f *Figure) Command(name, value string) {
 		f.page.ActLine(value)
 	case "link":
 		f.makeLink(func(code string) { f.sendToArticle(Message{"type": "link", "code": code}) })
+	}
+}
+
+// seek pauses at the moment that a text names. If the run is not open yet, the figure will begin at that moment.
+func (f *Figure) seek(text string) {
+	if f.authorScript == "" {
+		f.Look.T = text
+		f.opensPaused = true
+	} else if moment := f.parseMoment(text); moment != nil {
+		f.player.Playing, f.playsAfterSeek = false, false
+		f.seekTarget = moment
+		f.continueSeek()
 	}
 }
 
@@ -77,33 +83,60 @@ func (f *Figure) Report() {
 		return
 	}
 	s := f.player.Sides[0]
-	if !f.readySent {
-		f.readySent = true
-		parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.readerMayAct())
-		f.sendToArticle(Message{
-			"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
-			"markers": len(f.player.Markers), "end": int64(f.player.Frontier), "view": strings.Join(f.Parts(), ","),
-			"mode": f.Mode(), "height": parts.Heights(),
-		})
+	f.reportReady(s)
+	f.reportVerdict()
+	f.reportTime(s)
+	f.reportMarker()
+	f.reportViolation(s)
+}
+
+func (f *Figure) reportReady(s *player.Side) {
+	if f.readySent {
+		return
 	}
-	if origin := f.page.Share.Origin; origin != nil && origin.Verdict.State != f.lastVerdict {
-		if f.lastVerdict = origin.Verdict.State; f.lastVerdict != frame.Checking {
-			f.sendToArticle(Message{"type": "verdict", "state": verdictWords[f.lastVerdict], "t": int64(origin.Verdict.SameUntil)})
-		}
+	f.readySent = true
+	parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.readerMayAct())
+	f.sendToArticle(Message{
+		"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
+		"markers": len(f.player.Markers), "end": int64(f.player.Frontier), "view": strings.Join(f.Parts(), ","),
+		"mode": f.Mode(), "height": parts.Heights(),
+	})
+}
+
+func (f *Figure) reportVerdict() {
+	origin := f.page.Share.Origin
+	if origin == nil || origin.Verdict.State == f.lastVerdict {
+		return
 	}
-	timeMessage := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.Playing}
-	if !maps.Equal(timeMessage, f.lastTimeMessage) {
-		f.lastTimeMessage = timeMessage
-		f.sendToArticle(timeMessage)
+	f.lastVerdict = origin.Verdict.State
+	if f.lastVerdict != frame.Checking {
+		f.sendToArticle(Message{"type": "verdict", "state": verdictWords[f.lastVerdict], "t": int64(origin.Verdict.SameUntil)})
 	}
-	if i := f.CaptionMarker(); i != f.lastMarker {
-		f.lastMarker = i
-		if i >= 0 {
-			marker := f.player.Markers[i]
-			f.sendToArticle(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(marker.Caption), "t": int64(marker.At)})
-		}
+}
+
+func (f *Figure) reportTime(s *player.Side) {
+	message := Message{"type": "time", "t": int64(f.player.T()), "events": s.Cursor.Events, "playing": f.player.Playing}
+	if !maps.Equal(message, f.lastTimeMessage) {
+		f.lastTimeMessage = message
+		f.sendToArticle(message)
 	}
-	if violations := s.Run.Violations(s.Cursor, 1); len(violations) > 0 && f.lastViolationPlusOne != violations[0].Event+1 {
+}
+
+func (f *Figure) reportMarker() {
+	i := f.CaptionMarker()
+	if i == f.lastMarker {
+		return
+	}
+	f.lastMarker = i
+	if i >= 0 {
+		marker := f.player.Markers[i]
+		f.sendToArticle(Message{"type": "marker", "marker": i + 1, "caption": texts.Say(marker.Caption), "t": int64(marker.At)})
+	}
+}
+
+func (f *Figure) reportViolation(s *player.Side) {
+	violations := s.Run.Violations(s.Cursor, 1)
+	if len(violations) > 0 && f.lastViolationPlusOne != violations[0].Event+1 {
 		v := violations[0]
 		f.lastViolationPlusOne = v.Event + 1
 		f.sendToArticle(Message{"type": "violation", "name": v.Name, "text": v.Text, "t": int64(v.T), "event": v.Event})

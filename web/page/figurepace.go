@@ -87,24 +87,30 @@ func (p *pacer) Tick(elapsed consensus.Duration) {
 	switch {
 	case f.isLooping() && (stop == noStop || now == p.Stops.ActivityEnd):
 		p.ShowAt(side, f.startCursor)
-		return
 	case stop == noStop:
 		p.Player.Tick(elapsed)
 		p.position = p.T()
-		return
 	case side.Head.Time < stop && side.Head.State == frame.Running:
 		side.Advance(stop)
-		return
+	default:
+		p.playTowards(stop, elapsed)
 	}
+}
+
+// playTowards moves the cursor along the legs to a stop that has been computed, and pauses when it arrives.
+func (p *pacer) playTowards(stop consensus.Time, elapsed consensus.Duration) {
 	if p.ReducedMotion {
-		if p.sinceFrame += elapsed; p.WaitsForStep(elapsed) {
+		p.sinceFrame += elapsed
+		if p.WaitsForStep(elapsed) {
 			return
 		}
-		elapsed, p.sinceFrame = p.sinceFrame, 0
+		elapsed = p.sinceFrame
+		p.sinceFrame = 0
 	}
+	now := p.T()
 	if p.legs == nil || p.legsEnd != stop {
 		p.legsEnd = stop
-		p.legs, _ = lesson.PlanLegs(&side.Run, now, stop)
+		p.legs, _ = lesson.PlanLegs(&p.Sides[0].Run, now, stop)
 	}
 	p.position, p.legs = lesson.PlayLegs(p.legs, now, consensus.Duration(float64(elapsed)*p.speedFactor()))
 	p.Show(p.position)
@@ -115,10 +121,11 @@ func (p *pacer) Tick(elapsed consensus.Duration) {
 
 func (f *Figure) isLooping() bool { return f.Look.Loop != "" }
 
-// pauseAtStop pauses at the stop that was just reached. A looping figure only waits until the caption can have been read.
+// pauseAtStop pauses at the stop that was just reached. A looping figure only waits long enough to read the caption.
 func (p *pacer) pauseAtStop() {
 	p.setPosition(p.position)
-	p.Playing, p.NeedsRenderNow = p.figure.isLooping(), true
+	p.Playing = p.figure.isLooping()
+	p.NeedsRenderNow = true
 	if p.figure.isLooping() {
 		p.loopPauseLeft = loopPauseMin
 		if p.lastMarker >= 0 {
@@ -148,7 +155,9 @@ func (p *pacer) nextStop(t consensus.Time) consensus.Time {
 
 // setPosition records the current moment and the marker at that moment, whose caption is then new.
 func (p *pacer) setPosition(t consensus.Time) {
-	p.position, p.lastMarker, p.captionAge = t, p.markerAt(t), 0
+	p.position = t
+	p.lastMarker = p.markerAt(t)
+	p.captionAge = 0
 }
 
 // markerAt returns the marker at a moment, or noMarker. At the end of the figure, it returns the last marker

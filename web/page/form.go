@@ -113,18 +113,27 @@ func (p *Page) CommandLine() string {
 	return command.Format(values)
 }
 
+// checkParams shows the problem of each parameter beside its field, and reports whether all parameters are valid.
+func (p *Page) checkParams() bool {
+	command := p.ChosenCommand()
+	if command == nil {
+		return true
+	}
+	valid := true
+	for i := range command.Params {
+		param := &command.Params[i]
+		field := p.Forms.Param(param)
+		field.Problem = view.ParamProblem(param, strings.TrimSpace(field.Text))
+		valid = valid && field.Problem == ""
+	}
+	return valid
+}
+
 // SendCommand lets a client send the command of the form to the selected node. The form checks each parameter. The
 // state machine refuses other mistakes, and the form shows its reason.
 func (p *Page) SendCommand() {
-	forms, valid := &p.Forms, true
-	if command := p.ChosenCommand(); command != nil {
-		for i := range command.Params {
-			param := &command.Params[i]
-			field := forms.Param(param)
-			field.Problem = view.ParamProblem(param, strings.TrimSpace(field.Text))
-			valid = valid && field.Problem == ""
-		}
-	}
+	forms := &p.Forms
+	valid := p.checkParams()
 	line := p.CommandLine()
 	forms.Problem = ""
 	switch {

@@ -79,8 +79,11 @@ func KeyHelpRows() (rows []KeyHelp) {
 
 // PressKey handles a key, and reports whether the key has a meaning.
 func (p *Page) PressKey(k Key) bool {
-	if l := p.Lesson(); l != nil && (l.handleKey(k.Name) || !l.HasTask()) {
-		return true
+	if l := p.Lesson(); l != nil {
+		handled := l.handleKey(k.Name)
+		if handled || !l.HasTask() { // the keys of the playground work only in a task
+			return true
+		}
 	}
 	name := k.Name
 	if name == " " {
@@ -101,7 +104,7 @@ func (p *Page) PressKey(k Key) bool {
 
 // handleDigitKey selects a node. If the popover asks for the other end of a link, the node becomes that end.
 func (p *Page) handleDigitKey(id consensus.NodeID) {
-	if p.Popover.Kind == PopoverLinkTo && p.Side().Node(id) != nil && id != p.Popover.From {
+	if p.Popover.Kind == PopoverLinkTo && p.Side().Node(id) != nil && id != p.Popover.Node {
 		p.ChooseLinkEnd(id)
 	} else {
 		p.ChooseNode(id)
@@ -145,7 +148,7 @@ func (p *Page) handleCutKey() {
 	if link := p.Side().Selected.Link; link != [2]consensus.NodeID{} {
 		p.ToggleLink(link[0], link[1])
 	} else if id := p.selectedNodeOrLeader(); id != consensus.None {
-		p.Popover.X, p.Popover.Y = -1, -1 // a key has no position on the screen
+		p.Popover.X, p.Popover.Y = noPosition, noPosition // a key has no position on the screen
 		p.AskForLinkEnd(id)
 	}
 }
@@ -157,10 +160,11 @@ func (p *Page) cycleMessage(forward bool) {
 	if len(flights) == 0 {
 		return
 	}
-	next := slices.IndexFunc(flights, func(f trace.Flight) bool { return f.ID == s.Selected.Message })
+	current := slices.IndexFunc(flights, func(f trace.Flight) bool { return f.ID == s.Selected.Message })
+	next := current - 1
 	if forward {
-		next = (next + 1) % len(flights)
-	} else if next--; next < 0 {
+		next = (current + 1) % len(flights)
+	} else if next < 0 {
 		next = len(flights) - 1
 	}
 	p.ChooseMessage(flights[next].ID)

@@ -100,7 +100,10 @@ func (p *Page) EnterLesson(address string) {
 func (p *Page) newLesson(name string) *Lesson {
 	p.leaveRun()
 	p.pendingOrigin, p.Share.Origin = nil, nil
-	l := &Lesson{playground: playground{p}, Player: p.Player, Name: name, AnswerByStep: map[int]string{}, playgroundFolds: p.Fold}
+	l := &Lesson{
+		playground: playground{p}, Player: p.Player,
+		Name: name, AnswerByStep: map[int]string{}, playgroundFolds: p.Fold,
+	}
 	p.enterMode(l, l)
 	l.resetPage()
 	return l
@@ -140,7 +143,9 @@ func parseStepIndex(text string) int {
 // resetPage resets the history, the folds and the speed for the lesson.
 func (l *Lesson) resetPage() {
 	p := l.page
-	p.history, p.Popover, p.pausedLesson = history{}, Popover{}, nil
+	p.history = history{}
+	p.Popover = Popover{}
+	p.pausedLesson = nil
 	p.Fold = lessonFolds
 	l.SetSpeed(view.SpeedDefault)
 	l.Hurry, l.NeedsRenderNow = true, true
@@ -149,10 +154,12 @@ func (l *Lesson) resetPage() {
 // handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
 func (l *Lesson) handleFiles(bundle, why string, step int) {
 	l.NeedsRenderNow = true
-	if l.files = lesson.Unbundle(bundle); why == "" && l.files["lesson.txt"] == "" {
+	l.files = lesson.Unbundle(bundle)
+	if why == "" && l.files["lesson.txt"] == "" {
 		why = texts.Get("learn.none")
 	}
-	if l.Failure = why; why != "" {
+	l.Failure = why
+	if why != "" {
 		return
 	}
 	l.Plan, _ = parseLessonBundle(l.Name, bundle)
@@ -184,7 +191,8 @@ func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32
 	wasOpening := l.Phase != player.Running
 	l.playground.HandleFrame(s, f, requestNumber)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
-		l.ActionsUsed, l.legs = l.usedActions(), nil
+		l.ActionsUsed = l.usedActions()
+		l.legs = nil
 	}
 	isOpen := l.Phase == player.Running || l.awaitsVerdict
 	if l.Plan == nil || !wasOpening || !isOpen {
@@ -207,17 +215,8 @@ func (l *Lesson) handleOpened(s *player.Side) {
 	if l.StepIndex == len(l.Plan.Steps) {
 		return
 	}
-	if t := l.task; t != nil {
-		t.judge = l.newJudge(s)
-		l.ActionsUsed = l.usedActions()
-		if t.showsSolution {
-			l.playSolution(s)
-			return
-		}
-		l.checkGoal()
-		if l.Solution != "" && !l.AnswerRevealed && !l.Playing {
-			l.Fail(texts.Get("learn.unsolved"))
-		}
+	if l.task != nil {
+		l.handleTaskOpened(s)
 		return
 	}
 	l.locateSteps(s)
@@ -226,6 +225,20 @@ func (l *Lesson) handleOpened(s *player.Side) {
 		return
 	}
 	l.GoTo(l.StepIndex)
+}
+
+// handleTaskOpened begins to judge the run of the task, or plays the solution if the reader has asked for it.
+func (l *Lesson) handleTaskOpened(s *player.Side) {
+	l.task.judge = l.newJudge(s)
+	l.ActionsUsed = l.usedActions()
+	if l.task.showsSolution {
+		l.playSolution(s)
+		return
+	}
+	l.checkGoal()
+	if l.Solution != "" && !l.AnswerRevealed && !l.Playing {
+		l.Fail(texts.Get("learn.unsolved"))
+	}
 }
 
 // locateSteps finds where each step begins in the open run, for the consecutive steps that share the current step's run.
@@ -262,7 +275,8 @@ func (p *Page) exitLesson() {
 		return
 	}
 	l.legs, l.task = nil, nil
-	l.locatedRun, l.Playing = "", false
+	l.locatedRun = ""
+	l.Playing = false
 	p.enterMode(playground{p}, p.Player)
 	p.Fold = l.playgroundFolds
 	if l.isStory() {

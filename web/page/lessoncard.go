@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"parley/web/lesson"
@@ -9,9 +10,9 @@ import (
 	"parley/web/texts"
 )
 
-// showParts shows the parts of the page that the steps so far have asked for.
-func (l *Lesson) showParts() {
-	p, parts := l.page, []string(nil)
+// requestedParts returns the parts of the page that the steps so far have asked for.
+func (l *Lesson) requestedParts() (parts []string) {
+	p := l.page
 	for i := range l.Plan.Steps[:min(l.StepIndex+1, len(l.Plan.Steps))] {
 		// A narrow screen has little space, so it does not keep the parts of earlier steps.
 		if requested := l.Plan.Steps[i].VisibleParts; requested != nil || p.Narrow && !l.isStory() {
@@ -19,10 +20,16 @@ func (l *Lesson) showParts() {
 		}
 	}
 	if p.Narrow && l.StepIndex == len(l.Plan.Steps) {
-		parts = nil
+		return nil
 	}
+	return parts
+}
+
+// showParts shows the requested parts of the page, and folds the others away.
+func (l *Lesson) showParts() {
+	p := l.page
 	p.Fold = lessonFolds
-	for _, part := range parts {
+	for _, part := range l.requestedParts() {
 		switch part {
 		case "logs":
 			p.Fold.Logs = false
@@ -45,7 +52,8 @@ func (l *Lesson) announceText() {
 	l.announcedEvents = s.Cursor.Events
 	if l.StepIndex < len(l.Plan.Steps) {
 		text := &l.Plan.Steps[l.StepIndex].Text
-		speech += l.Fill(strings.Join(append([]string{text.Title + "."}, append(text.Paragraphs, text.Question)...), " "))
+		sentences := slices.Concat([]string{text.Title + "."}, text.Paragraphs, []string{text.Question})
+		speech += l.Fill(strings.Join(sentences, " "))
 	}
 	l.Announcement = strings.ReplaceAll(speech, "**", "")
 }
@@ -113,5 +121,6 @@ func (l *Lesson) submitAnswer(key string) {
 
 // Question returns the question of this step.
 func (l *Lesson) Question() lesson.Question {
-	return lesson.StepQuestion(&l.Sides[0].Run, l.Plan.Steps[l.firstStep:], l.stepPlaces, l.StepIndex-l.firstStep, l.AnswerRevealed)
+	steps := l.Plan.Steps[l.firstStep:]
+	return lesson.StepQuestion(&l.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, l.AnswerRevealed)
 }

@@ -25,25 +25,46 @@ func (l *Lesson) GoTo(step int) {
 	if step != l.StepIndex {
 		l.Solution = ""
 	}
-	l.StepIndex, l.legs, l.NeedsRenderNow = max(0, min(step, len(steps))), nil, true
-	if l.StepIndex == len(steps) {
-		l.Playing, l.AnswerRevealed, l.task, l.locatedRun = false, false, nil, ""
-		if l.Phase != player.Running { // the page was opened at the end of the lesson
-			script := l.files[steps[l.StepIndex-1].Run+".txt"]
-			l.openScript(script, player.Goal{Cursor: lesson.ScriptLength(script), Frontier: lesson.ScriptLength(script)})
-		}
-		l.announceStep()
-		return
+	l.StepIndex = max(0, min(step, len(steps)))
+	l.legs = nil
+	l.NeedsRenderNow = true
+	switch {
+	case l.StepIndex == len(steps):
+		l.showEnd()
+	case l.task != nil || l.locatedRun != steps[l.StepIndex].Run || l.Place() == nil:
+		l.openRunOfStep() // a task has changed the open run, or it is another run, or it has not reached the step
+	default:
+		l.showStep()
 	}
-	current := &steps[l.StepIndex]
-	if l.task != nil || l.locatedRun != current.Run || l.Place() == nil { // Place is nil if the run has not reached the step
-		l.task, l.locatedRun = nil, ""
-		script := l.files[current.Run+".txt"]
-		l.openScript(script, player.Goal{Frontier: lesson.ScriptLength(script)})
-		return
+}
+
+// showEnd shows the card that follows the last step.
+func (l *Lesson) showEnd() {
+	l.Playing, l.AnswerRevealed = false, false
+	l.task = nil
+	l.locatedRun = ""
+	if l.Phase != player.Running { // the page was opened at the end of the lesson
+		script := l.files[l.Plan.Steps[l.StepIndex-1].Run+".txt"]
+		l.openScript(script, player.Goal{Cursor: lesson.ScriptLength(script), Frontier: lesson.ScriptLength(script)})
 	}
+	l.announceStep()
+}
+
+// openRunOfStep opens the unchanged run of the current step. When it is open, handleOpened calls GoTo again.
+func (l *Lesson) openRunOfStep() {
+	l.task = nil
+	l.locatedRun = ""
+	script := l.files[l.Plan.Steps[l.StepIndex].Run+".txt"]
+	l.openScript(script, player.Goal{Frontier: lesson.ScriptLength(script)})
+}
+
+// showStep shows the current step in the open run: at its beginning, or at its end if the reader has answered it.
+func (l *Lesson) showStep() {
+	isTask := l.Plan.Steps[l.StepIndex].Kind == lesson.Do
+	l.Playing = false
+	l.HintsShown = 0
+	l.AnswerRevealed = !isTask && l.AnswerByStep[l.StepIndex] != ""
 	place := l.placeOfStep(l.StepIndex)
-	l.Playing, l.HintsShown, l.AnswerRevealed = false, 0, current.Kind != lesson.Do && l.AnswerByStep[l.StepIndex] != ""
 	at := place.Start
 	if l.AnswerRevealed {
 		at = place.End
@@ -54,14 +75,16 @@ func (l *Lesson) GoTo(step int) {
 	}
 	l.page.resetWindow()
 	l.announceStep()
-	if current.Kind == lesson.Do {
+	if isTask {
 		l.startTask()
 	}
 }
 
 // openScript opens a script in place of the current run, and takes the new run to the goal.
 func (l *Lesson) openScript(script string, goal player.Goal) {
-	l.page.history, l.page.Share.Origin, l.Goal = history{}, nil, &goal
+	l.page.history = history{}
+	l.page.Share.Origin = nil
+	l.Goal = &goal
 	l.page.openScript(l.Sides[0], script)
 }
 
@@ -70,7 +93,8 @@ func (l *Lesson) address() string { return lessonPath + l.Name + "/" + strconv.I
 
 // announceStep updates the address bar, the stored progress, the visible parts and the screen reader for a new step.
 func (l *Lesson) announceStep() {
-	l.page.Share.IsOpen, l.page.Popover = false, Popover{}
+	l.page.Share.IsOpen = false
+	l.page.Popover = Popover{}
 	if !l.isStory() {
 		l.saveProgress()
 	}
@@ -105,13 +129,16 @@ func (l *Lesson) playTo(to consensus.Time, onArrival func()) {
 		onArrival()
 		return
 	}
-	l.legs, l.onArrival, l.Playing, l.FollowsCursor, l.NeedsRenderNow = legs, onArrival, true, true, true
+	l.legs, l.onArrival = legs, onArrival
+	l.Playing, l.FollowsCursor, l.NeedsRenderNow = true, true, true
 }
 
 // skipToArrival jumps to the moment to which playTo is playing the run.
 func (l *Lesson) skipToArrival() {
 	l.Show(l.legs[len(l.legs)-1].To)
-	l.legs, l.Playing, l.NeedsRenderNow = nil, false, true
+	l.legs = nil
+	l.Playing = false
+	l.NeedsRenderNow = true
 	l.onArrival()
 }
 

@@ -9,16 +9,16 @@ import (
 
 // OpenLiePopover opens the popover in which the visitor chooses how a node lies.
 func (p *Page) OpenLiePopover(id consensus.NodeID) {
-	p.Popover = Popover{Kind: PopoverLie, X: noPosition, Y: noPosition, From: id}
+	p.Popover = Popover{Kind: PopoverLie, X: noPosition, Y: noPosition, Node: id}
 }
 
 // StartLying makes the popover's node lie to the nodes that are chosen in the popover.
 func (p *Page) StartLying(lie consensus.Lie) {
-	audience := p.Popover.Group
+	audience := p.Popover.ChosenNodes
 	if lie == consensus.Invent {
 		audience = consensus.NodeSet{}
 	}
-	p.Act(scenario.NewLiar(p.Popover.From, lie, audience))
+	p.Act(scenario.NewLiar(p.Popover.Node, lie, audience))
 }
 
 // hasLiars reports whether a node of a side lies at the moment that is shown.

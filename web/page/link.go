@@ -31,7 +31,8 @@ func (p *Page) openOrigin(origin *share.Origin) {
 		frames := append(p.Share.EncodeRun(s), frame.Append(nil, 0, s.Head))
 		p.previousTrace = &savedTrace{frames, p.Player.CurrentGoal(false /* playing */)}
 	}
-	p.pendingOrigin, p.Player.Goal = origin, nil
+	p.pendingOrigin = origin
+	p.Player.Goal = nil
 	if s.WorkerReady {
 		p.openPendingOrigin()
 	}
@@ -76,21 +77,30 @@ func (p *Page) handleLinked(linked frame.Linked) {
 		}
 		return
 	}
-	p.Share.Origin, p.pendingOrigin, p.previousTrace = origin, nil, nil
+	p.Share.Origin = origin
+	p.pendingOrigin, p.previousTrace = nil, nil
 	origin.Linked = linked
 	p.Player.OpeningEventsMax = linkEventsMax
 	if p.Player.Goal == nil {
-		p.Player.Goal = &player.Goal{Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt}
+		p.Player.Goal = &player.Goal{
+			Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt,
+		}
 	}
-	if len(linked.View) > 0 {
-		p.showFigureParts(strings.Join(linked.View, ","))
-	}
-	isScenario := strings.HasPrefix(origin.Address, "s=")
-	if p.Narrow && (isScenario || slices.Contains(linked.View, "logs")) {
-		p.Tab = TabLogs // the captions of a scenario replace the feed
-	}
+	p.showPartsOf(origin)
 	if namesFoundRun(origin.Address) {
 		p.foundRun = &foundRun{Found: search.Found{BreaksPromise: true}}
+	}
+}
+
+// showPartsOf shows the parts of the page that a link asks for.
+func (p *Page) showPartsOf(origin *share.Origin) {
+	parts := origin.Linked.View
+	if len(parts) > 0 {
+		p.showFigureParts(strings.Join(parts, ","))
+	}
+	isScenario := strings.HasPrefix(origin.Address, "s=")
+	if p.Narrow && (isScenario || slices.Contains(parts, "logs")) {
+		p.Tab = TabLogs // the captions of a scenario replace the feed
 	}
 }
 

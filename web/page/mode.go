@@ -25,6 +25,9 @@ type Mode interface {
 type Traits struct {
 	OwnsRun bool // the run is the visitor's: it is stored, and can be undone or replaced
 
+	HasGlossary bool // there is space for the list of the algorithm's terms
+	HasLibrary  bool // the page offers the scenarios that come with Parley
+
 	HasCompareButton, HasRoomButton, HasShareButton bool
 }
 
@@ -48,17 +51,26 @@ func (a *Act) fail(p *Page, why string) {
 	}
 }
 
-// enterMode changes the mode. time moves the cursor in the new mode.
-func (p *Page) enterMode(mode Mode, time player.Playback) {
+// enterMode changes the mode. playback moves the cursor in the new mode.
+func (p *Page) enterMode(mode Mode, playback player.Playback) {
 	p.endQuiz()
-	p.Mode, p.Playback = mode, time
+	p.Mode, p.Playback = mode, playback
+}
+
+// isSingleSimulation reports whether the page is the playground, with one run that is not a trace from a file.
+func (p *Page) isSingleSimulation() bool {
+	_, inPlayground := p.Mode.(playground)
+	return inPlayground && !p.Player.IsComparing() && !p.Side().IsTrace
 }
 
 // playground is the mode with one run, which the visitor owns.
 type playground struct{ page *Page }
 
 func (mode playground) Traits() Traits {
-	return Traits{OwnsRun: true, HasCompareButton: true, HasRoomButton: true, HasShareButton: true}
+	return Traits{
+		OwnsRun: true, HasGlossary: true, HasLibrary: true,
+		HasCompareButton: true, HasRoomButton: true, HasShareButton: true,
+	}
 }
 
 // OpenFirstRun opens the run that was open, or the one that was stored for this tab, or a new one.
@@ -75,7 +87,8 @@ func (mode playground) OpenFirstRun(s *player.Side, _ string) {
 		s.Script = p.restoreRun()
 	}
 	if s.Script == "" {
-		p.Player.Goal, s.Script = nil, defaultScript()
+		p.Player.Goal = nil
+		s.Script = defaultScript()
 	}
 	p.openScript(s, s.Script)
 }
@@ -106,7 +119,7 @@ func (mode playground) ApplyAct(a Act) {
 type comparison struct{ playground }
 
 func (c comparison) Traits() Traits {
-	return Traits{OwnsRun: true, HasCompareButton: true, HasShareButton: true}
+	return Traits{OwnsRun: true, HasGlossary: true, HasLibrary: true, HasCompareButton: true, HasShareButton: true}
 }
 
 func (c comparison) ApplyAct(a Act) {

@@ -48,24 +48,30 @@ func (p *Page) defaultSetup(algorithm, machine string, nodes int, seed uint64) s
 // NewRun starts a run of a clean cluster with the size and the seed from the form, and with the current dials. If the
 // form has no seed, it chooses one. Undo returns to the previous run.
 func (p *Page) NewRun() {
+	nodes, seed, ok := p.parseNewRunForm()
+	if !ok {
+		return
+	}
+	p.beginRuns(seed, noLiars, func(s *player.Side) string {
+		fresh := p.defaultSetup(s.Algorithm(), s.Run.Machine.Name, nodes, seed)
+		fresh.Dials = s.Setup().Dials
+		return fresh.Text()
+	})
+}
+
+// parseNewRunForm returns the size and the seed for a new run. If ok is false, the form shows the problem.
+func (p *Page) parseNewRunForm() (nodes int, seed uint64, ok bool) {
 	form := &p.Forms
 	nodes, err := strconv.Atoi(strings.TrimSpace(form.Nodes.Text))
 	if err != nil || nodes < 1 || nodes > scenario.ShownNodesMax {
 		form.Nodes.Problem = texts.Get("form.nodes-wrong", "max", strconv.Itoa(scenario.ShownNodesMax))
 	}
-	var seed uint64
 	if typed := strings.TrimSpace(form.Seed.Text); typed == "" {
 		seed = p.newSeed()
 	} else if seed, err = strconv.ParseUint(typed, 10, 64); err != nil {
 		form.Seed.Problem = texts.Get("form.seed-wrong")
 	}
-	if form.Nodes.Problem == "" && form.Seed.Problem == "" {
-		p.beginRuns(seed, noLiars, func(s *player.Side) string {
-			fresh := p.defaultSetup(s.Algorithm(), s.Run.Machine.Name, nodes, seed)
-			fresh.Dials = s.Setup().Dials
-			return fresh.Text()
-		})
-	}
+	return nodes, seed, form.Nodes.Problem == "" && form.Seed.Problem == ""
 }
 
 // RestartWithSameSeed begins the run again with the same seed, size and settings, but without its actions.
@@ -105,13 +111,18 @@ func (p *Page) ChooseAlgorithm(name string) {
 		case algorithm == name:
 			algorithm = oldAlgorithm
 		}
-		fresh := p.defaultSetup(algorithm, s.Run.Machine.Name, p.defaultNodes(algorithm), seed)
-		if !hasLiars(s) || fresh.File != 0 { // Parley cannot make an own engine lie
-			return fresh.Text()
-		}
-		fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
-		return fresh.Text() + s.LiarLines()
+		return p.scriptKeepingLiars(s, algorithm, seed)
 	})
+}
+
+// scriptKeepingLiars returns the script of a clean cluster, in which the nodes that lie on a side still lie.
+func (p *Page) scriptKeepingLiars(s *player.Side, algorithm string, seed uint64) string {
+	fresh := p.defaultSetup(algorithm, s.Run.Machine.Name, p.defaultNodes(algorithm), seed)
+	if !hasLiars(s) || fresh.File != 0 { // Parley cannot make an own engine lie
+		return fresh.Text()
+	}
+	fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
+	return fresh.Text() + s.LiarLines()
 }
 
 // ChooseMachine begins a run of another state machine, on a clean cluster.

@@ -19,7 +19,8 @@ func (p *Page) openScript(s *player.Side, script string) {
 	if s.Number == 0 {
 		command = p.Share.OpenCommand(script)
 	}
-	p.Player.OpeningEventsMax, p.EngineDialog.searchedDigests[s.Number] = 0, 0
+	p.EngineDialog.searchedDigests[s.Number] = 0
+	p.Player.OpeningEventsMax = 0
 	if p.Share.Origin != nil {
 		p.Player.OpeningEventsMax = linkEventsMax
 	}
@@ -40,7 +41,9 @@ func (p *Page) leaveRun() {
 	p.endComparison()
 	p.cancelStoryAndReplay()
 	p.closeEngineDialog()
-	p.Popover, p.Share.IsOpen, p.Player.List = Popover{}, false, nil
+	p.Popover = Popover{}
+	p.Share.IsOpen = false
+	p.Player.List = nil
 }
 
 // openScripts opens scripts, one for each side.
@@ -74,24 +77,28 @@ func (p *Page) handleOpened(s *player.Side, opened frame.Opened) {
 	if opened.Setup.File != 0 {
 		s.FileName = p.Player.FileName(opened.Setup.File)
 	}
-	p.Player.Frontier, p.Player.Level, p.declinedCures = 0, 0, nil
-	p.Popover, p.requests = Popover{}, requestQueue{}
-	p.FeedPagesBack, p.WordFilter = 0, ""
-	p.dropQuestion()
+	p.resetRunState()
 	if s == p.Player.Side() {
 		p.Forms.reset(opened.Setup, s.Run.Protocol)
-		p.Rules = RuleList{}
-		for _, rule := range opened.Setup.RulesOff {
-			if id, ok := s.Run.Protocol.Rule(rule); ok {
-				p.Rules.TopRules = p.Rules.TopRules.With(id)
-			}
-		}
+		p.Rules = newRuleList(s.Run.Protocol, opened.Setup.RulesOff)
 	}
 	p.setSideTitles()
 	if s.Number == 0 {
 		p.Player.Markers = opened.Markers
 		p.Share.RecordOpenedRun(opened.Title)
 	}
+}
+
+// resetRunState resets the state of the page that belongs to one run.
+func (p *Page) resetRunState() {
+	p.Player.Frontier = 0
+	p.Player.Level = 0
+	p.declinedCures = nil
+	p.Popover = Popover{}
+	p.requests = requestQueue{}
+	p.FeedPagesBack = 0
+	p.WordFilter = ""
+	p.dropQuestion()
 }
 
 // handleRefusedScript handles a script that the worker refused. It returns to the run that was open, or else opens a new one.

@@ -12,7 +12,7 @@ import (
 // ShowPopoverPage shows another page of a node's menu, in the same place.
 func (p *Page) ShowPopoverPage(kind PopoverKind) {
 	s := p.Side()
-	p.Popover = Popover{Kind: kind, X: p.Popover.X, Y: p.Popover.Y, Group: s.Run.Members(s.State()).Voters}
+	p.Popover = Popover{Kind: kind, X: p.Popover.X, Y: p.Popover.Y, ChosenNodes: s.Run.Members(s.State()).Voters}
 }
 
 // Operate sends several operations to the cluster as one request. It first adds the nodes that they name, if those do not
@@ -54,7 +54,7 @@ func (p *Page) SpareNode() consensus.NodeID {
 // VoterChanges returns the operations that change the voters to the nodes chosen in the menu.
 func (p *Page) VoterChanges() (operations []consensus.Operation) {
 	run := &p.Side().Run
-	members, chosen := run.Members(p.Side().State()), p.Popover.Group
+	members, chosen := run.Members(p.Side().State()), p.Popover.ChosenNodes
 	added, removed := chosen.Minus(members.Voters), members.Voters.Minus(chosen)
 	for _, id := range added.Union(removed).Members() {
 		newKind := consensus.NonMember
@@ -83,8 +83,7 @@ func (p *Page) SetOptions(values []int64) {
 // is none, or if the visitor has closed the notice about it.
 func (p *Page) SuggestedCure() (cure view.Cure, ok bool) {
 	s := p.Side()
-	isSingleSimulation := p.Traits().HasCompareButton && !p.Player.IsComparing() && !s.IsTrace
-	if !isSingleSimulation || p.Player.Phase != player.Running || p.Quiz() != nil {
+	if !p.isSingleSimulation() || p.Player.Phase != player.Running || p.Quiz() != nil {
 		return cure, false
 	}
 	if p.Player.AdjacentMarker(1) >= 0 { // the author's next caption may be about the cure
@@ -100,12 +99,12 @@ func (p *Page) DeclineCure(cure view.Cure) { p.declinedCures = append(p.declined
 // ApplyCure switches an option on just before it is needed, and plays the same faults from there. If the cure is an
 // operation, it sends that operation instead.
 func (p *Page) ApplyCure(cure view.Cure) {
-	if cure.HelpsSince == nil {
+	if cure.WouldHelpFrom == nil {
 		p.Operate(cure.Operation)
 		return
 	}
 	p.Player.RoundCursor()
-	s, since := p.Side(), cure.HelpsSince()
+	s, since := p.Side(), cure.WouldHelpFrom()
 	st := s.Run.State(s.Run.CountEventsUntil(since))
 	const optionOn = 1
 	changes := s.Run.OptionChanges(st, s.Run.OptionsWith(st, cure.Option, optionOn))

@@ -81,7 +81,7 @@ type Page struct {
 	window            scene.Window
 	pendingOrigin     *share.Origin      // the link or file that is being opened
 	pendingChoice     func()             // applies a choice that the visitor made while a run was still opening
-	previousTrace     *savedTrace        // the trace to return to if that link is refused
+	previousTrace     *savedTrace        // the trace to return to if pendingOrigin is refused
 	requests          requestQueue       // the requests that wait for an idle client
 	history           history            // the versions for Undo and Redo
 	foundRun          *foundRun          // the result of a search that is open and waits for its story; may be nil
@@ -137,7 +137,9 @@ const tickMax = 100 * consensus.Millisecond
 // TogglePlay plays or pauses. A scenario that has ended plays again from its beginning, because a minute without any event
 // may follow its end.
 func (p *Page) TogglePlay() {
-	if end := p.Share.StopTime(); p.Share.ExampleName() != "" && end > 0 && !p.Player.Playing && p.Player.T() >= end {
+	end := p.Share.StopTime()
+	hasEnded := end > 0 && p.Player.T() >= end
+	if p.Share.ExampleName() != "" && hasEnded && !p.Player.Playing {
 		p.Player.Show(p.Side().Run.Opening().T)
 	}
 	p.Playback.Toggle()
@@ -154,7 +156,8 @@ func (p *Page) Tick(elapsed consensus.Duration) {
 	p.Futures.Tick()
 	p.Playback.Tick(min(elapsed, tickMax))
 	p.tickQuiz()
-	if p.sinceCursorStored += elapsed; p.sinceCursorStored >= storeInterval && p.Player.Playing {
+	p.sinceCursorStored += elapsed
+	if p.sinceCursorStored >= storeInterval && p.Player.Playing {
 		p.StoreRun()
 	}
 }
@@ -176,7 +179,7 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 	if s.RepeatsRecord(f, requestNumber) {
 		return
 	}
-	p.Player.NeedsRender, p.Player.NeedsRedraw = true, true
+	p.Player.NeedsRender, p.Player.NeedsPaint = true, true
 	switch f := f.(type) {
 	case frame.Ready:
 		p.Player.HandleReady(s, f)
@@ -193,9 +196,9 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 	}
 }
 
-// PlayAhead shows the first run from a record, while its worker is still being loaded.
-func (p *Page) PlayAhead(record []byte) {
-	if err := p.Side().PlayAhead(record, func(f frame.Frame, number uint32) { p.Receive(0, f, number) }); err != nil {
+// PlayPrerecorded shows the first run from a record, while its worker is still being loaded.
+func (p *Page) PlayPrerecorded(record []byte) {
+	if err := p.Side().PlayPrerecorded(record, func(f frame.Frame, number uint32) { p.Receive(0, f, number) }); err != nil {
 		p.ReportMalformed(err)
 	}
 }
@@ -214,7 +217,9 @@ func (p *Page) ContinueFrom(latestSeen, current consensus.Duration, playing bool
 
 // handleRunFrame handles a frame that is about the run that is open, or being opened.
 func (p *Page) handleRunFrame(s *player.Side, f frame.Frame, request player.Request) {
-	if refused, ok := f.(frame.Refused); ok && refused.Script != "" && p.outside != nil && p.Traits().OwnsRun {
+	refused, isRefused := f.(frame.Refused)
+	lacksEngineFile := isRefused && refused.Script != ""
+	if lacksEngineFile && p.outside != nil && p.Traits().OwnsRun {
 		p.findFile(s, refused, request)
 		return
 	}
@@ -255,10 +260,14 @@ func (p *Page) showOpenedRun() {
 	p.resetWindow()
 	p.showNamedByLink()
 	p.Share.Verify()
-	if p.Library == nil && p.Traits().HasShareButton {
-		p.Library = []frame.LibraryEntry{}
-		player.Ask(p.Player.Sides[0], frame.GetLibrary{}, func(l frame.Library) { p.Library = l.Entries }, nil)
+	if p.Library == nil && p.Traits().HasLibrary {
+		p.requestLibrary()
 	}
+}
+
+func (p *Page) requestLibrary() {
+	p.Library = []frame.LibraryEntry{} // not nil, so that it is requested only once
+	player.Ask(p.Player.Sides[0], frame.GetLibrary{}, func(l frame.Library) { p.Library = l.Entries }, nil)
 }
 
 // ReportMalformed reports a frame that could not be decoded.

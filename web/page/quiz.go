@@ -24,8 +24,7 @@ func (p *Page) Quiz() *Quiz { return p.quiz }
 // nodes answer requests with yes or no.
 func (p *Page) CanStartQuiz() bool {
 	s := p.Side()
-	isSingleSimulation := p.Traits().HasCompareButton && !p.Player.IsComparing() && !s.IsTrace
-	return isSingleSimulation && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
+	return p.isSingleSimulation() && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
 }
 
 // ToggleQuiz begins a quiz, or ends it.
@@ -43,7 +42,8 @@ func (p *Page) ToggleQuiz() {
 // endQuiz ends the quiz, if one is running.
 func (p *Page) endQuiz() {
 	if p.quiz != nil {
-		p.quiz, p.Player.Stops.ActivityEnd = nil, 0
+		p.quiz = nil
+		p.Player.Stops.ActivityEnd = 0
 	}
 }
 
@@ -68,29 +68,45 @@ func (p *Page) tickQuiz() {
 		return
 	}
 	p.Player.Stops.ActivityEnd = 0
-	if !q.IsAsking {
-		// The World is computed ahead, so the answer is known before the request arrives. The visitor
-		// may have changed the run meanwhile, so the question is looked for again.
-		next, ok := lesson.NextRequest(&p.Side().Run, p.Side().Cursor.Events)
-		if !ok {
-			return
-		}
-		q.Request, p.Player.Stops.ActivityEnd = next, next.JustBeforeArrival()
-		if p.Player.T() >= next.JustBeforeArrival() {
-			q.IsAsking, p.Player.Playing, p.Player.NeedsRenderNow = true, false, true
-			p.Player.Announcement = texts.Get("decide.you", "node", next.Node.String())
-		}
+	switch {
+	case !q.IsAsking:
+		p.stopAtRequest(q)
+	case q.ChosenAnswer != "" && !q.Revealed:
+		p.stopAtAnswer(q)
+	}
+}
+
+// stopAtRequest pauses the run just before the next request arrives, and then asks the question.
+func (p *Page) stopAtRequest(q *Quiz) {
+	// The World is computed ahead, so the answer is known before the request arrives. The visitor
+	// may have changed the run meanwhile, so the question is looked for again.
+	next, ok := lesson.NextRequest(&p.Side().Run, p.Side().Cursor.Events)
+	if !ok {
 		return
 	}
-	if q.ChosenAnswer != "" && !q.Revealed {
-		p.Player.Stops.ActivityEnd = q.Request.AnsweredAt
-		if p.Player.T() >= q.Request.AnsweredAt {
-			q.Revealed, p.Player.Playing, p.Player.NeedsRenderNow = true, false, true
-			q.TotalAnswers++
-			if q.ChosenAnswer == q.Request.RightKey() {
-				q.RightAnswers++
-			}
-		}
+	q.Request = next
+	p.Player.Stops.ActivityEnd = next.JustBeforeArrival()
+	if p.Player.T() < next.JustBeforeArrival() {
+		return
+	}
+	q.IsAsking = true
+	p.Player.Playing = false
+	p.Player.NeedsRenderNow = true
+	p.Player.Announcement = texts.Get("decide.you", "node", next.Node.String())
+}
+
+// stopAtAnswer pauses the run when the node answers the request, and then scores the visitor's answer.
+func (p *Page) stopAtAnswer(q *Quiz) {
+	p.Player.Stops.ActivityEnd = q.Request.AnsweredAt
+	if p.Player.T() < q.Request.AnsweredAt {
+		return
+	}
+	q.Revealed = true
+	p.Player.Playing = false
+	p.Player.NeedsRenderNow = true
+	q.TotalAnswers++
+	if q.ChosenAnswer == q.Request.RightKey() {
+		q.RightAnswers++
 	}
 }
 
@@ -101,7 +117,8 @@ func (p *Page) Answer(key string) {
 	} else if r := p.Room(); r != nil {
 		r.AnswerQuestion(parseChoiceKey(key))
 	} else if q := p.quiz; q != nil && q.IsAsking && q.ChosenAnswer == "" {
-		q.ChosenAnswer, p.Player.Playing = key, true
+		q.ChosenAnswer = key
+		p.Player.Playing = true
 		p.tickQuiz()
 	}
 }
@@ -122,13 +139,17 @@ func (p *Page) PressCardNext() {
 // In a room it plays a finished game back, leaves the wall (the projector's view), or switches between the member's node
 // and the cluster.
 func (p *Page) PressCardBack() {
-	if l := p.Lesson(); l != nil {
+	switch l, r := p.Lesson(), p.Room(); {
+	case l != nil:
 		l.StepBack()
-	} else if r := p.Room(); r != nil && r.Status.Game == frame.GameOver && !r.IsWall {
-		r.PlayFromStart()
-	} else if r != nil {
-		r.IsWall, p.SeesCluster = false, !p.SeesCluster && !r.IsWall
-	} else {
+	case r == nil:
 		p.endQuiz()
+	case r.IsWall:
+		r.IsWall = false
+		p.SeesCluster = false
+	case r.Status.Game == frame.GameOver:
+		r.PlayFromStart()
+	default:
+		p.SeesCluster = !p.SeesCluster
 	}
 }

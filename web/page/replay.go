@@ -67,17 +67,25 @@ func (r *Replay) Start(rule consensus.RuleID, besideOriginal bool) {
 	}
 	changed := player.WithRules(scripts[s.Number], s.Setup().RulesOff)
 	if besideOriginal && len(scripts) == 1 {
-		scripts, state.side = []string{player.WithRules(scripts[0], s.Run.Setup.RulesOff), changed}, 1
+		original := player.WithRules(scripts[0], s.Run.Setup.RulesOff)
+		scripts = []string{original, changed}
+		state.side = 1
 	} else {
 		scripts[s.Number] = changed
 	}
-	latestSeen := p.Player.Frontier
-	for _, earlier := range p.history.undoStack {
-		latestSeen = max(latestSeen, earlier.goal.Frontier)
-	}
+	latestSeen := r.latestSeenTime()
 	p.replaceRuns(scripts)
 	p.Player.Goal = &player.Goal{Playing: true, ComputeUntil: min(latestSeen+replayAhead, scenario.RunMax)}
 	r.current = state
+}
+
+// latestSeenTime returns the latest moment that the visitor has seen, in this run or in one that Undo restores.
+func (r *Replay) latestSeenTime() consensus.Time {
+	latest := r.page.Player.Frontier
+	for _, earlier := range r.page.history.undoStack {
+		latest = max(latest, earlier.goal.Frontier)
+	}
+	return latest
 }
 
 // startWithFile runs scripts from the beginning, with another file for the own engine of one side. The runs are
@@ -109,8 +117,9 @@ func (r *Replay) trackOutcome() {
 		r.page.FocusSide(state.side)
 		runPlayer.Notify(r.outcomeNotice(breach, hasBreach))
 	case state.outcomeAnnounced && !state.violationReached && isAtViolation:
-		state.violationReached, runPlayer.NeedsRender = true, true
-		runPlayer.Drop(player.NoticeInfo) // the announcement
+		state.violationReached = true
+		runPlayer.NeedsRender = true
+		runPlayer.Drop(player.NoticeInfo) // removes the notice about the outcome
 	}
 }
 

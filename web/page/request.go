@@ -35,7 +35,8 @@ func (p *Page) sendWhenIdle(send func()) {
 		send()
 		return
 	}
-	q.pendingSends, q.notBefore = append(q.pendingSends, send), p.Player.T()
+	q.pendingSends = append(q.pendingSends, send)
+	q.notBefore = p.Player.T()
 	if len(q.pendingSends) == 1 && !p.hasIdleClient() {
 		p.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: texts.Get("notice.request-waits")})
 	}
@@ -65,7 +66,8 @@ func (p *Page) sendQueuedRequest() {
 		send, popover := q.pendingSends[0], p.Popover
 		q.pendingSends = q.pendingSends[1:]
 		send()
-		p.Popover, q.notBefore = popover, p.Player.T() // the visitor may be using a menu
+		p.Popover = popover // send closes it, but the visitor may be using a menu
+		q.notBefore = p.Player.T()
 	}
 }
 

@@ -34,7 +34,9 @@ func (p *Page) Room() *live.Room {
 }
 
 // Traits reports that the run can be shared, but is not the visitor's own.
-func (mode *roomMode) Traits() Traits { return Traits{HasRoomButton: true, HasShareButton: true} }
+func (mode *roomMode) Traits() Traits {
+	return Traits{HasGlossary: true, HasLibrary: true, HasRoomButton: true, HasShareButton: true}
+}
 
 // OpenFirstRun joins the room, if the visitor wants to be in it.
 func (mode *roomMode) OpenFirstRun(*player.Side, string) {
@@ -51,25 +53,11 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 	if !room.AcceptsFrame(requestNumber) {
 		return
 	}
-	p, wasSynced := mode.page, room.Synced
-	oldPhase, oldState, wasClosed := room.Phase, room.Status.State, room.Connection.State == frame.Closed
-	request, _ := s.MatchRequest(f, requestNumber)
-	if !room.Receive(f) {
-		p.handleRunFrame(s, f, request)
-		if _, ok := f.(frame.Opened); ok {
-			room.Phase, mode.ownNodeSelected = player.Opening, false // until the first frame.Head arrives
-		}
-	}
-	switch {
-	case !wasClosed && room.Connection.State == frame.Closed:
-		p.openRoomDialog()
-	case !wasSynced && room.Synced:
-		p.RoomDialog.Open = !room.IsWall && room.Status.State == frame.Lobby && room.IsOwner()
-		p.RoomDialog.Name = view.Field{Text: room.NameOf(room.MyNumber)}
-	case oldState == frame.Lobby && room.Status.State != frame.Lobby:
-		p.RoomDialog.Open = false
-	}
-	if oldPhase != player.Running && room.Phase == player.Running {
+	p := mode.page
+	stageBefore, wasRunning := stageOf(room), room.Phase == player.Running
+	mode.dispatchFrame(s, f, requestNumber)
+	mode.updateDialog(stageBefore)
+	if !wasRunning && room.Phase == player.Running {
 		p.resetWindow()
 	}
 	mode.updateLesson(f)
@@ -78,6 +66,40 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 	mode.checkEngine()
 	stillInRoom := p.Room() == room // the frame may have made the page leave the room
 	mode.keepAwake(stillInRoom && room.IsConnected() && room.Status.State == frame.Playing)
+}
+
+// dispatchFrame passes a frame to the room, or to the page if the room does not handle it.
+func (mode *roomMode) dispatchFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
+	request, _ := s.MatchRequest(f, requestNumber)
+	if mode.room.Receive(f) {
+		return
+	}
+	mode.page.handleRunFrame(s, f, request)
+	if _, ok := f.(frame.Opened); ok {
+		mode.room.Phase = player.Opening // until the first frame.Head arrives
+		mode.ownNodeSelected = false
+	}
+}
+
+// roomStage is the part of a room's state that decides whether its dialog is open.
+type roomStage struct{ isClosed, isSynced, inLobby bool }
+
+func stageOf(r *live.Room) roomStage {
+	return roomStage{isClosed: r.Connection.State == frame.Closed, isSynced: r.Synced, inLobby: r.Status.State == frame.Lobby}
+}
+
+// updateDialog opens or closes the room's dialog when the connection is closed, the tab has joined, or the run starts.
+func (mode *roomMode) updateDialog(before roomStage) {
+	p, room := mode.page, mode.room
+	switch now := stageOf(room); {
+	case !before.isClosed && now.isClosed:
+		p.openRoomDialog()
+	case !before.isSynced && now.isSynced:
+		p.RoomDialog.Open = !room.IsWall && now.inLobby && room.IsOwner()
+		p.RoomDialog.Name = view.Field{Text: room.NameOf(room.MyNumber)}
+	case before.inLobby && !now.inLobby:
+		p.RoomDialog.Open = false
+	}
 }
 
 // keepAwake keeps the screen on while the room plays: a phone that sleeps loses its connection.
@@ -193,7 +215,8 @@ func (p *Page) EnterRoom(id string) {
 		live.StoreToken(p.storage, id, "")
 	}
 	r := live.New(p.Player, p.storage, id)
-	if r.IsWall = p.opensAsWall; !r.IsWall { // the wall (the projector's view) joins as a separate member
+	r.IsWall = p.opensAsWall
+	if !r.IsWall { // the wall (the projector's view) joins as a separate member
 		r.BorrowToken()
 	}
 	p.switchToRoom(r)
@@ -204,10 +227,13 @@ func (p *Page) switchToRoom(r *live.Room) {
 	p.leaveRun()
 	p.Player.Reset(p.Player.Sides[0])
 	p.Player.Phase, p.Player.Goal = player.Waiting, nil
-	p.pendingOrigin, p.Share.Origin, p.history, p.pausedLesson = nil, nil, history{}, nil
+	p.pendingOrigin, p.Share.Origin = nil, nil
+	p.history = history{}
+	p.pausedLesson = nil
 	p.enterMode(&roomMode{room: r, page: p}, r)
 	p.openRoomDialog()
-	r.VisitorName, r.NodeCount = p.RoomDialog.Name.Text, p.roomSizes[r.ID]
+	r.NodeCount = p.roomSizes[r.ID]
+	r.VisitorName = p.RoomDialog.Name.Text
 	if r.IsWall {
 		r.VisitorName = live.WallName
 	}
@@ -241,7 +267,9 @@ func (p *Page) releaseRoom() {
 	p.Room().Leave()
 	p.closeEngineDialog()
 	p.enterMode(playground{p}, p.Player)
-	p.RoomDialog, p.history, p.Player.List = RoomDialog{}, history{}, nil
+	p.RoomDialog = RoomDialog{}
+	p.history = history{}
+	p.Player.List = nil
 }
 
 // addressMax is the longest link that is put into the address bar, in bytes.

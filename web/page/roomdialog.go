@@ -43,7 +43,8 @@ func (p *Page) openRoomDialog() {
 func (p *Page) ToggleRoomDialog() {
 	switch r := p.Room(); {
 	case !p.RoomDialog.Open:
-		p.Share.IsOpen, p.Popover = false, Popover{}
+		p.Share.IsOpen = false
+		p.Popover = Popover{}
 		p.closeEngineDialog()
 		p.openRoomDialog()
 	case r != nil && !r.Synced:
@@ -56,7 +57,11 @@ func (p *Page) ToggleRoomDialog() {
 // RenameMember renames this tab's member to the name that was typed.
 func (p *Page) RenameMember(text string) {
 	p.RoomDialog.Name.Edit(text)
-	if r := p.Room(); r != nil && r.Synced && p.checkName() && p.RoomDialog.Name.Text != r.NameOf(r.MyNumber) {
+	r := p.Room()
+	if r == nil || !r.Synced {
+		return
+	}
+	if isValid := p.checkName(); isValid && p.RoomDialog.Name.Text != r.NameOf(r.MyNumber) {
 		r.SendRequest(frame.Conduct{Verb: frame.Rename, Text: p.RoomDialog.Name.Text})
 	}
 }
@@ -65,7 +70,8 @@ func (p *Page) RenameMember(text string) {
 func (p *Page) checkName() bool {
 	field := &p.RoomDialog.Name
 	field.Text = strings.TrimSpace(field.Text)
-	if field.Problem = live.CheckName(field.Text); field.Problem != "" {
+	field.Problem = live.CheckName(field.Text)
+	if field.Problem != "" {
 		return false
 	}
 	p.storage.Store(storageKeyName, field.Text)
@@ -88,24 +94,31 @@ func (p *Page) CreateRoom() {
 		dialog.Problem = texts.Get("room.no-trace")
 		return
 	}
-	setup := p.Side().Setup()
-	if dialog.OwnEngines {
-		setup = p.roomEnginesSetup()
-	}
-	if p.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
-		setup.Clients = max(setup.Clients, roomClientsMin)
-	}
+	setup := p.newRoomSetup()
 	dialog.IsCreating, dialog.Problem = true, ""
 	p.outside.CreateRoom(setup.Text(), func(id, key, why string) {
 		dialog.IsCreating, dialog.Problem = false, why
 		if id == "" || p.Room() != nil || !dialog.Open {
 			return
 		}
-		p.outside.ShowAddress(roomAddress(id), false /* replace */)
+		p.outside.ShowAddress(roomAddress(id), newHistoryEntry)
 		live.StoreOwnerKey(p.storage, id, key)
 		p.EnterRoom(id)
-		p.Room().WantsNode, p.Room().JustCreated = p.CreatorRunsNode(), true
+		p.Room().WantsNode = p.CreatorRunsNode()
+		p.Room().JustCreated = true
 	})
+}
+
+// newRoomSetup returns the setup of the run that a new room begins with.
+func (p *Page) newRoomSetup() scenario.Setup {
+	setup := p.Side().Setup()
+	if p.RoomDialog.OwnEngines {
+		setup = p.roomEnginesSetup()
+	}
+	if p.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
+		setup.Clients = max(setup.Clients, roomClientsMin)
+	}
+	return setup
 }
 
 // SetRights sets what the other members may do. value is a frame.Rights as a decimal number.
@@ -190,7 +203,8 @@ func (p *Page) ToggleLargeCode() { p.RoomDialog.ShowsLargeCode = !p.RoomDialog.S
 // CopyRoomAddress copies an address of the room to the clipboard.
 func (p *Page) CopyRoomAddress(address string) {
 	p.outside.Copy(address, func(ok bool) {
-		p.RoomDialog.AddressCopied, p.Player.Announcement = ok, texts.Get("share.copied")
+		p.RoomDialog.AddressCopied = ok
+		p.Player.Announcement = texts.Get("share.copied")
 		if !ok {
 			p.Player.Announcement = texts.Get("share.not-copied")
 			p.RoomDialog.Problem = p.Player.Announcement

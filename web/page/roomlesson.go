@@ -56,16 +56,7 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 		progress.headsSinceSearch++
 	}
 	if name != progress.name {
-		*progress = roomLesson{lessonRun: lessonRun{name: name}}
-		if name != "" {
-			mode.page.fetchLessonRun(name, func(found lessonRun, _, _ string) {
-				if mode.lesson.name == name {
-					mode.lesson = roomLesson{lessonRun: found}
-					mode.updateLesson(nil) // no frame arrives while the run is paused
-					mode.recordResults()
-				}
-			})
-		}
+		mode.switchLesson(name)
 	}
 	switch f.(type) {
 	case frame.Head, frame.Questions:
@@ -77,6 +68,21 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 	if isSearchDue && progress.stepsReached < len(progress.steps) {
 		progress.showReachedStep(mode.room)
 	}
+}
+
+// switchLesson forgets the previous lesson, and fetches the run with this name. name is "" for no lesson.
+func (mode *roomMode) switchLesson(name string) {
+	mode.lesson = roomLesson{lessonRun: lessonRun{name: name}}
+	if name == "" {
+		return
+	}
+	mode.page.fetchLessonRun(name, func(found lessonRun, _, _ string) {
+		if mode.lesson.name == name {
+			mode.lesson = roomLesson{lessonRun: found}
+			mode.updateLesson(nil) // no frame arrives while the run is paused
+			mode.recordResults()
+		}
+	})
 }
 
 // showReachedStep shows the next step that the run has reached. A page that joined late skips to the latest step.
@@ -118,23 +124,29 @@ func (p *Page) fetchLessonRun(name string, done func(found lessonRun, script, wh
 		if last := &plan.Steps[len(plan.Steps)-1]; last.Kind == lesson.Do {
 			last.Text.Title, last.Text.Paragraphs = "", []string{plan.Text.Summary}
 		}
-		found := lessonRun{name: name}
-		for i := range plan.Steps {
-			if s := &plan.Steps[i]; !slices.Contains(found.runNames, s.Run) {
-				found.runNames = append(found.runNames, s.Run)
-			}
-		}
-		found.runIndex = max(0, slices.Index(found.runNames, run))
-		for i := range plan.Steps {
-			if plan.Steps[i].Run == found.runNames[found.runIndex] {
-				found.steps = append(found.steps, plan.Steps[i])
-			}
-		}
+		found := selectLessonRun(plan, run)
+		found.name = name
 		found.questionTimes = files.Moments(found.steps)
 		script := files[found.runNames[found.runIndex]+".txt"]
 		found.scriptEnd = lesson.ScriptLength(script)
 		done(found, script, "")
 	})
+}
+
+// selectLessonRun lists the runs of a lesson, and collects the steps of one. An unknown name selects the first run.
+func selectLessonRun(plan *lesson.Lesson, runName string) (found lessonRun) {
+	for i := range plan.Steps {
+		if s := &plan.Steps[i]; !slices.Contains(found.runNames, s.Run) {
+			found.runNames = append(found.runNames, s.Run)
+		}
+	}
+	found.runIndex = max(0, slices.Index(found.runNames, runName))
+	for i := range plan.Steps {
+		if plan.Steps[i].Run == found.runNames[found.runIndex] {
+			found.steps = append(found.steps, plan.Steps[i])
+		}
+	}
+	return found
 }
 
 // hasMoreSteps reports whether the lesson has steps that the run has not reached.
@@ -172,38 +184,48 @@ func (l *roomLesson) tryNextStep(run *view.Run, head frame.Head) bool {
 	if len(places) <= l.stepsReached {
 		return false
 	}
-	i := l.stepsReached
-	step, revealed := &l.steps[i], false
-	paragraphs := step.Text.Paragraphs
-	if title := step.Text.Title; title != "" { // the title is the first sentence of the text
-		if !strings.HasSuffix(title, "?") && !strings.HasSuffix(title, "？") {
-			title += texts.Get("list.stop")
-		}
-		paragraphs = append([]string{title}, paragraphs...)
+	l.stepText = l.textOfStep(run, places, l.stepsReached)
+	if parts := l.steps[l.stepsReached].VisibleParts; parts != nil {
+		l.showsLogs = slices.Contains(parts, "logs")
 	}
+	l.stepsReached++
+	return true
+}
+
+// textOfStep returns the text of step i as one plain paragraph. A step with a question includes the answer.
+func (l *roomLesson) textOfStep(run *view.Run, places []lesson.Place, i int) string {
+	step := &l.steps[i]
+	var paragraphs []string
 	switch step.Kind {
 	case lesson.Predict:
-		paragraphs, revealed = append([]string{step.Text.Question}, step.Text.Answer(places[i].RightKey).Why), true
+		paragraphs = []string{step.Text.Question, step.Text.Answer(places[i].RightKey).Why}
 	case lesson.Decide:
-		paragraphs, revealed = []string{step.Text.Question, places[i].Request.Explanation(run)}, true
+		paragraphs = []string{step.Text.Question, places[i].Request.Explanation(run)}
+	default:
+		paragraphs = append([]string{titleAsSentence(step.Text.Title)}, step.Text.Paragraphs...)
 	}
-	values := lesson.ValuesAt(run, l.steps, places, i, revealed)
 	text := ""
-	for _, sentence := range paragraphs {
-		text = texts.Join(text, sentence)
+	for _, paragraph := range paragraphs {
+		text = texts.Join(text, paragraph)
 	}
+	revealed := step.Kind == lesson.Predict || step.Kind == lesson.Decide
+	values := lesson.ValuesAt(run, l.steps, places, i, revealed)
 	filled, _ := values.Fill(text)
-	l.stepText, l.stepsReached = strings.TrimSpace(strings.ReplaceAll(filled, "**", "")), i+1
-	if step.VisibleParts != nil {
-		l.showsLogs = slices.Contains(step.VisibleParts, "logs")
+	return strings.TrimSpace(strings.ReplaceAll(filled, "**", ""))
+}
+
+// titleAsSentence adds a full stop to a title, unless the title is empty or a question.
+func titleAsSentence(title string) string {
+	if title == "" || strings.HasSuffix(title, "?") || strings.HasSuffix(title, "？") {
+		return title
 	}
-	return true
+	return title + texts.Get("list.stop")
 }
 
 // IsQuestionOutdated reports whether the lesson has reached a new step since a question was closed.
 func (p *Page) IsQuestionOutdated(q *frame.Question) bool {
 	progress := &p.Mode.(*roomMode).lesson
-	if q.Kind == frame.OfLesson {
+	if q.Kind == frame.QuestionFromLesson {
 		return !q.Open && progress.stepsReached > int(q.Index)
 	}
 	return !q.Open && q.Number <= progress.lastOutdatedQuestion

@@ -69,14 +69,17 @@ func uniqueMemberName(r *live.Room) string {
 // the lesson, a member with a node crashes or restarts it, and other members write a value.
 func (p *Page) doMemberAction() {
 	r := p.Room()
-	if id := r.MyNode(); r.Status.Game != frame.NoGame {
+	switch {
+	case r.Status.Game != frame.NoGame:
 		r.AdvanceGame()
-	} else if r.Role() == live.RoleTeacher {
+	case r.Role() == live.RoleTeacher:
 		p.startNextRun()
-	} else if id != consensus.None {
-		p.CrashOrRestart(id)
-	} else if _, next := p.MemberWrites(); next != "" {
-		p.Act(scenario.Action{Kind: scenario.Request, Node: r.NextClient(), Text: next})
+	case r.MyNode() != consensus.None:
+		p.CrashOrRestart(r.MyNode())
+	default:
+		if _, next := p.MemberWrites(); next != "" {
+			p.Act(scenario.Action{Kind: scenario.Request, Node: r.NextClient(), Text: next})
+		}
 	}
 }
 

@@ -21,36 +21,49 @@ func (p *Page) RoomQuestion(roomQuestion *frame.Question) lesson.Question {
 	mode, run := p.Mode.(*roomMode), &p.Side().Run
 	var question lesson.Question
 	switch roomQuestion.Kind {
-	case frame.OfLesson:
+	case frame.QuestionFromLesson:
 		return mode.stepQuestion(int(roomQuestion.Index), !roomQuestion.Open)
-	case frame.ToNode:
+	case frame.QuestionWillAccept:
 		nodeLabel := ""
 		if !mode.room.Role().AnswersQuestions() {
 			nodeLabel = mode.room.NodeWithMemberName(roomQuestion.Node)
 		}
 		request, answered := lesson.RequestOf(run, roomQuestion.Message)
 		question = request.Question(run, nodeLabel, answered)
-	case frame.WillSurvive:
+	case frame.QuestionWillSurvive:
 		command := run.Command(roomQuestion.Client, roomQuestion.Seq)
 		if command == "" { // the run has not arrived yet
 			return question
 		}
 		question.Text = texts.Get("play.will-survive", "node", roomQuestion.Node.String(), "command", run.Machine.Short(command))
-		question.Options = []lesson.Option{{Key: "yes", Text: texts.Get("play.survives")}, {Key: "no", Text: texts.Get("play.vanishes")}}
-	case frame.WhoLeads:
-		question = mode.leaderQuestion(roomQuestion.Term)
-	case frame.WhoLies:
-		question.Text = texts.Get("game.question")
-		for i := range mode.room.Status.Seats {
-			id := consensus.NodeID(i + 1)
-			question.Options = append(question.Options, lesson.Option{Key: id.String(), Text: mode.room.NodeWithMemberName(id)})
+		question.Options = []lesson.Option{
+			{Key: "yes", Text: texts.Get("play.survives")},
+			{Key: "no", Text: texts.Get("play.vanishes")},
 		}
+	case frame.QuestionWhoLeads:
+		question = mode.leaderQuestion(roomQuestion.Term)
+	case frame.QuestionWhoLies:
+		question = mode.liarQuestion()
 	}
 	question.RightKey = ""
-	if !roomQuestion.Open && roomQuestion.Right != frame.Undecidable { // the relay's answer follows the rules, even if the node lied
-		question.RightKey = ChoiceKey(roomQuestion.Right)
+	if !roomQuestion.Open && roomQuestion.Right != frame.Undecidable {
+		question.RightKey = ChoiceKey(roomQuestion.Right) // the relay's answer follows the rules, even if the node lied
 	}
 	return question
+}
+
+// liarQuestion returns the question of which node lies.
+func (mode *roomMode) liarQuestion() lesson.Question {
+	q := lesson.Question{Text: texts.Get("game.question")}
+	for i := range mode.room.Status.Seats {
+		q.Options = append(q.Options, mode.nodeOption(consensus.NodeID(i+1)))
+	}
+	return q
+}
+
+// nodeOption returns a node as an answer to a question.
+func (mode *roomMode) nodeOption(id consensus.NodeID) lesson.Option {
+	return lesson.Option{Key: id.String(), Text: mode.room.NodeWithMemberName(id)}
 }
 
 // leaderQuestion returns the question of which node will lead a term.
@@ -63,7 +76,7 @@ func (mode *roomMode) leaderQuestion(term consensus.Term) lesson.Question {
 	proposer := run.Protocol.Proposer(term) // a ballot has one proposer
 	for i := range mode.room.Status.Seats {
 		if id := consensus.NodeID(i + 1); proposer == consensus.None || id == proposer || run.Protocol.Leaderless {
-			q.Options = append(q.Options, lesson.Option{Key: id.String(), Text: mode.room.NodeWithMemberName(id)})
+			q.Options = append(q.Options, mode.nodeOption(id))
 		}
 	}
 	q.Options = append(q.Options, lesson.Option{Key: "no", Text: texts.Get("play.nobody")})
@@ -139,19 +152,29 @@ func (mode *roomMode) placesUpTo(stepCount int) []lesson.Place {
 // poseQuestions asks the questions that the run has reached, and tells the relay when the next one is due. At that time
 // the relay pauses the World and waits for this page, which may be slow.
 func (mode *roomMode) poseQuestions() {
+	nextDue := mode.askReachedQuestions()
+	mode.expectQuestionAt(nextDue)
+}
+
+// askReachedQuestions asks the questions that the run has newly reached. It returns when the next one is due, or 0.
+func (mode *roomMode) askReachedQuestions() (nextDue consensus.Time) {
 	progress := &mode.lesson
-	due := consensus.Time(0)
 	for stepNumber := max(progress.stepsReached, progress.lastPosedStep) + 1; stepNumber <= len(progress.steps); stepNumber++ {
 		if !mode.hasQuestion(stepNumber) {
 			continue
 		}
 		if len(mode.placesUpTo(stepNumber)) < stepNumber {
-			due = progress.questionTimes[stepNumber-1]
-			break
+			return progress.questionTimes[stepNumber-1]
 		}
 		progress.lastPosedStep = stepNumber
 		mode.room.SendRequest(frame.Conduct{Verb: frame.AskQuestion, Value: uint64(stepNumber)})
 	}
+	return 0
+}
+
+// expectQuestionAt sends the relay the time of the next question, if that has changed. 0 means that none is due.
+func (mode *roomMode) expectQuestionAt(due consensus.Time) {
+	progress := &mode.lesson
 	now, waitsForAnswers := mode.room.Sides[0].Head.Time, mode.room.Questions.MillisLeft > 0
 	if due < now || due == now && waitsForAnswers { // the question did not come on time: somebody has changed the run
 		due = 0

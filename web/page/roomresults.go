@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"parley/consensus/frame"
+	"parley/web/lesson"
 	"parley/web/live"
 	"parley/web/player"
 	"parley/web/texts"
@@ -26,26 +27,40 @@ func (mode *roomMode) recordResults() {
 		if question.Text == "" {
 			continue // the lesson or the run is not loaded yet
 		}
-		if run := &room.Sides[0].Run; q.Kind == frame.ToNode { // the results need a wording without "you"
-			sendIndex, _ := run.MessageEvents(q.Message)
-			sendEvent := run.Event(sendIndex)
-			question.Text = texts.Get("play.agrees", "node", q.Node.String(),
-				"message", run.MessageName(sendEvent.Sub), "peer", sendEvent.Node.String(),
-				"termword", run.TermWord(), "term", run.TermText(sendEvent.Term))
+		if q.Kind == frame.QuestionWillAccept {
+			question.Text = mode.impersonalText(q)
 		}
-		answerText := func(key string) string {
-			if q.Kind == frame.WhoLeads && strings.HasPrefix(key, "N") { // the key is the name of a node
-				return key // omit the member's name, which may change before the right answer is known
-			}
-			return question.Option(key).Text
-		}
-		result := live.Result{Run: room.Status.RunNumber, Number: q.Number, Question: question.Text, RightAnswer: answerText(question.RightKey)}
-		for _, a := range q.Given {
-			answer := live.Answer{Member: a.Member, Name: room.NameOf(a.Member), Text: answerText(ChoiceKey(a.Choice))}
-			result.Answers = append(result.Answers, answer)
-		}
-		room.RecordResult(result)
+		room.RecordResult(mode.resultOf(q, &question))
 	}
+}
+
+// impersonalText words a question to a node without "you", for the results.
+func (mode *roomMode) impersonalText(q *frame.Question) string {
+	run := &mode.room.Sides[0].Run
+	sendIndex, _ := run.MessageEvents(q.Message)
+	sendEvent := run.Event(sendIndex)
+	return texts.Get("play.agrees", "node", q.Node.String(),
+		"message", run.MessageName(sendEvent.Sub), "peer", sendEvent.Node.String(),
+		"termword", run.TermWord(), "term", run.TermText(sendEvent.Term))
+}
+
+// resultOf returns a closed question and its answers in words, which it takes from wording.
+func (mode *roomMode) resultOf(q *frame.Question, wording *lesson.Question) live.Result {
+	answerText := func(key string) string {
+		if q.Kind == frame.QuestionWhoLeads && strings.HasPrefix(key, "N") { // the key is the name of a node
+			return key // omit the member's name, which may change before the right answer is known
+		}
+		return wording.Option(key).Text
+	}
+	result := live.Result{
+		Run: mode.room.Status.RunNumber, Number: q.Number,
+		Question: wording.Text, RightAnswer: answerText(wording.RightKey),
+	}
+	for _, a := range q.Given {
+		answer := live.Answer{Member: a.Member, Name: mode.room.NameOf(a.Member), Text: answerText(ChoiceKey(a.Choice))}
+		result.Answers = append(result.Answers, answer)
+	}
+	return result
 }
 
 // ShowResults opens the dialog of the room with the results of the class.

@@ -13,6 +13,16 @@ type RuleList struct {
 	ShowsUnused bool              // the list and the pseudocode also show the mechanisms that the run does not use
 }
 
+// newRuleList returns the list for a run that begins with these rules off.
+func newRuleList(protocol *consensus.Protocol, rulesOff []string) (list RuleList) {
+	for _, rule := range rulesOff {
+		if id, ok := protocol.Rule(rule); ok {
+			list.TopRules = list.TopRules.With(id)
+		}
+	}
+	return list
+}
+
 // ToggleText shows or hides the text of a rule.
 func (l *RuleList) ToggleText(id consensus.RuleID) {
 	if l.OpenRule == id {

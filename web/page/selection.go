@@ -9,10 +9,10 @@ import (
 
 // Popover is the small panel beside the object that was clicked. It offers actions on that object.
 type Popover struct {
-	Kind  PopoverKind
-	X, Y  float64           // the position on the ring's surface, in CSS pixels, or noPosition
-	From  consensus.NodeID  // PopoverLinkTo: the node at which the link begins; PopoverLie: the node that lies
-	Group consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
+	Kind        PopoverKind
+	X, Y        float64           // the position on the ring's surface, in CSS pixels, or noPosition
+	Node        consensus.NodeID  // PopoverLinkTo: the node at which the link begins; PopoverLie: the node that lies
+	ChosenNodes consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
 
 	Symbol  string // explains the symbol that was long-pressed
 	Problem string // why the last action in the panel was refused
@@ -53,7 +53,7 @@ const (
 func (p *Page) HoverOnSide(side int, pick view.Pick) {
 	if side < len(p.Player.Sides) && pick != p.Player.Sides[side].Hover {
 		p.Player.Sides[side].Hover = pick
-		p.Player.NeedsRedraw = true
+		p.Player.NeedsPaint = true
 	}
 }
 
@@ -79,51 +79,64 @@ func (p *Page) mirrorSelection() {
 	}
 }
 
-// Choose selects the object that was clicked at x and y of the ring's surface. A second click deselects it.
+// Choose handles a click at x and y of the ring's surface. The click completes a link that the popover has asked for,
+// moves the cursor to a time or an event, or selects an object.
 func (p *Page) Choose(pick view.Pick, x, y float64) {
-	s := p.Side()
-	if p.Player.Phase != player.Running {
-		return
-	}
-	if p.Popover.Kind == PopoverLinkTo && pick.Node.IsNode() && pick.Node != p.Popover.From {
-		p.chooseLink(p.Popover.From, pick.Node, x, y)
-		return
-	}
-	noLink := [2]consensus.NodeID{}
-	hasNoObject := pick.Node == consensus.None && pick.Message == 0 && pick.Entry == 0 && pick.Link == noLink
-	if pick.Event > 0 {
-		p.JumpToEvent(s.Number, pick.Event-1)
-	} else if pick.T >= 0 && hasNoObject {
+	switch {
+	case p.Player.Phase != player.Running:
+	case p.Popover.Kind == PopoverLinkTo && pick.Node.IsNode() && pick.Node != p.Popover.Node:
+		p.chooseLink(p.Popover.Node, pick.Node, x, y)
+	case pick.Event > 0:
+		p.JumpToEvent(p.Side().Number, pick.Event-1)
+		p.chooseObject(pick, x, y)
+	case pick.T >= 0 && isSameObject(pick, view.Pick{}): // a time without an object
 		p.JumpTo(pick.T)
-		return
+	default:
+		p.chooseObject(pick, x, y)
 	}
-	previous := s.Selected
-	isSameObject := pick.Node == previous.Node && pick.Message == previous.Message &&
-		pick.Link == previous.Link && pick.Entry == previous.Entry
-	if p.Popover.Kind != PopoverNone && isSameObject {
-		p.Dismiss()
+}
+
+// isSameObject reports whether two picks name the same node, message, link or entry, at whatever moment.
+func isSameObject(a, b view.Pick) bool {
+	return a.Node == b.Node && a.Message == b.Message && a.Link == b.Link && a.Entry == b.Entry
+}
+
+// chooseObject selects an object and opens its popover. If the object is selected already and a popover is open, it
+// only closes the popover.
+func (p *Page) chooseObject(pick view.Pick, x, y float64) {
+	s := p.Side()
+	if p.Popover.Kind != PopoverNone && isSameObject(pick, s.Selected) {
+		p.Popover = Popover{}
 		return
 	}
 	s.Selected = pick
-	p.Popover = Popover{}
 	switch {
-	case s.IsTrace: // a popover offers actions, and a trace allows none
-		if pick.Kind() != view.PickNothing {
-			p.Inspect()
-		}
-	case pick.Entry != 0:
-		p.Popover = Popover{Kind: PopoverEntry, X: noPosition, Y: noPosition}
-	case pick.Node == consensus.Service:
-		p.Popover = Popover{Kind: PopoverService, X: x, Y: y}
-	case pick.Node.IsClient():
-		p.Popover = Popover{Kind: PopoverClient, X: noPosition, Y: noPosition} // so as not to cover the ring
-	case pick.Node.IsNode():
-		p.Popover = Popover{Kind: PopoverNode, X: x, Y: y}
-	case pick.Message != 0:
-		p.Popover = Popover{Kind: PopoverMessage, X: x, Y: y}
-	case pick.Link != noLink:
-		p.Popover = Popover{Kind: PopoverLink, X: x, Y: y}
+	case !s.IsTrace:
+		p.Popover = popoverFor(pick, x, y)
+	case pick.Kind() != view.PickNothing: // a popover offers actions, and a trace allows none
+		p.Inspect()
+	default:
+		p.Popover = Popover{}
 	}
+}
+
+// popoverFor returns the popover for an object that was clicked at x and y.
+func popoverFor(pick view.Pick, x, y float64) Popover {
+	switch {
+	case pick.Entry != 0:
+		return Popover{Kind: PopoverEntry, X: noPosition, Y: noPosition}
+	case pick.Node == consensus.Service:
+		return Popover{Kind: PopoverService, X: x, Y: y}
+	case pick.Node.IsClient():
+		return Popover{Kind: PopoverClient, X: noPosition, Y: noPosition} // so as not to cover the ring
+	case pick.Node.IsNode():
+		return Popover{Kind: PopoverNode, X: x, Y: y}
+	case pick.Message != 0:
+		return Popover{Kind: PopoverMessage, X: x, Y: y}
+	case pick.Link != [2]consensus.NodeID{}:
+		return Popover{Kind: PopoverLink, X: x, Y: y}
+	}
+	return Popover{}
 }
 
 // ChooseNode chooses a node from a list or by its key.
@@ -177,12 +190,13 @@ func MessageTitle(s *player.Side, id uint32) string {
 	if message == nil {
 		return texts.Get("pop.message-gone")
 	}
-	return texts.Get("pop.message", "name", s.Run.MessageName(message.Kind), "from", s.Run.Name(message.From), "to", s.Run.Name(message.To))
+	return texts.Get("pop.message", "name", s.Run.MessageName(message.Kind),
+		"from", s.Run.Name(message.From), "to", s.Run.Name(message.To))
 }
 
 // AskForLinkEnd asks for the other end of a link that begins at a node.
 func (p *Page) AskForLinkEnd(from consensus.NodeID) {
-	p.Popover = Popover{Kind: PopoverLinkTo, X: p.Popover.X, Y: p.Popover.Y, From: from}
+	p.Popover = Popover{Kind: PopoverLinkTo, X: p.Popover.X, Y: p.Popover.Y, Node: from}
 }
 
 // chooseLink chooses the link between two nodes.
@@ -193,7 +207,7 @@ func (p *Page) chooseLink(from, to consensus.NodeID, x, y float64) {
 
 // ChooseLinkEnd selects the link that AskForLinkEnd has asked about, given its other end.
 func (p *Page) ChooseLinkEnd(to consensus.NodeID) {
-	p.chooseLink(p.Popover.From, to, p.Popover.X, p.Popover.Y)
+	p.chooseLink(p.Popover.Node, to, p.Popover.X, p.Popover.Y)
 }
 
 // TogglePopover opens or closes a popover that belongs to no object on the ring.
@@ -205,14 +219,15 @@ func (p *Page) TogglePopover(kind PopoverKind) {
 	p.Popover = Popover{Kind: kind, X: noPosition, Y: noPosition}
 	if kind == PopoverPartition {
 		if g := p.Side().Groups(player.SplitMinority); g != nil {
-			p.Popover.Group = g[0]
+			p.Popover.ChosenNodes = g[0]
 		}
 	}
 }
 
 // ToggleLegend opens or closes the legend. It pauses a run of the visitor's own, so that the symbols stay visible.
 func (p *Page) ToggleLegend() {
-	if p.TogglePopover(PopoverLegend); p.Popover.Kind == PopoverLegend && p.Traits().OwnsRun {
+	p.TogglePopover(PopoverLegend)
+	if p.Popover.Kind == PopoverLegend && p.Traits().OwnsRun {
 		p.Player.Playing = false
 	}
 }
@@ -220,18 +235,19 @@ func (p *Page) ToggleLegend() {
 // LookUpWords shows the algorithm's terms that occur in a sentence, or all terms if the sentence is "". Figures and lessons
 // have no space for the list.
 func (p *Page) LookUpWords(sentence string) {
-	if p.Traits().HasShareButton {
-		p.Popover, p.WordFilter = Popover{}, sentence
+	if p.Traits().HasGlossary {
+		p.Popover = Popover{}
+		p.WordFilter = sentence
 		p.ShowTab(TabGlossary)
 	}
 }
 
 // ToggleGroup moves a node to the other group of the partition that is being put together.
 func (p *Page) ToggleGroup(id consensus.NodeID) {
-	if p.Popover.Group.Has(id) {
-		p.Popover.Group.Remove(id)
+	if p.Popover.ChosenNodes.Has(id) {
+		p.Popover.ChosenNodes.Remove(id)
 	} else {
-		p.Popover.Group.Add(id)
+		p.Popover.ChosenNodes.Add(id)
 	}
 }
 
@@ -239,7 +255,7 @@ func (p *Page) ToggleGroup(id consensus.NodeID) {
 func (p *Page) ChosenGroups() (one, other consensus.NodeSet) {
 	for i := range p.Side().State().Nodes {
 		id := consensus.NodeID(i + 1)
-		if p.Popover.Group.Has(id) {
+		if p.Popover.ChosenNodes.Has(id) {
 			one.Add(id)
 		} else {
 			other.Add(id)

@@ -94,19 +94,23 @@ func (p *Page) storeScripts() {
 	if p.Player.IsComparing() {
 		secondScript = p.Player.Sides[1].Script
 	}
-	changed := p.storeIfChanged(storageKeyScript, p.Player.Sides[0].Script)
-	changed = p.storeIfChanged(storageKeySecondScript, secondScript) || changed
-	previousRun := ""
-	for _, past := range slices.Backward(p.history.undoStack) {
-		if setupOf(past.scripts[0]) != setupOf(p.Player.Sides[0].Script) {
-			previousRun = strconv.FormatInt(int64(past.goal.Cursor), 10) + "\n" + past.scripts[0]
-			break
-		}
-	}
-	p.storeIfChanged(storageKeyPreviousRun, previousRun)
-	if changed {
+	firstChanged := p.storeIfChanged(storageKeyScript, p.Player.Sides[0].Script)
+	secondChanged := p.storeIfChanged(storageKeySecondScript, secondScript)
+	p.storeIfChanged(storageKeyPreviousRun, p.encodePreviousRun())
+	if firstChanged || secondChanged {
 		p.storeMoment()
 	}
+}
+
+// encodePreviousRun returns the value for storageKeyPreviousRun: the latest version in the undo history whose setup
+// differs from that of the open run. It returns "" if there is none.
+func (p *Page) encodePreviousRun() string {
+	for _, past := range slices.Backward(p.history.undoStack) {
+		if setupOf(past.scripts[0]) != setupOf(p.Player.Sides[0].Script) {
+			return strconv.FormatInt(int64(past.goal.Cursor), 10) + "\n" + past.scripts[0]
+		}
+	}
+	return ""
 }
 
 // setupOf returns the lines of a recording before its first action. Actions do not change them.
@@ -157,7 +161,8 @@ func (p *Page) restoreRun() string {
 	if p.Player.Goal == nil {
 		p.Player.Goal = p.loadGoal()
 	}
-	if p.history.undoStack = p.loadPreviousRun(); p.history.undoStack != nil {
+	p.history.undoStack = p.loadPreviousRun()
+	if p.history.undoStack != nil {
 		p.offerUndo(texts.Get("notice.earlier"))
 	}
 	if secondScript := p.storage.Load(storageKeySecondScript); secondScript != "" {

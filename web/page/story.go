@@ -65,15 +65,22 @@ func (p *Page) openStory(f *foundRun, violation view.Breach) {
 		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
 		p.Futures.Start(s.Script, s.Run.RiskPoints(violation))
 	}
-	ownHistory := p.history.undoStack
-	if len(ownHistory) == 0 {
-		ownHistory = append(p.loadPreviousRun(), p.loadVersion())
-	}
+	ownHistory := p.historyBeforeStory()
 	l := p.newLesson("")
-	l.playgroundHistory, l.violationTime = ownHistory, violation.T
-	files, moments := lesson.Story(&s.Run, outcome)
-	l.stepCursors = moments
+	l.playgroundHistory = ownHistory
+	l.violationTime = violation.T
+	files, cursors := lesson.Story(&s.Run, outcome)
+	l.stepCursors = cursors
 	l.handleFiles(lesson.Bundle(files), "", 0)
+}
+
+// historyBeforeStory returns the undo history that leads from a story back to the visitor's own run. If the page was
+// opened with the story, it is made of the runs that are stored for this tab.
+func (p *Page) historyBeforeStory() []version {
+	if len(p.history.undoStack) > 0 {
+		return p.history.undoStack
+	}
+	return append(p.loadPreviousRun(), p.loadVersion())
 }
 
 // DisabledRuleCount returns how many rules are off in the run of a story that breaks a promise; 0 in other lessons.
@@ -100,11 +107,13 @@ func (l *Lesson) Compare() {
 	if l.DisabledRuleCount() == 0 && tolerant == "" {
 		return
 	}
-	p, script := l.page, l.Sides[0].Script
+	p := l.page
+	script := l.Sides[0].Script
 	from := l.stepPlaces[min(1, len(l.stepPlaces)-1)].Start // the second step, if there is one
 	secondScript := player.WithRules(script, nil)
 	if tolerant != "" {
-		secondScript, from = p.scriptForComparison(l.Sides[0], tolerant), 0
+		secondScript = p.scriptForComparison(l.Sides[0], tolerant)
+		from = 0
 	}
 	l.OpenPlayground()
 	p.replaceRuns([]string{script, secondScript})

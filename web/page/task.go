@@ -34,11 +34,14 @@ func (l *Lesson) startTask() {
 	start := l.placeOfStep(l.StepIndex).Start
 	script := lesson.TruncateScript(l.files[l.Plan.Steps[l.StepIndex].Run+".txt"], start)
 	l.task = &task{initialActionCount: countActions(script)}
-	l.locatedRun, l.ActionsUsed, l.SolutionCopied = "", 0, false
+	l.locatedRun = ""
+	l.ActionsUsed = 0
+	l.SolutionCopied = false
 	goal := player.Goal{Cursor: start, Frontier: start, Playing: true}
 	if l.Solution != "" {
 		end := min(lesson.ScriptLength(l.Solution), start+solutionDurationMax)
-		script, goal = script+l.solutionActions(), player.Goal{Cursor: end, Frontier: end}
+		script += l.solutionActions()
+		goal = player.Goal{Cursor: end, Frontier: end}
 	}
 	l.openScript(script, goal)
 }
@@ -62,7 +65,8 @@ func (l *Lesson) Solve() {
 			}
 		}
 	}
-	l.AnswerRevealed, l.task.showsSolution = false, true
+	l.AnswerRevealed = false
+	l.task.showsSolution = true
 	l.openScript(script, player.Goal{Cursor: start, Frontier: start, ComputeUntil: start + solutionLookahead, Playing: true})
 }
 
@@ -108,7 +112,9 @@ func (l *Lesson) checkGoal() {
 		return
 	}
 	if at, ok := l.task.judge.FirstTrueTime(l.T()); ok {
-		l.AnswerRevealed, l.NeedsRenderNow, l.task.solvedAt = true, true, at
+		l.task.solvedAt = at
+		l.AnswerRevealed = true
+		l.NeedsRenderNow = true
 		l.Announcement = l.FillRevealed(l.Plan.Steps[l.StepIndex].Text.SolvedText)
 	}
 }
@@ -121,24 +127,33 @@ func (l *Lesson) RestartTask() {
 
 // CopySolution copies a link that shows the reader's solution and the verdict on it.
 func (l *Lesson) CopySolution() {
+	p := l.page
+	address := l.address() + "#" + lesson.Escape(l.readerSolution())
+	p.outside.ShowAddress(address, true)
+	p.Share.FindSites(func() { p.outside.Copy(p.Share.Site()+"/"+address, l.reportSolutionCopied) })
+}
+
+// readerSolution returns the lines of a script with the time at which the task was solved, and the reader's actions.
+func (l *Lesson) readerSolution() string {
 	solution := "for " + scenario.FormatSpan(l.task.solvedAt)
 	for i, line := range strings.Split(strings.TrimSpace(l.Sides[0].Script), "\nat ")[1:] {
 		if i >= l.task.initialActionCount {
 			solution += "\nat " + line
 		}
 	}
-	p, address := l.page, l.address()+"#"+lesson.Escape(solution)
-	p.outside.ShowAddress(address, true)
-	p.Share.FindSites(func() {
-		p.outside.Copy(p.Share.Site()+"/"+address, func(ok bool) {
-			l.SolutionCopied, l.Announcement, l.NeedsRenderNow = ok, texts.Get("share.copied"), true
-			if !ok {
-				l.Fail(texts.Get("learn.not-copied"))
-			} else if why := p.Share.WhyUnreachable(); why != "" {
-				l.Fail(why)
-			}
-		})
-	})
+	return solution
+}
+
+// reportSolutionCopied shows whether the link was copied, and warns if other people cannot open it.
+func (l *Lesson) reportSolutionCopied(ok bool) {
+	l.SolutionCopied = ok
+	l.Announcement = texts.Get("share.copied")
+	l.NeedsRenderNow = true
+	if !ok {
+		l.Fail(texts.Get("learn.not-copied"))
+	} else if why := l.page.Share.WhyUnreachable(); why != "" {
+		l.Fail(why)
+	}
 }
 
 // countActions returns the number of actions of a script.

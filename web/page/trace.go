@@ -39,7 +39,8 @@ func (p *Page) OpenTrace(name string) {
 
 // readTrace starts to read a trace from the server. It does not change the address bar.
 func (p *Page) readTrace(name string) {
-	p.Popover, p.TraceLoad = Popover{}, TraceLoad{AwaitsPart: true, address: traceAddressPrefix + name}
+	p.Popover = Popover{}
+	p.TraceLoad = TraceLoad{AwaitsPart: true, address: traceAddressPrefix + name}
 	p.outside.ReadTrace(name, 0)
 }
 
@@ -74,7 +75,9 @@ const partLeadIn = consensus.Second
 // ShowTraceAt shows a moment that counts from the beginning of the trace. It may be in another part.
 func (p *Page) ShowTraceAt(t consensus.Time) {
 	s := p.Side()
-	if timeInPart := t - s.Run.Source.From; t >= s.Run.Source.From && (timeInPart <= s.Head.Time || !s.Run.Source.Truncated) {
+	timeInPart := t - s.Run.Source.From
+	isInLaterPart := timeInPart > s.Head.Time && s.Run.Source.Truncated
+	if t >= s.Run.Source.From && !isInLaterPart {
 		p.Pause()
 		p.JumpTo(timeInPart)
 		return
@@ -85,24 +88,39 @@ func (p *Page) ShowTraceAt(t consensus.Time) {
 
 // ReceiveTrace handles a frame of the worker that reads a trace. The run can only be watched, because it has no World.
 func (p *Page) ReceiveTrace(f frame.Frame) {
-	s, load := p.Player.Sides[0], &p.TraceLoad
-	p.Player.NeedsRender, p.Player.NeedsRedraw = true, true
-	_, isOpened := f.(frame.Opened)
-	switch source, isSource := f.(frame.Source); {
-	case load.AwaitsPart && p.Player.Phase != player.Running:
-		load.earlyFrames = append(load.earlyFrames, f)
-	case load.AwaitsPart && isOpened && p.checkCanReplace():
+	p.Player.NeedsRender, p.Player.NeedsPaint = true, true
+	switch {
+	case p.TraceLoad.AwaitsPart:
+		p.handleFrameBeforePart(f)
+	case p.Player.Sides[0].IsTrace:
+		p.handleTraceFrame(f)
+	default: // the visitor has opened something else
+		p.StopReading()
+	}
+}
+
+// handleFrameBeforePart handles a frame that arrives while the page waits for the part to show. That part begins with
+// an Opened frame.
+func (p *Page) handleFrameBeforePart(f frame.Frame) {
+	if p.Player.Phase != player.Running {
+		p.TraceLoad.earlyFrames = append(p.TraceLoad.earlyFrames, f)
+		return
+	}
+	switch f := f.(type) {
+	case frame.Source:
+		p.TraceLoad.PercentRead = f.PercentRead
+		p.Pause() // the worker that reads needs the processor
+	case frame.Opened:
+		if !p.checkCanReplace() {
+			p.StopReading()
+			return
+		}
 		p.rememberRun()
 		p.leaveRun()
 		p.beginTrace(f, nil)
 		p.Tab = TabTrace
-	case load.AwaitsPart && isSource:
-		load.PercentRead = source.PercentRead
-		p.Pause() // the worker that reads needs the processor
-	case load.AwaitsPart || !s.IsTrace: // the visitor has opened something else
-		p.StopReading()
 	default:
-		p.handleTraceFrame(f)
+		p.StopReading()
 	}
 }
 
@@ -118,11 +136,13 @@ func (p *Page) receiveEarlyFrames() {
 // beginTrace replaces the run with that of an Opened frame. at is the moment to show; nil: the beginning.
 func (p *Page) beginTrace(opened frame.Frame, at *player.Goal) {
 	s := p.Player.Sides[0]
-	p.Share.Origin, p.pendingOrigin, p.TraceLoad.AwaitsPart = nil, nil, false
+	p.Share.Origin, p.pendingOrigin = nil, nil
+	p.TraceLoad.AwaitsPart = false
 	p.Player.Reset(s)
 	s.IsTrace = true
 	p.handleRunFrame(s, opened, player.Request{})
-	if p.Player.Goal = at; at == nil {
+	p.Player.Goal = at
+	if at == nil {
 		p.Player.Goal = &player.Goal{AtOpening: true, Playing: p.TraceLoad.targetTime == 0}
 	}
 }
@@ -139,12 +159,21 @@ func (p *Page) handleTraceFrame(f frame.Frame) {
 	case frame.Head:
 		p.handleRunFrame(s, f, player.Request{})
 		p.Player.Frontier = f.Time // the visitor may jump to any moment of a trace
-		if at := p.TraceLoad.targetTime - s.Run.Source.From; p.TraceLoad.targetTime > 0 && (at <= f.Time || f.State == frame.Idle) {
-			p.TraceLoad.targetTime = 0
-			p.JumpTo(at)
-		}
+		p.jumpToTargetIfRead(f)
 	default:
 		p.handleRunFrame(s, f, player.Request{})
+	}
+}
+
+// jumpToTargetIfRead shows the moment that the visitor asked for, once the worker has read that far or has finished.
+func (p *Page) jumpToTargetIfRead(head frame.Head) {
+	if p.TraceLoad.targetTime <= 0 {
+		return
+	}
+	timeInPart := p.TraceLoad.targetTime - p.Player.Sides[0].Run.Source.From
+	if timeInPart <= head.Time || head.State == frame.Idle {
+		p.TraceLoad.targetTime = 0
+		p.JumpTo(timeInPart)
 	}
 }
 
@@ -200,16 +229,24 @@ func (p *Page) ContinueTrace() {
 		p.Player.Fail(texts.Get("trace.go-on.cannot"))
 		return
 	}
-	notice := texts.Get("trace.gone-on")
-	for i, name := range s.Run.Source.Nodes {
-		if parleyName := consensus.NodeID(i + 1).String(); parleyName != name && "n"+parleyName[1:] != name {
-			notice = texts.Join(notice, texts.Get("trace.renamed", "name", name, "node", parleyName))
-		}
-	}
+	notice := continuationNotice(s.Run.Source.Nodes)
 	p.replaceRuns([]string{s.ContinuationScript()})
 	p.Player.SetSpeed(view.SpeedDefault)
 	p.Player.Goal = &player.Goal{Playing: true}
 	p.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: notice})
+}
+
+// continuationNotice returns the text that announces the continuation of a trace, and lists the nodes that get new names.
+func continuationNotice(nodeNames []string) string {
+	notice := texts.Get("trace.gone-on")
+	for i, name := range nodeNames {
+		parleyName := consensus.NodeID(i + 1).String()
+		lowerCaseName := "n" + parleyName[1:]
+		if name != parleyName && name != lowerCaseName {
+			notice = texts.Join(notice, texts.Get("trace.renamed", "name", name, "node", parleyName))
+		}
+	}
+	return notice
 }
 
 // CloseTrace returns to the run that was open before the trace.

@@ -42,7 +42,8 @@ func (h *history) push(before version) {
 	if n := len(h.undoStack); n > 0 && len(h.redoStack) == 0 && slices.Equal(h.undoStack[n-1].scripts, before.scripts) {
 		return
 	}
-	h.undoStack, h.redoStack = append(h.undoStack, before), nil
+	h.redoStack = nil
+	h.undoStack = append(h.undoStack, before)
 	h.undoStack = slices.Delete(h.undoStack, 0, max(0, len(h.undoStack)-undoMax))
 }
 
@@ -65,7 +66,8 @@ func (h *history) tip(shown version) version {
 
 // saveTip stores the latest version of the open branch, before the run changes. It returns the version that is shown.
 func (p *Page) saveTip() (shown version) {
-	h, shown := &p.history, p.shownVersion()
+	h := &p.history
+	shown = p.shownVersion()
 	(*h.branch.tips)[h.branch.index] = h.tip(shown)
 	return shown
 }
@@ -75,7 +77,8 @@ func (p *Page) saveUndoPoint() {
 	if !p.isUndoable() {
 		return
 	}
-	h, shown := &p.history, p.saveTip()
+	h := &p.history
+	shown := p.saveTip()
 	if !slices.Equal(h.tip(shown).scripts, shown.scripts) {
 		h.fork()
 	}
@@ -86,10 +89,14 @@ func (p *Page) saveUndoPoint() {
 // If so, it begins a new branch, so that the run that the visitor has seen remains available.
 func (p *Page) forkIfPastChanged(actionTime consensus.Time) bool {
 	h := &p.history
-	if len(h.undoStack) == 0 || actionTime >= min(h.undoStack[len(h.undoStack)-1].goal.Frontier, p.Player.Frontier) {
+	if len(h.undoStack) == 0 {
 		return false
 	}
-	if h.undoStack[len(h.undoStack)-1].branch == h.branch {
+	beforeAction := h.undoStack[len(h.undoStack)-1]
+	if actionTime >= min(beforeAction.goal.Frontier, p.Player.Frontier) {
+		return false
+	}
+	if beforeAction.branch == h.branch {
 		h.fork()
 	}
 	return true
@@ -153,7 +160,8 @@ func (p *Page) Redo() {
 
 // popAndOpen pops a version from one stack and opens it. It pushes the version that was open onto the other stack.
 func (p *Page) popAndOpen(from, to *[]version) {
-	v, shown := (*from)[len(*from)-1], p.saveTip()
+	shown := p.saveTip()
+	v := (*from)[len(*from)-1]
 	*from = (*from)[:len(*from)-1]
 	if !p.Player.Sides[0].IsTrace {
 		*to = append(*to, shown)
@@ -164,7 +172,9 @@ func (p *Page) popAndOpen(from, to *[]version) {
 // openVersion opens the runs of a version at its moment.
 func (p *Page) openVersion(v version) {
 	p.Player.Drop(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
-	p.Player.Goal, p.Share.Origin, p.history.branch = v.goal, v.origin, v.branch
+	p.Player.Goal = v.goal
+	p.Share.Origin = v.origin
+	p.history.branch = v.branch
 	p.openScripts(v.scripts)
 	p.Replay.originalScripts = v.originalScripts
 }

@@ -51,7 +51,7 @@ func (p *Page) ShowWindow(left, span consensus.Time) {
 	p.window = scene.Window{Left: left, Span: max(span, scene.SpanMin)}
 	t := p.Player.T()
 	p.Player.FollowsCursor = t >= left && t <= left+p.window.Span
-	p.Player.NeedsRedraw = true
+	p.Player.NeedsPaint = true
 }
 
 // Scene returns the input for drawing a side.

@@ -6,9 +6,9 @@ import "parley/consensus/frame"
 // answers (wasm/engine/runner.Record), so that a visitor need not wait for it. The worker gets the same commands and
 // takes over where the record ends. This works because the same script always gives the same run.
 
-// PlayAhead plays a record of the worker's first answers, if it belongs to the run that the page is opening. It passes
+// PlayPrerecorded plays a record of the worker's first answers, if it belongs to the run that the page is opening. It passes
 // the frames to receive as if they came from the worker, which is still loading.
-func (s *Side) PlayAhead(record []byte, receive func(f frame.Frame, number uint32)) error {
+func (s *Side) PlayPrerecorded(record []byte, receive func(f frame.Frame, number uint32)) error {
 	frames, err := frame.ReadList(record)
 	if err != nil {
 		return err

@@ -35,19 +35,30 @@ func (p *Player) Tick(elapsed consensus.Duration) {
 	if !p.Playing {
 		return
 	}
-	from := p.T()
 	if p.ReducedMotion {
-		if p.WaitsForStep(elapsed) {
-			return
-		}
-		if !p.stepOnce(1) {
-			p.showEnd()
-		}
-		if t := p.pauseAtFirstStop(from, p.T()); t < p.T() {
-			p.Show(t)
-		}
+		p.playInSteps(elapsed)
+	} else {
+		p.playSmoothly(elapsed)
+	}
+}
+
+// playInSteps takes one step in each stepInterval.
+func (p *Player) playInSteps(elapsed consensus.Duration) {
+	if p.WaitsForStep(elapsed) {
 		return
 	}
+	from := p.T()
+	if moved := p.stepOnce(1); !moved {
+		p.showEnd()
+	}
+	if t := p.pauseAtFirstStop(from, p.T()); t < p.T() {
+		p.Show(t)
+	}
+}
+
+// playSmoothly moves the cursor by the virtual time that has passed, but not beyond the computed part of the run.
+func (p *Player) playSmoothly(elapsed consensus.Duration) {
+	from := p.T()
 	t := from + p.VirtualSpan(elapsed)
 	if end, ended := p.computedUntil(); t > end {
 		t = end
@@ -63,7 +74,8 @@ func (p *Player) Tick(elapsed consensus.Duration) {
 // WaitsForStep lets real time pass, and reports whether it is too early for the next step. It is used when motion is
 // reduced.
 func (p *Player) WaitsForStep(elapsed consensus.Duration) bool {
-	if p.timeSinceStep += elapsed; p.timeSinceStep < stepInterval {
+	p.timeSinceStep += elapsed
+	if p.timeSinceStep < stepInterval {
 		return true
 	}
 	p.timeSinceStep = 0
@@ -189,7 +201,8 @@ func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
 	stop := to
 	pauseAt := func(at consensus.Time) {
 		if at > from && at <= stop {
-			stop, p.Playing, p.NeedsRenderNow = at, false, true
+			stop = at
+			p.Playing, p.NeedsRenderNow = false, true
 		}
 	}
 	for i := range p.Markers {
@@ -204,29 +217,31 @@ func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
 // pauseAtEnd pauses a run that has ended, and shows a notice with the reason.
 func (p *Player) pauseAtEnd() {
 	p.Playing, p.NeedsRenderNow = false, true
-	key, endState := "notice.quiet", frame.Idle
-	for _, s := range p.Sides {
-		endState = max(endState, s.Head.State)
-	}
-	if s := p.Sides[0]; s.IsTrace {
-		key = "trace.end"
-		if s.Run.Source.Truncated {
-			key = "trace.end-of-part"
-		}
-	}
-	switch endState {
-	case frame.Full:
-		key = "notice.full"
-	case frame.TooLarge:
-		key = "notice.heavy"
-	}
-	notice := Notice{Kind: NoticeInfo, Text: texts.Get(key)}
+	notice := Notice{Kind: NoticeInfo, Text: texts.Get(p.endReasonKey())}
 	for _, s := range p.Sides {
 		if why := s.HaltReason(); why != "" {
 			notice = Notice{Kind: NoticeError, Text: p.WithSideTitle(s, why)}
 		}
 	}
 	p.Notify(notice)
+}
+
+// endReasonKey returns the key of the text that explains why the run has ended.
+func (p *Player) endReasonKey() string {
+	anySideIs := func(state frame.HeadState) bool {
+		return slices.ContainsFunc(p.Sides, func(s *Side) bool { return s.Head.State == state })
+	}
+	switch first := p.Sides[0]; {
+	case anySideIs(frame.TooLarge):
+		return "notice.heavy"
+	case anySideIs(frame.Full):
+		return "notice.full"
+	case first.IsTrace && first.Run.Source.Truncated:
+		return "trace.end-of-part"
+	case first.IsTrace:
+		return "trace.end"
+	}
+	return "notice.quiet"
 }
 
 // IsAnimating reports whether the next animation frame shows another moment.

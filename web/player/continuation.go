@@ -25,30 +25,45 @@ func (s *Side) CanContinue() bool {
 // All nodes start from their disks, and the leader is the first to time out. Only the end of long logs is kept, without
 // commands.
 func (s *Side) ContinuationScript() string {
-	st, setup := s.State(), scenario.Defaults()
-	setup.Engine, setup.Nodes = s.Run.Protocol.Name, len(st.Nodes)
+	st := s.State()
+	setup := scenario.Defaults()
+	setup.Engine = s.Run.Protocol.Name
+	setup.Nodes = len(st.Nodes)
+	script := setup.Text() + logLines(st) + faultLines(st)
+	if leader := s.Leader(); leader != consensus.None {
+		script += "at 20ms timeout " + scriptName(leader) + "\n"
+	}
+	return script
+}
+
+// logLines returns the lines of a script for the disks of all nodes, within scriptEntriesMax and scriptTermsMax.
+func logLines(st *trace.State) (lines string) {
 	var lastIndex consensus.Index
 	var lastTerm consensus.Term
 	for i := range st.Nodes {
-		lastIndex, lastTerm = max(lastIndex, st.Nodes[i].LastIndex()), max(lastTerm, st.Nodes[i].Term)
+		lastIndex = max(lastIndex, st.Nodes[i].LastIndex())
+		lastTerm = max(lastTerm, st.Nodes[i].Term)
 	}
-	firstIndex, termOffset := max(lastIndex, scriptEntriesMax)-scriptEntriesMax+1, max(lastTerm, scriptTermsMax)-scriptTermsMax
-	script, actions := setup.Text(), ""
+	droppedEntries := lastIndex - min(lastIndex, scriptEntriesMax)
+	termOffset := lastTerm - min(lastTerm, scriptTermsMax)
 	for i := range st.Nodes {
-		n := &st.Nodes[i]
-		script += logLine(st, n, firstIndex, termOffset)
-		if !n.Up && n.BootCount > 0 {
-			actions += "at 0s crash " + scriptName(n.ID) + "\n"
+		lines += logLine(st, &st.Nodes[i], droppedEntries+1, termOffset)
+	}
+	return lines
+}
+
+// faultLines returns the actions of a script that repeat the crashes and the partition of a state.
+func faultLines(st *trace.State) (lines string) {
+	for i := range st.Nodes {
+		if n := &st.Nodes[i]; !n.Up && n.BootCount > 0 {
+			lines += "at 0s crash " + scriptName(n.ID) + "\n"
 		}
 	}
 	if len(st.Groups) > 0 {
 		split := scenario.Action{Kind: scenario.Partition, Groups: st.Groups}
-		actions += split.String() + "\n"
+		lines += split.String() + "\n"
 	}
-	if leader := s.Leader(); leader != consensus.None {
-		actions += "at 20ms timeout " + scriptName(leader) + "\n"
-	}
-	return script + actions
+	return lines
 }
 
 // scriptName returns the name of a node in a script: "n3".

@@ -4,16 +4,16 @@
 // A [Side] is one run. A [Player] has one side, or two that are compared and move together. The package is plain Go: a
 // [Link] abstracts the worker, so everything is tested without a browser.
 //
-//	player.go   the runs, how they are opened, and the answers to actions
-//	clock.go    playing: pace, how far the World is computed ahead, where playing stops
-//	move.go     jumps and steps
-//	side.go     one run at the moment that is shown
-//	worker.go   commands to the worker and their answers, and which algorithms it has
-//	ahead.go    a run that plays while its worker is being loaded
-//	script.go   changes to the text of a script
+//	player.go        the runs, how they are opened, and the answers to actions
+//	clock.go         playing: pace, how far the World is computed ahead, where playing stops
+//	playback.go      jumps and steps
+//	side.go          one run at the moment that is shown
+//	worker.go        commands to the worker and their answers, and which algorithms it has
+//	ahead.go         a run that plays while its worker is being loaded
+//	script.go        changes to the text of a script
 //	continuation.go  the script that continues a trace
-//	files.go    the files of own engines
-//	split.go    the partitions that the page offers
-//	keeper.go   the storage that survives a reload
-//	notice.go   messages that are shown over the scene
+//	files.go         the files of own engines
+//	split.go         the partitions that the page offers
+//	storage.go       the storage that survives a reload
+//	notice.go        messages that are shown over the scene
 package player

@@ -42,21 +42,21 @@ type Notices struct {
 }
 
 // Notify shows a notice in place of the one of the same kind.
-func (l *Notices) Notify(n Notice) {
-	l.Drop(n.Kind)
-	l.List = append(l.List, n)
-	l.Announcement = n.Text
-	if n.Kind == NoticeError && l.OnFail != nil {
-		l.OnFail(n.Text)
+func (ns *Notices) Notify(n Notice) {
+	ns.Drop(n.Kind)
+	ns.List = append(ns.List, n)
+	ns.Announcement = n.Text
+	if n.Kind == NoticeError && ns.OnFail != nil {
+		ns.OnFail(n.Text)
 	}
 }
 
 // Fail shows a notice that says why something could not be done.
-func (l *Notices) Fail(text string) { l.Notify(Notice{Kind: NoticeError, Text: text}) }
+func (ns *Notices) Fail(text string) { ns.Notify(Notice{Kind: NoticeError, Text: text}) }
 
 // Drop removes the notices of some kinds.
-func (l *Notices) Drop(kinds ...NoticeKind) {
-	l.List = slices.DeleteFunc(l.List, func(n Notice) bool { return slices.Contains(kinds, n.Kind) })
+func (ns *Notices) Drop(kinds ...NoticeKind) {
+	ns.List = slices.DeleteFunc(ns.List, func(n Notice) bool { return slices.Contains(kinds, n.Kind) })
 }
 
 // AgeNotices lets real time pass for the notices, and removes those that were shown long enough.
@@ -80,20 +80,20 @@ func (n *Notice) lifetime() consensus.Duration {
 }
 
 // HasExpiring reports whether a notice will disappear by itself.
-func (l *Notices) HasExpiring() bool {
-	return slices.ContainsFunc(l.List, func(n Notice) bool { return !n.IsHovered })
+func (ns *Notices) HasExpiring() bool {
+	return slices.ContainsFunc(ns.List, func(n Notice) bool { return !n.IsHovered })
 }
 
 // SetHovered sets whether the pointer is on notice i.
-func (l *Notices) SetHovered(i int, hovered bool) {
-	if i < len(l.List) {
-		l.List[i].IsHovered = hovered
+func (ns *Notices) SetHovered(i int, hovered bool) {
+	if i < len(ns.List) {
+		ns.List[i].IsHovered = hovered
 	}
 }
 
 // Dismiss removes notice i.
-func (l *Notices) Dismiss(i int) {
-	if i >= 0 && i < len(l.List) {
-		l.List = slices.Delete(l.List, i, i+1)
+func (ns *Notices) Dismiss(i int) {
+	if i >= 0 && i < len(ns.List) {
+		ns.List = slices.Delete(ns.List, i, i+1)
 	}
 }

@@ -43,7 +43,7 @@ type Player struct {
 	Goal             *Goal             // the moment to show when the run is open; nil: the usual first moment
 	OpeningEventsMax uint32            // opening computes ahead only until the run has this many events; 0: no limit
 
-	NeedsRedraw    bool // the scene must be drawn again
+	NeedsPaint     bool // the scene must be painted again
 	NeedsRender    bool // the components must be rendered again within a tenth of a second
 	NeedsRenderNow bool // the components must be rendered again at once
 	FollowsCursor  bool // the diagram's window moves with the cursor
@@ -135,7 +135,8 @@ func (p *Player) Open(s *Side, script string, command frame.Frame, onRefusal fun
 // Reset makes a side forget its previous run.
 func (p *Player) Reset(s *Side) {
 	s.DropRequests()
-	s.reachedGoal, s.IsTrace, s.Head = false, false, frame.Head{}
+	s.reachedGoal, s.IsTrace = false, false
+	s.Head = frame.Head{}
 	p.Phase = Opening
 }
 
@@ -170,7 +171,8 @@ func (p *Player) showAction(s *Side) {
 	if !p.Playing {
 		p.Announcement = s.Run.Announcement(min(from, s.Cursor.Events), s.Cursor.Events)
 	}
-	s.lastActionTime, p.NeedsRenderNow = p.T(), true
+	s.lastActionTime = p.T()
+	p.NeedsRenderNow = true
 	p.ComputeAhead()
 }
 
@@ -224,7 +226,9 @@ func (p *Player) finishOpening(s *Side, goal Goal) {
 	} else {
 		at = min(at, end)
 	}
-	p.Goal, p.Phase, p.Playing = nil, Running, goal.Playing
+	p.Goal = nil
+	p.Phase = Running
+	p.Playing = goal.Playing
 	p.Frontier = min(goal.Frontier, end)
 	p.Show(at)
 	p.FollowsCursor, p.NeedsRenderNow = true, true

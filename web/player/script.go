@@ -12,12 +12,12 @@ import (
 // algorithmWords are the keywords of a script whose lines make sense for one algorithm only: they name its options,
 // rules, timers, stored state, messages or members.
 var algorithmWords = map[string]bool{
-	"option": true, "off": true, "on": true, "drop": true, "copy": true, "hold": true, "lie": true, "timeout": true, "stored": true,
-	"add": true, "operator": true, "operator:": true,
+	"option": true, "off": true, "on": true, "drop": true, "copy": true, "hold": true, "lie": true, "timeout": true,
+	"stored": true, "add": true, "operator": true, "operator:": true,
 }
 
-// isAlgorithmSpecific reports whether the words of a line, without its time, make sense for one algorithm only. A lie
-// about one message does, and a node that lies does not.
+// isAlgorithmSpecific reports whether the words of a line, without its time, make sense for one algorithm only. An action
+// "lie" that names a message does. One that names a node works with every algorithm.
 func isAlgorithmSpecific(words []string) bool {
 	isLyingNode := len(words) > 1 && words[0] == "lie" && nodeNumber(words[1]) > 0
 	return len(words) > 0 && algorithmWords[words[0]] && !isLyingNode

@@ -36,7 +36,7 @@ type Side struct {
 	detailQuery         frame.Inspect  // the last query of RequestDetail
 	detailRequest       uint32         // the number of that request
 	verdictRequest      uint32         // the number of the last frame.Judge request
-	lastRecordedRequest uint32         // the number of the last request that a record has answered; 0 once the worker has caught up
+	lastRecordedRequest uint32         // the last request that PlayPrerecorded has answered; 0 once the worker has caught up
 	advancePending      bool           // an Advance request is pending
 	reachedGoal         bool           // the run that was opened has been computed up to its goal
 	lastActionTime      consensus.Time // the moment of the last action, until its consequences are shown; or noTime
@@ -85,7 +85,8 @@ func (s *Side) HandleOpened(f frame.Opened) {
 	s.Script, s.FileName = f.Script, ""
 	s.Cursor = view.Cursor{}
 	s.Selected, s.Hover = NoSelection, NoSelection
-	s.Detail, s.detailQuery, s.TitleKey, s.VariantOptions = frame.Detail{}, frame.Inspect{}, "", nil
+	s.Detail, s.detailQuery = frame.Detail{}, frame.Inspect{}
+	s.TitleKey, s.VariantOptions = "", nil
 }
 
 // Node returns a node at the moment that is shown, nil if there is none.
@@ -171,20 +172,31 @@ func (s *Side) Setup() scenario.Setup {
 	for d := range setup.Dials {
 		setup.Dials[d] = s.Dial(scenario.Dial(d))
 	}
-	setup.Options, setup.RulesOff, setup.EarlierEpochs = nil, nil, scenario.Epochs{} // A new run uses the current engine.
-	protocol := s.Run.Protocol
-	for i := range protocol.Options {
-		if v := s.Option(i); v != protocol.Options[i].Default {
-			setup.Options = append(setup.Options, scenario.Option{Name: protocol.Options[i].Name, Value: v})
-		}
-	}
-	off := s.State().RulesOff
-	for i := range protocol.Rules {
-		if off.Has(consensus.RuleID(i + 1)) {
-			setup.RulesOff = append(setup.RulesOff, protocol.Rules[i].ID)
-		}
-	}
+	setup.Options = s.changedOptions()
+	setup.RulesOff = s.disabledRuleIDs()
+	setup.EarlierEpochs = scenario.Epochs{} // a new run uses the current engine
 	return setup
+}
+
+// changedOptions returns the options that differ from their defaults at the moment that is shown.
+func (s *Side) changedOptions() (options []scenario.Option) {
+	for i, option := range s.Run.Protocol.Options {
+		if v := s.Option(i); v != option.Default {
+			options = append(options, scenario.Option{Name: option.Name, Value: v})
+		}
+	}
+	return options
+}
+
+// disabledRuleIDs returns the rules that are off at the moment that is shown.
+func (s *Side) disabledRuleIDs() (ids []string) {
+	off := s.State().RulesOff
+	for i, rule := range s.Run.Protocol.Rules {
+		if off.Has(consensus.RuleID(i + 1)) {
+			ids = append(ids, rule.ID)
+		}
+	}
+	return ids
 }
 
 // LiarLines returns script lines that describe how the nodes lie at the moment that is shown. In a new run, these lines

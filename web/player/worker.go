@@ -167,7 +167,8 @@ func (p *Player) HandleReady(s *Side, f frame.Ready) {
 	if len(f.Machines) > 0 {
 		p.Machines = f.Machines
 	}
-	s.WorkerReady, p.ByzantineAlgorithm = true, cmp.Or(f.ByzantineAlgorithm, p.ByzantineAlgorithm)
+	s.WorkerReady = true
+	p.ByzantineAlgorithm = cmp.Or(f.ByzantineAlgorithm, p.ByzantineAlgorithm)
 	for word := range strings.FieldsSeq(f.Build) {
 		if name, _, ok := strings.Cut(word, "/"); ok && !p.Offers(name) {
 			p.OfferedAlgorithms = append(p.OfferedAlgorithms, name)

@@ -76,68 +76,116 @@ func (f findings) valueLabel(axis, value int) string {
 // medianText returns the median of a sample of durations as text.
 func (s sample) medianText() string { return formatValue(s.percentile(50).value, "ms") }
 
-// adviseTimeout chooses among the timeouts of the first axis. A timeout is acceptable if it keeps a healthy leader, causes
-// few enough elections when disks hang, and is at least five round trips long. The acceptable timeout that replaces a
-// crashed leader soonest is the best.
-func adviseTimeout(f findings) []string {
-	const crash, hang, calm = 0, 1, 2  // the cases on the second axis
-	const leaderless, elections = 0, 1 // the measures
-	const roundTripsMin = 5
-	if len(f.Axes[1].Values) <= calm {
+// timeoutFindings are the results of a sweep over election timeouts. Its methods take a timeout as an index on the
+// first axis.
+type timeoutFindings struct{ findings }
+
+// The cases on the second axis of a sweep over timeouts.
+const (
+	caseCrash = iota // the leader crashes
+	caseHang         // a disk hangs
+	caseCalm         // nothing fails
+)
+
+// The measures of a sweep over timeouts.
+const (
+	measureLeaderless = iota
+	measureElections
+)
+
+// adviseTimeout recommends the acceptable timeout that replaces a crashed leader soonest.
+func adviseTimeout(results findings) []string {
+	f := timeoutFindings{results}
+	if len(f.Axes[1].Values) <= caseCalm {
 		return nil
 	}
-	timeoutMs := func(timeout int) float64 {
-		n, _ := sweep.ParseNumber(f.Axes[0].Values[timeout]) // a word counts as 0, which is too short
-		return inUnits(n.Value)
+	best := f.bestTimeout()
+	if best < 0 {
+		longest := len(f.Axes[0].Values) - 1
+		return []string{say("None of these timeouts is long enough."), f.objection(longest)}
 	}
-	electionsPerDay := func(timeout int) float64 {
-		return f.input("hangs") * f.sample(timeout, hang, elections).shareAboveZero()
-	}
-	leaderlessP95 := func(timeout int) float64 { return f.sample(timeout, crash, leaderless).percentile(95).value }
-	objection := func(timeout int) string { // "" if the timeout is acceptable
-		switch name := f.valueLabel(0, timeout); {
-		case math.IsInf(leaderlessP95(timeout), 0):
-			return say("With {timeout}, elections do not end: votes need too long on this network.", "timeout", name)
-		case f.sample(timeout, calm, elections).shareAboveZero() > 0,
-			f.sample(timeout, calm, leaderless).shareAboveZero() > 0:
-			return say("With {timeout}, the network alone makes followers depose a healthy leader.", "timeout", name)
-		case electionsPerDay(timeout) > f.input("allowed"):
-			return say("With {timeout}, hanging disks would cause about {n} needless elections a day.",
-				"timeout", name, "n", formatValue(electionsPerDay(timeout), ""))
-		case timeoutMs(timeout) < roundTripsMin*f.input("rtt"):
-			return say("{timeout} is less than five round trips. It works in these runs, but leaves no margin for a real network; Ongaro's dissertation advises five to ten.",
-				"timeout", name)
-		}
-		return ""
-	}
-	best, last := -1, len(f.Axes[0].Values)-1
-	for timeout := range last + 1 {
-		if objection(timeout) == "" && (best < 0 || leaderlessP95(timeout) < leaderlessP95(best)) {
+	return []string{f.recommendation(best), f.justification(best), f.confidence(best)}
+}
+
+// bestTimeout returns -1 if no timeout is acceptable.
+func (f timeoutFindings) bestTimeout() int {
+	best := -1
+	for timeout := range f.Axes[0].Values {
+		if f.objection(timeout) == "" && (best < 0 || f.leaderlessP95(timeout) < f.leaderlessP95(best)) {
 			best = timeout
 		}
 	}
-	if best < 0 {
-		return []string{say("None of these timeouts is long enough."), objection(last)}
+	return best
+}
+
+func (f timeoutFindings) milliseconds(timeout int) float64 {
+	n, _ := sweep.ParseNumber(f.Axes[0].Values[timeout]) // a word counts as 0, which is too short
+	return inUnits(n.Value)
+}
+
+// electionsPerDay returns how many needless elections hanging disks would cause.
+func (f timeoutFindings) electionsPerDay(timeout int) float64 {
+	return f.input("hangs") * f.sample(timeout, caseHang, measureElections).shareAboveZero()
+}
+
+// leaderlessP95 returns the 95th percentile of the time without a leader after a crash, in ms.
+func (f timeoutFindings) leaderlessP95(timeout int) float64 {
+	return f.sample(timeout, caseCrash, measureLeaderless).percentile(95).value
+}
+
+// objection returns why a timeout is not acceptable, or "" if it is.
+func (f timeoutFindings) objection(timeout int) string {
+	const roundTripsMin = 5
+	switch name := f.valueLabel(0, timeout); {
+	case math.IsInf(f.leaderlessP95(timeout), 0):
+		return say("With {timeout}, elections do not end: votes need too long on this network.", "timeout", name)
+	case f.sample(timeout, caseCalm, measureElections).shareAboveZero() > 0,
+		f.sample(timeout, caseCalm, measureLeaderless).shareAboveZero() > 0:
+		return say("With {timeout}, the network alone makes followers depose a healthy leader.", "timeout", name)
+	case f.electionsPerDay(timeout) > f.input("allowed"):
+		return say("With {timeout}, hanging disks would cause about {n} needless elections a day.",
+			"timeout", name, "n", formatValue(f.electionsPerDay(timeout), ""))
+	case f.milliseconds(timeout) < roundTripsMin*f.input("rtt"):
+		return say("{timeout} is less than five round trips. It works in these runs, but leaves no margin for a real network; Ongaro's dissertation advises five to ten.",
+			"timeout", name)
 	}
-	whyNotShorter := say("It is the shortest timeout that was tried.")
-	if best > 0 {
-		if whyNotShorter = objection(best - 1); whyNotShorter == "" {
-			whyNotShorter = say("With {timeout}, votes split so often that a new leader comes later.", "timeout", f.valueLabel(0, best-1))
-		}
+	return ""
+}
+
+// recommendation returns the paragraph that names the settings to use.
+func (f timeoutFindings) recommendation(timeout int) string {
+	timeoutMs := f.milliseconds(timeout)
+	return say("Use an election timeout of {timeout} to {twice}, and a heartbeat every {tenth}.",
+		"timeout", f.valueLabel(0, timeout), "twice", formatValue(2*timeoutMs, "ms"), "tenth", formatValue(timeoutMs/10, "ms"))
+}
+
+// justification returns the paragraph about what the best timeout achieves, and why a shorter one is worse.
+func (f timeoutFindings) justification(best int) string {
+	crashes := f.sample(best, caseCrash, measureLeaderless)
+	effect := say("After a crash, the cluster then has no leader for a median of {median}; in 19 of 20 crashes for at most {slowest}.",
+		"median", crashes.medianText(), "slowest", formatValue(f.leaderlessP95(best), "ms"))
+	return texts.Join(effect, texts.Join(say("Why not shorter?"), f.whyNotShorter(best)))
+}
+
+func (f timeoutFindings) whyNotShorter(best int) string {
+	if best == 0 {
+		return say("It is the shortest timeout that was tried.")
 	}
-	crashes, hangs := f.sample(best, crash, leaderless), f.sample(best, hang, elections)
+	if objection := f.objection(best - 1); objection != "" {
+		return objection
+	}
+	return say("With {timeout}, votes split so often that a new leader comes later.", "timeout", f.valueLabel(0, best-1))
+}
+
+// confidence returns the paragraph about how certain the numbers for a timeout are.
+func (f timeoutFindings) confidence(timeout int) string {
+	crashes := f.sample(timeout, caseCrash, measureLeaderless)
+	hangs := f.sample(timeout, caseHang, measureElections)
 	low, high := crashes.medianInterval()
 	_, hangShareMax := shareInterval(hangs.shareAboveZero(), float64(len(hangs)))
-	return []string{
-		say("Use an election timeout of {timeout} to {twice}, and a heartbeat every {tenth}.",
-			"timeout", f.valueLabel(0, best), "twice", formatValue(2*timeoutMs(best), "ms"), "tenth", formatValue(timeoutMs(best)/10, "ms")),
-		texts.Join(say("After a crash, the cluster then has no leader for a median of {median}; in 19 of 20 crashes for at most {slowest}.",
-			"median", crashes.medianText(), "slowest", formatValue(leaderlessP95(best), "ms")),
-			texts.Join(say("Why not shorter?"), whyNotShorter)),
-		say("How sure: each case had {runs} runs. With 95% confidence, that median is {interval}, and hanging disks cause at most {most} needless elections a day (measured: {n}).",
-			"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(low, high, "ms"),
-			"most", formatValue(hangShareMax*f.input("hangs"), ""), "n", formatValue(electionsPerDay(best), "")),
-	}
+	return say("How sure: each case had {runs} runs. With 95% confidence, that median is {interval}, and hanging disks cause at most {most} needless elections a day (measured: {n}).",
+		"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(low, high, "ms"),
+		"most", formatValue(hangShareMax*f.input("hangs"), ""), "n", formatValue(f.electionsPerDay(timeout), ""))
 }
 
 // adviseRegions reports which clusters survive the loss of a region. The first axis has the number of nodes, and the
@@ -154,13 +202,16 @@ func adviseRegions(f findings) []string {
 				"nodes", f.valueLabel(0, nodes), "regions", f.valueLabel(1, regions),
 				"median", commits.medianText(), "slowest", formatValue(commits.percentile(95).value, "ms"),
 			}
-			if f.sample(nodes, regions, progress).shareAboveZero() < 1 {
-				paragraph = texts.Join(paragraph, say("{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), but stop when the largest region is lost.", args...))
-				continue
+			stops := f.sample(nodes, regions, progress).shareAboveZero() < 1
+			sentence := "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), and survive that loss."
+			if stops {
+				sentence = "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), but stop when the largest region is lost."
 			}
-			paragraph = texts.Join(paragraph, say("{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), and survive that loss.", args...))
-			if !foundSurvivor {
-				paragraphs[0], foundSurvivor = say("The smallest cluster that survives the loss of a region has {nodes} nodes in {regions} regions. A commit takes {median}.", args...), true
+			paragraph = texts.Join(paragraph, say(sentence, args...))
+			if !stops && !foundSurvivor {
+				foundSurvivor = true
+				paragraphs[0] = say("The smallest cluster that survives the loss of a region has {nodes} nodes in {regions} regions. A commit takes {median}.",
+					args...)
 			}
 		}
 		paragraphs = append(paragraphs, paragraph)
@@ -185,15 +236,11 @@ func adviseMechanisms(f findings) []string {
 		verdict := "These runs show no clear difference."
 		switch {
 		case withHigh < withoutLow:
-			verdict, better = "They help.", better+1
+			verdict = "They help."
+			better++
 		case withLow > withoutHigh:
-			verdict, worse = "They do harm.", worse+1
-		}
-		describeOutage := func(s sample) string {
-			if math.IsInf(s.percentile(50).value, 0) {
-				return say("the outage does not end")
-			}
-			return say("clients wait {median}", "median", s.medianText())
+			verdict = "They do harm."
+			worse++
 		}
 		paragraphs = append(paragraphs, texts.Join(say("{fault}. With neither, {without}. With both, {with}.",
 			"fault", f.valueLabel(1, fault), "without", describeOutage(without), "with", describeOutage(with)), say(verdict)))
@@ -202,4 +249,11 @@ func adviseMechanisms(f findings) []string {
 		"better", strconv.Itoa(better), "worse", strconv.Itoa(worse), "n", strconv.Itoa(len(f.Axes[1].Values)))
 	return append(paragraphs, say("How sure: each case had {runs} runs. A difference counts if the 95% confidence intervals of the medians do not overlap.",
 		"runs", strconv.Itoa(len(f.sample(0, 0, outageMeasure)))))
+}
+
+func describeOutage(s sample) string {
+	if math.IsInf(s.percentile(50).value, 0) {
+		return say("the outage does not end")
+	}
+	return say("clients wait {median}", "median", s.medianText())
 }

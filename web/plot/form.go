@@ -14,9 +14,13 @@ func Form(s *sweep.Sweep) string {
 	formatNumber := func(n sweep.Number) string { return consensus.FormatDecimal(n.Value, sweep.One) }
 	for _, input := range s.Inputs {
 		label, unit := escape(say(input.Label)), input.Max.Unit
-		b.WriteString(`<div class="input"><label><span>` + label + `</span><input type="number" step="any" required autocomplete="off" name="` + input.Name +
-			`" value="` + formatNumber(input.Value) + `" min="` + formatNumber(input.Min) + `" max="` + formatNumber(input.Max) + `" data-unit="` + unit + `"><span>` + unit +
-			`</span></label><input type="range" max="1000" aria-label="` + label + `"></div>`)
+		b.WriteString(`<div class="input"><label><span>` + label + `</span>`)
+		b.WriteString(`<input type="number" step="any" required autocomplete="off" name="` + input.Name +
+			`" value="` + formatNumber(input.Value) +
+			`" min="` + formatNumber(input.Min) + `" max="` + formatNumber(input.Max) +
+			`" data-unit="` + unit + `">`)
+		b.WriteString(`<span>` + unit + `</span></label>`)
+		b.WriteString(`<input type="range" max="1000" aria-label="` + label + `"></div>`)
 	}
 	return b.String()
 }

@@ -62,8 +62,8 @@ const (
 type plotArea struct{ left, top, width, height float64 }
 
 // x and y convert a fraction of the area to a coordinate. The origin is the lower left corner.
-func (f plotArea) x(fraction float64) float64 { return f.left + fraction*f.width }
-func (f plotArea) y(fraction float64) float64 { return f.top + (1-fraction)*f.height }
+func (a plotArea) x(fraction float64) float64 { return a.left + fraction*a.width }
+func (a plotArea) y(fraction float64) float64 { return a.top + (1-fraction)*a.height }
 
 // drawPlotArea draws the heading of a panel, and its horizontal lines with their values.
 func (p *picture) drawPlotArea(pn panel, heading string, vertical scale, unit string) plotArea {
@@ -111,18 +111,33 @@ func describe(statistic string, v float64, unit string) string {
 // drawPaperMark draws a diamond for a value that the paper reports.
 func (p *picture) drawPaperMark(x, y float64, cell int, v sweep.PaperValue) {
 	tooltip := cellName(p.Results, cell) + say("In the paper") + " – " + describe(v.Statistic, inUnits(v.Value), v.Measure.Unit)
-	p.fillPolygon(`fill="none" stroke="currentColor" stroke-width="1.8" data-says="`+escape(tooltip)+`"`, x-6, y, x, y-6, x+6, y, x, y+6)
+	const radius = 6
+	outline := `fill="none" stroke="currentColor" stroke-width="1.8" data-says="` + escape(tooltip) + `"`
+	p.fillPolygon(outline, x-radius, y, x, y-radius, x+radius, y, x, y+radius)
 }
 
 // drawDistribution draws a cumulative distribution for each value of the first axis.
 func (p *picture) drawDistribution(pn panel) {
-	m := p.Measures[pn.measure]
 	heading := say("Share of runs")
 	if secondAxis := p.Axes[1]; secondAxis.Name != "" {
 		heading = say("{name}: {value}", "name", say(secondAxis.Label), "value", formatSetting(secondAxis.Values[pn.secondIndex]))
 	}
 	area := p.drawPlotArea(pn, heading, linearScale(0, 25, 50, 75, 100), "%")
 	horizontal := p.scaleOf(pn.measure, func(s sample) []float64 { return []float64{s[0].value, s.lastFinite()} })
+	p.drawHorizontalAxis(area, horizontal, pn.measure)
+	for series := range p.Axes[0].Values {
+		cell := series*len(p.Axes[1].Values) + pn.secondIndex
+		p.withColour(seriesColour(series), func() {
+			p.drawCurve(area, horizontal, cell, pn.measure)
+			p.drawPaperMarksOfCurve(area, horizontal, cell, pn.measure)
+		})
+	}
+}
+
+// drawHorizontalAxis draws the vertical lines of an area, and below it their values and the name of the measure. It
+// leaves out values that would overlap.
+func (p *picture) drawHorizontalAxis(area plotArea, horizontal scale, measure int) {
+	m := p.Measures[measure]
 	labelsEnd := 0.0 // the right edge of the last label
 	for _, tick := range horizontal.ticksFor(area.width / xTickSpacing) {
 		x, label := area.x(horizontal.fraction(tick)), formatValue(tick, m.Unit)
@@ -134,10 +149,6 @@ func (p *picture) drawDistribution(pn panel) {
 	}
 	p.y += lineHeight
 	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, say(m.Label), centred)
-	for series := range p.Axes[0].Values {
-		cell := series*len(p.Axes[1].Values) + pn.secondIndex
-		p.withColour(seriesColour(series), func() { p.drawCurve(area, horizontal, cell, pn.measure) })
-	}
 }
 
 // drawCurve draws the distribution of a cell. The curve stays below 100% if some runs never ended.
@@ -159,14 +170,24 @@ func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) 
 		}
 		curve = append(curve, x, y)
 		if percent%5 == 0 || percent == 99 {
-			tooltip := say("{share}% of the runs: at most {value}", "share", strconv.Itoa(percent), "value", formatValue(runPoint.value, unit))
-			if percent == 0 {
-				tooltip = describe("min", runPoint.value, unit)
-			}
+			tooltip := describePercentile(percent, runPoint.value, unit)
 			p.drawDot(x, y, 2, pointAttributes(cellName(p.Results, cell)+tooltip, runPoint.run, measure))
 		}
 	}
 	p.drawLine(thickStroke, curve...)
+}
+
+// describePercentile returns "95% of the runs: at most 287 ms".
+func describePercentile(percent int, v float64, unit string) string {
+	if percent == 0 {
+		return describe("min", v, unit)
+	}
+	return say("{share}% of the runs: at most {value}", "share", strconv.Itoa(percent), "value", formatValue(v, unit))
+}
+
+// drawPaperMarksOfCurve draws the paper's values for a cell, each at the height of its statistic in the distribution.
+func (p *picture) drawPaperMarksOfCurve(area plotArea, horizontal scale, cell, measure int) {
+	s := sampleOf(p.Results, cell, measure)
 	for _, v := range paperValues(p.Results, cell, measure) {
 		height := 0.5
 		switch {
@@ -189,13 +210,9 @@ func (p *picture) drawEndlessMark(x, y float64, attributes string) {
 func (p *picture) drawCategoryArea(pn panel, vertical scale) (plotArea, float64) {
 	m, axis := p.Measures[pn.measure], p.Axes[0]
 	area := p.drawPlotArea(pn, say(m.Label), vertical, m.Unit)
-	columnWidth, widest, height := area.width/float64(len(axis.Values)), 0.0, 0.0
-	for _, value := range axis.Values {
-		for _, line := range wrap(formatSetting(value), columnWidth) {
-			widest = max(widest, 0.85*textWidth(line)) // the font is small, and textWidth overestimates
-		}
-	}
-	columnsPerLabel := max(int(math.Ceil(widest/columnWidth)), 1)
+	columnWidth := area.width / float64(len(axis.Values))
+	columnsPerLabel := max(int(math.Ceil(widestLabelLine(axis, columnWidth)/columnWidth)), 1)
+	height := 0.0
 	for i := 0; i < len(axis.Values); i += columnsPerLabel {
 		x := area.left + (float64(i)+0.5)*columnWidth
 		label := formatSetting(axis.Values[i])
@@ -206,50 +223,65 @@ func (p *picture) drawCategoryArea(pn panel, vertical scale) (plotArea, float64)
 	return area, columnWidth
 }
 
+// widestLabelLine returns the width of the widest line when the values of an axis are wrapped to a column.
+func widestLabelLine(axis sweep.Axis, columnWidth float64) (widest float64) {
+	for _, value := range axis.Values {
+		for _, line := range wrap(formatSetting(value), columnWidth) {
+			widest = max(widest, 0.85*textWidth(line)) // the font is small, and textWidth overestimates
+		}
+	}
+	return widest
+}
+
 // drawQuantiles draws medians along the first axis, in a band from the 5th to the 95th percentile.
 func (p *picture) drawQuantiles(pn panel) {
 	vertical := p.scaleOf(pn.measure, func(s sample) []float64 {
 		return []float64{s.percentile(5).value, s.percentile(50).value, s.percentile(95).value}
 	})
 	area, columnWidth := p.drawCategoryArea(pn, vertical)
-	unit, seriesCount := p.Measures[pn.measure].Unit, len(p.Axes[1].Values)
-	for series := range seriesCount {
-		p.withColour(seriesColour(series), func() {
-			var medians, band []float64
-			endLine := func() {
-				p.fillPolygon(`opacity=".14"`, band...)
-				p.drawLine(thickStroke, medians...)
-				medians, band = nil, nil
-			}
-			for column := range p.Axes[0].Values {
-				cell, x := column*seriesCount+series, area.left+(float64(column)+0.5)*columnWidth
-				y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
-				for _, v := range paperValues(p.Results, cell, pn.measure) {
-					p.drawPaperMark(x, y(inUnits(v.Value)), cell, v)
-				}
-				s := sampleOf(p.Results, cell, pn.measure)
-				if len(s) == 0 {
-					continue
-				}
-				attributes := func(statistic string, at point) string {
-					return pointAttributes(cellName(p.Results, cell)+describe(statistic, at.value, unit), at.run, pn.measure)
-				}
-				low, median, high := s.percentile(5), s.percentile(50), s.percentile(95)
-				if math.IsInf(median.value, 0) {
-					offset := endlessMarkGap * (float64(series) - float64(seriesCount-1)/2)
-					p.drawEndlessMark(x+offset, area.y(1)-6, attributes("median", median))
-					endLine()
-					continue
-				}
-				medians = append(medians, x, y(median.value))
-				band = slices.Concat([]float64{x, y(low.value)}, band, []float64{x, y(high.value)})
-				p.drawDot(x, y(median.value), 3.5, attributes("median", median))
-				p.drawDot(x, y(low.value), 1.5, attributes("5th percentile", low))
-				p.drawDot(x, y(high.value), 1.5, attributes("95th percentile", high))
-			}
-			endLine()
-		})
+	for series := range p.Axes[1].Values {
+		p.withColour(seriesColour(series), func() { p.drawQuantileSeries(area, vertical, columnWidth, series, pn.measure) })
 	}
+}
+
+// drawQuantileSeries draws the line and the band for one value of the second axis. Both have a gap where the median is
+// infinite.
+func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth float64, series, measure int) {
+	unit, seriesCount := p.Measures[measure].Unit, len(p.Axes[1].Values)
+	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
+	var medians, band []float64
+	endLine := func() {
+		p.fillPolygon(`opacity=".14"`, band...)
+		p.drawLine(thickStroke, medians...)
+		medians, band = nil, nil
+	}
+	for column := range p.Axes[0].Values {
+		cell := column*seriesCount + series
+		x := area.left + (float64(column)+0.5)*columnWidth
+		for _, v := range paperValues(p.Results, cell, measure) {
+			p.drawPaperMark(x, y(inUnits(v.Value)), cell, v)
+		}
+		s := sampleOf(p.Results, cell, measure)
+		if len(s) == 0 {
+			continue
+		}
+		attributes := func(statistic string, at point) string {
+			return pointAttributes(cellName(p.Results, cell)+describe(statistic, at.value, unit), at.run, measure)
+		}
+		low, median, high := s.percentile(5), s.percentile(50), s.percentile(95)
+		if math.IsInf(median.value, 0) {
+			offset := endlessMarkGap * (float64(series) - float64(seriesCount-1)/2)
+			p.drawEndlessMark(x+offset, area.y(1)-6, attributes("median", median))
+			endLine()
+			continue
+		}
+		medians = append(medians, x, y(median.value))
+		band = slices.Concat([]float64{x, y(low.value)}, band, []float64{x, y(high.value)})
+		p.drawDot(x, y(median.value), 3.5, attributes("median", median))
+		p.drawDot(x, y(low.value), 1.5, attributes("5th percentile", low))
+		p.drawDot(x, y(high.value), 1.5, attributes("95th percentile", high))
+	}
+	endLine()
 }
 
 // drawBars draws means with their confidence intervals. A click on a bar opens the run that is nearest to its mean. For a
@@ -293,12 +325,15 @@ func (p *picture) drawTable(pn panel) {
 	columns, headWidth := p.Axes[1].Values, 0.27*pn.width
 	columnWidth := (pn.width - headWidth) / float64(len(columns))
 	columnCentre := func(column int) float64 { return pn.left + headWidth + (float64(column)+0.5)*columnWidth }
-	p.y += p.drawParagraph(pn.left+(pn.width+headWidth)/2, p.y, pn.width-headWidth, say(p.Axes[1].Label), centred+mutedColour.attributes())
-	height := p.drawParagraph(pn.left, p.y, headWidth, say(p.Axes[0].Label), mutedColour.attributes())
+	columnsTitleX := pn.left + (pn.width+headWidth)/2
+	p.y += p.drawParagraph(columnsTitleX, p.y, pn.width-headWidth, say(p.Axes[1].Label), centred+mutedColour.attributes())
+	headingHeight := p.drawParagraph(pn.left, p.y, headWidth, say(p.Axes[0].Label), mutedColour.attributes())
 	for i, value := range columns {
-		height = max(height, p.drawParagraph(columnCentre(i), p.y, columnWidth, formatSetting(value), centred+smallFont))
+		height := p.drawParagraph(columnCentre(i), p.y, columnWidth, formatSetting(value), centred+smallFont)
+		headingHeight = max(headingHeight, height)
 	}
-	p.y += height + 4
+	p.y += headingHeight + 4
+
 	linesPerField := 1.0
 	if p.hasPaperValues() {
 		linesPerField = 2
@@ -306,7 +341,7 @@ func (p *picture) drawTable(pn panel) {
 	for row, value := range p.Axes[0].Values {
 		p.drawLine(gridColour.attributes(), pn.left, p.y, pn.left+pn.width, p.y)
 		name := formatSetting(value)
-		height = max(float64(len(wrap(name, headWidth))), linesPerField)*lineHeight + 10
+		height := max(float64(len(wrap(name, headWidth))), linesPerField)*lineHeight + 10
 		p.drawParagraph(pn.left, p.y+5, headWidth, name, "")
 		for i := range columns {
 			box := plotArea{left: columnCentre(i) - columnWidth/2 + 2, top: p.y + 3, width: columnWidth - 4, height: height - 6}
@@ -318,21 +353,14 @@ func (p *picture) drawTable(pn panel) {
 
 // drawField draws one field of a table: the measured value, and below it the value of the paper.
 func (p *picture) drawField(area plotArea, cell, measure int) {
-	const orange, green = 1, 2 // indexes of seriesColours
 	unit := p.Measures[measure].Unit
 	if s := sampleOf(p.Results, cell, measure); len(s) > 0 {
-		statistic, v, tint := "mean", s.mean(), mutedColour
+		statistic, v := "mean", s.mean()
 		if unit == "ms" {
 			statistic, v = "median", s.percentile(50).value
 		}
-		switch {
-		case unit == "%" && v >= 95:
-			tint = seriesColour(green)
-		case unit == "%" && v <= 5 || math.IsInf(v, 0):
-			tint = seriesColour(orange)
-		}
 		tooltip := cellName(p.Results, cell) + describe(statistic, v, unit)
-		attributes := tint.attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
+		attributes := fieldColour(v, unit).attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
 		p.drawRectangle(area.left, area.top, area.width, area.height, `rx="4" opacity=".16"`+attributes)
 		p.drawText(area.x(0.5), area.top+16, formatValue(v, unit), centred)
 	} else if p.Cells[cell].Skipped {
@@ -341,6 +369,18 @@ func (p *picture) drawField(area plotArea, cell, measure int) {
 	for _, v := range paperValues(p.Results, cell, measure) {
 		p.drawText(area.x(0.5), area.top+33, say("paper: {value}", "value", formatPaperValue(v)), centred+smallFont)
 	}
+}
+
+// fieldColour returns green for a share of almost all runs, and orange for a share of almost none or an infinite value.
+func fieldColour(v float64, unit string) colour {
+	const orange, green = 1, 2 // indexes of seriesColours
+	switch {
+	case unit == "%" && v >= 95:
+		return seriesColour(green)
+	case unit == "%" && v <= 5, math.IsInf(v, 0):
+		return seriesColour(orange)
+	}
+	return mutedColour
 }
 
 // formatPaperValue returns a value of a paper. A share of 100% is a check mark, and 0% is a cross.

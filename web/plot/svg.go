@@ -60,7 +60,7 @@ type panel struct {
 // SVG returns the plot of the results so far, for a width in pixels. It follows the colour scheme of its reader.
 //
 // Each point has the attribute data-says with its value in words. If it is a run, it also has data-run with the numbers
-// of the run and the measure: "17.0".
+// of the run and the measure, as "RUN.MEASURE".
 func SVG(r sweep.Results, width int) string {
 	p := &picture{Results: r, width: float64(max(width, pictureWidthMin)), y: margin}
 	kind := kinds[r.Plot]
@@ -69,17 +69,28 @@ func SVG(r sweep.Results, width int) string {
 		p.drawLegend(r.Axes[kind.legendAxis])
 	}
 	p.drawPanels(kind)
-	caption := say(kind.caption, "n", strconv.Itoa(p.finishedSeeds()))
-	if kind.legendAxis != noAxis && p.hasPaperValues() {
+	caption := p.captionText(kind)
+	p.y += p.drawParagraph(margin+tickWidth, p.y, p.width-2*margin-tickWidth, caption, mutedColour.attributes()) + margin
+	return p.document(say(r.Title) + " – " + caption)
+}
+
+// captionText explains how to read the plot, and the marks in the panels that were drawn.
+func (p *picture) captionText(k kind) string {
+	caption := say(k.caption, "n", strconv.Itoa(p.finishedSeeds()))
+	if k.legendAxis != noAxis && p.hasPaperValues() {
 		caption = texts.Join(caption, say("◇ is the paper's value."))
 	}
 	if p.hasEndlessMark {
 		caption = texts.Join(caption, say("× stands for runs that were still waiting at their end."))
 	}
-	p.y += p.drawParagraph(margin+tickWidth, p.y, p.width-2*margin-tickWidth, caption, mutedColour.attributes()) + margin
+	return caption
+}
+
+// document returns an svg element with everything that was drawn. description is for screen readers.
+func (p *picture) document(description string) string {
 	w, h := pixels(p.width), pixels(float64(int(p.y)))
 	return `<svg xmlns="http://www.w3.org/2000/svg" class="plot" width="` + w + `" height="` + h +
-		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + escape(say(r.Title)+" – "+caption) +
+		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + escape(description) +
 		`" font-family="system-ui, 'Noto Sans CJK SC', sans-serif" font-size="` + pixels(fontSize) +
 		`" fill="currentColor" style="color-scheme:light dark"><rect width="100%" height="100%" fill="currentColor"` +
 		backgroundColour.attributes() + `/><g` + textColour.attributes() + ">" + p.Builder.String() + "</g></svg>\n"
@@ -122,7 +133,7 @@ func (p *picture) drawLegend(axis sweep.Axis) {
 	p.y += lineHeight + 6
 }
 
-// drawPanels draws a panel for each measure, side by side where there is room.
+// drawPanels draws a panel for each measure, side by side where there is space.
 func (p *picture) drawPanels(k kind) {
 	var panels []panel
 	for m := range p.Measures {
@@ -223,7 +234,7 @@ var escape = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&
 // firstWideRune is the first of the characters that are as wide as they are high, such as the Chinese ones.
 const firstWideRune = 0x2e80
 
-// textWidth estimates the width of a text. The reader's font is not known, so the estimate is rather too large.
+// textWidth estimates the width of a text. The reader's font is not known, so the estimate is deliberately too large.
 func textWidth(text string) (width float64) {
 	const narrowWidth = 0.56 * fontSize
 	for _, r := range text {

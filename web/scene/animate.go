@@ -44,18 +44,17 @@ const (
 // declarative animation (SMIL), without a script. Readers who prefer reduced motion see a still
 // picture of the end. The error is a sentence without a full stop.
 func AnimateRing(s view.Scene, w, h float64, m MovingPicture) ([]byte, error) {
-	switch {
-	case s.Run.Protocol == nil:
+	if s.Run.Protocol == nil {
 		return nil, errors.New("there is no run to show")
-	case m.From < 0 || m.Until <= m.From:
-		return nil, errors.New("a moving picture shows a stretch of time that ends after it begins")
-	case m.Duration < 0 || m.Duration > 10*movingDurationMax:
-		return nil, phrase.Errorf("a moving picture lasts at most {1} s", int(10*movingDurationMax/consensus.Second))
+	}
+	if err := m.validate(); err != nil {
+		return nil, err
 	}
 	if m.Duration == 0 {
 		m.Duration = max(movingDurationMin, min(movingDurationMax, (m.Until-m.From)*movingSlowdown))
 	}
-	s.Selected, s.Hover, s.Frontier = view.Pick{T: -1}, view.Pick{T: -1}, m.Until
+	s.Selected, s.Hover = view.Pick{T: -1}, view.Pick{T: -1}
+	s.Frontier = m.Until
 	var err error
 	picture := renderThemes(w, h, m.Picture, func(out *svgPrinter, dark bool) {
 		s.Dark = dark
@@ -63,16 +62,25 @@ func AnimateRing(s view.Scene, w, h float64, m MovingPicture) ([]byte, error) {
 		if !m.Transparent {
 			out.printBackground(-w, -h, 3*w, 3*h, pageTheme(dark).Paper)
 		}
-		if err = a.printMovingParts(); err == nil && !m.PageControlled {
-			out.text(reducedMotionStyle + "<g class=\"still\">\n")
-			a.printShapes(a.shapesAt(s.Run.Moment(m.Until), func(d *ring) { a.ring.Draw(d.List, w, h, d.scene) }))
-			out.text("</g>\n")
+		err = a.printMovingParts()
+		if err == nil && !m.PageControlled {
+			a.printStillPicture()
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
 	return picture, nil
+}
+
+func (m *MovingPicture) validate() error {
+	switch {
+	case m.From < 0 || m.Until <= m.From:
+		return errors.New("a moving picture shows a stretch of time that ends after it begins")
+	case m.Duration < 0 || m.Duration > 10*movingDurationMax:
+		return phrase.Errorf("a moving picture lasts at most {1} s", int(10*movingDurationMax/consensus.Second))
+	}
+	return nil
 }
 
 // reducedMotionStyle shows the still picture in place of the moving one to readers who prefer that.
@@ -113,7 +121,7 @@ func (a *animation) printShapes(shapes []Shape) {
 	}
 }
 
-// printMovingParts prints what moves: links and walls, messages and losses, then nodes and clients.
+// printMovingParts collects what moves in the time range and prints it. It fails if that exceeds a bound.
 func (a *animation) printMovingParts() error {
 	run := a.scene.Run
 	first, end := run.CountEventsUntil(a.options.From), run.CountEventsUntil(a.options.Until)
@@ -130,11 +138,15 @@ func (a *animation) printMovingParts() error {
 	if err := a.recordAppearances(sprites, first, end); err != nil {
 		return err
 	}
+	a.printMovingGroup(sprites, flights, layout)
+	return nil
+}
+
+// printMovingGroup prints from back to front: links and walls, messages and losses, then nodes and clients.
+func (a *animation) printMovingGroup(sprites []sprite, flights []*flightTrack, layout *Layout) {
 	a.text("<g class=\"live\"")
 	if a.options.PageControlled {
-		ms := float64(consensus.Millisecond)
-		a.text(` data-from="`).preciseNumber(float64(a.options.From) / ms).text(`" data-until="`).preciseNumber(float64(a.options.Until) / ms)
-		a.text(`" data-lasts="`).preciseNumber(float64(a.options.Duration) / float64(consensus.Second)).text(`"`)
+		a.printTimeAttributes()
 	}
 	a.text(">\n")
 	a.printSprite(&sprites[0], layout)
@@ -148,7 +160,22 @@ func (a *animation) printMovingParts() error {
 		a.printProgressBar()
 	}
 	a.text("</g>\n")
-	return nil
+}
+
+// printTimeAttributes prints the time range in milliseconds, and the duration of one repetition in seconds.
+func (a *animation) printTimeAttributes() {
+	ms := float64(consensus.Millisecond)
+	a.text(` data-from="`).preciseNumber(float64(a.options.From) / ms)
+	a.text(`" data-until="`).preciseNumber(float64(a.options.Until) / ms)
+	a.text(`" data-lasts="`).preciseNumber(float64(a.options.Duration) / float64(consensus.Second)).text(`"`)
+}
+
+// printStillPicture prints the ring at the end of the time range, for readers who prefer reduced motion.
+func (a *animation) printStillPicture() {
+	a.text(reducedMotionStyle + "<g class=\"still\">\n")
+	end := a.scene.Run.Moment(a.options.Until)
+	a.printShapes(a.shapesAt(end, func(d *ring) { a.ring.Draw(d.List, a.w, a.h, d.scene) }))
+	a.text("</g>\n")
 }
 
 // printVisibility animates the visibility of the element that was just begun: it is seen between two

@@ -31,7 +31,8 @@ func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*f
 	beginTrack := func(f trace.Flight, t consensus.Time) {
 		track := &flightTrack{Flight: f}
 		track.addKeyFrame(t, flightProgress(&f, t))
-		tracks, inFlightByID[f.ID] = append(tracks, track), track
+		tracks = append(tracks, track)
+		inFlightByID[f.ID] = track
 	}
 	first := run.CountEventsUntil(from)
 	for _, f := range run.State(first).Messages {
@@ -53,7 +54,9 @@ func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*f
 		}
 	}
 	if len(tracks) > MovingMessagesMax {
-		return nil, phrase.Errorf("more than {1} messages are in this stretch: a moving picture has no room for them; choose a shorter one", MovingMessagesMax)
+		return nil, phrase.Errorf(
+			"more than {1} messages are in this stretch: a moving picture has no room for them; choose a shorter one",
+			MovingMessagesMax)
 	}
 	return tracks, nil
 }
@@ -67,33 +70,36 @@ func (a *animation) printFlight(f *flightTrack, layout *Layout) {
 	if !f.hasEnded {
 		f.addKeyFrame(a.options.Until, flightProgress(&f.Flight, a.options.Until))
 	}
-	frames := len(f.keyTimes)
+	lastFrame := len(f.keyTimes) - 1
 	if f.isLost { // it may have been stopped by a wall
-		st := a.scene.Run.State(a.scene.Run.Moment(f.keyTimes[frames-1]).Events)
+		st := a.scene.Run.State(a.scene.Run.Moment(f.keyTimes[lastFrame]).Events)
 		for i, travelled := range f.keyProgress {
 			f.keyProgress[i] = layout.laneFraction(st, &f.Flight, travelled)
 		}
 	}
-	from, until := a.fractionAt(f.keyTimes[0]), a.fractionAt(f.keyTimes[frames-1])
 	scale := messageScale(0, layout.NodeRadius)
 	a.text("<g>")
-	a.printVisibility(from, until)
-	a.text("<animateMotion calcMode=\"linear\" path=\"M")
-	a.numberPair(lane.From.X, lane.From.Y).text("Q").numberPair(lane.Control.X, lane.Control.Y).text(" ").numberPair(lane.To.X, lane.To.Y)
-	a.text(`"`)
-	keyTimes, keyPoints := []float64{0}, []float64{f.keyProgress[0]}
-	for i := range frames {
-		keyTimes, keyPoints = append(keyTimes, a.fractionAt(f.keyTimes[i])), append(keyPoints, f.keyProgress[i])
-	}
-	keyTimes, keyPoints = append(keyTimes, 1), append(keyPoints, f.keyProgress[frames-1])
-	a.printList("keyTimes", keyTimes...).printList("keyPoints", keyPoints...).printRepeatAndClose()
+	a.printVisibility(a.fractionAt(f.keyTimes[0]), a.fractionAt(f.keyTimes[lastFrame]))
+	a.printMotion(f, lane)
 	const withDetail = true
 	start := a.scene.Run.Moment(a.options.From)
 	a.printShapes(a.shapesAt(start, func(d *ring) { d.drawMessage(&f.Flight, Point{}, scale, withDetail) }))
 	a.text("</g>\n")
 	if f.isLost {
-		a.printLossCross(f, lane.pointAt(f.keyProgress[frames-1]), scale)
+		a.printLossCross(f, lane.pointAt(f.keyProgress[lastFrame]), scale)
 	}
+}
+
+// printMotion moves the element that was just begun along a lane. It rests before the first key frame and after the last.
+func (a *animation) printMotion(f *flightTrack, lane Lane) {
+	a.text("<animateMotion calcMode=\"linear\" path=\"M").numberPair(lane.From.X, lane.From.Y)
+	a.text("Q").numberPair(lane.Control.X, lane.Control.Y).text(" ").numberPair(lane.To.X, lane.To.Y).text(`"`)
+	keyTimes, keyPoints := []float64{0}, []float64{f.keyProgress[0]}
+	for i, t := range f.keyTimes {
+		keyTimes, keyPoints = append(keyTimes, a.fractionAt(t)), append(keyPoints, f.keyProgress[i])
+	}
+	keyTimes, keyPoints = append(keyTimes, 1), append(keyPoints, f.keyProgress[len(f.keyProgress)-1])
+	a.printList("keyTimes", keyTimes...).printList("keyPoints", keyPoints...).printRepeatAndClose()
 }
 
 // printLossCross prints the cross that appears at p when a message is lost, and then fades.
@@ -105,7 +111,8 @@ func (a *animation) printLossCross(f *flightTrack, p Point, scale float64) {
 		return
 	}
 	a.text("<g opacity=\"0\"><animate attributeName=\"opacity\"")
-	a.printList("keyTimes", 0, from, from, from+(until-from)/2, until, 1).printList("values", 0, 0, 1, 1, 0, 0).printRepeatAndClose()
+	a.printList("keyTimes", 0, from, from, from+(until-from)/2, until, 1)
+	a.printList("values", 0, 0, 1, 1, 0, 0).printRepeatAndClose()
 	radius := flightRadius(&f.Flight, scale)
 	a.printShapes(a.shapesAt(a.scene.Run.Moment(a.options.From), func(d *ring) { d.drawLossCross(p, radius, scale) }))
 	a.text("</g>\n")

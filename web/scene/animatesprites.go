@@ -28,14 +28,17 @@ type appearance struct {
 func newSprites(l *Layout) []sprite {
 	sprites := []sprite{{draw: func(d *ring) { d.drawLinks(); d.drawWalls(); d.drawJointQuorums() }}}
 	for i, p := range l.Nodes {
-		sprites = append(sprites, sprite{owner: consensus.NodeID(i + 1), hasTimerArc: true, draw: func(d *ring) {
+		id := consensus.NodeID(i + 1)
+		node := sprite{owner: id, hasTimerArc: true, draw: func(d *ring) {
 			d.drawHaloAndTimer(&d.state.Nodes[i], p)
 			d.drawNode(&d.state.Nodes[i], p)
-		}}, sprite{owner: consensus.NodeID(i + 1), draw: func(d *ring) {
+		}}
+		chip := sprite{owner: id, draw: func(d *ring) {
 			if d.state.Nodes[i].Up {
 				d.drawChip(&d.state.Nodes[i], p)
 			}
-		}})
+		}}
+		sprites = append(sprites, node, chip)
 	}
 	for i := range l.Clients {
 		sprites = append(sprites, sprite{owner: consensus.Client(i + 1), draw: func(d *ring) { d.drawClient(i) }})
@@ -75,7 +78,9 @@ func (a *animation) recordAppearances(sprites []sprite, first, end int) error {
 			}
 		}
 		if changes > MovingChangesMax {
-			return phrase.Errorf("more than {1} things change in this stretch: a moving picture has no room for them; choose a shorter one", MovingChangesMax)
+			return phrase.Errorf(
+				"more than {1} things change in this stretch: a moving picture has no room for them; choose a shorter one",
+				MovingChangesMax)
 		}
 		if i == end {
 			return nil
@@ -98,20 +103,34 @@ func (a *animation) redrawSprite(s *sprite, cursor view.Cursor) (added int) {
 			arc.colour, _ = d.termColours(n.Term)
 		}
 	})}
-	var p svgPrinter
-	for i := range current.shapes {
-		p.printShape(&current.shapes[i])
+	current.svg = shapesAsSVG(current.shapes)
+	if s.isNewAppearance(current) {
+		s.appearances = append(s.appearances, current)
+		added++
 	}
-	current.svg = string(p.buf)
-	if n := len(s.appearances); n == 0 || s.appearances[n-1].svg != current.svg {
-		s.appearances, added = append(s.appearances, current), added+1
-	}
-	last := len(s.arcs) - 1
-	isNewArc := last < 0 || s.arcs[last].timer != arc.timer || s.arcs[last].colour != arc.colour
-	if s.hasTimerArc && isNewArc {
-		s.arcs, added = append(s.arcs, arc), added+1
+	if s.hasTimerArc && s.isNewArc(arc) {
+		s.arcs = append(s.arcs, arc)
+		added++
 	}
 	return added
+}
+
+func shapesAsSVG(shapes []Shape) string {
+	var p svgPrinter
+	for i := range shapes {
+		p.printShape(&shapes[i])
+	}
+	return string(p.buf)
+}
+
+func (s *sprite) isNewAppearance(current appearance) bool {
+	last := len(s.appearances) - 1
+	return last < 0 || s.appearances[last].svg != current.svg
+}
+
+func (s *sprite) isNewArc(arc arcPeriod) bool {
+	last := len(s.arcs) - 1
+	return last < 0 || s.arcs[last].timer != arc.timer || s.arcs[last].colour != arc.colour
 }
 
 // printSprite prints each appearance and each arc of a sprite with the time for which it is visible.

@@ -28,41 +28,44 @@ func (x *Index) countReceived(node consensus.NodeID, fromEvent, toEvent int) int
 func (d *diagram) drawBundles() {
 	step := tickStep(d.Span, d.w-d.gutter, barWidthMin)
 	firstBarTime := max(0, d.Left) / step * step
+	counts, fullScale := d.countBarMessages(firstBarTime, step)
+	barsPerLane := len(counts) / max(1, d.nodeLanes)
+	width := d.x(firstBarTime+step) - d.x(firstBarTime) - 1
+	for node := range d.nodeLanes {
+		id := consensus.NodeID(node + 1)
+		y, _ := d.y(id)
+		for i, count := range counts[node*barsPerLane : (node+1)*barsPerLane] {
+			if count == 0 {
+				continue
+			}
+			t := firstBarTime + consensus.Time(i)*step
+			fill, _ := d.termColours(d.Index.termAt(id, t+step))
+			// The square root keeps the bars of followers visible beside that of the leader.
+			height := max(2, d.laneHeight*.9*math.Sqrt(float64(count)/float64(fullScale)))
+			d.Rect(Style{Fill: fill.withAlpha(.38)}, d.x(t), y-height/2, width, height, 0)
+		}
+	}
+	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: End}, d.w-6, 10, texts.Get("scene.received"))
+}
+
+// countBarMessages returns the number of messages of each bar, one lane after another. fullScale is the number for
+// which a bar has its full height.
+func (d *diagram) countBarMessages(firstBarTime, step consensus.Time) (counts []int, fullScale int) {
 	right := d.rightEdgeTime()
 	var eventsBefore []int // the number of events before each bar, and after the last one
 	for t := firstBarTime; t < right+step; t += step {
 		eventsBefore = append(eventsBefore, d.run.CountEventsUntil(min(t, right)))
 	}
-	fullScale := 1 // the number of messages for which a bar has its full height
-	counts := make([]int, 0, d.nodeLanes*len(eventsBefore))
+	counts = make([]int, 0, d.nodeLanes*len(eventsBefore))
+	fullScale = 1
 	for node := range d.nodeLanes {
 		for i := range len(eventsBefore) - 1 {
-			n := d.Index.countReceived(consensus.NodeID(node+1), eventsBefore[i], eventsBefore[i+1])
-			counts = append(counts, n)
-			for fullScale < n {
+			count := d.Index.countReceived(consensus.NodeID(node+1), eventsBefore[i], eventsBefore[i+1])
+			counts = append(counts, count)
+			for fullScale < count {
 				fullScale *= 2 // it grows in steps, so that the bars keep their height for a while
 			}
 		}
 	}
-	width := d.x(firstBarTime+step) - d.x(firstBarTime) - 1
-	for node := range d.nodeLanes {
-		id := consensus.NodeID(node + 1)
-		y, _ := d.y(id)
-		for i := range len(eventsBefore) - 1 {
-			n := counts[node*(len(eventsBefore)-1)+i]
-			if n == 0 {
-				continue
-			}
-			t := firstBarTime + consensus.Time(i)*step
-			term := consensus.Term(0)
-			if change := d.Index.changeAt(id, t+step); change >= 0 {
-				term = d.Index.nodeChanges[node][change].term
-			}
-			fill, _ := d.termColours(term)
-			// The square root keeps the bars of followers visible beside that of the leader.
-			height := max(2, d.laneHeight*.9*math.Sqrt(float64(n)/float64(fullScale)))
-			d.Rect(Style{Fill: fill.withAlpha(.38)}, d.x(t), y-height/2, width, height, 0)
-		}
-	}
-	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: End}, d.w-6, 10, texts.Get("scene.received"))
+	return counts, fullScale
 }

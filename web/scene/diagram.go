@@ -54,31 +54,50 @@ type diagram struct {
 type commitMark struct{ tickX, labelEndX float64 }
 
 // Draw adds the diagram to a list that was begun.
-func (g *Diagram) Draw(l *List, w, h float64, s *view.Scene) {
-	g.Index.Follow(s.Run)
+func (d *Diagram) Draw(l *List, w, h float64, s *view.Scene) {
+	d.Index.Follow(s.Run)
 	st := s.Run.State(s.Cursor.Events)
-	g.axes = g.newAxes(w, h, s, st)
-	g.lines, g.eventMarks = g.lines[:0], g.eventMarks[:0]
-	if len(g.lineBatches) > lineBatchesMax {
-		g.lineBatches = nil
-	}
-	for i := range g.lineBatches {
-		g.lineBatches[i].lines = g.lineBatches[i].lines[:0]
-	}
-	d := diagram{
-		drawing: drawing{l, panelTheme(s.Dark), s, s.Run}, axes: &g.axes, Diagram: g,
+	d.axes = d.newAxes(w, h, s, st)
+	d.clearLastDrawing()
+	painter := diagram{
+		drawing: drawing{l, panelTheme(s.Dark), s, s.Run}, axes: &d.axes, Diagram: d,
 		latestSeen: latestSeen(s),
 	}
 	for range st.Nodes {
-		d.lastCommitMarks = append(d.lastCommitMarks, commitMark{math.Inf(-1), math.Inf(-1)})
+		painter.lastCommitMarks = append(painter.lastCommitMarks, commitMark{math.Inf(-1), math.Inf(-1)})
 	}
 	l.Layer(0)
-	d.drawTicks()
-	l.Clip(d.gutter, 0, w-d.gutter, h)
-	d.drawMessages()
-	d.drawHighlight(s.Hover.Message, d.Accent.withAlpha(.5))
-	d.drawHighlight(s.Selected.Message, d.Accent)
-	for i := range st.Nodes {
+	painter.drawTicks()
+	l.Clip(painter.gutter, 0, w-painter.gutter, h)
+	painter.drawMessages()
+	painter.drawHighlight(s.Hover.Message, painter.Accent.withAlpha(.5))
+	painter.drawHighlight(s.Selected.Message, painter.Accent)
+	painter.drawLanes()
+	painter.drawPauses()
+	painter.drawEvents()
+	painter.drawMilestones()
+	painter.drawCursor()
+	l.Unclip()
+	painter.drawNames(st)
+	if d.Title != "" {
+		title := shorten(d.Title, w/3, 11, sansFont)
+		l.Label(Style{Fill: painter.Text, Stroke: painter.Paper, Width: 3, FontSize: 11, Bold: true}, 6, 12, title)
+	}
+}
+
+// clearLastDrawing forgets the lines and marks of the last drawing, but keeps their memory.
+func (d *Diagram) clearLastDrawing() {
+	d.lines, d.eventMarks = d.lines[:0], d.eventMarks[:0]
+	if len(d.lineBatches) > lineBatchesMax {
+		d.lineBatches = nil
+	}
+	for i := range d.lineBatches {
+		d.lineBatches[i].lines = d.lineBatches[i].lines[:0]
+	}
+}
+
+func (d *diagram) drawLanes() {
+	for i := range d.nodeLanes {
 		d.drawNodeLane(consensus.NodeID(i + 1))
 	}
 	for i := range d.clientLanes {
@@ -87,18 +106,16 @@ func (g *Diagram) Draw(l *List, w, h float64, s *view.Scene) {
 	if y, ok := d.y(consensus.Service); ok {
 		d.Line(Style{Stroke: d.Faint, Width: 4}, d.x(max(0, d.Left)), y, d.x(d.rightEdgeTime()), y)
 	}
-	d.drawPauses()
-	if first, end := s.Run.CountEventsUntil(d.Left-1), s.Run.CountEventsUntil(d.rightEdgeTime()); end-first <= drawnEventsMax {
-		for i := first; i < end; i++ {
-			d.drawEvent(i, s.Run.Event(i))
-		}
+}
+
+// drawEvents draws the marks of the events in the window, unless there are too many.
+func (d *diagram) drawEvents() {
+	first, end := d.run.CountEventsUntil(d.Left-1), d.run.CountEventsUntil(d.rightEdgeTime())
+	if end-first > drawnEventsMax {
+		return
 	}
-	d.drawMilestones()
-	d.drawCursor()
-	l.Unclip()
-	d.drawNames(st)
-	if g.Title != "" {
-		l.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 11, Bold: true}, 6, 12, shorten(g.Title, w/3, 11, sansFont))
+	for i := first; i < end; i++ {
+		d.drawEvent(i, d.run.Event(i))
 	}
 }
 
@@ -187,44 +204,57 @@ func (d *diagram) drawNodeLane(id consensus.NodeID) {
 		if i+1 < len(changes) {
 			until = min(until, changes[i+1].since)
 		}
-		from := d.x(max(change.since, d.Left))
-		to := d.x(until)
+		start := Point{d.x(max(change.since, d.Left)), y}
+		beginsInWindow := change.since >= d.Left
 		if !change.isUp {
-			if i > 0 && changes[i-1].isUp && change.since >= d.Left {
-				d.Cross(Style{Stroke: d.Danger, Width: 1.75, RoundEnds: true}, Point{from, y}, 4)
+			if isCrash := i > 0 && changes[i-1].isUp; isCrash && beginsInWindow {
+				d.Cross(Style{Stroke: d.Danger, Width: 1.75, RoundEnds: true}, start, 4)
 			}
-			d.Line(Style{Stroke: d.Dim.withAlpha(.45), Width: 1, DashOn: 1, DashOff: 6, RoundEnds: true}, from+8, y, to, y)
+			dotted := Style{Stroke: d.Dim.withAlpha(.45), Width: 1, DashOn: 1, DashOff: 6, RoundEnds: true}
+			d.Line(dotted, start.X+8, y, d.x(until), y)
 			continue
 		}
-		fill, _ := d.termColours(change.term)
-		style := Style{Stroke: fill, Width: 2}
-		switch {
-		case d.run.Role(change.role).IsLeader:
-			style.Width = 6
-		case d.run.Role(change.role).CollectsVotes:
-			style.Width, style.DashOn, style.DashOff = 4, 3, 3
+		if endX := d.x(until); endX > start.X {
+			d.Line(d.upLaneStyle(change), start.X, y, endX, y)
 		}
-		if to > from {
-			d.Line(style, from, y, to, y)
-		}
-		if change.since < d.Left { // the marks of this change are outside the window
-			continue
-		}
-		ledBefore := i > 0 && changes[i-1].isUp && d.run.Role(changes[i-1].role).IsLeader
-		if d.run.Role(change.role).IsLeader && !ledBefore {
-			d.Circle(Style{Fill: fill}, Point{from, y}, 5)
-		}
-		isNewTerm := i == 0 || changes[i-1].term != change.term
-		labelFits := d.laneHeight >= 22 && from > labelEnd
-		if isNewTerm && change.term > 0 && labelFits {
-			text := d.run.ShortTermText(change.term)
-			d.Label(Style{Fill: fill, Stroke: d.Paper, Width: 3, FontSize: 10, Mono: true, Bold: true}, from+3, y-5, text)
-			labelEnd = from + 4 + textWidth(text, 10, monoFont)
-		}
-		if i > 0 && !changes[i-1].isUp { // a restart
-			d.Circle(Style{Fill: d.Paper, Stroke: fill, Width: 1.75}, Point{from, y}, 3.5)
+		if beginsInWindow {
+			labelEnd = d.drawChangeMarks(changes, i, start, labelEnd)
 		}
 	}
+}
+
+// upLaneStyle returns the style of the lane of a node that is up.
+func (d *diagram) upLaneStyle(change nodeChange) Style {
+	fill, _ := d.termColours(change.term)
+	switch role := d.run.Role(change.role); {
+	case role.IsLeader:
+		return Style{Stroke: fill, Width: 6}
+	case role.CollectsVotes:
+		return Style{Stroke: fill, Width: 4, DashOn: 3, DashOff: 3}
+	}
+	return Style{Stroke: fill, Width: 2}
+}
+
+// drawChangeMarks marks at p whether changes[i] is a new leadership, a new term or a restart. labelEnd is the right end
+// of the last term label on the lane, and the result is its new value.
+func (d *diagram) drawChangeMarks(changes []nodeChange, i int, p Point, labelEnd float64) float64 {
+	change := changes[i]
+	fill, _ := d.termColours(change.term)
+	ledBefore := i > 0 && changes[i-1].isUp && d.run.Role(changes[i-1].role).IsLeader
+	if d.run.Role(change.role).IsLeader && !ledBefore {
+		d.Circle(Style{Fill: fill}, p, 5)
+	}
+	isNewTerm := i == 0 || changes[i-1].term != change.term
+	labelFits := d.laneHeight >= 22 && p.X > labelEnd
+	if isNewTerm && change.term > 0 && labelFits {
+		text := d.run.ShortTermText(change.term)
+		d.Label(Style{Fill: fill, Stroke: d.Paper, Width: 3, FontSize: 10, Mono: true, Bold: true}, p.X+3, p.Y-5, text)
+		labelEnd = p.X + 4 + textWidth(text, 10, monoFont)
+	}
+	if isRestart := i > 0 && !changes[i-1].isUp; isRestart {
+		d.Circle(Style{Fill: d.Paper, Stroke: fill, Width: 1.75}, p, 3.5)
+	}
+	return labelEnd
 }
 
 // drawEvent draws the mark of an event, if that kind of event has one.
@@ -278,7 +308,8 @@ func (d *diagram) drawCommit(e *trace.Event, p Point, size float64) bool {
 	previous := &d.lastCommitMarks[e.Node-1]
 	tick := Style{Stroke: d.Text, Width: 2}
 	if !d.showsDetail {
-		tick, size = Style{Stroke: d.Dim, Width: 1}, size*.7
+		tick = Style{Stroke: d.Dim, Width: 1}
+		size *= .7
 		if p.X-previous.tickX < 3 {
 			return false
 		}
@@ -312,48 +343,57 @@ func (d *diagram) drawCursor() {
 	}
 }
 
-// Pick returns what is at a point: an event or a message within reach, or else the moment.
-func (g *Diagram) Pick(p Point, reach float64, s *view.Scene) view.Pick {
-	pick := view.Pick{T: -1}
-	if p.X < g.axes.gutter {
-		for i := range g.axes.nodeLanes {
-			if y, _ := g.axes.y(consensus.NodeID(i + 1)); math.Abs(p.Y-y) <= g.axes.laneHeight/2 {
-				pick.Node = consensus.NodeID(i + 1)
-			}
-		}
-		return pick
+// Pick returns what is at a point: the node of a name, an event or a message within reach, or else the moment.
+func (d *Diagram) Pick(p Point, reach float64, s *view.Scene) view.Pick {
+	if p.X < d.axes.gutter {
+		return view.Pick{Node: d.axes.nodeAtY(p.Y), T: -1}
 	}
-	markDistance, mark := reach, -1
-	for i := len(g.eventMarks) - 1; i >= 0; i-- {
-		if d := p.distanceTo(g.eventMarks[i].position); d < markDistance {
-			markDistance, mark = d, i
-		}
-	}
-	lineDistance, line := reach, -1
-	for i := range g.lines {
-		if d := distanceToSegment(p, g.lines[i].from, g.lines[i].to); d < lineDistance {
-			lineDistance, line = d, i
-		}
-	}
+	mark, markDistance := d.nearestMark(p, reach)
+	line, lineDistance := d.nearestLine(p, reach)
 	const markRadius = 8 // within it, a mark has priority over the lines that end at the mark
-	prefersLine := mark < 0 || markDistance > markRadius && lineDistance < markDistance
+	prefersLine := mark == nil || markDistance > markRadius && lineDistance < markDistance
 	switch {
-	case line >= 0 && prefersLine:
-		// The end of the line that is nearer to the pointer selects the event.
-		l := g.lines[line]
-		pick.Message = l.id
-		e, ended := s.Run.MessageEvents(l.id)
-		if ended >= 0 && p.distanceTo(l.to) < p.distanceTo(l.from) && s.Run.Event(ended).T <= s.Frontier {
-			e = ended
-		}
-		if e >= 0 {
-			pick.Event, pick.T = e+1, s.Run.Event(e).T
-		}
-	case mark >= 0:
-		e := g.eventMarks[mark].event
-		pick.Event, pick.T, pick.Node = e+1, s.Run.Event(e).T, s.Run.Event(e).Node
-	case p.Y <= g.axes.h:
-		pick.T = max(0, min(g.axes.timeAt(p.X), latestSeen(s)))
+	case line != nil && prefersLine:
+		return line.pickNearerEnd(p, s)
+	case mark != nil:
+		e := s.Run.Event(mark.event)
+		return view.Pick{Node: e.Node, Event: mark.event + 1, T: e.T}
+	case p.Y <= d.axes.h:
+		return view.Pick{T: max(0, min(d.axes.timeAt(p.X), latestSeen(s)))}
 	}
-	return pick
+	return view.Pick{T: -1}
+}
+
+// nearestMark returns the mark that is nearest to p, or nil if none is within reach. In a tie the later event wins.
+func (d *Diagram) nearestMark(p Point, reach float64) (mark *eventMark, distance float64) {
+	distance = reach
+	for i := len(d.eventMarks) - 1; i >= 0; i-- {
+		if gap := p.distanceTo(d.eventMarks[i].position); gap < distance {
+			mark, distance = &d.eventMarks[i], gap
+		}
+	}
+	return mark, distance
+}
+
+// nearestLine returns the line that is nearest to p, or nil if none is within reach.
+func (d *Diagram) nearestLine(p Point, reach float64) (line *messageLine, distance float64) {
+	distance = reach
+	for i := range d.lines {
+		if gap := distanceToSegment(p, d.lines[i].from, d.lines[i].to); gap < distance {
+			line, distance = &d.lines[i], gap
+		}
+	}
+	return line, distance
+}
+
+// pickNearerEnd selects the message of a line, and the event at the end of the line that is nearer to p.
+func (l *messageLine) pickNearerEnd(p Point, s *view.Scene) view.Pick {
+	event, endEvent := s.Run.MessageEvents(l.id)
+	if endEvent >= 0 && p.distanceTo(l.to) < p.distanceTo(l.from) && s.Run.Event(endEvent).T <= s.Frontier {
+		event = endEvent
+	}
+	if event < 0 {
+		return view.Pick{Message: l.id, T: -1}
+	}
+	return view.Pick{Message: l.id, Event: event + 1, T: s.Run.Event(event).T}
 }

@@ -36,7 +36,9 @@ func (d *DiagramPainter) Paint(s view.Scene) {
 	if unchanged && now-d.drawnAtMs < redrawIntervalMs && looksSame(&d.scene, &s, d.axes.timePerPixel(d.pixelRatio)) {
 		return
 	}
-	d.drawnInputs, d.drawnMilestones, d.drawnAtMs = inputs, append(d.drawnMilestones[:0], d.Milestones...), now
+	d.drawnInputs = inputs
+	d.drawnMilestones = append(d.drawnMilestones[:0], d.Milestones...)
+	d.drawnAtMs = now
 	d.surface.Paint(s)
 }
 
@@ -54,31 +56,41 @@ func NewDiagram(element js.Value, events Events) *DiagramPainter {
 	}
 	d.Drag = func(from, to Point) { d.setWindow(d.window().Pan((from.X - to.X) / d.lanesWidth())) }
 	d.Pinch = func(middle Point, factor float64) { d.setWindow(d.window().Zoom(d.fractionAt(middle), factor)) }
-	d.listen("wheel", func(e js.Value) {
-		dx, dy := wheelDelta(e)
-		window := d.window().Zoom(d.fractionAt(d.eventPoint(e)), wheelZoomFactor(dy))
-		if math.Abs(dx) > math.Abs(dy) || e.Get("shiftKey").Bool() {
-			window = d.window().Pan((dx + dy) / d.lanesWidth())
-		}
-		if window != d.window() { // otherwise the page scrolls
-			e.Call("preventDefault")
-			d.setWindow(window)
-		}
-	})
-	const zoomStep, arrowStep, pageStep = 1.5, .1, .9 // a factor, and two fractions of the window
-	zoom := func(factor float64) func() {             // around the cursor, or the edge that is nearest to it
-		return func() {
-			d.setWindow(d.window().Zoom(clamp(float64(d.scene.Cursor.T-d.scene.DiagramStart)/float64(max(1, d.scene.DiagramSpan)), 0, 1), factor))
-		}
+	d.listen("wheel", d.handleWheel)
+	d.makeFocusable("img", texts.Get("diagram.says"), d.keyActions())
+	return d
+}
+
+// handleWheel zooms around the pointer. A sideways movement, or one with the shift key, moves the window instead.
+func (d *DiagramPainter) handleWheel(e js.Value) {
+	dx, dy := wheelDelta(e)
+	window := d.window().Zoom(d.fractionAt(d.eventPoint(e)), wheelZoomFactor(dy))
+	if math.Abs(dx) > math.Abs(dy) || e.Get("shiftKey").Bool() {
+		window = d.window().Pan((dx + dy) / d.lanesWidth())
 	}
+	if window != d.window() { // otherwise the page scrolls
+		e.Call("preventDefault")
+		d.setWindow(window)
+	}
+}
+
+// keyActions returns the handlers of the keys that zoom and move the window.
+func (d *DiagramPainter) keyActions() map[string]func() {
+	const zoomStep, arrowStep, pageStep = 1.5, .1, .9 // a factor, and two fractions of the window
+	zoom := func(factor float64) func() { return func() { d.zoomAroundCursor(factor) } }
 	pan := func(fraction float64) func() { return func() { d.setWindow(d.window().Pan(fraction)) } }
-	d.makeFocusable("img", texts.Get("diagram.says"), map[string]func(){
+	return map[string]func(){
 		"+": zoom(zoomStep), "=": zoom(zoomStep), "-": zoom(1 / zoomStep), "_": zoom(1 / zoomStep),
 		"ArrowLeft": pan(-arrowStep), "ArrowRight": pan(arrowStep), "PageUp": pan(-pageStep), "PageDown": pan(pageStep),
 		"Home": func() { d.setWindow(Window{Span: d.window().Span}) },
 		"End":  func() { d.setWindow(d.window().ScrollTo(latestSeen(&d.scene))) },
-	})
-	return d
+	}
+}
+
+// zoomAroundCursor zooms around the cursor. If the cursor is outside the window, it zooms around the nearer edge.
+func (d *DiagramPainter) zoomAroundCursor(factor float64) {
+	anchor := float64(d.scene.Cursor.T-d.scene.DiagramStart) / float64(max(1, d.scene.DiagramSpan))
+	d.setWindow(d.window().Zoom(clamp(anchor, 0, 1), factor))
 }
 
 // window returns the time range that is shown.

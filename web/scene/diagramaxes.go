@@ -1,6 +1,8 @@
 package scene
 
 import (
+	"math"
+
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/view"
@@ -30,31 +32,36 @@ const (
 const clientLanesMax = 4
 
 // newAxes returns the axes of the diagram for a surface of w by h pixels. st is the state at the cursor.
-func (g *Diagram) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
+func (d *Diagram) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
 	a := axes{
-		Window: Window{s.DiagramStart, max(s.DiagramSpan, SpanMin)}, w: w, h: h, extraNameWidth: extraNameWidth(s.Run, w), timeAxisHeight: 20,
+		Window: Window{s.DiagramStart, max(s.DiagramSpan, SpanMin)}, w: w, h: h,
+		extraNameWidth: extraNameWidth(s.Run, w), timeAxisHeight: 20,
 		nodeLanes: len(st.Nodes), clientLanes: len(st.Clients),
 	}
 	a.gutter = 48 + a.extraNameWidth
 	if w < narrowWidth {
 		a.gutter = 42 + a.extraNameWidth
 	}
-	if g.HideTimeAxis {
+	if d.HideTimeAxis {
 		a.timeAxisHeight = hiddenAxisHeight
 	}
-	if g.Title != "" || len(g.Milestones) > 0 {
+	if d.Title != "" || len(d.Milestones) > 0 {
 		a.headerHeight = diagramHeaderHeight
 	}
 	laneHeightMin := 18.
 	if exists, _ := s.Run.HasService(st); exists {
-		a.serviceLanes, laneHeightMin = 1, 15 // narrower lanes are accepted, so that the writes to the service stay visible
+		a.serviceLanes = 1
+		laneHeightMin = 15 // narrower lanes are accepted, so that the writes to the service stay visible
 	}
-	if a.clientLanes > clientLanesMax || (h-a.timeAxisHeight-a.headerHeight)/float64(a.nodeLanes+a.clientLanes+a.serviceLanes) < laneHeightMin {
+	heightPerLane := (h - a.timeAxisHeight - a.headerHeight) / float64(a.laneCount())
+	if a.clientLanes > clientLanesMax || heightPerLane < laneHeightMin {
 		a.clientLanes, a.serviceLanes = 0, 0
 	}
-	a.laneHeight = (h - a.timeAxisHeight - a.topMargin()) / max(1, float64(a.nodeLanes+a.clientLanes+a.serviceLanes))
+	a.laneHeight = (h - a.timeAxisHeight - a.topMargin()) / max(1, float64(a.laneCount()))
 	return a
 }
+
+func (a *axes) laneCount() int { return a.nodeLanes + a.clientLanes + a.serviceLanes }
 
 // topMargin returns the height above the first lane.
 func (a *axes) topMargin() float64 { return clamp(a.h*.03, 0, 8) + a.headerHeight }
@@ -83,4 +90,15 @@ func (a *axes) y(id consensus.NodeID) (y float64, hasLane bool) {
 		return 0, false
 	}
 	return a.topMargin() + (float64(lane)+.5)*a.laneHeight, true
+}
+
+// nodeAtY returns the node whose lane is at a vertical position, or None.
+func (a *axes) nodeAtY(y float64) (node consensus.NodeID) {
+	for i := range a.nodeLanes {
+		id := consensus.NodeID(i + 1)
+		if laneY, _ := a.y(id); math.Abs(y-laneY) <= a.laneHeight/2 {
+			node = id
+		}
+	}
+	return node
 }

@@ -22,10 +22,11 @@ type lineBatch struct {
 // opaqueLinesMax is the number of lines above which they are transparent, so that crowded places look darker.
 const opaqueLinesMax = 300
 
-// drawMessages draws the messages of the window, grouped by style.
+// drawMessages draws the messages of the window, as lines or as bundles. Their number also decides showsDetail and
+// isBundled for the rest of the drawing.
 func (d *diagram) drawMessages() {
 	first, end := d.Index.sendsBetween(d.Left, d.rightEdgeTime())
-	stride := uint32(1)
+	stride := uint32(1) // only messages whose send number is a multiple of it are drawn
 	for (end-first)/stride > drawnLinesMax {
 		stride *= 2
 	}
@@ -41,6 +42,14 @@ func (d *diagram) drawMessages() {
 	for id := (first + stride - 1) / stride * stride; id < end; id += stride {
 		d.addMessage(id)
 	}
+	d.drawBatches(lineCount)
+	if d.showsDetail {
+		d.drawLabels()
+	}
+}
+
+// drawBatches draws the collected lines. The higher lineCount is, the more transparent they are.
+func (d *diagram) drawBatches(lineCount uint32) {
 	for i := range d.lineBatches {
 		batch := &d.lineBatches[i]
 		if len(batch.lines) == 0 {
@@ -53,9 +62,6 @@ func (d *diagram) drawMessages() {
 			d.Line(batch.style, l.from.X, l.from.Y, l.to.X, l.to.Y)
 		}
 		d.Alpha(1)
-	}
-	if d.showsDetail {
-		d.drawLabels()
 	}
 }
 
@@ -101,6 +107,21 @@ func (d *diagram) addMessage(id uint32) {
 		return
 	}
 	d.lines = append(d.lines, line)
+	style := d.messageLineStyle(send)
+	if ending == nil {
+		style.DashOn, style.DashOff = 2, 3
+	}
+	d.addToBatch(style, line)
+	if ending != nil && ending.Kind == trace.Loss {
+		d.addLossCross(line.to)
+	} else if ending != nil && d.showsDetail {
+		direction := line.to.sub(line.from).unit()
+		d.Arrowhead(style.Stroke, line.to.sub(direction.times(3)), direction)
+	}
+}
+
+// messageLineStyle returns the style of a line: thin for a reply, thick with a payload, grey for a client's message.
+func (d *diagram) messageLineStyle(send *trace.Event) Style {
 	fill, _ := d.termColours(send.Term)
 	style := Style{Stroke: fill.withAlpha(.85), Width: 1.25}
 	if send.Flags&consensus.FlagReply != 0 {
@@ -112,22 +133,18 @@ func (d *diagram) addMessage(id uint32) {
 	if send.Node.IsClient() || send.Peer.IsClient() {
 		style.Stroke = d.Dim.withAlpha(.8)
 	}
-	if ending == nil {
-		style.DashOn, style.DashOff = 2, 3
+	return style
+}
+
+// addLossCross adds the two lines of a cross at p to their batch.
+func (d *diagram) addLossCross(p Point) {
+	r := 3.5
+	if !d.showsDetail {
+		r = 2.5
 	}
-	d.addToBatch(style, line)
-	if ending != nil && ending.Kind == trace.Loss {
-		r := 3.5
-		if !d.showsDetail {
-			r = 2.5
-		}
-		cross := Style{Stroke: d.Danger, Width: 1.5, RoundEnds: true}
-		d.addToBatch(cross, messageLine{from: Point{line.to.X - r, line.to.Y - r}, to: Point{line.to.X + r, line.to.Y + r}})
-		d.addToBatch(cross, messageLine{from: Point{line.to.X - r, line.to.Y + r}, to: Point{line.to.X + r, line.to.Y - r}})
-	} else if ending != nil && d.showsDetail {
-		direction := line.to.sub(line.from).unit()
-		d.Arrowhead(style.Stroke, line.to.sub(direction.times(3)), direction)
-	}
+	cross := Style{Stroke: d.Danger, Width: 1.5, RoundEnds: true}
+	d.addToBatch(cross, messageLine{from: Point{p.X - r, p.Y - r}, to: Point{p.X + r, p.Y + r}})
+	d.addToBatch(cross, messageLine{from: Point{p.X - r, p.Y + r}, to: Point{p.X + r, p.Y - r}})
 }
 
 // addToBatch adds a line to those of the same style.

@@ -24,7 +24,10 @@ type Figure struct {
 
 // FigureOf returns the description of a figure of a run. parts is a list with commas, as in Figure.View.
 func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct bool) Figure {
-	f := Figure{View: parts, Nodes: run.NodesAfter(run.Len()), Clients: run.Setup.Clients, HasSlots: run.Protocol.HasSlots, CanAct: canAct}
+	f := Figure{
+		View: parts, Nodes: run.NodesAfter(run.Len()), Clients: run.Setup.Clients,
+		HasSlots: run.Protocol.HasSlots, CanAct: canAct,
+	}
 	for _, marker := range markers {
 		f.Captions = append(f.Captions, texts.Say(marker.Caption))
 	}
@@ -116,7 +119,8 @@ func (f *Figure) captionHeight(wide bool) int {
 // Height returns the height of a figure of some width, with space for all its parts and its longest caption. There
 // are only two heights: one for narrow figures and one for wide ones.
 func (f *Figure) Height(width int) int {
-	wide, ringColumn, otherParts := width >= FigureWide, 0, 0
+	wide := width >= FigureWide
+	ringColumn, otherParts := 0, 0
 	for _, r := range f.rows() {
 		if wide && r.part == "ring" {
 			ringColumn = r.height

@@ -41,19 +41,26 @@ const startButtonWidth = 56
 // sections returns the rectangles of all parts, as embed.css arranges them. A picture has no buttons, so the
 // timeline takes their place. It leaves space for the start button that the article adds.
 func (f *Figure) sections(width int) []section {
-	rows, wide := f.rows(), width >= FigureWide
-	w, top, bottom, timelineHeight := float64(width), float64(titleBarHeight), float64(f.Height(width)), float64(narrowTimelineHeight)
+	wide := width >= FigureWide
+	w, bottom := float64(width), float64(f.Height(width))
+	timelineHeight := float64(narrowTimelineHeight)
 	if wide {
 		timelineHeight = wideTimelineHeight
 	}
 	captionTop := bottom - timelineHeight - float64(f.captionHeight(wide))
-	sections := []section{
-		{part: "head", w: w, h: top},
+	frame := []section{
+		{part: "head", w: w, h: titleBarHeight},
 		{part: "caption", y: captionTop, w: w, h: float64(f.captionHeight(wide))},
 		{part: "time", y: bottom - timelineHeight, w: w, h: timelineHeight},
 		{part: "bar", x: startButtonWidth, y: bottom - wideTimelineHeight/2 - 20, w: w - startButtonWidth, h: 40},
 	}
-	left, totalHeight := 0., 0
+	return append(frame, f.partSections(w, captionTop, wide)...)
+}
+
+// partSections divides the space between the title bar and the caption among the parts of Figure.View.
+func (f *Figure) partSections(w, captionTop float64, wide bool) (sections []section) {
+	rows := f.rows()
+	left, top := 0., float64(titleBarHeight)
 	if wide && rows[0].part == "ring" {
 		if len(rows) > 1 {
 			left = w / 2
@@ -61,6 +68,7 @@ func (f *Figure) sections(width int) []section {
 		sections = append(sections, section{part: "ring", y: top, w: w - left, h: captionTop - top})
 		rows = rows[1:]
 	}
+	totalHeight := 0
 	for _, r := range rows {
 		totalHeight += r.height
 	}
@@ -95,7 +103,8 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string)
 		case "head":
 			l.Label(Style{Fill: theme.Dim, FontSize: 12}, 12, 18, shorten(title, sec.w-24, 12, sansFont))
 		case "name":
-			l.Label(Style{Fill: theme.Text, FontSize: captionFontSize, Bold: true}, 12, 18, texts.Get(partNameKeys[sec.namedPart]))
+			name := texts.Get(partNameKeys[sec.namedPart])
+			l.Label(Style{Fill: theme.Text, FontSize: captionFontSize, Bold: true}, 12, 18, name)
 		case "caption":
 			w.writeCaption(s, markers)
 		case "time":
@@ -103,10 +112,7 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string)
 		case "bar": // the run so far
 			(&Timeline{Markers: markers}).Draw(l, sec.w, sec.h, s)
 		case "feed":
-			for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 12})) { // the latest first
-				l.Label(Style{Fill: theme.Dim, FontSize: 11, Mono: true, Align: End}, 64, w.y+18, line.Time)
-				w.writeWrapped(line.Text, 74, Style{Fill: theme.Text, FontSize: captionFontSize})
-			}
+			w.writeFeed(s)
 		case "inspector":
 			for _, line := range describeNodes(s) {
 				w.writeWrapped(line, 12, Style{Fill: theme.Text, FontSize: captionFontSize})
@@ -128,7 +134,8 @@ type textWriter struct {
 // writeWrapped writes a text from x on, on as many lines as it needs.
 func (w *textWriter) writeWrapped(text string, x float64, style Style) {
 	for _, line := range wrap(text, w.w-x-12, float64(style.FontSize), style.Mono) {
-		if w.y += captionLineHeight; w.y < w.h {
+		w.y += captionLineHeight
+		if w.y < w.h {
 			w.list.Label(style, x, w.y-2, line)
 		}
 	}
@@ -150,6 +157,14 @@ func (w *textWriter) writeCaption(s *view.Scene, markers []scenario.Marker) {
 	style := Style{Fill: w.theme.Text, FontSize: captionFontSize, Align: Middle}
 	for i, line := range lines {
 		w.list.Label(style, w.w/2, w.h/2+captionLineHeight*(float64(i)-float64(len(lines))/2)+captionLineHeight-5, line)
+	}
+}
+
+// writeFeed writes the last lines of the feed, the latest first.
+func (w *textWriter) writeFeed(s *view.Scene) {
+	for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 12})) {
+		w.list.Label(Style{Fill: w.theme.Dim, FontSize: 11, Mono: true, Align: End}, 64, w.y+18, line.Time)
+		w.writeWrapped(line.Text, 74, Style{Fill: w.theme.Text, FontSize: captionFontSize})
 	}
 }
 

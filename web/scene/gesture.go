@@ -68,20 +68,28 @@ func (g *Gestures) Move(id int, p Point, touch bool) {
 	if !g.tapCancelled && p.distanceTo(pointer.pressedAt) < tapDistanceMax {
 		return
 	}
-	pointer.position, g.tapCancelled = p, true
+	pointer.position = p
+	g.tapCancelled = true
 	if g.pressedCount == 2 {
-		other := &g.pointers[0]
-		if other == pointer {
-			other = &g.pointers[1]
-		}
-		distanceBefore, distanceAfter := from.distanceTo(other.position), p.distanceTo(other.position)
-		from, p = lerp(from, other.position, .5), lerp(p, other.position, .5) // two fingers drag the point between them
-		if g.Pinch != nil && min(distanceBefore, distanceAfter) > pinchDistanceMin {
-			g.Pinch(p, clamp(distanceAfter/distanceBefore, .5, 2))
-		}
+		g.moveOneOfTwo(pointer, from, p)
+	} else if g.Drag != nil {
+		g.Drag(from, p)
+	}
+}
+
+// moveOneOfTwo handles the movement of one of two fingers. It pinches, and drags the point between the fingers.
+func (g *Gestures) moveOneOfTwo(moved *pressedPointer, from, to Point) {
+	other := &g.pointers[0]
+	if other == moved {
+		other = &g.pointers[1]
+	}
+	distanceBefore, distanceAfter := from.distanceTo(other.position), to.distanceTo(other.position)
+	middleBefore, middleAfter := lerp(from, other.position, .5), lerp(to, other.position, .5)
+	if g.Pinch != nil && min(distanceBefore, distanceAfter) > pinchDistanceMin {
+		g.Pinch(middleAfter, clamp(distanceAfter/distanceBefore, .5, 2))
 	}
 	if g.Drag != nil {
-		g.Drag(from, p)
+		g.Drag(middleBefore, middleAfter)
 	}
 }
 

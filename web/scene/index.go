@@ -51,16 +51,23 @@ func (x *Index) addEvent(e *trace.Event, i int) {
 		if e.Node.IsNode() {
 			x.deliveries[e.Node-1] = append(x.deliveries[e.Node-1], uint32(i))
 		}
-	case trace.Boot, trace.Crash, trace.Role, trace.Term:
+	case trace.Boot, trace.Role, trace.Term:
 		x.addChange(e)
+	case trace.Crash:
+		x.addChange(e)
+		x.endPauses(e.Node, e.T)
 	case trace.Pause:
 		x.pauses = append(x.pauses, pausePeriod{e.Node, e.T, consensus.Time(trace.Wide(e.A, e.B))})
+	case trace.Wake:
+		x.endPauses(e.Node, e.T)
 	}
-	if e.Kind == trace.Wake || e.Kind == trace.Crash { // a crash ends a pause too
-		for i := range x.pauses {
-			if p := &x.pauses[i]; p.node == e.Node {
-				p.to = min(p.to, e.T)
-			}
+}
+
+// endPauses cuts off the pauses of a node or client at time t.
+func (x *Index) endPauses(id consensus.NodeID, t consensus.Time) {
+	for i := range x.pauses {
+		if p := &x.pauses[i]; p.node == id {
+			p.to = min(p.to, t)
 		}
 	}
 }
@@ -101,6 +108,14 @@ func (x *Index) addChange(e *trace.Event) {
 func (x *Index) changeAt(node consensus.NodeID, t consensus.Time) int {
 	changes := x.nodeChanges[node-1]
 	return sort.Search(len(changes), func(i int) bool { return changes[i].since > t }) - 1
+}
+
+// termAt returns the term of a node at time t, or 0 before its first change.
+func (x *Index) termAt(node consensus.NodeID, t consensus.Time) consensus.Term {
+	if i := x.changeAt(node, t); i >= 0 {
+		return x.nodeChanges[node-1][i].term
+	}
+	return 0
 }
 
 // sendEvent returns the number of the event that sent a message, -1 when it is not in the trace.

@@ -68,15 +68,7 @@ func newLayout(w, h float64, nodes, clients int, showPeople bool) Layout {
 	}
 	l.placeNodes(nodes, h-clientRowHeight)
 	l.Service = Point{w - 28, h - max(clientRowHeight/2+8, 16)}
-	gap := min(64, (w-32)/max(float64(clients), 1))
-	l.ClientHalfSide = clamp(gap/2-2, 2, 7)
-	for i := range clients {
-		position := Point{w/2 + (float64(i)-float64(clients-1)/2)*gap, h - clientRowHeight/2 - 4}
-		if clientsInCorner {
-			position = Point{20, h - 14 - 24*float64(clients-1-i)}
-		}
-		l.Clients = append(l.Clients, position)
-	}
+	l.placeClients(clients, clientRowHeight, clientsInCorner)
 	return l
 }
 
@@ -137,6 +129,19 @@ func (l *Layout) placeNodes(nodes int, height float64) {
 	if nodes >= 3 { // leave space between neighbours, for a wall or for messages
 		radius, halfStepAngle := min(l.RadiusX, l.RadiusY), math.Pi/float64(nodes)
 		l.NodeRadius = min(l.NodeRadius, radius*math.Sin(halfStepAngle)*.55, max(12, radius*(1-math.Cos(2*halfStepAngle))-12))
+	}
+}
+
+// placeClients places the clients in a row at the bottom, or above one another in the lower left corner.
+func (l *Layout) placeClients(clients int, rowHeight float64, inCorner bool) {
+	gap := min(64, (l.W-32)/max(float64(clients), 1))
+	l.ClientHalfSide = clamp(gap/2-2, 2, 7)
+	for i := range clients {
+		position := Point{l.W/2 + (float64(i)-float64(clients-1)/2)*gap, l.H - rowHeight/2 - 4}
+		if inCorner {
+			position = Point{20, l.H - 14 - 24*float64(clients-1-i)}
+		}
+		l.Clients = append(l.Clients, position)
 	}
 }
 

@@ -89,7 +89,8 @@ type List struct {
 
 // Begin starts a new drawing.
 func (l *List) Begin() {
-	l.shapes, l.operands, l.attributes, l.alpha = l.shapes[:0], l.operands[:0], l.attributes[:0], 1
+	l.shapes, l.operands, l.attributes = l.shapes[:0], l.operands[:0], l.attributes[:0]
+	l.alpha = 1
 }
 
 // Shapes returns what was drawn; it is valid until the next Begin.
@@ -99,7 +100,8 @@ func (l *List) Shapes() []Shape { return l.shapes }
 func (l *List) add(op Op, s Style, operands ...float64) *Shape {
 	first := len(l.operands)
 	l.operands = append(l.operands, operands...)
-	l.shapes = append(l.shapes, Shape{Op: op, Alpha: l.alpha, Style: s, Operands: l.operands[first:len(l.operands):len(l.operands)]})
+	end := len(l.operands)
+	l.shapes = append(l.shapes, Shape{Op: op, Alpha: l.alpha, Style: s, Operands: l.operands[first:end:end]})
 	return &l.shapes[len(l.shapes)-1]
 }
 
@@ -142,7 +144,8 @@ func (l *List) Poly(s Style, closed bool, points ...Point) {
 		l.operands = append(l.operands, p.X, p.Y)
 	}
 	shape := l.add(OpPoly, s)
-	shape.Closed, shape.Operands = closed, l.operands[first:len(l.operands):len(l.operands)]
+	shape.Closed = closed
+	shape.Operands = l.operands[first:len(l.operands):len(l.operands)]
 }
 
 // Circle draws a circle or a disc.

@@ -55,39 +55,51 @@ func (l *Logs) prepare(list *List, w, h float64, s *view.Scene) *logsDrawing {
 // Draw adds the logs to a list that was begun.
 func (l *Logs) Draw(list *List, w, h float64, s *view.Scene) {
 	d := l.prepare(list, w, h, s)
-	st := d.state
 	list.Layer(0)
 	d.drawHeader(l.Title)
 	if d.hasSlots {
 		d.drawQuorums(d.choices)
 	}
 	list.Clip(0, d.cellsTop, w, h-d.cellsTop)
-	_, leaderID := s.Run.Leader(st) // the marks in the other rows show the leader's view of them
-	leader := st.Node(leaderID)
-	for i := range st.Nodes {
-		if y := d.y(i); y+d.rowHeight > d.cellsTop && y < h {
-			d.drawName(&st.Nodes[i], y)
-		}
-	}
+	d.drawRowNames()
 	list.Clip(d.gutter-2, d.cellsTop-8, w-d.gutter+2, h-d.cellsTop+8)
-	for i := range st.Nodes {
-		if y := d.y(i); y+d.rowHeight > d.cellsTop && y < h {
-			d.drawEntries(&st.Nodes[i], y)
-			if leader != nil && leader.ID != st.Nodes[i].ID && !s.Simplified {
-				d.drawProgressMarks(leader, &st.Nodes[i], y)
-			}
-		}
-	}
+	d.drawRows()
 	list.Unclip()
 	d.drawHoveredCommand()
 	list.Unclip()
 	d.drawScrollbar()
 }
 
+func (d *logsDrawing) isRowVisible(top float64) bool {
+	return top+d.rowHeight > d.cellsTop && top < d.h
+}
+
+func (d *logsDrawing) drawRowNames() {
+	for i := range d.state.Nodes {
+		if y := d.y(i); d.isRowVisible(y) {
+			d.drawName(&d.state.Nodes[i], y)
+		}
+	}
+}
+
+// drawRows draws the entries of the visible rows, with marks for what the leader knows of the other logs.
+func (d *logsDrawing) drawRows() {
+	_, leaderID := d.run.Leader(d.state)
+	leader := d.state.Node(leaderID)
+	for i := range d.state.Nodes {
+		node, y := &d.state.Nodes[i], d.y(i)
+		if !d.isRowVisible(y) {
+			continue
+		}
+		d.drawEntries(node, y)
+		if leader != nil && leader.ID != node.ID && !d.scene.Simplified {
+			d.drawProgressMarks(leader, node, y)
+		}
+	}
+}
+
 // drawHeader draws the title and the indexes above the columns.
 func (d *logsDrawing) drawHeader(title string) {
-	first, last := d.visibleIndexes()
-	style := Style{Fill: d.Dim, FontSize: 10, Mono: true, Align: Middle}
 	if title != "" {
 		titleWidth := d.gutter - 10
 		if d.scrollX == 0 { // up to the number of the first entry
@@ -96,6 +108,15 @@ func (d *logsDrawing) drawHeader(title string) {
 		d.Label(Style{Fill: d.Dim, FontSize: 11, Bold: true}, 6, logsHeaderHeight-6, shorten(title, titleWidth, 11, sansFont))
 	}
 	d.Clip(d.gutter-2, 0, d.w-d.gutter+2, d.cellsTop)
+	d.drawIndexLabels()
+	d.drawHiddenRange()
+	d.Unclip()
+	d.Line(Style{Stroke: d.Faint, Width: 1}, 0, d.cellsTop-.5, d.w, d.cellsTop-.5)
+}
+
+func (d *logsDrawing) drawIndexLabels() {
+	first, last := d.visibleIndexes()
+	style := Style{Fill: d.Dim, FontSize: 10, Mono: true, Align: Middle}
 	labelEvery := consensus.Index(1)
 	labelWidth := textWidth(indexLabel(d.run, d.lastIndex+1), 10, monoFont)
 	if labelWidth > d.cellWidth-3 {
@@ -108,21 +129,23 @@ func (d *logsDrawing) drawHeader(title string) {
 			d.Label(style, d.x(i)+d.cellWidth/2-1, logsHeaderHeight-6, indexLabel(d.run, i))
 		}
 	}
-	if hidden := consensus.Index(d.scrollX / d.cellWidth); hidden > 0 { // show that the beginning is further left
+}
+
+// drawHiddenRange writes which entries are scrolled out of view on the left, if any.
+func (d *logsDrawing) drawHiddenRange() {
+	if hidden := consensus.Index(d.scrollX / d.cellWidth); hidden > 0 {
 		text := "\u2190 1\u2013" + indexLabel(d.run, hidden)
 		width := textWidth(text, 10, monoFont) + 10
 		d.Rect(Style{Fill: d.Paper, Stroke: d.Dim, Width: 1}, d.gutter, 2, width, logsHeaderHeight-5, 4)
 		d.Label(Style{Fill: d.Text, FontSize: 10, Mono: true}, d.gutter+5, logsHeaderHeight-6, text)
 	}
-	d.Unclip()
-	d.Line(Style{Stroke: d.Faint, Width: 1}, 0, d.cellsTop-.5, d.w, d.cellsTop-.5)
 }
 
 // drawName writes the name of a row, and what its node has promised.
 func (d *logsDrawing) drawName(n *trace.Node, y float64) {
 	d.drawRowName(n, Point{min(d.gutter*.26, 13), y + d.rowHeight/2}, d.rowHeight, d.w)
 	if d.hasPromiseForAllSlots(n) {
-		d.drawPromise(d.gutter-6, y+d.rowHeight/2, n.Term, n.Up)
+		d.drawPromise(d.gutter-6, y+d.rowHeight/2, n.Term, d.promiseColour(n, n.Term))
 	}
 }
 
@@ -224,7 +247,8 @@ func (d *logsDrawing) drawScrollbar() {
 
 // Pick returns what is at a point: an entry, or a node.
 func (l *Logs) Pick(p Point, s *view.Scene) view.Pick {
-	g, pick := &l.grid, view.Pick{T: -1}
+	g := &l.grid
+	pick := view.Pick{T: -1}
 	st := s.Run.State(s.Cursor.Events)
 	row := int(math.Floor((p.Y - g.cellsTop + g.scrollY) / max(1, g.rowHeight)))
 	if p.Y < g.cellsTop || row < 0 || row >= len(st.Nodes) {

@@ -18,15 +18,21 @@ type LogsPainter struct {
 // Paint draws a scene, unless nothing has happened since the last drawing. Logs do not depend on
 // the time between events.
 func (l *LogsPainter) Paint(s view.Scene) {
-	// Copy the fields that logs do not show, so that the comparison ignores them.
-	drawn := l.surface.scene
-	drawn.Cursor.T, drawn.Motionless, drawn.Frontier, drawn.DiagramSpan, drawn.DiagramStart = s.Cursor.T, s.Motionless, s.Frontier, s.DiagramSpan, s.DiagramStart
-	unchanged := l.hasScene && drawn == s && l.drawnTitle == l.Title && l.drawnForkCount == s.Run.Forks()
+	unchanged := l.hasScene && hasSameLogs(l.surface.scene, s) && l.drawnTitle == l.Title && l.drawnForkCount == s.Run.Forks()
 	if unchanged {
 		return
 	}
 	l.drawnTitle, l.drawnForkCount = l.Title, s.Run.Forks()
 	l.surface.Paint(s)
+}
+
+// hasSameLogs reports whether two scenes are equal, apart from the fields that logs do not show.
+func hasSameLogs(drawn, current view.Scene) bool {
+	drawn.Cursor.T = current.Cursor.T
+	drawn.Motionless = current.Motionless
+	drawn.Frontier = current.Frontier
+	drawn.DiagramStart, drawn.DiagramSpan = current.DiagramStart, current.DiagramSpan
+	return drawn == current
 }
 
 // NewLogs makes the logs on a surface of the page.
@@ -36,20 +42,29 @@ func NewLogs(element js.Value, events Events) *LogsPainter {
 	l.pick = func(p Point, _ float64) view.Pick { return l.Logs.Pick(p, &l.surface.scene) }
 	l.explain = func(p Point) string { return l.Logs.Explain(p, l.w, l.h, &l.surface.scene) }
 	l.Drag = func(from, to Point) { l.scrollAndRepaint(from.X-to.X, from.Y-to.Y) }
-	l.listen("wheel", func(e js.Value) {
-		if e.Get("ctrlKey").Bool() { // the browser's zoom
-			return
-		}
-		dx, dy := wheelDelta(e)
-		if e.Get("shiftKey").Bool() || l.grid.fullHeight() <= l.grid.visibleHeight() {
-			dx, dy = dx+dy, 0
-		}
-		if l.scrollAndRepaint(dx, dy) { // otherwise the page scrolls
-			e.Call("preventDefault")
-		}
-	})
+	l.listen("wheel", l.handleWheel)
+	l.makeFocusable("img", texts.Get("logs.says"), l.keyActions())
+	return l
+}
+
+// handleWheel scrolls the logs. With the shift key, or when all rows fit, it scrolls only sideways.
+func (l *LogsPainter) handleWheel(e js.Value) {
+	if e.Get("ctrlKey").Bool() { // the browser's zoom
+		return
+	}
+	dx, dy := wheelDelta(e)
+	if e.Get("shiftKey").Bool() || l.grid.fullHeight() <= l.grid.visibleHeight() {
+		dx, dy = dx+dy, 0
+	}
+	if l.scrollAndRepaint(dx, dy) { // otherwise the page scrolls
+		e.Call("preventDefault")
+	}
+}
+
+// keyActions returns the handlers of the keys that scroll the logs.
+func (l *LogsPainter) keyActions() map[string]func() {
 	pageWidth := func() float64 { return max(l.grid.cellWidth, l.grid.visibleWidth()-l.grid.cellWidth) }
-	l.makeFocusable("img", texts.Get("logs.says"), map[string]func(){
+	return map[string]func(){
 		"ArrowLeft":  func() { l.scrollAndRepaint(-l.grid.cellWidth, 0) },
 		"ArrowRight": func() { l.scrollAndRepaint(l.grid.cellWidth, 0) },
 		"ArrowUp":    func() { l.scrollAndRepaint(0, -l.grid.rowHeight) },
@@ -58,8 +73,7 @@ func NewLogs(element js.Value, events Events) *LogsPainter {
 		"PageDown":   func() { l.scrollAndRepaint(pageWidth(), 0) },
 		"Home":       func() { l.scrollAndRepaint(-l.grid.fullWidth(), 0) },
 		"End":        func() { l.scrollAndRepaint(l.grid.fullWidth(), 0) },
-	})
-	return l
+	}
 }
 
 // scrollAndRepaint moves the logs by a distance in pixels, and reports whether they moved.

@@ -24,7 +24,8 @@ func (d *logsDrawing) drawEntry(node *trace.Node, index consensus.Index, cell tr
 		d.Rect(Style{Fill: fill}, x, top, width, height, 3)
 	} else {
 		ink = d.Text
-		d.Rect(Style{Fill: fill.withAlpha(.1), Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 2.5}, x+.5, top+.5, width-1, height-1, 3)
+		dashed := Style{Fill: fill.withAlpha(.1), Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 2.5}
+		d.Rect(dashed, x+.5, top+.5, width-1, height-1, 3)
 	}
 	d.drawEntryText(node, cell, committed, Point{x, top}, width, height)
 	if cell.PromisedBallot > cell.Term && !committed {
@@ -32,13 +33,18 @@ func (d *logsDrawing) drawEntry(node *trace.Node, index consensus.Index, cell tr
 		if width >= cellWidthMax {
 			y += height / 2 // beside the text
 		}
-		d.drawPromise(x+width-4, y, cell.PromisedBallot, node.Up)
+		d.drawPromise(x+width-4, y, cell.PromisedBallot, d.promiseColour(node, cell.PromisedBallot))
 	}
 	if index <= node.Applied && d.fitsAppliedMark() {
 		p := Point{x + width - 7, top + 3.5} // a check mark in the upper right corner
 		d.Poly(Style{Stroke: ink.withAlpha(.8), Width: 1.25}, openPoly,
 			p, Point{p.X + 1.8, p.Y + 1.8}, Point{p.X + 5, p.Y - 2})
 	}
+	d.drawEntryFrames(node, index, x, top, width, height)
+}
+
+// drawEntryFrames frames a cell that violates an invariant, and one that is selected or under the pointer.
+func (d *logsDrawing) drawEntryFrames(node *trace.Node, index consensus.Index, x, top, width, height float64) {
 	if d.isInViolation(node.ID, index) {
 		d.Alpha(1) // the frame is not faded, even if the node is down
 		d.Rect(Style{Stroke: d.Danger, Width: 3}, x, top, width, height, 3)
@@ -62,14 +68,16 @@ func (d *logsDrawing) drawEntryText(node *trace.Node, cell trace.Cell, committed
 	if cell.Term == 0 && d.run.Source.FromLogs {
 		term = "?"
 	}
-	command, commandStyle := entryLabel(d.run, cell), Style{Fill: ink, FontSize: 11, Mono: true}
+	command := entryLabel(d.run, cell)
+	commandStyle := Style{Fill: ink, FontSize: 11, Mono: true}
 	if cell.Client == consensus.None {
 		commandStyle.Fill = ink.withAlpha(.7)
 	} else if node.Members.Witnesses.Has(node.ID) { // a witness stores no commands
 		command = "–"
 	}
 	x, top := corner.X, corner.Y
-	baseline, textWidthMax := top+height/2+4, cellWidth-8
+	baseline := top + height/2 + 4
+	textWidthMax := cellWidth - 8
 	switch {
 	case height < 9: // only the colour
 	case d.scene.Simplified: // only the command
@@ -117,7 +125,8 @@ func (d *logsDrawing) drawHoveredCommand() {
 	text := d.run.TermWord() + " " + d.run.TermText(c.Term) + "  " + entryLabel(d.run, c)
 	text = shorten(text, d.w-d.gutter-16, 11, monoFont)
 	const boxHeight = 18
-	width, y := textWidth(text, 11, monoFont)+12, d.y(int(pick.Node)-1)+d.rowHeight
+	width := textWidth(text, 11, monoFont) + 12
+	y := d.y(int(pick.Node)-1) + d.rowHeight
 	if y+boxHeight > d.h {
 		y -= d.rowHeight + boxHeight
 	}

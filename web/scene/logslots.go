@@ -9,15 +9,20 @@ import (
 
 // drawPromise writes a ballot below which a node accepts nothing. The label ends at right, and its middle
 // is at y.
-func (d *logsDrawing) drawPromise(right, y float64, ballot consensus.Term, isNodeUp bool) {
-	fill, _ := d.termColours(ballot)
-	if !isNodeUp {
-		fill = d.Dim
-	}
+func (d *logsDrawing) drawPromise(right, y float64, ballot consensus.Term, fill RGBA) {
 	text := "\u2265" + d.ballotText(ballot)
 	width := textWidth(text, 9, monoFont) + 6
 	d.Rect(Style{Fill: d.Paper, Stroke: fill.withAlpha(.6), Width: 1}, right-width, y-6.5, width, 13, 6.5)
 	d.Label(Style{Fill: fill, FontSize: 9, Mono: true, Align: Middle}, right-width/2, y+3, text)
+}
+
+// promiseColour returns the colour of a ballot that a node has promised. It is grey while the node is down.
+func (d *logsDrawing) promiseColour(n *trace.Node, ballot consensus.Term) RGBA {
+	if !n.Up {
+		return d.Dim
+	}
+	fill, _ := d.termColours(ballot)
+	return fill
 }
 
 // ballotText returns a ballot as text, in the short form when cells are narrow.
@@ -35,8 +40,8 @@ func (d *logsDrawing) drawEmptySlot(i consensus.Index, c trace.Cell, top, height
 	d.Rect(Style{Stroke: d.Faint, Width: 1.25, DashOn: 1, DashOff: 4, RoundEnds: true}, x+.5, top+.5, w-1, height-1, 3)
 	if c.PromisedBallot > 0 {
 		width := textWidth("\u2265"+d.ballotText(c.PromisedBallot), 9, monoFont) + 6
-		const inColour = true // even if the node is down
-		d.drawPromise(x+(w+width)/2, top+height/2, c.PromisedBallot, inColour)
+		fill, _ := d.termColours(c.PromisedBallot) // even if the node is down
+		d.drawPromise(x+(w+width)/2, top+height/2, c.PromisedBallot, fill)
 	}
 }
 

@@ -8,16 +8,16 @@ import (
 )
 
 // drawPauseArc draws an arc that shows the remaining time of a pause.
-func (d *ring) drawPauseArc(pause trace.Timer, p Point, radius float64) {
-	if left := remainingFraction(pause, d.now); left > visibleArcMin {
-		d.drawCountdown(Style{Stroke: d.Danger, Width: 2, RoundEnds: true}, p, radius, left)
+func (rg *ring) drawPauseArc(pause trace.Timer, p Point, radius float64) {
+	if left := remainingFraction(pause, rg.now); left > visibleArcMin {
+		rg.drawCountdown(Style{Stroke: rg.Danger, Width: 2, RoundEnds: true}, p, radius, left)
 	}
 }
 
 // drawPauseBars draws the pause symbol: two vertical bars.
-func (d *ring) drawPauseBars(p Point, size float64) {
+func (rg *ring) drawPauseBars(p Point, size float64) {
 	for _, x := range [...]float64{p.X - size*.3, p.X + size*.3} {
-		d.Line(Style{Stroke: d.Danger, Width: 2}, x, p.Y-size*.45, x, p.Y+size*.45)
+		rg.Line(Style{Stroke: rg.Danger, Width: 2}, x, p.Y-size*.45, x, p.Y+size*.45)
 	}
 }
 

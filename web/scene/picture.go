@@ -52,14 +52,16 @@ func describeNodes(s *view.Scene) (descriptions []string) {
 
 // TitleSVG returns a picture that contains only a title, for a run that is too large to draw.
 func TitleSVG(title string, w, h float64, scheme Scheme) []byte {
-	const fontSize, transparent = 28, false
+	const fontSize = 28
+	const transparent = false
 	lines := wrap(title, w-2*fontSize, fontSize, sansFont)
 	return renderThemes(w, h, Picture{Title: title, Scheme: scheme}, func(out *svgPrinter, dark bool) {
 		theme := pageTheme(dark)
+		style := Style{Fill: theme.Text, FontSize: fontSize, Bold: true, Align: Middle}
 		out.printDrawing(w, h, newDrawing(theme, func(l *List) {
 			for i, line := range lines {
 				y := h/2 + 1.4*fontSize*(float64(i)-float64(len(lines)-1)/2)
-				l.Label(Style{Fill: theme.Text, FontSize: fontSize, Bold: true, Align: Middle}, w/2, y, shorten(line, w, fontSize, sansFont))
+				l.Label(style, w/2, y, shorten(line, w, fontSize, sansFont))
 			}
 		}), transparent)
 	})

@@ -13,7 +13,9 @@ func looksSame(drawn, current *view.Scene, timePerPixel consensus.Time) bool {
 		return false
 	}
 	isWithinPixel := func(before, after consensus.Time) bool { return after-before >= 0 && after-before < timePerPixel }
-	if !isWithinPixel(drawn.Cursor.T, current.Cursor.T) || !isWithinPixel(drawn.Frontier, current.Frontier) || !isWithinPixel(drawn.DiagramStart, current.DiagramStart) {
+	if !isWithinPixel(drawn.Cursor.T, current.Cursor.T) ||
+		!isWithinPixel(drawn.Frontier, current.Frontier) ||
+		!isWithinPixel(drawn.DiagramStart, current.DiagramStart) {
 		return false
 	}
 	adjusted := *drawn

@@ -34,7 +34,8 @@ type Ring struct {
 func (r *Ring) Layout(w, h float64, st *trace.State) *Layout {
 	key := [4]float64{w, h, float64(len(st.Nodes)), float64(len(st.Clients))}
 	if key != r.layoutKey || r.ForProjector != (r.layout.labels == labelsWithPeople) {
-		r.layout, r.layoutKey = newLayout(w, h, len(st.Nodes), len(st.Clients), r.ForProjector), key
+		r.layout = newLayout(w, h, len(st.Nodes), len(st.Clients), r.ForProjector)
+		r.layoutKey = key
 	}
 	return &r.layout
 }
@@ -45,7 +46,7 @@ type ring struct {
 	*Layout
 	marks       []Mark
 	state       *trace.State
-	uneven      view.Overrides       // nodes and links with settings of their own
+	overrides   view.Overrides       // nodes and links with settings of their own
 	members     consensus.Membership // the configuration in force
 	shownSlot   consensus.Index      // the slot whose accepted values are shown on the nodes; 0: none
 	now         consensus.Time       // the moment that is shown
@@ -64,9 +65,10 @@ func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ring {
 		drawing: drawing{l, pageTheme(s.Dark), s, s.Run}, Layout: r.Layout(w, h, st), marks: r.Marks,
 		state: st, now: s.Cursor.T, focusedNode: r.Focus,
 	}
-	d.uneven = s.Run.Overrides(st, s.HidesOverrides)
+	d.overrides = s.Run.Overrides(st, s.HidesOverrides)
 	d.addLiarNotes()
-	d.members, d.shownSlot = s.Run.Members(st), currentSlot(st, d.run.Protocol)
+	d.members = s.Run.Members(st)
+	d.shownSlot = currentSlot(st, d.run.Protocol)
 	return d
 }
 
@@ -102,12 +104,12 @@ func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 const noteHeight = 12
 
 // drawNotes writes the special settings of a node or link, and keeps them inside the surface.
-func (d *ring) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
+func (rg *ring) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
 	for i, note := range notes {
 		width := textWidth(note, 10, sansFont)
 		leftOfAnchor := width * [...]float64{Start: 0, Middle: .5, End: 1}[align]
-		x := clamp(at.X, leftOfAnchor+2, d.W-2-width+leftOfAnchor)
-		d.Label(Style{Fill: d.Danger, Stroke: d.Paper, Width: 4, FontSize: 10, Align: align}, x, at.Y+float64(i)*lineHeight, note)
+		x := clamp(at.X, leftOfAnchor+2, rg.W-2-width+leftOfAnchor)
+		rg.Label(Style{Fill: rg.Danger, Stroke: rg.Paper, Width: 4, FontSize: 10, Align: align}, x, at.Y+float64(i)*lineHeight, note)
 	}
 }
 
@@ -118,83 +120,90 @@ const (
 )
 
 // drawClient draws a client and its current request.
-func (d *ring) drawClient(i int) {
-	p := d.Clients[i]
+func (rg *ring) drawClient(i int) {
+	p := rg.Clients[i]
 	id := consensus.Client(i + 1)
-	client := &d.state.Clients[i]
+	client := &rg.state.Clients[i]
 	activity := ""
 	if client.HasRequest {
-		activity = d.run.Machine.Short(d.run.Text(client.CommandTextID))
+		activity = rg.run.Machine.Short(rg.run.Text(client.CommandTextID))
 	}
 	pause := ""
 	if client.Pause.Running() {
 		pause = view.FormatSpan(client.Pause.Span)
 		activity = texts.Get("scene.paused") + " " + pause
 	}
-	ariaLabel := texts.Clauses(texts.Get("scene.client")+" "+d.run.Name(id), activity)
-	d.Group("data-testid", "client-"+strconv.Itoa(i+1), "data-node", strconv.Itoa(int(id)),
+	ariaLabel := texts.Clauses(texts.Get("scene.client")+" "+rg.run.Name(id), activity)
+	rg.Group("data-testid", "client-"+strconv.Itoa(i+1), "data-node", strconv.Itoa(int(id)),
 		"role", "button", "tabindex", "0", "aria-label", ariaLabel, "style", "cursor:pointer;outline:none")
-	d.drawHitArea(p, 14)
-	style := Style{Stroke: d.Dim, Width: 1.5, Fill: d.Paper}
+	rg.drawHitArea(p, 14)
+	rg.drawClientSquare(i)
+	rg.drawClientLabel(id, p, activity, pause)
+	rg.Ungroup()
+}
+
+// drawClientSquare draws the square of client i: filled while it waits for an answer, red while it is paused.
+func (rg *ring) drawClientSquare(i int) {
+	p := rg.Clients[i]
+	client := &rg.state.Clients[i]
+	style := Style{Stroke: rg.Dim, Width: 1.5, Fill: rg.Paper}
 	if client.HasRequest {
-		style.Fill, style.Stroke = d.Dim, d.Dim
+		style.Fill, style.Stroke = rg.Dim, rg.Dim
 	}
 	if client.Pause.Running() {
-		style = Style{Stroke: d.Danger, Width: 1.5, Fill: d.Paper}
+		style = Style{Stroke: rg.Danger, Width: 1.5, Fill: rg.Paper}
 	}
-	d.Rect(style, p.X-d.ClientHalfSide, p.Y-d.ClientHalfSide, 2*d.ClientHalfSide, 2*d.ClientHalfSide, 2)
+	rg.Rect(style, p.X-rg.ClientHalfSide, p.Y-rg.ClientHalfSide, 2*rg.ClientHalfSide, 2*rg.ClientHalfSide, 2)
 	if client.Pause.Running() {
-		d.drawPauseBars(p, d.ClientHalfSide)
+		rg.drawPauseBars(p, rg.ClientHalfSide)
 	}
-	if d.isHighlighted(id) {
-		highlight := Style{Stroke: d.Accent, Width: 1.5}
-		d.Rect(highlight, p.X-d.ClientHalfSide-4, p.Y-d.ClientHalfSide-4, 2*d.ClientHalfSide+8, 2*d.ClientHalfSide+8, 4)
+	if rg.isHighlighted(consensus.Client(i + 1)) {
+		highlight := Style{Stroke: rg.Accent, Width: 1.5}
+		rg.Rect(highlight, p.X-rg.ClientHalfSide-4, p.Y-rg.ClientHalfSide-4, 2*rg.ClientHalfSide+8, 2*rg.ClientHalfSide+8, 4)
 	}
-	d.drawClientLabel(id, p, activity, pause)
-	d.Ungroup()
 }
 
 // drawClientLabel writes a client's name beside it, with its activity or the length of its pause if there is space.
-func (d *ring) drawClientLabel(id consensus.NodeID, p Point, activity, pause string) {
-	if d.ClientHalfSide < clientLabelHalfSizeMin {
+func (rg *ring) drawClientLabel(id consensus.NodeID, p Point, activity, pause string) {
+	if rg.ClientHalfSide < clientLabelHalfSizeMin {
 		return
 	}
 	if pause != "" { // the label is outside the arc of the pause
-		label := Style{Fill: d.Danger, FontSize: 10, Stroke: d.Paper, Width: 3}
-		d.Label(label, p.X+d.ClientHalfSide+11, p.Y-1, d.run.Name(id))
+		label := Style{Fill: rg.Danger, FontSize: 10, Stroke: rg.Paper, Width: 3}
+		rg.Label(label, p.X+rg.ClientHalfSide+11, p.Y-1, rg.run.Name(id))
 		label.FontSize = 9
-		d.Label(label, p.X+d.ClientHalfSide+11, p.Y+9, shorten(pause, 36, 9, sansFont))
-	} else if len(d.Clients) == 1 || d.Clients[1].X-d.Clients[0].X >= clientLabelGapMin {
-		text, widthMax := d.run.Name(id), 44.
-		if len(d.Clients) == 1 {
-			widthMax = d.W/2 - 24
+		rg.Label(label, p.X+rg.ClientHalfSide+11, p.Y+9, shorten(pause, 36, 9, sansFont))
+	} else if len(rg.Clients) == 1 || rg.Clients[1].X-rg.Clients[0].X >= clientLabelGapMin {
+		text, widthMax := rg.run.Name(id), 44.
+		if len(rg.Clients) == 1 {
+			widthMax = rg.W/2 - 24
 		}
-		showsDetails := d.labels == labelsBeside || d.labels == labelsStacked
+		showsDetails := rg.labels == labelsBeside || rg.labels == labelsStacked
 		if activity != "" && widthMax > 60 && showsDetails {
 			text += "  " + activity
 		}
-		label := Style{Fill: d.Dim, FontSize: 11, Stroke: d.Paper, Width: 3}
-		d.Label(label, p.X+d.ClientHalfSide+7, p.Y+4, shorten(text, widthMax, 11, sansFont))
+		label := Style{Fill: rg.Dim, FontSize: 11, Stroke: rg.Paper, Width: 3}
+		rg.Label(label, p.X+rg.ClientHalfSide+7, p.Y+4, shorten(text, widthMax, 11, sansFont))
 	}
 }
 
 // isHighlighted reports whether a client or the service is selected, focused or under the pointer.
-func (d *ring) isHighlighted(id consensus.NodeID) bool {
-	return d.scene.Selected.Node == id || d.scene.Hover.Node == id || d.focusedNode == id
+func (rg *ring) isHighlighted(id consensus.NodeID) bool {
+	return rg.scene.Selected.Node == id || rg.scene.Hover.Node == id || rg.focusedNode == id
 }
 
 // fingerRadius is the radius of an area that a finger can hit, in pixels.
 const fingerRadius = 22
 
 // drawHitArea draws a nearly invisible disc, so that an element can be tapped between its strokes too.
-func (d *ring) drawHitArea(p Point, radius float64) {
-	d.Circle(Style{Fill: d.Paper.withAlpha(.004)}, p, radius)
+func (rg *ring) drawHitArea(p Point, radius float64) {
+	rg.Circle(Style{Fill: rg.Paper.withAlpha(.004)}, p, radius)
 }
 
 // drawCountdown draws an arc that begins at twelve o'clock. fraction is its share of a full circle.
-func (d *ring) drawCountdown(s Style, p Point, radius, fraction float64) {
+func (rg *ring) drawCountdown(s Style, p Point, radius, fraction float64) {
 	const twelveOClock = -math.Pi / 2
-	d.Arc(s, p, radius, twelveOClock, twelveOClock+2*math.Pi*fraction)
+	rg.Arc(s, p, radius, twelveOClock, twelveOClock+2*math.Pi*fraction)
 }
 
 // visibleArcMin is the smallest share of a circle that is still visible as an arc.
@@ -209,8 +218,9 @@ type Mark struct {
 }
 
 // drawTitle writes the title in the corner.
-func (d *ring) drawTitle(text string) {
+func (rg *ring) drawTitle(text string) {
 	if text != "" {
-		d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 13, Bold: true}, 10, 18, shorten(text, d.W/2-20, 13, sansFont))
+		style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 3, FontSize: 13, Bold: true}
+		rg.Label(style, 10, 18, shorten(text, rg.W/2-20, 13, sansFont))
 	}
 }

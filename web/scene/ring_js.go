@@ -24,21 +24,23 @@ func NewRing(element js.Value, events Events) *RingPainter {
 	svg := r.jsSurface.Get("layers").Index(ringNodes).Get("svg")
 	svg.Call("setAttribute", "role", "group")
 	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))
-
 	r.listenKeyboard()
+	r.listenFocus()
 	return r
 }
 
-// listenKeyboard handles the focus of nodes, keys, and the clicks that assistive technology makes without a pointer.
-func (r *RingPainter) listenKeyboard() {
-	targetNode := func(e js.Value) consensus.NodeID {
-		el := e.Get("target").Call("closest", "[data-node]")
-		if !el.Truthy() {
-			return consensus.None
-		}
-		n, _ := strconv.Atoi(el.Call("getAttribute", "data-node").String())
-		return consensus.NodeID(n)
+// targetNode returns the node, client or service whose element received an event, or None.
+func targetNode(e js.Value) consensus.NodeID {
+	el := e.Get("target").Call("closest", "[data-node]")
+	if !el.Truthy() {
+		return consensus.None
 	}
+	n, _ := strconv.Atoi(el.Call("getAttribute", "data-node").String())
+	return consensus.NodeID(n)
+}
+
+// listenKeyboard handles keys, and the clicks that assistive technology makes without a pointer.
+func (r *RingPainter) listenKeyboard() {
 	selectTarget := func(e js.Value) {
 		if id := targetNode(e); id != consensus.None && r.events.Pick != nil {
 			e.Call("preventDefault")
@@ -62,6 +64,10 @@ func (r *RingPainter) listenKeyboard() {
 			selectTarget(e)
 		}
 	})
+}
+
+// listenFocus marks the node that has the keyboard focus, and shows its tooltip.
+func (r *RingPainter) listenFocus() {
 	r.listen("focusin", func(e js.Value) {
 		if e.Get("target").Call("matches", ":focus-visible").Bool() {
 			r.Focus = targetNode(e)

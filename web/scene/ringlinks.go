@@ -6,104 +6,107 @@ import (
 )
 
 // drawLinks draws the links between all nodes, and highlights those that are selected or under the pointer.
-func (d *ring) drawLinks() {
-	for i := range d.Nodes {
-		for j := i + 1; j < len(d.Nodes); j++ {
-			d.drawLink(consensus.NodeID(i+1), consensus.NodeID(j+1))
+func (rg *ring) drawLinks() {
+	for i := range rg.Nodes {
+		for j := i + 1; j < len(rg.Nodes); j++ {
+			rg.drawLink(consensus.NodeID(i+1), consensus.NodeID(j+1))
 		}
 	}
-	for _, pick := range [...]view.Pick{d.scene.Hover, d.scene.Selected} {
-		if lane, ok := d.Lane(pick.Link[0], pick.Link[1]); ok {
-			d.Line(Style{Stroke: d.Accent.withAlpha(.7), Width: 2, RoundEnds: true}, lane.From.X, lane.From.Y, lane.To.X, lane.To.Y)
+	for _, pick := range [...]view.Pick{rg.scene.Hover, rg.scene.Selected} {
+		if lane, ok := rg.Lane(pick.Link[0], pick.Link[1]); ok {
+			highlight := Style{Stroke: rg.Accent.withAlpha(.7), Width: 2, RoundEnds: true}
+			rg.Line(highlight, lane.From.X, lane.From.Y, lane.To.X, lane.To.Y)
 		}
 	}
 }
 
 // drawLink draws one line between two nodes if both directions are open and look the same. Otherwise it draws the
 // lane of each direction. Links of non-members are drawn only if they are cut or have settings of their own.
-func (d *ring) drawLink(a, b consensus.NodeID) {
-	hasSettings := d.hasOwnSettings(a, b)
-	isCut := d.state.Cuts[a].Has(b) || d.state.Cuts[b].Has(a)
-	if isCut || hasSettings != d.hasOwnSettings(b, a) {
-		d.drawLinkLane(a, b)
-		d.drawLinkLane(b, a)
+func (rg *ring) drawLink(a, b consensus.NodeID) {
+	hasSettings := rg.hasOwnSettings(a, b)
+	isCut := rg.state.Cuts[a].Has(b) || rg.state.Cuts[b].Has(a)
+	if isCut || hasSettings != rg.hasOwnSettings(b, a) {
+		rg.drawLinkLane(a, b)
+		rg.drawLinkLane(b, a)
 		return
 	}
-	joinsMembers := d.isMember(a) && d.isMember(b)
-	if !d.state.Partitioned(a, b) && (hasSettings || joinsMembers) {
-		p, q := d.Nodes[a-1], d.Nodes[b-1]
-		d.Line(d.linkStyle(a, b), p.X, p.Y, q.X, q.Y)
+	joinsMembers := rg.isMember(a) && rg.isMember(b)
+	if !rg.state.Partitioned(a, b) && (hasSettings || joinsMembers) {
+		p, q := rg.Nodes[a-1], rg.Nodes[b-1]
+		rg.Line(rg.linkStyle(a, b), p.X, p.Y, q.X, q.Y)
 	}
 }
 
 // drawLinkLane draws one direction of a link.
-func (d *ring) drawLinkLane(from, to consensus.NodeID) {
-	lane, _ := d.Lane(from, to)
+func (rg *ring) drawLinkLane(from, to consensus.NodeID) {
+	lane, _ := rg.Lane(from, to)
 	switch {
-	case d.state.Cuts[from].Has(to):
-		d.drawCutLane(lane)
-	case !d.state.Partitioned(from, to):
-		d.Curve(d.linkStyle(from, to), lane.From, lane.Control, lane.To)
+	case rg.state.Cuts[from].Has(to):
+		rg.drawCutLane(lane)
+	case !rg.state.Partitioned(from, to):
+		rg.Curve(rg.linkStyle(from, to), lane.From, lane.Control, lane.To)
 	}
 }
 
 // hasOwnSettings reports whether the settings of a link differ from those of the whole network.
-func (d *ring) hasOwnSettings(from, to consensus.NodeID) bool {
-	return d.uneven.DialsByLink[view.Link{from, to}] != 0
+func (rg *ring) hasOwnSettings(from, to consensus.NodeID) bool {
+	return rg.overrides.DifferingDials[view.Link{from, to}] != 0
 }
 
 // linkStyle returns the style of an open link: thin, or dashed if it has settings of its own.
-func (d *ring) linkStyle(from, to consensus.NodeID) Style {
-	if d.hasOwnSettings(from, to) {
-		return Style{Stroke: d.Dim.withAlpha(.7), Width: 1.25, DashOn: 7, DashOff: 4}
+func (rg *ring) linkStyle(from, to consensus.NodeID) Style {
+	if rg.hasOwnSettings(from, to) {
+		return Style{Stroke: rg.Dim.withAlpha(.7), Width: 1.25, DashOn: 7, DashOff: 4}
 	}
-	return Style{Stroke: d.Faint, Width: 1}
+	return Style{Stroke: rg.Faint, Width: 1}
 }
 
 // drawLinkNotes writes the special settings of each link on its first half.
-func (d *ring) drawLinkNotes() {
-	for i := range d.Nodes {
-		for j := range d.Nodes {
+func (rg *ring) drawLinkNotes() {
+	for i := range rg.Nodes {
+		for j := range rg.Nodes {
 			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
-			if notes := d.uneven.Labels[view.Link{from, to}]; len(notes) > 0 {
-				lane, _ := d.Lane(from, to)
-				d.drawNotes(notes, lane.pointAt(.35), Middle, noteHeight)
+			if notes := rg.overrides.Labels[view.Link{from, to}]; len(notes) > 0 {
+				lane, _ := rg.Lane(from, to)
+				rg.drawNotes(notes, lane.pointAt(.35), Middle, noteHeight)
 			}
 		}
 	}
 }
 
 // drawCutLane draws a lane that is cut: dotted, with a gap between two bars in the middle.
-func (d *ring) drawCutLane(l Lane) {
+func (rg *ring) drawCutLane(l Lane) {
 	const halfGap = .045 // as a share of the lane
-	dotted := Style{Stroke: d.Danger, Width: 1.25, DashOn: 2, DashOff: 5, RoundEnds: true}
-	bar := Style{Stroke: d.Danger, Width: 2, RoundEnds: true}
+	dotted := Style{Stroke: rg.Danger, Width: 1.25, DashOn: 2, DashOff: 5, RoundEnds: true}
+	bar := Style{Stroke: rg.Danger, Width: 2, RoundEnds: true}
 	first, second := l.between(0, .5-halfGap), l.between(.5+halfGap, 1)
-	d.Curve(dotted, first.From, first.Control, first.To)
-	d.Curve(dotted, second.From, second.Control, second.To)
+	rg.Curve(dotted, first.From, first.Control, first.To)
+	rg.Curve(dotted, second.From, second.Control, second.To)
 	halfBar := l.directionAt(.5).turnRight().times(6)
 	for _, f := range [...]float64{.5 - halfGap, .5 + halfGap} {
 		p := l.pointAt(f)
-		d.Line(bar, p.X-halfBar.X, p.Y-halfBar.Y, p.X+halfBar.X, p.Y+halfBar.Y)
+		rg.Line(bar, p.X-halfBar.X, p.Y-halfBar.Y, p.X+halfBar.X, p.Y+halfBar.Y)
 	}
 }
 
 // drawSelectedPaths draws the path of the message that is selected or under the pointer.
-func (d *ring) drawSelectedPaths() {
-	for i, pick := range [...]view.Pick{d.scene.Hover, d.scene.Selected} {
-		f := d.state.Flight(pick.Message)
-		if f == nil {
-			if lost := d.state.LostFlight(pick.Message); lost != nil {
-				f = &lost.Flight
-			}
+func (rg *ring) drawSelectedPaths() {
+	rg.drawMessagePath(rg.scene.Hover.Message, rg.Accent.withAlpha(.45))
+	rg.drawMessagePath(rg.scene.Selected.Message, rg.Accent)
+}
+
+// drawMessagePath draws the lane of a message that is in flight or was lost. It draws nothing for any other id.
+func (rg *ring) drawMessagePath(id uint32, colour RGBA) {
+	f := rg.state.Flight(id)
+	if f == nil {
+		lost := rg.state.LostFlight(id)
+		if lost == nil {
+			return
 		}
-		if f == nil {
-			continue
-		}
-		if l, ok := d.Lane(f.From, f.To); ok {
-			colour := [...]RGBA{d.Accent.withAlpha(.45), d.Accent}[i]
-			d.Curve(Style{Stroke: colour, Width: 1.5, DashOn: 1, DashOff: 5, RoundEnds: true}, l.From, l.Control, l.To)
-			d.Arrowhead(colour, l.To, l.directionAt(1))
-		}
+		f = &lost.Flight
+	}
+	if l, ok := rg.Lane(f.From, f.To); ok {
+		rg.Curve(Style{Stroke: colour, Width: 1.5, DashOn: 1, DashOff: 5, RoundEnds: true}, l.From, l.Control, l.To)
+		rg.Arrowhead(colour, l.To, l.directionAt(1))
 	}
 }

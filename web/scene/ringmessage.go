@@ -27,60 +27,51 @@ func messageScale(count int, nodeRadius float64) float64 {
 	return scale
 }
 
-// messageRadius returns the radius of a message at scale 1.
-func messageRadius(flags consensus.MessageFlags, isClientMessage bool) float64 {
-	switch {
-	case flags&consensus.FlagPayload != 0:
-		return 8.5
-	case isClientMessage:
-		return 6
-	}
-	return 6.5
-}
-
-// flightRadius returns the radius of a message at a scale. It treats a client's message like one between nodes.
+// flightRadius returns the radius of a message at a scale.
 func flightRadius(f *trace.Flight, scale float64) float64 {
-	const isClientMessage = false
-	return messageRadius(f.Flags, isClientMessage) * scale
+	if f.Flags&consensus.FlagPayload != 0 {
+		return 8.5 * scale
+	}
+	return 6.5 * scale
 }
 
 // drawMessages draws the messages in flight. The trails come first, so that no trail covers a
 // message.
-func (d *ring) drawMessages() {
-	count := len(d.state.Messages)
-	scale := messageScale(count, d.NodeRadius)
+func (rg *ring) drawMessages() {
+	count := len(rg.state.Messages)
+	scale := messageScale(count, rg.NodeRadius)
 	if count <= mediumMessagesMax {
-		for i := range d.state.Messages {
-			d.drawTrail(&d.state.Messages[i], scale)
+		for i := range rg.state.Messages {
+			rg.drawTrail(&rg.state.Messages[i], scale)
 		}
 	}
-	for i := range d.state.Messages {
-		f := &d.state.Messages[i]
-		if l, ok := d.Lane(f.From, f.To); ok {
-			d.drawMessage(f, l.pointAt(d.laneFractionNow(f)), scale, count <= largeMessagesMax)
+	for i := range rg.state.Messages {
+		f := &rg.state.Messages[i]
+		if l, ok := rg.Lane(f.From, f.To); ok {
+			rg.drawMessage(f, l.pointAt(rg.laneFractionNow(f)), scale, count <= largeMessagesMax)
 		}
 	}
-	hasSpace := d.labels != labelsNameOnly && d.labels != labelsNameBelow
-	if count <= labelledMessagesMax && hasSpace && !d.scene.Simplified {
-		d.drawMessageLabels(scale)
+	hasSpace := rg.labels != labelsNameOnly && rg.labels != labelsNameBelow
+	if count <= labelledMessagesMax && hasSpace && !rg.scene.Simplified {
+		rg.drawMessageLabels(scale)
 	}
 }
 
 // drawTrail draws where a message came from: a wedge that grows as the message moves.
-func (d *ring) drawTrail(f *trace.Flight, scale float64) {
-	l, ok := d.Lane(f.From, f.To)
+func (rg *ring) drawTrail(f *trace.Flight, scale float64) {
+	l, ok := rg.Lane(f.From, f.To)
 	if !ok {
 		return
 	}
-	head := d.laneFractionNow(f)
+	head := rg.laneFractionNow(f)
 	const length, steps = .2, 6 // a trail covers this share of the lane, in this many pieces
 	tail := max(0, head-length)
 	if head-tail < .01 {
 		return
 	}
-	fill, _ := d.termColours(f.Term)
+	fill, _ := rg.termColours(f.Term)
 	if f.Lie != consensus.Honest {
-		fill = d.Danger
+		fill = rg.Danger
 	}
 	halfWidth := flightRadius(f, scale) * .55
 	var points [2*steps + 1]Point
@@ -94,45 +85,42 @@ func (d *ring) drawTrail(f *trace.Flight, scale float64) {
 			points[2*steps+1-i] = p.sub(side)
 		}
 	}
-	d.Poly(Style{Fill: fill.withAlpha(.28)}, closedPoly, points[:]...)
+	rg.Poly(Style{Fill: fill.withAlpha(.28)}, closedPoly, points[:]...)
 }
 
 // drawMessage draws one message. A request is filled and a reply hollow, with a sign for yes or no. A
 // message with commands is larger, and a client's message is square.
-func (d *ring) drawMessage(flight *trace.Flight, p Point, scale float64, withDetail bool) {
-	fill, ink := d.termColours(flight.Term)
+func (rg *ring) drawMessage(flight *trace.Flight, p Point, scale float64, withDetail bool) {
+	fill, ink := rg.termColours(flight.Term)
 	isClientMessage := flight.From.IsClient() || flight.To.IsClient()
 	if isClientMessage {
-		fill, ink = d.Dim, d.Paper
+		fill, ink = rg.Dim, rg.Paper
 	}
-	radius := messageRadius(flight.Flags, isClientMessage) * scale
+	radius := flightRadius(flight, scale)
+	if isClientMessage && flight.Flags&consensus.FlagPayload == 0 {
+		radius = 6 * scale
+	}
 	isReply := flight.Flags&consensus.FlagReply != 0
-	style := Style{Fill: fill, Stroke: d.Paper, Width: 1.5}
+	style := Style{Fill: fill, Stroke: rg.Paper, Width: 1.5}
 	if isReply {
-		style = Style{Fill: d.Paper, Stroke: fill, Width: float32(clamp(1.9*scale, 1.2, 2))}
+		style = Style{Fill: rg.Paper, Stroke: fill, Width: float32(clamp(1.9*scale, 1.2, 2))}
 	} else if !withDetail {
 		style = Style{Fill: fill}
 	}
-	if d.scene.Selected.Message == flight.ID || d.scene.Hover.Message == flight.ID {
-		alpha := 1.
-		if d.scene.Selected.Message != flight.ID {
-			alpha = .5
-		}
-		d.Circle(Style{Stroke: d.Accent.withAlpha(alpha), Width: 2}, p, radius+4.5)
-	}
+	rg.drawMessageHalo(flight.ID, p, radius)
 	switch {
 	case flight.Lie != consensus.Honest:
-		d.drawLie(p, radius)
+		rg.drawLie(p, radius)
 		return
 	case isClientMessage:
 		radius *= .86
-		d.Rect(style, p.X-radius, p.Y-radius, 2*radius, 2*radius, 2*scale)
-	case d.isSnapshot(flight): // a stack of two cards
-		d.Rect(style, p.X-radius*1.1, p.Y-radius*1.5, 2.6*radius, 2.2*radius, 2*scale)
-		d.Rect(style, p.X-radius*1.4, p.Y-radius*1.1, 2.6*radius, 2.2*radius, 2*scale)
+		rg.Rect(style, p.X-radius, p.Y-radius, 2*radius, 2*radius, 2*scale)
+	case rg.isSnapshot(flight): // a stack of two cards
+		rg.Rect(style, p.X-radius*1.1, p.Y-radius*1.5, 2.6*radius, 2.2*radius, 2*scale)
+		rg.Rect(style, p.X-radius*1.4, p.Y-radius*1.1, 2.6*radius, 2.2*radius, 2*scale)
 		return
 	default:
-		d.Circle(style, p, radius)
+		rg.Circle(style, p, radius)
 	}
 	if !withDetail {
 		return
@@ -141,48 +129,61 @@ func (d *ring) drawMessage(flight *trace.Flight, p Point, scale float64, withDet
 	if isReply {
 		signColour = fill
 	}
-	w := radius * .46
-	signStyle := Style{Stroke: signColour, Width: float32(1.8 * scale)}
+	rg.drawMessageSign(flight.Flags, Style{Stroke: signColour, Width: float32(1.8 * scale)}, p, radius*.46)
+}
+
+// drawMessageHalo marks the message that is selected or under the pointer.
+func (rg *ring) drawMessageHalo(id uint32, p Point, radius float64) {
+	switch id {
+	case rg.scene.Selected.Message:
+		rg.Circle(Style{Stroke: rg.Accent, Width: 2}, p, radius+4.5)
+	case rg.scene.Hover.Message:
+		rg.Circle(Style{Stroke: rg.Accent.withAlpha(.5), Width: 2}, p, radius+4.5)
+	}
+}
+
+// drawMessageSign draws a plus for yes, a minus for no, or lines for a request with a payload. w is half its width.
+func (rg *ring) drawMessageSign(flags consensus.MessageFlags, style Style, p Point, w float64) {
 	switch {
-	case flight.Flags&consensus.FlagYes != 0:
-		d.Line(signStyle, p.X-w, p.Y, p.X+w, p.Y)
-		d.Line(signStyle, p.X, p.Y-w, p.X, p.Y+w)
-	case flight.Flags&consensus.FlagNo != 0:
-		d.Line(signStyle, p.X-w, p.Y, p.X+w, p.Y)
-	case flight.Flags&consensus.FlagPayload != 0 && !isReply: // lines, like the entries of a log
+	case flags&consensus.FlagYes != 0:
+		rg.Line(style, p.X-w, p.Y, p.X+w, p.Y)
+		rg.Line(style, p.X, p.Y-w, p.X, p.Y+w)
+	case flags&consensus.FlagNo != 0:
+		rg.Line(style, p.X-w, p.Y, p.X+w, p.Y)
+	case flags&consensus.FlagPayload != 0 && flags&consensus.FlagReply == 0: // lines, like the entries of a log
 		for i := -1.; i <= 1; i++ {
-			d.Line(signStyle, p.X-w, p.Y+i*w*.85, p.X+w, p.Y+i*w*.85)
+			rg.Line(style, p.X-w, p.Y+i*w*.85, p.X+w, p.Y+i*w*.85)
 		}
 	}
 }
 
 // isSnapshot reports whether a message carries a piece of a snapshot.
-func (d *ring) isSnapshot(f *trace.Flight) bool {
-	info := d.run.MessageInfo(f.Kind)
+func (rg *ring) isSnapshot(f *trace.Flight) bool {
+	info := rg.run.MessageInfo(f.Kind)
 	return info != nil && info.CarriesSnapshot
 }
 
 // drawMessageLabels writes the kind of each message beside it, unless a node, a client or another message is
 // in the way.
-func (d *ring) drawMessageLabels(scale float64) {
+func (rg *ring) drawMessageLabels(scale float64) {
 	obstacles := make([]obstacle, 0, labelledMessagesMax+32)
 	var lanes [labelledMessagesMax]Lane
-	for i := range d.state.Messages {
-		f := &d.state.Messages[i]
-		if l, ok := d.Lane(f.From, f.To); ok {
+	for i := range rg.state.Messages {
+		f := &rg.state.Messages[i]
+		if l, ok := rg.Lane(f.From, f.To); ok {
 			lanes[i] = l
-			obstacles = append(obstacles, obstacle{l.pointAt(d.laneFractionNow(f)), flightRadius(f, scale), i})
+			obstacles = append(obstacles, obstacle{l.pointAt(rg.laneFractionNow(f)), flightRadius(f, scale), i})
 		}
 	}
 	messageCount := len(obstacles)
-	for _, p := range d.Nodes {
-		obstacles = append(obstacles, obstacle{p, d.NodeRadius + ringGap, noMessageIndex})
+	for _, p := range rg.Nodes {
+		obstacles = append(obstacles, obstacle{p, rg.NodeRadius + ringGap, noMessageIndex})
 	}
-	for _, p := range d.Clients {
-		obstacles = append(obstacles, obstacle{p, d.ClientHalfSide, noMessageIndex})
+	for _, p := range rg.Clients {
+		obstacles = append(obstacles, obstacle{p, rg.ClientHalfSide, noMessageIndex})
 	}
 	for _, m := range obstacles[:messageCount] {
-		d.drawMessageLabel(m, lanes[m.messageIndex], obstacles)
+		rg.drawMessageLabel(m, lanes[m.messageIndex], obstacles)
 	}
 }
 
@@ -196,14 +197,14 @@ type obstacle struct {
 }
 
 // drawMessageLabel writes the kind of one message. The nearer the label is to an obstacle, the fainter it is.
-func (d *ring) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
-	f := &d.state.Messages[m.messageIndex]
-	name := shortMessageName(d.run, f.Kind)
+func (rg *ring) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
+	f := &rg.state.Messages[m.messageIndex]
+	name := shortMessageName(rg.run, f.Kind)
 	if name == "" {
 		return
 	}
 	halfWidth := textWidth(name, 10, monoFont) / 2
-	side := l.directionAt(d.laneFractionNow(f)).turnRight()
+	side := l.directionAt(rg.laneFractionNow(f)).turnRight()
 	p := m.Point.add(side.times(m.radius + 9))
 	p.X += side.X * halfWidth * .6
 	clearance := math.Inf(1)
@@ -217,39 +218,39 @@ func (d *ring) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
 	if alpha == 0 {
 		return
 	}
-	d.Alpha(alpha)
-	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Mono: true, Align: Middle}, p.X, p.Y+3.5, name)
-	d.Alpha(1)
+	rg.Alpha(alpha)
+	rg.Label(Style{Fill: rg.Dim, Stroke: rg.Paper, Width: 3, FontSize: 10, Mono: true, Align: Middle}, p.X, p.Y+3.5, name)
+	rg.Alpha(1)
 }
 
 // drawLosses draws the messages that were lost a moment ago: a cross at the place of the loss, and a
 // ring that grows and fades with the time since.
-func (d *ring) drawLosses() {
-	scale := messageScale(len(d.state.Messages), d.NodeRadius)
-	for i := range d.state.LostMessages {
-		f := &d.state.LostMessages[i]
-		age, lifetime := d.now-f.LostAt, lossDuration(f)
-		l, ok := d.Lane(f.From, f.To)
+func (rg *ring) drawLosses() {
+	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
+	for i := range rg.state.LostMessages {
+		f := &rg.state.LostMessages[i]
+		age, lifetime := rg.now-f.LostAt, lossDuration(f)
+		l, ok := rg.Lane(f.From, f.To)
 		if !ok || age < 0 || age >= lifetime {
 			continue
 		}
 		ageFraction := float64(age) / float64(lifetime)
-		p := l.pointAt(d.laneFractionOfLoss(d.state, f))
-		fill, _ := d.termColours(f.Term)
+		p := l.pointAt(rg.laneFractionOfLoss(rg.state, f))
+		fill, _ := rg.termColours(f.Term)
 		r := flightRadius(&f.Flight, scale)
 		if ageFraction < .6 {
-			d.Alpha(.8 * (1 - ageFraction/.6))
-			d.Circle(Style{Stroke: fill, Width: 1.5}, p, r*(1+1.6*ageFraction))
+			rg.Alpha(.8 * (1 - ageFraction/.6))
+			rg.Circle(Style{Stroke: fill, Width: 1.5}, p, r*(1+1.6*ageFraction))
 		}
-		d.Alpha(1 - smoothstep(ageFraction, .5, 1))
-		d.drawLossCross(p, r, scale)
-		d.Alpha(1)
+		rg.Alpha(1 - smoothstep(ageFraction, .5, 1))
+		rg.drawLossCross(p, r, scale)
+		rg.Alpha(1)
 	}
 }
 
 // drawLossCross draws the cross of a lost message of radius r.
-func (d *ring) drawLossCross(p Point, r, scale float64) {
-	d.Cross(Style{Stroke: d.Danger, Width: float32(clamp(2.2*scale, 1.4, 2.4)), RoundEnds: true}, p, r*.62)
+func (rg *ring) drawLossCross(p Point, r, scale float64) {
+	rg.Cross(Style{Stroke: rg.Danger, Width: float32(clamp(2.2*scale, 1.4, 2.4)), RoundEnds: true}, p, r*.62)
 }
 
 // lossDuration returns how long the cross of a lost message stays: about as long as the message would
@@ -259,8 +260,8 @@ func lossDuration(f *trace.LostFlight) consensus.Time {
 }
 
 // laneFractionNow returns where on its lane a message is, from 0 to 1.
-func (d *ring) laneFractionNow(f *trace.Flight) float64 {
-	return d.laneFraction(d.state, f, flightProgress(f, d.now))
+func (rg *ring) laneFractionNow(f *trace.Flight) float64 {
+	return rg.laneFraction(rg.state, f, flightProgress(f, rg.now))
 }
 
 // laneFractionOfLoss returns where on its lane a message was lost, from 0 to 1.

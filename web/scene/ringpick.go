@@ -13,43 +13,55 @@ import (
 func (r *Ring) Pick(p Point, reach float64, w, h float64, s *view.Scene) view.Pick {
 	st := s.Run.State(s.Cursor.Events)
 	layout := r.Layout(w, h, st)
-	pick := view.Pick{T: -1}
 	message, messageDistance := layout.nearestMessage(p, st, s.Cursor.T)
 	const directHitPixels = 2
 	if messageDistance <= directHitPixels {
-		pick.Message = message
-		return pick
+		return view.Pick{Message: message, T: -1}
 	}
-	for i, centre := range layout.Nodes {
-		if d := p.distanceTo(centre) - layout.NodeRadius - arcGap; d < min(messageDistance, max(reach/2, fingerRadius-layout.NodeRadius-arcGap)) {
-			pick.Node = consensus.NodeID(i + 1)
-			return pick
-		}
+	if id := layout.nodeOrClientAt(p, reach, messageDistance); id != consensus.None {
+		return view.Pick{Node: id, T: -1}
 	}
-	for i, centre := range layout.Clients {
-		if d := p.distanceTo(centre) - layout.ClientHalfSide; d < min(messageDistance, max(reach/2, fingerRadius-layout.ClientHalfSide)) {
-			pick.Node = consensus.Client(i + 1)
-			return pick
-		}
-	}
-	// The label to the left of the service selects it too.
-	const serviceHalfHeight, serviceLabelWidth = 20, 70
-	isOnService := math.Abs(p.Y-layout.Service.Y) < serviceHalfHeight && p.X > layout.Service.X-serviceLabelWidth
-	if exists, _ := s.Run.HasService(st); exists && isOnService {
-		pick.Node = consensus.Service
-		return pick
+	if exists, _ := s.Run.HasService(st); exists && layout.isOnService(p) {
+		return view.Pick{Node: consensus.Service, T: -1}
 	}
 	if messageDistance <= reach {
-		pick.Message = message
-		return pick
+		return view.Pick{Message: message, T: -1}
 	}
-	// The visible line between two nodes has priority over the lanes beside it, on which messages travel.
+	return view.Pick{Link: layout.linkAt(p, reach), T: -1}
+}
+
+// nodeOrClientAt returns the first node or client that is within reach of p and nearer than distanceMax, or None.
+// A small one is within reach from further away, so that a finger can hit it.
+func (l *Layout) nodeOrClientAt(p Point, reach, distanceMax float64) consensus.NodeID {
+	nodeReach := min(distanceMax, max(reach/2, fingerRadius-l.NodeRadius-arcGap))
+	for i, centre := range l.Nodes {
+		if p.distanceTo(centre)-l.NodeRadius-arcGap < nodeReach {
+			return consensus.NodeID(i + 1)
+		}
+	}
+	clientReach := min(distanceMax, max(reach/2, fingerRadius-l.ClientHalfSide))
+	for i, centre := range l.Clients {
+		if p.distanceTo(centre)-l.ClientHalfSide < clientReach {
+			return consensus.Client(i + 1)
+		}
+	}
+	return consensus.None
+}
+
+// isOnService reports whether p is on the service, or on the label to its left.
+func (l *Layout) isOnService(p Point) bool {
+	const serviceHalfHeight, serviceLabelWidth = 20, 70
+	return math.Abs(p.Y-l.Service.Y) < serviceHalfHeight && p.X > l.Service.X-serviceLabelWidth
+}
+
+// linkAt returns the link at p, or the zero Link. The visible line between two nodes has priority over the lanes beside
+// it, on which messages travel.
+func (l *Layout) linkAt(p Point, reach float64) view.Link {
 	const lineReachPixels = 3
-	pick.Link = layout.nearestLink(p, lineReachPixels, layout.distanceToLine)
-	if pick.Link[0] == consensus.None {
-		pick.Link = layout.nearestLink(p, reach*.8, layout.distanceToLane)
+	if link := l.nearestLink(p, lineReachPixels, l.distanceToLine); link[0] != consensus.None {
+		return link
 	}
-	return pick
+	return l.nearestLink(p, reach*.8, l.distanceToLane)
 }
 
 // nearestMessage returns the message that is nearest to p at time t, and the distance to its edge. Messages that were

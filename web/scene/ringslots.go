@@ -20,22 +20,25 @@ func currentSlot(st *trace.State, p *consensus.Protocol) consensus.Index {
 		committed, lastSlot = max(committed, st.Nodes[i].Commit), max(lastSlot, st.Nodes[i].LastIndex())
 	}
 	lastChosen := committed
-slots:
 	for slot := committed + 1; slot <= min(lastSlot, committed+slotLookaheadMax); slot++ {
-		accepted := false
-		for i := range st.Nodes {
-			cell := st.Nodes[i].At(slot)
-			if cell.Chosen {
-				lastChosen = slot
-				continue slots
-			}
-			accepted = accepted || cell.HasEntry
-		}
-		if accepted {
+		switch isChosen, isAccepted := slotStatus(st, slot); {
+		case isChosen:
+			lastChosen = slot
+		case isAccepted:
 			return slot
 		}
 	}
 	return lastChosen
+}
+
+// slotStatus reports whether any node knows that a slot is chosen, and whether any node has accepted a value in it.
+func slotStatus(st *trace.State, slot consensus.Index) (isChosen, isAccepted bool) {
+	for i := range st.Nodes {
+		cell := st.Nodes[i].At(slot)
+		isChosen = isChosen || cell.Chosen
+		isAccepted = isAccepted || cell.HasEntry
+	}
+	return isChosen, isAccepted
 }
 
 // slotLookaheadMax bounds how many slots after the chosen ones the ring looks at.
@@ -43,10 +46,10 @@ const slotLookaheadMax = 256
 
 // pendingAcceptances reports whether a leader waits for acceptances in its lowest open slot, and which
 // nodes have accepted there. That includes acceptances whose replies have not reached the leader yet.
-func (d *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors consensus.NodeSet) {
-	role := d.run.Role(n.Role)
+func (rg *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors consensus.NodeSet) {
+	role := rg.run.Role(n.Role)
 	isActiveLeader := n.Up && role.IsLeader && !role.CollectsVotes
-	if !d.run.Protocol.HasSlots || d.shownSlot == 0 || !isActiveLeader {
+	if !rg.run.Protocol.HasSlots || rg.shownSlot == 0 || !isActiveLeader {
 		return false, acceptors
 	}
 	for slot := n.Commit + 1; slot <= min(n.LastIndex(), n.Commit+slotLookaheadMax); slot++ {
@@ -54,26 +57,31 @@ func (d *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors cons
 		if !proposed.HasEntry || proposed.Chosen || proposed.Term != n.Term {
 			continue
 		}
-		for i := range d.state.Nodes {
-			other := d.state.Nodes[i].At(slot)
-			isSameCommand := other.Client == proposed.Client && other.Seq == proposed.Seq && other.Hash == proposed.Hash
-			if other.HasEntry && other.Term == proposed.Term && isSameCommand {
-				acceptors.Add(consensus.NodeID(i + 1))
-			}
-		}
-		return true, acceptors
+		return true, rg.acceptorsOf(slot, proposed)
 	}
 	return false, acceptors
 }
 
+// acceptorsOf returns the nodes that have accepted the proposed value in a slot, in the same ballot.
+func (rg *ring) acceptorsOf(slot consensus.Index, proposed trace.Cell) (acceptors consensus.NodeSet) {
+	for i := range rg.state.Nodes {
+		other := rg.state.Nodes[i].At(slot)
+		isSameCommand := other.Client == proposed.Client && other.Seq == proposed.Seq && other.Hash == proposed.Hash
+		if other.HasEntry && other.Term == proposed.Term && isSameCommand {
+			acceptors.Add(consensus.NodeID(i + 1))
+		}
+	}
+	return acceptors
+}
+
 // acceptedValue returns what a node has accepted in the current slot ("" for nothing), and whether the
 // node knows that it is chosen.
-func (d *ring) acceptedValue(n *trace.Node) (text string, chosen bool) {
-	cell := n.At(d.shownSlot)
-	if d.shownSlot == 0 || !cell.HasEntry {
+func (rg *ring) acceptedValue(n *trace.Node) (text string, chosen bool) {
+	cell := n.At(rg.shownSlot)
+	if rg.shownSlot == 0 || !cell.HasEntry {
 		return "", false
 	}
-	return entryLabel(d.run, cell), cell.Chosen || d.shownSlot <= n.Commit
+	return entryLabel(rg.run, cell), cell.Chosen || rg.shownSlot <= n.Commit
 }
 
 // chipNodeRadiusMin is the smallest radius of a node that has space for a chip (see drawChip).
@@ -84,35 +92,37 @@ const chipOffset = 1.1
 
 // drawChip draws a chip: a small label with the value that a node has accepted in the current slot. The chip has a dashed
 // border, and is filled once the node knows that the value is chosen.
-func (d *ring) drawChip(n *trace.Node, p Point) {
-	if d.NodeRadius < chipNodeRadiusMin {
+func (rg *ring) drawChip(n *trace.Node, p Point) {
+	if rg.NodeRadius < chipNodeRadiusMin {
 		return
 	}
-	text, chosen := d.acceptedValue(n)
+	text, chosen := rg.acceptedValue(n)
 	if text == "" {
 		return
 	}
-	fill, ink := d.termColours(n.At(d.shownSlot).Term)
-	if d.run.IsForged(n.At(d.shownSlot)) {
-		fill, ink = d.Danger, d.Paper
+	fill, ink := rg.termColours(n.At(rg.shownSlot).Term)
+	if rg.run.IsForged(n.At(rg.shownSlot)) {
+		fill, ink = rg.Danger, rg.Paper
 	}
-	fontSize := clamp(math.Round(d.NodeRadius*.34), 9, 11)
-	height, slot := fontSize+6, strconv.FormatUint(uint64(d.shownSlot), 10)
-	text = shorten(text, 2.4*d.NodeRadius, fontSize, monoFont)
+	fontSize := clamp(math.Round(rg.NodeRadius*.34), 9, 11)
+	height := fontSize + 6
+	slot := strconv.FormatUint(uint64(rg.shownSlot), 10)
+	text = shorten(text, 2.4*rg.NodeRadius, fontSize, monoFont)
 	width := textWidth(slot+" "+text, fontSize, monoFont) + 10
-	x, y := p.X-width/2, p.Y+d.NodeRadius*chipOffset-height/2
-	d.Rect(Style{Fill: d.Paper}, x-2, y-2, width+4, height+4, height/2+2)
+	x, y := p.X-width/2, p.Y+rg.NodeRadius*chipOffset-height/2
+	rg.Rect(Style{Fill: rg.Paper}, x-2, y-2, width+4, height+4, height/2+2)
 	if chosen {
-		d.Rect(Style{Fill: fill}, x, y, width, height, height/2)
+		rg.Rect(Style{Fill: fill}, x, y, width, height, height/2)
 	} else {
-		ink = d.Text
-		d.Rect(Style{Fill: fill.withAlpha(.14), Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 2.5}, x+.5, y+.5, width-1, height-1, height/2)
+		ink = rg.Text
+		dashed := Style{Fill: fill.withAlpha(.14), Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 2.5}
+		rg.Rect(dashed, x+.5, y+.5, width-1, height-1, height/2)
 	}
 	baseline := y + height/2 + fontSize*.35
-	if d.isLocked(n) {
-		d.drawPadlock(Point{x + 5 + fontSize*.35, y + height/2}, fontSize, ink)
+	if rg.isLocked(n) {
+		rg.drawPadlock(Point{x + 5 + fontSize*.35, y + height/2}, fontSize, ink)
 	} else {
-		d.Label(Style{Fill: ink.withAlpha(.7), FontSize: uint8(fontSize), Mono: true}, x+5, baseline, slot)
+		rg.Label(Style{Fill: ink.withAlpha(.7), FontSize: uint8(fontSize), Mono: true}, x+5, baseline, slot)
 	}
-	d.Label(Style{Fill: ink, FontSize: uint8(fontSize), Mono: true, Align: End}, x+width-5, baseline, text)
+	rg.Label(Style{Fill: ink, FontSize: uint8(fontSize), Mono: true, Align: End}, x+width-5, baseline, text)
 }

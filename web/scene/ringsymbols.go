@@ -16,67 +16,85 @@ func (r *Ring) Explain(p Point, w, h float64, s *view.Scene) string {
 }
 
 // symbols returns the areas of the ring that have an explanation, the small ones first.
-func (d *ring) symbols() (all []symbol) {
-	add := func(name string, centre Point, halfSize float64, args ...string) {
-		all = append(all, symbol{name: name, placeholders: args, centre: centre, halfSize: Point{halfSize, halfSize}})
+func (rg *ring) symbols() []symbol {
+	all := rg.flightSymbols()
+	for i := range rg.Nodes {
+		all = append(all, rg.nodeSymbols(&rg.state.Nodes[i], rg.Nodes[i])...)
 	}
-	scale := messageScale(len(d.state.Messages), d.NodeRadius)
-	for i := range d.state.Messages {
-		f := &d.state.Messages[i]
-		if l, ok := d.Lane(f.From, f.To); ok {
-			name, args := d.messageSymbol(f)
-			add(name, l.pointAt(d.laneFractionNow(f)), flightRadius(f, scale)+2, args...)
-		}
+	if rg.members.IsJoint() {
+		step, firstDot := rg.jointRowsLayout()
+		centre := Point{firstDot.X, firstDot.Y + step/2}
+		all = append(all, symbol{name: "joint", centre: centre, halfSize: Point{rg.W - firstDot.X, step + 2}})
 	}
-	for i := range d.state.LostMessages {
-		f := &d.state.LostMessages[i]
-		if l, ok := d.Lane(f.From, f.To); ok && d.now-f.LostAt < lossDuration(f) {
-			add("lost", l.pointAt(d.laneFractionOfLoss(d.state, f)), 8, "cause", d.run.CauseText(f.Cause, f.To))
-		}
-	}
-	for i := range d.Nodes {
-		all = append(all, d.nodeSymbols(&d.state.Nodes[i], d.Nodes[i])...)
-	}
-	if d.members.IsJoint() {
-		step, firstDot := d.jointRowsLayout()
-		all = append(all, symbol{name: "joint", centre: Point{firstDot.X, firstDot.Y + step/2}, halfSize: Point{d.W - firstDot.X, step + 2}})
-	}
-	for _, w := range d.Walls(d.state) {
+	for _, w := range rg.Walls(rg.state) {
 		for _, p := range slices.Concat(w.Pieces...) {
-			add("wall", p, wallHalfWidth+6)
+			all = append(all, squareSymbol("wall", p, wallHalfWidth+6))
 		}
 	}
-	for from := consensus.NodeID(1); int(from) <= len(d.Nodes); from++ {
-		for to := consensus.NodeID(1); int(to) <= len(d.Nodes); to++ {
+	all = append(all, rg.linkSymbols()...)
+	for _, p := range rg.Clients {
+		all = append(all, squareSymbol("client", p, rg.ClientHalfSide+3))
+	}
+	return all
+}
+
+func squareSymbol(name string, centre Point, halfSide float64, placeholders ...string) symbol {
+	return symbol{name: name, placeholders: placeholders, centre: centre, halfSize: Point{halfSide, halfSide}}
+}
+
+// flightSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
+func (rg *ring) flightSymbols() (all []symbol) {
+	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
+	for i := range rg.state.Messages {
+		f := &rg.state.Messages[i]
+		if l, ok := rg.Lane(f.From, f.To); ok {
+			name, args := rg.messageSymbol(f)
+			all = append(all, squareSymbol(name, l.pointAt(rg.laneFractionNow(f)), flightRadius(f, scale)+2, args...))
+		}
+	}
+	for i := range rg.state.LostMessages {
+		f := &rg.state.LostMessages[i]
+		if l, ok := rg.Lane(f.From, f.To); ok && rg.now-f.LostAt < lossDuration(f) {
+			p := l.pointAt(rg.laneFractionOfLoss(rg.state, f))
+			all = append(all, squareSymbol("lost", p, 8, "cause", rg.run.CauseText(f.Cause, f.To)))
+		}
+	}
+	return all
+}
+
+// linkSymbols returns the symbols of the links that are cut or have settings of their own.
+func (rg *ring) linkSymbols() (all []symbol) {
+	for from := consensus.NodeID(1); int(from) <= len(rg.Nodes); from++ {
+		for to := consensus.NodeID(1); int(to) <= len(rg.Nodes); to++ {
 			name := "uneven"
-			if d.state.Cuts[from].Has(to) {
+			if rg.state.Cuts[from].Has(to) {
 				name = "cut"
-			} else if !d.hasOwnSettings(from, to) {
+			} else if !rg.hasOwnSettings(from, to) {
 				continue
 			}
-			if l, ok := d.Lane(from, to); ok {
-				add(name, l.pointAt(.5), 9, "node", d.run.Name(from), "peer", d.run.Name(to))
+			if l, ok := rg.Lane(from, to); ok {
+				all = append(all, squareSymbol(name, l.pointAt(.5), 9, "node", rg.run.Name(from), "peer", rg.run.Name(to)))
 			}
 		}
-	}
-	for _, p := range d.Clients {
-		add("client", p, d.ClientHalfSide+3)
 	}
 	return all
 }
 
 // messageSymbol returns the name of the symbol for a message, and the placeholders of its texts.
-func (d *ring) messageSymbol(f *trace.Flight) (name string, args []string) {
-	args = []string{"short", shortMessageName(d.run, f.Kind), "message", d.run.MessageName(f.Kind), "says", d.run.MessageDescription(f.Kind)}
+func (rg *ring) messageSymbol(f *trace.Flight) (name string, args []string) {
+	args = []string{
+		"short", shortMessageName(rg.run, f.Kind), "message", rg.run.MessageName(f.Kind),
+		"says", rg.run.MessageDescription(f.Kind),
+	}
 	switch {
 	case f.Lie != consensus.Honest:
-		_, description := d.run.LieTitle(f.Lie)
-		return "lie", []string{"node", d.run.Name(f.From), "says", description}
+		_, description := rg.run.LieTitle(f.Lie)
+		return "lie", []string{"node", rg.run.Name(f.From), "says", description}
 	case f.From.IsClient():
-		return "request", []string{"client", d.run.Name(f.From)}
+		return "request", []string{"client", rg.run.Name(f.From)}
 	case f.To.IsClient():
-		return "answer", []string{"client", d.run.Name(f.To)}
-	case d.isSnapshot(f):
+		return "answer", []string{"client", rg.run.Name(f.To)}
+	case rg.isSnapshot(f):
 		return "snapshot", args
 	case f.Flags&consensus.FlagYes != 0:
 		return "yes", args
@@ -90,71 +108,87 @@ func (d *ring) messageSymbol(f *trace.Flight) (name string, args []string) {
 	return "message", args
 }
 
-// nodeSymbols returns the symbols on and around a node.
-func (d *ring) nodeSymbols(node *trace.Node, centre Point) (all []symbol) {
-	role := d.run.Role(node.Role)
+// nodeSymbols returns the symbols on and around a node, each with the placeholders that describe the node.
+func (rg *ring) nodeSymbols(node *trace.Node, centre Point) (all []symbol) {
+	if node.Up {
+		all = rg.upNodeSymbols(node, centre)
+	} else if rg.scene.Cursor.Events > 0 {
+		all = []symbol{squareSymbol(rg.downSymbolName(node), centre, rg.NodeRadius)}
+	}
 	nodeArgs := []string{
-		"node", d.run.Name(node.ID), "role", d.run.RoleName(node.Role), "says", d.run.RoleDescription(node.Role),
-		"termword", d.run.TermWord(), "term", d.run.TermText(node.Term), "indexword", d.run.IndexWord(),
+		"node", rg.run.Name(node.ID), "role", rg.run.RoleName(node.Role), "says", rg.run.RoleDescription(node.Role),
+		"termword", rg.run.TermWord(), "term", rg.run.TermText(node.Term), "indexword", rg.run.IndexWord(),
 	}
-	add := func(s symbol) {
-		s.placeholders = append(s.placeholders, nodeArgs...)
-		all = append(all, s)
+	for i := range all {
+		all[i].placeholders = append(all[i].placeholders, nodeArgs...)
 	}
-	if !node.Up {
-		if d.scene.Cursor.Events > 0 {
-			add(symbol{name: d.downSymbolName(node), centre: centre, halfSize: Point{d.NodeRadius, d.NodeRadius}})
-		}
-		return all
-	}
+	return all
+}
+
+// upNodeSymbols returns the symbols of a node that is up, the small ones first.
+func (rg *ring) upNodeSymbols(node *trace.Node, centre Point) (all []symbol) {
+	add := func(s symbol) { all = append(all, s) }
+	role := rg.run.Role(node.Role)
 	if role.IsLeader && !role.CollectsVotes {
-		add(symbol{name: "leads", centre: Point{centre.X, centre.Y - d.NodeRadius - ringGap - 7}, halfSize: Point{10, 10}})
+		add(squareSymbol("leads", Point{centre.X, centre.Y - rg.NodeRadius - ringGap - 7}, 10))
 	}
 	if node.Lies != nil {
-		add(symbol{name: "liar", centre: d.maskCentre(centre), halfSize: Point{14, 9}})
+		add(symbol{name: "liar", centre: rg.maskCentre(centre), halfSize: Point{14, 9}})
 	}
 	if node.Writing {
 		name := "disk"
-		if d.run.WritesInBackground(d.state, node) {
+		if rg.run.WritesInBackground(rg.state, node) {
 			name = "disk-background"
 		}
-		add(symbol{name: name, centre: polar(centre, d.NodeRadius+arcGap, math.Pi/4), halfSize: Point{8, 8}})
+		add(squareSymbol(name, polar(centre, rg.NodeRadius+arcGap, math.Pi/4), 8))
 	}
 	if node.Pause.Running() {
-		add(symbol{name: "paused", centre: centre, halfSize: Point{d.NodeRadius + ringGap, d.NodeRadius + ringGap}})
+		add(squareSymbol("paused", centre, rg.NodeRadius+ringGap))
 	}
-	if d.jointHalfName(node.ID) != "" {
-		add(symbol{name: "half", centre: Point{centre.X, centre.Y + d.NodeRadius}, halfSize: Point{16, 9}})
+	if rg.jointHalfName(node.ID) != "" {
+		add(symbol{name: "half", centre: Point{centre.X, centre.Y + rg.NodeRadius}, halfSize: Point{16, 9}})
 	}
-	if standing := d.run.MembershipSymbol(d.state, node); standing != "" {
-		add(symbol{name: standing, centre: centre, halfSize: Point{d.NodeRadius, d.NodeRadius}})
+	if membership := rg.run.MembershipSymbol(rg.state, node); membership != "" {
+		add(squareSymbol(membership, centre, rg.NodeRadius))
 	}
-	if text, chosen := d.acceptedValue(node); text != "" && d.NodeRadius >= chipNodeRadiusMin {
-		name := "chip"
-		if chosen {
-			name = "chip-chosen"
-		} else if d.isLocked(node) {
-			name = "chip-locked"
-		}
-		add(symbol{name: name, centre: Point{centre.X, centre.Y + d.NodeRadius*chipOffset}, halfSize: Point{d.NodeRadius, 10}, placeholders: []string{
-			"command", text, "index", strconv.Itoa(int(d.shownSlot)),
-		}})
+	if text, chosen := rg.acceptedValue(node); text != "" && rg.NodeRadius >= chipNodeRadiusMin {
+		add(rg.chipSymbol(node, centre, text, chosen))
 	}
-	if timer, ok := d.run.ArcTimer(node); ok && node.Members.Kind(node.ID) == consensus.Voter {
-		timerID := uint8(slices.Index(node.Timers[:], timer))
-		name, radius := "timer", d.NodeRadius+arcGap
-		if d.hasLease(node) {
-			name, radius = "lease", d.outerArcRadius()
-		}
-		add(symbol{name: name, centre: centre, radius: radius, placeholders: []string{
-			"timer", d.run.TimerName(timerID), "left", view.FormatMillis(timer.Due - d.now), "says", d.run.TimerDescription(timerID),
-		}})
+	if timer, ok := rg.run.ArcTimer(node); ok && node.Members.Kind(node.ID) == consensus.Voter {
+		add(rg.timerSymbol(node, centre, timer))
 	}
-	if awaitsAcceptances, _ := d.pendingAcceptances(node); role.CollectsVotes || awaitsAcceptances {
-		add(symbol{name: "seeks", centre: centre, radius: d.NodeRadius * voteDotsOffset, placeholders: []string{"have", d.tallyText(node, role)}})
+	if awaitsAcceptances, _ := rg.pendingAcceptances(node); role.CollectsVotes || awaitsAcceptances {
+		args := []string{"have", rg.tallyText(node, role)}
+		add(symbol{name: "seeks", centre: centre, radius: rg.NodeRadius * voteDotsOffset, placeholders: args})
 	}
-	if !d.scene.Simplified {
-		add(symbol{name: "term", centre: centre, halfSize: Point{d.NodeRadius, d.NodeRadius}})
+	if !rg.scene.Simplified {
+		add(squareSymbol("term", centre, rg.NodeRadius))
 	}
 	return all
+}
+
+// chipSymbol returns the symbol of the label with the value that a node has accepted.
+func (rg *ring) chipSymbol(node *trace.Node, centre Point, value string, chosen bool) symbol {
+	name := "chip"
+	if chosen {
+		name = "chip-chosen"
+	} else if rg.isLocked(node) {
+		name = "chip-locked"
+	}
+	return symbol{
+		name: name, centre: Point{centre.X, centre.Y + rg.NodeRadius*chipOffset}, halfSize: Point{rg.NodeRadius, 10},
+		placeholders: []string{"command", value, "index", strconv.Itoa(int(rg.shownSlot))},
+	}
+}
+
+// timerSymbol returns the symbol of the arc that shows a node's timer or lease.
+func (rg *ring) timerSymbol(node *trace.Node, centre Point, timer trace.Timer) symbol {
+	timerID := uint8(slices.Index(node.Timers[:], timer))
+	name, radius := "timer", rg.NodeRadius+arcGap
+	if rg.hasLease(node) {
+		name, radius = "lease", rg.outerArcRadius()
+	}
+	return symbol{name: name, centre: centre, radius: radius, placeholders: []string{
+		"timer", rg.run.TimerName(timerID), "left", view.FormatMillis(timer.Due - rg.now), "says", rg.run.TimerDescription(timerID),
+	}}
 }

@@ -9,46 +9,66 @@ import (
 )
 
 // drawService draws the service outside the cluster, if there is one, with the writes that it stores.
-func (d *ring) drawService() {
-	exists, fenced := d.run.HasService(d.state)
+func (rg *ring) drawService() {
+	exists, fenced := rg.run.HasService(rg.state)
 	if !exists {
 		return
 	}
-	centre, name := d.Service, d.run.ServiceName()
-	contents, hasLostWrite := "", false
-	for _, w := range d.state.ServedWrites {
-		write := consensus.ParseServiceWrite(d.run.Text(w.TextID))
+	name := rg.run.ServiceName()
+	contents, hasLostWrite := rg.serviceContents()
+	ink := rg.Dim
+	if hasLostWrite {
+		ink = rg.Danger
+	}
+	rg.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", boolAttribute(hasLostWrite),
+		"role", "button", "tabindex", "0", "aria-label", texts.Clauses(name, contents), "style", "cursor:pointer;outline:none")
+	rg.drawHitArea(rg.Service, fingerRadius)
+	rg.drawServiceBox(ink, fenced)
+	rg.drawServiceLabels(name, contents, ink)
+	rg.Ungroup()
+}
+
+// serviceContents lists the writes that the service stores, and reports whether one of them is stale.
+func (rg *ring) serviceContents() (contents string, hasLostWrite bool) {
+	for _, w := range rg.state.ServedWrites {
+		write := consensus.ParseServiceWrite(rg.run.Text(w.TextID))
 		if contents != "" {
 			contents += " · "
 		}
 		contents += write.Resource + ": " + write.Holder
 		hasLostWrite = hasLostWrite || w.IsStale
 	}
-	ink := d.Dim
-	if hasLostWrite {
-		ink = d.Danger
+	return contents, hasLostWrite
+}
+
+func (rg *ring) drawServiceBox(ink RGBA, fenced bool) {
+	centre := rg.Service
+	if rg.isHighlighted(consensus.Service) {
+		const side = 2*serviceHalfSide + 8
+		rg.Rect(Style{Stroke: rg.Accent, Width: 1.5}, centre.X-serviceHalfSide-4, centre.Y-serviceHalfSide-4, side, side, 5)
 	}
-	d.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", boolAttribute(hasLostWrite),
-		"role", "button", "tabindex", "0", "aria-label", texts.Clauses(name, contents), "style", "cursor:pointer;outline:none")
-	d.drawHitArea(centre, fingerRadius)
-	if d.isHighlighted(consensus.Service) {
-		d.Rect(Style{Stroke: d.Accent, Width: 1.5}, centre.X-serviceHalfSide-4, centre.Y-serviceHalfSide-4, 2*serviceHalfSide+8, 2*serviceHalfSide+8, 5)
-	}
-	body := Style{Fill: d.Paper, Stroke: ink, Width: 1.75}
-	d.Rect(body, centre.X-serviceHalfSide, centre.Y-serviceHalfSide, 2*serviceHalfSide, 2*serviceHalfSide, 5)
-	d.Line(body, centre.X-serviceHalfSide, centre.Y-serviceHalfSide*.3, centre.X+serviceHalfSide, centre.Y-serviceHalfSide*.3)
+	body := Style{Fill: rg.Paper, Stroke: ink, Width: 1.75}
+	rg.Rect(body, centre.X-serviceHalfSide, centre.Y-serviceHalfSide, 2*serviceHalfSide, 2*serviceHalfSide, 5)
+	rg.Line(body, centre.X-serviceHalfSide, centre.Y-serviceHalfSide*.3, centre.X+serviceHalfSide, centre.Y-serviceHalfSide*.3)
 	if fenced { // vertical bars show that the service checks fencing tokens
 		for _, x := range [...]float64{-.5, 0, .5} {
-			d.Line(body, centre.X+x*serviceHalfSide, centre.Y-serviceHalfSide*.3, centre.X+x*serviceHalfSide, centre.Y+serviceHalfSide)
+			barX := centre.X + x*serviceHalfSide
+			rg.Line(body, barX, centre.Y-serviceHalfSide*.3, barX, centre.Y+serviceHalfSide)
 		}
 	}
-	labelWidthMax := centre.X - serviceHalfSide - 8 - d.W/2
-	if n := len(d.Clients); n > 0 {
-		labelWidthMax -= d.Clients[n-1].X - d.W/2 + d.ClientHalfSide + 30
+}
+
+// drawServiceLabels writes two lines to the left of the service, in the space that the clients leave.
+func (rg *ring) drawServiceLabels(name, contents string, contentsInk RGBA) {
+	right := rg.Service.X - serviceHalfSide - 8
+	labelWidthMax := right - rg.W/2
+	if n := len(rg.Clients); n > 0 {
+		labelWidthMax -= rg.Clients[n-1].X - rg.W/2 + rg.ClientHalfSide + 30
 	}
-	d.Label(Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 11, Align: End}, centre.X-serviceHalfSide-8, centre.Y-1, shorten(name, labelWidthMax, 11, sansFont))
-	d.Label(Style{Fill: ink, Stroke: d.Paper, Width: 3, FontSize: 11, Align: End}, centre.X-serviceHalfSide-8, centre.Y+12, shorten(contents, labelWidthMax, 11, sansFont))
-	d.Ungroup()
+	style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 3, FontSize: 11, Align: End}
+	rg.Label(style, right, rg.Service.Y-1, shorten(name, labelWidthMax, 11, sansFont))
+	style.Fill = contentsInk
+	rg.Label(style, right, rg.Service.Y+12, shorten(contents, labelWidthMax, 11, sansFont))
 }
 
 // drawServiceWrite draws the mark of a write at the service. An accepted write is a square, and a refused one is a cross. A

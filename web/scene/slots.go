@@ -63,7 +63,7 @@ func (x *Slots) addAcceptance(e *trace.Event, i int) {
 
 // Choice is the progress of a slot.
 type Choice struct {
-	Ballot      consensus.Term    // the ballot in which a value was chosen, or else the highest in which a node accepted one; 0: none
+	Ballot      consensus.Term    // the ballot of the chosen value, or else the highest with an acceptance; 0: none
 	Acceptors   consensus.NodeSet // the nodes that accepted that value in that ballot
 	Chosen      bool              // the acceptors are a quorum
 	ChosenTwice bool              // a quorum has accepted another value too: agreement is broken

@@ -358,7 +358,7 @@ func TestTimelineSeeksToWhatItShows(t *testing.T) {
 	var g Timeline
 	shapes(t, &g, 800, 56, s)
 	for _, at := range []consensus.Time{0, s.Frontier / 3, s.Frontier} {
-		x := g.stripLeft + float64(at)/float64(g.model.RightEdge)*g.stripWidth
+		x := g.stripLeft + float64(at)/float64(g.model.CompressedEnd)*g.stripWidth
 		if got := g.MomentAt(x, &s); max(got-at, at-got) > consensus.Millisecond {
 			t.Errorf("the place of %v seeks to %v", at, got)
 		}
@@ -370,7 +370,7 @@ func TestTimelineSeeksToWhatItShows(t *testing.T) {
 		t.Errorf("left of the strip seeks to %v", got)
 	}
 	for _, m := range g.model.Marks {
-		if m.Mark == view.MarkFault {
+		if m.Kind == view.MarkFault {
 			got := g.Pick(Point{g.stripLeft + float64(m.X) + 3, 20}, reachTouch, &s)
 			if got.Event == 0 || s.Run.Event(got.Event-1).Kind != trace.Crash {
 				t.Errorf("beside the crash one picks %+v", got)

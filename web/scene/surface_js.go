@@ -89,63 +89,77 @@ func (s *surface) makeFocusable(role, label string, keyActions map[string]func()
 func (s *surface) eventPoint(e js.Value) Point {
 	box := s.root.Call("getBoundingClientRect")
 	zoom := box.Get("width").Float() / max(s.root.Get("clientWidth").Float(), 1)
-	return Point{(e.Get("clientX").Float() - box.Get("left").Float()) / zoom, (e.Get("clientY").Float() - box.Get("top").Float()) / zoom}
+	x := e.Get("clientX").Float() - box.Get("left").Float()
+	y := e.Get("clientY").Float() - box.Get("top").Float()
+	return Point{x / zoom, y / zoom}
 }
 
 // listenPointers passes the events of mice, pens and fingers to the gestures, the tooltip and the menu.
 func (s *surface) listenPointers() {
-	isTouch := func(e js.Value) bool { return e.Get("pointerType").String() == "touch" }
-	pointerID := func(e js.Value) int { return e.Get("pointerId").Int() }
-	s.listen("pointerdown", func(e js.Value) {
-		const primaryButton = 0
-		if e.Get("button").Int() != primaryButton {
-			return
-		}
-		s.Begin(pointerID(e), s.eventPoint(e))
-		s.tooltipText = "" // a press removes the tooltip
-		if isTouch(e) && (s.events.Menu != nil || s.explain != nil) {
-			s.awaitLongPress(e.Get("clientX").Float(), e.Get("clientY").Float())
-		}
-	})
-	s.listen("pointermove", func(e js.Value) {
-		if s.pressedCount > 0 && s.tapCancelled && !s.root.Call("hasPointerCapture", e.Get("pointerId")).Bool() {
-			s.root.Call("setPointerCapture", e.Get("pointerId"))
-		}
-		s.Move(pointerID(e), s.eventPoint(e), isTouch(e))
-		if s.pressedCount == 0 && !isTouch(e) {
-			s.showTooltip(s.eventPoint(e), tooltipGap, tooltipAfterRest)
-		}
-	})
+	s.listen("pointerdown", s.handlePointerDown)
+	s.listen("pointermove", s.handlePointerMove)
 	endPress := func(completed bool) func(js.Value) {
 		return func(e js.Value) {
 			s.cancelLongPress()
 			s.End(pointerID(e), s.eventPoint(e), isTouch(e), completed)
 		}
 	}
-	const released, cancelled = true, false
-	s.listen("pointerup", endPress(released))
-	s.listen("pointercancel", endPress(cancelled))
-	s.listen("pointerleave", func(e js.Value) {
-		if !s.root.Call("hasPointerCapture", e.Get("pointerId")).Bool() {
-			s.cancelLongPress()
-			const byTouch = false // has no effect on a cancelled press
-			s.End(pointerID(e), Point{}, byTouch, cancelled)
-		}
-		s.setHovered(view.Pick{T: -1})
-		if !isTouch(e) { // a tooltip that was opened by touch stays until the next touch
-			s.hideTooltip()
-		}
-	})
-	s.listen("contextmenu", func(e js.Value) {
-		if s.events.Menu == nil || !s.hasScene {
-			return
-		}
-		e.Call("preventDefault")
-		if s.longPressTimer.Truthy() { // a finger is down: awaitLongPress calls Menu
-			return
-		}
-		s.events.Menu(s.pick(s.eventPoint(e), reachMouse), e.Get("clientX").Float(), e.Get("clientY").Float())
-	})
+	s.listen("pointerup", endPress(pressReleased))
+	s.listen("pointercancel", endPress(pressCancelled))
+	s.listen("pointerleave", s.handlePointerLeave)
+	s.listen("contextmenu", s.handleContextMenu)
+}
+
+// Values for the parameter completed of Gestures.End.
+const pressReleased, pressCancelled = true, false
+
+func isTouch(e js.Value) bool  { return e.Get("pointerType").String() == "touch" }
+func pointerID(e js.Value) int { return e.Get("pointerId").Int() }
+
+func (s *surface) handlePointerDown(e js.Value) {
+	const primaryButton = 0
+	if e.Get("button").Int() != primaryButton {
+		return
+	}
+	s.Begin(pointerID(e), s.eventPoint(e))
+	s.tooltipText = "" // a press removes the tooltip
+	if isTouch(e) && (s.events.Menu != nil || s.explain != nil) {
+		s.awaitLongPress(e.Get("clientX").Float(), e.Get("clientY").Float())
+	}
+}
+
+func (s *surface) handlePointerMove(e js.Value) {
+	isDragging := s.pressedCount > 0 && s.tapCancelled
+	if isDragging && !s.root.Call("hasPointerCapture", e.Get("pointerId")).Bool() {
+		s.root.Call("setPointerCapture", e.Get("pointerId"))
+	}
+	s.Move(pointerID(e), s.eventPoint(e), isTouch(e))
+	if s.pressedCount == 0 && !isTouch(e) {
+		s.showTooltip(s.eventPoint(e), tooltipGap, tooltipAfterRest)
+	}
+}
+
+func (s *surface) handlePointerLeave(e js.Value) {
+	if !s.root.Call("hasPointerCapture", e.Get("pointerId")).Bool() {
+		s.cancelLongPress()
+		const byTouch = false // has no effect on a cancelled press
+		s.End(pointerID(e), Point{}, byTouch, pressCancelled)
+	}
+	s.setHovered(view.Pick{T: -1})
+	if !isTouch(e) { // a tooltip that was opened by touch stays until the next touch
+		s.hideTooltip()
+	}
+}
+
+func (s *surface) handleContextMenu(e js.Value) {
+	if s.events.Menu == nil || !s.hasScene {
+		return
+	}
+	e.Call("preventDefault")
+	if s.longPressTimer.Truthy() { // a finger is down: awaitLongPress calls Menu
+		return
+	}
+	s.events.Menu(s.pick(s.eventPoint(e), reachMouse), e.Get("clientX").Float(), e.Get("clientY").Float())
 }
 
 // Tooltip returns what the symbol at a point means; "" when there is none.
@@ -174,7 +188,8 @@ func (s *surface) showTooltip(p Point, gap float64, atOnce bool) {
 		return
 	}
 	box := s.root.Call("getBoundingClientRect")
-	s.tooltipElement = js.Global().Get("parleyPainter").Call("tip", text, box.Get("left").Float()+p.X, box.Get("top").Float()+p.Y, gap, atOnce)
+	x, y := box.Get("left").Float()+p.X, box.Get("top").Float()+p.Y
+	s.tooltipElement = js.Global().Get("parleyPainter").Call("tip", text, x, y, gap, atOnce)
 }
 
 func (s *surface) hideTooltip() {

@@ -74,21 +74,10 @@ func (p *svgPrinter) printShape(s *Shape) {
 	case OpLine:
 		p.text("<line").attribute("x1", args[0]).attribute("y1", args[1]).attribute("x2", args[2]).attribute("y2", args[3])
 	case OpCurve:
-		p.text(`<path d="M`).numberPair(args[0], args[1]).text("Q").numberPair(args[2], args[3]).text(" ").numberPair(args[4], args[5]).text(`"`)
+		p.text(`<path d="M`).numberPair(args[0], args[1])
+		p.text("Q").numberPair(args[2], args[3]).text(" ").numberPair(args[4], args[5]).text(`"`)
 	case OpPoly:
-		p.text(`<path d="`)
-		for i := 0; i+1 < len(args); i += 2 {
-			if i == 0 {
-				p.text("M")
-			} else {
-				p.text("L")
-			}
-			p.numberPair(args[i], args[i+1])
-		}
-		if s.Closed {
-			p.text("Z")
-		}
-		p.text(`"`)
+		p.text(`<path d="`).polyline(args, s.Closed).text(`"`)
 	case OpCircle:
 		p.text("<circle").attribute("cx", args[0]).attribute("cy", args[1]).attribute("r", args[2])
 	case OpArc:
@@ -101,20 +90,10 @@ func (p *svgPrinter) printShape(s *Shape) {
 	case OpLabel:
 		p.text("<text").attribute("x", args[0]).attribute("y", args[1])
 	case OpClip:
-		p.clipCount++
-		p.text(`<clipPath id="`).text(p.idPrefix).number(float64(p.clipCount)).text(`"><rect`).attribute("x", args[0]).attribute("y", args[1])
-		p.attribute("width", args[2]).attribute("height", args[3]).text(`/></clipPath><g clip-path="url(#`).text(p.idPrefix)
-		p.number(float64(p.clipCount)).text(`)">`).text("\n")
+		p.beginClip(args[0], args[1], args[2], args[3])
 		return
 	case OpGroup:
-		p.text("<g")
-		for i := 0; i+1 < len(s.Attributes); i += 2 {
-			// A picture is not interactive, so it leaves out the attributes of buttons.
-			if name := s.Attributes[i]; name != "tabindex" && name != "role" && name != "style" {
-				p.text(" ").text(name).text(`="`).escaped(s.Attributes[i+1]).text(`"`)
-			}
-		}
-		p.text(">\n")
+		p.beginGroup(s.Attributes)
 		return
 	case OpUnclip, OpUngroup:
 		p.text("</g>\n")
@@ -130,8 +109,44 @@ func (p *svgPrinter) printShape(s *Shape) {
 	p.text("/>\n")
 }
 
+// beginClip defines a clipping rectangle, and prints the opening tag of a group that uses it.
+func (p *svgPrinter) beginClip(x, y, w, h float64) {
+	p.clipCount++
+	p.text(`<clipPath id="`).text(p.idPrefix).number(float64(p.clipCount)).text(`"><rect`)
+	p.attribute("x", x).attribute("y", y).attribute("width", w).attribute("height", h)
+	p.text(`/></clipPath><g clip-path="url(#`).text(p.idPrefix).number(float64(p.clipCount)).text(`)">`).text("\n")
+}
+
+// beginGroup prints the opening tag of a group. attributes holds name and value in turn.
+func (p *svgPrinter) beginGroup(attributes []string) {
+	p.text("<g")
+	for i := 0; i+1 < len(attributes); i += 2 {
+		// A picture is not interactive, so it leaves out the attributes of buttons.
+		if name := attributes[i]; name != "tabindex" && name != "role" && name != "style" {
+			p.text(" ").text(name).text(`="`).escaped(attributes[i+1]).text(`"`)
+		}
+	}
+	p.text(">\n")
+}
+
 // numberPair prints two numbers with a space between them.
 func (p *svgPrinter) numberPair(x, y float64) *svgPrinter { return p.number(x).text(" ").number(y) }
+
+// polyline prints the path of straight lines through points. coordinates holds x and y in turn.
+func (p *svgPrinter) polyline(coordinates []float64, closed bool) *svgPrinter {
+	for i := 0; i+1 < len(coordinates); i += 2 {
+		if i == 0 {
+			p.text("M")
+		} else {
+			p.text("L")
+		}
+		p.numberPair(coordinates[i], coordinates[i+1])
+	}
+	if closed {
+		p.text("Z")
+	}
+	return p
+}
 
 // arc prints the path of a circular arc, clockwise from one angle to another.
 func (p *svgPrinter) arc(x, y, r, from, to float64) *svgPrinter {
@@ -142,7 +157,8 @@ func (p *svgPrinter) arc(x, y, r, from, to float64) *svgPrinter {
 	if to-from > math.Pi {
 		largeArcFlag = "1"
 	}
-	p.text("M").numberPair(x+r*math.Cos(from), y+r*math.Sin(from)).text("A").numberPair(r, r).text(" 0 ").text(largeArcFlag).text(" 1 ")
+	p.text("M").numberPair(x+r*math.Cos(from), y+r*math.Sin(from))
+	p.text("A").numberPair(r, r).text(" 0 ").text(largeArcFlag).text(" 1 ")
 	return p.numberPair(x+r*math.Cos(to), y+r*math.Sin(to))
 }
 
@@ -178,18 +194,22 @@ func (p *svgPrinter) printStyle(s *Shape) {
 		p.attribute("opacity", s.Alpha)
 	}
 	if s.Op == OpLabel {
-		p.attribute("font-size", float64(style.FontSize))
-		if style.Mono {
-			p.text(` font-family="`).text(monoFace).text(`"`)
-		}
-		if style.Bold {
-			p.text(` font-weight="600"`)
-		}
-		if style.Align != Start {
-			p.text(` text-anchor="`).text([...]string{"start", "middle", "end"}[style.Align]).text(`"`)
-		}
-		if style.Stroke != 0 {
-			p.text(` paint-order="stroke"`)
-		}
+		p.printTextStyle(style)
+	}
+}
+
+func (p *svgPrinter) printTextStyle(style *Style) {
+	p.attribute("font-size", float64(style.FontSize))
+	if style.Mono {
+		p.text(` font-family="`).text(monoFace).text(`"`)
+	}
+	if style.Bold {
+		p.text(` font-weight="600"`)
+	}
+	if style.Align != Start {
+		p.text(` text-anchor="`).text([...]string{"start", "middle", "end"}[style.Align]).text(`"`)
+	}
+	if style.Stroke != 0 {
+		p.text(` paint-order="stroke"`)
 	}
 }

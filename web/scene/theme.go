@@ -48,14 +48,18 @@ func panelTheme(dark bool) *Theme {
 	return &t
 }
 
-// hueColourTable holds the fill colour and the text colour of each hue, by Theme.Dark and the index of the hue. They are
+// hueColours holds the fill colour of a hue, and the colour of the text on it.
+type hueColours struct{ fill, ink RGBA }
+
+// hueColourTable holds the colours of each hue, by Theme.Dark and the index of the hue. They are
 // computed once, because choosing the text colour for every message would be slow.
-var hueColourTable = func() map[bool][][2]RGBA {
+var hueColourTable = func() map[bool][]hueColours {
 	rgba := func(c view.RGB) RGBA { return RGBA(c.R)<<24 | RGBA(c.G)<<16 | RGBA(c.B)<<8 | 0xff }
-	all := map[bool][][2]RGBA{}
+	all := map[bool][]hueColours{}
 	for _, dark := range []bool{false, true} {
 		for slot := range consensus.Term(view.HueCount + 1) {
-			all[dark] = append(all[dark], [2]RGBA{rgba(view.TermColour(slot, dark)), rgba(view.TermTextColour(slot, dark))})
+			fill, ink := view.TermColour(slot, dark), view.TermTextColour(slot, dark)
+			all[dark] = append(all[dark], hueColours{rgba(fill), rgba(ink)})
 		}
 	}
 	return all
@@ -63,6 +67,6 @@ var hueColourTable = func() map[bool][][2]RGBA {
 
 // coloursOfHue returns the fill colour and the text colour of a hue. The index is a result of view.Run.TermSlot.
 func (t *Theme) coloursOfHue(index int) (fill, ink RGBA) {
-	pair := hueColourTable[t.Dark][index]
-	return pair[0], pair[1]
+	colours := hueColourTable[t.Dark][index]
+	return colours.fill, colours.ink
 }

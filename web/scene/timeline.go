@@ -39,73 +39,97 @@ func stripEnd(latest consensus.Time) consensus.Time {
 }
 
 // Draw adds the timeline to l. The caller must call l.Begin first.
-func (g *Timeline) Draw(l *List, w, h float64, s *view.Scene) {
+func (tl *Timeline) Draw(l *List, w, h float64, s *view.Scene) {
 	theme := panelTheme(s.Dark)
 	seenUntil := latestSeen(s)
-	g.stripLeft, g.stripWidth = timelineMargin, max(1, w-2*timelineMargin)
+	tl.stripLeft, tl.stripWidth = timelineMargin, max(1, w-2*timelineMargin)
 	l.Layer(0)
-
-	const timesHeight, heightForTimesMin = 16, 40 // in pixels
-	hasTimes := h >= heightForTimesMin
-	stripsBottom := h
-	if hasTimes {
-		stripsBottom = h - timesHeight
-	}
-	rows := float64(1 + len(g.OtherRuns))
-	rowHeight := stripsBottom / rows
-	barHeight := clamp(h*.3, 8, 14)
-	if len(g.OtherRuns) > 0 {
-		barHeight = clamp(rowHeight-14, 3, 12)
-	}
-	firstTop, lastBottom := 0., 0. // the top of the first strip, and the bottom of the last
-	scale := view.NewScale(seenUntil, s.Run, g.OtherRuns...)
-	for i, run := range append([]*view.Run{s.Run}, g.OtherRuns...) {
-		model := run.Timeline(int(g.stripWidth), scale, stripEnd(scale.Place(seenUntil)))
-		y, top, bottom := math.Round(rowHeight*(float64(i)+.5)-barHeight/2)+1, rowHeight*float64(i)+1, rowHeight*float64(i+1)-1
-		if len(g.OtherRuns) == 0 {
-			y, top, bottom = math.Round(h/2-barHeight/2), 2, h-2
-			if hasTimes {
-				y = math.Round(h*.44 - barHeight/2)
-			}
-		}
-		g.drawStrip(l, theme, run, &model, y, barHeight, top, bottom, float64(model.X(seenUntil)))
+	scale := view.NewScale(seenUntil, s.Run, tl.OtherRuns...)
+	for i, run := range append([]*view.Run{s.Run}, tl.OtherRuns...) {
+		model := run.Timeline(int(tl.stripWidth), scale, stripEnd(scale.Compress(seenUntil)))
+		tl.drawStrip(l, theme, run, &model, tl.layOutStrip(i, h), float64(model.X(seenUntil)))
 		if i == 0 {
-			g.model, firstTop = model, y
+			tl.model = model
 		}
-		lastBottom = y + barHeight
 	}
+	if h >= heightForTimesMin {
+		tl.drawTimes(l, theme, s.Run, w, h-4)
+	}
+	first, last := tl.layOutStrip(0, h), tl.layOutStrip(len(tl.OtherRuns), h)
+	top, bottom := first.barTop, last.barTop+last.barHeight
+	tl.drawRiskCurve(l, theme, top+first.barHeight+6, first.barHeight+12, seenUntil)
+	tl.drawMarkers(l, theme, top+first.barHeight/2, seenUntil)
+	l.Line(Style{Stroke: theme.Dim, Width: 1}, tl.xOfMoment(seenUntil), top-3, tl.xOfMoment(seenUntil), bottom+3)
+	tl.drawCursor(l, theme, scale.Compress(s.Cursor.T), top, bottom)
+}
 
-	if hasTimes {
-		g.drawTimes(l, theme, s.Run, w, h-4)
+// Heights in pixels.
+const (
+	timesHeight       = 16 // the row of times below the strips
+	heightForTimesMin = 40 // a lower surface has no such row
+)
+
+// stripBox is the vertical position of the strip of one run, in pixels.
+type stripBox struct {
+	barTop, barHeight float64
+	top, bottom       float64 // the marks around the bar stay between them
+}
+
+// layOutStrip returns the position of a strip on a surface of height h. Row 0 is that of the scene's run.
+func (tl *Timeline) layOutStrip(row int, h float64) stripBox {
+	hasTimes := h >= heightForTimesMin
+	if len(tl.OtherRuns) == 0 {
+		barHeight := clamp(h*.3, 8, 14)
+		middle := h / 2
+		if hasTimes {
+			middle = h * .44
+		}
+		return stripBox{barTop: math.Round(middle - barHeight/2), barHeight: barHeight, top: 2, bottom: h - 2}
 	}
-	g.drawRiskCurve(l, theme, firstTop+barHeight+6, barHeight+12, seenUntil)
-	marker := Style{Fill: theme.Paper, Stroke: theme.Accent, Width: 2}
-	for _, k := range g.Markers {
-		if k.At <= seenUntil {
-			l.Circle(marker, Point{g.xOfMoment(k.At), firstTop + barHeight/2}, 4)
+	stripsHeight := h
+	if hasTimes {
+		stripsHeight -= timesHeight
+	}
+	rowHeight := stripsHeight / float64(1+len(tl.OtherRuns))
+	barHeight := clamp(rowHeight-14, 3, 12)
+	return stripBox{
+		barTop: math.Round(rowHeight*(float64(row)+.5)-barHeight/2) + 1, barHeight: barHeight,
+		top: rowHeight*float64(row) + 1, bottom: rowHeight*float64(row+1) - 1,
+	}
+}
+
+// drawMarkers draws the markers of the scenario that the visitor has reached.
+func (tl *Timeline) drawMarkers(l *List, theme *Theme, y float64, seenUntil consensus.Time) {
+	style := Style{Fill: theme.Paper, Stroke: theme.Accent, Width: 2}
+	for _, marker := range tl.Markers {
+		if marker.At <= seenUntil {
+			l.Circle(style, Point{tl.xOfMoment(marker.At), y}, 4)
 		}
 	}
-	l.Line(Style{Stroke: theme.Dim, Width: 1}, g.xOfMoment(seenUntil), firstTop-3, g.xOfMoment(seenUntil), lastBottom+3)
-	cursorX := g.stripLeft + float64(scale.Place(s.Cursor.T))/float64(max(1, g.model.RightEdge))*g.stripWidth // the cursor moves smoothly between pixels
-	l.Line(Style{Stroke: theme.Paper, Width: 5}, cursorX, firstTop-5, cursorX, lastBottom+5)
-	l.Line(Style{Stroke: theme.Accent, Width: 2}, cursorX, firstTop-7, cursorX, lastBottom+7)
-	l.Circle(Style{Fill: theme.Accent, Stroke: theme.Paper, Width: 2}, Point{cursorX, (firstTop + lastBottom) / 2}, 7)
+}
+
+// drawCursor draws the cursor across all strips. It is not rounded to whole pixels, so that it moves smoothly.
+func (tl *Timeline) drawCursor(l *List, theme *Theme, compressed view.CompressedTime, top, bottom float64) {
+	x := tl.stripLeft + float64(compressed)/float64(max(1, tl.model.CompressedEnd))*tl.stripWidth
+	l.Line(Style{Stroke: theme.Paper, Width: 5}, x, top-5, x, bottom+5)
+	l.Line(Style{Stroke: theme.Accent, Width: 2}, x, top-7, x, bottom+7)
+	l.Circle(Style{Fill: theme.Accent, Stroke: theme.Paper, Width: 2}, Point{x, (top + bottom) / 2}, 7)
 }
 
 // xOfMoment returns the position of a moment, in whole pixels.
-func (g *Timeline) xOfMoment(t consensus.Time) float64 { return g.stripLeft + float64(g.model.X(t)) }
+func (tl *Timeline) xOfMoment(t consensus.Time) float64 { return tl.stripLeft + float64(tl.model.X(t)) }
 
 // drawTimes writes round times below the strips, where there is space. w is the width of the surface.
-func (g *Timeline) drawTimes(l *List, theme *Theme, run *view.Run, w, baseline float64) {
-	m := &g.model
+func (tl *Timeline) drawTimes(l *List, theme *Theme, run *view.Run, w, baseline float64) {
+	m := &tl.model
 	const tickGapMin = 96 // in pixels
-	step := tickStep(m.RightEdge, g.stripWidth, tickGapMin)
+	step := tickStep(m.CompressedEnd, tl.stripWidth, tickGapMin)
 	nextLabelX := 0.
-	for place := consensus.Time(0); place <= m.RightEdge; place += step {
-		t := firstTickFrom(run, m.Scale.Moment(place), step)
+	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
+		t := firstTickFrom(run, m.Scale.Moment(compressed), step)
 		text := runTickLabel(run, t, step)
-		x, halfWidth := g.xOfMoment(t), textWidth(text, 10, monoFont)/2
-		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Place(t) <= m.RightEdge {
+		x, halfWidth := tl.xOfMoment(t), textWidth(text, 10, monoFont)/2
+		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
 			l.Label(Style{Fill: theme.Dim, FontSize: 10, Mono: true, Align: Middle}, x, baseline, text)
 			nextLabelX = x + halfWidth + 12
 		}
@@ -113,30 +137,30 @@ func (g *Timeline) drawTimes(l *List, theme *Theme, run *view.Run, w, baseline f
 }
 
 // drawRiskCurve draws the RiskPoints as a step chart. 0 % is at baseY, and 100 % is height pixels above it.
-func (g *Timeline) drawRiskCurve(l *List, theme *Theme, baseY, height float64, seenUntil consensus.Time) {
-	area := []Point{{g.stripLeft, baseY}}
-	for i, risk := range g.RiskPoints {
+func (tl *Timeline) drawRiskCurve(l *List, theme *Theme, baseY, height float64, seenUntil consensus.Time) {
+	area := []Point{{tl.stripLeft, baseY}}
+	for i, risk := range tl.RiskPoints {
 		if risk.T > seenUntil {
 			break
 		}
-		x, y := g.xOfMoment(risk.T), baseY-height*float64(risk.BrokenFutures)/float64(max(1, risk.TriedFutures))
+		x, y := tl.xOfMoment(risk.T), baseY-height*float64(risk.BrokenFutures)/float64(max(1, risk.TriedFutures))
 		area = append(area, Point{x, area[len(area)-1].Y}, Point{x, y})
-		if i > 0 && i == view.SteepestRise(g.RiskPoints) {
+		if i > 0 && i == view.SteepestRise(tl.RiskPoints) {
 			l.Line(Style{Stroke: theme.Danger, Width: 2}, x, baseY, x, baseY-height)
 		}
 	}
 	if end := area[len(area)-1]; len(area) > 1 {
-		area = append(area, Point{g.xOfMoment(seenUntil), end.Y}, Point{g.xOfMoment(seenUntil), baseY})
+		area = append(area, Point{tl.xOfMoment(seenUntil), end.Y}, Point{tl.xOfMoment(seenUntil), baseY})
 		l.Poly(Style{Fill: theme.Danger.withAlpha(.25), Stroke: theme.Danger, Width: 1}, closedPoly, area...)
 	}
 }
 
-// drawStrip draws one run as a bar with its top at y. Its marks stay between top and bottom. seenWidth is the width of
-// the part that the visitor has seen.
-func (g *Timeline) drawStrip(l *List, theme *Theme, run *view.Run, model *view.Timeline, y, barHeight, top, bottom, seenWidth float64) {
-	surfaceX := func(offset int) float64 { return g.stripLeft + float64(offset) }
-	l.Rect(Style{Fill: theme.Faint.withAlpha(.55)}, g.stripLeft, y, g.stripWidth, barHeight, 3)
-	l.Clip(g.stripLeft, 0, seenWidth, bottom)
+// drawStrip draws one run as a bar with its marks. seenWidth is the width of the part that the visitor has seen.
+func (tl *Timeline) drawStrip(l *List, theme *Theme, run *view.Run, model *view.Timeline, box stripBox, seenWidth float64) {
+	y, barHeight := box.barTop, box.barHeight
+	surfaceX := func(offset int) float64 { return tl.stripLeft + float64(offset) }
+	l.Rect(Style{Fill: theme.Faint.withAlpha(.55)}, tl.stripLeft, y, tl.stripWidth, barHeight, 3)
+	l.Clip(tl.stripLeft, 0, seenWidth, box.bottom)
 	for _, span := range model.Spans {
 		fill, _ := theme.coloursOfHue(run.TermSlot(span.Term))
 		if span.Leader == consensus.None { // without a leader the colour is pale
@@ -150,14 +174,21 @@ func (g *Timeline) drawStrip(l *List, theme *Theme, run *view.Run, model *view.T
 		}
 	}
 	l.Unclip()
+	tl.drawEventMarks(l, theme, model, box, seenWidth)
+}
+
+// drawEventMarks draws the marks of commits, elections, faults, repairs and violations around the bar of a run.
+func (tl *Timeline) drawEventMarks(l *List, theme *Theme, model *view.Timeline, box stripBox, seenWidth float64) {
+	y := box.barTop
 	for _, mark := range model.Marks {
 		if float64(mark.X) > seenWidth {
 			continue
 		}
-		markX := surfaceX(mark.X) + .5
-		switch mark.Mark {
+		markX := tl.stripLeft + float64(mark.X) + .5
+		switch mark.Kind {
 		case view.MarkCommit:
-			l.Line(Style{Stroke: theme.Dim.withAlpha(.8), Width: 1}, markX, y+barHeight+2, markX, y+barHeight+2+min(6, 2+float64(mark.Count)))
+			tickTop := y + box.barHeight + 2
+			l.Line(Style{Stroke: theme.Dim.withAlpha(.8), Width: 1}, markX, tickTop, markX, tickTop+min(6, 2+float64(mark.Count)))
 		case view.MarkElection:
 			l.Poly(Style{Fill: theme.Text}, closedPoly, Point{markX - 4, y - 8}, Point{markX + 4, y - 8}, Point{markX, y - 2})
 		case view.MarkFault:
@@ -165,24 +196,24 @@ func (g *Timeline) drawStrip(l *List, theme *Theme, run *view.Run, model *view.T
 		case view.MarkRepair:
 			l.Circle(Style{Stroke: theme.Dim, Width: 1.5}, Point{markX, y - 5}, 2.6)
 		case view.MarkViolation:
-			l.Rect(Style{Fill: theme.Danger}, markX-1.5, top, 3, bottom-top, 1)
+			l.Rect(Style{Fill: theme.Danger}, markX-1.5, box.top, 3, box.bottom-box.top, 1)
 		}
 	}
 }
 
 // MomentAt returns the moment at a horizontal position, but no later moment than the visitor has seen.
-func (g *Timeline) MomentAt(x float64, s *view.Scene) consensus.Time {
-	t := g.model.Scale.Moment(consensus.Time((x - g.stripLeft) / max(1, g.stripWidth) * float64(g.model.RightEdge)))
+func (tl *Timeline) MomentAt(x float64, s *view.Scene) consensus.Time {
+	t := tl.model.Scale.Moment(consensus.Time((x - tl.stripLeft) / max(1, tl.stripWidth) * float64(tl.model.CompressedEnd)))
 	return max(0, min(t, latestSeen(s)))
 }
 
 // Pick returns the moment at a point. It snaps to a nearby marker of the scenario, or else to the mark of an event.
-func (g *Timeline) Pick(p Point, reach float64, s *view.Scene) view.Pick {
-	pick := view.Pick{T: g.MomentAt(p.X, s)}
+func (tl *Timeline) Pick(p Point, reach float64, s *view.Scene) view.Pick {
+	pick := view.Pick{T: tl.MomentAt(p.X, s)}
 	const markerReach, eventReach = 12, 6 // in pixels
 	markerDistance := min(reach, markerReach)
-	for _, marker := range g.Markers {
-		if d := math.Abs(g.xOfMoment(marker.At) - p.X); d < markerDistance && marker.At <= latestSeen(s) {
+	for _, marker := range tl.Markers {
+		if d := math.Abs(tl.xOfMoment(marker.At) - p.X); d < markerDistance && marker.At <= latestSeen(s) {
 			markerDistance, pick.T = d, marker.At
 		}
 	}
@@ -190,11 +221,11 @@ func (g *Timeline) Pick(p Point, reach float64, s *view.Scene) view.Pick {
 		return pick
 	}
 	eventDistance := min(reach, eventReach)
-	for _, m := range g.model.Marks {
-		if m.Mark == view.MarkCommit {
+	for _, m := range tl.model.Marks {
+		if m.Kind == view.MarkCommit {
 			continue
 		}
-		if d := math.Abs(g.stripLeft + float64(m.X) - p.X); d < eventDistance {
+		if d := math.Abs(tl.stripLeft + float64(m.X) - p.X); d < eventDistance {
 			if e := s.Run.Event(m.FirstEvent); e.T <= latestSeen(s) {
 				eventDistance, pick.T, pick.Event = d, e.T, m.FirstEvent+1
 			}

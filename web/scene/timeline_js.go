@@ -34,7 +34,8 @@ func NewTimeline(element js.Value, events Events) *TimelinePainter {
 	t.Tap = func(p Point, reach float64) { seek(t.Timeline.Pick(p, reach, &t.scene).T) }
 	t.Drag = func(_, to Point) { seek(t.MomentAt(to.X, &t.scene)) }
 	for _, attribute := range [...][2]string{
-		{"tabindex", "0"}, {"role", "slider"}, {"aria-label", texts.Get("time.slider")}, {"aria-valuemin", "0"}, {"data-testid", "timeline"},
+		{"tabindex", "0"}, {"role", "slider"}, {"aria-label", texts.Get("time.slider")},
+		{"aria-valuemin", "0"}, {"data-testid", "timeline"},
 	} {
 		t.root.Call("setAttribute", attribute[0], attribute[1])
 	}
@@ -50,7 +51,7 @@ func (t *TimelinePainter) listenKeys(seek func(consensus.Time)) {
 			return // the page handles these keys: it jumps to another marker
 		}
 		scale := &t.model.Scale
-		position, end := scale.Place(t.scene.Cursor.T), scale.Place(latestSeen(&t.scene))
+		position, end := scale.Compress(t.scene.Cursor.T), scale.Compress(latestSeen(&t.scene))
 		const stepsPerStrip, stepsPerPage = 200, 10
 		step := max(consensus.Millisecond, stripEnd(end)/stepsPerStrip)
 		switch key {

@@ -111,21 +111,11 @@ func (l *Layout) wallAround(seg segment) []Point {
 	to := from + anglePerNode*float64(seg.nodeCount)
 	outerRadius := 1 + (l.NodeRadius+pickGap)/min(l.RadiusX, l.RadiusY)
 	a, b := l.pointOnRing(from, outerRadius), l.pointOnRing(to, outerRadius)
-	// depth is the distance from the centre to the wall, as a share of the radius: half-way
-	// between the outermost nodes of the segment and their neighbours, but not over their discs.
-	radius := min(l.RadiusX, l.RadiusY)
-	halfAngle := (to - from) / 2
-	ownDepth, neighbourDepth := math.Cos(halfAngle-anglePerNode/2), math.Cos(halfAngle+anglePerNode/2)
-	depth := min((ownDepth+neighbourDepth)/2, ownDepth-(1.1*l.NodeRadius+20)/radius)
-	depth = max(depth, neighbourDepth+(wallHalfWidth+1)/radius)
-	top := l.pointOnRing((from+to)/2, depth)
+	top := l.pointOnRing((from+to)/2, l.wallDepth((to-from)/2, anglePerNode))
 	bend := top.times(2).sub(lerp(a, b, .5)) // control point of a parabola through top
 	curve := Lane{a, bend, b}
 	steps := int(a.distanceTo(b)/4) + 24
-	yMax := l.H - 4*wallHalfWidth // leaves space for a text below the ring
-	if len(l.Clients) > 0 {
-		yMax = l.Clients[0].Y - l.ClientHalfSide - 2*wallHalfWidth // walls end above the clients, because clients reach all nodes
-	}
+	yMax := l.wallBottom()
 	line := make([]Point, 0, steps+1)
 	for i := range steps + 1 {
 		if p := curve.pointAt(float64(i) / float64(steps)); p.Y < yMax {
@@ -133,6 +123,23 @@ func (l *Layout) wallAround(seg segment) []Point {
 		}
 	}
 	return line
+}
+
+// wallDepth returns the distance from the centre to a wall, as a share of the radius: half-way between the outermost
+// nodes of the segment and their neighbours, but not over their discs. halfAngle is half the angle of the segment.
+func (l *Layout) wallDepth(halfAngle, anglePerNode float64) float64 {
+	radius := min(l.RadiusX, l.RadiusY)
+	ownDepth, neighbourDepth := math.Cos(halfAngle-anglePerNode/2), math.Cos(halfAngle+anglePerNode/2)
+	depth := min((ownDepth+neighbourDepth)/2, ownDepth-(1.1*l.NodeRadius+20)/radius)
+	return max(depth, neighbourDepth+(wallHalfWidth+1)/radius)
+}
+
+// wallBottom returns the y at which walls end. They end above the clients, because clients reach all nodes.
+func (l *Layout) wallBottom() float64 {
+	if len(l.Clients) > 0 {
+		return l.Clients[0].Y - l.ClientHalfSide - 2*wallHalfWidth
+	}
+	return l.H - 4*wallHalfWidth // leaves space for a text below the ring
 }
 
 // doorLines returns the straight lines between nodes of one group that are in different segments.
@@ -181,19 +188,26 @@ func (l *Layout) laneFraction(st *trace.State, f *trace.Flight, travelled float6
 	if !f.From.IsNode() || !f.To.IsNode() || !st.Partitioned(f.From, f.To) {
 		return travelled
 	}
-	if !slices.Equal(l.wallStopsPartition, st.Groups) {
-		l.wallStops, l.wallStopsPartition = map[view.Link]float64{}, slices.Clone(st.Groups)
-	}
-	stop, isCached := l.wallStops[view.Link{f.From, f.To}]
-	if !isCached {
-		lane, _ := l.Lane(f.From, f.To)
-		stop = wallContactFraction(lane, l.Walls(st))
-		l.wallStops[view.Link{f.From, f.To}] = stop
-	}
+	stop := l.wallStop(st, f.From, f.To)
 	if travelled <= .5 {
 		return 2 * travelled * stop
 	}
 	return 1 - 2*(1-travelled)*(1-stop)
+}
+
+// wallStop is wallContactFraction for the lane between two nodes. It caches its results until the partition changes.
+func (l *Layout) wallStop(st *trace.State, from, to consensus.NodeID) float64 {
+	if !slices.Equal(l.wallStopsPartition, st.Groups) {
+		l.wallStops = map[view.Link]float64{}
+		l.wallStopsPartition = slices.Clone(st.Groups)
+	}
+	stop, isCached := l.wallStops[view.Link{from, to}]
+	if !isCached {
+		lane, _ := l.Lane(from, to)
+		stop = wallContactFraction(lane, l.Walls(st))
+		l.wallStops[view.Link{from, to}] = stop
+	}
+	return stop
 }
 
 // wallContactFraction returns the fraction of a lane at which a message first touches a wall, or 0.5 if it touches none.
@@ -215,18 +229,18 @@ func wallContactFraction(lane Lane, walls []Wall) float64 {
 
 // drawWalls draws the partition: two outlines with hatching between them, like a wall in a floor
 // plan.
-func (d *ring) drawWalls() {
-	edge := Style{Stroke: d.Danger, Width: 1.5, RoundEnds: true}
-	fill := Style{Fill: d.Danger.withAlpha(.13)}
-	hatch := Style{Stroke: d.Danger.withAlpha(.55), Width: 1}
-	for _, w := range d.Walls(d.state) {
+func (rg *ring) drawWalls() {
+	edge := Style{Stroke: rg.Danger, Width: 1.5, RoundEnds: true}
+	fill := Style{Fill: rg.Danger.withAlpha(.13)}
+	hatch := Style{Stroke: rg.Danger.withAlpha(.55), Width: 1}
+	for _, w := range rg.Walls(rg.state) {
 		for _, line := range w.Pieces {
 			left, right := parallelLines(line, wallHalfWidth)
 			slices.Reverse(right)
 			area := append(left, right...)
-			d.Poly(fill, closedPoly, area...)
-			d.drawHatching(hatch, line)
-			d.Poly(edge, closedPoly, area...)
+			rg.Poly(fill, closedPoly, area...)
+			rg.drawHatching(hatch, line)
+			rg.Poly(edge, closedPoly, area...)
 		}
 	}
 }
@@ -241,7 +255,7 @@ func parallelLines(line []Point, distance float64) (left, right []Point) {
 }
 
 // drawHatching draws the hatching of a wall at regular distances.
-func (d *ring) drawHatching(s Style, line []Point) {
+func (rg *ring) drawHatching(s Style, line []Point) {
 	const spacing = 8.
 	next := spacing / 2
 	for i := 1; i < len(line); i++ {
@@ -252,7 +266,7 @@ func (d *ring) drawHatching(s Style, line []Point) {
 		for ; next < length; next += spacing {
 			p := a.add(along.times(next))
 			slant := along.times(wallHalfWidth * .9)
-			d.Line(s, p.X-across.X-slant.X, p.Y-across.Y-slant.Y, p.X+across.X+slant.X, p.Y+across.Y+slant.Y)
+			rg.Line(s, p.X-across.X-slant.X, p.Y-across.Y-slant.Y, p.X+across.X+slant.X, p.Y+across.Y+slant.Y)
 		}
 		next -= length
 	}

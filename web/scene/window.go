@@ -19,36 +19,36 @@ type Window struct{ Left, Span consensus.Time }
 
 // Zoom makes the time range shorter (factor above 1) or longer. The moment at anchor, which is a
 // fraction of the width from 0 to 1, keeps its position.
-func (v Window) Zoom(anchor, factor float64) Window {
-	span := consensus.Time(clamp(float64(v.Span)/factor, float64(SpanMin), float64(SpanMax)))
-	v.Left += consensus.Time(anchor * float64(v.Span-span))
-	v.Span = span
-	return v.clampToRun()
+func (w Window) Zoom(anchor, factor float64) Window {
+	span := consensus.Time(clamp(float64(w.Span)/factor, float64(SpanMin), float64(SpanMax)))
+	w.Left += consensus.Time(anchor * float64(w.Span-span))
+	w.Span = span
+	return w.clampToRun()
 }
 
 // Pan moves the window by a fraction of its width; a positive fraction moves it to later times.
-func (v Window) Pan(fraction float64) Window {
-	v.Left += consensus.Time(fraction * float64(v.Span))
-	return v.clampToRun()
+func (w Window) Pan(fraction float64) Window {
+	w.Left += consensus.Time(fraction * float64(w.Span))
+	return w.clampToRun()
 }
 
 // ScrollTo moves the window only as far as needed to show a moment. While a run plays, the window scrolls so that the
 // moment stays at three quarters of its width. After a jump, the moment is centred.
-func (v Window) ScrollTo(t consensus.Time) Window {
-	quarter := v.Span / 4
+func (w Window) ScrollTo(t consensus.Time) Window {
+	quarter := w.Span / 4
 	switch {
-	case t < v.Left || t > v.Left+2*v.Span:
-		v.Left = t - v.Span/2
-	case t > v.Left+3*quarter:
-		v.Left = t - 3*quarter
+	case t < w.Left || t > w.Left+2*w.Span:
+		w.Left = t - w.Span/2
+	case t > w.Left+3*quarter:
+		w.Left = t - 3*quarter
 	}
-	return v.clampToRun()
+	return w.clampToRun()
 }
 
 // clampToRun keeps at least a part of the window between the start and the end of a run.
-func (v Window) clampToRun() Window {
-	v.Left = max(-v.Span/8, min(v.Left, SpanMax-v.Span/4))
-	return v
+func (w Window) clampToRun() Window {
+	w.Left = max(-w.Span/8, min(w.Left, SpanMax-w.Span/4))
+	return w
 }
 
 // tickFactors are the factors by which a power of ten is multiplied to get a round tick step.

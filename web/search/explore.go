@@ -39,7 +39,10 @@ func (x *Explorer) startScript() string {
 		return ""
 	}
 	setup, defaults := s.Setup(), scenario.Defaults()
-	setup.Seed, setup.Disks, setup.Nodes, setup.Clients, setup.Dials = 1, nil, exploredNodes, defaults.Clients, defaults.Dials
+	setup.Seed = 1
+	setup.Nodes = exploredNodes
+	setup.Disks = nil
+	setup.Clients, setup.Dials = defaults.Clients, defaults.Dials
 	return setup.Text()
 }
 
@@ -66,7 +69,8 @@ func (x *Explorer) Start() {
 		script = x.startScript()
 		x.exploration = Exploration{script: script}
 	}
-	x.exploration.Running, x.player.NeedsRenderNow = true, true
+	x.exploration.Running = true
+	x.player.NeedsRenderNow = true
 	x.requestStates(script)
 }
 

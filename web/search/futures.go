@@ -29,7 +29,7 @@ func (f *Futures) Start(script string, moments []view.RiskPoint) {
 	*f = Futures{player: f.player, script: script, moments: moments}
 }
 
-// RiskPoints returns the moments whose futures have been tried. It returns nil if another run is shown.
+// RiskPoints returns the moments whose futures have been tried. It returns nil if a different run is shown.
 func (f *Futures) RiskPoints() []view.RiskPoint {
 	if len(f.moments) > 0 && !f.player.IsComparing() && f.player.Sides[0].Script == f.script {
 		return f.moments[:f.momentsDone]
@@ -52,7 +52,7 @@ func (f *Futures) Tick() {
 		if f.script == script && f.momentsDone == i {
 			f.moments[i].BrokenFutures, f.moments[i].TriedFutures = int(a.BrokenRuns), int(a.Runs)
 			f.momentsDone++
-			p.NeedsRender, p.NeedsRedraw = true, true
+			p.NeedsRender, p.NeedsPaint = true, true
 		}
 	}, func(string) { f.workerRefused = true })
 }
@@ -67,5 +67,6 @@ func (f *Futures) DecisiveMoment() (text string, at consensus.Time) {
 	}
 	from, to := &points[i-1], &points[i]
 	return texts.Get("futures.steepest", "time", view.FormatSpan(to.T), "says", to.Text,
-		"before", strconv.Itoa(from.BrokenFutures), "after", strconv.Itoa(to.BrokenFutures), "all", strconv.Itoa(to.TriedFutures)), to.T
+		"before", strconv.Itoa(from.BrokenFutures), "after", strconv.Itoa(to.BrokenFutures),
+		"all", strconv.Itoa(to.TriedFutures)), to.T
 }

@@ -52,7 +52,9 @@ func (h *Hunter) startScript(seed uint64) string {
 		return ""
 	}
 	setup := s.Setup()
-	setup.Seed, setup.Disks, setup.Nodes = seed, nil, max(setup.Nodes, len(s.State().Nodes), huntNodesMin)
+	setup.Seed = seed
+	setup.Disks = nil
+	setup.Nodes = max(setup.Nodes, len(s.State().Nodes), huntNodesMin)
 	if h.WipesDisks() {
 		return setup.Text() + scenario.Action{Kind: scenario.Wipe, Node: 1}.String() + "\n"
 	}
@@ -138,15 +140,22 @@ func (h *Hunter) Start(seeksStall bool) {
 	}
 	isSameHunt := current.script != "" && current.SeeksStall == seeksStall
 	if !isSameHunt || current.Done || h.workers.task != h {
-		h.workers.beginTask(h, len(h.workers.links))
-		h.hunt = Hunt{script: h.startScript(1), SeeksStall: seeksStall, answerByWorker: make([]frame.Hunted, len(h.workers.active))}
-		for i := range h.workers.active {
-			h.requestRuns(i, h.startScript(uint64(i+1)))
-		}
+		h.beginHunt(seeksStall)
 	}
 	h.hunt.Running = true
 	for i := range h.workers.active {
-		h.requestRuns(i, "")
+		h.requestRuns(i, "") // does nothing if the worker is still busy
+	}
+}
+
+// beginHunt discards the results, and gives each worker a script with a seed of its own.
+func (h *Hunter) beginHunt(seeksStall bool) {
+	h.workers.beginTask(h, len(h.workers.links))
+	h.hunt = Hunt{
+		script: h.startScript(1), SeeksStall: seeksStall, answerByWorker: make([]frame.Hunted, len(h.workers.active)),
+	}
+	for i := range h.workers.active {
+		h.requestRuns(i, h.startScript(uint64(i+1)))
 	}
 }
 
@@ -157,30 +166,40 @@ func (h *Hunter) reset() { h.hunt = Hunt{} }
 
 // requestRuns lets worker i search for a while. A script starts a new search; "" continues the last one.
 func (h *Hunter) requestRuns(i int, script string) {
-	askWorker(h.workers, i, frame.Hunt{Script: script, FindStalls: h.hunt.SeeksStall}, func(f frame.Hunted) { h.mergeAnswer(i, f) })
+	request := frame.Hunt{Script: script, FindStalls: h.hunt.SeeksStall}
+	askWorker(h.workers, i, request, func(answer frame.Hunted) {
+		h.hunt.mergeAnswer(i, answer)
+		h.continueOrFinish(i, answer)
+	})
 }
 
-// mergeAnswer merges an answer of worker i into the result. The first worker that is done ends the hunt.
-func (h *Hunter) mergeAnswer(i int, answer frame.Hunted) {
-	current, previous := &h.hunt, h.hunt.answerByWorker[i]
+// mergeAnswer merges an answer of worker i into the result.
+func (h *Hunt) mergeAnswer(i int, answer frame.Hunted) {
 	total := answer
-	hasShorterRun := current.Script != "" && (answer.Script == "" || answer.Actions > current.Actions) // from another worker
+	hasShorterRun := h.Script != "" && (answer.Script == "" || answer.Actions > h.Actions) // from another worker
 	if hasShorterRun && !answer.Done {
-		total = current.Hunted
+		total = h.Hunted
 	}
-	total.Runs, total.Events = current.Runs+answer.Runs-previous.Runs, current.Events+answer.Events-previous.Events
-	total.RulePairs = max(current.RulePairs, answer.RulePairs) // not a sum: the workers cover mostly the same pairs of rules
-	current.Hunted, current.answerByWorker[i] = total, answer
+	previous := h.answerByWorker[i]
+	total.Runs = h.Runs + answer.Runs - previous.Runs
+	total.Events = h.Events + answer.Events - previous.Events
+	total.RulePairs = max(h.RulePairs, answer.RulePairs) // not a sum: the workers cover mostly the same pairs of rules
+	h.Hunted = total
+	h.answerByWorker[i] = answer
+}
+
+// continueOrFinish takes the next step after an answer of worker i. The first worker that is done ends the hunt.
+func (h *Hunter) continueOrFinish(i int, answer frame.Hunted) {
 	switch {
-	case h.startScript(1) != current.script:
+	case h.startScript(1) != h.hunt.script: // The rules have changed, so the result would not be shown.
 		h.Stop()
 	case answer.Done:
-		wasRunning := current.Running
+		wasRunning := h.hunt.Running
 		h.workers.endTask()
 		if wasRunning {
 			h.Open()
 		}
-	case current.Running:
+	case h.hunt.Running:
 		h.requestRuns(i, "")
 	}
 }
@@ -188,5 +207,8 @@ func (h *Hunter) mergeAnswer(i int, answer frame.Hunted) {
 // Open shows the shortest run that was found.
 func (h *Hunter) Open() {
 	result := &h.hunt
-	h.showRun(Found{Script: result.Script, End: result.At, BreaksPromise: result.BrokenInvariant > 0, StallReason: strings.ReplaceAll(result.StallReason, " ", "-")})
+	h.showRun(Found{
+		Script: result.Script, End: result.At, BreaksPromise: result.BrokenInvariant > 0,
+		StallReason: strings.ReplaceAll(result.StallReason, " ", "-"),
+	})
 }

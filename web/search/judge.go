@@ -79,14 +79,19 @@ func (j *Judge) assignTasks() {
 			return
 		}
 		askWorker(j.workers, i, task, func(result frame.Examined) {
-			switch j.report.Record(task, result); {
-			case j.report.Done():
-				j.workers.endTask()
-			case j.player.Phase == player.Running && j.shownEngineScript() != j.judgedScript:
-				j.Stop()
-			case j.Running:
-				j.assignTasks()
-			}
+			j.report.Record(task, result)
+			j.continueOrFinish()
 		})
+	}
+}
+
+func (j *Judge) continueOrFinish() {
+	switch {
+	case j.report.Done():
+		j.workers.endTask()
+	case j.player.Phase == player.Running && j.shownEngineScript() != j.judgedScript:
+		j.Stop() // The engine or its rules have changed, so the report would not be shown.
+	case j.Running:
+		j.assignTasks()
 	}
 }

@@ -56,9 +56,14 @@ func (t *Trials) trialScript(side, seed int) string {
 	return setup.Text()
 }
 
+// currentScripts returns the scripts of both sides with seed 0. They identify the settings of the comparison.
+func (t *Trials) currentScripts() [2]string {
+	return [2]string{t.trialScript(0, 0), t.trialScript(1, 0)}
+}
+
 // Results returns the results for the runs that are compared. They are empty if the settings have changed since.
 func (t *Trials) Results() *TrialResults {
-	if !t.player.IsComparing() || !t.player.Sides[1].HasRun() || t.scripts != [2]string{t.trialScript(0, 0), t.trialScript(1, 0)} {
+	if !t.player.IsComparing() || !t.player.Sides[1].HasRun() || t.scripts != t.currentScripts() {
 		return &TrialResults{}
 	}
 	return &t.results
@@ -69,11 +74,12 @@ func (t *Trials) Start() {
 	if t.player.Phase != player.Running || !t.player.IsComparing() {
 		return
 	}
-	if t.results = *t.Results(); t.results.SeedsDone() == SeedsMax {
+	t.results = *t.Results() // discards the results of other settings
+	if t.results.SeedsDone() == SeedsMax {
 		return
 	}
 	t.results.Running = true
-	t.scripts = [2]string{t.trialScript(0, 0), t.trialScript(1, 0)}
+	t.scripts = t.currentScripts()
 	for side := range t.scripts {
 		t.runNextTrial(side)
 	}
@@ -84,12 +90,12 @@ func (t *Trials) Stop() { t.results.Running = false }
 
 // runNextTrial asks the worker of a side for its next trial. The worker can handle other commands between two trials.
 func (t *Trials) runNextTrial(side int) {
-	if t.Results() != &t.results { // A setting has changed, so the next trial would not belong to the others.
+	settingsChanged := t.Results() != &t.results
+	if settingsChanged || t.results.SeedsDone() == SeedsMax {
 		t.Stop()
 	}
 	seedsDone, scripts := len(t.results.Runs[side]), t.scripts
 	if seedsDone == SeedsMax || !t.results.Running {
-		t.results.Running = t.results.Running && t.results.SeedsDone() < SeedsMax
 		return
 	}
 	player.Ask(t.player.Sides[side], frame.Try{Script: t.trialScript(side, seedsDone+1)}, func(f frame.Tried) {

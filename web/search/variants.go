@@ -28,7 +28,8 @@ func (v *Variants) Show(s *player.Side, fault scenario.PartialFault) {
 		return
 	}
 	v.pendingRequest = player.Ask(s, frame.TryVariants{Fault: fault, Seed: uint64(seedsDone + 1)}, func(f frame.VariantsTried) {
-		v.runsByFault[fault], v.pendingRequest = append(v.runsByFault[fault][:seedsDone], f), 0
+		v.runsByFault[fault] = append(v.runsByFault[fault][:seedsDone], f)
+		v.pendingRequest = 0
 		v.Show(s, v.Fault)
 	}, nil)
 }
@@ -52,17 +53,18 @@ func (v *Variants) Results() (all []VariantResult) {
 	for i := range bySeed[0].Runs {
 		r := VariantResult{FirstRun: bySeed[0].Runs[i], FaultTime: bySeed[0].At, TotalRuns: len(bySeed)}
 		var outages []consensus.Duration
-		var leaders []uint32
+		var elections []uint32
 		for _, seed := range bySeed {
 			run := seed.Runs[i]
-			outages, leaders = append(outages, run.Outage), append(leaders, run.LeaderChanges)
+			outages = append(outages, run.Outage)
+			elections = append(elections, run.LeaderChanges)
 			if run.StillServes {
 				r.ServingRuns++
 			}
 		}
 		slices.Sort(outages)
-		slices.Sort(leaders)
-		r.MedianOutage, r.MedianElections = outages[r.TotalRuns/2], leaders[r.TotalRuns/2]
+		slices.Sort(elections)
+		r.MedianOutage, r.MedianElections = outages[r.TotalRuns/2], elections[r.TotalRuns/2]
 		all = append(all, r)
 	}
 	return all

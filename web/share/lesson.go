@@ -22,13 +22,17 @@ func (l *Lesson) figure(site string) snippet.Figure {
 	if lang := texts.Language(); lang != texts.English {
 		picture = site + "/learn/" + folder + "." + lang + ".svg"
 	}
-	address := site + "/" + l.Address
-	return snippet.Figure{Site: site, Title: l.Title, Address: address, Picture: picture, IframeAddress: site + "/embed?lesson=" + name,
-		Attributes: []snippet.Attribute{{Name: "height", Value: scene.LessonHeights}}}
+	return snippet.Figure{
+		Site: site, Title: l.Title, Picture: picture,
+		Address: site + "/" + l.Address, IframeAddress: site + "/embed?lesson=" + name,
+		Attributes: []snippet.Attribute{{Name: "height", Value: scene.LessonHeights}},
+	}
 }
 
 // OfferLesson opens the dialog for a step of a lesson.
 func (s *Share) OfferLesson(l Lesson) {
-	s.IsOpen, s.Lesson, s.CopiedItem, s.CopyError = true, &l, "", ""
+	s.IsOpen = true
+	s.Lesson = &l
+	s.CopiedItem, s.CopyError = "", ""
 	s.FindSites(func() {})
 }

@@ -78,7 +78,7 @@ func (s *Share) OpenCommand(script string) frame.Frame {
 	return frame.Open{Script: script}
 }
 
-// Verify continues the comparison of the run with what was recorded.
+// Verify checks the next events of the run against the recording, and repeats that until there is a verdict.
 func (s *Share) Verify() {
 	o := s.Origin
 	if o == nil || s.player.Phase != player.Running || o.verifying {
@@ -92,18 +92,20 @@ func (s *Share) Verify() {
 	player.Ask(s.player.Sides[0], frame.Verify{EventLimit: eventsPerVerifyStep}, func(v frame.Verdict) {
 		if s.Origin == o && !s.IsRunChanged() {
 			o.verifying, o.Verdict = false, v
-			s.reportVerdict(o)
+			if v.State == frame.Checking {
+				s.Verify()
+			} else {
+				s.reportVerdict(o)
+			}
 		}
 	}, player.IgnoreRefusal) // a refusal means that the visitor has changed the run
 }
 
-// reportVerdict shows a notice if the run differs from its recording. It continues an unfinished comparison.
+// reportVerdict shows a notice if the run differs from its recording, or if the verification has stopped early.
 func (s *Share) reportVerdict(o *Origin) {
 	v := o.Verdict
 	at, until := view.FormatTime(v.At), view.FormatTime(v.SameUntil)
 	switch v.State {
-	case frame.Checking:
-		s.Verify()
 	case frame.Differs:
 		text := texts.Get("link.differs.end", "until", until)
 		if v.Action > 0 {

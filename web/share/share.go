@@ -74,7 +74,9 @@ const titleBytesMax = 120
 // Offer opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
 // bar shows the link.
 func (s *Share) Offer(until consensus.Time, isOwnRun bool) {
-	s.IsOpen, s.Lesson, s.HasLink = true, nil, false
+	s.IsOpen = true
+	s.Lesson = nil
+	s.HasLink = false
 	s.TitleField = view.Field{Text: texts.Say(s.Title)}
 	s.FindSites(func() { s.makeLink(until, isOwnRun, firstLink) })
 }
@@ -85,9 +87,10 @@ const firstLink, renewedLink = false, true
 // makeLink asks the worker for the link. In a renewal, the old link stays in the dialog until the new one is ready.
 // Otherwise a click on a button, which also ends the typing of a title, would remove that button.
 func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
-	s.CopiedItem, s.CopyError, s.renewing, s.copyWhenRenewed = "", "", isRenewal && s.HasLink, ""
+	s.CopiedItem, s.CopyError, s.copyWhenRenewed = "", "", ""
+	s.renewing = isRenewal && s.HasLink
 	if !s.renewing {
-		s.Link, s.HasLink, s.LinkError, s.ShortLink, s.ShortLinkError, s.Shortening = frame.Link{}, false, "", "", "", false
+		s.clearLinks()
 	}
 	if s.player.Sides[0].IsTrace {
 		s.LinkError = texts.Get("trace.no-link")
@@ -98,18 +101,32 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 		if s.Title != title {
 			return // another link is being made
 		}
-		s.Link, s.HasLink, s.Shortening = f, true, false
+		s.Link, s.HasLink = f, true
+		s.Shortening = false
 		if s.Outside != nil && f.FitsInLink && isOwnRun {
-			address := s.linkFragment()
-			s.Outside.ShowAddress(address, isRenewal)
-			s.recordAddressBar(address[1:])
+			s.showLinkInAddressBar(isRenewal)
 		}
 		if s.renewing && s.ShortLink != "" {
 			s.MakeShortLink()
 		} else {
 			s.finishRenewal()
 		}
-	}, func(why string) { s.LinkError, s.HasLink, s.renewing = why, false, false })
+	}, func(why string) {
+		s.LinkError = why
+		s.HasLink, s.renewing = false, false
+	})
+}
+
+func (s *Share) clearLinks() {
+	s.Link, s.HasLink = frame.Link{}, false
+	s.LinkError, s.ShortLink, s.ShortLinkError = "", "", ""
+	s.Shortening = false
+}
+
+func (s *Share) showLinkInAddressBar(replace bool) {
+	address := s.linkFragment()
+	s.Outside.ShowAddress(address, replace)
+	s.recordAddressBar(address[1:]) // without the #
 }
 
 // finishRenewal copies the item that waited for the new title. It is called when all links have that title.
@@ -151,14 +168,15 @@ func (s *Share) MakeShortLink() {
 		if s.Link.Code != code {
 			return // another link was made meanwhile
 		}
-		s.Shortening, s.ShortLinkError, s.ShortLink = false, why, ""
+		s.Shortening = false
+		s.ShortLink, s.ShortLinkError = "", why
 		if id != "" {
 			s.ShortLink = s.Site() + "/s/" + id + "?t=" + scenario.FormatSpan(s.player.T())
 		}
 		s.finishRenewal()
 	}
 	if name := s.ExampleName(); name != "" {
-		done(name, "")
+		done(name, "") // the name of an example is already the ID of a short link
 		return
 	}
 	s.Shortening, s.ShortLinkError = true, ""
@@ -187,9 +205,12 @@ func (s *Share) Copy(name, text string) {
 		copyText = s.Outside.CopyQRCode
 	}
 	copyText(text, func(ok bool) {
-		s.CopiedItem, s.CopyError, s.player.Announcement = name, "", texts.Get("share.copied")
-		if !ok {
-			s.CopiedItem, s.CopyError, s.player.Announcement = "", texts.Get("share.not-copied"), ""
+		if ok {
+			s.CopiedItem, s.CopyError = name, ""
+			s.player.Announcement = texts.Get("share.copied")
+		} else {
+			s.CopiedItem, s.CopyError = "", texts.Get("share.not-copied")
+			s.player.Announcement = ""
 		}
 	})
 }

@@ -89,10 +89,17 @@ func (f *Figure) iframe() string {
 // element returns the element <parley-play> with its script. Without the script, the element shows a linked picture.
 func (f *Figure) element() string {
 	narrow, wide := f.heights()
-	picture, attributes := f.Picture, ""
-	if picture == "" {
-		picture = f.Site + "/poster.svg" // a generic picture of a cluster
-	}
+	// The style reserves the space: nothing jumps when the figure starts.
+	return `<parley-play` + f.attributesHTML() +
+		` style="display:block;position:relative;padding-top:` + HeightCSS(narrow, wide, "100%") + `">
+  <a href="` + EscapeHTML(f.Address) + `">` + f.pictureHTML(wide) + `</a>
+</parley-play>
+<script async src="` + f.Site + `/embed.js"></script>`
+}
+
+// attributesHTML returns the attributes of <parley-play>, each with a space before it.
+func (f *Figure) attributesHTML() string {
+	attributes := ""
 	if f.ID != "" {
 		attributes = ` id="` + EscapeHTML(f.ID) + `"`
 	}
@@ -100,16 +107,21 @@ func (f *Figure) element() string {
 	for _, a := range f.Attributes {
 		attributes += " " + a.Name + `="` + EscapeHTML(a.Value) + `"`
 	}
-	image := `<img src="` + EscapeHTML(picture) + `" alt="` + EscapeHTML(f.Title) + `" width="640" height="` + wide +
+	return attributes
+}
+
+// pictureHTML returns the picture of the figure, with its variant for phones if it has one.
+func (f *Figure) pictureHTML(height string) string {
+	picture := f.Picture
+	if picture == "" {
+		picture = f.Site + "/poster.svg" // a generic picture of a cluster
+	}
+	image := `<img src="` + EscapeHTML(picture) + `" alt="` + EscapeHTML(f.Title) + `" width="640" height="` + height +
 		`" style="position:absolute;inset:0;width:100%;height:100%">`
 	if phonePicture := strings.Replace(picture, "width=640", "width=320", 1); phonePicture != picture {
 		image = `<picture><source media="(max-width:599px)" srcset="` + EscapeHTML(phonePicture) + `">` + image + `</picture>`
 	}
-	// The style reserves the space: nothing jumps when the figure starts.
-	return `<parley-play` + attributes + ` style="display:block;position:relative;padding-top:` + HeightCSS(narrow, wide, "100%") + `">
-  <a href="` + EscapeHTML(f.Address) + `">` + image + `</a>
-</parley-play>
-<script async src="` + f.Site + `/embed.js"></script>`
+	return image
 }
 
 // heights returns the heights of the narrow and the wide figure from the attribute height; see scene.Figure.Heights.

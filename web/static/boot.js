@@ -6,8 +6,8 @@
 //
 // Only the page's program uses window.parley:
 //
-//   parley.record              the beginning of the first run, which plays until its engine is there
-//   parley.watched             the moving picture of that run: the moment at which it is and the latest that was seen,
+//   parley.prerecordedRun      the beginning of the first run, which plays until its engine is there
+//   parley.previewPosition     the moving picture of that run: the moment at which it is and the latest that was seen,
 //                              in seconds since its beginning, and whether it is playing; the page goes on from there
 //   parley.lesson              the name and the files of the lesson that the page is opened as
 //   parley.engines             the engines. Only the first is started here. Each has
@@ -61,7 +61,7 @@ window.parley = {
 async function loadRecord() {
     const response = isFirstRun && await fetch("/assets/first.bin");
     if (response?.ok) {
-        window.parley.record = new Uint8Array(await response.arrayBuffer());
+        window.parley.prerecordedRun = new Uint8Array(await response.arrayBuffer());
     }
 }
 

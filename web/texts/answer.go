@@ -33,17 +33,23 @@ func Answer(english string) string {
 // matchFormat extracts from a text the values of a format's placeholders {1}, {2} and so on. ok is false if the text
 // does not fit the format.
 func matchFormat(format, text string) (values []string, ok bool) {
-	literal, format, _ := strings.Cut(format, "{1}")
-	text, ok = strings.CutPrefix(text, literal)
-	for more := true; ok && more; {
-		var value string
-		nextPlaceholder := "{" + strconv.Itoa(len(values)+2) + "}" // the one after the value that is read now
-		if literal, format, more = strings.Cut(format, nextPlaceholder); more {
-			value, text, ok = strings.Cut(text, literal)
-		} else {
-			value, ok = strings.CutSuffix(text, literal)
-		}
-		values = append(values, value)
+	prefix, format, _ := strings.Cut(format, "{1}")
+	text, ok = strings.CutPrefix(text, prefix)
+	if !ok {
+		return nil, false
 	}
-	return values, ok
+	for {
+		nextPlaceholder := "{" + strconv.Itoa(len(values)+2) + "}" // the one after the value that is read now
+		literal, formatRest, hasNext := strings.Cut(format, nextPlaceholder)
+		if !hasNext {
+			lastValue, found := strings.CutSuffix(text, literal)
+			return append(values, lastValue), found
+		}
+		value, textRest, found := strings.Cut(text, literal)
+		values = append(values, value)
+		if !found {
+			return values, false
+		}
+		format, text = formatRest, textRest
+	}
 }

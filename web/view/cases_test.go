@@ -231,15 +231,15 @@ at 2ms clock n1 offset 0 drift 0
 			notes[way] = plain(strings.Join(words, ", "))
 		}
 		for _, way := range []view.Link{{1, 2}, {1, 3}, {2, 1}, {2, 3}, {3, 1}, {3, 2}} {
-			if u.DialsByLink[way] != 0 {
+			if u.DifferingDials[way] != 0 {
 				links = append(links, way)
 			}
 		}
 		return notes, links
 	}
 	notes, links := uneven(ms)
-	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DialsByLink) > 0 {
-		t.Errorf("a staged run shows the links %v", u.DialsByLink)
+	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DifferingDials) > 0 {
+		t.Errorf("a staged run shows the links %v", u.DifferingDials)
 	}
 	if want := map[view.Link]string{{3}: "200 ms", {1}: "disk 3 s, 1 s behind · 10 % fast", {1, 2}: "loss 20 %"}; !reflect.DeepEqual(notes, want) {
 		t.Errorf("the notes are %q, want %q", notes, want)

@@ -44,45 +44,56 @@ type ClientHistory struct {
 }
 
 // ClientHistory returns what clients saw before the cursor. The lanes show at most the last limit operations.
-func (s *Run) ClientHistory(at Cursor, limit int) ClientHistory {
-	metrics := s.Metrics(at)
-	history := ClientHistory{Answered: metrics.Answered, Unanswered: metrics.GivenUp, LostWrites: metrics.LostWrites, Outage: metrics.LongestOutage}
-	wrong, lost := map[int]bool{}, s.lostWrites(at)
-	for _, o := range s.wrongAnswers(at) {
-		wrong[int(o.AnswerEvent)] = true
-		history.WrongAnswers = append([]WrongAnswer{{int(o.AnswerEvent), s.describeWrongAnswer(o)}}, history.WrongAnswers...)
+func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
+	metrics := run.Metrics(at)
+	history := ClientHistory{
+		Answered: metrics.Answered, Unanswered: metrics.GivenUp, LostWrites: metrics.LostWrites, Outage: metrics.LongestOutage,
 	}
+	isWrong, isLost := map[int]bool{}, run.lostWrites(at) // by the event of the answer
+	for _, a := range run.wrongAnswers(at) {
+		isWrong[int(a.AnswerEvent)] = true
+		history.WrongAnswers = append(history.WrongAnswers, WrongAnswer{int(a.AnswerEvent), run.describeWrongAnswer(a)})
+	}
+	slices.Reverse(history.WrongAnswers)
 	history.HasWrongAnswer = len(history.WrongAnswers) > 0
-	switch {
-	case history.HasWrongAnswer:
-		history.Verdict = texts.Count("seen.odd", len(history.WrongAnswers))
-	case s.judgement.GaveUp:
-		history.Verdict = texts.Get("seen.too-many")
-	case metrics.Answered == 0:
-		history.Verdict = texts.Get("seen.none")
-	default:
-		history.Verdict = texts.Get("seen.fine")
-	}
-
-	ops := s.Operations(at, limit)
-	if len(ops) == 0 {
-		return history
-	}
-	begin := ops[0].InvokedAt
-	history.Span = max(at.T-begin, laneSpanMin)
-	begin = at.T - history.Span
-	for i := range s.State(at.Events).Clients {
-		lane := Lane{Client: consensus.Client(i + 1)}
-		for _, o := range ops {
-			if o.Client == lane.Client {
-				from := float64(o.InvokedAt-begin) / float64(history.Span)
-				to := from + float64(o.Duration)/float64(history.Span)
-				lane.Bars = append(lane.Bars, Bar{Operation: o, From: from, To: to, Incorrect: wrong[o.EndEvent], Lost: lost[o.EndEvent]})
-			}
-		}
-		history.Lanes = append(history.Lanes, lane)
+	history.Verdict = run.historyVerdict(&history)
+	if ops := run.Operations(at, limit); len(ops) > 0 {
+		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
+		history.Lanes = run.clientLanes(at, history.Span, ops, isWrong, isLost)
 	}
 	return history
+}
+
+// historyVerdict returns a sentence about whether the answers are linearizable.
+func (run *Run) historyVerdict(history *ClientHistory) string {
+	switch {
+	case history.HasWrongAnswer:
+		return texts.Count("seen.odd", len(history.WrongAnswers))
+	case run.judgement.GaveUp:
+		return texts.Get("seen.too-many")
+	case history.Answered == 0:
+		return texts.Get("seen.none")
+	}
+	return texts.Get("seen.fine")
+}
+
+// clientLanes lays out operations as bars, in a time span that ends at the cursor.
+func (run *Run) clientLanes(at Cursor, span consensus.Duration, ops []Operation, isWrong, isLost map[int]bool) (lanes []Lane) {
+	begin := at.T - span
+	for i := range run.State(at.Events).Clients {
+		lane := Lane{Client: consensus.Client(i + 1)}
+		for _, o := range ops {
+			if o.Client != lane.Client {
+				continue
+			}
+			from := float64(o.InvokedAt-begin) / float64(span)
+			to := from + float64(o.Duration)/float64(span)
+			bar := Bar{Operation: o, From: from, To: to, Incorrect: isWrong[o.EndEvent], Lost: isLost[o.EndEvent]}
+			lane.Bars = append(lane.Bars, bar)
+		}
+		lanes = append(lanes, lane)
+	}
+	return lanes
 }
 
 // Wait is a period in which a client waited for an answer.
@@ -92,13 +103,13 @@ type Wait struct {
 }
 
 // Waits returns the periods between two moments in which a client waited for an answer, the latest first.
-func (s *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wait) {
-	requests := s.index.requestsOf(client)
+func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wait) {
+	requests := run.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
-		op := &s.index.requests[requests[i]]
-		w := Wait{From: s.Event(int(op.invokeEvent)).T, To: to}
+		op := &run.index.requests[requests[i]]
+		w := Wait{From: run.Event(int(op.invokeEvent)).T, To: to}
 		if op.endEvent != 0 {
-			w.To = min(to, s.Event(int(op.endEvent)-1).T)
+			w.To = min(to, run.Event(int(op.endEvent)-1).T)
 		}
 		if w.To < from {
 			break
@@ -107,8 +118,8 @@ func (s *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wai
 			continue
 		}
 		w.From = max(w.From, from)
-		for _, a := range s.judgement.Anomalies {
-			endsThisWait := a.AnswerEvent+1 == op.endEvent && s.Event(int(a.AnswerEvent)).T <= to
+		for _, a := range run.judgement.Anomalies {
+			endsThisWait := a.AnswerEvent+1 == op.endEvent && run.Event(int(a.AnswerEvent)).T <= to
 			w.Incorrect = w.Incorrect || endsThisWait
 		}
 		all = append(all, w)
@@ -117,31 +128,37 @@ func (s *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wai
 }
 
 // lostWrites finds the acknowledged writes that no leader has any more, and returns the events of their answers.
-// Without a leader, it looks at all nodes that are up. No write is lost while all invariants hold.
-func (s *Run) lostWrites(at Cursor) map[int]bool {
-	state := s.State(at.Events)
+// No write is lost while all invariants hold.
+func (run *Run) lostWrites(at Cursor) map[int]bool {
+	state := run.State(at.Events)
 	if state.ViolationCount == 0 {
 		return nil
 	}
-	leads := func(n *trace.Node) bool { return n.Up && s.Role(n.Role).IsLeader }
-	hasLeader := slices.ContainsFunc(state.Nodes, func(n trace.Node) bool { return leads(&n) })
-	inSomeLog := map[requestID]bool{}
-	for i := range state.Nodes {
-		if n := &state.Nodes[i]; n.Up && (!hasLeader || leads(n)) {
-			for _, c := range n.Log {
-				inSomeLog[requestID{c.Client, c.Seq}] = true
-			}
-		}
-	}
+	inSomeLog := run.requestsInLeaderLogs(state)
 	lost := map[int]bool{}
-	for _, o := range s.index.requests {
-		answered := o.endsBefore(at.Events) && s.Event(int(o.endEvent)-1).Kind == trace.Answer
+	for _, o := range run.index.requests {
+		answered := o.endsBefore(at.Events) && run.Event(int(o.endEvent)-1).Kind == trace.Answer
 		if !answered || inSomeLog[requestID{o.client, o.seq}] {
 			continue
 		}
-		if c := s.Machine.Command(s.Text(s.Event(int(o.invokeEvent)).D)); c == nil || !c.ReadOnly {
+		if c := run.Machine.Command(run.Text(run.Event(int(o.invokeEvent)).D)); c == nil || !c.ReadOnly {
 			lost[int(o.endEvent)-1] = true
 		}
 	}
 	return lost
+}
+
+// requestsInLeaderLogs returns the requests in the log of any leader. Without a leader, it looks at all nodes that are up.
+func (run *Run) requestsInLeaderLogs(state *trace.State) map[requestID]bool {
+	leads := func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader }
+	hasLeader := slices.ContainsFunc(state.Nodes, func(n trace.Node) bool { return leads(&n) })
+	requests := map[requestID]bool{}
+	for i := range state.Nodes {
+		if n := &state.Nodes[i]; n.Up && (!hasLeader || leads(n)) {
+			for _, c := range n.Log {
+				requests[requestID{c.Client, c.Seq}] = true
+			}
+		}
+	}
+	return requests
 }

@@ -84,8 +84,8 @@ var metricTable = [...]metric{
 	{"sent", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.MessagesSent) }, FormatInt},
 	{"lost", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.MessagesLost) }, FormatInt},
 	{"bytes", "sent", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.BytesSent) }, FormatSize},
-	{"messages-each", "sent", preferLower, averageNoise, func(m *Metrics) int64 { return ratioOrNone(m.MessagesSent*100, m.Commands) }, formatHundredths},
-	{"bytes-each", "sent", preferLower, averageNoise, func(m *Metrics) int64 { return ratioOrNone(m.BytesSent, m.Commands) }, FormatSize},
+	{"messages-each", "sent", preferLower, averageNoise, (*Metrics).messagesPerCommand, formatHundredths},
+	{"bytes-each", "sent", preferLower, averageNoise, (*Metrics).bytesPerCommand, FormatSize},
 
 	{"nodes", "size", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Nodes) }, FormatInt},
 	{"crashes", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedCrashes) }, FormatInt},
@@ -115,6 +115,11 @@ func (m *Metrics) roundTrips() int64 {
 	return int64(m.Hops) * 100 / hopsPerRoundTrip
 }
 
+// messagesPerCommand returns the messages for each command in hundredths, or -1 if there is no command.
+func (m *Metrics) messagesPerCommand() int64 { return ratioOrNone(m.MessagesSent*100, m.Commands) }
+
+func (m *Metrics) bytesPerCommand() int64 { return ratioOrNone(m.BytesSent, m.Commands) }
+
 // ratioOrNone divides, and returns -1 if the divisor is not positive.
 func ratioOrNone(dividend, divisor int) int64 {
 	if divisor <= 0 {
@@ -133,26 +138,43 @@ func Compare(a, b Metrics) []Comparison {
 	rows := make([]Comparison, len(metricTable))
 	for i := range metricTable {
 		m := &metricTable[i]
-		key, none := "metric."+m.key, texts.Get("metric.none")
-		row := Comparison{Key: m.key, Name: texts.Get(key), Description: texts.Get(key + ".says"), A: none, B: none}
+		rows[i] = m.compareRuns(&a, &b)
 		if i == 0 || metricTable[i-1].group != m.group {
-			row.Group = texts.Get("metric.group." + m.group)
+			rows[i].Group = texts.Get("metric.group." + m.group)
 		}
-		valueA, valueB := m.value(&a), m.value(&b)
-		if valueA >= 0 {
-			row.A = m.format(valueA)
-		}
-		if valueB >= 0 {
-			row.B = m.format(valueB)
-		}
-		canRank := valueA >= 0 && valueB >= 0 && m.preference != noPreference
-		if canRank && row.A != row.B && !m.noise.explainsDifference(valueA, valueB, &a, &b) {
-			row.Better = 1
-			if (valueA < valueB) == (m.preference == preferLower) {
-				row.Better = -1
-			}
-		}
-		rows[i] = row
 	}
 	return rows
+}
+
+// compareRuns returns the row of the metric, without the heading of its group.
+func (m *metric) compareRuns(a, b *Metrics) Comparison {
+	key := "metric." + m.key
+	valueA, valueB := m.value(a), m.value(b)
+	row := Comparison{
+		Key: m.key, Name: texts.Get(key), Description: texts.Get(key + ".says"),
+		A: m.formatOrDash(valueA), B: m.formatOrDash(valueB),
+	}
+	canRank := valueA >= 0 && valueB >= 0 && m.preference != noPreference
+	if canRank && row.A != row.B && !m.noise.explainsDifference(valueA, valueB, a, b) {
+		row.Better = 1
+		if m.prefers(valueA, valueB) {
+			row.Better = -1
+		}
+	}
+	return row
+}
+
+func (m *metric) formatOrDash(value int64) string {
+	if value < 0 {
+		return texts.Get("metric.none")
+	}
+	return m.format(value)
+}
+
+// prefers reports whether value is better than other.
+func (m *metric) prefers(value, other int64) bool {
+	if m.preference == preferLower {
+		return value < other
+	}
+	return value > other
 }

@@ -21,7 +21,7 @@
 //	liars.go          which nodes lie, what a lie says, and which lies are proven
 //	deposed.go        which node ended the term of a leader, and why
 //	reachability.go   which nodes can reach one another
-//	uneven.go         nodes and links with settings of their own
+//	overrides.go      nodes and links with settings of their own
 //	inspector.go      everything about a message, link or log entry; inspectnode.go: about a node or client
 //	wait.go           what nodes and entries wait for; waitclient.go: what clients wait for
 //	pseudocode.go     the pseudocode, and explanations of rules
@@ -39,7 +39,7 @@
 //	mechanisms.go     kinds of members, and rules in use
 //	promises.go       the promises that no longer hold; cure.go: which option helps now
 //	names.go          names of roles, messages, timers, rules and nodes
-//	source.go         the names, times and sentences of a real system's trace
+//	imported.go       the names, times and sentences of a real system's trace
 //	form.go           reading what people type into a field
 //	format.go         writing times, sizes and numbers
 //	speed.go          how fast a run plays

@@ -45,59 +45,70 @@ const feedLinesMax = 500
 
 // Feed returns the lines around the cursor, in the order of the trace. Its cost depends on the
 // number of lines, not on the length of the trace.
-func (s *Run) Feed(at Cursor, q FeedQuery) []Line {
-	q.LinesBefore, q.LinesAfter = max(0, min(q.LinesBefore, feedLinesMax)), max(0, min(q.LinesAfter, feedLinesMax))
+func (run *Run) Feed(at Cursor, q FeedQuery) []Line {
+	q.LinesBefore = max(0, min(q.LinesBefore, feedLinesMax))
+	q.LinesAfter = max(0, min(q.LinesAfter, feedLinesMax))
 	if q.Level == Everything {
-		return s.feedAll(at, q)
+		return run.feedAll(at, q)
 	}
-	story := s.index.story
-	next := s.storyCountBefore(at.Events)
-	currentStep := s.stepAt(at)
-	var lines []Line
-	for i := next - 1; i >= 0 && len(lines) < q.LinesBefore; {
-		last := story[i]
-		lines = append(lines, s.feedLine(int(last.event), last.class, int(last.repeatCount)+1, currentStep))
-		i -= int(last.repeatCount) + 1
+	return append(run.storyLinesBefore(at, q.LinesBefore), run.storyLinesAfter(at, q)...)
+}
+
+// storyLinesBefore returns the last lines of the story before the cursor, at most limit. It merges equal lines.
+func (run *Run) storyLinesBefore(at Cursor, limit int) (lines []Line) {
+	currentStep := run.stepAt(at)
+	for i := run.storyCountBefore(at.Events) - 1; i >= 0 && len(lines) < limit; {
+		last := run.index.story[i]
+		equalLines := int(last.repeatCount) + 1
+		lines = append(lines, run.feedLine(int(last.event), last.class, equalLines, currentStep))
+		i -= equalLines
 	}
 	slices.Reverse(lines)
-	for i, linesAfter := next, 0; i < len(story) && linesAfter < q.LinesAfter && s.happensBy(int(story[i].event), q.Until); linesAfter++ {
+	return lines
+}
+
+// storyLinesAfter returns the first lines of the story after the cursor. It merges equal lines.
+func (run *Run) storyLinesAfter(at Cursor, q FeedQuery) (lines []Line) {
+	story, currentStep := run.index.story, run.stepAt(at)
+	isInRange := func(i int) bool { return i < len(story) && run.happensBy(int(story[i].event), q.Until) }
+	for i := run.storyCountBefore(at.Events); len(lines) < q.LinesAfter && isInRange(i); {
 		last := i // the last of the equal lines that begin at i
-		for last+1 < len(story) && story[last+1].repeatCount > 0 && s.happensBy(int(story[last+1].event), q.Until) {
+		for isInRange(last+1) && story[last+1].repeatCount > 0 {
 			last++
 		}
-		lines = append(lines, s.feedLine(int(story[i].event), story[i].class, last-i+1, currentStep))
+		lines = append(lines, run.feedLine(int(story[i].event), story[i].class, last-i+1, currentStep))
 		i = last + 1
 	}
 	return lines
 }
 
 // feedAll is Feed at the level Everything.
-func (s *Run) feedAll(at Cursor, q FeedQuery) []Line {
-	cursor := max(0, min(at.Events, s.Len()))
-	currentStep := s.stepAt(at)
+func (run *Run) feedAll(at Cursor, q FeedQuery) []Line {
+	cursor := max(0, min(at.Events, run.Len()))
+	currentStep := run.stepAt(at)
 	var lines []Line
-	end := min(s.Len(), cursor+q.LinesAfter)
-	for i := max(0, cursor-q.LinesBefore); i < end && (i < cursor || s.happensBy(i, q.Until)); i++ {
-		lines = append(lines, s.feedLine(i, s.eventClass(i), 1, currentStep))
+	end := min(run.Len(), cursor+q.LinesAfter)
+	for i := max(0, cursor-q.LinesBefore); i < end && (i < cursor || run.happensBy(i, q.Until)); i++ {
+		lines = append(lines, run.feedLine(i, run.eventClass(i), 1, currentStep))
 	}
 	return lines
 }
 
 // happensBy reports whether event i happens at or before until. An until of 0 means no limit.
-func (s *Run) happensBy(i int, until consensus.Time) bool {
-	return until <= 0 || s.Event(i).T <= until
+func (run *Run) happensBy(i int, until consensus.Time) bool {
+	return until <= 0 || run.Event(i).T <= until
 }
 
 // storyCountBefore returns how many of the first n events belong to the story.
-func (s *Run) storyCountBefore(n int) int {
-	story := s.index.story
+func (run *Run) storyCountBefore(n int) int {
+	story := run.index.story
 	return sort.Search(len(story), func(i int) bool { return int(story[i].event) >= n })
 }
 
 // eventClass returns the class of the line of event i.
-func (s *Run) eventClass(i int) Class {
-	if k := s.storyCountBefore(i); k < len(s.index.story) && int(s.index.story[k].event) == i {
-		return s.index.story[k].class
+func (run *Run) eventClass(i int) Class {
+	if k := run.storyCountBefore(i); k < len(run.index.story) && int(run.index.story[k].event) == i {
+		return run.index.story[k].class
 	}
 	return ClassDetail
 }
@@ -109,58 +120,58 @@ type shownStep struct {
 }
 
 // stepAt returns the step that contains the last event before the cursor.
-func (s *Run) stepAt(at Cursor) shownStep {
+func (run *Run) stepAt(at Cursor) shownStep {
 	step := shownStep{eventsBeforeCursor: at.Events}
-	if at.Events > 0 && at.Events <= s.Len() {
-		step.firstEvent, step.endEvent = s.Block(at.Events - 1)
+	if at.Events > 0 && at.Events <= run.Len() {
+		step.firstEvent, step.endEvent = run.Block(at.Events - 1)
 	}
 	return step
 }
 
 // feedLine returns the line of event i, which stands for count equal lines.
-func (s *Run) feedLine(i int, class Class, count int, currentStep shownStep) Line {
-	e := s.Event(i)
+func (run *Run) feedLine(i int, class Class, count int, currentStep shownStep) Line {
+	e := run.Event(i)
 	l := Line{
-		Event: i, T: e.T, Time: s.FormatClock(e.T), Text: s.Sentence(i), Class: class,
+		Event: i, T: e.T, Time: run.FormatClock(e.T), Text: run.Sentence(i), Class: class,
 		MergedLines: count, AfterCursor: i >= currentStep.eventsBeforeCursor,
 		InCurrentStep: i >= currentStep.firstEvent && i < currentStep.endEvent,
 	}
 	if count > 1 {
-		if text := s.repeatedSentence(e, count); text != "" {
+		if text := run.repeatedSentence(e, count); text != "" {
 			l.Text, l.MergedLines = text, 1
 		}
 	}
-	if r := s.rule(e.Rule); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
-		l.Rule, l.RuleName, l.Source = e.Rule, s.RuleName(e.Rule), texts.Say(r.Source)
+	if r := run.rule(e.Rule); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
+		l.Rule, l.RuleName, l.Source = e.Rule, run.RuleName(e.Rule), texts.Say(r.Source)
 	}
 	if e.Kind == trace.Violation {
-		_, l.Source, _ = s.describeViolation(e)
+		_, l.Source, _ = run.describeViolation(e)
 	}
 	return l
 }
 
 // repeatedSentence returns one sentence for several merged lines that differ in more than their time. It returns ""
 // if the sentence of the last line fits them all.
-func (s *Run) repeatedSentence(e *trace.Event, count int) string {
+func (run *Run) repeatedSentence(e *trace.Event, count int) string {
 	switch e.Kind {
 	case trace.Cut:
 		return texts.Count("feed.cut", count)
 	case trace.Heal:
 		return texts.Count("feed.heal", count)
 	case trace.Loss:
-		return texts.Count("feed.loss", count, "from", s.Name(e.Peer), "cause", s.causeTextForMany(trace.Cause(e.Rule)))
+		return texts.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", run.causeTextForMany(trace.Cause(e.Rule)))
 	}
 	return ""
 }
 
 // InStory reports whether event i belongs to the story.
-func (s *Run) InStory(i int) bool { return s.eventClass(i) != ClassDetail }
+func (run *Run) InStory(i int) bool { return run.eventClass(i) != ClassDetail }
 
 // NextChange returns the time of the next event, from event i on, that belongs to the story or sends a message other
 // than a heartbeat.
-func (s *Run) NextChange(i int) (t consensus.Time, ok bool) {
-	for ; i < s.Len(); i++ {
-		if e := s.Event(i); e.Kind == trace.Send && !s.IsRoutine(e.ID) || s.InStory(i) {
+func (run *Run) NextChange(i int) (t consensus.Time, ok bool) {
+	for ; i < run.Len(); i++ {
+		if e := run.Event(i); e.Kind == trace.Send && !run.IsRoutine(e.ID) || run.InStory(i) {
 			return e.T, true
 		}
 	}
@@ -168,12 +179,12 @@ func (s *Run) NextChange(i int) (t consensus.Time, ok bool) {
 }
 
 // DescribeLastAction describes the last fault, change of a setting or request up to a moment, with its time.
-func (s *Run) DescribeLastAction(until consensus.Time) string {
-	for _, line := range slices.Backward(s.index.story) {
-		e := s.Event(int(line.event))
+func (run *Run) DescribeLastAction(until consensus.Time) string {
+	for _, line := range slices.Backward(run.index.story) {
+		e := run.Event(int(line.event))
 		isAction := line.class == ClassFault || line.class == ClassSetting || e.Kind == trace.Invoke && e.Node.IsClient()
 		if isAction && e.T > 0 && e.T <= until {
-			return texts.Get("acts.last", "time", FormatSpan(e.T), "says", s.Sentence(int(line.event)))
+			return texts.Get("acts.last", "time", FormatSpan(e.T), "says", run.Sentence(int(line.event)))
 		}
 	}
 	return texts.Get("acts.last.none")

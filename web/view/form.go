@@ -41,17 +41,17 @@ func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
 // ParseOption reads the text in the field of option number i of the protocol, as
 // scenario.ParseOption does. If the text is wrong, it returns a sentence that says why, in the
 // language of the page.
-func (s *Run) ParseOption(i int, text string) (v int64, problem string) {
-	if i < 0 || i >= len(s.Protocol.Options) {
+func (run *Run) ParseOption(i int, text string) (v int64, problem string) {
+	if i < 0 || i >= len(run.Protocol.Options) {
 		return 0, texts.Get("form.no-dial")
 	}
-	o := &s.Protocol.Options[i]
+	o := &run.Protocol.Options[i]
 	v, err := scenario.ParseOption(o, valueNormalizer.Replace(text))
 	if err == nil {
 		return v, ""
 	}
-	label, _ := s.OptionLabel(i)
-	args := []string{"what", label, "min", s.FormatOption(i, o.Min), "max", s.FormatOption(i, o.Max)}
+	label, _ := run.OptionLabel(i)
+	args := []string{"what", label, "min", run.FormatOption(i, o.Min), "max", run.FormatOption(i, o.Max)}
 	switch o.Unit {
 	case "ms":
 		return 0, texts.Get("form.span-wrong", args...)

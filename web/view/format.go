@@ -155,10 +155,11 @@ func FormatMillis(d consensus.Duration) string {
 func quoteText(text string, runesMax int) string {
 	runeCount := 0
 	for i := range text {
-		if runeCount++; runeCount > runesMax {
+		if runeCount >= runesMax {
 			text = text[:i] + "…"
 			break
 		}
+		runeCount++
 	}
 	for i := range len(text) {
 		if text[i] < ' ' || text[i] == 0x7f { // an ASCII control character

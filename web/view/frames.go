@@ -13,7 +13,7 @@ const (
 )
 
 // Trace returns the trace of the run. It must not be changed.
-func (s *Run) Trace() *trace.Log { return &s.log }
+func (run *Run) Trace() *trace.Log { return &run.log }
 
 // Frames encodes a trace as Events frames. The texts come first.
 func Frames(log *trace.Log) (frames [][]byte) {
@@ -24,7 +24,8 @@ func Frames(log *trace.Log) (frames [][]byte) {
 			textBytes += len(texts[first+textCount])
 			textCount++
 		}
-		frames = append(frames, frame.Append(nil, 0, frame.Events{FirstText: uint32(first), Texts: texts[first : first+textCount]}))
+		f := frame.Events{FirstText: uint32(first), Texts: texts[first : first+textCount]}
+		frames = append(frames, frame.Append(nil, 0, f))
 		first += textCount
 	}
 	for first := 0; first < log.Len(); first += frameEventsMax {

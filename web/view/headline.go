@@ -10,35 +10,42 @@ import (
 )
 
 // Headline describes in one or two sentences the state of the cluster at the cursor, for beginners.
-func (s *Run) Headline(at Cursor) string {
+func (run *Run) Headline(at Cursor) string {
 	if at.T == 0 {
-		at = s.Moment(0) // nodes that have not started yet are not down
+		at = run.Moment(0) // nodes that have not started yet are not down
 	}
-	if b, ok := s.AlarmingBreach(at); ok { // a notice on the page gives the details
-		if b.Trap.Headline != "" {
-			return b.Trap.Headline
-		}
-		if b.Index > 0 && b.Nodes[1].IsNode() {
-			return texts.Join(texts.Get("status.broken-at", "name", b.Name, "node", s.Name(b.Nodes[0]), "peer", s.Name(b.Nodes[1]),
-				"indexword", s.IndexWord(), "index", FormatInt(s.OriginalIndex(b.Index))), s.provenLiarsSentence(at))
-		}
-		return texts.Get("status.broken", "name", b.Name)
+	if b, ok := run.AlarmingBreach(at); ok {
+		return run.breachHeadline(at, b)
 	}
-	st := s.State(at.Events)
-	if lost := s.describeStaleWrite(st); lost != "" {
+	st := run.State(at.Events)
+	if lost := run.describeStaleWrite(st); lost != "" {
 		return lost
 	}
-	if wrong := s.wrongAnswers(at); len(wrong) > 0 {
-		e := s.Event(int(wrong[len(wrong)-1].AnswerEvent))
-		return texts.Get("status.wrong-answer", "client", s.Name(e.Node), "command", s.Command(e.Node, e.B), "result", texts.Answer(s.Text(e.D)))
+	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
+		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
+		return texts.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.B),
+			"result", texts.Answer(run.Text(e.D)))
 	}
-	if s.Source.FromLogs {
-		return s.importedHeadline(st)
+	if run.Source.FromLogs {
+		return run.importedHeadline(st)
 	}
-	if s.protocol().IsByzantine() {
-		return s.byzantineHeadline(at, st)
+	if run.protocol().IsByzantine() {
+		return run.byzantineHeadline(at, st)
 	}
-	return s.collectClusterFacts(at, st).headline()
+	return run.collectClusterFacts(at, st).headline()
+}
+
+// breachHeadline names a broken promise. A notice on the page gives the details.
+func (run *Run) breachHeadline(at Cursor, b Breach) string {
+	if b.Trap.Headline != "" {
+		return b.Trap.Headline
+	}
+	if b.Index > 0 && b.Nodes[1].IsNode() {
+		conflict := texts.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),
+			"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(b.Index)))
+		return texts.Join(conflict, run.provenLiarsSentence(at))
+	}
+	return texts.Get("status.broken", "name", b.Name)
 }
 
 // clusterFacts holds the facts from which the headline of a run without broken promises is chosen.
@@ -62,33 +69,39 @@ type clusterFacts struct {
 	textArgs []string // the placeholders that most headlines have
 }
 
-func (s *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
-	c := &clusterFacts{Run: s, cursor: at, state: st, quorums: s.Quorums(st)}
-	term, leader := s.Leader(st)
-	c.term, c.leader, c.quorumSize = term, st.Node(leader), c.quorums.ElectionSize
+func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
+	c := &clusterFacts{Run: run, cursor: at, state: st, quorums: run.Quorums(st)}
+	term, leader := run.Leader(st)
+	c.term, c.leader = term, st.Node(leader)
+	c.quorumSize = c.quorums.ElectionSize
 	if c.leader != nil {
-		c.canCommit, c.quorumSize = s.canDecide(st, c.leader), c.quorums.DecisionSize
+		c.canCommit = run.canDecide(st, c.leader)
+		c.quorumSize = c.quorums.DecisionSize
 	}
 	c.voters = consensus.FirstNodes(len(st.Nodes))
-	if len(s.Protocol.Operations) > 0 {
+	if canChangeMembers := len(run.Protocol.Operations) > 0; canChangeMembers {
 		c.voters = c.quorums.Voters()
 	}
 	c.upNodes = nodesWhere(st, func(n *trace.Node) bool { return n.Up })
-	c.candidates, c.candidateTerm = s.candidatesAndTerm(st)
-	c.obstacle = s.whyNobodyWins(st, c.candidates)
+	c.candidates, c.candidateTerm = run.candidatesAndTerm(st)
+	c.obstacle = run.whyNobodyWins(st, c.candidates)
 	for i := range st.Nodes {
 		c.highestCommit = max(c.highestCommit, st.Nodes[i].Commit)
 	}
+	c.textArgs = c.commonTextArgs(leader)
+	return c
+}
 
+func (c *clusterFacts) commonTextArgs(leader consensus.NodeID) []string {
+	term := c.term
 	if c.leader == nil && c.candidates.Len() > 0 || c.proposersCompete() {
 		term = c.candidateTerm
 	}
-	c.textArgs = []string{
-		"node", s.Name(leader), "names", s.Names(c.candidates), "termword", s.TermWord(), "term", s.TermText(term),
-		"decided", FormatInt(int64(c.highestCommit)), "down", itoa(int64(c.votersDown())), "nodes", itoa(int64(c.voters.Len())),
-		"majority", itoa(int64(c.quorumSize)),
+	return []string{
+		"node", c.Name(leader), "names", c.Names(c.candidates), "termword", c.TermWord(), "term", c.TermText(term),
+		"decided", FormatInt(int64(c.highestCommit)), "majority", itoa(int64(c.quorumSize)),
+		"down", itoa(int64(c.votersDown())), "nodes", itoa(int64(c.voters.Len())),
 	}
-	return c
 }
 
 func (c *clusterFacts) votersDown() int { return c.voters.Minus(c.upNodes).Len() }
@@ -140,7 +153,8 @@ func (c *clusterFacts) describeMissingQuorum() string {
 	case !isQuorum(c.upNodes) && q.IsJoint():
 		return texts.Get("status.no-majority-joint", c.textArgs...)
 	case !isQuorum(c.upNodes):
-		return texts.Count(c.slotsKey("status.no-majority"), c.quorumSize-c.upNodes.Intersect(q.Acceptors).Len(), c.textArgs...)
+		missingNodes := c.quorumSize - c.upNodes.Intersect(q.Acceptors).Len()
+		return texts.Count(c.slotsKey("status.no-majority"), missingNodes, c.textArgs...)
 	case !isQuorum(running):
 		paused := c.upNodes.Minus(running).Intersect(c.voters)
 		return texts.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
@@ -167,7 +181,8 @@ func (c *clusterFacts) describeElection() string {
 	case c.candidates.Len() > 1:
 		return c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs)
 	case preCandidates.Len() > 0:
-		return cmp.Or(c.whyNobodyWins(c.state, preCandidates), texts.Count("status.polls", preCandidates.Len(), "names", c.Names(preCandidates)))
+		preVote := texts.Count("status.polls", preCandidates.Len(), "names", c.Names(preCandidates))
+		return cmp.Or(c.whyNobodyWins(c.state, preCandidates), preVote)
 	case c.LacksRoles():
 		return texts.Get("status.no-notes")
 	case c.term == 0:
@@ -204,7 +219,7 @@ func (c *clusterFacts) describeBlockedLeader() string {
 func (c *clusterFacts) describeLeader() string {
 	leads := c.Protocol.Headlines.Leader
 	switch {
-	case c.stalledLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
+	case c.diskBoundLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
 		return texts.Get("status.stalled", c.textArgs...)
 	case c.quorums.IsJoint():
 		return texts.Join(c.fillHeadline("leads", leads, c.textArgs), texts.Get("status.joint"))
@@ -220,14 +235,14 @@ func (c *clusterFacts) describeLeader() string {
 
 // describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and
 // for algorithms in which several nodes may propose.
-func (s *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string {
+func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string {
 	var leaders []*trace.Node
 	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Up && s.Role(n.Role).IsLeader {
+		if n := &st.Nodes[i]; n.Up && run.Role(n.Role).IsLeader {
 			leaders = append(leaders, n)
 		}
 	}
-	if len(leaders) < 2 || s.protocol().Leaderless {
+	if len(leaders) < 2 || run.protocol().Leaderless {
 		return ""
 	}
 	slices.SortStableFunc(leaders, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
@@ -236,22 +251,12 @@ func (s *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string 
 		for _, n := range leaders {
 			set.Add(n.ID)
 		}
-		return texts.Get("status.split-brain", "names", s.Names(set))
+		return texts.Get("status.split-brain", "names", run.Names(set))
 	}
 	clauses := ""
 	for i, n := range leaders {
-		key := "status.outdated"
-		switch {
-		case !IsRunning(n):
-			key = "status.paused"
-		case !s.canDecide(st, n) && q.DecisionSize == q.Acceptors.Len()/2+1:
-			key = "status.cut-off"
-		case !s.canDecide(st, n):
-			key = "status.cut-off-quorum"
-		case i == len(leaders)-1:
-			key = s.slotsKey("status.can-commit")
-		}
-		clause := texts.Get(key, "node", s.Name(n.ID), "termword", s.TermWord(), "term", s.TermText(n.Term), "majority", itoa(int64(q.DecisionSize)))
+		isNewest := i == len(leaders)-1
+		clause := run.describeRivalLeader(st, q, n, isNewest)
 		if i == 0 {
 			clauses = clause
 		} else {
@@ -265,26 +270,43 @@ func (s *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string 
 	return texts.Get(key, "n", itoa(int64(len(leaders))), "each", clauses)
 }
 
+// describeRivalLeader returns a clause about whether one of several leaders can commit.
+func (run *Run) describeRivalLeader(st *trace.State, q consensus.Quorums, n *trace.Node, isNewest bool) string {
+	key := "status.outdated"
+	switch {
+	case !IsRunning(n):
+		key = "status.paused"
+	case !run.canDecide(st, n) && q.DecisionSize == q.Acceptors.Len()/2+1:
+		key = "status.cut-off"
+	case !run.canDecide(st, n):
+		key = "status.cut-off-quorum"
+	case isNewest:
+		key = run.slotsKey("status.can-commit")
+	}
+	return texts.Get(key, "node", run.Name(n.ID), "termword", run.TermWord(), "term", run.TermText(n.Term),
+		"majority", itoa(int64(q.DecisionSize)))
+}
+
 // slotsKey returns the key of a text, or of its variant for logs that consist of slots.
-func (s *Run) slotsKey(key string) string {
-	if s.protocol().HasSlots {
+func (run *Run) slotsKey(key string) string {
+	if run.protocol().HasSlots {
 		return key + "-slots"
 	}
 	return key
 }
 
 // headlineWithDecided is fillHeadline, followed by the protocol's sentence about what is decided.
-func (s *Run) headlineWithDecided(name, headline string, decided consensus.Index, args []string) string {
-	text := s.fillHeadline(name, headline, args)
-	if decidedSentence := s.protocol().Headlines.DecidedSuffix; decidedSentence != "" && decided > 0 {
-		text = texts.Join(text, s.fillHeadline("decided", decidedSentence, args))
+func (run *Run) headlineWithDecided(name, headline string, decided consensus.Index, args []string) string {
+	text := run.fillHeadline(name, headline, args)
+	if decidedSentence := run.protocol().Headlines.DecidedSuffix; decidedSentence != "" && decided > 0 {
+		text = texts.Join(text, run.fillHeadline("decided", decidedSentence, args))
 	}
 	return text
 }
 
 // fillHeadline fills in the placeholders of a protocol's headline. If the protocol has none, it uses the text
 // with the key "status."+name.
-func (s *Run) fillHeadline(name, headline string, args []string) string {
+func (run *Run) fillHeadline(name, headline string, args []string) string {
 	if headline == "" {
 		headline = texts.Get("status." + name)
 	}
@@ -295,13 +317,13 @@ func (s *Run) fillHeadline(name, headline string, args []string) string {
 // plain numbers, only nodes with the highest term count, because the others have already lost. A
 // ballot belongs to one node, so then all of them count. In algorithms without lasting leaders,
 // nodes that propose count too.
-func (s *Run) candidatesAndTerm(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
-	hasBallots := s.Protocol.TermBase != 0
+func (run *Run) candidatesAndTerm(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
+	hasBallots := run.Protocol.TermBase != 0
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		role := s.Role(n.Role)
+		role := run.Role(n.Role)
 		campaigns := role.CollectsVotes && !role.IsLeader && !role.IsPreVote
-		proposes := s.Protocol.Leaderless && (role.CollectsVotes || role.IsLeader)
+		proposes := run.Protocol.Leaderless && (role.CollectsVotes || role.IsLeader)
 		isCandidate := campaigns || proposes
 		hasLost := n.Term < term && !hasBallots
 		if !IsRunning(n) || !isCandidate || hasLost {

@@ -35,9 +35,9 @@ type index struct {
 
 	liars         liarIndex
 	quiet         quietIndex
-	spans         []leaderSpan            // the periods of leaders and terms, in the order of time
-	marks         [markKindCount][]uint32 // by kind of mark: its events
-	highestCommit consensus.Index         // the highest index that any node has committed
+	spans         []leaderSpan // the periods of leaders and terms, in the order of time
+	eventsByMark  [markKindCount][]uint32
+	highestCommit consensus.Index // the highest index that any node has committed
 
 	metrics metricsIndex
 
@@ -49,7 +49,8 @@ type index struct {
 func newIndex(s *Run) index {
 	x := index{spans: []leaderSpan{{}}, attemptsInStory: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.restartRule, _ = s.Protocol.Rule(s.Protocol.Name + ".restart")
-	if x.liars.evidenceRule, _ = s.Protocol.Rule(s.Protocol.Byzantine.EvidenceRule); x.liars.evidenceRule != 0 {
+	x.liars.evidenceRule, _ = s.Protocol.Rule(s.Protocol.Byzantine.EvidenceRule)
+	if x.liars.evidenceRule != 0 {
 		x.storyRules = x.storyRules.With(x.liars.evidenceRule)
 	}
 	for i := range s.Protocol.Rules {
@@ -71,7 +72,8 @@ func (x *index) add(s *Run, i int, e *trace.Event) {
 	x.addToStory(s, i, e)
 	x.trackMessage(i, e)
 	x.trackRequest(i, e)
-	x.addMarks(s, i, e)
+	x.recordMark(s, i, e)
+	x.trackLeader(s, e)
 	x.trackMechanisms(s, i, e)
 	x.quiet.add(e, s.head)
 	x.liars.add(i, e, s.head)
@@ -99,9 +101,13 @@ func (x *index) trackMessage(i int, e *trace.Event) {
 			return
 		}
 		for len(x.sendEvents) < int(e.ID) {
-			x.sendEvents, x.endEvents, x.isRoutineSend = append(x.sendEvents, 0), append(x.endEvents, 0), append(x.isRoutineSend, false)
+			x.sendEvents = append(x.sendEvents, 0)
+			x.endEvents = append(x.endEvents, 0)
+			x.isRoutineSend = append(x.isRoutineSend, false)
 		}
-		x.sendEvents[e.ID-1], x.endEvents[e.ID-1], x.isRoutineSend[e.ID-1] = uint32(i)+1, 0, false
+		x.sendEvents[e.ID-1] = uint32(i) + 1
+		x.endEvents[e.ID-1] = 0
+		x.isRoutineSend[e.ID-1] = false
 		if original := e.A; e.Kind == trace.Duplicate && original > 0 && original < e.ID {
 			x.isRoutineSend[e.ID-1] = x.isRoutineSend[original-1]
 		}
@@ -115,17 +121,17 @@ func (x *index) trackMessage(i int, e *trace.Event) {
 
 // MessageEvents returns the events at which a message was sent (or copied), and at which it arrived or
 // was lost; -1 for an event that is not in the trace.
-func (s *Run) MessageEvents(id uint32) (sent, ended int) {
-	if id == 0 || int64(id) > int64(len(s.index.sendEvents)) {
+func (run *Run) MessageEvents(id uint32) (sent, ended int) {
+	if id == 0 || int64(id) > int64(len(run.index.sendEvents)) {
 		return -1, -1
 	}
-	return int(s.index.sendEvents[id-1]) - 1, int(s.index.endEvents[id-1]) - 1
+	return int(run.index.sendEvents[id-1]) - 1, int(run.index.endEvents[id-1]) - 1
 }
 
 // IsRoutine reports whether nothing changed in the step that sent a message: it is a heartbeat, or the
 // answer to one.
-func (s *Run) IsRoutine(message uint32) bool {
-	return message > 0 && int64(message) <= int64(len(s.index.isRoutineSend)) && s.index.isRoutineSend[message-1]
+func (run *Run) IsRoutine(message uint32) bool {
+	return message > 0 && int64(message) <= int64(len(run.index.isRoutineSend)) && run.index.isRoutineSend[message-1]
 }
 
 // countBefore returns how many of the ascending event numbers are below n.

@@ -11,9 +11,9 @@ import (
 )
 
 // machineGroup returns the state machine's group of fields with that name, or nil.
-func (s *Run) machineGroup(name string) *consensus.GroupInfo {
-	for i := range s.Machine.Groups {
-		if g := &s.Machine.Groups[i]; g.Name == name {
+func (run *Run) machineGroup(name string) *consensus.GroupInfo {
+	for i := range run.Machine.Groups {
+		if g := &run.Machine.Groups[i]; g.Name == name {
 			return g
 		}
 	}
@@ -21,9 +21,9 @@ func (s *Run) machineGroup(name string) *consensus.GroupInfo {
 }
 
 // machineTitle returns the heading of a group of the state machine. The unnamed group has the machine's title.
-func (s *Run) machineTitle(g *consensus.GroupInfo) string {
+func (run *Run) machineTitle(g *consensus.GroupInfo) string {
 	if g.Name == "" {
-		return texts.Say(s.Machine.Title)
+		return texts.Say(run.Machine.Title)
 	}
 	return Label(texts.Say(g.Name))
 }
@@ -33,17 +33,18 @@ const machineRowsMax = 40
 
 // MachineState returns the contents of a node's state machine, in the groups that the machine defines. detail holds the
 // fields that the worker has sent about the node.
-func (s *Run) MachineState(detail *frame.Detail) []RowGroup {
+func (run *Run) MachineState(detail *frame.Detail) []RowGroup {
 	var groups []RowGroup
-	for i := range s.Machine.Groups {
-		info := &s.Machine.Groups[i]
+	for i := range run.Machine.Groups {
+		info := &run.Machine.Groups[i]
 		g := RowGroup{Title: Label(texts.Say(info.Name)), Description: texts.Say(info.Description)}
 		fieldCount := 0
 		for _, f := range detail.Fields {
 			if f.Group != info.Name {
 				continue
 			}
-			if fieldCount++; fieldCount > machineRowsMax {
+			fieldCount++
+			if fieldCount > machineRowsMax {
 				continue
 			}
 			if info.Name != "" { // the values of an unnamed group are what clients wrote
@@ -60,14 +61,14 @@ func (s *Run) MachineState(detail *frame.Detail) []RowGroup {
 }
 
 // inspectNode fills in the variables of a node. The id may also be that of a client or of the service.
-func (s *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.NodeID, detail *frame.Detail) {
-	st := s.State(at.Events)
+func (run *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.NodeID, detail *frame.Detail) {
+	st := run.State(at.Events)
 	if id == consensus.Service {
-		s.inspectService(inspection, st)
+		run.inspectService(inspection, st)
 		return
 	}
 	if id.IsClient() {
-		s.inspectClient(inspection, st, at, id)
+		run.inspectClient(inspection, st, at, id)
 		return
 	}
 	node := st.Node(id)
@@ -75,17 +76,9 @@ func (s *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.NodeID
 		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
-	if !node.Up {
-		inspection.Title, inspection.Description = texts.Get("inspect.down", "node", s.Name(id)), texts.Get("inspect.down.says", "time", s.FormatTime(node.UpOrDownSince))
-		if trap, ok := s.LastTrap(at.Events, id); ok && trap.T == node.UpOrDownSince {
-			inspection.Description, inspection.TrapReport = trap.Headline, trap.Report
-		}
-	} else {
-		inspection.Title = texts.Get("inspect.node", "node", s.Name(id), "role", s.RoleName(node.Role))
-		inspection.Description = s.RoleDescription(node.Role)
-	}
-	if s.LacksRoles() && node.Term == 0 && node.LastIndex() == 0 {
-		if s.Source.FromLogs {
+	run.fillNodeHeading(inspection, at, node)
+	if hasNoState := run.LacksRoles() && node.Term == 0 && node.LastIndex() == 0; hasNoState {
+		if run.Source.FromLogs {
 			inspection.Description = texts.Get("real.no-state")
 			return
 		}
@@ -93,14 +86,34 @@ func (s *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.NodeID
 			inspection.Description = texts.Get("status.no-notes")
 		}
 	}
-	inspection.Groups = s.nodeVariables(node)
+	inspection.Groups = run.nodeGroups(at, node, detail)
+}
+
+// fillNodeHeading fills in the title and the description: the role of a node, or since when and why it is down.
+func (run *Run) fillNodeHeading(inspection *Inspection, at Cursor, node *trace.Node) {
+	if node.Up {
+		inspection.Title = texts.Get("inspect.node", "node", run.Name(node.ID), "role", run.RoleName(node.Role))
+		inspection.Description = run.RoleDescription(node.Role)
+		return
+	}
+	inspection.Title = texts.Get("inspect.down", "node", run.Name(node.ID))
+	inspection.Description = texts.Get("inspect.down.says", "time", run.FormatTime(node.UpOrDownSince))
+	if trap, ok := run.LastTrap(at.Events, node.ID); ok && trap.T == node.UpOrDownSince {
+		inspection.Description = trap.Headline
+		inspection.TrapReport = trap.Report
+	}
+}
+
+// nodeGroups returns all rows about a node. detail may be nil.
+func (run *Run) nodeGroups(at Cursor, node *trace.Node, detail *frame.Detail) []RowGroup {
+	groups := run.nodeVariables(node)
 	if detail != nil && node.Up {
-		inspection.Groups = mergeGroups(inspection.Groups, s.groupFields(detail.Fields, s.groupTitle("volatile")))
+		groups = mergeGroups(groups, run.groupFields(detail.Fields, run.groupTitle("volatile")))
 	}
-	if !s.Source.FromLogs {
-		inspection.Groups = append(inspection.Groups, s.timerRows(node, at), s.hostRows(node, at))
+	if !run.Source.FromLogs {
+		groups = append(groups, run.timerRows(node, at), run.hostRows(node, at))
 	}
-	inspection.Groups = append(inspection.Groups, s.lastEntryRows(node))
+	return append(groups, run.lastEntryRows(node))
 }
 
 // mergeGroups adds the fields that only the engine knows to those from the trace. If both have a field, the trace wins,
@@ -130,49 +143,69 @@ func mergeGroups(fromTrace, fromEngine []RowGroup) []RowGroup {
 }
 
 // nodeVariables returns a node's variables, as far as the trace has them.
-func (s *Run) nodeVariables(node *trace.Node) []RowGroup {
-	disk := RowGroup{Title: s.groupTitle("persistent")}
-	disk.add(s.fieldName("term"), s.TermText(node.Term))
-	if s.Protocol.TermBase == 0 { // otherwise a ballot contains its owner's name, and nobody votes
-		disk.add(s.fieldName("vote"), s.Name(node.Vote))
+func (run *Run) nodeVariables(node *trace.Node) []RowGroup {
+	if !node.Up {
+		return []RowGroup{run.persistentRows(node), run.memberRows(node)}
 	}
-	disk.add(s.fieldName("log"), s.logSummary(node))
+	return []RowGroup{run.persistentRows(node), run.memberRows(node), run.volatileRows(node), run.candidateRows(node), run.leaderRows(node)}
+}
+
+func (run *Run) persistentRows(node *trace.Node) RowGroup {
+	disk := RowGroup{Title: run.groupTitle("persistent")}
+	disk.add(run.fieldName("term"), run.TermText(node.Term))
+	if run.Protocol.TermBase == 0 { // otherwise a ballot contains its owner's name, and nobody votes
+		disk.add(run.fieldName("vote"), run.Name(node.Vote))
+	}
+	disk.add(run.fieldName("log"), run.logSummary(node))
+	return disk
+}
+
+func (run *Run) memberRows(node *trace.Node) RowGroup {
 	members := RowGroup{Title: texts.Get("group.configuration")}
 	for i, set := range node.Members.Sets() {
 		if node.MembersIndex > 0 && set.Len() > 0 {
-			members.add(texts.Say(consensus.MembershipSetNames[i]), strings.Join(namesOf(*set, s.Name), ", "))
+			members.add(texts.Say(consensus.MembershipSetNames[i]), strings.Join(namesOf(*set, run.Name), ", "))
 		}
 	}
-	if !node.Up {
-		return []RowGroup{disk, members}
+	return members
+}
+
+func (run *Run) volatileRows(node *trace.Node) RowGroup {
+	memory := RowGroup{Title: run.groupTitle("volatile")}
+	memory.add(run.fieldName("role"), run.RoleName(node.Role))
+	if !run.Protocol.Leaderless {
+		memory.add(run.fieldName("leader"), run.Name(node.Leader))
 	}
-	memory := RowGroup{Title: s.groupTitle("volatile")}
-	memory.add(s.fieldName("role"), s.RoleName(node.Role))
-	if !s.Protocol.Leaderless {
-		memory.add(s.fieldName("leader"), s.Name(node.Leader))
+	memory.add(run.fieldName("commit"), itoa(run.OriginalIndex(node.Commit)))
+	if !run.Source.FromLogs {
+		memory.add(run.fieldName("applied"), itoa(int64(node.Applied)))
 	}
-	memory.add(s.fieldName("commit"), itoa(s.OriginalIndex(node.Commit)))
-	if !s.Source.FromLogs {
-		memory.add(s.fieldName("applied"), itoa(int64(node.Applied)))
+	return memory
+}
+
+func (run *Run) candidateRows(node *trace.Node) RowGroup {
+	seeking := RowGroup{Title: run.groupTitle("seeking")}
+	if run.Role(node.Role).CollectsVotes {
+		seeking.add(run.fieldName("tally"), run.Names(node.Tally))
 	}
-	seeking := RowGroup{Title: s.groupTitle("seeking")}
-	if s.Role(node.Role).CollectsVotes {
-		seeking.add(s.fieldName("tally"), s.Names(node.Tally))
-	}
-	leading := RowGroup{Title: s.groupTitle("leading")}
+	return seeking
+}
+
+func (run *Run) leaderRows(node *trace.Node) RowGroup {
+	leading := RowGroup{Title: run.groupTitle("leading")}
 	for i, progress := range node.Peers {
 		if peer := consensus.NodeID(i + 1); peer != node.ID && progress != (trace.PeerProgress{}) {
-			if !s.Protocol.HasSlots { // slots have no next index
-				leading.add(s.fieldName("next", "peer", s.Name(peer)), itoa(int64(progress.Next)))
+			if !run.Protocol.HasSlots { // slots have no next index
+				leading.add(run.fieldName("next", "peer", run.Name(peer)), itoa(int64(progress.Next)))
 			}
-			leading.add(s.fieldName("match", "peer", s.Name(peer)), itoa(int64(progress.Match)))
+			leading.add(run.fieldName("match", "peer", run.Name(peer)), itoa(int64(progress.Match)))
 		}
 	}
-	return []RowGroup{disk, members, memory, seeking, leading}
+	return leading
 }
 
 // logSummary describes the last entry of a node's log.
-func (s *Run) logSummary(n *trace.Node) string {
+func (run *Run) logSummary(n *trace.Node) string {
 	last := n.LastIndex()
 	for last > 0 && !n.At(last).HasEntry { // only promised, not accepted
 		last--
@@ -180,33 +213,35 @@ func (s *Run) logSummary(n *trace.Node) string {
 	if last == 0 {
 		return texts.Get("log.empty")
 	}
-	return texts.Get("log.summary", "indexword", s.IndexWord(), "index", itoa(s.OriginalIndex(last)),
-		"termword", s.TermWord(), "term", s.TermText(n.At(last).Term))
+	return texts.Get("log.summary", "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(last)),
+		"termword", run.TermWord(), "term", run.TermText(n.At(last).Term))
 }
 
 // timerRows returns the timers of a node with the time that is left on each.
-func (s *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
+func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: texts.Get("group.timers")}
 	for i, t := range n.Timers {
-		mayBeUnused := i >= len(s.Protocol.Timers) || s.hasOwnEngine() // a visitor's engine need not use every timer
+		mayBeUnused := i >= len(run.Protocol.Timers) || run.hasOwnEngine() // a visitor's engine need not use every timer
 		if !n.Up || !t.Running() && mayBeUnused {
 			continue
 		}
 		value := texts.Get("timer.stopped")
 		if t.Running() {
-			value = texts.Get("timer.running", "left", FormatSpan(truncateToMicros(max(0, t.Due-at.T))), "span", FormatSpan(truncateToMicros(t.Span)))
+			timeLeft := FormatSpan(truncateToMicros(max(0, t.Due-at.T)))
+			value = texts.Get("timer.running", "left", timeLeft, "span", FormatSpan(truncateToMicros(t.Span)))
 		}
-		g.add(s.TimerName(uint8(i)), value)
+		g.add(run.TimerName(uint8(i)), value)
 	}
 	return g
 }
 
 // hostRows describes the disk and the clock of a node, and how often it has started.
-func (s *Run) hostRows(n *trace.Node, at Cursor) RowGroup {
+func (run *Run) hostRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: texts.Get("group.host")}
 	switch {
 	case n.Writing:
-		g.add(texts.Get("field.disk"), texts.Get("disk.writing", "size", FormatSize(int64(n.WriteBytes)), "left", FormatSpan(truncateToMicros(max(0, n.DurableAt-at.T)))))
+		timeLeft := FormatSpan(truncateToMicros(max(0, n.DurableAt-at.T)))
+		g.add(texts.Get("field.disk"), texts.Get("disk.writing", "size", FormatSize(int64(n.WriteBytes)), "left", timeLeft))
 	case n.Up:
 		g.add(texts.Get("field.disk"), texts.Get("disk.idle"))
 	default:
@@ -223,16 +258,16 @@ func (s *Run) hostRows(n *trace.Node, at Cursor) RowGroup {
 const listedEntriesMax = 6
 
 // lastEntryRows describes the last entries of a node's log, the latest first.
-func (s *Run) lastEntryRows(n *trace.Node) RowGroup {
+func (run *Run) lastEntryRows(n *trace.Node) RowGroup {
 	g := RowGroup{Title: texts.Get("group.log", "n", itoa(int64(min(listedEntriesMax, n.LastIndex()))))}
 	for i := n.LastIndex(); i > 0 && n.LastIndex()-i < listedEntriesMax; i-- {
-		g.add(itoa(s.OriginalIndex(i)), s.describeEntry(n, i))
+		g.add(itoa(run.OriginalIndex(i)), run.describeEntry(n, i))
 	}
 	return g
 }
 
 // describeEntry returns the command, the term and the state of entry i of a node's log, as one line.
-func (s *Run) describeEntry(n *trace.Node, i consensus.Index) string {
+func (run *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 	entry := n.At(i)
 	if !entry.HasEntry {
 		return texts.Get("entry.hole")
@@ -244,25 +279,26 @@ func (s *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 	case n.Commit >= i || entry.Chosen:
 		stateKey = "entry.committed"
 	}
-	return texts.Get("entry.line", "command", s.CellText(entry), "termword", s.TermWord(),
-		"term", s.TermText(entry.Term), "state", s.text(stateKey))
+	return texts.Get("entry.line", "command", run.CellText(entry), "termword", run.TermWord(),
+		"term", run.TermText(entry.Term), "state", run.text(stateKey))
 }
 
 // inspectClient fills in the last request of a client.
-func (s *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor, id consensus.NodeID) {
+func (run *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor, id consensus.NodeID) {
 	client := st.Client(id)
 	if client == nil {
 		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
-	inspection.Title, inspection.Description = texts.Get("inspect.client", "client", s.Name(id)), texts.Get("inspect.client.says")
+	inspection.Title = texts.Get("inspect.client", "client", run.Name(id))
+	inspection.Description = texts.Get("inspect.client.says")
 	g := RowGroup{Title: texts.Get("group.request")}
 	if client.Seq > 0 {
 		g.add(texts.Get("field.number"), itoa(int64(client.Seq)))
-		g.add(texts.Get("field.command"), quoteText(s.Text(client.CommandTextID), commandRunesMax))
+		g.add(texts.Get("field.command"), quoteText(run.Text(client.CommandTextID), commandRunesMax))
 	}
 	if client.HasRequest {
-		g.add(texts.Get("field.asked"), s.Name(client.AskedNode))
+		g.add(texts.Get("field.asked"), run.Name(client.AskedNode))
 		g.add(texts.Get("field.waiting"), FormatSpan(truncateToMicros(at.T-client.InvokedAt)))
 	} else {
 		g.add(texts.Get("field.waiting"), texts.Get("word.no"))

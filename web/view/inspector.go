@@ -34,22 +34,22 @@ type Inspection struct {
 
 // Inspect returns what the inspector shows about a pick at a moment. detail holds the fields that the worker has sent
 // on request, and may be nil. A detail about something else is ignored.
-func (s *Run) Inspect(at Cursor, pick Pick, detail *frame.Detail) Inspection {
-	inspection := Inspection{Kind: pick.Kind(), Waits: s.WaitsFor(at, pick)}
+func (run *Run) Inspect(at Cursor, pick Pick, detail *frame.Detail) Inspection {
+	inspection := Inspection{Kind: pick.Kind(), Waits: run.WaitsFor(at, pick)}
 	if detail != nil && !isDetailAbout(detail, pick, at) {
 		detail = nil
 	}
 	switch inspection.Kind {
 	case PickNode:
-		s.inspectNode(&inspection, at, pick.Node, detail)
+		run.inspectNode(&inspection, at, pick.Node, detail)
 	case PickMessage:
-		s.inspectMessage(&inspection, at, pick.Message, detail)
+		run.inspectMessage(&inspection, at, pick.Message, detail)
 	case PickLink:
-		s.inspectLink(&inspection, at, pick.Link[0], pick.Link[1])
+		run.inspectLink(&inspection, at, pick.Link[0], pick.Link[1])
 	case PickEntry:
-		s.inspectEntry(&inspection, at, pick.Node, pick.Entry)
+		run.inspectEntry(&inspection, at, pick.Node, pick.Entry)
 	case PickEvent:
-		s.inspectEvent(&inspection, pick.Event-1)
+		run.inspectEvent(&inspection, pick.Event-1)
 	default:
 		inspection.Title, inspection.Description = texts.Get("inspect.nothing"), texts.Get("inspect.nothing.says")
 	}
@@ -64,22 +64,22 @@ func isDetailAbout(detail *frame.Detail, p Pick, at Cursor) bool {
 }
 
 // fieldName returns the name of a field, in the vocabulary of the protocol if package texts has them.
-func (s *Run) fieldName(name string, args ...string) string {
-	return texts.Or("field."+s.Protocol.Name+"."+name, s.text("field."+name), args...)
+func (run *Run) fieldName(name string, args ...string) string {
+	return texts.Or("field."+run.Protocol.Name+"."+name, run.text("field."+name), args...)
 }
 
 // groupTitle returns the heading of a group of fields, in the vocabulary of the protocol if package texts has them.
-func (s *Run) groupTitle(name string) string {
-	return texts.Or("group."+s.Protocol.Name+"."+name, s.text("group."+name))
+func (run *Run) groupTitle(name string) string {
+	return texts.Or("group."+run.Protocol.Name+"."+name, run.text("group."+name))
 }
 
 // groupFields sorts the engine's fields into groups. Fields without a group are listed under defaultTitle.
-func (s *Run) groupFields(fields []consensus.Field, defaultTitle string) []RowGroup {
+func (run *Run) groupFields(fields []consensus.Field, defaultTitle string) []RowGroup {
 	var groups []RowGroup
 	for _, f := range fields {
 		title, translate := defaultTitle, texts.Sentence
-		if g := s.machineGroup(f.Group); g != nil {
-			title, translate = s.machineTitle(g), texts.Answer
+		if g := run.machineGroup(f.Group); g != nil {
+			title, translate = run.machineTitle(g), texts.Answer
 		} else if f.Name == "result" {
 			translate = texts.Answer
 		} else if f.Group != "" {
@@ -87,7 +87,8 @@ func (s *Run) groupFields(fields []consensus.Field, defaultTitle string) []RowGr
 		}
 		k := slices.IndexFunc(groups, func(g RowGroup) bool { return g.Title == title })
 		if k < 0 {
-			k, groups = len(groups), append(groups, RowGroup{Title: title})
+			k = len(groups)
+			groups = append(groups, RowGroup{Title: title})
 		}
 		groups[k].add(translate(f.Name), translate(f.Value))
 	}
@@ -95,102 +96,128 @@ func (s *Run) groupFields(fields []consensus.Field, defaultTitle string) []RowGr
 }
 
 // inspectMessage fills in the envelope of a message, its journey through the network and its contents.
-func (s *Run) inspectMessage(inspection *Inspection, at Cursor, id uint32, detail *frame.Detail) {
-	sent, ended := s.MessageEvents(id)
+func (run *Run) inspectMessage(inspection *Inspection, at Cursor, id uint32, detail *frame.Detail) {
+	sent, ended := run.MessageEvents(id)
 	if sent < 0 || sent >= at.Events {
-		inspection.Title, inspection.Description = texts.Get("inspect.message-unsent", "number", itoa(int64(id))), texts.Get("inspect.message-unsent.says")
+		inspection.Title = texts.Get("inspect.message-unsent", "number", itoa(int64(id)))
+		inspection.Description = texts.Get("inspect.message-unsent.says")
 		return
 	}
-	send := s.Event(sent)
-	inspection.Title = texts.Get("inspect.message", "message", s.MessageName(send.Sub), "from", s.Name(send.Node), "to", s.Name(send.Peer))
-	inspection.Description = s.MessageDescription(send.Sub)
-	envelope := RowGroup{Title: texts.Get("group.envelope")}
-	envelope.add(texts.Get("field.from"), s.Name(send.Node))
-	envelope.add(texts.Get("field.to"), s.Name(send.Peer))
-	envelope.add(texts.Get("field.number"), itoa(int64(id)))
-	if send.Sub >= uint8(consensus.KindEngine) {
-		envelope.add(s.TermWord(), s.TermText(send.Term))
-	}
+	send := run.Event(sent)
+	inspection.Title = texts.Get("inspect.message", "message", run.MessageName(send.Sub),
+		"from", run.Name(send.Node), "to", run.Name(send.Peer))
+	inspection.Description = run.MessageDescription(send.Sub)
+	flight := run.State(at.Events).Flight(id)
 	journey := RowGroup{Title: texts.Get("group.way")}
-	journey.add(texts.Get("field.sent"), s.FormatTime(send.T))
-	if flight := s.State(at.Events).Flight(id); flight != nil {
-		if !s.Source.FromLogs {
-			envelope.add(texts.Get("field.size"), FormatSize(int64(flight.Size)))
-		}
-		if flight.CopyOf != 0 {
-			envelope.add(texts.Get("field.copy"), itoa(int64(flight.CopyOf)))
-		}
-		if flight.Due > at.T {
-			journey.add(texts.Get("field.arrives"), texts.Get("arrives.in", "time", s.FormatTime(flight.Due), "left", FormatSpan(truncateToMicros(flight.Due-at.T))))
-			journey.add(texts.Get("field.place"), itoa(int64(flight.Place(at.T))*100/trace.Whole)+thinSpace+"%")
-		} else {
-			journey.add(texts.Get("field.place"), texts.Get("place.inbox", "node", s.Name(flight.To)))
-		}
+	journey.add(texts.Get("field.sent"), run.FormatTime(send.T))
+	if flight != nil {
+		run.addFlightRows(&journey, flight, at.T)
 	} else if ended >= 0 && ended < at.Events {
-		end := s.Event(ended)
-		if end.Kind == trace.Loss {
-			journey.add(texts.Get("field.lost"), s.FormatTime(end.T))
-			journey.add(texts.Get("field.cause"), s.CauseText(trace.Cause(end.Rule), send.Peer))
-		} else {
-			journey.add(texts.Get("field.arrived"), texts.Get("arrived.after", "time", s.FormatTime(end.T), "span", FormatSpan(truncateToMicros(end.T-send.T))))
-		}
+		run.addOutcomeRows(&journey, send, run.Event(ended))
 	}
-	inspection.Groups = append(inspection.Groups, envelope, journey)
-	if s.Source.FromLogs {
-		inspection.Groups = append(inspection.Groups, s.importedMessageFields(send))
+	inspection.Groups = append(inspection.Groups, run.envelopeRows(send, flight), journey)
+	if run.Source.FromLogs {
+		inspection.Groups = append(inspection.Groups, run.importedMessageFields(send))
 	}
 	if detail != nil {
-		inspection.Groups = append(inspection.Groups, s.groupFields(detail.Fields, texts.Get("group.contents"))...)
+		inspection.Groups = append(inspection.Groups, run.groupFields(detail.Fields, texts.Get("group.contents"))...)
 	}
+}
+
+// envelopeRows describes the envelope of a message. flight is nil if the message has arrived or is lost.
+func (run *Run) envelopeRows(send *trace.Event, flight *trace.Flight) RowGroup {
+	envelope := RowGroup{Title: texts.Get("group.envelope")}
+	envelope.add(texts.Get("field.from"), run.Name(send.Node))
+	envelope.add(texts.Get("field.to"), run.Name(send.Peer))
+	envelope.add(texts.Get("field.number"), itoa(int64(send.ID)))
+	if send.Sub >= uint8(consensus.KindEngine) {
+		envelope.add(run.TermWord(), run.TermText(send.Term))
+	}
+	if flight == nil {
+		return envelope
+	}
+	if !run.Source.FromLogs {
+		envelope.add(texts.Get("field.size"), FormatSize(int64(flight.Size)))
+	}
+	if flight.CopyOf != 0 {
+		envelope.add(texts.Get("field.copy"), itoa(int64(flight.CopyOf)))
+	}
+	return envelope
+}
+
+// addFlightRows adds where a message in flight is, and when it will arrive.
+func (run *Run) addFlightRows(journey *RowGroup, flight *trace.Flight, now consensus.Time) {
+	if flight.Due <= now {
+		journey.add(texts.Get("field.place"), texts.Get("place.inbox", "node", run.Name(flight.To)))
+		return
+	}
+	timeLeft := FormatSpan(truncateToMicros(flight.Due - now))
+	journey.add(texts.Get("field.arrives"), texts.Get("arrives.in", "time", run.FormatTime(flight.Due), "left", timeLeft))
+	journey.add(texts.Get("field.place"), itoa(int64(flight.Place(now))*100/trace.Whole)+thinSpace+"%")
+}
+
+// addOutcomeRows adds when a message arrived, or when and why it was lost. end is its Deliver or Loss event.
+func (run *Run) addOutcomeRows(journey *RowGroup, send, end *trace.Event) {
+	if end.Kind == trace.Loss {
+		journey.add(texts.Get("field.lost"), run.FormatTime(end.T))
+		journey.add(texts.Get("field.cause"), run.CauseText(trace.Cause(end.Rule), send.Peer))
+		return
+	}
+	travelTime := FormatSpan(truncateToMicros(end.T - send.T))
+	journey.add(texts.Get("field.arrived"), texts.Get("arrived.after", "time", run.FormatTime(end.T), "span", travelTime))
 }
 
 // inspectLink fills in the state and the dials of a link, in both directions.
-func (s *Run) inspectLink(inspection *Inspection, at Cursor, a, b consensus.NodeID) {
-	st := s.State(at.Events)
-	inspection.Title, inspection.Description = texts.Get("inspect.link", "one", s.Name(a), "other", s.Name(b)), texts.Get("inspect.link.says")
-	for _, direction := range [2][2]consensus.NodeID{{a, b}, {b, a}} {
-		from, to := direction[0], direction[1]
-		g := RowGroup{Title: texts.Get("group.link", "from", s.Name(from), "to", s.Name(to))}
-		stateKey := "link.open"
-		switch {
-		case st.Partitioned(from, to):
-			stateKey = "link.walled"
-		case from.IsNode() && int(from) < len(st.Cuts) && st.Cuts[from].Has(to):
-			stateKey = "link.cut"
-		}
-		g.add(texts.Get("field.state"), texts.Get(stateKey))
-		inFlight := 0
-		for i := range st.Messages {
-			if st.Messages[i].From == from && st.Messages[i].To == to {
-				inFlight++
-			}
-		}
-		g.add(texts.Get("field.flying"), itoa(int64(inFlight)))
-		for d := scenario.Latency; d.Info() != nil; d++ {
-			if d.Info().Scope == scenario.PerLink && !s.Source.FromLogs {
-				label, _ := DialLabel(d)
-				g.add(label, FormatDial(d, s.Dial(st, d, from, to)))
-			}
-		}
-		inspection.Groups = append(inspection.Groups, g)
+func (run *Run) inspectLink(inspection *Inspection, at Cursor, a, b consensus.NodeID) {
+	st := run.State(at.Events)
+	inspection.Title = texts.Get("inspect.link", "one", run.Name(a), "other", run.Name(b))
+	inspection.Description = texts.Get("inspect.link.says")
+	inspection.Groups = append(inspection.Groups, run.linkRows(st, a, b), run.linkRows(st, b, a))
+}
+
+// linkRows describes one direction of a link.
+func (run *Run) linkRows(st *trace.State, from, to consensus.NodeID) RowGroup {
+	g := RowGroup{Title: texts.Get("group.link", "from", run.Name(from), "to", run.Name(to))}
+	stateKey := "link.open"
+	switch {
+	case st.Partitioned(from, to):
+		stateKey = "link.walled"
+	case from.IsNode() && int(from) < len(st.Cuts) && st.Cuts[from].Has(to):
+		stateKey = "link.cut"
 	}
+	g.add(texts.Get("field.state"), texts.Get(stateKey))
+	inFlight := 0
+	for i := range st.Messages {
+		if st.Messages[i].From == from && st.Messages[i].To == to {
+			inFlight++
+		}
+	}
+	g.add(texts.Get("field.flying"), itoa(int64(inFlight)))
+	for d := scenario.Latency; d.Info() != nil; d++ {
+		if d.Info().Scope == scenario.PerLink && !run.Source.FromLogs {
+			label, _ := DialLabel(d)
+			g.add(label, FormatDial(d, run.Dial(st, d, from, to)))
+		}
+	}
+	return g
 }
 
 // inspectEntry fills in an entry of a node's log, and the nodes that have the same or another entry there.
-func (s *Run) inspectEntry(inspection *Inspection, at Cursor, id consensus.NodeID, logIndex consensus.Index) {
-	st := s.State(at.Events)
+func (run *Run) inspectEntry(inspection *Inspection, at Cursor, id consensus.NodeID, logIndex consensus.Index) {
+	st := run.State(at.Events)
 	n := st.Node(id)
+	titleArgs := []string{"node", run.Name(id), "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(logIndex))}
 	if n == nil || !n.At(logIndex).HasEntry {
-		inspection.Title = texts.Get("inspect.entry-gone", "node", s.Name(id), "indexword", s.IndexWord(), "index", itoa(s.OriginalIndex(logIndex)))
+		inspection.Title = texts.Get("inspect.entry-gone", titleArgs...)
 		return
 	}
 	entry := n.At(logIndex)
-	inspection.Title = texts.Get("inspect.entry", "node", s.Name(id), "indexword", s.IndexWord(), "index", itoa(s.OriginalIndex(logIndex)))
-	inspection.Description = s.describeEntry(n, logIndex)
+	inspection.Title = texts.Get("inspect.entry", titleArgs...)
+	inspection.Description = run.describeEntry(n, logIndex)
 	g := RowGroup{Title: texts.Get("group.entry")}
-	g.add(s.IndexWord(), itoa(s.OriginalIndex(logIndex)))
-	g.add(s.TermWord(), s.TermText(entry.Term))
-	g.add(texts.Get("field.command"), s.CellText(entry))
+	g.add(run.IndexWord(), itoa(run.OriginalIndex(logIndex)))
+	g.add(run.TermWord(), run.TermText(entry.Term))
+	g.add(texts.Get("field.command"), run.CellText(entry))
 	var withSameEntry, withOtherEntry consensus.NodeSet
 	byNode := RowGroup{Title: texts.Get("group.each")}
 	for k := range st.Nodes {
@@ -198,31 +225,32 @@ func (s *Run) inspectEntry(inspection *Inspection, at Cursor, id consensus.NodeI
 		if !otherEntry.HasEntry {
 			continue
 		}
-		if equalCommand(otherEntry, entry) && (otherEntry.Term == entry.Term || s.Protocol.HasSlots) {
+		if equalCommand(otherEntry, entry) && (otherEntry.Term == entry.Term || run.Protocol.HasSlots) {
 			withSameEntry.Add(st.Nodes[k].ID)
 		} else {
 			withOtherEntry.Add(st.Nodes[k].ID)
 		}
-		if s.Protocol.HasSlots { // several ballots may have accepted the same value
-			byNode.add(s.Name(st.Nodes[k].ID), s.describeEntry(&st.Nodes[k], logIndex))
+		if run.Protocol.HasSlots { // several ballots may have accepted the same value
+			byNode.add(run.Name(st.Nodes[k].ID), run.describeEntry(&st.Nodes[k], logIndex))
 		}
 	}
-	g.add(texts.Get("field.same"), s.Names(withSameEntry))
+	g.add(texts.Get("field.same"), run.Names(withSameEntry))
 	if withOtherEntry.Len() > 0 {
-		g.add(texts.Get("field.other"), s.Names(withOtherEntry))
+		g.add(texts.Get("field.other"), run.Names(withOtherEntry))
 	}
 	inspection.Groups = append(inspection.Groups, g, byNode)
 }
 
 // inspectEvent fills in the sentence of event i.
-func (s *Run) inspectEvent(inspection *Inspection, i int) {
-	if i >= s.Len() {
+func (run *Run) inspectEvent(inspection *Inspection, i int) {
+	if i >= run.Len() {
 		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
-	e := s.Event(i)
-	inspection.Title, inspection.Description = texts.Get("inspect.event", "time", s.FormatTime(e.T)), s.Sentence(i)
+	e := run.Event(i)
+	inspection.Title = texts.Get("inspect.event", "time", run.FormatTime(e.T))
+	inspection.Description = run.Sentence(i)
 	if isTrap(e) {
-		inspection.TrapReport = TranslateTrapReport(s.Text(e.D))
+		inspection.TrapReport = TranslateTrapReport(run.Text(e.D))
 	}
 }

@@ -22,53 +22,73 @@ type JudgeProgress struct {
 	lastAppliedSeq [consensus.ClientsMax]uint32 // by client
 }
 
-// judgeMomentsMax bounds the moments in one Judge command, so that the worker is soon free for other commands.
-const judgeMomentsMax = 200
+// judgeEventsMax bounds the events in one Judge command, so that the worker is soon free for other commands.
+const judgeEventsMax = 200
 
 // NextJudgeCommand returns the command that sends the new events of clients to the worker, and the progress after that
 // command. ok is false if there are no new events.
-func (s *Run) NextJudgeCommand() (command frame.Judge, progress JudgeProgress, ok bool) {
-	command = frame.Judge{Machine: s.Machine.Name, FromStart: s.judgement.scannedEvents == 0}
-	progress = s.judgement.JudgeProgress
-	for ; progress.scannedEvents < s.Len() && len(command.ClientEvents) < judgeMomentsMax; progress.scannedEvents++ {
-		switch e := s.Event(progress.scannedEvents); {
-		case e.Peer == consensus.Service: // a write to the outside service, which the cluster does not see
-		case s.isSlotProposal(e): // cannot be judged
-		case isRefusal(e):
-			command.ClientEvents = append(command.ClientEvents, frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.B, Event: uint32(progress.scannedEvents)})
-		case e.Kind == trace.Invoke || e.Kind == trace.Answer || e.Kind == trace.GiveUp:
-			command.ClientEvents = append(command.ClientEvents, frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, Event: uint32(progress.scannedEvents), Text: s.Text(e.D)})
-		case e.Kind == trace.Apply && (e.Peer == consensus.Clock || progress.recordApply(e)):
-			command.ClientEvents = append(command.ClientEvents, frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.B})
+func (run *Run) NextJudgeCommand() (command frame.Judge, progress JudgeProgress, ok bool) {
+	command = frame.Judge{Machine: run.Machine.Name, FromStart: run.judgement.scannedEvents == 0}
+	progress = run.judgement.JudgeProgress
+	for ; progress.scannedEvents < run.Len() && len(command.ClientEvents) < judgeEventsMax; progress.scannedEvents++ {
+		e := run.Event(progress.scannedEvents)
+		if !run.needsJudging(e, &progress) {
+			continue
 		}
+		if e.Kind == trace.Apply && e.Peer.IsClient() {
+			progress.lastAppliedSeq[e.Peer-consensus.ClientFirst] = e.B
+		}
+		command.ClientEvents = append(command.ClientEvents, run.toClientEvent(progress.scannedEvents))
 	}
 	return command, progress, len(command.ClientEvents) > 0
 }
 
-// recordApply records that a node applies a client's request. It reports whether no node has applied it before.
-func (p *JudgeProgress) recordApply(e *trace.Event) bool {
-	client := int(e.Peer) - int(consensus.ClientFirst)
-	if client < 0 || client >= consensus.ClientsMax || e.B <= p.lastAppliedSeq[client] {
+// needsJudging reports whether an event belongs to the history that the worker judges. Writes to the outside service do
+// not, because the cluster does not see them.
+func (run *Run) needsJudging(e *trace.Event, progress *JudgeProgress) bool {
+	if e.Peer == consensus.Service || run.isSlotProposal(e) {
 		return false
 	}
-	p.lastAppliedSeq[client] = e.B
-	return true
+	switch e.Kind {
+	case trace.Invoke, trace.Answer, trace.GiveUp:
+		return true
+	case trace.Apply:
+		return e.Peer == consensus.Clock || progress.isFirstApply(e)
+	}
+	return false
+}
+
+// isFirstApply reports whether an Apply event is about a client's request that no node has applied before.
+func (p *JudgeProgress) isFirstApply(e *trace.Event) bool {
+	return e.Peer.IsClient() && e.B > p.lastAppliedSeq[e.Peer-consensus.ClientFirst]
+}
+
+// toClientEvent converts event i to the form in which it is sent to the worker.
+func (run *Run) toClientEvent(i int) frame.ClientEvent {
+	e := run.Event(i)
+	switch {
+	case e.Kind == trace.Apply:
+		return frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.B}
+	case isRefusal(e):
+		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.B, Event: uint32(i)}
+	}
+	return frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, Event: uint32(i), Text: run.Text(e.D)}
 }
 
 // isSlotProposal reports whether an event is about a command for a specific slot, such as "propose 1 red". Its answer is
 // the value chosen in that slot, so a model of the state machine cannot check it.
-func (s *Run) isSlotProposal(e *trace.Event) bool {
+func (run *Run) isSlotProposal(e *trace.Event) bool {
 	client := e.Node
 	if e.Kind == trace.Apply {
 		client = e.Peer
 	}
-	return s.Protocol.Leaderless && client.IsClient() && strings.HasPrefix(s.Command(client, e.B), "propose ")
+	return run.Protocol.Leaderless && client.IsClient() && strings.HasPrefix(run.Command(client, e.B), "propose ")
 }
 
 // AllJudged reports whether the worker has judged every answer that is in the trace so far.
-func (s *Run) AllJudged() bool {
-	for i := s.judgement.scannedEvents; i < s.Len(); i++ {
-		if s.Event(i).Kind == trace.Answer {
+func (run *Run) AllJudged() bool {
+	for i := run.judgement.scannedEvents; i < run.Len(); i++ {
+		if run.Event(i).Kind == trace.Answer {
 			return false
 		}
 	}
@@ -76,25 +96,27 @@ func (s *Run) AllJudged() bool {
 }
 
 // StoreVerdict stores the worker's verdict on a command from NextJudgeCommand, with the progress after that command.
-func (s *Run) StoreVerdict(verdict frame.Judged, progress JudgeProgress) {
-	s.judgement = judgement{progress, verdict}
+func (run *Run) StoreVerdict(verdict frame.Judged, progress JudgeProgress) {
+	run.judgement = judgement{progress, verdict}
 }
 
 // wrongAnswers returns the answers before the cursor that are not linearizable.
-func (s *Run) wrongAnswers(at Cursor) []frame.Anomaly {
-	all := s.judgement.Anomalies
+func (run *Run) wrongAnswers(at Cursor) []frame.Anomaly {
+	all := run.judgement.Anomalies
 	return all[:sort.Search(len(all), func(i int) bool { return int(all[i].AnswerEvent) >= at.Events })]
 }
 
 // describeWrongAnswer returns a sentence that explains why an answer is not linearizable.
-func (s *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
-	answer := s.Event(int(anomaly.AnswerEvent))
-	args := []string{"client", s.Name(answer.Node), "command", s.Command(answer.Node, answer.B), "result", texts.Answer(s.Text(answer.D))}
+func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
+	answer := run.Event(int(anomaly.AnswerEvent))
+	args := []string{
+		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.B), "result", texts.Answer(run.Text(answer.D)),
+	}
 	if len(anomaly.Contradicted) == 0 {
 		return texts.Get("seen.unexplained", args...)
 	}
-	other := s.Event(int(anomaly.Contradicted[0]))
-	args = append(args, "other", s.Name(other.Node), "othercommand", s.Command(other.Node, other.B))
+	other := run.Event(int(anomaly.Contradicted[0]))
+	args = append(args, "other", run.Name(other.Node), "othercommand", run.Command(other.Node, other.B))
 	if anomaly.Lost {
 		return texts.Count("seen.lost", len(anomaly.Contradicted), args...)
 	}
@@ -103,8 +125,8 @@ func (s *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
 
 // CountWrongAnswers returns how many answers between two events are not linearizable, and how many of them show that
 // an acknowledged write is lost.
-func (s *Run) CountWrongAnswers(from, to int) (wrong, lost int) {
-	for _, anomaly := range s.judgement.Anomalies {
+func (run *Run) CountWrongAnswers(from, to int) (wrong, lost int) {
+	for _, anomaly := range run.judgement.Anomalies {
 		if int(anomaly.AnswerEvent) >= from && int(anomaly.AnswerEvent) < to {
 			wrong++
 			if anomaly.Lost {

@@ -53,7 +53,8 @@ func FilterWords(rows []LexiconRow, query string) []LexiconRow {
 	for _, r := range rows {
 		names, descriptions := r.Concept, ""
 		for _, w := range r.Words {
-			names, descriptions = names+"\n"+w.Name, descriptions+"\n"+w.Description
+			names += "\n" + w.Name
+			descriptions += "\n" + w.Description
 		}
 		if strings.Contains(strings.ToLower(names), query) || isSentence && slices.ContainsFunc(r.Words, appearsInQuery) {
 			inWord = append(inWord, r)

@@ -40,15 +40,15 @@ func Audience(st *trace.State, liar *trace.Node, lie consensus.Lie) consensus.No
 
 // ProvenLiars returns the nodes whose lies are proven at the cursor: by the evidence of an honest node, or by the
 // messages of all nodes together.
-func (s *Run) ProvenLiars(at Cursor) (set consensus.NodeSet) {
-	evidence := s.index.liars.evidenceEvents
+func (run *Run) ProvenLiars(at Cursor) (set consensus.NodeSet) {
+	evidence := run.index.liars.evidenceEvents
 	for _, i := range evidence[:countBefore(evidence, at.Events)] {
-		set.Add(s.Event(int(i)).Peer)
+		set.Add(run.Event(int(i)).Peer)
 	}
-	if s.protocol().IsByzantine() {
-		violations := s.index.marks[MarkViolation]
+	if run.protocol().IsByzantine() {
+		violations := run.index.eventsByMark[MarkViolation]
 		for _, i := range violations[:countBefore(violations, at.Events)] {
-			if e := s.Event(int(i)); s.blamesLiar(e) {
+			if e := run.Event(int(i)); run.blamesLiar(e) {
 				set.Add(e.Node)
 			}
 		}
@@ -57,85 +57,88 @@ func (s *Run) ProvenLiars(at Cursor) (set consensus.NodeSet) {
 }
 
 // blamesLiar reports whether a violation names a liar.
-func (s *Run) blamesLiar(e *trace.Event) bool {
-	all := s.protocol().Invariants
+func (run *Run) blamesLiar(e *trace.Event) bool {
+	all := run.protocol().Invariants
 	return int(e.Sub) < len(all) && all[e.Sub].IdentifiesLiar
 }
 
 // LieTitle returns what a lie is called, and what a liar then does in this algorithm.
-func (s *Run) LieTitle(lie consensus.Lie) (title, description string) {
-	if info := s.protocol().LieInfo(lie); info != nil {
+func (run *Run) LieTitle(lie consensus.Lie) (title, description string) {
+	if info := run.protocol().LieInfo(lie); info != nil {
 		return texts.Say(info.Title), texts.Say(info.Description)
 	}
 	return texts.Get("lie.honest"), texts.Get("lie.honest.says")
 }
 
 // IsForged reports whether a liar has made up an entry, or has changed its command.
-func (s *Run) IsForged(c trace.Cell) bool {
+func (run *Run) IsForged(c trace.Cell) bool {
 	if c.Client == consensus.None {
 		return c.Seq == consensus.SeqRed
 	}
-	return len(s.index.liars.liarEvents) > 0 && c.Hash == uint32(consensus.Hash(consensus.Forge([]byte(s.Command(c.Client, c.Seq)))))
+	if len(run.index.liars.liarEvents) == 0 {
+		return false
+	}
+	forged := consensus.Forge([]byte(run.Command(c.Client, c.Seq)))
+	return c.Hash == uint32(consensus.Hash(forged))
 }
 
 // CellCommand returns the command of an entry, including a liar's changes. It returns "" if the command is not known.
-func (s *Run) CellCommand(c trace.Cell) string {
-	command := s.Command(c.Client, c.Seq)
-	if s.IsForged(c) {
+func (run *Run) CellCommand(c trace.Cell) string {
+	command := run.Command(c.Client, c.Seq)
+	if run.IsForged(c) {
 		return string(consensus.Forge([]byte(command)))
 	}
 	return command
 }
 
 // CellText is EntryText for an entry that may be forged.
-func (s *Run) CellText(c trace.Cell) string {
-	if s.Source.FromLogs {
-		return s.importedEntryText(c)
+func (run *Run) CellText(c trace.Cell) string {
+	if run.Source.FromLogs {
+		return run.importedEntryText(c)
 	}
-	if c.Client != consensus.None && s.IsForged(c) {
-		return texts.Get("entry.forged", "client", s.Name(c.Client), "command", quoteText(s.CellCommand(c), commandRunesMax))
+	if c.Client != consensus.None && run.IsForged(c) {
+		return texts.Get("entry.forged", "client", run.Name(c.Client), "command", quoteText(run.CellCommand(c), commandRunesMax))
 	}
-	return s.EntryText(c.Client, c.Seq)
+	return run.EntryText(c.Client, c.Seq)
 }
 
 // liarChangeSentence describes an event with which a node starts or stops lying.
-func (s *Run) liarChangeSentence(e *trace.Event) string {
+func (run *Run) liarChangeSentence(e *trace.Event) string {
 	lie := consensus.Lie(e.Sub)
-	audience := s.Names(e.NodeSet())
+	audience := run.Names(e.NodeSet())
 	if lie == consensus.Invent {
 		audience = texts.Get("lie.clients")
 	} else if e.NodeSet().Len() == 0 {
 		audience = texts.Get("lie.everybody")
 	}
 	if lie == consensus.Honest {
-		return texts.Get("event.honest", "node", s.Name(e.Node), "names", audience)
+		return texts.Get("event.honest", "node", run.Name(e.Node), "names", audience)
 	}
-	_, description := s.LieTitle(lie)
-	return texts.Join(texts.Get("event.liar", "node", s.Name(e.Node), "names", audience), description)
+	_, description := run.LieTitle(lie)
+	return texts.Join(texts.Get("event.liar", "node", run.Name(e.Node), "names", audience), description)
 }
 
 // lyingMessageSentence describes the message of event i, which is a lie, and what the lie needs to succeed.
-func (s *Run) lyingMessageSentence(i int, e *trace.Event) string {
+func (run *Run) lyingMessageSentence(i int, e *trace.Event) string {
 	lie := consensus.Lie(e.Rule)
-	args := []string{"from", s.Name(e.Node), "to", s.Name(e.Peer), "message", s.MessageName(e.Sub), "termword", s.TermWord(), "term", s.TermText(e.Term)}
+	args := []string{
+		"from", run.Name(e.Node), "to", run.Name(e.Peer), "message", run.MessageName(e.Sub),
+		"termword", run.TermWord(), "term", run.TermText(e.Term),
+	}
 	text := texts.Or("event.lie."+lie.String(), texts.Get("event.lie"), args...)
 	switch {
-	case !s.Protocol.IsByzantine():
+	case !run.Protocol.IsByzantine():
 		return texts.Join(text, texts.Get("lie.believed", args...))
 	case lie == consensus.TwoFaced && e.Flags&consensus.FlagPayload != 0:
-		return texts.Join(text, s.describeMissingVotes(i, e.Node))
+		return texts.Join(text, run.describeMissingVotes(i, e.Node))
 	}
 	return text
 }
 
 // describeMissingVotes returns a sentence about how many more honest votes a two-faced proposer needs at event i to
 // get both of its blocks decided.
-func (s *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
-	st := trace.NewState(len(s.head.Nodes), 0)
-	liarEvents := s.index.liars.liarEvents
-	for _, change := range liarEvents[:countBefore(liarEvents, i)] {
-		st.Apply(s.Event(int(change)))
-	}
+func (run *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
+	st := run.liarStateBefore(i)
 	var deceived, undeceived consensus.NodeSet // both hold only honest nodes
 	for _, n := range st.Nodes {
 		if n.Lies != nil {
@@ -155,59 +158,91 @@ func (s *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
 	if missing <= 0 {
 		return texts.Get("lie.enough")
 	}
-	return texts.Count(key, missing, "names", s.Names(larger))
+	return texts.Count(key, missing, "names", run.Names(larger))
+}
+
+// liarStateBefore returns a state that holds only which nodes tell which lies before event i.
+func (run *Run) liarStateBefore(i int) *trace.State {
+	st := trace.NewState(len(run.head.Nodes), 0)
+	liarEvents := run.index.liars.liarEvents
+	for _, change := range liarEvents[:countBefore(liarEvents, i)] {
+		st.Apply(run.Event(int(change)))
+	}
+	return st
 }
 
 // byzantineHeadline is the headline of an algorithm that tolerates liars, while no promise is broken.
-func (s *Run) byzantineHeadline(at Cursor, st *trace.State) string {
-	quorums, liars := s.Quorums(st), Liars(st)
-	var highestTermNode *trace.Node
-	var notSilent consensus.NodeSet
-	for i := range st.Nodes {
-		n := &st.Nodes[i]
-		if n.Up && (highestTermNode == nil || n.Term > highestTermNode.Term) {
-			highestTermNode = n
-		}
-		if n.Up && (len(st.Nodes) == 1 || Audience(st, n, consensus.Silent).Len() < len(st.Nodes)-1) {
-			notSilent.Add(n.ID)
-		}
-	}
+func (run *Run) byzantineHeadline(at Cursor, st *trace.State) string {
+	quorums := run.Quorums(st)
+	notSilent := nodesWhere(st, func(n *trace.Node) bool { return n.Up && !isSilentToAll(st, n) })
 	args := []string{"nodes", itoa(int64(len(st.Nodes))), "majority", itoa(int64(quorums.DecisionSize))}
 	if notSilent.Len() < quorums.DecisionSize {
 		return texts.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...)
 	}
-	if len(st.Groups) > 0 && s.electableNodes(st).Len() == 0 {
+	if len(st.Groups) > 0 && run.electableNodes(st).Len() == 0 {
 		return texts.Get("status.no-group", args...)
 	}
-	name, headline := "leads", s.Protocol.Headlines.Leader
-	if !notSilent.Has(highestTermNode.Leader) {
-		name, headline = "idle", s.Protocol.Headlines.Idle
-	}
-	roundSentence := s.fillHeadline(name, headline, []string{"node", s.Name(highestTermNode.Leader), "term", s.TermText(highestTermNode.Term)})
-	switch proven, tolerated := s.ProvenLiars(at), consensus.LiarsMax(len(st.Nodes)); {
+	roundSentence := run.describeHighestRound(st, notSilent)
+	liars := Liars(st)
+	switch proven, tolerated := run.ProvenLiars(at), consensus.LiarsMax(len(st.Nodes)); {
 	case liars.Len() > tolerated:
 		return texts.Count("status.too-many-liars", liars.Len(), append(args, "tolerated", itoa(int64(tolerated)))...)
 	case proven.Len() > 0:
-		return texts.Join(texts.Count("status.found-out", proven.Len(), "names", s.Names(proven)), roundSentence)
+		return texts.Join(texts.Count("status.found-out", proven.Len(), "names", run.Names(proven)), roundSentence)
 	}
 	return roundSentence
 }
 
+// isSilentToAll reports whether a node has peers, and sends nothing to any of them.
+func isSilentToAll(st *trace.State, n *trace.Node) bool {
+	peerCount := len(st.Nodes) - 1
+	return peerCount > 0 && Audience(st, n, consensus.Silent).Len() >= peerCount
+}
+
+// describeHighestRound returns a sentence about the proposer of the highest round. At least one node must be up.
+func (run *Run) describeHighestRound(st *trace.State, notSilent consensus.NodeSet) string {
+	var furthest *trace.Node
+	for i := range st.Nodes {
+		if n := &st.Nodes[i]; n.Up && (furthest == nil || n.Term > furthest.Term) {
+			furthest = n
+		}
+	}
+	args := []string{"node", run.Name(furthest.Leader), "term", run.TermText(furthest.Term)}
+	if !notSilent.Has(furthest.Leader) {
+		return run.fillHeadline("idle", run.Protocol.Headlines.Idle, args)
+	}
+	return run.fillHeadline("leads", run.Protocol.Headlines.Leader, args)
+}
+
 // provenLiarsSentence names the nodes that are to blame for a broken promise, or is "".
-func (s *Run) provenLiarsSentence(at Cursor) string {
-	if proven := s.ProvenLiars(at); proven.Len() > 0 {
-		return texts.Count("status.guilty", proven.Len(), "names", s.Names(proven))
+func (run *Run) provenLiarsSentence(at Cursor) string {
+	if proven := run.ProvenLiars(at); proven.Len() > 0 {
+		return texts.Count("status.guilty", proven.Len(), "names", run.Names(proven))
 	}
 	return ""
 }
 
 // ReceivedValues returns what a node has received since the last command of a client. The result has two texts for each
 // sender: the values that it proposed, and the values that it voted for.
-func (s *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
-	statementRule, _ := s.protocol().Rule(s.protocol().Byzantine.StatementRule)
-	values := make([][2][]string, s.Setup.Nodes)
-	for i := at.Events - 1; i >= 0 && s.Event(i).Kind != trace.Invoke; i-- {
-		e := s.Event(i)
+func (run *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
+	values := run.collectStatedValues(at, id)
+	joined := make([][2]string, len(values))
+	for i := range values {
+		for column, list := range values[i] {
+			slices.Reverse(list)
+			joined[i][column] = cmp.Or(strings.Join(list, ", "), "–")
+		}
+	}
+	return joined
+}
+
+// collectStatedValues returns the values for ReceivedValues as lists without duplicates, the latest value first.
+func (run *Run) collectStatedValues(at Cursor, id consensus.NodeID) [][2][]string {
+	const proposalColumn, voteColumn = 0, 1
+	statementRule, _ := run.protocol().Rule(run.protocol().Byzantine.StatementRule)
+	values := make([][2][]string, run.Setup.Nodes)
+	for i := at.Events - 1; i >= 0 && run.Event(i).Kind != trace.Invoke; i-- {
+		e := run.Event(i)
 		if e.Kind != trace.Rule || e.Rule != statementRule || e.Node != id {
 			continue
 		}
@@ -215,20 +250,17 @@ func (s *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
 		if signer < 1 || int(signer) > len(values) {
 			continue
 		}
-		value := s.shortEntryText(e.Peer, e.B)
+		value := run.shortEntryText(e.Peer, e.B)
 		if e.Sub >= consensus.PrevoteNil {
 			value = texts.Get("game.nil")
 		}
-		if list := &values[signer-1][min(e.Sub, consensus.Prevote)]; !slices.Contains(*list, value) {
+		column := voteColumn
+		if e.Sub == consensus.Proposal {
+			column = proposalColumn
+		}
+		if list := &values[signer-1][column]; !slices.Contains(*list, value) {
 			*list = append(*list, value)
 		}
 	}
-	joined := make([][2]string, len(values))
-	for i := range values {
-		for kind, list := range values[i] {
-			slices.Reverse(list)
-			joined[i][kind] = cmp.Or(strings.Join(list, ", "), "–")
-		}
-	}
-	return joined
+	return values
 }

@@ -37,66 +37,81 @@ type attempt struct {
 	term, peerTerm consensus.Term
 }
 
-// repeatsAttempt reports whether the current block only repeats attempts that are in the story already. If recordNew is
-// set, it also records the attempts that are new.
-func (x *index) repeatsAttempt(s *Run, recordNew bool) bool {
+// asAttempt returns the attempt that an event at the end of the trace records. ok is false if it records none.
+func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
+	if r := run.rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
+		return attempt{}, false
+	}
+	members := run.Members(run.head)
+	peer := run.head.Node(e.Peer)
+	if members.All().Has(e.Node) && (peer == nil || members.All().Has(e.Peer)) {
+		return attempt{}, false
+	}
+	a = attempt{rule: e.Rule, outcome: e.Sub, node: e.Node, peer: e.Peer, term: e.Term}
+	if peer != nil {
+		a.peerTerm = peer.Term
+	}
+	return a, true
+}
+
+// onlyRepeatsAttempts reports whether the current block only repeats attempts that are in the story already.
+func (x *index) onlyRepeatsAttempts(s *Run) bool {
 	b := &x.block
-	repeats := len(b.pendingEvents) > 0 && b.class <= ClassElection
 	for _, i := range b.pendingEvents {
-		e := s.Event(int(i))
-		if r := s.rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
+		if a, ok := s.asAttempt(s.Event(int(i))); !ok || !x.attemptsInStory[a] {
 			return false
-		}
-		members, peer := s.Members(s.head), s.head.Node(e.Peer)
-		if members.All().Has(e.Node) && (peer == nil || members.All().Has(e.Peer)) {
-			return false
-		}
-		a := attempt{rule: e.Rule, outcome: e.Sub, node: e.Node, peer: e.Peer, term: e.Term}
-		if peer != nil {
-			a.peerTerm = peer.Term
-		}
-		repeats = repeats && x.attemptsInStory[a]
-		if recordNew {
-			x.attemptsInStory[a] = true
 		}
 	}
-	return repeats
+	return len(b.pendingEvents) > 0 && b.class <= ClassElection
+}
+
+// recordAttempts records the attempts with which the current block begins.
+func (x *index) recordAttempts(s *Run) {
+	for _, i := range x.block.pendingEvents {
+		a, ok := s.asAttempt(s.Event(int(i)))
+		if !ok {
+			return
+		}
+		x.attemptsInStory[a] = true
+	}
 }
 
 // WritesInBackground reports whether a node handles input while its disk writes.
-func (s *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
-	return s.Role(n.Role).IsLeader && s.isOptionOn(st, consensus.CuresSlowDisk)
+func (run *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
+	return run.Role(n.Role).IsLeader && run.isOptionOn(st, consensus.CuresSlowDisk)
 }
 
 // MembershipSymbol returns the name of the symbol for a node, or "" for a plain voter of the configuration in force.
 // An "unaware" node was removed, but is still a voter in its own configuration.
-func (s *Run) MembershipSymbol(st *trace.State, n *trace.Node) string {
-	if s.isAddedService(n.ID) {
+func (run *Run) MembershipSymbol(st *trace.State, n *trace.Node) string {
+	if run.isAddedService(n.ID) {
 		return "service"
 	}
-	m := s.Members(st)
+	m := run.Members(st)
 	kind := m.Kind(n.ID)
-	isConfigAssumed := s.Source.FromLogs && n.MembersIndex == 0 // the trace does not contain the node's configuration
+	isConfigAssumed := run.Source.FromLogs && n.MembersIndex == 0 // the trace does not contain the node's configuration
 	if kind == consensus.NonMember && n.Members.HasVote(n.ID) && !isConfigAssumed {
 		return "unaware"
 	}
-	return [...]string{consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Witness: "witness", consensus.Voter: ""}[kind]
+	return [...]string{
+		consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Witness: "witness", consensus.Voter: "",
+	}[kind]
 }
 
 // isAddedService reports whether a node in the trace of a real system is a service that the members use.
-func (s *Run) isAddedService(id consensus.NodeID) bool {
-	i := int(id) - 1 - s.Setup.Nodes
-	return i >= 0 && i < len(s.index.addedNodeEvents) && s.Event(int(s.index.addedNodeEvents[i])).Sub == trace.AddedService
+func (run *Run) isAddedService(id consensus.NodeID) bool {
+	i := int(id) - 1 - run.Setup.Nodes
+	return i >= 0 && i < len(run.index.addedNodeEvents) && run.Event(int(run.index.addedNodeEvents[i])).Sub == trace.AddedService
 }
 
 // describeOperations names the operations in the text of an action, with the labels of the menu.
-func (s *Run) describeOperations(text string) string {
-	operations, _ := (&scenario.Action{Text: text}).Operations(s.Protocol)
+func (run *Run) describeOperations(text string) string {
+	operations, _ := (&scenario.Action{Text: text}).Operations(run.Protocol)
 	var labels []string
 	for _, o := range operations {
-		label := texts.Say(s.Protocol.Operations[o.Kind].Label)
+		label := texts.Say(run.Protocol.Operations[o.Kind].Label)
 		if o.Node != consensus.None {
-			label = texts.Get("event.operation", "label", label, "node", s.Name(o.Node))
+			label = texts.Get("event.operation", "label", label, "node", run.Name(o.Node))
 		}
 		labels = append(labels, label)
 	}
@@ -105,16 +120,16 @@ func (s *Run) describeOperations(text string) string {
 
 // IsRuleInUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its
 // option is on, or it has fired. All rules of an option or an operation are in use when their first rule has fired.
-func (s *Run) IsRuleInUse(st *trace.State, id consensus.RuleID) bool {
-	r := s.rule(id)
-	if isBasic := !s.index.mechanismRules.Has(id); isBasic || st.RulesOff.Has(id) {
+func (run *Run) IsRuleInUse(st *trace.State, id consensus.RuleID) bool {
+	r := run.rule(id)
+	if isBasic := !run.index.mechanismRules.Has(id); isBasic || st.RulesOff.Has(id) {
 		return true
 	}
-	if isOptionOn := s.Option(st, s.OptionIndex(r.Option)) != 0; isOptionOn || s.index.firedRules.Has(id) {
+	if isOptionOn := run.Option(st, run.OptionIndex(r.Option)) != 0; isOptionOn || run.index.firedRules.Has(id) {
 		return true
 	}
-	firstOfMechanism := slices.IndexFunc(s.Protocol.Rules, func(o consensus.Rule) bool {
+	firstOfMechanism := slices.IndexFunc(run.Protocol.Rules, func(o consensus.Rule) bool {
 		return o.Option == r.Option && (r.Option != "" || o.Operation == r.Operation)
 	})
-	return s.index.firedRules.Has(consensus.RuleID(firstOfMechanism + 1))
+	return run.index.firedRules.Has(consensus.RuleID(firstOfMechanism + 1))
 }

@@ -62,9 +62,9 @@ type Metrics struct {
 const recentDecisionsMax = 100
 
 // trafficBefore counts the messages in the first n events.
-func (s *Run) trafficBefore(n int) traffic {
-	x := &s.index.metrics
-	if n >= s.Len() {
+func (run *Run) trafficBefore(n int) traffic {
+	x := &run.index.metrics
+	if n >= run.Len() {
 		return x.totalTraffic
 	}
 	k := min(n/trafficSpacing, len(x.trafficCheckpoints)-1)
@@ -73,56 +73,89 @@ func (s *Run) trafficBefore(n int) traffic {
 	}
 	counts := x.trafficCheckpoints[k]
 	for i := k * trafficSpacing; i < n; i++ {
-		counts.add(s.Event(i))
+		counts.add(run.Event(i))
 	}
 	return counts
 }
 
 // Metrics returns the numbers of the run up to the cursor. The cost does not depend on the length
 // of the run, except for a large jump: then many latencies have to be sorted again.
-func (s *Run) Metrics(at Cursor) Metrics {
-	metrics := Metrics{T: at.T, FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1,
-		FaultAt: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAfter: -1, LastSentAfter: -1, NoticedAfter: -1}
-	if s.head == nil {
+func (run *Run) Metrics(at Cursor) Metrics {
+	metrics := Metrics{
+		T: at.T, FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1,
+		CommitLatency: -1, MedianLatency: -1, WorstLatency: -1,
+		FaultAt: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAfter: -1, LastSentAfter: -1, NoticedAfter: -1,
+	}
+	if run.head == nil {
 		return metrics
 	}
-	eventCount := max(0, min(at.Events, s.Len()))
-	at.Events = eventCount
-	quorums := s.Quorums(s.State(eventCount))
-	metrics.Nodes, metrics.ToleratedCrashes = quorums.Acceptors.Len(), quorums.Acceptors.Len()-max(quorums.ElectionSize, quorums.DecisionSize)
-	if s.Protocol.IsByzantine() {
-		metrics.ToleratedLiars = max(0, min(consensus.LiarsMax(metrics.Nodes), 2*quorums.DecisionSize-metrics.Nodes-1)) // two quorums must share an honest node
-	}
-	counts := s.trafficBefore(eventCount)
-	metrics.MessagesSent, metrics.MessagesLost, metrics.BytesSent = int(counts.sent), int(counts.lost), int(counts.bytes)
-
-	x := &s.index.metrics
-	metrics.Decisions = sort.Search(len(x.decisions), func(i int) bool { return int(x.decisions[i].event) >= eventCount })
-	if metrics.Decisions > 0 {
-		metrics.Commands = int(x.decisions[metrics.Decisions-1].commandsSoFar)
-		metrics.FirstDecisionAt = s.Event(int(x.decisions[0].event)).T
-		metrics.Hops, metrics.CommitLatency = recentMedians(x.decisions[:metrics.Decisions])
-	}
-
-	if !s.Protocol.Leaderless && slices.ContainsFunc(s.Protocol.Roles, func(r consensus.RoleInfo) bool { return r.IsLeader }) {
-		metrics.LeaderlessTime = s.leaderlessTime(eventCount, at.T)
-		elections := s.index.marks[MarkElection]
-		metrics.Elections = countBefore(elections, eventCount)
-		if metrics.Elections > 0 {
-			metrics.FirstLeaderAt = s.Event(int(elections[0])).T
-		}
-	}
-
-	gaveUp := s.index.giveUpEvents
-	metrics.GivenUp = countBefore(gaveUp, eventCount) - countBefore(s.index.refusalEvents, eventCount)
-	if metrics.Answered = s.sortLatencies(eventCount); metrics.Answered > 0 {
-		metrics.MedianLatency, metrics.WorstLatency = x.sortedLatencies[(metrics.Answered-1)/2], x.sortedLatencies[metrics.Answered-1]
-	}
-	metrics.LongestOutage = s.longestOutage(eventCount, at.T)
-	metrics.LostWrites = len(s.lostWrites(at))
-	s.fillNoise(&metrics, eventCount)
-	s.fillSinceFault(&metrics, eventCount)
+	at.Events = max(0, min(at.Events, run.Len()))
+	run.fillTolerance(&metrics, at.Events)
+	run.fillTraffic(&metrics, at.Events)
+	run.fillDecisions(&metrics, at.Events)
+	run.fillLeadership(&metrics, at)
+	run.fillRequests(&metrics, at)
+	run.fillNoise(&metrics, at.Events)
+	run.fillSinceFault(&metrics, at.Events)
 	return metrics
+}
+
+// fillTolerance fills in the size of the cluster after n events, and how many crashes and liars it tolerates.
+func (run *Run) fillTolerance(metrics *Metrics, n int) {
+	quorums := run.Quorums(run.State(n))
+	metrics.Nodes = quorums.Acceptors.Len()
+	metrics.ToleratedCrashes = metrics.Nodes - max(quorums.ElectionSize, quorums.DecisionSize)
+	if run.Protocol.IsByzantine() {
+		overlap := 2*quorums.DecisionSize - metrics.Nodes // two quorums share this many nodes, and one must be honest
+		metrics.ToleratedLiars = max(0, min(consensus.LiarsMax(metrics.Nodes), overlap-1))
+	}
+}
+
+// fillTraffic fills in the counts of the messages in the first n events.
+func (run *Run) fillTraffic(metrics *Metrics, n int) {
+	counts := run.trafficBefore(n)
+	metrics.MessagesSent = int(counts.sent)
+	metrics.MessagesLost = int(counts.lost)
+	metrics.BytesSent = int(counts.bytes)
+}
+
+// fillDecisions fills in the numbers about the decisions in the first n events.
+func (run *Run) fillDecisions(metrics *Metrics, n int) {
+	decisions := run.index.metrics.decisions
+	metrics.Decisions = sort.Search(len(decisions), func(i int) bool { return int(decisions[i].event) >= n })
+	if metrics.Decisions == 0 {
+		return
+	}
+	metrics.Commands = int(decisions[metrics.Decisions-1].commandsSoFar)
+	metrics.FirstDecisionAt = run.Event(int(decisions[0].event)).T
+	metrics.Hops, metrics.CommitLatency = recentMedians(decisions[:metrics.Decisions])
+}
+
+// fillLeadership fills in the numbers about leaders, if the algorithm has lasting leaders.
+func (run *Run) fillLeadership(metrics *Metrics, at Cursor) {
+	hasLeaderRole := slices.ContainsFunc(run.Protocol.Roles, func(r consensus.RoleInfo) bool { return r.IsLeader })
+	if run.Protocol.Leaderless || !hasLeaderRole {
+		return
+	}
+	metrics.LeaderlessTime = run.leaderlessTime(at.Events, at.T)
+	elections := run.index.eventsByMark[MarkElection]
+	metrics.Elections = countBefore(elections, at.Events)
+	if metrics.Elections > 0 {
+		metrics.FirstLeaderAt = run.Event(int(elections[0])).T
+	}
+}
+
+// fillRequests fills in the numbers about the requests of clients.
+func (run *Run) fillRequests(metrics *Metrics, at Cursor) {
+	metrics.GivenUp = countBefore(run.index.giveUpEvents, at.Events) - countBefore(run.index.refusalEvents, at.Events)
+	latencies := run.sortLatencies(at.Events)
+	metrics.Answered = len(latencies)
+	if len(latencies) > 0 {
+		metrics.MedianLatency = latencies[(len(latencies)-1)/2]
+		metrics.WorstLatency = latencies[len(latencies)-1]
+	}
+	metrics.LongestOutage = run.longestOutage(at.Events, at.T)
+	metrics.LostWrites = len(run.lostWrites(at))
 }
 
 // recentMedians returns the median hops and the median latency of the last commands that were decided.
@@ -148,8 +181,8 @@ func recentMedians(decisions []decision) (int, consensus.Duration) {
 }
 
 // leaderlessTime returns Metrics.LeaderlessTime up to event n and time t.
-func (s *Run) leaderlessTime(n int, t consensus.Time) consensus.Duration {
-	changes := s.index.metrics.leadershipChanges
+func (run *Run) leaderlessTime(n int, t consensus.Time) consensus.Duration {
+	changes := run.index.metrics.leadershipChanges
 	k := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) >= n }) - 1
 	if k < 0 {
 		return 0
@@ -164,9 +197,9 @@ func (s *Run) leaderlessTime(n int, t consensus.Time) consensus.Duration {
 // insertionsMax estimates how many single insertions or deletions cost as much as sorting n latencies again.
 func insertionsMax(n int) int { return 32 + n/256 }
 
-// sortLatencies sorts the latencies of the answers before event n, and returns their number.
-func (s *Run) sortLatencies(n int) int {
-	x := &s.index.metrics
+// sortLatencies returns the latencies of the answers before event n, in ascending order. The next call reuses the slice.
+func (run *Run) sortLatencies(n int) []consensus.Duration {
+	x := &run.index.metrics
 	want := sort.Search(len(x.answers), func(i int) bool { return int(x.answers[i].event) >= n })
 	have := len(x.sortedLatencies)
 	if want-have > insertionsMax(want) || have-want > insertionsMax(have) {
@@ -175,7 +208,7 @@ func (s *Run) sortLatencies(n int) int {
 			x.sortedLatencies = append(x.sortedLatencies, x.answers[i].latency)
 		}
 		slices.Sort(x.sortedLatencies)
-		return want
+		return x.sortedLatencies
 	}
 	for ; have < want; have++ {
 		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[have].latency)
@@ -185,57 +218,74 @@ func (s *Run) sortLatencies(n int) int {
 		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[have-1].latency)
 		x.sortedLatencies = slices.Delete(x.sortedLatencies, at, at+1)
 	}
-	return want
+	return x.sortedLatencies
 }
 
 // fillSinceFault fills in the durations that begin with the last fault before event n.
-func (s *Run) fillSinceFault(metrics *Metrics, n int) {
-	faults := s.index.marks[MarkFault]
+func (run *Run) fillSinceFault(metrics *Metrics, n int) {
+	faults := run.index.eventsByMark[MarkFault]
 	count := countBefore(faults, n)
 	if count == 0 {
 		return
 	}
 	fault := int(faults[count-1])
-	metrics.FaultAt = s.Event(fault).T
-	s.fillElection(metrics, fault, n)
-	s.fillRecovery(metrics, fault, n)
+	metrics.FaultAt = run.Event(fault).T
+	run.fillElection(metrics, fault, n)
+	run.fillRecovery(metrics, fault, n)
 }
 
 // fillElection fills in LeaderAfter and NoticedAfter from the events between a fault and event n.
-func (s *Run) fillElection(metrics *Metrics, fault, n int) {
-	x := &s.index.metrics
+func (run *Run) fillElection(metrics *Metrics, fault, n int) {
+	x := &run.index.metrics
 	if metrics.LeaderlessTime >= 0 {
-		i := sort.Search(len(x.leadershipChanges), func(i int) bool { return int(x.leadershipChanges[i].event) > fault }) - 1
-		if i >= 0 && x.leadershipChanges[i].state == hasLeader {
-			metrics.LeaderAfter = 0
-		}
-		for i++; metrics.LeaderAfter < 0 && i < len(x.leadershipChanges) && int(x.leadershipChanges[i].event) < n; i++ {
-			if x.leadershipChanges[i].state == hasLeader {
-				metrics.LeaderAfter = x.leadershipChanges[i].changedAt - metrics.FaultAt
-			}
-		}
+		metrics.LeaderAfter = run.timeUntilLeader(fault, n)
 	}
 	metrics.NoticedAfter = metrics.LeaderAfter
 	if i := countBefore(x.candidacies, fault+1); i < len(x.candidacies) && int(x.candidacies[i]) < n {
-		if t := s.Event(int(x.candidacies[i])).T - metrics.FaultAt; metrics.LeaderAfter < 0 || t < metrics.LeaderAfter {
+		if t := run.Event(int(x.candidacies[i])).T - metrics.FaultAt; metrics.LeaderAfter < 0 || t < metrics.LeaderAfter {
 			metrics.NoticedAfter = t
 		}
 	}
 }
 
-// fillRecovery fills in DecisionAfter, ServedAfter and LastSentAfter from the events between a fault and event n.
-func (s *Run) fillRecovery(metrics *Metrics, fault, n int) {
-	x := &s.index.metrics
+// timeUntilLeader returns the time from a fault until a leader reaches a quorum; -1 if none does before event n.
+func (run *Run) timeUntilLeader(fault, n int) consensus.Duration {
+	changes := run.index.metrics.leadershipChanges
+	next := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) > fault })
+	if next > 0 && changes[next-1].state == hasLeader {
+		return 0
+	}
+	for _, change := range changes[next:] {
+		if int(change.event) >= n {
+			break
+		}
+		if change.state == hasLeader {
+			return change.changedAt - run.Event(fault).T
+		}
+	}
+	return -1
+}
+
+// nextCommandDecision returns the first event after a fault that decides a new command; n if none does before event n.
+func (x *metricsIndex) nextCommandDecision(fault, n int) int {
 	i := sort.Search(len(x.decisions), func(i int) bool { return int(x.decisions[i].event) > fault })
 	var commandsBefore uint32
 	if i > 0 {
 		commandsBefore = x.decisions[i-1].commandsSoFar
 	}
 	i += sort.Search(len(x.decisions)-i, func(k int) bool { return x.decisions[i+k].commandsSoFar > commandsBefore })
-	decisionEvent := n
-	if i < len(x.decisions) && int(x.decisions[i].event) < n {
-		decisionEvent = int(x.decisions[i].event)
-		metrics.DecisionAfter = s.Event(decisionEvent).T - metrics.FaultAt
+	if i == len(x.decisions) {
+		return n
+	}
+	return min(int(x.decisions[i].event), n)
+}
+
+// fillRecovery fills in DecisionAfter, ServedAfter and LastSentAfter from the events between a fault and event n.
+func (run *Run) fillRecovery(metrics *Metrics, fault, n int) {
+	x := &run.index.metrics
+	decisionEvent := x.nextCommandDecision(fault, n)
+	if decisionEvent < n {
+		metrics.DecisionAfter = run.Event(decisionEvent).T - metrics.FaultAt
 	}
 	// Without consensus, a new request can be answered without a new decision: it reads, or it replaces a lost write.
 	first := sort.Search(len(x.answers), func(k int) bool { return int(x.answers[k].event) > fault })
@@ -244,8 +294,9 @@ func (s *Run) fillRecovery(metrics *Metrics, fault, n int) {
 		if event >= n {
 			return
 		}
-		if t := s.Event(event).T; event > decisionEvent || t-a.latency > metrics.FaultAt {
-			metrics.ServedAfter, metrics.LastSentAfter = t-metrics.FaultAt, max(0, s.Event(s.lastSendOfRequest(event)).T-metrics.FaultAt)
+		if t := run.Event(event).T; event > decisionEvent || t-a.latency > metrics.FaultAt {
+			metrics.ServedAfter = t - metrics.FaultAt
+			metrics.LastSentAfter = max(0, run.Event(run.lastSendOfRequest(event)).T-metrics.FaultAt)
 			return
 		}
 	}
@@ -253,31 +304,31 @@ func (s *Run) fillRecovery(metrics *Metrics, fault, n int) {
 
 // fillNoise fills in Jitter and ElectionNoise after n events. A timeout that is drawn from a range has two
 // options, NAME-timeout-min and NAME-timeout-max.
-func (s *Run) fillNoise(metrics *Metrics, n int) {
-	st := s.State(n)
-	metrics.Jitter = consensus.Duration(s.Dial(st, scenario.Jitter, consensus.None, consensus.None))
+func (run *Run) fillNoise(metrics *Metrics, n int) {
+	st := run.State(n)
+	metrics.Jitter = consensus.Duration(run.Dial(st, scenario.Jitter, consensus.None, consensus.None))
 	metrics.ElectionNoise = 2 * metrics.Jitter
 	minByTimeout := map[string]int64{}
-	for i := range s.Protocol.Options {
-		o := &s.Protocol.Options[i]
+	for i := range run.Protocol.Options {
+		o := &run.Protocol.Options[i]
 		if name, ok := strings.CutSuffix(o.Name, "timeout-min"); ok {
-			minByTimeout[name] = s.Option(st, i)
+			minByTimeout[name] = run.Option(st, i)
 		} else if name, ok := strings.CutSuffix(o.Name, "timeout-max"); ok {
-			metrics.ElectionNoise += consensus.Duration(max(0, s.Option(st, i)-minByTimeout[name]))
+			metrics.ElectionNoise += consensus.Duration(max(0, run.Option(st, i)-minByTimeout[name]))
 		}
 	}
 }
 
 // lastSendOfRequest returns the event with which a client last sent the request that answerEvent answers.
-func (s *Run) lastSendOfRequest(answerEvent int) int {
-	client := s.Event(answerEvent).Node
-	allRequests, requests := s.index.requests, s.index.requestsOf(client)
+func (run *Run) lastSendOfRequest(answerEvent int) int {
+	client := run.Event(answerEvent).Node
+	allRequests, requests := run.index.requests, run.index.requestsOf(client)
 	k := sort.Search(len(requests), func(i int) bool { return int(allRequests[requests[i]].invokeEvent) > answerEvent })
 	if k == 0 {
 		return answerEvent
 	}
 	invoked := allRequests[requests[k-1]].invokeEvent
-	retries := s.index.metrics.retries
+	retries := run.index.metrics.retries
 	retriesBefore := sort.Search(len(retries), func(i int) bool { return int(retries[i].event) >= answerEvent })
 	for i := retriesBefore - 1; i >= 0 && retries[i].event > invoked; i-- {
 		if retries[i].client == client {

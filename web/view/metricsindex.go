@@ -37,16 +37,16 @@ type traffic struct {
 }
 
 // add counts an event if it sends or loses a message between nodes.
-func (c *traffic) add(e *trace.Event) {
+func (t *traffic) add(e *trace.Event) {
 	if e.Sub < uint8(consensus.KindEngine) {
 		return
 	}
 	switch e.Kind {
 	case trace.Send:
-		c.sent++
-		c.bytes += uint64(e.C)
+		t.sent++
+		t.bytes += uint64(e.C)
 	case trace.Loss:
-		c.lost++
+		t.lost++
 	}
 }
 
@@ -200,7 +200,8 @@ func (x *metricsIndex) countHops(s *Run, node consensus.NodeID, entry trace.Cell
 		return 0
 	}
 	sent := s.index.sendEvents
-	for id := x.causeOfStep[node]; id > 0 && int(id) <= min(len(sent), len(x.causeOfMessage)) && hops < hopsMax; id = x.causeOfMessage[id-1] {
+	lastID := min(len(sent), len(x.causeOfMessage))
+	for id := x.causeOfStep[node]; id > 0 && int(id) <= lastID && hops < hopsMax; id = x.causeOfMessage[id-1] {
 		sendEvent := int(sent[id-1]) - 1
 		if sendEvent < int(clientRequest.invokeEvent) || s.Event(sendEvent).Sub < uint8(consensus.KindEngine) {
 			break
@@ -231,13 +232,13 @@ func (x *metricsIndex) trackLeadership(s *Run, i int, t consensus.Time) {
 }
 
 // leaderStateOf classifies a state by its leader.
-func (s *Run) leaderStateOf(st *trace.State) leaderState {
+func (run *Run) leaderStateOf(st *trace.State) leaderState {
 	for i := range st.Nodes {
-		if n := &st.Nodes[i]; s.Role(n.Role).IsLeader && s.canDecide(st, n) {
+		if n := &st.Nodes[i]; run.Role(n.Role).IsLeader && run.canDecide(st, n) {
 			return hasLeader
 		}
 	}
-	if s.electableNodes(st).Len() > 0 {
+	if run.electableNodes(st).Len() > 0 {
 		return vacant
 	}
 	return noneElectable

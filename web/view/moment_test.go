@@ -209,15 +209,15 @@ func TestTimelineIsTheSameAsTheSlowOne(t *testing.T) {
 				if span.X1-span.X0 < 3 {
 					continue
 				}
-				mid := v.RightEdge / consensus.Time(v.Width) * consensus.Time(span.X0+(span.X1-span.X0)/2)
+				mid := v.CompressedEnd / consensus.Time(v.Width) * consensus.Time(span.X0+(span.X1-span.X0)/2)
 				if term, leader := s.Leader(s.State(s.CountEventsUntil(mid))); leader != span.Leader || term != span.Term {
 					t.Errorf("at %v the timeline says %v leads term %d, the state %v and %d", mid, span.Leader, span.Term, leader, term)
 				}
 			}
 			// Each marked event is counted in its pixel, and no other event is.
-			count := map[view.Mark]int{}
+			count := map[view.MarkKind]int{}
 			for _, m := range v.Marks {
-				count[m.Mark] += m.Count
+				count[m.Kind] += m.Count
 				if got := min(v.X(s.Event(m.FirstEvent).T), v.Width-1); got != m.X {
 					t.Errorf("the mark of event %d stands at %d, want %d", m.FirstEvent, m.X, got)
 				}
@@ -250,7 +250,7 @@ func TestTimelineOfALongRunStaysSmall(t *testing.T) {
 	}
 	commits := 0
 	for _, m := range v.Marks {
-		if m.Mark == view.MarkCommit {
+		if m.Kind == view.MarkCommit {
 			commits += m.Count
 		}
 	}
@@ -549,7 +549,7 @@ func TestViolationsAreTold(t *testing.T) {
 	}
 	marked := false
 	for _, m := range s.Timeline(100, view.Scale{}, s.End()).Marks {
-		marked = marked || m.Mark == view.MarkViolation && m.FirstEvent == i
+		marked = marked || m.Kind == view.MarkViolation && m.FirstEvent == i
 	}
 	if !marked {
 		t.Error("the timeline does not mark it")

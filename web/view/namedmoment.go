@@ -47,17 +47,17 @@ func ParseNamedMoment(text string, markers []scenario.Marker) (NamedMoment, erro
 }
 
 // Includes reports whether the computed part of the run includes the moment.
-func (s *Run) Includes(moment NamedMoment, computedUntil consensus.Time) bool {
+func (run *Run) Includes(moment NamedMoment, computedUntil consensus.Time) bool {
 	if moment.Event >= 0 {
-		return moment.Event < s.Len()
+		return moment.Event < run.Len()
 	}
 	return moment.T <= computedUntil
 }
 
 // Cursor returns the cursor of a moment, or the end of the trace if the moment is later.
-func (s *Run) Cursor(moment NamedMoment) Cursor {
+func (run *Run) Cursor(moment NamedMoment) Cursor {
 	if moment.Event >= 0 {
-		return s.At(moment.Event + 1)
+		return run.At(moment.Event + 1)
 	}
-	return s.Moment(moment.T)
+	return run.Moment(moment.T)
 }

@@ -10,56 +10,56 @@ import (
 
 // text returns a text of the page, in the variant for the algorithm if there is one. The key of a variant begins with
 // "slots." for logs that consist of slots, and with "blocks." for algorithms that tolerate liars.
-func (s *Run) text(key string, args ...string) string {
-	if s.protocol().HasSlots {
+func (run *Run) text(key string, args ...string) string {
+	if run.protocol().HasSlots {
 		return texts.Or("slots."+key, texts.Get(key), args...)
 	}
-	if s.protocol().IsByzantine() {
+	if run.protocol().IsByzantine() {
 		return texts.Or("blocks."+key, texts.Get(key), args...)
 	}
 	return texts.Get(key, args...)
 }
 
 // RoleName returns the name of a role: "leader".
-func (s *Run) RoleName(role uint8) string {
-	if s.LacksRoles() {
+func (run *Run) RoleName(role uint8) string {
+	if run.LacksRoles() {
 		return texts.Get("real.runs")
 	}
-	if int(role) >= len(s.Protocol.Roles) {
+	if int(role) >= len(run.Protocol.Roles) {
 		return texts.Get("role.unknown", "n", itoa(int64(role)))
 	}
-	return texts.Say(s.Protocol.Roles[role].Name)
+	return texts.Say(run.Protocol.Roles[role].Name)
 }
 
 // RoleDescription returns what a node in a role does, in a sentence; "" for an unknown role.
-func (s *Run) RoleDescription(role uint8) string { return texts.Say(s.Role(role).Description) }
+func (run *Run) RoleDescription(role uint8) string { return texts.Say(run.Role(role).Description) }
 
 // MessageDescription returns what a kind of message is for; "" for an unknown one.
-func (s *Run) MessageDescription(kind uint8) string {
-	if m := s.MessageInfo(kind); m != nil {
+func (run *Run) MessageDescription(kind uint8) string {
+	if m := run.MessageInfo(kind); m != nil {
 		return texts.Say(m.Description)
 	}
 	return ""
 }
 
 // TimerDescription returns what happens when a timer expires; "" for an unknown one.
-func (s *Run) TimerDescription(timer uint8) string {
-	if int(timer) >= len(s.Protocol.Timers) {
+func (run *Run) TimerDescription(timer uint8) string {
+	if int(timer) >= len(run.Protocol.Timers) {
 		return ""
 	}
-	return texts.Say(s.Protocol.Timers[timer].Description)
+	return texts.Say(run.Protocol.Timers[timer].Description)
 }
 
 // Symbol returns a short label for a symbol of the scene, and a sentence that explains it. args are the names and values
 // of the placeholders.
-func (s *Run) Symbol(name string, args ...string) (label, description string) {
-	return s.text("symbol."+name, args...), s.text("symbol."+name+".says", args...)
+func (run *Run) Symbol(name string, args ...string) (label, description string) {
+	return run.text("symbol."+name, args...), run.text("symbol."+name+".says", args...)
 }
 
 // MessageInfo returns the protocol's description of a kind of message; nil for an unknown one.
-func (s *Run) MessageInfo(kind uint8) *consensus.MessageInfo {
-	for i := range s.Protocol.Messages {
-		if m := &s.Protocol.Messages[i]; m.Kind == consensus.MessageKind(kind) {
+func (run *Run) MessageInfo(kind uint8) *consensus.MessageInfo {
+	for i := range run.Protocol.Messages {
+		if m := &run.Protocol.Messages[i]; m.Kind == consensus.MessageKind(kind) {
 			return m
 		}
 	}
@@ -67,44 +67,44 @@ func (s *Run) MessageInfo(kind uint8) *consensus.MessageInfo {
 }
 
 // MessageName returns the name of a kind of message: "AppendEntries".
-func (s *Run) MessageName(kind uint8) string {
+func (run *Run) MessageName(kind uint8) string {
 	switch consensus.MessageKind(kind) {
 	case consensus.KindRequest:
 		return texts.Get("message.request")
 	case consensus.KindReply:
 		return texts.Get("message.reply")
 	}
-	if m := s.MessageInfo(kind); m != nil {
+	if m := run.MessageInfo(kind); m != nil {
 		return texts.Say(m.Name)
 	}
 	return texts.Get("message.unknown", "n", itoa(int64(kind)))
 }
 
 // TimerName returns the name of a timer: "election timeout".
-func (s *Run) TimerName(timer uint8) string {
-	if int(timer) >= len(s.Protocol.Timers) {
+func (run *Run) TimerName(timer uint8) string {
+	if int(timer) >= len(run.Protocol.Timers) {
 		return texts.Get("timer.unknown", "n", itoa(int64(timer)))
 	}
-	return texts.Say(s.Protocol.Timers[timer].Name)
+	return texts.Say(run.Protocol.Timers[timer].Name)
 }
 
 // TermWord returns the protocol's word for its logical clock: "term".
-func (s *Run) TermWord() string { return texts.Say(cmp.Or(s.Protocol.TermWord, "term")) }
+func (run *Run) TermWord() string { return texts.Say(cmp.Or(run.Protocol.TermWord, "term")) }
 
 // IndexWord returns the protocol's word for a place in the log: "index".
-func (s *Run) IndexWord() string { return texts.Say(cmp.Or(s.Protocol.IndexWord, "index")) }
+func (run *Run) IndexWord() string { return texts.Say(cmp.Or(run.Protocol.IndexWord, "index")) }
 
 // rule returns a rule of the protocol; nil for an unknown number.
-func (s *Run) rule(r consensus.RuleID) *consensus.Rule {
-	if r == 0 || int(r) > len(s.Protocol.Rules) {
+func (run *Run) rule(r consensus.RuleID) *consensus.Rule {
+	if r == 0 || int(r) > len(run.Protocol.Rules) {
 		return nil
 	}
-	return &s.Protocol.Rules[r-1]
+	return &run.Protocol.Rules[r-1]
 }
 
 // RuleName returns the title of a rule: "One vote per term"; "" for no rule.
-func (s *Run) RuleName(id consensus.RuleID) string {
-	r := s.rule(id)
+func (run *Run) RuleName(id consensus.RuleID) string {
+	r := run.rule(id)
 	if r == nil {
 		return ""
 	}
@@ -112,8 +112,8 @@ func (s *Run) RuleName(id consensus.RuleID) string {
 }
 
 // RuleDescription returns what a rule demands.
-func (s *Run) RuleDescription(id consensus.RuleID) string {
-	r := s.rule(id)
+func (run *Run) RuleDescription(id consensus.RuleID) string {
+	r := run.rule(id)
 	if r == nil {
 		return ""
 	}
@@ -122,29 +122,30 @@ func (s *Run) RuleDescription(id consensus.RuleID) string {
 
 // describeViolation returns the name of the invariant that a Violation event is about, its place in the
 // paper, and how it was broken.
-func (s *Run) describeViolation(e *trace.Event) (name, source, howBroken string) {
-	if int(e.Sub) >= len(s.Protocol.Invariants) {
+func (run *Run) describeViolation(e *trace.Event) (name, source, howBroken string) {
+	if int(e.Sub) >= len(run.Protocol.Invariants) {
 		name = texts.Get("invariant.unknown", "n", itoa(int64(e.Sub)))
 		return name, "", name
 	}
-	info := &s.Protocol.Invariants[e.Sub]
-	if s.Source.FromLogs {
-		return texts.Say(info.Name), texts.Say(info.Source), s.importedViolationText(e)
+	info := &run.Protocol.Invariants[e.Sub]
+	name, source = texts.Say(info.Name), texts.Say(info.Source)
+	if run.Source.FromLogs {
+		return name, source, run.importedViolationText(e)
 	}
-	return texts.Say(info.Name), texts.Say(info.Source), consensus.FillSentence(texts.Say(info.Violation), e.SentenceValues(s.Protocol))
+	return name, source, consensus.FillSentence(texts.Say(info.Violation), e.SentenceValues(run.Protocol))
 }
 
 // InvariantName returns the name of invariant i.
-func (s *Run) InvariantName(i uint8) string {
-	name, _, _ := s.describeViolation(&trace.Event{Sub: i})
+func (run *Run) InvariantName(i uint8) string {
+	name, _, _ := run.describeViolation(&trace.Event{Sub: i})
 	return name
 }
 
 // invariant returns the invariant with an ID; nil for an unknown one.
-func (s *Run) invariant(id string) *consensus.Invariant {
-	for i := range s.Protocol.Invariants {
-		if s.Protocol.Invariants[i].ID == id {
-			return &s.Protocol.Invariants[i]
+func (run *Run) invariant(id string) *consensus.Invariant {
+	for i := range run.Protocol.Invariants {
+		if run.Protocol.Invariants[i].ID == id {
+			return &run.Protocol.Invariants[i]
 		}
 	}
 	return nil
@@ -184,36 +185,36 @@ var causeKeys = [...]string{
 }
 
 // CauseText returns the reason why a message to a node was lost: "the link is cut".
-func (s *Run) CauseText(c trace.Cause, to consensus.NodeID) string {
+func (run *Run) CauseText(c trace.Cause, to consensus.NodeID) string {
 	if int(c) >= len(causeKeys) || causeKeys[c] == "" {
 		return texts.Get("cause.unknown")
 	}
-	return texts.Get("cause."+causeKeys[c], "to", s.Name(to))
+	return texts.Get("cause."+causeKeys[c], "to", run.Name(to))
 }
 
 // causeTextForMany returns the reason why messages to several nodes were lost.
-func (s *Run) causeTextForMany(c trace.Cause) string {
+func (run *Run) causeTextForMany(c trace.Cause) string {
 	if c == trace.CauseDown || c == trace.CauseFull {
 		return texts.Get("cause." + causeKeys[c] + "-many")
 	}
-	return s.CauseText(c, consensus.None)
+	return run.CauseText(c, consensus.None)
 }
 
 // Role returns the protocol's description of a role; the zero value for an unknown one.
-func (s *Run) Role(role uint8) consensus.RoleInfo {
-	if p := s.protocol(); int(role) < len(p.Roles) {
+func (run *Run) Role(role uint8) consensus.RoleInfo {
+	if p := run.protocol(); int(role) < len(p.Roles) {
 		return p.Roles[role]
 	}
 	return consensus.RoleInfo{}
 }
 
 // Name returns the name of a node, of a client, or of the service: "N1", "the storage".
-func (s *Run) Name(id consensus.NodeID) string {
+func (run *Run) Name(id consensus.NodeID) string {
 	if id == consensus.Service {
-		return texts.Get("service.the", "service", s.ServiceName())
+		return texts.Get("service.the", "service", run.ServiceName())
 	}
-	return cmp.Or(s.importedName(id), id.String())
+	return cmp.Or(run.importedName(id), id.String())
 }
 
 // Names lists nodes in words: "N1, N2 and N3".
-func (s *Run) Names(set consensus.NodeSet) string { return List(namesOf(set, s.Name)) }
+func (run *Run) Names(set consensus.NodeSet) string { return List(namesOf(set, run.Name)) }

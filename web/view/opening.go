@@ -9,23 +9,23 @@ import (
 // FigureStart returns the default moment at which a figure begins and a picture is taken: the first marker, or else
 // the first message. If the only marker comes after the first message, it may be the end of the run, so it is
 // ignored.
-func (s *Run) FigureStart(markers []scenario.Marker) Cursor {
-	start := s.firstMessageMidway()
+func (run *Run) FigureStart(markers []scenario.Marker) Cursor {
+	start := run.firstMessageMidway()
 	if len(markers) > 1 || len(markers) == 1 && markers[0].At < start.T {
-		return s.Moment(markers[0].At)
+		return run.Moment(markers[0].At)
 	}
 	return start
 }
 
 // firstMessageMidway returns the moment at which the first message between nodes is half-way, or else Opening.
-func (s *Run) firstMessageMidway() Cursor {
-	for i := range min(s.Len(), openingEventsMax) {
-		if e := s.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
+func (run *Run) firstMessageMidway() Cursor {
+	for i := range min(run.Len(), openingEventsMax) {
+		if e := run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
 			arrival := consensus.Time(trace.Wide(e.A, e.B))
-			return s.Moment(e.T + (arrival-e.T)/2)
+			return run.Moment(e.T + (arrival-e.T)/2)
 		}
 	}
-	return s.Opening()
+	return run.Opening()
 }
 
 // openingLeadTime is the time between the start of playback and the first timeout. At a speed of 1/100, a visitor has
@@ -40,32 +40,32 @@ const PosterLoopDuration = 15 * consensus.Second
 
 // Opening returns the moment at which a new run starts to play: shortly before the first timer
 // with an arc expires. Nothing happens before that timeout.
-func (s *Run) Opening() Cursor {
-	firstExpiry := s.firstArcExpiry()
-	for i := range min(s.Len(), openingEventsMax) {
-		e := s.Event(i)
-		if e.Kind == trace.TimerFire && s.hasArc(e.Sub) {
+func (run *Run) Opening() Cursor {
+	firstExpiry := run.firstArcExpiry()
+	for i := range min(run.Len(), openingEventsMax) {
+		e := run.Event(i)
+		if e.Kind == trace.TimerFire && run.hasArc(e.Sub) {
 			firstExpiry = e.T
 			break
 		}
 	}
-	return s.Moment(max(0, firstExpiry-openingLeadTime))
+	return run.Moment(max(0, firstExpiry-openingLeadTime))
 }
 
 // hasArc reports whether a timer is drawn as an arc around its node.
-func (s *Run) hasArc(timer uint8) bool {
-	return int(timer) < len(s.Protocol.Timers) && s.Protocol.Timers[timer].DrawnAsArc
+func (run *Run) hasArc(timer uint8) bool {
+	return int(timer) < len(run.Protocol.Timers) && run.Protocol.Timers[timer].DrawnAsArc
 }
 
 // firstArcExpiry returns when the first running timer with an arc will expire; 0 when there is none.
-func (s *Run) firstArcExpiry() consensus.Time {
+func (run *Run) firstArcExpiry() consensus.Time {
 	var first consensus.Time
-	if s.head == nil {
+	if run.head == nil {
 		return 0
 	}
-	for i := range s.head.Nodes {
-		for k, t := range s.head.Nodes[i].Timers {
-			if t.Running() && s.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
+	for i := range run.head.Nodes {
+		for k, t := range run.head.Nodes[i].Timers {
+			if t.Running() && run.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
 				first = t.Due
 			}
 		}
@@ -74,9 +74,9 @@ func (s *Run) firstArcExpiry() consensus.Time {
 }
 
 // ArcTimer returns the timer that is drawn around a node, and whether such a timer is running.
-func (s *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
-	for i := range s.protocol().Timers {
-		if i < len(n.Timers) && s.Protocol.Timers[i].DrawnAsArc && n.Timers[i].Running() {
+func (run *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
+	for i := range run.protocol().Timers {
+		if i < len(n.Timers) && run.Protocol.Timers[i].DrawnAsArc && n.Timers[i].Running() {
 			return n.Timers[i], true
 		}
 	}

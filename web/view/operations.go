@@ -17,7 +17,7 @@ type requestRecord struct {
 }
 
 // endsBefore reports whether the request is answered or given up within the first n events.
-func (o *requestRecord) endsBefore(n int) bool { return o.endEvent != 0 && int(o.endEvent) <= n }
+func (rec *requestRecord) endsBefore(n int) bool { return rec.endEvent != 0 && int(rec.endEvent) <= n }
 
 // trackRequest records when the requests of clients begin and end.
 func (x *index) trackRequest(i int, e *trace.Event) {
@@ -89,26 +89,34 @@ type requestID struct {
 
 // Command returns the text of a client's command by its number. It returns "" if the command is neither in the trace
 // nor on a disk with which the run began.
-func (s *Run) Command(client consensus.NodeID, seq uint32) string {
+func (run *Run) Command(client consensus.NodeID, seq uint32) string {
 	if client == consensus.Clock {
-		for i := len(s.index.clockRequests) - 1; i >= 0; i-- {
-			if e := s.Event(int(s.index.clockRequests[i])); e.B == seq {
-				return s.Text(e.D)
+		for i := len(run.index.clockRequests) - 1; i >= 0; i-- {
+			if e := run.Event(int(run.index.clockRequests[i])); e.B == seq {
+				return run.Text(e.D)
 			}
 		}
 	}
-	o := s.index.findRequest(client, seq)
-	if o == nil && client.IsClient() {
-		writes := s.index.serviceWrites[client-consensus.ClientFirst]
-		i := sort.Search(len(writes), func(i int) bool { return s.Event(int(writes[i])).B >= seq })
-		if i < len(writes) && s.Event(int(writes[i])).B == seq {
-			return s.Text(s.Event(int(writes[i])).D)
-		}
+	if request := run.index.findRequest(client, seq); request != nil {
+		return run.Text(run.Event(int(request.invokeEvent)).D)
 	}
-	if o == nil {
-		return s.diskCommands[requestID{client, seq}]
+	if write := run.findServiceWrite(client, seq); write != nil {
+		return run.Text(write.D)
 	}
-	return s.Text(s.Event(int(o.invokeEvent)).D)
+	return run.diskCommands[requestID{client, seq}]
+}
+
+// findServiceWrite returns the Invoke event of a client's write to the outside service; nil when there is none.
+func (run *Run) findServiceWrite(client consensus.NodeID, seq uint32) *trace.Event {
+	if !client.IsClient() {
+		return nil
+	}
+	writes := run.index.serviceWrites[client-consensus.ClientFirst]
+	i := sort.Search(len(writes), func(i int) bool { return run.Event(int(writes[i])).B >= seq })
+	if i == len(writes) || run.Event(int(writes[i])).B != seq {
+		return nil
+	}
+	return run.Event(int(writes[i]))
 }
 
 // OpState is the state of an operation.
@@ -121,6 +129,8 @@ const (
 	OpUnknown                // the client gave up: the command may have taken effect or not, or may still do so
 	OpRefused                // the command has certainly not taken effect
 )
+
+var opStateKeys = [...]string{OpWaiting: "op.waiting", OpDone: "op.done", OpUnknown: "op.unknown", OpRefused: "op.refused"}
 
 // Operation is a client's request, as a row of the list that the page shows.
 type Operation struct {
@@ -139,35 +149,36 @@ type Operation struct {
 
 // Operations returns the last operations before the cursor, at most limit, with their states at
 // the cursor. The latest is last.
-func (s *Run) Operations(at Cursor, limit int) []Operation {
-	requests := s.index.requests
+func (run *Run) Operations(at Cursor, limit int) []Operation {
+	requests := run.index.requests
 	end := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= at.Events })
 	begin := max(0, end-max(0, limit))
 	rows := make([]Operation, 0, end-begin)
 	for _, o := range requests[begin:end] {
-		rows = append(rows, s.describeRequest(o, at))
+		rows = append(rows, run.describeRequest(o, at))
 	}
 	return rows
 }
 
 // describeRequest describes a request as it is at the cursor.
-func (s *Run) describeRequest(o requestRecord, at Cursor) Operation {
-	e := s.Event(int(o.invokeEvent))
+func (run *Run) describeRequest(o requestRecord, at Cursor) Operation {
+	e := run.Event(int(o.invokeEvent))
 	row := Operation{
-		Client: o.client, Seq: o.seq, Command: s.Text(e.D), InvokedAt: e.T,
+		Client: o.client, Seq: o.seq, Command: run.Text(e.D), InvokedAt: e.T,
 		InvokeEvent: int(o.invokeEvent), EndEvent: -1, Duration: at.T - e.T,
 	}
 	if o.endsBefore(at.Events) {
-		end := s.Event(int(o.endEvent) - 1)
-		row.EndEvent, row.Duration = int(o.endEvent)-1, end.T-e.T
+		end := run.Event(int(o.endEvent) - 1)
+		row.EndEvent = int(o.endEvent) - 1
+		row.Duration = end.T - e.T
 		row.State = OpUnknown
 		if end.Kind == trace.Answer {
-			row.State, row.Result = OpDone, texts.Answer(s.Text(end.D))
+			row.State, row.Result = OpDone, texts.Answer(run.Text(end.D))
 		} else if isRefusal(end) {
-			row.State, row.Result = OpRefused, s.Text(end.D)
+			row.State, row.Result = OpRefused, run.Text(end.D)
 		}
 	}
-	row.StateText = texts.Get([...]string{"op.waiting", "op.done", "op.unknown", "op.refused"}[row.State])
+	row.StateText = texts.Get(opStateKeys[row.State])
 	if row.State == OpRefused && row.Result != "" {
 		row.StateText = texts.Get("op.refused-why", "why", row.Result)
 	}

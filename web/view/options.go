@@ -10,28 +10,28 @@ import (
 )
 
 // isOptionOn reports whether the algorithm has an option for the given purpose, and that option is on.
-func (s *Run) isOptionOn(st *trace.State, purpose consensus.Purpose) bool {
-	return s.Option(st, s.Protocol.OptionFor(purpose)) != 0
+func (run *Run) isOptionOn(st *trace.State, purpose consensus.Purpose) bool {
+	return run.Option(st, run.Protocol.OptionFor(purpose)) != 0
 }
 
 // OptionIndex returns the index of an option in the protocol's table, or -1.
-func (s *Run) OptionIndex(name string) int {
-	return slices.IndexFunc(s.Protocol.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
+func (run *Run) OptionIndex(name string) int {
+	return slices.IndexFunc(run.Protocol.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
 }
 
 // Options returns the values of all options at a state.
-func (s *Run) Options(st *trace.State) []int64 {
-	values := make([]int64, len(s.Protocol.Options))
+func (run *Run) Options(st *trace.State) []int64 {
+	values := make([]int64, len(run.Protocol.Options))
 	for i := range values {
-		values[i] = s.Option(st, i)
+		values[i] = run.Option(st, i)
 	}
 	return values
 }
 
 // OptionsWith returns the values of all options after one of them is set. The options that choose how reads are
 // served exclude one another: setting one clears the others.
-func (s *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
-	values, table := s.Options(st), s.Protocol.Options
+func (run *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
+	values, table := run.Options(st), run.Protocol.Options
 	for i := range values {
 		if table[i].Purpose == consensus.ChoosesReads && table[option].Purpose == consensus.ChoosesReads {
 			values[i] = 0
@@ -42,10 +42,10 @@ func (s *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
 }
 
 // OptionChanges returns the actions that give the options these values.
-func (s *Run) OptionChanges(st *trace.State, values []int64) (actions []scenario.Action) {
+func (run *Run) OptionChanges(st *trace.State, values []int64) (actions []scenario.Action) {
 	for i, v := range values {
-		if v != s.Option(st, i) {
-			actions = append(actions, scenario.Action{Kind: scenario.SetOption, Text: s.Protocol.Options[i].Name, Value: v})
+		if v != run.Option(st, i) {
+			actions = append(actions, scenario.Action{Kind: scenario.SetOption, Text: run.Protocol.Options[i].Name, Value: v})
 		}
 	}
 	return actions
@@ -53,10 +53,10 @@ func (s *Run) OptionChanges(st *trace.State, values []int64) (actions []scenario
 
 // Dial returns the value of a dial on the link between two nodes in a state. If to is None, it returns the value for
 // the node from. If both are None, it returns the value for the whole run.
-func (s *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) int64 {
+func (run *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) int64 {
 	var v int64
-	if int(d) < len(s.Setup.Dials) {
-		v = s.Setup.Dials[d]
+	if int(d) < len(run.Setup.Dials) {
+		v = run.Setup.Dials[d]
 	}
 	for _, change := range st.Dials {
 		if change.Setting == uint8(d) && change.Covers(from, to) {
@@ -67,13 +67,13 @@ func (s *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) 
 }
 
 // Option returns the value of option number i of the protocol at a state.
-func (s *Run) Option(st *trace.State, i int) int64 {
-	if i < 0 || i >= len(s.Protocol.Options) {
+func (run *Run) Option(st *trace.State, i int) int64 {
+	if i < 0 || i >= len(run.Protocol.Options) {
 		return 0
 	}
-	v := s.Protocol.Options[i].Default
-	for _, o := range s.Setup.Options {
-		if o.Name == s.Protocol.Options[i].Name {
+	v := run.Protocol.Options[i].Default
+	for _, o := range run.Setup.Options {
+		if o.Name == run.Protocol.Options[i].Name {
 			v = o.Value
 		}
 	}
@@ -86,20 +86,20 @@ func (s *Run) Option(st *trace.State, i int) int64 {
 }
 
 // OptionLabel returns the label and the explanation of an engine's option.
-func (s *Run) OptionLabel(i int) (label, description string) {
-	if i < 0 || i >= len(s.Protocol.Options) {
+func (run *Run) OptionLabel(i int) (label, description string) {
+	if i < 0 || i >= len(run.Protocol.Options) {
 		return texts.Get("option.unknown", "n", itoa(int64(i))), ""
 	}
-	o := &s.Protocol.Options[i]
+	o := &run.Protocol.Options[i]
 	return texts.Say(o.Label), texts.Say(o.Description)
 }
 
 // FormatOption writes the value of an engine's option with its unit.
-func (s *Run) FormatOption(i int, v int64) string {
-	if i < 0 || i >= len(s.Protocol.Options) {
+func (run *Run) FormatOption(i int, v int64) string {
+	if i < 0 || i >= len(run.Protocol.Options) {
 		return FormatInt(v)
 	}
-	switch s.Protocol.Options[i].Unit {
+	switch run.Protocol.Options[i].Unit {
 	case "ms":
 		return FormatSpan(consensus.Duration(v))
 	case "on":
@@ -111,11 +111,11 @@ func (s *Run) FormatOption(i int, v int64) string {
 		if v == 0 {
 			return texts.Get("word.none")
 		}
-		return s.Name(consensus.NodeID(v))
+		return run.Name(consensus.NodeID(v))
 	case "":
 		return FormatInt(v)
 	}
-	return FormatInt(v) + thinSpace + s.Protocol.Options[i].Unit
+	return FormatInt(v) + thinSpace + run.Protocol.Options[i].Unit
 }
 
 // DialLabel returns the label and the explanation of a dial.

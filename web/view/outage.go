@@ -32,7 +32,8 @@ func OutageOf(noticed, leader, lastSent, served consensus.Duration) Outage {
 			end = min(end, served)
 		}
 		if end > previousEnd {
-			o.Parts[i], previousEnd = end-previousEnd, end
+			o.Parts[i] = end - previousEnd
+			previousEnd = end
 		}
 	}
 	return o
@@ -45,8 +46,8 @@ func (m *Metrics) LastOutage() Outage {
 
 // longestOutage returns the longest period before event n and time t in which clients waited and none of them got an
 // answer.
-func (s *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration) {
-	requests, answers, giveUpEvents := s.index.requests, s.index.metrics.answers, s.index.giveUpEvents
+func (run *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration) {
+	requests, answers, giveUpEvents := run.index.requests, run.index.metrics.answers, run.index.giveUpEvents
 	afterLastAnswer := 0 // an event number
 	// Each iteration measures the wait for one answer. invoked, answered and abandoned count the requests before that wait.
 	for answered, abandoned := 0, 0; ; answered++ {
@@ -57,9 +58,9 @@ func (s *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration
 		var waitingSince consensus.Time
 		switch {
 		case invoked > answered+abandoned: // a client is already waiting
-			waitingSince = s.Event(afterLastAnswer - 1).T
+			waitingSince = run.Event(afterLastAnswer - 1).T
 		case invoked < len(requests) && int(requests[invoked].invokeEvent) < n:
-			waitingSince = s.Event(int(requests[invoked].invokeEvent)).T
+			waitingSince = run.Event(int(requests[invoked].invokeEvent)).T
 		default:
 			return longest // no client waits any more
 		}
@@ -67,6 +68,6 @@ func (s *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration
 			return max(longest, t-waitingSince)
 		}
 		afterLastAnswer = int(answers[answered].event) + 1
-		longest = max(longest, s.Event(afterLastAnswer-1).T-waitingSince)
+		longest = max(longest, run.Event(afterLastAnswer-1).T-waitingSince)
 	}
 }

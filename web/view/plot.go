@@ -41,14 +41,9 @@ func NewPlot(outages []Outage, shortest, longest consensus.Duration) Plot {
 		times = append(times, t)
 		pile := xOf(t) / dotSize
 		pileHeights[pile]++
-		plot.Dots[i] = Dot{pile*dotSize + dotSize/2, pileHeights[pile]} // Y is the rank in the pile until all piles are known
+		plot.Dots[i] = Dot{pile*dotSize + dotSize/2, pileHeights[pile]} // stackDots converts Y
 	}
-	step := min(dotSize*2, PlotHeight*2/max(1, slices.Max(pileHeights[:]))) // the distance between the dots of a pile, in half units
-	for i := range plot.Dots {
-		if d := &plot.Dots[i]; d.Y > 0 {
-			d.Y = PlotHeight - dotSize/2 - (d.Y-1)*step/2
-		}
-	}
+	stackDots(plot.Dots, slices.Max(pileHeights[:]))
 	if n := len(times); n > 0 {
 		slices.Sort(times)
 		tail := n / 20 // 5 % of the runs
@@ -56,6 +51,16 @@ func NewPlot(outages []Outage, shortest, longest consensus.Duration) Plot {
 		plot.MedianDot.X = xOf(plot.MedianTime)
 	}
 	return plot
+}
+
+// stackDots converts the Y of each dot from its rank in its pile to a coordinate, so that the highest pile fits the plot.
+func stackDots(dots []Dot, highestPile int) {
+	step := min(dotSize*2, PlotHeight*2/max(1, highestPile)) // the distance between the dots of a pile, in half units
+	for i := range dots {
+		if d := &dots[i]; d.Y > 0 {
+			d.Y = PlotHeight - dotSize/2 - (d.Y-1)*step/2
+		}
+	}
 }
 
 // Nearest returns the index of the dot that is nearest to a position; -1 if there are no dots.

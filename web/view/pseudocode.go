@@ -27,17 +27,17 @@ const firedRulesLookback = 512
 
 // LastFiredRules finds the last step before the cursor in which any rule fired, and returns the rules of that step. It
 // looks at the steps of one node, or of all nodes if node is None.
-func (s *Run) LastFiredRules(at Cursor, node consensus.NodeID) consensus.RuleSet {
+func (run *Run) LastFiredRules(at Cursor, node consensus.NodeID) consensus.RuleSet {
 	var set consensus.RuleSet
-	n := min(at.Events, s.Len())
+	n := min(at.Events, run.Len())
 	for i := n - 1; i >= 0 && n-i <= firedRulesLookback; i-- {
-		e := s.Event(i)
+		e := run.Event(i)
 		if e.Kind != trace.Rule || node.IsNode() && e.Node != node {
 			continue
 		}
-		first, _ := s.Block(i)
+		first, _ := run.Block(i)
 		for ; i >= first; i-- {
-			if e := s.Event(i); e.Kind == trace.Rule && s.rule(e.Rule) != nil && e.Rule <= ruleSetSize {
+			if e := run.Event(i); e.Kind == trace.Rule && run.rule(e.Rule) != nil && e.Rule <= ruleSetSize {
 				set = set.With(e.Rule)
 			}
 		}
@@ -48,19 +48,19 @@ func (s *Run) LastFiredRules(at Cursor, node consensus.NodeID) consensus.RuleSet
 
 // Pseudocode returns the algorithm's pseudocode as it is at the cursor. A line is highlighted if one of its rules is in
 // highlight. Lines whose rules are not in use are left out, unless includeUnused is set.
-func (s *Run) Pseudocode(at Cursor, highlight consensus.RuleSet, includeUnused bool) []CodeBlock {
-	st := s.State(at.Events)
+func (run *Run) Pseudocode(at Cursor, highlight consensus.RuleSet, includeUnused bool) []CodeBlock {
+	st := run.State(at.Events)
 	var blocks []CodeBlock
-	for i := range s.Protocol.Code {
-		source := &s.Protocol.Code[i]
+	for i := range run.Protocol.Code {
+		source := &run.Protocol.Code[i]
 		used := includeUnused || len(source.Rules) == 0
 		line := CodeLine{Text: texts.Say(source.Text), Indent: int(source.Indent)}
 		for _, id := range source.Rules {
-			if r, ok := s.Protocol.Rule(id); ok {
+			if r, ok := run.Protocol.Rule(id); ok {
 				line.Rules = append(line.Rules, r)
 				line.Highlighted = line.Highlighted || highlight.Has(r)
 				line.Off = line.Off || st.RulesOff.Has(r)
-				used = used || s.IsRuleInUse(st, r)
+				used = used || run.IsRuleInUse(st, r)
 			}
 		}
 		if !used {
@@ -90,19 +90,19 @@ type RuleView struct {
 }
 
 // RuleView explains a rule. It returns the zero value for an unknown rule.
-func (s *Run) RuleView(at Cursor, id consensus.RuleID) RuleView {
-	r := s.rule(id)
+func (run *Run) RuleView(at Cursor, id consensus.RuleID) RuleView {
+	r := run.rule(id)
 	if r == nil {
 		return RuleView{}
 	}
 	v := RuleView{
-		ID: id, Key: r.ID, Name: s.RuleName(id), Source: texts.Say(r.Source), Description: s.RuleDescription(id),
-		Switchable: r.Switchable, Off: s.State(at.Events).RulesOff.Has(id),
+		ID: id, Key: r.ID, Name: run.RuleName(id), Source: texts.Say(r.Source), Description: run.RuleDescription(id),
+		Switchable: r.Switchable, Off: run.State(at.Events).RulesOff.Has(id),
 	}
 	if r.Switchable {
 		v.EffectWhenOff = texts.Say(r.WhenOff)
 	}
-	if inv := s.invariant(r.Protects); inv != nil {
+	if inv := run.invariant(r.Protects); inv != nil {
 		v.Protects = texts.Say(inv.Name)
 	}
 	return v

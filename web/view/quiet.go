@@ -30,7 +30,8 @@ func (x *quietIndex) add(e *trace.Event, after *trace.State) {
 	if x.isNetworkEmpty && e.T-x.lastEventAt > quietThreshold {
 		x.periods = append(x.periods, period{x.lastEventAt, e.T})
 	}
-	x.lastEventAt, x.isNetworkEmpty = e.T, len(after.Messages) == 0
+	x.lastEventAt = e.T
+	x.isNetworkEmpty = len(after.Messages) == 0
 }
 
 // periodsUntil returns the quiet periods of the run, including one that has not ended at computedUntil.
@@ -41,12 +42,14 @@ func (x *quietIndex) periodsUntil(computedUntil consensus.Time) []period {
 	return x.periods
 }
 
-// Scale maps the moments of a run to places on the timeline. It shortens quiet periods, so that an idle minute does
-// not squeeze the events before it. Places are measured in units of time too. The zero value maps each moment to
-// itself.
+// CompressedTime is a time since the start of a run, with the quiet periods shortened.
+type CompressedTime = consensus.Time
+
+// Scale maps the moments of a run to compressed times, so that an idle minute does not squeeze the events before it on
+// the timeline. The zero value maps each moment to itself.
 type Scale struct {
-	quietPeriods []period
-	startPlaces  []consensus.Time // where each quiet period begins
+	quietPeriods     []period
+	compressedStarts []CompressedTime // where each quiet period begins
 }
 
 // NewScale returns the common scale of runs that are computed up to a moment. A period is shortened only if it is quiet
@@ -58,7 +61,7 @@ func NewScale(computedUntil consensus.Time, first *Run, others ...*Run) Scale {
 	}
 	var shortenedBy consensus.Time
 	for _, p := range s.quietPeriods {
-		s.startPlaces = append(s.startPlaces, p.from-shortenedBy)
+		s.compressedStarts = append(s.compressedStarts, p.from-shortenedBy)
 		shortenedBy += p.to - p.from - quietWidth
 	}
 	return s
@@ -90,26 +93,26 @@ func (s *Scale) IsQuiet(t consensus.Time) bool {
 	return i >= 0 && t < s.quietPeriods[i].to
 }
 
-// Place returns the place of a moment on the timeline.
-func (s *Scale) Place(t consensus.Time) consensus.Time {
+// Compress returns the compressed time of a moment.
+func (s *Scale) Compress(t consensus.Time) CompressedTime {
 	i := s.periodAt(t)
 	if i < 0 {
 		return t
 	}
 	p := s.quietPeriods[i]
 	if t >= p.to {
-		return s.startPlaces[i] + quietWidth + t - p.to
+		return s.compressedStarts[i] + quietWidth + t - p.to
 	}
-	return s.startPlaces[i] + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
+	return s.compressedStarts[i] + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
 }
 
-// Moment returns the moment at a place. It is the inverse of Place.
-func (s *Scale) Moment(place consensus.Time) consensus.Time {
-	i := sort.Search(len(s.startPlaces), func(i int) bool { return s.startPlaces[i] > place }) - 1
+// Moment returns the moment at a compressed time. It is the inverse of Compress.
+func (s *Scale) Moment(compressed CompressedTime) consensus.Time {
+	i := sort.Search(len(s.compressedStarts), func(i int) bool { return s.compressedStarts[i] > compressed }) - 1
 	if i < 0 {
-		return place
+		return compressed
 	}
-	p, offset := s.quietPeriods[i], place-s.startPlaces[i]
+	p, offset := s.quietPeriods[i], compressed-s.compressedStarts[i]
 	if offset >= quietWidth {
 		return p.to + offset - quietWidth
 	}

@@ -10,8 +10,8 @@ import (
 
 // Members returns the configuration that is in force, which is the leader's. Without a leader, it returns the
 // configuration of the most up-to-date log, because that node is the likeliest winner of an election.
-func (s *Run) Members(st *trace.State) consensus.Membership {
-	if _, leader := s.Leader(st); leader != consensus.None {
+func (run *Run) Members(st *trace.State) consensus.Membership {
+	if _, leader := run.Leader(st); leader != consensus.None {
 		return st.Node(leader).Members
 	}
 	if n := mostUpToDateNode(st, consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)); n != nil {
@@ -33,43 +33,48 @@ func mostUpToDateNode(st *trace.State, among consensus.NodeSet) (best *trace.Nod
 
 // compareLogs orders two logs by the term of their last entries, and then by their length.
 func compareLogs(a, b *trace.Node) int {
-	return cmp.Or(cmp.Compare(a.At(a.LastIndex()).Term, b.At(b.LastIndex()).Term), cmp.Compare(a.LastIndex(), b.LastIndex()))
+	return cmp.Or(
+		cmp.Compare(a.At(a.LastIndex()).Term, b.At(b.LastIndex()).Term),
+		cmp.Compare(a.LastIndex(), b.LastIndex()),
+	)
 }
 
 // Quorums returns the quorums that are in effect at a state.
-func (s *Run) Quorums(st *trace.State) consensus.Quorums { return s.QuorumsOf(st, s.Members(st)) }
+func (run *Run) Quorums(st *trace.State) consensus.Quorums { return run.QuorumsOf(st, run.Members(st)) }
 
 // QuorumsOf returns the quorums of a configuration, for example of a node's own configuration.
 //
 // An algorithm with operations, such as membership changes, needs majorities of the voters. Other algorithms keep the
 // quorum sizes with which the cluster started. Changed sizes take effect at once only while the rule that demands
 // overlapping quorums is off.
-func (s *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
-	if len(s.Protocol.Operations) > 0 {
+func (run *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
+	if len(run.Protocol.Operations) > 0 {
 		majority := m.Voters.Len()/2 + 1
 		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing}
 	}
-	if rule, ok := s.Protocol.Rule(s.Protocol.Quorum.OverlapRule); ok && st.RulesOff.Has(rule) {
-		return s.NewRunQuorums(st)
+	if rule, ok := run.Protocol.Rule(run.Protocol.Quorum.OverlapRule); ok && st.RulesOff.Has(rule) {
+		return run.NewRunQuorums(st)
 	}
-	return s.quorumsWithOptions(st, new(trace.State)) // the sizes with which the cluster started
+	return run.quorumsWithOptions(st, new(trace.State)) // the sizes with which the cluster started
 }
 
 // NewRunQuorums returns the quorums that a new run would have with the current settings.
-func (s *Run) NewRunQuorums(st *trace.State) consensus.Quorums { return s.quorumsWithOptions(st, st) }
+func (run *Run) NewRunQuorums(st *trace.State) consensus.Quorums {
+	return run.quorumsWithOptions(st, st)
+}
 
 // quorumsWithOptions returns the quorums for the nodes and rules of st. It takes the options from the state settings.
-func (s *Run) quorumsWithOptions(st, settings *trace.State) consensus.Quorums {
-	return s.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return s.Option(settings, i) }, st.RulesOff)
+func (run *Run) quorumsWithOptions(st, settings *trace.State) consensus.Quorums {
+	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(settings, i) }, st.RulesOff)
 }
 
 // QuorumIssue explains why the quorum size that an option sets is not in effect: it was refused, or
 // it applies only to a new run. It returns "" when the size is in effect, and for other options.
-func (s *Run) QuorumIssue(st *trace.State, option int) string {
-	names := &s.Protocol.Quorum
-	current, next := s.Quorums(st), s.NewRunQuorums(st)
+func (run *Run) QuorumIssue(st *trace.State, option int) string {
+	names := &run.Protocol.Quorum
+	current, next := run.Quorums(st), run.NewRunQuorums(st)
 	var size, nextSize int
-	switch s.Protocol.Options[option].Name {
+	switch run.Protocol.Options[option].Name {
 	case "":
 		return ""
 	case names.ElectionOption:
@@ -79,10 +84,11 @@ func (s *Run) QuorumIssue(st *trace.State, option int) string {
 	default:
 		return ""
 	}
-	wanted := int(s.Option(st, option))
+	wanted := int(run.Option(st, option))
 	switch {
 	case wanted != 0 && wanted != nextSize:
-		return texts.Get("quorum.refused", "set", FormatInt(int64(wanted)), "n", FormatInt(int64(next.Acceptors.Len())), "is", FormatInt(int64(size)))
+		return texts.Get("quorum.refused", "set", FormatInt(int64(wanted)),
+			"n", FormatInt(int64(next.Acceptors.Len())), "is", FormatInt(int64(size)))
 	case size != nextSize:
 		return texts.Get("quorum.later", "will", FormatInt(int64(nextSize)), "is", FormatInt(int64(size)))
 	}
@@ -91,10 +97,10 @@ func (s *Run) QuorumIssue(st *trace.State, option int) string {
 
 // Leader returns the leader of the highest term. Without a leader it returns the highest term of
 // a running node, and None.
-func (s *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
+func (run *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		if n.Up && s.Role(n.Role).IsLeader && (leader == consensus.None || n.Term > term) {
+		if n.Up && run.Role(n.Role).IsLeader && (leader == consensus.None || n.Term > term) {
 			term, leader = n.Term, n.ID
 		}
 	}

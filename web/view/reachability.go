@@ -25,33 +25,34 @@ func nodesWhere(st *trace.State, matches func(*trace.Node) bool) (set consensus.
 
 // canSend reports whether messages from one node can arrive at another. The receiver must be running. A node
 // always reaches itself.
-func (s *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {
+func (run *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {
 	if from == to {
 		return true
 	}
 	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Nodes[from-1].Lies.To(to) == consensus.Silent
-	return !blocked && IsRunning(&st.Nodes[to-1]) && s.Dial(st, scenario.LossRate, from, to) < scenario.Million
+	return !blocked && IsRunning(&st.Nodes[to-1]) && run.Dial(st, scenario.LossRate, from, to) < scenario.Million
 }
 
 // reachableFrom returns the nodes that can exchange messages with a node in both directions, and the node itself.
-func (s *Run) reachableFrom(st *trace.State, id consensus.NodeID) consensus.NodeSet {
-	return nodesWhere(st, func(o *trace.Node) bool { return s.canSend(st, id, o.ID) && s.canSend(st, o.ID, id) })
+func (run *Run) reachableFrom(st *trace.State, id consensus.NodeID) consensus.NodeSet {
+	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(st, id, o.ID) && run.canSend(st, o.ID, id) })
 }
 
 // receiversOf returns the nodes that get the messages of a node, and the node itself.
-func (s *Run) receiversOf(st *trace.State, id consensus.NodeID) consensus.NodeSet {
-	return nodesWhere(st, func(o *trace.Node) bool { return s.canSend(st, id, o.ID) })
+func (run *Run) receiversOf(st *trace.State, id consensus.NodeID) consensus.NodeSet {
+	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(st, id, o.ID) })
 }
 
 // canDecide reports whether a leader reaches a quorum of its configuration.
-func (s *Run) canDecide(st *trace.State, n *trace.Node) bool {
-	return IsRunning(n) && s.QuorumsOf(st, n.Members).CanDecide(s.reachableFrom(st, n.ID))
+func (run *Run) canDecide(st *trace.State, n *trace.Node) bool {
+	return IsRunning(n) && run.QuorumsOf(st, n.Members).CanDecide(run.reachableFrom(st, n.ID))
 }
 
 // electableNodes returns the nodes that may lead, and can get a quorum of votes with the network as it is.
-func (s *Run) electableNodes(st *trace.State) consensus.NodeSet {
+func (run *Run) electableNodes(st *trace.State) consensus.NodeSet {
 	return nodesWhere(st, func(n *trace.Node) bool {
-		return IsRunning(n) && n.Members.Kind(n.ID) == consensus.Voter && s.QuorumsOf(st, n.Members).CanElect(s.reachableFrom(st, n.ID))
+		mayLead := IsRunning(n) && n.Members.Kind(n.ID) == consensus.Voter
+		return mayLead && run.QuorumsOf(st, n.Members).CanElect(run.reachableFrom(st, n.ID))
 	})
 }
 
@@ -63,20 +64,21 @@ func isOvertaken(st *trace.State, leader *trace.Node, q consensus.Quorums) bool 
 
 // whyNobodyWins explains why none of the candidates can get enough votes in this attempt: too few nodes
 // can answer, or their answers need longer than the timeout. It returns "" if a candidate can win.
-func (s *Run) whyNobodyWins(st *trace.State, candidates consensus.NodeSet) (why string) {
-	if s.protocol().Leaderless {
+func (run *Run) whyNobodyWins(st *trace.State, candidates consensus.NodeSet) (why string) {
+	if run.protocol().Leaderless {
 		return ""
 	}
 	for _, id := range candidates.Members() {
 		n := st.Node(id)
-		needed, reachesQuorum := s.timeToWin(st, n)
-		timer, isTimerRunning := s.ArcTimer(n)
-		givesUp := isTimerRunning && s.Protocol.TermBase == 0 // a proposer keeps its ballot after a timeout
+		needed, reachesQuorum := run.timeToWin(st, n)
+		timer, isTimerRunning := run.ArcTimer(n)
+		givesUp := isTimerRunning && run.Protocol.TermBase == 0 // a proposer keeps its ballot after a timeout
 		switch {
 		case !reachesQuorum:
-			why = cmp.Or(why, texts.Count("status.too-few", candidates.Len(), "names", s.Names(candidates)))
+			why = cmp.Or(why, texts.Count("status.too-few", candidates.Len(), "names", run.Names(candidates)))
 		case givesUp && needed >= timer.Span:
-			why = texts.Count("status.too-slow", candidates.Len(), "names", s.Names(candidates), "way", formatTimeLeft(needed), "timeout", formatTimeLeft(timer.Span))
+			why = texts.Count("status.too-slow", candidates.Len(), "names", run.Names(candidates),
+				"way", formatTimeLeft(needed), "timeout", formatTimeLeft(timer.Span))
 		default:
 			return ""
 		}
@@ -85,12 +87,13 @@ func (s *Run) whyNobodyWins(st *trace.State, candidates consensus.NodeSet) (why 
 }
 
 // timeToWin returns how long a node needs to get the answers of a quorum. ok is false if it reaches too few nodes.
-func (s *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Duration, ok bool) {
+func (run *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Duration, ok bool) {
 	roundTrip := func(o consensus.NodeID) consensus.Duration {
-		return consensus.Duration(s.Dial(st, scenario.Latency, n.ID, o) + s.Dial(st, scenario.Latency, o, n.ID))
+		return consensus.Duration(run.Dial(st, scenario.Latency, n.ID, o) + run.Dial(st, scenario.Latency, o, n.ID))
 	}
-	q, voters := s.QuorumsOf(st, n.Members), n.Tally.Union(consensus.SetOf(n.ID))
-	others := s.reachableFrom(st, n.ID).Minus(voters).Members()
+	q := run.QuorumsOf(st, n.Members)
+	voters := n.Tally.Union(consensus.SetOf(n.ID))
+	others := run.reachableFrom(st, n.ID).Minus(voters).Members()
 	slices.SortFunc(others, func(a, b consensus.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
 	for ; !q.CanElect(voters) && len(others) > 0; others = others[1:] {
 		voters.Add(others[0])
@@ -100,7 +103,7 @@ func (s *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Durati
 }
 
 // isSplitVote reports whether several nodes ask for votes in a term, and none of them can get enough any more.
-func (s *Run) isSplitVote(st *trace.State, candidates consensus.NodeSet, term consensus.Term) bool {
+func (run *Run) isSplitVote(st *trace.State, candidates consensus.NodeSet, term consensus.Term) bool {
 	for _, id := range candidates.Members() {
 		possibleVoters := nodesWhere(st, func(n *trace.Node) bool {
 			if n.Term == term && n.Vote != consensus.None {
@@ -108,7 +111,7 @@ func (s *Run) isSplitVote(st *trace.State, candidates consensus.NodeSet, term co
 			}
 			return n.Up && n.Term <= term
 		})
-		if s.QuorumsOf(st, st.Node(id).Members).CanElect(possibleVoters) {
+		if run.QuorumsOf(st, st.Node(id).Members).CanElect(possibleVoters) {
 			return false
 		}
 	}
@@ -116,9 +119,10 @@ func (s *Run) isSplitVote(st *trace.State, candidates consensus.NodeSet, term co
 }
 
 // isQuorumLostForever reports whether so many nodes were removed that the others can never decide again.
-func (s *Run) isQuorumLostForever(st *trace.State) bool {
-	q, remaining := s.Quorums(st), consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)
-	_, leader := s.Leader(st)
+func (run *Run) isQuorumLostForever(st *trace.State) bool {
+	q := run.Quorums(st)
+	remaining := consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)
+	_, leader := run.Leader(st)
 	canHaveLeader := leader != consensus.None || q.CanElect(remaining)
 	return st.Removed.Len() > 0 && (!q.CanDecide(remaining) || !canHaveLeader)
 }

@@ -10,27 +10,27 @@ const refusalLookback = 500
 
 // LastRefusal returns the line of the feed about the last refusal by one of the nodes before the cursor. A node refuses
 // when it rejects a message or redirects a client. The second result is false if no refusal is found.
-func (s *Run) LastRefusal(at Cursor, nodes consensus.NodeSet) (Line, bool) {
-	story := s.index.story
-	end := s.storyCountBefore(at.Events)
+func (run *Run) LastRefusal(at Cursor, nodes consensus.NodeSet) (Line, bool) {
+	story := run.index.story
+	end := run.storyCountBefore(at.Events)
 	for k := end - 1; k >= max(0, end-refusalLookback); k-- {
 		i := int(story[k].event)
-		e := s.Event(i)
+		e := run.Event(i)
 		refusesClient := e.Kind == trace.Refuse && nodes.Has(e.Peer)
-		rejectsMessage := e.Kind == trace.Rule && nodes.Has(e.Node) && s.sendsNegativeReply(i)
+		rejectsMessage := e.Kind == trace.Rule && nodes.Has(e.Node) && run.sendsNegativeReply(i)
 		if refusesClient || rejectsMessage {
 			const lineCount = 1 // equal lines are not folded into this one
-			return s.feedLine(i, story[k].class, lineCount, s.stepAt(at)), true
+			return run.feedLine(i, story[k].class, lineCount, run.stepAt(at)), true
 		}
 	}
 	return Line{}, false
 }
 
 // sendsNegativeReply reports whether the step that contains event i sends a negative reply.
-func (s *Run) sendsNegativeReply(i int) bool {
-	first, end := s.Block(i)
+func (run *Run) sendsNegativeReply(i int) bool {
+	first, end := run.Block(i)
 	for k := first; k < end; k++ {
-		if e := s.Event(k); e.Kind == trace.Send && e.Flags&consensus.FlagNo != 0 {
+		if e := run.Event(k); e.Kind == trace.Send && e.Flags&consensus.FlagNo != 0 {
 			return true
 		}
 	}

@@ -23,20 +23,22 @@ const decisiveMargin = 20
 
 // RiskPoints returns the moments at which something happened before an invariant was violated. It returns nil if the
 // breach is a wrong answer to a client.
-func (s *Run) RiskPoints(breach Breach) (points []RiskPoint) {
-	if s.Event(breach.Event).Kind != trace.Violation {
+func (run *Run) RiskPoints(breach Breach) (points []RiskPoint) {
+	if run.Event(breach.Event).Kind != trace.Violation {
 		return nil
 	}
 	var weights []int
-	for _, line := range s.Feed(Cursor{T: breach.T, Events: breach.Event}, FeedQuery{LinesBefore: feedLinesMax}) {
+	for _, line := range run.Feed(Cursor{T: breach.T, Events: breach.Event}, FeedQuery{LinesBefore: feedLinesMax}) {
 		weight := slices.Index(classesByWeight[:], line.Class)
-		if s.State(line.Event).RulesOff.Has(line.Rule) {
+		if run.State(line.Event).RulesOff.Has(line.Rule) {
 			weight = len(classesByWeight) // a rule that is off explains the most
 		}
 		if n := len(points); n == 0 || points[n-1].T != line.T {
-			points, weights = append(points, RiskPoint{T: line.T, Text: line.Text}), append(weights, weight)
+			points = append(points, RiskPoint{T: line.T, Text: line.Text})
+			weights = append(weights, weight)
 		} else if weight > weights[n-1] {
-			points[n-1].Text, weights[n-1] = line.Text, weight
+			points[n-1].Text = line.Text
+			weights[n-1] = weight
 		}
 	}
 	if len(points) <= riskPointsMax {
@@ -49,7 +51,8 @@ func (s *Run) RiskPoints(breach Breach) (points []RiskPoint) {
 // parts, and keeps the point with the highest weight of each part.
 func thinRiskPoints(points []RiskPoint, weights []int) []RiskPoint {
 	const parts = riskPointsMax - 2
-	selected, innerCount := []RiskPoint{points[0]}, len(points)-2
+	selected := []RiskPoint{points[0]}
+	innerCount := len(points) - 2
 	for part := range parts {
 		from, to := 1+part*innerCount/parts, 1+(part+1)*innerCount/parts
 		selected = append(selected, points[from+slices.Index(weights[from:to], slices.Max(weights[from:to]))])
@@ -58,7 +61,9 @@ func thinRiskPoints(points []RiskPoint, weights []int) []RiskPoint {
 }
 
 // classesByWeight orders the classes of feed lines by how likely they are to cause a breach. The likeliest is last.
-var classesByWeight = [...]Class{ClassRule, ClassClient, ClassLog, ClassCommit, ClassLoss, ClassElection, ClassSetting, ClassFault}
+var classesByWeight = [...]Class{
+	ClassRule, ClassClient, ClassLog, ClassCommit, ClassLoss, ClassElection, ClassSetting, ClassFault,
+}
 
 // SteepestRise returns the index of the point at which the number of broken futures rose most: the moment that decided
 // the run. It returns 0 if no rise is larger than decisiveMargin.

@@ -131,7 +131,7 @@ func story(s *Run) []any {
 	}
 	spans := slices.Clone(s.index.spans)
 	return []any{
-		s.Feed(end, FeedQuery{LinesBefore: feedLinesMax}), stops, messages, spans, append([]uint32{}, s.index.marks[MarkCommit]...),
+		s.Feed(end, FeedQuery{LinesBefore: feedLinesMax}), stops, messages, spans, append([]uint32{}, s.index.eventsByMark[MarkCommit]...),
 		s.Operations(end, 1000), s.Timeline(40, Scale{}, end.T), s.Headline(end),
 	}
 }

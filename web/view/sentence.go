@@ -12,66 +12,66 @@ import (
 const commandRunesMax = 60
 
 // Sentence describes event i in a sentence. There is one for every kind of event.
-func (s *Run) Sentence(i int) string {
-	if i < 0 || i >= s.Len() {
+func (run *Run) Sentence(i int) string {
+	if i < 0 || i >= run.Len() {
 		return ""
 	}
-	e := s.Event(i)
-	if s.Source.FromLogs {
-		if sentence := s.importedSentence(i, e); sentence != "" {
+	e := run.Event(i)
+	if run.Source.FromLogs {
+		if sentence := run.importedSentence(i, e); sentence != "" {
 			return sentence
 		}
 	}
 	switch e.Kind {
 	case trace.Remark:
-		return texts.Get("list.value", "name", s.Name(e.Node), "value", s.Text(e.D))
+		return texts.Get("list.value", "name", run.Name(e.Node), "value", run.Text(e.D))
 	case trace.Rule:
-		return s.ruleSentence(e)
+		return run.ruleSentence(e)
 	case trace.Violation:
-		name, _, broken := s.describeViolation(e)
+		name, _, broken := run.describeViolation(e)
 		return texts.Get("event.violation", "name", name, "broken", broken)
 	case trace.Liar:
-		return s.liarChangeSentence(e)
+		return run.liarChangeSentence(e)
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie:
 		if isLyingSend(e) {
-			return s.lyingMessageSentence(i, e)
+			return run.lyingMessageSentence(i, e)
 		}
-		return s.networkSentence(e)
+		return run.networkSentence(e)
 	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
-		return s.clientSentence(i, e)
+		return run.clientSentence(i, e)
 	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
 		trace.Dial, trace.Option, trace.Switch, trace.Refused, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
-		return s.actionSentence(i, e)
+		return run.actionSentence(i, e)
 	case trace.Pause, trace.Wake, trace.Served:
-		return s.serviceSentence(e)
+		return run.serviceSentence(e)
 	case trace.TimerSet, trace.TimerCancel, trace.TimerFire, trace.Write, trace.Sync, trace.WriteLost:
-		return s.timerOrDiskSentence(e)
+		return run.timerOrDiskSentence(e)
 	}
-	return s.noteSentence(i, e)
+	return run.noteSentence(i, e)
 }
 
 // isLyingSend reports whether an event sends a message that a liar has made up or changed.
 func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Rule != 0 }
 
 // networkSentence describes what happens to a message.
-func (s *Run) networkSentence(e *trace.Event) string {
+func (run *Run) networkSentence(e *trace.Event) string {
 	from, to := e.Node, e.Peer
 	if e.Kind == trace.Deliver || e.Kind == trace.Loss {
 		from, to = to, from
 	}
-	args := []string{"from", s.Name(from), "to", s.Name(to), "message", s.MessageName(e.Sub), "number", itoa(int64(e.ID))}
+	args := []string{"from", run.Name(from), "to", run.Name(to), "message", run.MessageName(e.Sub), "number", itoa(int64(e.ID))}
 	with := func(more ...string) []string { return append(args, more...) }
 	switch e.Kind {
 	case trace.Deliver:
 		return texts.Get("event.deliver", args...)
 	case trace.Loss:
-		return texts.Get("event.loss", with("cause", s.CauseText(trace.Cause(e.Rule), to))...)
+		return texts.Get("event.loss", with("cause", run.CauseText(trace.Cause(e.Rule), to))...)
 	case trace.Duplicate:
 		return texts.Get("event.duplicate", with("of", itoa(int64(e.A)))...)
 	case trace.Lie:
 		return texts.Get("event.lie", args...)
 	case trace.Delay:
-		return texts.Get("event.delay", with("time", s.FormatTime(consensus.Time(trace.Wide(e.A, e.B))))...)
+		return texts.Get("event.delay", with("time", run.FormatTime(consensus.Time(trace.Wide(e.A, e.B))))...)
 	}
 	switch consensus.MessageKind(e.Sub) {
 	case consensus.KindRequest:
@@ -79,7 +79,7 @@ func (s *Run) networkSentence(e *trace.Event) string {
 	case consensus.KindReply:
 		return texts.Get("event.send-reply", args...)
 	}
-	return texts.Get("event.send", with("termword", s.TermWord(), "term", s.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
+	return texts.Get("event.send", with("termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
 }
 
 // yesNoSuffix returns the text for a reply that accepts or rejects, with a space in front. It returns "" for other messages.
@@ -93,16 +93,16 @@ func yesNoSuffix(f consensus.MessageFlags) string {
 	return ""
 }
 
-func (s *Run) timerOrDiskSentence(e *trace.Event) string {
-	node := s.Name(e.Node)
+func (run *Run) timerOrDiskSentence(e *trace.Event) string {
+	node := run.Name(e.Node)
 	switch e.Kind {
 	case trace.TimerSet:
-		return texts.Get("event.timer-set", "node", node, "timer", s.TimerName(e.Sub),
+		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Sub),
 			"span", FormatSpan(consensus.Time(trace.Wide(e.C, e.D))))
 	case trace.TimerCancel:
-		return texts.Get("event.timer-cancel", "node", node, "timer", s.TimerName(e.Sub))
+		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Sub))
 	case trace.TimerFire:
-		return texts.Get("event.timer-fire", "node", node, "timer", s.TimerName(e.Sub))
+		return texts.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Sub))
 	case trace.Write:
 		return texts.Get("event.write", "node", node, "size", FormatSize(int64(e.A)))
 	case trace.Sync:
@@ -116,9 +116,9 @@ func (s *Run) timerOrDiskSentence(e *trace.Event) string {
 
 // lastReportedTerm returns the last term that a node has reported up to event i. It does not call Run.State, because
 // that would overwrite the state that a caller still uses.
-func (s *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
+func (run *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
 	for ; i >= 0; i-- {
-		if e := s.Event(i); e.Kind == trace.Term && e.Node == node {
+		if e := run.Event(i); e.Kind == trace.Term && e.Node == node {
 			return e.Term
 		}
 	}
@@ -126,79 +126,80 @@ func (s *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
 }
 
 // noteSentence describes a change of state that an engine has reported.
-func (s *Run) noteSentence(i int, e *trace.Event) string {
-	node := s.Name(e.Node)
+func (run *Run) noteSentence(i int, e *trace.Event) string {
+	node := run.Name(e.Node)
 	args := []string{
-		"node", node, "peer", s.Name(e.Peer), "termword", s.TermWord(), "term", s.TermText(e.Term),
-		"indexword", s.IndexWord(), "index", FormatInt(s.OriginalIndex(consensus.Index(e.A))),
+		"node", node, "peer", run.Name(e.Peer), "termword", run.TermWord(), "term", run.TermText(e.Term),
+		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(consensus.Index(e.A))),
 	}
 	with := func(more ...string) []string { return append(args, more...) }
 	withCommand := func() []string {
-		return with("command", s.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
+		return with("command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
 	}
 	switch e.Kind {
 	case trace.Role:
 		// An own engine has no Rule event whose sentence names the term, so this sentence names it.
-		if role := s.Role(e.Sub); s.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
-			return texts.Get("real.role", "node", node, "role", s.RoleName(e.Sub), "term", s.TermText(s.lastReportedTerm(i, e.Node)))
+		if role := run.Role(e.Sub); run.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
+			term := run.lastReportedTerm(i, e.Node)
+			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Sub), "term", run.TermText(term))
 		}
-		return s.text("event.role", with("role", s.RoleName(e.Sub))...)
+		return run.text("event.role", with("role", run.RoleName(e.Sub))...)
 	case trace.Term:
 		if slot := e.A; slot > 0 {
-			return s.text("event.term-at", args...)
+			return run.text("event.term-at", args...)
 		}
-		return s.text("event.term", args...)
+		return run.text("event.term", args...)
 	case trace.Vote:
 		if e.Peer == consensus.None {
-			return s.text("event.vote-none", args...)
+			return run.text("event.vote-none", args...)
 		}
-		return s.text("event.vote", args...)
+		return run.text("event.vote", args...)
 	case trace.Tally:
-		return s.text("event.tally", with("nodes", s.Names(e.NodeSet()))...)
+		return run.text("event.tally", with("nodes", run.Names(e.NodeSet()))...)
 	case trace.Leader:
 		if e.Peer == consensus.None {
-			return s.text("event.leader-none", args...)
+			return run.text("event.leader-none", args...)
 		}
-		return s.text("event.leader", args...)
+		return run.text("event.leader", args...)
 	case trace.Entry:
 		if e.Sub == trace.EntryLearned {
-			return s.text("event.entry-held", withCommand()...)
+			return run.text("event.entry-held", withCommand()...)
 		}
-		return s.text("event.entry", withCommand()...)
+		return run.text("event.entry", withCommand()...)
 	case trace.Truncate:
-		return s.text("event.truncate", args...)
+		return run.text("event.truncate", args...)
 	case trace.Commit:
-		return s.text("event.commit", args...)
+		return run.text("event.commit", args...)
 	case trace.Chosen:
-		return s.text("event.chosen", args...)
+		return run.text("event.chosen", args...)
 	case trace.Apply:
 		if e.Sub == trace.ApplyRepeated {
-			return s.text("event.apply-again", withCommand()...)
+			return run.text("event.apply-again", withCommand()...)
 		}
-		return s.text("event.apply", withCommand()...)
+		return run.text("event.apply", withCommand()...)
 	case trace.Progress:
-		return s.text("event.progress", with("next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
+		return run.text("event.progress", with("next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
 	case trace.Compact:
-		return s.text("event.compact", args...)
+		return run.text("event.compact", args...)
 	case trace.Members:
 		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
-		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", s.Names(e.NodeSet()))
+		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", run.Names(e.NodeSet()))
 	}
-	return s.text("event.unknown", args...)
+	return run.text("event.unknown", args...)
 }
 
 // EntryText describes the command of an entry, or the kind of an entry that has no command.
-func (s *Run) EntryText(client consensus.NodeID, seq uint32) string {
+func (run *Run) EntryText(client consensus.NodeID, seq uint32) string {
 	if client == consensus.None && seq == consensus.SeqRed {
 		return texts.Get("entry.red")
 	}
 	if client == consensus.None {
 		return texts.Get("entry." + EntryKind(seq))
 	}
-	if command := s.Command(client, seq); command != "" {
-		return texts.Get("entry.command", "client", s.Name(client), "command", quoteText(command, commandRunesMax))
+	if command := run.Command(client, seq); command != "" {
+		return texts.Get("entry.command", "client", run.Name(client), "command", quoteText(command, commandRunesMax))
 	}
-	return texts.Get("entry.request", "client", s.Name(client), "number", itoa(int64(seq)))
+	return texts.Get("entry.request", "client", run.Name(client), "number", itoa(int64(seq)))
 }
 
 // EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op".
@@ -214,12 +215,12 @@ func EntryKind(seq uint32) string {
 }
 
 // clientSentence describes a client's request, a retry, or the outcome.
-func (s *Run) clientSentence(i int, e *trace.Event) string {
-	args := []string{"client", s.Name(e.Node), "node", s.Name(e.Peer), "n", itoa(int64(e.B))}
+func (run *Run) clientSentence(i int, e *trace.Event) string {
+	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(e.B))}
 	with := func(more ...string) []string { return append(args, more...) }
-	command := s.Command(e.Node, e.B)
+	command := run.Command(e.Node, e.B)
 	if e.Kind == trace.Invoke {
-		command = s.Text(e.D)
+		command = run.Text(e.D)
 	}
 	args = with("command", quoteText(command, commandRunesMax))
 	switch e.Kind {
@@ -228,47 +229,54 @@ func (s *Run) clientSentence(i int, e *trace.Event) string {
 			return texts.Get("event.passed", args...)
 		}
 		if e.Peer == consensus.Service {
-			write := consensus.ParseServiceWrite(s.Text(e.D))
-			return texts.Get("event.write-service", with("what", write.Resource, "token", s.tokenText(write.Token))...)
+			write := consensus.ParseServiceWrite(run.Text(e.D))
+			return texts.Get("event.write-service", with("what", write.Resource, "token", run.tokenText(write.Token))...)
 		}
 		return texts.Get("event.invoke", args...)
 	case trace.Retry:
-		if i > 0 {
-			if previous := s.Event(i - 1); previous.Kind == trace.Refuse && previous.Node == e.Node && previous.T == e.T {
-				return texts.Get("event.retry-sent-on", args...)
-			}
+		if run.followsRefusal(i) {
+			return texts.Get("event.retry-sent-on", args...)
 		}
 		return texts.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", with("result", quoteText(texts.Answer(s.Text(e.D)), commandRunesMax))...)
+		return texts.Get("event.answer", with("result", quoteText(texts.Answer(run.Text(e.D)), commandRunesMax))...)
 	case trace.GiveUp:
 		return texts.Get("event.give-up", with("attempts", itoa(int64(e.A)))...)
 	}
 	switch status, leaderHint := consensus.Status(e.Sub), e.A; {
 	case status == consensus.StatusNotLeader && leaderHint > 0 && leaderHint <= math.MaxUint8:
-		return texts.Get("event.refuse-leader", with("leader", s.Name(consensus.NodeID(leaderHint)))...)
+		return texts.Get("event.refuse-leader", with("leader", run.Name(consensus.NodeID(leaderHint)))...)
 	case status == consensus.StatusNotLeader:
 		return texts.Get("event.refuse-nobody", args...)
 	}
 	return texts.Get("event.refuse-busy", args...)
 }
 
+// followsRefusal reports whether the client of event i got a refusal in the event before it, at the same time.
+func (run *Run) followsRefusal(i int) bool {
+	if i <= 0 {
+		return false
+	}
+	previous, e := run.Event(i-1), run.Event(i)
+	return previous.Kind == trace.Refuse && previous.Node == e.Node && previous.T == e.T
+}
+
 // LeaderSentence returns the sentence that a node leads a term, or proposes with a ballot.
-func (s *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
-	args := []string{"node", s.Name(node), "termword", s.TermWord(), "term", s.TermText(term)}
-	if s.Protocol.Leaderless {
+func (run *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
+	args := []string{"node", run.Name(node), "termword", run.TermWord(), "term", run.TermText(term)}
+	if run.Protocol.Leaderless {
 		return texts.Get("status.proposes", args...)
 	}
-	return s.fillHeadline("leads", s.protocol().Headlines.Leader, args)
+	return run.fillHeadline("leads", run.protocol().Headlines.Leader, args)
 }
 
 // ruleSentence returns the sentence of a Rule event.
-func (s *Run) ruleSentence(e *trace.Event) string {
-	r := s.rule(e.Rule)
+func (run *Run) ruleSentence(e *trace.Event) string {
+	r := run.rule(e.Rule)
 	if r == nil || int(e.Sub) >= len(r.Sentences) {
-		return texts.Get("event.rule", "node", s.Name(e.Node), "n", itoa(int64(e.Rule)))
+		return texts.Get("event.rule", "node", run.Name(e.Node), "n", itoa(int64(e.Rule)))
 	}
-	values := e.SentenceValues(s.Protocol)
-	values.Entry = s.EntryText(e.Peer, e.B)
+	values := e.SentenceValues(run.Protocol)
+	values.Entry = run.EntryText(e.Peer, e.B)
 	return consensus.FillSentence(texts.Say(r.Sentences[e.Sub]), values)
 }

@@ -20,17 +20,17 @@ var (
 )
 
 // fraction returns the speed as a fraction; one of the two numbers is 1.
-func (v Speed) fraction() (num, den int64) {
-	v = max(0, min(v, SpeedMax))
-	if int(v) < len(slowdowns) {
-		return 1, slowdowns[v]
+func (s Speed) fraction() (num, den int64) {
+	s = max(0, min(s, SpeedMax))
+	if int(s) < len(slowdowns) {
+		return 1, slowdowns[s]
 	}
-	return speedups[int(v)-len(slowdowns)], 1
+	return speedups[int(s)-len(slowdowns)], 1
 }
 
 // VirtualDuration returns how much virtual time passes during a duration of real time.
-func (v Speed) VirtualDuration(realDuration consensus.Duration) consensus.Duration {
-	num, den := v.fraction()
+func (s Speed) VirtualDuration(realDuration consensus.Duration) consensus.Duration {
+	num, den := s.fraction()
 	return realDuration * consensus.Duration(num) / consensus.Duration(den)
 }
 
@@ -45,8 +45,8 @@ func SpeedOf(nanosPerSecond uint64) Speed {
 }
 
 // String formats the speed for display: "1/100×", "1×", "30×".
-func (v Speed) String() string {
-	num, den := v.fraction()
+func (s Speed) String() string {
+	num, den := s.fraction()
 	if den > 1 {
 		return "1/" + itoa(den) + "×"
 	}

@@ -59,11 +59,11 @@ func isBlockKind(k trace.Kind) bool {
 }
 
 // continuesBlock reports whether event i is in the same block as the event before it.
-func (s *Run) continuesBlock(i int) bool {
-	if i <= 0 || i >= s.Len() {
+func (run *Run) continuesBlock(i int) bool {
+	if i <= 0 || i >= run.Len() {
 		return false
 	}
-	previous, current := s.Event(i-1), s.Event(i)
+	previous, current := run.Event(i-1), run.Event(i)
 	return isBlockKind(previous.Kind) && isBlockKind(current.Kind) && previous.Node == current.Node && previous.T == current.T
 }
 
@@ -71,7 +71,7 @@ func (s *Run) continuesBlock(i int) bool {
 // lines only when the block is closed.
 func (x *index) addToStory(s *Run, i int, e *trace.Event) {
 	b := &x.block
-	x.story, b.previewLines = x.story[:len(x.story)-b.previewLines], 0 // undo previewBlock
+	x.removePreview()
 	if !isBlockKind(e.Kind) {
 		x.closeBlock(s)
 		if c := x.classOutsideBlock(s, i, e); c != ClassDetail {
@@ -100,8 +100,10 @@ func (x *index) addToBlock(s *Run, i int, e *trace.Event) {
 	switch e.Kind {
 	case trace.Rule:
 		b.pendingEvents = append(b.pendingEvents, uint32(i))
-		b.hasChanges = b.hasChanges || b.followsBoot || x.storyRules.Has(e.Rule) // the feed shows with which state a node starts
-		b.hasChanges = b.hasChanges || x.mechanismRules.Has(e.Rule) && !s.isRoutineRule(e)
+		isNotableRule := x.storyRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !s.isRoutineRule(e)
+		if isNotableRule || b.followsBoot { // the feed shows with which state a node starts
+			b.hasChanges = true
+		}
 	case trace.Role, trace.Term, trace.Vote, trace.Tally, trace.Leader:
 		b.recordChange(ClassElection)
 		if e.Kind == trace.Role || b.fallbackEvent == 0 {
@@ -128,9 +130,9 @@ func (x *index) addToBlock(s *Run, i int, e *trace.Event) {
 }
 
 // isFirstAfterBoot reports whether the block that begins at event i is the first after its node's Boot.
-func (s *Run) isFirstAfterBoot(i int) bool {
-	for i--; i >= 0 && s.Event(i).Node == s.Event(i+1).Node; i-- {
-		switch s.Event(i).Kind {
+func (run *Run) isFirstAfterBoot(i int) bool {
+	for i--; i >= 0 && run.Event(i).Node == run.Event(i+1).Node; i-- {
+		switch run.Event(i).Kind {
 		case trace.Boot:
 			return true
 		case trace.Write, trace.Sync:
@@ -153,25 +155,33 @@ func (b *block) recordChange(c Class) {
 
 // closeBlock ends the block. Whether its rules belong to the story depends on all of its events.
 func (x *index) closeBlock(s *Run) {
-	const rememberAttempts = true
 	b := &x.block
-	x.addBlockLines(s, b.hasChanges && !x.repeatsAttempt(s, rememberAttempts))
+	x.addBlockLines(s)
+	if b.hasChanges {
+		x.recordAttempts(s)
+	}
 	*b = block{pendingEvents: b.pendingEvents[:0], sendNumbers: b.sendNumbers[:0]}
 }
 
 // previewBlock adds the lines of the open block at the end of the trace, because that block may never be closed.
 // The next event removes these lines again, because it may continue the block.
 func (x *index) previewBlock(s *Run) {
-	const rememberAttempts = false
 	linesBefore := len(x.story)
-	x.addBlockLines(s, x.block.hasChanges && !x.repeatsAttempt(s, rememberAttempts))
+	x.addBlockLines(s)
 	x.block.previewLines = len(x.story) - linesBefore
 }
 
-// addBlockLines adds the lines of the block to the story if isNotable is set. Otherwise it marks the block's
+// removePreview undoes previewBlock.
+func (x *index) removePreview() {
+	x.story = x.story[:len(x.story)-x.block.previewLines]
+	x.block.previewLines = 0
+}
+
+// addBlockLines adds the lines of the block to the story if the block is notable. Otherwise it marks the block's
 // messages as routine.
-func (x *index) addBlockLines(s *Run, isNotable bool) {
+func (x *index) addBlockLines(s *Run) {
 	b := &x.block
+	isNotable := b.hasChanges && !x.onlyRepeatsAttempts(s)
 	for _, id := range b.sendNumbers {
 		if id > 0 && int64(id) <= int64(len(x.isRoutineSend)) {
 			x.isRoutineSend[id-1] = !isNotable
@@ -198,8 +208,8 @@ func (x *index) addBlockLines(s *Run, isNotable bool) {
 }
 
 // isRoutineRule reports whether the outcome of a rule is routine.
-func (s *Run) isRoutineRule(e *trace.Event) bool {
-	r := s.rule(e.Rule)
+func (run *Run) isRoutineRule(e *trace.Event) bool {
+	r := run.rule(e.Rule)
 	return r != nil && r.QuietOutcomes&(1<<e.Sub) != 0
 }
 
@@ -264,13 +274,13 @@ func (x *index) addLine(s *Run, i int, c Class) {
 }
 
 // isRepetition reports whether the feed shows two neighbouring events as one line.
-func (s *Run) isRepetition(a, b *trace.Event) bool {
+func (run *Run) isRepetition(a, b *trace.Event) bool {
 	if a.Kind != b.Kind {
 		return false
 	}
 	switch a.Kind {
 	case trace.Rule:
-		sameSlot := a.A == b.A || !s.Protocol.HasSlots
+		sameSlot := a.A == b.A || !run.Protocol.HasSlots
 		sameOutcome := a.Rule == b.Rule && a.Sub == b.Sub
 		sameNodes := a.Node == b.Node && a.Peer == b.Peer
 		return sameOutcome && sameNodes && a.Term == b.Term && sameSlot
@@ -288,15 +298,15 @@ func (s *Run) isRepetition(a, b *trace.Event) bool {
 
 // Block returns the range of events that belong to the same step of a node as event i. An event
 // outside blocks forms a range of its own.
-func (s *Run) Block(i int) (first, end int) {
-	if i < 0 || i >= s.Len() {
+func (run *Run) Block(i int) (first, end int) {
+	if i < 0 || i >= run.Len() {
 		return 0, 0
 	}
 	first, end = i, i+1
-	for s.continuesBlock(first) {
+	for run.continuesBlock(first) {
 		first--
 	}
-	for s.continuesBlock(end) {
+	for run.continuesBlock(end) {
 		end++
 	}
 	return first, end

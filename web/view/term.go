@@ -6,19 +6,19 @@ import (
 )
 
 // TermText formats a term for display: "7", or the ballot "2.N3".
-func (s *Run) TermText(term consensus.Term) string { return s.protocol().TermText(term) }
+func (run *Run) TermText(term consensus.Term) string { return run.protocol().TermText(term) }
 
 // ShortTermText is TermText for narrow places: "7" or "2.3".
-func (s *Run) ShortTermText(term consensus.Term) string { return s.protocol().ShortTermText(term) }
+func (run *Run) ShortTermText(term consensus.Term) string { return run.protocol().ShortTermText(term) }
 
 // TermSlot returns the position of a term in the cycle of hues: 0 for term 0, 1 to HueCount for the others.
 //
 // Terms that are plain numbers take the hues in turn. Ballot numbers are far apart, so two competing ballots could
 // get the same hue that way. Therefore ballots take the hues in the order in which they first appear in the run. A
 // ballot keeps its hue until a fork removes its first event.
-func (s *Run) TermSlot(term consensus.Term) int {
-	if s.protocol().TermBase != 0 && term != 0 {
-		if rank, ok := s.index.ballotRanks[term]; ok {
+func (run *Run) TermSlot(term consensus.Term) int {
+	if run.protocol().TermBase != 0 && term != 0 {
+		if rank, ok := run.index.ballotRanks[term]; ok {
 			return int(rank%HueCount) + 1
 		}
 	}

@@ -15,22 +15,22 @@ type leaderSpan struct {
 	leader consensus.NodeID
 }
 
-// Mark is a kind of mark on the timeline.
-type Mark uint8
+// MarkKind classifies the marks on the timeline.
+type MarkKind uint8
 
-// Marks of the timeline.
+// The kinds of marks.
 const (
-	MarkElection  Mark = iota // a leader was elected
-	MarkFault                 // something broke, or was lost in a crash
-	MarkRepair                // something was repaired: restarted, healed
-	MarkCommit                // the highest committed index grew
-	MarkViolation             // an invariant was broken
+	MarkElection  MarkKind = iota // a leader was elected
+	MarkFault                     // something broke, or was lost in a crash
+	MarkRepair                    // something was repaired: restarted, healed
+	MarkCommit                    // the highest committed index grew
+	MarkViolation                 // an invariant was broken
 	markKindCount
 )
 
-// addMarks records the marks and the changes of leader that event i causes on the timeline.
-func (x *index) addMarks(s *Run, i int, e *trace.Event) {
-	add := func(m Mark) { x.marks[m] = append(x.marks[m], uint32(i)) }
+// recordMark records the mark that event i causes on the timeline, if any.
+func (x *index) recordMark(s *Run, i int, e *trace.Event) {
+	add := func(kind MarkKind) { x.eventsByMark[kind] = append(x.eventsByMark[kind], uint32(i)) }
 	switch e.Kind {
 	case trace.Served:
 		if e.Sub == trace.ServedStale {
@@ -52,11 +52,11 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 		}
 		if e.NodeSet().Len() > 0 {
 			add(MarkFault)
-		} else {
+		} else { // an empty group heals the partition
 			add(MarkRepair)
 		}
 	case trace.Boot:
-		if e.T > 0 {
+		if e.T > 0 { // a restart
 			add(MarkRepair)
 		}
 	case trace.Loss:
@@ -75,27 +75,28 @@ func (x *index) addMarks(s *Run, i int, e *trace.Event) {
 	case trace.Violation:
 		add(MarkViolation)
 	}
-	switch e.Kind {
-	case trace.Role, trace.Term, trace.Boot, trace.Crash:
-		x.trackLeader(s, e.T)
-	}
 }
 
 // trackLeader begins a new span when the leader or the term has changed. Spans of length 0 are removed.
-func (x *index) trackLeader(s *Run, t consensus.Time) {
+func (x *index) trackLeader(s *Run, e *trace.Event) {
+	switch e.Kind {
+	case trace.Role, trace.Term, trace.Boot, trace.Crash:
+	default:
+		return // no other event changes the leader or the term
+	}
 	term, leader := s.Leader(s.head)
 	last := &x.spans[len(x.spans)-1]
 	if last.term == term && last.leader == leader {
 		return
 	}
-	if last.start == t {
+	if last.start == e.T {
 		last.term, last.leader = term, leader
 		if n := len(x.spans); n > 1 && x.spans[n-2].term == term && x.spans[n-2].leader == leader {
 			x.spans = x.spans[:n-1]
 		}
 		return
 	}
-	x.spans = append(x.spans, leaderSpan{start: t, term: term, leader: leader})
+	x.spans = append(x.spans, leaderSpan{start: e.T, term: term, leader: leader})
 }
 
 // TimelineSpan is a part of the timeline in pixels, from X0 up to but not including X1.
@@ -108,7 +109,7 @@ type TimelineSpan struct {
 // TimelineMark represents all marks of one kind within one pixel.
 type TimelineMark struct {
 	X          int
-	Mark       Mark
+	Kind       MarkKind
 	Count      int
 	FirstEvent int
 }
@@ -116,45 +117,45 @@ type TimelineMark struct {
 // Timeline holds what the timeline shows. Its size depends on the width, not on the number of
 // events.
 type Timeline struct {
-	Width     int
-	Scale     Scale
-	RightEdge consensus.Time // a place on the scale, not a moment of the run; see Scale.Place
-	QuietXs   []int          // the pixels at which quiet periods are shortened
-	Spans     []TimelineSpan // from left to right, without gaps
-	Marks     []TimelineMark // kind by kind, from left to right
+	Width         int
+	Scale         Scale
+	CompressedEnd CompressedTime // the time at the right edge, with quiet periods shortened
+	QuietXs       []int          // the pixels at which quiet periods are shortened
+	Spans         []TimelineSpan // from left to right, without gaps
+	Marks         []TimelineMark // kind by kind, from left to right
 }
 
 // X returns the pixel of a moment.
 func (t *Timeline) X(at consensus.Time) int {
-	if t.RightEdge <= 0 {
+	if t.CompressedEnd <= 0 {
 		return 0
 	}
-	return int(max(0, min(int64(t.Scale.Place(at))*int64(t.Width)/int64(t.RightEdge), int64(t.Width))))
+	return int(max(0, min(int64(t.Scale.Compress(at))*int64(t.Width)/int64(t.CompressedEnd), int64(t.Width))))
 }
 
 // timelineWidthMax is in pixels.
 const timelineWidthMax = 8192
 
-// Timeline returns a timeline that is width pixels wide. It shows the places of the scale from 0 to rightEdge.
-func (s *Run) Timeline(width int, scale Scale, rightEdge consensus.Time) Timeline {
-	t := Timeline{Width: max(0, min(width, timelineWidthMax)), Scale: scale, RightEdge: max(0, rightEdge)}
-	if s.head == nil || t.Width == 0 || t.RightEdge == 0 {
+// Timeline returns a timeline that is width pixels wide. It shows the compressed time from 0 to compressedEnd.
+func (run *Run) Timeline(width int, scale Scale, compressedEnd CompressedTime) Timeline {
+	t := Timeline{Width: max(0, min(width, timelineWidthMax)), Scale: scale, CompressedEnd: max(0, compressedEnd)}
+	if run.head == nil || t.Width == 0 || t.CompressedEnd == 0 {
 		return t
 	}
 	for _, period := range scale.quietPeriods {
 		t.QuietXs = append(t.QuietXs, t.X(period.from+(period.to-period.from)/2))
 	}
 	t.QuietXs = slices.Compact(t.QuietXs)
-	t.addSpans(s.index.spans)
-	for mark, events := range s.index.marks {
-		t.addMarks(s, Mark(mark), events)
+	t.addSpans(run.index.spans)
+	for kind, events := range run.index.eventsByMark {
+		t.addMarks(run, MarkKind(kind), events)
 	}
 	return t
 }
 
 // addSpans converts the spans of a run to pixels. Each pixel shows the span that contains its first moment.
 func (t *Timeline) addSpans(spans []leaderSpan) {
-	endTime := t.Scale.Moment(t.RightEdge)
+	endTime := t.Scale.Moment(t.CompressedEnd)
 	for x, spanIndex := 0, 0; x < t.Width; {
 		pixelTime := t.firstMoment(x)
 		spanIndex += sort.Search(len(spans)-spanIndex, func(i int) bool { return spans[spanIndex+i].start > pixelTime }) - 1
@@ -162,32 +163,32 @@ func (t *Timeline) addSpans(spans []leaderSpan) {
 		if spanIndex+1 < len(spans) && spans[spanIndex+1].start < endTime {
 			endX = max(t.X(spans[spanIndex+1].start), x+1)
 		}
-		pixels := TimelineSpan{X0: x, X1: endX, Term: spans[spanIndex].term, Leader: spans[spanIndex].leader}
-		if n := len(t.Spans); n > 0 && t.Spans[n-1].Term == pixels.Term && t.Spans[n-1].Leader == pixels.Leader {
+		span := TimelineSpan{X0: x, X1: endX, Term: spans[spanIndex].term, Leader: spans[spanIndex].leader}
+		if n := len(t.Spans); n > 0 && t.Spans[n-1].Term == span.Term && t.Spans[n-1].Leader == span.Leader {
 			t.Spans[n-1].X1 = endX
 		} else {
-			t.Spans = append(t.Spans, pixels)
+			t.Spans = append(t.Spans, span)
 		}
 		x = endX
 	}
 }
 
 // addMarks adds the marks of one kind, at most one for each pixel.
-func (t *Timeline) addMarks(s *Run, mark Mark, events []uint32) {
-	endTime := t.Scale.Moment(t.RightEdge)
+func (t *Timeline) addMarks(s *Run, kind MarkKind, events []uint32) {
+	endTime := t.Scale.Moment(t.CompressedEnd)
 	timeOf := func(i int) consensus.Time { return s.Event(int(events[i])).T }
 	for i := 0; i < len(events) && timeOf(i) <= endTime; {
 		x := min(t.X(timeOf(i)), t.Width-1)
 		next := i + sort.Search(len(events)-i, func(k int) bool {
 			return timeOf(i+k) > endTime || min(t.X(timeOf(i+k)), t.Width-1) > x
 		})
-		t.Marks = append(t.Marks, TimelineMark{X: x, Mark: mark, Count: next - i, FirstEvent: int(events[i])})
+		t.Marks = append(t.Marks, TimelineMark{X: x, Kind: kind, Count: next - i, FirstEvent: int(events[i])})
 		i = next
 	}
 }
 
 // firstMoment returns the first moment whose pixel is x.
 func (t *Timeline) firstMoment(x int) consensus.Time {
-	width, rightEdge := int64(t.Width), int64(t.RightEdge)
-	return t.Scale.Moment(consensus.Time((int64(x)*rightEdge + width - 1) / width))
+	width, end := int64(t.Width), int64(t.CompressedEnd)
+	return t.Scale.Moment(CompressedTime((int64(x)*end + width - 1) / width))
 }

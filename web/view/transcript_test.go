@@ -137,13 +137,13 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	},
 	"marks": func(s *view.Run, at view.Cursor, _ view.Pick) string { // a pixel is a millisecond
 		return list(s.Timeline(int(at.T/ms), view.Scale{}, at.T).Marks, ", ", func(m view.TimelineMark) string {
-			return fmt.Sprint([]string{"election", "fault", "repair", "commit", "violation"}[m.Mark], strings.Repeat("+", m.Count-1), " ", m.X)
+			return fmt.Sprint([]string{"election", "fault", "repair", "commit", "violation"}[m.Kind], strings.Repeat("+", m.Count-1), " ", m.X)
 		})
 	},
 	"cure": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		c, _ := s.Cure(at)
-		if c.HelpsSince != nil && c.HelpsSince() != at.T {
-			return c.Text + " It helps from " + scenario.FormatSpan(c.HelpsSince()) + " on."
+		if c.WouldHelpFrom != nil && c.WouldHelpFrom() != at.T {
+			return c.Text + " It helps from " + scenario.FormatSpan(c.WouldHelpFrom()) + " on."
 		}
 		return c.Text
 	},

@@ -18,19 +18,20 @@ type Trap struct {
 }
 
 // hasOwnEngine reports whether the nodes run own engines.
-func (s *Run) hasOwnEngine() bool { return s.Setup.File != 0 }
+func (run *Run) hasOwnEngine() bool { return run.Setup.File != 0 }
 
 // isTrap reports whether an event is the crash of an own engine.
 func isTrap(e *trace.Event) bool { return e.Kind == trace.Crash && e.Sub == trace.CrashTrapped }
 
 // LastTrap returns the last trap among the first eventCount events. If node is None, traps of all nodes count.
-func (s *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
-	if !s.hasOwnEngine() {
+func (run *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
+	if !run.hasOwnEngine() {
 		return Trap{}, false
 	}
-	for _, i := range slices.Backward(s.index.marks[MarkFault][:countBefore(s.index.marks[MarkFault], eventCount)]) {
-		if e := s.Event(int(i)); isTrap(e) && (node == consensus.None || node == e.Node) {
-			return s.describeTrap(int(i)), true
+	faults := run.index.eventsByMark[MarkFault]
+	for _, i := range slices.Backward(faults[:countBefore(faults, eventCount)]) {
+		if e := run.Event(int(i)); isTrap(e) && (node == consensus.None || node == e.Node) {
+			return run.describeTrap(int(i)), true
 		}
 	}
 	return Trap{}, false
@@ -49,12 +50,12 @@ func TranslateTrapReport(text string) string {
 const errorRunesMax = 160
 
 // describeTrap describes the trap of event i.
-func (s *Run) describeTrap(i int) Trap {
-	e := s.Event(i)
-	t := Trap{T: e.T, Report: TranslateTrapReport(s.Text(e.D)), Headline: texts.Get("event.trap", "node", s.Name(e.Node))}
+func (run *Run) describeTrap(i int) Trap {
+	e := run.Event(i)
+	t := Trap{T: e.T, Report: TranslateTrapReport(run.Text(e.D)), Headline: texts.Get("event.trap", "node", run.Name(e.Node))}
 	message, location := parseTrapReport(t.Report)
 	if location != "" {
-		t.Headline = texts.Get("event.trap-at", "node", s.Name(e.Node), "where", location)
+		t.Headline = texts.Get("event.trap-at", "node", run.Name(e.Node), "where", location)
 	}
 	if runes := []rune(message); len(runes) > errorRunesMax {
 		message = string(runes[:errorRunesMax]) + "…"

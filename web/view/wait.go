@@ -10,14 +10,14 @@ import (
 // reason. It returns nil when it waits for nothing.
 //
 // The sentences for each role come from the algorithm: see consensus.RoleInfo.WaitSentence.
-func (s *Run) WaitsFor(at Cursor, p Pick) []string {
-	if at.Events == 0 || s.Source.FromLogs { // the trace of a real system may lack the reasons
+func (run *Run) WaitsFor(at Cursor, p Pick) []string {
+	if at.Events == 0 || run.Source.FromLogs { // the trace of a real system may lack the reasons
 		return nil
 	}
 	if p.Node.IsClient() {
-		return s.clientWaits(at, p.Node)
+		return run.clientWaits(at, p.Node)
 	}
-	w := waitReasons{s, s.State(at.Events), at.T, nil}
+	w := waitReasons{run, run.State(at.Events), at.T, nil}
 	if n := w.state.Node(p.Node); n != nil && p.Entry != 0 {
 		w.addEntry(n, p.Entry)
 	} else if n != nil {
@@ -41,7 +41,6 @@ func (w *waitReasons) add(key string, args ...string) {
 
 // addNode adds what a node waits for.
 func (w *waitReasons) addNode(node *trace.Node) {
-	role, quorums := w.Role(node.Role), w.QuorumsOf(w.state, node.Members)
 	switch {
 	case w.state.Removed.Has(node.ID):
 		w.add("gone", "node", node.ID.String())
@@ -62,6 +61,13 @@ func (w *waitReasons) addNode(node *trace.Node) {
 		_, description := w.Symbol(membershipSymbol, "node", node.ID.String())
 		w.sentences = append(w.sentences, description)
 	}
+	w.addRoleWaits(node)
+}
+
+// addRoleWaits adds what a running node waits for in its role: votes, copies of an entry, or a timeout.
+func (w *waitReasons) addRoleWaits(node *trace.Node) {
+	role := w.Role(node.Role)
+	quorums := w.QuorumsOf(w.state, node.Members)
 	switch {
 	case role.CollectsVotes:
 		need, isQuorum := quorums.ElectionSize, quorums.CanElect
@@ -105,7 +111,8 @@ func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, ne
 	}
 	c := n.At(i)
 	args := append(more, "node", n.ID.String(), "term", w.TermText(n.Term),
-		"have", itoa(int64(have)), "need", itoa(int64(need)), "nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Acceptors.Len())),
+		"have", itoa(int64(have)), "need", itoa(int64(need)),
+		"nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Acceptors.Len())),
 		"command", w.shortEntryText(c.Client, c.Seq), "index", FormatInt(int64(i)))
 	w.sentences = append(w.sentences, texts.Fill(texts.Say(r.WaitSentence), args...))
 }
@@ -139,25 +146,37 @@ func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
 	}
 	entry := leader.At(i)
 	blockingRule, ok := w.Protocol.Rule(w.Role(leader.Role).CommitDelayRule)
-	if !ok || entry.Term == leader.Term || w.state.RulesOff.Has(blockingRule) { // the acknowledgements have not arrived yet
-		var canReply consensus.NodeSet
-		for _, id := range holders.Members() {
-			if w.canSend(w.state, id, leader.ID) {
-				canReply.Add(id)
-			}
-		}
-		key := "unheard"
-		if !quorums.CanDecide(canReply) {
-			key = "never-heard"
-		}
-		w.add(key, "node", leader.ID.String(), "command", w.shortEntryText(entry.Client, entry.Seq),
-			"have", itoa(int64(holders.Len())), "nodes", itoa(int64(quorums.Voters().Len())))
+	if !ok || entry.Term == leader.Term || w.state.RulesOff.Has(blockingRule) {
+		w.addMissingAcknowledgements(leader, entry, holders)
 		return
 	}
-	// A rule blocks the commit, because the entry is from an earlier term. That rule's sentence explains the wait.
-	e := trace.Event{Kind: trace.Rule, Node: leader.ID, Rule: blockingRule, Term: leader.Term, A: uint32(i), B: uint32(entry.Term)}
+	w.addBlockedCommit(leader, i, blockingRule)
+}
+
+// addMissingAcknowledgements adds that a quorum holds an entry, but the leader has not received their replies.
+func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace.Cell, holders consensus.NodeSet) {
+	quorums := w.QuorumsOf(w.state, leader.Members)
+	var canReply consensus.NodeSet
+	for _, id := range holders.Members() {
+		if w.canSend(w.state, id, leader.ID) {
+			canReply.Add(id)
+		}
+	}
+	key := "unheard"
+	if !quorums.CanDecide(canReply) {
+		key = "never-heard"
+	}
+	w.add(key, "node", leader.ID.String(), "command", w.shortEntryText(entry.Client, entry.Seq),
+		"have", itoa(int64(holders.Len())), "nodes", itoa(int64(quorums.Voters().Len())))
+}
+
+// addBlockedCommit adds that a rule keeps the leader from committing entry i, because the entry is from an earlier term.
+func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, blockingRule consensus.RuleID) {
+	entryTerm := leader.At(i).Term
+	e := trace.Event{Kind: trace.Rule, Node: leader.ID, Rule: blockingRule, Term: leader.Term, A: uint32(i), B: uint32(entryTerm)}
 	w.sentences = append(w.sentences, w.ruleSentence(&e))
-	for i < leader.LastIndex() && leader.At(i).Term != leader.Term { // committing the first entry of its own term commits the older ones too
+	// Committing the first entry of the leader's own term commits the older ones too.
+	for i < leader.LastIndex() && leader.At(i).Term != leader.Term {
 		i++
 	}
 	if leader.At(i).Term == leader.Term {
@@ -242,7 +261,8 @@ func (w *waitReasons) hasMessageBetween(a, b consensus.NodeID) bool {
 func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
 	entry := node.At(i)
 	args := []string{
-		"node", node.ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)), "command", w.shortEntryText(entry.Client, entry.Seq),
+		"node", node.ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)),
+		"command", w.shortEntryText(entry.Client, entry.Seq),
 	}
 	with := func(more ...string) []string { return append(args, more...) }
 	switch {
@@ -268,7 +288,8 @@ func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
 	case leader != nil && !w.Protocol.HasSlots:
 		w.add("overruled", with("leader", leaderID.String())...)
 	default:
-		w.add("undecided", with("have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())), "nodes", itoa(int64(quorums.Acceptors.Len())),
+		w.add("undecided", with("have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())),
+			"nodes", itoa(int64(quorums.Acceptors.Len())),
 			"need", itoa(int64(quorums.DecisionSize)), "term", w.TermText(entry.Term))...)
 	}
 }
@@ -299,9 +320,9 @@ func (w *waitReasons) addCommittedElsewhere(n *trace.Node, i consensus.Index) bo
 }
 
 // shortEntryText returns the command of an entry as the logs show it: "x=1".
-func (s *Run) shortEntryText(client consensus.NodeID, seq uint32) string {
-	if command := s.Command(client, seq); client != consensus.None && command != "" {
-		return s.Machine.Short(command)
+func (run *Run) shortEntryText(client consensus.NodeID, seq uint32) string {
+	if command := run.Command(client, seq); client != consensus.None && command != "" {
+		return run.Machine.Short(command)
 	}
-	return s.EntryText(client, seq)
+	return run.EntryText(client, seq)
 }

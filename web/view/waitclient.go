@@ -16,55 +16,76 @@ type Attempt struct {
 // NextAttempt returns what a client does next if no answer comes. It derives that from the trace: a client asks all
 // nodes round-robin, and a redirection does not advance that order. lastEvent is the client's last request or refusal.
 // ok is false if the client is not waiting.
-func (s *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, lastEvent int, ok bool) {
-	request := s.pendingRequest(at, client)
+func (run *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, lastEvent int, ok bool) {
+	request := run.pendingRequest(at, client)
 	if request == nil {
 		return next, 0, false
 	}
-	lastEvent = int(request.invokeEvent)
-	nodeCount := s.NodesAfter(at.Events)
-	roundRobinNode, attempts := s.firstAskedNode(lastEvent), 1
-	var redirected, backsOff bool
-	story := s.index.story
-	for k := s.storyCountBefore(lastEvent + 1); k < len(story) && int(story[k].event) < at.Events; k++ {
-		e := s.Event(int(story[k].event))
-		if e.Node != client || e.Kind != trace.Retry && e.Kind != trace.Refuse {
+	retries := run.replayRetries(request, at)
+	wait := consensus.Duration(run.dialValueAfter(retries.lastEvent+1, at, scenario.Patience))
+	if retries.backsOff {
+		wait /= scenario.BackoffDivisor
+	}
+	next.At = run.Event(retries.lastEvent).T + wait
+	if retries.attempts < scenario.AttemptsMax {
+		next.Node = consensus.NodeID(int(retries.roundRobinNode)%run.NodesAfter(at.Events) + 1)
+	}
+	return next, retries.lastEvent, true
+}
+
+// retryState is what a client remembers while it retries a request.
+type retryState struct {
+	lastEvent      int // the client's last Invoke, Retry or Refuse event
+	attempts       int
+	roundRobinNode consensus.NodeID // the round-robin order continues after this node
+	wasRedirected  bool             // the last attempt followed a hint about the leader
+	backsOff       bool             // the client was refused, and pauses before its next attempt
+}
+
+// replayRetries returns the state of a client at the cursor, from the retries and refusals of its pending request.
+func (run *Run) replayRetries(request *requestRecord, at Cursor) retryState {
+	invoked := int(request.invokeEvent)
+	r := retryState{lastEvent: invoked, attempts: 1, roundRobinNode: run.firstAskedNode(invoked)}
+	story := run.index.story
+	for k := run.storyCountBefore(invoked + 1); k < len(story) && int(story[k].event) < at.Events; k++ {
+		e := run.Event(int(story[k].event))
+		if e.Node != request.client || e.Kind != trace.Retry && e.Kind != trace.Refuse {
 			continue
 		}
 		if e.Kind == trace.Retry {
-			attempts++
-			previous := s.Event(lastEvent)
-			redirected = previous.Kind == trace.Refuse && previous.T == e.T && !backsOff
-			if !redirected {
-				roundRobinNode = e.Peer
-			}
-			backsOff = false
+			r.applyRetry(run, e)
 		} else {
-			status, leaderHint := consensus.Status(e.Sub), consensus.NodeID(e.A)
-			namesOtherLeader := status == consensus.StatusNotLeader && s.head.Node(leaderHint) != nil && leaderHint != e.Peer
-			backsOff = !namesOtherLeader || redirected
-			if status == consensus.StatusBusy { // the client asks the same node again, so go back to the node before it
-				roundRobinNode = consensus.NodeID((int(e.Peer)+nodeCount-2)%nodeCount + 1)
-			}
+			r.applyRefusal(run, e, run.NodesAfter(at.Events))
 		}
-		lastEvent = int(story[k].event)
+		r.lastEvent = int(story[k].event)
 	}
-	wait := consensus.Duration(s.dialValueAfter(lastEvent+1, at, scenario.Patience))
-	if backsOff {
-		wait /= scenario.BackoffDivisor
+	return r
+}
+
+func (r *retryState) applyRetry(s *Run, e *trace.Event) {
+	r.attempts++
+	previous := s.Event(r.lastEvent)
+	r.wasRedirected = previous.Kind == trace.Refuse && previous.T == e.T && !r.backsOff
+	if !r.wasRedirected {
+		r.roundRobinNode = e.Peer
 	}
-	next.At = s.Event(lastEvent).T + wait
-	if attempts < scenario.AttemptsMax {
-		next.Node = consensus.NodeID(int(roundRobinNode)%nodeCount + 1)
+	r.backsOff = false
+}
+
+func (r *retryState) applyRefusal(s *Run, e *trace.Event, nodeCount int) {
+	status, leaderHint := consensus.Status(e.Sub), consensus.NodeID(e.A)
+	namesOtherLeader := status == consensus.StatusNotLeader && s.head.Node(leaderHint) != nil && leaderHint != e.Peer
+	r.backsOff = !namesOtherLeader || r.wasRedirected
+	if status == consensus.StatusBusy { // the client asks the same node again, so go back to the node before it
+		r.roundRobinNode = consensus.NodeID((int(e.Peer)+nodeCount-2)%nodeCount + 1)
 	}
-	return next, lastEvent, true
 }
 
 // pendingRequest returns the request for which a client waits at a moment; nil when there is none.
-func (s *Run) pendingRequest(at Cursor, client consensus.NodeID) *requestRecord {
-	requests := s.index.requestsOf(client)
+func (run *Run) pendingRequest(at Cursor, client consensus.NodeID) *requestRecord {
+	requests := run.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
-		if o := &s.index.requests[requests[i]]; int(o.invokeEvent) < at.Events {
+		if o := &run.index.requests[requests[i]]; int(o.invokeEvent) < at.Events {
 			if o.endsBefore(at.Events) {
 				return nil
 			}
@@ -75,19 +96,19 @@ func (s *Run) pendingRequest(at Cursor, client consensus.NodeID) *requestRecord 
 }
 
 // AwaitedCommand returns the command for whose answer a client waits at a moment; "" when it waits for none.
-func (s *Run) AwaitedCommand(at Cursor, client consensus.NodeID) string {
-	o := s.pendingRequest(at, client)
+func (run *Run) AwaitedCommand(at Cursor, client consensus.NodeID) string {
+	o := run.pendingRequest(at, client)
 	if o == nil {
 		return ""
 	}
-	return s.Text(s.Event(int(o.invokeEvent)).D)
+	return run.Text(run.Event(int(o.invokeEvent)).D)
 }
 
 // firstAskedNode returns the node to which a client first sent the request that began at event i.
-func (s *Run) firstAskedNode(i int) consensus.NodeID {
-	client := s.Event(i).Node
-	for i++; i < s.Len(); i++ {
-		if e := s.Event(i); e.Kind == trace.Send && e.Node == client {
+func (run *Run) firstAskedNode(i int) consensus.NodeID {
+	client := run.Event(i).Node
+	for i++; i < run.Len(); i++ {
+		if e := run.Event(i); e.Kind == trace.Send && e.Node == client {
 			return e.Peer
 		}
 	}
@@ -96,33 +117,33 @@ func (s *Run) firstAskedNode(i int) consensus.NodeID {
 
 // dialValueAfter returns the value of a dial for all links after eventCount events. It computes that state only if the
 // dial was changed before the cursor, which is rare.
-func (s *Run) dialValueAfter(eventCount int, at Cursor, dial scenario.Dial) int64 {
-	for _, change := range s.State(at.Events).Dials {
+func (run *Run) dialValueAfter(eventCount int, at Cursor, dial scenario.Dial) int64 {
+	for _, change := range run.State(at.Events).Dials {
 		if change.Setting == uint8(dial) {
-			defer s.State(at.Events) // State reuses its result, and the caller still holds the state at the cursor
-			return s.Dial(s.State(eventCount), dial, consensus.None, consensus.None)
+			defer run.State(at.Events) // State reuses its result, and the caller still holds the state at the cursor
+			return run.Dial(run.State(eventCount), dial, consensus.None, consensus.None)
 		}
 	}
-	return s.Dial(s.State(at.Events), dial, consensus.None, consensus.None)
+	return run.Dial(run.State(at.Events), dial, consensus.None, consensus.None)
 }
 
 // clientWaits is WaitsFor for a client.
-func (s *Run) clientWaits(at Cursor, id consensus.NodeID) []string {
-	w := waitReasons{s, s.State(at.Events), at.T, nil}
+func (run *Run) clientWaits(at Cursor, id consensus.NodeID) []string {
+	w := waitReasons{run, run.State(at.Events), at.T, nil}
 	if c := w.state.Client(id); c != nil && c.Pause.Running() {
-		w.add("paused", "client", s.Name(id), "left", formatTimeLeft(c.Pause.Due-at.T))
+		w.add("paused", "client", run.Name(id), "left", formatTimeLeft(c.Pause.Due-at.T))
 		return w.sentences
 	}
-	next, lastEvent, ok := s.NextAttempt(at, id)
+	next, lastEvent, ok := run.NextAttempt(at, id)
 	if !ok {
 		return nil
 	}
 	w.addClient(id, lastEvent)
 	timeLeft := formatTimeLeft(next.At - at.T)
 	if next.Node == consensus.None {
-		w.add("gives-up", "client", s.Name(id), "left", timeLeft)
+		w.add("gives-up", "client", run.Name(id), "left", timeLeft)
 	} else {
-		w.add("asks", "client", s.Name(id), "node", s.Name(next.Node), "left", timeLeft)
+		w.add("asks", "client", run.Name(id), "node", run.Name(next.Node), "left", timeLeft)
 	}
 	return w.sentences
 }
@@ -150,12 +171,9 @@ func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 		w.add("asked-down", args...)
 		return
 	}
-	for i := range w.state.LostMessages {
-		if message := &w.state.LostMessages[i]; message.SentAt >= w.Event(lastEvent).T && (message.From == id || message.To == id) {
-			w.sentences = append(w.sentences, texts.Get("event.loss", "message", w.MessageName(message.Kind),
-				"from", w.Name(message.From), "to", w.Name(message.To), "cause", w.CauseText(message.Cause, message.To)))
-			return
-		}
+	if loss := w.describeLossSince(id, w.Event(lastEvent).T); loss != "" {
+		w.sentences = append(w.sentences, loss)
+		return
 	}
 	if askedNode == nil { // the client has not sent its request yet
 		return
@@ -170,4 +188,17 @@ func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 	if w.Role(askedNode.Role).CollectsVotes {
 		w.addNode(askedNode)
 	}
+}
+
+// describeLossSince describes the first lost message from or to a client that was sent at time t or later. It returns ""
+// if there is none.
+func (w *waitReasons) describeLossSince(client consensus.NodeID, t consensus.Time) string {
+	for i := range w.state.LostMessages {
+		message := &w.state.LostMessages[i]
+		if message.SentAt >= t && (message.From == client || message.To == client) {
+			return texts.Get("event.loss", "message", w.MessageName(message.Kind),
+				"from", w.Name(message.From), "to", w.Name(message.To), "cause", w.CauseText(message.Cause, message.To))
+		}
+	}
+	return ""
 }

@@ -115,6 +115,19 @@ func (j *Judge) Invoke(client consensus.NodeID, seq uint32, command string) {
 	if client == consensus.Clock && j.clockOpsBySeq[seq] != nil {
 		return // Several leaders may propose the same command.
 	}
+	p := j.findOrAddPart(command)
+	c := j.machineType.Info.Command(command)
+	o := &op{client: client, seq: seq, command: command, isRead: c != nil && c.ReadOnly, part: p}
+	if client == consensus.Clock {
+		j.clockOpsBySeq[seq] = o
+	} else {
+		j.openByClient[client], j.latestByClient[client] = o, o
+	}
+	j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepBegin})
+}
+
+// findOrAddPart returns the part of the state that a command uses.
+func (j *Judge) findOrAddPart(command string) *part {
 	name := ""
 	if !j.hasSinglePart {
 		name = j.machineType.Info.Part(command)
@@ -124,14 +137,7 @@ func (j *Judge) Invoke(client consensus.NodeID, seq uint32, command string) {
 		p = &part{search: newSearch(j.machineType.New()), applyOrderMachine: j.machineType.New()}
 		j.parts[name] = p
 	}
-	c := j.machineType.Info.Command(command)
-	o := &op{client: client, seq: seq, command: command, isRead: c != nil && c.ReadOnly, part: p}
-	if client == consensus.Clock {
-		j.clockOpsBySeq[seq] = o
-	} else {
-		j.openByClient[client], j.latestByClient[client] = o, o
-	}
-	j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepBegin})
+	return p
 }
 
 // Apply records that a node has applied a command. A call for the first such node is enough. A command of consensus.Clock
@@ -151,7 +157,8 @@ func (j *Judge) Apply(client consensus.NodeID, seq uint32) {
 func (j *Judge) Answer(client consensus.NodeID, seq uint32, result string, event uint32) {
 	o := j.takeOpen(client, seq)
 	if o != nil {
-		o.hasResult, o.result, o.endEvent = true, result, event
+		o.hasResult, o.result = true, result
+		o.endEvent = event
 		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
 	}
 }
@@ -179,28 +186,48 @@ func (j *Judge) Run() {
 	for _, next := range j.unjudgedSteps {
 		p := next.op.part
 		j.workSpent = max(j.workSpent-workEarnedByStep, 0)
-		switch {
-		case p.applyOrderMachine == nil:
-			j.searchStep(next)
-		case p.followApplyOrder(next):
-			p.steps = append(p.steps, next)
-		default: // The order of the nodes gives a wrong answer, so the search takes the whole history.
-			history := append(p.steps, next)
-			p.search, p.applyOrderMachine, p.steps = newSearch(p.baseMachine), nil, nil
-			for _, earlier := range history {
-				j.searchStep(earlier)
-			}
-		}
+		j.judgeStep(next)
 		j.GaveUp = j.GaveUp || p.gaveUp
-		if p.applyOrderMachine == nil && p.isSettled() {
-			p.applyOrderMachine, p.unappliedCount = p.possibleStates[0].machine.Clone(), 0
-		}
-		// A long history is replaced by its final state. Later answers can no longer change its order.
-		if p.applyOrderMachine != nil && p.unappliedCount == 0 && len(p.steps) > replayStepsMax/2 {
-			p.baseMachine, p.steps, p.lastAnomalyOp = p.applyOrderMachine.Clone(), nil, nil
-		}
+		p.resumeApplyOrderIfSettled()
+		p.compactLongHistory()
 	}
 	j.unjudgedSteps = j.unjudgedSteps[:0]
+}
+
+// judgeStep follows the order in which nodes applied the commands. When that order gives a wrong answer, the search
+// takes over, beginning with the whole history of the part.
+func (j *Judge) judgeStep(next step) {
+	p := next.op.part
+	if p.applyOrderMachine == nil {
+		j.searchStep(next)
+		return
+	}
+	if fits := p.followApplyOrder(next); fits {
+		p.steps = append(p.steps, next)
+		return
+	}
+	history := append(p.steps, next)
+	p.search = newSearch(p.baseMachine)
+	p.applyOrderMachine, p.steps = nil, nil
+	for _, earlier := range history {
+		j.searchStep(earlier)
+	}
+}
+
+// resumeApplyOrderIfSettled ends the search when only one state is possible and no command is open.
+func (p *part) resumeApplyOrderIfSettled() {
+	if p.applyOrderMachine == nil && p.isSettled() {
+		p.applyOrderMachine = p.possibleStates[0].machine.Clone()
+		p.unappliedCount = 0
+	}
+}
+
+// compactLongHistory replaces a long history by its final state. Later answers can then no longer change its order.
+func (p *part) compactLongHistory() {
+	if p.applyOrderMachine != nil && p.unappliedCount == 0 && len(p.steps) > replayStepsMax/2 {
+		p.baseMachine = p.applyOrderMachine.Clone()
+		p.steps, p.lastAnomalyOp = nil, nil
+	}
 }
 
 // searchStep takes a step in the search, which keeps all possible states. It explains an answer that fits none.
@@ -211,8 +238,10 @@ func (j *Judge) searchStep(next step) {
 	case next.op.assumedLost || next.kind == stepApply:
 	case next.kind == stepBegin:
 		p.beginOp(next.op)
-	case !p.endOp(next.op):
-		j.explainAnomaly(next.op)
+	default:
+		if fits := p.endOp(next.op); !fits {
+			j.explainAnomaly(next.op)
+		}
 	}
 }
 
@@ -255,8 +284,13 @@ func (j *Judge) explainAnomaly(o *op) {
 		j.GaveUp, p.gaveUp = true, true
 		return
 	}
-	if len(p.steps) <= replayStepsMax && (j.explainAsStale(p) || j.explainAsLost(o)) {
-		return
+	if len(p.steps) <= replayStepsMax {
+		if explained := j.explainAsStale(p); explained {
+			return
+		}
+		if explained := j.explainAsLost(o); explained {
+			return
+		}
 	}
 	o.unconstrained = true
 	p.endOp(o)
@@ -281,16 +315,11 @@ func (j *Judge) explainAsStale(p *part) bool {
 	return false
 }
 
-// explainAsLost checks whether an answer is right if some acknowledged commands never happened. It tries groups of
-// commands that were answered one after the other, the smallest and latest groups first.
+// explainAsLost reports an anomaly and returns true if the answer is right without some acknowledged commands. It tries
+// groups of commands that were answered one after the other, the smallest and latest groups first.
 func (j *Judge) explainAsLost(o *op) bool {
 	p := o.part
-	var writes []*op // the latest first
-	for i := len(p.steps) - 1; i >= 0 && len(writes) < lostOpsMax; i-- {
-		if w := p.steps[i].op; p.steps[i].kind == stepEnd && w != o && w.canBeLost() {
-			writes = append(writes, w)
-		}
-	}
+	writes := p.losableWritesBefore(o)
 	for groupSize := 1; groupSize <= len(writes); groupSize++ {
 		for from := 0; from+groupSize <= len(writes); from++ {
 			lostOps := writes[from : from+groupSize]
@@ -303,6 +332,16 @@ func (j *Judge) explainAsLost(o *op) bool {
 		}
 	}
 	return false
+}
+
+// losableWritesBefore returns the last writes before o that can be lost, the latest first.
+func (p *part) losableWritesBefore(o *op) (writes []*op) {
+	for i := len(p.steps) - 1; i >= 0 && len(writes) < lostOpsMax; i-- {
+		if w := p.steps[i].op; p.steps[i].kind == stepEnd && w != o && w.canBeLost() {
+			writes = append(writes, w)
+		}
+	}
+	return writes
 }
 
 // canBeLost reports whether the command is an acknowledged write that no explanation has used yet.
@@ -321,10 +360,12 @@ func (j *Judge) reportAnomaly(o *op, lostOps []*op) {
 		anomaly.Contradicted = append(anomaly.Contradicted, w.endEvent)
 	}
 	j.Anomalies = append(j.Anomalies, anomaly)
-	o.part.lastAnomalyNumber, o.part.lastAnomalyOp, o.part.lostOps = len(j.Anomalies), o, lostOps
+	o.part.lastAnomalyNumber, o.part.lastAnomalyOp = len(j.Anomalies), o
+	o.part.lostOps = lostOps
 }
 
-// replayHistory searches the history again, and reports whether all answers fit now. It gives up at workMax.
+// replayHistory searches the history again. If all answers fit now, it replaces the search of the part and returns
+// true. It gives up at workMax.
 func (j *Judge) replayHistory(p *part) bool {
 	s := newSearch(p.baseMachine)
 	defer func() { j.workSpent += s.workSpent }()
@@ -335,8 +376,10 @@ func (j *Judge) replayHistory(p *part) bool {
 		case next.op.assumedLost || next.kind == stepApply:
 		case next.kind == stepBegin:
 			s.beginOp(next.op)
-		case !s.endOp(next.op) || s.gaveUp:
-			return false
+		default:
+			if fits := s.endOp(next.op); !fits || s.gaveUp {
+				return false
+			}
 		}
 	}
 	p.search = s

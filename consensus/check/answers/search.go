@@ -160,7 +160,8 @@ func (s *search) statesExplaining(o *op, index int, skipOthers bool) (fitting []
 		st := tried.states[i]
 		if st.hasApplied(index) {
 			if st.gaveAnswer(index, o.result) {
-				st.appliedSlots, st.heldAnswers = st.appliedSlots&^(1<<index), withoutSlot(st.heldAnswers, index)
+				st.appliedSlots &^= 1 << index
+				st.heldAnswers = withoutSlot(st.heldAnswers, index)
 				fitting = append(fitting, st)
 			}
 			continue
@@ -219,7 +220,10 @@ func (s *search) stateAfter(st *state, index int) (next state, ok bool) {
 	if o.hasResult && !o.unconstrained && e.result != o.result {
 		return next, false
 	}
-	next = state{machine: e.machineAfter, hash: e.hashAfter, appliedSlots: st.appliedSlots | 1<<index, heldAnswers: st.heldAnswers}
+	next = state{
+		machine: e.machineAfter, hash: e.hashAfter,
+		appliedSlots: st.appliedSlots | 1<<index, heldAnswers: st.heldAnswers,
+	}
 	if !o.hasResult && !o.unconstrained && o.client != consensus.Clock {
 		next.heldAnswers = append(slices.Clip(st.heldAnswers), heldAnswer{index, e.result})
 	}
@@ -262,20 +266,8 @@ type stateKey struct{ hash, unconstrainedSlots uint64 }
 // subset of the unconstrained commands have taken effect.
 func (set *stateSet) add(s *search, st state) {
 	s.workSpent += workPerState + len(s.openSlots) + len(set.keys)
-	unconstrainedSlots := uint64(0)
-	for i := range s.openSlots {
-		switch o := s.openSlots[i].op; {
-		case o == nil:
-		case o.unconstrained:
-			unconstrainedSlots |= 1 << i
-		case o.takesEffectAtOnce() && !st.hasApplied(i) && s.effectOf(&st, i).result == o.result:
-			st.appliedSlots |= 1 << i // A read that fits now gains nothing by taking effect later.
-		}
-	}
-	k := stateKey{consensus.Mix(st.hash ^ st.appliedSlots&^unconstrainedSlots), st.appliedSlots & unconstrainedSlots}
-	for _, h := range st.heldAnswers {
-		k.hash += consensus.Mix(consensus.Hash([]byte(h.result)) + uint64(h.slot))
-	}
+	s.applyFittingReads(&st)
+	k := s.keyOf(&st)
 	for _, other := range set.keys {
 		if other.hash == k.hash && other.unconstrainedSlots&^k.unconstrainedSlots == 0 {
 			return
@@ -283,6 +275,33 @@ func (set *stateSet) add(s *search, st state) {
 	}
 	set.keys = append(set.keys, k)
 	set.states = append(set.states, st)
+}
+
+// applyFittingReads lets the open reads take effect whose answers fit the state. They gain nothing by taking effect later.
+func (s *search) applyFittingReads(st *state) {
+	for i := range s.openSlots {
+		o := s.openSlots[i].op
+		if o == nil || !o.takesEffectAtOnce() || st.hasApplied(i) {
+			continue
+		}
+		if e := s.effectOf(st, i); e.result == o.result {
+			st.appliedSlots |= 1 << i
+		}
+	}
+}
+
+func (s *search) keyOf(st *state) stateKey {
+	unconstrainedSlots := uint64(0)
+	for i := range s.openSlots {
+		if o := s.openSlots[i].op; o != nil && o.unconstrained {
+			unconstrainedSlots |= 1 << i
+		}
+	}
+	k := stateKey{consensus.Mix(st.hash ^ st.appliedSlots&^unconstrainedSlots), st.appliedSlots & unconstrainedSlots}
+	for _, h := range st.heldAnswers {
+		k.hash += consensus.Mix(consensus.Hash([]byte(h.result)) + uint64(h.slot))
+	}
+	return k
 }
 
 // takesEffectAtOnce reports whether a command takes effect as soon as its answer fits, because it changes

@@ -58,8 +58,22 @@ type Verdict struct {
 
 // Check reports whether a history is linearizable for the model. It stops at the first key that is Broken.
 func Check(history []Op, m Model) Verdict {
-	var keys []string
-	opsByKey := map[string][]porcupine.Operation{}
+	keys, opsByKey := m.groupByKey(history)
+	verdict := Verdict{Outcome: Linearizable}
+	for _, key := range keys {
+		switch outcome := porcupine.CheckOperationsTimeout(m.toPorcupine(), opsByKey[key], SearchTimeout); outcome {
+		case Broken:
+			return Verdict{outcome, key}
+		case Undecided:
+			verdict = Verdict{outcome, key}
+		}
+	}
+	return verdict
+}
+
+// groupByKey converts a history to Porcupine's operations. The keys are in the order of their first use.
+func (m Model) groupByKey(history []Op) (keys []string, opsByKey map[string][]porcupine.Operation) {
+	opsByKey = map[string][]porcupine.Operation{}
 	for _, o := range history {
 		if !o.HasAnswer && m.IsRead != nil && m.IsRead(o.Command) {
 			continue // A read without an answer has no visible effect.
@@ -77,16 +91,7 @@ func Check(history []Op, m Model) Verdict {
 		}
 		opsByKey[key] = append(opsByKey[key], op)
 	}
-	verdict := Verdict{Outcome: Linearizable}
-	for _, key := range keys {
-		switch outcome := porcupine.CheckOperationsTimeout(m.toPorcupine(), opsByKey[key], SearchTimeout); outcome {
-		case Broken:
-			return Verdict{outcome, key}
-		case Undecided:
-			verdict = Verdict{outcome, key}
-		}
-	}
-	return verdict
+	return keys, opsByKey
 }
 
 // state is the machine after some of the operations. Porcupine never changes it.

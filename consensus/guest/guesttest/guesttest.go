@@ -30,7 +30,8 @@ func New(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, 
 	algorithm, machine := raft.Algorithm(), kv.Type()
 	c.Settings.Options = algorithm.Protocol.Defaults()
 	inner := algorithm.New(consensus.Config{ID: id, Nodes: c.Nodes, Seed: c.Seed, Settings: c.Settings, Machine: machine.New()})
-	return &engine{Engine: inner, fileDigest: file, id: id, nodeCount: c.Nodes.Len(), random: consensus.Rand(c.Seed + file)}, nil
+	random := consensus.Rand(c.Seed + file)
+	return &engine{Engine: inner, fileDigest: file, id: id, nodeCount: c.Nodes.Len(), random: random}, nil
 }
 
 type engine struct {
@@ -51,15 +52,20 @@ func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 		out.Failure = consensus.Failure{Kind: consensus.Halted, Text: FailureText}
 	default:
 		e.Engine.Step(in, out)
-		for i := range out.Notes {
-			if n := &out.Notes[i]; n.Kind == consensus.NoteEntry || n.Kind == consensus.NoteApply {
-				n.C = 0 // own engines note no hashes
-			}
-		}
-		out.Notes = slices.DeleteFunc(out.Notes, func(n consensus.Note) bool {
-			return !e.isAdmitted(consensus.Effects{Notes: []consensus.Note{n}})
-		})
+		e.reduceNotes(out)
 	}
+}
+
+// reduceNotes removes everything from the notes that an own engine cannot report.
+func (e *engine) reduceNotes(out *consensus.Effects) {
+	for i := range out.Notes {
+		if n := &out.Notes[i]; n.Kind == consensus.NoteEntry || n.Kind == consensus.NoteApply {
+			n.C = 0 // own engines note no hashes
+		}
+	}
+	out.Notes = slices.DeleteFunc(out.Notes, func(n consensus.Note) bool {
+		return !e.isAdmitted(consensus.Effects{Notes: []consensus.Note{n}})
+	})
 }
 
 func (e *engine) isAdmitted(fx consensus.Effects) bool {
@@ -72,6 +78,8 @@ func (e *engine) randomNumber() uint32 {
 	numbers := [...]uint32{0, 0, 0, 1, 2, small, medium, 1 << 14, guest.RemoteIndexMax, math.MaxUint32}
 	return numbers[e.random.Below(int64(len(numbers)))]
 }
+
+func (e *engine) randomByte() uint8 { return uint8(e.randomNumber()) }
 
 // randomText returns hostile bytes: the delimiters of package phrase, placeholders, HTML and terminal escapes.
 func (e *engine) randomText() (b []byte) {
@@ -87,15 +95,8 @@ func (e *engine) randomText() (b []byte) {
 
 // stepRandomly makes random effects. It leaves out most impossible ones, because a room would refuse the whole step.
 func (e *engine) stepRandomly(in *consensus.Input, out *consensus.Effects) {
-	const (
-		notesPerStep = 60
-		// The kinds include some that do not exist.
-		noteKinds, messageKinds, statuses = 16, 60, 4
-		timerShiftMax                     = 40
-		// Each of these happens once in so many times.
-		impossibleOdds, replaceOdds, failureOdds = 20_000, 10, 200
-	)
-	randomByte := func() uint8 { return uint8(e.randomNumber()) }
+	const notesPerStep = 60
+	const impossibleOdds, replaceOdds, failureOdds = 20_000, 10, 200 // 10 means a chance of 1 in 10
 	add := func(fx consensus.Effects) {
 		if e.isAdmitted(fx) || e.random.Below(impossibleOdds) == 0 {
 			out.Notes, out.Messages = append(out.Notes, fx.Notes...), append(out.Messages, fx.Messages...)
@@ -103,31 +104,53 @@ func (e *engine) stepRandomly(in *consensus.Input, out *consensus.Effects) {
 		}
 	}
 	for range notesPerStep {
-		n := consensus.Note{Kind: consensus.NoteKind(e.random.Below(noteKinds)), A: e.randomNumber()}
-		switch e.random.Below(4) { // Notes use different fields. In the fourth case only A is set.
-		case 0:
-			n.Sub, n.A = randomByte(), 0
-		case 1:
-			n.Term, n.Peer = consensus.Term(e.randomNumber()), consensus.NodeID(randomByte())
-		case 2:
-			n.Term = consensus.Term(e.randomNumber())
-			n.Peer, n.B = consensus.Client(1+int(e.random.Below(consensus.ClientsMax))), e.randomNumber()
-		}
-		add(consensus.Effects{Notes: []consensus.Note{n}})
+		add(consensus.Effects{Notes: []consensus.Note{e.randomNote()}})
 	}
-	add(consensus.Effects{Messages: []consensus.Message{{
-		To: consensus.NodeID(randomByte()), Kind: consensus.MessageKind(e.random.Below(messageKinds)),
-		Flags: consensus.MessageFlags(randomByte()), Term: consensus.Term(e.randomNumber()), Data: e.randomText(),
-	}}})
-	add(consensus.Effects{Timers: []consensus.TimerChange{{
-		Timer: consensus.TimerID(randomByte()), After: consensus.Duration(int32(e.randomNumber())) << (randomByte() % timerShiftMax),
-	}}})
-	add(consensus.Effects{Replies: []consensus.Reply{{
-		Client: in.Request.Client, Seq: in.Request.Seq, Status: consensus.Status(e.random.Below(statuses)),
-		Leader: consensus.NodeID(randomByte()), Result: e.randomText(),
-	}}})
-	out.Write, out.Replace = e.randomText(), e.random.Below(replaceOdds) == 0
+	add(consensus.Effects{Messages: []consensus.Message{e.randomMessage()}})
+	add(consensus.Effects{Timers: []consensus.TimerChange{e.randomTimerChange()}})
+	add(consensus.Effects{Replies: []consensus.Reply{e.randomReply(&in.Request)}})
+	out.Write = e.randomText()
+	out.Replace = e.random.Below(replaceOdds) == 0
 	if e.random.Below(failureOdds) == 0 {
-		out.Failure = consensus.Failure{Kind: consensus.FailureKind(randomByte()), Text: string(e.randomText())}
+		out.Failure = consensus.Failure{Kind: consensus.FailureKind(e.randomByte()), Text: string(e.randomText())}
+	}
+}
+
+// How many values are drawn for each enumeration. They include some that do not exist.
+const noteKinds, messageKinds, statuses = 16, 60, 4
+
+func (e *engine) randomNote() consensus.Note {
+	n := consensus.Note{Kind: consensus.NoteKind(e.random.Below(noteKinds)), A: e.randomNumber()}
+	switch e.random.Below(4) { // Notes use different fields. In the fourth case only A is set.
+	case 0:
+		n.Sub, n.A = e.randomByte(), 0
+	case 1:
+		n.Term, n.Peer = consensus.Term(e.randomNumber()), consensus.NodeID(e.randomByte())
+	case 2:
+		n.Term = consensus.Term(e.randomNumber())
+		n.Peer, n.B = consensus.Client(1+int(e.random.Below(consensus.ClientsMax))), e.randomNumber()
+	}
+	return n
+}
+
+func (e *engine) randomMessage() consensus.Message {
+	return consensus.Message{
+		To: consensus.NodeID(e.randomByte()), Kind: consensus.MessageKind(e.random.Below(messageKinds)),
+		Flags: consensus.MessageFlags(e.randomByte()), Term: consensus.Term(e.randomNumber()), Data: e.randomText(),
+	}
+}
+
+func (e *engine) randomTimerChange() consensus.TimerChange {
+	const shiftMax = 40
+	return consensus.TimerChange{
+		Timer: consensus.TimerID(e.randomByte()),
+		After: consensus.Duration(int32(e.randomNumber())) << (e.randomByte() % shiftMax),
+	}
+}
+
+func (e *engine) randomReply(request *consensus.Request) consensus.Reply {
+	return consensus.Reply{
+		Client: request.Client, Seq: request.Seq, Status: consensus.Status(e.random.Below(statuses)),
+		Leader: consensus.NodeID(e.randomByte()), Result: e.randomText(),
 	}
 }

@@ -81,24 +81,32 @@ func (t *Tab) handleEvents(request uint32, f frame.Events, encoded []byte) {
 		t.requestWholeTrace("the relay skipped a part of the trace")
 		return
 	}
-	knownEvents := min(int(position.eventCount-f.First), len(f.Events))
-	knownTexts := 0
-	if len(f.Texts) > 0 {
-		knownTexts = min(int(position.textCount-f.FirstText), len(f.Texts))
-	}
-	if knownEvents > 0 || knownTexts > 0 {
-		f.First += uint32(knownEvents)
-		f.FirstText += uint32(knownTexts)
-		f.Events, f.Texts = f.Events[knownEvents:], f.Texts[knownTexts:]
-		if len(f.Events) == 0 && len(f.Texts) == 0 {
+	if unseen, isTrimmed := position.trimKnown(f); isTrimmed {
+		if len(unseen.Events) == 0 && len(unseen.Texts) == 0 {
 			return
 		}
-		encoded = frame.Append(nil, request, f)
+		f, encoded = unseen, frame.Append(nil, request, unseen)
 	}
 	position.digest = position.digest.AddAll(f.Events)
 	position.eventCount += uint32(len(f.Events))
 	position.textCount += uint32(len(f.Texts))
 	t.deliverToPage(f, encoded)
+}
+
+// trimKnown returns f without the events and texts that the tab already has, and reports whether there were any.
+func (p *tracePosition) trimKnown(f frame.Events) (unseen frame.Events, isTrimmed bool) {
+	knownEvents := min(int(p.eventCount-f.First), len(f.Events))
+	knownTexts := 0
+	if len(f.Texts) > 0 {
+		knownTexts = min(int(p.textCount-f.FirstText), len(f.Texts))
+	}
+	if knownEvents <= 0 && knownTexts <= 0 {
+		return f, false
+	}
+	f.First += uint32(knownEvents)
+	f.FirstText += uint32(knownTexts)
+	f.Events, f.Texts = f.Events[knownEvents:], f.Texts[knownTexts:]
+	return f, true
 }
 
 // checkHead reports whether a frame.Head fits the trace that the tab has. If not, the tab asks the relay

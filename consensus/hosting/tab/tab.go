@@ -33,11 +33,11 @@
 //
 // # Where to look
 //
-//	tab.go     Platform, Tab, and what a page can ask for
-//	line.go    the connection: attempts, pings, incoming messages
-//	frames.go  frames from the relay, and how much of the trace the tab has
-//	work.go    nodes, their inputs and their disks
-//	memory.go  a storage in memory, for bots and tests
+//	tab.go         Platform, Tab, and what a page can ask for
+//	connection.go  the connection: attempts, pings, incoming messages
+//	frames.go      frames from the relay, and how much of the trace the tab has
+//	work.go        nodes, their inputs and their disks
+//	memory.go      a storage in memory, for bots and tests
 package tab
 
 import (
@@ -237,7 +237,10 @@ func (t *Tab) removePending(request uint32) {
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
 	t.dropEngines()
-	t.knowsRun, t.runEngine, t.position, t.connectAttempts, t.reportedNoStorage = false, nil, tracePosition{}, 0, false
+	t.knowsRun, t.runEngine = false, nil
+	t.position = tracePosition{}
+	t.connectAttempts = 0
+	t.reportedNoStorage = false
 }
 
 // dropEngines drops the engines of all nodes. The tab is then another instance.

@@ -114,9 +114,9 @@ func (t *Tab) startNode(n *node, w *hosting.Work) {
 			t.restartInstance("the relay sent a wrong disk for " + n.id.String())
 			return
 		}
-		t.makeEngine(n, w.Input.Disk, isStored)
+		t.startEngine(n, w.Input.Disk, isStored)
 	case d.Size == 0:
-		t.makeEngine(n, nil, isStored)
+		t.startEngine(n, nil, isStored)
 	default:
 		t.lastTicket++
 		n.loadTicket = t.lastTicket
@@ -143,7 +143,8 @@ func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 			t.reportNoStorage()
 		}
 		if ok && len(b) >= int(d.Size) && matchesDisk(b[:d.Size], d) {
-			t.makeEngine(n, b[:d.Size], len(b) == int(d.Size))
+			isStored := len(b) == int(d.Size) // Otherwise the storage has bytes that must be cut off.
+			t.startEngine(n, b[:d.Size], isStored)
 		} else {
 			t.send(hosting.Append(nil, hosting.WantDisk{Place: n.pendingStart.Place}))
 		}
@@ -151,9 +152,9 @@ func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 	}
 }
 
-// makeEngine makes the engine and gives it the start and all later inputs. isStored means that the storage has
+// startEngine makes the engine and gives it the start and all later inputs. isStored means that the storage has
 // exactly this disk.
-func (t *Tab) makeEngine(n *node, disk []byte, isStored bool) {
+func (t *Tab) startEngine(n *node, disk []byte, isStored bool) {
 	w := n.pendingStart
 	if t.runEngine == nil { // the relay should have sent Wanted
 		t.restartInstance("there is work for " + n.id.String() + ", but this tab has no engine for it")
@@ -164,9 +165,10 @@ func (t *Tab) makeEngine(n *node, disk []byte, isStored bool) {
 		t.restartInstance("the engine of " + n.id.String() + " cannot be made: " + err.Error())
 		return
 	}
-	n.pendingStart, n.engine, n.hasDiskCopy, n.diskSize = nil, engine, true, len(disk)
+	n.engine = engine
+	n.hasDiskCopy, n.diskSize = true, len(disk)
 	queue := n.queuedWork
-	n.queuedWork = nil
+	n.pendingStart, n.queuedWork = nil, nil
 	if !isStored {
 		t.storeBytes(n, 0, disk)
 	}
@@ -182,14 +184,21 @@ func (t *Tab) handleDelayedWork(list []*hosting.Work) {
 	}
 }
 
-// stepEngine lets an engine take its next input.
+// stepEngine gives an engine its next input, stores what it writes, and answers when that is durable.
 func (t *Tab) stepEngine(n *node, w *hosting.Work) {
 	fx := &t.effects
 	fx.Reset()
 	n.lastPlace = w.Place
 	n.lastInputHash = hashInput(w)
 	n.engine.Step(&w.Input, fx)
-	n.doneFrames, n.mustSendDone = hosting.EncodeDone(w.Place, fx), !w.NoReply
+	n.doneFrames = hosting.EncodeDone(w.Place, fx)
+	n.mustSendDone = !w.NoReply
+	t.storeWrite(n, fx)
+	t.sendDone(n)
+}
+
+// storeWrite writes the bytes of a step to the node's disk, if there are any.
+func (t *Tab) storeWrite(n *node, fx *consensus.Effects) {
 	if fx.Replace {
 		n.diskSize = 0
 	}
@@ -198,7 +207,6 @@ func (t *Tab) stepEngine(n *node, w *hosting.Work) {
 		n.diskSize += len(fx.Write)
 		t.storeBytes(n, offset, fx.Write)
 	}
-	t.sendDone(n)
 }
 
 // storeBytes writes to the storage, unless an earlier write of this disk has failed.

@@ -54,7 +54,9 @@ func (t *Trial) Tally() (runs, reached int, last frame.Examined) {
 		if result == nil || last.Fault.Key != "" {
 			break
 		}
-		if runs, last = runs+1, *result; last.MissReason == "" {
+		runs++
+		last = *result
+		if last.MissReason == "" {
 			reached++
 		}
 	}
@@ -92,13 +94,17 @@ func (r *Report) Next() (task frame.Examine, ok bool) {
 	task = frame.Examine{Engine: r.engineScript, Effort: r.effort}
 	switch i := r.nextOpenTrial(); {
 	case !r.listRequested:
+		task.Task = frame.ListTrials
 		r.listRequested = true
 	case i >= 0:
 		t := &r.Trials[i]
-		task.Task, task.TrialIndex, task.RunIndex = frame.TryRun, uint32(i), uint32(len(t.results))
+		task.Task = frame.TryRun
+		task.TrialIndex, task.RunIndex = uint32(i), uint32(len(t.results))
 		t.results = append(t.results, nil)
 	case r.nextToShorten < len(r.Faults):
-		task.Task, task.Script, task.RunIndex = frame.ShortenRun, r.Faults[r.nextToShorten].Script, uint32(r.nextToShorten)
+		task.Task = frame.ShortenRun
+		task.Script = r.Faults[r.nextToShorten].Script
+		task.RunIndex = uint32(r.nextToShorten) // In this task, it is an index into Faults.
 		r.nextToShorten++
 	default:
 		return task, false
@@ -107,7 +113,8 @@ func (r *Report) Next() (task frame.Examine, ok bool) {
 	return task, true
 }
 
-// Record stores the result of a task that Next has handed out.
+// Record stores the result of a task that Next has handed out. The last result of the trials fills Faults, and
+// the last shortened run merges them.
 func (r *Report) Record(task frame.Examine, result frame.Examined) {
 	r.runningTasks--
 	switch task.Task {
@@ -120,23 +127,31 @@ func (r *Report) Record(task frame.Examine, result frame.Examined) {
 	case frame.ShortenRun:
 		r.Faults[task.RunIndex] = result.Fault
 	}
-	if !r.faultsCollected && r.runningTasks == 0 && r.nextOpenTrial() < 0 {
+	switch {
+	case !r.faultsCollected && r.runningTasks == 0 && r.nextOpenTrial() < 0:
 		r.faultsCollected = true
-		r.collectFaults(func(t *Trial) frame.Fault {
-			_, _, last := t.Tally()
-			return last.Fault
-		})
-		return
+		r.collectFaults((*Trial).firstFault)
+	case r.Done():
+		r.mergeShortenedFaults()
 	}
-	if faults := r.Faults; r.Done() { // A short run can show that two faults have the same cause.
-		r.collectFaults(func(t *Trial) frame.Fault {
-			if t.FaultNumber == 0 {
-				return frame.Fault{}
-			}
-			return faults[t.FaultNumber-1]
-		})
-		r.nextToShorten = len(r.Faults)
-	}
+}
+
+// firstFault returns the fault that has ended the trial. Its Key is empty if there is none.
+func (t *Trial) firstFault() frame.Fault {
+	_, _, last := t.Tally()
+	return last.Fault
+}
+
+// mergeShortenedFaults collects the faults again, because short runs can show that two of them have the same cause.
+func (r *Report) mergeShortenedFaults() {
+	shortened := r.Faults
+	r.collectFaults(func(t *Trial) frame.Fault {
+		if t.FaultNumber == 0 {
+			return frame.Fault{}
+		}
+		return shortened[t.FaultNumber-1]
+	})
+	r.nextToShorten = len(r.Faults)
 }
 
 // collectFaults keeps the smallest fault of each cause. Faults without a known cause are left out while others have one.
@@ -154,7 +169,8 @@ func (r *Report) collectFaults(faultOf func(*Trial) frame.Fault) {
 		}
 		index := slices.IndexFunc(r.Faults, func(other frame.Fault) bool { return other.Key == f.Key })
 		if index < 0 {
-			index, r.Faults = len(r.Faults), append(r.Faults, f)
+			index = len(r.Faults)
+			r.Faults = append(r.Faults, f)
 		} else if f.Size < r.Faults[index].Size {
 			r.Faults[index] = f
 		}
@@ -175,7 +191,8 @@ func (r *Report) Progress() (done, total int) {
 		if last.Fault.Key != "" {
 			runs = int(t.RunCount)
 		}
-		done, total = done+runs, total+int(t.RunCount)
+		done += runs
+		total += int(t.RunCount)
 	}
 	return done, total
 }

@@ -36,7 +36,9 @@ var (
 	accountParam = consensus.ParamInfo{Name: "account", Example: "alice", Max: NameMax, Description: "an account"}
 	fromParam    = consensus.ParamInfo{Name: "from", Example: "alice", Max: NameMax, Description: "the account that pays"}
 	toParam      = consensus.ParamInfo{Name: "to", Example: "bob", Max: NameMax, Description: "the account that gets it"}
-	amountParam  = consensus.ParamInfo{Name: "amount", Kind: consensus.ParamNumber, Example: "10", Max: TotalBalance, Description: "an amount"}
+	amountParam  = consensus.ParamInfo{
+		Name: "amount", Kind: consensus.ParamNumber, Example: "10", Max: TotalBalance, Description: "an amount",
+	}
 )
 
 var info = consensus.MachineInfo{
@@ -45,7 +47,8 @@ var info = consensus.MachineInfo{
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "transfer", Params: []consensus.ParamInfo{fromParam, toParam, amountParam}, Short: "{from}→{to} {amount}",
-			Description: "Moves money from one account to another.", Refusals: "an unknown account, an overdraft, a negative amount",
+			Description: "Moves money from one account to another.",
+			Refusals:    "an unknown account, an overdraft, a negative amount",
 		},
 		{
 			Name: "balance", Params: []consensus.ParamInfo{accountParam}, Short: "{account}?", ReadOnly: true,
@@ -53,16 +56,26 @@ var info = consensus.MachineInfo{
 		},
 		{
 			Name: "txn", Short: "{steps}",
-			Params:      []consensus.ParamInfo{{Name: "steps", Kind: consensus.ParamWords, Example: "alice-10 bob+7 carol+3 dave?", Max: 256, Description: "steps"}},
-			Description: "Does several steps as one transaction, all or none: NAME-AMOUNT pays, NAME+AMOUNT gets, NAME? reads.", Refusals: "steps that do not add up to 0, and what a transfer refuses",
+			Params: []consensus.ParamInfo{
+				{
+					Name: "steps", Kind: consensus.ParamWords, Example: "alice-10 bob+7 carol+3 dave?", Max: 256,
+					Description: "steps",
+				},
+			},
+			Description: "Does several steps as one transaction, all or none: NAME-AMOUNT pays, NAME+AMOUNT gets, NAME? reads.",
+			Refusals:    "steps that do not add up to 0, and what a transfer refuses",
 		},
 		{
-			Name: "open", Params: []consensus.ParamInfo{{Name: "account", Example: "erin", Max: NameMax, Description: "a new account"}}, Short: "new {account}",
+			Name:        "open",
+			Params:      []consensus.ParamInfo{{Name: "account", Example: "erin", Max: NameMax, Description: "a new account"}},
+			Short:       "new {account}",
 			Description: "Opens an empty account.", Refusals: "an account that exists",
 		},
 		{Name: "total", Short: "total?", ReadOnly: true, Description: "Answers the sum of all accounts, read at one moment."},
 	},
-	Groups:       []consensus.GroupInfo{{Name: "accounts", Description: "what each account holds"}, {Name: "all", Description: "the sum of all accounts"}},
+	Groups: []consensus.GroupInfo{
+		{Name: "accounts", Description: "what each account holds"}, {Name: "all", Description: "the sum of all accounts"},
+	},
 	MemberWrites: []string{"open {name}", "transfer alice {name} 1"},
 	Load: []string{
 		"transfer {alice|bob} {carol|dave} {1|5|10}", "transfer {carol|dave} {alice|bob} {1|5|10}",
@@ -93,14 +106,7 @@ func (b *Bank) Apply(command []byte) []byte {
 	}
 	switch c.Name {
 	case "transfer":
-		payer, payee, units := c.Words[0], c.Words[1], c.Numbers[2]
-		if string(payer) == string(payee) {
-			return b.Reply("the accounts must differ")
-		}
-		if units == 0 {
-			return b.Reply("the amount must be at least 1")
-		}
-		return b.commit([]step{{account: payer, delta: -units}, {account: payee, delta: units}})
+		return b.transfer(c.Words[0], c.Words[1], c.Numbers[2])
 	case "txn":
 		steps, problem := parseSteps(c.Words[0])
 		if problem != "" {
@@ -113,16 +119,31 @@ func (b *Bank) Apply(command []byte) []byte {
 		}
 		return b.refuseUnknownAccount(c.Words[0])
 	case "open":
-		if b.Balances.Get(c.Words[0]) != nil {
-			return b.Reply("the account ", string(c.Words[0]), " exists already")
-		}
-		if len(b.Balances.Rows) == AccountsMax {
-			return b.Reply("the bank is full: it has ", machine.FormatNumber(AccountsMax), " accounts")
-		}
-		machine.Edit(&b.Balances, c.Words[0])
-		return b.Reply(machine.OK)
+		return b.open(c.Words[0])
 	}
 	return b.Reply(machine.FormatNumber(b.sum())) // The command is total.
+}
+
+func (b *Bank) transfer(payer, payee []byte, amount int64) []byte {
+	if string(payer) == string(payee) {
+		return b.Reply("the accounts must differ")
+	}
+	if amount == 0 {
+		return b.Reply("the amount must be at least 1")
+	}
+	return b.commit([]step{{account: payer, delta: -amount}, {account: payee, delta: amount}})
+}
+
+// open adds an empty account.
+func (b *Bank) open(account []byte) []byte {
+	if b.Balances.Get(account) != nil {
+		return b.Reply("the account ", string(account), " exists already")
+	}
+	if len(b.Balances.Rows) == AccountsMax {
+		return b.Reply("the bank is full: it has ", machine.FormatNumber(AccountsMax), " accounts")
+	}
+	machine.Edit(&b.Balances, account)
+	return b.Reply(machine.OK)
 }
 
 // step is a part of a transaction: it adds to an account, or reads it.
@@ -136,20 +157,9 @@ type step struct {
 func parseSteps(text []byte) (steps []step, problem string) {
 	sum := int64(0)
 	for word, rest := machine.CutWord(text); len(word) > 0; word, rest = machine.CutWord(rest) {
-		operatorIndex := max(bytes.LastIndexByte(word, '+'), bytes.LastIndexByte(word, '-'), bytes.LastIndexByte(word, '?'))
-		if operatorIndex < 1 || word[operatorIndex] == '?' && operatorIndex < len(word)-1 {
-			return nil, "a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not " + string(word)
-		}
-		s := step{account: word[:operatorIndex], isRead: word[operatorIndex] == '?'}
-		if !s.isRead {
-			n, err := strconv.ParseUint(string(word[operatorIndex+1:]), 10, 32)
-			if err != nil || int64(n) > TotalBalance {
-				return nil, "the amount is not a whole number up to " + machine.FormatNumber(TotalBalance) + ": " + string(word)
-			}
-			s.delta = int64(n)
-			if word[operatorIndex] == '-' {
-				s.delta = -s.delta
-			}
+		s, stepProblem := parseStep(word)
+		if stepProblem != "" {
+			return nil, stepProblem
 		}
 		sum += s.delta
 		steps = append(steps, s)
@@ -160,6 +170,26 @@ func parseSteps(text []byte) (steps []step, problem string) {
 	return steps, ""
 }
 
+// parseStep parses one step, such as "alice-10", or returns what is wrong with it.
+func parseStep(word []byte) (s step, problem string) {
+	operatorIndex := max(bytes.LastIndexByte(word, '+'), bytes.LastIndexByte(word, '-'), bytes.LastIndexByte(word, '?'))
+	if operatorIndex < 1 || word[operatorIndex] == '?' && operatorIndex < len(word)-1 {
+		return step{}, "a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not " + string(word)
+	}
+	account, operator := word[:operatorIndex], word[operatorIndex]
+	if operator == '?' {
+		return step{account: account, isRead: true}, ""
+	}
+	amount, err := strconv.ParseUint(string(word[operatorIndex+1:]), 10, 32)
+	if err != nil || int64(amount) > TotalBalance {
+		return step{}, "the amount is not a whole number up to " + machine.FormatNumber(TotalBalance) + ": " + string(word)
+	}
+	if operator == '-' {
+		return step{account: account, delta: -int64(amount)}, ""
+	}
+	return step{account: account, delta: int64(amount)}, ""
+}
+
 // commit does all steps, or none if one of them is impossible.
 func (b *Bank) commit(steps []step) []byte {
 	for i, s := range steps {
@@ -167,13 +197,7 @@ func (b *Bank) commit(steps []step) []byte {
 		if balance == nil {
 			return b.refuseUnknownAccount(s.account)
 		}
-		newBalance := *balance
-		for _, earlier := range steps[:i+1] {
-			if string(earlier.account) == string(s.account) {
-				newBalance += earlier.delta
-			}
-		}
-		if newBalance < 0 {
+		if *balance+netChange(steps[:i+1], s.account) < 0 {
 			return b.Reply(string(s.account), " has only ", machine.FormatNumber(*balance))
 		}
 	}
@@ -186,6 +210,16 @@ func (b *Bank) commit(steps []step) []byte {
 		}
 	}
 	return b.Reply(answer)
+}
+
+// netChange returns how much the steps add to an account.
+func netChange(steps []step, account []byte) (delta int64) {
+	for _, s := range steps {
+		if string(s.account) == string(account) {
+			delta += s.delta
+		}
+	}
+	return delta
 }
 
 func (b *Bank) refuseUnknownAccount(name []byte) []byte {
@@ -202,7 +236,8 @@ func (b *Bank) sum() (sum int64) {
 // Check returns an error if an invariant is broken.
 func (b *Bank) Check() error {
 	if sum := b.sum(); sum != TotalBalance {
-		return phrase.Errorf("all accounts together hold {1}, not {2}", machine.FormatNumber(sum), machine.FormatNumber(TotalBalance))
+		return phrase.Errorf("all accounts together hold {1}, not {2}",
+			machine.FormatNumber(sum), machine.FormatNumber(TotalBalance))
 	}
 	for _, row := range b.Balances.Rows {
 		if *row.Value < 0 {

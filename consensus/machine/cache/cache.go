@@ -42,22 +42,38 @@ var info = consensus.MachineInfo{
 			Name: "SET", Short: "{key}={value}",
 			Params: []consensus.ParamInfo{
 				keyParam, {Name: "value", Example: "1", Max: ValueMax, Description: "a value"},
-				{Name: "seconds", Keyword: "EX", Kind: consensus.ParamNumber, Example: "3", Max: ttlSecondsMax, Description: "seconds to live"},
-				{Name: "milliseconds", Keyword: "PX", Kind: consensus.ParamNumber, Max: ttlSecondsMax * 1000, Description: "milliseconds to live"},
+				{
+					Name: "seconds", Keyword: "EX", Kind: consensus.ParamNumber, Example: "3", Max: ttlSecondsMax,
+					Description: "seconds to live",
+				},
+				{
+					Name: "milliseconds", Keyword: "PX", Kind: consensus.ParamNumber, Max: ttlSecondsMax * 1000,
+					Description: "milliseconds to live",
+				},
 				{Name: "new", Keyword: "NX", Kind: consensus.ParamFlag, Description: "only if there is no such key"},
 			},
 			Description: "Stores the value, for ever or for a time. With NX it answers (nil) and changes nothing if the key exists.",
 			Refusals:    "a key or value that is too long, a time of 0",
 		},
-		{Name: "GET", Params: []consensus.ParamInfo{keyParam}, Short: "{key}?", Description: "Answers the value, or (nil). The key counts as used."},
+		{
+			Name: "GET", Params: []consensus.ParamInfo{keyParam}, Short: "{key}?",
+			Description: "Answers the value, or (nil). The key counts as used.",
+		},
 		{
 			Name: "INCR", Params: []consensus.ParamInfo{keyParam}, Short: "{key}+1",
-			Description: "Adds 1 to the value and answers it. A missing key counts as 0.", Refusals: "a value that is not a number",
+			Description: "Adds 1 to the value and answers it. A missing key counts as 0.",
+			Refusals:    "a value that is not a number",
 		},
-		{Name: "DEL", Params: []consensus.ParamInfo{keyParam}, Short: "−{key}", Description: "Removes the key. Answers how many keys it removed, 1 or 0."},
+		{
+			Name: "DEL", Params: []consensus.ParamInfo{keyParam}, Short: "−{key}",
+			Description: "Removes the key. Answers how many keys it removed, 1 or 0.",
+		},
 		machine.Expire,
 	},
-	Groups:       []consensus.GroupInfo{{Name: "keys", Description: "each key with its value, the last one used first"}, {Name: "expiry", Description: "the keys that will expire, with their time to live"}},
+	Groups: []consensus.GroupInfo{
+		{Name: "keys", Description: "each key with its value, the last one used first"},
+		{Name: "expiry", Description: "the keys that will expire, with their time to live"},
+	},
 	MemberWrites: []string{"SET {name} {n}"},
 	Load:         []string{"SET {a|b|c|d} {n} PX {500|1000}", "SET {a|b|c|d} {n}", "GET {a|b|c|d}", "INCR {hits|visits}"},
 }
@@ -83,27 +99,43 @@ func (c *Cache) Apply(command []byte) []byte {
 		return c.Reply(problem)
 	}
 	if parsed.Name == "expire" {
-		expired, problem := c.ExpireDeadline(parsed.Words[0])
-		if problem != "" {
-			return c.Reply(problem)
-		}
-		c.remove(c.find([]byte(expired.Subject)))
-		return c.Reply(machine.OK)
+		return c.expire(parsed.Words[0])
 	}
 	i := c.find(parsed.Words[0])
 	switch parsed.Name {
 	case "SET":
 		return c.set(i, &parsed)
 	case "DEL":
-		if i < 0 {
-			return c.Reply("0")
-		}
-		c.removeWithDeadline(i)
-		return c.Reply("1")
+		return c.delete(i)
 	case "INCR":
 		return c.increment(i, string(parsed.Words[0]))
 	}
-	if i < 0 { // The command is GET.
+	return c.get(i)
+}
+
+// expire removes the key whose deadline the word names.
+func (c *Cache) expire(word []byte) []byte {
+	expired, problem := c.ExpireDeadline(word)
+	if problem != "" {
+		return c.Reply(problem)
+	}
+	c.remove(c.find([]byte(expired.Subject)))
+	return c.Reply(machine.OK)
+}
+
+// delete carries out DEL. The key is at index i, or i is -1.
+func (c *Cache) delete(i int) []byte {
+	if i < 0 {
+		return c.Reply("0")
+	}
+	c.CancelDeadline(c.Items[i].DeadlineID)
+	c.remove(i)
+	return c.Reply("1")
+}
+
+// get carries out GET. The key is at index i, or i is -1.
+func (c *Cache) get(i int) []byte {
+	if i < 0 {
 		return c.Reply(None)
 	}
 	used := c.Items[i]
@@ -113,8 +145,10 @@ func (c *Cache) Apply(command []byte) []byte {
 
 // set carries out SET. The key is at index i, or i is -1.
 func (c *Cache) set(i int, parsed *machine.Command) []byte {
-	hasEX, hasPX, hasNX := parsed.Words[2] != nil, parsed.Words[3] != nil, parsed.Words[4] != nil
-	ttl := consensus.Duration(parsed.Numbers[2])*consensus.Second + consensus.Duration(parsed.Numbers[3])*consensus.Millisecond
+	const ex, px, nx = 2, 3, 4 // the positions of these parameters of SET
+	hasEX, hasPX, hasNX := parsed.Words[ex] != nil, parsed.Words[px] != nil, parsed.Words[nx] != nil
+	seconds, milliseconds := consensus.Duration(parsed.Numbers[ex]), consensus.Duration(parsed.Numbers[px])
+	ttl := seconds*consensus.Second + milliseconds*consensus.Millisecond
 	switch {
 	case hasEX && hasPX:
 		return c.Reply("say EX or PX, not both")
@@ -154,11 +188,6 @@ func (c *Cache) find(key []byte) int {
 	return slices.IndexFunc(c.Items, func(other item) bool { return other.Key == string(key) })
 }
 
-func (c *Cache) removeWithDeadline(i int) {
-	c.CancelDeadline(c.Items[i].DeadlineID)
-	c.remove(i)
-}
-
 func (c *Cache) remove(i int) {
 	c.unshareItems()
 	c.Items = slices.Delete(c.Items, i, i+1)
@@ -167,7 +196,8 @@ func (c *Cache) remove(i int) {
 // unshareItems makes Items safe to write.
 func (c *Cache) unshareItems() {
 	if c.shared || c.Items == nil {
-		c.Items, c.shared = append(make([]item, 0, KeysMax), c.Items...), false
+		c.Items = append(make([]item, 0, KeysMax), c.Items...)
+		c.shared = false
 	}
 }
 

@@ -39,20 +39,44 @@ var info = consensus.MachineInfo{
 	Name: "files", Title: "File system",
 	Description: "It keeps the names of files and their chunks, as the master of GFS does. A lease says which server may order the writes to a chunk. Each new lease has a higher version.",
 	Commands: []consensus.CommandInfo{
-		{Name: "mkdir", Params: []consensus.ParamInfo{folderParam}, Short: "+{path}/", Description: "Creates a folder.", Refusals: "a path that exists, or whose folder does not"},
-		{Name: "create", Params: []consensus.ParamInfo{fileParam}, Short: "+{path}", Description: "Creates an empty file.", Refusals: "a path that exists, or whose folder does not"},
-		{Name: "append", Params: []consensus.ParamInfo{fileParam}, Short: "{path}+chunk", Description: "Adds a chunk to a file and answers its name.", Refusals: "a folder, an unknown file, a file with 16 chunks"},
+		{
+			Name: "mkdir", Params: []consensus.ParamInfo{folderParam}, Short: "+{path}/",
+			Description: "Creates a folder.", Refusals: "a path that exists, or whose folder does not",
+		},
+		{
+			Name: "create", Params: []consensus.ParamInfo{fileParam}, Short: "+{path}",
+			Description: "Creates an empty file.", Refusals: "a path that exists, or whose folder does not",
+		},
+		{
+			Name: "append", Params: []consensus.ParamInfo{fileParam}, Short: "{path}+chunk",
+			Description: "Adds a chunk to a file and answers its name.",
+			Refusals:    "a folder, an unknown file, a file with 16 chunks",
+		},
 		{
 			Name: "rename", Short: "{from}→{to}",
-			Params:      []consensus.ParamInfo{{Name: "from", Example: "/logs/web", Max: PathMax, Description: "a path"}, {Name: "to", Example: "/logs/old", Max: PathMax, Description: "the new path"}},
+			Params: []consensus.ParamInfo{
+				{Name: "from", Example: "/logs/web", Max: PathMax, Description: "a path"},
+				{Name: "to", Example: "/logs/old", Max: PathMax, Description: "the new path"},
+			},
 			Description: "Moves a file, or a folder with everything in it.", Refusals: "an unknown path, a new path that exists",
 		},
-		{Name: "delete", Params: []consensus.ParamInfo{fileParam}, Short: "−{path}", Description: "Removes a file with its chunks, or an empty folder.", Refusals: "an unknown path, a folder that is not empty"},
-		{Name: "list", Params: []consensus.ParamInfo{folderParam}, Short: "{path}?", ReadOnly: true, Description: "Answers what is in a folder, or the chunks of a file.", Refusals: "an unknown path"},
+		{
+			Name: "delete", Params: []consensus.ParamInfo{fileParam}, Short: "−{path}",
+			Description: "Removes a file with its chunks, or an empty folder.",
+			Refusals:    "an unknown path, a folder that is not empty",
+		},
+		{
+			Name: "list", Params: []consensus.ParamInfo{folderParam}, Short: "{path}?", ReadOnly: true,
+			Description: "Answers what is in a folder, or the chunks of a file.", Refusals: "an unknown path",
+		},
 		{
 			Name: "lease", Short: "{chunk}:{server}",
-			Params:      []consensus.ParamInfo{{Name: "chunk", Example: "chunk-1", Max: NameMax, Description: "a chunk"}, {Name: "server", Example: "s1", Max: NameMax, Description: "a server"}},
-			Description: "Makes the server the primary of the chunk for 2 seconds and answers the version. Asking again in time renews the lease.", Refusals: "an unknown chunk, a chunk that another server has",
+			Params: []consensus.ParamInfo{
+				{Name: "chunk", Example: "chunk-1", Max: NameMax, Description: "a chunk"},
+				{Name: "server", Example: "s1", Max: NameMax, Description: "a server"},
+			},
+			Description: "Makes the server the primary of the chunk for 2 seconds and answers the version. Asking again in time renews the lease.",
+			Refusals:    "an unknown chunk, a chunk that another server has",
 		},
 		machine.Expire,
 	},
@@ -104,14 +128,13 @@ func (f *Files) Apply(command []byte) []byte {
 	case "lease":
 		return f.grantLease(c.Words[0], string(c.Words[1]))
 	case "expire":
-		expired, problem := f.ExpireDeadline(c.Words[0])
-		if problem != "" {
-			return f.Reply(problem)
-		}
-		state := machine.Edit(&f.Chunks, []byte(expired.Subject))
-		state.Primary, state.DeadlineID = "", 0
-		return f.Reply(machine.OK)
+		return f.expireLease(c.Words[0])
 	}
+	return f.applyToPath(&c)
+}
+
+// applyToPath carries out a command whose first argument is a path.
+func (f *Files) applyToPath(c *machine.Command) []byte {
 	path := string(c.Words[0])
 	if path == "/" && c.Name == "list" {
 		return f.list(path)
@@ -196,7 +219,8 @@ func (f *Files) rename(from, to string) []byte {
 	end, _ := f.Entries.Find([]byte(from + "0")) // '0' follows '/' in ASCII, so this is the end of the folder
 	inside := append([]machine.Row[*entry](nil), f.Entries.Rows[first:end]...)
 	for i := range inside {
-		if inside[i].Key = to + inside[i].Key[len(from):]; len(inside[i].Key) > PathMax {
+		inside[i].Key = to + inside[i].Key[len(from):]
+		if len(inside[i].Key) > PathMax {
 			return f.Reply("a path would become too long: at most ", machine.FormatNumber(PathMax), " bytes")
 		}
 	}
@@ -223,8 +247,20 @@ func (f *Files) grantLease(name []byte, server string) []byte {
 		state.Version++
 	}
 	f.CancelDeadline(state.DeadlineID)
-	state.Primary, state.DeadlineID = server, f.AddDeadline(string(name), LeaseTime)
+	state.Primary = server
+	state.DeadlineID = f.AddDeadline(string(name), LeaseTime)
 	return f.Reply("version ", machine.FormatNumber(state.Version))
+}
+
+// expireLease ends the lease whose deadline the word names.
+func (f *Files) expireLease(word []byte) []byte {
+	expired, problem := f.ExpireDeadline(word)
+	if problem != "" {
+		return f.Reply(problem)
+	}
+	state := machine.Edit(&f.Chunks, []byte(expired.Subject))
+	state.Primary, state.DeadlineID = "", 0
+	return f.Reply(machine.OK)
 }
 
 // list answers with the names in a folder. The prefix is its path with a final slash.
@@ -308,7 +344,10 @@ func (f *Files) Check() error {
 
 // Clone returns an independent copy.
 func (f *Files) Clone() consensus.Machine {
-	return &Files{Leases: f.Leases.Share(), Entries: f.Entries.Share(), Chunks: f.Chunks.Share(), LastChunkNumber: f.LastChunkNumber}
+	return &Files{
+		Leases: f.Leases.Share(), Entries: f.Entries.Share(), Chunks: f.Chunks.Share(),
+		LastChunkNumber: f.LastChunkNumber,
+	}
 }
 
 // Save appends the state to data.

@@ -44,7 +44,8 @@ var info = consensus.MachineInfo{
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "set", Params: []consensus.ParamInfo{keyParam, valueParam}, Short: "{key}={value}", Part: "{key}",
-			Description: "Stores the value under the key.", Refusals: "a key or value that is too long, a new key when the store is full",
+			Description: "Stores the value under the key.",
+			Refusals:    "a key or value that is too long, a new key when the store is full",
 		},
 		{
 			Name: "get", Params: []consensus.ParamInfo{lookupKeyParam}, Short: "{key}?", Part: "{key}", ReadOnly: true,
@@ -61,7 +62,8 @@ var info = consensus.MachineInfo{
 				{Name: "old", Example: "1", Description: "the value expected"},
 				{Name: "new", Example: "2", Description: "the value wanted"},
 			},
-			Description: "Compare and swap: stores the new value if the key has the old one.", Refusals: "an unknown key, a key with another value",
+			Description: "Compare and swap: stores the new value if the key has the old one.",
+			Refusals:    "an unknown key, a key with another value",
 		},
 	},
 	Groups:       []consensus.GroupInfo{{Description: "each key with its value"}},
@@ -83,28 +85,43 @@ func (kv *KV) Apply(command []byte) []byte {
 		return kv.Reply(problem)
 	}
 	key := c.Words[0]
-	i, found := kv.Pairs.Find(key)
-	switch {
-	case c.Name == "set" && !found && len(kv.Pairs.Rows) == KeysMax:
-		return kv.Reply("the store is full: it holds ", machine.FormatNumber(KeysMax), " keys")
-	case c.Name == "set":
-		kv.Pairs.Put(key, string(c.Words[1]))
-		return kv.Reply(OK)
-	case c.Name == "cas" && whyInvalidValue(c.Words[2]) != "":
-		return kv.Reply(whyInvalidValue(c.Words[2]))
-	case !found:
-		return kv.Reply(NoKey)
-	case c.Name == "get":
-		return kv.Reply(kv.Pairs.Rows[i].Value)
-	case c.Name == "delete":
-		kv.Pairs.DeleteRow(i)
-		return kv.Reply(OK)
+	switch c.Name {
+	case "set":
+		return kv.set(key, c.Words[1])
+	case "cas":
+		return kv.compareAndSwap(key, c.Words[1], c.Words[2])
 	}
-	// The command is cas.
-	if old := kv.Pairs.Rows[i].Value; old != string(c.Words[1]) {
+	i, found := kv.Pairs.Find(key)
+	if !found {
+		return kv.Reply(NoKey)
+	}
+	if c.Name == "get" {
+		return kv.Reply(kv.Pairs.Rows[i].Value)
+	}
+	kv.Pairs.DeleteRow(i) // The command is delete.
+	return kv.Reply(OK)
+}
+
+func (kv *KV) set(key, value []byte) []byte {
+	if _, found := kv.Pairs.Find(key); !found && len(kv.Pairs.Rows) == KeysMax {
+		return kv.Reply("the store is full: it holds ", machine.FormatNumber(KeysMax), " keys")
+	}
+	kv.Pairs.Put(key, string(value))
+	return kv.Reply(OK)
+}
+
+func (kv *KV) compareAndSwap(key, expected, value []byte) []byte {
+	if problem := whyInvalidValue(value); problem != "" {
+		return kv.Reply(problem)
+	}
+	i, found := kv.Pairs.Find(key)
+	if !found {
+		return kv.Reply(NoKey)
+	}
+	if old := kv.Pairs.Rows[i].Value; old != string(expected) {
 		return kv.Reply("not swapped: the value is ", old)
 	}
-	kv.Pairs.Put(key, string(c.Words[2]))
+	kv.Pairs.Put(key, string(value))
 	return kv.Reply(OK)
 }
 

@@ -44,12 +44,20 @@ var info = consensus.MachineInfo{
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "session", Short: "{session} lives",
-			Params:      []consensus.ParamInfo{sessionParam, {Name: "milliseconds", Keyword: "for", Kind: consensus.ParamNumber, Max: timeoutMillisecondsMax, Description: "how long, in milliseconds"}},
-			Description: "Starts or renews a session. It lasts for 2 seconds, or for as long as you say.", Refusals: "a time of 0, too many sessions",
+			Params: []consensus.ParamInfo{
+				sessionParam,
+				{
+					Name: "milliseconds", Keyword: "for", Kind: consensus.ParamNumber, Max: timeoutMillisecondsMax,
+					Description: "how long, in milliseconds",
+				},
+			},
+			Description: "Starts or renews a session. It lasts for 2 seconds, or for as long as you say.",
+			Refusals:    "a time of 0, too many sessions",
 		},
 		{
 			Name: "lock", Params: []consensus.ParamInfo{nameParam, sessionParam}, Short: "{name}:{session}",
-			Description: "Takes a lock and answers its fencing token. Tokens grow, so storage can refuse the older one.", Refusals: "a lock that another session holds, a session that is over",
+			Description: "Takes a lock and answers its fencing token. Tokens grow, so storage can refuse the older one.",
+			Refusals:    "a lock that another session holds, a session that is over",
 		},
 		{
 			Name: "unlock", Params: []consensus.ParamInfo{nameParam, sessionParam}, Short: "{name}:free",
@@ -58,17 +66,30 @@ var info = consensus.MachineInfo{
 		{
 			Name: "create", Short: "{name}={value}",
 			Params: []consensus.ParamInfo{
-				{Name: "name", Example: "task-", Max: NameMax - int64(len(sequenceZeros)), Description: "a name"}, {Name: "value", Example: "build", Max: ValueMax, Description: "a value"},
+				{Name: "name", Example: "task-", Max: NameMax - int64(len(sequenceZeros)), Description: "a name"},
+				{Name: "value", Example: "build", Max: ValueMax, Description: "a value"},
 				{Name: "session", Keyword: "ephemeral", Max: NameMax, Description: "it ends with this session"},
-				{Name: "numbered", Keyword: "sequential", Kind: consensus.ParamFlag, Example: "yes", Description: "add a number to the name"},
+				{
+					Name: "numbered", Keyword: "sequential", Kind: consensus.ParamFlag, Example: "yes",
+					Description: "add a number to the name",
+				},
 			},
-			Description: "Creates a node and answers its name. An ephemeral one ends with its session; a sequential one gets a number at the end of its name.", Refusals: "a name that is taken",
+			Description: "Creates a node and answers its name. An ephemeral one ends with its session; a sequential one gets a number at the end of its name.",
+			Refusals:    "a name that is taken",
 		},
-		{Name: "get", Params: []consensus.ParamInfo{nameParam}, Short: "{name}?", ReadOnly: true, Description: "Answers the value of a node, or who holds the lock and with which token.", Refusals: "an unknown name"},
-		{Name: "delete", Params: []consensus.ParamInfo{nameParam}, Short: "−{name}", Description: "Removes a node.", Refusals: "an unknown name, a lock"},
+		{
+			Name: "get", Params: []consensus.ParamInfo{nameParam}, Short: "{name}?", ReadOnly: true,
+			Description: "Answers the value of a node, or who holds the lock and with which token.",
+			Refusals:    "an unknown name",
+		},
+		{
+			Name: "delete", Params: []consensus.ParamInfo{nameParam}, Short: "−{name}", Description: "Removes a node.",
+			Refusals: "an unknown name, a lock",
+		},
 		{
 			Name: "watch", Params: []consensus.ParamInfo{nameParam, sessionParam}, Short: "{session}?{name}",
-			Description: "Tells a session when a node or lock is freed. The answer to its next renewal says so, once.", Refusals: "an unknown name, a session that is over",
+			Description: "Tells a session when a node or lock is freed. The answer to its next renewal says so, once.",
+			Refusals:    "an unknown name, a session that is over",
 		},
 		machine.Expire,
 	},
@@ -78,9 +99,13 @@ var info = consensus.MachineInfo{
 		{Name: "expiry", Description: "the sessions, with their time to live"},
 	},
 	MemberWrites: []string{"session {name} for 60000", "lock {name} {name}"},
-	Load:         []string{"session {client} for {500|2000}", "lock {printer|disk} {client}", "unlock {printer|disk} {client}", "session {client} for 1000", "get {printer|disk}"},
+	Load: []string{
+		"session {client} for {500|2000}", "lock {printer|disk} {client}", "unlock {printer|disk} {client}",
+		"session {client} for 1000", "get {printer|disk}",
+	},
 	Service: consensus.ServiceInfo{
-		Name: "storage", GrantCommand: "lock", TokenWord: "token", ReleaseCommand: "unlock", ResourceParam: "name", HolderParam: "session",
+		Name: "storage", GrantCommand: "lock", TokenWord: "token", ReleaseCommand: "unlock", ResourceParam: "name",
+		HolderParam: "session",
 		Description: "The storage is outside the cluster, and the lock protects it. A client writes to it when it gets the lock, and when it wakes up and believes that it still has the lock. Each write carries the fencing token.",
 	},
 }
@@ -131,6 +156,11 @@ func (l *Lock) Apply(command []byte) []byte {
 		l.endSession(expired.Subject)
 		return l.Reply(machine.OK)
 	}
+	return l.applyToNode(&c)
+}
+
+// applyToNode carries out a command about a node or lock that must exist: watch, get, delete or unlock.
+func (l *Lock) applyToNode(c *machine.Command) []byte {
 	i, found := l.Nodes.Find(c.Words[0])
 	if !found {
 		return l.Reply("there is no ", string(c.Words[0]))
@@ -199,7 +229,8 @@ func (l *Lock) removeWatches(session string, all bool) string {
 
 // renewSession starts a session, or gives it a new deadline. The answer names the watched nodes that were freed.
 func (l *Lock) renewSession(c *machine.Command) []byte {
-	session, timeout := c.Words[0], DefaultTimeout
+	session := c.Words[0]
+	timeout := DefaultTimeout
 	if c.Words[1] != nil {
 		timeout = consensus.Duration(c.Numbers[1]) * consensus.Millisecond
 	}
@@ -213,7 +244,8 @@ func (l *Lock) renewSession(c *machine.Command) []byte {
 		l.CancelDeadline(*oldDeadline)
 	}
 	*machine.Edit(&l.Sessions, session) = l.AddDeadline(string(session), timeout)
-	return l.Reply(machine.OK, l.removeWatches(string(session), onlyTriggered))
+	notice := l.removeWatches(string(session), onlyTriggered)
+	return l.Reply(machine.OK, notice)
 }
 
 // acquireLock gives a session a lock that is free, and answers with the fencing token.
@@ -238,10 +270,12 @@ func (l *Lock) acquireLock(name, session []byte) []byte {
 
 // create adds a node, and answers with its name.
 func (l *Lock) create(c *machine.Command) []byte {
-	name, value, session, sequential := c.Words[0], c.Words[1], c.Words[2], c.Words[3] != nil
+	name, value, session := c.Words[0], c.Words[1], c.Words[2]
+	sequential := c.Words[3] != nil
 	if sequential {
 		number := machine.FormatNumber(l.LastToken + 1)
-		name = append(append(name, sequenceZeros[min(len(number), len(sequenceZeros)):]...), number...)
+		padding := sequenceZeros[min(len(number), len(sequenceZeros)):]
+		name = append(append(name, padding...), number...)
 	}
 	switch {
 	case session != nil && l.Sessions.Get(session) == nil:
@@ -335,7 +369,7 @@ func (l *Lock) Inspect() []consensus.Field {
 	f := consensus.FieldList{Group: "nodes"}
 	for _, row := range l.Nodes.Rows {
 		switch n := row.Value; {
-		case n.isLock():
+		case n.isLock(): // listed below
 		case n.Session != "":
 			f.AddText(row.Key, n.Value+" (with "+n.Session+")")
 		default:

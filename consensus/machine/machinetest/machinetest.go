@@ -17,10 +17,10 @@ type T interface {
 
 // Expect applies the commands of a transcript. Each line has the form "command = answer". A second machine,
 // which is replaced by its clone before each command, must give the same answers. No command may change
-// an earlier clone.
+// an earlier clone. If the machine has a method Check, that must succeed after each command.
 func Expect(t T, m consensus.Machine, transcript string) {
 	t.Helper()
-	clone := m.Clone()
+	clonedEachStep := m.Clone()
 	for line := range strings.Lines(strings.TrimSpace(transcript)) {
 		command, want, _ := strings.Cut(strings.TrimSpace(line), " = ")
 		earlierClone := m.Clone()
@@ -31,8 +31,8 @@ func Expect(t T, m consensus.Machine, transcript string) {
 		if !slices.Equal(earlierClone.Inspect(), fieldsBefore) {
 			t.Errorf("%q changes an earlier clone", command)
 		}
-		clone = clone.Clone()
-		if got := string(clone.Apply([]byte(command))); got != want {
+		clonedEachStep = clonedEachStep.Clone()
+		if got := string(clonedEachStep.Apply([]byte(command))); got != want {
 			t.Errorf("%q is answered %q by a clone, want %q", command, got, want)
 		}
 		if checker, ok := m.(interface{ Check() error }); ok && checker.Check() != nil {
@@ -49,6 +49,7 @@ func Repeat(m consensus.Machine, times int, command string) {
 }
 
 // ExpectFields checks what the inspector shows of a machine: a line "group: name = value" for each field.
+// Each line of want begins with a newline, the first one too.
 func ExpectFields(t T, m consensus.Machine, want string) {
 	t.Helper()
 	got := ""

@@ -45,17 +45,30 @@ var info = consensus.MachineInfo{
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "produce", Short: "{topic}+{message}",
-			Params:      []consensus.ParamInfo{topicParam, {Name: "message", Kind: consensus.ParamWords, Example: "book", Max: MessageMax, Description: "a message"}},
-			Description: "Appends the message to the topic and answers its number.", Refusals: "a message that is too long, a topic that is full",
+			Params: []consensus.ParamInfo{
+				topicParam,
+				{Name: "message", Kind: consensus.ParamWords, Example: "book", Max: MessageMax, Description: "a message"},
+			},
+			Description: "Appends the message to the topic and answers its number.",
+			Refusals:    "a message that is too long, a topic that is full",
 		},
 		{
 			Name: "fetch", Params: []consensus.ParamInfo{topicParam, groupParam}, Short: "{group}←{topic}",
-			Description: "Delivers the next message of the topic to the group: its number and its text.", Refusals: "an unknown topic",
+			Description: "Delivers the next message of the topic to the group: its number and its text.",
+			Refusals:    "an unknown topic",
 		},
 		{
 			Name: "ack", Short: "{group}✓{topic}",
-			Params:      []consensus.ParamInfo{topicParam, groupParam, {Name: "number", Keyword: "message", Kind: consensus.ParamNumber, Example: "1", Max: 1 << 31, Description: "the number of the message"}},
-			Description: "Acknowledges a message, so that the group never gets it again. Without a number it is the oldest one that the group works on.", Refusals: "a message that the group does not work on",
+			Params: []consensus.ParamInfo{
+				topicParam,
+				groupParam,
+				{
+					Name: "number", Keyword: "message", Kind: consensus.ParamNumber, Example: "1", Max: 1 << 31,
+					Description: "the number of the message",
+				},
+			},
+			Description: "Acknowledges a message, so that the group never gets it again. Without a number it is the oldest one that the group works on.",
+			Refusals:    "a message that the group does not work on",
 		},
 		machine.Expire,
 	},
@@ -125,9 +138,11 @@ func (q *Queue) Apply(command []byte) []byte {
 		}
 		return q.fetch(string(topicName), groupIndex, groupName)
 	}
-	if groupIndex >= 0 { // The command is ack. Without a number, it means the oldest delivery.
+	// The command is ack. Without a number, it means the oldest delivery.
+	hasNumber, number := c.Words[2] != nil, uint32(c.Numbers[2])
+	if groupIndex >= 0 {
 		for i, d := range t.Groups[groupIndex].Unacked {
-			if c.Words[2] == nil || uint32(c.Numbers[2]) == d.Number {
+			if !hasNumber || d.Number == number {
 				return q.ack(topicName, groupIndex, i)
 			}
 		}
@@ -179,21 +194,28 @@ func (q *Queue) fetch(topicName string, groupIndex int, groupName string) []byte
 		groupIndex = len(t.Groups)
 		t.Groups = append(t.Groups, group{Name: groupName, NextToFetch: t.FirstNumber})
 	}
-	g := &t.Groups[groupIndex]
-	i := 0
-	for i < len(g.Unacked) && g.Unacked[i].DeadlineID != 0 {
-		i++
-	}
-	switch {
-	case i < len(g.Unacked): // the deadline of this delivery has expired, so it is repeated
-	case g.NextToFetch < t.nextNumber():
-		g.Unacked = append(g.Unacked, delivery{Number: g.NextToFetch})
-		g.NextToFetch++
-	default:
+	d := t.Groups[groupIndex].takeDelivery(t.nextNumber())
+	if d == nil {
 		return q.Reply(Empty)
 	}
-	g.Unacked[i].DeadlineID = q.AddDeadline(topicName+"/"+groupName, AckTimeout)
-	return q.Reply(machine.FormatNumber(int64(g.Unacked[i].Number)), " ", t.Messages[g.Unacked[i].Number-t.FirstNumber])
+	d.DeadlineID = q.AddDeadline(topicName+"/"+groupName, AckTimeout)
+	return q.Reply(machine.FormatNumber(int64(d.Number)), " ", t.Messages[d.Number-t.FirstNumber])
+}
+
+// takeDelivery returns the oldest delivery whose deadline has expired. If there is none, it adds a delivery of the next
+// message. It returns nil if the group has fetched all messages before endNumber.
+func (g *group) takeDelivery(endNumber uint32) *delivery {
+	for i := range g.Unacked {
+		if g.Unacked[i].DeadlineID == 0 {
+			return &g.Unacked[i]
+		}
+	}
+	if g.NextToFetch >= endNumber {
+		return nil
+	}
+	g.Unacked = append(g.Unacked, delivery{Number: g.NextToFetch})
+	g.NextToFetch++
+	return &g.Unacked[len(g.Unacked)-1]
 }
 
 // ack removes a delivery of a group, and the messages that every group has acknowledged.
@@ -202,6 +224,11 @@ func (q *Queue) ack(topicName []byte, groupIndex, deliveryIndex int) []byte {
 	unacked := t.Groups[groupIndex].Unacked
 	q.CancelDeadline(unacked[deliveryIndex].DeadlineID)
 	t.Groups[groupIndex].Unacked = slices.Delete(unacked, deliveryIndex, deliveryIndex+1)
+	t.dropAcknowledged()
+	return q.Reply(machine.OK)
+}
+
+func (t *topic) dropAcknowledged() {
 	firstNeeded := t.nextNumber()
 	for _, g := range t.Groups {
 		firstNeeded = min(firstNeeded, g.NextToFetch)
@@ -211,7 +238,6 @@ func (q *Queue) ack(topicName []byte, groupIndex, deliveryIndex int) []byte {
 	}
 	t.Messages = t.Messages[firstNeeded-t.FirstNumber:]
 	t.FirstNumber = firstNeeded
-	return q.Reply(machine.OK)
 }
 
 // expire ends the deadline that word names, so that its message is delivered again.

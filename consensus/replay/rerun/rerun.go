@@ -93,25 +93,37 @@ func (c *Check) step() {
 	c.verdict.At, c.verdict.EventCount = w.Now(), w.EventCount()
 	switch {
 	case w.ActionsDone() > actionsBefore: // The step was an action.
-		if !recording.MatchesCheck(actionsBefore, w.Digest()) {
-			c.verdict.State, c.verdict.ActionNumber = Differs, actionsBefore+1
-			return
-		}
-		c.verdict.SameUntil = w.Now()
+		c.compareAction(actionsBefore)
 	case stepped: // Other steps have no recorded digest.
 	case w.Full() && w.Now() < recording.End:
 		c.verdict.State = Stopped
-		return
 	default: // The run has reached the end of the recording.
-		c.verdict.State, c.verdict.At = Differs, recording.End
-		if w.Digest() == recording.Digest {
-			c.verdict.State, c.verdict.SameUntil = Equal, recording.End
-		}
-		return
+		c.compareEnd()
 	}
-	if w.EventCount() > c.maxEvents {
+	if c.verdict.State == Running && w.EventCount() > c.maxEvents {
 		c.verdict.State = Stopped
 	}
+}
+
+// compareAction compares the digest after the action with that index, from 0.
+func (c *Check) compareAction(index int) {
+	if c.recording.MatchesCheck(index, c.world.Digest()) {
+		c.verdict.SameUntil = c.world.Now()
+		return
+	}
+	c.verdict.State = Differs
+	c.verdict.ActionNumber = index + 1
+}
+
+// compareEnd compares the digest of the whole run.
+func (c *Check) compareEnd() {
+	c.verdict.At = c.recording.End
+	if c.world.Digest() != c.recording.Digest {
+		c.verdict.State = Differs
+		return
+	}
+	c.verdict.State = Equal
+	c.verdict.SameUntil = c.recording.End
 }
 
 // Sentence returns the verdict as a sentence without a full stop.
@@ -134,12 +146,7 @@ func (v Verdict) Sentence() string {
 // Record runs a valid script up to time end and returns its recording, without later actions and
 // markers. It refuses a run with more than maxEvents events (0: EventsMax). The error is written for the user.
 func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
-	for n := len(script.Actions); n > 0 && script.Actions[n-1].At > end; n-- {
-		script.Actions = script.Actions[:n-1]
-	}
-	for n := len(script.Markers); n > 0 && script.Markers[n-1].At > end; n-- {
-		script.Markers = script.Markers[:n-1]
-	}
+	script = truncateScript(script, end)
 	recording := replay.Recording{Epochs: config.Epochs(), Script: script, End: end, KnownDigits: replay.DigestDigits}
 	check, err := New(&recording, config, maxEvents)
 	if err != nil {
@@ -162,4 +169,15 @@ func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEv
 			return recording, recording.Validate()
 		}
 	}
+}
+
+// truncateScript returns the script without its actions and markers after time end.
+func truncateScript(script scenario.Script, end consensus.Time) scenario.Script {
+	for n := len(script.Actions); n > 0 && script.Actions[n-1].At > end; n-- {
+		script.Actions = script.Actions[:n-1]
+	}
+	for n := len(script.Markers); n > 0 && script.Markers[n-1].At > end; n-- {
+		script.Markers = script.Markers[:n-1]
+	}
+	return script
 }

@@ -77,8 +77,10 @@ func Find(name string) (e Entry, script string, ok bool) {
 		}
 	}
 	// The names of some runs end in a state machine. If that machine has no such run, use the run of the default machine.
-	if i := strings.LastIndexByte(name, '-'); strings.Contains(name, "-without-") && name[i+1:] != scenario.Defaults().Machine {
-		return Find(name[:i+1] + scenario.Defaults().Machine)
+	suffixStart := strings.LastIndexByte(name, '-') + 1
+	defaultMachine := scenario.Defaults().Machine
+	if strings.Contains(name, "-without-") && name[suffixStart:] != defaultMachine {
+		return Find(name[:suffixStart] + defaultMachine)
 	}
 	return Entry{}, "", false
 }

@@ -109,55 +109,44 @@ func actionKinds(s *scenario.Setup) []scenario.ActionKind {
 // Action generates an action that is valid for the setup.
 func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 	return rapid.Custom(func(t *rapid.T) scenario.Action {
-		drawNode := func() consensus.NodeID { return consensus.NodeID(rapid.IntRange(1, setup.Nodes).Draw(t, "node")) }
-		drawClient := func() consensus.NodeID { return consensus.Client(rapid.IntRange(1, setup.Clients).Draw(t, "client")) }
 		hasLinks := setup.Clients > 0 || setup.Nodes > 1
 		action := scenario.Action{At: Moment().Draw(t, "at"), Kind: rapid.SampledFrom(actionKinds(setup)).Draw(t, "kind")}
-		drawLink := func() {
-			action.Node, action.Peer = drawNode(), drawNode()
-			if setup.Clients > 0 && (action.Node == action.Peer || rapid.Bool().Draw(t, "client link")) {
-				action.Peer = drawClient()
-			} else if action.Node == action.Peer {
-				action.Peer = action.Node%consensus.NodeID(setup.Nodes) + 1
-			}
-			if rapid.Bool().Draw(t, "turned round") {
-				action.Node, action.Peer = action.Peer, action.Node
-			}
-		}
 		switch action.Kind {
 		case scenario.Crash, scenario.Restart, scenario.Wipe, scenario.Remove:
-			action.Node = drawNode()
+			action.Node = drawNode(t, setup)
 		case scenario.Add:
 			action.Node = consensus.NodeID(setup.Nodes + 1)
 		case scenario.Timeout:
-			action.Node, action.Timer = drawNode(), consensus.TimerID(rapid.IntRange(0, consensus.TimersMax-1).Draw(t, "timer"))
+			action.Node = drawNode(t, setup)
+			action.Timer = consensus.TimerID(rapid.IntRange(0, consensus.TimersMax-1).Draw(t, "timer"))
 		case scenario.Request, scenario.Operate:
 			if action.Kind == scenario.Request {
-				action.Node = drawClient()
+				action.Node = drawClient(t, setup)
 			}
 			if rapid.Bool().Draw(t, "via") {
-				action.Peer = drawNode()
+				action.Peer = drawNode(t, setup)
 			}
 			action.Text = Text(consensus.CommandMax).Draw(t, "command")
 		case scenario.Pause, scenario.Wake:
-			if action.Node = drawNode(); setup.Clients > 0 && rapid.Bool().Draw(t, "of a client") {
-				action.Node = drawClient()
+			action.Node = drawNode(t, setup)
+			if setup.Clients > 0 && rapid.Bool().Draw(t, "of a client") {
+				action.Node = drawClient(t, setup)
 			}
 			if action.Kind == scenario.Pause {
 				action.Value = rapid.Int64Range(1, int64(scenario.RunMax)).Draw(t, "pause")
 			}
 		case scenario.Cut:
-			drawLink()
+			action.Node, action.Peer = drawLink(t, setup)
 		case scenario.Heal:
 			if hasLinks && rapid.Bool().Draw(t, "link") {
-				drawLink()
+				action.Node, action.Peer = drawLink(t, setup)
 			}
 		case scenario.Partition:
 			action.Groups = drawGroups(t, setup.Nodes)
 		case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie:
 			if hasLinks && rapid.Bool().Draw(t, "next") {
 				action.Text = Name().Draw(t, "message name")
-				drawLink()
+				action.Node, action.Peer = drawLink(t, setup)
 			} else {
 				action.Message = rapid.Uint32Min(1).Draw(t, "message")
 			}
@@ -165,20 +154,22 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 				action.Value = rapid.Int64Range(1, int64(scenario.LatencyMax)).Draw(t, "longer")
 			}
 		case scenario.Liar:
-			action.Node, action.Value = drawNode(), rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
-			if to := drawNode(); to != action.Node && consensus.Lie(action.Value) != consensus.Invent {
+			action.Node = drawNode(t, setup)
+			action.Value = rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
+			if to := drawNode(t, setup); to != action.Node && consensus.Lie(action.Value) != consensus.Invent {
 				action.Groups = []consensus.NodeSet{consensus.SetOf(to)}
 			}
 		case scenario.SetDial:
 			action.Dial = scenario.Dial(rapid.IntRange(1, len(scenario.DialTable)-1).Draw(t, "dial"))
 			action.Value = Dial(action.Dial).Draw(t, "value")
-			if scope := action.Dial.Info().Scope; hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
-				drawLink()
+			scope := action.Dial.Info().Scope
+			if hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
+				action.Node, action.Peer = drawLink(t, setup)
 			} else if scope != scenario.PerRun && rapid.Bool().Draw(t, "of a node") {
-				action.Node = drawNode()
+				action.Node = drawNode(t, setup)
 			}
 		case scenario.SetClock:
-			action.Node = drawNode()
+			action.Node = drawNode(t, setup)
 			action.Value = rapid.Int64Range(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
 			action.Drift = rapid.Int32Range(-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
 		case scenario.SetOption:
@@ -188,6 +179,28 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 		}
 		return action
 	})
+}
+
+func drawNode(t *rapid.T, setup *scenario.Setup) consensus.NodeID {
+	return consensus.NodeID(rapid.IntRange(1, setup.Nodes).Draw(t, "node"))
+}
+
+func drawClient(t *rapid.T, setup *scenario.Setup) consensus.NodeID {
+	return consensus.Client(rapid.IntRange(1, setup.Clients).Draw(t, "client"))
+}
+
+// drawLink returns two different endpoints, of which at least one is a node. The setup must have such a link.
+func drawLink(t *rapid.T, setup *scenario.Setup) (from, to consensus.NodeID) {
+	from, to = drawNode(t, setup), drawNode(t, setup)
+	if setup.Clients > 0 && (from == to || rapid.Bool().Draw(t, "client link")) {
+		to = drawClient(t, setup)
+	} else if from == to {
+		to = from%consensus.NodeID(setup.Nodes) + 1
+	}
+	if rapid.Bool().Draw(t, "turned round") {
+		return to, from
+	}
+	return from, to
 }
 
 // drawGroups returns the groups of a partition. No group is empty, and some nodes may be in no group.

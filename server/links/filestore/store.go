@@ -102,21 +102,30 @@ func (s *Store) put(l *link, content []byte) error {
 	case !errors.Is(err, links.ErrNotFound):
 		return err
 	}
-	l.sequence, l.diskBytes = s.lastSequence+1, (len(content)/blockSize+1)*blockSize
-	if l.diskBytes > s.bytesMax {
+	l.sequence = s.lastSequence + 1
+	l.diskBytes = (len(content)/blockSize + 1) * blockSize
+	if err := s.makeSpace(l.diskBytes); err != nil {
+		return err
+	}
+	if err := s.files.Write(l.fileName(), content); err != nil {
+		return err
+	}
+	s.addToIndex(l)
+	return nil
+}
+
+// makeSpace evicts links until neededBytes more fit. It returns links.ErrFull if they would not fit into an empty store.
+func (s *Store) makeSpace(neededBytes int) error {
+	if neededBytes > s.bytesMax {
 		return links.ErrFull
 	}
-	for s.totalBytes+l.diskBytes > s.bytesMax {
+	for s.totalBytes+neededBytes > s.bytesMax {
 		victim := s.nextToEvict()
 		if err := s.files.Remove(victim.fileName()); err != nil {
 			return err
 		}
 		s.removeFromIndex(victim)
 	}
-	if err := s.files.Write(l.fileName(), content); err != nil {
-		return err
-	}
-	s.addToIndex(l)
 	return nil
 }
 
@@ -126,14 +135,20 @@ func (s *Store) Get(_ context.Context, id string) ([]byte, error) {
 	defer s.mu.Unlock()
 	content, err := s.read(id)
 	if l := s.byID[id]; err == nil && !l.wasOpened {
-		updated := *l
-		updated.wasOpened = true
-		if s.files.Rename(l.fileName(), updated.fileName()) == nil { // if it fails, the next Get tries again
-			s.weights.Add(l.maker, updated.weight()-l.weight())
-			l.wasOpened = true
-		}
+		s.markOpened(l)
 	}
 	return content, err
+}
+
+// markOpened notes in the name of its file that a link was opened. If that fails, the next Get tries again.
+func (s *Store) markOpened(l *link) {
+	updated := *l
+	updated.wasOpened = true
+	if err := s.files.Rename(l.fileName(), updated.fileName()); err != nil {
+		return
+	}
+	s.weights.Add(l.maker, updated.weight()-l.weight())
+	l.wasOpened = true
 }
 
 // read returns the content of an ID. If the file is missing or damaged, the link leaves the index, so that it can be
@@ -160,14 +175,19 @@ func (s *Store) nextToEvict() *link {
 			heaviest = makerLinks
 		}
 	}
-	return heaviest[max(0, slices.IndexFunc(heaviest, func(l *link) bool { return !l.wasOpened }))]
+	if i := slices.IndexFunc(heaviest, func(l *link) bool { return !l.wasOpened }); i >= 0 {
+		return heaviest[i]
+	}
+	return heaviest[0]
 }
 
 // addToIndex adds a link to the index. Links are added in the order of their numbers.
 func (s *Store) addToIndex(l *link) {
-	s.byID[l.id], s.byMaker[l.maker] = l, append(s.byMaker[l.maker], l)
+	s.byID[l.id] = l
+	s.byMaker[l.maker] = append(s.byMaker[l.maker], l)
 	s.weights.Add(l.maker, l.weight())
-	s.totalBytes, s.lastSequence = s.totalBytes+l.diskBytes, l.sequence
+	s.totalBytes += l.diskBytes
+	s.lastSequence = l.sequence
 }
 
 // removeFromIndex removes a link from the index, but not from the disk.

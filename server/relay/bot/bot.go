@@ -196,7 +196,9 @@ func (b *Bot) Sleep() (wake func()) {
 
 // clone returns a copy that later frames do not change.
 func (v View) clone() View {
-	v.Actions, v.Errors, v.answerByRequest = slices.Clone(v.Actions), slices.Clone(v.Errors), maps.Clone(v.answerByRequest)
+	v.Actions = slices.Clone(v.Actions)
+	v.Errors = slices.Clone(v.Errors)
+	v.answerByRequest = maps.Clone(v.answerByRequest)
 	return v
 }
 
@@ -294,35 +296,45 @@ func (p *platform) Connect(socket uint32, address string) {
 	if b.cancelDial != nil {
 		b.cancelDial()
 	}
-	b.cancelDial, b.socketNumber, b.ws = cancel, socket, nil
+	b.cancelDial = cancel
+	b.socketNumber = socket
+	b.ws = nil
 	b.goroutines.Go(func() {
 		defer cancel()
-		options := &websocket.DialOptions{HTTPClient: b.config.Client, CompressionMode: websocket.CompressionDisabled}
-		ws, response, err := websocket.Dial(ctx, address, options)
-		if err != nil {
-			reason := err.Error()
-			if response != nil {
-				reason = response.Status
-			}
-			b.post(func() { b.tab.Closed(socket, closeBroken, reason) })
-			return
-		}
-		ws.SetReadLimit(frame.SizeMax + hosting.DiskMax)
-		defer func() { _ = ws.CloseNow() }()
-		b.post(func() {
-			switch {
-			case b.socketNumber != socket: // the tab has closed this socket already
-			case ctx.Err() != nil:
-				b.tab.Closed(socket, closeBroken, "it was cut")
-			default:
-				b.ws = ws
-				b.tab.Opened(socket)
-				return
-			}
-			_ = ws.CloseNow()
-		})
-		b.readLoop(socket, ws)
+		b.dialAndRead(ctx, socket, address)
 	})
+}
+
+// dialAndRead opens a socket and reads it until it ends. It reports a failure to the tab.
+func (b *Bot) dialAndRead(ctx context.Context, socket uint32, address string) {
+	options := &websocket.DialOptions{HTTPClient: b.config.Client, CompressionMode: websocket.CompressionDisabled}
+	ws, response, err := websocket.Dial(ctx, address, options)
+	if err != nil {
+		reason := err.Error()
+		if response != nil {
+			reason = response.Status
+		}
+		b.post(func() { b.tab.Closed(socket, closeBroken, reason) })
+		return
+	}
+	ws.SetReadLimit(frame.SizeMax + hosting.DiskMax)
+	defer func() { _ = ws.CloseNow() }()
+	b.post(func() { b.adoptSocket(ctx, socket, ws) })
+	b.readLoop(socket, ws)
+}
+
+// adoptSocket gives a new socket to the tab, or closes it if it was cancelled meanwhile. It runs in the loop.
+func (b *Bot) adoptSocket(ctx context.Context, socket uint32, ws *websocket.Conn) {
+	switch {
+	case b.socketNumber != socket: // the tab has closed this socket already
+		_ = ws.CloseNow()
+	case ctx.Err() != nil:
+		b.tab.Closed(socket, closeBroken, "it was cut")
+		_ = ws.CloseNow()
+	default:
+		b.ws = ws
+		b.tab.Opened(socket)
+	}
 }
 
 // readLoop passes the relay's messages to the tab until the socket ends.
@@ -403,7 +415,10 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 		case frame.Questions:
 			v.Questions = f
 		case frame.Opened:
-			v.Opened, v.Actions, v.SeenNodes, v.ClientAnswerCount = f, nil, consensus.NodeSet{}, 0
+			v.Opened = f
+			v.Actions = nil
+			v.SeenNodes = consensus.NodeSet{}
+			v.ClientAnswerCount = 0
 			v.OpenCount++
 		case frame.Events:
 			for i := range f.Events {

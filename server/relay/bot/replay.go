@@ -56,7 +56,7 @@ func (v *View) Replay() (*sim.World, error) {
 	return w, nil
 }
 
-// VerifyReplay returns an error if Replay gives other events than the room has sent.
+// VerifyReplay returns an error if the events of Replay differ from those that the room has sent.
 func (v *View) VerifyReplay() error {
 	w, err := v.Replay()
 	if err != nil {

@@ -109,7 +109,7 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 				q, node := frame.Question{}, consensus.NodeID(i+1)
 				if _, err := b.WaitUntil(lesson, func(v *bot.View) bool {
 					for _, q = range v.Questions.List {
-						if q.Open && (q.Kind == frame.ToNode) == (i < 5) && (i >= 5 || q.Node == node) &&
+						if q.Open && (q.Kind == frame.QuestionWillAccept) == (i < 5) && (i >= 5 || q.Node == node) &&
 							!slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == v.Joined.Member }) {
 							return true
 						}
@@ -120,7 +120,7 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 				}
 				time.Sleep(think * time.Duration(i) / time.Duration(bots))
 				choice := frame.Yes
-				if q.Kind == frame.WhoLeads {
+				if q.Kind == frame.QuestionWhoLeads {
 					choice = frame.Choice(1 + i%5)
 				}
 				asked := time.Now()

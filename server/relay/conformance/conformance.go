@@ -212,7 +212,8 @@ func (c *class) checkSameRun() {
 			continue
 		}
 		v := c.waitUntil(i, func(v *bot.View) bool {
-			return v.Room.State == frame.Paused && v.Head.EventCount >= owner.Head.EventCount && len(v.Actions) >= len(owner.Actions)
+			caughtUp := v.Head.EventCount >= owner.Head.EventCount && len(v.Actions) >= len(owner.Actions)
+			return v.Room.State == frame.Paused && caughtUp
 		})
 		if err := v.VerifyReplay(); err != nil {
 			c.Errorf("bot %d: %v", i+1, err)

@@ -21,21 +21,34 @@ func testFairness(t *testing.T, r Relay) {
 	c := r.openClass(t, 3, defaultScript)
 	c.play(consensus.Second)
 	c.awaitEvents(1, 100)
-	guest, start := r.dial(t, c.room.ID), time.Now()
+	checkCrashesAreLimited(t, c)
+	actionCount := addManyActions(t, c)
+	checkLatecomer(t, c, actionCount)
+	checkSecretAnswers(t, c)
+}
+
+// checkCrashesAreLimited checks that a guest who loads the page again and again crashes their node only a few times.
+func checkCrashesAreLimited(t *testing.T, c *class) {
+	guest := c.relay.dial(t, c.room.ID)
+	start := time.Now()
 	guest.takeSeat()
-	for range 30 { // somebody loads the page again and again
+	for range 30 {
 		guest.sendHosting(hosting.Bye{})
 		guest.expectClose(closeNormal)
-		reconnected := r.dial(t, c.room.ID)
+		reconnected := c.relay.dial(t, c.room.ID)
 		reconnected.token = guest.token
 		guest = reconnected.join()
 	}
 	c.mustDo(0, frame.ActLine{Text: "latency 10ms"}) // its answer comes after all earlier actions
 	crashes := slices.DeleteFunc(c.bots[0].View().Actions, func(d frame.Did) bool { return d.Why != frame.TabGone })
-	if n := len(crashes); n == 0 || n > 10+int(time.Since(start)/(20*time.Second)) { // ten at once, then one in 20 s
+	crashesMax := 10 + int(time.Since(start)/(20*time.Second)) // ten at once, then one in 20 s
+	if n := len(crashes); n == 0 || n > crashesMax {
 		t.Errorf("a guest has crashed a node %d times", n)
 	}
+}
 
+// addManyActions lets several new owners act at the same time, and returns the number of their actions.
+func addManyActions(t *testing.T, c *class) int {
 	const ownerCount, actionsEach = 4, 150 // more actions than a connection may ask for at once
 	firstOwner := len(c.bots)
 	for range ownerCount {
@@ -53,12 +66,17 @@ func testFairness(t *testing.T, r Relay) {
 		})
 	}
 	group.Wait()
+	return ownerCount * actionsEach
+}
+
+// checkLatecomer checks that a new member gets all actions of a long run without losing the connection.
+func checkLatecomer(t *testing.T, c *class, actionCount int) {
 	c.addBot("")
 	latecomer := len(c.bots) - 1
-	if v := c.waitUntil(latecomer, func(v *bot.View) bool { return len(v.Actions) >= ownerCount*actionsEach && v.Head.EventCount > 0 }); v.DisconnectCount > 0 {
+	v := c.waitUntil(latecomer, func(v *bot.View) bool { return len(v.Actions) >= actionCount && v.Head.EventCount > 0 })
+	if v.DisconnectCount > 0 {
 		t.Errorf("the latecomer has lost the connection %d times", v.DisconnectCount)
 	}
-	checkSecretAnswers(t, c)
 }
 
 // checkSecretAnswers checks that the first three bots see each other's answers only after the question is closed.
@@ -69,7 +87,7 @@ func checkSecretAnswers(t *testing.T, c *class) {
 	c.mustDo(0, frame.Conduct{Verb: frame.AskQuestion, Value: 1})
 	lessonQuestion := func(v *bot.View) *frame.Question {
 		for i := range v.Questions.List {
-			if q := &v.Questions.List[i]; q.Kind == frame.OfLesson {
+			if q := &v.Questions.List[i]; q.Kind == frame.QuestionFromLesson {
 				return q
 			}
 		}
@@ -91,21 +109,28 @@ func checkSecretAnswers(t *testing.T, c *class) {
 // testOversizedRun checks that a run ends at its limit when a large message is copied again and again. The room stays open,
 // and the class in the next room notices nothing.
 func testOversizedRun(t *testing.T, r Relay) {
-	heavyScript := "nodes 3\nclients 1\nat 0s partition n3\n" +
-		strings.Repeat("at 1s request c1: set x "+strings.Repeat("y", 900)+"\n", 30) + "at 3s heal all\n"
-	w, err := (&bot.View{Opened: frame.Opened{Script: heavyScript}, Head: frame.Head{Time: 4 * consensus.Second}}).Replay()
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, events := w.Drain()
-	events = slices.DeleteFunc(events, func(e trace.Event) bool { return e.Kind != trace.Send })
-	largest := slices.MaxFunc(events, func(a, b trace.Event) int { return int(a.C) - int(b.C) })                         // C is the size
-	heavyScript += strings.Repeat(fmt.Sprintf("at %dms copy %d\n", largest.T/consensus.Millisecond+1, largest.ID), 1900) // 52 MB
-	neighbor, c := r.openClass(t, 3, "nodes 3\n"), r.openClass(t, 1, heavyScript)
+	script := oversizedScript(t)
+	neighbor := r.openClass(t, 3, "nodes 3\n")
+	c := r.openClass(t, 1, script)
 	neighbor.play(consensus.Second)
 	c.mustDo(0, frame.Conduct{Verb: frame.Release, Node: 1})
 	c.play(2 * consensus.Second)
 	c.waitUntil(0, func(v *bot.View) bool { return v.Room.State == frame.Over && v.Head.State == frame.TooLarge })
 	neighbor.awaitEvents(1, 100)
 	neighbor.checkUndisturbed()
+}
+
+// oversizedScript returns a script in which a node lags behind, and the large message that updates it is copied many times.
+func oversizedScript(t *testing.T) string {
+	script := "nodes 3\nclients 1\nat 0s partition n3\n" +
+		strings.Repeat("at 1s request c1: set x "+strings.Repeat("y", 900)+"\n", 30) + "at 3s heal all\n"
+	w, err := (&bot.View{Opened: frame.Opened{Script: script}, Head: frame.Head{Time: 4 * consensus.Second}}).Replay()
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, events := w.Drain()
+	sends := slices.DeleteFunc(events, func(e trace.Event) bool { return e.Kind != trace.Send })
+	largest := slices.MaxFunc(sends, func(a, b trace.Event) int { return int(a.C) - int(b.C) }) // C is the size
+	copyLine := fmt.Sprintf("at %dms copy %d\n", largest.T/consensus.Millisecond+1, largest.ID)
+	return script + strings.Repeat(copyLine, 1900) // the copies take 52 MB
 }

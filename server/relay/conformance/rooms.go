@@ -40,7 +40,7 @@ func (r Relay) fetch(t *testing.T, method, path, body string, headers ...string)
 
 // testCreatingRooms checks the answers to POST /rooms.
 func testCreatingRooms(t *testing.T, r Relay) {
-	for _, c := range []struct {
+	for _, test := range []struct {
 		name, method, body, origin string
 		status                     int
 		text                       string
@@ -56,9 +56,9 @@ func testCreatingRooms(t *testing.T, r Relay) {
 		{"another site", "POST", defaultScript, "https://elsewhere.example", 403, "another site"},
 		{"reading", "GET", "", "", 405, "POST"},
 	} {
-		status, answer := r.fetch(t, c.method, "/rooms", c.body, "Origin", c.origin)
-		if status != c.status || !strings.Contains(answer, c.text) {
-			t.Errorf("%s: %d %.200s; want %d and %q", c.name, status, answer, c.status, c.text)
+		status, answer := r.fetch(t, test.method, "/rooms", test.body, "Origin", test.origin)
+		if status != test.status || !strings.Contains(answer, test.text) {
+			t.Errorf("%s: %d %.200s; want %d and %q", test.name, status, answer, test.status, test.text)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func testRoomPages(t *testing.T, r Relay) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct {
+	for _, test := range []struct {
 		path   string
 		status int
 		text   string
@@ -82,10 +82,10 @@ func testRoomPages(t *testing.T, r Relay) {
 		{"/r/x", 404, "not the address of a room"},
 		{"/rooms/" + created.ID + "/socket", 426, "the address of a room&#39;s socket"},
 	} {
-		status, page := r.fetch(t, "GET", c.path, "", "Accept", "text/html")
+		status, page := r.fetch(t, "GET", test.path, "", "Accept", "text/html")
 		lacksHomeLink := status == 404 && !strings.Contains(page, `href="/"`)
-		if status != c.status || !strings.Contains(page, c.text) || lacksHomeLink {
-			t.Errorf("%s: %d\n%.1500s\nwant %d and %q", c.path, status, page, c.status, c.text)
+		if status != test.status || !strings.Contains(page, test.text) || lacksHomeLink {
+			t.Errorf("%s: %d\n%.1500s\nwant %d and %q", test.path, status, page, test.status, test.text)
 		}
 	}
 }
@@ -127,12 +127,15 @@ func testManyRuns(t *testing.T, r Relay) {
 		"title Decrees\nengine synod\nnodes 3\n",
 		"engine multipaxos\nmachine bank\nnodes 5\nclients 1\npace 9/s\n",
 	} {
+		runNumber := i + 2 // the first run has the number 1
 		c.play(consensus.Second)
 		c.waitUntil(1, func(v *bot.View) bool { return v.Head.EventCount > 20 }) // a run of Synod may be over by now
 		c.mustDo(0, frame.ActLine{Text: "crash n1"})
 		c.mustDo(0, frame.Load{Script: next})
 		for n := range c.bots {
-			v := c.waitUntil(n, func(v *bot.View) bool { return int(v.Room.RunNumber) == i+2 && v.OpenCount == i+2 && v.Head.Time == 0 })
+			v := c.waitUntil(n, func(v *bot.View) bool {
+				return int(v.Room.RunNumber) == runNumber && v.OpenCount == runNumber && v.Head.Time == 0
+			})
 			lostSeat := n < len(v.Room.Seats) && v.Room.Seats[n].Member != v.Joined.Member
 			if v.Room.State != frame.Lobby || len(v.Actions) > 0 || lostSeat {
 				t.Errorf("bot %d is in the room %+v, the actions were %+v", n+1, v.Room, v.Actions)
@@ -144,18 +147,23 @@ func testManyRuns(t *testing.T, r Relay) {
 		}
 	}
 	for _, number := range []uint32{1, 2} {
-		past, ok := c.getReply(3, frame.GetRun{Number: number}).(frame.Past)
-		if !ok {
-			t.Fatalf("run %d is not there", number)
-		}
-		replay := bot.View{Opened: frame.Opened{Script: past.Script}, Head: frame.Head{Time: past.End}}
-		if w, err := replay.Replay(); err != nil || uint64(w.Digest()) != past.Digest {
-			t.Errorf("run %d is another one when its recording runs alone: %v", number, err)
-		}
+		c.checkEarlierRun(3, number)
 	}
 	c.play(consensus.Second)
 	c.awaitEvents(3, 100)
 	c.checkSameRun()
+}
+
+// checkEarlierRun checks that a bot can get the recording of an earlier run, and that it replays with the same digest.
+func (c *class) checkEarlierRun(i int, runNumber uint32) {
+	past, ok := c.getReply(i, frame.GetRun{Number: runNumber}).(frame.Past)
+	if !ok {
+		c.Fatalf("run %d is not there", runNumber)
+	}
+	replay := bot.View{Opened: frame.Opened{Script: past.Script}, Head: frame.Head{Time: past.End}}
+	if w, err := replay.Replay(); err != nil || uint64(w.Digest()) != past.Digest {
+		c.Errorf("run %d is another one when its recording runs alone: %v", runNumber, err)
+	}
 }
 
 // testOwnersAndSleep checks that the key of a room makes an owner on every device. It also checks that the relay runs
@@ -192,8 +200,9 @@ func testRemovedMember(t *testing.T, r Relay) {
 	c.awaitEvents(1, 100)
 	v := c.waitUntil(1, func(v *bot.View) bool { return v.Joined.Member != 0 })
 	c.mustDo(0, frame.Conduct{Verb: frame.Remove, Member: v.Joined.Member})
-	if v := c.waitUntil(1, func(v *bot.View) bool { return v.Connection.State == frame.Closed }); v.Connection.CloseCode != hosting.CloseRemoved {
-		t.Errorf("the removed member was told %+v", v.Connection)
+	removed := c.waitUntil(1, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
+	if removed.Connection.CloseCode != hosting.CloseRemoved {
+		t.Errorf("the removed member was told %+v", removed.Connection)
 	}
 	c.waitUntil(0, func(v *bot.View) bool { return len(v.Room.Members) == 1 && v.Room.Seats[1].State == frame.SeatRelay })
 	s := r.dial(t, c.room.ID)
@@ -269,6 +278,14 @@ func Restart(t *testing.T, r Relay) {
 	}
 	c := r.openClass(t, 3, defaultScript)
 	c.play(consensus.Second)
+	c.restartDuringRun()
+	c.restartInSecondRun()
+	c.restartInLesson()
+	testRestartWithOwnEngines(t, r)
+}
+
+// restartDuringRun kills the relay three times while the room plays. That must add no action to the run.
+func (c *class) restartDuringRun() {
 	for n := 1; n <= 3; n++ {
 		c.awaitEvents(1, 500)
 		c.mustDo(0, frame.ActLine{Text: "crash n5"})
@@ -280,22 +297,24 @@ func Restart(t *testing.T, r Relay) {
 	c.awaitEvents(1, 500)
 	c.checkSameRun()
 	if v := c.bots[1].View(); len(v.Actions) != 6 {
-		t.Errorf("a restart of the relay was an action: %+v", v.Actions)
+		c.Errorf("a restart of the relay was an action: %+v", v.Actions)
 	}
-	c.mustDo(0, frame.Load{Script: "engine synod\nnodes 5\n"}) // a second run survives a restart too, and so does the first one
+}
+
+// restartInSecondRun loads a second run and kills the relay. That run and the recording of the first one must survive.
+func (c *class) restartInSecondRun() {
+	c.mustDo(0, frame.Load{Script: "engine synod\nnodes 5\n"})
 	for i := range c.bots {
 		// The head follows the trace. A tab that has nothing of the trace yet would get the setup again.
 		c.waitUntil(i, func(v *bot.View) bool { return v.Room.RunNumber == 2 && v.Head.Time == 0 })
 	}
 	c.restartRelay(reconnectAtOnce)
 	if _, ok := c.getReply(2, frame.GetRun{Number: 1}).(frame.Past); !ok {
-		t.Error("the first run is lost")
+		c.Error("the first run is lost")
 	}
 	c.play(consensus.Second)
 	c.waitUntil(2, func(v *bot.View) bool { return v.Head.EventCount > 10 })
 	c.checkSameRun()
-	c.restartInLesson()
-	testRestartWithOwnEngines(t, r)
 }
 
 // reconnectAtOnce is an argument of restartRelay: the bots do not wait for their own timers.
@@ -328,23 +347,24 @@ func (c *class) restartInLesson() {
 	stopTime := 100 * consensus.Millisecond
 	c.mustDo(0, frame.Conduct{Verb: frame.ExpectQuestion, Value: uint64(stopTime)})
 	c.play(consensus.Second)
-	c.waitUntil(0, func(before *bot.View) bool { return before.Head.Time == stopTime })
+	c.waitUntil(0, func(v *bot.View) bool { return v.Head.Time == stopTime })
 	c.mustDo(0, frame.Conduct{Verb: frame.AskQuestion, Value: 3})
-	before := c.waitUntil(1, func(before *bot.View) bool { return len(before.Questions.List) == 1 })
+	before := c.waitUntil(1, func(v *bot.View) bool { return len(v.Questions.List) == 1 })
 	q := before.Questions.List[0]
 	if _, ok := c.getReply(1, frame.Choose{Question: q.Number, Choice: 2}).(frame.Questions); !ok {
 		c.Fatal("an answer is refused")
 	}
 	c.restartRelay(reconnectAtOnce)
 	for i := range c.bots {
-		after := c.waitUntil(i, func(before *bot.View) bool {
-			return len(before.Questions.List) > 0 && len(before.Questions.List[0].Given) > 0
+		after := c.waitUntil(i, func(v *bot.View) bool {
+			return len(v.Questions.List) > 0 && len(v.Questions.List[0].Given) > 0
 		})
 		questions := after.Questions
 		sameQuestion := len(questions.List) == 1 && questions.List[0].Number == q.Number && questions.List[0].Open
 		validTimeLeft := questions.MillisLeft != 0 && questions.MillisLeft <= before.Questions.MillisLeft
 		if !sameQuestion || !validTimeLeft || after.Head.Time != stopTime {
-			c.Errorf("after a restart, bot %d is asked %+v at %v, and was asked %+v", i+1, questions, after.Head.Time, before.Questions)
+			c.Errorf("after a restart, bot %d is asked %+v at %v, and was asked %+v",
+				i+1, questions, after.Head.Time, before.Questions)
 		}
 		if after.Room.Lesson != "leader-crash" || after.OpenCount != before.OpenCount {
 			c.Errorf("after a restart, bot %d has opened %d runs, and had opened %d; the lesson is %q",
@@ -352,7 +372,7 @@ func (c *class) restartInLesson() {
 		}
 	}
 	c.getReply(2, frame.Choose{Question: q.Number, Choice: 1})
-	c.waitUntil(0, func(before *bot.View) bool { return before.Head.Time > stopTime })
+	c.waitUntil(0, func(v *bot.View) bool { return v.Head.Time > stopTime })
 	c.checkSameRun()
 }
 
@@ -370,11 +390,16 @@ func testGame(t *testing.T, r Relay) {
 				ownNodes.Add(consensus.NodeID(k + 1))
 			}
 		}
-		if v.SeenNodes != ownNodes || ownNodes.Len() != min(i, 1) || len(v.Actions) > 0 {
+		wantNodes := 1
+		if i == 0 {
+			wantNodes = 0 // the owner does not play
+		}
+		if v.SeenNodes != ownNodes || ownNodes.Len() != wantNodes || len(v.Actions) > 0 {
 			t.Errorf("bot %d runs %v, and has events of %v and the actions %+v", i+1, ownNodes, v.SeenNodes, v.Actions)
 		}
 	}
-	for range frame.GameOver - frame.GameTraitorChosen - 1 {
+	const firstTurn = frame.GameTraitorChosen + 1
+	for range frame.GameOver - firstTurn {
 		c.mustDo(0, frame.Conduct{Verb: frame.NextGameStage})
 	}
 	for i := range c.bots {

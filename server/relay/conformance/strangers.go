@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -213,8 +214,12 @@ var violations = []violation{
 	{"text", hosting.CloseMalformed, func(s *stranger, _ *class) {
 		_ = s.join().ws.Write(context.Background(), websocket.MessageText, []byte("hello"))
 	}},
-	{"what only a relay says", hosting.CloseMalformed, func(s *stranger, _ *class) { s.join().sendHosting(hosting.Forget{Node: 1}) }},
-	{"what only a worker says", hosting.CloseMalformed, func(s *stranger, _ *class) { s.join().sendRequest(frame.Refused{Why: "no"}) }},
+	{"what only a relay says", hosting.CloseMalformed, func(s *stranger, _ *class) {
+		s.join().sendHosting(hosting.Forget{Node: 1})
+	}},
+	{"what only a worker says", hosting.CloseMalformed, func(s *stranger, _ *class) {
+		s.join().sendRequest(frame.Refused{Why: "no"})
+	}},
 	{"oversized", closeTooBig, func(s *stranger, _ *class) {
 		go s.sendBytes(make([]byte, 4*hosting.SizeMax))
 	}},
@@ -328,29 +333,11 @@ func testLying(t *testing.T, r Relay) {
 	shared.play(consensus.Second)
 	shared.awaitEvents(1, 500)
 	random := rand.New(rand.NewPCG(3, 4))
-	pick := func(likely uint32) uint32 {
-		return []uint32{0, 1, likely, likely + 1, 1<<31 - 1, 1<<32 - 1}[random.IntN(6)]
-	}
 	for range 15 {
 		s := r.dial(t, shared.room.ID)
 		firstWork := s.takeSeat()
 		for range 10 {
-			p := hosting.Place{Node: firstWork.Node, Boot: pick(firstWork.Boot), Seq: pick(firstWork.Seq)}
-			switch random.IntN(6) {
-			case 0:
-				s.sendHosting(hosting.WantDisk{Place: p})
-			case 1:
-				s.sendRequest(frame.Conduct{
-					Verb: 1 + frame.Verb(random.IntN(int(frame.SetQuestionMode))),
-					Node: consensus.NodeID(pick(4)), Member: pick(1), Value: random.Uint64(), Text: "Liar",
-				})
-			case 2:
-				s.sendRequest(frame.ActLine{Text: "drop 1"})
-			default:
-				s.sendHosting(&hosting.Done{
-					Place: p, Size: pick(hosting.EffectsMax), Offset: pick(1), Effects: make([]byte, random.IntN(1000)),
-				})
-			}
+			s.sendLie(random, firstWork)
 		}
 		_ = s.ws.CloseNow()
 		shared.waitUntil(0, func(v *bot.View) bool { return hasLeft(v, s.memberNumber) }) // the room has read all its frames
@@ -358,6 +345,30 @@ func testLying(t *testing.T, r Relay) {
 		shared.awaitEvents(1, 100)
 	}
 	shared.checkUndisturbed()
+}
+
+// sendLie sends a random well-formed frame. Its fields are plausible, slightly wrong, or at their bounds.
+func (s *stranger) sendLie(random *rand.Rand, firstWork hosting.Place) {
+	pick := func(plausible uint32) uint32 {
+		values := []uint32{0, 1, plausible, plausible + 1, math.MaxInt32, math.MaxUint32}
+		return values[random.IntN(len(values))]
+	}
+	p := hosting.Place{Node: firstWork.Node, Boot: pick(firstWork.Boot), Seq: pick(firstWork.Seq)}
+	switch random.IntN(6) {
+	case 0:
+		s.sendHosting(hosting.WantDisk{Place: p})
+	case 1:
+		s.sendRequest(frame.Conduct{
+			Verb: 1 + frame.Verb(random.IntN(int(frame.SetQuestionMode))),
+			Node: consensus.NodeID(pick(4)), Member: pick(1), Value: random.Uint64(), Text: "Liar",
+		})
+	case 2:
+		s.sendRequest(frame.ActLine{Text: "drop 1"})
+	default:
+		s.sendHosting(&hosting.Done{
+			Place: p, Size: pick(hosting.EffectsMax), Offset: pick(1), Effects: make([]byte, random.IntN(1000)),
+		})
+	}
 }
 
 // testCorruptedFrames sends frames with random changes. Whether they are refused or not, nobody else notices.
@@ -427,8 +438,8 @@ func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) 
 	}
 }
 
-// startSilentStrangers lets strangers stop answering, like machines that fall asleep. The verdict is nil if the relay closes their
-// connections, and keeps that of a spectator who has come earlier and sends only pings.
+// startSilentStrangers lets strangers stop answering, like machines that fall asleep. The verdict is nil if the relay
+// closes their connections, and keeps that of a spectator who has come earlier and sends only pings.
 func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 	c := r.openClass(t, 1, defaultScript)
 	c.addBot("")
@@ -449,7 +460,8 @@ func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 		}
 		for i, b := range c.bots {
 			if err == nil {
-				_, err = c.tryRequest(i, frame.Conduct{Verb: frame.Pause}) // a bot learns of a closed connection before any answer
+				// A bot learns of a closed connection before it gets any answer.
+				_, err = c.tryRequest(i, frame.Conduct{Verb: frame.Pause})
 			}
 			if lost := b.View().DisconnectCount; lost > 0 {
 				err = errors.Join(err, fmt.Errorf("bot %d lost its connection %d times", i+1, lost))
@@ -475,11 +487,11 @@ func testSlowReader(t *testing.T, r Relay) {
 	c.waitUntil(1, func(v *bot.View) bool { return v.Head.EventCount > overflowEvents })
 	c.mustDo(0, frame.Conduct{Verb: frame.Pause})
 	smallBuffer := &http.Transport{DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-		c, err := new(net.Dialer).DialContext(ctx, network, address)
-		if tcp, ok := c.(*net.TCPConn); ok {
+		conn, err := new(net.Dialer).DialContext(ctx, network, address)
+		if tcp, ok := conn.(*net.TCPConn); ok {
 			err = tcp.SetReadBuffer(64 << 10)
 		}
-		return c, err
+		return conn, err
 	}}
 	defer smallBuffer.CloseIdleConnections()
 	s := r.dial(t, c.room.ID, &websocket.DialOptions{HTTPClient: &http.Client{Transport: smallBuffer}})

@@ -48,7 +48,28 @@ func build(outDir, workDir string, quick bool) ([]builtFile, error) {
 	if _, err := os.Stat("go.mod"); err != nil {
 		return nil, errors.New("run this in the top folder of the project, where go.mod is")
 	}
-	src := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+	src, err := collectSource(workDir)
+	if err != nil {
+		return nil, err
+	}
+	site, err := src.link()
+	if err != nil {
+		return nil, fmt.Errorf("link the site:\n%w", err)
+	}
+	c := brotliCache{dir: filepath.Join(workDir, "compressed"), quick: quick}
+	files, err := compressAll(site, c)
+	if err != nil {
+		return nil, fmt.Errorf("compress the site: %w", err)
+	}
+	if err := install(outDir, files); err != nil {
+		return nil, fmt.Errorf("install the site: %w", err)
+	}
+	return files, nil
+}
+
+// collectSource reads or generates all pages and assets of the site.
+func collectSource(workDir string) (*siteSource, error) {
+	src := &siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
 	if err := src.addStaticFiles(os.DirFS(".")); err != nil {
 		return nil, fmt.Errorf("collect the site's files: %w", err)
 	}
@@ -69,19 +90,7 @@ func build(outDir, workDir string, quick bool) ([]builtFile, error) {
 	if err := src.addExperiments(os.DirFS("experiments")); err != nil {
 		return nil, fmt.Errorf("make the pages of the experiments: %w", err)
 	}
-	site, err := src.link()
-	if err != nil {
-		return nil, fmt.Errorf("link the site:\n%w", err)
-	}
-	c := brotliCache{dir: filepath.Join(workDir, "compressed"), quick: quick}
-	files, err := compressAll(site, c)
-	if err != nil {
-		return nil, fmt.Errorf("compress the site: %w", err)
-	}
-	if err := install(outDir, files); err != nil {
-		return nil, fmt.Errorf("install the site: %w", err)
-	}
-	return files, nil
+	return src, nil
 }
 
 // install replaces the content of the folder out with the files, each in its smallest form. It keeps README.md.

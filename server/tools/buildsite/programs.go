@@ -46,12 +46,7 @@ func (s *siteSource) addPrograms(workDir string) error {
 	for _, code := range texts.Codes() {
 		assets[code+".txt"] = []byte(texts.File(code))
 	}
-	goroot, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		return fmt.Errorf("ask for Go's folder: %w", err)
-	}
-	loader := filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js")
-	if assets["wasm_exec.js"], err = os.ReadFile(loader); err != nil {
+	if assets["wasm_exec.js"], err = readGoLoader(); err != nil {
 		return err
 	}
 	if assets[exampleEngine], err = os.ReadFile("examples/raft-rust/raft.wasm"); err != nil {
@@ -70,6 +65,15 @@ func (s *siteSource) addPrograms(workDir string) error {
 		s.Assets[name] = assets[name]
 	}
 	return nil
+}
+
+// readGoLoader returns wasm_exec.js of the installed version of Go.
+func readGoLoader() ([]byte, error) {
+	goroot, err := exec.Command("go", "env", "GOROOT").Output()
+	if err != nil {
+		return nil, fmt.Errorf("ask for Go's folder: %w", err)
+	}
+	return os.ReadFile(filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js"))
 }
 
 // firstRunAssets returns the assets that a new visitor sees while the programs load: the beginning of the default run,

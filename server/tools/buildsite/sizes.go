@@ -49,11 +49,14 @@ func sizeTable(files []builtFile) (string, error) {
 			wasBuilt[name] = true
 			budgetColumn = fmt.Sprint(budget)
 			if compressed > budget {
-				problems = append(problems, fmt.Errorf("%s is %d bytes with brotli, %d above its budget of %d: look for packages that it need not import", name, compressed, compressed-budget, budget))
+				problems = append(problems, fmt.Errorf(
+					"%s is %d bytes with brotli, %d above its budget of %d: look for packages that it need not import",
+					name, compressed, compressed-budget, budget))
 			}
 		}
 		fmt.Fprintf(&b, "%-28s %10d %10d %10s\n", name, len(f.Content), compressed, budgetColumn)
-		totalPlain, totalCompressed = totalPlain+len(f.Content), totalCompressed+compressed
+		totalPlain += len(f.Content)
+		totalCompressed += compressed
 	}
 	fmt.Fprintf(&b, "%-28s %10d %10d\n", "all", totalPlain, totalCompressed)
 	for _, name := range sortedKeys(sizeBudgets) {

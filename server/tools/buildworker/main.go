@@ -35,7 +35,9 @@ const (
 )
 
 // copiedFiles are copied unchanged from sourceFolder.
-var copiedFiles = []string{"worker.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json"}
+var copiedFiles = []string{
+	"worker.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json",
+}
 
 // templatePages are files of the site that the Worker imports, because the API fills in parts of them.
 var templatePages = []string{"index.html", "embed.html"}
@@ -65,7 +67,8 @@ func build(out string, files *site.Site) error {
 // buildPrograms compiles the API and the rules of rooms into the folder out.
 func buildPrograms(out string) error {
 	// The library that the API is built with generates the scripts around it.
-	generateScripts := exec.Command("go", "run", "github.com/syumai/workers/cmd/workers-assets-gen", "-mode=go", "-o", filepath.Join(out, apiFolder))
+	generateScripts := exec.Command("go", "run", "github.com/syumai/workers/cmd/workers-assets-gen",
+		"-mode=go", "-o", filepath.Join(out, apiFolder))
 	generateScripts.Stdout, generateScripts.Stderr = os.Stderr, os.Stderr
 	if err := generateScripts.Run(); err != nil {
 		return fmt.Errorf("make the scripts of the API: %w", err)
@@ -79,7 +82,8 @@ func buildPrograms(out string) error {
 		return err
 	}
 	// A reactor: a module whose functions are called, without a main that runs.
-	room, err := wasm.Program{GOOS: "wasip1", Package: "./" + sourceFolder + "/room", Flags: []string{"-buildmode=c-shared"}}.Build(linkedFolder)
+	reactor := wasm.Program{GOOS: "wasip1", Package: "./" + sourceFolder + "/room", Flags: []string{"-buildmode=c-shared"}}
+	room, err := reactor.Build(linkedFolder)
 	if err != nil {
 		return err
 	}

@@ -94,17 +94,9 @@ func formatNotices(components []component) (string, error) {
 	var texts []string
 	namesByText := map[string][]string{}
 	for _, c := range components {
-		text, err := readLicense(c.dir)
+		text, err := c.licenseText()
 		if err != nil {
-			return "", fmt.Errorf("%s: %w", c.name, err)
-		}
-		name, _, _ := strings.Cut(c.name, " ")
-		if file := chosenLicenseByModule[name]; file != "" {
-			chosen, err := os.ReadFile(filepath.Join(c.dir, file))
-			if err != nil {
-				return "", err
-			}
-			text += "\n\nParley uses the first of them.\n\n" + strings.TrimSpace(string(chosen))
+			return "", err
 		}
 		if namesByText[text] == nil {
 			texts = append(texts, text)
@@ -118,6 +110,24 @@ func formatNotices(components []component) (string, error) {
 		fmt.Fprintf(&b, "\n%s\n%s\n\n%s\n", strings.Repeat("=", separatorWidth), strings.Join(namesByText[text], "\n"), text)
 	}
 	return b.String(), nil
+}
+
+// licenseText returns the licence of a component. If it offers several, the text of the chosen one follows.
+func (c component) licenseText() (string, error) {
+	text, err := readLicense(c.dir)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", c.name, err)
+	}
+	modulePath, _, _ := strings.Cut(c.name, " ")
+	file := chosenLicenseByModule[modulePath]
+	if file == "" {
+		return text, nil
+	}
+	chosen, err := os.ReadFile(filepath.Join(c.dir, file))
+	if err != nil {
+		return "", err
+	}
+	return text + "\n\nParley uses the first of them.\n\n" + strings.TrimSpace(string(chosen)), nil
 }
 
 // readLicense returns the licence in a folder, and the notices beside it.

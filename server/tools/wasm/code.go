@@ -92,7 +92,7 @@ func isStore(op byte) bool { return op >= opI32Store && op <= opI64Store32 }
 // plainInstruction returns an instruction without an argument.
 func plainInstruction(op byte) instruction { return instruction{op: op, bytes: []byte{op}} }
 
-// indexInstruction returns an instruction whose argument is the index of a local, or a block type.
+// indexInstruction returns an instruction whose argument is the index of a local, a block type, or a depth.
 func indexInstruction(op byte, index int64) instruction {
 	return instruction{op, binary.AppendUvarint([]byte{op}, uint64(index)), index}
 }
@@ -104,7 +104,8 @@ func constInstruction(op byte, value int64) instruction {
 
 // startsWith reports whether the first instructions of code are ops.
 func startsWith(code []instruction, ops ...byte) bool {
-	return len(code) >= len(ops) && slices.EqualFunc(code[:len(ops)], ops, func(i instruction, op byte) bool { return i.op == op })
+	hasOp := func(i instruction, op byte) bool { return i.op == op }
+	return len(code) >= len(ops) && slices.EqualFunc(code[:len(ops)], ops, hasOp)
 }
 
 // readCode reads the body of a function: the types of its locals, undecoded, and its instructions. jumpTable has the

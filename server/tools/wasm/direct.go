@@ -112,27 +112,35 @@ const jumpLength = 3
 
 // appendDirect appends the function's code to out, with each forward jump replaced by one instruction.
 func (f *function) appendDirect(out []byte) []byte {
-	for n := 0; n < len(f.code); n++ {
-		instr := &f.code[n]
-		if n > f.brTableIndex {
-			op, jumpIndex := byte(opBr), n
-			isVoidIf, ifEnd := instr.op == opIf && instr.arg == typeVoid, n+1+jumpLength
-			if isVoidIf && ifEnd < len(f.code) && f.code[ifEnd].op == opEnd {
-				op, jumpIndex = opBrIf, n+1
-			}
-			if depth, ok := f.forwardDepth(jumpIndex, jumpIndex-n); ok {
-				out = binary.AppendUvarint(append(out, op), uint64(depth))
-				n = jumpIndex + jumpLength - 1
-				if op == opBrIf {
-					n = ifEnd
-				}
-				continue
-			}
+	for n := 0; n < len(f.code); {
+		if jump, replacedCount := f.directJumpAt(n); replacedCount > 0 {
+			out = append(out, jump.bytes...)
+			n += replacedCount
+			continue
 		}
 		f.updateOpenBlocks(n)
-		out = append(out, instr.bytes...)
+		out = append(out, f.code[n].bytes...)
+		n++
 	}
 	return out
+}
+
+// directJumpAt returns the br or br_if that replaces the forward jump at n, and how many instructions it replaces. That
+// count is 0 if no forward jump is at n.
+func (f *function) directJumpAt(n int) (jump instruction, replacedCount int) {
+	if n <= f.brTableIndex {
+		return jump, 0
+	}
+	isVoidIf := f.code[n].op == opIf && f.code[n].arg == typeVoid
+	ifEnd := n + 1 + jumpLength
+	if isVoidIf && ifEnd < len(f.code) && f.code[ifEnd].op == opEnd {
+		if depth, ok := f.forwardDepth(n+1, 1); ok {
+			return indexInstruction(opBrIf, int64(depth)), jumpLength + 2 // with the if and its end
+		}
+	} else if depth, ok := f.forwardDepth(n, 0); ok {
+		return indexInstruction(opBr, int64(depth)), jumpLength
+	}
+	return jump, 0
 }
 
 // updateOpenBlocks records the block that the instruction at n opens or closes.
@@ -140,7 +148,8 @@ func (f *function) updateOpenBlocks(n int) {
 	switch f.code[n].op {
 	case opBlock, opLoop, opIf:
 		piece := noPiece
-		if k := f.brTableIndex - 2 - n; k >= 0 && k < f.pieceCount { // the block of piece 0 is two instructions before the br_table
+		firstPieceBlock := f.brTableIndex - 2 // only the local.get is between this block and the br_table
+		if k := firstPieceBlock - n; k >= 0 && k < f.pieceCount {
 			piece = k
 		}
 		f.openBlocks = append(f.openBlocks, piece)

@@ -44,10 +44,27 @@ func imageOf(program []byte) (image []byte, err error) {
 	return image, nil
 }
 
-// withImage returns a program with another image. Memory is zero before the start, so the file leaves out long
-// sequences of zeros.
+// withImage returns a program whose data section holds the given image.
 func withImage(program, image []byte) []byte {
-	separator := make([]byte, 64) // so many zeros in a row end a segment
+	r, _ := Sections(program)
+	out := bytes.Clone(program[:preambleSize])
+	for len(r.Unread) > 0 {
+		id, content := r.Byte(), r.Bytes()
+		if id == SectionData {
+			content = encodeDataSection(image)
+		}
+		out = appendBytes(append(out, id), content)
+	}
+	return out
+}
+
+// segmentGapMin is the number of consecutive zeros that ends a segment.
+const segmentGapMin = 64
+
+// encodeDataSection returns the content of the data section for an image. Memory is zero before the start, so the section
+// leaves out long sequences of zeros.
+func encodeDataSection(image []byte) []byte {
+	separator := make([]byte, segmentGapMin)
 	var segments []byte
 	segmentCount := uint64(0)
 	for address := 0; address < len(image); {
@@ -59,21 +76,13 @@ func withImage(program, image []byte) []byte {
 		if size < 0 {
 			size = len(image) - address
 		}
-		segments = append(appendSigned(append(segments, 0, opI32Const), address), opEnd)
+		segments = append(segments, 0, opI32Const) // an active segment of memory 0, at a constant address
+		segments = append(appendSigned(segments, address), opEnd)
 		segments = appendBytes(segments, image[address:address+size])
 		address += size
 		segmentCount++
 	}
-	r, _ := Sections(program)
-	out := bytes.Clone(program[:preambleSize])
-	for len(r.Unread) > 0 {
-		id, content := r.Byte(), r.Bytes()
-		if id == SectionData {
-			content = append(binary.AppendUvarint(nil, segmentCount), segments...)
-		}
-		out = appendBytes(append(out, id), content)
-	}
-	return out
+	return append(binary.AppendUvarint(nil, segmentCount), segments...)
 }
 
 // appendSigned appends a signed LEB128 number.

@@ -17,7 +17,8 @@ import (
 // A function whose tables of files and lines are at offset 0 has none, like functions written
 // in assembly; the runtime prints "?:0" for it.
 
-var errUnknownTables = errors.New("its tables of lines have an unknown form (compare server/tools/wasm/lines.go with pcHeader and _func in runtime/symtab.go)")
+var errUnknownTables = errors.New("its tables of lines have an unknown form " +
+	"(compare server/tools/wasm/lines.go with pcHeader and _func in runtime/symtab.go)")
 
 // headerMagic is the beginning of pcHeader: the magic number of Go 1.20 and later, two bytes of
 // padding, the size of the smallest instruction and the size of a pointer.
@@ -100,7 +101,8 @@ func (f funcRecord) tableCount() int { return int(binary.LittleEndian.Uint32(f[f
 // readLineTables finds the tables in memory that begins with a pcHeader.
 func readLineTables(b []byte) (t lineTables, err error) {
 	headerField := func(at int) uint64 { return binary.LittleEndian.Uint64(b[at:]) }
-	funcCount, files, tables, entries := headerField(headerFuncCount), headerField(headerFiles), headerField(headerTables), headerField(headerEntries)
+	funcCount := headerField(headerFuncCount)
+	files, tables, entries := headerField(headerFiles), headerField(headerTables), headerField(headerEntries)
 	isOrdered := headerSize <= files && files <= tables && tables <= entries
 	if !isOrdered || funcCount == 0 || funcCount > entries {
 		return t, errUnknownTables
@@ -134,22 +136,28 @@ func (t *lineTables) pack() {
 		binary.LittleEndian.PutUint32(offsetField, newOffsetByOld[start])
 	}
 	for _, f := range t.funcs {
-		for _, field := range [...]int{funcFiles, funcLines, funcUnit, funcFirstLine} {
-			clear(f[field : field+4])
-		}
-		if f.tableCount() > tableUnsafePoints {
-			clear(f.tableField(tableUnsafePoints)[:4])
-		}
-		if f[funcDataCount] > dataArguments {
-			binary.LittleEndian.PutUint32(f.dataField(dataArguments), noData)
-		}
+		f.clearUnusedFields()
 		keepTable(f[funcFrameSizes:])
 		for i := range f.tableCount() {
 			keepTable(f.tableField(i))
 		}
 	}
-	clear(t.tables[copy(t.tables, packed):])
+	packedSize := copy(t.tables, packed)
+	clear(t.tables[packedSize:])
 	clear(t.files)
+}
+
+// clearUnusedFields removes the references to the function's files and lines, its unsafe points and its arguments.
+func (f funcRecord) clearUnusedFields() {
+	for _, field := range [...]int{funcFiles, funcLines, funcUnit, funcFirstLine} {
+		clear(f[field : field+4])
+	}
+	if f.tableCount() > tableUnsafePoints {
+		clear(f.tableField(tableUnsafePoints)[:4])
+	}
+	if f[funcDataCount] > dataArguments {
+		binary.LittleEndian.PutUint32(f.dataField(dataArguments), noData)
+	}
 }
 
 // noData is the offset that marks data as absent.
@@ -163,8 +171,12 @@ func tableSize(tables []byte, start int) int {
 		return 0
 	}
 	r := Reader{Unread: tables[start:]}
-	for first := true; r.Unsigned() != 0 || first; first = false {
-		r.Unsigned()
+	r.Unsigned() // the first change, which may be 0
+	for {
+		r.Unsigned() // the length
+		if change := r.Unsigned(); change == 0 {
+			break
+		}
 	}
 	return len(tables) - start - len(r.Unread)
 }

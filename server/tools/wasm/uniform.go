@@ -118,14 +118,17 @@ func unwindByReturn(code []instruction) (out []instruction) {
 	if !endsByReturning1 || !startsWith(code, opGlobalGet, opLocalSet, opBlock) {
 		return code
 	}
-	unwind := []instruction{indexInstruction(opIf, typeVoid), constInstruction(opI32Const, 1), plainInstruction(opReturn), plainInstruction(opEnd)}
+	unwind := []instruction{
+		indexInstruction(opIf, typeVoid), constInstruction(opI32Const, 1), plainInstruction(opReturn), plainInstruction(opEnd),
+	}
 	depth := int64(0)
 	for n, i := range code {
 		switch i.op {
 		case opBlock, opLoop, opIf:
 			depth++
 		case opEnd:
-			if depth--; depth == 0 && n != tailStart { // something else follows the outermost block
+			depth--
+			if depth == 0 && n != tailStart { // something else follows the outermost block
 				return code
 			}
 		}
@@ -158,7 +161,8 @@ func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruct
 	for n, i := range code {
 		switch {
 		case isReturnAddress(n) && i.arg&^placeMask == functionBits:
-			out = append(out, indexInstruction(opLocalGet, localFunction), constInstruction(opI64Const, i.arg&placeMask), plainInstruction(opI64Add))
+			out = append(out, indexInstruction(opLocalGet, localFunction),
+				constInstruction(opI64Const, i.arg&placeMask), plainInstruction(opI64Add))
 		case i.op >= opLocalGet && i.op <= opLocalTee && i.arg >= localFunction:
 			out = append(out, indexInstruction(i.op, i.arg+1))
 		default:

@@ -67,7 +67,8 @@ func newHandler() (http.Handler, error) {
 	origins := strings.Fields(strings.ReplaceAll(cloudflare.Getenv(variableOrigins), ",", " "))
 	roomPages, err := roomhttp.New(roomhttp.Config{
 		Rooms: durableRooms{bindingRooms}, Persistent: true, Page: []byte(cloudflare.Getenv(variableIndexPage)),
-		Address: siteAddress(), Origins: origins, CreateLimit: rateLimit{bindingRoomLimit}, GuessLimit: rateLimit{bindingJoinLimit},
+		Address: siteAddress(), Origins: origins,
+		CreateLimit: rateLimit{bindingRoomLimit}, GuessLimit: rateLimit{bindingJoinLimit},
 	})
 	if err != nil {
 		return nil, err

@@ -29,16 +29,11 @@ const responseBytesMax = 64 << 10
 // Create makes a room from a script; see roomhttp.Rooms.
 func (r durableRooms) Create(_ context.Context, _, script string) (roomhttp.Created, error) {
 	created := roomhttp.Created{Token: room.NewToken()}
-	for created.ID == "" {
-		id := room.NewID()
-		status, _, err := r.callObject(codeObjectName(frame.Code(id)), http.MethodPost, "code", []byte(id))
-		switch {
-		case err != nil:
-			return created, err
-		case status != http.StatusConflict: // in a conflict, another room has the same short code
-			created.ID = id
-		}
+	id, err := r.reserveID()
+	if err != nil {
+		return created, err
 	}
+	created.ID = id
 	body, err := json.Marshal(map[string]string{"id": created.ID, "token": created.Token, "script": script})
 	if err != nil {
 		return created, err
@@ -53,6 +48,20 @@ func (r durableRooms) Create(_ context.Context, _, script string) (roomhttp.Crea
 		return created, fmt.Errorf("make a room: the object answers %d", status)
 	}
 	return created, nil
+}
+
+// reserveID returns a new ID for a room, and registers its short code.
+func (r durableRooms) reserveID() (string, error) {
+	for {
+		id := room.NewID()
+		status, _, err := r.callObject(codeObjectName(frame.Code(id)), http.MethodPost, "code", []byte(id))
+		if err != nil {
+			return "", err
+		}
+		if status != http.StatusConflict { // in a conflict, another room has the same short code
+			return id, nil
+		}
+	}
 }
 
 // Find returns the description of a room; see roomhttp.Rooms.

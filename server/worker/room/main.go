@@ -337,7 +337,8 @@ func next(handle int32) float64 {
 	return float64((t + room.Millisecond - 1) / room.Millisecond)
 }
 
-// unsaved outputs the record that has to be stored before anything is sent. It returns false if there is none.
+// unsaved collects the room's outs for nextOut, and outputs the record that has to be stored before they are sent. It
+// returns false if there is no such record. The room no longer counts as idle, until finalRecord is called.
 //
 //go:wasmexport unsaved
 func unsaved(handle int32) bool {
@@ -353,8 +354,9 @@ func unsaved(handle int32) bool {
 //
 //go:wasmexport finalRecord
 func finalRecord(handle int32, now float64) bool {
-	roomByHandle[handle].isIdle = true
-	return setOutputRecord(roomByHandle[handle], roomByHandle[handle].Stop(toMoment(now)))
+	r := roomByHandle[handle]
+	r.isIdle = true
+	return setOutputRecord(r, r.Stop(toMoment(now)))
 }
 
 // setOutputRecord outputs a record and returns true, unless the record is nil or equals the previous one.

@@ -14,8 +14,10 @@ const smallRoomBytesMax = allRoomsBytesMax / 8
 //
 //go:wasmexport limitMemory
 func limitMemory(handle int32) {
-	before := roomByHandle[handle].memoryBytes
-	if roomByHandle[handle].memoryBytes = roomByHandle[handle].Stats().MemoryBytes; roomByHandle[handle].memoryBytes > before {
+	r := roomByHandle[handle]
+	before := r.memoryBytes
+	r.memoryBytes = r.Stats().MemoryBytes
+	if r.memoryBytes > before {
 		makeSpace(0)
 	}
 }

@@ -41,33 +41,36 @@ func (w *Worker) Receive(b []byte) {
 		w.refuse(request, err)
 		return
 	}
-	switch f := f.(type) {
+	switch command := f.(type) {
 	case frame.Join:
-		w.joinRoom(request, f)
-		return
+		w.joinRoom(request, command)
 	case frame.Open, frame.OpenLink:
 		w.leaveRoom()
+		w.handleRunCommand(request, f)
 	case frame.Leave:
 		if w.tab != nil {
 			w.tab.Leave()
 		}
-		return
 	case frame.Conduct, frame.GetRun, frame.Choose:
 		w.forwardToRoom(request, f)
-		return
 	case frame.Load:
-		w.loadRun(request, f)
-		return
+		w.loadRun(request, command)
+	default:
+		w.handleRunCommand(request, f)
 	}
-	hasRoom := w.tab != nil && (w.mirror != nil || w.tab.InRoom())
-	if !hasRoom {
-		w.runner.Do(request, f)
-		return
-	}
-	w.handleInRoom(request, f)
 }
 
-// handleInRoom handles the commands that have another meaning in a room.
+// handleRunCommand handles a command for the run of the room, or for the local run if there is no room.
+func (w *Worker) handleRunCommand(request uint32, f frame.Frame) {
+	hasRoom := w.tab != nil && (w.mirror != nil || w.tab.InRoom())
+	if hasRoom {
+		w.handleInRoom(request, f)
+	} else {
+		w.runner.Do(request, f)
+	}
+}
+
+// handleInRoom handles the commands that have a different meaning in a room.
 func (w *Worker) handleInRoom(request uint32, f frame.Frame) {
 	switch f.(type) {
 	case frame.ActLine:
@@ -133,11 +136,17 @@ func (w *Worker) send(request uint32, f frame.Frame) { w.post(frame.Append(nil, 
 
 // forwardToPage sends a frame of the tab to the page, and updates the mirror. b is the encoding of f.
 func (w *Worker) forwardToPage(f frame.Frame, b []byte) {
-	switch f := f.(type) {
-	case frame.Past:
+	if past, ok := f.(frame.Past); ok { // the page gets a link instead of the script
 		request, _, _ := frame.Decode(b)
-		w.send(request, linkToPastRun(f))
+		w.send(request, linkToPastRun(past))
 		return
+	}
+	w.updateMirror(f)
+	w.post(b)
+}
+
+func (w *Worker) updateMirror(f frame.Frame) {
+	switch f := f.(type) {
 	case frame.Opened:
 		w.mirror = runner.NewMirror(f.Script)
 	case frame.Did:
@@ -150,5 +159,4 @@ func (w *Worker) forwardToPage(f frame.Frame, b []byte) {
 			w.mirror.AddHead(f)
 		}
 	}
-	w.post(b)
 }

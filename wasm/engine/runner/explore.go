@@ -27,11 +27,7 @@ func exploreBounds(p *consensus.Protocol) explore.Bounds {
 // explore starts an exploration of all states if the command has a script. Otherwise it continues the last one.
 func (r *Runner) explore(f frame.Explore) (frame.Frame, error) {
 	if f.Script != "" {
-		script, config, err := parseScript(f.Script)
-		if err == nil {
-			r.explorer, err = explore.New(script.Setup, exploreBounds(config.Algorithm.Protocol))
-		}
-		if err != nil {
+		if err := r.beginExploration(f.Script); err != nil {
 			return nil, err
 		}
 	}
@@ -40,10 +36,24 @@ func (r *Runner) explore(f frame.Explore) (frame.Frame, error) {
 		return nil, errors.New("no search has begun")
 	}
 	explorer.Run(statesPerAnswer)
-	answer := frame.Explored{States: uint32(explorer.StateCount), Depth: uint32(explorer.Depth), Done: explorer.Done, Exhausted: explorer.VisitedAll()}
+	answer := frame.Explored{
+		States: uint32(explorer.StateCount), Depth: uint32(explorer.Depth),
+		Done: explorer.Done, Exhausted: explorer.VisitedAll(),
+	}
 	counterexample, err := explorer.Counterexample()
 	if counterexample != nil {
-		answer.Script, answer.Moves, answer.At = counterexample.Script.String(), uint32(counterexample.MoveCount), counterexample.Script.Duration
+		answer.Script = counterexample.Script.String()
+		answer.Moves = uint32(counterexample.MoveCount)
+		answer.At = counterexample.Script.Duration
 	}
 	return answer, err
+}
+
+func (r *Runner) beginExploration(scriptText string) error {
+	script, config, err := parseScript(scriptText)
+	if err != nil {
+		return err
+	}
+	r.explorer, err = explore.New(script.Setup, exploreBounds(config.Algorithm.Protocol))
+	return err
 }

@@ -20,13 +20,23 @@ const VerifyEventsMax = 100_000
 // input is not a recording, only the Script of rec is set. linked has the moment and the view that the link asks for.
 func ReadLink(link string) (rec replay.Recording, linked frame.Linked, err error) {
 	if strings.Contains(link, "\n") {
-		rec, linked.IsRecording, err = replay.ReadTextFor(link, registry.Known())
-		if !linked.IsRecording && rec.Script.Duration > 0 {
-			rec.Script.Duration = rec.Script.End() // A script does not end before its last line.
-		}
-		linked.End = cmp.Or(rec.End, rec.Script.Duration)
-		return rec, linked, err
+		return readRunText(link)
 	}
+	return readRunAddress(link)
+}
+
+// readRunText is ReadLink for the text of a recording or script.
+func readRunText(text string) (rec replay.Recording, linked frame.Linked, err error) {
+	rec, linked.IsRecording, err = replay.ReadTextFor(text, registry.Known())
+	if !linked.IsRecording && rec.Script.Duration > 0 {
+		rec.Script.Duration = rec.Script.End() // A script does not end before its last line.
+	}
+	linked.End = cmp.Or(rec.End, rec.Script.Duration)
+	return rec, linked, err
+}
+
+// readRunAddress is ReadLink for a link that has the code of a recording or the name of a scenario.
+func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err error) {
 	address, err := replay.ParseAddress(link)
 	if err != nil {
 		return rec, linked, err
@@ -34,11 +44,15 @@ func ReadLink(link string) (rec replay.Recording, linked frame.Linked, err error
 	linked = frame.Linked{At: address.At, HasAt: address.HasAt, Until: address.Until, View: address.View}
 	if address.Scenario == "" {
 		rec, err = replay.ReadLink(address.Code)
-		linked.IsRecording, linked.End = true, rec.End
+		linked.IsRecording = true
+		linked.End = rec.End
 	} else if script, ok := library.Script(address.Scenario, registry.Known()); ok {
-		rec.Script, linked.End, linked.Until = script, script.Duration, cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
+		rec.Script = script
+		linked.End = script.Duration
+		linked.Until = cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
 	} else {
-		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it", address.Scenario)
+		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it",
+			address.Scenario)
 	}
 	if markers := rec.Script.Markers; address.Marker > 0 && address.Marker <= len(markers) {
 		linked.At, linked.HasAt = markers[address.Marker-1].At, true
@@ -73,7 +87,8 @@ func (r *Runner) verify(f frame.Verify) (frame.Frame, error) {
 	}
 	v := r.recordingCheck.Run(int(min(max(f.EventLimit, 1), VerifyEventsMax)))
 	return frame.Verdict{
-		State: frame.VerdictState(v.State), Action: uint32(v.ActionNumber), At: v.At, SameUntil: v.SameUntil, EventCount: uint32(v.EventCount),
+		State: frame.VerdictState(v.State), Action: uint32(v.ActionNumber), At: v.At, SameUntil: v.SameUntil,
+		EventCount: uint32(v.EventCount),
 	}, nil
 }
 

@@ -12,9 +12,10 @@ import (
 )
 
 // Mirror repeats the run of a live room. The World of the room is at the relay, so the Mirror
-// answers the questions of the page about any moment. It runs only when there is a question, and at
-// most up to the last Head. It compares its digest with those of the room, and refuses to answer if
-// they differ.
+// answers the questions of the page about any moment. It runs only when there is a question.
+//
+// The room reports its progress in heads (frame.Head): a time, a number of events and their digest. The Mirror runs
+// at most up to the last head. It compares its own digest with those of the heads, and refuses to answer if they differ.
 type Mirror struct {
 	nodeCount int // the number of nodes after the last action
 	jury      jury.Jury
@@ -51,7 +52,8 @@ func (m *Mirror) AddAction(line string) {
 		return
 	}
 	setup.IncludeAddedNodes([]scenario.Action{a})
-	m.pendingActions, m.nodeCount = append(m.pendingActions, a), setup.Nodes
+	m.pendingActions = append(m.pendingActions, a)
+	m.nodeCount = setup.Nodes
 }
 
 // AddHead adds a Head of the room. All actions before it must have been added.
@@ -104,54 +106,65 @@ func (m *Mirror) ensureRun() bool {
 // runToEvent continues the run to the first head with at least that many events, or to the last head.
 func (m *Mirror) runToEvent(events int) {
 	for m.err == nil && len(m.pendingHeads) > 0 && m.comparedEvents < events {
-		h := m.pendingHeads[0]
+		head := m.pendingHeads[0]
 		m.pendingHeads = m.pendingHeads[1:]
-		m.runToHead(h)
-		m.comparedEvents, m.comparedUntil = int(h.EventCount), h.Time
+		m.replayToHead(head)
+		if m.err == nil {
+			m.compareDigest(head)
+		}
+		m.comparedEvents, m.comparedUntil = int(head.EventCount), head.Time
 	}
 }
 
-// runToHead continues the run to a head and compares the digests.
-func (m *Mirror) runToHead(head frame.Head) {
-	history := m.run.history
-	for {
-		events := history.Head().EventCount()
-		if events >= int(head.EventCount) {
-			break
-		}
-		until, hasAction := head.Time, len(m.pendingActions) > 0 && m.pendingActions[0].At <= head.Time
+// replayToHead continues the run, with the actions of the room, until it has as many events as the head. It stops
+// earlier if an action fails, or if nothing more happens.
+func (m *Mirror) replayToHead(head frame.Head) {
+	for m.err == nil && m.replayedEvents() < int(head.EventCount) {
+		eventsBefore := m.replayedEvents()
+		hasAction := m.hasActionBy(head.Time)
+		until := head.Time
 		if hasAction {
 			until = m.pendingActions[0].At
 		}
-		reached := history.RunUntil(until, int(head.EventCount)-events)
+		reached := m.run.history.RunUntil(until, int(head.EventCount)-eventsBefore)
 		if reached && hasAction {
-			if !m.applyNextAction() {
-				return
-			}
-		} else if reached || history.Head().EventCount() == events {
-			break // nothing more happens
+			m.applyNextAction()
+		} else if reached || m.replayedEvents() == eventsBefore {
+			return
 		}
 	}
-	if w := history.Seek(int(head.EventCount)); w.EventCount() != int(head.EventCount) || w.Digest() != trace.Digest(head.Digest) {
-		m.err = phrase.Errorf("details are not available: this browser gets another run than the room, at {1}", scenario.FormatSpan(head.Time))
+}
+
+func (m *Mirror) replayedEvents() int { return m.run.history.Head().EventCount() }
+
+// hasActionBy reports whether an action is pending at or before time t.
+func (m *Mirror) hasActionBy(t consensus.Time) bool {
+	return len(m.pendingActions) > 0 && m.pendingActions[0].At <= t
+}
+
+// compareDigest sets m.err if the run differs from that of the room at a head.
+func (m *Mirror) compareDigest(head frame.Head) {
+	w := m.run.history.Seek(int(head.EventCount))
+	if w.EventCount() != int(head.EventCount) || w.Digest() != trace.Digest(head.Digest) {
+		m.err = phrase.Errorf("details are not available: this browser gets another run than the room, at {1}",
+			scenario.FormatSpan(head.Time))
 	}
 }
 
 // finishMoment completes the moment of the last head. The actions at that moment are known, even if they have no
 // events yet.
 func (m *Mirror) finishMoment() {
-	for m.err == nil && len(m.pendingActions) > 0 && m.pendingActions[0].At <= m.comparedUntil {
+	for m.err == nil && m.hasActionBy(m.comparedUntil) {
 		m.applyNextAction()
 	}
 	m.run.history.RunUntil(m.comparedUntil, noEventLimit)
 }
 
-// applyNextAction inserts the first pending action into the run. If that fails, it sets m.err and returns false.
-func (m *Mirror) applyNextAction() bool {
+// applyNextAction inserts the first pending action into the run. If that fails, it sets m.err.
+func (m *Mirror) applyNextAction() {
 	if err := m.run.history.Insert(m.pendingActions[0]); err != nil {
 		m.err = phrase.Errorf("an action of the room is impossible here: {1}", err)
-		return false
+		return
 	}
 	m.pendingActions = m.pendingActions[1:]
-	return true
 }

@@ -7,7 +7,7 @@ import (
 
 // Record runs a script up to a moment, and returns the frames that a page and a worker would exchange for that: Ready,
 // the commands Open and Advance, and their answers with one Head at the end. frame.ReadList decodes the result. A page
-// plays the run from these frames while its worker is still loading (player.Side.PlayAhead).
+// plays the run from these frames while its worker is still loading (player.Side.PlayPrerecorded).
 func Record(script string, until consensus.Time) ([]byte, error) {
 	if _, err := newRun(script); err != nil {
 		return nil, err

@@ -40,7 +40,8 @@ func newRun(script string) (*run, error) {
 		return nil, err
 	}
 	if s.Setup.Nodes > scenario.ShownNodesMax {
-		return nil, phrase.Errorf("the page shows at most {1} nodes, and this script has {2}: use fewer nodes, or run it with parley run",
+		return nil, phrase.Errorf(
+			"the page shows at most {1} nodes, and this script has {2}: use fewer nodes, or run it with parley run",
 			scenario.ShownNodesMax, s.Setup.Nodes)
 	}
 	history, err := sim.NewHistory(c, s.Actions)

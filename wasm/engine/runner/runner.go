@@ -114,7 +114,9 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 	}
 	switch f := command.(type) {
 	case frame.Advance:
-		r.run.history.RunUntil(min(max(f.Until, 0), scenario.RunMax), int(min(max(f.EventLimit, 1), AdvanceEventsMax)))
+		until := min(max(f.Until, 0), scenario.RunMax)
+		eventLimit := int(min(max(f.EventLimit, 1), AdvanceEventsMax))
+		r.run.history.RunUntil(until, eventLimit)
 		return r.sendEvents(request), nil
 	case frame.ActLine:
 		return r.performAction(request, f)
@@ -145,7 +147,8 @@ func refuseRun(err error, script string, until consensus.Time) frame.Refused {
 
 // replaceRun makes a run the open one, and sends its beginning. check is nil if the run is not a recording.
 func (r *Runner) replaceRun(request uint32, opened *run, check *rerun.Check) frame.Head {
-	r.run, r.recordingCheck, r.sentEvents, r.sentTexts = opened, check, 0, 0
+	r.run, r.recordingCheck = opened, check
+	r.sentEvents, r.sentTexts = 0, 0
 	s := &opened.script
 	r.send(request, frame.Opened{
 		Protocol: *opened.config.Algorithm.Protocol, Machine: *opened.config.Machine.Info,
@@ -195,11 +198,8 @@ func (r *Runner) sendEvents(request uint32) frame.Head {
 	events = events[min(r.sentEvents-firstDrained, len(events)):]
 	for len(events) > 0 || r.sentTexts < w.TextCount() {
 		f := frame.Events{First: uint32(r.sentEvents), FirstText: uint32(r.sentTexts)}
-		for size := 0; r.sentTexts < w.TextCount() && size < textBytesPerFrame && len(f.Texts) < frame.EventsMax; r.sentTexts++ {
-			t := w.Text(uint32(r.sentTexts))
-			f.Texts = append(f.Texts, t)
-			size += len(t)
-		}
+		f.Texts = textsForFrame(w, r.sentTexts)
+		r.sentTexts += len(f.Texts)
 		eventCount := 0
 		if r.sentTexts == w.TextCount() { // texts come before the events that refer to them
 			eventCount = min(len(events), frame.EventsMax)
@@ -210,8 +210,20 @@ func (r *Runner) sendEvents(request uint32) frame.Head {
 		events = events[eventCount:]
 	}
 	return frame.Head{
-		Time: w.Now(), EventCount: uint32(w.EventCount()), Digest: uint64(w.Digest()), State: headState(w), HaltReason: w.HaltReason(),
+		Time: w.Now(), EventCount: uint32(w.EventCount()), Digest: uint64(w.Digest()),
+		State: headState(w), HaltReason: w.HaltReason(),
 	}
+}
+
+// textsForFrame returns as many texts of a World as fit in one frame, from number first on.
+func textsForFrame(w *sim.World, first int) (batch []string) {
+	size := 0
+	for i := first; i < w.TextCount() && size < textBytesPerFrame && len(batch) < frame.EventsMax; i++ {
+		text := w.Text(uint32(i))
+		batch = append(batch, text)
+		size += len(text)
+	}
+	return batch
 }
 
 // headState reports whether the run can continue, and if not, why.

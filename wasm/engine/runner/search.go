@@ -17,22 +17,8 @@ const eventsPerAnswer = 20_000
 // Otherwise it continues the last search.
 func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 	if f.Script != "" {
-		script, err := scenario.ParseFor(f.Script, registry.Known())
-		newHunt := search.NewHunt
-		if f.FindStalls {
-			newHunt = search.NewStallHunt
-		}
-		if err == nil {
-			r.currentHunt, err = newHunt(script.Setup, script.Setup.Seed)
-		}
-		if err == nil {
-			err = r.currentHunt.SetLiars(search.LiarsOf(&script))
-		}
-		if err != nil {
+		if err := r.beginHunt(f); err != nil {
 			return nil, err
-		}
-		if slices.ContainsFunc(script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
-			r.currentHunt.AllowWipes()
 		}
 	}
 	h := r.currentHunt
@@ -44,14 +30,44 @@ func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 			return nil, err
 		}
 	}
+	return huntProgress(h), nil
+}
+
+// beginHunt replaces the current hunt. The new one uses the liars of the script, and wipes disks if the script does.
+func (r *Runner) beginHunt(f frame.Hunt) error {
+	script, err := scenario.ParseFor(f.Script, registry.Known())
+	if err != nil {
+		return err
+	}
+	newHunt := search.NewHunt
+	if f.FindStalls {
+		newHunt = search.NewStallHunt
+	}
+	r.currentHunt, err = newHunt(script.Setup, script.Setup.Seed)
+	if err != nil {
+		return err
+	}
+	if err := r.currentHunt.SetLiars(search.LiarsOf(&script)); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
+		r.currentHunt.AllowWipes()
+	}
+	return nil
+}
+
+// huntProgress returns the counters of a hunt, and its best run so far.
+func huntProgress(h *search.Hunt) frame.Hunted {
 	answer := frame.Hunted{Runs: uint64(h.Runs), Events: uint64(h.Events), RulePairs: uint64(h.CoveredPairs()), Done: h.Done}
 	if best := h.Best; best != nil {
-		answer.Script, answer.BrokenInvariant, answer.At, answer.Actions = best.Script.String(), best.InvariantNumber, best.At, uint32(len(best.Script.Actions))
+		answer.Script = best.Script.String()
+		answer.Actions = uint32(len(best.Script.Actions))
+		answer.BrokenInvariant, answer.At = best.InvariantNumber, best.At
 		if best.InvariantNumber == 0 { // no promise is broken, so the run stalls
 			answer.StallReason = best.Failure
 		}
 	}
-	return answer, nil
+	return answer
 }
 
 // continuationCount is the number of random continuations that foresee tries.

@@ -17,6 +17,9 @@ const (
 	trialTail     = consensus.Second           // how long the resulting script continues after the answer
 )
 
+// notYet is the value of a measured time until its event has happened.
+const notYet = -1
+
 // trial measures how long clients wait after a crash. It crashes the node that answered a client last.
 type trial struct {
 	frame.Tried
@@ -39,8 +42,12 @@ func runTrial(f frame.Try) (frame.Frame, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := trial{protocol: world.Protocol()}
-	t.CrashAt, t.UntilElection, t.UntilLeader, t.UntilRequest, t.UntilAnswer = -1, -1, -1, -1, -1 // None of them has happened yet.
+	t := trial{
+		Tried: frame.Tried{
+			CrashAt: notYet, UntilElection: notYet, UntilLeader: notYet, UntilRequest: notYet, UntilAnswer: notYet,
+		},
+		protocol: world.Protocol(),
+	}
 	for at := earliestCrash; at <= trialTimeout && t.lastServer == consensus.None; at += trialStep {
 		t.runUntil(world, at)
 	}
@@ -48,11 +55,7 @@ func runTrial(f frame.Try) (frame.Frame, error) {
 		t.Script = script.String()
 		return t.Tried, nil
 	}
-	crash := scenario.Action{At: world.Now(), Kind: scenario.Crash, Node: t.lastServer}
-	// In some algorithms every node answers clients. Then crash the leader, which would propose next.
-	if t.leaders.Len() > 0 && !t.leaders.Has(t.lastServer) {
-		crash.Node = t.leaders.Members()[0]
-	}
+	crash := scenario.Action{At: world.Now(), Kind: scenario.Crash, Node: t.nodeToCrash()}
 	t.CrashAt = crash.At
 	if err := world.Act(crash); err != nil {
 		return nil, err
@@ -64,6 +67,15 @@ func runTrial(f frame.Try) (frame.Frame, error) {
 	script.Duration = t.CrashAt + max(t.UntilAnswer, 0) + trialTail
 	t.Script = script.String()
 	return t.Tried, nil
+}
+
+// nodeToCrash returns the node that answered last. In some algorithms every node answers clients. Then it returns the
+// leader, which would propose next.
+func (t *trial) nodeToCrash() consensus.NodeID {
+	if t.leaders.Len() > 0 && !t.leaders.Has(t.lastServer) {
+		return t.leaders.Members()[0]
+	}
+	return t.lastServer
 }
 
 // runUntil runs the World up to a moment, and observes its events.
@@ -81,7 +93,7 @@ func (t *trial) observe(e *trace.Event) {
 	if t.UntilAnswer >= 0 {
 		return
 	}
-	sinceCrash := consensus.Duration(-1) // negative before the crash
+	sinceCrash := consensus.Duration(notYet) // negative before the crash
 	if t.CrashAt >= 0 {
 		sinceCrash = e.T - t.CrashAt
 	}
@@ -97,7 +109,9 @@ func (t *trial) observe(e *trace.Event) {
 		if e.Node.IsClient() {
 			client := e.Node - consensus.ClientFirst
 			t.lastSentAt[client] = e.T
-			t.invokedAfterCrash[client] = t.invokedAfterCrash[client] || e.Kind == trace.Invoke && sinceCrash > 0
+			if e.Kind == trace.Invoke && sinceCrash > 0 {
+				t.invokedAfterCrash[client] = true
+			}
 		}
 	case trace.Apply:
 		if client := e.Peer - consensus.ClientFirst; e.Peer.IsClient() && e.B > t.lastApplied[client] {
@@ -108,7 +122,8 @@ func (t *trial) observe(e *trace.Event) {
 		if sinceCrash < 0 {
 			t.lastServer = e.Peer
 		} else if client := e.Node - consensus.ClientFirst; t.appliedAfterCrash || t.invokedAfterCrash[client] {
-			t.UntilRequest, t.UntilAnswer = max(0, t.lastSentAt[client]-t.CrashAt), sinceCrash
+			t.UntilRequest = max(0, t.lastSentAt[client]-t.CrashAt)
+			t.UntilAnswer = sinceCrash
 		}
 	}
 }

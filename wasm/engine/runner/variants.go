@@ -17,45 +17,55 @@ const (
 	variantClients     = 2
 )
 
+// The positions of the algorithms in registry.Known().Protocols.
+const raftIndex, multiPaxosIndex = 0, 1
+
 // variants are the algorithms that are compared under a partial partition.
 var variants = [...]struct {
-	protocolIndex  int // in registry.Known().Protocols
+	protocolIndex  int
 	enabledOptions []consensus.Purpose
 }{
-	{0, nil},
-	{0, []consensus.Purpose{consensus.CuresDisruption}},
-	{0, []consensus.Purpose{consensus.CuresStuckLeader}},
-	{0, []consensus.Purpose{consensus.CuresDisruption, consensus.CuresStuckLeader}},
-	{1, nil},
+	{raftIndex, nil},
+	{raftIndex, []consensus.Purpose{consensus.CuresDisruption}},
+	{raftIndex, []consensus.Purpose{consensus.CuresStuckLeader}},
+	{raftIndex, []consensus.Purpose{consensus.CuresDisruption, consensus.CuresStuckLeader}},
+	{multiPaxosIndex, nil},
 }
 
-// tryVariants runs all variants under a fault. As in the Omni-Paxos paper, the cluster has three nodes for the
-// chained fault, and five for the others.
+// tryVariants runs all variants under a fault.
 func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 	answer := frame.VariantsTried{At: variantFaultAt}
 	for _, v := range variants {
 		protocol := registry.Known().Protocols[v.protocolIndex]
-		s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantObservation}
-		s.Setup.Engine, s.Setup.Seed = protocol.Name, f.Seed
-		s.Setup.Clients, s.Setup.Dials[scenario.Pace] = variantClients, variantPace
-		if f.Fault == scenario.Chained {
-			s.Setup.Nodes = 3
-		}
+		s := partialFaultScript(protocol.Name, f)
 		var run frame.VariantRun
 		for _, purpose := range v.enabledOptions {
 			option := &protocol.Options[protocol.OptionFor(purpose)]
 			s.Setup.Options = append(s.Setup.Options, scenario.Option{Name: option.Name, Value: 1})
 			run.Options = append(run.Options, option.Label)
 		}
-		const leader = 1 // times out first, and so wins the first election
-		s.Actions = []scenario.Action{{At: consensus.Millisecond, Kind: scenario.Timeout, Node: leader}}
-		s.Actions = append(s.Actions, f.Fault.Cuts(consensus.FirstNodes(s.Setup.Nodes), leader, variantFaultAt, variantLag)...)
 		if err := measureOutage(&s, &run); err != nil {
 			return nil, err
 		}
 		answer.Runs = append(answer.Runs, run)
 	}
 	return answer, nil
+}
+
+// partialFaultScript returns the script in which an engine meets a fault. As in the Omni-Paxos paper, the cluster has three
+// nodes for the chained fault, and five for the others.
+func partialFaultScript(engine string, f frame.TryVariants) scenario.Script {
+	s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantObservation}
+	s.Setup.Engine = engine
+	s.Setup.Seed = f.Seed
+	s.Setup.Clients, s.Setup.Dials[scenario.Pace] = variantClients, variantPace
+	if f.Fault == scenario.Chained {
+		s.Setup.Nodes = 3
+	}
+	const leader = 1 // times out first, and so wins the first election
+	s.Actions = []scenario.Action{{At: consensus.Millisecond, Kind: scenario.Timeout, Node: leader}}
+	s.Actions = append(s.Actions, f.Fault.Cuts(consensus.FirstNodes(s.Setup.Nodes), leader, variantFaultAt, variantLag)...)
+	return s
 }
 
 // measureOutage runs a script. It stores in run the longest time without an answer after the fault, the number of new
@@ -66,19 +76,21 @@ func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
 		return err
 	}
 	w.RunUntil(variantFaultAt, noEventLimit)
-	w.Drain()
+	w.Drain() // discards the events before the fault
 	w.RunUntil(s.Duration, noEventLimit)
 	_, events := w.Drain()
 	lastAnswer := variantFaultAt
 	for i := range events {
 		switch e := &events[i]; {
 		case e.Kind == trace.Answer:
-			run.Outage, lastAnswer = max(run.Outage, e.T-lastAnswer), e.T
+			run.Outage = max(run.Outage, e.T-lastAnswer)
+			lastAnswer = e.T
 		case e.Kind == trace.Role && w.Protocol().Roles[e.Sub].IsLeader:
 			run.LeaderChanges++
 		}
 	}
-	run.Script, run.Outage = s.String(), max(run.Outage, s.Duration-lastAnswer)
+	run.Script = s.String()
+	run.Outage = max(run.Outage, s.Duration-lastAnswer)
 	run.StillServes = lastAnswer > s.Duration-variantObservation/3 // A client got an answer in the last third.
 	return nil
 }

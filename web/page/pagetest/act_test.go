@@ -401,7 +401,7 @@ func TestOnAPhoneEscapeLeavesTheDrawerAlone(t *testing.T) {
 func TestAPartitionNeedsTwoGroups(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	for _, group := range []consensus.NodeSet{{}, consensus.FirstNodes(5)} {
-		p.Popover.Group = group
+		p.Popover.ChosenNodes = group
 		p.acted(p.PartitionGroups)
 		expect(t, "the actions and the notices", p.actionsOf(0)+p.notices(), "timeout n4")
 	}

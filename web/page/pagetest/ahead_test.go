@@ -29,7 +29,7 @@ func record(t *testing.T) []byte {
 func ahead(t *testing.T, kept storage) *visitor {
 	t.Helper()
 	p := newVisitor(t, kept)
-	p.PlayAhead(record(t))
+	p.PlayPrerecorded(record(t))
 	return p
 }
 

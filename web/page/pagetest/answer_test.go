@@ -68,9 +68,9 @@ func TestOnlyOpenQuestionsAreAnsweredInARoom(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
 	for _, list := range [][]frame.Question{
-		{{Number: 1, Kind: frame.WhoLeads, Term: 1}},
-		{{Number: 2, Kind: frame.WhoLeads, Term: 2, Open: true}, {Number: 3, Kind: frame.WhoLeads, Term: 3}},
-		{{Number: 4, Kind: frame.ToNode, Node: 1, Open: true}}, // for somebody else
+		{{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1}},
+		{{Number: 2, Kind: frame.QuestionWhoLeads, Term: 2, Open: true}, {Number: 3, Kind: frame.QuestionWhoLeads, Term: 3}},
+		{{Number: 4, Kind: frame.QuestionWillAccept, Node: 1, Open: true}}, // for somebody else
 	} {
 		r.say(frame.Questions{Mode: frame.AsksAndWaits, List: list})
 		p.acted(func() { p.Room().AnswerQuestion(2) })

@@ -194,11 +194,11 @@ func TestQuietTime(t *testing.T) {
 	p.until("the next heartbeat", func() bool { return len(p.Side().State().Messages) > 0 })
 	now := p.Player.T()
 	scale := view.NewScale(now, &p.Side().Run)
-	if now < 50*consensus.Second || p.Player.IsSkipping() || scale.Place(story) < scale.Place(now)/2 {
-		t.Errorf("at %v the story until %v has %v of %v", now, story, scale.Place(story), scale.Place(now))
+	if now < 50*consensus.Second || p.Player.IsSkipping() || scale.Compress(story) < scale.Compress(now)/2 {
+		t.Errorf("at %v the story until %v has %v of %v", now, story, scale.Compress(story), scale.Compress(now))
 	}
 	for _, at := range []consensus.Time{story / 2, 30 * consensus.Second, now} {
-		if back := scale.Moment(scale.Place(at)); max(back-at, at-back) > 10*consensus.Microsecond {
+		if back := scale.Moment(scale.Compress(at)); max(back-at, at-back) > 10*consensus.Microsecond {
 			t.Errorf("a click at %v leads to %v", at, back)
 		}
 	}

@@ -272,7 +272,7 @@ func TestAMessageNamesItsCommand(t *testing.T) {
 		for _, f := range p.Side().State().Messages {
 			if f.To.IsClient() && f.ID != p.Side().Selected.Message {
 				p.acted(func() { p.Choose(view.Pick{Message: f.ID, T: -1}, 0, 0) })
-				return slices.Contains(p.Screen().Popover.WaitsFor, payment)
+				return slices.Contains(p.Screen().Popover.Details, payment)
 			}
 		}
 		return false

@@ -95,6 +95,6 @@ func TestCardsOfAGame(t *testing.T) {
 	expect(t, "the teacher's button", r.asked[len(r.asked)-1].Verb, frame.NextGameStage)
 
 	r.change(func(room *frame.Room) { room.Game = frame.GameOver })
-	r.say(frame.Questions{List: []frame.Question{{Number: 1, Kind: frame.WhoLies, Right: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 4}, {Member: 3, Choice: 1}}}}})
+	r.say(frame.Questions{List: []frame.Question{{Number: 1, Kind: frame.QuestionWhoLies, Right: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 4}, {Member: 3, Choice: 1}}}}})
 	expect(t, "after a tie", p.Screen().Card.Paragraphs[0][2].Text, ", and has got away.")
 }

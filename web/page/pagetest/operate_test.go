@@ -100,7 +100,7 @@ func TestAJointConfigurationCanWaitForTheOperator(t *testing.T) {
 	p.onNode(1, "request")
 	p.pass(100 * ms)
 	p.onNode(1)
-	expect(t, "what the leader waits for", p.Screen().Popover.WaitsFor[0], "N1 needs two majorities. Of the old voters it has 3 and needs 2. Of the new voters it has 1 and needs 2.")
+	expect(t, "what the leader waits for", p.Screen().Popover.Details[0], "N1 needs two majorities. Of the old voters it has 3 and needs 2. Of the new voters it has 1 and needs 2.")
 
 	p.acted(p.RestartAll)
 	p.pass(100 * ms)

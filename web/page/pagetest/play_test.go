@@ -39,7 +39,7 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 	}
 	step := posed()[0].Value
 	r.change(func(room *frame.Room) { room.Members[r.me-1].Owner = false })
-	asked := frame.Question{Number: 1, Kind: frame.OfLesson, Index: consensus.Index(step), Open: true}
+	asked := frame.Question{Number: 1, Kind: frame.QuestionFromLesson, Index: consensus.Index(step), Open: true}
 	r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 9_000, List: []frame.Question{asked}})
 	p.play(second / 100)
 	c := p.Screen().Card
@@ -113,10 +113,10 @@ func TestTheWall(t *testing.T) {
 		}
 	}
 	first := p.Side().Run.Event(p.Side().Run.Len() - 1)
-	lead := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: first.Term, Open: true, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}}}
-	vote := frame.Question{Number: 2, Kind: frame.ToNode, Node: 2, Message: 1, Open: true}
+	lead := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: first.Term, Open: true, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}}}
+	vote := frame.Question{Number: 2, Kind: frame.QuestionWillAccept, Node: 2, Message: 1, Open: true}
 	card := func(left uint32) components.Card {
-		r.say(frame.Questions{Mode: frame.AsksAndObeys, MillisLeft: left, List: []frame.Question{lead, vote}})
+		r.say(frame.Questions{Mode: frame.AsksAndAppliesAnswers, MillisLeft: left, List: []frame.Question{lead, vote}})
 		p.play(second / 100)
 		return p.Screen().Card
 	}
@@ -151,7 +151,7 @@ func TestAPhoneThatIsANode(t *testing.T) {
 		r.run(consensus.Millisecond)
 		for i := range p.Side().Run.Len() {
 			if e := p.Side().Run.Event(i); e.Kind == trace.Send && e.Peer == 2 && q == nil {
-				q = &frame.Question{Number: 1, Kind: frame.ToNode, Node: 2, Message: e.ID, Open: true}
+				q = &frame.Question{Number: 1, Kind: frame.QuestionWillAccept, Node: 2, Message: e.ID, Open: true}
 			}
 		}
 	}
@@ -196,7 +196,7 @@ func TestAPhoneThatIsAClient(t *testing.T) {
 	if c := p.Screen().Card; c.NextLabel != "Write cleo=2" || len(c.Hints) != 1 || !strings.Contains(fmt.Sprint(c.Hints), "cleo=1: acknowledged") {
 		t.Errorf("after a write the phone shows %+v", c)
 	}
-	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 2, Open: true}
+	asked := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 2, Open: true}
 	for _, answered := range []bool{false, true} { // the question comes first
 		if answered {
 			asked.Given = []frame.MemberAnswer{{Member: r.me, Choice: 1}}
@@ -239,7 +239,7 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 	r.room.Lesson, r.room.Seats[1] = "three-of-five", frame.Seat{}
 	p, _ := inRoom(t, r)
 	r.owns()
-	asked := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Open: true}
+	asked := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Open: true}
 	r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 9_000, List: []frame.Question{asked}})
 	v := p.Screen()
 	if c := v.Card; v.RoomPart != "lead" || c.Question != "Who wins the election of term 1?" || !c.Answers[0].Disabled || c.CanGoNext || !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: Ben") {

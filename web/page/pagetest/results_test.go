@@ -16,7 +16,7 @@ func TestResultsOfAClass(t *testing.T) {
 	r.room.Members[0].Name, r.room.Members[1].Name = `=cmd("x");@y`, "Ben"
 	p, _ := inRoom(t, r)
 	tell := func(q frame.Question) { r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{q}}) }
-	q := frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 2, Choice: 1}}}
+	q := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 2, Choice: 1}}}
 	if tell(q); len(p.Room().Results) > 0 {
 		t.Error("the page of a pupil collects results")
 	}
@@ -31,8 +31,8 @@ func TestResultsOfAClass(t *testing.T) {
 	q.Right = 1 // the run shows it later
 	tell(q)
 	r.change(func(room *frame.Room) { room.RunNumber++ })
-	tell(frame.Question{Number: 1, Kind: frame.WhoLeads, Term: 2, Right: frame.No, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
-	tell(frame.Question{Number: 2, Kind: frame.WhoLeads, Term: 3, Right: frame.Undecidable, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
+	tell(frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 2, Right: frame.No, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
+	tell(frame.Question{Number: 2, Kind: frame.QuestionWhoLeads, Term: 3, Right: frame.Undecidable, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
 
 	again := newRelay()
 	again.room = r.room

@@ -430,7 +430,7 @@ func TestPhonesGetAnAddress(t *testing.T) {
 		out.sites, p.Share.Sites, p.Share.ChosenSite = c.sites, nil, c.choose
 		p.acted(p.ToggleRoomDialog)
 		v := p.Screen().Room
-		if v.JoinAddress != c.at || v.QRAddress != c.qr || len(v.Sites) != c.choices || (v.UnreachableReason != "") != (c.impossible > 0) {
+		if v.JoinAddress != c.at || v.QRAddress != c.qr || len(v.ServerAddresses) != c.choices || (v.UnreachableReason != "") != (c.impossible > 0) {
 			t.Errorf("%v: the invitation is %+v", c.sites, v)
 		}
 		p.acted(p.ToggleRoomDialog)

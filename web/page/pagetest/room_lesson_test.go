@@ -91,7 +91,7 @@ func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
 	contains(t, "the first text", first, "N3 is the leader.")
 	_, write := p.MemberWrites()
 	expect(t, "the logs, and a write of the member", fmt.Sprint(p.ShowsLogs(), write), "false")
-	closed, open := frame.Question{Number: 4, Kind: frame.WhoLeads}, frame.Question{Number: 5, Kind: frame.WhoLeads, Open: true}
+	closed, open := frame.Question{Number: 4, Kind: frame.QuestionWhoLeads}, frame.Question{Number: 5, Kind: frame.QuestionWhoLeads, Open: true}
 	r.say(frame.Questions{List: []frame.Question{closed, open}})
 	expect(t, "a closed question is outdated before the next text", p.IsQuestionOutdated(&closed), false)
 
@@ -158,15 +158,15 @@ func TestTheWordsOfTheQuestionsOfARoom(t *testing.T) {
 		asked frame.Question
 		want  string
 	}{
-		{frame.Question{Kind: frame.OfLesson, Index: 3, Open: true}, timer + "N1 | N4 | None of them, until N3 is back"},
-		{frame.Question{Kind: frame.OfLesson, Index: 3}, timer + "N1 | *N4 | None of them, until N3 is back"},
-		{frame.Question{Kind: frame.OfLesson, Index: 0}, ""},
-		{frame.Question{Kind: frame.OfLesson, Index: 2}, ""}, // it asks nothing
-		{frame.Question{Kind: frame.OfLesson, Index: 7}, ""}, // the run has not reached it
-		{frame.Question{Kind: frame.OfLesson, Index: 9}, ""},
-		{frame.Question{Kind: frame.WhoLeads, Term: 2, Right: 4, Open: true}, "Who wins the election of term 2? | N1 | N2 Ben | N3 | N4 | N5 | Nobody"},
-		{frame.Question{Kind: frame.WhoLies, Right: 2}, "Who is the traitor? | N1 | *N2 Ben | N3 | N4 | N5"},
-		{frame.Question{Kind: frame.WillSurvive, Node: 3, Index: 2, Client: consensus.Client(1), Seq: 1, Right: frame.Yes}, "The leader N3 has crashed. It had not committed x=1. Will the next leader have it? | *Yes | No"},
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 3, Open: true}, timer + "N1 | N4 | None of them, until N3 is back"},
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 3}, timer + "N1 | *N4 | None of them, until N3 is back"},
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 0}, ""},
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 2}, ""}, // it asks nothing
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 7}, ""}, // the run has not reached it
+		{frame.Question{Kind: frame.QuestionFromLesson, Index: 9}, ""},
+		{frame.Question{Kind: frame.QuestionWhoLeads, Term: 2, Right: 4, Open: true}, "Who wins the election of term 2? | N1 | N2 Ben | N3 | N4 | N5 | Nobody"},
+		{frame.Question{Kind: frame.QuestionWhoLies, Right: 2}, "Who is the traitor? | N1 | *N2 Ben | N3 | N4 | N5"},
+		{frame.Question{Kind: frame.QuestionWillSurvive, Node: 3, Index: 2, Client: consensus.Client(1), Seq: 1, Right: frame.Yes}, "The leader N3 has crashed. It had not committed x=1. Will the next leader have it? | *Yes | No"},
 	} {
 		expect(t, fmt.Sprintf("%+v", c.asked), words(p.RoomQuestion(&c.asked)), c.want)
 	}
@@ -175,7 +175,7 @@ func TestTheWordsOfTheQuestionsOfARoom(t *testing.T) {
 		r := newRelay()
 		r.script, r.now = "engine "+engine+"\nnodes 3\nat 1ms request c1 via n2: set x 1\nat 1ms timeout n2\n", 50*ms
 		p, _ := inRoom(t, r)
-		_, options, _ := strings.Cut(words(p.RoomQuestion(&frame.Question{Kind: frame.WhoLeads, Term: p.Side().Node(2).Term, Open: true})), " | ")
+		_, options, _ := strings.Cut(words(p.RoomQuestion(&frame.Question{Kind: frame.QuestionWhoLeads, Term: p.Side().Node(2).Term, Open: true})), " | ")
 		expect(t, "who can win a ballot of N2 in "+engine, options, want)
 	}
 }
@@ -185,7 +185,7 @@ func TestTheResultsHaveOnlyQuestionsThatWereAnswered(t *testing.T) {
 	r.script, r.now = ledByN1, 100*ms
 	p, _ := inRoom(t, r)
 	r.owns()
-	vote := frame.Question{Number: 1, Kind: frame.ToNode, Node: 2, Right: frame.Yes, Given: []frame.MemberAnswer{{Member: 2, Choice: frame.No}}}
+	vote := frame.Question{Number: 1, Kind: frame.QuestionWillAccept, Node: 2, Right: frame.Yes, Given: []frame.MemberAnswer{{Member: 2, Choice: frame.No}}}
 	for i := 0; vote.Message == 0; i++ {
 		if e := p.Side().Run.Event(i); e.Kind == trace.Send && e.Peer == 2 {
 			vote.Message = e.ID
@@ -193,9 +193,9 @@ func TestTheResultsHaveOnlyQuestionsThatWereAnswered(t *testing.T) {
 	}
 	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{
 		vote,
-		{Number: 2, Kind: frame.WhoLeads, Term: 1, Right: 1},
-		{Number: 3, Kind: frame.OfLesson, Index: 1, Given: vote.Given}, // the page does not have the lesson
-		{Number: 4, Kind: frame.WhoLies, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
+		{Number: 2, Kind: frame.QuestionWhoLeads, Term: 1, Right: 1},
+		{Number: 3, Kind: frame.QuestionFromLesson, Index: 1, Given: vote.Given}, // the page does not have the lesson
+		{Number: 4, Kind: frame.QuestionWhoLies, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
 	}})
 	expect(t, "the results", fmt.Sprint(p.Room().Results),
 		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}]} {1 4 Who is the traitor? N2 Ben [{1 Anna N1}]}]")

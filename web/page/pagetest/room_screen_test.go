@@ -49,7 +49,7 @@ func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 	p, _ := inRoom(t, r)
 	expect(t, "the speed of a guest", fmt.Sprint(p.Screen().Transport.Speed, p.Screen().Transport.SpeedDisabled), "1× true")
 	r.owns()
-	r.say(frame.Questions{Mode: frame.AsksAndObeys})
+	r.say(frame.Questions{Mode: frame.AsksAndAppliesAnswers})
 	p.ToggleRoomDialog()
 	v := p.Screen().Room
 	expect(t, "the rights, the questions and the holder of N2", chosen(v.Rights)+chosen(v.QuestionModes)+chosen(v.Seats[1].Assignees), "232")
@@ -107,7 +107,7 @@ func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
 		}
 		p, _ := inRoom(t, r)
 		r.owns()
-		r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1001, List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Open: true}}})
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1001, List: []frame.Question{{Kind: frame.QuestionWhoLeads, Term: 1, Open: true}}})
 		if c := p.Screen().Card; !strings.Contains(said(c.ResultText), ends) || c.Title != "2 s left" {
 			t.Errorf("with %d pupils the card says %q and %q", pupils, c.Title, said(c.ResultText))
 		}
@@ -130,7 +130,7 @@ func TestAQuestionNamesItsWriteAtEveryMoment(t *testing.T) {
 	r.script, r.now = "nodes 3\nclients 2\nlatency 10ms jitter 0s\nat 1ms timeout n1\nat 100ms request c1 via n1: set x 1\n"+
 		"at 105ms partition n1 | n2 n3\nat 115ms crash n1\nat 120ms timeout n2\nat 200ms heal all\nat 200ms restart n1\n", 400*ms
 	p, _ := inRoom(t, r)
-	survives := frame.Question{Number: 1, Kind: frame.WillSurvive, Node: 1, Index: 2, Client: consensus.Client(1), Seq: 1}
+	survives := frame.Question{Number: 1, Kind: frame.QuestionWillSurvive, Node: 1, Index: 2, Client: consensus.Client(1), Seq: 1}
 	for _, at := range []consensus.Time{400 * ms, 115 * ms, 0} {
 		p.JumpTo(at)
 		expect(t, "the question", p.RoomQuestion(&survives).Text, "The leader N1 has crashed. It had not committed x=1. Will the next leader have it?")

@@ -589,7 +589,7 @@ func TestAWallKeepsAPlaceOfItsOwn(t *testing.T) {
 		p.StartWith("r/abc")
 		p.load()
 		expect(t, "its name and its token", r.joined[0].Name+" "+r.joined[0].Token, "Projector view "+token)
-		r.say(frame.Questions{List: []frame.Question{{Kind: frame.WhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 1}}}}})
+		r.say(frame.Questions{List: []frame.Question{{Kind: frame.QuestionWhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 1}}}}})
 		expect(t, "it shows the dialog, or collects results", p.RoomDialog.Open || len(p.Room().Results) > 0, false)
 		for _, sees := range []bool{false, true, false} { // the first press leaves the wall
 			p.PressCardBack()

@@ -32,7 +32,7 @@ function steer(picture) {
     const changes = [...picture.querySelectorAll("[keyTimes]")].flatMap((e) => e.getAttribute("keyTimes").split(";")).map((part) => part * lasts);
     const [play, now, line, live] = ["#play", ".now", "#timeline input", "#live"].map((selector) => document.querySelector(selector));
     let seen = 0;
-    const watched = window.parley.watched = {
+    const watched = window.parley.previewPosition = {
         get at() { return Math.round(picture.getCurrentTime() * 1e4) / 1e4 % lasts; }, // whole microseconds of the run
         get seen() { return seen = Math.max(seen, this.at); },
         get playing() { return !picture.animationsPaused(); },

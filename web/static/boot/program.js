@@ -37,8 +37,8 @@ export async function rehearse() {
             }
         };
         setTimeout(resolve, 3000);
-        const {language, texts, record} = window.parley;
-        rehearsal.postMessage({language, texts, record});
+        const {language, texts, prerecordedRun} = window.parley;
+        rehearsal.postMessage({language, texts, prerecordedRun});
     });
 }
 

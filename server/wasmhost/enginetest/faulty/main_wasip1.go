@@ -89,7 +89,8 @@ func request(client, number, size uint32) {
 	case "observe":
 		_, err := os.Open("/etc/passwd")
 		println("observed", requestCount)
-		result = []byte(strconv.Itoa(int(requestCount)) + " " + time.Now().UTC().Format(time.RFC3339Nano) + " " + rand.Text() + " " + err.Error())
+		now := time.Now().UTC().Format(time.RFC3339Nano)
+		result = []byte(strconv.Itoa(int(requestCount)) + " " + now + " " + rand.Text() + " " + err.Error())
 	case "save":
 		snapshot = readInput(save())
 	case "load":

@@ -39,7 +39,7 @@ func (p *Player) ShowAt(s *Side, c view.Cursor) {
 	}
 	s.Cursor = c
 	p.Frontier = max(p.Frontier, c.T)
-	p.NeedsRender, p.NeedsRedraw = true, true
+	p.NeedsRender, p.NeedsPaint = true, true
 }
 
 // IsLive reports whether the latest moment that was seen is shown.
@@ -96,7 +96,8 @@ func (p *Player) pause() {
 // Step pauses and moves by n steps, back when n is negative. Level decides which events count as a step. The events are
 // announced to a screen reader.
 func (p *Player) Step(n int) {
-	if !p.TryStep(n) && n > 0 {
+	tookAllSteps := p.TryStep(n)
+	if !tookAllSteps && n > 0 {
 		p.showEnd()
 	}
 }
@@ -109,15 +110,18 @@ func (p *Player) TryStep(n int) bool {
 		return true
 	}
 	p.pause()
-	from, dir := s.Cursor.Events, 1
+	from := s.Cursor.Events
+	dir, stepsLeft := 1, n
 	if n < 0 {
-		dir, n = -1, -n
+		dir, stepsLeft = -1, -n
 	}
-	for n > 0 && p.stepOnce(dir) {
-		n--
+	for ; stepsLeft > 0; stepsLeft-- {
+		if moved := p.stepOnce(dir); !moved {
+			break
+		}
 	}
 	p.Announcement = s.Run.Announcement(from, s.Cursor.Events)
-	return n == 0
+	return stepsLeft == 0
 }
 
 // stepOnce moves to the end of the nearest step on either side, back when dir is negative. It reports whether there is

@@ -22,7 +22,10 @@ func (w *World) prepareNodePause(a *scenario.Action) (performer, error) {
 	if a.Kind == scenario.Wake {
 		return func(cause uint32) { w.resumeNode(n, cause) }, nil
 	}
-	return func(cause uint32) { n.wakeKeySeq = w.queue.push(w.beginPause(a, cause), refWake|uint32(n.id)) }, nil
+	return func(cause uint32) {
+		pauseEnd := w.beginPause(a, cause)
+		n.wakeKeySeq = w.queue.push(pauseEnd, refWake|uint32(n.id))
+	}, nil
 }
 
 // resumeNode ends the pause of a node. The node then handles, in order, the messages that have arrived and the timers
@@ -65,9 +68,18 @@ func removedError(id consensus.NodeID) error {
 // addMachine starts a new node with an empty disk. During a partition, the node belongs to the nodes that are in no
 // group.
 func (w *World) addMachine(cause uint32) {
-	oldLinks, oldEndpoints, nodeIndex := w.links, w.endpointCount, len(w.nodes)
-	id := consensus.NodeID(nodeIndex + 1)
-	w.nodes, w.partitionGroups = append(w.nodes, newNode(id, nil)), append(w.partitionGroups, 0)
+	id := consensus.NodeID(len(w.nodes) + 1)
+	w.nodes = append(w.nodes, newNode(id, nil))
+	w.partitionGroups = append(w.partitionGroups, 0)
+	w.heldBytes += nodeSize
+	w.insertEndpoint(w.endpointIndex(id))
+	w.emit(trace.Event{Kind: trace.Added, Node: id, ID: cause})
+	w.startNode(w.node(id), cause)
+}
+
+// insertEndpoint adds the links of the new node with that index. The other links keep their state.
+func (w *World) insertEndpoint(nodeIndex int) {
+	oldLinks, oldEndpoints := w.links, w.endpointCount
 	w.endpointCount++
 	w.links = w.newLinks()
 	newIndex := func(endpoint int) int { // The clients come after the nodes, so they move up by one.
@@ -79,9 +91,7 @@ func (w *World) addMachine(cause uint32) {
 	for i, l := range oldLinks {
 		w.links[newIndex(i/oldEndpoints)*w.endpointCount+newIndex(i%oldEndpoints)] = l
 	}
-	w.heldBytes += nodeSize + linkSize*(len(w.links)-len(oldLinks))
-	w.emit(trace.Event{Kind: trace.Added, Node: id, ID: cause})
-	w.startNode(w.node(id), cause)
+	w.heldBytes += linkSize * (len(w.links) - len(oldLinks))
 }
 
 // prepareOperations prepares to give an operator's request to a node. An operator does not use the network, and
@@ -92,13 +102,9 @@ func (w *World) prepareOperations(a *scenario.Action) (performer, error) {
 	if slices.ContainsFunc(operations, namesUnknownNode) {
 		return nil, errors.New("there is no such machine; add it first")
 	}
-	to := a.Peer
-	if first := operations[0]; w.protocol.Operations[first.Kind].RunsOnNode {
-		to = first.Node
-	} else if to == consensus.None {
-		if to = w.newestLeader(); to == consensus.None {
-			return nil, errors.New("only a leader can do this, and there is none now")
-		}
+	to, err := w.operationTarget(operations[0], a.Peer)
+	if err != nil {
+		return nil, err
 	}
 	engine, ok := w.host.Engine(to).(consensus.Operable)
 	if !ok {
@@ -113,6 +119,21 @@ func (w *World) prepareOperations(a *scenario.Action) (performer, error) {
 		n.inbox = append(n.inbox, inboxItem{itemOperate, cause})
 		w.makeReady(n)
 	}, nil
+}
+
+// operationTarget returns the node that gets an operator's request. via is the node that the action names, or None.
+func (w *World) operationTarget(first consensus.Operation, via consensus.NodeID) (consensus.NodeID, error) {
+	switch {
+	case w.protocol.Operations[first.Kind].RunsOnNode:
+		return first.Node, nil
+	case via != consensus.None:
+		return via, nil
+	}
+	leader := w.newestLeader()
+	if leader == consensus.None {
+		return consensus.None, errors.New("only a leader can do this, and there is none now")
+	}
+	return leader, nil
 }
 
 // newestLeader returns the node that leads the highest term, or None.

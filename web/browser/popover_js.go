@@ -18,25 +18,37 @@ func (b *browser) ringSurface() js.Value {
 func (b *browser) updatePopover() {
 	popover := b.document.Call("getElementById", "pop")
 	if !popover.Truthy() {
-		if b.popoverKind != "" && b.popoverOpener.Truthy() && b.document.Get("activeElement").Equal(b.document.Get("body")) {
-			b.popoverOpener.Call("focus", map[string]any{"preventScroll": true})
-		}
-		b.popoverKind = ""
+		b.onPopoverClosed()
 		return
 	}
 	b.positionPopover(popover)
 	if kind := popover.Get("dataset").Get("kind").String(); kind != b.popoverKind {
-		if b.popoverKind == "" {
-			b.popoverOpener = b.document.Get("activeElement")
-		}
-		b.popoverKind = kind
-		popover.Set("scrollTop", 0)
-		if !b.usesPointer {
-			if first := popover.Call("querySelector", ".choices button:not(:disabled)"); first.Truthy() {
-				first.Call("focus", map[string]any{"preventScroll": true})
-			}
-		}
+		b.onPopoverOpened(popover, kind)
 	}
+}
+
+// onPopoverOpened is called when the popover opens or changes its kind.
+func (b *browser) onPopoverOpened(popover js.Value, kind string) {
+	if b.popoverKind == "" {
+		b.popoverOpener = b.document.Get("activeElement")
+	}
+	b.popoverKind = kind
+	popover.Set("scrollTop", 0)
+	if b.usesPointer {
+		return
+	}
+	if first := popover.Call("querySelector", ".choices button:not(:disabled)"); first.Truthy() {
+		first.Call("focus", map[string]any{"preventScroll": true})
+	}
+}
+
+// onPopoverClosed returns the focus to the element that opened the popover, unless another element has it now.
+func (b *browser) onPopoverClosed() {
+	wasOpen := b.popoverKind != ""
+	if wasOpen && b.popoverOpener.Truthy() && b.document.Get("activeElement").Equal(b.document.Get("body")) {
+		b.popoverOpener.Call("focus", map[string]any{"preventScroll": true})
+	}
+	b.popoverKind = ""
 }
 
 // The distances of the popover from other things, in CSS pixels.
@@ -58,7 +70,8 @@ func (b *browser) positionPopover(popover js.Value) {
 	zoom := ringW / max(surface.Get("clientWidth").Float(), 1)
 	offset := pointerGap // the distance from the centre of the object
 	if nx, ny, r := b.popoverNodeCircle(); r > 0 {
-		x, y, offset = nx*zoom, ny*zoom, r*zoom+nodeGap
+		x, y = nx*zoom, ny*zoom
+		offset = r*zoom + nodeGap
 	}
 	left, top := x+offset, y-height/2
 	overflowsRight := left+width > ringW-popoverMargin
@@ -73,14 +86,18 @@ func (b *browser) positionPopover(popover js.Value) {
 		left = x - offset - width
 	}
 	// The popover stays on the ring's surface if it fits there, and in the window in any case.
-	left = ringLeft + max(popoverMargin, min(left, ringW-width-popoverMargin))
-	top = ringTop + max(popoverMargin, min(top, ringH-height-popoverMargin))
-	window := js.Global()
-	left = max(popoverMargin, min(left, window.Get("innerWidth").Float()-width-popoverMargin))
-	top = max(popoverMargin, min(top, window.Get("innerHeight").Float()-height-popoverMargin))
+	left = ringLeft + keepInside(left, width, ringW)
+	top = ringTop + keepInside(top, height, ringH)
+	left = keepInside(left, width, js.Global().Get("innerWidth").Float())
+	top = keepInside(top, height, js.Global().Get("innerHeight").Float())
 	style := popover.Get("style")
 	style.Set("left", px(left))
 	style.Set("top", px(top))
+}
+
+// keepInside returns the nearest position on one axis at which the popover fits into an area, with its margin.
+func keepInside(position, popoverSize, areaSize float64) float64 {
+	return max(popoverMargin, min(position, areaSize-popoverSize-popoverMargin))
 }
 
 // popoverNodeCircle returns the centre and the radius of the node that the popover is about. The radius is 0 if the
@@ -91,7 +108,7 @@ func (b *browser) popoverNodeCircle() (x, y, radius float64) {
 	case page.PopoverNode, page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
 		id = b.page.Side().Selected.Node
 	case page.PopoverLinkTo:
-		id = b.page.Popover.From
+		id = b.page.Popover.Node
 	}
 	ring := b.painters.sides[b.page.Player.FocusedIndex].ring
 	if id == consensus.None || ring == nil {
@@ -113,7 +130,6 @@ func px(v float64) string { return strconv.Itoa(int(v+.5)) + "px" }
 // button that opened it. It also draws the QR code, which the component leaves empty.
 func (b *browser) updateDialog() {
 	screen := b.screen
-	opener := map[string]string{"sharing": "share", "rooming": "room", "loader": b.loaderOpenerID}[b.openDialogID]
 	var dialog, qrElement, qrText string // the IDs of the open dialog and of the element for its QR code, and the code's text
 	switch {
 	case screen.EngineDialog.Open:
@@ -125,26 +141,43 @@ func (b *browser) updateDialog() {
 	case screen.Card.Open:
 		qrElement, qrText = "card-qr", screen.Card.RoomURL
 	}
-	focus := dialog
-	if dialog == "rooming" && screen.Room.AsksName && screen.Room.Link == "" {
-		focus = "room-name"
-	}
 	if dialog != b.openDialogID {
-		b.openDialogID, b.qrText = dialog, ""
-		if active := b.document.Get("activeElement"); dialog == "loader" && active.Truthy() {
-			b.loaderOpenerID = active.Get("id").String()
-		}
-		if dialog == "" {
-			focus = opener
-		}
-		if e := b.document.Call("getElementById", focus); e.Truthy() {
-			e.Call("focus")
-		}
+		b.switchDialog(dialog)
 	}
 	if qrText != b.qrText {
-		b.qrText = qrText
-		if e := b.document.Call("getElementById", qrElement); e.Truthy() {
-			b.outside.Call("draw", e, qrText)
-		}
+		b.drawQRCode(qrElement, qrText)
+	}
+}
+
+// switchDialog records which dialog is open now, or "" for none, and moves the focus.
+func (b *browser) switchDialog(dialog string) {
+	focusID := b.dialogFocusID(dialog)
+	b.openDialogID = dialog
+	b.qrText = ""
+	if active := b.document.Get("activeElement"); dialog == "loader" && active.Truthy() {
+		b.loaderOpenerID = active.Get("id").String()
+	}
+	if e := b.document.Call("getElementById", focusID); e.Truthy() {
+		e.Call("focus")
+	}
+}
+
+// dialogFocusID returns the ID of the element that gets the focus when a dialog replaces the open one. Without a new
+// dialog, that is the button that opened the old one.
+func (b *browser) dialogFocusID(dialog string) string {
+	switch {
+	case dialog == "":
+		openerByDialog := map[string]string{"sharing": "share", "rooming": "room", "loader": b.loaderOpenerID}
+		return openerByDialog[b.openDialogID]
+	case dialog == "rooming" && b.screen.Room.AsksName && b.screen.Room.Link == "":
+		return "room-name"
+	}
+	return dialog
+}
+
+func (b *browser) drawQRCode(elementID, text string) {
+	b.qrText = text
+	if e := b.document.Call("getElementById", elementID); e.Truthy() {
+		b.outside.Call("draw", e, text)
 	}
 }

@@ -39,7 +39,8 @@ func (c *class) checkSameTrace() {
 		if c.hasEnded[i] {
 			continue
 		}
-		if v := c.waitUntil(i, func(v *bot.View) bool { return v.Head.EventCount >= events }); len(v.Errors) > 0 || v.OpenCount != 1 {
+		v := c.waitUntil(i, func(v *bot.View) bool { return v.Head.EventCount >= events })
+		if len(v.Errors) > 0 || v.OpenCount != 1 {
 			c.Errorf("bot %d got the run %d times, and reports %q", i+1, v.OpenCount, v.Errors)
 		}
 	}

@@ -54,9 +54,11 @@ const OwnEngineChoice = scenario.OwnEngine
 func (p *Page) ToggleEngineDialog() {
 	if p.EngineDialog.Open {
 		p.closeEngineDialog()
-	} else {
-		p.EngineDialog.Open, p.Share.IsOpen, p.RoomDialog.Open, p.Popover = true, false, false, Popover{}
+		return
 	}
+	p.EngineDialog.Open = true
+	p.Share.IsOpen, p.RoomDialog.Open = false, false
+	p.Popover = Popover{}
 }
 
 // closeEngineDialog closes the dialog, and forgets its state.
@@ -94,22 +96,25 @@ func (p *Page) OpenEngine(name string, file []byte) {
 	if !p.checkCanReplace() {
 		return
 	}
-	p.loadEngine(name, file, func(digest uint64) {
-		if l := p.Lesson(); l != nil {
-			l.OpenPlayground()
-		}
-		switch needed := p.EngineDialog.NeededFile; {
-		case needed != nil && needed.Digest == digest:
-			needed.openRun()
-		case needed != nil:
-			needed.OtherDigest = digest
-		case p.ownEngineSide() != nil:
-			p.Replay.startWithFile(p.scripts(), p.ownEngineSide().Number, digest, p.Player.Frontier)
-		default:
-			p.ChooseAlgorithm(scenario.OwnAlgorithm(digest))
-			p.showEngineTab()
-		}
-	})
+	p.loadEngine(name, file, p.runLoadedEngine)
+}
+
+// runLoadedEngine opens a run with a file that has been compiled: the run that waits for it, a replay, or a new run.
+func (p *Page) runLoadedEngine(digest uint64) {
+	if l := p.Lesson(); l != nil {
+		l.OpenPlayground()
+	}
+	switch needed := p.EngineDialog.NeededFile; {
+	case needed != nil && needed.Digest == digest:
+		needed.openRun()
+	case needed != nil:
+		needed.OtherDigest = digest
+	case p.ownEngineSide() != nil:
+		p.Replay.startWithFile(p.scripts(), p.ownEngineSide().Number, digest, p.Player.Frontier)
+	default:
+		p.ChooseAlgorithm(scenario.OwnAlgorithm(digest))
+		p.showEngineTab()
+	}
 }
 
 // loadEngine sends a file to all workers, and lets the first one compile it. It calls onLoaded if the file is an engine.
@@ -117,12 +122,16 @@ func (p *Page) OpenEngine(name string, file []byte) {
 func (p *Page) loadEngine(name string, file []byte, onLoaded func(digest uint64)) {
 	digest := consensus.FileDigest(file)
 	p.outside.SendEngine(digest, name, file)
-	p.EngineDialog.Open, p.EngineDialog.LoadingName, p.EngineDialog.Problem, p.Share.IsOpen = true, name, "", false
+	p.EngineDialog.Open = true
+	p.EngineDialog.LoadingName = name
+	p.EngineDialog.Problem = ""
+	p.Share.IsOpen = false
 	player.Ask(p.Player.Sides[0], frame.LoadFile{Digest: digest}, func(frame.LoadFile) {
 		p.outside.StoreEngine(digest)
 		p.Player.AddFile(digest, name)
 		if p.EngineDialog.LoadingName == name { // otherwise the visitor has closed the dialog, or given another file
-			p.EngineDialog.Open, p.EngineDialog.LoadingName = p.EngineDialog.NeededFile != nil, ""
+			p.EngineDialog.Open = p.EngineDialog.NeededFile != nil
+			p.EngineDialog.LoadingName = ""
 			onLoaded(digest)
 		}
 	}, func(why string) { p.RefuseEngine(name, why) })
@@ -130,7 +139,9 @@ func (p *Page) loadEngine(name string, file []byte, onLoaded func(digest uint64)
 
 // RefuseEngine shows in the dialog why a file is not an engine.
 func (p *Page) RefuseEngine(name, why string) {
-	p.EngineDialog.Open, p.EngineDialog.LoadingName, p.EngineDialog.Problem = true, "", texts.Get("own.refused", "name", name, "why", why)
+	p.EngineDialog.Open = true
+	p.EngineDialog.LoadingName = ""
+	p.EngineDialog.Problem = texts.Get("own.refused", "name", name, "why", why)
 }
 
 // ownEngineSide returns the side that runs an own engine, or nil.
@@ -180,20 +191,30 @@ func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Re
 
 // askForFile cancels the request that opens a run, and asks the visitor for its file.
 func (p *Page) askForFile(refused frame.Refused, request player.Request) {
-	origin, goal, needed := p.pendingOrigin, p.Player.Goal, p.EngineDialog.NeededFile
+	openRun := p.reopenFunc(refused.Script) // before Dispatch, which forgets the pending link and the goal
+	needed := p.EngineDialog.NeededFile
 	request.Dispatch(refused)
 	p.Player.List = nil // the dialog replaces the notices
 	if needed == nil {  // otherwise the page has just tried to return to the stored run, which lacks a file too
-		needed = &NeededFile{Digest: scenario.FileDigestOf(refused.Script), script: refused.Script, runEnd: refused.Until, openRun: func() {
-			if origin != nil {
-				p.openOrigin(&share.Origin{Address: origin.Address, IsFile: origin.IsFile})
-				return
-			}
-			p.replaceRuns([]string{refused.Script})
-			p.Player.Goal = goal
-		}}
+		digest := scenario.FileDigestOf(refused.Script)
+		needed = &NeededFile{Digest: digest, script: refused.Script, runEnd: refused.Until, openRun: openRun}
 	}
-	p.EngineDialog.Open, p.EngineDialog.NeededFile, p.Player.Playing = true, needed, false
+	p.EngineDialog.Open = true
+	p.EngineDialog.NeededFile = needed
+	p.Player.Playing = false
+}
+
+// reopenFunc returns a function that repeats the opening that is in progress: of the pending link, or else of script.
+func (p *Page) reopenFunc(script string) func() {
+	origin, goal := p.pendingOrigin, p.Player.Goal
+	return func() {
+		if origin != nil {
+			p.openOrigin(&share.Origin{Address: origin.Address, IsFile: origin.IsFile})
+			return
+		}
+		p.replaceRuns([]string{script})
+		p.Player.Goal = goal
+	}
 }
 
 // showMistake shows the end of a run of an own engine that a search has found. Such a run gets no story, because a story

@@ -11,24 +11,24 @@ import (
 )
 
 // SetSource stores the latest description of a trace from a file.
-func (s *Run) SetSource(source frame.Source) {
-	s.Source = source
+func (run *Run) SetSource(source frame.Source) {
+	run.Source = source
 	if source.FromLogs {
-		s.Protocol.Messages = source.Messages
+		run.Protocol.Messages = source.Messages
 	}
 }
 
 // LacksRoles reports whether the roles of the nodes are unknown. That can happen in a trace that was imported from a
 // real system, and with a user's own engine that has not reported a role or a term yet.
-func (s *Run) LacksRoles() bool {
-	return s.Source.FromLogs && !s.Source.HasRoles || s.hasOwnEngine() && !s.index.hasRoles
+func (run *Run) LacksRoles() bool {
+	return run.Source.FromLogs && !run.Source.HasRoles || run.hasOwnEngine() && !run.index.hasRoles
 }
 
 // importedName returns the name that a real system has for a node or a client, or "".
-func (s *Run) importedName(id consensus.NodeID) string {
-	names, i := s.Source.Nodes, int(id)-1
+func (run *Run) importedName(id consensus.NodeID) string {
+	names, i := run.Source.Nodes, int(id)-1
 	if id.IsClient() {
-		names, i = s.Source.Clients, int(id-consensus.ClientFirst)
+		names, i = run.Source.Clients, int(id-consensus.ClientFirst)
 	}
 	if i < 0 || i >= len(names) {
 		return ""
@@ -37,33 +37,33 @@ func (s *Run) importedName(id consensus.NodeID) string {
 }
 
 // FormatTime formats a moment of the run. For a real system it returns the time that the system's clocks showed.
-func (s *Run) FormatTime(t consensus.Time) string {
-	if s.Source.Date != "" {
-		return s.FormatClock(t)
+func (run *Run) FormatTime(t consensus.Time) string {
+	if run.Source.Date != "" {
+		return run.FormatClock(t)
 	}
-	return FormatTime(s.Source.From + t)
+	return FormatTime(run.Source.From + t)
 }
 
 // FormatClock is FormatTime without a unit, for columns.
-func (s *Run) FormatClock(t consensus.Time) string {
-	if s.Source.Date != "" {
-		return s.Source.TimeOfDay(s.Source.From + t)
+func (run *Run) FormatClock(t consensus.Time) string {
+	if run.Source.Date != "" {
+		return run.Source.TimeOfDay(run.Source.From + t)
 	}
-	return FormatClock(s.Source.From + t)
+	return FormatClock(run.Source.From + t)
 }
 
 // OriginalIndex converts an index of an event to the index in the nodes' logs. The trace of a real system may shift its
 // indexes down, to keep them small.
-func (s *Run) OriginalIndex(i consensus.Index) int64 {
+func (run *Run) OriginalIndex(i consensus.Index) int64 {
 	if i == 0 {
 		return 0
 	}
-	return int64(i) + s.Source.IndexShift
+	return int64(i) + run.Source.IndexShift
 }
 
 // importedViolationText describes how a real system has broken an invariant.
-func (s *Run) importedViolationText(e *trace.Event) (text string) {
-	for sentence := range strings.SplitSeq(s.Text(e.ID), "\n") {
+func (run *Run) importedViolationText(e *trace.Event) (text string) {
+	for sentence := range strings.SplitSeq(run.Text(e.ID), "\n") {
 		text = texts.Join(text, texts.Sentence(sentence))
 	}
 	return text
@@ -71,15 +71,15 @@ func (s *Run) importedViolationText(e *trace.Event) (text string) {
 
 // classWithoutRules returns the class of an event of a real system or an own engine, and ClassDetail for routine. Such runs have
 // no Rule events that explain a step, so each important change gets a line of its own.
-func (s *Run) classWithoutRules(e *trace.Event) Class {
+func (run *Run) classWithoutRules(e *trace.Event) Class {
 	switch {
-	case s.head.Node(e.Node) == nil: // not an event of a node
-	case e.T == 0 && s.Source.From > 0: // the initial state of an excerpt of a longer trace
+	case run.head.Node(e.Node) == nil: // not an event of a node
+	case e.T == 0 && run.Source.From > 0: // the initial state of an excerpt of a longer trace
 	case e.Kind == trace.Role, e.Kind == trace.Vote && e.Peer != consensus.None && e.Peer != e.Node:
 		return ClassElection
-	case e.Kind == trace.Truncate, e.Kind == trace.Entry && s.Role(s.head.Node(e.Node).Role).IsLeader:
+	case e.Kind == trace.Truncate, e.Kind == trace.Entry && run.Role(run.head.Node(e.Node).Role).IsLeader:
 		return ClassLog
-	case e.Kind == trace.Commit && e.A > 0 && (s.LacksRoles() || s.Role(s.head.Node(e.Node).Role).IsLeader):
+	case e.Kind == trace.Commit && e.A > 0 && (run.LacksRoles() || run.Role(run.head.Node(e.Node).Role).IsLeader):
 		return ClassCommit
 	}
 	return ClassDetail
@@ -87,11 +87,13 @@ func (s *Run) classWithoutRules(e *trace.Event) Class {
 
 // importedSentence describes an event of a real system for which the usual sentence would claim more than the trace
 // contains. It returns "" for all other events.
-func (s *Run) importedSentence(i int, e *trace.Event) string {
-	args := []string{"node", s.Name(e.Node), "term", s.TermText(e.Term), "index", FormatInt(s.OriginalIndex(consensus.Index(e.A)))}
+func (run *Run) importedSentence(i int, e *trace.Event) string {
+	args := []string{
+		"node", run.Name(e.Node), "term", run.TermText(e.Term), "index", FormatInt(run.OriginalIndex(consensus.Index(e.A))),
+	}
 	switch {
 	case e.Kind == trace.Boot && i == 0:
-		return texts.Count("real.begin", s.NodesAfter(0))
+		return texts.Count("real.begin", run.NodesAfter(0))
 	case e.Kind == trace.Boot && e.T == 0, e.Kind == trace.Added:
 		return texts.Get("real.there", args...)
 	case e.Kind == trace.Boot:
@@ -99,51 +101,55 @@ func (s *Run) importedSentence(i int, e *trace.Event) string {
 	case e.Kind == trace.Crash:
 		return texts.Get("real.crash", args...)
 	case e.Kind == trace.Role && e.Term > 0:
-		return texts.Get("real.role", append(args, "role", s.RoleName(e.Sub))...)
+		return texts.Get("real.role", append(args, "role", run.RoleName(e.Sub))...)
 	case e.Kind == trace.Entry && e.Term == 0:
 		return texts.Get("real.entry-at", args...)
 	case e.Kind == trace.Send && e.Term == 0 && e.Sub >= uint8(consensus.KindEngine):
-		return texts.Get("real.send", "from", s.Name(e.Node), "to", s.Name(e.Peer),
-			"message", s.MessageName(e.Sub), "verdict", yesNoSuffix(e.Flags))
+		return texts.Get("real.send", "from", run.Name(e.Node), "to", run.Name(e.Peer),
+			"message", run.MessageName(e.Sub), "verdict", yesNoSuffix(e.Flags))
 	case e.Kind == trace.GiveUp:
-		key := [...]string{"real.refused", "real.give-up"}[min(e.A, 1)] // A is the number of attempts
-		return texts.Get(key, append(args, "command", quoteText(s.Command(e.Node, e.B), commandRunesMax))...)
+		key := "real.give-up"
+		if isRefusal(e) {
+			key = "real.refused"
+		}
+		return texts.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.B), commandRunesMax))...)
 	}
 	return ""
 }
 
 // importedEntryText describes an entry in the log of a real system.
-func (s *Run) importedEntryText(c trace.Cell) string {
-	if data := s.Text(c.Hash); data != "" {
+func (run *Run) importedEntryText(c trace.Cell) string {
+	if data := run.Text(c.Hash); data != "" {
 		return quoteText(data, commandRunesMax)
 	}
 	return texts.Get("real.entry")
 }
 
 // importedHeadline describes the state of a real cluster. It gives no reasons, because the trace may lack them.
-func (s *Run) importedHeadline(st *trace.State) string {
-	leaders := nodesWhere(st, func(n *trace.Node) bool { return n.Up && s.Role(n.Role).IsLeader })
-	candidates, term := s.candidatesAndTerm(st)
+func (run *Run) importedHeadline(st *trace.State) string {
+	leaders := nodesWhere(st, func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader })
+	candidates, term := run.candidatesAndTerm(st)
 	headline := ""
 	for _, id := range leaders.Members() {
-		headline = texts.Join(headline, s.LeaderSentence(id, st.Node(id).Term))
+		headline = texts.Join(headline, run.LeaderSentence(id, st.Node(id).Term))
 	}
 	if candidates.Len() > 0 {
-		headline = texts.Join(headline, texts.Count("real.seeks", candidates.Len(), "names", s.Names(candidates), "term", s.TermText(term)))
+		election := texts.Count("real.seeks", candidates.Len(), "names", run.Names(candidates), "term", run.TermText(term))
+		headline = texts.Join(headline, election)
 	}
-	if s.Source.HasRoles {
+	if run.Source.HasRoles {
 		headline = cmp.Or(headline, texts.Get("real.no-leader"))
 	}
 	if down := nodesWhere(st, func(n *trace.Node) bool { return !n.Up }); down.Len() > 0 {
-		headline = texts.Join(headline, texts.Count("real.down", down.Len(), "names", s.Names(down)))
+		headline = texts.Join(headline, texts.Count("real.down", down.Len(), "names", run.Names(down)))
 	}
 	return cmp.Or(headline, texts.Count("real.nodes", len(st.Nodes)))
 }
 
 // importedMessageFields returns the fields of a real system's message.
-func (s *Run) importedMessageFields(send *trace.Event) RowGroup {
+func (run *Run) importedMessageFields(send *trace.Event) RowGroup {
 	g := RowGroup{Title: texts.Get("group.contents")}
-	for line := range strings.Lines(s.Text(send.D)) {
+	for line := range strings.Lines(run.Text(send.D)) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
 		g.add(name, value)
 	}

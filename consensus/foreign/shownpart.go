@@ -80,7 +80,9 @@ func (p *shownPart) textNumber(text string) uint32 {
 	n, known := p.textNumbers[text]
 	if !known && p.isOpen() {
 		n = uint32(len(p.texts))
-		p.textNumbers[text], p.texts, p.textBytes = n, append(p.texts, text), p.textBytes+len(text)
+		p.textNumbers[text] = n
+		p.texts = append(p.texts, text)
+		p.textBytes += len(text)
 	}
 	return n
 }
@@ -102,17 +104,14 @@ func (b *builder) updatePartBounds(t consensus.Time) {
 // beginPart shows the frame Opened, and then the state of all nodes.
 func (b *builder) beginPart() {
 	p := &b.part
-	p.hasBegun, p.initialMemberCount, b.now = true, len(b.nodes), p.startTime
+	p.hasBegun = true
+	b.now = p.startTime
+	p.initialMemberCount = len(b.nodes)
 	if i := slices.IndexFunc(b.nodeNames[:len(b.nodes)], b.isService); i > 0 {
 		p.initialMemberCount = i
 	}
 	p.textNumber("") // Text 0 is the empty text.
-	opened := frame.Opened{Protocol: traceProtocol(), Title: b.source.Title, Setup: scenario.Defaults()}
-	opened.Setup.Nodes, opened.Setup.Clients = p.initialMemberCount, len(b.clients.slots)
-	if b.clients.machine != nil && p.startTime == 0 { // the page judges the answers too, from an empty machine
-		opened.Machine = *b.clients.machine
-	}
-	p.showFrame(opened)
+	p.showFrame(b.openedFrame())
 	longestLogNode := slices.MaxFunc(b.nodes, func(x, y *node) int { return cmp.Compare(x.log.lastIndex(), y.log.lastIndex()) })
 	b.fitIndexes(longestLogNode)
 	for _, n := range b.nodes[:p.initialMemberCount] {
@@ -124,6 +123,15 @@ func (b *builder) beginPart() {
 	if len(b.partition) > 0 {
 		b.showPartition()
 	}
+}
+
+func (b *builder) openedFrame() frame.Opened {
+	opened := frame.Opened{Protocol: traceProtocol(), Title: b.source.Title, Setup: scenario.Defaults()}
+	opened.Setup.Nodes, opened.Setup.Clients = b.part.initialMemberCount, len(b.clients.slots)
+	if b.clients.machine != nil && b.part.startTime == 0 { // the page judges the answers too, from an empty machine
+		opened.Machine = *b.clients.machine
+	}
+	return opened
 }
 
 // fitIndexes chooses mirror.indexShift when the part gets its first index. If a later index is too large for a
@@ -185,24 +193,34 @@ func (p *shownPart) drainPending() {
 		e := p.pending[0]
 		p.pending[0] = nil
 		p.drainEndsBefore(e.T)
-		p.ready, p.lastReadyTime = append(p.ready, e.Event), e.T
-		if e.endKind == trace.None {
-			continue
+		p.addReady(e.Event)
+		if e.endKind != trace.None {
+			p.scheduleEnd(e)
 		}
-		end := e.endEvent(e.endKind)
-		end.T = consensus.Time(trace.Wide(e.A, e.B))
-		if e.endKind == trace.Loss { // The message is shown as lost halfway.
-			end.T = (e.T + end.T) / 2
-		}
-		i, _ := slices.BinarySearchFunc(p.endEvents, end.T+1, func(e trace.Event, t consensus.Time) int { return cmp.Compare(e.T, t) })
-		p.endEvents = slices.Insert(p.endEvents, i, end)
 	}
+}
+
+func (p *shownPart) addReady(e trace.Event) {
+	p.ready = append(p.ready, e)
+	p.lastReadyTime = e.T
+}
+
+// scheduleEnd inserts the Deliver or Loss of an expired message into endEvents, after all events of the same time.
+func (p *shownPart) scheduleEnd(send *pendingEvent) {
+	end := send.endEvent(send.endKind)
+	end.T = consensus.Time(trace.Wide(send.A, send.B))
+	if send.endKind == trace.Loss { // The message is shown as lost halfway.
+		end.T = (send.T + end.T) / 2
+	}
+	byTime := func(e trace.Event, t consensus.Time) int { return cmp.Compare(e.T, t) }
+	i, _ := slices.BinarySearchFunc(p.endEvents, end.T+1, byTime)
+	p.endEvents = slices.Insert(p.endEvents, i, end)
 }
 
 // drainEndsBefore moves the events before time t from endEvents to ready.
 func (p *shownPart) drainEndsBefore(t consensus.Time) {
 	for ; len(p.endEvents) > 0 && p.endEvents[0].T < t; p.endEvents = p.endEvents[1:] {
-		p.ready, p.lastReadyTime = append(p.ready, p.endEvents[0]), p.endEvents[0].T
+		p.addReady(p.endEvents[0])
 	}
 }
 
@@ -228,7 +246,8 @@ func (b *builder) flush() {
 	p.showFrame(b.describeSource())
 	if p.hasBegun {
 		p.sender.sendEvents(p.showFrame, p.ready, p.texts)
-		p.ready, head.Time, head.EventCount = nil, p.lastReadyTime, uint32(p.sender.eventsSent)
+		p.ready = nil
+		head.Time, head.EventCount = p.lastReadyTime, uint32(p.sender.eventsSent)
 		p.showFrame(head)
 	}
 }

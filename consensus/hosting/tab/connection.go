@@ -142,7 +142,7 @@ func (t *Tab) Wake() {
 		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 	case connJoined:
-		t.sendPing()
+		t.handlePingAlarm()
 	}
 }
 
@@ -163,8 +163,9 @@ func (p *pingTimer) nextDelay() int {
 	return p.alarmDelay
 }
 
-// sendPing handles the alarm while the tab is connected. If the relay was silent for too long, the tab reconnects.
-func (t *Tab) sendPing() {
+// handlePingAlarm measures the age of the connection, and sends a ping. If the relay was silent for too long, the tab
+// reconnects instead.
+func (t *Tab) handlePingAlarm() {
 	timer := &t.pingTimer
 	timer.connAge += timer.alarmDelay
 	if timer.connAge >= steadyAge {
@@ -173,7 +174,8 @@ func (t *Tab) sendPing() {
 	if timer.interval == 0 {
 		return
 	}
-	if timer.silence += timer.alarmDelay; timer.silence >= silenceMax {
+	timer.silence += timer.alarmDelay
+	if timer.silence >= silenceMax {
 		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 		return
@@ -238,16 +240,20 @@ func (t *Tab) Received(socket uint32, b []byte) {
 			t.platform.Report("the relay sent a " + err.Error())
 			return
 		}
-		switch f := f.(type) {
-		case *hosting.Work:
-			t.handleWork(f)
-		case hosting.Forget:
-			t.removeNode(f.Node)
-		case hosting.Ask:
-			t.send(hosting.Append(nil, hosting.Here{}))
-		default:
-			t.platform.Report("the relay sent a frame that only a tab may send")
-		}
+		t.handleHostingFrame(f)
+	}
+}
+
+func (t *Tab) handleHostingFrame(f hosting.Frame) {
+	switch f := f.(type) {
+	case *hosting.Work:
+		t.handleWork(f)
+	case hosting.Forget:
+		t.removeNode(f.Node)
+	case hosting.Ask:
+		t.send(hosting.Append(nil, hosting.Here{}))
+	default:
+		t.platform.Report("the relay sent a frame that only a tab may send")
 	}
 }
 

@@ -39,14 +39,12 @@ func addFuelChecks(out, body []byte, fuelIndex int) ([]byte, error) {
 	if _, err := readLocals(&r); err != nil {
 		return nil, err
 	}
-	// A call or an iteration costs 1, and 1 more for each 2 KiB of the function.
-	const oneByteConstMax = 63
-	cost := []byte{opConst, byte(min(1+len(body)/(2<<10), oneByteConstMax))}
-	charge := appendCharge(nil, fuelIndex, cost)
+	charge := appendCharge(nil, fuelIndex, iterationCost(len(body)))
 	copiedUpTo := len(body) - len(r.unread) // out has the body up to this offset
 	out = append(append(out, body[:copiedUpTo]...), charge...)
 	for len(r.unread) > 0 {
-		opStart, op := len(body)-len(r.unread), r.byte()
+		opStart := len(body) - len(r.unread)
+		op := r.byte()
 		copiesMemory, err := skipOperands(&r, op, fuelIndex)
 		switch {
 		case err != nil:
@@ -55,20 +53,34 @@ func addFuelChecks(out, body []byte, fuelIndex int) ([]byte, error) {
 			return nil, errTooMuchCode
 		case op == opLoop:
 			loopStart := len(body) - len(r.unread)
-			out, copiedUpTo = append(append(out, body[copiedUpTo:loopStart]...), charge...), loopStart
+			out = append(append(out, body[copiedUpTo:loopStart]...), charge...)
+			copiedUpTo = loopStart
 		case copiesMemory:
-			// The size is on top of the stack. Save it in the global after the fuel, charge 1/64 of it, and push it again.
-			const divideBy64 = 6 // as a shift
-			out, copiedUpTo = append(out, body[copiedUpTo:opStart]...), opStart
-			getSize := appendNumber([]byte{opGlobalGet}, fuelIndex+1)
-			out = appendNumber(append(out, opGlobalSet), fuelIndex+1)
-			out = append(appendCharge(out, fuelIndex, append(getSize, opConst, divideBy64, opShiftRight)), getSize...)
+			out = appendCopyCharge(append(out, body[copiedUpTo:opStart]...), fuelIndex)
+			copiedUpTo = opStart
 		}
 	}
 	if r.failed {
 		return nil, errDamaged
 	}
 	return append(out, body[copiedUpTo:]...), nil
+}
+
+// iterationCost returns an instruction that pushes the cost of a call or an iteration: 1, and 1 more for each 2 KiB of
+// the function.
+func iterationCost(bodySize int) []byte {
+	const oneByteConstMax = 63
+	return []byte{opConst, byte(min(1+bodySize/(2<<10), oneByteConstMax))}
+}
+
+// appendCopyCharge appends the charge for an instruction that copies or fills memory. The size is on top of the stack.
+// The new instructions save it in the global after the fuel, charge 1/64 of it, and push it again.
+func appendCopyCharge(b []byte, fuelIndex int) []byte {
+	const divideBy64 = 6 // as a shift
+	getSize := appendNumber([]byte{opGlobalGet}, fuelIndex+1)
+	b = appendNumber(append(b, opGlobalSet), fuelIndex+1)
+	b = appendCharge(b, fuelIndex, append(getSize, opConst, divideBy64, opShiftRight))
+	return append(b, getSize...)
 }
 
 // readLocals reads the beginning of a function, and returns the number of its locals.

@@ -30,7 +30,7 @@ var pseudocode = []consensus.CodeLine{
 	line("End of a round", "55–56 f+1 nodes are in a later round: go there", 0, ruleSkipRounds),
 	line("End of a round", "65–67 the precommit timeout expires: next round", 0, ruleTimeoutPrecommit),
 
-	line("Gossip", "keep each signed proposal and vote; ignore invalid ones", 0, ruleHold, ruleMalformed),
+	line("Gossip", "keep each signed proposal and vote; ignore invalid ones", 0, ruleSignatures, ruleMalformed),
 	line("Gossip", "regularly: get from another node what I lack", 0, ruleGossip),
 	line("Gossip", "two different votes of one node in one round: keep them as evidence", 0, ruleEvidence),
 

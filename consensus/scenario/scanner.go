@@ -113,13 +113,17 @@ func parseText(s, label string) (string, error) {
 	}
 	if s[0] != '"' {
 		if !isPrintableLine(s) {
-			return "", phrase.Errorf("the {1} contains bytes that are not printable text; write it in double quotes, with escapes such as \\x00", label)
+			return "", phrase.Errorf(
+				"the {1} contains bytes that are not printable text; write it in double quotes, with escapes such as \\x00",
+				label)
 		}
 		return s, nil
 	}
 	t, err := strconv.Unquote(s)
 	if err != nil {
-		return "", phrase.Errorf(`the {1} begins with a quotation mark but is not one string in double quotes; write \" for a quotation mark inside`, label)
+		return "", phrase.Errorf(
+			`the {1} begins with a quotation mark but is not one string in double quotes; write \" for a quotation mark inside`,
+			label)
 	}
 	return t, nil
 }
@@ -148,7 +152,9 @@ func parseEndpoint(word string) (consensus.NodeID, error) {
 	if word == "" {
 		return consensus.None, errors.New("a node is missing, for example n1")
 	}
-	return consensus.None, phrase.Errorf("{1} is not a node or a client; nodes are n1, n2 and so on, clients are c1, c2 and so on", quote(word))
+	return consensus.None, phrase.Errorf(
+		"{1} is not a node or a client; nodes are n1, n2 and so on, clients are c1, c2 and so on",
+		quote(word))
 }
 
 // endpointName returns a node's or client's name in scripts.

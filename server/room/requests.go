@@ -31,6 +31,11 @@ func (r *Room) handleConduct(now Moment, c *conn, request *frame.Conduct) error 
 	if !sender.isOwner {
 		return r.ownersOnlyError()
 	}
+	return r.handleOwnerConduct(now, sender, request)
+}
+
+// handleOwnerConduct carries out the requests that only owners may make.
+func (r *Room) handleOwnerConduct(now Moment, sender *member, request *frame.Conduct) error {
 	switch request.Verb {
 	case frame.NewGame:
 		return r.newGame(now, sender)
@@ -63,10 +68,11 @@ func (r *Room) handleConduct(now Moment, c *conn, request *frame.Conduct) error 
 			r.questions.lessonStopTime = at
 		}
 	case frame.SetQuestionMode:
-		if request.Value > uint64(frame.AsksAndObeys) {
+		if request.Value > uint64(frame.AsksAndAppliesAnswers) {
 			return errors.New("a room cannot ask like that")
 		}
-		r.questionMode, r.questions.changed = frame.QuestionMode(request.Value), true
+		r.questionMode = frame.QuestionMode(request.Value)
+		r.questions.changed = true
 	case frame.MakeOwner:
 		appointee := r.memberByNumber(request.Member)
 		if err := checkConnected(appointee); err != nil {
@@ -82,7 +88,8 @@ func (r *Room) handleConduct(now Moment, c *conn, request *frame.Conduct) error 
 }
 
 // errWatchOnly refuses the requests of members who can only watch, see ban.
-var errWatchOnly = errors.New("the owner has sent away somebody from your network a short time ago: you can watch until the owner gives you a node")
+var errWatchOnly = errors.New(
+	"the owner has sent away somebody from your network a short time ago: you can watch until the owner gives you a node")
 
 // checkConnected returns an error unless m is a member who is connected.
 func checkConnected(m *member) error {
@@ -114,54 +121,36 @@ func (r *Room) controlTime(verb frame.Verb) error {
 		}
 		r.state = frame.Paused
 	case frame.Step:
-		r.state, r.stepping = frame.Paused, true
+		r.state = frame.Paused
+		r.stepping = true
 	}
 	return nil
 }
 
-// changeSeat handles the verbs Claim, Release and Give, which change the holder of a seat.
+// changeSeat handles the verbs Claim, Release and GiveSeat, which change the holder of a seat.
 func (r *Room) changeSeat(now Moment, sender *member, request *frame.Conduct) error {
 	if r.game.Stage.IsSecret() && r.hasBegun() {
 		return errDuringGame
 	}
-	node := request.Node
-	if request.Verb == frame.Claim && node == consensus.None {
-		if node = r.findFreeNode(now); node == consensus.None {
-			return errors.New("all nodes are taken: whoever has several can give one up")
-		}
+	s, err := r.requestedSeat(now, request)
+	if err != nil {
+		return err
 	}
-	s := r.seat(node)
-	if s == nil {
-		return phrase.Errorf("there is no node {1} in this room", request.Node.String())
-	}
-	newHolder := sender
+	var newHolder *member
 	switch request.Verb {
 	case frame.Claim:
-		if s.holder == sender {
-			return errors.New("this is your seat already")
-		}
-		if !r.isSeatFree(now, s) {
-			return phrase.Errorf("{1} is {2}'s: only the owner gives it to somebody else", s.node.String(), s.holder.name)
-		}
+		newHolder = sender
+		err = r.checkClaim(now, s, sender)
 	case frame.Release:
-		if s.holder == nil {
-			return phrase.Errorf("nobody holds the seat of {1}", s.node.String())
-		}
-		if s.holder != sender && !sender.isOwner {
-			return phrase.Errorf("{1} is {2}'s: only they and the owner leave it", s.node.String(), s.holder.name)
-		}
-		newHolder = nil
+		err = checkRelease(s, sender)
 	case frame.GiveSeat:
-		if !sender.isOwner {
-			return phrase.Errorf("only the owner gives seats, and that is {1}", r.ownerName())
-		}
 		newHolder = r.memberByNumber(request.Member)
-		if err := checkConnected(newHolder); err != nil {
-			return err
-		}
-		if s.holder == newHolder {
-			return phrase.Errorf("{1} is {2}'s already", s.node.String(), newHolder.name)
-		}
+		err = r.checkGiveSeat(s, sender, newHolder)
+	}
+	if err != nil {
+		return err
+	}
+	if request.Verb == frame.GiveSeat {
 		newHolder.watchOnly = false
 	}
 	if r.hasPendingMove(s) {
@@ -172,6 +161,54 @@ func (r *Room) changeSeat(now Moment, sender *member, request *frame.Conduct) er
 		return errors.New("you have taken several nodes in a short time: try again in 20 s")
 	}
 	r.assignSeat(s, sender, newHolder)
+	return nil
+}
+
+// requestedSeat returns the seat that a request is about. A Claim without a node is about any free seat.
+func (r *Room) requestedSeat(now Moment, request *frame.Conduct) (*seat, error) {
+	node := request.Node
+	if request.Verb == frame.Claim && node == consensus.None {
+		if node = r.findFreeNode(now); node == consensus.None {
+			return nil, errors.New("all nodes are taken: whoever has several can give one up")
+		}
+	}
+	s := r.seat(node)
+	if s == nil {
+		return nil, phrase.Errorf("there is no node {1} in this room", request.Node.String())
+	}
+	return s, nil
+}
+
+func (r *Room) checkClaim(now Moment, s *seat, sender *member) error {
+	if s.holder == sender {
+		return errors.New("this is your seat already")
+	}
+	if !r.isSeatFree(now, s) {
+		return phrase.Errorf("{1} is {2}'s: only the owner gives it to somebody else", s.node.String(), s.holder.name)
+	}
+	return nil
+}
+
+func checkRelease(s *seat, sender *member) error {
+	if s.holder == nil {
+		return phrase.Errorf("nobody holds the seat of {1}", s.node.String())
+	}
+	if s.holder != sender && !sender.isOwner {
+		return phrase.Errorf("{1} is {2}'s: only they and the owner leave it", s.node.String(), s.holder.name)
+	}
+	return nil
+}
+
+func (r *Room) checkGiveSeat(s *seat, sender, newHolder *member) error {
+	if !sender.isOwner {
+		return phrase.Errorf("only the owner gives seats, and that is {1}", r.ownerName())
+	}
+	if err := checkConnected(newHolder); err != nil {
+		return err
+	}
+	if s.holder == newHolder {
+		return phrase.Errorf("{1} is {2}'s already", s.node.String(), newHolder.name)
+	}
 	return nil
 }
 

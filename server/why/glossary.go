@@ -26,16 +26,9 @@ type glossaryRow struct {
 
 // glossaryTables returns the tables of glossaryFile in a language.
 func (f *Folder) glossaryTables(lang string) (tables []glossaryTable, err error) {
-	reader := csv.NewReader(strings.NewReader(f.glossaryText))
-	reader.Comma, reader.Comment = '|', '#'
-	rows, err := reader.ReadAll()
+	rows, err := readGlossaryRows(f.glossaryText)
 	if err != nil || len(rows) == 0 {
 		return nil, err
-	}
-	for _, row := range rows {
-		for i := range row {
-			row[i] = strings.TrimSpace(row[i])
-		}
 	}
 	header := rows[0]
 	langColumn := slices.Index(header, lang)
@@ -60,6 +53,19 @@ func (f *Folder) glossaryTables(lang string) (tables []glossaryTable, err error)
 		}
 	}
 	return tables, nil
+}
+
+// readGlossaryRows splits the text of glossaryFile into rows of cells, without the spaces around the cells.
+func readGlossaryRows(text string) ([][]string, error) {
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.Comma, reader.Comment = '|', '#'
+	rows, err := reader.ReadAll()
+	for _, row := range rows {
+		for i := range row {
+			row[i] = strings.TrimSpace(row[i])
+		}
+	}
+	return rows, err
 }
 
 // withLineBreaks returns the name of a setting as HTML in which a line can end after each of its parts.

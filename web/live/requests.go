@@ -78,6 +78,11 @@ func (r *Room) requestNode() {
 			return // A second notice would hide this one.
 		}
 	}
+	r.requestFreeNode()
+}
+
+// requestFreeNode asks for the first free node, or shows a note that says why the visitor gets none.
+func (r *Room) requestFreeNode() {
 	hasFreeNode := slices.ContainsFunc(r.Status.Seats, func(s frame.Seat) bool { return s.Member == 0 })
 	switch {
 	case !hasFreeNode:

@@ -10,18 +10,10 @@ func (c *Checker) Sum() uint64 {
 		h = mix(h, uint64(c.nodes[c.restoringNode-1].restoredUpTo))
 	}
 	for i := range c.nodes {
-		n := &c.nodes[i]
-		h = mix(h, uint64(n.baseIndex)<<32|uint64(n.lastIndex), uint64(n.term)<<2|boolToBit(n.starting)<<1|boolToBit(n.isLeader))
-		for _, set := range n.members.Sets() {
-			h = mix(h, set[0], set[1])
-		}
-		h = mix(h, n.votes[0], n.votes[1])
-		for k := n.baseIndex + 1; k <= n.lastIndex; k++ {
-			h = n.log.get(k).addToHash(h)
-		}
+		h = c.nodes[i].addToHash(h)
 	}
 	leadersHash := uint64(0)
-	for term, id := range c.leaderByTerm { // Addition makes the order of the map irrelevant.
+	for term, id := range c.leaderByTerm { // any order: the hashes are added
 		leadersHash += mix(1, uint64(term), uint64(id))
 	}
 	h = mix(h, leadersHash, uint64(c.committedUpTo))
@@ -39,16 +31,12 @@ func (s *Slots) Sum() uint64 {
 	h := uint64(0)
 	hashValue := func(a nodeEntry) uint64 { return a.withoutBallot().addToHash(0) }
 	for i := range s.nodes {
-		n := &s.nodes[i]
-		h = mix(h, uint64(n.globalPromise), uint64(n.commitIndex)<<32|uint64(n.executedUpTo), boolToBit(n.restoring)<<1|boolToBit(n.startCount > 1))
-		h = n.log.addToHash(h, func(e entry) uint64 { return e.addToHash(0) })
-		h = n.slotPromises.addToHash(h, func(t consensus.Term) uint64 { return uint64(t) })
-		h = n.executedEarly.addToHash(h, boolToBit)
+		h = s.nodes[i].addToHash(h)
 	}
 	h = s.chosen.addToHash(h, hashValue)
 	ballotsHash := uint64(0) // It does not matter which of the two tables holds a ballot.
 	s.firstBallots.each(func(i uint32, a nodeEntry) { ballotsHash += mix(a.entry.addToHash(0), uint64(i)) })
-	for pos, a := range s.otherBallots { // Addition makes the order of the map irrelevant.
+	for pos, a := range s.otherBallots { // any order: the hashes are added
 		ballotsHash += mix(a.entry.addToHash(0), uint64(pos.index))
 	}
 	h = mix(h, ballotsHash)
@@ -61,13 +49,32 @@ func (s *Slots) Sum() uint64 {
 	return h
 }
 
+func (n *node) addToHash(h uint64) uint64 {
+	h = mix(h, pack(n.baseIndex, n.lastIndex), uint64(n.term)<<2|packFlags(n.starting, n.isLeader))
+	for _, set := range n.members.Sets() {
+		h = mix(h, set[0], set[1])
+	}
+	h = mix(h, n.votes[0], n.votes[1])
+	for i := n.baseIndex + 1; i <= n.lastIndex; i++ {
+		h = n.log.get(i).addToHash(h)
+	}
+	return h
+}
+
+func (n *slotNode) addToHash(h uint64) uint64 {
+	h = mix(h, uint64(n.globalPromise), pack(n.commitIndex, n.executedUpTo), packFlags(n.restoring, n.startCount > 1))
+	h = n.log.addToHash(h, func(e entry) uint64 { return e.addToHash(0) })
+	h = n.slotPromises.addToHash(h, func(t consensus.Term) uint64 { return uint64(t) })
+	return n.executedEarly.addToHash(h, boolToBit)
+}
+
 // withoutBallot returns the entry without its ballot. Its term is 1, because 0 would mean that the entry is missing.
 func (a nodeEntry) withoutBallot() entry {
 	return entry{client: a.client, seq: a.seq, hash: a.hash, term: 1}
 }
 
 func (e entry) addToHash(h uint64) uint64 {
-	return mix(h, uint64(e.term)<<32|uint64(e.hash), uint64(e.seq)<<8|uint64(e.client))
+	return mix(h, pack(uint32(e.term), e.hash), uint64(e.seq)<<8|uint64(e.client))
 }
 
 // addToHash adds all values that are not zero to a hash.
@@ -83,6 +90,12 @@ func mix(h uint64, numbers ...uint64) uint64 {
 	}
 	return h
 }
+
+// pack puts two numbers into one, which saves a round of mix.
+func pack(high, low uint32) uint64 { return uint64(high)<<32 | uint64(low) }
+
+// packFlags puts two flags into the lowest two bits.
+func packFlags(high, low bool) uint64 { return boolToBit(high)<<1 | boolToBit(low) }
 
 func boolToBit(b bool) uint64 {
 	if b {

@@ -33,9 +33,15 @@ const (
 // newWorkLimiter returns a limiter that gives each visitor timePerMinute of processor time, and all visitors together
 // at most half of the processors. visitorOf identifies the sender of a request.
 func newWorkLimiter(timePerMinute time.Duration, visitorOf func(*http.Request) string) *workLimiter {
+	halfOfProcessors := max(runtime.GOMAXPROCS(0)/2, 1)
 	return &workLimiter{
-		budget:    visitor.Limit{Burst: int(timePerMinute / timePerToken), Every: time.Minute * timePerToken / timePerMinute},
-		visitorOf: visitorOf, measureCPUTime: cputime.Measure, queue: limit.NewQueue(min(max(runtime.GOMAXPROCS(0)/2, 1), parallelWorkMax)),
+		budget: visitor.Limit{
+			Burst: int(timePerMinute / timePerToken),
+			Every: time.Minute * timePerToken / timePerMinute,
+		},
+		visitorOf:      visitorOf,
+		measureCPUTime: cputime.Measure,
+		queue:          limit.NewQueue(min(halfOfProcessors, parallelWorkMax)),
 	}
 }
 
@@ -47,7 +53,7 @@ func (w *workLimiter) run(r *http.Request, f func()) (wait time.Duration) {
 	}
 	waitCtx, cancel := context.WithTimeout(r.Context(), workWaitMax)
 	defer cancel()
-	if !w.queue.Enter(w.budget.RefillTimeFunc(client), waitCtx.Done()) {
+	if !w.queue.Enter(w.budget.RefillTimeFunc(client), 0, waitCtx.Done()) {
 		return workWaitMax
 	}
 	defer w.queue.Leave()
@@ -60,7 +66,8 @@ func (w *workLimiter) run(r *http.Request, f func()) (wait time.Duration) {
 
 // runIfAffordable calls f for a request without waiting for a turn, unless its visitor has no time left. f must be short.
 func (w *workLimiter) runIfAffordable(r *http.Request, f func()) {
-	if client := w.visitorOf(r); w.budget.Take(client) == 0 {
+	client := w.visitorOf(r)
+	if wait := w.budget.Take(client); wait == 0 {
 		w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))
 	}
 }

@@ -71,6 +71,12 @@ func FindModule(digest uint64) (*guest.Module, error) {
 	if err != nil {
 		return nil, err
 	}
+	addEvictable(m)
+	return m, nil
+}
+
+// addEvictable adds a module to the evictable ones, and unloads the oldest if there are too many.
+func addEvictable(m *guest.Module) {
 	modules.Lock()
 	defer modules.Unlock()
 	modules.evictable = append(modules.evictable, m)
@@ -79,7 +85,6 @@ func FindModule(digest uint64) (*guest.Module, error) {
 		delete(modules.byDigest, modules.evictable[0].Digest)
 		modules.evictable = slices.Delete(modules.evictable, 0, 1)
 	}
-	return m, nil
 }
 
 // MissingFileError means that a setup needs the file of an own engine, and that this program has not loaded it.
@@ -98,6 +103,9 @@ func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 // ErrFilesInTabs means that a setup belongs to a live room in which each tab runs a file of its own.
 var ErrFilesInTabs = errors.New("the engines of this run are files in the tabs of a live room, so it cannot be repeated")
 
+// errOwnDisk means that a setup gives a stored disk to an own engine.
+var errOwnDisk = errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
+
 // ConfigWithoutFile is like Config, but needs no file for own engines. Such a World has no engines, so the caller
 // completes each step.
 func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
@@ -106,7 +114,7 @@ func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	}
 	m, err := Machine(setup.Machine)
 	if err == nil && len(setup.Disks) > 0 {
-		_, err = OwnAlgorithm().EncodeDisk(consensus.Disk{}) // always fails, and the error gives the reason
+		err = errOwnDisk
 	}
 	c := sim.Config{Setup: setup, Algorithm: OwnAlgorithm(), Machine: m, Watch: ownRow.Watch(ownProtocol(), setup.Nodes)}
 	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
@@ -118,9 +126,10 @@ var ownRow = Row{OwnAlgorithm, WatchLogs}
 
 // OwnAlgorithm returns what all own engines have in common. Its New is nil.
 func OwnAlgorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: ownProtocol(), Describe: guest.Describe, EncodeDisk: func(consensus.Disk) ([]byte, error) {
-		return nil, errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
-	}}
+	return consensus.Algorithm{
+		Protocol: ownProtocol(), Describe: guest.Describe,
+		EncodeDisk: func(consensus.Disk) ([]byte, error) { return nil, errOwnDisk },
+	}
 }
 
 // withModule sets a.New to the own engine that the setup names. For other setups it returns a unchanged.
@@ -151,31 +160,42 @@ var ownProtocol = sync.OnceValue(func() *consensus.Protocol {
 	protocol := &consensus.Protocol{
 		Name: scenario.OwnEngine, Title: "Own engine", Epoch: 1,
 		TermWord: raftProtocol.TermWord, IndexWord: raftProtocol.IndexWord,
-		ComparesClocks: true, Roles: slices.Clone(raftProtocol.Roles), Headlines: raftProtocol.Headlines, Messages: ownMessages(),
-		Timers: []consensus.TimerInfo{
-			{Name: "election timeout", DrawnAsArc: true, Description: "Timer 0 of the engine."},
-			{Name: "heartbeat", Description: "Timer 1 of the engine."},
-		},
+		ComparesClocks: true, Roles: slices.Clone(raftProtocol.Roles), Headlines: raftProtocol.Headlines,
+		Messages: ownMessages(), Timers: ownTimers(), Invariants: ownInvariants(raftProtocol.Invariants),
 	}
 	protocol.Roles[guest.Leader].CommitDelayRule = ""
-	for i := len(protocol.Timers); i < consensus.TimersMax; i++ {
-		protocol.Timers = append(protocol.Timers, consensus.TimerInfo{Name: "timer " + strconv.Itoa(i), Description: "The engine decides what it is for."})
+	return protocol
+})
+
+func ownTimers() []consensus.TimerInfo {
+	timers := []consensus.TimerInfo{
+		{Name: "election timeout", DrawnAsArc: true, Description: "Timer 0 of the engine."},
+		{Name: "heartbeat", Description: "Timer 1 of the engine."},
 	}
-	for _, invariant := range raftProtocol.Invariants {
+	for i := len(timers); i < consensus.TimersMax; i++ {
+		timers = append(timers, consensus.TimerInfo{
+			Name: "timer " + strconv.Itoa(i), Description: "The engine decides what it is for.",
+		})
+	}
+	return timers
+}
+
+// ownInvariants adapts the invariants of Raft to own engines, and adds that an engine must not panic.
+func ownInvariants(raftInvariants []consensus.Invariant) (invariants []consensus.Invariant) {
+	for _, invariant := range raftInvariants {
 		if invariant.ID == check.StateMachineSafety {
 			invariant.Violation = "{node} and {peer} applied different entries at index {a}."
 		}
 		if invariant.ID != check.QuorumInForce {
-			protocol.Invariants = append(protocol.Invariants, invariant)
+			invariants = append(invariants, invariant)
 		}
 	}
-	protocol.Invariants = append(protocol.Invariants, consensus.Invariant{
+	return append(invariants, consensus.Invariant{
 		ID: check.NoTrap, Name: "No panic", Source: "docs/engines.md",
 		Description: "An engine handles each input without a panic, and calls Parley correctly.",
 		Violation:   "The engine of {node} has crashed with an error.",
 	})
-	return protocol
-})
+}
 
 // ownMessages describes the kinds of messages of own engines; see FirstPaxosKind.
 func ownMessages() []consensus.MessageInfo {
@@ -190,7 +210,8 @@ func ownMessages() []consensus.MessageInfo {
 	for i := len(messages); i < guest.KindsMax; i++ {
 		number := strconv.Itoa(i + 1)
 		messages = append(messages, consensus.MessageInfo{
-			Kind: consensus.KindEngine + consensus.MessageKind(i), Name: "message " + number, Short: number, Description: "The engine decides what it is for.",
+			Kind: consensus.KindEngine + consensus.MessageKind(i), Name: "message " + number, Short: number,
+			Description: "The engine decides what it is for.",
 		})
 	}
 	return messages

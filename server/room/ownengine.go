@@ -64,7 +64,9 @@ func (r *Room) restartWithFile(m *member, file frame.File) error {
 	r.setFile(m, file)
 	for i := range r.seats {
 		if s := &r.seats[i]; s.holder == m {
-			s.crashedWithTab = s.crashedWithTab || s.ownEngine.Failure != "" && !r.world.Up(s.node)
+			if s.ownEngine.Failure != "" && !r.world.Up(s.node) {
+				s.crashedWithTab = true // so that queueRestart starts it
+			}
 			r.queueRestart(s, frame.NewFile)
 		}
 	}
@@ -74,7 +76,8 @@ func (r *Room) restartWithFile(m *member, file frame.File) error {
 // setFile records which file the tab of a member has. Their nodes crash if they run another one.
 func (r *Room) setFile(m *member, file frame.File) {
 	reason := frame.NewFile
-	if file.Name = cleanName(file.Name); file.Digest == 0 {
+	file.Name = cleanName(file.Name)
+	if file.Digest == 0 {
 		file, reason = frame.File{}, frame.TabGone
 	}
 	for i := range r.seats {
@@ -120,14 +123,17 @@ func (r *Room) assignOwnEngine(s *seat) {
 		s.runner = nil
 	}
 	r.stateChanged = r.stateChanged || s.ownEngine.Failure != ""
-	s.ownEngine.Failure, s.ownEngine.Silent, s.crashedWithTab = "", false, false
+	s.ownEngine.Failure, s.ownEngine.Silent = "", false
+	s.crashedWithTab = false
 }
 
 // moveOwnSeat gives a seat to another holder. The node crashes, and starts from its disk with the new holder's file.
 func (r *Room) moveOwnSeat(s *seat, op operation) {
 	restart := s.crashedWithTab || s.ownEngine.Failure != "" || r.world.Up(s.node)
-	if r.world.Up(s.node) && r.applyAction(scenario.Action{Kind: scenario.Crash, Node: s.node}, op.initiator, frame.SeatMoved) != nil {
-		return
+	if r.world.Up(s.node) {
+		if err := r.crashNode(s, op.initiator, frame.SeatMoved); err != nil {
+			return
+		}
 	}
 	r.setHolder(s, op.newHolder)
 	s.crashedWithTab = restart
@@ -137,7 +143,8 @@ func (r *Room) moveOwnSeat(s *seat, op operation) {
 // resumeOwnSeat is called when the holder of a seat is connected again. tabPlace is the last input that their engine
 // took. The node continues if the engine is in sync with the World. Otherwise it crashes and starts again.
 func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, tabPlace hosting.Place) {
-	t, completedSeq := s.currentTask, r.lastCompletedSeq(s)
+	t := s.currentTask
+	completedSeq := r.lastCompletedSeq(s)
 	isStarting := t != nil && t.isStart && !t.answered
 	// The tab is one step ahead if its answer was lost, or if the relay was killed before it had stored that.
 	inSync := tabPlace.Boot == s.boot && (tabPlace.Seq == completedSeq || tabPlace.Seq == completedSeq+1)
@@ -155,8 +162,7 @@ func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, tabPlace hosting.Plac
 
 // ownDeadline returns until when the World waits for the own engine that has the present work, or 0 if it does not.
 func (r *Room) ownDeadline(s *seat) Moment {
-	tabHasEngine := s.runner != nil && !s.engineLost
-	if !tabHasEngine || s.currentTask == nil || s.currentTask.answered {
+	if !s.tabHasEngine() || s.currentTask == nil || s.currentTask.answered {
 		return 0
 	}
 	waitStart := max(s.currentTask.neededAt, r.attendedSince)
@@ -166,39 +172,60 @@ func (r *Room) ownDeadline(s *seat) Moment {
 
 // completeOwnWork is completeWork for own engines. Without a valid answer in time, the node crashes.
 func (r *Room) completeOwnWork(now Moment, s *seat) bool {
-	if s.currentTask == nil && s.runner != nil && !s.engineLost { // the tab is away, and gets the work when it is back
-		r.sendWork(now, s, r.currentWork, false)
+	if s.currentTask == nil && s.tabHasEngine() { // the tab is away, and gets the work when it is back
+		r.sendWork(now, s, r.currentWork, workDue)
 	}
 	deadline := r.ownDeadline(s)
-	if deadline != 0 && (r.unattended || now < deadline) {
+	lacksAnswer := deadline != 0
+	if lacksAnswer && (r.unattended || now < deadline) {
 		return false
 	}
-	t, tab := s.currentTask, s.tab()
+	tab := s.tab() // after a crash, the seat no longer knows its tab
+	if s.currentTask != nil {
+		r.chargeOwnWait(now, s)
+	}
 	fx := &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Absent}}
-	if t != nil {
-		waited := now - max(t.neededAt, r.attendedSince) - ownFreeWait
-		charged := min(max(waited, 0), r.config.Limits.OwnAnswerTimeout)
-		s.ownEngine.waitCredit.Spend(int64(now), r.config.Limits.ownCreditRate(), int(charged/Millisecond))
-	}
-	if t != nil && t.answered {
-		var err error
-		if fx, err = r.checkOwnEffects(s, t.effects); err != nil {
-			fx = &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Of(err)}}
-		}
+	if t := s.currentTask; t != nil && t.answered {
+		fx = r.effectsOrFailure(s, t.effects)
 		r.stats.TabSteps++
-	} else if deadline != 0 {
-		fx.Failure.Text, s.ownEngine.Silent = errTabTimeout.Error(), true
+	} else if lacksAnswer {
+		fx.Failure.Text = errTabTimeout.Error()
+		s.ownEngine.Silent = true
 	}
-	s.ownEngine.Allowance.charge(fx, r.tape.add(fx))
-	r.host.ioBytes += sim.BytesOfStep(&r.currentWork.Input, fx)
-	failure, engineLost := fx.Failure, s.engineLost
-	r.applyEffects(s, fx)
-	if failure.Kind != consensus.NoFailure {
-		s.ownEngine.Failure, s.crashedWithTab = failure.Text, engineLost || failure.Kind == consensus.Absent
-		r.stateChanged = true
-	}
+	r.applyOwnEffects(s, fx)
 	if s.ownEngine.Silent && tab != nil {
 		r.sendFrame(tab, hosting.Append(nil, hosting.Ask{}))
 	}
 	return true
+}
+
+// chargeOwnWait takes the time that the World has waited for the seat's task from the seat's credit.
+func (r *Room) chargeOwnWait(now Moment, s *seat) {
+	waited := now - max(s.currentTask.neededAt, r.attendedSince) - ownFreeWait
+	charged := min(max(waited, 0), r.config.Limits.OwnAnswerTimeout)
+	s.ownEngine.waitCredit.Spend(int64(now), r.config.Limits.ownCreditRate(), int(charged/Millisecond))
+}
+
+// effectsOrFailure returns the effects in a tab's answer. If they are not allowed, it returns effects that crash the node.
+func (r *Room) effectsOrFailure(s *seat, answer []byte) *consensus.Effects {
+	fx, err := r.checkOwnEffects(s, answer)
+	if err != nil {
+		return &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Of(err)}}
+	}
+	return fx
+}
+
+// applyOwnEffects is applyEffects for own engines. It also adds the step to the tape, and keeps the text of a failure.
+func (r *Room) applyOwnEffects(s *seat, fx *consensus.Effects) {
+	tapeBytes := r.tape.add(fx)
+	s.ownEngine.Allowance.charge(fx, tapeBytes)
+	r.host.ioBytes += sim.BytesOfStep(&r.currentWork.Input, fx)
+	failure := fx.Failure
+	wasEngineLost := s.engineLost // a crash resets the field
+	r.applyEffects(s, fx)
+	if failure.Kind != consensus.NoFailure {
+		s.ownEngine.Failure = failure.Text
+		s.crashedWithTab = wasEngineLost || failure.Kind == consensus.Absent
+		r.stateChanged = true
+	}
 }

@@ -77,7 +77,7 @@ func TestWorkWaits(t *testing.T) {
 		if fmt.Sprint(order) != "[3.0.0.1 2.0.0.1 1.0.0.1]" {
 			t.Errorf("the order was %v", order)
 		}
-		if !w.queue.Enter(nil, ctx.Done()) || w.queue.Enter(nil, ctx.Done()) {
+		if !w.queue.Enter(nil, 0, ctx.Done()) || w.queue.Enter(nil, 0, ctx.Done()) {
 			t.Error("afterwards, there is not exactly one free place")
 		}
 	})
