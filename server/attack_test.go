@@ -46,7 +46,7 @@ func TestAttack(t *testing.T) {
 	h := v.honest(t)
 	h.judged = judged
 	before := v.memory(t)
-	calm := h.answers(t, length/6)
+	calm := h.answers(t, min(length/6, time.Minute))
 	attack := exec.Command("nice", "-n", "19", os.Args[0], "-test.run", "TestAttack$", "-test.v") // from elsewhere, but for the processors
 	attack.Env = append(os.Environ(), "PARLEY_VICTIM="+v.url, "PARLEY_CLASS="+v.class, "PARLEY_ATTACK="+length.String(), "GOMAXPROCS=1")
 	said := new(bytes.Buffer)
