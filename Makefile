@@ -140,7 +140,8 @@ vet: need-go
 	@# Code that Vugu generates is exempt. `go tool staticcheck` would build staticcheck for
 	@# js/wasm; so go tool only prints where the program is.
 	@staticcheck=$$($(GO) tool -n staticcheck) && \
-	found=$$("$$staticcheck" ./... ; $(JS) "$$staticcheck" $(BROWSER) $(WORKER)); \
+	found=$$("$$staticcheck" ./... || [ $$? = 1 ] || echo "it has crashed"; \
+		$(JS) "$$staticcheck" $(BROWSER) $(WORKER) || [ $$? = 1 ] || echo "it has crashed"); \
 	found=$$(echo "$$found" | grep -v '_gen\.go:' | sort -u); \
 	if [ -n "$$found" ]; then echo "staticcheck:"; echo "$$found"; exit 1; fi
 
