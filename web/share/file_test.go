@@ -19,11 +19,13 @@ type downloads struct {
 	done  func(why string)
 }
 
-func (d *downloads) Save(_, _, text string) { d.given = append(d.given, text) }
+func (d *downloads) SaveFile(_, _, text string) { d.given = append(d.given, text) }
 
-func (d *downloads) Draft(_ [][]byte, _, code, _ string, _ bool) { d.given = append(d.given, code) }
+func (d *downloads) OpenFigureEditor(_ [][]byte, _, code, _ string, _ bool) {
+	d.given = append(d.given, code)
+}
 
-func (d *downloads) Make(_ [][]byte, order ExportRequest, done func(why string)) {
+func (d *downloads) ExportFile(_ [][]byte, order ExportRequest, done func(why string)) {
 	d.order, d.done = order, done
 }
 

@@ -22,17 +22,17 @@ type browser struct {
 	noClipboard bool
 }
 
-func (b *browser) Send(frame.Frame) uint32   { b.requests++; return b.requests }
-func (b *browser) Site() string              { return "https://parley.example" }
-func (b *browser) Sites(done func([]string)) { done(nil) }
-func (b *browser) Store(_, _ string)         {}
-func (b *browser) Load(string) string        { return "" }
+func (b *browser) Send(frame.Frame) uint32        { b.requests++; return b.requests }
+func (b *browser) Site() string                   { return "https://parley.example" }
+func (b *browser) FetchSites(done func([]string)) { done(nil) }
+func (b *browser) Store(_, _ string)              {}
+func (b *browser) Load(string) string             { return "" }
 
 func (b *browser) Shorten(_ string, done func(id, why string)) {
 	b.shortened = append(b.shortened, done)
 }
 
-func (b *browser) Show(address string, replace bool) {
+func (b *browser) ShowAddress(address string, replace bool) {
 	b.address, b.replaced = address, append(b.replaced, replace)
 }
 

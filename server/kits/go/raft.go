@@ -1,11 +1,5 @@
 package main
 
-// Times in milliseconds. The election timeout is random, from electionTimeoutMin up to twice as much.
-const (
-	heartbeatInterval  = 50
-	electionTimeoutMin = 150
-)
-
 // Node is one server of Raft. So far it elects a leader. README.md says what to write next.
 type Node struct {
 	Parley
@@ -95,9 +89,8 @@ func (n *Node) sendHeartbeats() {
 	for _, peer := range n.peers {
 		n.Send(peer, AppendEntries{Term: n.CurrentTerm, LeaderID: n.id})
 	}
-	n.SetTimer(HeartbeatTimer, heartbeatInterval)
+	n.SetTimer(HeartbeatTimer, 50) // milliseconds
 }
 
-func (n *Node) resetElectionTimer() {
-	n.SetTimer(ElectionTimer, electionTimeoutMin+n.Random(electionTimeoutMin))
-}
+// resetElectionTimer chooses a timeout from 150 to 300 milliseconds.
+func (n *Node) resetElectionTimer() { n.SetTimer(ElectionTimer, 150+n.Random(150)) }
