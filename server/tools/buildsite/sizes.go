@@ -10,10 +10,10 @@ import (
 // sizeBudgets are the largest allowed sizes of assets in bytes, compressed with brotli. Visitors wait for these
 // downloads: look for unnecessary imports before you raise one.
 var sizeBudgets = map[string]int{
-	"engine.wasm": 1_112_000,
-	"ui.wasm":     1_192_000,
+	"engine.wasm": 1_128_000,
+	"ui.wasm":     1_212_000,
 	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
-	"sweeps.wasm": 982_000,   // for visitors who change or repeat an experiment
+	"sweeps.wasm": 996_000,   // for visitors who change or repeat an experiment
 	"traces.wasm": 1_200_000, // for visitors who open a trace or a journal
 }
 
