@@ -60,9 +60,9 @@ type runner struct {
 	wasEntered       bool      // a room that nobody has entered is not stored, so it costs no disk
 	wasStored        bool
 	memoryStoreBytes int           // the size of this room's record, if the store is a *Memory
-	chargedEffort    int           // rules.Effort at the last awaitTurn
-	unchargedBytes   int           // written to or read from the store since the last awaitTurn
-	unchargedCPUTime time.Duration // used by the rules since the last awaitTurn
+	chargedEffort    int           // rules.Effort at the last charge
+	unchargedBytes   int           // written to or read from the store since the last charge
+	unchargedCPUTime time.Duration // used by the rules since the last charge
 	lastTurnEffort   int
 	turn             *turn // nil while the room waits for something to do
 }
