@@ -24,7 +24,7 @@ const socketBufferBytes = 256 << 10
 // Hijack implements http.Hijacker, and wraps the connection in a meteredConn.
 func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	conn, buffers, err := http.NewResponseController(h.ResponseWriter).Hijack()
-	if tcp, ok := conn.(*net.TCPConn); ok {
+	if tcp, ok := conn.(interface{ SetWriteBuffer(bytes int) error }); ok {
 		_ = tcp.SetWriteBuffer(socketBufferBytes)
 	}
 	h.conn = &meteredConn{batchingConn: batchingConn{Conn: conn}, openedAt: time.Now()}

@@ -35,6 +35,7 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	if err != nil {
 		return // Accept has answered
 	}
+	hijacked.ResponseWriter = nil // otherwise the callbacks would keep the request in memory as long as the socket
 	c := newConn(r, ws, hijacked.conn, r.config.ClientAddress(request))
 	if refusal := r.admitConn(c, request.PathValue("id")); refusal != nil {
 		r.refuseConn(c, refusal)
