@@ -75,15 +75,14 @@ func (r *Relay) evict(e *roomEntry, tooLarge bool) {
 		"room", shortID(e.id), "KiB", e.memoryBytes>>10, "ended", tooLarge)
 	r.metrics.roomsEvicted.Inc()
 	r.setMemory(e, 0)
-	if e.runner == nil {
+	switch {
+	case e.runner == nil:
 		r.removeRoom(e)
-		return
+	case tooLarge:
+		e.runner.evict(room.CloseTooLarge)
+	default:
+		e.runner.evict(room.CloseNoMemory)
 	}
-	e.runner.evictionClosure = room.CloseNoMemory
-	if tooLarge {
-		e.runner.evictionClosure = room.CloseTooLarge
-	}
-	close(e.runner.evicted)
 }
 
 // enforceQueueLimit aborts connections if all queues together exceed Limits.AllQueueBytes, until a quarter of that is free.

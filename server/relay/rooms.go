@@ -139,7 +139,7 @@ func (r *Relay) removeRoom(e *roomEntry) {
 	r.usage.rooms.Add(e.Maker, -1)
 	r.setMemory(e, 0)
 	if e.runner != nil {
-		notify(e.runner.wake) // the runner may be writing the file, so it removes the file itself
+		e.runner.evict(room.CloseNoRoom) // the runner may be writing the file, so it removes the file itself
 	} else {
 		r.goroutines.Go(func() { r.removeFile(e.id) })
 	}

@@ -195,3 +195,19 @@ func TestADisplacedRoomLeavesNothing(t *testing.T) {
 		t.Errorf("the files are %q, and the relay counts %+v", names, used)
 	}
 }
+
+// A removed room is no longer counted. So it has to free its memory at once, even if other rooms hold all slots.
+func TestARemovedRoomDoesNotWaitForItsTurn(t *testing.T) {
+	b := start(t, Config{})
+	b.relay.throttledRooms = limit.NewQueue(0)
+	id := b.create()
+	one := b.enter(id, "")
+	one.say("!work")
+	one.expect("worked")
+	one.say("!panic") // this is never handled
+	b.until(func() bool { return !b.relay.hasEffortLeft(limit.VisitorOf("a client")) })
+	b.relay.mu.Lock()
+	b.relay.removeRoom(b.relay.rooms[id])
+	b.relay.mu.Unlock()
+	one.closed(hosting.CloseNoRoom, "has ended")
+}

@@ -41,12 +41,12 @@ type runner struct {
 	relay  *Relay
 	entry  *roomEntry
 	events chan connEvent // unbuffered, so each connection offers one message at most, and connections take turns
-	wake   chan struct{}  // signals that the room was removed or has lost a connection
+	wake   chan struct{}  // signals that the room has lost a connection
 
 	ended   chan struct{} // closed when the room is no longer awake
 	closure *room.Closure // how its connections are closed; set before ended is closed
 
-	// For the relay, when memory runs out.
+	// For the relay, when it removes the room or memory runs out.
 	evicted          chan struct{} // closed when the room has to free its memory
 	evictionClosure  *room.Closure // set before evicted is closed
 	newAllocBytes    atomic.Int64  // allocated by the program while the rules ran, since the last memory check
@@ -100,6 +100,15 @@ func (r *Relay) startRunner(e *roomEntry, rules rules) {
 		events: make(chan connEvent), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
 	}
 	r.goroutines.Go(e.runner.run)
+}
+
+// evict makes the runner end as soon as it can, even if it waits for its turn. Only the first call has an effect. The
+// caller holds Relay.mu.
+func (r *runner) evict(closure *room.Closure) {
+	if !isClosed(r.evicted) {
+		r.evictionClosure = closure
+		close(r.evicted)
+	}
 }
 
 // postEvent waits until the room takes an event, or has ended.
@@ -183,7 +192,7 @@ func (r *runner) reportMemory(bytes int) {
 	relay, e := r.relay, r.entry
 	relay.mu.Lock()
 	defer relay.mu.Unlock()
-	if relay.rooms[e.id] == e && !isClosed(r.evicted) {
+	if !isClosed(r.evicted) {
 		relay.setMemory(e, bytes+r.memoryStoreBytes)
 		relay.enforceMemoryLimits(e.Maker)
 	}
@@ -288,58 +297,66 @@ func (r *runner) untilNextStep() time.Duration {
 // step passes the waiting events to the rules, stores the room and sends its frames. It returns nil if the room
 // stays awake, and otherwise how to close its connections.
 func (r *runner) step(first *connEvent) *room.Closure {
-	r.runRules(first)
-	r.reportMemory(r.rules.Stats().MemoryBytes)
-	status := r.readStatus()
-	if status.eviction == room.CloseTooLarge {
+	if !isClosed(r.evicted) { // an evicted room has not waited for its turn
+		r.runRules(first)
+		r.reportMemory(r.rules.Stats().MemoryBytes)
+	}
+	if isClosed(r.evicted) {
+		return r.endEvicted()
+	}
+	if closure := r.saveAndSend(); closure != nil {
+		return closure
+	}
+	return r.endOrSleepIfDue()
+}
+
+// endEvicted stores an evicted room unless it was removed, and returns how to close its connections.
+func (r *runner) endEvicted() *room.Closure {
+	if r.evictionClosure == room.CloseNoRoom || !r.wasEntered { // a room that nobody has entered is never stored
+		return r.end()
+	}
+	if r.evictionClosure == room.CloseTooLarge {
 		r.rules.EndRun(r.relay.now())
 	}
 	if closure := r.saveAndSend(); closure != nil {
 		return closure
 	}
-	return r.endOrSleepIfDue(status)
-}
-
-// roomStatus is a copy of the facts about a room that Relay.mu guards.
-type roomStatus struct {
-	isRemoved bool
-	hasConns  bool
-	eviction  *room.Closure // nil unless the room is evicted
-}
-
-func (r *runner) readStatus() roomStatus {
-	r.relay.mu.Lock()
-	defer r.relay.mu.Unlock()
-	return roomStatus{
-		isRemoved: r.relay.rooms[r.entry.id] != r.entry,
-		hasConns:  r.entry.connCount != 0,
-		eviction:  r.evictionClosure,
+	if r.rules.Over(r.relay.now()) {
+		return r.end()
 	}
+	r.saveBeforeSleep()
+	return r.evictionClosure
+}
+
+// end counts a room that has ended for good, and returns how to close its connections.
+func (r *runner) end() *room.Closure {
+	r.relay.metrics.roomsEnded.Inc()
+	r.log(slog.LevelInfo, "room ended")
+	return room.CloseNoRoom
 }
 
 // endOrSleepIfDue decides whether the room ends or goes to sleep, and stores it before it sleeps. Its result is that of step.
-func (r *runner) endOrSleepIfDue(status roomStatus) *room.Closure {
-	evictedUnused := status.eviction != nil && !r.wasEntered // such a room has no record from which it could be restored
+func (r *runner) endOrSleepIfDue() *room.Closure {
 	switch {
-	case status.isRemoved || r.rules.Over(r.relay.now()) || evictedUnused:
-		r.relay.metrics.roomsEnded.Inc()
-		r.log(slog.LevelInfo, "room ended")
-		return room.CloseNoRoom
-	case status.eviction != nil:
-		r.saveBeforeSleep()
-		return status.eviction
+	case r.rules.Over(r.relay.now()):
+		return r.end()
 	case isClosed(r.relay.stopping):
 		r.saveBeforeSleep()
 		return room.CloseRestart
 	case r.isAbandoned() && time.Since(r.emptySince) >= r.relay.config.Limits.SleepAfter:
-		if !status.hasConns {
-			if saved := r.saveBeforeSleep(); saved {
-				return room.CloseRestart // a tab that comes at this moment connects again
-			}
+		if !r.hasSockets() && r.saveBeforeSleep() {
+			return room.CloseRestart // a tab that comes at this moment connects again
 		}
 		r.emptySince = time.Now() // try to sleep again later
 	}
 	return nil
+}
+
+// hasSockets reports whether the relay has sockets for the room. They may be opening or closing.
+func (r *runner) hasSockets() bool {
+	r.relay.mu.Lock()
+	defer r.relay.mu.Unlock()
+	return r.entry.connCount != 0
 }
 
 // runRules runs the rules for one time slice. It handles first, which may be nil, then pending events, then a due tick.
