@@ -136,14 +136,10 @@ func (r *Room) discardAnswers(s *seat) {
 // latencySmoothing sets how slowly the moving average follows: a new sample has the weight 1/latencySmoothing.
 const latencySmoothing = 8
 
-// recordLatency adds the time that an answer took to the seat's moving average. It charges the room's credit if the
-// World had to wait.
+// recordLatency adds the time that an answer took to the seat's moving average.
 func (r *Room) recordLatency(now Moment, s *seat, t *task) {
 	if t.sentAt == 0 {
 		return
-	}
-	if t == s.currentTask && !r.hasOwnEngines() {
-		r.chargeWait(now, t)
 	}
 	microseconds := uint32(min(max(now-t.sentAt, 0), Minute) / 1000)
 	if s.latencyMicros == 0 {
@@ -196,7 +192,7 @@ func (r *Room) handleWantDisk(c *conn, f hosting.WantDisk) {
 	}
 	if !known || len(disk) > hosting.DiskMax {
 		r.markEngineLost(s, frame.SeatMoved) // the disk is not kept, or is too large for a frame, so the relay runs the node
-		r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node})
+		r.queueForNode(operation{kind: opMove, node: s.node})
 		return
 	}
 	work.Disk.HasBytes = true

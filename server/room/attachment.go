@@ -19,6 +19,7 @@ type attachment struct {
 	workerInstance uint64
 	lastReceivedAt Moment
 	runNumber      uint32
+	hasNodeTrace   bool // the tab has only the events of its node, see game.go
 
 	eventsSent, textsSent, actionsSent uint32          // how much of the trace the tab has
 	places                             []hosting.Place // see placesOfTab
@@ -44,6 +45,7 @@ func (a *attachment) code(coder *wire.Coder) {
 	coder.Fixed(&a.workerInstance, 8)
 	coder.Int64((*int64)(&a.lastReceivedAt))
 	coder.Uint32(&a.runNumber)
+	coder.Flag(&a.hasNodeTrace)
 	coder.Uint32(&a.eventsSent)
 	coder.Uint32(&a.textsSent)
 	coder.Uint32(&a.actionsSent)
@@ -88,7 +90,8 @@ func (r *Room) attachmentOf(c *conn) attachment {
 	}
 	return attachment{
 		state: attachedMember, visitor: visitor, memberNumber: c.member.number, workerInstance: c.workerInstance,
-		lastReceivedAt: c.lastReceivedAt, runNumber: r.number, places: r.placesOfTab(c),
+		lastReceivedAt: c.lastReceivedAt, runNumber: r.number, hasNodeTrace: r.game.Stage.IsSecret(),
+		places:     r.placesOfTab(c),
 		eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
 	}
 }
@@ -116,13 +119,14 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q hosting.Place) bool {
 		return p.Node == q.Node && p.Boot == q.Boot
 	})
-	sameActions := a.runNumber == old.runNumber && a.actionsSent == old.actionsSent
-	return sameTab && sameBoots && sameActions && a.eventsSent-old.eventsSent <= attachmentLagMax
+	sameTrace := a.runNumber == old.runNumber && a.hasNodeTrace == old.hasNodeTrace && a.actionsSent == old.actionsSent
+	return sameTab && sameBoots && sameTrace && a.eventsSent-old.eventsSent <= attachmentLagMax
 }
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
 // the connection with 1012, and the tab connects again.
 func (r *Room) Reattach(now Moment, p Peer, encoded []byte) bool {
+	r.emptySince = now // the room was not empty until now, even if this connection cannot continue
 	a := attachment{}
 	coder := wire.Coder{In: encoded, Reading: true}
 	a.code(&coder)
@@ -137,7 +141,8 @@ func (r *Room) Reattach(now Moment, p Peer, encoded []byte) bool {
 	m := r.memberByNumber(a.memberNumber)
 	events, texts, actions := int(a.eventsSent), int(a.textsSent), int(a.actionsSent)
 	isAbsentMember := a.state == attachedMember && m != nil && m.conn == nil
-	if !isAbsentMember || !r.canResumeTrace(a.runNumber, events, texts, actions) {
+	hasSameTrace := a.hasNodeTrace == r.game.Stage.IsSecret() && r.isTracePrefix(a.runNumber, events, texts, actions)
+	if !isAbsentMember || !hasSameTrace {
 		return false
 	}
 	c := &conn{

@@ -228,17 +228,16 @@ func (r *Room) roomState() *frame.Room {
 	return f
 }
 
-// canResumeTrace reports whether a tab that has these numbers of events, texts and actions needs only the rest of the
-// trace. It is false in a game, where tabs have different traces.
-func (r *Room) canResumeTrace(run uint32, events, texts, actions int) bool {
-	isPrefix := events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
-	return run == r.number && r.game.Stage == frame.NoGame && isPrefix
+// isTracePrefix reports whether the present run has this number, and at least so many events, texts and actions.
+func (r *Room) isTracePrefix(run uint32, events, texts, actions int) bool {
+	return run == r.number && events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
 }
 
-// resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible.
+// resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible. In a game it
+// is not, because the Hello does not say which node's trace the tab has.
 func (r *Room) resumeTrace(c *conn, h *hosting.Hello) bool {
 	events, texts, actions := int(h.EventCount), int(h.TextCount), int(h.ActionCount)
-	if texts == 0 || !r.canResumeTrace(h.RunNumber, events, texts, actions) {
+	if texts == 0 || r.game.Stage != frame.NoGame || !r.isTracePrefix(h.RunNumber, events, texts, actions) {
 		return false
 	}
 	c.eventsSent, c.textsSent, c.actionsSent = events, texts, actions

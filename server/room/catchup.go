@@ -46,10 +46,9 @@ func (r *Room) missedInputs(s *seat, tabPlace hosting.Place) ([]catchUpInput, bo
 }
 
 // continueWithoutTab stops waiting for a tab. Only the relay's engine takes the next inputs.
-func (r *Room) continueWithoutTab(now Moment, s *seat) {
+func (s *seat) continueWithoutTab() {
 	if s.tab() != nil {
 		s.overdueTask = s.currentTask
-		r.chargeWait(now, s.currentTask)
 	}
 	s.tabBehind = true
 }

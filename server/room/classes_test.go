@@ -161,6 +161,10 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 	}()
 	s.lab = newLab(s, classScript, seed)
 	s.own = seed%4 == 0
+	if seed%3 == 0 { // as on Cloudflare, when the maker has other busy rooms
+		s.c.Throttle = func(now Moment, effort int) Moment { return now + Moment(effort)*Millisecond/4 }
+		s.room.config.Throttle = s.c.Throttle
+	}
 	s.lag = Moment(s.draw.Below(3)) * 20 * Millisecond
 	for i := range 8 {
 		p := &pupil{tab: s.newTab(fmt.Sprint("P", i), ""), habit: i % 4}

@@ -14,7 +14,7 @@ func (r *Room) Next() (Moment, bool) {
 		r.addWorldDeadlines(&next)
 		r.addBroadcastDeadlines(&next)
 	}
-	return next.moment, next.found
+	return max(next.moment, r.throttledUntil), next.found
 }
 
 // addConnDeadlines adds the time limits for Hello, and the moment at which an empty room expires.
@@ -68,7 +68,7 @@ func (r *Room) awayDeadline(s *seat) (Moment, bool) {
 	if s.overdueTask == nil || s.shownAsAway {
 		return 0, false
 	}
-	return s.overdueTask.waitingSince() + r.config.Limits.ShowAwayAfter, true
+	return s.overdueTask.neededAt + r.config.Limits.ShowAwayAfter, true
 }
 
 // earliestMoment collects the minimum of several moments.

@@ -73,7 +73,7 @@ func (r *Room) markEngineLost(s *seat, reason frame.Reason) {
 		return
 	}
 	s.engineLost = true
-	r.pendingOps = append(r.pendingOps, operation{kind: opCrash, node: s.node, reason: reason})
+	r.queueForNode(operation{kind: opCrash, node: s.node, reason: reason})
 }
 
 // takeOver moves a node from its tab to the relay.
@@ -84,7 +84,7 @@ func (r *Room) takeOver(s *seat, reason frame.Reason) {
 	needsMove := s.holder == s.runner && !r.hasPendingMove(s)
 	r.markEngineLost(s, reason)
 	if needsMove {
-		r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node})
+		r.queueForNode(operation{kind: opMove, node: s.node})
 	}
 }
 
@@ -132,7 +132,7 @@ func (r *Room) resumeSeat(now Moment, s *seat, c *conn, hello *hosting.Hello) {
 	case r.hasOwnEngines():
 		r.resumeOwnSeat(now, s, c, tabPlace)
 	case s.engineLost || s.crashedWithTab:
-		r.pendingOps = append(r.pendingOps, operation{kind: opRestart, node: s.node, reason: frame.TabBack})
+		r.queueForNode(operation{kind: opRestart, node: s.node, reason: frame.TabBack})
 	case s.runner != c.member: // the relay runs the node, or it is down
 		r.sendFrame(c, forgetFrame(s.node))
 	case s.currentTask != nil && s.currentTask.isStart && !s.currentTask.answered:
@@ -165,5 +165,5 @@ func (r *Room) restartInTab(s *seat) {
 	if op.newHolder != nil && !r.inLesson() && !r.allowCrash(op.newHolder) {
 		op.newHolder, op.withoutCrash = nil, true
 	}
-	r.pendingOps = append(r.pendingOps, op)
+	r.queueForNode(op)
 }

@@ -23,6 +23,9 @@ type Peer uint32
 
 // Config is what the rooms of one relay have in common.
 type Config struct {
+	// Throttle is called with the effort of each slice in which the World has advanced. It returns the moment before
+	// which the World must not continue. A relay with one thread shares the processor in this way. It may be nil.
+	Throttle func(now Moment, effort int) Moment
 	// OnRestoreProgress is called after each slice of work while a room is restored, with its Effort and its estimated
 	// memory so far. It returns false to give up for lack of memory. It may be nil.
 	OnRestoreProgress func(effort, memory int) bool

@@ -202,7 +202,8 @@ func (r *Room) holders() []*member {
 	for i := range r.seats {
 		holders = append(holders, r.seats[i].holder)
 	}
-	for _, m := range r.spareHolders {
+	addedNodes := len(r.seats) - r.script.Setup.Nodes // their seats replace the first spare holders
+	for _, m := range r.spareHolders[min(addedNodes, len(r.spareHolders)):] {
 		if slices.Contains(holders[:len(r.seats)], m) { // the member has taken another node meanwhile
 			m = nil
 		}

@@ -158,3 +158,21 @@ func TestTheLimitsOfWhatIsLoaded(t *testing.T) {
 		l.refuses(ada, frame.Load{Script: classScript, Lesson: name}, "there is no such lesson")
 	}
 }
+
+// A node that is added during a run takes the place of its spare holder. The other spare holders keep their nodes.
+func TestAddedNodesReplaceSpareHolders(t *testing.T) {
+	l, tabs := class(t, classScript, 1)
+	owner := tabs[0]
+	for range 3 {
+		owner.ask(frame.Load{Script: "nodes 1\n"})
+		owner.conduct(frame.Play, 0, 0)
+		l.until(Second)
+		owner.act("add n2")
+		l.until(2 * Second)
+	}
+	owner.ask(frame.Load{Script: classScript})
+	l.until(Second)
+	if holder := owner.room.Seats[2].Member; holder != tabs[2].joined.Member || len(l.room.spareHolders) > 0 {
+		t.Errorf("the seats are %+v, with %d spare holders", owner.room.Seats, len(l.room.spareHolders))
+	}
+}

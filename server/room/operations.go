@@ -2,6 +2,7 @@ package room
 
 import (
 	"errors"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -58,6 +59,13 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 		})
 	}
 	return err
+}
+
+// queueForNode queues an opCrash, an opRestart or an opMove. It replaces a pending operation of the same kind for that
+// node. So the queue stays short, however often a member causes them.
+func (r *Room) queueForNode(op operation) {
+	isReplaced := func(pending operation) bool { return pending.kind == op.kind && pending.node == op.node }
+	r.pendingOps = append(slices.DeleteFunc(r.pendingOps, isReplaced), op)
 }
 
 // checkRights returns an error if an action is not one that the member may do.

@@ -94,7 +94,7 @@ func (s *seat) isWithoutEngine() bool { return s.crashedWithTab || s.engineLost 
 // queueRestart starts a node that lacks its engine, if its holder has a file.
 func (r *Room) queueRestart(s *seat, reason frame.Reason) {
 	if s.isWithoutEngine() && s.hasFile() {
-		r.pendingOps = append(r.pendingOps, operation{kind: opRestart, node: s.node, reason: reason})
+		r.queueForNode(operation{kind: opRestart, node: s.node, reason: reason})
 	}
 }
 

@@ -584,3 +584,19 @@ func TestTheLargestDiskOfAnOwnEngine(t *testing.T) {
 		}
 	}
 }
+
+// While the World waits for a tab, its member brings a file again and again. The pending operations do not pile up.
+func TestRestartsDoNotPileUp(t *testing.T) {
+	l, tabs := ownClass(t)
+	owner := tabs[0]
+	owner.conduct(frame.Claim, 0, 0)
+	tabs[1].mute = true
+	l.until(Second)
+	for i := range 100 {
+		owner.bring(uint64(1 + i%2))
+		l.pump()
+	}
+	if pending := len(l.room.pendingOps); pending == 0 || pending > 3*NodesMax {
+		t.Errorf("%d operations are pending", pending)
+	}
+}

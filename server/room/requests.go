@@ -240,7 +240,7 @@ func (r *Room) assignSeat(s *seat, by, to *member) {
 		r.setHolder(s, to)
 		return
 	}
-	r.pendingOps = append(r.pendingOps, operation{kind: opMove, node: s.node, initiator: by, newHolder: to})
+	r.queueForNode(operation{kind: opMove, node: s.node, initiator: by, newHolder: to})
 }
 
 // hasPendingMove reports whether a seat is about to get another holder.

@@ -51,6 +51,7 @@ type Room struct {
 	pace            uint64 // virtual nanoseconds per second
 	hurryEnabled    bool   // the room skips periods in which nothing happens
 	targetUpdatedAt Moment
+	throttledUntil  Moment            // see Config.Throttle
 	waitCredit      limit.Bucket      // milliseconds for which the World has waited for tabs, see tabDeadline
 	effectsBuffer   consensus.Effects // for the steps of the relay's engines
 	lookaheadBuffer []sim.Work        // for sendAhead

@@ -47,7 +47,7 @@ type task struct {
 	isStart     bool
 	frame       []byte
 	sentAhead   bool   // the World has not handed it out yet
-	sentAt      Moment // 0: not sent yet, because the tab is away
+	sentAt      Moment // when it was last sent; 0: not yet, because the tab is away
 	neededAt    Moment // when the World began to need the answer
 	diskSent    bool   // the tab was given the bytes of the disk
 
@@ -55,9 +55,6 @@ type task struct {
 	answered     bool   // effects is complete
 	expectedHash uint64 // hash of the effects of the relay's engine, if that continued without the tab
 }
-
-// waitingSince returns the moment at which the World began to wait for the tab.
-func (t *task) waitingSince() Moment { return max(t.sentAt, t.neededAt) }
 
 // state returns what members see of a seat.
 func (s *seat) state() frame.SeatState {

@@ -77,19 +77,19 @@ func (r *Room) answerDeadline(m *member) Moment {
 }
 
 // tabDeadline returns until when the World waits for the answer of a tab. While an operation is pending the wait is
-// short, since several tabs may have work that was sent ahead.
+// short, since several tabs may have work that was sent ahead. A tab that connects again gets its task again, but no
+// more time.
 func (r *Room) tabDeadline(t *task) Moment {
 	if len(r.pendingOps) > 0 {
-		return t.sentAt + freeWait
+		return min(t.sentAt, t.neededAt) + freeWait
 	}
-	start := t.waitingSince()
-	credit := Moment(r.waitCredit.TokensLeft(int64(start), waitCreditRate)) * Millisecond
-	return start + min(r.config.Limits.AnswerTimeout, max(freeWait, credit))
+	credit := Moment(r.waitCredit.TokensLeft(int64(t.neededAt), waitCreditRate)) * Millisecond
+	return t.neededAt + min(r.config.Limits.AnswerTimeout, max(freeWait, credit))
 }
 
-// chargeWait takes the time that the World has waited for a task from the credit.
+// chargeWait takes the time that the World has waited for a task from the credit, however the wait has ended.
 func (r *Room) chargeWait(now Moment, t *task) {
-	if waited := now - t.neededAt - freeWait; !t.sentAhead && waited > 0 {
+	if waited := min(now-t.neededAt, r.config.Limits.AnswerTimeout) - freeWait; waited > 0 {
 		r.waitCredit.Spend(int64(now), waitCreditRate, int(waited/Millisecond))
 	}
 }

@@ -268,7 +268,7 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 func TestSlowTabsUseUpTheCredit(t *testing.T) {
 	for _, lag := range []Moment{200 * Millisecond, Second} { // in time, and too late
 		l, tabs := class(t, "nodes 5\n", 80)
-		patience := func() Moment { return l.room.tabDeadline(&task{sentAt: l.now}) - l.now }
+		patience := func() Moment { return l.room.tabDeadline(&task{neededAt: l.now}) - l.now }
 		if got := patience(); got != l.c.Limits.AnswerTimeout {
 			t.Errorf("at first the World waits for %d ms", got/Millisecond)
 		}
@@ -280,5 +280,44 @@ func TestSlowTabsUseUpTheCredit(t *testing.T) {
 		if l.until(20 * Second); patience() >= l.c.Limits.AnswerTimeout {
 			t.Errorf("after answers that take %d ms, the World still waits for %d ms", lag/Millisecond, patience()/Millisecond)
 		}
+	}
+}
+
+// A guest never answers for their node, and connects again and again. That costs the class the room's credit, and no more.
+func TestReconnectingRenewsNoWait(t *testing.T) {
+	for _, breaksFirst := range []bool{false, true} {
+		l, tabs := class(t, classScript, 1)
+		tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
+		tabs[0].conduct(frame.Play, 0, 0)
+		l.until(2 * Second)
+		guest, before := tabs[4], l.room.world.Now()
+		guest.mute, guest.noPings = true, true
+		for end := l.now + 30*Second; l.now < end; guest.connect() {
+			if l.until(220 * Millisecond); breaksFirst {
+				guest.lose()
+			}
+		}
+		if passed := l.room.world.Now() - before; passed < 20*consensus.Second {
+			t.Errorf("in 30 s the World has advanced by %v; the connection breaks first: %t", passed, breaksFirst)
+		}
+	}
+}
+
+// The World does no more than its relay allows, and members get replies meanwhile.
+func TestThrottle(t *testing.T) {
+	l, tabs := class(t, "nodes 5\nclients 8\npace 10000/s\n", 1)
+	const perEffort = Millisecond
+	var allowedUntil Moment
+	l.room.config.Throttle = func(now Moment, effort int) Moment {
+		allowedUntil = max(allowedUntil, now) + Moment(effort)*perEffort
+		return allowedUntil
+	}
+	tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
+	tabs[0].conduct(frame.Play, 0, 0)
+	l.until(10 * Second)
+	tabs[1].ask(frame.Conduct{Verb: frame.Rename, Text: "Bea"})
+	l.pump()
+	if events := l.room.world.EventCount(); events < 3000 || events > 10_000+SliceEffort || tabs[1].room.Members[1].Name != "Bea" {
+		t.Errorf("the run has %d events, and the members are %+v", events, tabs[1].room.Members)
 	}
 }

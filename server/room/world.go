@@ -26,12 +26,20 @@ func (r *Room) runWorld(now Moment) {
 	if !r.hasBegun() {
 		return
 	}
+	if now < r.throttledUntil {
+		r.stoppedMidway = true
+		return
+	}
+	effortBefore := r.Effort()
 	r.runSlice(now)
 	r.drainEvents()
 	r.updateAnswerTimer(now)
 	r.sendAhead(now)
 	if r.isRunning() {
 		r.pastEffort += r.world.Backlog() / backlogPerEffort
+	}
+	if effort := r.Effort() - effortBefore; effort > 0 && r.config.Throttle != nil {
+		r.throttledUntil = r.config.Throttle(now, effort)
 	}
 }
 
@@ -270,10 +278,13 @@ func (r *Room) completeWork(now Moment) bool {
 		return false
 	}
 	t := s.currentTask
+	if t != nil {
+		r.chargeWait(now, t)
+	}
 	answered := t != nil && t.answered
 	expectsAnswer := s.tabHasEngine() && !s.tabBehind
 	if expectsAnswer && !answered {
-		r.continueWithoutTab(now, s)
+		s.continueWithoutTab()
 	}
 	if r.inLesson() || s.tabBehind && !s.engineLost {
 		r.keepInput(s, r.currentWork)
