@@ -90,7 +90,7 @@ func serveUntilDone(
 	ctx context.Context, l net.Listener, server *http.Server, log *slog.Logger, stopRooms func(context.Context) error,
 ) (err error) {
 	serveErr := make(chan error, 1)
-	go func() { serveErr <- server.Serve(limitHeads(server, l)) }()
+	go func() { serveErr <- server.Serve(guardConns(server, l)) }()
 	log.Info("serving", "address", l.Addr().String())
 	select {
 	case err = <-serveErr:

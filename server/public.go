@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 )
 
 // httpConnectionBytes is roughly how much memory a connection takes while its request is incomplete.
-const httpConnectionBytes = 64 << 10
+const httpConnectionBytes = 128 << 10
 
 // httpConnectionsMax is how many connections all visitors may have together, if there is enough memory.
 const httpConnectionsMax = 5000
@@ -28,13 +29,28 @@ func (o *serveOptions) newPublicServer(h http.Handler, log *slog.Logger) *http.S
 	if o.localOnly {
 		h = o.refuseOtherHosts(h)
 	}
-	s := newServer(o.siteAddress().WithHSTS(o.limitRequests(h)), log)
+	s := newServer(o.siteAddress().WithHSTS(o.limitRequests(refuseImpossibleHosts(h))), log)
 	if o.behindProxy {
 		o.limitProxiedConnections(s, connections)
 	} else {
 		s.ConnState = connections.TrackState
 	}
 	return s
+}
+
+// possibleHost matches a host name or an IP address with a port. A name has at most 253 characters (RFC 1035).
+var possibleHost = regexp.MustCompile(`^[\w.:%\[\]-]{0,260}$`)
+
+// refuseImpossibleHosts returns a handler that refuses a request whose host cannot exist. Pages and refusals repeat
+// the host, so a long one would make them costly.
+func refuseImpossibleHosts(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !possibleHost.MatchString(r.Host) {
+			http.Error(w, "The host of this request is no name and no IP address. Check the address.", http.StatusBadRequest)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // refuseOtherHosts returns a handler that answers only requests for an IP address, localhost or the host of -addr. Another
@@ -91,7 +107,10 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		client := o.visitorOf(r)
 		if wait := rate.Take(client); wait > 0 {
-			time.Sleep(refusalDelay)
+			select {
+			case <-time.After(refusalDelay):
+			case <-r.Context().Done():
+			}
 			return answer.OverGeneralLimit(wait)
 		}
 		if strings.Contains(r.Header.Get("Range"), ",") {

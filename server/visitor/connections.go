@@ -13,6 +13,7 @@ import (
 // WebSocket does not count any more.
 type Connections struct {
 	// PerClientMax is how many connections one client may have. The networks that contain its address have limits too.
+	// At that limit, a new connection replaces an idle one of the same client.
 	PerClientMax int
 	// TotalMax is how many connections all clients may have together. At that limit, a new connection replaces a
 	// connection of a client who has more than the newcomer.
@@ -20,6 +21,7 @@ type Connections struct {
 
 	mu           sync.Mutex
 	clientByConn map[io.Closer]limit.Visitor
+	idleByClient map[limit.Visitor]map[io.Closer]struct{} // the connections that wait for their next request
 	openCounts   limit.Shares
 }
 
@@ -30,9 +32,50 @@ func (c *Connections) TrackState(conn net.Conn, state http.ConnState) {
 		if !c.Enter(conn, clientOf(conn.RemoteAddr().String())) {
 			refuseConnection(conn)
 		}
+	case http.StateIdle:
+		c.markIdle(conn)
+	case http.StateActive:
+		c.markActive(conn)
 	case http.StateClosed, http.StateHijacked:
 		c.Leave(conn)
 	}
+}
+
+func (c *Connections) markIdle(conn io.Closer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	from, counted := c.clientByConn[conn]
+	if !counted {
+		return
+	}
+	if c.idleByClient[from] == nil {
+		c.idleByClient[from] = map[io.Closer]struct{}{}
+	}
+	c.idleByClient[from][conn] = struct{}{}
+}
+
+func (c *Connections) markActive(conn io.Closer) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.removeIdle(conn, c.clientByConn[conn])
+}
+
+func (c *Connections) removeIdle(conn io.Closer, from limit.Visitor) {
+	delete(c.idleByClient[from], conn)
+	if len(c.idleByClient[from]) == 0 {
+		delete(c.idleByClient, from)
+	}
+}
+
+// closeIdle closes an idle connection of a client, and reports whether there was one. A browser keeps six connections
+// open, so fifty of them behind one router would otherwise keep the next one out.
+func (c *Connections) closeIdle(client limit.Visitor) bool {
+	for conn := range c.idleByClient[client] { // any of them
+		c.remove(conn)
+		_ = conn.Close()
+		return true
+	}
+	return false
 }
 
 // Enter counts a connection for a client, or returns false if the limits do not allow the connection.
@@ -40,7 +83,7 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	from := limit.VisitorOf(client)
-	if c.openCounts.AmountOf(from) >= c.PerClientMax {
+	if c.openCounts.AmountOf(from) >= c.PerClientMax && !c.closeIdle(from) {
 		return false
 	}
 	if len(c.clientByConn) >= c.TotalMax {
@@ -50,6 +93,7 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	}
 	if c.clientByConn == nil {
 		c.clientByConn = map[io.Closer]limit.Visitor{}
+		c.idleByClient = map[limit.Visitor]map[io.Closer]struct{}{}
 	}
 	c.clientByConn[conn] = from
 	c.openCounts.Add(from, 1)
@@ -90,6 +134,7 @@ func (c *Connections) Leave(conn io.Closer) {
 func (c *Connections) remove(conn io.Closer) {
 	if from, counted := c.clientByConn[conn]; counted {
 		delete(c.clientByConn, conn)
+		c.removeIdle(conn, from)
 		c.openCounts.Add(from, -1)
 	}
 }

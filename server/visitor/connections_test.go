@@ -120,3 +120,19 @@ func TestAConnectionLeavesOnce(t *testing.T) {
 		t.Errorf("the connections count as %+v", c.openCounts)
 	}
 }
+
+// The browsers of a lecture hall keep their connections open. The next browser gets the place of an idle one.
+func TestIdleConnectionsMakeWay(t *testing.T) {
+	c, idle, busy := Connections{PerClientMax: 2, TotalMax: 10}, new(connection), new(connection)
+	for _, conn := range []*connection{idle, busy} {
+		c.Enter(conn, "192.0.2.1")
+		c.markIdle(conn)
+	}
+	c.markActive(busy)
+	if !c.Enter(new(connection), "192.0.2.1") || !idle.closed {
+		t.Error("the idle connection has kept its place")
+	}
+	if c.Enter(new(connection), "192.0.2.1") || busy.closed || len(c.idleByClient) > 0 {
+		t.Errorf("a busy connection has lost its place, or these are still idle: %v", c.idleByClient)
+	}
+}

@@ -105,6 +105,18 @@ func TestNestedPhrasesStaySmall(t *testing.T) {
 	}
 }
 
+// Each level of a phrase reads its whole text again. So only a few levels are translated.
+func TestDeepPhrasesStayEnglish(t *testing.T) {
+	speak(t, `"not {1}" = 非{1}`+"\n")
+	nested := "N1"
+	for range nestingMax + 3 {
+		nested = phrase.Format("not {1}", nested)
+	}
+	if got, want := Sentence(nested), strings.Repeat("非", nestingMax+1)+"not not N1"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestAnswer(t *testing.T) {
 	speak(t, `"amount" = 金额
 "answer: there is no {1}" = 没有 {1}

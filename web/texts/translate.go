@@ -26,9 +26,21 @@ func Error(err error) string { return Sentence(phrase.Of(err)) }
 
 // translatePhrase is Sentence in the language of the catalogue.
 func (c *catalogue) translatePhrase(encodedPhrase string) string {
+	return c.translateNested(encodedPhrase, 0)
+}
+
+// nestingMax is how deep the values of a phrase are translated. Each level reads its whole text again, and untrusted
+// input can nest thousands of them.
+const nestingMax = 8
+
+// translateNested translates a phrase that is a value of depth other phrases.
+func (c *catalogue) translateNested(encodedPhrase string, depth int) string {
+	if depth > nestingMax {
+		return phrase.English(encodedPhrase)
+	}
 	format, values := phrase.Split(encodedPhrase)
 	for i := range values {
-		values[i] = c.translatePhrase(values[i])
+		values[i] = c.translateNested(values[i], depth+1)
 	}
 	translated := c.translateText(format)
 	// The server gives the message of an error a capital letter and a full stop. Its translation is stored without them.
