@@ -36,13 +36,18 @@ type Store struct{ Namespace Namespace }
 // almost never happens, and the handler notices it (links.MatchesID).
 func (s Store) Put(_ context.Context, id string, content []byte, _ string) error {
 	// Read first: most links are submitted more than once, reads are cheap, and writes have a quota.
-	switch stored, _, err := s.lookUp(id); {
-	case err == nil:
-		return links.CheckSame([]byte(stored), content)
-	case !errors.Is(err, links.ErrNotFound):
-		return err
+	stored, unopened, err := s.lookUp(id)
+	if errors.Is(err, links.ErrNotFound) {
+		return s.Namespace.Put(unopenedPrefix+id, string(content), UnopenedLifetime)
 	}
-	return s.Namespace.Put(unopenedPrefix+id, string(content), UnopenedLifetime)
+	if err == nil {
+		err = links.CheckSame([]byte(stored), content)
+	}
+	if err == nil && unopened {
+		// Its lifetime begins again. If that fails, the link is still there.
+		_ = s.Namespace.Put(unopenedPrefix+id, stored, UnopenedLifetime)
+	}
+	return err
 }
 
 // Get returns what is kept under an ID. After the first Get, the link no longer expires.

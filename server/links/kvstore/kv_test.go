@@ -50,8 +50,8 @@ func TestStore(t *testing.T) {
 			t.Errorf("Put: %v", err)
 		}
 	}
-	if m.writes != 1 {
-		t.Errorf("the same link cost %d writes", m.writes)
+	if m.writes != 2 {
+		t.Errorf("a link that is made again has to get a new lifetime, and there were %d writes", m.writes)
 	}
 	if err := s.Put(ctx, "one", []byte("b"), ""); !errors.Is(err, links.ErrIDTaken) {
 		t.Errorf("another content under the same ID: %v", err)
@@ -60,13 +60,13 @@ func TestStore(t *testing.T) {
 		t.Errorf("kept is %q, %v", b, err)
 	}
 	// Opened, it is kept for good; before, for some time.
-	if m.lifetime["link:1:new:one"] != UnopenedLifetime || m.kept["link:1:one"] != "a" || m.lifetime["link:1:one"] != 0 || m.writes != 2 {
+	if m.lifetime["link:1:new:one"] != UnopenedLifetime || m.kept["link:1:one"] != "a" || m.lifetime["link:1:one"] != 0 || m.writes != 3 {
 		t.Errorf("kept is %v, for %v, after %d writes", m.kept, m.lifetime, m.writes)
 	}
-	if delete(m.kept, "link:1:new:one"); s.Put(ctx, "one", []byte("a"), "") != nil || m.writes != 2 {
+	if delete(m.kept, "link:1:new:one"); s.Put(ctx, "one", []byte("a"), "") != nil || m.writes != 3 {
 		t.Errorf("a link that was opened costs another write")
 	}
-	if b, err := s.Get(ctx, "one"); err != nil || string(b) != "a" || m.writes != 2 {
+	if b, err := s.Get(ctx, "one"); err != nil || string(b) != "a" || m.writes != 3 {
 		t.Errorf("opened again, it is %q, %v, after %d writes", b, err, m.writes)
 	}
 }
