@@ -2,11 +2,14 @@ package worker
 
 import (
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -88,32 +91,85 @@ func TestPicturesAreLimited(t *testing.T) {
 	})
 }
 
-// Large rooms that would fill the isolate together cost one of them, and a class beside them notices nothing.
+// openLarge returns a room of a maker whose run takes about 11 MiB for each second of growth. Then it goes on quietly.
+func openLarge(t *testing.T, url string, maker visitor, growth consensus.Time) *class {
+	t.Helper()
+	c := openAs(t, url, maker, 1)
+	c.do(0, frame.Conduct{Verb: frame.Release, Node: 1})
+	// Most of the memory is for messages that do not arrive.
+	const script = "nodes 3\nclients 32\npace 100000/s\nlatency 60s jitter 0ms patience 1ms\nat %v pace 0/s\n"
+	c.do(0, frame.Load{Script: fmt.Sprintf(script, growth)})
+	c.play(consensus.Second)
+	if v := c.until(0, func(v *bot.View) bool { return v.Head.Time > growth || v.DisconnectCount > 0 }); v.DisconnectCount == 0 {
+		c.play(consensus.Millisecond)
+	}
+	return c
+}
+
+// A stranger fills the isolate with rooms that are each smaller than that of a class. That costs one of the stranger's rooms.
 func TestLargeRoomsShareAnIsolate(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it plays long runs")
 	}
 	l := own(t, folder)
 	t.Parallel()
-	beside := open(t, l.URL, 2)
-	beside.play(consensus.Second)
-	// This run soon takes 36 MiB, most of it for messages that do not arrive. Then it goes on quietly.
-	const script = "nodes 3\nclients 32\npace 100000/s\nlatency 60s jitter 0ms patience 1ms\nat 3200ms pace 0/s\n"
-	var large [2]*class
-	for i := range large {
-		large[i] = open(t, l.URL, 1)
-		large[i].do(0, frame.Conduct{Verb: frame.Release, Node: 1})
-		large[i].do(0, frame.Load{Script: script})
-		large[i].play(consensus.Second)
-		large[i].until(0, func(v *bot.View) bool { return v.Head.Time > 3200*consensus.Millisecond })
-		large[i].play(consensus.Millisecond)
+	large, stranger := openLarge(t, l.URL, newcomer(), 2200*consensus.Millisecond), newcomer()
+	var strangers []*class
+	for range 3 {
+		strangers = append(strangers, openLarge(t, l.URL, stranger, 1700*consensus.Millisecond))
 	}
-	if v := large[0].until(0, func(v *bot.View) bool { return v.Connection.State == frame.Closed }); v.Connection.CloseCode != hosting.CloseRunTooLarge {
-		t.Errorf("the first large room is closed with %+v", v.Connection)
+	wasDropped := func(c *class) bool { return c.bots[0].View().DisconnectCount > 0 }
+	for deadline := time.Now().Add(waitMax); !slices.ContainsFunc(strangers, wasDropped); time.Sleep(time.Second / 10) {
+		if time.Now().After(deadline) {
+			t.Fatal("all rooms of the stranger are still open")
+		}
 	}
-	large[1].do(0, frame.Conduct{Verb: frame.Pause}) // it is still open
-	beside.further(1, 100)
-	beside.undisturbed()
+	large.do(0, frame.Conduct{Verb: frame.Pause})
+	if wasDropped(large) || strings.Contains(l.Log(), "room "+large.room[:6]+" restored") {
+		t.Error("the room of the class was dropped from memory")
+	}
+}
+
+// Requests whose bodies never end start no instance of the API. So they take little memory, and keep nobody waiting.
+func TestSlowBodiesTakeLittleMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it measures memory")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	ask(t, "GET", l.URL+"/healthz", "")
+	before := resident(t, l)
+	for range 60 {
+		conn, err := net.Dial("tcp", strings.TrimPrefix(l.URL, "http://"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		fmt.Fprintf(conn, "POST /s HTTP/1.1\r\nHost: parley\r\nCF-Connecting-IP: %s\r\nContent-Length: 99\r\n\r\nnodes", newcomer())
+	}
+	time.Sleep(2 * time.Second)
+	if r, body := ask(t, "POST", l.URL+"/rooms", "nodes 3\n"); r.StatusCode != http.StatusCreated {
+		t.Errorf("a teacher gets %d %s", r.StatusCode, body)
+	}
+	if more := resident(t, l) - before; more > 128<<20 {
+		t.Errorf("the requests take %d MiB", more>>20)
+	}
+}
+
+// The requests of a class wait for each other, and all are answered.
+func TestAClassCallsTheAPIAtOnce(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
+	var pupils sync.WaitGroup
+	for range 30 {
+		pupils.Go(func() {
+			if r, body := ask(t, "GET", page, "", "CF-Connecting-IP", string(school)); r.StatusCode != http.StatusOK {
+				t.Errorf("a pupil gets %d %.200s", r.StatusCode, body)
+			}
+		})
+	}
+	pupils.Wait()
 }
 
 // Many rooms in which little happens do not push a class out of memory between two of its messages.
@@ -121,10 +177,10 @@ func TestRestingRoomsPushNoClassOut(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it waits until rooms rest")
 	}
-	const restDelay, restingMin, restingMax = time.Second, 10 * time.Second, 50 // as in room.mjs and rules.mjs
+	const restDelay, idleKeep = time.Second, 10 * time.Second // as in room.mjs and room/memory.go
 	l := own(t, folder)
 	t.Parallel()
-	others := make([]*class, restingMax+1)
+	others := make([]*class, 50)
 	for i := range others {
 		others[i] = open(t, l.URL, 1)
 	}
@@ -135,7 +191,7 @@ func TestRestingRoomsPushNoClassOut(t *testing.T) {
 	}
 	time.Sleep(2 * restDelay)
 	c.do(0, frame.Conduct{Verb: frame.Rename, Text: "Ada"})
-	if time.Since(begun) > restingMin {
+	if time.Since(begun) > idleKeep {
 		t.Skip("the machine is too slow: the class has rested long enough to be dropped")
 	}
 	time.Sleep(restDelay) // the log arrives later than the reply

@@ -5,7 +5,7 @@
 // follow from it are sent. The runtime holds frames back until the writes are durable. The state of each connection is
 // attached to its socket, which the runtime keeps.
 import { DurableObject } from "cloudflare:workers";
-import { Closure, rules, Trap } from "./rules.mjs";
+import { Closure, Restore, rules, Trap } from "./rules.mjs";
 
 // A timer waits for what is due within timerMaxMs, and keeps the object in memory. An alarm waits for anything later.
 const timerMaxMs = 10_000;
@@ -15,7 +15,10 @@ const alarmSlackMs = 1000;
 // restDelayMs is the shortest time between two moments at which a room comes to rest. Each time, its record is encoded.
 const restDelayMs = 1000;
 
-// failedKeepMs is how long a room that cannot be run is kept after it was last stored.
+// restoreMaxMs is how long restoring a room may take. The runtime resets an object that blocks its events for 30 s.
+const restoreMaxMs = 25_000;
+
+// failedKeepMs is how long a room that cannot be run is kept after its first failure.
 const failedKeepMs = 7 * 24 * 3600 * 1000;
 
 // A socket with unsent bytes is checked again after drainPollMs if more of the trace waits for it, and else after queuePollMs.
@@ -63,7 +66,7 @@ export class Room extends DurableObject {
     }
     const [client, server] = Object.values(new WebSocketPair());
     this.ctx.acceptWebSocket(server);
-    this.#callRules((go) => {
+    await this.#callRules((go) => {
       const number = ++this.#lastNumber;
       this.#sockets.set(number, server);
       server.serializeAttachment([number, null]);
@@ -73,14 +76,14 @@ export class Room extends DurableObject {
   }
 
   webSocketMessage(socket, message) {
-    this.#onSocket(socket, (go, number) => {
+    return this.#onSocket(socket, (go, number) => {
       if (typeof message === "string") go.call("receiveText", this.#handle, Date.now(), number);
       else go.call("receive", this.#handle, Date.now(), number, go.putMessage(message));
     });
   }
 
-  webSocketClose(socket, code) {
-    this.#onSocket(socket, (go, number) => {
+  async webSocketClose(socket, code) {
+    await this.#onSocket(socket, (go, number) => {
       this.#sockets.delete(number);
       this.#draining.delete(number);
       go.call("disconnect", this.#handle, Date.now(), number, code);
@@ -91,14 +94,18 @@ export class Room extends DurableObject {
   }
 
   webSocketError(socket) {
-    this.webSocketClose(socket, 1006);
+    return this.webSocketClose(socket, 1006);
   }
 
   alarm() {
     const id = this.ctx.storage.kv.get("code");
     if (id !== undefined) return this.#releaseCode(id);
     this.#alarmAt = 0;
-    this.#callRules((go) => go.call("tick", this.#handle, Date.now()));
+    return this.#tick();
+  }
+
+  #tick() {
+    return this.#callRules((go) => go.call("tick", this.#handle, Date.now()));
   }
 
   // Each short code has an object too, which stores the ID of its room. GET returns the ID, and POST sets it once.
@@ -120,16 +127,16 @@ export class Room extends DurableObject {
   }
 
   // #create makes the room of this object. It answers 422 with the reason if the script is wrong.
-  #create({ id, token, script }) {
+  #create({ id, maker, token, script }) {
     try {
       const go = rules();
-      const handle = go.call("create", Date.now(), this.env.OWN_ENGINES !== "false", ...go.put(id, script, token));
+      const handle = go.call("create", Date.now(), this.env.OWN_ENGINES !== "false", ...go.put(id, maker, script, token));
       if (!handle) return new Response(go.text(), { status: 422 });
       this.#go = go;
       this.#handle = handle;
-      go.register(id, handle);
       go.call("about", handle);
       this.ctx.storage.kv.put("id", id);
+      this.ctx.storage.kv.put("maker", maker);
       this.ctx.storage.kv.put("about", go.text());
       this.#flush();
       return new Response(null, { status: 201 });
@@ -142,58 +149,84 @@ export class Room extends DurableObject {
   // #onSocket passes an event of a socket to Go, unless the room has closed that socket.
   #onSocket(socket, callback) {
     const attached = socket.deserializeAttachment();
-    if (attached) this.#callRules((go) => this.#sockets.has(attached[0]) && callback(go, attached[0]), socket);
+    if (attached) return this.#callRules((go) => this.#sockets.has(attached[0]) && callback(go, attached[0]), socket);
   }
 
-  // #callRules calls Go, and carries out the results. If Go fails, it closes the connections of this room. Other
-  // rooms keep their connections, and are restored when they are needed next.
-  #callRules(callback, socket) {
-    try {
-      const refusal = this.#ensureLoaded();
-      if (refusal !== undefined) {
-        if (socket) this.#closeSocket(socket, rules().closure(refusal));
-        return this.#fail(refusal);
+  // #callRules calls Go, and carries out the results. It first restores the room unless Go has it in memory. Other events
+  // of this room wait meanwhile.
+  async #callRules(callback, socket) {
+    if (this.#go === rules() && this.#go.call("has", this.#handle)) return this.#callLoadedRules(callback, socket);
+    await this.ctx.blockConcurrencyWhile(async () => {
+      let refusal;
+      try {
+        refusal = await this.#restore();
+      } catch (err) {
+        if (!(err instanceof Trap)) throw err;
+        refusal = Closure.bug;
       }
+      if (refusal === undefined) this.#callLoadedRules(callback, socket);
+      else this.#fail(refusal, socket);
+    });
+  }
+
+  // #callLoadedRules is #callRules for a room in memory. If Go fails, it closes the connections of this room. Other
+  // rooms keep their connections, and are restored when they are needed next.
+  #callLoadedRules(callback, socket) {
+    try {
       callback(this.#go);
       this.#flush();
     } catch (err) {
       if (!(err instanceof Trap)) throw err;
-      this.#fail(Closure.bug);
+      this.#fail(Closure.bug, socket);
     }
   }
 
-  // #fail closes the connections of a room that Go cannot run. Go cannot say when such a room is over, so a fixed time
-  // does. Without that, it would stay in the storage for ever.
-  #fail(why) {
+  // #fail closes the connections of a room that Go cannot run. socket is one of them that may be new. Go cannot say when
+  // such a room is over, so a fixed time does. Without that, it would stay in the storage for ever.
+  #fail(why, socket) {
+    if (socket?.readyState === WebSocket.OPEN) this.#closeSocket(socket, rules().closure(why));
     this.#closeAll(why);
     const record = this.ctx.storage.kv.get("record");
     if (record === undefined) return;
-    this.#alarmAt = record.saved + failedKeepMs;
-    if (Date.now() < this.#alarmAt) this.ctx.storage.setAlarm(this.#alarmAt);
-    else this.ctx.storage.deleteAll();
+    if (record.failedAt === undefined) { // the next #store removes it
+      record.failedAt = Date.now();
+      this.ctx.storage.kv.put("record", record);
+    }
+    const removeAt = record.failedAt + failedKeepMs;
+    if (Date.now() >= removeAt) this.ctx.storage.deleteAll();
+    else if (this.#alarmAt !== removeAt) this.ctx.storage.setAlarm((this.#alarmAt = removeAt));
   }
 
-  // #ensureLoaded restores the room unless Go has it in memory. If that fails, it returns the Closure for its
-  // connections.
-  #ensureLoaded() {
-    const go = rules();
-    const id = this.ctx.storage.kv.get("id");
+  // #restore restores the room from the storage, in slices. If that fails, it returns the Closure for its connections.
+  async #restore() {
+    const go = rules(), { kv } = this.ctx.storage;
+    const id = kv.get("id");
     if (id === undefined) return Closure.noRoom;
-    if (this.#go === go && go.has(id, this.#handle)) return;
-    const { parts, saved, first } = this.ctx.storage.kv.get("record");
-    const rest = Array.from({ length: parts - 1 }, (_, i) => this.ctx.storage.kv.get("record" + (i + 1)));
-    const sizes = go.put(id, first, ...rest);
-    this.#handle = go.call("restore", saved, this.env.OWN_ENGINES !== "false", sizes[0], sizes.slice(1).reduce((n, size) => n + size, 0));
-    if (this.#handle < 0) return Closure.tooLarge;
-    if (!this.#handle) {
-      console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
-      return Closure.otherVersion;
+    const { parts, saved, first, memoryBytes = 0 } = kv.get("record");
+    const rest = Array.from({ length: parts - 1 }, (_, i) => kv.get("record" + (i + 1)));
+    const [idSize, makerSize, ...partSizes] = go.put(id, kv.get("maker") ?? "", first, ...rest);
+    const recordSize = partSizes.reduce((sum, size) => sum + size), begunAt = Date.now();
+    const handle = go.call("beginRestore", begunAt, saved, this.env.OWN_ENGINES !== "false", memoryBytes, idSize, makerSize, recordSize);
+    let result;
+    while ((result = go.call("continueRestore", handle, Date.now())) === Restore.unfinished) {
+      await scheduler.wait(1);
+      if (go !== rules()) return Closure.restart; // Go has failed in another room
+      if (Date.now() > begunAt + restoreMaxMs) go.call("forget", handle);
+    }
+    switch (result) {
+      case Restore.dropped:
+        return Closure.noMemory;
+      case Restore.tooLarge:
+        return Closure.tooLarge;
+      case Restore.failed:
+        console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
+        return Closure.otherVersion;
     }
     this.#go = go;
-    go.register(id, this.#handle);
+    this.#handle = handle;
     this.#reattach();
     console.log(`room ${id.slice(0, 6)} restored, with ${this.#sockets.size} connections`);
-    go.call("tick", this.#handle, Date.now());
+    go.call("tick", handle, Date.now());
   }
 
   // #reattach passes the open sockets to a room that was restored.
@@ -226,7 +259,7 @@ export class Room extends DurableObject {
     }
     if (go.call("isOver", handle, Date.now())) return this.#remove();
     this.#scheduleTick();
-    go.call("limitMemory", handle);
+    go.call("updateMemory", handle, Date.now());
   }
 
   // #sendOuts carries out each room.Out, and returns whether there was one.
@@ -279,7 +312,8 @@ export class Room extends DurableObject {
     const part = (i) => new Uint8Array(record.slice(i * partMax, (i + 1) * partMax));
     const parts = Math.max(1, Math.ceil(record.byteLength / partMax));
     for (let i = 1; i < parts; i++) kv.put("record" + i, part(i));
-    kv.put("record", { parts, saved: Date.now(), first: part(0) }); // most records have one part
+    const memoryBytes = this.#go.call("memoryOf", this.#handle);
+    kv.put("record", { parts, saved: Date.now(), memoryBytes, first: part(0) }); // most records have one part
   }
 
   // #scheduleTick sets the timer or the alarm. If nothing is due soon, the room rests: the runtime may evict the
@@ -291,18 +325,17 @@ export class Room extends DurableObject {
     if (after >= timerMaxMs && now < this.#nextRestAt) after = this.#nextRestAt - now;
     clearTimeout(this.#timer);
     if (after < timerMaxMs) {
-      this.#timer = setTimeout(() => this.#callRules((go) => go.call("tick", this.#handle, Date.now())), after);
+      this.#timer = setTimeout(() => this.#tick(), after);
     } else {
       this.#nextRestAt = now + restDelayMs;
       if (go.call("finalRecord", this.#handle, now)) this.#store(go.bytes());
       if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.ctx.storage.setAlarm((this.#alarmAt = at));
     }
-    go.setResting(this.ctx.storage.kv.get("id"), after >= timerMaxMs);
   }
 
   // #remove deletes a room that is over.
   #remove() {
-    this.#go.forget(this.ctx.storage.kv.get("id"));
+    this.#go.call("forget", this.#handle);
     this.#closeAll(Closure.noRoom);
     this.ctx.storage.deleteAlarm();
     this.ctx.storage.deleteAll();

@@ -64,7 +64,12 @@ func (crowd) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func open(t *testing.T, url string, bots int) *class {
 	t.Helper()
-	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, url, "nodes 5\nclients 2\nseed 7\n")
+	return openAs(t, url, newcomer(), bots)
+}
+
+func openAs(t *testing.T, url string, maker visitor, bots int) *class {
+	t.Helper()
+	made, err := bot.CreateRoom(&http.Client{Transport: maker}, url, "nodes 5\nclients 2\nseed 7\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -196,6 +201,7 @@ func TestTrap(t *testing.T) {
 		c.play(consensus.Second)
 		c.further(1, 200)
 	}
+	paused.further(1, 3*room.SliceEffort) // so it is restored in several slices
 	paused.do(0, frame.Conduct{Verb: frame.Pause})
 	for n := 1; n <= 2; n++ {
 		ctx, cancel := context.WithCancel(t.Context())

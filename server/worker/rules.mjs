@@ -8,7 +8,10 @@ import module from "./room.wasm";
 export class Trap extends Error {}
 
 // Closure has the reasons for closing a connection, as indexes of closures in room/main.go.
-export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOften: 4, tooLarge: 5 };
+export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOften: 4, tooLarge: 5, noMemory: 6 };
+
+// Restore has the results of continueRestore in room/restore.go.
+export const Restore = { unfinished: 0, done: 1, dropped: 2, tooLarge: 3, failed: 4 };
 
 // The indexes of the array output in room/main.go, and its length.
 const Output = { bytes: 0, length: 1, peer: 2, reportDrained: 3, queryPing: 4, close: 5, reason: 6, reasonLength: 7 };
@@ -16,12 +19,6 @@ const outputSize = 8;
 
 // messageMax is the largest size of a message in bytes: hosting.SizeMax.
 const messageMax = 32 << 10;
-
-// restingMax is how many resting rooms stay in memory. A room rests when nothing is due soon.
-const restingMax = 50;
-// A room that has rested less than restingMinMs stays anyway. So busy strangers cannot push out a class between two of its
-// messages. The limit for the memory of all rooms still holds.
-const restingMinMs = 10_000;
 
 let current = null;
 
@@ -34,8 +31,6 @@ export function rules() {
 class Rules {
   #go; // the exports of the instance
   #outputAddress; // the address of the array output
-  #handles = new Map(); // by the ID of the room
-  #resting = new Map(); // since when each resting room rests, by ID; the room that has rested longest comes first
 
   constructor() {
     const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: wasi(() => this.#go.memory.buffer) });
@@ -113,36 +108,6 @@ class Rules {
   closure(why) {
     this.call("closure", why);
     return this.#closeFrame();
-  }
-
-  // register notes the handle of a room. It drops an older copy of the same room.
-  register(id, handle) {
-    this.forget(id);
-    this.#handles.set(id, handle);
-  }
-
-  // has reports whether this copy of a room is still in memory.
-  has(id, handle) {
-    return this.#handles.get(id) === handle && this.call("has", handle) === 1;
-  }
-
-  // forget drops a room from memory.
-  forget(id) {
-    const handle = this.#handles.get(id);
-    this.#handles.delete(id);
-    this.#resting.delete(id);
-    if (handle !== undefined) this.call("forget", handle);
-  }
-
-  // setResting notes whether a room rests, and drops the rooms that have rested longest if too many do. The
-  // runtime does not report when it evicts an object, so its room would otherwise stay in memory for ever.
-  setResting(id, resting) {
-    this.#resting.delete(id);
-    if (resting) this.#resting.set(id, Date.now());
-    for (const [oldest, since] of this.#resting) {
-      if (this.#resting.size <= restingMax || Date.now() - since < restingMinMs) break;
-      this.forget(oldest);
-    }
   }
 }
 

@@ -1,9 +1,9 @@
 // This is the entry of the Worker. It routes requests: pages are files, and the socket of a room goes to the room's
 // Durable Object. The HTTP API, which is written in Go (api/), answers everything else. Go also decides whether a
 // socket may be opened (room/).
-import api from "./api/worker.mjs";
 import index from "./index.html";
 import embed from "./embed.html";
+import { callAPI, refusal } from "./gate.mjs";
 import { Closure, rules } from "./rules.mjs";
 
 export { Room } from "./room.mjs";
@@ -31,13 +31,17 @@ export default {
       const go = rules();
       switch (go.call("checkSocket", ...go.put(id, request.headers.get("Origin") ?? "", url.host, env.ORIGINS ?? ""))) {
         case socketAllowed:
-          if (!(await mayConnect(go, request, env))) return closedSocket(go.closure(Closure.tooOften));
+          if (!(await isWithinLimit(env.SOCKET_LIMIT, limitKeys(request)))) return closedSocket(rules().closure(Closure.tooOften));
           return env.ROOMS.get(env.ROOMS.idFromName(id)).fetch(request);
         case socketNoRoom:
           return closedSocket(go.closure(Closure.noRoom));
       }
     }
-    return api.fetch(request, { ...env, PAGE_INDEX: withOrigin(index), PAGE_EMBED: embed }, ctx);
+    const keys = limitKeys(request);
+    if (!(await isWithinLimit(request.body ? env.BODY_LIMIT : env.REQUEST_LIMIT, keys))) {
+      return refusal(request, 429, "Your network has asked this server for very much in a short time. Try again in a minute.");
+    }
+    return callAPI(request, { ...env, PAGE_INDEX: withOrigin(index), PAGE_EMBED: embed }, ctx, keys[0]);
   },
 };
 
@@ -48,12 +52,17 @@ function fileOf(path) {
   return path === "/" ? "/index.html" : page && `/${page[1]}/${page[2] || "index"}.html`;
 }
 
-// mayConnect counts a new connection for its visitor and for the networks around them. It returns whether the
-// connection is within their limits.
-async function mayConnect(go, request, env) {
+// limitKeys returns the keys of the rate limits for the visitor of a request, and then for the networks around them.
+function limitKeys(request) {
+  const go = rules();
   go.call("rateLimitKeys", ...go.put(request.headers.get("CF-Connecting-IP") ?? ""));
-  for (const key of go.text().split("\n")) {
-    if (!(await env.SOCKET_LIMIT.limit({ key })).success) return false;
+  return go.text().split("\n");
+}
+
+// isWithinLimit counts one use for each key, and returns whether a binding for rate limits allows all of them.
+async function isWithinLimit(binding, keys) {
+  for (const key of keys) {
+    if (!(await binding.limit({ key })).success) return false;
   }
   return true;
 }

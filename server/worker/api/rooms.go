@@ -27,14 +27,14 @@ type durableRooms struct{ binding string }
 const responseBytesMax = 64 << 10
 
 // Create makes a room from a script; see roomhttp.Rooms.
-func (r durableRooms) Create(_ context.Context, _, script string) (roomhttp.Created, error) {
+func (r durableRooms) Create(_ context.Context, clientAddress, script string) (roomhttp.Created, error) {
 	created := roomhttp.Created{Token: room.NewToken()}
 	id, err := r.reserveID()
 	if err != nil {
 		return created, err
 	}
 	created.ID = id
-	body, err := json.Marshal(map[string]string{"id": created.ID, "token": created.Token, "script": script})
+	body, err := json.Marshal(map[string]string{"id": created.ID, "maker": clientAddress, "token": created.Token, "script": script})
 	if err != nil {
 		return created, err
 	}

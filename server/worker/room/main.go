@@ -17,7 +17,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"runtime/debug"
 	"strconv"
 	"strings"
@@ -40,12 +39,14 @@ func init() {
 
 // hostedRoom is a room with the state that this command keeps for it.
 type hostedRoom struct {
-	*room.Room
+	*room.Room               // nil while it is being restored
+	restoration *restoration // nil afterwards
+	maker       limit.Visitor
 	pendingOuts []room.Out // not yet passed to JavaScript
 	recordHash  uint64     // of the record that was output last
 	queueByPeer map[uint32]sendQueue
-	memoryBytes int  // as estimated by the last call of limitMemory
-	isIdle      bool // nothing is due soon, see finalRecord
+	memoryBytes int     // see setMemory
+	lastUsedMs  float64 // when setMemory was called last
 }
 
 var (
@@ -116,55 +117,45 @@ func inputStrings(sizes ...int32) []string {
 // toMoment converts milliseconds since 1970.
 func toMoment(ms float64) room.Moment { return room.Moment(ms) * room.Millisecond }
 
-// registerRoom stores a room, and returns its new handle.
-func registerRoom(r *room.Room) int32 {
+// registerRoom adds an entry for a room, and returns it with its new handle.
+func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
 	lastHandle++
-	roomByHandle[lastHandle] = &hostedRoom{Room: r, queueByPeer: map[uint32]sendQueue{}}
-	return lastHandle
+	roomByHandle[lastHandle] = &hostedRoom{maker: maker, queueByPeer: map[uint32]sendQueue{}}
+	return lastHandle, roomByHandle[lastHandle]
 }
 
+// playRate is how much effort the Worlds of a maker's rooms may spend in this isolate. That is about a tenth of its thread.
+var playRate = limit.PerSecond(50_000, 200_000)
+
+// playEfforts counts the effort of each maker against playRate.
+var playEfforts limit.Table
+
 // roomConfig returns the configuration of a room. The operator decides whether members may run their own engines.
-func roomConfig(ownEngines bool) room.Config {
+func roomConfig(ownEngines bool, maker limit.Visitor) room.Config {
 	c := room.Config{Limits: room.DefaultLimits()}
 	c.Limits.AllowOwnEngines = ownEngines
+	c.Throttle = func(now room.Moment, effort int) room.Moment {
+		playEfforts.Spend(int64(now), maker, playRate, effort)
+		return now + room.Moment(playEfforts.Take(int64(now), maker, playRate, 0))
+	}
 	return c
 }
 
-// What create and restore return instead of a handle.
-const (
-	resultError    = 0  // the output is the error
-	resultNoMemory = -1 // the room does not fit into the memory
-)
-
-// create makes a room. The input is its ID, its script and its key. It returns the handle, or resultError.
+// create makes a room. The input is its ID, its maker's address, its script and its key. It returns the handle, or 0
+// with the error as the output.
 //
 //go:wasmexport create
-func create(now float64, ownEngines bool, idSize, scriptSize, keySize int32) int32 {
-	in := inputStrings(idSize, scriptSize, keySize)
-	r, err := room.New(roomConfig(ownEngines), in[0], in[1], in[2], toMoment(now))
+func create(now float64, ownEngines bool, idSize, makerSize, scriptSize, keySize int32) int32 {
+	in := inputStrings(idSize, makerSize, scriptSize, keySize)
+	id, maker, script, key := in[0], limit.VisitorOf(in[1]), in[2], in[3]
+	made, err := room.New(roomConfig(ownEngines, maker), id, script, key, toMoment(now))
 	if err != nil {
 		setOutput([]byte(phrase.Of(err)))
-		return resultError
+		return 0
 	}
-	return registerRoom(r)
-}
-
-// restore restores a room. The input is its ID and its record. It returns the handle, resultError or resultNoMemory.
-//
-//go:wasmexport restore
-func restore(storedAt float64, ownEngines bool, idSize, recordSize int32) int32 {
-	in := inputStrings(idSize, recordSize)
-	c := roomConfig(ownEngines)
-	c.OnRestoreProgress = func(_, memory int) bool { return makeSpace(memory) }
-	r, err := room.Restore(c, in[0], []byte(in[1]), toMoment(storedAt))
-	if errors.Is(err, room.ErrTooLarge) {
-		return resultNoMemory
-	}
-	if err != nil {
-		setOutput([]byte(phrase.Of(err)))
-		return resultError
-	}
-	return registerRoom(r)
+	handle, r := registerRoom(maker)
+	r.Room = made
+	return handle
 }
 
 // The results of checkSocket. worker.mjs has the same numbers.
@@ -196,11 +187,6 @@ func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 func rateLimitKeys(addressSize int32) {
 	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).CounterKeys(), "\n")))
 }
-
-// forget drops a room.
-//
-//go:wasmexport forget
-func forget(handle int32) { delete(roomByHandle, handle) }
 
 // about outputs the engine of a room, its number of nodes and its title, one on each line.
 //
@@ -338,13 +324,12 @@ func next(handle int32) float64 {
 }
 
 // unsaved collects the room's outs for nextOut, and outputs the record that has to be stored before they are sent. It
-// returns false if there is no such record. The room no longer counts as idle, until finalRecord is called.
+// returns false if there is no such record.
 //
 //go:wasmexport unsaved
 func unsaved(handle int32) bool {
 	r := roomByHandle[handle]
 	record := r.Unsaved()
-	r.isIdle = false
 	r.pendingOuts = append(r.pendingOuts, r.Outs()...)
 	return setOutputRecord(r, record)
 }
@@ -355,7 +340,6 @@ func unsaved(handle int32) bool {
 //go:wasmexport finalRecord
 func finalRecord(handle int32, now float64) bool {
 	r := roomByHandle[handle]
-	r.isIdle = true
 	return setOutputRecord(r, r.Stop(toMoment(now)))
 }
 
@@ -412,6 +396,7 @@ func setOutputClosure(c *room.Closure) {
 // closures are the reasons for closing that JavaScript selects by their index, see Closure in rules.mjs.
 var closures = [...]*room.Closure{
 	room.CloseNoRoom, room.CloseBug, room.CloseOtherVersion, room.CloseRestart, room.CloseTooOften, room.CloseTooLarge,
+	room.CloseNoMemory,
 }
 
 // closure outputs the code and the reason of one of the closures.

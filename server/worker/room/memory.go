@@ -2,42 +2,82 @@
 
 package main
 
-// allRoomsBytesMax limits the estimated memory of all rooms of an isolate. Above it, the largest room is dropped. That
-// room is restored when it is needed next. If it does not fit then, its connections are closed with room.CloseTooLarge.
+import (
+	"cmp"
+
+	"parley/server/limit"
+)
+
+// allRoomsBytesMax limits the estimated memory of all rooms of an isolate. Above it, rooms are dropped. A dropped room is
+// restored when it is needed next. If it does not fit then, its connections are closed with room.CloseNoMemory.
 const allRoomsBytesMax = 64 << 20
 
-// smallRoomBytesMax is the size up to which a room may replace larger rooms that are in use.
-const smallRoomBytesMax = allRoomsBytesMax / 8
+// idleKeepMs is how long an idle room stays in memory. The runtime evicts its object after about this time, and does not
+// report that.
+const idleKeepMs = 10_000
 
-// limitMemory updates the memory estimate of a room, and drops the largest rooms until the others fit. It may drop
-// the given room too.
+// memoryByMaker has the sum of hostedRoom.memoryBytes for each maker.
+var memoryByMaker limit.Shares
+
+// updateMemory updates the memory estimate of a room, and drops rooms until the others fit. It may drop the given room too.
 //
-//go:wasmexport limitMemory
-func limitMemory(handle int32) {
+//go:wasmexport updateMemory
+func updateMemory(handle int32, now float64) {
 	r := roomByHandle[handle]
-	before := r.memoryBytes
-	r.memoryBytes = r.Stats().MemoryBytes
-	if r.memoryBytes > before {
-		makeSpace(0)
+	r.setMemory(r.Stats().MemoryBytes, now)
+}
+
+// memoryOf returns the estimated memory of a room in bytes.
+//
+//go:wasmexport memoryOf
+func memoryOf(handle int32) int32 { return int32(roomByHandle[handle].Stats().MemoryBytes) }
+
+// setMemory is called after each use of a room. It records how many bytes the room takes, and drops rooms if it has grown.
+func (r *hostedRoom) setMemory(bytes int, now float64) {
+	growth := bytes - r.memoryBytes
+	r.memoryBytes, r.lastUsedMs = bytes, now
+	memoryByMaker.Add(r.maker, growth)
+	if growth > 0 {
+		makeSpace(now)
 	}
 }
 
-// makeSpace drops the largest rooms until neededBytes more fit, and reports whether they do. For a large room it drops
-// only idle rooms. Otherwise two large rooms would replace each other without end.
-func makeSpace(neededBytes int) bool {
-	for {
-		totalBytes, largest := neededBytes, int32(0)
+// makeSpace drops the rooms that have long been idle, and then others until the rest fits.
+func makeSpace(now float64) {
+	for handle, r := range roomByHandle {
+		if now-r.lastUsedMs > idleKeepMs {
+			forget(handle)
+		}
+	}
+	for memoryByMaker.Total() > allRoomsBytesMax {
+		victim := int32(0)
 		for handle, r := range roomByHandle {
-			mayDrop := r.isIdle || neededBytes <= smallRoomBytesMax && r.memoryBytes > neededBytes
-			totalBytes += r.memoryBytes
-			if mayDrop && (largest == 0 || r.memoryBytes > roomByHandle[largest].memoryBytes) {
-				largest = handle
+			if victim == 0 || r.compareForDrop(roomByHandle[victim]) > 0 {
+				victim = handle
 			}
 		}
-		if totalBytes <= allRoomsBytesMax || largest == 0 {
-			return totalBytes <= allRoomsBytesMax
-		}
-		delete(roomByHandle, largest)
+		forget(victim)
+	}
+}
+
+// compareForDrop returns a positive number if r is to be dropped before other. The rooms of the maker who takes most go
+// first, and among these the largest.
+func (r *hostedRoom) compareForDrop(other *hostedRoom) int {
+	return cmp.Or(memoryByMaker.Compare(r.maker, other.maker), r.memoryBytes-other.memoryBytes)
+}
+
+// forget drops a room, unless it is gone already.
+//
+//go:wasmexport forget
+func forget(handle int32) {
+	r := roomByHandle[handle]
+	if r == nil {
+		return
+	}
+	delete(roomByHandle, handle)
+	memoryByMaker.Add(r.maker, -r.memoryBytes)
+	if r.restoration != nil {
+		r.restoration.stop()
 	}
 }
 
