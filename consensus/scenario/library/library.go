@@ -8,7 +8,7 @@
 // list them. The page offers such a run when its rule is off.
 //
 // The scripts are the .txt files beside this one. They are compiled in as constants
-// (package embed would cost each visitor 84 kB).
+// (package embed would cost each visitor 21 kB).
 package library
 
 import (
