@@ -1,7 +1,0 @@
-//go:build !js
-
-// Command engine is built for js/wasm only; this file lets native tools see the
-// package.
-package main
-
-func main() { panic("engine runs in a Web Worker: build it with GOOS=js GOARCH=wasm") }
