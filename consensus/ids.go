@@ -35,6 +35,9 @@ func (id NodeID) IsNode() bool { return id >= 1 && id <= NodesMax }
 // IsClient reports whether id names a client.
 func (id NodeID) IsClient() bool { return id >= ClientFirst && id < ClientFirst+ClientsMax }
 
+// SendsCommands reports whether the commands in a log can come from id: from a client, or from the Clock.
+func (id NodeID) SendsCommands() bool { return id.IsClient() || id == Clock }
+
 // String returns the name that people read: "N3" for a node, "C1" for a client,
 // "nobody" for None.
 func (id NodeID) String() string {

@@ -31,7 +31,7 @@ const (
 //
 // It reports only the first violation of agreement and of validity, because the logs differ from there on.
 type Blocks struct {
-	protocol                    *consensus.Protocol
+	reporter
 	nodeCount                   int
 	statementRule, decisionRule consensus.RuleID // see consensus.ByzantineInfo
 
@@ -62,7 +62,7 @@ type vote struct {
 
 // NewBlocks returns a Blocks for a run of the protocol with the given number of nodes.
 func NewBlocks(p *consensus.Protocol, nodes int) *Blocks {
-	b := &Blocks{protocol: p, nodeCount: nodes, owner: new(owner)}
+	b := &Blocks{reporter: reporter{invariants: p.Invariants}, nodeCount: nodes, owner: new(owner)}
 	b.statementRule, _ = p.Rule(p.Byzantine.StatementRule)
 	b.decisionRule, _ = p.Rule(p.Byzantine.DecisionRule)
 	return b
@@ -75,7 +75,7 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 		b.faulty.Add(e.Node)
 	case e.Kind == trace.Switch && e.Sub == trace.SwitchedOff:
 		b.rulesEverOff = b.rulesEverOff.With(e.Rule)
-	case e.Kind == trace.Invoke && sendsCommands(e.Node):
+	case e.Kind == trace.Invoke && e.Node.SendsCommands():
 		c := e.Node - consensus.ClientFirst
 		b.lastRequest[c] = max(b.lastRequest[c], e.B)
 	case e.Kind == trace.Rule && e.Rule == b.statementRule:
@@ -96,9 +96,9 @@ func makesFaulty(e *trace.Event) bool {
 
 // checkValidity checks that a client has made the request that a node has applied.
 func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
-	if !sendsCommands(e.Peer) || e.B > b.lastRequest[e.Peer-consensus.ClientFirst] {
+	if !e.Peer.SendsCommands() || e.B > b.lastRequest[e.Peer-consensus.ClientFirst] {
 		b.reportedValidity = true
-		b.reportViolation(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
+		b.report(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
 	}
 }
 
@@ -122,7 +122,7 @@ func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
 		*b.decisions.writable(b.owner, height) = decision{e.C, e.Node}
 	case first.value != e.C && !b.reportedAgreement:
 		b.reportedAgreement = true
-		b.reportViolation(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
+		b.report(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
 		b.reportGuilty(height, out)
 	}
 }
@@ -140,10 +140,10 @@ func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 	for id := consensus.NodeID(1); int(id) <= b.nodeCount; id++ {
 		nodeVotes := slices.DeleteFunc(slices.Clone(votes), func(v vote) bool { return v.signer != id })
 		if term, found := findDoubleVote(nodeVotes); found {
-			b.reportViolation(OneVote, trace.Event{Node: id, Term: term}, out)
+			b.report(OneVote, trace.Event{Node: id, Term: term}, out)
 		} else if lock, term, found := findBrokenLock(nodeVotes, quorumRounds); found && b.rulesEverOff == 0 {
 			// Only with all rules on does a broken lock prove guilt. Otherwise honest nodes can break a lock too.
-			b.reportViolation(LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
+			b.report(LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
 		}
 	}
 }
@@ -201,20 +201,9 @@ func (b *Blocks) prevoteQuorumRounds(votes []vote) map[uint32][]consensus.Term {
 	return rounds
 }
 
-// reportViolation reports a violation if the protocol has that invariant.
-func (b *Blocks) reportViolation(invariant string, v trace.Event, out func(trace.Event)) {
-	if i := indexOfInvariant(b.protocol, invariant); i >= 0 {
-		v.Kind, v.Sub = trace.Violation, uint8(i)
-		out(v)
-	}
-}
-
 // Clone returns an independent copy for the same events so far. The two share their tables until one of them writes.
 func (b *Blocks) Clone() trace.Watcher {
 	clone := *b
-	for _, x := range []*Blocks{b, &clone} {
-		x.owner = new(owner)
-		x.decisions.shared, x.votes.shared = true, true
-	}
+	b.owner, clone.owner = new(owner), new(owner)
 	return &clone
 }

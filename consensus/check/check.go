@@ -7,6 +7,7 @@
 //	slots.go   Slots, for algorithms that decide each slot independently
 //	blocks.go  Blocks, for algorithms that tolerate liars
 //	copies.go  Copies, for package copying
+//	report.go  how all of them report violations
 //	hash.go    hashes of their states, for package explore
 //	vector.go  lists that are cheap to copy
 //
@@ -35,18 +36,6 @@ const (
 	NoTrap = "own.no-panic"
 )
 
-// The invariants as positions in Checker.invariantIndex.
-const (
-	electionSafety = iota
-	leaderAppendOnly
-	logMatching
-	leaderCompleteness
-	stateMachineSafety
-	quorumInForce
-	noTrap
-	invariantCount
-)
-
 const (
 	// IndexMax is the highest index of a log that is checked. No engine has a longer log.
 	IndexMax = 1 << 20
@@ -56,8 +45,6 @@ const (
 	AheadMax = 1 << 12
 	// commitStepsMax is the largest number of commitSteps that a Checker keeps.
 	commitStepsMax = 256
-	// ReportsMax is the largest number of reported violations. One mistake can cause many.
-	ReportsMax = 1000
 )
 
 // Checker checks Raft's five safety properties after every event and reports each distinct
@@ -88,9 +75,8 @@ const (
 // An event costs constant time on average, whatever a node notes. Loops visit only entries that were noted, and visit
 // each of them once.
 type Checker struct {
-	roles          []consensus.RoleInfo
-	invariantIndex [invariantCount]int // the index of each invariant in Protocol.Invariants; -1: the protocol does not have it
-	enabled        bool                // the protocol has any of the invariants
+	reporter
+	roles []consensus.RoleInfo
 
 	nodes          []node // by NodeID-1
 	leaders        consensus.NodeSet
@@ -105,8 +91,7 @@ type Checker struct {
 	entriesVisited int                                 // entries visited in loops so far; tests bound it
 
 	restoringNode consensus.NodeID // the node that is noting its log after a Boot
-	reported      map[violationKey]struct{}
-	shared        bool // a clone also uses leaderByTerm, heldOtherTerms, commitSteps and reported
+	shared        bool             // a clone also uses leaderByTerm, heldOtherTerms and commitSteps
 	owner         *owner
 }
 
@@ -163,31 +148,16 @@ type nodeEntry struct {
 	node consensus.NodeID // None: there is no entry yet
 }
 
-// violationKey identifies a reported violation.
-type violationKey struct {
-	invariant uint8
-	node      consensus.NodeID
-	term      consensus.Term
-	index     uint32
-}
-
 // New returns a Checker for a run of the protocol with the given number of nodes.
 func New(p *consensus.Protocol, nodes int) *Checker {
-	c := &Checker{
+	return &Checker{
+		reporter:       reporter{invariants: p.Invariants},
 		roles:          p.Roles,
 		nodes:          make([]node, max(0, min(nodes, consensus.NodesMax))),
 		leaderByTerm:   map[consensus.Term]consensus.NodeID{},
 		heldOtherTerms: map[position]heldEntry{},
-		reported:       map[violationKey]struct{}{},
 		owner:          new(owner),
 	}
-	for i, id := range [...]string{
-		ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, QuorumInForce, NoTrap,
-	} {
-		c.invariantIndex[i] = indexOfInvariant(p, id)
-		c.enabled = c.enabled || c.invariantIndex[i] >= 0
-	}
-	return c
 }
 
 // Observe handles the next event of the run and calls out for each violation that it causes.
@@ -199,7 +169,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 		c.nodes = append(c.nodes, node{})
 	}
 	i := int(e.Node) - 1
-	if !c.enabled || i < 0 || i >= len(c.nodes) {
+	if i < 0 || i >= len(c.nodes) {
 		return
 	}
 	n := &c.nodes[i]
@@ -237,7 +207,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Crash:
 		c.clearLeader(n, e.Node)
 		if e.Sub == trace.CrashTrapped {
-			c.reportViolation(noTrap, violationKey{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
+			c.reportOnce(NoTrap, violationKey{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
 		}
 	case trace.Compact:
 		if e.A > n.lastIndex && e.A <= IndexMax {
@@ -251,14 +221,8 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 func (c *Checker) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
-	for _, x := range []*Checker{c, &clone} {
-		x.owner = new(owner)
-		x.shared = true
-		x.heldEntries.shared, x.committed.shared, x.applied.shared = true, true, true
-		for i := range x.nodes {
-			x.nodes[i].log.shared = true
-		}
-	}
+	c.owner, clone.owner = new(owner), new(owner)
+	c.shared, clone.shared = true, true
 	return &clone
 }
 
@@ -268,29 +232,8 @@ func (c *Checker) unshare() {
 		c.commitSteps = slices.Clone(c.commitSteps)
 		c.leaderByTerm = maps.Clone(c.leaderByTerm)
 		c.heldOtherTerms = maps.Clone(c.heldOtherTerms)
-		c.reported = maps.Clone(c.reported)
 		c.shared = false
 	}
-}
-
-// reportViolation reports a violation, unless one with the same key was reported before.
-func (c *Checker) reportViolation(invariant int, key violationKey, v trace.Event, out func(trace.Event)) {
-	if c.invariantIndex[invariant] < 0 || len(c.reported) >= ReportsMax {
-		return
-	}
-	key.invariant = uint8(invariant)
-	if _, isRepeat := c.reported[key]; isRepeat {
-		return
-	}
-	c.unshare()
-	c.reported[key] = struct{}{}
-	v.Kind, v.Sub = trace.Violation, uint8(c.invariantIndex[invariant])
-	out(v)
-}
-
-// indexOfInvariant returns the index of an invariant in p.Invariants, or -1 if the protocol does not have it.
-func indexOfInvariant(p *consensus.Protocol, id string) int {
-	return slices.IndexFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == id })
 }
 
 // roleLeads reports whether a node with that role is a leader.

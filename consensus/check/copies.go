@@ -16,15 +16,6 @@ const (
 	AtMostOnce = "copying.at-most-once"
 )
 
-// The invariants as positions in Copies.invariantIndex.
-const (
-	durability = iota
-	onePrimary
-	newestWins
-	atMostOnce
-	copyInvariantCount
-)
-
 // Copies checks a cluster that copies without consensus:
 //
 //   - Durability: there are primaries, and none of them has a certain acknowledged write. Node is a primary,
@@ -35,11 +26,11 @@ const (
 //
 // A request that no log ever had counts as a read.
 type Copies struct {
-	roles          []consensus.RoleInfo
-	invariantIndex [copyInvariantCount]int
-	nodes          []copyNode
-	requests       vector[requestState] // in the order in which they first appeared
-	requestCount   uint32
+	reporter
+	roles        []consensus.RoleInfo
+	nodes        []copyNode
+	requests     vector[requestState] // in the order in which they first appeared
+	requestCount uint32
 	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers
 	// that are far apart. Each of them then needs its own leaf of the vector, so these cells are kept small.
 	requestIndex  [consensus.ClientsMax]vector[uint32]
@@ -77,11 +68,10 @@ type requestState struct {
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
 func NewCopies(p *consensus.Protocol, nodes int) *Copies {
-	c := &Copies{roles: p.Roles, nodes: make([]copyNode, max(0, min(nodes, consensus.NodesMax))), owner: new(owner)}
-	for i, id := range [...]string{Durability, OnePrimary, NewestWins, AtMostOnce} {
-		c.invariantIndex[i] = indexOfInvariant(p, id)
+	return &Copies{
+		reporter: reporter{invariants: p.Invariants}, roles: p.Roles,
+		nodes: make([]copyNode, max(0, min(nodes, consensus.NodesMax))), owner: new(owner),
 	}
-	return c
 }
 
 // Observe handles the next event of the run and calls out for each violation that it causes.
@@ -169,7 +159,7 @@ func (c *Copies) handleApply(e *trace.Event, out func(trace.Event)) {
 		return
 	}
 	if state.appliedBy.Has(e.Node) {
-		c.reportViolation(atMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
+		c.report(AtMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
 	}
 	state.appliedBy.Add(e.Node)
 }
@@ -190,7 +180,7 @@ func (c *Copies) followPrimary(n *copyNode, e *trace.Event, out func(trace.Event
 	}
 	takeovers := c.nodes[e.Peer-1].takeovers
 	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeovers == takeovers {
-		c.reportViolation(newestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
+		c.report(NewestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
 	}
 	n.lastPrimary, n.primaryTakeovers = e.Peer, takeovers
 }
@@ -204,7 +194,7 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 	if isPrimary {
 		n.takeovers++
 		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.isPrimary }); other >= 0 {
-			c.reportViolation(onePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
+			c.report(OnePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}
 	}
 	n.isPrimary = isPrimary
@@ -250,7 +240,7 @@ func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 	if primaries.Has(e.Node) {
 		node = e.Node
 	}
-	c.reportViolation(durability, trace.Event{Node: node, A: lostCount, B: uint32(lastLost.client), C: lastLost.seq}, out)
+	c.report(Durability, trace.Event{Node: node, A: lostCount, B: uint32(lastLost.client), C: lastLost.seq}, out)
 }
 
 func (c *Copies) primaries() (set consensus.NodeSet) {
@@ -284,14 +274,6 @@ func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, las
 	return lostCount, lastLost
 }
 
-// reportViolation reports a violation if the protocol has that invariant.
-func (c *Copies) reportViolation(invariant int, v trace.Event, out func(trace.Event)) {
-	if c.invariantIndex[invariant] >= 0 {
-		v.Kind, v.Sub = trace.Violation, uint8(c.invariantIndex[invariant])
-		out(v)
-	}
-}
-
 // unshare copies atRisk before a write, if a clone uses it too.
 func (c *Copies) unshare() {
 	if c.shared {
@@ -303,15 +285,7 @@ func (c *Copies) unshare() {
 func (c *Copies) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
-	for _, x := range []*Copies{c, &clone} {
-		x.owner = new(owner)
-		x.shared, x.requests.shared = true, true
-		for i := range x.requestIndex {
-			x.requestIndex[i].shared = true
-		}
-		for i := range x.nodes {
-			x.nodes[i].log.shared = true
-		}
-	}
+	c.owner, clone.owner = new(owner), new(owner)
+	c.shared, clone.shared = true, true
 	return &clone
 }

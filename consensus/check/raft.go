@@ -55,7 +55,7 @@ func (c *Checker) checkElection(n *node, e *trace.Event, out func(trace.Event)) 
 		c.unshare()
 		c.leaderByTerm[n.term] = e.Node
 	case firstLeader != e.Node:
-		c.reportViolation(electionSafety, violationKey{node: e.Node, term: n.term},
+		c.reportOnce(ElectionSafety, violationKey{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Peer: firstLeader, Term: n.term}, out)
 	}
 	c.checkCompleteness(n, e.Node, e.T, out)
@@ -70,7 +70,7 @@ func (n *node) isReconfigured() bool { return n.members.Voters != consensus.Node
 // checkQuorum checks that the nodes that support a leader's decision are a quorum of its configuration.
 func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Event, out func(trace.Event)) {
 	if !n.members.IsQuorum(supporters) {
-		c.reportViolation(quorumInForce, violationKey{node: e.Node, term: n.term},
+		c.reportOnce(QuorumInForce, violationKey{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Term: n.term}, out)
 	}
 }
@@ -97,7 +97,7 @@ func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.
 		i := n.committedUpTo + 1
 		want := c.committed.get(i)
 		if i > n.lastIndex || n.knowsIndex(i) && knownToDiffer(n.log.get(i), want) {
-			c.reportViolation(leaderCompleteness, violationKey{node: id, term: n.term},
+			c.reportOnce(LeaderCompleteness, violationKey{node: id, term: n.term},
 				trace.Event{T: now, Node: id, Peer: c.committerOf(i), Term: n.term, A: i, B: uint32(want.term)}, out)
 			return
 		}
@@ -192,7 +192,7 @@ func (c *Checker) checkApplied(e *trace.Event, out func(trace.Event)) {
 	case first.node == consensus.None:
 		*c.applied.writable(c.owner, e.A) = nodeEntry{current, e.Node}
 	case !sameRequest(first.entry, current) || knownToDiffer(first.entry, current):
-		c.reportViolation(stateMachineSafety, violationKey{index: e.A},
+		c.reportOnce(StateMachineSafety, violationKey{index: e.A},
 			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: e.A, B: uint32(first.term)}, out)
 	case first.term == 0 && current.term != 0: // An own engine that notes no log does not report the term.
 		*c.applied.writable(c.owner, e.A) = nodeEntry{current, e.Node}
@@ -249,7 +249,7 @@ func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
 // committed entries now, so it also checks Leader Completeness.
 func (c *Checker) checkAppendOnly(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
 	if n.isLeader {
-		c.reportViolation(leaderAppendOnly, violationKey{node: e.Node, term: n.term},
+		c.reportOnce(LeaderAppendOnly, violationKey{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Term: n.term, A: i}, out)
 		c.checkCompleteness(n, e.Node, e.T, out)
 	}
@@ -403,7 +403,7 @@ func (c *Checker) reportMismatch(n *node, i uint32, e *trace.Event, out func(tra
 		}
 		theirs, theirPrevTerm := other.log.get(i), other.termBefore(i)
 		if theirs.term == ours.term && (theirs != ours || !termsMatch(theirPrevTerm, ourPrevTerm)) {
-			c.reportViolation(logMatching, violationKey{term: ours.term, index: i},
+			c.reportOnce(LogMatching, violationKey{term: ours.term, index: i},
 				trace.Event{T: e.T, Node: e.Node, Peer: consensus.NodeID(j + 1), Term: ours.term, A: i}, out)
 			return
 		}

@@ -19,16 +19,6 @@ const (
 	NoGapExecuted       = "paxos.no-gap-executed"
 )
 
-// The invariants as positions in Slots.invariantIndex.
-const (
-	agreement = iota
-	validity
-	promiseMonotonicity
-	oneValueABallot
-	noGapExecuted
-	slotInvariantCount
-)
-
 // Slots checks the invariants of Paxos after every event and reports each distinct
 // violation once. Node, Peer, Term, A and B are fields of the reported event:
 //
@@ -48,9 +38,8 @@ const (
 // An event costs constant time on average, whatever a node notes. A slot further ahead
 // than AheadMax is ignored.
 type Slots struct {
-	invariantIndex [slotInvariantCount]int
-	restartRule    consensus.RuleID // the rule that a node notes at the end of its start
-	enabled        bool             // the protocol has any of the invariants
+	reporter
+	restartRule consensus.RuleID // the rule that a node notes at the end of its start
 
 	nodes         []slotNode                               // by NodeID-1
 	chosen        vector[nodeEntry]                        // by slot: the value that was learned first
@@ -60,8 +49,7 @@ type Slots struct {
 	lastRequest   [consensus.ClientsMax + 1]uint32         // by client: its highest request number
 	entryNotes    uint32                                   // Entry notes so far, of all nodes
 	slotsVisited  int                                      // slots visited in loops so far; tests bound it
-	reported      map[violationKey]struct{}
-	shared        bool // a clone also uses otherBallots and reported
+	shared        bool                                     // a clone also uses otherBallots
 	owner         *owner
 }
 
@@ -80,22 +68,16 @@ type slotNode struct {
 // NewSlots returns a Slots for a run of the protocol with the given number of nodes.
 func NewSlots(p *consensus.Protocol, nodes int) *Slots {
 	s := &Slots{
+		reporter:     reporter{invariants: p.Invariants},
 		nodes:        make([]slotNode, max(0, min(nodes, consensus.NodesMax))),
-		otherBallots: map[position]nodeEntry{}, reported: map[violationKey]struct{}{}, owner: new(owner),
+		otherBallots: map[position]nodeEntry{}, owner: new(owner),
 	}
 	s.restartRule, _ = p.Rule(p.Name + ".restart")
-	for i, id := range [...]string{Agreement, Validity, PromiseMonotonicity, OneValueABallot, NoGapExecuted} {
-		s.invariantIndex[i] = indexOfInvariant(p, id)
-		s.enabled = s.enabled || s.invariantIndex[i] >= 0
-	}
 	return s
 }
 
 // Observe handles the next event of the run and calls out for each violation that it causes.
 func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
-	if !s.enabled {
-		return
-	}
 	switch e.Kind {
 	case trace.Invoke:
 		s.recordRequest(e.Node, e.B)
@@ -108,7 +90,7 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 
 // recordRequest records that a client has sent the request with this number.
 func (s *Slots) recordRequest(client consensus.NodeID, seq uint32) {
-	if sendsCommands(client) {
+	if client.SendsCommands() {
 		c := client - consensus.ClientFirst
 		s.lastRequest[c] = max(s.lastRequest[c], seq)
 	}
@@ -174,7 +156,7 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 		n.globalPromise = e.Term
 	}
 	if e.Term < promised {
-		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
+		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
 	}
 }
 
@@ -184,7 +166,7 @@ func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	*n.log.writable(s.owner, e.A) = v
 	isAcceptance := e.Sub == 0
 	if promised := max(n.globalPromise, n.slotPromises.get(e.A)); isAcceptance && e.Term < promised {
-		s.reportViolation(promiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
+		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
 	}
 	if n.restoring && n.startCount == 1 { // The value was on a disk when the run began.
 		s.recordRequest(v.client, v.seq)
@@ -202,7 +184,7 @@ func (s *Slots) checkOneValue(v entry, e *trace.Event, out func(trace.Event)) {
 	case first.node == consensus.None:
 		s.rememberBallot(e)
 	case !sameRequest(first.entry, v):
-		s.reportViolation(oneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A}, out)
+		s.reportViolation(OneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A}, out)
 	}
 }
 
@@ -213,7 +195,9 @@ func (s *Slots) rememberBallot(e *trace.Event) {
 		*s.firstBallots.writable(s.owner, e.A) = a
 		return
 	}
-	s.unshare()
+	if s.shared {
+		s.otherBallots, s.shared = maps.Clone(s.otherBallots), false
+	}
 	s.otherBallots[position{e.A, e.Term}] = a
 }
 
@@ -221,7 +205,7 @@ func (s *Slots) rememberBallot(e *trace.Event) {
 func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot uint32, out func(trace.Event)) {
 	v := n.log.get(slot)
 	if ok := s.validate(v); !ok {
-		s.reportViolation(validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
+		s.reportViolation(Validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
 	}
 	s.checkAgreement(v, id, slot, out)
 }
@@ -233,7 +217,7 @@ func (s *Slots) validate(v entry) bool {
 		return v.term != 0 && v.seq == 0 && v.hash == emptyCommandHash
 	}
 	c := v.client - consensus.ClientFirst
-	if !sendsCommands(v.client) || v.seq == 0 || v.seq > s.lastRequest[c] {
+	if !v.client.SendsCommands() || v.seq == 0 || v.seq > s.lastRequest[c] {
 		return false
 	}
 	if v.seq > indexLimit(s.entryNotes) { // Storing hashes for such high numbers would take too much memory.
@@ -253,9 +237,6 @@ func (s *Slots) claimRequest(v entry) bool {
 	return true
 }
 
-// sendsCommands reports whether commands can come from id.
-func sendsCommands(id consensus.NodeID) bool { return id.IsClient() || id == consensus.Clock }
-
 var emptyCommandHash = uint32(consensus.Hash(nil))
 
 // checkAgreement checks Agreement for a value that a node has learned or executed.
@@ -266,7 +247,7 @@ func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out fu
 		return
 	}
 	if !sameRequest(first.entry, v) {
-		s.reportViolation(agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: slot}, out)
+		s.reportViolation(Agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: slot}, out)
 	}
 }
 
@@ -274,7 +255,7 @@ func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out fu
 func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	s.checkAgreement(entryOf(e), e.Node, e.A, out)
 	if e.A != n.executedUpTo+1 {
-		s.reportViolation(noGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executedUpTo + 1}, out)
+		s.reportViolation(NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executedUpTo + 1}, out)
 		if e.A > n.executedUpTo {
 			*n.executedEarly.writable(s.owner, e.A) = true
 		}
@@ -292,40 +273,16 @@ func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Even
 func (s *Slots) Clone() trace.Watcher {
 	clone := *s
 	clone.nodes = slices.Clone(s.nodes)
-	for _, x := range []*Slots{s, &clone} {
-		x.owner = new(owner)
-		x.shared = true
-		x.chosen.shared, x.firstBallots.shared = true, true
-		for i := range x.commandHashes {
-			x.commandHashes[i].shared = true
-		}
-		for i := range x.nodes {
-			n := &x.nodes[i]
-			n.log.shared, n.slotPromises.shared, n.executedEarly.shared = true, true, true
-		}
-	}
+	s.owner, clone.owner = new(owner), new(owner)
+	s.shared, clone.shared = true, true
 	return &clone
 }
 
-// unshare copies the small tables before a write, if a clone uses them too.
-func (s *Slots) unshare() {
-	if s.shared {
-		s.otherBallots, s.reported = maps.Clone(s.otherBallots), maps.Clone(s.reported)
-		s.shared = false
-	}
-}
-
 // reportViolation reports a violation, unless it was reported before.
-func (s *Slots) reportViolation(invariant int, v trace.Event, out func(trace.Event)) {
-	key := violationKey{uint8(invariant), v.Node, v.Term, v.A}
-	if invariant == oneValueABallot || invariant == agreement {
+func (s *Slots) reportViolation(invariant string, v trace.Event, out func(trace.Event)) {
+	key := violationKey{node: v.Node, term: v.Term, index: v.A}
+	if invariant == OneValueABallot || invariant == Agreement {
 		key.term = 0 // Report these once for each node and slot, whatever the ballot.
 	}
-	if _, isRepeat := s.reported[key]; isRepeat || s.invariantIndex[invariant] < 0 || len(s.reported) >= ReportsMax {
-		return
-	}
-	s.unshare()
-	s.reported[key] = struct{}{}
-	v.Kind, v.Sub = trace.Violation, uint8(s.invariantIndex[invariant])
-	out(v)
+	s.reportOnce(invariant, key, v, out)
 }

@@ -4,8 +4,8 @@ package check
 // memory first copies a few hundred bytes. It is a tree of branches and leaves. From high to low, the
 // bits of an index select the branch, the leaf in that branch, and the cell in that leaf. Values start as zero.
 type vector[T comparable] struct {
-	root   []*branch[T]
-	shared bool // a copy also uses the root
+	owner *owner // of the root
+	root  []*branch[T]
 }
 
 const (
@@ -15,8 +15,8 @@ const (
 	branchBits = 2 * leafBits // A branch has leafLen leaves of leafLen cells.
 )
 
-// owner identifies the checker that may write to a branch or leaf. All others must copy it first. The type has a size
-// so that each owner has its own address.
+// owner identifies the checker that may write to a root, a branch or a leaf. All others must copy it first. So after
+// a checker is cloned, both get new owners. The type has a size so that each owner has its own address.
 type owner struct{ _ byte }
 
 type branch[T comparable] struct {
@@ -56,10 +56,10 @@ func (v *vector[T]) writable(writer *owner, i uint32) *T {
 // copyOnWrite is the slow path of writable. It allocates or copies the memory for an index.
 func (v *vector[T]) copyOnWrite(writer *owner, i uint32) *T {
 	branchIndex := int(i >> branchBits)
-	if v.shared || branchIndex >= len(v.root) {
+	if v.owner != writer || branchIndex >= len(v.root) {
 		root := make([]*branch[T], max(len(v.root), branchIndex+1))
 		copy(root, v.root)
-		v.root, v.shared = root, false
+		v.root, v.owner = root, writer
 	}
 	b := v.root[branchIndex]
 	if b == nil || b.owner != writer {

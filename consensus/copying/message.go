@@ -68,6 +68,5 @@ func decodeBody(b []byte) (body messageBody, ok bool) {
 
 // isWellFormed reports whether an entry is a command of a client or of the clock.
 func isWellFormed(e *consensus.Entry) bool {
-	hasValidClient := e.Client.IsClient() || e.Client == consensus.Clock
-	return hasValidClient && e.Term > 0 && e.Seq > 0 && len(e.Command) <= consensus.CommandMax
+	return e.Client.SendsCommands() && e.Term > 0 && e.Seq > 0 && len(e.Command) <= consensus.CommandMax
 }

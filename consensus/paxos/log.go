@@ -82,7 +82,7 @@ func isWellFormed(e consensus.Entry) bool {
 	if isNoop(e) {
 		return e.Seq == 0 && len(e.Command) == 0
 	}
-	return (e.Client.IsClient() || e.Client == consensus.Clock) && e.Seq > 0 && len(e.Command) <= consensus.CommandMax
+	return e.Client.SendsCommands() && e.Seq > 0 && len(e.Command) <= consensus.CommandMax
 }
 
 // withCopiedCommand returns e with a copy of its command, which may point into a message.

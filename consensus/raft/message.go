@@ -168,7 +168,7 @@ func isWellFormed(e *consensus.Entry, term consensus.Term) bool {
 	}
 	switch {
 	case e.Client != consensus.None:
-		return (e.Client.IsClient() || e.Client == consensus.Clock) && e.Seq > 0
+		return e.Client.SendsCommands() && e.Seq > 0
 	case e.Seq == consensus.SeqNoOp:
 		return len(e.Command) == 0
 	case e.Seq == seqStub:

@@ -67,7 +67,7 @@ func isValid(block []consensus.Entry) bool {
 
 // isCommand reports whether a client or the clock can have sent an entry.
 func isCommand(e *consensus.Entry) bool {
-	return (e.Client.IsClient() || e.Client == consensus.Clock) && e.Seq > 0
+	return e.Client.SendsCommands() && e.Seq > 0
 }
 
 // executeBlock appends a decided block to the log, and applies its commands. The node answers the clients only if

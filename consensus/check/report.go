@@ -1,0 +1,44 @@
+package check
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/trace"
+)
+
+// ReportsMax is the largest number of reported violations. One mistake can cause many.
+const ReportsMax = 1000
+
+// reporter reports violations of the invariants that a protocol lists, and ignores all others. A copy is independent.
+type reporter struct {
+	invariants []consensus.Invariant
+	reported   []violationKey // copies share it, so it is never changed in place
+}
+
+// violationKey identifies a reported violation.
+type violationKey struct {
+	node      consensus.NodeID
+	term      consensus.Term
+	index     uint32
+	invariant string
+}
+
+// report reports v as a violation of the invariant with this ID.
+func (r *reporter) report(invariant string, v trace.Event, out func(trace.Event)) {
+	if i := slices.IndexFunc(r.invariants, func(listed consensus.Invariant) bool { return listed.ID == invariant }); i >= 0 {
+		v.Kind, v.Sub = trace.Violation, uint8(i)
+		out(v)
+	}
+}
+
+// reportOnce is like report, unless a violation of that invariant with the same key was reported before.
+func (r *reporter) reportOnce(invariant string, key violationKey, v trace.Event, out func(trace.Event)) {
+	key.invariant = invariant
+	if len(r.reported) < ReportsMax && !slices.Contains(r.reported, key) {
+		r.report(invariant, v, func(violation trace.Event) {
+			r.reported = append(slices.Clip(r.reported), key)
+			out(violation)
+		})
+	}
+}
