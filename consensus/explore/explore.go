@@ -208,15 +208,15 @@ func (x *Explorer) expand(stateIndex uint32) {
 	m, s := x.model, x.states[stateIndex]
 	for i := range m.config.Setup.Nodes {
 		nodeIndex := s.nodeStates[i]
-		current := &m.nodeStates[nodeIndex]
+		current := &m.nodeStates.values[nodeIndex]
 		id := current.id
 		if current.engine == nil {
 			x.tryMove(stateIndex, spentCrashes, noCost, compactMove{Restart, id, 0, m.inputStep(nodeIndex, input{kind: Restart})})
 			continue
 		}
 		timers := current.runningTimers
-		for _, msg := range m.messageSets[s.sentSetIndex] {
-			if m.messages[msg].To == id {
+		for _, msg := range m.messageSets.values[s.sentSetIndex] {
+			if m.messages.values[msg].To == id {
 				x.tryMove(stateIndex, noBound, noCost, compactMove{Deliver, id, msg, m.deliverStep(nodeIndex, msg)})
 			}
 		}
@@ -311,7 +311,7 @@ func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 		}
 		for _, msg := range m.steps[compact.stepIndex].sentMessages {
 			sent, deliveries = append(sent, msg), append(deliveries, 0)
-			full.Receivers = append(full.Receivers, m.messages[msg].To)
+			full.Receivers = append(full.Receivers, m.messages.values[msg].To)
 		}
 	}
 	return scriptOf(m.config, moves, m.hasLooseWrites)

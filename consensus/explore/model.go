@@ -16,18 +16,36 @@ type model struct {
 	canCrash   bool                    // if set, the contents of disks matter
 	operations [][]consensus.Operation // all requests that an operator can make
 
-	nodeStates  []nodeState
-	messages    []message
 	steps       []step
-	messageSets [][]uint32      // each set has indexes into messages, ascending
-	watchers    []trace.Watcher // the states of the invariant checks
-
-	nodeStateByHash, messageByHash, setByHash, watcherByHash map[uint64]uint32
+	nodeStates  table[nodeState]
+	messages    table[message]
+	messageSets table[[]uint32]      // each set has indexes into messages, ascending
+	watchers    table[trace.Watcher] // the states of the invariant checks
 
 	watcherAfterStep map[uint64]uint32 // by watcher and step: the next watcher, or brokenBit|invariant
 	setAfterStep     map[uint64]uint32 // by set and step: the next set
 
 	effects consensus.Effects // kept to reuse its memory
+}
+
+// table gives each distinct value an index. Values with the same hash count as equal.
+type table[T any] struct {
+	values      []T
+	indexByHash map[uint64]uint32
+}
+
+// newTable returns a table that begins with some values, which intern never returns.
+func newTable[T any](values ...T) table[T] { return table[T]{values, map[uint64]uint32{}} }
+
+// intern returns the index of a value. It adds the value if it is new.
+func (t *table[T]) intern(hash uint64, value T) uint32 {
+	index, ok := t.indexByHash[hash]
+	if !ok {
+		index = uint32(len(t.values))
+		t.values = append(t.values, value)
+		t.indexByHash[hash] = index
+	}
+	return index
 }
 
 // nodeState is a state of one node, with the steps from it that are known so far.
@@ -71,10 +89,9 @@ func newModel(setup scenario.Setup, canCrash bool) (*model, error) {
 	}
 	return &model{
 		nodeRunner: r, canCrash: canCrash, operations: allOperations(r.config.Algorithm.Protocol, r.operationKinds, setup.Nodes),
-		steps:       make([]step, 1),                                         // step 0 is unused: it means "not known yet"
-		messageSets: make([][]uint32, 1), setByHash: map[uint64]uint32{0: 0}, // set 0 is the empty set
-		watchers: []trace.Watcher{r.config.Watch}, watcherByHash: map[uint64]uint32{},
-		nodeStateByHash: map[uint64]uint32{}, messageByHash: map[uint64]uint32{},
+		steps:       make([]step, 1),      // step 0 is unused: it means "not known yet"
+		messageSets: newTable([]uint32{}), // set 0 is the empty set
+		watchers:    newTable(r.config.Watch), nodeStates: newTable[nodeState](), messages: newTable[message](),
 		watcherAfterStep: map[uint64]uint32{}, setAfterStep: map[uint64]uint32{},
 	}, nil
 }
@@ -86,14 +103,14 @@ func (m *model) startStep(id consensus.NodeID, disk []byte) uint32 {
 
 // deliverStep returns the step in which a node receives a message.
 func (m *model) deliverStep(nodeIndex, msg uint32) uint32 {
-	from := &m.nodeStates[nodeIndex]
+	from := &m.nodeStates.values[nodeIndex]
 	if int(msg) < len(from.deliverSteps) && from.deliverSteps[msg] != 0 {
 		return from.deliverSteps[msg]
 	}
-	stepIndex := m.addStep(from.node, Move{Kind: Deliver}, m.messages[msg].Message)
-	from = &m.nodeStates[nodeIndex] // addStep may have moved it
+	stepIndex := m.addStep(from.node, Move{Kind: Deliver}, m.messages.values[msg].Message)
+	from = &m.nodeStates.values[nodeIndex] // addStep may have moved it
 	if int(msg) >= len(from.deliverSteps) {
-		from.deliverSteps = append(from.deliverSteps, make([]uint32, len(m.messages)-len(from.deliverSteps))...)
+		from.deliverSteps = append(from.deliverSteps, make([]uint32, len(m.messages.values)-len(from.deliverSteps))...)
 	}
 	from.deliverSteps[msg] = stepIndex
 	return stepIndex
@@ -101,7 +118,7 @@ func (m *model) deliverStep(nodeIndex, msg uint32) uint32 {
 
 // inputStep returns the step for an input that is not a message.
 func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
-	from := &m.nodeStates[nodeIndex]
+	from := &m.nodeStates.values[nodeIndex]
 	if stepIndex, ok := from.inputSteps[in]; ok {
 		return stepIndex
 	}
@@ -110,7 +127,7 @@ func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
 		move.Operations = m.operations[in.argument]
 	}
 	stepIndex := m.addStep(from.node, move, consensus.Message{})
-	from = &m.nodeStates[nodeIndex] // addStep may have moved it
+	from = &m.nodeStates.values[nodeIndex] // addStep may have moved it
 	if from.inputSteps == nil {
 		from.inputSteps = map[input]uint32{}
 	}
@@ -120,7 +137,7 @@ func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
 
 // acceptedOperations returns the indexes of the operations that a node would carry out.
 func (m *model) acceptedOperations(nodeIndex uint32) []uint8 {
-	current := &m.nodeStates[nodeIndex]
+	current := &m.nodeStates.values[nodeIndex]
 	if current.acceptedOperations == nil {
 		current.acceptedOperations = []uint8{}
 		for i, operations := range m.operations {
@@ -140,8 +157,10 @@ func (m *model) addStep(n node, move Move, msg consensus.Message) uint32 {
 	var s step
 	m.effects.Reset()
 	m.nodeRunner.applyMove(&n, move, msg, &m.effects, func(e trace.Event) { s.events = append(s.events, e) })
-	for i := range m.effects.Messages {
-		s.sentMessages = append(s.sentMessages, m.internMessage(&m.effects.Messages[i]))
+	for _, sent := range m.effects.Messages {
+		sent.Data = slices.Clone(sent.Data)
+		h := messageHash(&sent)
+		s.sentMessages = append(s.sentMessages, m.messages.intern(h, message{sent, h}))
 	}
 	s.nextNodeState = m.internNodeState(&n)
 	m.steps = append(m.steps, s)
@@ -157,13 +176,7 @@ func (m *model) internNodeState(n *node) uint32 {
 	if m.canCrash || n.engine == nil {
 		h = mixHash(h, m.diskHash(n))
 	}
-	index, ok := m.nodeStateByHash[h]
-	if !ok {
-		index = uint32(len(m.nodeStates))
-		m.nodeStates = append(m.nodeStates, nodeState{node: *n})
-		m.nodeStateByHash[h] = index
-	}
-	return index
+	return m.nodeStates.intern(h, nodeState{node: *n})
 }
 
 // diskHash returns a hash of a node's disk. Two disks have the same hash if the node starts from both in the same state.
@@ -171,20 +184,6 @@ func (m *model) diskHash(n *node) uint64 {
 	e := m.newEngine(n.id)
 	e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: n.disk}, new(consensus.Effects))
 	return fingerprint(e.Clone())
-}
-
-// internMessage returns the index of a message. It adds the message if it is new.
-func (m *model) internMessage(msg *consensus.Message) uint32 {
-	h := messageHash(msg)
-	index, ok := m.messageByHash[h]
-	if !ok {
-		index = uint32(len(m.messages))
-		clone := *msg
-		clone.Data = slices.Clone(msg.Data)
-		m.messages = append(m.messages, message{clone, h})
-		m.messageByHash[h] = index
-	}
-	return index
 }
 
 // nextMessageSet returns the index of the union of a set and the messages that a step sends.
@@ -197,11 +196,11 @@ func (m *model) nextMessageSet(set, stepIndex uint32) uint32 {
 	if next, ok := m.setAfterStep[key]; ok {
 		return next
 	}
-	union := slices.Concat(m.messageSets[set], sends)
+	union := slices.Concat(m.messageSets.values[set], sends)
 	slices.Sort(union)
 	union = slices.Compact(union)
 	next := set
-	if len(union) > len(m.messageSets[set]) {
+	if len(union) > len(m.messageSets.values[set]) {
 		next = m.internMessageSet(union)
 	}
 	m.setAfterStep[key] = next
@@ -212,15 +211,9 @@ func (m *model) nextMessageSet(set, stepIndex uint32) uint32 {
 func (m *model) internMessageSet(set []uint32) uint32 {
 	h := uint64(0)
 	for _, msg := range set {
-		h += m.messages[msg].hash
+		h += m.messages.values[msg].hash
 	}
-	index, ok := m.setByHash[h]
-	if !ok {
-		index = uint32(len(m.messageSets))
-		m.messageSets = append(m.messageSets, set)
-		m.setByHash[h] = index
-	}
-	return index
+	return m.messageSets.intern(h, set)
 }
 
 // nextWatcher returns the index of the watcher after a step. If the step breaks an invariant, it returns brokenBit with
@@ -230,7 +223,7 @@ func (m *model) nextWatcher(watcherIndex, stepIndex uint32) uint32 {
 	if next, ok := m.watcherAfterStep[key]; ok {
 		return next
 	}
-	w := m.watchers[watcherIndex].Clone()
+	w := m.watchers.values[watcherIndex].Clone()
 	next := uint32(0)
 	for i := range m.steps[stepIndex].events {
 		w.Observe(&m.steps[stepIndex].events[i], func(violation trace.Event) {
@@ -238,22 +231,10 @@ func (m *model) nextWatcher(watcherIndex, stepIndex uint32) uint32 {
 		})
 	}
 	if next&brokenBit == 0 {
-		next = m.internWatcher(w)
+		next = m.watchers.intern(w.(hasher).Sum(), w)
 	}
 	m.watcherAfterStep[key] = next
 	return next
-}
-
-// internWatcher returns the index of a watcher. It adds the watcher if it is new.
-func (m *model) internWatcher(w trace.Watcher) uint32 {
-	h := w.(hasher).Sum()
-	index, ok := m.watcherByHash[h]
-	if !ok {
-		index = uint32(len(m.watchers))
-		m.watchers = append(m.watchers, w)
-		m.watcherByHash[h] = index
-	}
-	return index
 }
 
 func messageHash(m *consensus.Message) uint64 {

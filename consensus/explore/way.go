@@ -19,11 +19,6 @@ type Way struct {
 	hasShrunk             bool     // the way has become shorter in this round
 }
 
-// BrokenInvariant returns the ID of the invariant that breaks.
-func (w *Way) BrokenInvariant() string {
-	return w.config.Algorithm.Protocol.Invariants[w.brokenNumber-1].ID
-}
-
 // Len returns the number of moves.
 func (w *Way) Len() int { return len(w.moves) }
 
