@@ -126,6 +126,11 @@ const (
 	LeavesJoint                         // the leader leaves a joint configuration without the operator
 )
 
+// OptionNamed returns the index in Options of the option with a name, or -1.
+func (p *Protocol) OptionNamed(name string) int {
+	return slices.IndexFunc(p.Options, func(o OptionInfo) bool { return o.Name == name })
+}
+
 // OptionFor returns the index in Options of the first option with a purpose, or -1.
 func (p *Protocol) OptionFor(purpose Purpose) int {
 	return slices.IndexFunc(p.Options, func(o OptionInfo) bool { return o.Purpose == purpose })

@@ -62,10 +62,8 @@ func QuorumSizes(n, election, decision int) (electionSize, decisionSize int) {
 // majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them.
 func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quorums {
 	optionByName := func(name string) int64 {
-		for i := range p.Options {
-			if p.Options[i].Name == name {
-				return min(max(option(i), p.Options[i].Min), p.Options[i].Max)
-			}
+		if i := p.OptionNamed(name); i >= 0 {
+			return min(max(option(i), p.Options[i].Min), p.Options[i].Max)
 		}
 		return 0
 	}

@@ -108,7 +108,7 @@ func formatFields(m *Message) string {
 // flight is a message that was sent.
 type flight struct {
 	key        messageKey
-	from, to   *node
+	to         *node
 	sentAt     consensus.Time
 	hasArrived bool
 	lossCause  trace.Cause   // why it will not arrive, as far as that was known when it was sent
@@ -209,7 +209,7 @@ func (b *builder) sendMessage(n *node, m *envelope) {
 	if to == nil {
 		return
 	}
-	f := &flight{key: m.key, from: n, to: to, sentAt: b.now, sendEvent: b.showSend(n, to, m)}
+	f := &flight{key: m.key, to: to, sentAt: b.now, sendEvent: b.showSend(n, to, m)}
 	if !to.isUp {
 		f.lossCause = trace.CauseDown
 	} else if (&trace.State{Groups: b.partition}).Partitioned(n.id, to.id) {

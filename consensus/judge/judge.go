@@ -69,9 +69,7 @@ func New(s scenario.Setup) (*Judge, error) {
 	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool {
 		return i.ID == check.ElectionSafety
 	})
-	j.allowsEarlyTimeouts = !slices.ContainsFunc(j.protocol.Options, func(o consensus.OptionInfo) bool {
-		return o.NeedsClocks && s.OptionValue(j.protocol, o.Name) != 0
-	})
+	j.allowsEarlyTimeouts = !s.NeedsRightClocks(j.protocol)
 	return j, j.measureEngine()
 }
 

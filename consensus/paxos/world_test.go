@@ -141,7 +141,7 @@ func TestInTheWorldRunsRepeatThemselves(t *testing.T) {
 		w := world(t, alg, 77)
 		w.RunUntil(3*consensus.Second, 0)
 		c := w.Clone()
-		c.Mute(true)
+		c.Mute()
 		w.RunUntil(9*consensus.Second, 0)
 		c.RunUntil(9*consensus.Second, 0)
 		if w.Digest() != c.Digest() {

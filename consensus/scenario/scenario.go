@@ -23,7 +23,11 @@
 //	scanner.go   words, quoted texts, and names of nodes
 package scenario
 
-import "parley/consensus"
+import (
+	"slices"
+
+	"parley/consensus"
+)
 
 // Setup is what a run starts from. Defaults gives a Setup that works.
 type Setup struct {
@@ -46,6 +50,12 @@ type Option struct {
 	Value int64
 }
 
+// NeedsRightClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and timers
+// are right.
+func (s *Setup) NeedsRightClocks(p *consensus.Protocol) bool {
+	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool { return o.NeedsClocks && s.OptionValue(p, o.Name) != 0 })
+}
+
 // OptionValue returns the value that the setup gives an option, or else its default. It returns 0 for an unknown option.
 func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
 	for _, o := range s.Options {
@@ -53,10 +63,8 @@ func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
 			return o.Value
 		}
 	}
-	for i := range p.Options {
-		if p.Options[i].Name == name {
-			return p.Options[i].Default
-		}
+	if i := p.OptionNamed(name); i >= 0 {
+		return p.Options[i].Default
 	}
 	return 0
 }

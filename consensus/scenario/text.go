@@ -22,6 +22,16 @@ type Script struct {
 	Markers  []Marker           // in the order of time
 }
 
+// CutAfter removes the actions and markers after a time.
+func (s *Script) CutAfter(end consensus.Time) {
+	for n := len(s.Actions); n > 0 && s.Actions[n-1].At > end; n-- {
+		s.Actions = s.Actions[:n-1]
+	}
+	for n := len(s.Markers); n > 0 && s.Markers[n-1].At > end; n-- {
+		s.Markers = s.Markers[:n-1]
+	}
+}
+
 // End returns the time until which the script runs: Duration, or its last action or marker if that is later.
 // Without a Duration, it runs for 10 s, and at least until a second after its last line.
 func (s *Script) End() consensus.Time {

@@ -61,7 +61,7 @@ func (s *Search) drawScript() (run scenario.Script) {
 	} else {
 		run = s.drawNewScript()
 	}
-	if s.needsRightClocks() {
+	if s.setup.NeedsRightClocks(s.protocol) {
 		run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool {
 			return a.Kind == scenario.SetClock || a.Kind == scenario.Timeout
 		})

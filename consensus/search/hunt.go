@@ -34,9 +34,6 @@ func NewHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	return &Hunt{Search: *s}, nil
 }
 
-// IsShortening reports whether a run was found and is being shortened.
-func (h *Hunt) IsShortening() bool { return h.way != nil || h.shrinker != nil }
-
 // Next does the next piece of work: it tries another run, or makes one attempt to shorten a run. It does nothing if the
 // hunt is done.
 func (h *Hunt) Next() (err error) {

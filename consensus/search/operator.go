@@ -42,14 +42,6 @@ func (s *Search) mayDrawOption(o *consensus.OptionInfo) bool {
 	return o.BreaksInvariant == "" && !(hasKnownDefect && isMechanism(s.protocol, o))
 }
 
-// needsRightClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and timers
-// are right.
-func (s *Search) needsRightClocks() bool {
-	return slices.ContainsFunc(s.protocol.Options, func(o consensus.OptionInfo) bool {
-		return o.NeedsClocks && s.setup.OptionValue(s.protocol, o.Name) != 0
-	})
-}
-
 // addOperator lets an operator work on the cluster throughout a run. Sometimes it also shuts a node down for good.
 func (s *Search) addOperator(run *scenario.Script) {
 	gapMax := int64(100*ms) << s.rand.Below(4)

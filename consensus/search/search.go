@@ -70,7 +70,7 @@ func New(setup scenario.Setup, seed uint64) (*Search, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.usesWalker = s.protocol.IsExplorable() && !s.needsRightClocks()
+	s.usesWalker = s.protocol.IsExplorable() && !s.setup.NeedsRightClocks(s.protocol)
 	canBreakPromise := len(setup.RulesOff) == 0
 	canStall := false
 	for _, id := range setup.RulesOff {

@@ -131,3 +131,6 @@ func TestAHuntEndsWithItsShortestRun(t *testing.T) {
 		}
 	}
 }
+
+// IsShortening reports whether a run was found and is being shortened.
+func (h *Hunt) IsShortening() bool { return h.way != nil || h.shrinker != nil }

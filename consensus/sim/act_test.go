@@ -243,7 +243,7 @@ func TestARunIsBounded(t *testing.T) {
 	s.Nodes = 60
 	s.Options = []scenario.Option{option("period", int64(ms)), option("write", 0), option("size", 0)}
 	w = open(t, s)
-	w.Mute(true)
+	w.Mute()
 	for w.RunUntil(scenario.RunMax, 100_000) {
 	}
 	for !w.Full() {

@@ -84,7 +84,7 @@ func TestAClonedWorldSharesNothingThatChanges(t *testing.T) {
 				w, clone = clone, w
 			}
 			alone := newWorld(t, lockService(seed), clone.Actions())
-			alone.Mute(true)
+			alone.Mute()
 			alone.RunUntil(clone.Now(), 0)
 			if what := difference(clone, alone); what != "" {
 				t.Fatalf("seed %d, round %d: a new World with the same actions has other %s", seed, round, what)

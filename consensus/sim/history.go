@@ -121,7 +121,7 @@ func (h *History) thinCheckpoints() {
 
 func (h *History) addCheckpoint() {
 	checkpoint := h.head.Clone()
-	checkpoint.Mute(true)
+	checkpoint.Mute()
 	h.checkpoints = append(h.checkpoints, checkpoint)
 	h.checkpointBytes += checkpoint.heldBytes
 }
@@ -166,7 +166,7 @@ func (h *History) rewindCursor(isEarlyEnough func(*World) bool) *World {
 	cursorIsUsable := c != nil && isEarlyEnough(c) && c.EventCount() >= checkpoint.EventCount() && c.now >= checkpoint.now
 	if !cursorIsUsable {
 		h.cursor = checkpoint.Clone()
-		h.cursor.Mute(true)
+		h.cursor.Mute()
 	}
 	h.cursor.plan = h.head.plan // a checkpoint has only the actions that were known when it was made
 	return h.cursor

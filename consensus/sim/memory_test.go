@@ -159,7 +159,7 @@ func TestMemoryFollowsTheCount(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		again.Mute(true)
+		again.Mute()
 		if err := again.Schedule(w.Actions()); err != nil {
 			t.Fatal(err)
 		}
@@ -233,7 +233,7 @@ func TestArrivedMessagesTakeNoMemory(t *testing.T) {
 	s := quietSetup(2, 0)
 	s.Dials[scenario.Latency] = int64(scenario.LatencyMax)
 	h := handPlayed(t, s)
-	h.w.Mute(true)
+	h.w.Mute()
 	h.atStart(1, func(out *consensus.Effects) {
 		for range 50_000 {
 			ping(2, strings.Repeat("x", 1000))(out)

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"slices"
 
 	"parley/consensus"
 )
@@ -21,16 +20,11 @@ func (c *Config) Settings() (settings consensus.Settings, err error) {
 	}
 	settings.Options = p.Defaults()
 	for _, o := range s.Options {
-		settings.Options[optionIndex(p, o.Name)] = o.Value
+		settings.Options[p.OptionNamed(o.Name)] = o.Value
 	}
 	for _, id := range s.RulesOff {
 		r, _ := p.Rule(id)
 		settings.Off = settings.Off.With(r)
 	}
 	return settings, nil
-}
-
-// optionIndex returns the index of an option, which the algorithm must have.
-func optionIndex(p *consensus.Protocol, name string) int {
-	return slices.IndexFunc(p.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
 }

@@ -196,9 +196,9 @@ func (w *World) Drain() (first int, events []trace.Event) {
 
 // Mute makes the World drop events instead of keeping them for Drain. They are still counted,
 // and the digest and the watcher see them.
-func (w *World) Mute(on bool) {
+func (w *World) Mute() {
 	w.events.clear()
-	w.events.muted = on
+	w.events.muted = true
 }
 
 // TextCount returns the number of texts that the events so far refer to. Text 0 is empty.

@@ -66,15 +66,12 @@ func New(recording *replay.Recording, config sim.Config, maxEvents int) (*Check,
 	if err := w.Schedule(recording.Script.Actions); err != nil {
 		return nil, err
 	}
-	w.Mute(true)
+	w.Mute()
 	if maxEvents <= 0 || maxEvents > EventsMax {
 		maxEvents = EventsMax
 	}
 	return &Check{recording: recording, world: w, maxEvents: maxEvents}, nil
 }
-
-// Verdict returns the result so far.
-func (c *Check) Verdict() Verdict { return c.verdict }
 
 // Run continues for about the given number of events, and returns the result so far.
 func (c *Check) Run(events int) Verdict {
@@ -146,7 +143,7 @@ func (v Verdict) Sentence() string {
 // Record runs a valid script up to time end and returns its recording, without later actions and
 // markers. It refuses a run with more than maxEvents events (0: EventsMax). The error is written for the user.
 func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEvents int) (replay.Recording, error) {
-	script = truncateScript(script, end)
+	script.CutAfter(end)
 	recording := replay.Recording{Epochs: config.Epochs(), Script: script, End: end, KnownDigits: replay.DigestDigits}
 	check, err := New(&recording, config, maxEvents)
 	if err != nil {
@@ -169,15 +166,4 @@ func Record(script scenario.Script, config sim.Config, end consensus.Time, maxEv
 			return recording, recording.Validate()
 		}
 	}
-}
-
-// truncateScript returns the script without its actions and markers after time end.
-func truncateScript(script scenario.Script, end consensus.Time) scenario.Script {
-	for n := len(script.Actions); n > 0 && script.Actions[n-1].At > end; n-- {
-		script.Actions = script.Actions[:n-1]
-	}
-	for n := len(script.Markers); n > 0 && script.Markers[n-1].At > end; n-- {
-		script.Markers = script.Markers[:n-1]
-	}
-	return script
 }

@@ -125,15 +125,15 @@ func TestPieces(t *testing.T) {
 			t.Fatal(err)
 		}
 		last := 0
-		for k.Verdict().State == rerun.Running {
+		for k.Run(0).State == rerun.Running {
 			v := k.Run(events)
 			if v.EventCount > last+events+200 { // a step is done as a whole
 				t.Fatalf("pieces of %d: %d events at once", events, v.EventCount-last)
 			}
 			last = v.EventCount
 		}
-		if k.Verdict() != whole || k.Run(10) != whole {
-			t.Errorf("pieces of %d: %+v, want %+v", events, k.Verdict(), whole)
+		if k.Run(0) != whole || k.Run(10) != whole {
+			t.Errorf("pieces of %d: %+v, want %+v", events, k.Run(0), whole)
 		}
 	}
 }

@@ -103,7 +103,8 @@ func (r *run) link(f frame.GetLink) (frame.Frame, error) {
 		Digest: w.Digest(), Checks: r.history.Checks()[:actionsDone], KnownDigits: replay.DigestDigits,
 	}
 	rec.Script.Actions = r.history.Actions()[:actionsDone]
-	rec.Script.Title, rec.Script.Markers = f.Title, markersUntil(f.Markers, until)
+	rec.Script.Title, rec.Script.Markers = f.Title, f.Markers
+	rec.Script.CutAfter(until)
 	if err := rec.Validate(); err != nil {
 		return nil, err
 	}
@@ -114,12 +115,4 @@ func (r *run) link(f frame.GetLink) (frame.Frame, error) {
 func LinkOf(rec *replay.Recording) frame.Link {
 	code, err := rec.Link()
 	return frame.Link{Code: code, FitsInLink: err == nil, Text: rec.TextFor(registry.Known())}
-}
-
-// markersUntil returns the markers up to and including time t.
-func markersUntil(markers []scenario.Marker, t consensus.Time) []scenario.Marker {
-	for len(markers) > 0 && markers[len(markers)-1].At > t {
-		markers = markers[:len(markers)-1]
-	}
-	return markers
 }
