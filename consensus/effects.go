@@ -299,6 +299,30 @@ func (e *Effects) Fire(r RuleID, outcome uint8, peer NodeID, term Term, numbers 
 	}
 }
 
+// SetRole sets a node's variable for its role, and notes a change.
+func (e *Effects) SetRole(variable *uint8, role uint8) {
+	if *variable != role {
+		*variable = role
+		e.Note(Note{Kind: NoteRole, Sub: role})
+	}
+}
+
+// SetLeader sets a node's variable for the leader that it knows, and notes a change.
+func (e *Effects) SetLeader(variable *NodeID, leader NodeID) {
+	if *variable != leader {
+		*variable = leader
+		e.Note(Note{Kind: NoteLeader, Peer: leader})
+	}
+}
+
+// SetTally sets a node's variable for the votes or promises that it was granted, and notes a change.
+func (e *Effects) SetTally(variable *NodeSet, granted NodeSet) {
+	if *variable != granted {
+		*variable = granted
+		e.NoteTally(granted)
+	}
+}
+
 // NoteTally notes which nodes have granted this node a vote, a promise or an acceptance.
 func (e *Effects) NoteTally(granted NodeSet) { e.noteSet(Note{Kind: NoteTally}, granted) }
 

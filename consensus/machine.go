@@ -118,6 +118,15 @@ func (m *MachineInfo) Command(text string) *CommandInfo {
 	return nil
 }
 
+// IsRead reports whether a command is known to change nothing. m may be nil.
+func (m *MachineInfo) IsRead(text string) bool {
+	if m == nil {
+		return false
+	}
+	c := m.Command(text)
+	return c != nil && c.ReadOnly
+}
+
 // Short returns the text of a command in a log cell: "x=3" for "set x 3". It returns an unknown command unchanged.
 func (m *MachineInfo) Short(command string) string {
 	if c := m.Command(command); c != nil && c.Short != "" {

@@ -16,7 +16,7 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 		n.fireRule(out, ruleRedirect, outcome, request.Client, request.Seq, uint32(n.leader))
 		reply.Status, reply.Leader = consensus.StatusNotLeader, n.leader
 		out.Answer(reply, nil)
-	case n.isRead(request.Command):
+	case n.machineInfo.IsRead(string(request.Command)): // The primary answers it from its own state.
 		n.fireRule(out, ruleRead, onlyOutcome, request.Client, request.Seq)
 		out.Answer(reply, n.machine.Apply(request.Command))
 	case !n.rulesOff.Has(ruleAtMostOnce) && n.findRequest(request) > 0:
@@ -39,15 +39,6 @@ func (n *Node) appendAndSend(request *consensus.Request, out *consensus.Effects)
 		n.sendEntries(peer, n.progress[peer].next, out)
 	}
 	n.applyCopiedEntries(out)
-}
-
-// isRead reports whether a command changes nothing. The primary answers it from its own state.
-func (n *Node) isRead(command []byte) bool {
-	if n.machineInfo == nil {
-		return false
-	}
-	c := n.machineInfo.Command(string(command))
-	return c != nil && c.ReadOnly
 }
 
 // findRequest returns the index of a request in the log, or 0 if it is not there.

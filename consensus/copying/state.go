@@ -16,27 +16,6 @@ func (n *Node) fireRule(out *consensus.Effects, rule consensus.RuleID, outcome u
 	out.Fire(rule, outcome, peer, n.takeover, numbers...)
 }
 
-func (n *Node) setRole(out *consensus.Effects, role uint8) {
-	if n.role != role {
-		n.role = role
-		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
-	}
-}
-
-func (n *Node) setLeader(out *consensus.Effects, leader consensus.NodeID) {
-	if n.leader != leader {
-		n.leader = leader
-		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: leader})
-	}
-}
-
-func (n *Node) setVotes(out *consensus.Effects, votes consensus.NodeSet) {
-	if n.votes != votes {
-		n.votes = votes
-		out.NoteTally(votes)
-	}
-}
-
 // setTakeover makes the node follow a takeover, and writes that to the disk.
 func (n *Node) setTakeover(out *consensus.Effects, t consensus.Term) {
 	if n.takeover != t {

@@ -61,9 +61,9 @@ func (n *Node) takeOverAtOnce(out *consensus.Effects) {
 func (n *Node) becomeCandidate(out *consensus.Effects) {
 	n.resetTakeoverTimer(out)
 	n.setTakeover(out, n.newTakeoverName())
-	n.setRole(out, Candidate)
-	n.setLeader(out, consensus.None)
-	n.setVotes(out, consensus.SetOf(n.id))
+	out.SetRole(&n.role, Candidate)
+	out.SetLeader(&n.leader, consensus.None)
+	out.SetTally(&n.votes, consensus.SetOf(n.id))
 	n.fireRule(out, ruleAsk, askSent, consensus.None, uint32(n.opt.votesNeeded))
 	for _, peer := range n.peers {
 		body := messageBody{sentAt: n.now}
@@ -101,7 +101,7 @@ func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *cons
 	}
 	votes := n.votes
 	votes.Add(m.From)
-	n.setVotes(out, votes)
+	out.SetTally(&n.votes, votes)
 	n.progress[m.From].lastContact = body.sentAt
 	if votes.Len() >= n.opt.votesNeeded && n.hasQuorum() {
 		n.fireRule(out, ruleAsk, askWon, consensus.None, uint32(votes.Len()))
@@ -124,8 +124,8 @@ func (n *Node) hasQuorum() bool {
 
 // becomePrimary makes the node the primary. It sends heartbeats to all others, and serves clients from its own log.
 func (n *Node) becomePrimary(out *consensus.Effects) {
-	n.setLeader(out, n.id)
-	n.setRole(out, Primary)
+	out.SetLeader(&n.leader, n.id)
+	out.SetRole(&n.role, Primary)
 	out.CancelTimer(TakeoverTimer)
 	out.SetTimer(HeartbeatTimer, n.opt.heartbeatInterval)
 	n.pendingRequests = n.pendingRequests[:0]
@@ -138,7 +138,7 @@ func (n *Node) becomePrimary(out *consensus.Effects) {
 // stepDown makes the node a backup of the given primary. Requests that wait are refused,
 // because the new primary may not have them.
 func (n *Node) stepDown(leader consensus.NodeID, out *consensus.Effects) {
-	n.setLeader(out, leader)
+	out.SetLeader(&n.leader, leader)
 	if n.role == Primary {
 		for _, pending := range n.pendingRequests {
 			n.fireRule(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
@@ -150,7 +150,7 @@ func (n *Node) stepDown(leader consensus.NodeID, out *consensus.Effects) {
 		n.lastContact = n.now
 		n.resetTakeoverTimer(out)
 	}
-	n.setRole(out, Backup)
-	n.setVotes(out, consensus.NodeSet{})
+	out.SetRole(&n.role, Backup)
+	out.SetTally(&n.votes, consensus.NodeSet{})
 	n.applyUpTo(n.lastIndex(), out)
 }

@@ -202,10 +202,7 @@ func (ns *notes) flushVotes(self consensus.NodeID, out *consensus.Effects) {
 	if ns.current.role == Candidate {
 		ns.votes.Add(self)
 	}
-	if ns.votes != ns.previousVotes {
-		out.NoteTally(ns.votes)
-	}
-	ns.previousVotes = ns.votes
+	out.SetTally(&ns.previousVotes, ns.votes)
 }
 
 // flushApplied adds the notes for the applied entries, with their terms if the log still has them.

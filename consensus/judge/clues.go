@@ -381,7 +381,7 @@ func (r *run) answerClue() *clue {
 func (r *run) checkRepeatedApply(eventIndex int, h *requestHistory) *clue {
 	e := &r.events[eventIndex]
 	isExecuted := e.Sub == 0 && e.Peer.IsClient() // Sub marks a repeated request that the node has skipped.
-	if e.A <= h.firstApplyIndex || !isExecuted || r.isRead(h.command) {
+	if e.A <= h.firstApplyIndex || !isExecuted || r.world.Machine().IsRead(h.command) {
 		return nil
 	}
 	return &clue{id: "applied-twice", eventIndex: eventIndex,
@@ -396,7 +396,7 @@ func (r *run) checkAnswer(eventIndex int, h *requestHistory) *clue {
 	isWrongAnswer := eventIndex == r.fault.eventIndex
 	switch {
 	case h.isApplied:
-	case !r.isRead(h.command), h.isLogged && isWrongAnswer:
+	case !r.world.Machine().IsRead(h.command), h.isLogged && isWrongAnswer:
 		return &clue{id: "answer-without-apply", eventIndex: eventIndex,
 			text:   phrase.Format("No node has applied \"{1}\", but {2} has answered it.", h.command, e.Peer.String()),
 			advice: phrase.Format("Answer when the entry is applied, and take client and number from that entry. After a change of leader, another request can be at the same index.")}
@@ -406,9 +406,4 @@ func (r *run) checkAnswer(eventIndex int, h *requestHistory) *clue {
 			advice: phrase.Format("A node may be behind or deposed without knowing it. Put reads into the log, or commit an entry of the term and then confirm the lead with a majority for each read (section 8).")}
 	}
 	return nil
-}
-
-func (r *run) isRead(command string) bool {
-	c := r.world.Machine().Command(command)
-	return c != nil && c.ReadOnly
 }

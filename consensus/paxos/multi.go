@@ -202,20 +202,6 @@ func (m *multi) setPromisedBallot(b consensus.Term, out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: b})
 }
 
-func (m *multi) setLeader(id consensus.NodeID, out *consensus.Effects) {
-	if m.leader != id {
-		m.leader = id
-		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: id})
-	}
-}
-
-func (m *multi) setPromisedBy(set consensus.NodeSet, out *consensus.Effects) {
-	if m.promisedBy != set {
-		m.promisedBy = set
-		out.NoteTally(set)
-	}
-}
-
 // resetElectionTimer restarts the election timer with a random timeout, so that two nodes rarely
 // time out together.
 func (m *multi) resetElectionTimer(out *consensus.Effects) {

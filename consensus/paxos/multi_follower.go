@@ -11,7 +11,7 @@ import (
 // Complex, section 3). It reports whether the node follows that leader.
 func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) bool {
 	if msg.Term < m.leaderBallot {
-		m.fireBallot(out, ruleStale, onlyOutcome, msg.From, msg.Term)
+		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term)
 		return false
 	}
 	m.highestSeen = max(m.highestSeen, msg.Term)
@@ -22,7 +22,7 @@ func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) boo
 		m.preempt(msg.Term, msg.From, out)
 	}
 	m.leaderBallot = msg.Term
-	m.setLeader(msg.From, out)
+	out.SetLeader(&m.leader, msg.From)
 	m.resetElectionTimer(out)
 	return true
 }
@@ -30,14 +30,14 @@ func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) boo
 // handleHeartbeat handles a leader's heartbeat, which carries the leader's commit index.
 func (m *multi) handleHeartbeat(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if msg.Term < m.term {
-		m.fireBallot(out, ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, 0, uint32(m.term))
+		out.Fire(ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, 0, uint32(m.term))
 		m.sendNack(msg, m.firstUnchosen(), m.term, phaseTwo, out)
 		return
 	}
 	if follows := m.followLeader(msg, out); !follows {
 		return
 	}
-	m.fireBallot(out, ruleHeartbeat, heartbeatReceived, msg.From, msg.Term, uint32(body.commit))
+	out.Fire(ruleHeartbeat, heartbeatReceived, msg.From, msg.Term, uint32(body.commit))
 	m.awaitsDecisions = false
 	m.learnUpToCommit(msg, body.commit, out)
 }
@@ -57,15 +57,15 @@ func (m *multi) learnUpToCommit(msg *consensus.Message, commit consensus.Index, 
 		case e.Term == 0 || m.isChosen(slot):
 			continue
 		case e.Term != msg.Term && !m.disabledRules.Has(ruleSameBallot):
-			m.fireBallot(out, ruleSameBallot, sameBallotMismatch, msg.From, msg.Term, uint32(slot), uint32(e.Term))
+			out.Fire(ruleSameBallot, sameBallotMismatch, msg.From, msg.Term, uint32(slot), uint32(e.Term))
 			continue
 		case e.Term != msg.Term:
-			m.fireBallot(out, ruleSameBallot, sameBallotOff, msg.From, msg.Term, uint32(slot), uint32(e.Term))
+			out.Fire(ruleSameBallot, sameBallotOff, msg.From, msg.Term, uint32(slot), uint32(e.Term))
 		}
 		m.learn(slot, e, out)
 	}
 	if m.commit > oldCommit {
-		m.fireBallot(out, ruleLearn, learnUpTo, msg.From, msg.Term, uint32(m.commit))
+		out.Fire(ruleLearn, learnUpTo, msg.From, msg.Term, uint32(m.commit))
 	}
 	m.executeChosen(out)
 	if commit > m.commit && !m.awaitsDecisions {
@@ -124,13 +124,13 @@ func (m *multi) learnDecisions(from consensus.NodeID, body *messageBody, out *co
 			continue
 		}
 		if m.contradictsProposal(v) {
-			m.fireBallot(out, rulePreempted, preemptedByDecision, from, v.entry.Term, uint32(v.slot), uint32(m.ballot))
+			out.Fire(rulePreempted, preemptedByDecision, from, v.entry.Term, uint32(v.slot), uint32(m.ballot))
 			m.stepDown(out)
 			m.resetElectionTimer(out)
 		}
 		if m.learn(v.slot, v.entry, out) {
 			learned++
-			m.fireBallot(out, ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
+			out.Fire(ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
 		}
 	}
 	return learned

@@ -18,10 +18,10 @@ func (m *multi) startPhase1(out *consensus.Effects) {
 		m.fire(out, ruleUniqueBallots, uniqueExhausted, consensus.None)
 		return
 	}
-	m.setLeader(consensus.None, out)
-	m.setPromisedBy(consensus.NodeSet{}, out)
+	out.SetLeader(&m.leader, consensus.None)
+	out.SetTally(&m.promisedBy, consensus.NodeSet{})
 	m.setPromisedBallot(ballot, out)
-	m.setRole(out, Proposer)
+	out.SetRole(&m.role, Proposer)
 	m.ballot = ballot
 	m.recoveredVotes = m.recoveredVotes[:0]
 	m.preparedFrom = m.firstUnchosen()
@@ -37,7 +37,7 @@ func (m *multi) startPhase1(out *consensus.Effects) {
 
 // countOwnPromise counts the proposer's own promise, with the proposals that it has accepted.
 func (m *multi) countOwnPromise(out *consensus.Effects) {
-	m.setPromisedBy(consensus.SetOf(m.id), out)
+	out.SetTally(&m.promisedBy, consensus.SetOf(m.id))
 	for slot := m.preparedFrom; slot <= m.log.lastSlot; slot++ {
 		if e := m.log.entryAt(slot); e.Term > 0 && !m.isChosen(slot) {
 			m.considerVote(m.id, slot, e, out)
@@ -61,7 +61,7 @@ func (m *multi) resendPrepare(out *consensus.Effects) {
 func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
 	if msg.Term < m.term {
-		m.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
+		out.Fire(ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
 		m.sendNack(msg, body.slot, m.term, phaseOne, out)
 		return
 	}
@@ -73,14 +73,14 @@ func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *co
 		} else {
 			m.resetElectionTimer(out)
 		}
-		m.setLeader(consensus.None, out)
+		out.SetLeader(&m.leader, consensus.None)
 		m.setPromisedBallot(msg.Term, out)
 	}
 	reply, voteCount := m.buildPromise(body.slot, out)
 	if voteCount > 0 && outcome == promiseGiven {
 		outcome = promiseWithVotes
 	}
-	m.fireBallot(out, rulePromise, outcome, msg.From, msg.Term, uint32(body.slot), uint32(voteCount))
+	out.Fire(rulePromise, outcome, msg.From, msg.Term, uint32(body.slot), uint32(voteCount))
 	reply.To, reply.Term = msg.From, msg.Term
 	out.Send(reply, reply.Data)
 }
@@ -112,7 +112,7 @@ func (m *multi) buildPromise(first consensus.Index, out *consensus.Effects) (pro
 // countPromise handles a promise, with the accepted proposals that it reports.
 func (m *multi) countPromise(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if m.role != Proposer || msg.Term != m.ballot || body.slot != m.preparedFrom {
-		m.fireBallot(out, ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
 	if m.promisedBy.Has(msg.From) {
@@ -120,7 +120,7 @@ func (m *multi) countPromise(msg *consensus.Message, body *messageBody, out *con
 	}
 	promises := m.promisedBy
 	promises.Add(msg.From)
-	m.setPromisedBy(promises, out)
+	out.SetTally(&m.promisedBy, promises)
 	m.fire(out, rulePhase1Quorum, quorumCounted, msg.From,
 		uint32(m.preparedFrom), uint32(m.quorums.countAcceptors(promises)), uint32(m.quorums.phase1))
 	m.inheritedCommit = max(m.inheritedCommit, body.commit)
@@ -137,7 +137,7 @@ func (m *multi) collectVotes(from consensus.NodeID, body *messageBody, out *cons
 		case v.slot < m.preparedFrom: // not asked for
 		case v.chosen:
 			if m.learn(v.slot, v.entry, out) {
-				m.fireBallot(out, ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
+				out.Fire(ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
 			}
 		default:
 			m.considerVote(from, v.slot, v.entry, out)
@@ -145,25 +145,14 @@ func (m *multi) collectVotes(from consensus.NodeID, body *messageBody, out *cons
 	}
 }
 
-// considerVote: of the reported proposals for a slot, the one with the highest ballot counts,
-// in whatever order they arrive (Paxos Made Simple, section 2.2, P2c; pmax in Figure 7 of
-// Paxos Made Moderately Complex). If the rule is off, the last one counts.
+// considerVote handles a proposal that an acceptor has reported. It counts the acceptors of the highest one.
 func (m *multi) considerVote(from consensus.NodeID, slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	best := m.ensureRecoveredVote(slot)
 	replaces := e.Term > best.entry.Term || m.disabledRules.Has(ruleAdoptHighest)
 	if replaces && !sameValue(best.entry, e) {
 		best.acceptedBy = consensus.NodeSet{}
 	}
-	switch {
-	case e.Term > best.entry.Term:
-		best.entry = withCopiedCommand(e)
-		m.fireBallot(out, ruleAdoptHighest, m.adoptHighestOutcome(from), from, e.Term, uint32(slot))
-	case m.disabledRules.Has(ruleAdoptHighest):
-		m.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(slot), uint32(best.entry.Term))
-		best.entry = withCopiedCommand(e)
-	default:
-		m.fireBallot(out, ruleAdoptHighest, highestKept, from, best.entry.Term, uint32(slot), uint32(e.Term))
-	}
+	m.adoptHighest(&best.entry, slot, from, e, out)
 	if sameValue(best.entry, e) {
 		best.acceptedBy.Add(from)
 	}
@@ -200,8 +189,8 @@ func (m *multi) endPhase1(out *consensus.Effects) {
 // the values that may have been chosen, fills the gaps between them, and serves the clients
 // (Paxos Made Simple, section 3).
 func (m *multi) becomeLeader(out *consensus.Effects) {
-	m.setRole(out, Leader)
-	m.setLeader(m.id, out)
+	out.SetRole(&m.role, Leader)
+	out.SetLeader(&m.leader, m.id)
 	m.leaderBallot = m.ballot
 	m.nextSlot = m.inheritedCommit + 1
 	m.openSlots = m.openSlots[:0]
@@ -261,10 +250,10 @@ const stalledHeartbeatsMax = 20
 func (m *multi) handleNack(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
 	if m.role == Acceptor || body.refusedBallot != m.ballot || msg.Term <= m.ballot {
-		m.fireBallot(out, ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
-	m.fireBallot(out, ruleNack, nackReceived, msg.From, msg.Term, uint32(body.slot), uint32(body.refusedBallot))
+	out.Fire(ruleNack, nackReceived, msg.From, msg.Term, uint32(body.slot), uint32(body.refusedBallot))
 	m.preempt(msg.Term, Owner(msg.Term), out)
 }
 
@@ -276,26 +265,26 @@ func (m *multi) preempt(higherBallot consensus.Term, proposer consensus.NodeID, 
 	if m.role == Leader {
 		outcome = preemptedAsLeader
 	}
-	m.fireBallot(out, rulePreempted, outcome, proposer, higherBallot, 0, uint32(m.ballot))
+	out.Fire(rulePreempted, outcome, proposer, higherBallot, 0, uint32(m.ballot))
 	m.stepDown(out)
 	if m.disabledRules.Has(ruleStableLeader) {
 		out.SetTimer(ElectionTimer, waitWithoutBackOff)
-		m.fireBallot(out, ruleStableLeader, stableLeaderOff, proposer, higherBallot)
+		out.Fire(ruleStableLeader, stableLeaderOff, proposer, higherBallot)
 		return
 	}
 	m.resetElectionTimer(out)
-	m.fireBallot(out, ruleStableLeader, stableLeaderWaits, proposer, higherBallot)
+	out.Fire(ruleStableLeader, stableLeaderWaits, proposer, higherBallot)
 }
 
 // stepDown ends phase 1 or the leadership, and rejects the requests that wait. The node cannot know
 // whether their commands will be chosen.
 func (m *multi) stepDown(out *consensus.Effects) {
 	wasLeader := m.role == Leader
-	m.setRole(out, Acceptor)
-	m.setPromisedBy(consensus.NodeSet{}, out)
+	out.SetRole(&m.role, Acceptor)
+	out.SetTally(&m.promisedBy, consensus.NodeSet{})
 	m.ballot = 0
 	m.recoveredVotes, m.openSlots, m.matchSlots = nil, nil, nil
-	m.setLeader(consensus.None, out)
+	out.SetLeader(&m.leader, consensus.None)
 	if wasLeader {
 		out.CancelTimer(HeartbeatTimer)
 		for _, w := range m.waitingRequests {

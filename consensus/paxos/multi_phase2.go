@@ -102,13 +102,8 @@ func (m *multi) broadcastAccept(to consensus.NodeSet, slot consensus.Index, v co
 // promised a higher ballot (Paxos Made Simple, section 2.2, phase 2 (b)).
 func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
-	if msg.Term < m.term {
-		if !m.disabledRules.Has(ruleKeepPromise) {
-			m.fireBallot(out, ruleKeepPromise, keepRefusedAccept, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
-			m.sendNack(msg, body.slot, m.term, phaseTwo, out)
-			return
-		}
-		m.fireBallot(out, ruleKeepPromise, keepOff, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
+	if refused := m.refuseAccept(msg, body.slot, m.term, out); refused {
+		return
 	}
 	m.followLeader(msg, out)
 	v := withBallot(body.value, msg.Term)
@@ -117,7 +112,7 @@ func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *con
 		m.sendChosen(msg.From, &messageBody{slot: body.slot}, out)
 		return
 	case m.isChosen(body.slot):
-		m.fireBallot(out, ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(body.slot))
+		out.Fire(ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(body.slot))
 	case body.slot > m.commit+AheadMax:
 		m.fire(out, ruleAhead, onlyOutcome, msg.From, uint32(body.slot), uint32(m.commit+AheadMax))
 		m.learnUpToCommit(msg, body.commit, out)
@@ -134,12 +129,12 @@ func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *con
 // acceptValue stores a proposal, unless the acceptor has it already.
 func (m *multi) acceptValue(msg *consensus.Message, slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
 	if stored := m.log.entryAt(slot); stored.Term == v.Term && sameValue(stored, v) {
-		m.fireBallot(out, ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(slot))
+		out.Fire(ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(slot))
 		return
 	}
 	m.raisePromise(msg, slot, out)
 	m.storeAccepted(slot, withCopiedCommand(v), out)
-	m.fireBallot(out, ruleAccepted, acceptedNew, msg.From, msg.Term, uint32(slot))
+	out.Fire(ruleAccepted, acceptedNew, msg.From, msg.Term, uint32(slot))
 }
 
 // raisePromise: an acceptor that accepts a proposal also promises its ballot. Otherwise an
@@ -152,18 +147,18 @@ func (m *multi) raisePromise(msg *consensus.Message, slot consensus.Index, out *
 		return
 	}
 	if m.disabledRules.Has(ruleAcceptRaises) {
-		m.fireBallot(out, ruleAcceptRaises, raisesOff, msg.From, msg.Term, uint32(slot), uint32(oldPromise))
+		out.Fire(ruleAcceptRaises, raisesOff, msg.From, msg.Term, uint32(slot), uint32(oldPromise))
 		return
 	}
 	m.setPromisedBallot(msg.Term, out)
-	m.fireBallot(out, ruleAcceptRaises, raisesDone, msg.From, msg.Term, uint32(slot), uint32(oldPromise))
+	out.Fire(ruleAcceptRaises, raisesDone, msg.From, msg.Term, uint32(slot), uint32(oldPromise))
 }
 
 // countAccepted handles the reply that an acceptor has accepted the leader's
 // proposal in a slot.
 func (m *multi) countAccepted(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if m.role != Leader || msg.Term != m.ballot || body.slot >= m.nextSlot {
-		m.fireBallot(out, ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
 		return
 	}
 	m.raiseMatchSlot(msg.From, body.slot, out)

@@ -222,6 +222,45 @@ func (r *replica) finishRestart(d *Disk, diskBytes, validBytes int, err error, o
 	}
 }
 
+// Rules of both algorithms.
+
+// adoptHighest: of the reported proposals for a slot, the one with the highest ballot counts,
+// in whatever order they arrive (Paxos Made Simple, section 2.2, P2c; pmax in Figure 7 of
+// Paxos Made Moderately Complex). If the rule is off, the last one counts.
+func (r *replica) adoptHighest(
+	highest *consensus.Entry, slot consensus.Index, from consensus.NodeID, e consensus.Entry, out *consensus.Effects,
+) {
+	switch {
+	case e.Term > highest.Term:
+		outcome := highestTaken
+		if from == r.id {
+			outcome = highestOwn
+		}
+		out.Fire(ruleAdoptHighest, outcome, from, e.Term, uint32(slot))
+		*highest = withCopiedCommand(e)
+	case r.disabledRules.Has(ruleAdoptHighest):
+		out.Fire(ruleAdoptHighest, highestOff, from, e.Term, uint32(slot), uint32(highest.Term))
+		*highest = withCopiedCommand(e)
+	default:
+		out.Fire(ruleAdoptHighest, highestKept, from, highest.Term, uint32(slot), uint32(e.Term))
+	}
+}
+
+// refuseAccept: an acceptor refuses an accept request if it has promised a higher ballot (Paxos Made Simple,
+// section 2.2, P1a). The result reports whether it has refused.
+func (r *replica) refuseAccept(m *consensus.Message, slot consensus.Index, promised consensus.Term, out *consensus.Effects) bool {
+	if m.Term >= promised {
+		return false
+	}
+	if r.disabledRules.Has(ruleKeepPromise) {
+		out.Fire(ruleKeepPromise, keepOff, m.From, m.Term, uint32(slot), uint32(promised))
+		return false
+	}
+	out.Fire(ruleKeepPromise, keepRefusedAccept, m.From, m.Term, uint32(slot), uint32(promised))
+	r.sendNack(m, slot, promised, phaseTwo, out)
+	return true
+}
+
 // Messages.
 
 // broadcast sends the same message to all other nodes of a set, and returns their number.
@@ -248,10 +287,10 @@ func (r *replica) sendNack(
 	m *consensus.Message, slot consensus.Index, promised consensus.Term, phase byte, out *consensus.Effects,
 ) {
 	if r.disabledRules.Has(ruleNack) {
-		r.fireBallot(out, ruleNack, nackOff, m.From, promised, uint32(slot), uint32(m.Term))
+		out.Fire(ruleNack, nackOff, m.From, promised, uint32(slot), uint32(m.Term))
 		return
 	}
-	r.fireBallot(out, ruleNack, nackSent, m.From, promised, uint32(slot), uint32(m.Term))
+	out.Fire(ruleNack, nackSent, m.From, promised, uint32(slot), uint32(m.Term))
 	const flags = consensus.FlagReply | consensus.FlagNo
 	nack := consensus.Message{From: r.id, To: m.From, Kind: KindNack, Term: promised, Flags: flags}
 	out.Send(nack, appendNack(out.Buffer(), slot, m.Term, phase))
@@ -263,32 +302,9 @@ func (r *replica) sendNack(
 const onlyOutcome uint8 = 0
 
 // fire records in the trace that a rule was applied. The outcome selects one of its sentences, and the numbers fill
-// the placeholders {a}, {b} and so on.
+// the placeholders {a}, {b} and so on. A rule that is about a ballot other than the node's own calls out.Fire itself.
 func (r *replica) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, r.term, numbers...)
-}
-
-// fireBallot is like fire, for a rule that is about a ballot other than the node's own.
-func (r *replica) fireBallot(
-	out *consensus.Effects, rule consensus.RuleID, outcome uint8,
-	peer consensus.NodeID, ballot consensus.Term, numbers ...uint32,
-) {
-	out.Fire(rule, outcome, peer, ballot, numbers...)
-}
-
-// adoptHighestOutcome returns the outcome of ruleAdoptHighest for a new highest proposal, accepted by the given node.
-func (r *replica) adoptHighestOutcome(from consensus.NodeID) uint8 {
-	if from == r.id {
-		return highestOwn
-	}
-	return highestTaken
-}
-
-func (r *replica) setRole(out *consensus.Effects, role uint8) {
-	if r.role != role {
-		r.role = role
-		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
-	}
 }
 
 // noteEntry notes the value of a slot. accepted is true if the node has just accepted the value, and false if it has

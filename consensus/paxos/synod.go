@@ -223,5 +223,5 @@ func (s *synod) noteRole(out *consensus.Effects) {
 			role = max(role, SynodPreparing)
 		}
 	}
-	s.setRole(out, role)
+	out.SetRole(&s.role, role)
 }

@@ -12,7 +12,7 @@ func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *cons
 	s.observeBallot(body.slot, m.Term)
 	inst := s.instance(body.slot)
 	if m.Term < inst.promised {
-		s.fireBallot(out, ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
+		out.Fire(ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
 		s.sendNack(m, body.slot, inst.promised, phaseOne, out)
 		return
 	}
@@ -27,7 +27,7 @@ func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *cons
 	if m.Term > inst.promised {
 		s.storePromise(body.slot, m.Term, out)
 	}
-	s.fireBallot(out, rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(accepted.Term))
+	out.Fire(rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(accepted.Term))
 	s.sendPromise(m, body.slot, accepted, out)
 	s.giveWay(body.slot, m.Term, out)
 }
@@ -60,13 +60,8 @@ func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *conse
 	}
 	s.observeValue(body.slot, m.Term)
 	inst := s.instance(body.slot)
-	if m.Term < inst.promised {
-		if !s.disabledRules.Has(ruleKeepPromise) {
-			s.fireBallot(out, ruleKeepPromise, keepRefusedAccept, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
-			s.sendNack(m, body.slot, inst.promised, phaseTwo, out)
-			return
-		}
-		s.fireBallot(out, ruleKeepPromise, keepOff, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
+	if refused := s.refuseAccept(m, body.slot, inst.promised, out); refused {
+		return
 	}
 	value := withBallot(withCopiedCommand(body.value), m.Term)
 	outcome := acceptedAgain
@@ -75,7 +70,7 @@ func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *conse
 		s.raisePromise(body.slot, m, inst.promised, out)
 		s.storeAccepted(body.slot, value, out)
 	}
-	s.fireBallot(out, ruleAccepted, outcome, m.From, m.Term, uint32(body.slot))
+	out.Fire(ruleAccepted, outcome, m.From, m.Term, uint32(body.slot))
 	s.giveWay(body.slot, m.Term, out)
 	s.sendAccepted(m, body.slot, value, out)
 	if s.opt.tellLearners {
@@ -104,11 +99,11 @@ func (s *synod) raisePromise(slot consensus.Index, m *consensus.Message, promise
 		return
 	}
 	if s.disabledRules.Has(ruleAcceptRaises) {
-		s.fireBallot(out, ruleAcceptRaises, raisesOff, m.From, m.Term, uint32(slot), uint32(promised))
+		out.Fire(ruleAcceptRaises, raisesOff, m.From, m.Term, uint32(slot), uint32(promised))
 		return
 	}
 	s.storePromise(slot, m.Term, out)
-	s.fireBallot(out, ruleAcceptRaises, raisesDone, m.From, m.Term, uint32(slot), uint32(promised))
+	out.Fire(ruleAcceptRaises, raisesDone, m.From, m.Term, uint32(slot), uint32(promised))
 }
 
 // notifyLearners sends all learners the proposal that this acceptor has accepted (section 2.3).
@@ -151,6 +146,9 @@ func (s *synod) answerDecided(peer consensus.NodeID, slot consensus.Index, out *
 		return false
 	}
 	s.fire(out, ruleAnswerWithDecision, onlyOutcome, peer, uint32(slot))
-	s.announceTo(peer, slot, s.log.entryAt(slot), consensus.FlagReply|consensus.FlagYes, out)
+	v := s.log.entryAt(slot)
+	reply := consensus.Message{From: s.id, To: peer, Kind: KindLearn, Term: v.Term}
+	reply.Flags = consensus.FlagReply | consensus.FlagYes | payloadFlag(v)
+	out.Send(reply, appendDecision(out.Buffer(), s.commit, slot, v))
 	return true
 }

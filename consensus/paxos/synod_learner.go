@@ -20,10 +20,10 @@ func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID,
 	}
 	if v.Term < inst.value.Term {
 		if !countsAllBallots {
-			s.fireBallot(out, ruleOneBallot, oneBallotStale, acceptor, v.Term, uint32(slot), uint32(inst.value.Term))
+			out.Fire(ruleOneBallot, oneBallotStale, acceptor, v.Term, uint32(slot), uint32(inst.value.Term))
 			return
 		}
-		s.fireBallot(out, ruleOneBallot, oneBallotOff, acceptor, v.Term, uint32(slot), uint32(inst.value.Term))
+		out.Fire(ruleOneBallot, oneBallotOff, acceptor, v.Term, uint32(slot), uint32(inst.value.Term))
 	}
 	inst.acceptedBy.Add(acceptor)
 	acceptorCount := s.quorums.countAcceptors(inst.acceptedBy)
@@ -34,7 +34,7 @@ func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID,
 		}
 		outcome = chosenOff
 	}
-	s.fireBallot(out, ruleChosen, outcome, inst.value.Client, inst.value.Term,
+	out.Fire(ruleChosen, outcome, inst.value.Client, inst.value.Term,
 		uint32(slot), uint32(acceptorCount), uint32(s.quorums.phase2), inst.value.Seq)
 	s.decide(slot, inst.value, out)
 }
@@ -49,7 +49,7 @@ func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consen
 			continue
 		}
 		learned++
-		s.fireBallot(out, ruleLearn, learnNew, m.From, v.entry.Term, uint32(v.slot), v.entry.Seq)
+		out.Fire(ruleLearn, learnNew, m.From, v.entry.Term, uint32(v.slot), v.entry.Seq)
 		wasProposing := s.proposerStateAt(v.slot) != nil
 		s.decide(v.slot, v.entry, out)
 		if wasProposing && m.Flags&consensus.FlagReply != 0 {
@@ -102,21 +102,13 @@ func (s *synod) forgetDecided(out *consensus.Effects) {
 // announce sends the chosen value of a slot to a set of nodes. The outcome belongs to rulePassOn.
 func (s *synod) announce(slot consensus.Index, v consensus.Entry, to consensus.NodeSet, outcome uint8, out *consensus.Effects) {
 	if s.disabledRules.Has(rulePassOn) {
-		s.fireBallot(out, rulePassOn, passOnOff, v.Client, v.Term, uint32(slot))
+		out.Fire(rulePassOn, passOnOff, v.Client, v.Term, uint32(slot))
 		return
 	}
 	b := appendDecision(out.Buffer(), s.commit, slot, v)
 	if s.broadcast(to, consensus.Message{Kind: KindLearn, Term: v.Term, Flags: payloadFlag(v)}, b, out) > 0 {
-		s.fireBallot(out, rulePassOn, outcome, v.Client, v.Term, uint32(slot), v.Seq)
+		out.Fire(rulePassOn, outcome, v.Client, v.Term, uint32(slot), v.Seq)
 	}
-}
-
-// announceTo sends the chosen value of a slot to one node.
-func (s *synod) announceTo(
-	peer consensus.NodeID, slot consensus.Index, v consensus.Entry, flags consensus.MessageFlags, out *consensus.Effects,
-) {
-	b := appendDecision(out.Buffer(), s.commit, slot, v)
-	out.Send(consensus.Message{From: s.id, To: peer, Kind: KindLearn, Term: v.Term, Flags: flags | payloadFlag(v)}, b)
 }
 
 // startLearnTimer starts the learn timer with a random duration, from half to one and a half of the

@@ -85,9 +85,9 @@ func (s *synod) prepareSlot(p *proposerState, out *consensus.Effects) {
 	}
 	inst.highestSeen = ballot
 	s.setWait(p, s.opt.retryInterval)
-	s.fireBallot(out, rulePrepare, onlyOutcome, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
+	out.Fire(rulePrepare, onlyOutcome, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
 	if !unique {
-		s.fireBallot(out, ruleUniqueBallots, uniqueOff, consensus.None, ballot, uint32(p.slot))
+		out.Fire(ruleUniqueBallots, uniqueOff, consensus.None, ballot, uint32(p.slot))
 	}
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindPrepare, Term: ballot}, appendPrepare(out.Buffer(), p.slot), out)
 	if !s.isAcceptor() {
@@ -114,7 +114,7 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 	inPhase1 := p != nil && p.phase == phaseOne
 	isValid := s.quorums.acceptors.Has(m.From) && body.voteCount <= 1 // a slot has at most one vote
 	if !inPhase1 || !isValid || !s.isCurrentPromise(p, m, out) {
-		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	if p.promisedBy.Has(m.From) {
@@ -122,7 +122,7 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 	}
 	p.promisedBy.Add(m.From)
 	out.NoteTally(p.promisedBy)
-	s.fireBallot(out, rulePhase1Quorum, quorumCounted, m.From, p.ballot,
+	out.Fire(rulePhase1Quorum, quorumCounted, m.From, p.ballot,
 		uint32(p.slot), uint32(s.quorums.countAcceptors(p.promisedBy)), uint32(s.quorums.phase1))
 	if body.voteCount == 1 {
 		s.considerVote(p, m.From, body.nextVote().entry, out)
@@ -134,26 +134,16 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 // is off, those for its earlier ballots count too.
 func (s *synod) isCurrentPromise(p *proposerState, m *consensus.Message, out *consensus.Effects) bool {
 	if m.Term < p.ballot && s.disabledRules.Has(ruleCurrentPromises) && !p.promisedBy.Has(m.From) {
-		s.fireBallot(out, ruleCurrentPromises, onlyOutcome, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
+		out.Fire(ruleCurrentPromises, onlyOutcome, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
 		return true
 	}
 	return m.Term == p.ballot
 }
 
-// considerVote: of the reported proposals, the one with the highest ballot counts, in whatever
-// order they arrive (section 2.2, P2c). If the rule is off, the last one counts.
+// considerVote handles the proposal that an acceptor has reported, if there is one.
 func (s *synod) considerVote(p *proposerState, from consensus.NodeID, e consensus.Entry, out *consensus.Effects) {
-	switch {
-	case e.Term == 0:
-		return
-	case e.Term > p.highestVote.Term:
-		p.highestVote = withCopiedCommand(e)
-		s.fireBallot(out, ruleAdoptHighest, s.adoptHighestOutcome(from), from, e.Term, uint32(p.slot))
-	case s.disabledRules.Has(ruleAdoptHighest):
-		s.fireBallot(out, ruleAdoptHighest, highestOff, from, e.Term, uint32(p.slot), uint32(p.highestVote.Term))
-		p.highestVote = withCopiedCommand(e)
-	default:
-		s.fireBallot(out, ruleAdoptHighest, highestKept, from, p.highestVote.Term, uint32(p.slot), uint32(e.Term))
+	if e.Term > 0 {
+		s.adoptHighest(&p.highestVote, p.slot, from, e, out)
 	}
 }
 
@@ -163,10 +153,10 @@ func (s *synod) endPhase1(p *proposerState, out *consensus.Effects) {
 	count := s.quorums.countAcceptors(p.promisedBy)
 	switch {
 	case count >= s.quorums.phase1:
-		s.fireBallot(out, rulePhase1Quorum, quorumReached, consensus.None, p.ballot,
+		out.Fire(rulePhase1Quorum, quorumReached, consensus.None, p.ballot,
 			uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
 	case s.disabledRules.Has(rulePhase1Quorum) && count > 0:
-		s.fireBallot(out, rulePhase1Quorum, quorumOff, consensus.None, p.ballot,
+		out.Fire(rulePhase1Quorum, quorumOff, consensus.None, p.ballot,
 			uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
 	default:
 		return
@@ -186,20 +176,20 @@ func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.E
 	ignoresReports := s.disabledRules.Has(ruleAdopt) && (p.hasOwnValue || p.fillsGap)
 	switch {
 	case reported && !ignoresReports:
-		s.fireBallot(out, ruleAdopt, adoptBound, p.highestVote.Client, p.ballot,
+		out.Fire(ruleAdopt, adoptBound, p.highestVote.Client, p.ballot,
 			uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
 		return p.highestVote, true
 	case reported:
-		s.fireBallot(out, ruleAdopt, adoptOff, p.highestVote.Client, p.ballot,
+		out.Fire(ruleAdopt, adoptOff, p.highestVote.Client, p.ballot,
 			uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
 	case p.hasOwnValue:
-		s.fireBallot(out, ruleAdopt, adoptOwnValue, p.ownValue.Client, p.ballot, uint32(p.slot), 0, p.ownValue.Seq)
+		out.Fire(ruleAdopt, adoptOwnValue, p.ownValue.Client, p.ballot, uint32(p.slot), 0, p.ownValue.Seq)
 	}
 	switch {
 	case p.hasOwnValue:
 		return p.ownValue, true
 	case p.fillsGap:
-		s.fireBallot(out, ruleFillGaps, fillNoop, consensus.None, p.ballot, uint32(p.slot))
+		out.Fire(ruleFillGaps, fillNoop, consensus.None, p.ballot, uint32(p.slot))
 		return noop, true
 	}
 	return noop, false
@@ -209,7 +199,7 @@ func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.E
 func (s *synod) endEmptyProbe(p *proposerState, out *consensus.Effects) {
 	inst := s.instance(p.slot)
 	inst.emptyProbes = min(inst.emptyProbes+1, emptyProbesMax)
-	s.fireBallot(out, ruleFindOut, findOutNothing, consensus.None, p.ballot, uint32(p.slot))
+	out.Fire(ruleFindOut, findOutNothing, consensus.None, p.ballot, uint32(p.slot))
 	s.dropProposal(p.slot)
 }
 
@@ -220,16 +210,16 @@ func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.E
 	p.phase = phaseTwo
 	p.value, p.hasProposed = v, true
 	if n := p.acceptedBy.Len(); n > 0 {
-		s.fireBallot(out, ruleOneBallot, oneBallotCarried, v.Client, p.ballot, uint32(p.slot), uint32(n))
+		out.Fire(ruleOneBallot, oneBallotCarried, v.Client, p.ballot, uint32(p.slot), uint32(n))
 	}
 	s.setWait(p, s.opt.retryInterval)
-	s.fireBallot(out, ruleAccept, onlyOutcome, v.Client, p.ballot, uint32(p.slot), v.Seq, uint32(s.quorums.phase2))
+	out.Fire(ruleAccept, onlyOutcome, v.Client, p.ballot, uint32(p.slot), v.Seq, uint32(s.quorums.phase2))
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(v)},
 		appendAccept(out.Buffer(), p.slot, 0, v), out)
 	if s.isAcceptor() {
 		p.acceptedBy.Add(s.id)
 		s.storeAccepted(p.slot, v, out)
-		s.fireBallot(out, ruleAccepted, acceptedOwn, s.id, p.ballot, uint32(p.slot))
+		out.Fire(ruleAccepted, acceptedOwn, s.id, p.ballot, uint32(p.slot))
 	}
 	out.NoteTally(p.acceptedBy)
 	slot := p.slot
@@ -244,7 +234,7 @@ func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.E
 // counts them too.
 func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if s.isChosen(body.slot) || !s.quorums.acceptors.Has(m.From) || !s.isInReach(body.slot, m.From, out) {
-		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	p := s.proposerStateAt(body.slot)
@@ -255,11 +245,11 @@ func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *cons
 		}
 		p.acceptedBy.Add(m.From)
 		out.NoteTally(p.acceptedBy)
-		s.fireBallot(out, ruleChosen, chosenCounted, m.From, p.ballot,
+		out.Fire(ruleChosen, chosenCounted, m.From, p.ballot,
 			uint32(p.slot), uint32(s.quorums.countAcceptors(p.acceptedBy)), uint32(s.quorums.phase2))
 		s.endPhase2(body.slot, out)
 	case !body.hasValue:
-		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 	}
 	if body.hasValue && s.isLearner && !s.isChosen(body.slot) {
 		s.observeValue(body.slot, m.Term)
@@ -277,7 +267,7 @@ func (s *synod) mayCountAccepted(p *proposerState, m *consensus.Message, out *co
 	if Owner(m.Term) != s.id || !s.disabledRules.Has(ruleOneBallot) {
 		return false
 	}
-	s.fireBallot(out, ruleOneBallot, oneBallotOff, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
+	out.Fire(ruleOneBallot, oneBallotOff, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
 	return true
 }
 
@@ -298,7 +288,7 @@ func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
 		outcome = chosenOff
 	}
 	v := p.value
-	s.fireBallot(out, ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(count), uint32(s.quorums.phase2), v.Seq)
+	out.Fire(ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(count), uint32(s.quorums.phase2), v.Seq)
 	to := s.nodes
 	if s.opt.tellLearners { // learners detect the decision themselves
 		to = to.Minus(s.opt.learners)
@@ -313,11 +303,11 @@ func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consens
 	p := s.proposerStateAt(body.slot)
 	rejectsCurrentBallot := p != nil && p.phase != phaseBackOff && p.ballot == body.refusedBallot
 	if !rejectsCurrentBallot || m.Term <= p.ballot {
-		s.fireBallot(out, ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
+		out.Fire(ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 		return
 	}
 	s.observeBallot(body.slot, m.Term)
-	s.fireBallot(out, ruleNack, nackReceived, m.From, m.Term, uint32(body.slot), uint32(body.refusedBallot))
+	out.Fire(ruleNack, nackReceived, m.From, m.Term, uint32(body.slot), uint32(body.refusedBallot))
 	s.preempt(p, m.Term, out)
 }
 
@@ -330,7 +320,7 @@ func (s *synod) preempt(p *proposerState, higherBallot consensus.Term, out *cons
 	if p.phase == phaseTwo {
 		outcome = preemptedInPhase2
 	}
-	s.fireBallot(out, rulePreempted, outcome, Owner(higherBallot), higherBallot, uint32(p.slot), uint32(p.ballot))
+	out.Fire(rulePreempted, outcome, Owner(higherBallot), higherBallot, uint32(p.slot), uint32(p.ballot))
 	p.phase = phaseBackOff
 	p.preemptions = min(p.preemptions+1, preemptionsMax)
 	out.NoteTally(consensus.NodeSet{})
@@ -366,12 +356,12 @@ func (s *synod) retryProposals(out *consensus.Effects) {
 			s.setWait(p, s.opt.retryInterval)
 			m := consensus.Message{Kind: KindPrepare, Term: p.ballot}
 			n := s.broadcast(s.quorums.acceptors.Minus(p.promisedBy), m, appendPrepare(out.Buffer(), p.slot), out)
-			s.fireBallot(out, ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(n))
+			out.Fire(ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		case phaseTwo:
 			s.setWait(p, s.opt.retryInterval)
 			m := consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)}
 			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), m, appendAccept(out.Buffer(), p.slot, 0, p.value), out)
-			s.fireBallot(out, ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
+			out.Fire(ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		}
 	}
 	s.executeAndPropose(out)

@@ -19,8 +19,8 @@ func (r *Raft) adoptNewerTerm(m *consensus.Message, out *consensus.Effects) (new
 // to lead a term that it did not win.
 func (r *Raft) becomeFollower(out *consensus.Effects) {
 	wasLeader := r.role == Leader
-	r.setRole(out, Follower)
-	r.setVotes(out, consensus.NodeSet{})
+	out.SetRole(&r.role, Follower)
+	out.SetTally(&r.votes, consensus.NodeSet{})
 	if wasLeader {
 		r.endLeadership(out)
 		r.resetElectionTimer(out)
@@ -43,7 +43,7 @@ func (r *Raft) endLeadership(out *consensus.Effects) {
 // stepDown makes a candidate or a leader a follower in the same term.
 func (r *Raft) stepDown(out *consensus.Effects) {
 	r.becomeFollower(out)
-	r.setLeader(out, consensus.None)
+	out.SetLeader(&r.leader, consensus.None)
 	r.keepVote(out)
 }
 
@@ -78,7 +78,7 @@ func (r *Raft) handleElectionTimeout(out *consensus.Effects) {
 	switch {
 	case r.term >= TermMax: // there is no later term
 	case !r.mayLead(out):
-		r.setLeader(out, consensus.None)
+		out.SetLeader(&r.leader, consensus.None)
 	case r.opt.preVote:
 		r.startPreVote(out)
 	case r.role == Candidate:
@@ -91,12 +91,12 @@ func (r *Raft) handleElectionTimeout(out *consensus.Effects) {
 // startElection: a candidate starts a new term, votes for itself and asks all other voters for their
 // votes (§5.2; Figure 2, candidates). The reason is an outcome of ruleElectionTimeout.
 func (r *Raft) startElection(reason uint8, out *consensus.Effects) {
-	r.setVotes(out, consensus.NodeSet{})
+	out.SetTally(&r.votes, consensus.NodeSet{})
 	r.setTerm(out, r.term+1)
-	r.setRole(out, Candidate)
+	out.SetRole(&r.role, Candidate)
 	r.fire(out, ruleElectionTimeout, reason, consensus.None)
 	r.setVote(out, r.id)
-	r.setVotes(out, consensus.SetOf(r.id))
+	out.SetTally(&r.votes, consensus.SetOf(r.id))
 
 	timeout := r.electionTimeout()
 	out.SetTimer(ElectionTimer, timeout)
@@ -201,7 +201,7 @@ func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.E
 	}
 	votes := r.votes
 	votes.Add(m.From)
-	r.setVotes(out, votes)
+	out.SetTally(&r.votes, votes)
 	if r.winIfElected(out) {
 		return
 	}
@@ -246,8 +246,8 @@ func (r *Raft) winIfElected(out *consensus.Effects) bool {
 // becomeLeader: nextIndex starts after the last entry, matchIndex at 0 (Figure 2). The
 // leader appends a no-op of its term (§8) and sends it to all others at once (§5.2).
 func (r *Raft) becomeLeader(out *consensus.Effects) {
-	r.setRole(out, Leader)
-	r.setLeader(out, r.id)
+	out.SetRole(&r.role, Leader)
+	out.SetLeader(&r.leader, r.id)
 	out.CancelTimer(ElectionTimer)
 	out.SetTimer(HeartbeatTimer, r.opt.heartbeat)
 	r.pendingRequests = r.pendingRequests[:0]
@@ -278,7 +278,7 @@ func (r *Raft) followLeader(m *consensus.Message, out *consensus.Effects) {
 	r.keepVote(out)
 	r.recordLeaderContact()
 	if r.leader != m.From {
-		r.setLeader(out, m.From)
+		out.SetLeader(&r.leader, m.From)
 		r.fire(out, ruleHeartbeat, heartbeatNewLeader, m.From)
 	}
 	r.resetElectionTimer(out)

@@ -191,8 +191,8 @@ func (r *Raft) forceNewCluster(out *consensus.Effects) {
 	r.fire(out, ruleForce, onlyOutcome, consensus.None, uint32(r.log.last()))
 	r.setVote(out, r.id)
 	alone := consensus.Membership{Voters: consensus.SetOf(r.id), Witnesses: r.config().Witnesses}
-	r.setRole(out, Candidate)
+	out.SetRole(&r.role, Candidate)
 	r.addEntry(out, &consensus.Entry{Term: r.term, Seq: configSeq(&alone), Command: alone.Append(nil)})
-	r.setVotes(out, alone.Voters)
+	out.SetTally(&r.votes, alone.Voters)
 	r.winIfElected(out)
 }

@@ -39,11 +39,11 @@ func (r *Raft) staysWithLeader(m *consensus.Message, request voteRequest, out *c
 // startPreVote: before a server starts a new term, it asks whether it could win. This changes no term and no vote, so a
 // server that cannot win does not disturb the cluster (thesis 9.6).
 func (r *Raft) startPreVote(out *consensus.Effects) {
-	r.setVotes(out, consensus.NodeSet{})
-	r.setRole(out, PreCandidate)
-	r.setLeader(out, consensus.None)
+	out.SetTally(&r.votes, consensus.NodeSet{})
+	out.SetRole(&r.role, PreCandidate)
+	out.SetLeader(&r.leader, consensus.None)
 	r.fire(out, rulePreVote, preVoteAsks, consensus.None, uint32(r.term+1))
-	r.setVotes(out, consensus.SetOf(r.id))
+	out.SetTally(&r.votes, consensus.SetOf(r.id))
 	r.resetElectionTimer(out)
 	if r.config().IsQuorum(r.votes) {
 		r.startElection(electionPreVoted, out)
@@ -97,7 +97,7 @@ func (r *Raft) countPreVote(m *consensus.Message, reply voteReply, out *consensu
 	case !reply.granted:
 		r.fire(out, rulePreVote, preVoteRefused, m.From)
 	default:
-		r.setVotes(out, r.votes.Union(consensus.SetOf(m.From)))
+		out.SetTally(&r.votes, r.votes.Union(consensus.SetOf(m.From)))
 		r.fire(out, rulePreVote, preVoteCounted, m.From)
 		if r.config().IsQuorum(r.votes) {
 			r.startElection(electionPreVoted, out)

@@ -30,12 +30,12 @@ type pendingRead struct {
 // whether it handled the request.
 func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effects) bool {
 	enabled := r.opt.readIndex || r.opt.localReads
-	if !enabled || r.machineInfo == nil || r.isWitness() {
+	if !enabled || r.isWitness() {
 		return false
 	}
 	read := pendingRead{client: request.Client, seq: request.Seq, command: string(request.Command)}
-	switch command := r.machineInfo.Command(read.command); {
-	case command == nil || !command.ReadOnly:
+	switch {
+	case !r.machineInfo.IsRead(read.command):
 		return false
 	case r.opt.localReads:
 		r.answerRead(&read, ruleLocalRead, onlyOutcome, out)

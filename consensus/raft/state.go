@@ -11,19 +11,12 @@ func (r *Raft) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8
 	out.Fire(rule, outcome, peer, r.term, numbers...)
 }
 
-func (r *Raft) setRole(out *consensus.Effects, role uint8) {
-	if r.role != role {
-		r.role = role
-		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
-	}
-}
-
 // setTerm starts a newer term, in which the server has not voted and knows no leader.
 func (r *Raft) setTerm(out *consensus.Effects, term consensus.Term) {
 	r.term, r.termOrVoteDirty = term, true
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: term})
 	r.setVote(out, consensus.None)
-	r.setLeader(out, consensus.None)
+	out.SetLeader(&r.leader, consensus.None)
 	r.rejectReads(out)
 	r.leaderContact.isRecent = r.leaderContact.isRecent && r.opt.leases // a lease does not end with its term
 }
@@ -32,20 +25,6 @@ func (r *Raft) setVote(out *consensus.Effects, candidate consensus.NodeID) {
 	if r.vote != candidate {
 		r.vote, r.termOrVoteDirty = candidate, true
 		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: candidate, Term: r.term})
-	}
-}
-
-func (r *Raft) setLeader(out *consensus.Effects, leader consensus.NodeID) {
-	if r.leader != leader {
-		r.leader = leader
-		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: leader})
-	}
-}
-
-func (r *Raft) setVotes(out *consensus.Effects, votes consensus.NodeSet) {
-	if r.votes != votes {
-		r.votes = votes
-		out.NoteTally(votes)
 	}
 }
 

@@ -39,10 +39,7 @@ func (t *Tendermint) noteChanges(out *consensus.Effects) {
 		noted.lockTerm = lock
 		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: proposer, Term: lock})
 	}
-	if tally := t.tally(); tally != noted.tally {
-		noted.tally = tally
-		out.NoteTally(tally)
-	}
+	out.SetTally(&noted.tally, t.tally())
 	t.noteBlock(t.supportedProposal(), out)
 }
 

@@ -116,8 +116,7 @@ func (j *Judge) Invoke(client consensus.NodeID, seq uint32, command string) {
 		return // Several leaders may propose the same command.
 	}
 	p := j.findOrAddPart(command)
-	c := j.machineType.Info.Command(command)
-	o := &op{client: client, seq: seq, command: command, isRead: c != nil && c.ReadOnly, part: p}
+	o := &op{client: client, seq: seq, command: command, isRead: j.machineType.Info.IsRead(command), part: p}
 	if client == consensus.Clock {
 		j.clockOpsBySeq[seq] = o
 	} else {

@@ -23,10 +23,7 @@ type Model struct {
 // ModelOf returns the model of a state machine, which applies one command after the other. Each
 // part is checked separately if every command names its part.
 func ModelOf(m consensus.MachineType) Model {
-	model := Model{New: m.New, Key: m.Info.Part, IsRead: func(command string) bool {
-		c := m.Info.Command(command)
-		return c != nil && c.ReadOnly
-	}}
+	model := Model{New: m.New, Key: m.Info.Part, IsRead: m.Info.IsRead}
 	for i := range m.Info.Commands {
 		if m.Info.Commands[i].Part == "" {
 			model.Key = nil
