@@ -221,7 +221,7 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 	if err != nil {
 		return err
 	}
-	file := filepath.Join(o.posterDir, o.claimPosterName(posterName(page, id, run.Title)))
+	file := filepath.Join(o.posterDir, claimFileName(o.usedPosterNames, posterName(page, id, run.Title)))
 	return errors.Join(
 		os.MkdirAll(o.posterDir, 0o755),
 		os.WriteFile(file+".svg", svg, 0o644),
@@ -234,15 +234,4 @@ func posterName(page, id, title string) string {
 	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // a page must not choose the folder
 	pageName := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page))
 	return pageName + "-" + cmp.Or(id, fileNameOf(title))
-}
-
-// claimPosterName returns a name that no other picture has: the given one, or that with a number from 2 on. It ignores
-// case, as some file systems do.
-func (o *checkOptions) claimPosterName(name string) string {
-	free := name
-	for n := 2; o.usedPosterNames[strings.ToLower(free)]; n++ {
-		free = fmt.Sprint(name, "-", n)
-	}
-	o.usedPosterNames[strings.ToLower(free)] = true
-	return free
 }

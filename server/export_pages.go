@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"unicode"
 
@@ -65,13 +64,14 @@ func printPage(stdout io.Writer, figure *offline.Figure, name string) error {
 	return err
 }
 
-// claimFileName adds a name to usedNames and returns it. If the name is taken, it gets a number from 2 on.
+// claimFileName adds a name to usedNames and returns it. If the name is taken, it gets a number from 2 on. It ignores
+// case, as some file systems do.
 func claimFileName(usedNames map[string]bool, name string) string {
 	free := name
-	for n := 2; usedNames[free]; n++ {
-		free = name + "-" + strconv.Itoa(n)
+	for n := 2; usedNames[strings.ToLower(free)]; n++ {
+		free = fmt.Sprint(name, "-", n)
 	}
-	usedNames[free] = true
+	usedNames[strings.ToLower(free)] = true
 	return free
 }
 
