@@ -110,8 +110,7 @@ func playPast(
 	if err != nil {
 		return nil, err
 	}
-	stopTime := min(end+poster.Lookahead, scenario.RunMax)
-	if err := run.AdvanceUntil(ctx, func() bool { return run.World.Now() >= stopTime }); err != nil {
+	if err := run.AdvanceToTime(ctx, min(end+poster.Lookahead, scenario.RunMax)); err != nil {
 		return nil, err
 	}
 	for _, moment := range moments {

@@ -300,7 +300,7 @@ func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	if err != nil {
 		return nil, err
 	}
-	if err := r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= end }); err != nil {
+	if err := r.AdvanceToTime(ctx, end); err != nil {
 		return nil, err
 	}
 	var j jury.Jury

@@ -372,11 +372,7 @@ var languageNames = map[string]string{"en": "English", "zh": "中文"}
 // lookupText returns the text with a key in a language, or the key if there is no such text. The values are pairs: the
 // name of a placeholder, and its replacement.
 func lookupText(lang, key string, values ...any) string {
-	_, rest, found := strings.Cut("\n"+texts.File(lang), "\n"+key+" = ")
-	if !found {
-		return key
-	}
-	text, _, _ := strings.Cut(rest, "\n")
+	text := cmp.Or(between("\n"+texts.File(lang), "\n"+key+" = ", "\n"), key)
 	args := make([]string, len(values))
 	for i, v := range values {
 		args[i] = fmt.Sprint(v)

@@ -3,6 +3,7 @@
 package poster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -99,7 +100,7 @@ func runToMoment(
 	if err := r.AdvanceTo(ctx, moment); err != nil {
 		return nil, at, err
 	}
-	if err := r.advanceToTime(ctx, r.View.Cursor(moment).T+Lookahead); err != nil {
+	if err := r.AdvanceToTime(ctx, r.View.Cursor(moment).T+Lookahead); err != nil {
 		return nil, at, err
 	}
 	return r, r.View.Cursor(moment), nil
@@ -114,14 +115,10 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 	if len(script.Markers) > 0 {
 		until = script.Markers[0].At + Lookahead
 	}
-	if err := r.advanceToTime(ctx, until); err != nil {
+	if err := r.AdvanceToTime(ctx, until); err != nil {
 		return nil, at, err
 	}
 	return r, r.View.FigureStart(script.Markers), nil
-}
-
-func (r *Run) advanceToTime(ctx context.Context, until consensus.Time) error {
-	return r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= until })
 }
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
@@ -253,11 +250,7 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 	defer useLanguage(options.Lang)()
 	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: options.Lang}
 	m.Scene.Dark = options.Theme == "dark"
-	for _, marker := range script.Markers {
-		if marker.At == at.T && marker.Caption != "" {
-			m.Description = texts.Say(marker.Caption)
-		}
-	}
+	m.Description = cmp.Or(view.CaptionAt(script.Markers, at.T), m.Description)
 	m.Part, err = r.choosePart(options, &m.Scene)
 	return m, err
 }

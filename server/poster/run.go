@@ -9,6 +9,7 @@ import (
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
 	"parley/consensus/sim"
+	"parley/consensus/trace"
 	"parley/web/view"
 )
 
@@ -36,9 +37,8 @@ type Run struct {
 	World *sim.World
 	View  view.Run
 
-	budget       Budget
-	ioBytes      int // how many bytes the engines have read and written
-	textsDrained int // how many of the World's texts were passed to View
+	budget  Budget
+	ioBytes int // how many bytes the engines have read and written
 }
 
 // Open returns the run of a script, at its beginning. AdvanceUntil and AdvanceTo run it.
@@ -48,8 +48,7 @@ func Open(script *scenario.Script, budget Budget) (*Run, error) {
 		return nil, err
 	}
 	r := &Run{budget: budget}
-	newEngine := c.Algorithm.New
-	c.Algorithm.New = func(c consensus.Config) consensus.Engine { return withByteCounter(newEngine(c), &r.ioBytes) }
+	c.Host = countingHost{sim.NewHost(&c), &r.ioBytes}
 	if r.World, err = sim.New(c); err != nil {
 		return nil, err
 	}
@@ -57,42 +56,15 @@ func Open(script *scenario.Script, budget Budget) (*Run, error) {
 	return r, r.World.Schedule(script.Actions)
 }
 
-// countingEngine is an engine that counts the bytes that it reads and writes.
-type countingEngine struct {
-	consensus.Engine
+// countingHost counts the bytes that its engines read and write.
+type countingHost struct {
+	sim.Host
 	ioBytes *int
 }
 
-func (c countingEngine) Step(in *consensus.Input, out *consensus.Effects) {
-	c.Engine.Step(in, out)
-	*c.ioBytes += sim.BytesOfStep(in, out)
-}
-
-// CachedBytes implements consensus.Caching.
-func (c countingEngine) CachedBytes() int {
-	if e, ok := c.Engine.(consensus.Caching); ok {
-		return e.CachedBytes()
-	}
-	return 0
-}
-
-// countingOperable is a countingEngine that takes the requests of operators.
-type countingOperable struct {
-	consensus.Operable
-	counter countingEngine
-}
-
-func (c countingOperable) Step(in *consensus.Input, out *consensus.Effects) { c.counter.Step(in, out) }
-
-// CachedBytes implements consensus.Caching.
-func (c countingOperable) CachedBytes() int { return c.counter.CachedBytes() }
-
-// withByteCounter wraps an engine so that it adds the bytes of each step to *ioBytes. An Operable engine stays Operable.
-func withByteCounter(engine consensus.Engine, ioBytes *int) consensus.Engine {
-	if operable, ok := engine.(consensus.Operable); ok {
-		return countingOperable{operable, countingEngine{engine, ioBytes}}
-	}
-	return countingEngine{engine, ioBytes}
+func (h countingHost) Step(w *sim.Work, out *consensus.Effects) {
+	h.Host.Step(w, out)
+	*h.ioBytes += sim.BytesOfStep(&w.Input, out)
 }
 
 const (
@@ -106,7 +78,7 @@ const (
 func (r *Run) AdvanceUntil(ctx context.Context, isDone func() bool) error {
 	for !isDone() && !r.World.Full() && r.World.Now() < scenario.RunMax {
 		r.advanceToNextCheck(ctx)
-		if err := r.drainEvents(); err != nil {
+		if err := r.addEvents(r.World.Drain()); err != nil {
 			return err
 		}
 		if err := r.checkBudget(ctx); err != nil {
@@ -148,6 +120,11 @@ func (r *Run) checkBudget(ctx context.Context) error {
 	return nil
 }
 
+// AdvanceToTime runs the World until a time, or a little further. It returns the same errors as AdvanceUntil.
+func (r *Run) AdvanceToTime(ctx context.Context, until consensus.Time) error {
+	return r.AdvanceUntil(ctx, func() bool { return r.World.Now() >= until })
+}
+
 // AdvanceTo runs the World until it reaches a moment. The error is a sentence without a full
 // stop. It is an *OptionsError if the run ends before that moment.
 func (r *Run) AdvanceTo(ctx context.Context, moment view.NamedMoment) error {
@@ -158,13 +135,12 @@ func (r *Run) AdvanceTo(ctx context.Context, moment view.NamedMoment) error {
 	return &OptionsError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
 }
 
-// drainEvents moves the new events from the World to the view.
-func (r *Run) drainEvents() error {
-	from, events := r.World.Drain()
-	firstText := r.textsDrained
+// addEvents gives the view some events of the World, and all texts that it lacks. from is the number of the first event.
+func (r *Run) addEvents(from int, events []trace.Event) error {
+	firstText := len(r.View.Trace().Texts())
 	var texts []string
-	for ; r.textsDrained < r.World.TextCount(); r.textsDrained++ {
-		texts = append(texts, r.World.Text(uint32(r.textsDrained)))
+	for i := firstText; i < r.World.TextCount(); i++ {
+		texts = append(texts, r.World.Text(uint32(i)))
 	}
 	return r.View.Add(uint32(from), events, uint32(firstText), texts)
 }

@@ -1,13 +1,13 @@
 package components
 
 import (
+	"cmp"
 	"strconv"
 
 	"parley/consensus"
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // Acts is the toolbar below the ring.
@@ -134,9 +134,7 @@ func caption(p *page.Page) string {
 		return texts.Say(p.Player.Markers[i].Caption)
 	}
 	if s.HasRun() && !needsHint(p) {
-		if last := s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
-			return last[0].Text
-		}
+		return cmp.Or(s.Run.LastSentence(s.Cursor), visitorHint(p))
 	}
 	return visitorHint(p)
 }

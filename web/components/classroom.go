@@ -185,12 +185,12 @@ func (c *Card) addTeacherButton(p *page.Page, r *live.Room) {
 
 // addClientTotals sums up what clients saw, if they have sent requests.
 func (c *Card) addClientTotals(s *player.Side) {
-	history := s.Run.ClientHistory(s.Cursor, 1)
-	if history.Answered+history.LostWrites+history.Unanswered > 0 {
+	metrics := s.Run.Metrics(s.Cursor)
+	if metrics.Answered+metrics.LostWrites+metrics.GivenUp > 0 {
 		c.Hints = []string{
-			texts.Get("play.acknowledged", "n", strconv.Itoa(history.Answered)),
-			texts.Get("play.lost", "n", strconv.Itoa(history.LostWrites)),
-			texts.Get("play.outage", "time", view.FormatMillis(history.Outage)),
+			texts.Get("play.acknowledged", "n", strconv.Itoa(metrics.Answered)),
+			texts.Get("play.lost", "n", strconv.Itoa(metrics.LostWrites)),
+			texts.Get("play.outage", "time", view.FormatMillis(metrics.LongestOutage)),
 		}
 	}
 }
@@ -293,7 +293,7 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 	}
 	run := &p.Side().Run
 	for _, op := range writes[max(0, len(writes)-maxWritesShown):] {
-		key := "play.write." + opStateNames[op.State]
+		key := "play.write." + string(op.State)
 		if op.Lost {
 			key = "play.write.lost"
 		}

@@ -44,8 +44,8 @@ type OpBar struct {
 
 // Operation is an operation of a client.
 type Operation struct {
-	State, Command, Result, Aside string
-	Event                         int // the event to which a click jumps
+	view.Operation
+	Aside string
 }
 
 // How many items the panels show at most.
@@ -64,7 +64,7 @@ func newClients(p *page.Page) Clients {
 	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
-	if history.HasWrongAnswer {
+	if len(history.WrongAnswers) > 0 {
 		c.State = "wrong"
 	}
 	c.Numbers = clientTotals(&history)
@@ -90,26 +90,19 @@ func clientTotals(history *view.ClientHistory) []Number {
 	return []Number{
 		{view.FormatInt(int64(history.Answered)), texts.Get("seen.answered"), texts.Get("metric.done.says"), ""},
 		{view.FormatInt(int64(history.LostWrites)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), lostState},
-		{view.FormatInt(int64(history.Unanswered)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
-		{view.FormatMillis(history.Outage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
+		{view.FormatInt(int64(history.GivenUp)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
+		{view.FormatMillis(history.LongestOutage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
 	}
 }
 
 // opBar returns the bar of an operation.
 func opBar(run *view.Run, b *view.Bar) OpBar {
 	const minWidth = 0.01 // of the lane, so that a very short operation is visible
-	result := b.Result
-	if b.State != view.OpDone {
-		result = b.StateText
-	}
 	bar := OpBar{
 		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, minWidth)),
-		Event: b.InvokeEvent, State: opStateNames[b.State],
+		Event: b.LastEvent, State: string(b.State),
 		Description: texts.Get("seen.bar", "client", run.Name(b.Client), "command", b.Command,
-			"result", result, "latency", b.Latency),
-	}
-	if b.EndEvent >= 0 {
-		bar.Event = b.EndEvent
+			"result", b.Outcome, "latency", b.Latency),
 	}
 	switch {
 	case b.Incorrect:
@@ -125,24 +118,11 @@ func formatPercent(fraction float64) string {
 	return strconv.FormatFloat(100*fraction, 'f', 2, 64) + "%"
 }
 
-// opStateNames are used by the style sheet and in the keys of texts.
-var opStateNames = [...]string{"waiting", "done", "unknown", "refused"}
-
 // lastOperations returns the last operations, the latest first.
 func lastOperations(p *page.Page, limit int) (list []Operation) {
 	s := p.Side()
 	for _, o := range slices.Backward(s.Run.Operations(s.Cursor, limit)) {
-		row := Operation{
-			State: opStateNames[o.State], Command: o.Command, Result: o.Result,
-			Aside: texts.Clauses(s.Run.Name(o.Client), o.Latency), Event: o.InvokeEvent,
-		}
-		if o.State != view.OpDone {
-			row.Result = o.StateText
-		}
-		if o.EndEvent >= 0 {
-			row.Event = o.EndEvent
-		}
-		list = append(list, row)
+		list = append(list, Operation{o, texts.Clauses(s.Run.Name(o.Client), o.Latency)})
 	}
 	return list
 }

@@ -49,7 +49,7 @@ func (c *Requests) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = o
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "li", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-state", o.State)
+				vgn.AddAttrInterface("data-state", string(o.State))
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -58,7 +58,7 @@ func (c *Requests) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("title", T("store.jump"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, o.Event) },
+						Func:      func(event vugu.DOMEvent) { c.JumpToEvent(c.Player.FocusedIndex, o.LastEvent) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -69,7 +69,7 @@ func (c *Requests) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(o.Command)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "result"}}}
 						vgparent.AppendChild(vgn)
-						vgn.SetInnerHTML(o.Result)
+						vgn.SetInnerHTML(o.Outcome)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "aside"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(o.Aside)

@@ -78,9 +78,7 @@ func (d *Draft) takeCaption(index int) scenario.Marker {
 func (d *Draft) addCaption(_ int, ns string) error {
 	t, _ := strconv.ParseInt(ns, 10, 64)
 	caption := scenario.Marker{At: min(max(0, roundUp(consensus.Time(t))), d.original.End)}
-	if last := d.run.Feed(d.run.Moment(caption.At), view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
-		caption.Caption = last[0].Text
-	}
+	caption.Caption = d.run.LastSentence(d.run.Moment(caption.At))
 	d.focusFieldID = captionID(d.insertCaption(caption))
 	return d.validate()
 }

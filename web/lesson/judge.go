@@ -237,9 +237,9 @@ func (j *Judge) clauseHolds(i int) bool {
 	switch c.verb {
 	case &verbAllWorks:
 		isFaulty := func(n trace.Node) bool { return !view.IsRunning(&n) && !st.Removed.Has(n.ID) }
-		return isNetworkIntact(st) && st.RulesOff == 0 && !slices.ContainsFunc(st.Nodes, isFaulty)
+		return view.IsNetworkIntact(st) && st.RulesOff == 0 && !slices.ContainsFunc(st.Nodes, isFaulty)
 	case &verbLinksWork:
-		return isNetworkIntact(st) != c.negated
+		return view.IsNetworkIntact(st) != c.negated
 	}
 	return j.holdsForSubject(i, st)
 }
@@ -274,12 +274,6 @@ func (j *Judge) holdsForSubject(i int, st *trace.State) bool {
 		return matchCount == total
 	}
 	return matchCount >= c.subject.minCount
-}
-
-// isNetworkIntact reports whether the network has neither a partition nor a link that is cut.
-func isNetworkIntact(st *trace.State) bool {
-	hasCut := func(cuts consensus.NodeSet) bool { return cuts.Len() > 0 }
-	return len(st.Groups) == 0 && !slices.ContainsFunc(st.Cuts[:], hasCut)
 }
 
 // holdsForID reports whether clause i is true of one node or client. It ignores a "not".

@@ -190,10 +190,7 @@ func (p *Page) ExpireTimer(id consensus.NodeID) {
 }
 
 // CanHeal reports whether the network is partitioned or a link is cut.
-func (p *Page) CanHeal() bool {
-	st := p.Side().State()
-	return len(st.Groups) > 0 || slices.ContainsFunc(st.Cuts[:], func(cut consensus.NodeSet) bool { return cut.Len() > 0 })
-}
+func (p *Page) CanHeal() bool { return !view.IsNetworkIntact(p.Side().State()) }
 
 // Heal ends all cuts and partitions.
 func (p *Page) Heal() { p.Act(scenario.Action{Kind: scenario.Heal}) }

@@ -1,6 +1,7 @@
 package scene
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -144,15 +145,7 @@ func (w *textWriter) writeWrapped(text string, x float64, style Style) {
 
 // writeCaption writes the caption of the marker at this moment, or else the last line of the feed.
 func (w *textWriter) writeCaption(s *view.Scene, markers []scenario.Marker) {
-	text := ""
-	if last := s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 1}); len(last) > 0 {
-		text = last[0].Text
-	}
-	for _, marker := range markers {
-		if marker.At == s.Cursor.T && marker.Caption != "" {
-			text = texts.Say(marker.Caption)
-		}
-	}
+	text := cmp.Or(view.CaptionAt(markers, s.Cursor.T), s.Run.LastSentence(s.Cursor))
 	lines := wrap(text, w.w-captionPaddingX, captionFontSize, sansFont)
 	style := Style{Fill: w.theme.Text, FontSize: captionFontSize, Align: Middle}
 	for i, line := range lines {

@@ -221,7 +221,7 @@ func BenchmarkRing(b *testing.B) {
 
 func BenchmarkDiagram(b *testing.B) {
 	run := real(b, "engine raft\nnodes 9\nclients 2\npace 100/s", 4*consensus.Second)
-	end := run.End()
+	end := run.At(run.Len()).T
 	left := run.Event(max(0, run.Len()-5000)).T
 	benchmark(b, &scene.Diagram{Index: new(scene.Index)},
 		view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, DiagramStart: left, DiagramSpan: end - left})

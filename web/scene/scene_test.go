@@ -156,7 +156,7 @@ func TestNothingBeyondTheFrontierIsShown(t *testing.T) {
 	run, at := samples["work"]()
 	whole := sceneAt(run, at)
 	whole.DiagramStart = 0
-	whole.DiagramSpan = run.End()
+	whole.DiagramSpan = run.At(run.Len()).T
 
 	known := whole
 	known.Run = beginning(t, run, run.CountEventsUntil(at))

@@ -41,7 +41,7 @@ func slotsScene(t interface{ Fatal(...any) }, events ...trace.Event) view.Scene 
 	if err := s.Add(0, b, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	end := s.End()
+	end := s.At(s.Len()).T
 	return view.Scene{Run: s, Cursor: s.Moment(end), Frontier: end, DiagramSpan: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 }
 
@@ -281,7 +281,7 @@ func TestSlotsFollowAFork(t *testing.T) {
 		t.Fatal("three of five is no quorum")
 	}
 	other := accepts(3, 1, b, 2)
-	other.T = s.Run.End()
+	other.T = s.Run.At(s.Run.Len()).T
 	if err := s.Run.Add(uint32(s.Run.Len()-1), []trace.Event{other}, 0, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ func longLogs(t *testing.T, n int) view.Scene {
 		r.Commit(at, 1, i-1)
 	}
 	s := r.View()
-	return sceneAt(s, s.End())
+	return sceneAt(s, s.At(s.Len()).T)
 }
 
 func TestShortLogsShowWholeCommands(t *testing.T) {
@@ -41,7 +41,7 @@ func TestShortLogsShowWholeCommands(t *testing.T) {
 	r.Entry(1, 1, 1, 1, consensus.Client(1), 1)
 	s := r.View()
 	l := Logs{}
-	if all := shapes(t, &l, 800, 160, sceneAt(s, s.End())); !slices.ContainsFunc(all, func(s Shape) bool { return s.Text == "lunch=tomatoes" }) {
+	if all := shapes(t, &l, 800, 160, sceneAt(s, s.At(s.Len()).T)); !slices.ContainsFunc(all, func(s Shape) bool { return s.Text == "lunch=tomatoes" }) {
 		t.Error("there is much room in the row, but the command is shortened")
 	}
 }

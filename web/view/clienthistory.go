@@ -33,29 +33,22 @@ type WrongAnswer struct {
 
 // ClientHistory holds the requests and answers that clients saw, and whether they are linearizable.
 type ClientHistory struct {
-	Verdict              string
-	HasWrongAnswer       bool
-	WrongAnswers         []WrongAnswer      // the latest first
-	Lanes                []Lane             // one for each client
-	Span                 consensus.Duration // the time range of the lanes
-	Answered, Unanswered int                // numbers of requests; see Metrics.Answered and Metrics.GivenUp
-	LostWrites           int                // acknowledged writes that no leader has any more
-	Outage               consensus.Duration // see Metrics.LongestOutage
+	Metrics
+	Verdict      string
+	WrongAnswers []WrongAnswer      // the latest first
+	Lanes        []Lane             // one for each client
+	Span         consensus.Duration // the time range of the lanes
 }
 
 // ClientHistory returns what clients saw before the cursor. The lanes show at most the last limit operations.
 func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
-	metrics := run.Metrics(at)
-	history := ClientHistory{
-		Answered: metrics.Answered, Unanswered: metrics.GivenUp, LostWrites: metrics.LostWrites, Outage: metrics.LongestOutage,
-	}
+	history := ClientHistory{Metrics: run.Metrics(at)}
 	isWrong, isLost := map[int]bool{}, run.lostWrites(at) // by the event of the answer
 	for _, a := range run.wrongAnswers(at) {
 		isWrong[int(a.AnswerEvent)] = true
 		history.WrongAnswers = append(history.WrongAnswers, WrongAnswer{int(a.AnswerEvent), run.describeWrongAnswer(a)})
 	}
 	slices.Reverse(history.WrongAnswers)
-	history.HasWrongAnswer = len(history.WrongAnswers) > 0
 	history.Verdict = run.historyVerdict(&history)
 	if ops := run.Operations(at, limit); len(ops) > 0 {
 		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
@@ -67,7 +60,7 @@ func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
 // historyVerdict returns a sentence about whether the answers are linearizable.
 func (run *Run) historyVerdict(history *ClientHistory) string {
 	switch {
-	case history.HasWrongAnswer:
+	case len(history.WrongAnswers) > 0:
 		return texts.Count("seen.odd", len(history.WrongAnswers))
 	case run.judgement.GaveUp:
 		return texts.Get("seen.too-many")
@@ -88,7 +81,7 @@ func (run *Run) clientLanes(at Cursor, span consensus.Duration, ops []Operation,
 			}
 			from := float64(o.InvokedAt-begin) / float64(span)
 			to := from + float64(o.Duration)/float64(span)
-			bar := Bar{Operation: o, From: from, To: to, Incorrect: isWrong[o.EndEvent], Lost: isLost[o.EndEvent]}
+			bar := Bar{Operation: o, From: from, To: to, Incorrect: isWrong[o.LastEvent], Lost: isLost[o.LastEvent]}
 			lane.Bars = append(lane.Bars, bar)
 		}
 		lanes = append(lanes, lane)
@@ -150,11 +143,10 @@ func (run *Run) lostWrites(at Cursor) map[int]bool {
 
 // requestsInLeaderLogs returns the requests in the log of any leader. Without a leader, it looks at all nodes that are up.
 func (run *Run) requestsInLeaderLogs(state *trace.State) map[requestID]bool {
-	leads := func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader }
-	hasLeader := slices.ContainsFunc(state.Nodes, func(n trace.Node) bool { return leads(&n) })
+	leaders := run.leaders(state)
 	requests := map[requestID]bool{}
 	for i := range state.Nodes {
-		if n := &state.Nodes[i]; n.Up && (!hasLeader || leads(n)) {
+		if n := &state.Nodes[i]; n.Up && (leaders.Len() == 0 || leaders.Has(n.ID)) {
 			for _, c := range n.Log {
 				requests[requestID{c.Client, c.Seq}] = true
 			}

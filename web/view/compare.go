@@ -1,17 +1,19 @@
 package view
 
 import (
+	"cmp"
+
 	"parley/consensus"
 	"parley/web/texts"
 )
 
 // preference defines whether a lower or a higher value of a metric is better.
-type preference uint8
+type preference int
 
 const (
-	noPreference preference = iota // neither: the metric only describes a run
-	preferLower
-	preferHigher
+	preferLower  preference = -1
+	noPreference preference = 0 // neither: the metric only describes a run
+	preferHigher preference = 1
 )
 
 // Comparison is a row of the table that compares two runs.
@@ -156,10 +158,7 @@ func (m *metric) compareRuns(a, b *Metrics) Comparison {
 	}
 	canRank := valueA >= 0 && valueB >= 0 && m.preference != noPreference
 	if canRank && row.A != row.B && !m.noise.explainsDifference(valueA, valueB, a, b) {
-		row.Better = 1
-		if m.prefers(valueA, valueB) {
-			row.Better = -1
-		}
+		row.Better = int(m.preference) * cmp.Compare(valueB, valueA)
 	}
 	return row
 }
@@ -169,12 +168,4 @@ func (m *metric) formatOrDash(value int64) string {
 		return texts.Get("metric.none")
 	}
 	return m.format(value)
-}
-
-// prefers reports whether value is better than other.
-func (m *metric) prefers(value, other int64) bool {
-	if m.preference == preferLower {
-		return value < other
-	}
-	return value > other
 }

@@ -54,6 +54,14 @@ func (run *Run) Feed(at Cursor, q FeedQuery) []Line {
 	return append(run.storyLinesBefore(at, q.LinesBefore), run.storyLinesAfter(at, q)...)
 }
 
+// LastSentence returns the text of the last line of the story before the cursor, or "".
+func (run *Run) LastSentence(at Cursor) string {
+	if lines := run.storyLinesBefore(at, 1); lines != nil {
+		return lines[0].Text
+	}
+	return ""
+}
+
 // storyLinesBefore returns the last lines of the story before the cursor, at most limit. It merges equal lines.
 func (run *Run) storyLinesBefore(at Cursor, limit int) (lines []Line) {
 	currentStep := run.stepAt(at)

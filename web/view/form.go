@@ -20,9 +20,6 @@ func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
 		return v, ""
 	}
 	info := d.Info()
-	if info == nil {
-		return 0, texts.Get("form.no-dial")
-	}
 	label, _ := DialLabel(d)
 	args := []string{"what", label, "min", FormatDial(d, info.Min), "max", FormatDial(d, info.Max)}
 	switch info.Unit {
@@ -42,9 +39,6 @@ func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
 // scenario.ParseOption does. If the text is wrong, it returns a sentence that says why, in the
 // language of the page.
 func (run *Run) ParseOption(i int, text string) (v int64, problem string) {
-	if i < 0 || i >= len(run.Protocol.Options) {
-		return 0, texts.Get("form.no-dial")
-	}
 	o := &run.Protocol.Options[i]
 	v, err := scenario.ParseOption(o, valueNormalizer.Replace(text))
 	if err == nil {

@@ -150,12 +150,15 @@ func FormatMillis(d consensus.Duration) string {
 	return FormatSpan(d / consensus.Millisecond * consensus.Millisecond)
 }
 
-// quoteText puts quotation marks around a text from a user. It cuts the text to runesMax characters, and makes
+// commandRunesMax bounds how many characters of a command a sentence shows.
+const commandRunesMax = 60
+
+// quoteText puts quotation marks around a text from a user. It cuts the text to commandRunesMax characters, and makes
 // control characters visible.
-func quoteText(text string, runesMax int) string {
+func quoteText(text string) string {
 	runeCount := 0
 	for i := range text {
-		if runeCount >= runesMax {
+		if runeCount >= commandRunesMax {
 			text = text[:i] + "…"
 			break
 		}

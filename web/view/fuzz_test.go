@@ -77,7 +77,7 @@ func tellAll(t *testing.T, s *Run) {
 		}
 	}
 	for _, width := range []int{1, 90} {
-		for _, until := range []consensus.Time{1, s.End(), scenario.RunMax} {
+		for _, until := range []consensus.Time{1, s.At(s.Len()).T, scenario.RunMax} {
 			x := 0
 			for _, v := range s.Timeline(width, Scale{}, until).Spans {
 				if v.X0 != x || v.X1 <= x {

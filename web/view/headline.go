@@ -236,38 +236,28 @@ func (c *clusterFacts) describeLeader() string {
 // describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and
 // for algorithms in which several nodes may propose.
 func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string {
+	leaderSet := run.leaders(st)
 	var leaders []*trace.Node
-	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Up && run.Role(n.Role).IsLeader {
-			leaders = append(leaders, n)
-		}
+	for _, id := range leaderSet.Members() {
+		leaders = append(leaders, st.Node(id))
 	}
 	if len(leaders) < 2 || run.protocol().Leaderless {
 		return ""
 	}
 	slices.SortStableFunc(leaders, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
 	if q.ElectionSize+q.DecisionSize <= q.Acceptors.Len() { // the quorums need not overlap, so two leaders can both commit
-		var set consensus.NodeSet
-		for _, n := range leaders {
-			set.Add(n.ID)
-		}
-		return texts.Get("status.split-brain", "names", run.Names(set))
+		return texts.Get("status.split-brain", "names", run.Names(leaderSet))
 	}
-	clauses := ""
+	var clauses []string
 	for i, n := range leaders {
 		isNewest := i == len(leaders)-1
-		clause := run.describeRivalLeader(st, q, n, isNewest)
-		if i == 0 {
-			clauses = clause
-		} else {
-			clauses = texts.Clauses(clauses, clause)
-		}
+		clauses = append(clauses, run.describeRivalLeader(st, q, n, isNewest))
 	}
 	key := "status.leaders"
 	if len(leaders) == 2 {
 		key = "status.two-leaders"
 	}
-	return texts.Get(key, "n", itoa(int64(len(leaders))), "each", clauses)
+	return texts.Get(key, "n", itoa(int64(len(leaders))), "each", texts.Clauses(clauses[0], clauses[1:]...))
 }
 
 // describeRivalLeader returns a clause about whether one of several leaders can commit.

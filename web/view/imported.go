@@ -112,7 +112,7 @@ func (run *Run) importedSentence(i int, e *trace.Event) string {
 		if isRefusal(e) {
 			key = "real.refused"
 		}
-		return texts.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.B), commandRunesMax))...)
+		return texts.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.B)))...)
 	}
 	return ""
 }
@@ -120,17 +120,16 @@ func (run *Run) importedSentence(i int, e *trace.Event) string {
 // importedEntryText describes an entry in the log of a real system.
 func (run *Run) importedEntryText(c trace.Cell) string {
 	if data := run.Text(c.Hash); data != "" {
-		return quoteText(data, commandRunesMax)
+		return quoteText(data)
 	}
 	return texts.Get("real.entry")
 }
 
 // importedHeadline describes the state of a real cluster. It gives no reasons, because the trace may lack them.
 func (run *Run) importedHeadline(st *trace.State) string {
-	leaders := nodesWhere(st, func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader })
 	candidates, term := run.candidatesAndTerm(st)
 	headline := ""
-	for _, id := range leaders.Members() {
+	for _, id := range run.leaders(st).Members() {
 		headline = texts.Join(headline, run.LeaderSentence(id, st.Node(id).Term))
 	}
 	if candidates.Len() > 0 {

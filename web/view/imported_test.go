@@ -47,7 +47,7 @@ func tell(t *testing.T, setup scenario.Setup, source frame.Source, texts []strin
 func check(t *testing.T, s *view.Run, answers map[string]string) {
 	t.Helper()
 	for question, want := range answers {
-		if got := transcript(t, s, s.End(), question); got != want {
+		if got := transcript(t, s, s.At(s.Len()).T, question); got != want {
 			t.Errorf("> %s\n%s\nwant\n%s", question, got, want)
 		}
 	}
@@ -91,7 +91,7 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 			"  Volatile state. role: leader; leader: nobody; commitIndex: 101\n  Last entries. 101: “data”, term 4, committed",
 		"inspector n1-n2 at 4ms": "4ms: The link between ada and bob\n  From ada to bob. state: open; messages in flight: 1\n  From bob to ada. state: open; messages in flight: 0",
 	})
-	requests := list(s.Operations(s.Moment(9*ms), 9), ", ", func(o view.Operation) string { return o.StateText })
+	requests := list(s.Operations(s.Moment(9*ms), 9), ", ", func(o view.Operation) string { return o.Outcome })
 	if unanswered := s.Metrics(s.Moment(9 * ms)).GivenUp; requests != "refused: busy, unknown" || unanswered != 1 {
 		t.Errorf("the requests are %q, and %d of them are unanswered", requests, unanswered)
 	}

@@ -17,8 +17,7 @@ type index struct {
 	storyRules     consensus.RuleSet // the rules that hold back a decision or prove a lie; they always belong to the story
 	mechanismRules consensus.RuleSet // the rules of options and operations; they belong to the story unless they are routine
 
-	sendEvents, endEvents []uint32 // by send number-1: event+1 of its Send or Duplicate, and of its Deliver or Loss
-	isRoutineSend         []bool   // by send number-1: nothing changed in the step that sent it
+	messages []messageRecord // by send number-1
 
 	requests         []requestRecord                // the requests of all clients, in the order of their Invoke events
 	requestsByClient [consensus.ClientsMax][]uint32 // indexes into requests
@@ -45,9 +44,18 @@ type index struct {
 	lastBallot  consensus.Term            // the last ballot that rankBallot saw
 }
 
+// messageRecord is what the index knows about a message. It has no pointers.
+type messageRecord struct {
+	sendEvent uint32 // the number of its Send or Duplicate event, plus 1
+	endEvent  uint32 // the number of its Deliver or Loss event, plus 1; 0: none yet
+	cause     uint32 // the message whose arrival made a node send it; 0: none
+	isRoutine bool   // nothing changed in the step that sent it
+}
+
 // newIndex returns the index of a run without events.
 func newIndex(s *Run) index {
 	x := index{spans: []leaderSpan{{}}, attemptsInStory: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
+	x.metrics.decidedAhead = map[consensus.Index]bool{}
 	x.restartRule, _ = s.Protocol.Rule(s.Protocol.Name + ".restart")
 	x.liars.evidenceRule, _ = s.Protocol.Rule(s.Protocol.Byzantine.EvidenceRule)
 	if x.liars.evidenceRule != 0 {
@@ -81,9 +89,12 @@ func (x *index) add(s *Run, i int, e *trace.Event) {
 	x.metrics.add(s, i, e)
 }
 
-// wasSentBefore reports whether a message was sent before event i.
-func (x *index) wasSentBefore(id uint32, i int) bool {
-	return id > 0 && int64(id) <= int64(len(x.sendEvents)) && x.sendEvents[id-1] > 0 && int(x.sendEvents[id-1]) <= i
+// message returns the record of a message; nil if it has not been sent.
+func (x *index) message(id uint32) *messageRecord {
+	if id == 0 || int64(id) > int64(len(x.messages)) || x.messages[id-1].sendEvent == 0 {
+		return nil
+	}
+	return &x.messages[id-1]
 }
 
 // isSendNumber reports whether event i can send a message with that number. Every message has an event, so a number
@@ -100,21 +111,19 @@ func (x *index) trackMessage(i int, e *trace.Event) {
 		if !isSendNumber(e.ID, i) {
 			return
 		}
-		for len(x.sendEvents) < int(e.ID) {
-			x.sendEvents = append(x.sendEvents, 0)
-			x.endEvents = append(x.endEvents, 0)
-			x.isRoutineSend = append(x.isRoutineSend, false)
+		for len(x.messages) < int(e.ID) {
+			x.messages = append(x.messages, messageRecord{})
 		}
-		x.sendEvents[e.ID-1] = uint32(i) + 1
-		x.endEvents[e.ID-1] = 0
-		x.isRoutineSend[e.ID-1] = false
-		if original := e.A; e.Kind == trace.Duplicate && original > 0 && original < e.ID {
-			x.isRoutineSend[e.ID-1] = x.isRoutineSend[original-1]
+		sent := messageRecord{sendEvent: uint32(i) + 1}
+		if original := x.message(e.A); e.Kind == trace.Duplicate && original != nil && e.A < e.ID {
+			sent.cause, sent.isRoutine = original.cause, original.isRoutine
+		} else if e.Kind == trace.Send && e.Node.IsNode() {
+			sent.cause = x.metrics.causeOfStep[e.Node]
 		}
+		x.messages[e.ID-1] = sent
 	case trace.Deliver, trace.Loss:
-		wasSent := e.ID > 0 && int(e.ID) <= len(x.sendEvents) && x.sendEvents[e.ID-1] > 0
-		if wasSent && x.endEvents[e.ID-1] == 0 {
-			x.endEvents[e.ID-1] = uint32(i) + 1
+		if m := x.message(e.ID); m != nil && m.endEvent == 0 {
+			m.endEvent = uint32(i) + 1
 		}
 	}
 }
@@ -122,16 +131,17 @@ func (x *index) trackMessage(i int, e *trace.Event) {
 // MessageEvents returns the events at which a message was sent (or copied), and at which it arrived or
 // was lost; -1 for an event that is not in the trace.
 func (run *Run) MessageEvents(id uint32) (sent, ended int) {
-	if id == 0 || int64(id) > int64(len(run.index.sendEvents)) {
-		return -1, -1
+	if m := run.index.message(id); m != nil {
+		return int(m.sendEvent) - 1, int(m.endEvent) - 1
 	}
-	return int(run.index.sendEvents[id-1]) - 1, int(run.index.endEvents[id-1]) - 1
+	return -1, -1
 }
 
 // IsRoutine reports whether nothing changed in the step that sent a message: it is a heartbeat, or the
 // answer to one.
 func (run *Run) IsRoutine(message uint32) bool {
-	return message > 0 && int64(message) <= int64(len(run.index.isRoutineSend)) && run.index.isRoutineSend[message-1]
+	m := run.index.message(message)
+	return m != nil && m.isRoutine
 }
 
 // countBefore returns how many of the ascending event numbers are below n.

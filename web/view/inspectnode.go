@@ -295,7 +295,7 @@ func (run *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor
 	g := RowGroup{Title: texts.Get("group.request")}
 	if client.Seq > 0 {
 		g.add(texts.Get("field.number"), itoa(int64(client.Seq)))
-		g.add(texts.Get("field.command"), quoteText(run.Text(client.CommandTextID), commandRunesMax))
+		g.add(texts.Get("field.command"), quoteText(run.Text(client.CommandTextID)))
 	}
 	if client.HasRequest {
 		g.add(texts.Get("field.asked"), run.Name(client.AskedNode))

@@ -97,7 +97,7 @@ func (run *Run) CellText(c trace.Cell) string {
 		return run.importedEntryText(c)
 	}
 	if c.Client != consensus.None && run.IsForged(c) {
-		return texts.Get("entry.forged", "client", run.Name(c.Client), "command", quoteText(run.CellCommand(c), commandRunesMax))
+		return texts.Get("entry.forged", "client", run.Name(c.Client), "command", quoteText(run.CellCommand(c)))
 	}
 	return run.EntryText(c.Client, c.Seq)
 }
@@ -139,17 +139,9 @@ func (run *Run) lyingMessageSentence(i int, e *trace.Event) string {
 // get both of its blocks decided.
 func (run *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
 	st := run.liarStateBefore(i)
-	var deceived, undeceived consensus.NodeSet // both hold only honest nodes
-	for _, n := range st.Nodes {
-		if n.Lies != nil {
-			continue
-		}
-		if st.Node(liar).Lies.To(n.ID) == consensus.Honest {
-			undeceived.Add(n.ID)
-		} else {
-			deceived.Add(n.ID)
-		}
-	}
+	honest := consensus.FirstNodes(len(st.Nodes)).Minus(Liars(st))
+	undeceived := honest.Intersect(nodesWhere(st, func(n *trace.Node) bool { return st.Node(liar).Lies.To(n.ID) == consensus.Honest }))
+	deceived := honest.Minus(undeceived)
 	key, smaller, larger := "lie.needs-red", deceived, undeceived
 	if smaller.Len() > larger.Len() {
 		key, smaller, larger = "lie.needs-true", larger, smaller

@@ -91,7 +91,8 @@ func (run *Run) Metrics(at Cursor) Metrics {
 	}
 	at.Events = max(0, min(at.Events, run.Len()))
 	run.fillTolerance(&metrics, at.Events)
-	run.fillTraffic(&metrics, at.Events)
+	counts := run.trafficBefore(at.Events)
+	metrics.MessagesSent, metrics.MessagesLost, metrics.BytesSent = int(counts.sent), int(counts.lost), int(counts.bytes)
 	run.fillDecisions(&metrics, at.Events)
 	run.fillLeadership(&metrics, at)
 	run.fillRequests(&metrics, at)
@@ -109,14 +110,6 @@ func (run *Run) fillTolerance(metrics *Metrics, n int) {
 		overlap := 2*quorums.DecisionSize - metrics.Nodes // two quorums share this many nodes, and one must be honest
 		metrics.ToleratedLiars = max(0, min(consensus.LiarsMax(metrics.Nodes), overlap-1))
 	}
-}
-
-// fillTraffic fills in the counts of the messages in the first n events.
-func (run *Run) fillTraffic(metrics *Metrics, n int) {
-	counts := run.trafficBefore(n)
-	metrics.MessagesSent = int(counts.sent)
-	metrics.MessagesLost = int(counts.lost)
-	metrics.BytesSent = int(counts.bytes)
 }
 
 // fillDecisions fills in the numbers about the decisions in the first n events.

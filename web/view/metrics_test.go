@@ -333,7 +333,7 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 			for range 6 {
 				at := s.At(int(r.Below(int64(s.Len() + 1))))
 				if r.Below(3) == 0 {
-					at = s.Moment(consensus.Time(r.Below(int64(s.End()) + 1)))
+					at = s.Moment(consensus.Time(r.Below(int64(s.At(s.Len()).T) + 1)))
 				}
 				got, want := s.Metrics(at), slow{t, s, at.Events, at.T}.metrics()
 				want.Jitter, want.ElectionNoise = got.Jitter, got.ElectionNoise                                              // TestChanceOfARun has them

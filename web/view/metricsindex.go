@@ -17,11 +17,10 @@ type metricsIndex struct {
 	trafficCheckpoints []traffic // element k counts the first k*trafficSpacing events
 	totalTraffic       traffic
 
-	causeOfMessage    []uint32                         // by send number-1: the message whose arrival triggered it; 0: none
 	causeOfStep       [consensus.NodesMax + 1]uint32   // by node: the message that caused its last step; 0: something else did
 	decisions         []decision                       // in the order of their events
 	decidedUpTo       consensus.Index                  // everything up to here is decided
-	decidedAhead      map[consensus.Index]struct{}     // the indexes above decidedUpTo that are decided too
+	decidedAhead      map[consensus.Index]bool         // the indexes above decidedUpTo that are decided too
 	decidedSeq        [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
 	leadershipChanges []leadershipChange               // in the order of their events
 	answers           []answer                         // in the order of their events
@@ -94,8 +93,6 @@ func (x *metricsIndex) add(s *Run, i int, e *trace.Event) {
 	}
 	x.totalTraffic.add(e)
 	switch e.Kind {
-	case trace.Send, trace.Duplicate:
-		x.trackSend(i, e)
 	case trace.Deliver:
 		x.setStepCause(e.Node, e.ID)
 	case trace.TimerFire:
@@ -134,26 +131,9 @@ func (x *metricsIndex) setStepCause(node consensus.NodeID, message uint32) {
 	}
 }
 
-// trackSend records what caused a node to send a message. A copy has the cause of the original.
-func (x *metricsIndex) trackSend(i int, e *trace.Event) {
-	if !isSendNumber(e.ID, i) {
-		return
-	}
-	for len(x.causeOfMessage) < int(e.ID) {
-		x.causeOfMessage = append(x.causeOfMessage, 0)
-	}
-	x.causeOfMessage[e.ID-1] = 0
-	switch {
-	case e.Kind == trace.Duplicate && e.A > 0 && e.A < e.ID:
-		x.causeOfMessage[e.ID-1] = x.causeOfMessage[e.A-1]
-	case e.Kind == trace.Send && e.Node.IsNode():
-		x.causeOfMessage[e.ID-1] = x.causeOfStep[e.Node]
-	}
-}
-
 // recordDecision records that node n learns at event i that logIndex is decided. logIndex must be above decidedUpTo.
 func (x *metricsIndex) recordDecision(s *Run, i int, n *trace.Node, logIndex consensus.Index) {
-	if _, known := x.decidedAhead[logIndex]; known {
+	if x.decidedAhead[logIndex] {
 		return
 	}
 	entry := n.At(logIndex)
@@ -177,18 +157,10 @@ func (x *metricsIndex) recordDecision(s *Run, i int, n *trace.Node, logIndex con
 
 // markDecided adds an index above decidedUpTo to the decided ones, and advances decidedUpTo as far as possible.
 func (x *metricsIndex) markDecided(logIndex consensus.Index) {
-	if logIndex != x.decidedUpTo+1 {
-		if x.decidedAhead == nil {
-			x.decidedAhead = map[consensus.Index]struct{}{}
-		}
-		x.decidedAhead[logIndex] = struct{}{}
-		return
-	}
-	for x.decidedUpTo = logIndex; len(x.decidedAhead) > 0; x.decidedUpTo++ {
-		if _, isNextDecided := x.decidedAhead[x.decidedUpTo+1]; !isNextDecided {
-			return
-		}
-		delete(x.decidedAhead, x.decidedUpTo+1)
+	x.decidedAhead[logIndex] = true
+	for x.decidedAhead[x.decidedUpTo+1] {
+		x.decidedUpTo++
+		delete(x.decidedAhead, x.decidedUpTo)
 	}
 }
 
@@ -199,10 +171,8 @@ func (x *metricsIndex) countHops(s *Run, node consensus.NodeID, entry trace.Cell
 	if clientRequest == nil {
 		return 0
 	}
-	sent := s.index.sendEvents
-	lastID := min(len(sent), len(x.causeOfMessage))
-	for id := x.causeOfStep[node]; id > 0 && int(id) <= lastID && hops < hopsMax; id = x.causeOfMessage[id-1] {
-		sendEvent := int(sent[id-1]) - 1
+	for m := s.index.message(x.causeOfStep[node]); m != nil && hops < hopsMax; m = s.index.message(m.cause) {
+		sendEvent := int(m.sendEvent) - 1
 		if sendEvent < int(clientRequest.invokeEvent) || s.Event(sendEvent).Sub < uint8(consensus.KindEngine) {
 			break
 		}

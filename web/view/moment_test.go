@@ -244,7 +244,7 @@ func TestTimelineOfALongRunStaysSmall(t *testing.T) {
 	if r.run.Len() < 50_000 {
 		t.Fatalf("only %d events: the run is not long", r.run.Len())
 	}
-	v := r.run.Timeline(500, view.Scale{}, r.run.End())
+	v := r.run.Timeline(500, view.Scale{}, r.run.At(r.run.Len()).T)
 	if len(v.Marks) > 520 || len(v.Spans) > 20 {
 		t.Errorf("%d marks and %d spans on 500 pixels", len(v.Marks), len(v.Spans))
 	}
@@ -266,7 +266,7 @@ func TestOperationsOfClients(t *testing.T) {
 		t.Errorf("before anybody asked: %+v", got)
 	}
 	wait := s.Operations(s.Moment(320*ms), 10)
-	if len(wait) != 1 || wait[0].State != view.OpWaiting || wait[0].StateText != "waiting" || wait[0].Command != "set x 3" || wait[0].Latency != "20\u202fms" || wait[0].EndEvent != -1 {
+	if len(wait) != 1 || wait[0].State != view.OpWaiting || wait[0].Outcome != "waiting" || wait[0].Command != "set x 3" || wait[0].Latency != "20\u202fms" || wait[0].LastEvent != wait[0].InvokeEvent {
 		t.Errorf("while it waits: %+v", wait)
 	}
 	all := s.Operations(r.end(), 10)
@@ -275,14 +275,14 @@ func TestOperationsOfClients(t *testing.T) {
 	}
 	for i, want := range []struct{ command, result string }{{"set x 3", "ok"}, {"get x", "3"}} {
 		o := all[i]
-		if o.State != view.OpDone || o.Command != want.command || o.Result != want.result || o.Seq != uint32(i+1) || o.Client != consensus.Client(1) || s.Event(o.EndEvent).Kind != trace.Answer || s.Event(o.InvokeEvent).Kind != trace.Invoke {
+		if o.State != view.OpDone || o.Command != want.command || o.Outcome != want.result || o.Client != consensus.Client(1) || s.Event(o.LastEvent).Kind != trace.Answer || s.Event(o.InvokeEvent).Kind != trace.Invoke {
 			t.Errorf("operation %d is %+v", i, o)
 		}
-		if s.Command(o.Client, o.Seq) != want.command {
-			t.Errorf("command %d is %q", o.Seq, s.Command(o.Client, o.Seq))
+		if s.Command(o.Client, uint32(i+1)) != want.command {
+			t.Errorf("command %d is %q", uint32(i+1), s.Command(o.Client, uint32(i+1)))
 		}
 	}
-	if got := s.Operations(r.end(), 1); len(got) != 1 || got[0].Seq != 2 {
+	if got := s.Operations(r.end(), 1); len(got) != 1 || got[0] != all[1] {
 		t.Errorf("the last one is %+v", got)
 	}
 	if s.Command(consensus.Client(2), 1) != "" || s.Command(1, 1) != "" {
@@ -294,7 +294,7 @@ func TestOperationsOfClients(t *testing.T) {
 
 	gone := newRun(t, "nodes 3\nseed 3\nat 1ms crash n2\nat 1ms crash n3\nat 10ms request c1 via n1: set x 1\n").until(20_000 * ms)
 	ops := gone.run.Operations(gone.end(), 5)
-	if len(ops) != 1 || ops[0].State != view.OpUnknown || ops[0].StateText != "unknown" {
+	if len(ops) != 1 || ops[0].State != view.OpUnknown || ops[0].Outcome != "unknown" {
 		t.Errorf("what a client gave up is %+v", ops)
 	}
 }
@@ -501,7 +501,6 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		{scenario.Latency, "2000s", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
 		{scenario.LossRate, "101%", 0, "Loss must be a percentage from 0 % to 100 %, for example 2.5 %."},
 		{scenario.Pace, "", 0, "Request rate can be at most "},
-		{99, "1", 0, "There is no such setting."},
 	} {
 		v, wrong := view.ParseDial(c.d, c.text)
 		if v != c.value || !strings.HasPrefix(plain(wrong), c.wrong) || c.wrong == "" && wrong != "" {
@@ -520,9 +519,6 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		if r.run.FormatOption(i, o.Default) == "" {
 			t.Errorf("the default of %s is not written", o.Name)
 		}
-	}
-	if _, wrong := r.run.ParseOption(-1, "1"); wrong == "" {
-		t.Error("an option that is not there is set")
 	}
 }
 
@@ -548,7 +544,7 @@ func TestViolationsAreTold(t *testing.T) {
 		t.Errorf("it is told as %+v", lines)
 	}
 	marked := false
-	for _, m := range s.Timeline(100, view.Scale{}, s.End()).Marks {
+	for _, m := range s.Timeline(100, view.Scale{}, s.At(s.Len()).T).Marks {
 		marked = marked || m.Kind == view.MarkViolation && m.FirstEvent == i
 	}
 	if !marked {

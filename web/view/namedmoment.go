@@ -2,11 +2,13 @@ package view
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/phrase"
 	"parley/consensus/scenario"
+	"parley/web/texts"
 )
 
 // NamedMoment is a moment of a run, as links and articles name it:
@@ -60,4 +62,14 @@ func (run *Run) Cursor(moment NamedMoment) Cursor {
 		return run.At(moment.Event + 1)
 	}
 	return run.Moment(moment.T)
+}
+
+// CaptionAt returns the translated caption of the last marker at a moment that has one, or "".
+func CaptionAt(markers []scenario.Marker, t consensus.Time) string {
+	for _, marker := range slices.Backward(markers) {
+		if marker.At == t && marker.Caption != "" {
+			return texts.Say(marker.Caption)
+		}
+	}
+	return ""
 }

@@ -119,32 +119,28 @@ func (run *Run) findServiceWrite(client consensus.NodeID, seq uint32) *trace.Eve
 	return run.Event(int(writes[i]))
 }
 
-// OpState is the state of an operation.
-type OpState uint8
+// OpState is the state of an operation. Style sheets and the keys of texts use its value.
+type OpState string
 
 // States of an operation.
 const (
-	OpWaiting OpState = iota // the client waits for an answer
-	OpDone                   // it was answered
-	OpUnknown                // the client gave up: the command may have taken effect or not, or may still do so
-	OpRefused                // the command has certainly not taken effect
+	OpWaiting OpState = "waiting" // the client waits for an answer
+	OpDone    OpState = "done"    // it was answered
+	OpUnknown OpState = "unknown" // the client gave up: the command may have taken effect or not, or may still do so
+	OpRefused OpState = "refused" // the command has certainly not taken effect
 )
-
-var opStateKeys = [...]string{OpWaiting: "op.waiting", OpDone: "op.done", OpUnknown: "op.unknown", OpRefused: "op.refused"}
 
 // Operation is a client's request, as a row of the list that the page shows.
 type Operation struct {
 	Client      consensus.NodeID
-	Seq         uint32
 	Command     string
 	State       OpState
-	StateText   string             // State in words
-	Result      string             // the answer
+	Outcome     string             // the answer, or else State in words
 	InvokedAt   consensus.Time     // when the client first sent it
 	Duration    consensus.Duration // until its end, or until the cursor
 	Latency     string             // Duration as text
 	InvokeEvent int                // an event number
-	EndEvent    int                // an event number; -1 while the client waits
+	LastEvent   int                // the event that ended it, or else InvokeEvent
 }
 
 // Operations returns the last operations before the cursor, at most limit, with their states at
@@ -164,23 +160,23 @@ func (run *Run) Operations(at Cursor, limit int) []Operation {
 func (run *Run) describeRequest(o requestRecord, at Cursor) Operation {
 	e := run.Event(int(o.invokeEvent))
 	row := Operation{
-		Client: o.client, Seq: o.seq, Command: run.Text(e.D), InvokedAt: e.T,
-		InvokeEvent: int(o.invokeEvent), EndEvent: -1, Duration: at.T - e.T,
+		Client: o.client, Command: run.Text(e.D), State: OpWaiting, Outcome: texts.Get("op.waiting"),
+		InvokedAt: e.T, Duration: at.T - e.T, InvokeEvent: int(o.invokeEvent), LastEvent: int(o.invokeEvent),
 	}
 	if o.endsBefore(at.Events) {
-		end := run.Event(int(o.endEvent) - 1)
-		row.EndEvent = int(o.endEvent) - 1
+		row.LastEvent = int(o.endEvent) - 1
+		end := run.Event(row.LastEvent)
 		row.Duration = end.T - e.T
-		row.State = OpUnknown
-		if end.Kind == trace.Answer {
-			row.State, row.Result = OpDone, texts.Answer(run.Text(end.D))
-		} else if isRefusal(end) {
-			row.State, row.Result = OpRefused, run.Text(end.D)
+		switch text := run.Text(end.D); {
+		case end.Kind == trace.Answer:
+			row.State, row.Outcome = OpDone, texts.Answer(text)
+		case !isRefusal(end):
+			row.State, row.Outcome = OpUnknown, texts.Get("op.unknown")
+		case text == "":
+			row.State, row.Outcome = OpRefused, texts.Get("op.refused")
+		default:
+			row.State, row.Outcome = OpRefused, texts.Get("op.refused-why", "why", text)
 		}
-	}
-	row.StateText = texts.Get(opStateKeys[row.State])
-	if row.State == OpRefused && row.Result != "" {
-		row.StateText = texts.Get("op.refused-why", "why", row.Result)
 	}
 	row.Latency = FormatSpan(truncateToMicros(row.Duration))
 	return row

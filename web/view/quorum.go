@@ -95,6 +95,11 @@ func (run *Run) QuorumIssue(st *trace.State, option int) string {
 	return ""
 }
 
+// leaders returns the nodes that are up and consider themselves leaders.
+func (run *Run) leaders(st *trace.State) consensus.NodeSet {
+	return nodesWhere(st, func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader })
+}
+
 // Leader returns the leader of the highest term. Without a leader it returns the highest term of
 // a running node, and None.
 func (run *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {

@@ -23,6 +23,12 @@ func nodesWhere(st *trace.State, matches func(*trace.Node) bool) (set consensus.
 	return set
 }
 
+// IsNetworkIntact reports whether the network has neither a partition nor a link that is cut.
+func IsNetworkIntact(st *trace.State) bool {
+	hasCut := func(cuts consensus.NodeSet) bool { return cuts.Len() > 0 }
+	return len(st.Groups) == 0 && !slices.ContainsFunc(st.Cuts[:], hasCut)
+}
+
 // canSend reports whether messages from one node can arrive at another. The receiver must be running. A node
 // always reaches itself.
 func (run *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {

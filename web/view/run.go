@@ -222,14 +222,6 @@ func (run *Run) Forks() int { return run.forks }
 // Event returns event i, counted from 0. It must not be changed.
 func (run *Run) Event(i int) *trace.Event { return run.log.At(i) }
 
-// End returns the time of the last event, 0 when there is none.
-func (run *Run) End() consensus.Time {
-	if run.Len() == 0 {
-		return 0
-	}
-	return run.Event(run.Len() - 1).T
-}
-
 // Text returns a text of the trace; "" when there is none.
 func (run *Run) Text(i uint32) string { return run.log.Text(i) }
 

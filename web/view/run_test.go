@@ -114,7 +114,7 @@ func slowState(events []trace.Event, n int) *trace.State {
 
 // story returns everything that a run tells about its trace.
 func story(s *Run) []any {
-	end := Cursor{Events: s.Len(), T: s.End()}
+	end := Cursor{Events: s.Len(), T: s.At(s.Len()).T}
 	var stops []int
 	for n := 0; ; {
 		next := s.NextStop(n, Story)

@@ -8,9 +8,6 @@ import (
 	"parley/web/texts"
 )
 
-// commandRunesMax bounds how many characters of a command a sentence shows.
-const commandRunesMax = 60
-
 // Sentence describes event i in a sentence. There is one for every kind of event.
 func (run *Run) Sentence(i int) string {
 	if i < 0 || i >= run.Len() {
@@ -60,18 +57,17 @@ func (run *Run) networkSentence(e *trace.Event) string {
 		from, to = to, from
 	}
 	args := []string{"from", run.Name(from), "to", run.Name(to), "message", run.MessageName(e.Sub), "number", itoa(int64(e.ID))}
-	with := func(more ...string) []string { return append(args, more...) }
 	switch e.Kind {
 	case trace.Deliver:
 		return texts.Get("event.deliver", args...)
 	case trace.Loss:
-		return texts.Get("event.loss", with("cause", run.CauseText(trace.Cause(e.Rule), to))...)
+		return texts.Get("event.loss", append(args, "cause", run.CauseText(trace.Cause(e.Rule), to))...)
 	case trace.Duplicate:
-		return texts.Get("event.duplicate", with("of", itoa(int64(e.A)))...)
+		return texts.Get("event.duplicate", append(args, "of", itoa(int64(e.A)))...)
 	case trace.Lie:
 		return texts.Get("event.lie", args...)
 	case trace.Delay:
-		return texts.Get("event.delay", with("time", run.FormatTime(consensus.Time(trace.Wide(e.A, e.B))))...)
+		return texts.Get("event.delay", append(args, "time", run.FormatTime(consensus.Time(trace.Wide(e.A, e.B))))...)
 	}
 	switch consensus.MessageKind(e.Sub) {
 	case consensus.KindRequest:
@@ -79,7 +75,7 @@ func (run *Run) networkSentence(e *trace.Event) string {
 	case consensus.KindReply:
 		return texts.Get("event.send-reply", args...)
 	}
-	return texts.Get("event.send", with("termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
+	return texts.Get("event.send", append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
 }
 
 // yesNoSuffix returns the text for a reply that accepts or rejects, with a space in front. It returns "" for other messages.
@@ -132,9 +128,8 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 		"node", node, "peer", run.Name(e.Peer), "termword", run.TermWord(), "term", run.TermText(e.Term),
 		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(consensus.Index(e.A))),
 	}
-	with := func(more ...string) []string { return append(args, more...) }
 	withCommand := func() []string {
-		return with("command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
+		return append(args, "command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
 	}
 	switch e.Kind {
 	case trace.Role:
@@ -143,7 +138,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 			term := run.lastReportedTerm(i, e.Node)
 			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Sub), "term", run.TermText(term))
 		}
-		return run.text("event.role", with("role", run.RoleName(e.Sub))...)
+		return run.text("event.role", append(args, "role", run.RoleName(e.Sub))...)
 	case trace.Term:
 		if slot := e.A; slot > 0 {
 			return run.text("event.term-at", args...)
@@ -155,7 +150,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 		}
 		return run.text("event.vote", args...)
 	case trace.Tally:
-		return run.text("event.tally", with("nodes", run.Names(e.NodeSet()))...)
+		return run.text("event.tally", append(args, "nodes", run.Names(e.NodeSet()))...)
 	case trace.Leader:
 		if e.Peer == consensus.None {
 			return run.text("event.leader-none", args...)
@@ -178,7 +173,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 		}
 		return run.text("event.apply", withCommand()...)
 	case trace.Progress:
-		return run.text("event.progress", with("next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
+		return run.text("event.progress", append(args, "next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
 	case trace.Compact:
 		return run.text("event.compact", args...)
 	case trace.Members:
@@ -197,7 +192,7 @@ func (run *Run) EntryText(client consensus.NodeID, seq uint32) string {
 		return texts.Get("entry." + EntryKind(seq))
 	}
 	if command := run.Command(client, seq); command != "" {
-		return texts.Get("entry.command", "client", run.Name(client), "command", quoteText(command, commandRunesMax))
+		return texts.Get("entry.command", "client", run.Name(client), "command", quoteText(command))
 	}
 	return texts.Get("entry.request", "client", run.Name(client), "number", itoa(int64(seq)))
 }
@@ -217,12 +212,11 @@ func EntryKind(seq uint32) string {
 // clientSentence describes a client's request, a retry, or the outcome.
 func (run *Run) clientSentence(i int, e *trace.Event) string {
 	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(e.B))}
-	with := func(more ...string) []string { return append(args, more...) }
 	command := run.Command(e.Node, e.B)
 	if e.Kind == trace.Invoke {
 		command = run.Text(e.D)
 	}
-	args = with("command", quoteText(command, commandRunesMax))
+	args = append(args, "command", quoteText(command))
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node == consensus.Clock {
@@ -230,7 +224,7 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 		}
 		if e.Peer == consensus.Service {
 			write := consensus.ParseServiceWrite(run.Text(e.D))
-			return texts.Get("event.write-service", with("what", write.Resource, "token", run.tokenText(write.Token))...)
+			return texts.Get("event.write-service", append(args, "what", write.Resource, "token", run.tokenText(write.Token))...)
 		}
 		return texts.Get("event.invoke", args...)
 	case trace.Retry:
@@ -239,13 +233,13 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 		}
 		return texts.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", with("result", quoteText(texts.Answer(run.Text(e.D)), commandRunesMax))...)
+		return texts.Get("event.answer", append(args, "result", quoteText(texts.Answer(run.Text(e.D))))...)
 	case trace.GiveUp:
-		return texts.Get("event.give-up", with("attempts", itoa(int64(e.A)))...)
+		return texts.Get("event.give-up", append(args, "attempts", itoa(int64(e.A)))...)
 	}
 	switch status, leaderHint := consensus.Status(e.Sub), e.A; {
 	case status == consensus.StatusNotLeader && leaderHint > 0 && leaderHint <= math.MaxUint8:
-		return texts.Get("event.refuse-leader", with("leader", run.Name(consensus.NodeID(leaderHint)))...)
+		return texts.Get("event.refuse-leader", append(args, "leader", run.Name(consensus.NodeID(leaderHint)))...)
 	case status == consensus.StatusNotLeader:
 		return texts.Get("event.refuse-nobody", args...)
 	}

@@ -12,7 +12,6 @@ import (
 // actionSentence describes a start, a fault, a repair or a changed setting.
 func (run *Run) actionSentence(i int, e *trace.Event) string {
 	args := []string{"node", run.Name(e.Node), "peer", run.Name(e.Peer)}
-	with := func(more ...string) []string { return append(args, more...) }
 	switch e.Kind {
 	case trace.Boot:
 		return run.bootSentence(i, e, args)
@@ -31,7 +30,7 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 	case trace.Removed:
 		return texts.Get("event.removed", args...)
 	case trace.Operate:
-		return texts.Get("event.operate", with("operations", run.describeOperations(run.Text(e.D)))...)
+		return texts.Get("event.operate", append(args, "operations", run.describeOperations(run.Text(e.D)))...)
 	case trace.Cut:
 		return texts.Get("event.cut", args...)
 	case trace.Heal:
@@ -39,7 +38,7 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 	case trace.Partition:
 		return run.partitionSentence(i, e)
 	case trace.Clock:
-		return texts.Get("event.clock", with("clock", FormatSkew(consensus.Time(trace.Wide(e.A, e.B)), int32(e.C)))...)
+		return texts.Get("event.clock", append(args, "clock", FormatSkew(consensus.Time(trace.Wide(e.A, e.B)), int32(e.C)))...)
 	case trace.Dial:
 		return run.dialSentence(e)
 	case trace.Option:

@@ -183,8 +183,8 @@ func (x *index) addBlockLines(s *Run) {
 	b := &x.block
 	isNotable := b.hasChanges && !x.onlyRepeatsAttempts(s)
 	for _, id := range b.sendNumbers {
-		if id > 0 && int64(id) <= int64(len(x.isRoutineSend)) {
-			x.isRoutineSend[id-1] = !isNotable
+		if m := x.message(id); m != nil {
+			m.isRoutine = !isNotable
 		}
 	}
 	if !isNotable {
@@ -217,12 +217,12 @@ func (run *Run) isRoutineRule(e *trace.Event) bool {
 func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 	switch e.Kind {
 	case trace.Loss:
-		if trace.Cause(e.Rule) == trace.CauseDropped || x.wasSentBefore(e.ID, i) && !x.isRoutineSend[e.ID-1] {
+		if m := x.message(e.ID); trace.Cause(e.Rule) == trace.CauseDropped || m != nil && !m.isRoutine {
 			return ClassLoss
 		}
 	case trace.Duplicate:
 		// The network makes copies when a message is sent. A later copy was made by a person.
-		if x.wasSentBefore(e.A, i) && s.Event(int(x.sendEvents[e.A-1])-1).T != e.T {
+		if original := x.message(e.A); original != nil && s.Event(int(original.sendEvent)-1).T != e.T {
 			return ClassFault
 		}
 	case trace.Delay, trace.Lie, trace.Liar:

@@ -169,7 +169,7 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	},
 	"clients": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		h := s.ClientHistory(at, 9)
-		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.Unanswered, h.LostWrites, view.FormatSpan(h.Outage), h.Verdict) +
+		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.GivenUp, h.LostWrites, view.FormatSpan(h.LongestOutage), h.Verdict) +
 			list(h.WrongAnswers, "", func(a view.WrongAnswer) string { return "\n  " + a.Text }) +
 			list(h.Lanes, "", func(l view.Lane) string { return "\n  " + l.Client.String() + ":" + list(l.Bars, ";", describeBar) })
 	},
@@ -177,7 +177,7 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 
 // describeBar writes a request, and its place in its lane in percent.
 func describeBar(b view.Bar) string {
-	text := fmt.Sprintf(" %s %s %.0f-%.0f", b.Command, b.StateText, b.From*100, b.To*100)
+	text := fmt.Sprintf(" %s %s %.0f-%.0f", b.Command, b.State, b.From*100, b.To*100)
 	if b.Incorrect {
 		text += " incorrect"
 	}

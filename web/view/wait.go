@@ -1,6 +1,8 @@
 package view
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/texts"
@@ -156,12 +158,7 @@ func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
 // addMissingAcknowledgements adds that a quorum holds an entry, but the leader has not received their replies.
 func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace.Cell, holders consensus.NodeSet) {
 	quorums := w.QuorumsOf(w.state, leader.Members)
-	var canReply consensus.NodeSet
-	for _, id := range holders.Members() {
-		if w.canSend(w.state, id, leader.ID) {
-			canReply.Add(id)
-		}
-	}
+	canReply := nodesWhere(w.state, func(n *trace.Node) bool { return holders.Has(n.ID) && w.canSend(w.state, n.ID, leader.ID) })
 	key := "unheard"
 	if !quorums.CanDecide(canReply) {
 		key = "never-heard"
@@ -249,12 +246,9 @@ func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSe
 
 // hasMessageBetween reports whether a message is on its way from one of two nodes to the other.
 func (w *waitReasons) hasMessageBetween(a, b consensus.NodeID) bool {
-	for i := range w.state.Messages {
-		if f := &w.state.Messages[i]; f.From == a && f.To == b || f.From == b && f.To == a {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(w.state.Messages, func(f trace.Flight) bool {
+		return f.From == a && f.To == b || f.From == b && f.To == a
+	})
 }
 
 // addEntry adds why the node has not applied the entry at index i yet.
@@ -264,12 +258,11 @@ func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
 		"node", node.ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)),
 		"command", w.shortEntryText(entry.Client, entry.Seq),
 	}
-	with := func(more ...string) []string { return append(args, more...) }
 	switch {
 	case !entry.HasEntry || i <= node.Applied || i <= node.SnapshotIndex:
 		return
 	case entry.Chosen && i > node.Commit+1:
-		w.add("gap", with("gap", FormatInt(int64(node.Commit)+1))...)
+		w.add("gap", append(args, "gap", FormatInt(int64(node.Commit)+1))...)
 		return
 	case entry.Chosen || i <= node.Commit:
 		w.add("apply", args...)
@@ -286,9 +279,9 @@ func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
 	case leader != nil && holders.Has(leaderID) && !w.Role(leader.Role).CollectsVotes:
 		w.addUncommitted(leader, i)
 	case leader != nil && !w.Protocol.HasSlots:
-		w.add("overruled", with("leader", leaderID.String())...)
+		w.add("overruled", append(args, "leader", leaderID.String())...)
 	default:
-		w.add("undecided", with("have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())),
+		w.add("undecided", append(args, "have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())),
 			"nodes", itoa(int64(quorums.Acceptors.Len())),
 			"need", itoa(int64(quorums.DecisionSize)), "term", w.TermText(entry.Term))...)
 	}

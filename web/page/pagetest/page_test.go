@@ -54,7 +54,7 @@ func TestWhatIsWrittenCanBeRead(t *testing.T) {
 	done := func() bool { o := p.Screen().Commands.Ops; return len(o) > 0 && o[0].State == "done" }
 	p.until("an answer", done)
 	p.command("get") // the key is still there
-	p.until("the value", func() bool { o := p.Screen().Commands.Ops; return len(o) == 2 && o[0].Result == "grün" })
+	p.until("the value", func() bool { o := p.Screen().Commands.Ops; return len(o) == 2 && o[0].Outcome == "grün" })
 }
 
 // Each machine has a form for each of its commands and runs under its own load. Its answers are linearizable.

@@ -169,7 +169,7 @@ func TestTheDataPanelShowsTheSelectedNodeOnly(t *testing.T) {
 		expect(t, "the keys of "+c.node.String(), len(p.Screen().Commands.Contents[0].Rows), c.rows)
 	}
 	op := p.Screen().Commands.Ops[0]
-	expect(t, "the event to which a request leads", p.Side().Run.Event(op.Event).Kind.String(), "answer")
+	expect(t, "the event to which a request leads", p.Side().Run.Event(op.LastEvent).Kind.String(), "answer")
 }
 
 func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {

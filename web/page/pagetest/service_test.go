@@ -19,7 +19,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.SetSpeed(12)
 	done := func(result string) func() bool {
-		return func() bool { o := p.Screen().Commands.Ops; return len(o) > 0 && o[0].Result == result }
+		return func() bool { o := p.Screen().Commands.Ops; return len(o) > 0 && o[0].Outcome == result }
 	}
 	choose := func(id consensus.NodeID) []string {
 		p.Deselect()
