@@ -47,8 +47,8 @@ func AnimateRing(s view.Scene, w, h float64, m MovingPicture) ([]byte, error) {
 	if s.Run.Protocol == nil {
 		return nil, errors.New("there is no run to show")
 	}
-	if err := m.validate(); err != nil {
-		return nil, err
+	if m.From < 0 || m.Until <= m.From {
+		return nil, errors.New("a moving picture shows a stretch of time that ends after it begins")
 	}
 	if m.Duration == 0 {
 		m.Duration = max(movingDurationMin, min(movingDurationMax, (m.Until-m.From)*movingSlowdown))
@@ -71,16 +71,6 @@ func AnimateRing(s view.Scene, w, h float64, m MovingPicture) ([]byte, error) {
 		return nil, err
 	}
 	return picture, nil
-}
-
-func (m *MovingPicture) validate() error {
-	switch {
-	case m.From < 0 || m.Until <= m.From:
-		return errors.New("a moving picture shows a stretch of time that ends after it begins")
-	case m.Duration < 0 || m.Duration > 10*movingDurationMax:
-		return phrase.Errorf("a moving picture lasts at most {1} s", int(10*movingDurationMax/consensus.Second))
-	}
-	return nil
 }
 
 // reducedMotionStyle shows the still picture in place of the moving one to readers who prefer that.

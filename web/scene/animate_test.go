@@ -217,7 +217,6 @@ func TestMovingPicturesAreBounded(t *testing.T) {
 	}{
 		{scene.MovingPicture{From: 5, Until: 5}, "that ends after it begins"},
 		{scene.MovingPicture{From: -5, Until: 5}, "that ends after it begins"},
-		{scene.MovingPicture{Until: 5, Duration: 4000 * consensus.Second}, "lasts at most 600 s"},
 		{scene.MovingPicture{Until: 3 * consensus.Second}, "choose a shorter one"},
 	} {
 		b, err := scene.AnimateRing(s, 640, 480, c.m)

@@ -109,9 +109,7 @@ func (d *DiagramPainter) fractionAt(p Point) float64 {
 // setWindow shows another time range, and reports it to the page.
 func (d *DiagramPainter) setWindow(window Window) {
 	d.scene.DiagramStart, d.scene.DiagramSpan = window.Left, window.Span
-	if d.events.Window != nil {
-		d.events.Window(window.Left, window.Span)
-	}
+	d.events.Window(window.Left, window.Span)
 	d.repaint()
 }
 

@@ -42,7 +42,7 @@ func targetNode(e js.Value) consensus.NodeID {
 // listenKeyboard handles keys, and the clicks that assistive technology makes without a pointer.
 func (r *RingPainter) listenKeyboard() {
 	selectTarget := func(e js.Value) {
-		if id := targetNode(e); id != consensus.None && r.events.Pick != nil {
+		if id := targetNode(e); id != consensus.None {
 			e.Call("preventDefault")
 			r.events.Pick(view.Pick{Node: id, T: -1})
 		}

@@ -14,12 +14,11 @@ func (rg *ring) addLiarNotes() {
 	guilty := rg.run.ProvenLiars(rg.scene.Cursor)
 	for i := range rg.state.Nodes {
 		n := &rg.state.Nodes[i]
-		key := view.Link{n.ID}
 		switch {
 		case guilty.Has(n.ID):
-			rg.overrides.Labels[key] = append(rg.overrides.Labels[key], texts.Get("scene.guilty"))
+			rg.overrides.AddLabel(view.Link{n.ID}, texts.Get("scene.guilty"))
 		case n.Lies != nil:
-			rg.overrides.Labels[key] = append(rg.overrides.Labels[key], texts.Get("scene.lies"))
+			rg.overrides.AddLabel(view.Link{n.ID}, texts.Get("scene.lies"))
 		}
 	}
 }

@@ -187,11 +187,9 @@ func (rg *ring) beginNodeGroup(n *trace.Node, mark *Mark) {
 		"data-testid", "node-" + strconv.Itoa(int(n.ID)), "data-node", strconv.Itoa(int(n.ID)),
 		"data-role", roleAttribute(n, role), "data-term", rg.run.TermText(n.Term),
 		"role", "button", "tabindex", "0", "aria-label", rg.describeNode(n, role), "style", "cursor:pointer;outline:none",
-		"data-own", boolAttribute(mark.IsLocal), "data-away", mark.AwayLabel,
 	}
-	if rg.marks == nil { // only a live room has data-own and data-away
-		const liveRoomStrings = 4 // two names and two values
-		attributes = attributes[:len(attributes)-liveRoomStrings]
+	if rg.marks != nil { // in a live room
+		attributes = append(attributes, "data-own", boolAttribute(mark.IsLocal), "data-away", mark.AwayLabel)
 	}
 	rg.Group(attributes...)
 }

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/trace"
+	"parley/web/view"
 )
 
 // currentSlot returns the slot that the ring shows: the lowest slot that no node knows to be
@@ -57,21 +58,9 @@ func (rg *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors con
 		if !proposed.HasEntry || proposed.Chosen || proposed.Term != n.Term {
 			continue
 		}
-		return true, rg.acceptorsOf(slot, proposed)
+		return true, view.NodesWithEntry(rg.state, proposed, slot)
 	}
 	return false, acceptors
-}
-
-// acceptorsOf returns the nodes that have accepted the proposed value in a slot, in the same ballot.
-func (rg *ring) acceptorsOf(slot consensus.Index, proposed trace.Cell) (acceptors consensus.NodeSet) {
-	for i := range rg.state.Nodes {
-		other := rg.state.Nodes[i].At(slot)
-		isSameCommand := other.Client == proposed.Client && other.Seq == proposed.Seq && other.Hash == proposed.Hash
-		if other.HasEntry && other.Term == proposed.Term && isSameCommand {
-			acceptors.Add(consensus.NodeID(i + 1))
-		}
-	}
-	return acceptors
 }
 
 // acceptedValue returns what a node has accepted in the current slot ("" for nothing), and whether the

@@ -9,7 +9,7 @@ import (
 	"parley/web/view"
 )
 
-// Events holds the callbacks for a visitor's actions on a surface. Each may be nil.
+// Events holds the callbacks for a visitor's actions on a surface. Menu may be nil. A timeline needs only Seek.
 type Events struct {
 	Pick   func(p view.Pick)               // something was selected: click, tap, Enter
 	Hover  func(p view.Pick)               // the pointer is over something; the Pick is empty when it leaves
@@ -54,7 +54,7 @@ func newSurface(element js.Value, touchAction string, events Events, layers ...a
 	s.root.Get("style").Set("touchAction", touchAction)
 	s.bufferBytes = s.jsSurface.Get("bytes").Length()
 	s.Gestures.Tap = func(p Point, reach float64) {
-		if s.events.Pick != nil && s.hasScene {
+		if s.hasScene {
 			s.events.Pick(s.pick(p, reach))
 		}
 	}

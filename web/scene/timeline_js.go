@@ -26,25 +26,20 @@ func NewTimeline(element js.Value, events Events) *TimelinePainter {
 		t.updateSlider()
 	}
 	t.pick = func(p Point, reach float64) view.Pick { return t.Timeline.Pick(p, reach, &t.scene) }
-	seek := func(at consensus.Time) {
-		if events.Seek != nil {
-			events.Seek(at)
-		}
-	}
-	t.Tap = func(p Point, reach float64) { seek(t.Timeline.Pick(p, reach, &t.scene).T) }
-	t.Drag = func(_, to Point) { seek(t.MomentAt(to.X, &t.scene)) }
+	t.Tap = func(p Point, reach float64) { t.events.Seek(t.Timeline.Pick(p, reach, &t.scene).T) }
+	t.Drag = func(_, to Point) { t.events.Seek(t.MomentAt(to.X, &t.scene)) }
 	for _, attribute := range [...][2]string{
 		{"tabindex", "0"}, {"role", "slider"}, {"aria-label", texts.Get("time.slider")},
 		{"aria-valuemin", "0"}, {"data-testid", "timeline"},
 	} {
 		t.root.Call("setAttribute", attribute[0], attribute[1])
 	}
-	t.listenKeys(seek)
+	t.listenKeys()
 	return t
 }
 
-// listenKeys handles the keys of a slider, and calls seek with the new time.
-func (t *TimelinePainter) listenKeys(seek func(consensus.Time)) {
+// listenKeys handles the keys of a slider, and calls Events.Seek with the new time.
+func (t *TimelinePainter) listenKeys() {
 	t.listen("keydown", func(e js.Value) {
 		key := e.Get("key").String()
 		if len(t.Markers) > 0 && (key == "PageUp" || key == "PageDown") {
@@ -72,7 +67,7 @@ func (t *TimelinePainter) listenKeys(seek func(consensus.Time)) {
 		}
 		e.Call("preventDefault")
 		e.Call("stopPropagation")
-		seek(scale.Moment(max(0, min(position, end))))
+		t.events.Seek(scale.Moment(max(0, min(position, end))))
 	})
 }
 

@@ -25,7 +25,7 @@ func (run *Run) Overrides(st *trace.State, ignoreDials bool) Overrides {
 	}
 	for i := range st.Nodes {
 		if n := &st.Nodes[i]; n.ClockOffset != 0 || n.ClockDriftPPM != 0 {
-			overrides.addLabel(Link{n.ID}, FormatSkew(n.ClockOffset, n.ClockDriftPPM))
+			overrides.AddLabel(Link{n.ID}, FormatSkew(n.ClockOffset, n.ClockDriftPPM))
 		}
 	}
 	return overrides
@@ -41,7 +41,7 @@ func (run *Run) addDialOverrides(overrides *Overrides, st *trace.State) {
 		}
 		differs := change.Value != run.Dial(st, dial, consensus.None, consensus.None)
 		if differs {
-			overrides.addLabel(link, texts.Get("uneven."+dial.String(), "value", FormatDial(dial, change.Value)))
+			overrides.AddLabel(link, texts.Get("uneven."+dial.String(), "value", FormatDial(dial, change.Value)))
 		}
 		if change.To != consensus.None {
 			overrides.setDiffers(link, dial, differs)
@@ -54,7 +54,8 @@ func (run *Run) addDialOverrides(overrides *Overrides, st *trace.State) {
 	}
 }
 
-func (o *Overrides) addLabel(link Link, label string) {
+// AddLabel adds a few words about a node or link.
+func (o *Overrides) AddLabel(link Link, label string) {
 	o.Labels[link] = append(o.Labels[link], label)
 }
 

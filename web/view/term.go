@@ -11,18 +11,22 @@ func (run *Run) TermText(term consensus.Term) string { return run.protocol().Ter
 // ShortTermText is TermText for narrow places: "7" or "2.3".
 func (run *Run) ShortTermText(term consensus.Term) string { return run.protocol().ShortTermText(term) }
 
+// HueCount is the number of hues through which the terms cycle. The page uses these hues only for terms and ballots.
+const HueCount = 9
+
 // TermSlot returns the position of a term in the cycle of hues: 0 for term 0, 1 to HueCount for the others.
 //
 // Terms that are plain numbers take the hues in turn. Ballot numbers are far apart, so two competing ballots could
 // get the same hue that way. Therefore ballots take the hues in the order in which they first appear in the run. A
 // ballot keeps its hue until a fork removes its first event.
 func (run *Run) TermSlot(term consensus.Term) int {
-	if run.protocol().TermBase != 0 && term != 0 {
-		if rank, ok := run.index.ballotRanks[term]; ok {
-			return int(rank%HueCount) + 1
-		}
+	if term == 0 {
+		return 0
 	}
-	return TermSlot(term)
+	if rank, ok := run.index.ballotRanks[term]; ok {
+		return int(rank%HueCount) + 1
+	}
+	return int((term-1)%HueCount) + 1
 }
 
 // rankBallot numbers the ballots in the order in which they first appear. That rank selects the hue.

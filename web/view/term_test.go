@@ -46,7 +46,7 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 			if slots[order[i-back]] == slots[ballot] {
 				t.Errorf("the ballots %s and %s, %d apart, have the same hue", r.run.TermText(order[i-back]), r.run.TermText(ballot), back)
 			}
-			if view.TermSlot(order[i-back]) == view.TermSlot(ballot) {
+			if new(view.Run).TermSlot(order[i-back]) == new(view.Run).TermSlot(ballot) {
 				collide++
 			}
 		}
@@ -88,7 +88,7 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 func TestTermsKeepTheHueOfTheirNumber(t *testing.T) {
 	r := newRun(t, "nodes 3\nat 1s timeout n1\nat 1500ms timeout n2\n").until(2 * consensus.Second)
 	for term := consensus.Term(0); term < 30; term++ {
-		if r.run.TermSlot(term) != view.TermSlot(term) || r.run.TermText(term) != r.run.ShortTermText(term) {
+		if r.run.TermSlot(term) != new(view.Run).TermSlot(term) || r.run.TermText(term) != r.run.ShortTermText(term) {
 			t.Errorf("term %d: hue %d, %q, %q", term, r.run.TermSlot(term), r.run.TermText(term), r.run.ShortTermText(term))
 		}
 	}
@@ -144,5 +144,12 @@ func TestNoTextShowsABallotAsANumber(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestTermsCycle(t *testing.T) {
+	slot := new(view.Run).TermSlot
+	if slot(0) != 0 || slot(1) != 1 || slot(view.HueCount) != view.HueCount || slot(view.HueCount+1) != 1 {
+		t.Error("the cycle does not begin again after its last hue")
 	}
 }

@@ -1,19 +1,37 @@
-package view
+package scene
 
 import (
 	"math"
 	"testing"
 
-	"parley/consensus"
+	"parley/web/view"
 )
 
 // The backgrounds behind the hues: the lightest and the darkest of the page.
-var backgrounds = map[bool][]RGB{
-	false: {{0xff, 0xff, 0xff}, {0xec, 0xec, 0xea}},
-	true:  {{0x09, 0x0b, 0x0e}, {0x20, 0x26, 0x2e}},
+var backgrounds = map[bool][]RGBA{
+	false: {opaque(0xffffff), opaque(0xececea)},
+	true:  {opaque(0x090b0e), opaque(0x20262e)},
 }
 
-func contrast(a, b RGB) float64 {
+// linearChannels returns red, green and blue without the sRGB transfer curve.
+func linearChannels(c RGBA) (r, g, b float64) {
+	linear := func(v uint8) float64 {
+		x := float64(v) / 255
+		if x <= 0.04045 {
+			return x / 12.92
+		}
+		return math.Pow((x+0.055)/1.055, 2.4)
+	}
+	return linear(uint8(c >> 24)), linear(uint8(c >> 16)), linear(uint8(c >> 8))
+}
+
+// luminance returns the relative luminance of WCAG 2.
+func luminance(c RGBA) float64 {
+	r, g, b := linearChannels(c)
+	return 0.2126*r + 0.7152*g + 0.0722*b
+}
+
+func contrast(a, b RGBA) float64 {
 	x, y := luminance(a), luminance(b)
 	if x < y {
 		x, y = y, x
@@ -23,29 +41,16 @@ func contrast(a, b RGB) float64 {
 
 func TestTermColoursStandOut(t *testing.T) {
 	for _, dark := range []bool{false, true} {
-		for term := consensus.Term(0); term <= HueCount; term++ {
-			c := TermColour(term, dark)
+		for term := 0; term <= view.HueCount; term++ {
+			c, ink := pageTheme(dark).coloursOfHue(term)
 			for _, bg := range backgrounds[dark] {
 				if got := contrast(c, bg); got < 3 {
 					t.Errorf("term %d, dark %v: %v on %v has contrast %.2f, below 3", term, dark, c, bg, got)
 				}
 			}
-			if got := contrast(c, TermTextColour(term, dark)); got < 4.5 {
+			if got := contrast(c, ink); got < 4.5 {
 				t.Errorf("term %d, dark %v: text on %v has contrast %.2f, below 4.5", term, dark, c, got)
 			}
-		}
-	}
-}
-
-func TestLuminanceIsThatOfTheStandard(t *testing.T) {
-	for v := range 256 {
-		x := float64(v) / 255
-		want := x / 12.92
-		if x > 0.04045 {
-			want = math.Pow((x+0.055)/1.055, 2.4)
-		}
-		if got := linearChannel(uint8(v)); math.Abs(got-want) > 1e-12 {
-			t.Fatalf("linear(%d) is %v, want %v", v, got, want)
 		}
 	}
 }
@@ -59,10 +64,10 @@ var vision = map[string][9]float64{
 	"tritanopia":   {1.255528, -0.076749, -0.178779, -0.078411, 0.930809, 0.147602, 0.004733, 0.691367, 0.303900},
 }
 
-// seen returns a colour as a person with a deficiency sees it, in OKLab times 100. A distance of
+// perceived returns a colour as a person with a deficiency sees it, in OKLab times 100. A distance of
 // 2 is just noticeable when two colours are next to each other.
-func seen(c RGB, m [9]float64) [3]float64 {
-	r, g, b := linearChannel(c.R), linearChannel(c.G), linearChannel(c.B)
+func perceived(c RGBA, m [9]float64) [3]float64 {
+	r, g, b := linearChannels(c)
 	clip := func(v float64) float64 { return math.Max(0, math.Min(1, v)) }
 	r, g, b = clip(m[0]*r+m[1]*g+m[2]*b), clip(m[3]*r+m[4]*g+m[5]*b), clip(m[6]*r+m[7]*g+m[8]*b)
 	l := math.Cbrt(0.4122214708*r + 0.5363325363*g + 0.0514459929*b)
@@ -78,13 +83,13 @@ func seen(c RGB, m [9]float64) [3]float64 {
 func TestTermColoursDifferForEverybody(t *testing.T) {
 	for name, m := range vision {
 		for _, dark := range []bool{false, true} {
-			for a := consensus.Term(0); a <= HueCount; a++ {
-				for b := a + 1; b <= HueCount; b++ {
+			for a := 0; a <= view.HueCount; a++ {
+				for b := a + 1; b <= view.HueCount; b++ {
 					least := 4.0
-					if a > 0 && (b-a == 1 || b-a == HueCount-1) {
+					if a > 0 && (b-a == 1 || b-a == view.HueCount-1) {
 						least = 7
 					}
-					p, q := seen(TermColour(a, dark), m), seen(TermColour(b, dark), m)
+					p, q := perceived(pageTheme(dark).hues[a].fill, m), perceived(pageTheme(dark).hues[b].fill, m)
 					d := math.Hypot(math.Hypot(p[0]-q[0], p[1]-q[1]), p[2]-q[2])
 					if d < least {
 						t.Errorf("%s, dark %v: the hues of terms %d and %d differ by %.1f, below %.0f", name, dark, a, b, d, least)
@@ -92,14 +97,5 @@ func TestTermColoursDifferForEverybody(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-func TestTermsCycle(t *testing.T) {
-	if TermSlot(0) != 0 || TermSlot(1) != 1 || TermSlot(HueCount) != HueCount || TermSlot(HueCount+1) != 1 {
-		t.Error("the cycle does not begin again after its last hue")
-	}
-	if TermColour(3, true) != TermColour(3+5*HueCount, true) || TermColour(3, true) == TermColour(4, true) {
-		t.Error("the hue does not follow the slot")
 	}
 }
