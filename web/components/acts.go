@@ -36,26 +36,11 @@ type Acts struct {
 	ContinueClass, ContinueHint string // the class and tooltip of the button that continues a trace
 }
 
-// popoverActs repeats a constant for the template, which cannot import packages.
-const popoverActs = page.PopoverActs
-
 // SplitMinority separates a minority, with the leader in it, from the others.
 func (c *Acts) SplitMinority() { c.PartitionBy(player.SplitMinority) }
 
-// AskPartition opens the panel in which the visitor divides the nodes into groups.
-func (c *Acts) AskPartition() { c.TogglePopover(page.PopoverPartition) }
-
 // CrashOwnNode crashes or restarts the node that this member of a live room runs.
 func (c *Acts) CrashOwnNode() { c.CrashOrRestart(c.Room().MyNode()) }
-
-// AskNewRun opens the panel that starts a new run.
-func (c *Acts) AskNewRun() { c.TogglePopover(page.PopoverNew) }
-
-// ShowBranches opens the list of the run's branches.
-func (c *Acts) ShowBranches() { c.TogglePopover(page.PopoverBranches) }
-
-// ShowScenarios opens the list of scenarios.
-func (c *Acts) ShowScenarios() { c.TogglePopover(page.PopoverScenarios) }
 
 func newActs(p *page.Page) Acts {
 	s := p.Side()

@@ -102,10 +102,8 @@ func describeDifference(a, b *player.Side) string {
 // describeRulesOff lists the rules that are off in the runs that are compared.
 func describeRulesOff(p *player.Player) (text string) {
 	for _, s := range p.Sides {
-		for i := range s.Run.Protocol.Rules {
-			if rule := consensus.RuleID(i + 1); s.State().RulesOff.Has(rule) {
-				text = texts.Join(text, p.WithSideTitle(s, texts.Get("compare.off", "rule", s.Run.RuleName(rule))))
-			}
+		for _, rule := range s.DisabledRules() {
+			text = texts.Join(text, p.WithSideTitle(s, texts.Get("compare.off", "rule", rule.Name)))
 		}
 	}
 	return cmp.Or(text, texts.Get("compare.all-on"))

@@ -240,13 +240,8 @@ func dialStops(d scenario.Dial) []int64 {
 
 // stopBelow returns the index of the last stop that is not greater than a value.
 func stopBelow(stops []int64, value int64) int {
-	index := 0
-	for i, s := range stops {
-		if s <= value {
-			index = i
-		}
-	}
-	return index
+	firstAbove, _ := slices.BinarySearch(stops, value+1)
+	return max(0, firstAbove-1)
 }
 
 // parseIndex converts the value of a slider or a list to a valid index into items.

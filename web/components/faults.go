@@ -40,8 +40,8 @@ func (c *Popover) fillNode(p *page.Page) {
 		c.addPeerFaults(p, id)
 	}
 	if p.Lesson() == nil {
-		c.addButton("wipe", "", func() { p.Act(scenario.Action{Kind: scenario.Wipe, Node: id}) }, "node", id.String())
-		c.addButton("destroy", "", func() { p.Act(scenario.Action{Kind: scenario.Remove, Node: id}) }, "node", id.String())
+		c.addAction("wipe", scenario.Action{Kind: scenario.Wipe, Node: id}, "node", id.String())
+		c.addAction("destroy", scenario.Action{Kind: scenario.Remove, Node: id}, "node", id.String())
 	}
 	c.addButton("inspect", "", p.Inspect)
 	c.addNodeSettings(id)
@@ -53,10 +53,9 @@ func (c *Popover) addRunningNodeButtons(p *page.Page, id consensus.NodeID) {
 	node, name := s.Node(id), id.String()
 	c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
 	if node.Pause.Running() {
-		c.addButton("wake", "", func() { p.WakeProcess(id) }, "process", name).Class = "main"
+		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", name).Class = "main"
 	} else if p.Lesson() == nil {
-		pause := func() { p.PauseProcess(id, nodePauseDuration) }
-		c.addButton("pause", "", pause, "process", name, "time", view.FormatSpan(nodePauseDuration))
+		c.addPause(id, nodePauseDuration)
 	}
 	timerName := texts.Get("pop.no-timer")
 	timer, hasTimer := s.RunningTimer(node)
@@ -65,6 +64,12 @@ func (c *Popover) addRunningNodeButtons(p *page.Page, id consensus.NodeID) {
 	}
 	c.addButton("timeout", "t", func() { p.ExpireTimer(id) }, "node", name, "timer", timerName).Disabled = !hasTimer
 	c.addButton("request", "r", func() { p.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0
+}
+
+// addPause offers to suspend a client or a node for a duration. Afterwards it continues where it stopped.
+func (c *Popover) addPause(id consensus.NodeID, d consensus.Duration) {
+	pause := scenario.Action{Kind: scenario.Pause, Node: id, Value: int64(d)}
+	c.addAction("pause", pause, "process", id.String(), "time", view.FormatSpan(d))
 }
 
 // addPeerFaults offers the faults that need other nodes: cut links, and lies.
@@ -85,10 +90,10 @@ func (c *Popover) fillClient(p *page.Page) {
 	c.describeSelection(p)
 	id := p.Side().Selected.Node
 	if client := p.Side().State().Client(id); client != nil && client.Pause.Running() {
-		c.addButton("wake", "", func() { p.WakeProcess(id) }, "process", id.String()).Class = "main"
+		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", id.String()).Class = "main"
 	} else if client != nil {
 		for _, d := range clientPauseDurations {
-			c.addButton("pause", "", func() { p.PauseProcess(id, d) }, "process", id.String(), "time", view.FormatSpan(d))
+			c.addPause(id, d)
 		}
 	}
 	c.addButton("inspect", "", p.Inspect)
@@ -102,7 +107,11 @@ func (c *Popover) fillService(p *page.Page) {
 		}
 	}
 	_, fenced := p.Side().Run.HasService(p.Side().State())
-	c.addButton("fencing", "", func() { p.SetFencing(!fenced) }).Pressed = fenced
+	toggle := scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: scenario.ServiceFenced}
+	if fenced {
+		toggle.Value = scenario.ServiceOpen
+	}
+	c.addAction("fencing", toggle).Pressed = fenced
 	c.addButton("inspect", "", p.Inspect)
 }
 
@@ -121,8 +130,9 @@ func (c *Popover) fillMessage(p *page.Page) {
 			}
 		}
 		c.addButton("drop", "d", func() { p.DropMessage(id) }).Class = "danger"
-		c.addButton("duplicate", "", func() { p.DuplicateMessage(id) })
-		c.addButton("delay", "", func() { p.DelayMessage(id) }, "time", view.FormatSpan(page.MessageDelay))
+		c.addAction("duplicate", scenario.Action{Kind: scenario.Copy, Message: id})
+		const delay = 50 * consensus.Millisecond
+		c.addAction("delay", scenario.Action{Kind: scenario.Hold, Message: id, Value: int64(delay)}, "time", view.FormatSpan(delay))
 	}
 	c.addButton("inspect", "", p.Inspect)
 }

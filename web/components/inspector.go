@@ -13,12 +13,9 @@ import (
 // Inspector shows every field of what is selected.
 type Inspector struct {
 	*page.Page
-	Title, Description string
-	HasSelection       bool
-	TrapReport         string   // describes the crash (WebAssembly trap) of an own engine
-	WaitsFor           []string // what the selected object waits for
-	Groups             []view.RowGroup
-	Lists              []PickList
+	view.Inspection
+	HasSelection bool
+	Lists        []PickList
 }
 
 // PickList is a list of nodes or messages that can be selected.
@@ -37,10 +34,7 @@ func newInspector(p *page.Page) Inspector {
 	detail := s.Detail
 	detail.AfterEvents = uint32(s.Cursor.Events)
 	inspection := s.Run.Inspect(s.Cursor, s.Selected, &detail)
-	c := Inspector{
-		Page: p, Title: inspection.Title, Description: inspection.Description, HasSelection: inspection.Kind != view.PickNothing,
-		TrapReport: inspection.TrapReport, WaitsFor: inspection.Waits, Groups: inspection.Groups,
-	}
+	c := Inspector{Page: p, Inspection: inspection, HasSelection: inspection.Kind != view.PickNothing}
 	if !c.HasSelection {
 		c.Lists = []PickList{nodeList(p), flightList(p, consensus.None)}
 	} else if n := s.Node(s.Selected.Node); n != nil && inspection.Kind == view.PickNode {

@@ -76,7 +76,7 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, w := range c.WaitsFor {
+			for vgiterkeyt, w := range c.Waits {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				w := w

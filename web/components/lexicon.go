@@ -11,24 +11,9 @@ import (
 type Lexicon struct {
 	*page.Page
 	Description, NoMatchText string
-	FirstTitle, SecondTitle  string // of the algorithms; "" unless two runs are compared
-	Words                    []view.LexiconRow
-}
-
-// SingleRows returns the words if a single run is shown, and nil otherwise.
-func (c *Lexicon) SingleRows() []view.LexiconRow {
-	if c.SecondTitle != "" {
-		return nil
-	}
-	return c.Words
-}
-
-// PairedRows returns the words if two runs are compared, and nil otherwise.
-func (c *Lexicon) PairedRows() []view.LexiconRow {
-	if c.SecondTitle == "" {
-		return nil
-	}
-	return c.Words
+	FirstTitle, SecondTitle  string            // of the algorithms; "" unless two runs are compared
+	SingleRows               []view.LexiconRow // the words if a single run is shown
+	PairedRows               []view.LexiconRow // the words if two runs are compared
 }
 
 func newLexicon(p *page.Page) Lexicon {
@@ -39,12 +24,14 @@ func newLexicon(p *page.Page) Lexicon {
 			protocols = append(protocols, s.Run.Protocol)
 		}
 	}
-	if p.Player.IsComparing() && len(protocols) == 2 {
-		c.Description = texts.Get("compare.words.says")
+	words := view.FilterWords(view.Lexicon(protocols...), p.WordFilter)
+	if len(protocols) == 2 {
+		c.Description, c.PairedRows = texts.Get("compare.words.says"), words
 		c.FirstTitle, c.SecondTitle = p.Player.Sides[0].Title(), p.Player.Sides[1].Title()
+	} else {
+		c.SingleRows = words
 	}
-	c.Words = view.FilterWords(view.Lexicon(protocols...), p.WordFilter)
-	if len(c.Words) == 0 {
+	if len(words) == 0 {
 		c.NoMatchText = texts.Get("words.none", "sought", p.WordFilter)
 	}
 	return c

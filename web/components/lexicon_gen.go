@@ -60,7 +60,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, r := range c.SingleRows() {
+			for vgiterkeyt, r := range c.SingleRows {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				r := r
@@ -123,7 +123,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				for vgiterkeyt, r := range c.PairedRows() {
+				for vgiterkeyt, r := range c.PairedRows {
 					var vgiterkey interface{} = vgiterkeyt
 					_ = vgiterkey
 					r := r

@@ -135,6 +135,12 @@ func (c *Popover) addButton(name, shortcut string, do func(), args ...string) *B
 	return &c.Buttons[len(c.Buttons)-1]
 }
 
+// addAction is addButton for a button that applies an action, and has no shortcut.
+func (c *Popover) addAction(name string, a scenario.Action, args ...string) *Button {
+	p := c.Page
+	return c.addButton(name, "", func() { p.Act(a) }, args...)
+}
+
 // disableAll disables all buttons and settings that would change the run.
 func (c *Popover) disableAll(why string) {
 	if len(c.Buttons) == 0 || c.Legend != nil {

@@ -50,13 +50,6 @@ func (c *Rooms) Submit(event vugu.DOMEvent) {
 	c.SubmitRoomDialog()
 }
 
-// SlideSpeed sets the room's speed from its slider.
-func (c *Rooms) SlideSpeed(value string) {
-	if speed, err := strconv.Atoi(value); err == nil {
-		c.Page.Room().SetPace(view.Speed(speed))
-	}
-}
-
 func newRooms(p *page.Page) Rooms {
 	dialog, r := &p.RoomDialog, p.Room()
 	c := Rooms{Page: p, Kind: "create"}
@@ -151,10 +144,7 @@ func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 // fillForMember fills in the dialog for a member of the room.
 func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	c.Description, c.AsksName = r.StatusText(), true
-	c.Link, c.CopyLabel = p.RoomAddress(), texts.Get("share.copy")
-	if p.RoomDialog.AddressCopied {
-		c.CopyLabel = texts.Get("share.copied")
-	}
+	c.Link, c.CopyLabel = p.RoomAddress(), copyLabel(p.RoomDialog.AddressCopied)
 	c.fillInvitation(p, r)
 	c.addSeatsAndMembers(p, r)
 	c.Speed, c.SkipsIdleTime = view.SpeedOf(r.Status.Pace), r.Status.SkipIdle

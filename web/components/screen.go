@@ -3,6 +3,8 @@ package components
 import (
 	"strconv"
 
+	"github.com/vugu/vugu"
+
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
@@ -46,6 +48,26 @@ type Screen struct {
 	Room           Rooms
 	Loader         Loader
 }
+
+// These constants are repeated for the templates, which cannot import packages.
+const (
+	popoverActs      = page.PopoverActs
+	popoverBranches  = page.PopoverBranches
+	popoverLegend    = page.PopoverLegend
+	popoverNew       = page.PopoverNew
+	popoverPartition = page.PopoverPartition
+	popoverScenarios = page.PopoverScenarios
+	popoverTraces    = page.PopoverTraces
+)
+
+// sliderValue returns the position of the slider that has raised an event.
+func sliderValue(event vugu.DOMEvent) int {
+	position, _ := strconv.Atoi(event.PropString("target", "value"))
+	return position
+}
+
+// sliderSpeed is sliderValue for the slider of a speed.
+func sliderSpeed(event vugu.DOMEvent) view.Speed { return view.Speed(sliderValue(event)) }
 
 // omitEmpty returns the value of an attribute, or nil if it is empty. Vugu omits an attribute only if its value is nil.
 func omitEmpty(value string) any {

@@ -159,7 +159,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.SetInnerHTML(T("trace.invite"))
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.ShowTraces() },
+								Func:      func(event vugu.DOMEvent) { c.TogglePopover(popoverTraces) },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 						}

@@ -118,7 +118,7 @@ func (c *Sharing) addRows(s *share.Share) {
 	for _, item := range items {
 		r := ShareRow{
 			Name: item.Name, Label: texts.Get("share." + item.Name), Text: item.Text,
-			CopyLabel: copyLabel(s, item.Name), LineCount: "3",
+			CopyLabel: copyLabel(s.CopiedItem == item.Name), LineCount: "3",
 		}
 		if item.Name == "link" || item.Name == "short" {
 			r.LineCount = "1"
@@ -127,13 +127,13 @@ func (c *Sharing) addRows(s *share.Share) {
 		c.Rows = append(c.Rows, r)
 	}
 	if qrAddress != "" && s.WhyUnreachable() == "" {
-		c.QRAddress, c.CopyQRLabel = qrAddress, copyLabel(s, "qr")
+		c.QRAddress, c.CopyQRLabel = qrAddress, copyLabel(s.CopiedItem == "qr")
 	}
 }
 
-// copyLabel returns the label of the button that copies an item.
-func copyLabel(s *share.Share, name string) string {
-	if s.CopiedItem == name {
+// copyLabel returns the label of a button that copies.
+func copyLabel(isCopied bool) string {
+	if isCopied {
 		return texts.Get("share.copied")
 	}
 	return texts.Get("share.copy")

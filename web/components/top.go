@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"strings"
 
-	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // Top is the bar at the top.
@@ -28,9 +26,6 @@ type Top struct {
 	RoomHint             string
 	ThemeLabel, Language string
 }
-
-// popoverLegend repeats a constant for the template, which cannot import packages.
-const popoverLegend = page.PopoverLegend
 
 // ShowRules shows which rules are switched off, and explains why other promises are lost.
 func (c *Top) ShowRules() {
@@ -137,7 +132,7 @@ func themeLabel(p *page.Page) string {
 // lists all of them.
 func (c *Top) fillWarning(s *player.Side) {
 	var hints []string
-	if rules := disabledRules(s); len(rules) > 0 {
+	if rules := s.DisabledRules(); len(rules) > 0 {
 		c.Warning = texts.Count("top.rules-off", len(rules), "name", rules[0].Name)
 		for _, rule := range rules {
 			hints = append(hints, rule.Name)
@@ -153,16 +148,6 @@ func (c *Top) fillWarning(s *player.Side) {
 		hints = append(hints, lost.Why)
 	}
 	c.WarningHint = strings.Join(hints, "\n")
-}
-
-// disabledRules returns the rules that are off at the cursor.
-func disabledRules(s *player.Side) (rules []view.RuleView) {
-	for i := range s.Run.Protocol.Rules {
-		if id := consensus.RuleID(i + 1); s.State().RulesOff.Has(id) {
-			rules = append(rules, s.Run.RuleView(s.Cursor, id))
-		}
-	}
-	return rules
 }
 
 // Origin is the badge that shows whether the run still matches the link or file that it came from.

@@ -123,9 +123,6 @@ func (c *Popover) fillTraces(p *page.Page) {
 	c.addButton("example-trace", "", func() { p.OpenTrace(page.ExampleTrace) })
 }
 
-// ShowTraces opens the panel that explains how to watch a real system.
-func (c *Screen) ShowTraces() { c.TogglePopover(page.PopoverTraces) }
-
 // adaptToTrace replaces the buttons that need a simulation with the buttons for a trace.
 func (c *Acts) adaptToTrace(s *player.Side) {
 	c.IsTrace, c.HidesClusterFaults = true, true

@@ -1,8 +1,6 @@
 package components
 
 import (
-	"strconv"
-
 	"parley/consensus/frame"
 	"parley/web/live"
 	"parley/web/page"
@@ -28,16 +26,6 @@ type Transport struct {
 
 // The default and the maximum of the slider for the speed.
 const speedDefault, speedMax = int(view.SpeedDefault), int(view.SpeedMax)
-
-// SlideSpeed sets the speed from its slider.
-func (c *Transport) SlideSpeed(value string) {
-	if speed, err := strconv.Atoi(value); err == nil {
-		c.SetSpeed(view.Speed(speed))
-	}
-}
-
-// AskNewRun opens the panel that starts a new run.
-func (c *Transport) AskNewRun() { c.TogglePopover(page.PopoverNew) }
 
 func newTransport(p *page.Page) Transport {
 	c := Transport{

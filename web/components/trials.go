@@ -201,10 +201,3 @@ func (c *Outages) OpenDot(plot *PlotView, event vugu.DOMEvent) {
 		c.Page.OpenTrial(plot.Nearest(event.PropFloat64("offsetX")*scale, event.PropFloat64("offsetY")*scale))
 	}
 }
-
-// PickTrial selects the seed that the slider points to.
-func (c *Outages) PickTrial(value string) {
-	if i, err := strconv.Atoi(value); err == nil {
-		c.Page.Trials.Pick(i - 1) // seeds begin at 1
-	}
-}

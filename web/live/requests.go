@@ -15,7 +15,7 @@ import (
 func (r *Room) IsConnected() bool { return r.Synced && r.Connection.State == frame.Connected }
 
 // SendRequest sends a request to the relay. Without a connection it shows a notice instead.
-func (r *Room) SendRequest(request frame.Conduct) {
+func (r *Room) SendRequest(request frame.Frame) {
 	if r.IsConnected() {
 		r.Sides[0].Send(request)
 	} else {
@@ -25,13 +25,10 @@ func (r *Room) SendRequest(request frame.Conduct) {
 
 // sendAsOwner sends a request that only an owner may make. Other members get a notice instead.
 func (r *Room) sendAsOwner(request frame.Frame) {
-	switch why := r.WhyOwnersOnly(); {
-	case !r.IsConnected():
-		r.Fail(r.StatusText())
-	case why != "":
+	if why := r.WhyOwnersOnly(); why != "" && r.IsConnected() {
 		r.Fail(why)
-	default:
-		r.Sides[0].Send(request)
+	} else {
+		r.SendRequest(request)
 	}
 }
 

@@ -290,11 +290,8 @@ func (r *Room) NodesOf(member uint32) (set consensus.NodeSet) {
 
 // MyNode returns the first node that this tab runs, None if it runs none.
 func (r *Room) MyNode() consensus.NodeID {
-	myNodes := r.NodesOf(r.MyNumber)
-	for i := range r.Status.Seats {
-		if id := consensus.NodeID(i + 1); myNodes.Has(id) {
-			return id
-		}
+	if mine := r.NodesOf(r.MyNumber); mine.Len() > 0 {
+		return mine.Members()[0]
 	}
 	return consensus.None
 }
@@ -320,10 +317,8 @@ func (r *Room) CrashesWithTab() bool {
 func (r *Room) Leave() {
 	side := r.Sides[0]
 	if r.IsConnected() && r.Status.State == frame.Lobby {
-		for i, seat := range r.Status.Seats {
-			if seat.Member == r.MyNumber {
-				side.Send(frame.Conduct{Verb: frame.Release, Node: consensus.NodeID(i + 1)})
-			}
+		for _, id := range r.NodesOf(r.MyNumber).Members() {
+			side.Send(frame.Conduct{Verb: frame.Release, Node: id})
 		}
 	}
 	if r.joinRequest != 0 {

@@ -254,36 +254,6 @@ func (p *Page) cutAllLinks(id consensus.NodeID) {
 // DropMessage drops a message in flight.
 func (p *Page) DropMessage(id uint32) { p.Act(scenario.Action{Kind: scenario.Drop, Message: id}) }
 
-// DuplicateMessage sends a copy of a message in flight.
-func (p *Page) DuplicateMessage(id uint32) { p.Act(scenario.Action{Kind: scenario.Copy, Message: id}) }
-
-// MessageDelay is the time by which DelayMessage holds a message back.
-const MessageDelay = 50 * consensus.Millisecond
-
-// DelayMessage lets a message in flight arrive later.
-func (p *Page) DelayMessage(id uint32) {
-	p.Act(scenario.Action{Kind: scenario.Hold, Message: id, Value: int64(MessageDelay)})
-}
-
-// PauseProcess suspends a client or a node for a duration. Afterwards it continues where it stopped.
-func (p *Page) PauseProcess(id consensus.NodeID, d consensus.Duration) {
-	p.Act(scenario.Action{Kind: scenario.Pause, Node: id, Value: int64(d)})
-}
-
-// WakeProcess ends the pause of a client or a node.
-func (p *Page) WakeProcess(id consensus.NodeID) {
-	p.Act(scenario.Action{Kind: scenario.Wake, Node: id})
-}
-
-// SetFencing sets whether the service outside the cluster checks fencing tokens.
-func (p *Page) SetFencing(on bool) {
-	v := int64(scenario.ServiceOpen)
-	if on {
-		v = scenario.ServiceFenced
-	}
-	p.Act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: v})
-}
-
 // SwitchRule switches a rule off or on again.
 func (p *Page) SwitchRule(id consensus.RuleID, off bool) {
 	protocol := p.Side().Run.Protocol

@@ -163,16 +163,10 @@ func (p *pacer) setPosition(t consensus.Time) {
 // markerAt returns the marker at a moment, or noMarker. At the end of the figure, it returns the last marker
 // since the beginning.
 func (p *pacer) markerAt(t consensus.Time) int {
-	from, found := t, noMarker
 	if t == p.Stops.ActivityEnd {
-		from = min(t, p.figure.startCursor.T)
+		return p.LastMarkerBetween(min(t, p.figure.startCursor.T), t)
 	}
-	for i := range p.Markers {
-		if at := p.Markers[i].At; at >= from && at <= t {
-			found = i
-		}
-	}
-	return found
+	return p.MarkerAt(t)
 }
 
 // readingTime returns the time that a reader needs for the caption of the current marker.

@@ -80,7 +80,7 @@ func (p *Page) handleOpened(s *player.Side, opened frame.Opened) {
 	p.resetRunState()
 	if s == p.Player.Side() {
 		p.Forms.reset(opened.Setup, s.Run.Protocol)
-		p.Rules = newRuleList(s.Run.Protocol, opened.Setup.RulesOff)
+		p.Rules = RuleList{TopRules: s.State().RulesOff}
 	}
 	p.setSideTitles()
 	if s.Number == 0 {

@@ -49,16 +49,16 @@ type Page struct {
 	Share        *share.Share   // the origin of the run, and the dialog that shares it
 	RoomDialog   RoomDialog
 	EngineDialog EngineDialog
-	Rules        RuleList         // the list of the algorithm's rules
-	NamedByLink  string           // the rule or option that the link of the run names; "" for none
-	Replay       Replay           // replays the same faults with other rules
-	Workers      *search.Workers  // the workers for searches
-	Hunter       *search.Hunter   // looks for a run that shows what a rule is for
-	Explorer     *search.Explorer // tries every order of events
-	Judge        *search.Judge    // puts the engine through trials
-	Futures      *search.Futures  // tries other continuations of a run that breaks a promise
-	Trials       *search.Trials   // repeats a comparison with other seeds
-	Variants     search.Variants  // tries variants of the algorithms under partial connectivity
+	Rules        RuleList        // the list of the algorithm's rules
+	NamedByLink  string          // the rule or option that the link of the run names; "" for none
+	Replay       Replay          // replays the same faults with other rules
+	Workers      *search.Workers // the workers for searches
+	Hunter       search.Hunter   // looks for a run that shows what a rule is for
+	Explorer     search.Explorer // tries every order of events
+	Judge        search.Judge    // puts the engine through trials
+	Futures      *search.Futures // tries other continuations of a run that breaks a promise
+	Trials       *search.Trials  // repeats a comparison with other seeds
+	Variants     search.Variants // tries variants of the algorithms under partial connectivity
 
 	TraceLoad     TraceLoad // the progress of reading a trace from a file
 	Popover       Popover
@@ -108,11 +108,8 @@ func New(links []player.Link, storage player.Storage) *Page {
 		storage: storage, storedValues: map[string]string{}, window: scene.Window{Span: spanDefault},
 	}
 	p.Replay.page = p
-	isOwnRun := func() bool { return p.Traits().OwnsRun }
-	p.Workers = search.NewWorkers(runPlayer, links)
-	p.Hunter = search.NewHunter(p.Workers, isOwnRun, p.openFoundRun)
-	p.Explorer = search.NewExplorer(p.Workers, isOwnRun, p.openFoundRun)
-	p.Judge = search.NewJudge(p.Workers, isOwnRun)
+	p.Workers = search.NewWorkers(runPlayer, links, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
+	p.Hunter.Workers, p.Explorer.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
 	p.Futures, p.Trials = search.NewFutures(runPlayer), search.NewTrials(runPlayer)
 	p.enterMode(playground{p}, runPlayer)
 	p.restorePreferences()

@@ -173,11 +173,7 @@ func (p *Page) CreateAnotherRoom() {
 }
 
 // Reload loads the page again.
-func (p *Page) Reload() {
-	if p.outside != nil {
-		p.outside.Reload()
-	}
-}
+func (p *Page) Reload() { p.outside.Reload() }
 
 // InspectOwnNode shows this tab's node in the inspector.
 func (p *Page) InspectOwnNode() {

@@ -13,16 +13,6 @@ type RuleList struct {
 	ShowsUnused bool              // the list and the pseudocode also show the mechanisms that the run does not use
 }
 
-// newRuleList returns the list for a run that begins with these rules off.
-func newRuleList(protocol *consensus.Protocol, rulesOff []string) (list RuleList) {
-	for _, rule := range rulesOff {
-		if id, ok := protocol.Rule(rule); ok {
-			list.TopRules = list.TopRules.With(id)
-		}
-	}
-	return list
-}
-
 // ToggleText shows or hides the text of a rule.
 func (l *RuleList) ToggleText(id consensus.RuleID) {
 	if l.OpenRule == id {
@@ -49,12 +39,7 @@ func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleID {
 
 // ArrangeRules moves the rules that are off to the top of the list. It is called when the list is opened and when the
 // pointer leaves the panel, so that no switch moves just before a click.
-func (p *Page) ArrangeRules() {
-	p.Rules.TopRules = 0
-	if s := p.Side(); s.HasRun() {
-		p.Rules.TopRules = s.State().RulesOff
-	}
-}
+func (p *Page) ArrangeRules() { p.Rules.TopRules = p.Side().State().RulesOff }
 
 // ShowTab shows a panel, and sorts the list of rules.
 func (p *Page) ShowTab(t Tab) {

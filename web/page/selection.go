@@ -253,15 +253,8 @@ func (p *Page) ToggleGroup(id consensus.NodeID) {
 
 // ChosenGroups returns the two groups of the partition that is being put together.
 func (p *Page) ChosenGroups() (one, other consensus.NodeSet) {
-	for i := range p.Side().State().Nodes {
-		id := consensus.NodeID(i + 1)
-		if p.Popover.ChosenNodes.Has(id) {
-			one.Add(id)
-		} else {
-			other.Add(id)
-		}
-	}
-	return one, other
+	all := consensus.FirstNodes(len(p.Side().State().Nodes))
+	return all.Intersect(p.Popover.ChosenNodes), all.Minus(p.Popover.ChosenNodes)
 }
 
 // PartitionGroups partitions the cluster into the two groups.

@@ -170,14 +170,16 @@ func (p *Player) PausedMarker() int {
 }
 
 // MarkerAt returns the index of the last marker at a moment, -1 if there is none.
-func (p *Player) MarkerAt(t consensus.Time) int {
-	found := -1
-	for i := range p.Markers {
-		if p.Markers[i].At == t {
-			found = i
+func (p *Player) MarkerAt(t consensus.Time) int { return p.LastMarkerBetween(t, t) }
+
+// LastMarkerBetween returns the index of the last marker in a time range, which includes both ends; -1 if there is none.
+func (p *Player) LastMarkerBetween(from, until consensus.Time) int {
+	for i, marker := range slices.Backward(p.Markers) {
+		if marker.At >= from && marker.At <= until {
+			return i
 		}
 	}
-	return found
+	return -1
 }
 
 // AdjacentMarker returns the index of the next marker after the moment that is shown, or of the previous one when dir is

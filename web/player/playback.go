@@ -210,12 +210,7 @@ func (p *Player) RoundCursor() {
 // computed up to the second one.
 func (p *Player) isEmptyBetween(t, to consensus.Time) bool {
 	from, until := min(t, to), max(t, to)
-	for i := range p.Markers {
-		if at := p.Markers[i].At; at >= from && at <= until {
-			return false
-		}
-	}
-	return p.allSides(func(s *Side) bool {
+	return p.LastMarkerBetween(from, until) < 0 && p.allSides(func(s *Side) bool {
 		return s.Head.Time >= to && s.Run.CountEventsUntil(from) == s.Run.CountEventsUntil(until)
 	})
 }

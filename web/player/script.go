@@ -23,8 +23,38 @@ func isAlgorithmSpecific(words []string) bool {
 	return len(words) > 0 && algorithmWords[words[0]] && !isLyingNode
 }
 
-// isTimedLine reports whether the words of a line have the form "at TIME ACTION ...".
-func isTimedLine(words []string) bool { return len(words) > 2 && words[0] == "at" }
+// scriptLine is a line of a script.
+type scriptLine struct {
+	text     string         // with its line end
+	words    []string       // without "at TIME"
+	isAction bool           // it has the form "at TIME ACTION ..."
+	at       consensus.Time // 0 unless it is an action
+}
+
+func parseLine(text string) scriptLine {
+	line := scriptLine{text: text, words: strings.Fields(text)}
+	if len(line.words) > 2 && line.words[0] == "at" {
+		line.at, _ = scenario.ParseSpan(line.words[1])
+		line.words, line.isAction = line.words[2:], true
+	}
+	return line
+}
+
+// isFault reports whether the line is an action that does more than describe the run or change its rules.
+func (l scriptLine) isFault() bool {
+	return l.isAction && !slices.Contains([]string{"mark", "off", "on"}, l.words[0])
+}
+
+// linesWhere returns the lines of a script that have a property.
+func linesWhere(script string, matches func(scriptLine) bool) string {
+	var b strings.Builder
+	for text := range strings.Lines(script) {
+		if matches(parseLine(text)) {
+			b.WriteString(text)
+		}
+	}
+	return b.String()
+}
 
 // nodeNumber returns 3 for the word "n3", and 0 for a word that names no node.
 func nodeNumber(word string) int {
@@ -58,11 +88,7 @@ func WithAlgorithm(script, engine string) string {
 	addedNodes := map[string]bool{} // the converted script lacks these nodes, so lines that name them are dropped
 	_, fileDigest := scenario.SplitAlgorithm(engine)
 	for line := range strings.Lines(script) {
-		words := strings.Fields(line)
-		if isTimedLine(words) {
-			words = words[2:]
-		}
-		switch {
+		switch words := parseLine(line).words; {
 		case len(words) == 2 && words[0] == "add":
 			addedNodes[words[1]] = true
 		case slices.ContainsFunc(words, func(word string) bool { return addedNodes[strings.TrimSuffix(word, ":")] }):
@@ -82,84 +108,36 @@ func WithAlgorithm(script, engine string) string {
 // WithAction appends the line of an action to a script. It removes the actions and markers after that moment, as the
 // worker does.
 func WithAction(script string, at consensus.Time, action string) string {
-	var b strings.Builder
-	for line := range strings.Lines(script) {
-		if words := strings.Fields(line); isTimedLine(words) {
-			if t, err := scenario.ParseSpan(words[1]); err == nil && t > at {
-				continue
-			}
-		}
-		b.WriteString(line)
-	}
-	return b.String() + action + "\n"
+	return linesWhere(script, func(l scriptLine) bool { return l.at <= at }) + action + "\n"
 }
 
 // WithEarlierActions inserts actions into a script at a moment. It keeps the later actions, but not the later
 // markers, because they describe another run.
 func WithEarlierActions(script string, at consensus.Time, actions []scenario.Action) string {
-	var before, after strings.Builder
-	for line := range strings.Lines(script) {
-		words, t := strings.Fields(line), consensus.Time(0)
-		if isTimedLine(words) {
-			t, _ = scenario.ParseSpan(words[1])
-		}
-		if t <= at {
-			before.WriteString(line)
-		} else if words[2] != "mark" {
-			after.WriteString(line)
-		}
-	}
+	before := linesWhere(script, func(l scriptLine) bool { return l.at <= at })
 	for _, a := range actions {
 		a.At = at
-		before.WriteString(a.String() + "\n")
+		before += a.String() + "\n"
 	}
-	return before.String() + after.String()
+	return before + linesWhere(script, func(l scriptLine) bool { return l.at > at && l.words[0] != "mark" })
 }
 
 // HasFaults reports whether a script has an action other than a marker or the switch of a rule.
-func HasFaults(script string) bool {
-	for line := range strings.Lines(script) {
-		words := strings.Fields(line)
-		if isTimedLine(words) && !nonFaultActions[words[2]] {
-			return true
-		}
-	}
-	return false
-}
-
-// nonFaultActions are the actions that only describe a run or change its rules.
-var nonFaultActions = map[string]bool{"mark": true, "off": true, "on": true}
+func HasFaults(script string) bool { return linesWhere(script, scriptLine.isFault) != "" }
 
 // WithRules changes a script so that exactly these rules are off, from the beginning to the end.
 // It removes the markers, because they describe another run.
 func WithRules(script string, off []string) string {
-	var setup, actions strings.Builder
-	for line := range strings.Lines(script) {
-		words := strings.Fields(line)
-		switch {
-		case isTimedLine(words):
-			if !nonFaultActions[words[2]] {
-				actions.WriteString(line)
-			}
-		case len(words) > 0 && words[0] != "off":
-			setup.WriteString(line)
-		}
-	}
+	setup := linesWhere(script, func(l scriptLine) bool { return !l.isAction && len(l.words) > 0 && l.words[0] != "off" })
 	for _, rule := range off {
-		setup.WriteString("off " + rule + "\n")
+		setup += "off " + rule + "\n"
 	}
-	return setup.String() + actions.String()
+	return setup + linesWhere(script, scriptLine.isFault)
 }
 
 // WithoutTitle removes the title of a script.
 func WithoutTitle(script string) string {
-	var kept strings.Builder
-	for line := range strings.Lines(script) {
-		if !strings.HasPrefix(line, "title ") {
-			kept.WriteString(line)
-		}
-	}
-	return kept.String()
+	return linesWhere(script, func(l scriptLine) bool { return !strings.HasPrefix(l.text, "title ") })
 }
 
 // IsAlgorithmLine reports whether the text of an action makes sense for one algorithm only.

@@ -173,7 +173,10 @@ func (s *Side) Setup() scenario.Setup {
 		setup.Dials[d] = s.Dial(scenario.Dial(d))
 	}
 	setup.Options = s.changedOptions()
-	setup.RulesOff = s.disabledRuleIDs()
+	setup.RulesOff = nil
+	for _, rule := range s.DisabledRules() {
+		setup.RulesOff = append(setup.RulesOff, rule.Key)
+	}
 	setup.EarlierEpochs = scenario.Epochs{} // a new run uses the current engine
 	return setup
 }
@@ -188,15 +191,14 @@ func (s *Side) changedOptions() (options []scenario.Option) {
 	return options
 }
 
-// disabledRuleIDs returns the rules that are off at the moment that is shown.
-func (s *Side) disabledRuleIDs() (ids []string) {
-	off := s.State().RulesOff
-	for i, rule := range s.Run.Protocol.Rules {
-		if off.Has(consensus.RuleID(i + 1)) {
-			ids = append(ids, rule.ID)
+// DisabledRules returns the rules that are off at the moment that is shown.
+func (s *Side) DisabledRules() (rules []view.RuleView) {
+	for i := range s.Run.Protocol.Rules {
+		if id := consensus.RuleID(i + 1); s.State().RulesOff.Has(id) {
+			rules = append(rules, s.Run.RuleView(s.Cursor, id))
 		}
 	}
-	return ids
+	return rules
 }
 
 // LiarLines returns script lines that describe how the nodes lie at the moment that is shown. In a new run, these lines

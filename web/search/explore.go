@@ -12,10 +12,7 @@ const exploredNodes = 3
 // Explorer tries every order of events in a small cluster. It finds the shortest run that breaks a promise, or shows
 // that there is none.
 type Explorer struct {
-	player      *player.Player
-	workers     *Workers
-	isOwnRun    func() bool
-	showRun     func(Found)
+	*Workers
 	exploration Exploration
 }
 
@@ -24,11 +21,6 @@ type Exploration struct {
 	Running bool
 	frame.Explored
 	script string // the script that is explored; "" before the first start
-}
-
-// NewExplorer returns an explorer; the arguments are those of NewHunter.
-func NewExplorer(w *Workers, isOwnRun func() bool, showRun func(Found)) *Explorer {
-	return &Explorer{player: w.player, workers: w, isOwnRun: isOwnRun, showRun: showRun}
 }
 
 // startScript returns the script to explore: a small cluster with the current rules and options. It returns "" if
@@ -64,8 +56,8 @@ func (x *Explorer) Start() {
 		return
 	}
 	script := ""
-	if current.script == "" || x.workers.task != x {
-		x.workers.beginTask(x, 1)
+	if current.script == "" || x.task != x {
+		x.beginTask(x, 1)
 		script = x.startScript()
 		x.exploration = Exploration{script: script}
 	}
@@ -81,11 +73,11 @@ func (x *Explorer) reset() { x.exploration = Exploration{} }
 
 // requestStates asks the worker to explore more states. A script starts a new exploration; "" continues the last one.
 func (x *Explorer) requestStates(script string) {
-	askWorker(x.workers, 0, frame.Explore{Script: script}, func(f frame.Explored) {
+	askWorker(x.Workers, 0, frame.Explore{Script: script}, func(f frame.Explored) {
 		x.exploration.Explored = f
 		switch {
 		case f.Done:
-			x.workers.endTask()
+			x.endTask()
 		case x.startScript() != x.exploration.script: // The rules have changed, so the result would not be shown.
 			x.Stop()
 		case x.exploration.Running:

@@ -17,11 +17,8 @@ const huntNodesMin = 3
 // Hunter looks for a run in which something goes wrong, because a rule is off, a node lies, a disk is wiped or an own engine
 // has a mistake.
 type Hunter struct {
-	player   *player.Player
-	workers  *Workers
-	isOwnRun func() bool
-	showRun  func(Found)
-	hunt     Hunt
+	*Workers
+	hunt Hunt
 }
 
 // Hunt is the progress of a Hunter.
@@ -31,12 +28,6 @@ type Hunt struct {
 	frame.Hunted                  // the combined result of all workers
 	script         string         // the script that is searched, with seed 1; "" before the first start
 	answerByWorker []frame.Hunted // the latest answer of each worker
-}
-
-// NewHunter returns a hunter. isOwnRun reports whether the run that is shown is the visitor's own; only such a run
-// can be searched. showRun is called with the run that is found.
-func NewHunter(w *Workers, isOwnRun func() bool, showRun func(Found)) *Hunter {
-	return &Hunter{player: w.player, workers: w, isOwnRun: isOwnRun, showRun: showRun}
 }
 
 // startScript returns the script from which a hunt starts. It contains the algorithm, its options, the rules that
@@ -83,12 +74,8 @@ func (h *Hunter) Hunt() *Hunt {
 // needs, and the first one that only improves speed. Each is nil if there is no such rule.
 func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 	s := h.player.Side()
-	for _, id := range s.Setup().RulesOff {
-		i, ok := s.Run.Protocol.Rule(id)
-		if !ok {
-			continue
-		}
-		switch r := &s.Run.Protocol.Rules[i-1]; {
+	for _, disabled := range s.DisabledRules() {
+		switch r := &s.Run.Protocol.Rules[disabled.ID-1]; {
 		case r.Protects != "":
 			promise = cmp.Or(promise, r)
 		case r.NeededForProgress:
@@ -139,22 +126,22 @@ func (h *Hunter) Start(seeksStall bool) {
 		return
 	}
 	isSameHunt := current.script != "" && current.SeeksStall == seeksStall
-	if !isSameHunt || current.Done || h.workers.task != h {
+	if !isSameHunt || current.Done || h.task != h {
 		h.beginHunt(seeksStall)
 	}
 	h.hunt.Running = true
-	for i := range h.workers.active {
+	for i := range h.active {
 		h.requestRuns(i, "") // does nothing if the worker is still busy
 	}
 }
 
 // beginHunt discards the results, and gives each worker a script with a seed of its own.
 func (h *Hunter) beginHunt(seeksStall bool) {
-	h.workers.beginTask(h, len(h.workers.links))
+	h.beginTask(h, len(h.links))
 	h.hunt = Hunt{
-		script: h.startScript(1), SeeksStall: seeksStall, answerByWorker: make([]frame.Hunted, len(h.workers.active)),
+		script: h.startScript(1), SeeksStall: seeksStall, answerByWorker: make([]frame.Hunted, len(h.active)),
 	}
-	for i := range h.workers.active {
+	for i := range h.active {
 		h.requestRuns(i, h.startScript(uint64(i+1)))
 	}
 }
@@ -167,7 +154,7 @@ func (h *Hunter) reset() { h.hunt = Hunt{} }
 // requestRuns lets worker i search for a while. A script starts a new search; "" continues the last one.
 func (h *Hunter) requestRuns(i int, script string) {
 	request := frame.Hunt{Script: script, FindStalls: h.hunt.SeeksStall}
-	askWorker(h.workers, i, request, func(answer frame.Hunted) {
+	askWorker(h.Workers, i, request, func(answer frame.Hunted) {
 		h.hunt.mergeAnswer(i, answer)
 		h.continueOrFinish(i, answer)
 	})
@@ -195,7 +182,7 @@ func (h *Hunter) continueOrFinish(i int, answer frame.Hunted) {
 		h.Stop()
 	case answer.Done:
 		wasRunning := h.hunt.Running
-		h.workers.endTask()
+		h.endTask()
 		if wasRunning {
 			h.Open()
 		}

@@ -11,17 +11,9 @@ import (
 type Judge struct {
 	Running bool
 
-	player       *player.Player
-	workers      *Workers
-	isOwnRun     func() bool
+	*Workers
 	judgedScript string         // the script of the engine that the report is about
 	report       *report.Report // nil: no report yet
-}
-
-// NewJudge returns a judge. isOwnRun reports whether the run that is shown is the visitor's own; only then can
-// its engine be judged.
-func NewJudge(w *Workers, isOwnRun func() bool) *Judge {
-	return &Judge{player: w.player, workers: w, isOwnRun: isOwnRun}
 }
 
 // shownEngineScript returns the engine of the run as a script, with its options and the rules that are off.
@@ -54,8 +46,8 @@ func (j *Judge) Start() {
 	if !ok || j.player.Phase != player.Running || isDone {
 		return
 	}
-	if r == nil || j.workers.task != j {
-		j.workers.beginTask(j, len(j.workers.links))
+	if r == nil || j.task != j {
+		j.beginTask(j, len(j.links))
 		j.judgedScript = j.shownEngineScript()
 		j.report = report.New(j.judgedScript, 1)
 	}
@@ -70,7 +62,7 @@ func (j *Judge) reset() { j.report = nil }
 
 // assignTasks gives a task to each worker that is free.
 func (j *Judge) assignTasks() {
-	for i, worker := range j.workers.active {
+	for i, worker := range j.active {
 		if worker.IsBusy() {
 			continue
 		}
@@ -78,7 +70,7 @@ func (j *Judge) assignTasks() {
 		if !ok {
 			return
 		}
-		askWorker(j.workers, i, task, func(result frame.Examined) {
+		askWorker(j.Workers, i, task, func(result frame.Examined) {
 			j.report.Record(task, result)
 			j.continueOrFinish()
 		})
@@ -88,7 +80,7 @@ func (j *Judge) assignTasks() {
 func (j *Judge) continueOrFinish() {
 	switch {
 	case j.report.Done():
-		j.workers.endTask()
+		j.endTask()
 	case j.player.Phase == player.Running && j.shownEngineScript() != j.judgedScript:
 		j.Stop() // The engine or its rules have changed, so the report would not be shown.
 	case j.Running:

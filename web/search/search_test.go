@@ -49,9 +49,9 @@ func newFixture(t *testing.T, off ...consensus.RuleID) *fixture {
 	f := &fixture{own: true}
 	links := []player.Link{&f.links[0], &f.links[1], &f.links[2], &f.links[3]}
 	f.Player = player.New(links)
-	f.workers = NewWorkers(f.Player, links)
 	own, show := func() bool { return f.own }, func(found Found) { f.shown = append(f.shown, found) }
-	f.hunter, f.explorer = NewHunter(f.workers, own, show), NewExplorer(f.workers, own, show)
+	f.workers = NewWorkers(f.Player, links, own, show)
+	f.hunter, f.explorer = &Hunter{Workers: f.workers}, &Explorer{Workers: f.workers}
 	f.open(t, 0, off...)
 	return f
 }
@@ -289,7 +289,7 @@ type control struct {
 
 // searches returns the controls of all searches, by name.
 func (f *fixture) searches() map[string]control {
-	judge := NewJudge(f.workers, func() bool { return f.own })
+	judge := &Judge{Workers: f.workers}
 	return map[string]control{
 		"hunt":    {func() { f.hunter.Start(false) }, func() bool { return f.hunter.hunt.Running }},
 		"explore": {f.explorer.Start, func() bool { return f.explorer.exploration.Running }},
@@ -323,7 +323,7 @@ func TestASearchThatFailsSaysSoAndBeginsAgain(t *testing.T) {
 
 func TestAReportBelongsToItsRules(t *testing.T) {
 	f := newFixture(t, 3)
-	judge := NewJudge(f.workers, func() bool { return f.own })
+	judge := &Judge{Workers: f.workers}
 	judge.Start()
 	f.open(t, 0, 4)
 	f.answer(2, frame.Examined{})

@@ -19,6 +19,9 @@ type Workers struct {
 	links  []player.Link    // the links to the workers from FirstWorker on
 	active []*player.Worker // the workers of the task; an element is nil if that worker is lost
 	task   task
+
+	isOwnRun func() bool // whether the run that is shown is the visitor's own; only such a run can be searched
+	showRun  func(Found)
 }
 
 // task is what the workers are doing.
@@ -35,9 +38,10 @@ type Found struct {
 	StallReason   string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
 }
 
-// NewWorkers returns the workers for searches. links must have the links to all workers of the page.
-func NewWorkers(p *player.Player, links []player.Link) *Workers {
-	return &Workers{player: p, links: links[FirstWorker:]}
+// NewWorkers returns the workers for searches. links must have the links to all workers of the page. showRun is called
+// with a run that is found.
+func NewWorkers(p *player.Player, links []player.Link, isOwnRun func() bool, showRun func(Found)) *Workers {
+	return &Workers{player: p, links: links[FirstWorker:], isOwnRun: isOwnRun, showRun: showRun}
 }
 
 // beginTask ends the previous task, and starts workers for a new one.

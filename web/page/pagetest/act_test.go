@@ -42,8 +42,8 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 		{"partition n1 n4 | n2 n3 n5", func(p *visitor) { p.keys("p"); p.ToggleGroup(5); p.ToggleGroup(1); p.PartitionGroups() }},
 		{"", func(p *visitor) { p.keys("p"); p.ToggleGroup(4); p.ToggleGroup(5); p.PartitionGroups() }},
 		{"pause c2 1s; wake c2", func(p *visitor) {
-			p.acted(func() { p.PauseProcess(consensus.Client(2), second) })
-			p.WakeProcess(consensus.Client(2))
+			p.acted(func() { p.Act(scenario.Action{Kind: scenario.Pause, Node: consensus.Client(2), Value: int64(second)}) })
+			p.Act(scenario.Action{Kind: scenario.Wake, Node: consensus.Client(2)})
 		}},
 		{"", func(p *visitor) { p.TurnDial(scenario.Latency, "10") }}, // its present value
 		{"", func(p *visitor) { p.SwitchRule(0, true); p.CrashOrRestart(6) }},
@@ -74,8 +74,8 @@ func TestActionsOnMessages(t *testing.T) {
 		p.PressKey(page.Key{Name: "M", Shift: true})
 		expect(t, "the previous message", p.Side().Selected.Message, want)
 	}
-	p.acted(func() { p.DuplicateMessage(first) })
-	p.acted(func() { p.DelayMessage(first) })
+	p.acted(func() { p.Act(scenario.Action{Kind: scenario.Copy, Message: first}) })
+	p.acted(func() { p.Act(scenario.Action{Kind: scenario.Hold, Message: first, Value: int64(50 * ms)}) })
 	p.keys("d")
 	expect(t, "the actions", p.actionsOf(0), fmt.Sprintf("timeout n4; copy %d; hold %d 50ms; drop %d", first, first, last))
 }

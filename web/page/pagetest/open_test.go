@@ -192,7 +192,7 @@ func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	expect(t, "the command of the form", p.ChosenCommand(), &p.Side().Run.Machine.Commands[0])
 	expect(t, "the service", p.Side().Dial(scenario.Service), scenario.ServiceOpen)
 	for _, want := range []int64{scenario.ServiceFenced, scenario.ServiceOpen} {
-		p.acted(func() { p.SetFencing(want == scenario.ServiceFenced) })
+		p.acted(func() { p.Act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: want}) })
 		expect(t, "the service after its switch", p.Side().Dial(scenario.Service), want)
 	}
 	p.ToggleFold("panels")

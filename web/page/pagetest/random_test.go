@@ -38,7 +38,9 @@ var changes = []deed{
 	{"heal", func(p *visitor, _ int) { p.Heal() }},
 	{"request", func(p *visitor, _ int) { p.SendWrite(consensus.None) }},
 	{"request at a node", func(p *visitor, n int) { p.SendWrite(p.someNode(n)) }},
-	{"pause a node", func(p *visitor, n int) { p.PauseProcess(p.someNode(n), 50*ms) }},
+	{"pause a node", func(p *visitor, n int) {
+		p.Act(scenario.Action{Kind: scenario.Pause, Node: p.someNode(n), Value: int64(50 * ms)})
+	}},
 	{"turn a dial", func(p *visitor, n int) { p.TurnDial(scenario.Latency, strconv.Itoa(5+n%20)) }},
 	{"switch a rule", func(p *visitor, n int) { p.SwitchRule(consensus.RuleID(1+n/2%20), n%2 == 0) }},
 	{"drop", func(p *visitor, _ int) { p.PressKey(page.Key{Name: "m"}); p.PressKey(page.Key{Name: "d"}) }},

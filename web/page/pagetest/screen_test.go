@@ -184,7 +184,7 @@ func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
 	}
 	p.LookUpWords("AppendEntries")
 	words := p.Screen().Lexicon
-	expect(t, "the words of both runs", words.PairedRows()[0].Words[0].Name+" "+words.PairedRows()[0].Words[1].Name+" "+words.SecondTitle, "AppendEntries accept (2a) Multi-Paxos")
+	expect(t, "the words of both runs", words.PairedRows[0].Words[0].Name+" "+words.PairedRows[0].Words[1].Name+" "+words.SecondTitle, "AppendEntries accept (2a) Multi-Paxos")
 }
 
 func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
