@@ -56,9 +56,7 @@ func (b *browser) createNextPainter() bool {
 		return true
 	}
 	if b.painters.timeline == nil {
-		b.painters.timeline = scene.NewTimeline(b.clearSurface("timeline"), scene.Events{
-			Seek: func(t consensus.Time) { b.page.JumpTo(t); b.afterInput() },
-		})
+		b.painters.timeline = scene.NewTimeline(b.clearSurface("timeline"), scene.Events{Seek: b.inputHandlers(0).Seek})
 		return true
 	}
 	return false

@@ -16,26 +16,14 @@ import (
 // fillHTML replaces the placeholders in a piece of HTML. args holds pairs of a name and a value. {name} becomes its
 // value in args, or else the translated text with this key. The replacement is escaped.
 func fillHTML(html string, args ...string) string {
-	var b strings.Builder
-	for {
-		before, after, more := strings.Cut(html, "{")
-		b.WriteString(before)
-		if !more {
-			return b.String()
+	return texts.Expand(html, func(name string) string {
+		for i := 0; i < len(args); i += 2 {
+			if args[i] == name {
+				return snippet.EscapeHTML(args[i+1])
+			}
 		}
-		name, rest, _ := strings.Cut(after, "}")
-		b.WriteString(snippet.EscapeHTML(placeholderValue(name, args)))
-		html = rest
-	}
-}
-
-func placeholderValue(name string, args []string) string {
-	for i := 0; i < len(args); i += 2 {
-		if args[i] == name {
-			return args[i+1]
-		}
-	}
-	return texts.Get(name)
+		return snippet.EscapeHTML(texts.Get(name))
+	})
 }
 
 // choice is an option of a list.

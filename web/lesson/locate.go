@@ -29,8 +29,9 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 		if i == 0 {
 			begin = view.Cursor{}
 		}
+		var found bool
 		if step.When != nil {
-			if found := place.findStart(step, run, begin, end); !found {
+			if place.Start, place.nodeBeforeAnswer, found = findFact(run, step.When, begin, end); !found {
 				return places, "when"
 			}
 		}
@@ -40,12 +41,12 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 		place.End = place.Start
 		switch step.Kind {
 		case Predict:
-			if found := place.findPredictionEnd(step, run, end); !found {
+			if place.End, place.nodeAfterAnswer, found = findFact(run, step.Until, run.Moment(place.Start), end); !found {
 				return places, "until"
 			}
 			place.judgeAnswers(step, run)
 		case Decide:
-			if found := place.findRequest(run, end); !found {
+			if found = place.findRequest(run, end); !found {
 				return places, "decide"
 			}
 		}
@@ -55,31 +56,17 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 	return places, ""
 }
 
-// findStart sets Start to the first moment between begin and end at which the step's fact When is true. It reports
-// whether there is such a moment.
-func (p *Place) findStart(s *Step, run *view.Run, begin view.Cursor, end consensus.Time) bool {
-	judge := NewJudge(run, s.When, begin)
-	at, ok := judge.FirstTrueTime(end)
-	if ok {
-		p.Start = at
-		p.nodeBeforeAnswer = judge.LastActor
+// findFact returns the first moment between begin and end at which a fact is true, and the node or client that made
+// it true. A nil fact is never found.
+func findFact(
+	run *view.Run, fact *Fact, begin view.Cursor, end consensus.Time,
+) (at consensus.Time, actor consensus.NodeID, found bool) {
+	if fact == nil {
+		return 0, consensus.None, false
 	}
-	return ok
-}
-
-// findPredictionEnd sets End to the first moment between Start and end at which the step's fact Until is true. It
-// reports whether there is such a moment.
-func (p *Place) findPredictionEnd(s *Step, run *view.Run, end consensus.Time) bool {
-	if s.Until == nil {
-		return false
-	}
-	judge := NewJudge(run, s.Until, run.Moment(p.Start))
-	at, ok := judge.FirstTrueTime(end)
-	if ok {
-		p.End = at
-		p.nodeAfterAnswer = judge.LastActor
-	}
-	return ok
+	judge := NewJudge(run, fact, begin)
+	at, found = judge.FirstTrueTime(end)
+	return at, judge.LastActor, found
 }
 
 // findRequest places a Decide step at the first request from Start on. It reports whether that request is answered by end.

@@ -37,34 +37,19 @@ func ValuesAt(run *view.Run, steps []Step, places []Place, step int, answered bo
 
 // Fill replaces the placeholders in a text. Unknown ones stay as they are and are returned.
 func (v *Values) Fill(text string) (filled string, unknown []string) {
-	var b strings.Builder
-	for {
-		before, rest, found := strings.Cut(text, "{")
-		name, after, closed := strings.Cut(rest, "}")
-		if !found || !closed {
-			return b.String() + text, unknown
+	filled = texts.Expand(text, func(name string) string {
+		if value, ok := v.lookup(name); ok {
+			return value
 		}
-		b.WriteString(before)
-		value, ok := v.lookup(name)
-		if !ok {
-			value = "{" + name + "}"
-			unknown = append(unknown, name)
-		}
-		b.WriteString(value)
-		text = after
-	}
+		unknown = append(unknown, name)
+		return "{" + name + "}"
+	})
+	return filled, unknown
 }
 
 // BlankPlaceholders replaces each placeholder in a text with an ellipsis. The page shows that until the run is loaded.
 func BlankPlaceholders(text string) string {
-	for {
-		before, rest, found := strings.Cut(text, "{")
-		_, after, closed := strings.Cut(rest, "}")
-		if !found || !closed {
-			return text
-		}
-		text = before + "…" + after
-	}
+	return texts.Expand(text, func(string) string { return "…" })
 }
 
 // lookup returns the value of a placeholder, and whether it has one.

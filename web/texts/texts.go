@@ -106,6 +106,20 @@ func Fill(text string, args ...string) string {
 	}
 }
 
+// Expand replaces each placeholder {name} of a text with valueOf(name). Unlike Fill, it keeps all spaces.
+func Expand(text string, valueOf func(name string) string) string {
+	var b strings.Builder
+	for {
+		before, rest, _ := strings.Cut(text, "{")
+		name, after, closed := strings.Cut(rest, "}")
+		if !closed {
+			return b.String() + text
+		}
+		b.WriteString(before + valueOf(name))
+		text = after
+	}
+}
+
 // placeholderValue returns the value of a placeholder, or the placeholder itself if args has no value for it.
 func placeholderValue(name string, args []string) string {
 	for i := 0; i+1 < len(args); i += 2 {

@@ -75,7 +75,8 @@ func (run *Run) networkSentence(e *trace.Event) string {
 	case consensus.KindReply:
 		return texts.Get("event.send-reply", args...)
 	}
-	return texts.Get("event.send", append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
+	return texts.Get("event.send",
+		append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
 }
 
 // yesNoSuffix returns the text for a reply that accepts or rejects, with a space in front. It returns "" for other messages.
