@@ -23,6 +23,7 @@
 //
 //	engine.go      Engine, and its inputs
 //	effects.go     the results of a step
+//	meter.go       how much a state machine may work in one step
 //	protocol.go    the description of an algorithm
 //	machine.go     state machines, and their descriptions
 //	service.go     writes to a service outside the cluster, with fencing tokens

@@ -22,10 +22,11 @@ type Effects struct {
 	SelfProposed []Request
 	// Notes record, in order, which variables changed and which rules fired.
 	Notes []Note
-	// Failure says that an own engine (see package guest) could not finish the step. Then the step has no other
-	// effects.
+	// Failure says that the step could not be finished: by an own engine (see package guest), or within MachineWorkMax.
+	// Then the step has no other effects.
 	Failure Failure
 
+	metered   meteredMachine
 	arena     []byte // holds the Data of Messages and the Result of Replies
 	lastData  []byte // of the last Send, for Resend
 	sentBytes int    // in Messages and Replies; each message of a broadcast counts
@@ -69,6 +70,7 @@ func (e *Effects) Reset() {
 	e.arena = e.arena[:0]
 	e.lastData = nil
 	e.sentBytes = 0
+	e.metered.work = 0
 }
 
 // CopyFrom overwrites e with a copy of other that shares no memory with it, except for the commands in SelfProposed.

@@ -18,7 +18,7 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 		out.Answer(reply, nil)
 	case n.machineInfo.IsRead(string(request.Command)): // The primary answers it from its own state.
 		n.fireRule(out, ruleRead, onlyOutcome, request.Client, request.Seq)
-		out.Answer(reply, n.machine.Apply(request.Command))
+		out.Answer(reply, out.Metered(n.machine).Apply(request.Command))
 	case !n.rulesOff.Has(ruleAtMostOnce) && n.findRequest(request) > 0:
 		n.answerRepeated(request, out)
 	case len(n.pendingRequests) >= pendingRequestsMax || n.lastIndex() >= LogMax:

@@ -49,7 +49,7 @@ func (n *Node) rebuildMachine(out *consensus.Effects) {
 	n.machine, n.sessions = n.emptyMachine.Clone(), consensus.Sessions{}
 	n.lastApplied = 0
 	for n.lastApplied < n.lastIndex() {
-		n.applyNextEntry()
+		n.applyNextEntry(out)
 	}
 	note := consensus.Note{Kind: consensus.NoteApply}
 	if n.lastApplied > 0 {
@@ -62,13 +62,13 @@ func (n *Node) rebuildMachine(out *consensus.Effects) {
 
 // applyNextEntry applies the next entry to the machine. It returns true if the request was applied before. Then
 // only its answer is repeated, unless the rule for that is off.
-func (n *Node) applyNextEntry() (result []byte, repeated bool) {
+func (n *Node) applyNextEntry(out *consensus.Effects) (result []byte, repeated bool) {
 	e := &n.log[n.lastApplied]
 	n.lastApplied++
 	if n.rulesOff.Has(ruleAtMostOnce) && n.sessions.LastSeq(e.Client) >= e.Seq {
-		return n.machine.Apply(e.Command), true
+		return out.Metered(n.machine).Apply(e.Command), true
 	}
-	return n.sessions.Apply(n.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
+	return n.sessions.Apply(out.Metered(n.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 }
 
 // applyUpTo applies the entries up to index i and answers the requests that wait for them.
@@ -78,7 +78,7 @@ func (n *Node) applyUpTo(i consensus.Index, out *consensus.Effects) {
 	}
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(i)})
 	for n.lastApplied < i {
-		result, repeated := n.applyNextEntry()
+		result, repeated := n.applyNextEntry(out)
 		note := n.log[n.lastApplied-1].Note(consensus.NoteApply, n.lastApplied)
 		switch {
 		case repeated && n.rulesOff.Has(ruleAtMostOnce):

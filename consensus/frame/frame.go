@@ -188,7 +188,7 @@ type (
 		EventCount uint32
 		Digest     uint64
 		State      HeadState
-		HaltReason string // a phrase, set if an own engine has ended the run; State is then Full
+		HaltReason string // a phrase, set if an engine has ended the run; State is then Full
 	}
 	// Acted reports that an action is now part of the recording. Line is its line in a script. Forked is set if
 	// later events or actions were dropped.

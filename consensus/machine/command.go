@@ -193,8 +193,20 @@ func isSeparator(r rune) bool { return r <= ' ' || r == asciiDelete }
 
 const asciiDelete = 0x7f
 
-// Answer is a buffer that a machine reuses for its answers.
-type Answer struct{ buffer []byte }
+// Answer is a buffer that a machine reuses for its answers. It also counts the work for them.
+type Answer struct {
+	buffer []byte
+	work   int
+}
+
+// AddWork counts work that grows with the state, such as a loop over all rows. The unit is that of consensus.MachineWorkMax.
+func (a *Answer) AddWork(units int) { a.work += units }
+
+// TakeWork implements consensus.WorkCounter.
+func (a *Answer) TakeWork() (units int) {
+	units, a.work = a.work, 0
+	return units
+}
 
 // Reply joins the parts into an answer, which is valid until the next call. It is not inlined, because its many calls would
 // make the download larger.

@@ -107,9 +107,9 @@ func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
 func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
 	if r.disabledRules.Has(ruleOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
 		r.fire(out, ruleOnce, onceOff, e.Client, uint32(slot), e.Seq)
-		return r.machine.Apply(e.Command), false
+		return out.Metered(r.machine).Apply(e.Command), false
 	}
-	result, repeated = r.sessions.Apply(r.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
+	result, repeated = r.sessions.Apply(out.Metered(r.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 	if repeated {
 		r.fire(out, ruleOnce, onceSkipped, e.Client, uint32(slot), e.Seq)
 	}

@@ -142,9 +142,9 @@ func (r *Raft) applyEntry(i consensus.Index, out *consensus.Effects) {
 func (r *Raft) applyOnce(i consensus.Index, e *consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
 	if r.rulesOff.Has(ruleApplyOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
 		r.fire(out, ruleApplyOnce, onceOff, e.Client, uint32(i), e.Seq)
-		return r.machine.Apply(e.Command), false
+		return out.Metered(r.machine).Apply(e.Command), false
 	}
-	result, repeated = r.sessions.Apply(r.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
+	result, repeated = r.sessions.Apply(out.Metered(r.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 	if repeated {
 		r.fire(out, ruleApplyOnce, onceSkipped, e.Client, uint32(i), e.Seq)
 	}

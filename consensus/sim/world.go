@@ -268,7 +268,7 @@ func (w *World) Full() bool {
 	return w.events.len() >= EventsMax || w.now >= scenario.RunMax || w.HoldsTooMuch() || w.haltReason != ""
 }
 
-// HaltReason returns why an engine written by the user has ended the run, or "" if none has. Such a run is full.
+// HaltReason returns why an engine has ended the run (consensus.Halted), or "" if none has. Such a run is full.
 func (w *World) HaltReason() string { return w.haltReason }
 
 // Idle reports whether nothing will happen without another action.

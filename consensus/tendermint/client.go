@@ -91,7 +91,7 @@ func (t *Tendermint) applyEntry(e *consensus.Entry, index consensus.Index, answe
 		return
 	}
 	t.dropSuperseded(e)
-	result, repeated := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
+	result, repeated := t.sessions.Apply(out.Metered(t.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 	if repeated {
 		note.Sub = 1 // marks a repeated request; see consensus.NoteApply
 	}

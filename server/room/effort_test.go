@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/trace"
 )
@@ -128,5 +129,43 @@ func TestCommandsCountAsEffort(t *testing.T) {
 	}
 	if most == 0 || most > 64 {
 		t.Errorf("a slice applies up to %d commands", most)
+	}
+}
+
+// costlyScript fills a folder, renames it again and again, and then restarts the node, which has to apply all that at once.
+func costlyScript(engine string, renames int) string {
+	script := "engine " + engine + "\nmachine files\nnodes 1\nclients 1\nlatency 0s jitter 0s disk 0s\nat 1s request c1: mkdir /a\n"
+	at := 1000
+	add := func(line string) {
+		at += 2
+		script += fmt.Sprintf("at %dms %s\n", at, line)
+	}
+	for i := range 700 {
+		add(fmt.Sprint("request c1: create /a/", i))
+	}
+	for i := range renames {
+		add("request c1: rename " + []string{"/a /b", "/b /a"}[i%2])
+	}
+	return script + "at 5s crash n1\nat 5s restart n1\n"
+}
+
+// No engine lets one step take seconds. The run ends before that step, also for a tab and after a restart of the relay.
+func TestACostlyStepEndsTheRun(t *testing.T) {
+	for _, engine := range []string{"raft", "multipaxos", "tendermint", "copying"} {
+		l := newLab(t, costlyScript(engine, 400), 1)
+		if l.room.world.RunUntil(6*consensus.Second, 0); l.room.world.HaltReason() != consensus.TooMuchWorkText {
+			t.Errorf("%s: the run is at %v, and was halted with %q", engine, l.room.world.Now(), l.room.world.HaltReason())
+		}
+	}
+	for renames, want := range map[int]frame.RoomState{200: frame.Playing, 400: frame.Over} {
+		l := newLab(t, costlyScript("raft", renames), 1)
+		owner := l.enter("Ada", l.owner, "")
+		owner.conduct(frame.Claim, 1, 0)
+		owner.conduct(frame.SetPace, 0, uint64(consensus.Second))
+		owner.conduct(frame.Play, 0, 0)
+		l.until(8 * Second)
+		if l.forget(l.store); !owner.open || owner.room.State != want || l.room.state != want {
+			t.Errorf("after %d renames the room is in state %d, and its tab was closed with %q", renames, owner.room.State, owner.why)
+		}
 	}
 }

@@ -49,7 +49,7 @@ func (s *Side) Algorithm() string { return scenario.AlgorithmOf(s.Script) }
 // HasOwnEngine reports whether the side runs an own engine. It is false for a trace that such an engine has written.
 func (s *Side) HasOwnEngine() bool { return s.HasRun() && s.Run.Setup.File != 0 && !s.IsTrace }
 
-// HaltReason returns why an own engine has ended the run. It returns "" if none has.
+// HaltReason returns why an engine has ended the run. It returns "" if none has.
 func (s *Side) HaltReason() string {
 	if s.Head.HaltReason == "" {
 		return ""

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"unicode"
 
+	"parley/consensus"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
 	"parley/consensus/scenario/library"
@@ -79,6 +80,7 @@ func said(t *testing.T) (all []string) {
 			add(m.Caption)
 		}
 	}
+	add(consensus.TooMuchWorkText)
 	add("{1} or {2}") // of the lists in answers
 	for _, status := range []int{400, 403, 404, 405, 413, 422, 426, 429, 500, 501, 503, 507} {
 		add(http.StatusText(status))

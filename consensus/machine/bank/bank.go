@@ -121,6 +121,7 @@ func (b *Bank) Apply(command []byte) []byte {
 	case "open":
 		return b.open(c.Words[0])
 	}
+	b.AddWork(len(b.Balances.Rows) / 32)
 	return b.Reply(machine.FormatNumber(b.sum())) // The command is total.
 }
 

@@ -217,6 +217,7 @@ func (f *Files) rename(from, to string) []byte {
 	}
 	first, _ := f.Entries.Find([]byte(from + "/"))
 	end, _ := f.Entries.Find([]byte(from + "0")) // '0' follows '/' in ASCII, so this is the end of the folder
+	f.AddWork(end - first)
 	inside := append([]machine.Row[*entry](nil), f.Entries.Rows[first:end]...)
 	for i := range inside {
 		inside[i].Key = to + inside[i].Key[len(from):]
@@ -265,6 +266,7 @@ func (f *Files) expireLease(word []byte) []byte {
 
 // list answers with the names in a folder. The prefix is its path with a final slash.
 func (f *Files) list(prefix string) []byte {
+	f.AddWork(len(f.Entries.Rows) / 4)
 	var names []string
 	for _, row := range f.Entries.Rows {
 		if name, hasPrefix := strings.CutPrefix(row.Key, prefix); hasPrefix && !strings.Contains(name, "/") {

@@ -185,6 +185,7 @@ func (l *Lock) applyToNode(c *machine.Command) []byte {
 
 // triggerWatches marks the watches of the nodes and locks that were removed.
 func (l *Lock) triggerWatches() {
+	l.AddWork(2 * len(l.Watches.Rows))
 	for _, row := range l.Watches.Rows {
 		if _, name, _ := strings.Cut(row.Key, " "); *row.Value != watchTriggered && l.Nodes.Get([]byte(name)) == nil {
 			*machine.Edit(&l.Watches, []byte(row.Key)) = watchTriggered
@@ -214,6 +215,7 @@ func (l *Lock) removeWatches(session string, all bool) string {
 	var remaining []machine.Row[*uint32]
 	first, _ := l.Watches.Find([]byte(session + " "))
 	end, _ := l.Watches.Find([]byte(session + "!")) // '!' follows ' ' in ASCII, so this is the end of the session's rows
+	l.AddWork(end - first)
 	for _, row := range l.Watches.Rows[first:end] {
 		if all || *row.Value == watchTriggered {
 			notice = append(notice, ", "+row.Key[len(session)+1:]+" was freed"...)
@@ -297,6 +299,7 @@ func (l *Lock) endSession(session string) {
 	if i, found := l.Sessions.Find([]byte(session)); found {
 		l.Sessions.DeleteRow(i)
 	}
+	l.AddWork(len(l.Nodes.Rows) / 16)
 	for i := len(l.Nodes.Rows) - 1; i >= 0; i-- {
 		if l.Nodes.Rows[i].Value.Session == session {
 			l.Nodes.DeleteRow(i)

@@ -248,6 +248,7 @@ func (q *Queue) expire(word []byte) []byte {
 	}
 	for _, row := range q.Topics.Rows {
 		for g := range row.Value.Groups {
+			q.AddWork(len(row.Value.Groups[g].Unacked) / 32)
 			for i, d := range row.Value.Groups[g].Unacked {
 				if d.DeadlineID == expired.ID {
 					q.editTopic([]byte(row.Key)).Groups[g].Unacked[i].DeadlineID = 0
