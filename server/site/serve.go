@@ -3,12 +3,15 @@ package site
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"io"
 	"net/http"
 	"path"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/klauspost/compress/gzip"
 
 	"parley/server/answer"
 )
@@ -55,14 +58,19 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	h := w.Header()
-	content := f.plain
+	var content sizedReader
 	switch {
 	case f.brotli != nil && answer.AcceptsEncoding(r, "br"):
 		h.Set("Content-Encoding", "br")
-		content = f.brotli
+		content = bytes.NewReader(f.brotli())
 	case f.gzip != nil && answer.AcceptsEncoding(r, "gzip"):
 		h.Set("Content-Encoding", "gzip")
-		content = f.gzip
+		content = bytes.NewReader(f.gzip())
+	case f.brotli != nil: // the plain forms of all files would take 60 MB, and no browser asks for them
+		r.Header.Del("Range")
+		content = newGunzipReader(f.gzip())
+	default:
+		content = bytes.NewReader(f.plain())
 	}
 	for _, fileHeader := range headersOf(f.name) {
 		h.Set(fileHeader.name, fileHeader.value)
@@ -70,8 +78,39 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Add("Vary", "Accept-Encoding")
 	h.Set("ETag", `"`+f.etag+h.Get("Content-Encoding")+`"`)
 	h.Set("Content-Type", cmp.Or(mediaTypes[path.Ext(f.name)], "application/octet-stream"))
-	h.Set("Content-Length", strconv.Itoa(len(content())))
-	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(content()))
+	h.Set("Content-Length", strconv.FormatInt(content.Size(), 10))
+	http.ServeContent(w, r, "", time.Time{}, content)
+}
+
+type sizedReader interface {
+	io.ReadSeeker
+	Size() int64
+}
+
+// gunzipReader decompresses a file while it is sent. It cannot serve ranges.
+type gunzipReader struct {
+	io.Reader
+	size int64
+}
+
+func newGunzipReader(compressed []byte) gunzipReader {
+	r, err := gzip.NewReader(bytes.NewReader(compressed))
+	if err != nil {
+		panic(err) // the site has compressed the file itself
+	}
+	size := binary.LittleEndian.Uint32(compressed[len(compressed)-4:]) // ISIZE in RFC 1952
+	return gunzipReader{r, int64(size)}
+}
+
+// Size returns the size of the decompressed file in bytes.
+func (g gunzipReader) Size() int64 { return g.size }
+
+// Seek does not move. http.ServeContent calls it only to learn the size.
+func (g gunzipReader) Seek(_ int64, whence int) (int64, error) {
+	if whence == io.SeekEnd {
+		return g.size, nil
+	}
+	return 0, nil
 }
 
 // mediaTypes are the media types of the files, by extension. Package mime would read the table of the system, which

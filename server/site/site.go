@@ -124,7 +124,7 @@ func (s *Site) addBrotli(name string, compressed []byte) {
 
 // lazyGzip returns a function that compresses content the first time that it is called.
 func lazyGzip(content func() []byte) func() []byte {
-	return sync.OnceValue(func() []byte { return Gzip(content()) })
+	return sync.OnceValue(func() []byte { return bytes.Clone(Gzip(content())) }) // the copy has no spare capacity
 }
 
 // compressors are kept for the next call of Gzip, since each takes a megabyte.
