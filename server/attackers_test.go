@@ -20,6 +20,7 @@ import (
 	"parley/consensus/guest/guesttest"
 	"parley/consensus/hosting"
 	"parley/server/relay/bot"
+	"parley/server/site"
 )
 
 // attackers are what strangers do, each from an address of its own, again and again.
@@ -79,6 +80,25 @@ var attackers = [...]struct {
 			}
 		}
 		s.rest(ctx, 15*time.Second)
+	}},
+	{"sends heads with many parts, and bodies in tiny chunks", 4, func(ctx context.Context, s *stranger) {
+		start := fmt.Sprintf("POST /s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %d.0.0.1\r\n", 1+s.random.IntN(8))
+		for _, rest := range []string{strings.Repeat("a:\n", 5000), "Transfer-Encoding: chunked\r\n\r\n" + strings.Repeat("1\r\na\r\n", 10_000)} {
+			if conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://")); err == nil {
+				defer conn.Close()
+				_, _ = io.WriteString(conn, start+rest)
+			}
+		}
+		s.rest(ctx, 100*time.Millisecond)
+	}},
+	{"asks for each file of the site in each encoding", 1, func(ctx context.Context, s *stranger) {
+		if pages, err := site.Embedded(); err == nil {
+			for _, name := range pages.Names() {
+				s.fetch(ctx, "HEAD", "/"+name, "") // Go asks for the plain form with HEAD
+				s.rest(ctx, 10*time.Millisecond)
+			}
+		}
+		s.rest(ctx, time.Minute)
 	}},
 	{"lies", 10, func(ctx context.Context, s *stranger) {
 		c := s.enter(ctx, "nodes 3\n")

@@ -65,6 +65,7 @@ func (c *guardedConn) setState(state http.ConnState) {
 	switch state {
 	case http.StateNew, http.StateIdle:
 		c.expectsHead.Store(true)
+		c.head = headScanner{parts: c.head.parts} // after a pipelined head, it may have scanned a body
 	case http.StateHijacked:
 		c.isWebSocket.Store(true)
 	}

@@ -82,6 +82,34 @@ func TestAPipelinedHeadHasFewParts(t *testing.T) {
 	}
 }
 
+// The body of a pipelined request looks like the beginning of a head. The empty line after it must not end the next head.
+func TestABodyHidesNoHead(t *testing.T) {
+	conn := dialGuarded(t, httptest.NewUnstartedServer(http.NotFoundHandler()))
+	replies := bufio.NewReader(conn)
+	const start = "GET / HTTP/1.1\r\nHost: parley\r\n"
+	for i, part := range []string{
+		start + "\r\nPOST / HTTP/1.1\r\nHost: parley\r\nContent-Length: 2\r\n\r\n", "x\n", "\r\n" + start + strings.Repeat("A:\n", 1200) + "\r\n",
+	} {
+		time.Sleep(50 * time.Millisecond) // the server then usually waits for the next request
+		_, _ = io.WriteString(conn, part)
+		reply, err := http.ReadResponse(replies, nil)
+		if isAnswered := err == nil && reply.StatusCode == http.StatusNotFound; isAnswered != (i < 2) {
+			t.Fatalf("request %d is answered: %t", i+1, isAnswered)
+		} else if isAnswered {
+			_, _ = io.Copy(io.Discard, reply.Body)
+		}
+	}
+}
+
+// The server neither waits for a body without a length nor reads it.
+func TestChunkedBodiesAreRefused(t *testing.T) {
+	conn := dialGuarded(t, httptest.NewUnstartedServer((&serveOptions{requestRate: 1}).limitRequests(http.NotFoundHandler())))
+	_, _ = io.WriteString(conn, "GET / HTTP/1.1\r\nHost: parley\r\nTransfer-Encoding: chunked\r\n\r\n")
+	if reply, err := io.ReadAll(conn); err != nil || !strings.HasPrefix(string(reply), "HTTP/1.1 411 ") {
+		t.Errorf("the reply is %q, and ends with %v", reply, err)
+	}
+}
+
 // An evicted connection no longer counts. So its handler has to end, even if the body of the request is unread.
 func TestClosingAConnectionEndsItsRequest(t *testing.T) {
 	type connKey struct{}

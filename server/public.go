@@ -78,7 +78,7 @@ func (o *serveOptions) limitProxiedConnections(s *http.Server, connections *visi
 	s.Handler = answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		conn := r.Context().Value(connKey{}).(net.Conn)
 		if !connections.Enter(conn, o.visitorOf(r)) {
-			w.Header().Set("Connection", "close") // otherwise the server would wait for the body of the request
+			hangUp(w)
 			return &answer.Refusal{
 				Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute,
 			}
@@ -94,6 +94,8 @@ const (
 	requestBurstTime = 150 * time.Second
 	// bytesPerRequest is how many bytes of a response count as another request.
 	bytesPerRequest = 128 << 10
+	// bodyBytesPerRequest is the same for the body of a request, of which net/http reads at most readBodyBytesMax.
+	bodyBytesPerRequest, readBodyBytesMax = 16 << 10, 256 << 10
 	// refusalDelay is how long the server waits before it refuses a request. This slows down a flood of requests.
 	refusalDelay = time.Second
 )
@@ -111,13 +113,27 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			case <-time.After(refusalDelay):
 			case <-r.Context().Done():
 			}
+			if r.ContentLength != 0 {
+				hangUp(w)
+			}
 			return answer.OverGeneralLimit(wait)
+		}
+		if r.ContentLength < 0 { // a body of tiny chunks costs as much as hundreds of requests, and no browser sends one
+			hangUp(w)
+			http.Error(w, "Send the request again with a Content-Length.", http.StatusLengthRequired)
+			return nil
 		}
 		if strings.Contains(r.Header.Get("Range"), ",") {
 			r.Header.Del("Range") // thousands of ranges cost as much as hundreds of requests, and no browser asks for two
 		}
 		sentBytes := httpsnoop.CaptureMetrics(next, w, r).Written
-		rate.Spend(client, int(sentBytes/bytesPerRequest))
+		rate.Spend(client, int(sentBytes/bytesPerRequest+min(r.ContentLength, readBodyBytesMax)/bodyBytesPerRequest))
 		return nil
 	})
+}
+
+// hangUp makes the server close the connection after its answer. Otherwise it would read the body of the request.
+func hangUp(w http.ResponseWriter) {
+	w.Header().Set("Connection", "close")
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now())
 }
