@@ -41,6 +41,7 @@ var (
 	CloseServerFull   = &Closure{closeTryAgainLater, "The server has as many connections as it allows. Try again later."}
 	CloseVisitorFull  = &Closure{closeTryAgainLater, "Your network has as many connections as the server allows. Close some tabs, or try again later."}
 	CloseTooOften     = &Closure{closeTryAgainLater, "Your network has opened many connections in a short time. The page connects again by itself."}
+	CloseTooBusy      = &Closure{closeTryAgainLater, "Your network has asked for very much in a short time. The page connects again by itself."}
 	CloseNoMemory     = &Closure{closeTryAgainLater, "The server has no memory for another room now. Try again in a minute."}
 	CloseTooSlow      = &Closure{closeTryAgainLater, "The connection was too slow to follow the room. The page connects again by itself."}
 	CloseBug          = &Closure{closeInternalError, "The room has failed because of a bug in the server. It is being restored."}

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -162,7 +164,7 @@ func TestAClassCallsTheAPIAtOnce(t *testing.T) {
 	t.Parallel()
 	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
 	var pupils sync.WaitGroup
-	for range 30 {
+	for range 3 * 4 { // three times as many as gate.mjs lets in at once
 		pupils.Go(func() {
 			if r, body := ask(t, "GET", page, "", "CF-Connecting-IP", string(school)); r.StatusCode != http.StatusOK {
 				t.Errorf("a pupil gets %d %.200s", r.StatusCode, body)
@@ -170,6 +172,68 @@ func TestAClassCallsTheAPIAtOnce(t *testing.T) {
 		})
 	}
 	pupils.Wait()
+}
+
+// A stranger with a network of 48 bits keeps many requests waiting. A teacher's request does not wait for all of them.
+func TestNetworksTakeTurnsAtTheAPI(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes many requests")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	const requests = 100
+	var strangers sync.WaitGroup
+	var answered atomic.Int32
+	for n := range requests {
+		strangers.Go(func() {
+			ask(t, "GET", l.URL+"/r/"+room.NewID(), "", "CF-Connecting-IP", fmt.Sprintf("2001:db8:7:%x00::1", n))
+			answered.Add(1)
+		})
+	}
+	for answered.Load() < 8 {
+		time.Sleep(time.Millisecond)
+	}
+	before := answered.Load()
+	r, _ := ask(t, "GET", l.URL+"/healthz", "", "CF-Connecting-IP", string(newcomer()))
+	if waitedFor := answered.Load() - before; r.StatusCode != http.StatusOK || waitedFor > requests/2 {
+		t.Errorf("the teacher gets %d after %d requests of the stranger", r.StatusCode, waitedFor)
+	}
+	strangers.Wait()
+}
+
+// An owner with many tabs loads long scripts as often as each tab may. Together they are too much for the isolate.
+func TestCostlyMessagesAreLimited(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it floods a room")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	stranger := &http.Client{Transport: newcomer()}
+	made, err := bot.CreateRoom(stranger, l.URL, "nodes 3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	script := frame.Load{Script: "nodes 3\n" + strings.Repeat("# "+strings.Repeat("x", 98)+"\n", 300)}
+	var owners sync.WaitGroup
+	var wasClosed atomic.Bool
+	for range 60 {
+		b := bot.Join(bot.Config{URL: l.URL, Room: made.ID, Token: made.Token, Client: stranger})
+		t.Cleanup(b.Leave)
+		owners.Go(func() {
+			for range 20 {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second/2)
+				_, _ = b.Do(ctx, script)
+				<-ctx.Done() // so the tab stays within the limits of its connection
+				cancel()
+				if b.View().DisconnectCount > 0 {
+					wasClosed.Store(true)
+				}
+			}
+		})
+	}
+	if owners.Wait(); !wasClosed.Load() {
+		t.Error("no tab was closed")
+	}
 }
 
 // Many rooms in which little happens do not push a class out of memory between two of its messages.

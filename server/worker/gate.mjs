@@ -2,31 +2,62 @@
 // lets only a few instances live at once, and none of them waits for a slow visitor.
 import api from "./api/worker.mjs";
 
-// instancesMax is how many instances may live at once, and visitorInstancesMax is how many of them for one visitor.
-const instancesMax = 4, visitorInstancesMax = 2;
+// instancesMax is how many instances may live at once. One that takes longer than instanceMaxMs no longer counts.
+const instancesMax = 4, instanceMaxMs = 5000;
 
 // bodyMax is the largest body in bytes that the API takes: links.SizeMax and roomhttp.ScriptMax.
 const bodyMax = 64 << 10;
 
 // bodyMaxMs is how long a body may take to arrive, and waitMaxMs is how long a request waits for an instance.
-const bodyMaxMs = 15_000, waitMaxMs = 60_000;
+const bodyMaxMs = 15_000, waitMaxMs = 25_000;
 
-// instanceMaxMs is how long an instance counts at most. The runtime may cancel its request without notice.
-const instanceMaxMs = 5000;
+// waitingMax is how many requests may wait: in all, from a wide network, from a near one, and from a visitor.
+const waitingMax = [2048, 512, 128, 64];
 
-// pollMs is how often a waiting request looks for a free place.
-const pollMs = 10;
+// FairQueue is a queue in which networks take turns, and within each network its parts do.
+class FairQueue {
+  size = 0;
+  #parts = new Map(); // a FairQueue for each network, in the order of their turns
+  #items = []; // if this is the queue of one visitor
 
-// turnKeepMs is how long a visitor keeps their turn after a request has last looked.
-const turnKeepMs = 500;
+  // hasSpace reports whether this queue, and that of each network, is below its limit.
+  hasSpace([network, ...inner], [max, ...innerMax]) {
+    return this.size < max && (this.#parts.get(network)?.hasSpace(inner, innerMax) ?? true);
+  }
 
-// The instances that live: for each, its visitor and the time at which it stops counting.
+  // push adds an item for a list of networks, the widest first.
+  push([network, ...inner], item) {
+    this.size++;
+    if (network === undefined) return this.#items.push(item);
+    if (!this.#parts.has(network)) this.#parts.set(network, new FairQueue());
+    this.#parts.get(network).push(inner, item);
+  }
+
+  // shift removes and returns the next item. The queue must not be empty.
+  shift() {
+    this.size--;
+    if (this.#parts.size === 0) return this.#items.shift();
+    const [[network, part]] = this.#parts;
+    const item = part.shift();
+    this.#parts.delete(network);
+    if (part.size > 0) this.#parts.set(network, part);
+    return item;
+  }
+}
+
+// Each instance that counts is an object with the time at which it stops counting.
 const instances = new Set();
-// The visitors who wait for an instance, in the order of their turns. The value is the time at which each stops counting.
-const waitingVisitors = new Map();
+// Each waiting request is an object with its deadline, and a function that admits it.
+const waiting = new FairQueue();
 
-// callAPI returns the API's answer to the request of a visitor.
-export async function callAPI(request, env, ctx, visitor) {
+// callAPI returns the API's answer to a request. networks are those around its visitor, the widest first.
+export function callAPI(request, env, ctx, networks) {
+  const answer = answerInTurn(request, env, ctx, networks);
+  ctx.waitUntil(answer); // otherwise a visitor who leaves could cancel the request, and its place would not be freed
+  return answer;
+}
+
+async function answerInTurn(request, env, ctx, networks) {
   if (request.body) {
     const body = await readBody(request.body);
     if (!body) return refusal(request, 408, "The request did not arrive in time. Try again.");
@@ -34,13 +65,39 @@ export async function callAPI(request, env, ctx, visitor) {
     headers.delete("Content-Length");
     request = new Request(request, { headers, body });
   }
-  const instance = await awaitPlace(visitor);
+  const instance = await awaitTurn(networks);
   if (!instance) return refusal(request, 503, "The server is busy. Try again in a minute.");
   try {
     const answer = await api.fetch(request, env, ctx);
     return answer.body ? new Response(await answer.arrayBuffer(), answer) : answer;
   } finally {
     instances.delete(instance);
+    admitWaiting();
+  }
+}
+
+// awaitTurn waits until a request may start an instance, and returns its entry in instances. It returns null if too many
+// requests wait, or after waitMaxMs.
+async function awaitTurn(networks) {
+  admitWaiting();
+  if (!waiting.hasSpace(networks, waitingMax)) return null;
+  const { promise, resolve } = Promise.withResolvers();
+  const timer = setTimeout(() => resolve(null), waitMaxMs);
+  waiting.push(networks, { deadline: Date.now() + waitMaxMs, admit: resolve });
+  admitWaiting();
+  return promise.finally(() => clearTimeout(timer));
+}
+
+// admitWaiting gives the free places to waiting requests.
+function admitWaiting() {
+  const now = Date.now();
+  for (const instance of instances) if (now > instance.countsUntil) instances.delete(instance);
+  while (instances.size < instancesMax && waiting.size > 0) {
+    const { deadline, admit } = waiting.shift();
+    if (now >= deadline) continue;
+    const instance = { countsUntil: now + instanceMaxMs };
+    instances.add(instance);
+    admit(instance);
   }
 }
 
@@ -74,32 +131,4 @@ async function readBody(stream) {
   } finally {
     clearTimeout(timer);
   }
-}
-
-// awaitPlace waits until a visitor may start an instance, and returns its entry in instances. It returns null after waitMaxMs.
-// Visitors take turns, however many requests each of them has.
-async function awaitPlace(visitor) {
-  for (const deadline = Date.now() + waitMaxMs; Date.now() < deadline; await scheduler.wait(pollMs)) {
-    waitingVisitors.set(visitor, Date.now() + turnKeepMs);
-    removeExpired();
-    if (instances.size < instancesMax && nextVisitor() === visitor) {
-      const instance = { visitor, expiresAt: Date.now() + instanceMaxMs };
-      waitingVisitors.delete(visitor);
-      instances.add(instance);
-      return instance;
-    }
-  }
-  return null;
-}
-
-// nextVisitor returns the first waiting visitor who may have another instance.
-function nextVisitor() {
-  const countOf = (visitor) => [...instances].filter((instance) => instance.visitor === visitor).length;
-  return [...waitingVisitors.keys()].find((visitor) => countOf(visitor) < visitorInstancesMax);
-}
-
-// removeExpired removes what cancelled requests have left behind.
-function removeExpired() {
-  for (const instance of instances) if (Date.now() > instance.expiresAt) instances.delete(instance);
-  for (const [visitor, expiresAt] of waitingVisitors) if (Date.now() > expiresAt) waitingVisitors.delete(visitor);
 }

@@ -18,6 +18,9 @@ const restDelayMs = 1000;
 // restoreMaxMs is how long restoring a room may take. The runtime resets an object that blocks its events for 30 s.
 const restoreMaxMs = 25_000;
 
+// restorePollMs is how often a room that waits to be restored looks whether it may begin.
+const restorePollMs = 50;
+
 // failedKeepMs is how long a room that cannot be run is kept after its first failure.
 const failedKeepMs = 7 * 24 * 3600 * 1000;
 
@@ -208,8 +211,8 @@ export class Room extends DurableObject {
     const recordSize = partSizes.reduce((sum, size) => sum + size), begunAt = Date.now();
     const handle = go.call("beginRestore", begunAt, saved, this.env.OWN_ENGINES !== "false", memoryBytes, idSize, makerSize, recordSize);
     let result;
-    while ((result = go.call("continueRestore", handle, Date.now())) === Restore.unfinished) {
-      await scheduler.wait(1);
+    while ((result = go.call("continueRestore", handle, Date.now())) < Restore.done) {
+      await scheduler.wait(result === Restore.waiting ? restorePollMs : 1);
       if (go !== rules()) return Closure.restart; // Go has failed in another room
       if (Date.now() > begunAt + restoreMaxMs) go.call("forget", handle);
     }

@@ -11,7 +11,7 @@ export class Trap extends Error {}
 export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOften: 4, tooLarge: 5, noMemory: 6 };
 
 // Restore has the results of continueRestore in room/restore.go.
-export const Restore = { unfinished: 0, done: 1, dropped: 2, tooLarge: 3, failed: 4 };
+export const Restore = { unfinished: 0, waiting: 1, done: 2, dropped: 3, tooLarge: 4, failed: 5 };
 
 // The indexes of the array output in room/main.go, and its length.
 const Output = { bytes: 0, length: 1, peer: 2, reportDrained: 3, queryPing: 4, close: 5, reason: 6, reasonLength: 7 };

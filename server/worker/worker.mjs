@@ -41,7 +41,8 @@ export default {
     if (!(await isWithinLimit(request.body ? env.BODY_LIMIT : env.REQUEST_LIMIT, keys))) {
       return refusal(request, 429, "Your network has asked this server for very much in a short time. Try again in a minute.");
     }
-    return callAPI(request, { ...env, PAGE_INDEX: withOrigin(index), PAGE_EMBED: embed }, ctx, keys[0]);
+    const networks = keys.map((key) => key.slice(0, key.lastIndexOf(" "))).reverse(); // a key ends with a random counter
+    return callAPI(request, { ...env, PAGE_INDEX: withOrigin(index), PAGE_EMBED: embed }, ctx, networks);
   },
 };
 

@@ -47,6 +47,7 @@ type hostedRoom struct {
 	queueByPeer map[uint32]sendQueue
 	memoryBytes int     // see setMemory
 	lastUsedMs  float64 // when setMemory was called last
+	costs
 }
 
 var (
@@ -124,20 +125,11 @@ func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
 	return lastHandle, roomByHandle[lastHandle]
 }
 
-// playRate is how much effort the Worlds of a maker's rooms may spend in this isolate. That is about a tenth of its thread.
-var playRate = limit.PerSecond(50_000, 200_000)
-
-// playEfforts counts the effort of each maker against playRate.
-var playEfforts limit.Table
-
-// roomConfig returns the configuration of a room. The operator decides whether members may run their own engines.
-func roomConfig(ownEngines bool, maker limit.Visitor) room.Config {
+// config returns the configuration of a room. The operator decides whether members may run their own engines.
+func (r *hostedRoom) config(ownEngines bool) room.Config {
 	c := room.Config{Limits: room.DefaultLimits()}
 	c.Limits.AllowOwnEngines = ownEngines
-	c.Throttle = func(now room.Moment, effort int) room.Moment {
-		playEfforts.Spend(int64(now), maker, playRate, effort)
-		return now + room.Moment(playEfforts.Take(int64(now), maker, playRate, 0))
-	}
+	c.Throttle = r.throttle
 	return c
 }
 
@@ -148,13 +140,13 @@ func roomConfig(ownEngines bool, maker limit.Visitor) room.Config {
 func create(now float64, ownEngines bool, idSize, makerSize, scriptSize, keySize int32) int32 {
 	in := inputStrings(idSize, makerSize, scriptSize, keySize)
 	id, maker, script, key := in[0], limit.VisitorOf(in[1]), in[2], in[3]
-	made, err := room.New(roomConfig(ownEngines, maker), id, script, key, toMoment(now))
-	if err != nil {
+	handle, r := registerRoom(maker)
+	var err error
+	if r.Room, err = room.New(r.config(ownEngines), id, script, key, toMoment(now)); err != nil {
+		forget(handle)
 		setOutput([]byte(phrase.Of(err)))
 		return 0
 	}
-	handle, r := registerRoom(maker)
-	r.Room = made
 	return handle
 }
 
@@ -225,7 +217,7 @@ func attachment(handle int32, peer uint32) bool {
 //go:wasmexport receive
 func receive(handle int32, now float64, peer uint32, size int32) {
 	failIfAsked(inputBuffer[:size])
-	roomByHandle[handle].Receive(toMoment(now), room.Peer(peer), inputBuffer[:size])
+	roomByHandle[handle].receiveWithinRate(now, peer, inputBuffer[:size])
 }
 
 // pinged is called with the time of the last ping of a connection.
@@ -330,6 +322,7 @@ func next(handle int32) float64 {
 func unsaved(handle int32) bool {
 	r := roomByHandle[handle]
 	record := r.Unsaved()
+	r.chargeRecord(len(record))
 	r.pendingOuts = append(r.pendingOuts, r.Outs()...)
 	return setOutputRecord(r, record)
 }

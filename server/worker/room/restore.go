@@ -17,6 +17,8 @@ import (
 type restoration struct {
 	nextSlice     func() (restoreProgress, bool) // returns false when room.Restore has returned
 	stop          func()
+	recordEffort  int // for decoding the record
+	hasBegun      bool
 	chargedEffort int
 	err           error
 }
@@ -40,23 +42,20 @@ func beginRestore(now, storedAt float64, ownEngines bool, memoryBytes, idSize, m
 	in := inputStrings(idSize, makerSize, recordSize)
 	id, maker, record := in[0], limit.VisitorOf(in[1]), in[2]
 	handle, r := registerRoom(maker)
-	r.restoration = new(restoration)
+	r.restoration = &restoration{recordEffort: len(record) / room.BytesPerEffort}
 	r.restoration.nextSlice, r.restoration.stop = iter.Pull(func(yield func(restoreProgress) bool) {
-		config := roomConfig(ownEngines, maker)
+		config := r.config(ownEngines)
 		config.OnRestoreProgress = func(effort, memory int) bool { return yield(restoreProgress{effort, memory}) }
 		r.Room, r.restoration.err = room.Restore(config, id, []byte(record), toMoment(storedAt))
 	})
-	if wait := restoreEfforts.Take(int64(toMoment(now)), maker, restoreRate, len(record)/room.BytesPerEffort); wait > 0 {
-		forget(handle)
-		return handle
-	}
-	r.setMemory(int(memoryBytes), now)
+	r.setMemory(max(int(memoryBytes), len(record)), now)
 	return handle
 }
 
 // The results of continueRestore. rules.mjs has the same numbers.
 const (
 	restoreUnfinished = iota
+	restoreWaiting    // another room of the maker's network is being restored
 	restoreDone
 	restoreDropped  // there is no memory or no time for the room now
 	restoreTooLarge // the room is beyond its own limits
@@ -72,6 +71,16 @@ func continueRestore(handle int32, now float64) int32 {
 		return restoreDropped
 	}
 	state := r.restoration
+	if !state.hasBegun {
+		if r.lastUsedMs = now; isNetworkRestoring(r.maker, now) {
+			return restoreWaiting
+		}
+		if wait := restoreEfforts.Take(int64(toMoment(now)), r.maker, restoreRate, state.recordEffort); wait > 0 {
+			forget(handle)
+			return restoreDropped
+		}
+		state.hasBegun = true
+	}
 	if progress, isUnfinished := state.nextSlice(); isUnfinished {
 		restoreEfforts.Spend(int64(toMoment(now)), r.maker, restoreRate, max(progress.effort-state.chargedEffort, 0))
 		state.chargedEffort = progress.effort
@@ -88,4 +97,16 @@ func continueRestore(handle int32, now float64) int32 {
 	}
 	setOutput([]byte(phrase.Of(state.err)))
 	return restoreFailed
+}
+
+// isNetworkRestoring reports whether a room of a maker or of their near network is being restored. Many restorations at
+// once would leave other rooms only a small part of the thread.
+func isNetworkRestoring(maker limit.Visitor, now float64) bool {
+	for _, r := range roomByHandle {
+		isRestoring := r.restoration != nil && r.restoration.hasBegun && now-r.lastUsedMs <= idleKeepMs
+		if isRestoring && r.maker.Anonymous() == maker.Anonymous() {
+			return true
+		}
+	}
+	return false
 }
