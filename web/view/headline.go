@@ -151,7 +151,9 @@ func (c *clusterFacts) describeMissingQuorum() string {
 	case c.isQuorumLostForever(c.state):
 		return texts.Get("status.gone")
 	case !isQuorum(c.upNodes) && q.IsJoint():
-		return texts.Get("status.no-majority-joint", c.textArgs...)
+		return texts.Count("status.no-majority-joint", c.votersDown(), c.textArgs...)
+	case !isQuorum(c.upNodes) && c.votersDown() == 1:
+		return texts.Get(c.slotsKey("status.needed-node-down"), c.textArgs...)
 	case !isQuorum(c.upNodes):
 		missingNodes := c.quorumSize - c.upNodes.Intersect(q.Acceptors).Len()
 		return texts.Count(c.slotsKey("status.no-majority"), missingNodes, c.textArgs...)
