@@ -134,7 +134,7 @@ func (f *fieldList) addLeader(m *multi) {
 	f.addBallot("ballot", m.ballot)
 	f.AddNumber("next slot (slot_in)", uint32(m.nextSlot))
 	f.AddNumber("window", uint32(m.opt.windowSlots))
-	f.AddNumber("chosen before its time, up to", uint32(m.inheritedCommit)) // chosen under earlier leaders
+	f.AddNumber("chosen under earlier leaders, up to", uint32(m.inheritedCommit))
 	f.AddNumber("requests waiting", uint32(len(m.waitingRequests)))
 	for i := range min(len(m.openSlots), listedSlotsMax) {
 		open := &m.openSlots[i]

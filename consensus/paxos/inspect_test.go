@@ -44,7 +44,7 @@ func TestMultiPaxosShowsItsVariablesInBothPhases(t *testing.T) {
 	h.wantShown(1, `
 		Acceptor: promised (ballot_num)=2.N1; accepted=up to slot 3; role=leader; quorums=2 for phase 1, 2 for phase 2, of 3 acceptors
 		Failure detector: leader=N1; ballot of the latest leader=2.N1; highest ballot seen=2.N1
-		Leader: ballot=2.N1; next slot (slot_in)=4; window=16; chosen before its time, up to=0; requests waiting=1;
+		Leader: ballot=2.N1; next slot (slot_in)=4; window=16; chosen under earlier leaders, up to=0; requests waiting=1;
 		 slot 1: accepted by=N1; slot 3: accepted by=N1
 		Learner: chosen up to=0; slot 2: chosen=x (C1, request 1); executed up to (slot_out - 1)=0`)
 	if got := h.state(1).Progress; len(got) != 2 || got[0].Match != 0 || got[1] != (consensus.Progress{Peer: 3, Next: 4, Match: 2}) {

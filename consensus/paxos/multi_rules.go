@@ -136,7 +136,7 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 	},
 	consensus.Rule{
 		ID: "catch-up", Title: "New leaders catch up", Source: paperModerate + "section 4.2",
-		Description: "A new leader gets the values that were chosen before its time from the nodes that know them.",
+		Description: "A new leader gets the values that were chosen under earlier leaders from the nodes that know them.",
 		Sentences: []string{
 			catchUpAsks:     "{node} lacks the chosen values of slots {a} to {b} and asks {peer} for them.",
 			catchUpRestarts: "{node} cannot get the chosen values from slot {a} on and starts phase 1 again.",

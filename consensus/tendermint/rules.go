@@ -117,10 +117,9 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} prevotes for {entry}, which {a:node} has proposed in round {term}."},
 	},
-	// A locked node may prevote for the block if its lock is from the round of the proof or from an earlier one.
 	rulePrevoteAgain - 1: {
 		ID: "tendermint.prevote-again", Title: "Prevote for a proven block", Source: linesSource + "28 to 33",
-		Description: "A block of an earlier round needs proof: the prevotes of a quorum in that round. They free a node from a lock that is not younger.",
+		Description: "A block of an earlier round needs proof: the prevotes of a quorum in that round. They release a lock from that round or from an earlier one.",
 		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} prevotes for {entry} in round {term}: it holds the prevotes of a quorum that {a:node} refers to."},
 	},

@@ -90,7 +90,7 @@ func TestCases(t *testing.T) {
 		},
 		{
 			name: "02-delayed-short-append", with: "off raft.append-new",
-			happens: []string{"N1 commits everything up to index 3", "N2 cuts its log behind the message of N1 and loses entries 3 to 3"},
+			happens: []string{"N1 commits everything up to index 3", "N2 cuts its log after the message of N1 and loses entries 3 to 3"},
 		},
 		{
 			name: "05-stale-promise", with: "off synod.count-current-promises", broken: true,

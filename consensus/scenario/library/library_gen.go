@@ -1510,7 +1510,7 @@ at 226ms mark N5 lacks the entry. With its old disk, N3 would have refused its v
 at 280ms request c2 via n5: get x
 at 325ms mark The write is lost. Raft relies on disks that forget nothing. Remove a wiped server, and add it again as a new member.
 `},
-	{Entry{"raft-without-append-new", "raft", "kv", "Append only new entries", "A follower cuts its log behind every AppendEntries. A late message then removes entries that it has already confirmed."}, `title Append only new entries
+	{Entry{"raft-without-append-new", "raft", "kv", "Append only new entries", "A follower cuts its log after every AppendEntries. A late message then removes entries that it has already confirmed."}, `title Append only new entries
 engine raft
 machine kv
 nodes 3
