@@ -8,10 +8,10 @@ import (
 	"parley/consensus"
 )
 
-// A follower has the beginning of one snapshot when the chunks of a newer one arrive. It installs exactly the newer
+// A follower has the beginning of one snapshot when the pieces of a newer one arrive. It installs exactly the newer
 // one, from the same leader or from the next.
-func TestChunksOfTwoSnapshotsAreNotMixed(t *testing.T) {
-	const chunkSize = 16
+func TestPiecesOfTwoSnapshotsAreNotMixed(t *testing.T) {
+	const pieceSize = 16
 	for _, next := range []struct {
 		leader consensus.NodeID
 		term   consensus.Term
@@ -30,18 +30,18 @@ func TestChunksOfTwoSnapshotsAreNotMixed(t *testing.T) {
 			}
 			return c.raft(1).snapshot
 		}
-		sendChunk := func(from consensus.NodeID, term consensus.Term, s snapshot, offset int) {
-			chunk := s.data[offset:min(offset+chunkSize, len(s.data))]
-			q := installRequest{lastIncluded: s.position, offset: uint32(offset), totalSize: uint32(len(s.data)), data: chunk}
+		sendPiece := func(from consensus.NodeID, term consensus.Term, s snapshot, offset int) {
+			piece := s.data[offset:min(offset+pieceSize, len(s.data))]
+			q := installRequest{lastIncluded: s.position, offset: uint32(offset), totalSize: uint32(len(s.data)), data: piece}
 			c.message(consensus.Message{From: from, To: 3, Kind: KindInstallSnapshot, Term: term, Data: q.append(nil)})
 		}
 		older := nextSnapshot()
 		newer := nextSnapshot()
 
-		sendChunk(1, 1, older, 0)
-		c.wantFired(3, ruleInstall, installChunk)
-		for offset := 0; offset < len(newer.data); offset += chunkSize {
-			sendChunk(next.leader, next.term, newer, offset)
+		sendPiece(1, 1, older, 0)
+		c.wantFired(3, ruleInstall, installPiece)
+		for offset := 0; offset < len(newer.data); offset += pieceSize {
+			sendPiece(next.leader, next.term, newer, offset)
 		}
 		if got := c.raft(3).snapshot; !bytes.Equal(got.data, newer.data) {
 			t.Errorf("from %v, N3 has installed %q, want %q", next.leader, got.data, newer.data)
@@ -49,9 +49,9 @@ func TestChunksOfTwoSnapshotsAreNotMixed(t *testing.T) {
 	}
 }
 
-// installing returns a cluster in which the first chunk of a snapshot up to index 4 is on its way to N3. A chunk has 16 bytes.
+// installing returns a cluster in which the first piece of a snapshot up to index 4 is on its way to N3. A piece has 16 bytes.
 func installing(t tester) *cluster {
-	c := led(t, 3, values{optChunkSize: 16})
+	c := led(t, 3, values{optPieceSize: 16})
 	c.crash(3)
 	c.write(3)
 	c.operate(1, opSnapshot, 1)
@@ -63,7 +63,7 @@ func installing(t tester) *cluster {
 	return c
 }
 
-func TestASnapshotArrivesDespiteLostAndRepeatedChunks(t *testing.T) {
+func TestASnapshotArrivesDespiteLostAndRepeatedPieces(t *testing.T) {
 	c := installing(t)
 	first := c.intercept(1, 3)
 	c.message(first)
@@ -124,7 +124,7 @@ func TestSnapshotsUnderWayCountAsCached(t *testing.T) {
 	}
 }
 
-func TestAHeartbeatRepeatsTheChunkForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
+func TestAHeartbeatRepeatsThePieceForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
 	c := led(t, 3, nil)
 	c.crash(3)
 	c.write(1)
@@ -228,7 +228,7 @@ func TestASnapshotReplacesTheConfiguration(t *testing.T) {
 }
 
 // The snapshots of two leaders can differ although they end at the same index.
-func TestChunksOfTwoLeadersAreNotMixed(t *testing.T) {
+func TestPiecesOfTwoLeadersAreNotMixed(t *testing.T) {
 	c := running(t, 3)
 	q := installRequest{lastIncluded: position{5, 1}, totalSize: 99, data: []byte("the beginning")}
 	c.message(consensus.Message{From: 3, To: 1, Kind: KindInstallSnapshot, Term: 1, Data: q.append(nil)})

@@ -7,10 +7,10 @@ import (
 	"parley/consensus"
 )
 
-// installRequest is the body of an InstallSnapshot: one chunk of a snapshot (Figure 13).
+// installRequest is the body of an InstallSnapshot: one piece of a snapshot. Figure 13 calls it a chunk.
 type installRequest struct {
 	lastIncluded position // lastIncludedIndex and lastIncludedTerm
-	offset       uint32   // where the chunk begins in the snapshot, in bytes
+	offset       uint32   // where the piece begins in the snapshot, in bytes
 	totalSize    uint32   // of the whole snapshot; the paper's done is offset+len(data) == totalSize
 	round        uint32   // as in appendRequest
 	data         []byte
@@ -32,8 +32,8 @@ func decodeInstallRequest(b []byte, term consensus.Term) (body installRequest, o
 		&body.offset, &body.totalSize, &body.round)
 	validIndex := body.lastIncluded.index >= 1 && body.lastIncluded.index <= LogMax
 	validTerm := body.lastIncluded.term >= 1 && body.lastIncluded.term <= term
-	validChunk := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
-	return body, ok && validIndex && validTerm && validChunk
+	validPiece := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
+	return body, ok && validIndex && validTerm && validPiece
 }
 
 // installReply is the body of an InstallSnapshot's answer.

@@ -82,8 +82,8 @@ const ( // of ruleVotersOnly
 )
 const ( // of ruleInstall
 	installBegins uint8 = iota
-	installNextChunk
-	installChunk
+	installNextPiece
+	installPiece
 	installDone
 	installAlreadyHave
 )
@@ -270,12 +270,12 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "If the leader no longer has the next entry that a follower needs, it sends its snapshot in pieces. The follower replaces its log and its state by it.",
 		Sentences: []string{
 			installBegins:      "{node} no longer has entry {a}, which {peer} needs. It sends its snapshot up to index {b} instead: {c} bytes.",
-			installNextChunk:   "{node} sends {peer} the next piece of the snapshot, from byte {a} on.",
-			installChunk:       "{node} has {a} of the {b} bytes of the snapshot of {peer}.",
+			installNextPiece:   "{node} sends {peer} the next piece of the snapshot, from byte {a} on.",
+			installPiece:       "{node} has {a} of the {b} bytes of the snapshot of {peer}.",
 			installDone:        "{node} replaces its log and its state by the snapshot of {peer}, up to index {a}.",
 			installAlreadyHave: "{node} does not need the snapshot of {peer}: it has everything up to index {a}.",
 		},
-		QuietOutcomes: 1<<installNextChunk | 1<<installAlreadyHave,
+		QuietOutcomes: 1<<installNextPiece | 1<<installAlreadyHave,
 	},
 	ruleReadIndex - basicRulesEnd: {
 		ID: "raft.read-index", Title: "Confirm the leadership before a read", Source: thesis + "section 6.4", Option: "read-index",

@@ -21,7 +21,7 @@ const (
 	optAutoLeave
 	optSnapshotEvery
 	optSnapshotKeeps
-	optChunkSize
+	optPieceSize
 	optReadIndex
 	optLeases
 	optLeaseDrift
@@ -137,7 +137,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Description: "A server keeps this many entries in memory, although its snapshot contains them.",
 		Tradeoff:    "Cures: a follower that is only a little behind needs a snapshot. Costs: memory.",
 	},
-	optChunkSize: {
+	optPieceSize: {
 		Name: "snapshot-piece", Label: "Bytes per piece of a snapshot", Default: 1024, Min: 16, Max: 512 << 10, Group: groupSnapshots,
 		Source:      paper + "Figure 13",
 		Description: "One InstallSnapshot carries at most this many bytes.",
@@ -192,7 +192,7 @@ type options struct {
 	preferredLeader                        consensus.NodeID
 	alwaysJoint, autoLeave                 bool
 
-	snapshotEvery, snapshotKeeps, chunkSize int
+	snapshotEvery, snapshotKeeps, pieceSize int
 
 	readIndex, leases, followerReads, localReads bool
 	leaseDriftPercent                            int
@@ -220,7 +220,7 @@ func readOptions(given []int64) options {
 		autoLeave:         on(optAutoLeave),
 		snapshotEvery:     int(value(optSnapshotEvery)),
 		snapshotKeeps:     int(value(optSnapshotKeeps)),
-		chunkSize:         int(value(optChunkSize)),
+		pieceSize:         int(value(optPieceSize)),
 		readIndex:         on(optReadIndex) || on(optLeases) || on(optFollowerReads),
 		leases:            on(optLeases),
 		leaseDriftPercent: int(value(optLeaseDrift)),

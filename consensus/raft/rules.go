@@ -67,7 +67,7 @@ const ( // of ruleStaleReply
 	staleDeposed
 	staleNonMember
 	stalePreVote
-	staleChunk
+	stalePiece
 )
 const ( // of ruleElectionTimeout
 	electionFirst uint8 = iota
@@ -229,7 +229,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleDeposed:   "{node} ignores a reply from {peer}: {node} is no longer the leader.",
 			staleNonMember: "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVote:   "{node} ignores a late reply from {peer} to its PreVote.",
-			staleChunk:     "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
+			stalePiece:     "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
 		},
 	},
 	ruleElectionTimeout - 1: {

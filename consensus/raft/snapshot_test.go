@@ -118,7 +118,7 @@ func TestInvalidSnapshotsAreRefused(t *testing.T) {
 	}
 }
 
-// sendSnapshot gives a server a snapshot in one chunk, from N2 as the leader of the snapshot's term.
+// sendSnapshot gives a server a snapshot in one piece, from N2 as the leader of the snapshot's term.
 func (c *cluster) sendSnapshot(to consensus.NodeID, last position, data []byte) {
 	c.t.Helper()
 	q := installRequest{lastIncluded: last, totalSize: uint32(len(data)), data: data}
