@@ -103,6 +103,8 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])
 		switch c, isVote := voteOf(run, line.Event); {
 		case weight > 0: // the line has a title already
+		case run.Event(line.Event).Kind == trace.Boot: // the start of the run explains nothing
+			continue
 		case isVote && elected[c]:
 			line.Text = texts.Join(line.Text, explainVoteByLogs(run, line.Event))
 			voter := run.Event(line.Event).Node

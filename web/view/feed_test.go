@@ -42,6 +42,13 @@ func told(lines []view.Line) string {
 	return strings.ReplaceAll(b.String(), "\u202f", " ")
 }
 
+func TestARunWithRulesOffBeginsWithItsNodes(t *testing.T) {
+	r := newRun(t, "nodes 3\noff raft.vote-once\noff raft.majority-wins\n").until(ms)
+	if story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})); story != "3 nodes start. There is no leader yet.\n" {
+		t.Errorf("the story is %q", story)
+	}
+}
+
 func TestStoryOfALesson(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))

@@ -32,6 +32,9 @@ func (run *Run) RiskPoints(breach Breach) (points []RiskPoint) {
 		weight := slices.Index(classesByWeight[:], line.Class)
 		if run.State(line.Event).RulesOff.Has(line.Rule) {
 			weight = len(classesByWeight) // a rule that is off explains the most
+			if e := run.Event(line.Event); e.Kind == trace.Rule && run.rule(e.Rule).IsDecisive(e.Sub) {
+				weight++ // the rule would have prevented this step
+			}
 		}
 		if n := len(points); n == 0 || points[n-1].T != line.T {
 			points = append(points, RiskPoint{T: line.T, Text: line.Text})

@@ -42,7 +42,8 @@ func doubleVote(t *testing.T, more string) (*view.Run, view.Breach) {
 func TestEachMomentBeforeAViolationHasItsWeightiestLine(t *testing.T) {
 	s, broken := doubleVote(t, "at 50ms latency 10ms\nat 50ms cut n3 > n1\nat 50ms patience 1s\nat 60ms patience 2s\nat 60ms patience 3s\n")
 	got := list(s.RiskPoints(broken), "\n", func(p view.RiskPoint) string { return fmt.Sprint(int64(p.T/ms), " ", plain(p.Text)) })
-	const want = `50 The link from N3 to N1 is cut.
+	const want = `0 3 nodes start. There is no leader yet.
+50 The link from N3 to N1 is cut.
 60 Client timeout is now 2 s.
 100 The link from N1 to N3 is cut.
 102 N3 heard from no leader during its election timeout: it starts an election in term 1 and votes for itself.
@@ -71,8 +72,8 @@ func TestOfManyMomentsTheFirstTheLastAndTheWeightiestAreKept(t *testing.T) {
 		s, broken := doubleVote(t, more.String())
 		times := list(s.RiskPoints(broken), " ", func(p view.RiskPoint) string { return fmt.Sprint(int64(p.T / ms)) })
 		kept := strings.Fields(times)
-		if len(slices.Compact(kept)) != min(moments, 24) || !strings.HasPrefix(times, "1 2 ") || !strings.HasSuffix(times, " 122") ||
-			!strings.Contains(times, " 12 ") || !strings.Contains(times, " 110 ") {
+		if len(slices.Compact(kept)) != min(moments, 24) || !strings.HasPrefix(times, "0 1 ") || !strings.HasSuffix(times, " 122") ||
+			!strings.Contains(times, " 12 ") || !strings.Contains(times, " 112 ") {
 			t.Errorf("of %d moments these are kept: %s", moments, times)
 		}
 	}

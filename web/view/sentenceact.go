@@ -55,7 +55,7 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 
 // bootSentence describes the start of the run, or the start or restart of a node. args name the node.
 func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
-	beginsRun := e.T == 0 && i == 0
+	beginsRun := e.T == 0 && run.isFirstAfterSetup(i)
 	isNewMachine := i > 0 && run.Event(i-1).Kind == trace.Added
 	switch {
 	case beginsRun && (run.Protocol.Leaderless || run.Protocol.IsByzantine()):

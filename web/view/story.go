@@ -143,6 +143,15 @@ func (run *Run) isFirstAfterBoot(i int) bool {
 	return false
 }
 
+// isFirstAfterSetup reports whether event i begins the run. Only the events for rules that the setup switches off come
+// before it.
+func (run *Run) isFirstAfterSetup(i int) bool {
+	for i > 0 && run.Event(i-1).Kind == trace.Switch {
+		i--
+	}
+	return i == 0
+}
+
 // recordChange notes that the step changed something of a class. Commits count more than elections, and
 // elections more than logs.
 func (b *block) recordChange(c Class) {
@@ -235,7 +244,7 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 		}
 		return ClassClient
 	case trace.Boot:
-		if e.T > 0 || i == 0 {
+		if e.T > 0 || s.isFirstAfterSetup(i) {
 			return ClassFault
 		}
 	case trace.Crash, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
