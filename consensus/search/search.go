@@ -21,6 +21,7 @@ package search
 
 import (
 	"errors"
+	"maps"
 	"slices"
 
 	"parley/consensus"
@@ -42,8 +43,9 @@ type Search struct {
 	liars          Liars
 	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
 	// mutations of them.
-	novelRuns []keptRun
-	seenPairs map[rulePair]struct{}
+	novelRuns    []keptRun
+	seenPairs    map[rulePair]struct{}       // the guidingPairs of all trials
+	coveredPairs map[rulePair]consensus.Time // the firedPairs of all trials
 	// nearMisses are runs in which a rule that is off would have made a difference.
 	nearMisses  []keptRun
 	walker      *explore.Walker
@@ -104,7 +106,7 @@ func newSearch(setup scenario.Setup, seed uint64) (*Search, error) {
 	s := &Search{
 		setup: explore.WithNeededOptions(setup, a.Protocol), protocol: a.Protocol, rand: consensus.Rand(seed),
 		faults: commonFaults[:], operationKinds: explore.OperationKinds(&setup, a.Protocol),
-		seenPairs: map[rulePair]struct{}{}, walker: explore.NewWalker(seed),
+		seenPairs: map[rulePair]struct{}{}, coveredPairs: map[rulePair]consensus.Time{}, walker: explore.NewWalker(seed),
 	}
 	if len(s.operationKinds) > 0 {
 		s.faults = append(s.faults, addOperatorRequests)
@@ -116,7 +118,7 @@ func newSearch(setup scenario.Setup, seed uint64) (*Search, error) {
 }
 
 // CoveredPairs returns how many pairs of rules have followed each other on a node.
-func (s *Search) CoveredPairs() int { return len(s.seenPairs) }
+func (s *Search) CoveredPairs() int { return len(s.coveredPairs) }
 
 // Next tries another run. If a promise breaks in it, it returns the run, its order of events, or both.
 func (s *Search) Next() (*Found, *explore.Way, error) {
@@ -131,6 +133,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 	}
 	s.Runs++
 	s.Events += result.eventCount
+	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
 	if result.found == nil || !s.usesWalker {
 		return result.found, nil, nil
@@ -142,7 +145,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 // keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.
 func (s *Search) keepForMutation(script scenario.Script, result *trial) {
 	novel := keptRun{Script: script}
-	for pair, at := range result.pairTimes { // any order: the moments are sorted
+	for pair, at := range result.guidingPairs.firstTimes { // any order: the moments are sorted
 		if _, ok := s.seenPairs[pair]; !ok {
 			s.seenPairs[pair] = struct{}{}
 			novel.moments = append(novel.moments, at)

@@ -76,7 +76,7 @@ func TestRulesSuffice(t *testing.T) {
 			if h.Best != nil {
 				t.Errorf("%s broke:\n%s", h.Best.Failure, h.Best.Script.String())
 			}
-			if h.CoveredPairs() < 150 {
+			if h.CoveredPairs() < 100 {
 				t.Errorf("only %d pairs of rules followed each other", h.CoveredPairs())
 			}
 			t.Logf("%d runs with %d events, %d pairs of rules", h.Runs, h.Events, h.CoveredPairs())

@@ -48,28 +48,44 @@ func newFound(script scenario.Script, p *consensus.Protocol, invariant int, at c
 // rulePair is two rules that followed each other on a node.
 type rulePair [2]consensus.RuleID
 
+// pairLog records which rules have followed each other on a node. The zero value is empty and ready.
+type pairLog struct {
+	firstTimes map[rulePair]consensus.Time              // when each pair first occurred
+	lastRule   [consensus.NodesMax + 1]consensus.RuleID // by node
+}
+
+// add records the rule of an event of a node.
+func (l *pairLog) add(e *trace.Event) {
+	if l.firstTimes == nil {
+		l.firstTimes = map[rulePair]consensus.Time{}
+	}
+	pair := rulePair{l.lastRule[e.Node], e.Rule}
+	if _, ok := l.firstTimes[pair]; !ok {
+		l.firstTimes[pair] = e.T
+	}
+	l.lastRule[e.Node] = e.Rule
+}
+
 // trial is the result of one run.
 type trial struct {
 	found         *Found
 	eventCount    int
-	pairTimes     map[rulePair]consensus.Time // when each pair first occurred
-	nearMissTimes []consensus.Time            // when a rule that is off would have made a difference
-
-	rulesOff consensus.RuleSet
-	lastRule [consensus.NodesMax + 1]consensus.RuleID // by node
+	firedPairs    pairLog          // of the rules that fired
+	guidingPairs  pairLog          // of rules, losses and lies; they guide the search
+	nearMissTimes []consensus.Time // when a rule that is off would have made a difference
+	rulesOff      consensus.RuleSet
 }
 
-// observeRule records the rule of an event, if it has one, in pairTimes and nearMissTimes. Event.Rule also holds the cause
-// of a Loss and the lie of a Send, so these count as rules. That is harmless: it only affects which runs are tried next.
+// observeRule records the rule of an event, if it has one, in the pairs and in nearMissTimes. Event.Rule also holds the cause
+// of a Loss and the lie of a Send. These help to choose the next runs, but they do not count as rules that fired.
 func (t *trial) observeRule(e *trace.Event) {
 	if e.Rule == 0 || !e.Node.IsNode() {
 		return
 	}
-	pair := rulePair{t.lastRule[e.Node], e.Rule}
-	if _, ok := t.pairTimes[pair]; !ok {
-		t.pairTimes[pair] = e.T
+	if e.Kind == trace.Rule {
+		t.firedPairs.add(e)
 	}
-	t.lastRule[e.Node] = e.Rule
+	t.guidingPairs.add(e)
 	if t.rulesOff.Has(e.Rule) && len(t.nearMissTimes) < nearMissesMax {
 		t.nearMissTimes = append(t.nearMissTimes, e.T)
 	}
@@ -95,7 +111,6 @@ func runTrial(script scenario.Script, seeksStalls bool) (result trial, err error
 	if err != nil {
 		return result, err
 	}
-	result.pairTimes = map[rulePair]consensus.Time{}
 	for _, id := range script.Setup.RulesOff {
 		if r, ok := world.Protocol().Rule(id); ok {
 			result.rulesOff = result.rulesOff.With(r)

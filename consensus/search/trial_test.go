@@ -1,8 +1,10 @@
 package search
 
 import (
+	"maps"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
 	"parley/consensus/scenario/library"
@@ -37,6 +39,16 @@ func TestWhatATrialFinds(t *testing.T) {
 		} else if f != nil {
 			wantFoundAt(t, f)
 		}
+	}
+}
+
+func TestLossesAndLiesAreNoFiredRules(t *testing.T) {
+	var run trial
+	for i, kind := range []trace.Kind{trace.Rule, trace.Loss, trace.Send, trace.Rule} {
+		run.observeRule(&trace.Event{Kind: kind, Node: 1, Rule: consensus.RuleID(i + 1)})
+	}
+	if got := run.firedPairs.firstTimes; !maps.Equal(got, map[rulePair]consensus.Time{{0, 1}: 0, {1, 4}: 0}) {
+		t.Errorf("the pairs are %v", got)
 	}
 }
 
