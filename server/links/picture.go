@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strconv"
+	"time"
 
 	"parley/consensus/phrase"
 	"parley/server/answer"
@@ -12,6 +14,10 @@ import (
 
 // pictureTypes are the media types of pictures, by their extension.
 var pictureTypes = map[string]string{"svg": "image/svg+xml", "png": "image/png"}
+
+// latePictureLifetime is how long a picture is kept if its drawing reached workTimeMax. Such a picture has only the title,
+// perhaps because the server was busy. It is kept for a while, so that repeated requests do not repeat the work.
+const latePictureLifetime = time.Minute
 
 // lookOf returns the look that a request asks for. The error is an *answer.Refusal.
 func lookOf(r *http.Request) (Look, error) {
@@ -29,8 +35,8 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 		return err
 	}
 	key := id + "." + extension + "?" + look.Query().Encode()
-	picture := h.pictures.get(key)
-	if picture == nil {
+	picture, ok := h.pictures.get(key)
+	if !ok {
 		if picture, err = h.drawPicture(r, id, extension, look); err != nil {
 			return err
 		}
@@ -40,39 +46,46 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 }
 
 // drawPicture returns the picture of a run; the error is an *answer.Refusal.
-func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) (picture []byte, err error) {
+func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) (picture drawnPicture, err error) {
 	refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
 		switch {
 		case extension == "png":
-			picture, err = h.config.DrawCard(ctx, run, look)
+			picture.data, err = h.config.DrawCard(ctx, run, look)
 		case run.OtherEpoch:
-			picture = h.config.PlainPicture // this version might draw what did not happen
+			picture.data = h.config.PlainPicture // this version might draw what did not happen
 		default:
-			picture, err = h.config.DrawPoster(ctx, run, look)
+			picture.data, err = h.config.DrawPoster(ctx, run, look)
+		}
+		if ctx.Err() != nil {
+			picture.expires = time.Now().Add(latePictureLifetime)
 		}
 	})
 	var lookErr *poster.OptionsError
 	switch {
 	case refused != nil:
-		return nil, refused
+		return picture, refused
 	case errors.As(err, &lookErr):
-		return nil, answer.Refuse(http.StatusBadRequest, answer.Sentence(err))
+		return picture, answer.Refuse(http.StatusBadRequest, answer.Sentence(err))
 	case err != nil:
-		return nil, answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("There is no picture of this run: {1}.", err))
+		return picture, answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("There is no picture of this run: {1}.", err))
 	}
 	return picture, nil
 }
 
 // servePlainPicture answers GET /poster.svg: the placeholder for figures whose run the server does not know.
 func (h *Handler) servePlainPicture(w http.ResponseWriter, r *http.Request) error {
-	return h.sendPicture(w, r, "svg", h.config.PlainPicture)
+	return h.sendPicture(w, r, "svg", drawnPicture{data: h.config.PlainPicture})
 }
 
 // sendPicture answers with a picture that all sites may show. Browsers do not keep it for ever, because later versions
 // draw better pictures.
-func (h *Handler) sendPicture(w http.ResponseWriter, r *http.Request, extension string, picture []byte) error {
+func (h *Handler) sendPicture(w http.ResponseWriter, r *http.Request, extension string, picture drawnPicture) error {
 	answer.AllowAnyOrigin(w.Header())
 	// A picture that is opened by itself is a document. If a bug lets a script into it, this policy stops the script.
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
-	return h.sendAnswer(w, r, pictureTypes[extension], picture, "public, max-age=86400, stale-while-revalidate=604800")
+	cacheControl := "public, max-age=86400, stale-while-revalidate=604800"
+	if !picture.expires.IsZero() {
+		cacheControl = "public, max-age=" + strconv.Itoa(int(latePictureLifetime.Seconds()))
+	}
+	return h.sendAnswer(w, r, pictureTypes[extension], picture.data, cacheControl)
 }

@@ -65,6 +65,30 @@ func TestASlowPictureIsGivenUp(t *testing.T) {
 	})
 }
 
+func TestALatePictureIsKeptForAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, drawn := testConfig(), 0
+		c.DrawPoster = func(ctx context.Context, _ Run, _ Look) ([]byte, error) {
+			if drawn++; drawn == 1 {
+				<-ctx.Done()
+				return []byte("title"), nil
+			}
+			return []byte("run"), nil
+		}
+		h := mounted(t, c)
+		for i, want := range []string{"title", "title", "run", "run", "run"} {
+			r, got := ask(h, "GET", "/s/a-story.svg", "")
+			if kept := r.Header.Get("Cache-Control"); got != want || (kept == "public, max-age=60") != (want == "title") {
+				t.Errorf("answer %d is %q with %q, want %q", i, got, kept, want)
+			}
+			time.Sleep(40 * time.Second)
+		}
+		if drawn != 2 {
+			t.Errorf("it was drawn %d times", drawn)
+		}
+	})
+}
+
 // The card of a run that this engine would play differently shows no moment of it.
 func TestTheCardOfAnotherEpoch(t *testing.T) {
 	run, _ := Named("raft-leader-crash")
