@@ -2,11 +2,13 @@ package pagetest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/scenario"
+	"parley/web/components"
 	"parley/web/page"
 	"parley/web/player"
 	"parley/web/view"
@@ -51,6 +53,30 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 		p := pausedAt(t, ledByN4, 100*ms)
 		p.acted(func() { c.do(p) })
 		expect(t, "the actions", strings.TrimPrefix(strings.TrimPrefix(p.actionsOf(0), "timeout n4"), "; "), c.want)
+	}
+}
+
+func TestWhatThePopoverButtonsAddToTheRecording(t *testing.T) {
+	for _, c := range []struct {
+		pick          view.Pick
+		buttons, want string
+	}{
+		{view.Pick{Node: 2}, "pause wake", "pause n2 3s; wake n2"},
+		{view.Pick{Node: consensus.Client(2)}, "pause wake", "pause c2 1s; wake c2"},
+		{view.Pick{Message: 2}, "duplicate delay", "copy 2; hold 2 50ms"},
+		{view.Pick{Node: consensus.Service}, "fencing fencing", "service fenced; service open"},
+	} {
+		p := pausedAt(t, "machine lock\nservice open\n"+ledByN4, 3*ms)
+		c.pick.T = -1
+		for name := range strings.FieldsSeq(c.buttons) {
+			p.Deselect()
+			p.Choose(c.pick, 0, 0)
+			buttons := p.Screen().Popover.Buttons
+			if i := slices.IndexFunc(buttons, func(b components.Button) bool { return b.Name == name }); i >= 0 {
+				p.acted(buttons[i].Do)
+			}
+		}
+		expect(t, "the actions", p.actionsOf(0), "timeout n4; "+c.want)
 	}
 }
 
