@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,10 +27,11 @@ type conn struct {
 
 	partialPieceBytes int // see throttle; used by the writer only
 
-	mu          sync.Mutex
-	queue       []outgoingMessage
-	queuedBytes int           // including the message that is being written
-	closure     *room.Closure // set once: the writer closes the socket when the queue is empty
+	mu               sync.Mutex
+	queue            []outgoingMessage
+	removedSinceCopy int           // see removeFirst
+	queuedBytes      int           // including the message that is being written
+	closure          *room.Closure // set once: the writer closes the socket when the queue is empty
 }
 
 // outgoingMessage is a message in the queue of a connection.
@@ -157,9 +159,7 @@ func (c *conn) dequeue() (outgoingMessage, *room.Closure) {
 	for {
 		c.mu.Lock()
 		if len(c.queue) > 0 {
-			o := c.queue[0]
-			c.queue[0] = outgoingMessage{} // so that its data can be collected
-			c.queue = c.queue[1:]
+			o := c.removeFirst()
 			c.mu.Unlock()
 			return o, nil
 		}
@@ -174,6 +174,20 @@ func (c *conn) dequeue() (outgoingMessage, *room.Closure) {
 			c.close(c.runner.closure)
 		}
 	}
+}
+
+// removeFirst removes the first message from the queue. It frees the array of a queue that was much longer, because no
+// limit counts that memory. The caller holds c.mu.
+func (c *conn) removeFirst() outgoingMessage {
+	const unusedMin = 64 // a smaller array is not worth a copy
+	first := c.queue[0]
+	c.queue[0] = outgoingMessage{} // so that its data can be collected
+	c.queue = c.queue[1:]
+	c.removedSinceCopy++
+	if c.removedSinceCopy > max(len(c.queue), unusedMin) {
+		c.queue, c.removedSinceCopy = slices.Clone(c.queue), 0
+	}
+	return first
 }
 
 // writeLoop writes the messages of the queue until the connection ends.

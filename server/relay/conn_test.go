@@ -4,10 +4,12 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+	"weak"
 
 	"github.com/coder/websocket"
 
@@ -138,5 +140,17 @@ func TestTheLimitOfAQueue(t *testing.T) {
 			t.Errorf("a queue of %d bytes takes more, or counts as %d", total, r.queuedBytes.Load())
 		}
 		c.dropQueue()
+	}
+}
+
+// A queue that was long once holds little memory afterwards, even if it never becomes empty.
+func TestAQueueShrinks(t *testing.T) {
+	c := &conn{queue: make([]outgoingMessage, 30_000)}
+	array := weak.Make(&c.queue[0])
+	for len(c.queue) > 3 {
+		c.removeFirst()
+	}
+	if runtime.GC(); array.Value() != nil || cap(c.queue) > 200 {
+		t.Errorf("the queue still holds its array, or has a capacity of %d", cap(c.queue))
 	}
 }

@@ -9,6 +9,9 @@ import (
 // catchUpBytesMax is how many bytes of inputs a seat keeps for a tab that is behind.
 const catchUpBytesMax = 256 << 10
 
+// catchUpInputOverhead is how many bytes a kept input takes in addition to its frame.
+const catchUpInputOverhead = 64
+
 // catchUp sends a tab the work that it has missed since its engine's last input (tabPlace). It reports whether the
 // tab can continue from there.
 func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {

@@ -235,7 +235,7 @@ func (r *Room) memoryBytes() int {
 		size += r.ownEngineMemory()
 	}
 	for i := range r.seats {
-		size += r.seats[i].catchUpBytes
+		size += r.seats[i].catchUpBytes + catchUpInputOverhead*len(r.seats[i].catchUpInputs)
 	}
 	for i := range r.earlierRuns {
 		size += len(r.earlierRuns[i].Script)

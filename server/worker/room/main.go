@@ -358,6 +358,7 @@ func isOver(handle int32, now float64) bool { return roomByHandle[handle].Over(t
 func nextOut(handle int32) bool {
 	r := roomByHandle[handle]
 	if len(r.pendingOuts) == 0 {
+		r.pendingOuts = nil // its array still holds all frames
 		return false
 	}
 	o := &r.pendingOuts[0]
