@@ -3,6 +3,7 @@ package worker
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -158,13 +159,44 @@ func TestSlowBodiesTakeLittleMemory(t *testing.T) {
 	}
 }
 
+// Large answers that nobody reads are refused before they fill the isolate, and rooms are still made.
+func TestUnreadAnswersAreBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it makes many large files")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	const path = "/s/raft-leader-crash.html"
+	var unread []io.Closer
+	for status := http.StatusOK; status != http.StatusServiceUnavailable; {
+		request, _ := http.NewRequestWithContext(t.Context(), "GET", l.URL+path, nil)
+		request.Header.Set("Accept-Encoding", "identity")
+		r, err := newcomer().RoundTrip(request)
+		if err != nil || len(unread) > 20 {
+			t.Fatalf("%d answers are unread: %v", len(unread), err)
+		}
+		status, unread = r.StatusCode, append(unread, r.Body)
+	}
+	open(t, l.URL, 1)
+	for _, body := range unread {
+		_ = body.Close()
+	}
+	for deadline := time.Now().Add(waitMax); ; time.Sleep(time.Second) {
+		if r, _ := ask(t, "GET", l.URL+path, ""); r.StatusCode == http.StatusOK {
+			break
+		} else if time.Now().After(deadline) {
+			t.Fatalf("after the readers have left, the file has the status %d", r.StatusCode)
+		}
+	}
+}
+
 // The requests of a class wait for each other, and all are answered.
 func TestAClassCallsTheAPIAtOnce(t *testing.T) {
 	l := start(t)
 	t.Parallel()
 	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
 	var pupils sync.WaitGroup
-	for range 3 * 4 { // three times as many as gate.mjs lets in at once
+	for range 12 { // gate.mjs lets two in at once
 		pupils.Go(func() {
 			if r, body := ask(t, "GET", page, "", "CF-Connecting-IP", string(school)); r.StatusCode != http.StatusOK {
 				t.Errorf("a pupil gets %d %.200s", r.StatusCode, body)

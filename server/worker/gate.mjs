@@ -1,104 +1,105 @@
 // Each request to the API starts an instance of Go (api/), which takes more than 8 MiB of an isolate's 128 MB. This module
 // lets only a few instances live at once, and none of them waits for a slow visitor.
 import api from "./api/worker.mjs";
+import { Turns } from "./turns.mjs";
 
-// instancesMax is how many instances may live at once. One that takes longer than instanceMaxMs no longer counts.
-const instancesMax = 4, instanceMaxMs = 5000;
+// Pictures and files of runs take tens of megabytes. They have one place of their own, so no class waits for them.
+const fileTurns = new Turns(1, 1), otherTurns = new Turns(3, 2);
+const filePath = /^\/s\/.*(\.|%2e)/i;
+
+// objectMaxMs is how long an instance waits for the object of a room, which does not answer while it is restored.
+const objectMaxMs = 10_000;
 
 // bodyMax is the largest body in bytes that the API takes: links.SizeMax and roomhttp.ScriptMax.
 const bodyMax = 64 << 10;
 
-// bodyMaxMs is how long a body may take to arrive, and waitMaxMs is how long a request waits for an instance.
-const bodyMaxMs = 15_000, waitMaxMs = 25_000;
+// bodyMaxMs is how long a body may take to arrive, and answerMaxMs is how long a large answer may take to be read.
+const bodyMaxMs = 15_000, answerMaxMs = 60_000;
 
-// waitingMax is how many requests may wait: in all, from a wide network, from a near one, and from a visitor.
-const waitingMax = [2048, 512, 128, 64];
+// Bodies and answers up to these sizes in bytes are always taken. Larger ones share a budget.
+const smallBodyMax = 8 << 10, smallAnswerMax = 128 << 10;
 
-// FairQueue is a queue in which networks take turns, and within each network its parts do.
-class FairQueue {
-  size = 0;
-  #parts = new Map(); // a FairQueue for each network, in the order of their turns
-  #items = []; // if this is the queue of one visitor
+// Budget bounds the bytes that requests hold while they wait for their visitors.
+class Budget {
+  #max;
+  #holds = new Set();
 
-  // hasSpace reports whether this queue, and that of each network, is below its limit.
-  hasSpace([network, ...inner], [max, ...innerMax]) {
-    return this.size < max && (this.#parts.get(network)?.hasSpace(inner, innerMax) ?? true);
+  constructor(maxBytes) {
+    this.#max = maxBytes;
   }
 
-  // push adds an item for a list of networks, the widest first.
-  push([network, ...inner], item) {
-    this.size++;
-    if (network === undefined) return this.#items.push(item);
-    if (!this.#parts.has(network)) this.#parts.set(network, new FairQueue());
-    this.#parts.get(network).push(inner, item);
-  }
-
-  // shift removes and returns the next item. The queue must not be empty.
-  shift() {
-    this.size--;
-    if (this.#parts.size === 0) return this.#items.shift();
-    const [[network, part]] = this.#parts;
-    const item = part.shift();
-    this.#parts.delete(network);
-    if (part.size > 0) this.#parts.set(network, part);
-    return item;
+  // hold counts bytes for at most a time, and returns a function that frees them. It returns null if they do not fit.
+  hold(bytes, maxMs) {
+    let total = bytes;
+    for (const other of this.#holds) {
+      if (Date.now() > other.until) this.#holds.delete(other); // the runtime has cancelled its request
+      else total += other.bytes;
+    }
+    if (total > this.#max) return null;
+    const hold = { bytes, until: Date.now() + maxMs };
+    this.#holds.add(hold);
+    return () => this.#holds.delete(hold);
   }
 }
 
-// Each instance that counts is an object with the time at which it stops counting.
-const instances = new Set();
-// Each waiting request is an object with its deadline, and a function that admits it.
-const waiting = new FairQueue();
+const bodyBudget = new Budget(8 << 20), answerBudget = new Budget(20 << 20);
 
 // callAPI returns the API's answer to a request. networks are those around its visitor, the widest first.
 export function callAPI(request, env, ctx, networks) {
-  const answer = answerInTurn(request, env, ctx, networks);
+  const answer = request.body ? answerWithBody(request, env, ctx, networks) : answerInTurn(request, env, ctx, networks);
   ctx.waitUntil(answer); // otherwise a visitor who leaves could cancel the request, and its place would not be freed
   return answer;
 }
 
-async function answerInTurn(request, env, ctx, networks) {
-  if (request.body) {
-    const body = await readBody(request.body);
+// answerWithBody reads the body of a request before an instance is started for it.
+async function answerWithBody(request, env, ctx, networks) {
+  // One byte too many is enough for the API to refuse a body.
+  const size = Math.min(Number(request.headers.get("Content-Length") ?? Infinity), bodyMax + 1);
+  const free = size <= smallBodyMax ? () => {} : bodyBudget.hold(size, 4 * bodyMaxMs);
+  if (!free) return busy(request);
+  try {
+    const body = await readBody(request.body, size);
     if (!body) return refusal(request, 408, "The request did not arrive in time. Try again.");
     const headers = new Headers(request.headers);
     headers.delete("Content-Length");
-    request = new Request(request, { headers, body });
-  }
-  const instance = await awaitTurn(networks);
-  if (!instance) return refusal(request, 503, "The server is busy. Try again in a minute.");
-  try {
-    const answer = await api.fetch(request, env, ctx);
-    return answer.body ? new Response(await answer.arrayBuffer(), answer) : answer;
+    return await answerInTurn(new Request(request, { headers, body }), env, ctx, networks);
   } finally {
-    instances.delete(instance);
-    admitWaiting();
+    free();
   }
 }
 
-// awaitTurn waits until a request may start an instance, and returns its entry in instances. It returns null if too many
-// requests wait, or after waitMaxMs.
-async function awaitTurn(networks) {
-  admitWaiting();
-  if (!waiting.hasSpace(networks, waitingMax)) return null;
-  const { promise, resolve } = Promise.withResolvers();
-  const timer = setTimeout(() => resolve(null), waitMaxMs);
-  waiting.push(networks, { deadline: Date.now() + waitMaxMs, admit: resolve });
-  admitWaiting();
-  return promise.finally(() => clearTimeout(timer));
+async function answerInTurn(request, env, ctx, networks) {
+  const turns = filePath.test(new URL(request.url).pathname) ? fileTurns : otherTurns;
+  const result = await turns.run(networks, async () => {
+    const answer = await api.fetch(request, { ...env, ROOMS: withTimeout(env.ROOMS) }, ctx);
+    return answer.body ? withBody(answer, await answer.arrayBuffer(), ctx) : answer;
+  });
+  return result ?? busy(request);
 }
 
-// admitWaiting gives the free places to waiting requests.
-function admitWaiting() {
-  const now = Date.now();
-  for (const instance of instances) if (now > instance.countsUntil) instances.delete(instance);
-  while (instances.size < instancesMax && waiting.size > 0) {
-    const { deadline, admit } = waiting.shift();
-    if (now >= deadline) continue;
-    const instance = { countsUntil: now + instanceMaxMs };
-    instances.add(instance);
-    admit(instance);
-  }
+// withTimeout returns a namespace of Durable Objects whose requests fail after objectMaxMs.
+function withTimeout(namespace) {
+  const fetchInTime = (id, request) => {
+    const { promise, resolve, reject } = Promise.withResolvers();
+    const timer = setTimeout(() => reject(new Error("the object does not answer")), objectMaxMs);
+    namespace.get(id).fetch(request).then(resolve, reject);
+    return promise.finally(() => clearTimeout(timer));
+  };
+  return { idFromName: (name) => namespace.idFromName(name), get: (id) => ({ fetch: (request) => fetchInTime(id, request) }) };
+}
+
+// withBody returns an answer with these bytes as its body, or null if too many large answers are unread.
+function withBody(answer, bytes, ctx) {
+  if (bytes.byteLength <= smallAnswerMax) return new Response(bytes, answer);
+  const free = answerBudget.hold(bytes.byteLength, answerMaxMs);
+  if (!free) return null;
+  const { readable, writable } = new FixedLengthStream(bytes.byteLength);
+  ctx.waitUntil(new Response(bytes).body.pipeTo(writable, { signal: AbortSignal.timeout(answerMaxMs) }).then(free, free));
+  return new Response(readable, answer);
+}
+
+function busy(request) {
+  return refusal(request, 503, "The server is busy. Try again in a minute.");
 }
 
 // refusal returns an answer with a sentence, in the forms that package answer has.
@@ -108,10 +109,9 @@ export function refusal(request, status, sentence) {
   return wantsPage ? new Response(sentence + "\n", init) : Response.json({ error: sentence, phrase: sentence }, init);
 }
 
-// readBody returns the bytes of a stream, or null if they come too slowly. It cuts a body that is too large after one
-// byte too many, which is enough for the API to refuse it.
-async function readBody(stream) {
-  const reader = stream.getReader(), body = new Uint8Array(bodyMax + 1);
+// readBody returns the first bytes of a stream, at most sizeMax. It returns null if they come too slowly.
+async function readBody(stream, sizeMax) {
+  const reader = stream.getReader(), body = new Uint8Array(sizeMax);
   let size = 0, isLate = false;
   const timer = setTimeout(() => {
     isLate = true;
@@ -125,7 +125,7 @@ async function readBody(stream) {
       body.set(part, size);
       size += part.length;
     }
-    return isLate ? null : body.slice(0, size);
+    return isLate ? null : body.subarray(0, size);
   } catch {
     return null; // the stream was cancelled, or the visitor is gone
   } finally {

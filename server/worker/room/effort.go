@@ -3,6 +3,7 @@
 package main
 
 import (
+	"parley/consensus/hosting"
 	"parley/server/limit"
 	"parley/server/room"
 )
@@ -32,10 +33,7 @@ const (
 type costs struct {
 	worldEffort     int // the part of Room.Effort that the maker has paid for
 	chargedTabSteps int
-
-	// The message that was received since the last record. lastSender is 0 if there is none.
-	lastSender limit.Visitor
-	lastSentAt room.Moment
+	chargeRecord    func(effort int) // charges whoever has caused the next record; nil: nobody
 }
 
 // throttle is room.Config.Throttle.
@@ -44,6 +42,7 @@ func (r *hostedRoom) throttle(now room.Moment, effort int) room.Moment {
 	worldEfforts.Spend(int64(now), r.maker, worldRate, effort+tabStepEffort*(tabSteps-r.chargedTabSteps))
 	r.worldEffort += effort
 	r.chargedTabSteps = tabSteps
+	r.chargeRecord = func(effort int) { worldEfforts.Spend(int64(now), r.maker, worldRate, effort) }
 	return now + room.Moment(worldEfforts.Take(int64(now), r.maker, worldRate, 0))
 }
 
@@ -55,16 +54,13 @@ func (r *hostedRoom) receiveWithinRate(nowMs float64, peer uint32, message []byt
 		closeConn(r, nowMs, peer, room.CloseTooBusy)
 		return
 	}
-	before := r.Effort() - r.worldEffort
+	effortBefore, worldEffortBefore := r.Effort(), r.worldEffort
 	r.Receive(now, room.Peer(peer), message)
-	messageEfforts.Spend(int64(now), sender, messageRate, max(r.Effort()-r.worldEffort-before, 0))
-	r.lastSender, r.lastSentAt = sender, now
-}
-
-// chargeRecord charges the sender of the last message for the record that follows from it.
-func (r *hostedRoom) chargeRecord(recordBytes int) {
-	if r.lastSender != 0 {
-		messageEfforts.Spend(int64(r.lastSentAt), r.lastSender, messageRate, recordBytes/room.BytesPerEffort)
-		r.lastSender = 0
+	worldEffort := r.worldEffort - worldEffortBefore
+	chargeSender := func(effort int) { messageEfforts.Spend(int64(now), sender, messageRate, effort) }
+	chargeSender(max(r.Effort()-effortBefore-worldEffort, 0))
+	// The effects of a tab let the World continue, which may then do the actions of others. The maker pays for that record.
+	if worldEffort == 0 || hosting.IsPageFrame(message) {
+		r.chargeRecord = chargeSender
 	}
 }

@@ -322,7 +322,10 @@ func next(handle int32) float64 {
 func unsaved(handle int32) bool {
 	r := roomByHandle[handle]
 	record := r.Unsaved()
-	r.chargeRecord(len(record))
+	if r.chargeRecord != nil {
+		r.chargeRecord(len(record) / room.BytesPerEffort)
+		r.chargeRecord = nil
+	}
 	r.pendingOuts = append(r.pendingOuts, r.Outs()...)
 	return setOutputRecord(r, record)
 }

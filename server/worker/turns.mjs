@@ -1,0 +1,86 @@
+// Turns lets a few requests work at once. The others wait, and networks take turns.
+
+// waitMaxMs is how long a request waits for its turn.
+const waitMaxMs = 25_000;
+
+// waitingMax is how many requests may wait: from a wide network, from a near one, and from a visitor.
+const waitingMax = [1024, 256, 128];
+
+// placeMaxMs is how long a request keeps its place at most. The runtime may cancel a request without notice.
+const placeMaxMs = 30_000;
+
+export class Turns {
+  #placesMax;
+  #networkPlacesMax;
+  #places = new Set(); // for each request that works: its wide network, and the time at which it loses its place
+  #waiting = new FairQueue(); // for each request: its wide network, its deadline, and a function that admits it
+
+  // placesMax requests may work at once, and networkPlacesMax of them from one wide network.
+  constructor(placesMax, networkPlacesMax) {
+    this.#placesMax = placesMax;
+    this.#networkPlacesMax = networkPlacesMax;
+  }
+
+  // run calls work in a request's turn, and returns its result. networks are those around the visitor, the widest first.
+  // It returns null if too many requests wait, or after waitMaxMs.
+  async run(networks, work) {
+    this.#admitWaiting();
+    if (!this.#waiting.hasSpace(networks, waitingMax)) return null;
+    const { promise, resolve } = Promise.withResolvers();
+    const timer = setTimeout(() => resolve(null), waitMaxMs);
+    this.#waiting.push(networks, { network: networks[0], deadline: Date.now() + waitMaxMs, admit: resolve });
+    this.#admitWaiting();
+    const place = await promise;
+    clearTimeout(timer);
+    try {
+      return place && (await work());
+    } finally {
+      this.#places.delete(place);
+      this.#admitWaiting();
+    }
+  }
+
+  // #admitWaiting gives the free places to waiting requests.
+  #admitWaiting() {
+    const now = Date.now(), places = this.#places;
+    for (const place of places) if (now > place.lostAt) places.delete(place);
+    const mayEnter = (network) => [...places].filter((place) => place.network === network).length < this.#networkPlacesMax;
+    for (let request; places.size < this.#placesMax && (request = this.#waiting.shift(mayEnter)); ) {
+      if (now >= request.deadline) continue;
+      const place = { network: request.network, lostAt: now + placeMaxMs };
+      places.add(place);
+      request.admit(place);
+    }
+  }
+}
+
+// FairQueue is a queue in which networks take turns, and within each network its parts do.
+class FairQueue {
+  size = 0;
+  #parts = new Map(); // a FairQueue for each network, in the order of their turns
+  #items = []; // if this is the queue of one visitor
+
+  // hasSpace reports whether the queue of each network is below its limit.
+  hasSpace([network, ...inner], [max, ...innerMax]) {
+    const part = this.#parts.get(network);
+    return !part || (part.size < max && part.hasSpace(inner, innerMax));
+  }
+
+  // push adds an item for a list of networks, the widest first.
+  push([network, ...inner], item) {
+    this.size++;
+    if (network === undefined) return this.#items.push(item);
+    if (!this.#parts.has(network)) this.#parts.set(network, new FairQueue());
+    this.#parts.get(network).push(inner, item);
+  }
+
+  // shift removes and returns the next item of a widest network for which mayEnter is true, or undefined.
+  shift(mayEnter = () => true) {
+    const network = this.#parts.keys().find(mayEnter), part = this.#parts.get(network);
+    const item = part ? part.shift() : this.#items.shift();
+    this.#parts.delete(network);
+    if (part?.size > 0) this.#parts.set(network, part);
+    if (item) this.size--;
+    return item;
+  }
+}
