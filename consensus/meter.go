@@ -16,7 +16,7 @@ const (
 	answerBytesPerWork = 64
 )
 
-// WorkCounter is a Machine with commands whose work grows with its state.
+// WorkCounter is a Machine with commands whose work grows with its state or with their length.
 type WorkCounter interface {
 	// TakeWork returns the work since its last call, in the unit of MachineWorkMax.
 	TakeWork() int

@@ -199,7 +199,7 @@ type Answer struct {
 	work   int
 }
 
-// AddWork counts work that grows with the state, such as a loop over all rows. The unit is that of consensus.MachineWorkMax.
+// AddWork counts work that grows with the state or the command, such as a loop over all rows. The unit is that of consensus.MachineWorkMax.
 func (a *Answer) AddWork(units int) { a.work += units }
 
 // TakeWork implements consensus.WorkCounter.

@@ -132,6 +132,9 @@ func (r *Run) AdvanceTo(ctx context.Context, moment view.NamedMoment) error {
 	if err := r.AdvanceUntil(ctx, reached); err != nil || reached() {
 		return err
 	}
+	if moment.Event < 0 { // the moment is a time
+		return &OptionsError{fmt.Errorf("the run ends at %s", r.World.Now())}
+	}
 	return &OptionsError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
 }
 

@@ -193,6 +193,7 @@ func parseStep(word []byte) (s step, problem string) {
 
 // commit does all steps, or none if one of them is impossible.
 func (b *Bank) commit(steps []step) []byte {
+	b.AddWork(len(steps) * len(steps) / 8) // each step looks at those before it
 	for i, s := range steps {
 		balance := b.Balances.Get(s.account)
 		if balance == nil {
