@@ -9,6 +9,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/klauspost/compress/gzip"
@@ -89,8 +90,18 @@ type sizedReader interface {
 
 // gunzipReader decompresses a file while it is sent. It cannot serve ranges.
 type gunzipReader struct {
-	io.Reader
-	size int64
+	plain io.Reader
+	size  int64
+}
+
+// gunzipMu lets only one processor decompress, however many downloads there are.
+var gunzipMu sync.Mutex
+
+// Read implements io.Reader.
+func (g gunzipReader) Read(p []byte) (int, error) {
+	gunzipMu.Lock()
+	defer gunzipMu.Unlock()
+	return g.plain.Read(p)
 }
 
 func newGunzipReader(compressed []byte) gunzipReader {

@@ -15,8 +15,8 @@ type Connections struct {
 	// PerClientMax is how many connections one client may have. The networks that contain its address have limits too.
 	// At that limit, a new connection replaces an idle one of the same client.
 	PerClientMax int
-	// TotalMax is how many connections all clients may have together. At that limit, a new connection replaces a
-	// connection of a client who has more than the newcomer.
+	// TotalMax is how many connections all clients may have together. At that limit, a new connection replaces an
+	// idle one, or else one of a client who has more than the newcomer.
 	TotalMax int
 
 	mu           sync.Mutex
@@ -78,6 +78,14 @@ func (c *Connections) closeIdle(client limit.Visitor) bool {
 	return false
 }
 
+// closeAnyIdle closes an idle connection of any client, and reports whether there was one.
+func (c *Connections) closeAnyIdle() bool {
+	for client := range c.idleByClient {
+		return c.closeIdle(client)
+	}
+	return false
+}
+
 // Enter counts a connection for a client, or returns false if the limits do not allow the connection.
 func (c *Connections) Enter(conn io.Closer, client string) bool {
 	c.mu.Lock()
@@ -86,10 +94,8 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	if c.openCounts.AmountOf(from) >= c.PerClientMax && !c.closeIdle(from) {
 		return false
 	}
-	if len(c.clientByConn) >= c.TotalMax {
-		if evicted := c.evictFor(from); !evicted {
-			return false
-		}
+	if len(c.clientByConn) >= c.TotalMax && !c.closeAnyIdle() && !c.evictFor(from) {
+		return false
 	}
 	if c.clientByConn == nil {
 		c.clientByConn = map[io.Closer]limit.Visitor{}

@@ -136,3 +136,18 @@ func TestIdleConnectionsMakeWay(t *testing.T) {
 		t.Errorf("a busy connection has lost its place, or these are still idle: %v", c.idleByClient)
 	}
 }
+
+// Many strangers keep a few idle connections each. A class gets all their places, although it then has more than they do.
+func TestIdleStrangersKeepNoClassOut(t *testing.T) {
+	c := Connections{PerClientMax: 30, TotalMax: 30}
+	for n := range 30 {
+		conn := new(connection)
+		c.Enter(conn, fmt.Sprintf("%d.0.0.1", 1+n))
+		c.markIdle(conn)
+	}
+	for n := range 30 {
+		if !c.Enter(new(connection), "192.0.2.1") {
+			t.Fatalf("the class gets only %d connections", n)
+		}
+	}
+}
