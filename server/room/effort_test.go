@@ -157,6 +157,12 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 			t.Errorf("%s: the run is at %v, and was halted with %q", engine, l.room.world.Now(), l.room.world.HaltReason())
 		}
 	}
+	transactions := strings.Repeat("at 2s request c1: txn"+strings.Repeat(" a?", 85)+"\n", 60)
+	l := newLab(t, "machine bank\nnodes 1\nclients 1\nlatency 12ms patience 1ms\noff raft.apply-once\nat 1s request c1: open a\n"+
+		transactions+"at 9s crash n1\nat 9s restart n1\n", 1)
+	if l.room.world.RunUntil(10*consensus.Second, 0); l.room.world.HaltReason() == "" {
+		t.Error("long transactions do not end the run")
+	}
 	for renames, want := range map[int]frame.RoomState{200: frame.Playing, 400: frame.Over} {
 		l := newLab(t, costlyScript("raft", renames), 1)
 		owner := l.enter("Ada", l.owner, "")
@@ -167,5 +173,33 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 		if l.forget(l.store); !owner.open || owner.room.State != want || l.room.state != want {
 			t.Errorf("after %d renames the room is in state %d, and its tab was closed with %q", renames, owner.room.State, owner.why)
 		}
+	}
+}
+
+// Blanks and comments make a text long, but not its meaning. The room keeps none of them without counting them.
+func TestPaddingIsNotKept(t *testing.T) {
+	blanks := strings.Repeat(" ", 15<<10)
+	for name, frames := range map[string][]frame.Frame{
+		"actions":      {frame.ActLine{Text: "request c1: get a" + blanks}},
+		"earlier runs": {frame.Load{Script: "title x\nnodes 1\n#" + blanks + blanks}, frame.Conduct{Verb: frame.Step}},
+		"many actions": {frame.Load{Script: "nodes 1\n" + strings.Repeat("at 9s crash n1\n", 2000)}},
+	} {
+		l := newLab(t, "nodes 1\nclients 1\n", 1)
+		owner := l.enter("Ada", l.owner, "")
+		owner.conduct(frame.Step, 0, 0)
+		l.until(Second)
+		for range 100 {
+			for _, f := range frames {
+				l.now += 3 * Second
+				l.room.Receive(l.now, owner.peer, frame.Append(nil, 1, f))
+				l.room.Outs()
+			}
+		}
+		estimate, isConnected, withRoom := l.room.Stats().MemoryBytes, len(l.room.conns) == 1, heapInUse()
+		l.room = nil
+		if used := withRoom - heapInUse(); used > estimate*5/4 || !isConnected {
+			t.Errorf("%s: the room takes %d KiB, and its estimate is %d KiB; connected: %t", name, used>>10, estimate>>10, isConnected)
+		}
+		runtime.KeepAlive(l)
 	}
 }

@@ -217,5 +217,5 @@ func cleanName(s string) string {
 	}, s)
 	s = strings.Join(strings.Fields(s), " ")
 	s = strings.ToValidUTF8(s[:min(len(s), frame.NameMax)], "")
-	return cmp.Or(strings.TrimSpace(s), defaultName)
+	return strings.Clone(cmp.Or(strings.TrimSpace(s), defaultName)) // a part would keep the whole text in memory
 }

@@ -3,6 +3,7 @@ package room
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -54,6 +55,7 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 		err = r.checkAction(c.member, &a)
 	}
 	if err == nil {
+		a.Text = strings.Clone(a.Text) // a part would keep the whole line in memory, with any number of blanks
 		r.pendingOps = append(r.pendingOps, operation{
 			kind: opRequest, action: a, requestConn: c, requestNumber: request, initiator: c.member,
 		})

@@ -2,7 +2,6 @@ package room
 
 import (
 	"slices"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -230,7 +229,8 @@ func (r *Room) EndRun(now Moment) {
 
 // memoryBytes estimates how many bytes the room takes: the trace, and what the World holds.
 func (r *Room) memoryBytes() int {
-	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + 2*r.scriptSize + len(r.openedFrame)
+	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + len(r.openedFrame)
+	size += r.sourceSize + 2*r.scriptSize + actionBytes*len(r.world.Actions())
 	if r.hasOwnEngines() {
 		size += r.ownEngineMemory()
 	}
@@ -242,6 +242,9 @@ func (r *Room) memoryBytes() int {
 	}
 	return size
 }
+
+// actionBytes is the memory of an action without its texts. The World has it, and so has the script or Room.actions.
+const actionBytes = 256
 
 // emptyRoomBytes is the memory of an empty room. Most of it is the first chunk of its trace.
 const emptyRoomBytes = 192 << 10
@@ -268,6 +271,5 @@ type About struct {
 
 // About describes the current run.
 func (r *Room) About() About {
-	// The title is copied, because it is a part of the script, and the relay keeps it while the room sleeps.
-	return About{Engine: r.protocol.Name, Title: strings.Clone(r.script.Title), Nodes: len(r.seats)}
+	return About{Engine: r.protocol.Name, Title: r.script.Title, Nodes: len(r.seats)}
 }

@@ -1,6 +1,8 @@
 package room
 
 import (
+	"strings"
+
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/phrase"
@@ -24,6 +26,7 @@ type run struct {
 	log          trace.Log // the events; the World keeps their texts
 	actions      []doneAction
 	scriptSize   int  // bytes of its recording
+	sourceSize   int  // bytes of the script as it was loaded, of which script holds parts
 	endedEarly   bool // the room or the relay has ended the run
 	state        frame.RoomState
 	seats        []seat // by NodeID-1
@@ -84,6 +87,7 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 		return nil, err
 	}
 	parsed.Setup.EarlierEpochs = scenario.Epochs{} // Tabs run the present engines.
+	parsed.Title = strings.Clone(parsed.Title)     // It outlives the run, and must not keep the whole script in memory.
 	if parsed.Setup.Nodes > NodesMax {
 		return nil, phrase.Errorf("a room has at most {1} nodes, and this script has {2}", NodesMax, parsed.Setup.Nodes)
 	}
@@ -94,7 +98,7 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	created := &run{
 		number: number, script: parsed, protocol: config.Algorithm.Protocol, machine: config.Machine.Info,
 		host:  &host{Host: sim.NewHost(&config), onCrash: r.onCrash},
-		seats: newSeats(parsed.Setup.Nodes), scriptSize: len(parsed.String()),
+		seats: newSeats(parsed.Setup.Nodes), scriptSize: len(parsed.String()), sourceSize: len(script),
 	}
 	if parsed.Setup.File == scenario.FilesInTabs {
 		created.tape = new(tape)
