@@ -88,8 +88,17 @@ func TestPicturesAreLimited(t *testing.T) {
 	}
 	l := own(t, copied)
 	t.Parallel()
+	const picture = "/s/raft-leader-crash.svg"
+	_, first := ask(t, "GET", l.URL+picture, "")
+	for range 5 { // the cache answers
+		if r, again := ask(t, "GET", l.URL+picture, ""); r.StatusCode != http.StatusOK || again != first {
+			t.Fatalf("the same picture again has the status %d, and %d of %d bytes", r.StatusCode, len(again), len(first))
+		}
+	}
+	millis := 0
 	checkNetworkLimit(t, 2, func(from visitor) bool {
-		r, _ := ask(t, "GET", l.URL+"/s/raft-leader-crash.svg", "", "CF-Connecting-IP", string(from))
+		millis++
+		r, _ := ask(t, "GET", fmt.Sprintf("%s%s?t=%dms", l.URL, picture, millis), "", "CF-Connecting-IP", string(from))
 		return r.StatusCode == http.StatusOK
 	})
 }

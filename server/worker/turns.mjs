@@ -7,7 +7,10 @@ const waitMaxMs = 25_000;
 const waitingMax = [1024, 256, 128];
 
 // placeMaxMs is how long a request keeps its place at most. The runtime may cancel a request without notice.
-const placeMaxMs = 30_000;
+const placeMaxMs = 12_000;
+
+// checkMs is how often a waiting request looks for places that were lost in this way.
+const checkMs = 2000;
 
 export class Turns {
   #placesMax;
@@ -27,11 +30,12 @@ export class Turns {
     this.#admitWaiting();
     if (!this.#waiting.hasSpace(networks, waitingMax)) return null;
     const { promise, resolve } = Promise.withResolvers();
-    const timer = setTimeout(() => resolve(null), waitMaxMs);
+    const timer = setTimeout(() => resolve(null), waitMaxMs), checker = setInterval(() => this.#admitWaiting(), checkMs);
     this.#waiting.push(networks, { network: networks[0], deadline: Date.now() + waitMaxMs, admit: resolve });
     this.#admitWaiting();
     const place = await promise;
     clearTimeout(timer);
+    clearInterval(checker);
     try {
       return place && (await work());
     } finally {

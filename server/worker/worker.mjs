@@ -1,9 +1,7 @@
 // This is the entry of the Worker. It routes requests: pages are files, and the socket of a room goes to the room's
 // Durable Object. The HTTP API, which is written in Go (api/), answers everything else. Go also decides whether a
 // socket may be opened (room/).
-import index from "./index.html";
-import embed from "./embed.html";
-import { callAPI, refusal } from "./gate.mjs";
+import { callAPI, refusal, withOrigin } from "./gate.mjs";
 import { Closure, rules } from "./rules.mjs";
 
 export { Room } from "./room.mjs";
@@ -14,13 +12,11 @@ const socketAllowed = 0, socketNoRoom = 1;
 export default {
   async fetch(request, env, ctx) {
     const url = new URL(request.url);
-    // Some chats show the picture of a page only if its address is complete. server/site does the same.
-    const withOrigin = (page) => page.replaceAll(' content="/', ` content="${env.SITE_URL || url.origin}/`);
     const file = request.method === "GET" || request.method === "HEAD" ? fileOf(url.pathname) : "";
     if (file) {
       const answer = await env.ASSETS.fetch(new Request(new URL(file, url), request));
       if (answer.status === 200) {
-        return new Response(withOrigin(await answer.text()), answer);
+        return new Response(withOrigin(await answer.text(), request, env), answer);
       } else if (answer.status !== 404) {
         return answer;
       }
@@ -42,7 +38,7 @@ export default {
       return refusal(request, 429, "Your network has asked this server for very much in a short time. Try again in a minute.");
     }
     const networks = keys.map((key) => key.slice(0, key.lastIndexOf(" "))).reverse(); // a key ends with a random counter
-    return callAPI(request, { ...env, PAGE_INDEX: withOrigin(index), PAGE_EMBED: embed }, ctx, networks);
+    return callAPI(request, env, ctx, networks);
   },
 };
 

@@ -36,7 +36,7 @@ const (
 
 // copiedFiles are copied unchanged from sourceFolder.
 var copiedFiles = []string{
-	"worker.mjs", "gate.mjs", "turns.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json",
+	"worker.mjs", "gate.mjs", "turns.mjs", "pictures.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json",
 }
 
 // templatePages are files of the site that the Worker imports, because the API fills in parts of them.

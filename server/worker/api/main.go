@@ -22,7 +22,7 @@ import (
 	"parley/server/visitor"
 )
 
-// The names of the bindings and variables in wrangler.jsonc, and of the variables in which worker.mjs
+// The names of the bindings and variables in wrangler.jsonc, and of the variables in which gate.mjs
 // passes two HTML pages.
 const (
 	bindingFiles      = "ASSETS"
