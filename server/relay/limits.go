@@ -86,6 +86,25 @@ func (r *Relay) hasEffortLeft(maker limit.Visitor) bool {
 	return r.usage.effort.Take(int64(r.now()), maker, effortRate, 0) == 0
 }
 
+// writeRate is how many KiB of large records the rooms of one visitor may write. Slots share the processors, but one
+// slot is enough to keep a disk busy.
+var writeRate = limit.PerSecond(8<<10, 64<<10)
+
+// smallRecordBytesMax is the size up to which a record does not count against writeRate. A lesson has such records.
+const smallRecordBytesMax = 128 << 10
+
+// spendWrite counts a record that a room of a maker has written, and returns how long that room has to wait.
+func (r *Relay) spendWrite(maker limit.Visitor, recordBytes int) time.Duration {
+	if recordBytes <= smallRecordBytesMax {
+		return 0
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now := int64(r.now())
+	r.usage.writes.Spend(now, maker, writeRate, recordBytes>>10)
+	return time.Duration(r.usage.writes.Take(now, maker, writeRate, 0))
+}
+
 // spendPieces counts the pieces (room.PieceSize) that were sent to a visitor, and returns how long the next must wait.
 func (r *Relay) spendPieces(v limit.Visitor, pieces int) time.Duration {
 	r.mu.Lock()

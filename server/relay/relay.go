@@ -54,10 +54,10 @@ type Relay struct {
 
 // usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
 type usage struct {
-	joins, effort, pieces      limit.Table  // rates: see joinRate, effortRate and room.PieceRate
-	connections, rooms, memory limit.Shares // amounts; memory is in bytes
-	unthrottledRooms           limit.Shares // rooms that are at work without a slot
-	slotTime                   limit.Table  // on the virtual clock, see turns.go
+	joins, effort, pieces, writes limit.Table  // rates: see joinRate, effortRate, room.PieceRate and writeRate
+	connections, rooms, memory    limit.Shares // amounts; memory is in bytes
+	unthrottledRooms              limit.Shares // rooms that are at work without a slot
+	slotTime                      limit.Table  // on the virtual clock, see turns.go
 }
 
 const (

@@ -99,15 +99,17 @@ func (r *Relay) reserveSlot(visitor limit.Visitor) error {
 	return nil
 }
 
-// mayDisplace reports whether a room may be removed for a new room of a visitor. A room that has been empty for an hour
-// may always be removed. Otherwise its maker must have more rooms than that visitor, and more than a quarter of
-// Limits.RoomsPerVisitor if somebody is in the room.
+// mayDisplace reports whether a room may be removed for a new room of a visitor. Its maker must have more rooms than that
+// visitor, and many rooms if somebody is in this one. A room that has been empty for an hour also goes for a visitor
+// who has made it, or who has few rooms.
 func (r *Relay) mayDisplace(e *roomEntry, visitor limit.Visitor) bool {
-	if e.runner == nil && r.now() > e.Saved+room.Moment(time.Hour) {
+	shares := &r.usage.rooms
+	hasMany := func(v limit.Visitor) bool { return shares.AmountOf(v) > r.config.Limits.RoomsPerVisitor/4 }
+	isStale := e.runner == nil && r.now() > e.Saved+room.Moment(time.Hour)
+	if isStale && (e.Maker == visitor || !hasMany(visitor)) {
 		return true
 	}
-	hasManyRooms := r.usage.rooms.AmountOf(e.Maker) > r.config.Limits.RoomsPerVisitor/4
-	return r.usage.rooms.HasMore(e.Maker, visitor) && (e.connCount == 0 || hasManyRooms)
+	return shares.HasMore(e.Maker, visitor) && (e.connCount == 0 || hasMany(e.Maker))
 }
 
 // shouldDisplaceFirst reports whether a should be removed before b. The rooms of the visitor with the most rooms go first.

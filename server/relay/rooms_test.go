@@ -211,3 +211,17 @@ func TestARemovedRoomDoesNotWaitForItsTurn(t *testing.T) {
 	b.relay.mu.Unlock()
 	one.closed(hosting.CloseNoRoom, "has ended")
 }
+
+// A teacher has prepared a room for tomorrow. It makes way for another teacher, but not for a stranger who has most rooms.
+func TestAStaleRoomDoesNotGoToWhoeverHasMost(t *testing.T) {
+	r := newAwakeRooms(1000)
+	r.startedAt = time.Now().Add(-2 * time.Hour)
+	prepared := &roomEntry{id: "prepared", summary: summary{Maker: limit.VisitorOf("teacher")}}
+	r.addRoom(prepared)
+	for range 70 {
+		r.open("stranger", 0, 1)
+	}
+	if r.mayDisplace(prepared, limit.VisitorOf("stranger")) || !r.mayDisplace(prepared, limit.VisitorOf("another teacher")) {
+		t.Error("the room goes to the stranger, or not to the other teacher")
+	}
+}

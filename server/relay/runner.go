@@ -64,7 +64,8 @@ type runner struct {
 	unchargedBytes   int           // written to or read from the store since the last charge
 	unchargedCPUTime time.Duration // used by the rules since the last charge
 	lastTurnEffort   int
-	turn             *turn // nil while the room waits for something to do
+	restUntil        time.Time // after large writes, see writeRate
+	turn             *turn     // nil while the room waits for something to do
 }
 
 // connEvent is something that has happened to a connection.
@@ -143,11 +144,23 @@ func (r *runner) run() {
 	defer timer.Stop()
 	for r.closure == nil {
 		r.endTurn()
+		r.rest()
 		first := r.awaitWork(timer)
 		r.awaitTurn()
 		r.closure = r.step(first)
 		r.charge(r.rules.Effort())
 		timer.Reset(r.untilNextStep())
+	}
+}
+
+// rest waits until the room may write again, or has to end.
+func (r *runner) rest() {
+	if wait := time.Until(r.restUntil); wait > 0 {
+		select {
+		case <-time.After(wait):
+		case <-r.evicted:
+		case <-r.relay.stopping:
+		}
 	}
 }
 
@@ -498,6 +511,7 @@ func (r *runner) save(record []byte) error {
 	}
 	r.wasStored = true
 	r.unchargedBytes += len(record) + writeOverheadBytes
+	r.restUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, len(record)))
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
 		r.memoryStoreBytes = len(record)
 	}

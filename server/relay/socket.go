@@ -115,12 +115,14 @@ func (r *Relay) startConn(c *conn, e *roomEntry) {
 }
 
 // evictConnection frees a slot for newcomer: it closes a connection of the visitor who has the most. That visitor must have
-// more connections than the newcomer's visitor, and more than a quarter of Limits.ConnsPerVisitor. It reports whether it
-// has closed a connection. The caller holds r.mu.
+// more connections than the newcomer's visitor will have. It reports whether it has closed a connection. The caller
+// holds r.mu.
 func (r *Relay) evictConnection(newcomer *conn) bool {
 	shares, victim := &r.usage.connections, newcomer
+	shares.Add(newcomer.visitor, 1) // so two visitors do not take one connection from each other again and again
+	defer shares.Add(newcomer.visitor, -1)
 	for c := range r.conns {
-		if shares.AmountOf(c.visitor) > r.config.Limits.ConnsPerVisitor/4 && shares.HasMore(c.visitor, victim.visitor) {
+		if shares.HasMore(c.visitor, victim.visitor) {
 			victim = c
 		}
 	}

@@ -61,7 +61,7 @@ func TestEnteringIsLimited(t *testing.T) {
 	b.dial(id, from("198.51.100.1")).expect("so far ")
 }
 
-// When all connections are taken, a newcomer gets one of whoever has very many. Nobody loses one of a few.
+// When all connections are taken, a newcomer gets one of whoever has most, until all have the same number.
 func TestConnectionsAreShared(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.ConnsPerVisitor = 4, 8 })})
 	id := b.create()
@@ -71,6 +71,8 @@ func TestConnectionsAreShared(t *testing.T) {
 	b.dial(id, from("stranger")).closed(1013, "The server has as many connections")
 	b.dial(id, from("teacher")).expect("so far ")
 	b.dial(id, from("pupil")).expect("so far ")
+	b.dial(id, from("teacher")).closed(1013, "The server has as many connections")
+	b.dial(id, from("second pupil")).expect("so far ")
 	b.dial(id, from("late")).closed(1013, "The server has as many connections")
 }
 

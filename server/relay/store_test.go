@@ -233,3 +233,22 @@ func TestARoomSleepsOnlyWhenItIsStored(t *testing.T) {
 	two.closed(1011, "disk is full")
 	b.enter(id, "*")
 }
+
+// A room that writes large records again and again gets writeRate, and a room with small records never waits.
+func TestLargeWritesHaveARate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newAwakeRooms(1 << 30)
+		r.startedAt, r.config.Store = time.Now(), new(Memory)
+		timeFor := func(writes, recordBytes int) time.Duration {
+			awake, begun := r.open("192.0.2.1", 1, 1), time.Now()
+			for awake.rules = new(echo); writes > 0; writes-- {
+				_ = awake.save(make([]byte, recordBytes))
+				awake.rest()
+			}
+			return time.Since(begun).Round(time.Second)
+		}
+		if large, small := timeFor(64+80, 1<<20), timeFor(200, smallRecordBytesMax); large != 10*time.Second || small != 0 {
+			t.Errorf("large records take %v, and small ones %v", large, small)
+		}
+	})
+}
