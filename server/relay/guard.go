@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"time"
+
+	"parley/server/limit"
 )
 
 // memoryCheckInterval is how often the relay checks its real use of memory.
@@ -30,8 +32,8 @@ func (r *Relay) collectGarbageIfLow() {
 // evictIfOverLimit evicts a room if the program uses more memory than it may. It returns a channel that is closed when the
 // room's memory is free, or nil.
 //
-// Something other than rooms may use the memory, and then evicting a small room does not help. So small rooms stay until
-// the use is critical. The suspect (see findSuspect) goes first if the use is critical or if it is too large by itself.
+// Something other than rooms may use the memory, and then evicting a small class does not help. So it stays until the
+// use is critical. The suspect (see findSuspect) goes first if the use is critical or if it is too large by itself.
 func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -43,9 +45,7 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	}
 	isCritical := used > allowed/6*7 // a sixth above the limit
 	isSuspectTooLarge := suspect != nil && suspect.runner.recentAllocBytes > allowed/4
-	victim := r.chooseVictim(func(e *roomEntry) bool {
-		return e.runner != nil && (isCritical || !r.usesLittleMemory(e.Maker))
-	})
+	victim := r.chooseByRealMemory(used, func(e *roomEntry) bool { return isCritical || !r.isSmallClass(e) })
 	if isSuspectTooLarge || isCritical && suspect != nil {
 		victim = suspect
 	}
@@ -54,6 +54,36 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	}
 	r.evict(victim, isSuspectTooLarge)
 	return victim.runner.ended
+}
+
+// isSmallClass reports whether a room has several connections, and its maker takes little memory. The caller holds r.mu.
+func (r *Relay) isSmallClass(e *roomEntry) bool {
+	const classConnsMin = 4
+	return e.connCount >= classConnsMin && r.usesLittleMemory(e.Maker)
+}
+
+// chooseByRealMemory returns the running room to evict among some candidates, or nil. The estimates do not explain all
+// of usedBytes, and a stranger chooses runs whose estimates are too low. So each running room counts with an equal part
+// of the rest, and a room counts less for each of its connections. The caller holds r.mu.
+func (r *Relay) chooseByRealMemory(usedBytes int, isCandidate func(*roomEntry) bool) (victim *roomEntry) {
+	var running []*roomEntry
+	for _, e := range r.rooms {
+		if e.isRunning() {
+			running = append(running, e)
+		}
+	}
+	unexplainedPerRoom := max(usedBytes-r.usage.memory.Total(), 0) / max(len(running), 1)
+	weightOf := func(e *roomEntry) int { return (e.memoryBytes + unexplainedPerRoom) / (e.connCount + 1) }
+	var weights limit.Shares
+	for _, e := range running {
+		weights.Add(e.Maker, weightOf(e))
+	}
+	for _, e := range running {
+		if isCandidate(e) && (victim == nil || cmp.Or(weights.Compare(e.Maker, victim.Maker), weightOf(e)-weightOf(victim)) > 0) {
+			victim = e
+		}
+	}
+	return victim
 }
 
 // updateRecentAllocations updates how much each room has allocated recently. The caller holds r.mu.

@@ -69,6 +69,7 @@ func TestTheGuardSparesAClass(t *testing.T) {
 		return awake
 	}
 	class := open("198.51.100.1", mib/2, 28*mib)
+	class.entry.connCount = 30
 	if r.evictIfOverLimit(303*mib, 300*mib) != nil {
 		t.Error("the only room is evicted for memory that is outside of rooms")
 	}
@@ -86,5 +87,15 @@ func TestTheGuardSparesAClass(t *testing.T) {
 	}
 	if class.evictionClosure != room.CloseNoMemory {
 		t.Errorf("when the program is close to its end, the class is told %v", class.evictionClosure)
+	}
+}
+
+// A stranger's room has slowly taken memory that its estimate misses. The guard evicts it, and not the larger room of a class.
+func TestTheGuardDoesNotTrustEstimates(t *testing.T) {
+	const mib = 1 << 20
+	r := newAwakeRooms(130 * mib)
+	class, hoarder := r.open("198.51.100.1", 30, 8*mib), r.open("192.0.2.1", 1, mib)
+	if r.evictIfOverLimit(303*mib, 300*mib); hoarder.evictionClosure == nil || class.evictionClosure != nil {
+		t.Errorf("the hoarder is told %v, and the class %v", hoarder.evictionClosure, class.evictionClosure)
 	}
 }
