@@ -55,7 +55,7 @@ const (
 // Reset empties the effects and keeps their memory, unless it is large. The next step overwrites
 // slices that were taken from them.
 func (e *Effects) Reset() {
-	if cap(e.Write)+cap(e.arena) > reusedBytesMax || len(e.Notes) > reusedNotesMax {
+	if cap(e.Write)+cap(e.arena) > reusedBytesMax || len(e.Notes)+len(e.Timers) > reusedItemsMax {
 		*e = Effects{}
 		return
 	}
@@ -108,7 +108,7 @@ func (e *Effects) drops(data []byte) bool { return len(data) > CommandMax && e.O
 // Bounds of the memory that Reset keeps.
 const (
 	reusedBytesMax = 64 << 10
-	reusedNotesMax = 2048
+	reusedItemsMax = 2048 // notes and timers
 )
 
 // Buffer returns memory for the encoding of a message. Append the encoding and pass the

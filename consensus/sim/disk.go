@@ -70,8 +70,8 @@ func (w *World) finishWrite(n *node) {
 	w.heldBytes -= first.size
 	n.unsynced = slices.Delete(n.unsynced, 0, first.size)
 	n.writes = slices.Delete(n.writes, 0, 1)
-	if len(n.writes) == 0 {
-		n.unsynced = resetBuffer(n.unsynced)
+	if cap(n.unsynced) > max(2*len(n.unsynced), chunkBytesMax) { // HeldBytes counts only the length
+		n.unsynced = append([]byte(nil), n.unsynced...)
 	}
 	w.unblockNode(n)
 }

@@ -1,6 +1,9 @@
 package sim
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/trace"
+)
 
 // A World counts the bytes that it holds. The count depends only on the run, and not on how a program manages its
 // memory. So a run that becomes too large ends at the same event in every tab, in a live room, in pictures and on the
@@ -32,6 +35,13 @@ const (
 // HeldBytes returns the number of bytes that the World holds: messages, disks and their copies in the nodes, what engines
 // cache, effects that wait for a disk, and texts.
 func (w *World) HeldBytes() int { return w.heldBytes }
+
+// SpareBytes estimates the memory that the World keeps for reuse, since it was needed at a peak. HeldBytes leaves it out.
+func (w *World) SpareBytes() int {
+	const keySize = 16
+	freeFlights := flightSize*len(w.freeSlots) + copiedDataMax*min(len(w.freeSlots), bufferedSlotsMax)
+	return freeFlights + keySize*cap(w.queue.keys) + trace.EventSize*cap(w.events.undrained)
+}
 
 // HoldsTooMuch reports whether the run is full because the World holds too much.
 func (w *World) HoldsTooMuch() bool { return w.heldBytes > HeldMax }

@@ -72,6 +72,7 @@ func (r *Room) keepInput(s *seat, w *sim.Work) {
 	s.catchUpBytes += len(encoded)
 	for s.catchUpBytes > catchUpBytesMax {
 		s.catchUpBytes -= len(s.catchUpInputs[0].frame)
+		s.catchUpInputs[0] = catchUpInput{} // the array would keep the frame alive
 		s.catchUpInputs = s.catchUpInputs[1:]
 	}
 }

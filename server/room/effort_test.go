@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
+	"parley/consensus/sim"
 	"parley/consensus/trace"
 )
 
@@ -201,5 +202,21 @@ func TestPaddingIsNotKept(t *testing.T) {
 			t.Errorf("%s: the room takes %d KiB, and its estimate is %d KiB; connected: %t", name, used>>10, estimate>>10, isConnected)
 		}
 		runtime.KeepAlive(l)
+	}
+}
+
+// Inputs that a seat no longer keeps for its tab are freed, although their array has capacity left.
+func TestDroppedInputsAreFreed(t *testing.T) {
+	l := newLab(t, "nodes 3\n", 1)
+	s := l.room.seat(1)
+	s.catchUpInputs = make([]catchUpInput, 0, 200)
+	work := &sim.Work{Node: 1, Input: consensus.Input{Kind: consensus.InputMessage}}
+	work.Input.Message = consensus.Message{From: 2, To: 1, Kind: consensus.KindEngine, Data: make([]byte, 100<<10)}
+	before := heapInUse()
+	for range 150 {
+		l.room.keepInput(s, work)
+	}
+	if kept := heapInUse() - before; kept > 4*catchUpBytesMax {
+		t.Errorf("%d inputs take %d KiB", len(s.catchUpInputs), kept>>10)
 	}
 }

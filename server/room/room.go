@@ -229,8 +229,8 @@ func (r *Room) EndRun(now Moment) {
 
 // memoryBytes estimates how many bytes the room takes: the trace, and what the World holds.
 func (r *Room) memoryBytes() int {
-	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + len(r.openedFrame)
-	size += r.sourceSize + 2*r.scriptSize + actionBytes*len(r.world.Actions())
+	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + r.world.SpareBytes()
+	size += len(r.openedFrame) + r.sourceSize + 2*r.scriptSize + actionBytes*len(r.world.Actions())
 	if r.hasOwnEngines() {
 		size += r.ownEngineMemory()
 	}
