@@ -78,6 +78,8 @@ func TestLessons(t *testing.T) {
 	}
 	p.Click(`[data-act="request"]`)
 	p.WaitText(".done", "Solved with 4 actions")
+	p.Size(390, 520) // the text no longer fits
+	p.Wait(`document.querySelector(".card .ways").getBoundingClientRect().bottom <= innerHeight`)
 }
 
 // TestAChallengeKeepsItsAnswer: nothing invites the reader to go on before they have tried, also while the page loads.

@@ -101,7 +101,7 @@ func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 	if isStory := l.Name == ""; isStory {
 		c.LeaveLabel = texts.Get("story.back")
 	}
-	c.ContentKey = strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed)
+	c.ContentKey = strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + strconv.Itoa(l.HintsShown)
 	c.fillProgress(l.StepIndex, stepCount)
 	c.fillNavigation(l)
 	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
