@@ -378,6 +378,26 @@ func TestNamesOfPeopleStayOnTheSurface(t *testing.T) {
 	}
 }
 
+// The first lessons label a node with its role, which is longer than its name.
+func TestRolesStayOnTheSurface(t *testing.T) {
+	for _, size := range [][2]float64{{320, 200}, {390, 205}, {390, 335}, {390, 400}, {664, 240}} {
+		for nodes := 1; nodes <= 10; nodes++ {
+			l := newLayout(size[0], size[1], nodes, 2, false)
+			d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
+			d.List.Begin()
+			for _, p := range l.Nodes {
+				d.drawNodeLabels(0, p, &Mark{}, "candidate", "", 0xff)
+			}
+			for _, s := range d.List.Shapes() {
+				width := textWidth(s.Text, float64(s.Style.FontSize), sansFont)
+				if left := s.Operands[0] - width*float64(s.Style.Align)/2; left < 0 || left+width > l.W || s.Text != "" && s.Operands[1] > l.H {
+					t.Errorf("%v, %d nodes: %q reaches from %.0f to %.0f at %.0f", size, nodes, s.Text, left, left+width, s.Operands[1])
+				}
+			}
+		}
+	}
+}
+
 // In a small ring of many nodes, no name is covered by a neighbour that leads.
 func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
 	for _, size := range [][2]float64{{390, 190}, {1066, 315}} {

@@ -178,7 +178,8 @@ func (rg *ring) drawCrowdedLabels(l nodeLabels, p, outward Point) {
 	rg.drawNotes(l.notes, Point{at.X + textWidth(name, 12, sansFont) + 8, at.Y}, Start, noteHeight)
 }
 
-// drawSideLabels writes the labels to the left or right of the node at p.
+// drawSideLabels writes the labels to the left or right of the node at p. A single label that would leave the surface
+// there is written below the node.
 func (rg *ring) drawSideLabels(l nodeLabels, p, outward Point) {
 	gap := pickGap - 2.
 	if rg.labels == labelsBeside {
@@ -193,6 +194,10 @@ func (rg *ring) drawSideLabels(l nodeLabels, p, outward Point) {
 	switch rg.labels {
 	case labelsNameOnly, labelsNameBelow:
 		l.nameStyle.FontSize = 12
+		if width := textWidth(l.name, 12, sansFont) * boldWidth; width > widthMax+4 { // a role is longer than a name
+			at = Point{clamp(p.X, width/2+2, rg.W-width/2-2), p.Y + rg.NodeRadius + pickGap + 4}
+			l.nameStyle.Align, align = Middle, Middle
+		}
 		rg.Label(l.nameStyle, at.X, at.Y+4, rg.appendPersonName(l.name, &l.mark, widthMax, l.nameStyle.FontSize))
 		at.Y -= 10 // there is no second line
 	case labelsWithPeople:
