@@ -197,8 +197,8 @@ func (c *Card) addClientTotals(s *player.Side) {
 
 // addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules require.
 func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Question) {
-	if cardQuestion != nil && cardQuestion.Open && cardQuestion.Kind == frame.QuestionFromLesson {
-		return // an open question of the lesson needs the space
+	if cardQuestion != nil && cardQuestion.Open && (cardQuestion.Kind == frame.QuestionFromLesson || len(c.Table) > 0) {
+		return // an open question of the lesson needs the space, and one for a node needs the table
 	}
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]

@@ -60,8 +60,11 @@ func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
 	return 0
 }
 
-// isForEverybody reports whether a question is for the whole class.
-func isForEverybody(q frame.Question) bool { return q.Kind != frame.QuestionWillAccept }
+// hidesNodeQuestions reports whether the wall and the teacher prefer q to the questions for single nodes. A question for
+// the whole class is preferred, unless it is closed and the room waits for other answers.
+func (r *Room) hidesNodeQuestions(q frame.Question) bool {
+	return q.Kind != frame.QuestionWillAccept && (q.Open || r.Questions.MillisLeft == 0)
+}
 
 // ShownQuestion returns the question that this tab shows, or nil. A question that this member still has to answer
 // comes first, then the latest open one, then the latest one. The wall and the teacher prefer questions for the whole class.
@@ -70,7 +73,7 @@ func (r *Room) ShownQuestion() *frame.Question {
 	isAnswering := r.Role().AnswersQuestions()
 	for i := range r.Questions.List {
 		q := &r.Questions.List[i]
-		if !isAnswering && q.Kind == frame.QuestionWillAccept && slices.ContainsFunc(r.Questions.List, isForEverybody) {
+		if !isAnswering && q.Kind == frame.QuestionWillAccept && slices.ContainsFunc(r.Questions.List, r.hidesNodeQuestions) {
 			continue
 		}
 		if isAnswering && !r.IsForMe(q) && !r.IsOwner() { // an owner with a node also sees the questions for others

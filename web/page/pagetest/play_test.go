@@ -129,12 +129,18 @@ func TestTheWall(t *testing.T) {
 	}
 
 	lead.Open, lead.Right, lead.Given = false, 1, []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 3, Choice: 1}}
-	if c = card(5_000); !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: N2 Ben") || len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
+	if c = card(5_000); !strings.Contains(fmt.Sprint(c.ResultText), "Yet to answer: N2 Ben") || !strings.HasPrefix(c.Question, "N2 Ben:") {
 		t.Errorf("while the cluster waits for a node the wall shows %+v", c)
 	}
+	answered := frame.Question{Kind: frame.QuestionWillAccept, Node: 3, Message: 2, Right: frame.Yes}
+	r.say(frame.Questions{Mode: frame.AsksAndAppliesAnswers, MillisLeft: 5_000, List: []frame.Question{answered, lead, vote}})
+	expect(t, "the facts for the question, without earlier answers", fmt.Sprint(p.Screen().Card.Table), fmt.Sprint(c.Table))
 	vote.Open, vote.Right, vote.Given = false, frame.Yes, []frame.MemberAnswer{{Member: 2, Choice: frame.No}}
 	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.ResultText[0].Text != "1 of 2 were right." {
 		t.Errorf("in the end the wall shows %+v", c)
+	}
+	if len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
+		t.Errorf("in the end the answers are %+v", c.Answers)
 	}
 	if p.acted(p.PressCardBack); p.Screen().RoomPart == "wall" {
 		t.Error("nothing leads back from the wall")
