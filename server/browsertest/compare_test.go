@@ -193,6 +193,8 @@ func TestCompare(t *testing.T) {
 	p.WaitText(`[data-metric="leaderless"]`, "How long there was no leader")
 	p.Click("#tab-words")
 	p.WaitText("#words", "AppendEntries")
+	p.Click("#words td + td") // a word of the second algorithm
+	p.WaitFor("#words td + td p")
 	slim()
 
 	p.Click("#tab-compare")
