@@ -26,9 +26,9 @@ func TestVerdictsGiveTheReason(t *testing.T) {
 		"the client of y asked a wrong node first": {after(180*ms, 200*ms, 240*ms), after(190*ms, 320*ms, 360*ms),
 			"Y’s client reached the right node later: after 320\u202fms, compared with 200\u202fms in X"},
 		"the same question, another way": {after(180*ms, 500*ms, 540*ms), after(220*ms, 500*ms, 580*ms),
-			"Both had a leader before the client asked, after 180\u202fms and 220\u202fms. From the request to the answer it took 40\u202fms and 80\u202fms."},
+			"Both had a leader before the client’s last attempt, after 180\u202fms and 220\u202fms. From that attempt to the answer it took 40\u202fms and 80\u202fms."},
 		"asked before there was a leader": {after(180*ms, 170*ms, 240*ms), after(220*ms, 170*ms, 280*ms),
-			"The client asked after 170\u202fms and 170\u202fms."},
+			"The client made its last attempt after 170\u202fms and 170\u202fms."},
 		"at once": {after(180*ms, 200*ms, 240*ms), after(190*ms, 190*ms, 240*ms), ""},
 	} {
 		got := explainGap("X", "Y", c.x, c.y)

@@ -88,9 +88,12 @@ func visibleFeed(p *page.Page) (lines []sideLine, hasOlder bool) {
 	return lines, pastCount > maxPast
 }
 
-// emptyFeedNotice explains why nothing has happened yet.
+// emptyFeedNotice explains why the feed has no lines.
 func emptyFeedNotice(p *page.Page) string {
-	if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
+	switch r := p.Room(); {
+	case r != nil && r.Status.Game.IsSecret():
+		return texts.Get("game.no-events")
+	case r != nil && r.WhyCannotPlay() != "":
 		return r.StatusText()
 	}
 	return texts.Get(leaderlessKey(p.Side(), "why.empty"))

@@ -127,7 +127,7 @@ func TestTheInspectorShowsTheMomentOfTheCursor(t *testing.T) {
 		{cluster, 125 * ms, view.Pick{Link: view.Link{3, 2}}, "state: cut; messages in flight: 1;"},
 		{cluster, 183 * ms, view.Pick{Node: consensus.Client(1)}, "Paused for another: 3 ms"},
 		{cluster, 100 * ms, view.Pick{Node: 2}, "commitIndex: 1; lastApplied: 1; nextIndex[N1]: 3; matchIndex[N1]: 1; nextIndex[N3]: 3; matchIndex[N3]: 1;"},
-		{cluster, 100 * ms, view.Pick{Node: 2}, "2: “set x 1” of C2, term 1, not committed; 1: a no-op, term 1, applied"},
+		{cluster, 100 * ms, view.Pick{Node: 2}, "2: “set x 1” of C2, term 1, not known to be committed; 1: a no-op, term 1, applied"},
 		{cluster, 192 * ms, view.Pick{Node: 3}, "votedFor: N2; log: up to index 2, the last of term 1; disk: keeps its data"},
 		{cluster, 193 * ms, view.Pick{Node: 3}, "starts: 2"},
 		{locks, 450 * ms, view.Pick{Node: consensus.Service}, "report: one’s data, written by C1 with token 1; It refuses old ones: off"},

@@ -71,6 +71,15 @@ func TestRaftBesideTendermint(t *testing.T) {
 	}
 }
 
+func TestTheEmptyFeedOfAGameSaysThatEventsAreSecret(t *testing.T) {
+	r := newRelay()
+	r.room.Game = frame.GameTraitorChosen + 1
+	p, _ := inRoom(t, r)
+	r.owns()
+	p.FeedPagesBack = 1 // this relay keeps no secrets, so only an earlier page of the feed is empty
+	expect(t, "the feed", p.Screen().Why.Notice, "The events are secret until the game is over.")
+}
+
 func TestCardsOfAGame(t *testing.T) {
 	r := newRelay()
 	r.script = "engine tendermint\nnodes 4\nclients 1\noff tendermint.gossip\nat 0s lie n1 two-faced to n4\nat 1ms request c1 via n1: set a blue\n"
