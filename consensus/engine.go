@@ -161,7 +161,7 @@ type Settings struct {
 // and Settings.
 type Config struct {
 	ID       NodeID
-	Nodes    NodeSet // the members with which the cluster began; a machine that was added later is not among them
+	Nodes    NodeSet // the members with which the cluster began; a node that was added later is not among them
 	Wiped    bool    // the node's disk was erased at some time
 	Seed     uint64  // the seed of this node's random numbers
 	Settings Settings

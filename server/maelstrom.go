@@ -156,7 +156,7 @@ func (o *maelstromOptions) run(ctx context.Context, c *invocation) error {
 	return o.runWithPage(ctx, c, newSpool(file))
 }
 
-// runWithPage calls runAndJudge. Unless -check is set, it also shows the trace: from the moment when the nodes are ready
+// runWithPage calls runAndCheck. Unless -check is set, it also shows the trace: from the moment when the nodes are ready
 // until ctx ends.
 func (o *maelstromOptions) runWithPage(ctx context.Context, c *invocation, trace *spool) error {
 	serveTrace := func(w http.ResponseWriter, r *http.Request) { trace.serveAndFollow(ctx, w, r) }
@@ -170,7 +170,7 @@ func (o *maelstromOptions) runWithPage(ctx context.Context, c *invocation, trace
 			})
 		}
 	}
-	err := o.runAndJudge(ctx, c, trace)
+	err := o.runAndCheck(ctx, c, trace)
 	if !isPageShown {
 		return err
 	}
@@ -182,8 +182,8 @@ func (o *maelstromOptions) runWithPage(ctx context.Context, c *invocation, trace
 	return &exitError{status: status} // without err, which is printed already
 }
 
-// runAndJudge runs the cluster and prints the verdict.
-func (o *maelstromOptions) runAndJudge(ctx context.Context, c *invocation, trace *spool) error {
+// runAndCheck runs the cluster and prints the verdict.
+func (o *maelstromOptions) runAndCheck(ctx context.Context, c *invocation, trace *spool) error {
 	out := terminalWriter{c.stdout}
 	o.Trace = trace
 	o.OnProgress = func(sentence string) { fmt.Fprintln(out, sentence) }
@@ -194,7 +194,7 @@ func (o *maelstromOptions) runAndJudge(ctx context.Context, c *invocation, trace
 		return cmp.Or(err, errors.New("the run was stopped before all nodes had answered init"))
 	}
 	fmt.Fprintln(out)
-	verdictErr := history.Judge(out)
+	verdictErr := history.Check(out)
 	fmt.Fprintf(out, "\nThe logs of the nodes are in %s. "+
 		"The run was real, so it cannot be repeated. To look at it again:\n  parley open %s\n", o.outDir, trace.file.Name())
 	if errors.Is(verdictErr, maelstrom.ErrNotLinearizable) {

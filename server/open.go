@@ -62,7 +62,7 @@ func (o *openOptions) run(ctx context.Context, c *invocation) error {
 	return checkTrace(ctx, name, input, terminalWriter{c.stdout})
 }
 
-// checkTrace judges a trace and prints the verdicts. If an invariant is broken, the error has statusViolated.
+// checkTrace reads a trace and prints the verdicts of the checks. If an invariant is broken, the error has statusViolated.
 func checkTrace(ctx context.Context, name string, input io.Reader, stdout io.Writer) error {
 	source, err := foreign.Read(contextReader{ctx, input}, foreign.Options{}, nil)
 	if source.Done {

@@ -148,7 +148,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
-	observer := runObserver{answerJudge: search.NewJudge(world)}
+	observer := runObserver{answerChecker: search.NewAnswerChecker(world)}
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
@@ -177,7 +177,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 // runObserver collects from the events of a run what is reported at its end.
 type runObserver struct {
 	notes           runNotes
-	answerJudge     *search.Judge
+	answerChecker   *search.AnswerChecker
 	violationEvents int
 }
 
@@ -186,13 +186,13 @@ func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
 		o.violationEvents++
 	}
 	o.notes.observe(e)
-	o.answerJudge.Observe(e, eventNumber)
+	o.answerChecker.Observe(e, eventNumber)
 }
 
 // verdict returns the number of violations, and an error that describes them, or nil if there are none. All wrong
 // answers to clients together count as one violation.
 func (o *runObserver) verdict() (violations int, description error) {
-	if promise, event, at := o.answerJudge.BrokenPromise(); promise != nil {
+	if promise, event, at := o.answerChecker.BrokenPromise(); promise != nil {
 		return o.violationEvents + 1, fmt.Errorf(
 			"%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
 	}

@@ -50,8 +50,8 @@ func (s *stranger) joins(ctx context.Context, at bot.Config) {
 	s.ws = ws
 	s.room = &at
 	h := &hosting.Hello{Room: at.Room, Token: at.Token, Name: "Stranger", Instance: s.random.Uint64()}
-	for _, e := range registry.Engines() {
-		h.Engines = append(h.Engines, e.Engine)
+	for _, a := range registry.TabAlgorithms() {
+		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	s.tell(h)
 }
@@ -147,7 +147,7 @@ func (s *stranger) command() frame.Frame {
 // script returns a script for a large and busy room.
 func (s *stranger) script() string {
 	b := fmt.Sprintf("engine %s\nnodes %d\nclients %d\nseed %d\npace %d/s\nlatency %dms jitter %dms\n",
-		pick(s.random, registry.Engines()...).Engine.Name, 1+s.random.IntN(9), s.random.IntN(9), s.random.Uint32(), pick(s.random, 1, 100, 10_000), s.random.IntN(2000), s.random.IntN(60_000))
+		pick(s.random, registry.TabAlgorithms()...).Algorithm.Name, 1+s.random.IntN(9), s.random.IntN(9), s.random.Uint32(), pick(s.random, 1, 100, 10_000), s.random.IntN(2000), s.random.IntN(60_000))
 	for range pick(s.random, 0, 10, 300) {
 		b += fmt.Sprintf("at %dms crash n1\n", s.random.IntN(10_000))
 	}

@@ -168,7 +168,7 @@ func TestQuorumsOfAConfiguration(t *testing.T) {
 	})
 }
 
-// The checks also cover new machines and own engines. Equal faults of different nodes, terms or indexes are each told.
+// The checks also cover new nodes and own engines. Equal faults of different nodes, terms or indexes are each told.
 func TestWhoIsReported(t *testing.T) {
 	p := promising(check.NoTrap, check.ElectionSafety, check.StateMachineSafety, check.LeaderCompleteness)
 	trap := func(id consensus.NodeID) trace.Event {

@@ -11,7 +11,7 @@
 //	hash.go    hashes of their states, for package explore
 //	vector.go  lists that are cheap to copy
 //
-// Below this package, answers judges what clients see while a run goes on, and linear checks whether
+// Below this package, answers checks what clients see while a run goes on, and linear checks whether
 // the whole history of the clients is linearizable.
 package check
 
@@ -129,8 +129,8 @@ type position struct {
 type heldEntry struct {
 	entry
 	prevTerm      consensus.Term // 0: unknown or none
-	holderCount   uint8          // the nodes with exactly this entry; inexact after a violation of Log Matching
-	prevTermCount uint8          // the holders whose previous entry is known
+	replicaCount  uint8          // the nodes with exactly this entry; inexact after a violation of Log Matching
+	prevTermCount uint8          // the replicas whose previous entry is known
 	hasOtherTerms bool           // Checker.heldOtherTerms has entries of other terms at this index
 }
 
@@ -182,7 +182,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Commit:
 		c.handleCommit(n, e, out)
 		if n.isLeader && n.isReconfigured() && n.knowsIndex(e.A) {
-			c.checkQuorum(n, c.holders(e.A, n.log.get(e.A)), e, out)
+			c.checkQuorum(n, c.replicasOf(e.A, n.log.get(e.A)), e, out)
 		}
 	case trace.Members:
 		if sets := n.members.Sets(); int(e.Sub) < len(sets) {

@@ -77,7 +77,7 @@ func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Ev
 
 // holders returns the nodes that have an entry at index i, in their logs or in a snapshot. The log of a node that is
 // starting is unknown, so that node may have it.
-func (c *Checker) holders(i uint32, want entry) (nodes consensus.NodeSet) {
+func (c *Checker) replicasOf(i uint32, want entry) (nodes consensus.NodeSet) {
 	for k := range c.nodes {
 		n := &c.nodes[k]
 		mayHaveIt := n.starting || i <= n.baseIndex
@@ -227,7 +227,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 	}
 	*n.log.writable(c.owner, i) = newEntry
 	n.lastIndex = i
-	c.addHolder(n, i, e, out)
+	c.addReplica(n, i, e, out)
 	if replaced {
 		c.checkAppendOnly(n, i, e, out)
 	}
@@ -290,7 +290,7 @@ func (c *Checker) finishRestore() {
 func (c *Checker) removeEntriesFrom(n *node, i uint32) {
 	for ; n.lastIndex >= i && n.lastIndex > n.baseIndex; n.lastIndex-- {
 		c.entriesVisited++
-		c.removeHolder(n, n.lastIndex)
+		c.removeReplica(n, n.lastIndex)
 	}
 	if i <= n.baseIndex {
 		n.baseIndex, n.lastIndex = i-1, i-1
@@ -313,12 +313,12 @@ func (n *node) termBefore(i uint32) consensus.Term {
 	return n.log.get(i - 1).term
 }
 
-// addHolder counts a node as a holder of its new entry at index i, and checks Log Matching.
-func (c *Checker) addHolder(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
+// addReplica counts the replica of an entry that a node has appended at index i, and checks Log Matching.
+func (c *Checker) addReplica(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
 	added, prevTerm := n.log.get(i), n.termBefore(i)
 	h, inOtherTerms := c.findHeld(i, added.term)
 	switch {
-	case h.holderCount == 0:
+	case h.replicaCount == 0:
 		h = heldEntry{entry: added, hasOtherTerms: h.hasOtherTerms}
 		if inOtherTerms {
 			c.heldEntries.writable(c.owner, i).hasOtherTerms = true
@@ -327,7 +327,7 @@ func (c *Checker) addHolder(n *node, i uint32, e *trace.Event, out func(trace.Ev
 		c.reportMismatch(n, i, e, out)
 		return
 	}
-	h.holderCount++
+	h.replicaCount++
 	if prevTerm != 0 {
 		h.prevTerm = prevTerm
 		h.prevTermCount++
@@ -335,14 +335,14 @@ func (c *Checker) addHolder(n *node, i uint32, e *trace.Event, out func(trace.Ev
 	c.storeHeld(i, h, inOtherTerms)
 }
 
-// removeHolder is the reverse of addHolder.
-func (c *Checker) removeHolder(n *node, i uint32) {
+// removeReplica is the reverse of addReplica.
+func (c *Checker) removeReplica(n *node, i uint32) {
 	removed, prevTerm := n.log.get(i), n.termBefore(i)
 	h, inOtherTerms := c.findHeld(i, removed.term)
-	if h.holderCount == 0 || !h.matches(removed, prevTerm) {
-		return // addHolder has not counted the entry, because it violated Log Matching.
+	if h.replicaCount == 0 || !h.matches(removed, prevTerm) {
+		return // addReplica has not counted the entry, because it violated Log Matching.
 	}
-	h.holderCount--
+	h.replicaCount--
 	if prevTerm != 0 {
 		h.prevTermCount--
 		if h.prevTermCount == 0 {
@@ -361,10 +361,10 @@ func (h *heldEntry) matches(other entry, prevTerm consensus.Term) bool {
 func termsMatch(a, b consensus.Term) bool { return a == b || a == 0 || b == 0 }
 
 // findHeld returns the entry of a term at an index, and whether it belongs in heldOtherTerms. Its
-// holderCount is 0 if no node has such an entry.
+// replicaCount is 0 if no node has such an entry.
 func (c *Checker) findHeld(i uint32, term consensus.Term) (h heldEntry, inOtherTerms bool) {
 	h = c.heldEntries.get(i)
-	if h.holderCount > 0 && h.term == term {
+	if h.replicaCount > 0 && h.term == term {
 		return h, false
 	}
 	if h.hasOtherTerms {
@@ -372,7 +372,7 @@ func (c *Checker) findHeld(i uint32, term consensus.Term) (h heldEntry, inOtherT
 			return other, true
 		}
 	}
-	if h.holderCount > 0 {
+	if h.replicaCount > 0 {
 		return heldEntry{}, true
 	}
 	return h, false
@@ -383,7 +383,7 @@ func (c *Checker) storeHeld(i uint32, h heldEntry, inOtherTerms bool) {
 	switch {
 	case !inOtherTerms:
 		*c.heldEntries.writable(c.owner, i) = h
-	case h.holderCount == 0:
+	case h.replicaCount == 0:
 		c.unshare()
 		delete(c.heldOtherTerms, position{i, h.term})
 	default:

@@ -76,7 +76,7 @@ func (w *Way) beginRound() bool {
 
 // Follow plays a run and returns the way that it takes. It returns nil if no invariant breaks on that way, because the
 // fault depends on time. It also returns nil if a way cannot express the run, because it has too many nodes, new
-// machines or wipes.
+// nodes or wipes.
 func Follow(script scenario.Script) (*Way, error) {
 	addsOrWipes := func(a scenario.Action) bool { return a.Kind == scenario.Add || a.Kind == scenario.Wipe }
 	if script.Setup.Nodes > NodesMax || slices.ContainsFunc(script.Actions, addsOrWipes) {

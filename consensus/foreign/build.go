@@ -28,18 +28,18 @@ type builder struct {
 	source  frame.Source // the fields that are set while reading; describeSource adds the others
 	about   About
 
-	merger    recordMerger
-	hasBegun  bool
-	startTime consensus.Time // the time of the earliest record
-	timeZone  *time.Location
-	now       consensus.Time // counted from origin
-	nodes     []*node
-	nodeNames []string // in the order of nodes; the last names may have no node yet
-	partition []consensus.NodeSet
-	network   network
-	clients   clientTable
-	judge     invariantJudge
-	part      shownPart
+	merger     recordMerger
+	hasBegun   bool
+	startTime  consensus.Time // the time of the earliest record
+	timeZone   *time.Location
+	now        consensus.Time // counted from origin
+	nodes      []*node
+	nodeNames  []string // in the order of nodes; the last names may have no node yet
+	partition  []consensus.NodeSet
+	network    network
+	clients    clientTable
+	invariants invariantChecks
+	part       shownPart
 
 	bytesRead, bytesAtLastFlush int64
 	has                         traceContents
@@ -59,7 +59,7 @@ func newBuilder(o Options, show func(frame.Frame)) *builder {
 	b.network.flightsByKey = map[messageKey][]*flight{}
 	b.part = shownPart{showFrame: show, startTime: max(o.From, 0), textNumbers: map[string]uint32{}}
 	b.network.kinds = slices.Clone(traceProtocol().Messages)
-	b.judge.reset()
+	b.invariants.reset()
 	return b
 }
 
@@ -83,7 +83,7 @@ func (b *builder) addRecord(r Record) error {
 }
 
 // sharedQueue is the name of the queue for clients and partitions. All clients must have the same clock, or their history
-// cannot be judged.
+// cannot be checked.
 const sharedQueue = ""
 
 // assignQueue registers the client or the node of a record, and returns the name of its queue. It returns false if the
@@ -293,7 +293,7 @@ func (b *builder) applyToNode(n *node, record *heldRecord) {
 	}
 	b.updateNode(n, record)
 	b.showNode(n)
-	b.judgeNode(n)
+	b.checkNode(n)
 	n.log.resetChanges()
 	if record.Note != "" {
 		b.emit(trace.Event{Kind: trace.Remark, Node: n.id, D: b.part.textNumber(clip(record.Note, textCharsMax))})
@@ -310,7 +310,7 @@ func (b *builder) applyToNode(n *node, record *heldRecord) {
 	if record.Crash {
 		n.crash()
 		b.showNode(n)
-		b.judgeNode(n)
+		b.checkNode(n)
 	}
 }
 
@@ -348,6 +348,6 @@ func (b *builder) showPartition() {
 func (b *builder) finishTrace() {
 	b.source.Done = true
 	b.expireFlights(b.now)
-	b.judgeAnswers()
+	b.checkAnswers()
 	b.flush()
 }

@@ -11,10 +11,10 @@ import (
 	"parley/consensus/trace"
 )
 
-// judgedRequestsMax is the largest number of requests whose answers are judged.
-const judgedRequestsMax = 100_000
+// checkedRequestsMax is the largest number of requests whose answers are checked.
+const checkedRequestsMax = 100_000
 
-// requestsPerCheck is how often the answers are judged, unless the trace is still growing.
+// requestsPerCheck is how often the answers are checked, unless the trace is still growing.
 const requestsPerCheck = 256
 
 // clientTable keeps each client of a trace in a slot. The number of slots is fixed when the trace begins. A client that
@@ -22,13 +22,13 @@ const requestsPerCheck = 256
 type clientTable struct {
 	names             []string
 	slots             []*client
-	machine           *consensus.MachineInfo // nil: answers are not judged
-	answerJudge       *answers.Judge
+	machine           *consensus.MachineInfo // nil: answers are not checked
+	answerChecker     *answers.Checker
 	requestCount      int
 	hasDroppedRequest bool // a request found no free slot
 	hasClippedText    bool // a command or a result was changed by clip
 
-	endedRequests []*client // indexed by the number that answerJudge gets with each
+	endedRequests []*client // indexed by the number that answerChecker gets with each
 }
 
 // client is a client with its current or last request.
@@ -56,7 +56,7 @@ func (c *clientTable) createSlots(machine string) {
 		c.slots = append(c.slots, &client{id: consensus.Client(i + 1)})
 	}
 	if m, err := registry.Machine(machine); err == nil && machine != "" {
-		c.machine, c.answerJudge = m.Info, answers.New(m)
+		c.machine, c.answerChecker = m.Info, answers.New(m)
 	}
 }
 
@@ -71,9 +71,9 @@ func (c *clientTable) takeIdleSlot(name string) int {
 	return slot
 }
 
-// isJudging reports whether the judge has seen every request so far.
-func (c *clientTable) isJudging() bool {
-	return c.answerJudge != nil && !c.hasDroppedRequest && !c.hasClippedText && c.requestCount <= judgedRequestsMax
+// isChecking reports whether answerChecker has seen every request so far.
+func (c *clientTable) isChecking() bool {
+	return c.answerChecker != nil && !c.hasDroppedRequest && !c.hasClippedText && c.requestCount <= checkedRequestsMax
 }
 
 // applyToClient makes the events of a client's record.
@@ -110,8 +110,8 @@ func (b *builder) beginRequest(slot int, r *Request) {
 	}
 	table.slots[slot] = c
 	table.requestCount++
-	if table.isJudging() {
-		table.answerJudge.Invoke(c.id, c.seq, c.command)
+	if table.isChecking() {
+		table.answerChecker.Invoke(c.id, c.seq, c.command)
 	}
 	b.emit(trace.Event{Kind: trace.Invoke, Node: c.id, Peer: c.server, B: c.seq, D: b.part.textNumber(c.command)})
 	if c.server != consensus.None {
@@ -129,11 +129,11 @@ func (b *builder) endRequest(slot int, answer Answer) {
 	from := cmp.Or(b.nodeID(answer.From), c.server)
 	c.isWaiting, c.endedAt = false, b.now
 	c.answer = Answer{Result: table.clipText(answer.Result), Unknown: answer.Unknown, Refused: answer.Refused}
-	if table.isJudging() {
+	if table.isChecking() {
 		table.reportOutcome(c)
 	}
 	if b.options.Growing || table.requestCount%requestsPerCheck == 0 {
-		b.judgeAnswers()
+		b.checkAnswers()
 	}
 	if c.isRequestShown {
 		b.showAnswer(c, from)
@@ -155,30 +155,30 @@ func (b *builder) showAnswer(c *client, from consensus.NodeID) {
 	b.emit(e)
 }
 
-// reportOutcome passes an ended request to answerJudge.
+// reportOutcome passes an ended request to answerChecker.
 func (c *clientTable) reportOutcome(ended *client) {
 	switch number := uint32(len(c.endedRequests)); {
 	case ended.answer.Refused:
-		c.answerJudge.Refuse(ended.id, ended.seq, number)
+		c.answerChecker.Refuse(ended.id, ended.seq, number)
 	case ended.answer.Unknown:
-		c.answerJudge.Abandon(ended.id, ended.seq)
+		c.answerChecker.Abandon(ended.id, ended.seq)
 	default:
-		c.answerJudge.Answer(ended.id, ended.seq, ended.answer.Result, number)
+		c.answerChecker.Answer(ended.id, ended.seq, ended.answer.Result, number)
 	}
 	c.endedRequests = append(c.endedRequests, ended)
 }
 
-// judgeAnswers looks for the first answer that is not linearizable.
-func (b *builder) judgeAnswers() {
+// checkAnswers looks for the first answer that is not linearizable.
+func (b *builder) checkAnswers() {
 	table := &b.clients
-	if table.answerJudge == nil || b.judge.firstViolations[linearizability] != nil {
+	if table.answerChecker == nil || b.invariants.firstViolations[linearizability] != nil {
 		return
 	}
-	table.answerJudge.Run()
-	if len(table.answerJudge.Anomalies) > 0 {
-		wrong := table.endedRequests[table.answerJudge.Anomalies[0].AnswerEvent]
+	table.answerChecker.Run()
+	if len(table.answerChecker.Anomalies) > 0 {
+		wrong := table.endedRequests[table.answerChecker.Anomalies[0].AnswerEvent]
 		explanation := phrase.Format("{1} asked “{2}” and got “{3}”. No order of the requests explains that.",
 			shownName(wrong.name, "C"), wrong.command, wrong.answer.Result)
-		b.judge.firstViolations[linearizability] = &violation{wrong.endedAt, []string{explanation}}
+		b.invariants.firstViolations[linearizability] = &violation{wrong.endedAt, []string{explanation}}
 	}
 }

@@ -1,5 +1,5 @@
 // Package foreign turns what a real system has logged into a trace, so that the page can show it and the checks can
-// judge it. docs/traces.md is its manual.
+// check it. docs/traces.md is its manual.
 //
 // A [Format] reads a file and returns [Record]s. A record says what one node did or knew at one moment. Everything in
 // it is optional, because systems log different things. [Read] does the rest, as a stream and with bounded memory.
@@ -17,10 +17,10 @@
 //	build.go      applies the records in that order
 //	node.go       the known state of a node
 //	log.go        the known entries of a node's log
-//	mirror.go     turns changes of a node into events
+//	emitter.go    turns changes of a node into events
 //	network.go    pairs sent messages with received ones
 //	clients.go    requests and answers
 //	shownpart.go  the part of the trace that is shown
-//	judge.go      checks the invariants of Raft
+//	invariants.go checks the invariants of Raft
 //	source.go     describes the trace and what it lacks
 package foreign

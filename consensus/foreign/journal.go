@@ -23,7 +23,7 @@ var journalFirstLine = regexp.MustCompile(`^\s*\{[^\n]*"kind"\s*:\s*"begin"`)
 func isJournal(head []byte) bool { return journalFirstLine.Match(head) }
 
 // readJournal is Read for a journal. If the digest does not match the events, it marks the journal as foreign and
-// judges it again.
+// checks it again.
 func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err error) {
 	text, err := readJournalText(r)
 	if err != nil {
@@ -52,7 +52,7 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 		source.Missing = []string{
 			phrase.Format("The journal has no digest that fits its events. So it was written or changed outside Parley."),
 		}
-		events = judgeAgain(events, parsed.Setup.Nodes, config.Watch)
+		events = checkAgain(events, parsed.Setup.Nodes, config.Watch)
 	}
 	if len(events) > 0 {
 		source.Length = events[len(events)-1].T
@@ -85,21 +85,21 @@ func readJournalText(r io.Reader) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// judgeAgain replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
+// checkAgain replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
 // event, it adds one for each node at the beginning.
-func judgeAgain(events []trace.Event, nodeCount int, checks trace.Watcher) (judged []trace.Event) {
+func checkAgain(events []trace.Event, nodeCount int, checks trace.Watcher) (checked []trace.Event) {
 	if !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Boot }) {
 		for _, id := range consensus.FirstNodes(nodeCount).Members() {
-			judged = append(judged, trace.Event{Kind: trace.Boot, Node: id})
+			checked = append(checked, trace.Event{Kind: trace.Boot, Node: id})
 		}
 	}
 	for _, e := range events {
 		if e.Kind != trace.Violation {
-			judged = append(judged, e)
-			checks.Observe(&e, func(v trace.Event) { judged = append(judged, v) })
+			checked = append(checked, e)
+			checks.Observe(&e, func(v trace.Event) { checked = append(checked, v) })
 		}
 	}
-	return judged
+	return checked
 }
 
 // journalVerdicts returns the verdict on each invariant, according to the Violation events.

@@ -218,7 +218,7 @@ func (b *builder) sendMessage(n *node, m *envelope) {
 	net.flightsByKey[m.key] = append(net.flightsByKey[m.key], f)
 	net.flightsByAge = append(net.flightsByAge, f)
 	if m.isPositiveReply(RequestVoteReply) {
-		b.judge.recordVote(vote{n.id, to.id, m.term, b.now})
+		b.invariants.recordVote(vote{n.id, to.id, m.term, b.now})
 	}
 }
 
@@ -229,7 +229,7 @@ func (b *builder) receiveMessage(n *node, m *envelope) {
 		return
 	}
 	if m.isPositiveReply(RequestVoteReply) {
-		b.judge.recordVote(vote{from.id, n.id, m.term, b.now})
+		b.invariants.recordVote(vote{from.id, n.id, m.term, b.now})
 	}
 	var event *pendingEvent
 	if net.isInFlight(m.key) {

@@ -27,7 +27,7 @@ type Options struct {
 // ErrFormat is the error for a file that has none of the Formats, and is not a journal.
 var ErrFormat = errors.New("it is not a trace in a format that Parley knows")
 
-// Read reads a trace to its end and judges it. It calls show, unless that is nil, with the frames for one part of the
+// Read reads a trace to its end and checks it. It calls show, unless that is nil, with the frames for one part of the
 // trace: see frame.Source. It returns the last Source. The text of an error is made by package phrase. Frames may
 // have been shown before an error.
 func Read(r io.Reader, o Options, show func(frame.Frame)) (frame.Source, error) {

@@ -80,7 +80,7 @@ type About struct {
 	// and count in no majority.
 	Services []string `json:"services,omitempty"`
 	// Machine names the state machine of Parley whose commands and results the clients use, such as "kv". If it is
-	// set, their answers are judged.
+	// set, their answers are checked.
 	Machine string `json:"machine,omitempty"`
 	// Guessed is true if roles, terms and logs are guesses. They are drawn, but not checked.
 	Guessed bool `json:"guessed,omitempty"`

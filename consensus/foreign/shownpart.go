@@ -19,9 +19,9 @@ const (
 )
 
 const (
-	// unshiftedIndexMax is the highest index with which a part can begin without a mirror.indexShift.
+	// unshiftedIndexMax is the highest index with which a part can begin without an emitter.indexShift.
 	unshiftedIndexMax = 10_000
-	// indexShiftUnit divides every mirror.indexShift, so that an index keeps its last digits.
+	// indexShiftUnit divides every emitter.indexShift, so that an index keeps its last digits.
 	indexShiftUnit = 1000
 )
 
@@ -35,7 +35,7 @@ type shownPart struct {
 	startTime, endTime consensus.Time
 	hasBegun, isCut    bool // isCut: the part has reached a bound before the end of the trace
 	initialMemberCount int
-	mirror             mirror
+	emitter            emitter
 	highestIndex       uint64
 
 	eventCount    int
@@ -128,22 +128,22 @@ func (b *builder) beginPart() {
 func (b *builder) openedFrame() frame.Opened {
 	opened := frame.Opened{Protocol: traceProtocol(), Title: b.source.Title, Setup: scenario.Defaults()}
 	opened.Setup.Nodes, opened.Setup.Clients = b.part.initialMemberCount, len(b.clients.slots)
-	if b.clients.machine != nil && b.part.startTime == 0 { // the page judges the answers too, from an empty machine
+	if b.clients.machine != nil && b.part.startTime == 0 { // the page checks the answers too, from an empty machine
 		opened.Machine = *b.clients.machine
 	}
 	return opened
 }
 
-// fitIndexes chooses mirror.indexShift when the part gets its first index. If a later index is too large for a
+// fitIndexes chooses emitter.indexShift when the part gets its first index. If a later index is too large for a
 // trace.State, it ends the part and returns false.
 func (b *builder) fitIndexes(n *node) bool {
 	p, index := &b.part, max(n.log.lastIndex(), n.commitIndex)
-	switch m := &p.mirror; {
+	switch em := &p.emitter; {
 	case index <= p.highestIndex:
 		return true
 	case p.highestIndex == 0 && index > unshiftedIndexMax:
-		m.indexShift = (index - unshiftedIndexMax/2) / indexShiftUnit * indexShiftUnit
-	case index-m.indexShift > uint64(trace.LogMax) || n.log.offset > p.highestIndex+uint64(trace.GapMax):
+		em.indexShift = (index - unshiftedIndexMax/2) / indexShiftUnit * indexShiftUnit
+	case index-em.indexShift > uint64(trace.LogMax) || n.log.offset > p.highestIndex+uint64(trace.GapMax):
 		p.isCut, p.endTime = true, max(b.now, p.startTime+1)
 		return false
 	}

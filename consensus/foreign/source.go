@@ -74,7 +74,7 @@ func (b *builder) describeSource() frame.Source {
 	s.From, s.Until = p.startTime, p.endTime
 	s.Truncated = p.isCut
 	s.Length = b.now
-	s.IndexShift = int64(p.mirror.indexShift)
+	s.IndexShift = int64(p.emitter.indexShift)
 	if b.options.Size > 0 {
 		s.PercentRead = uint8(min(100*b.bytesRead/b.options.Size, 100))
 	}
@@ -100,9 +100,9 @@ func (b *builder) verdicts() (checks []frame.Check) {
 	table := &b.clients
 	noAnswers := cmp.Or(
 		reasonUnless(table.requestCount > 0, phrase.Format("the trace has no requests of clients")),
-		reasonUnless(table.answerJudge != nil, phrase.Format("the trace names no state machine")),
+		reasonUnless(table.answerChecker != nil, phrase.Format("the trace names no state machine")),
 		reasonUnless(!table.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
-		reasonUnless(table.isJudging() && !table.answerJudge.GaveUp, phrase.Format("there are too many requests")))
+		reasonUnless(table.isChecking() && !table.answerChecker.GaveUp, phrase.Format("there are too many requests")))
 	for _, check := range []frame.Check{
 		{Name: electionSafety, SkipReason: cmp.Or(noRoles, noTerms)},
 		{Name: leaderAppendOnly, SkipReason: cmp.Or(noLogs, noRoles, noTerms)},
@@ -111,7 +111,7 @@ func (b *builder) verdicts() (checks []frame.Check) {
 		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
 		{Name: linearizability, SkipReason: noAnswers},
 	} {
-		if broken := b.judge.firstViolations[check.Name]; broken != nil {
+		if broken := b.invariants.firstViolations[check.Name]; broken != nil {
 			check.SkipReason, check.ViolatedAt, check.Violation = "", broken.brokenAt, broken.sentences
 		}
 		checks = append(checks, check)

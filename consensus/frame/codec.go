@@ -14,12 +14,12 @@ import (
 // There must be fewer than 64, because package hosting uses the numbers from 64 on.
 var frameTypes = wire.Union{
 	// Commands.
-	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, Judge{},
-	Try{}, Hunt{}, Foresee{}, Explore{},
+	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckAnswers{},
+	MeasureFailover{}, Hunt{}, Foresee{}, Explore{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
 	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
-	Link{}, Library{}, Judged{}, Tried{}, Hunted{}, Foreseen{}, Explored{},
+	Link{}, Library{}, AnswersChecked{}, Failover{}, Hunted{}, Foreseen{}, Explored{},
 	Joined{}, Room{}, Did{}, Line{}, Past{}, Questions{},
 	// Commands and answers that were added later.
 	TryVariants{}, VariantsTried{}, Source{}, LoadFile{}, Examine{}, Examined{},

@@ -42,8 +42,8 @@
 //	GetLink           Link
 //	GetLibrary        Library
 //	Verify            Verdict
-//	Judge             Judged
-//	Try               Tried
+//	CheckAnswers      AnswersChecked
+//	MeasureFailover   Failover
 //	TryVariants       VariantsTried
 //	Hunt              Hunted
 //	Foresee           Foreseen
@@ -120,16 +120,16 @@ type (
 		Title   string
 		Markers []scenario.Marker
 	}
-	// Judge asks whether a single machine could have given the answers that clients got. ClientEvents has the events
-	// since the last Judge. If FromStart is set, it has those from the beginning of the run.
-	Judge struct {
+	// CheckAnswers asks whether a single machine could have given the answers that clients got. ClientEvents has the events
+	// since the last CheckAnswers. If FromStart is set, it has those from the beginning of the run.
+	CheckAnswers struct {
 		Machine      string
 		FromStart    bool
 		ClientEvents []ClientEvent
 	}
-	// Try asks how long clients wait when the node that serves them crashes. The worker measures that in a separate run
-	// with the setup of Script. The open run does not change.
-	Try struct{ Script string }
+	// MeasureFailover asks how long clients wait when the node that serves them crashes. The worker measures that in a
+	// separate run with the setup of Script. The open run does not change.
+	MeasureFailover struct{ Script string }
 	// TryVariants runs several variants of algorithms under the same fault, in runs of their own.
 	TryVariants struct {
 		Fault scenario.PartialFault
@@ -239,14 +239,14 @@ type (
 		SameUntil  consensus.Time // up to this time, the run is the same
 		EventCount uint32         // number of events in the comparison
 	}
-	// Judged answers Judge with all anomalies so far. If GaveUp is set, there were too many possible states, and some
-	// answers were not judged.
-	Judged struct {
+	// AnswersChecked answers CheckAnswers with all anomalies so far. If GaveUp is set, there were too many possible
+	// states, and some answers were not checked.
+	AnswersChecked struct {
 		Anomalies []Anomaly
 		GaveUp    bool
 	}
-	// Tried answers Try. Its durations count from the crash, and -1 means that this did not happen.
-	Tried struct {
+	// Failover answers MeasureFailover. Its durations count from the crash, and -1 means that this did not happen.
+	Failover struct {
 		Script        string // the run
 		CrashAt       consensus.Time
 		UntilElection consensus.Duration // until another node started an election or became leader

@@ -189,13 +189,13 @@ type Reason uint8
 
 // The reasons.
 const (
-	MemberRequest  Reason = iota // a member asked for it
-	TabGone                      // the node's tab was closed or reloaded
-	TabBack                      // the node's tab is back, with its disk
-	SeatMoved                    // the node now runs somewhere else
-	BadTabAnswer                 // the answer of the node's tab was wrong
-	RuleOverridden               // the member who runs the node chose an answer that the algorithm forbids
-	NewFile                      // the member who runs the node has loaded another engine
+	MemberRequest   Reason = iota // a member asked for it
+	TabGone                       // the node's tab was closed or reloaded
+	TabBack                       // the node's tab is back, with its disk
+	SeatMoved                     // the node now runs somewhere else
+	WrongTabEffects               // the node's tab has sent wrong effects
+	RuleOverridden                // the member who runs the node chose an answer that the algorithm forbids
+	NewFile                       // the member who runs the node has loaded another engine
 )
 
 // LineState is the state of a connection.

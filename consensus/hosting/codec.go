@@ -67,8 +67,8 @@ func Decode(b []byte) (Frame, error) {
 // InBounds reports whether the texts and lists are short enough.
 func (f *Hello) InBounds() bool {
 	return max(len(f.Room), len(f.Token)) <= frame.TokenMax && max(len(f.Name), len(f.File.Name)) <= frame.NameMax &&
-		len(f.Engines) <= EnginesMax && len(f.Nodes) <= consensus.NodesMax &&
-		!slices.ContainsFunc(f.Engines, func(e Engine) bool { return len(e.Name) > frame.TokenMax })
+		len(f.Algorithms) <= AlgorithmsMax && len(f.Nodes) <= consensus.NodesMax &&
+		!slices.ContainsFunc(f.Algorithms, func(a Algorithm) bool { return len(a.Name) > frame.TokenMax })
 }
 
 // InBounds reports whether the input has a known kind, and its data is short enough.

@@ -26,7 +26,7 @@ func examples() []hosting.Frame {
 	start.Config = hosting.Config{Nodes: consensus.SetOf(1, 100), Seed: 1<<64 - 1, Settings: settings, Machine: "kv"}
 	return []hosting.Frame{
 		&hosting.Hello{
-			Room: "r", Token: "t", Name: "n", Instance: 1 << 63, Engines: []hosting.Engine{{Name: "raft", Epoch: 1, WorldEpoch: 2}},
+			Room: "r", Token: "t", Name: "n", Instance: 1 << 63, Algorithms: []hosting.Algorithm{{Name: "raft", Epoch: 1, WorldEpoch: 2}},
 			RunNumber: 2, EventCount: 300, TextCount: 4, ActionCount: 5, Nodes: []hosting.Place{at},
 		},
 		start,
@@ -238,8 +238,8 @@ func TestEachPartOfAFrameMayHaveItsLargestSizeButNoMore(t *testing.T) {
 		"token":   {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Token: text(n)} }},
 		"name":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{Name: text(n)} }},
 		"file":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{File: frame.File{Name: text(n)}} }},
-		"engine":  {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Engines: []hosting.Engine{{Name: text(n)}}} }},
-		"engines": {hosting.EnginesMax, func(n int) bounded { return &hosting.Hello{Engines: make([]hosting.Engine, n)} }},
+		"engine":  {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Algorithms: []hosting.Algorithm{{Name: text(n)}}} }},
+		"engines": {hosting.AlgorithmsMax, func(n int) bounded { return &hosting.Hello{Algorithms: make([]hosting.Algorithm, n)} }},
 		"nodes":   {consensus.NodesMax, func(n int) bounded { return &hosting.Hello{Nodes: make([]hosting.Place, n)} }},
 		"disk":    {hosting.DiskMax, func(n int) bounded { return work(consensus.Input{Disk: make([]byte, n)}) }},
 		"message": {consensus.MessageMax, func(n int) bounded { return work(consensus.Input{Message: consensus.Message{Data: make([]byte, n)}}) }},

@@ -23,7 +23,7 @@
 // # Conversation
 //
 // A tab begins with Hello. The relay answers with Joined, Room and the part of the trace that the
-// tab does not have; or with Wanted if the tab has no engine for the room; or it closes the socket
+// tab does not have; or with Wanted if the tab lacks the room's algorithm; or it closes the socket
 // with one of the codes below. Opened comes before the trace if the tab has no part of the trace (TextCount
 // is 0), or if its counts do not fit this room. A tab that connects again reports how much of the trace
 // it has, and the Place of each of its nodes. If Instance is the same as before, the tab still has their engines,
@@ -76,8 +76,8 @@ const (
 const (
 	// SizeMax is the largest size of a frame from a tab in bytes.
 	SizeMax = 32 << 10
-	// EnginesMax is the largest number of engines in a Hello.
-	EnginesMax = 16
+	// AlgorithmsMax is the largest number of algorithms in a Hello.
+	AlgorithmsMax = 16
 	// DiskMax is the largest size of a disk in a start, in bytes.
 	DiskMax = 3 << 20
 	// EffectsMax is the largest size of the effects of one step, in bytes. After a step with more, the relay runs the node.
@@ -92,7 +92,7 @@ type (
 	Hello struct {
 		Room, Token, Name string // Token is "" for a new member
 		Instance          uint64 // random; a new one means that the old engines are lost
-		Engines           []Engine
+		Algorithms        []Algorithm
 		RunNumber         uint32
 		EventCount        uint32 // the counts describe the part of that run that the tab has
 		TextCount         uint32
@@ -100,8 +100,8 @@ type (
 		Nodes             []Place    // the last input of each node in the tab
 		File              frame.File // the own engine that the tab has, see frame.UseOwnEngine
 	}
-	// Engine is an algorithm that a tab can run, with its behaviour epochs.
-	Engine struct {
+	// Algorithm names an algorithm that a tab can run, with its behaviour epochs.
+	Algorithm struct {
 		Name              string
 		Epoch, WorldEpoch uint32
 	}

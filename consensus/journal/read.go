@@ -45,7 +45,7 @@ func Read(b []byte, findProtocol func(engine string) *consensus.Protocol) (*Jour
 
 // reader reads the lines of a journal. The errors of its methods describe what is wrong with the current line.
 type reader struct {
-	nodeCount     int // including the machines that were added so far
+	nodeCount     int // including the nodes that were added so far
 	journal       *Journal
 	findProtocol  func(engine string) *consensus.Protocol
 	formats       *[trace.Kinds]lineFormat

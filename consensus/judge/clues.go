@@ -345,7 +345,7 @@ type requestHistory struct {
 // answerClue explains a wrong answer by what the nodes have applied. It returns nil if that explains nothing.
 func (r *run) answerClue() *clue {
 	isApply := func(e trace.Event) bool { return e.Kind == trace.Apply }
-	if len(r.answerJudge.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
+	if len(r.answerChecker.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
 		return nil
 	}
 	histories := map[requestID]*requestHistory{}

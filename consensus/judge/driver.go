@@ -376,7 +376,7 @@ func (d *driver) finish() {
 	d.missReason = "" // Otherwise the following steps would be skipped.
 	d.endDisturbances()
 	d.readAllKeys()
-	d.judgeAnswers()
+	d.checkAnswers()
 	d.missReason = cmp.Or(missReason, d.doubtReason)
 	d.require(!d.isOver(), phrase.Format("the run had too many events"))
 }

@@ -220,7 +220,7 @@ func (j *Judge) replay(script scenario.Script) (*run, error) {
 	r, err := j.newRun(script)
 	if err == nil {
 		r.advance(script.Duration, nil)
-		r.judgeAnswers()
+		r.checkAnswers()
 	}
 	return r, err
 }

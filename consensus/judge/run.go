@@ -41,12 +41,12 @@ type fault struct {
 
 // run is a World, and what its events have shown so far. A script that is replayed shows the same fault.
 type run struct {
-	judge       *Judge
-	world       *sim.World
-	events      []trace.Event
-	state       *trace.State
-	answerJudge *search.Judge
-	fault       *fault
+	judge         *Judge
+	world         *sim.World
+	events        []trace.Event
+	state         *trace.State
+	answerChecker *search.AnswerChecker
+	fault         *fault
 
 	// These come from the notes of the engine. If it notes no roles, leaders and terms come from its messages.
 	leaders           consensus.NodeSet
@@ -69,7 +69,7 @@ func (j *Judge) newRun(script scenario.Script) (*run, error) {
 		return nil, err
 	}
 	state := trace.NewState(script.Setup.Nodes, script.Setup.Clients)
-	return &run{judge: j, world: w, state: state, answerJudge: search.NewJudge(w)}, nil
+	return &run{judge: j, world: w, state: state, answerChecker: search.NewAnswerChecker(w)}, nil
 }
 
 // isOver reports whether the run has a fault or too many events.
@@ -99,7 +99,7 @@ func (r *run) observeEvents() {
 		r.checkLeader(e.T)
 		r.events = append(r.events, *e)
 		r.state.Apply(e)
-		r.answerJudge.Observe(e, uint32(len(r.events)-1))
+		r.answerChecker.Observe(e, uint32(len(r.events)-1))
 		r.trackLeaders(e)
 		if e.Kind == trace.Compact {
 			r.nodesWithSnapshot.Add(e.Node)
@@ -121,9 +121,9 @@ func (r *run) recordFault(id string, at consensus.Time) {
 	}
 }
 
-// judgeAnswers looks for an answer that is not linearizable. Call it at the end of the run.
-func (r *run) judgeAnswers() {
-	if invariant, event, at := r.answerJudge.BrokenPromise(); invariant != nil && (r.fault == nil || at < r.fault.time) {
+// checkAnswers looks for an answer that is not linearizable. Call it at the end of the run.
+func (r *run) checkAnswers() {
+	if invariant, event, at := r.answerChecker.BrokenPromise(); invariant != nil && (r.fault == nil || at < r.fault.time) {
 		r.fault = &fault{invariant.ID, at, int(event)}
 	}
 }

@@ -120,10 +120,10 @@ func (r *run) faultLine() frame.StoryLine {
 
 // missedWrite returns a command that a wrong answer ignores, or "".
 func (r *run) missedWrite() string {
-	if len(r.answerJudge.Anomalies) == 0 {
+	if len(r.answerChecker.Anomalies) == 0 {
 		return ""
 	}
-	anomaly := r.answerJudge.Anomalies[0]
+	anomaly := r.answerChecker.Anomalies[0]
 	if int(anomaly.AnswerEvent) != r.fault.eventIndex || len(anomaly.Contradicted) == 0 {
 		return ""
 	}

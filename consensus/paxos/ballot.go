@@ -29,13 +29,15 @@ func Ballot(round uint32, proposer consensus.NodeID) consensus.Term {
 // Round returns the round of a ballot, 0 for ballot 0.
 func Round(b consensus.Term) uint32 { return uint32(b) / ballotsPerRound }
 
-// Owner returns the proposer of a ballot. It is None for ballot 0, and for a ballot that was
+// ProposerOf returns the proposer of a ballot. It is None for ballot 0, and for a ballot that was
 // chosen while the rule of unique ballots was off.
-func Owner(b consensus.Term) consensus.NodeID { return consensus.NodeID(uint32(b) % ballotsPerRound) }
+func ProposerOf(b consensus.Term) consensus.NodeID {
+	return consensus.NodeID(uint32(b) % ballotsPerRound)
+}
 
 // isBallotOf reports whether b is a ballot that the given proposer may use.
 func isBallotOf(b consensus.Term, proposer consensus.NodeID) bool {
-	return Round(b) >= 1 && b < BallotMax && (Owner(b) == proposer || Owner(b) == consensus.None)
+	return Round(b) >= 1 && b < BallotMax && (ProposerOf(b) == proposer || ProposerOf(b) == consensus.None)
 }
 
 // uniqueBallot is the argument of nextBallot for a ballot that contains its proposer.

@@ -34,7 +34,7 @@ func positiveReplyFor(m consensus.Message, body *messageBody) consensus.Message 
 
 // nackFor turns a promise or an acceptance into a nack. It returns false if there is no higher ballot.
 func nackFor(m consensus.Message, slot consensus.Index, phase byte) (consensus.Message, bool) {
-	higherBallot := nextBallot(m.Term, Owner(m.Term), uniqueBallot)
+	higherBallot := nextBallot(m.Term, ProposerOf(m.Term), uniqueBallot)
 	if higherBallot == 0 {
 		return m, false
 	}
@@ -92,7 +92,7 @@ func applyLie(lie consensus.Lie, m consensus.Message) []consensus.Message {
 		m, _ = oppositeReply(m)
 	case lie == consensus.ClaimTerm && m.Kind == KindAccept:
 		for range claimedExtraRounds {
-			m.Term = max(m.Term, nextBallot(m.Term, Owner(m.Term), uniqueBallot))
+			m.Term = max(m.Term, nextBallot(m.Term, ProposerOf(m.Term), uniqueBallot))
 		}
 	case lie == consensus.Bluff && m.Kind == KindPromise && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)

@@ -254,7 +254,7 @@ func (m *multi) handleNack(msg *consensus.Message, body *messageBody, out *conse
 		return
 	}
 	out.Fire(ruleNack, nackReceived, msg.From, msg.Term, uint32(body.slot), uint32(body.refusedBallot))
-	m.preempt(msg.Term, Owner(msg.Term), out)
+	m.preempt(msg.Term, ProposerOf(msg.Term), out)
 }
 
 // preempt: a proposer or leader abandons its ballot when it learns of a higher one, and

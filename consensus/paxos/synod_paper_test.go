@@ -106,7 +106,7 @@ func TestSimple2_2_P1a_AcceptUnlessPromisedHigher(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			h := newHand(t, Synod(), 4).wants()
 			h.wantAnswer(prepareMsg(2, 4, b(3, 2), 1), KindPromise, b(3, 2))
-			from := Owner(c.proposed)
+			from := ProposerOf(c.proposed)
 			if c.accepts {
 				h.wantAnswer(acceptMsg(from, 4, c.proposed, 1, x), KindAccepted, c.proposed)
 				return
@@ -455,7 +455,7 @@ func TestSimple2_5_AProposerNeverUsesABallotTwice(t *testing.T) {
 		for i := uint32(1); i <= 5; i++ {
 			h.request(1, 1, i, "propose 1 v"+strconv.Itoa(int(i)))
 			m, ok := h.find(1, 2, KindPrepare)
-			if !ok || used[m.Term] || Owner(m.Term) != 1 {
+			if !ok || used[m.Term] || ProposerOf(m.Term) != 1 {
 				t.Fatalf("%v: attempt %d uses ballot %s", options, i, ballotText(m.Term))
 			}
 			used[m.Term] = true
@@ -471,11 +471,11 @@ func TestSimple2_5_BallotsAreDisjointAndTotallyOrdered(t *testing.T) {
 	for round := uint32(1); round <= 50; round++ {
 		for id := consensus.NodeID(1); id <= consensus.NodesMax; id++ {
 			v := Ballot(round, id)
-			if seen[v] || Round(v) != round || Owner(v) != id || !isBallotOf(v, id) {
+			if seen[v] || Round(v) != round || ProposerOf(v) != id || !isBallotOf(v, id) {
 				t.Fatalf("ballot %d of round %d and %v", v, round, id)
 			}
 			seen[v] = true
-			if next := nextBallot(v, 1, true); next <= v || Owner(next) != 1 || Round(next) != round+1 {
+			if next := nextBallot(v, 1, true); next <= v || ProposerOf(next) != 1 || Round(next) != round+1 {
 				t.Fatalf("the next ballot after %s is %s", ballotText(v), ballotText(next))
 			}
 		}

@@ -264,7 +264,7 @@ func (s *synod) mayCountAccepted(p *proposerState, m *consensus.Message, out *co
 	if m.Term == p.ballot {
 		return true
 	}
-	if Owner(m.Term) != s.id || !s.disabledRules.Has(ruleOneBallot) {
+	if ProposerOf(m.Term) != s.id || !s.disabledRules.Has(ruleOneBallot) {
 		return false
 	}
 	out.Fire(ruleOneBallot, oneBallotOff, m.From, m.Term, uint32(p.slot), uint32(p.ballot))
@@ -320,18 +320,18 @@ func (s *synod) preempt(p *proposerState, higherBallot consensus.Term, out *cons
 	if p.phase == phaseTwo {
 		outcome = preemptedInPhase2
 	}
-	out.Fire(rulePreempted, outcome, Owner(higherBallot), higherBallot, uint32(p.slot), uint32(p.ballot))
+	out.Fire(rulePreempted, outcome, ProposerOf(higherBallot), higherBallot, uint32(p.slot), uint32(p.ballot))
 	p.phase = phaseBackOff
 	p.preemptions = min(p.preemptions+1, preemptionsMax)
 	out.NoteTally(consensus.NodeSet{})
 	if s.disabledRules.Has(ruleBackOff) {
 		s.setWait(p, waitWithoutBackOff)
-		s.fire(out, ruleBackOff, backOffOff, Owner(higherBallot), uint32(p.slot))
+		s.fire(out, ruleBackOff, backOffOff, ProposerOf(higherBallot), uint32(p.slot))
 		return
 	}
 	wait := s.drawBackOff(p.preemptions)
 	s.setWait(p, wait)
-	s.fire(out, ruleBackOff, backOffWaits, Owner(higherBallot),
+	s.fire(out, ruleBackOff, backOffWaits, ProposerOf(higherBallot),
 		uint32(p.slot), uint32(wait/consensus.Millisecond), uint32(p.preemptions))
 }
 

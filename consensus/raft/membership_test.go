@@ -124,7 +124,7 @@ func TestAConfigurationGoesWithItsEntry(t *testing.T) {
 	}
 }
 
-// A machine can come back with an empty disk, so the leader must not remember what it once confirmed.
+// A node can come back with an empty disk, so the leader must not remember what it once confirmed.
 func TestALeaderForgetsTheProgressOfARemovedServer(t *testing.T) {
 	c := led(t, 3, nil)
 	c.write(2)

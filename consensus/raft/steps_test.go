@@ -55,7 +55,7 @@ func (c *cluster) write(n int) {
 	c.replies = nil
 }
 
-// addMachine starts a server with the next number, which is no member yet.
+// addNode starts a server with the next number, which is no member yet.
 func (c *cluster) addMachine() consensus.NodeID {
 	id := consensus.NodeID(len(c.nodes) + 1)
 	c.nodes = append(c.nodes, &node{id: id})
@@ -63,7 +63,7 @@ func (c *cluster) addMachine() consensus.NodeID {
 	return id
 }
 
-// join lets N1 add a new machine with one of the operations that add a member.
+// join lets N1 add a new node with one of the operations that add a member.
 func (c *cluster) join(operation uint8) {
 	c.t.Helper()
 	c.operate(1, operation, c.addMachine())

@@ -21,7 +21,7 @@ type storm struct {
 	rand  consensus.Rand
 	calm  consensus.Time // all faults have ended then
 	unit  consensus.Duration
-	nodes int // with the machines that were added so far
+	nodes int // with the nodes that were added so far
 
 	exactClocks bool // leases need them
 	witnesses   bool // they can keep a cluster without a leader

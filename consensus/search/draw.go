@@ -318,7 +318,7 @@ func (s *Search) drawDial(dials *scenario.Dials, i int) {
 func (s *Search) mutate(original keptRun) scenario.Script {
 	run := original.Script
 	run.Actions = slices.Clone(run.Actions)
-	run.Setup.IncludeAddedNodes(run.Actions) // faults can hit the machines that are added
+	run.Setup.IncludeAddedNodes(run.Actions) // faults can hit the nodes that are added
 	if s.oneIn(2) {
 		run.Setup.Seed = s.drawSeed()
 	}

@@ -15,14 +15,14 @@ const (
 )
 
 // Futures runs a script up to a moment. Then it tries several futures from there, each with other faults and other
-// random numbers. It returns the number of these futures in which an invariant breaks. It does not judge the answers of
+// random numbers. It returns the number of these futures in which an invariant breaks. It does not check the answers of
 // clients. If an invariant is already broken at that moment, all futures count.
 func Futures(run scenario.Script, at consensus.Time, tries int) (broken int, err error) {
 	present, err := registry.Start(run)
 	if err != nil {
 		return 0, err
 	}
-	present.RunUntil(at, trialEventsMax)
+	present.RunUntil(at, runEventsMax)
 	if drainViolation(present, &run) {
 		return tries, nil
 	}

@@ -62,12 +62,12 @@ func (h *Hunt) beginShrinking() error {
 	script, err := h.way.Script()
 	h.way = nil
 	if err == nil {
-		var t trial
-		if t, err = runTrial(script, seekViolations); err != nil {
+		var result runResult
+		if result, err = runScript(script, seekViolations); err != nil {
 			return err
 		}
-		if t.found != nil && (h.lastFound == nil || t.found.Size() < h.lastFound.Size()) {
-			h.lastFound = t.found
+		if result.found != nil && (h.lastFound == nil || result.found.Size() < h.lastFound.Size()) {
+			h.lastFound = result.found
 		}
 	}
 	if h.lastFound != nil {

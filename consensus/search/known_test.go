@@ -56,7 +56,7 @@ func TestKnown(t *testing.T) {
 			t.Parallel()
 			x := shortest(t, name, setup, Liars{})
 			x.Setup.RulesOff = nil
-			if with, err := runTrial(x, false); err != nil || with.found != nil {
+			if with, err := runScript(x, false); err != nil || with.found != nil {
 				t.Errorf("with the rule: %+v, %v", with.found, err)
 			}
 		})
@@ -84,7 +84,7 @@ func TestKnownLies(t *testing.T) {
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
 				tolerant.Duration += consensus.Second
 				for _, other := range []scenario.Script{honest, tolerant} {
-					if r, err := runTrial(other, false); err != nil || r.found != nil {
+					if r, err := runScript(other, false); err != nil || r.found != nil {
 						t.Errorf("%+v, %v", r.found, err)
 					}
 				}
@@ -101,7 +101,7 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 	x, err := scenario.ParseFor(string(text), registry.Known())
 	var best *Found
 	if err == nil {
-		if r, err := runTrial(x, false); err == nil {
+		if r, err := runScript(x, false); err == nil {
 			best = r.found
 		}
 	}

@@ -82,13 +82,13 @@ func TestWipesBreakPromises(t *testing.T) {
 		}
 		x := found.Script
 		x.Actions = slices.DeleteFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe })
-		if without, err := runTrial(x, false); err != nil || without.found != nil {
+		if without, err := runScript(x, false); err != nil || without.found != nil {
 			t.Errorf("%s: without wipes: %+v, %v", engine, without.found, err)
 		}
 	}
 }
 
-// The shrinker drops a machine that was added, and renames those after it, also in the requests of operators.
+// The shrinker drops a node that was added, and renames those after it, also in the requests of operators.
 func TestShrinkingAddedMachines(t *testing.T) {
 	x, err := scenario.ParseFor(`nodes 3
 clients 0
@@ -103,7 +103,7 @@ at 110ms operator: add-learner n4, add-voter n5, remove n2, remove n3
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, err := runTrial(x, false)
+	run, err := runScript(x, false)
 	if err != nil || run.found == nil {
 		t.Fatalf("%+v, %v", run, err)
 	}
@@ -145,7 +145,7 @@ at 700ms restart n4
 	if err != nil {
 		t.Fatal(err)
 	}
-	if run, err := runTrial(x, false); err != nil || run.found != nil {
+	if run, err := runScript(x, false); err != nil || run.found != nil {
 		t.Errorf("%+v, %v", run.found, err)
 	}
 }

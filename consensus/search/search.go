@@ -10,9 +10,9 @@
 //	draw.go      which runs are tried
 //	liars.go     nodes that lie in them
 //	fault.go     the kinds of faults in them
-//	operator.go  operators, new machines and options in them
-//	trial.go     one run, until a promise breaks
-//	judge.go     whether clients got answers that a single machine could have given
+//	operator.go  operators, new nodes and options in them
+//	run.go       one run, until a promise breaks
+//	answers.go   whether clients got answers that a single machine could have given
 //	shrink.go    how a run becomes short
 //	hunt.go      search and shrink together
 //	stall.go     runs in which the cluster makes no progress
@@ -44,8 +44,8 @@ type Search struct {
 	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
 	// mutations of them.
 	novelRuns    []keptRun
-	seenPairs    map[rulePair]struct{}       // the guidingPairs of all trials
-	coveredPairs map[rulePair]consensus.Time // the firedPairs of all trials
+	seenPairs    map[rulePair]struct{}       // the guidingPairs of all runs
+	coveredPairs map[rulePair]consensus.Time // the firedPairs of all runs
 	// nearMisses are runs in which a rule that is off would have made a difference.
 	nearMisses  []keptRun
 	walker      *explore.Walker
@@ -127,7 +127,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 		return nil, way, err
 	}
 	script := s.drawScript()
-	result, err := runTrial(script, s.seeksStalls)
+	result, err := runScript(script, s.seeksStalls)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -143,7 +143,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 }
 
 // keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.
-func (s *Search) keepForMutation(script scenario.Script, result *trial) {
+func (s *Search) keepForMutation(script scenario.Script, result *runResult) {
 	novel := keptRun{Script: script}
 	for pair, at := range result.guidingPairs.firstTimes { // any order: the moments are sorted
 		if _, ok := s.seenPairs[pair]; !ok {

@@ -46,7 +46,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 			}
 			with := h.Best.Script
 			with.Setup.RulesOff = nil
-			if held, err := runTrial(with, false); err != nil || held.found != nil {
+			if held, err := runScript(with, false); err != nil || held.found != nil {
 				t.Errorf("with the rule: %+v, %v", held.found, err)
 			}
 		})

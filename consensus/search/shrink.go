@@ -31,8 +31,8 @@ type Try func(scenario.Script) (found *Found, events int, err error)
 func NewShrinker(f Found) *Shrinker {
 	return NewShrinkerWith(f, func(run scenario.Script) (*Found, int, error) {
 		isStall := f.InvariantNumber == 0
-		t, err := runTrial(run, isStall)
-		return t.found, t.eventCount, err
+		result, err := runScript(run, isStall)
+		return result.found, result.eventCount, err
 	})
 }
 

@@ -32,7 +32,7 @@ func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 		shrinker := NewShrinker(*found)
 		for tries := 0; tries < 100 && shrinker.Next(); tries++ {
 		}
-		again, err := runTrial(shrinker.Best.Script, false)
+		again, err := runScript(shrinker.Best.Script, false)
 		if err != nil || again.found == nil || again.found.Failure != found.Failure || again.found.Size() >= found.Size() {
 			t.Errorf("a run of size %d broke %s, and the shortened one gives %+v, %v", found.Size(), found.Failure, again.found, err)
 		}

@@ -64,7 +64,7 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	t.Logf("%s after %d runs, with %d actions", h.Best.Failure, h.Runs, len(h.Best.Script.Actions))
 	with := h.Best.Script
 	with.Setup.RulesOff = nil
-	if held, err := runTrial(with, true); err != nil || held.found != nil {
+	if held, err := runScript(with, true); err != nil || held.found != nil {
 		t.Errorf("with the rule: %+v, %v", held.found, err)
 	}
 }

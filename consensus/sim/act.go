@@ -106,7 +106,7 @@ func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	case scenario.Wipe, scenario.Remove:
 		return w.prepareWipeOrRemove(a)
 	case scenario.Add:
-		return w.addMachine, w.PresentSetup().CheckNewNode(a.Node)
+		return w.addNode, w.PresentSetup().CheckNewNode(a.Node)
 	case scenario.Operate:
 		return w.prepareOperations(a)
 	case scenario.Cut, scenario.Heal:

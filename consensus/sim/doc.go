@@ -1,6 +1,6 @@
 // Package sim is the World: virtual time, a network, disks, clocks, clients and faults, with the
 // nodes of one cluster in the middle. It is a pure state machine: the same [Config] and the same
-// actions give the same trace, byte for byte, on every machine and at any speed.
+// actions give the same trace, byte for byte, on every computer and at any speed.
 //
 // # Time and order
 //
@@ -50,7 +50,7 @@
 //	world.go      the state of a World, and what can be read from it
 //	step.go       one step: the next event, and the effects of an engine
 //	act.go        actions: how they are checked, recorded and carried out
-//	operations.go pauses of nodes, wiped disks, added and removed machines, and operators
+//	operations.go pauses of nodes, wiped disks, added and removed nodes, and operators
 //	lie.go        how liars change messages, and how many equal answers clients need
 //	await.go      actions that wait until their message is sent
 //	setup.go      the validation of a Config

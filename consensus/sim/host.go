@@ -40,7 +40,7 @@ type memoryHost struct {
 
 // NewHost returns the Host that a World uses if its Config names none.
 func NewHost(c *Config) Host {
-	nodes := max(c.Setup.Nodes, scenario.GrownNodesMax) // Actions can add machines.
+	nodes := max(c.Setup.Nodes, scenario.GrownNodesMax) // Actions can add nodes.
 	return &memoryHost{newEngine: c.Algorithm.New, newMachine: c.Machine.New, engines: make([]consensus.Engine, nodes)}
 }
 

@@ -133,7 +133,7 @@ func TestLookaheadAgreesWithNext(t *testing.T) {
 		acts := append(storm(seed, s.Nodes, 5*consensus.Second),
 			scenario.Action{At: 5500 * ms, Kind: scenario.SwitchOff, Text: "raft.term-stale-reject"},
 			scenario.Action{At: 5500 * ms, Kind: scenario.SwitchOn, Text: "raft.term-stale-reject"})
-		if seed%2 == 0 { // writes that are confirmed, pauses, new machines and operators
+		if seed%2 == 0 { // writes that are confirmed, pauses, new nodes and operators
 			s.Options = []scenario.Option{{Name: "parallel-write", Value: 1}, {Name: "snapshot-every", Value: 5}}
 			s.Dials[scenario.DiskTime] = int64(seed%4) * int64(4*ms)
 			acts = append(acts, scenario.Action{At: 700 * ms, Kind: scenario.Add, Node: 6})
@@ -299,7 +299,7 @@ func TestLookaheadWithATie(t *testing.T) {
 	}
 }
 
-// disturbed returns the actions of a World with pauses, lies, new machines and a service, and when they are over.
+// disturbed returns the actions of a World with pauses, lies, new nodes and a service, and when they are over.
 func disturbed(t *testing.T, seed uint64) ([]scenario.Action, consensus.Time) {
 	r := consensus.Rand(seed)
 	w := newWorld(t, lockService(seed), nil)
@@ -309,7 +309,7 @@ func disturbed(t *testing.T, seed uint64) ([]scenario.Action, consensus.Time) {
 	return w.Actions(), w.Now()
 }
 
-// Pauses, lies, held messages and new machines do not make Lookahead foresee work that does not come.
+// Pauses, lies, held messages and new nodes do not make Lookahead foresee work that does not come.
 func TestLookaheadWithAllKindsOfActions(t *testing.T) {
 	for seed := uint64(1); seed <= 6; seed++ {
 		actions, end := disturbed(t, seed)

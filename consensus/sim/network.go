@@ -152,7 +152,7 @@ func (w *World) sendMessage(from consensus.NodeID, m *consensus.Message, hash ui
 		panic("sim: " + w.checkEffects(from, &consensus.Effects{Messages: []consensus.Message{*m}}).Error())
 	}
 	if !w.isNode(m.To) {
-		return // a configuration on a disk of the setup can name a machine that does not exist
+		return // a configuration on a disk of the setup can name a node that does not exist
 	}
 	slot := w.newFlight(from, m.To, m.Kind, m.Flags, m.Term)
 	w.flights[slot].setData(m.Data)

@@ -15,7 +15,7 @@ type node struct {
 	awaitsDisk   bool // its effects wait too
 	inReadyList  bool
 	wiped        bool   // its disk was erased at some time
-	removed      bool   // the machine is gone for good
+	removed      bool   // the node is gone for good
 	wakeKeySeq   uint32 // the seq of the key that ends its pause; 0: it is not paused
 	dialSetIndex uint16 // in World.dialSets
 	clock        clock

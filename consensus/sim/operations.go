@@ -36,7 +36,7 @@ func (w *World) resumeNode(n *node, cause uint32) {
 	w.unblockNode(n)
 }
 
-// prepareWipeOrRemove prepares to wipe a machine's disk or to remove the machine.
+// prepareWipeOrRemove prepares to wipe a node's disk or to remove the node.
 func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	if n.removed {
@@ -65,9 +65,9 @@ func removedError(id consensus.NodeID) error {
 	return phrase.Errorf("the machine {1} is gone for good", id.String())
 }
 
-// addMachine starts a new node with an empty disk. During a partition, the node belongs to the nodes that are in no
+// addNode starts a new node with an empty disk. During a partition, the node belongs to the nodes that are in no
 // group.
-func (w *World) addMachine(cause uint32) {
+func (w *World) addNode(cause uint32) {
 	id := consensus.NodeID(len(w.nodes) + 1)
 	w.nodes = append(w.nodes, newNode(id, nil))
 	w.partitionGroups = append(w.partitionGroups, 0)

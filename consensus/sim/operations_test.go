@@ -83,7 +83,7 @@ func TestAPauseDuringAWrite(t *testing.T) {
 	want(t, after("10ms"), "wake N1 10ms", "sync N1 20ms", "send N1 20ms")
 }
 
-// A wiped node starts again only if it was up. A removed machine never does.
+// A wiped node starts again only if it was up. A removed node never does.
 func TestWipedAndRemovedMachines(t *testing.T) {
 	s := quietSetup(3, 0)
 	s.Disks = map[consensus.NodeID][]byte{1: []byte("one"), 2: []byte("two"), 3: []byte("three")}
@@ -111,10 +111,10 @@ func TestWipedAndRemovedMachines(t *testing.T) {
 	}
 }
 
-// A new machine has the usual links. The other links keep their cuts and dials, also those of clients.
+// A new node has the usual links. The other links keep their cuts and dials, also those of clients.
 func TestANewMachineChangesNoOtherLink(t *testing.T) {
 	p := echoProtocol
-	p.Operations = raft.Algorithm().Protocol.Operations // Only an algorithm with operations gets new machines.
+	p.Operations = raft.Algorithm().Protocol.Operations // Only an algorithm with operations gets new nodes.
 	h := handPlayedWith(t, sim.Config{Setup: quietSetup(2, 2), Algorithm: consensus.Algorithm{Protocol: &p}})
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Node != 2 || k.At != 10*ms {

@@ -92,24 +92,24 @@ func storm(seed uint64, nodes, liars int) (scenario.Script, consensus.NodeSet) {
 	return s, lying
 }
 
-// play runs a script, and passes each event to observe until that returns false. It returns the judge of the answers.
-func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *search.Judge {
+// play runs a script, and passes each event to observe until that returns false. It returns the checker of the answers.
+func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *search.AnswerChecker {
 	t.Helper()
 	w, err := registry.Start(s)
 	if err != nil {
 		t.Fatal(err)
 	}
-	judge := search.NewJudge(w)
+	checker := search.NewAnswerChecker(w)
 	for done := false; !done; {
 		done = w.RunUntil(s.Duration, 4096) || w.Full()
 		first, events := w.Drain()
 		for i := range events {
-			if judge.Observe(&events[i], uint32(first+i)); !observe(&events[i], w.Protocol()) {
-				return judge
+			if checker.Observe(&events[i], uint32(first+i)); !observe(&events[i], w.Protocol()) {
+				return checker
 			}
 		}
 	}
-	return judge
+	return checker
 }
 
 // With up to f liars, agreement and validity hold after every event, clients get the answers of one machine, and no
@@ -127,7 +127,7 @@ func TestStorms(t *testing.T) {
 		fail := func(why string) { t.Fatalf("seed %d: %s\n%s", seed, why, s.String()) }
 		decided := make([]consensus.Time, nodes+1) // by node: its last decision, or when a client began to wait
 		waiting, enough := 0, s.Duration
-		judge := play(t, s, func(e *trace.Event, p *consensus.Protocol) bool {
+		checker := play(t, s, func(e *trace.Event, p *consensus.Protocol) bool {
 			events++
 			switch {
 			case e.Kind == trace.Violation:
@@ -160,7 +160,7 @@ func TestStorms(t *testing.T) {
 			}
 			return e.T <= enough
 		})
-		if broken, _, _ := judge.BrokenPromise(); broken != nil {
+		if broken, _, _ := checker.BrokenPromise(); broken != nil {
 			fail("clients got answers that no single machine gives")
 		}
 		runs++

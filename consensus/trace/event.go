@@ -109,8 +109,8 @@ const (
 
 	// More actions. ID is the number of the action.
 	Wipe    // the disk of Node, which is down, is empty now
-	Added   // Node is a new machine; its number is the next one. Sub is 0 or AddedService.
-	Removed // the machine Node, which is down, is removed permanently
+	Added   // Node is new; its number is the next one. Sub is 0 or AddedService.
+	Removed // Node, which is down, is removed permanently
 	Operate // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
 	Liar    // from now on, Node sends the consensus.Lie Sub to the nodes in A-D; see consensus.Lies.With
 
@@ -134,7 +134,7 @@ func (k Kind) IsNote() bool { return k >= Rule && k <= Compact || k == Members }
 const (
 	BootFromDisk  = 1 // the disk was not empty
 	CrashTrapped  = 1 // a bug in the engine has caused the crash
-	AddedService  = 1 // the machine is a service that the nodes of a real system use; it is never a member
+	AddedService  = 1 // the node is a service that the nodes of a real system use; it is never a member
 	SwitchedOff   = 1 // the rule is off now
 	EntryLearned  = 1 // the node has learned the entry or read it from disk, and not accepted it (Paxos)
 	ApplyRepeated = 1 // the request was applied before, so it has no effect

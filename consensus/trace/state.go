@@ -38,7 +38,7 @@ type State struct {
 	ViolationCount int
 	Founders       consensus.NodeSet // the nodes with which the cluster began
 	Wiped          consensus.NodeSet // the nodes whose disks were erased at some time
-	Removed        consensus.NodeSet // the machines that were removed permanently
+	Removed        consensus.NodeSet // the nodes that were removed permanently
 }
 
 // Node is one node at one moment. A crash clears what the node had in memory: role, leader, tally,

@@ -141,7 +141,7 @@ func (o *Options) encode(
 	case timeRange.Until < timeRange.From:
 		return nil, errors.New("-until is before -t")
 	case o.Format == "mermaid":
-		return web.Mermaid(run, timeRange, web.Story{Title: script.Title, Markers: script.Markers}), nil
+		return web.Mermaid(run, timeRange, web.Annotations{Title: script.Title, Markers: script.Markers}), nil
 	case o.Format == "shiviz":
 		return web.ShiViz(run, timeRange), nil
 	case o.Format == "json":

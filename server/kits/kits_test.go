@@ -123,13 +123,13 @@ func play(lines string, until consensus.Time, modules ...*guest.Module) *outcome
 	}
 	o.World = must(sim.New(config))
 	must(0, o.Schedule(script.Actions))
-	judge := search.NewJudge(o.World)
+	checker := search.NewAnswerChecker(o.World)
 	o.RunUntil(until, 0)
 	_, o.events = o.Drain()
 	for i := range o.events {
-		judge.Observe(&o.events[i], uint32(i))
+		checker.Observe(&o.events[i], uint32(i))
 	}
-	o.broken, _, _ = judge.BrokenPromise()
+	o.broken, _, _ = checker.BrokenPromise()
 	return o
 }
 

@@ -240,8 +240,8 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 		c.addMistake("lesson.txt", step.Line, err.Error())
 		return
 	}
-	judge := lesson.NewJudge(&run.View, step.Goal, run.View.Moment(place.Start))
-	goalTime, ok := judge.FirstTrueTime(lastActionTime + goalTimeout)
+	evaluator := lesson.NewEvaluator(&run.View, step.Goal, run.View.Moment(place.Start))
+	goalTime, ok := evaluator.FirstTrueTime(lastActionTime + goalTimeout)
 	switch {
 	case !ok:
 		c.addMistake("lesson.txt", step.Solution[0].Number,
@@ -254,7 +254,7 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 	c.printLine("  The solution reaches the goal %s after the last action.", view.FormatTime(goalTime-lastActionTime))
 	values.Run = &run.View
 	values.Now = goalTime
-	values.Node = judge.LastActor
+	values.Node = evaluator.LastActor
 	values.ActionCount, values.BestActionCount = len(step.Solution), len(step.Solution)
 	c.printFilled(l, &values, step.Text.Line, "  = ", step.Text.SolvedText)
 }
@@ -294,7 +294,7 @@ func (c *checker) parseScript(file, text string, line int) (scenario.Script, boo
 	return script, err == nil
 }
 
-// Play runs a script to its end and judges the answers that clients got.
+// Play runs a script to its end and checks the answers that clients got.
 func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*poster.Run, error) {
 	r, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {
@@ -305,11 +305,11 @@ func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	}
 	var j jury.Jury
 	for {
-		unjudged, events, ok := r.View.NextJudgeCommand()
+		unchecked, events, ok := r.View.NextAnswerCheck()
 		if !ok {
 			return r, nil
 		}
-		verdicts, err := j.JudgeMoments(unjudged)
+		verdicts, err := j.CheckAnswers(unchecked)
 		if err != nil {
 			return nil, err
 		}

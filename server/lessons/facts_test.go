@@ -96,7 +96,7 @@ func TestWhenFactsBecomeTrue(t *testing.T) {
 			t.Errorf("%s: %v", c.fact, err)
 			continue
 		}
-		at, ok := lesson.NewJudge(&r.View, f, view.Cursor{}).FirstTrueTime(consensus.Second)
+		at, ok := lesson.NewEvaluator(&r.View, f, view.Cursor{}).FirstTrueTime(consensus.Second)
 		if !ok {
 			at = never * consensus.Millisecond
 		}

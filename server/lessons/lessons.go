@@ -1,4 +1,4 @@
-// Package lessons checks lessons and builds their pages. It plays their runs, and package web/lesson judges those runs.
+// Package lessons checks lessons and builds their pages. It plays their runs, and package web/lesson evaluates them.
 // This file reads the lessons of a folder, check.go checks them, and site.go makes their pages.
 package lessons
 

@@ -60,7 +60,7 @@ func runUntil(t *testing.T, c Config, enough func(foreign.Record) bool) (string,
 		t.Fatal(err)
 	}
 	var words strings.Builder
-	err = history.Judge(&words)
+	err = history.Check(&words)
 	source, unread := foreign.Read(&trace, foreign.Options{}, nil)
 	broken := slices.ContainsFunc(source.Checks, func(c frame.Check) bool { return c.Violation != nil })
 	if unread != nil || broken != (err == ErrNotLinearizable) {

@@ -28,9 +28,9 @@ var (
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
 )
 
-// Judge writes how the requests ended, and whether the answers are linearizable. It returns nil only if they are and
+// Check writes how the requests ended, and whether the answers are linearizable. It returns nil only if they are and
 // a write has succeeded, because a cluster that refuses everything is linearizable too.
-func (h *History) Judge(w io.Writer) error {
+func (h *History) Check(w io.Writer) error {
 	var refused, unknown, written int
 	for _, o := range h.operations {
 		switch {

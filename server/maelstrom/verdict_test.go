@@ -68,7 +68,7 @@ func TestJudge(t *testing.T) {
 		"value comes back":       {[]string{written, failed("write", "0"), read("2"), read("1")}, "unknown: it may happen"},
 	} {
 		var words strings.Builder
-		err := historyOf(t, c.steps...).Judge(&words)
+		err := historyOf(t, c.steps...).Check(&words)
 		if !strings.Contains(words.String(), c.want) || (err == nil) != (c.want == fine) {
 			t.Errorf("%s: %v\n%s", name, err, &words)
 		}
@@ -78,7 +78,7 @@ func TestJudge(t *testing.T) {
 // TestExplanation checks that only the first mistake is shown, without the requests that have nothing to do with it.
 func TestExplanation(t *testing.T) {
 	var words strings.Builder
-	_ = historyOf(t, written, read("1"), written, failed("write", "11"), written, read("5"), read("3"), written, read("1")).Judge(&words)
+	_ = historyOf(t, written, read("1"), written, failed("write", "11"), written, read("5"), read("3"), written, read("1")).Check(&words)
 	want := `Requests: 9. Succeeded: 8. Refused: 1. Outcome unknown: 0.
 Not linearizable: no order of these requests for key 1 explains their answers.
 

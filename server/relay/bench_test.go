@@ -218,7 +218,7 @@ func serveFan() {
 	if err != nil {
 		panic(err)
 	}
-	r.restoreRoom = func(room.Config, string, []byte, room.Moment) (rules, error) {
+	r.restoreRoom = func(room.Config, string, []byte, room.RealTime) (rules, error) {
 		return &fan{peers: map[room.Peer]bool{}}, nil
 	}
 	r.Mount(mux)
@@ -246,9 +246,9 @@ type fan struct {
 	outs  []room.Out
 }
 
-func (f *fan) Connect(_ room.Moment, p room.Peer, _ room.Visitor) { f.peers[p] = true }
-func (f *fan) Disconnect(_ room.Moment, p room.Peer, _ bool)      { delete(f.peers, p) }
-func (f *fan) Receive(_ room.Moment, _ room.Peer, b []byte) {
+func (f *fan) Connect(_ room.RealTime, p room.Peer, _ room.Visitor) { f.peers[p] = true }
+func (f *fan) Disconnect(_ room.RealTime, p room.Peer, _ bool)      { delete(f.peers, p) }
+func (f *fan) Receive(_ room.RealTime, _ room.Peer, b []byte) {
 	b = append([]byte(nil), b...)
 	for p := range f.peers {
 		f.outs = append(f.outs, room.Out{Peer: p, Frame: b})

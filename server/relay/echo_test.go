@@ -18,10 +18,10 @@ type echo struct {
 	over   bool
 	effort int
 	title  string
-	due    room.Moment // when it wants a Tick; 0: never
-	size   int         // what Stats tells beside the record
-	hoard  [][]byte    // of which Stats does not tell
-	enter  room.Moment // when it is over if nobody has come in; 0: not because of that
+	due    room.RealTime // when it wants a Tick; 0: never
+	size   int           // what Stats tells beside the record
+	hoard  [][]byte      // of which Stats does not tell
+	enter  room.RealTime // when it is over if nobody has come in; 0: not because of that
 }
 
 func (e *echo) all(frame []byte) {
@@ -30,12 +30,12 @@ func (e *echo) all(frame []byte) {
 	}
 }
 
-func (e *echo) Connect(_ room.Moment, p room.Peer, _ room.Visitor) {
+func (e *echo) Connect(_ room.RealTime, p room.Peer, _ room.Visitor) {
 	e.peers[p], e.enter = true, 0
 	e.outs = append(e.outs, room.Out{Peer: p, Frame: append([]byte("so far "), e.record...)})
 }
 
-func (e *echo) Receive(now room.Moment, p room.Peer, b []byte) {
+func (e *echo) Receive(now room.RealTime, p room.Peer, b []byte) {
 	switch word := string(b); {
 	case word == "!close":
 		delete(e.peers, p)
@@ -74,15 +74,15 @@ func (e *echo) Receive(now room.Moment, p room.Peer, b []byte) {
 	}
 }
 
-func (e *echo) Pinged(_ room.Moment, p room.Peer, _ room.Moment) {
+func (e *echo) Pinged(_ room.RealTime, p room.Peer, _ room.RealTime) {
 	e.outs = append(e.outs, room.Out{Peer: p, Frame: []byte("heard")})
 }
 
-func (e *echo) Drained(_ room.Moment, p room.Peer) {
+func (e *echo) Drained(_ room.RealTime, p room.Peer) {
 	e.outs = append(e.outs, room.Out{Peer: p, Frame: []byte("drained")})
 }
 
-func (e *echo) Disconnect(_ room.Moment, p room.Peer, orderly bool) {
+func (e *echo) Disconnect(_ room.RealTime, p room.Peer, orderly bool) {
 	delete(e.peers, p)
 	if orderly {
 		e.all([]byte("one left"))
@@ -91,21 +91,23 @@ func (e *echo) Disconnect(_ room.Moment, p room.Peer, orderly bool) {
 	}
 }
 
-func (e *echo) Tick(now room.Moment) {
+func (e *echo) Tick(now room.RealTime) {
 	if e.due != 0 && now >= e.due {
 		e.due = 0
 		e.all([]byte("woken"))
 	}
 }
 
-func (e *echo) Effort() int               { return e.effort }
-func (e *echo) EndRun(room.Moment)        { e.all([]byte("full")) }
-func (e *echo) Next() (room.Moment, bool) { return cmp.Or(e.enter, e.due), cmp.Or(e.enter, e.due) != 0 }
-func (e *echo) Stop(room.Moment) []byte   { return append([]byte{}, e.record...) }
+func (e *echo) Effort() int          { return e.effort }
+func (e *echo) EndRun(room.RealTime) { e.all([]byte("full")) }
+func (e *echo) Next() (room.RealTime, bool) {
+	return cmp.Or(e.enter, e.due), cmp.Or(e.enter, e.due) != 0
+}
+func (e *echo) Stop(room.RealTime) []byte { return append([]byte{}, e.record...) }
 func (e *echo) Stats() room.Stats {
 	return room.Stats{Events: len(e.record), MemoryBytes: 1 + len(e.record) + e.size, Retention: 24 * room.Hour}
 }
-func (e *echo) Over(now room.Moment) bool { return e.over || e.enter != 0 && now >= e.enter }
+func (e *echo) Over(now room.RealTime) bool { return e.over || e.enter != 0 && now >= e.enter }
 func (e *echo) About() room.About {
 	return room.About{Engine: "raft", Title: cmp.Or(e.title, "Echo"), Nodes: 3}
 }

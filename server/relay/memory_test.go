@@ -139,7 +139,7 @@ func TestWakingRoomsCountAtOnce(t *testing.T) {
 	var reading, read atomic.Int32
 	allRead := make(chan struct{})
 	defer close(allRead)
-	b.relay.restoreRoom = func(c room.Config, _ string, _ []byte, _ room.Moment) (rules, error) {
+	b.relay.restoreRoom = func(c room.Config, _ string, _ []byte, _ room.RealTime) (rules, error) {
 		if reading.Add(1) > 1 {
 			t.Error("two rooms are read at once")
 		}
@@ -212,7 +212,7 @@ func TestWakingTakesNoRoomOver(t *testing.T) {
 func TestARunEndsBeforeItsRoomIsTooLarge(t *testing.T) {
 	b := start(t, Config{Limits: DefaultLimits().FitToMemory(400 << 20)})
 	newRoom := b.relay.newRoom
-	b.relay.newRoom = func(c room.Config, id, script, key string, now room.Moment) (rules, error) {
+	b.relay.newRoom = func(c room.Config, id, script, key string, now room.RealTime) (rules, error) {
 		if most := c.Limits.MemoryBytes + hosting.EffectsMax; most > b.relay.config.Limits.visitorMemoryMax() {
 			t.Errorf("a room may take %d MiB, which is more than its maker may", most>>20)
 		}
@@ -245,7 +245,7 @@ func TestWhoGetsMemoryForARoom(t *testing.T) {
 		r.usage.memory.Add(limit.VisitorOf(maker), c.own)
 		r.usage.memory.Add(limit.VisitorOf("198.51.100.1"), c.total-c.own)
 		r.lowOnMemory = c.low
-		if err := r.reserveSlot(limit.VisitorOf(maker)); (err == nil) != c.may {
+		if err := r.makeSpaceForRoom(limit.VisitorOf(maker)); (err == nil) != c.may {
 			t.Errorf("%+v: a new room gets %v", c, err)
 		}
 		r.config.Limits.Connections = 0 // so a connection that gets memory is refused for another reason

@@ -13,7 +13,7 @@ type relayMetrics struct {
 	roomsCreated, roomsRestored            *metrics.Counter
 	roomsEnded, roomsExpired, roomsFailed  *metrics.Counter
 	roomsEvicted                           *metrics.Counter // to free memory
-	roomsDisplaced                         *metrics.Counter // to free a slot for a new room
+	roomsDisplaced                         *metrics.Counter // to make space for a new room
 	framesIn, framesOut, bytesIn, bytesOut *metrics.Counter
 	storeDuration                          *metrics.PrometheusHistogram
 }

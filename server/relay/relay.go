@@ -31,18 +31,18 @@ type Config struct {
 type Relay struct {
 	config    Config
 	startedAt time.Time
-	epoch     room.Moment // the latest moment in the store when the relay started
+	epoch     room.RealTime // the latest time in the store when the relay started
 	metrics   *relayMetrics
 
 	// newRoom and restoreRoom are room.New and room.Restore, except in tests.
-	newRoom     func(c room.Config, id, script, key string, now room.Moment) (rules, error)
-	restoreRoom func(c room.Config, id string, record []byte, now room.Moment) (rules, error)
+	newRoom     func(c room.Config, id, script, key string, now room.RealTime) (rules, error)
+	restoreRoom func(c room.Config, id string, record []byte, now room.RealTime) (rules, error)
 
-	queuedBytes    atomic.Int64  // in the queues of all connections
-	throttledRooms *limit.Queue  // rooms wait here when their maker has used up their share of the processors
-	refusalSlots   chan struct{} // a semaphore for refused sockets that are still in the close handshake
-	stopping       chan struct{} // closed by Stop, with mu held
-	goroutines     sync.WaitGroup
+	queuedBytes     atomic.Int64  // in the queues of all connections
+	throttledRooms  *limit.Queue  // rooms wait here when their maker has used up their share of the processors
+	pendingRefusals chan struct{} // a semaphore for refused sockets that are still in the close handshake
+	stopping        chan struct{} // closed by Stop, with mu held
+	goroutines      sync.WaitGroup
 
 	mu          sync.Mutex
 	rooms       map[string]*roomEntry // by ID
@@ -69,13 +69,13 @@ const (
 func New(config Config) (*Relay, error) {
 	r := &Relay{
 		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{}, conns: map[*conn]struct{}{},
-		throttledRooms: limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
-		refusalSlots:   make(chan struct{}, refusedSocketsMax),
-		stopping:       make(chan struct{}),
-		newRoom: func(config room.Config, id, script, key string, now room.Moment) (rules, error) {
+		throttledRooms:  limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
+		pendingRefusals: make(chan struct{}, refusedSocketsMax),
+		stopping:        make(chan struct{}),
+		newRoom: func(config room.Config, id, script, key string, now room.RealTime) (rules, error) {
 			return room.New(config, id, script, key, now)
 		},
-		restoreRoom: func(config room.Config, id string, record []byte, now room.Moment) (rules, error) {
+		restoreRoom: func(config room.Config, id string, record []byte, now room.RealTime) (rules, error) {
 			return room.Restore(config, id, record, now)
 		},
 	}
@@ -91,7 +91,7 @@ func New(config Config) (*Relay, error) {
 
 // now returns the time of the relay. It passes only while the server runs. So no room expires because the server was
 // off, or because the clock of the machine has jumped.
-func (r *Relay) now() room.Moment { return r.epoch + room.Moment(time.Since(r.startedAt)) }
+func (r *Relay) now() room.RealTime { return r.epoch + room.RealTime(time.Since(r.startedAt)) }
 
 // runPeriodically starts a goroutine that calls f at each interval until the relay stops.
 func (r *Relay) runPeriodically(interval time.Duration, f func()) {

@@ -52,7 +52,7 @@ func (r *Relay) Create(_ context.Context, clientAddress, script string) (created
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.reserveSlot(e.Maker); err != nil {
+	if err := r.makeSpaceForRoom(e.Maker); err != nil {
 		r.config.Log.Warn("a room was not created", "client", clientAddress, "why", err)
 		return created, err
 	}
@@ -72,9 +72,9 @@ func (r *Relay) newRoomID() string {
 	}
 }
 
-// reserveSlot returns nil if a visitor may create a room. If the relay has as many rooms as it allows, it removes
+// makeSpaceForRoom returns nil if a visitor may create a room. If the relay has as many rooms as it allows, it removes
 // another room. The caller holds r.mu.
-func (r *Relay) reserveSlot(visitor limit.Visitor) error {
+func (r *Relay) makeSpaceForRoom(visitor limit.Visitor) error {
 	switch {
 	case isClosed(r.stopping):
 		return roomhttp.ErrStopping
@@ -105,7 +105,7 @@ func (r *Relay) reserveSlot(visitor limit.Visitor) error {
 func (r *Relay) mayDisplace(e *roomEntry, visitor limit.Visitor) bool {
 	shares := &r.usage.rooms
 	hasMany := func(v limit.Visitor) bool { return shares.AmountOf(v) > r.config.Limits.RoomsPerVisitor/4 }
-	isStale := e.runner == nil && r.now() > e.Saved+room.Moment(time.Hour)
+	isStale := e.runner == nil && r.now() > e.Saved+room.RealTime(time.Hour)
 	if isStale && (e.Maker == visitor || !hasMany(visitor)) {
 		return true
 	}

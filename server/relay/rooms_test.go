@@ -129,7 +129,7 @@ func TestTheOrderOfEviction(t *testing.T) {
 	}
 	for _, e := range order {
 		r.config.Limits.Rooms = len(r.rooms)
-		if err := r.reserveSlot(limit.VisitorOf("teacher")); err != nil || r.rooms[e.id] != nil || len(r.rooms) != r.config.Limits.Rooms-1 {
+		if err := r.makeSpaceForRoom(limit.VisitorOf("teacher")); err != nil || r.rooms[e.id] != nil || len(r.rooms) != r.config.Limits.Rooms-1 {
 			t.Fatalf("the room %q is not the next to go: %v", e.id, err)
 		}
 	}
@@ -156,7 +156,7 @@ func TestWhichRoomsMayBeDisplaced(t *testing.T) {
 		const many = 26 // more than a quarter of Limits.RoomsPerVisitor
 		for name, c := range map[string]struct {
 			room      roomEntry
-			age       room.Moment
+			age       room.RealTime
 			its, ours int // the rooms of its maker, and of the visitor who wants another one
 			may       bool
 		}{

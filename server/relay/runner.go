@@ -19,20 +19,20 @@ import (
 
 // rules holds the state and the logic of a room. It is a *room.Room, except in tests.
 type rules interface {
-	Connect(now room.Moment, p room.Peer, from room.Visitor)
-	Receive(now room.Moment, p room.Peer, b []byte)
-	Pinged(now room.Moment, p room.Peer, at room.Moment)
-	Drained(now room.Moment, p room.Peer)
-	Disconnect(now room.Moment, p room.Peer, orderly bool)
-	Tick(now room.Moment)
-	EndRun(now room.Moment)
-	Next() (room.Moment, bool)
+	Connect(now room.RealTime, p room.Peer, from room.Visitor)
+	Receive(now room.RealTime, p room.Peer, b []byte)
+	Pinged(now room.RealTime, p room.Peer, at room.RealTime)
+	Drained(now room.RealTime, p room.Peer)
+	Disconnect(now room.RealTime, p room.Peer, orderly bool)
+	Tick(now room.RealTime)
+	EndRun(now room.RealTime)
+	Next() (room.RealTime, bool)
 	Unsaved() []byte
-	Stop(now room.Moment) []byte
+	Stop(now room.RealTime) []byte
 	Outs() []room.Out
 	Stats() room.Stats
 	Effort() int
-	Over(now room.Moment) bool
+	Over(now room.RealTime) bool
 	About() room.About
 }
 

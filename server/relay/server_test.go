@@ -66,7 +66,7 @@ func start(t *testing.T, c Config) *bench {
 	if b.relay, err = New(c); err != nil {
 		t.Fatal(err)
 	}
-	b.relay.newRoom = func(c room.Config, _, script, _ string, now room.Moment) (rules, error) {
+	b.relay.newRoom = func(c room.Config, _, script, _ string, now room.RealTime) (rules, error) {
 		switch script {
 		case "bad":
 			return nil, errors.New("it is bad")
@@ -79,7 +79,7 @@ func start(t *testing.T, c Config) *bench {
 		}
 		return e, nil
 	}
-	b.relay.restoreRoom = func(c room.Config, _ string, record []byte, _ room.Moment) (rules, error) {
+	b.relay.restoreRoom = func(c room.Config, _ string, record []byte, _ room.RealTime) (rules, error) {
 		switch string(record) {
 		case "damaged":
 			return nil, errors.New("it is damaged")

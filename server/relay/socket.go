@@ -42,13 +42,13 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	}
 }
 
-// refuseConn closes a connection that was not admitted. The client gets the reason if a slot for refusals is free.
+// refuseConn closes a connection that was not admitted. The client gets the reason unless too many refusals are pending.
 func (r *Relay) refuseConn(c *conn, refusal *room.Closure) {
 	r.recordClosure(c, refusal)
 	select {
-	case r.refusalSlots <- struct{}{}:
+	case r.pendingRefusals <- struct{}{}:
 		c.closeHandshake(refusal)
-		<-r.refusalSlots
+		<-r.pendingRefusals
 	default: // too many refused sockets are open
 		_ = c.ws.CloseNow()
 	}
@@ -114,7 +114,7 @@ func (r *Relay) startConn(c *conn, e *roomEntry) {
 	})
 }
 
-// evictConnection frees a slot for newcomer: it closes a connection of the visitor who has the most. That visitor must have
+// evictConnection makes space for newcomer: it closes a connection of the visitor who has the most. That visitor must have
 // more connections than the newcomer's visitor will have. It reports whether it has closed a connection. The caller
 // holds r.mu.
 func (r *Relay) evictConnection(newcomer *conn) bool {

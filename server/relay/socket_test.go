@@ -80,7 +80,7 @@ func TestConnectionsAreShared(t *testing.T) {
 func TestRefusalsAreBounded(t *testing.T) {
 	b := start(t, Config{})
 	for range refusedSocketsMax {
-		b.relay.refusalSlots <- struct{}{}
+		b.relay.pendingRefusals <- struct{}{}
 	}
 	if _, _, err := b.dial("none", nil).ws.Read(t.Context()); websocket.CloseStatus(err) != -1 {
 		t.Errorf("one socket too many waits for its client: %v", err)

@@ -27,7 +27,7 @@ type summary struct {
 	room.About
 	Maker          limit.Visitor // the visitor who has created the room
 	Events         int           // the number of events in its run
-	Saved, Expires room.Moment   // by the clock of Relay.now
+	Saved, Expires room.RealTime // by the clock of Relay.now
 }
 
 func (r *Relay) writeRoom(id string, s summary, record []byte) error {

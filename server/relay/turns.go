@@ -31,7 +31,7 @@ type turn struct {
 	maker       limit.Visitor
 	unthrottled bool // it has needed no slot
 	hasSlot     bool
-	start       room.Moment
+	start       room.RealTime
 }
 
 // beginTurn waits until a room may work. effort is the cost of its last turn. If cancel is closed first, the turn has no
@@ -59,7 +59,7 @@ func (r *Relay) awaitSlot(maker limit.Visitor, effort int, cancel <-chan struct{
 		defer r.mu.Unlock()
 		return r.usage.slotTime.TimeUntilFull(r.virtualTime, maker)
 	}
-	rank := r.now() + room.Moment(effort)*delayPerEffort
+	rank := r.now() + room.RealTime(effort)*delayPerEffort
 	if !r.throttledRooms.Enter(lead, int64(rank), cancel) {
 		return false
 	}

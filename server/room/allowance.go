@@ -65,12 +65,12 @@ type allowance struct {
 
 // checkOwnEffects decodes the effects that a tab has sent for the current work, and checks them against the limits.
 // After an error the node crashes.
-func (r *Room) checkOwnEffects(s *seat, answer []byte) (*consensus.Effects, error) {
-	if len(answer) == 0 || len(answer) > ownStepBytesMax {
+func (r *Room) checkOwnEffects(s *seat, encoded []byte) (*consensus.Effects, error) {
+	if len(encoded) == 0 || len(encoded) > ownStepBytesMax {
 		return nil, phrase.Errorf("in a room, a step writes and sends at most {1} KiB, and about 1 MiB a second",
 			ownStepBytesMax>>10)
 	}
-	fx, err := hosting.DecodeEffects(answer)
+	fx, err := hosting.DecodeEffects(encoded)
 	if err != nil {
 		return nil, guest.ErrImpossible
 	}

@@ -11,13 +11,13 @@ import (
 // Objects hibernate with open sockets, and an instance of WebAssembly may be lost. After the relay has restored the
 // room, it passes the attachments to Reattach, and the tabs do not notice. An attachment may be a little old: a tab
 // drops events that it has already, and does no work twice. Only its number of actions must be exact, because a tab
-// would record an action twice.
+// would add an action twice.
 type attachment struct {
 	state          connState
 	visitor        uint64
 	memberNumber   uint32
 	workerInstance uint64
-	lastReceivedAt Moment
+	lastReceivedAt RealTime
 	runNumber      uint32
 	hasNodeTrace   bool // the tab has only the events of its node, see game.go
 
@@ -125,7 +125,7 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
 // the connection with 1012, and the tab connects again.
-func (r *Room) Reattach(now Moment, p Peer, encoded []byte) bool {
+func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	r.emptySince = now // the room was not empty until now, even if this connection cannot continue
 	a := attachment{}
 	coder := wire.Coder{In: encoded, Reading: true}
@@ -161,7 +161,7 @@ func (r *Room) Reattach(now Moment, p Peer, encoded []byte) bool {
 }
 
 // noteArrival starts the clocks again if a member comes into an empty room.
-func (r *Room) noteArrival(now Moment, m *member) {
+func (r *Room) noteArrival(now RealTime, m *member) {
 	if !r.unattended {
 		return
 	}

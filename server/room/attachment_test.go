@@ -43,7 +43,7 @@ func TestConnectionsOutliveTheRoom(t *testing.T) {
 		ada.conduct(frame.Play, 0, 0)
 		done := 0
 		for i := range 12 {
-			l.until(Moment(170+310*i) * Millisecond)
+			l.until(RealTime(170+310*i) * Millisecond)
 			if i%3 == 1 {
 				ada.act([]string{"cut n1 > n2", "heal all", "loss 5%", "loss 1%"}[i/3])
 				l.until(100 * Millisecond)

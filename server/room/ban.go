@@ -21,7 +21,7 @@ type Visitor = limit.Visitor
 type ban struct {
 	Secret tokenHash // the hash of the void token
 	From   Visitor
-	Until  Moment
+	Until  RealTime
 	Total  bool // the member could only watch already, so newcomers from the network cannot enter at all
 }
 
@@ -29,7 +29,7 @@ type ban struct {
 const bansMax = 100
 
 // removeMember removes and bans a member at an owner's request.
-func (r *Room) removeMember(now Moment, owner, m *member) error {
+func (r *Room) removeMember(now RealTime, owner, m *member) error {
 	switch {
 	case m == nil:
 		return errors.New("there is no such member in this room")
@@ -74,7 +74,7 @@ func (r *Room) freeSeatsOf(m, initiator *member) {
 }
 
 // addBan keeps a removed member from coming back. If there are too many bans, the oldest is dropped.
-func (r *Room) addBan(now Moment, m *member) {
+func (r *Room) addBan(now RealTime, m *member) {
 	if m.isOwner {
 		r.ownerKeyHash = tokenHash{} // the removed owner knows the key; no token has this hash
 	}
@@ -84,7 +84,7 @@ func (r *Room) addBan(now Moment, m *member) {
 
 // checkBan reports whether newcomers from an address can only watch. If they cannot enter at all, it also returns the
 // reason.
-func (r *Room) checkBan(now Moment, visitor Visitor) (watchOnly bool, refusal string) {
+func (r *Room) checkBan(now RealTime, visitor Visitor) (watchOnly bool, refusal string) {
 	for _, b := range r.bans {
 		if visitor == 0 || b.From.Anonymous() != visitor.Anonymous() || now >= b.Until {
 			continue

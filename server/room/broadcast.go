@@ -42,8 +42,8 @@ type head struct {
 	frame.Head
 }
 
-// recordAction adds a done action to the list that the tabs receive, and to the size of the recording.
-func (r *Room) recordAction(d frame.Did, eventsBefore int) {
+// appendAction adds a done action to the list that the tabs receive, and to the size of the recording.
+func (r *Room) appendAction(d frame.Did, eventsBefore int) {
 	r.actions = append(r.actions, doneAction{d, eventsBefore})
 	r.scriptSize += len(d.Line) + 1
 }
@@ -76,7 +76,7 @@ func (r *Room) closeAll() {
 	r.conns = nil
 }
 
-// refuse answers a request with the reason why it was not done.
+// refuse replies to a request with the reason why it was not done.
 func (r *Room) refuse(c *conn, request uint32, err error) {
 	if reason := phrase.Of(err); r.connByPeer[c.peer] == c {
 		r.sendFrame(c, frame.Append(nil, request, frame.Refused{Why: reason[:min(len(reason), frame.TextMax)]}))
@@ -100,7 +100,7 @@ func (r *Room) requestFlush(cause *member) {
 }
 
 // flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
-func (r *Room) flush(now Moment) {
+func (r *Room) flush(now RealTime) {
 	toAll := r.flushAtOnce || now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now)
 	if !toAll && !r.flushRequested {
 		return
@@ -123,7 +123,7 @@ func (r *Room) flush(now Moment) {
 	}
 }
 
-func (r *Room) broadcastRoomIfDue(now Moment) {
+func (r *Room) broadcastRoomIfDue(now RealTime) {
 	if !r.roomStateDue(now) {
 		return
 	}
@@ -135,14 +135,14 @@ func (r *Room) broadcastRoomIfDue(now Moment) {
 
 // flushInterval returns the time between two flushes. A room with a tape is stored at each flush, so the interval grows
 // with the tape.
-func (r *Room) flushInterval() Moment {
+func (r *Room) flushInterval() RealTime {
 	if !r.hasOwnEngines() {
 		return tickInterval
 	}
-	return max(tickInterval, Second*Moment(r.tape.deflated.Len())/tapeBytesPerSecond)
+	return max(tickInterval, Second*RealTime(r.tape.deflated.Len())/tapeBytesPerSecond)
 }
 
-func (r *Room) hasUpdates(now Moment) bool {
+func (r *Room) hasUpdates(now RealTime) bool {
 	return r.flushRequested || r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale()
 }
 
@@ -151,7 +151,7 @@ func (r *Room) isHeadStale() bool {
 }
 
 // roomStateDue reports whether frame.Room is to be sent to everybody.
-func (r *Room) roomStateDue(now Moment) bool {
+func (r *Room) roomStateDue(now RealTime) bool {
 	stateDue := r.stateChanged && r.broadcastRate.TokensLeft(int64(now), roomStateRate) > 0
 	latenciesDue := r.latenciesChanged && now >= r.lastBroadcast+latencyInterval
 	return stateDue || latenciesDue
@@ -178,7 +178,7 @@ func (r *Room) updateHead() {
 	}
 }
 
-// replyWithRoom answers the requests of a tab with the state of the room.
+// replyWithRoom replies to the requests of a tab with the state of the room.
 func (r *Room) replyWithRoom(c *conn, f *frame.Room) {
 	for _, request := range c.roomRequests {
 		r.sendFrame(c, frame.Append(nil, request, *f))

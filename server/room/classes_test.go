@@ -77,7 +77,7 @@ func raftLessons(t *testing.T) (scripts []string) {
 // deed is one thing that happens in a class. It is valid in any state, so any part of a plan is a plan too.
 type deed struct {
 	what, who, how int
-	after          Moment
+	after          RealTime
 }
 
 func randomPlan(seed uint64) []deed {
@@ -85,7 +85,7 @@ func randomPlan(seed uint64) []deed {
 	below := func(n int64) int { return int(draw.Below(n)) }
 	plan := make([]deed, 5+below(40))
 	for i := range plan {
-		plan[i] = deed{below(1000), below(1000), below(1000), []Moment{0, Millisecond, 50 * Millisecond, Second, 3 * Second, 15 * Second, 30 * Second}[below(7)]}
+		plan[i] = deed{below(1000), below(1000), below(1000), []RealTime{0, Millisecond, 50 * Millisecond, Second, 3 * Second, 15 * Second, 30 * Second}[below(7)]}
 	}
 	return plan
 }
@@ -121,7 +121,7 @@ type school struct {
 
 	at    consensus.Time // where the World is,
 	run   uint32         // in this run,
-	since Moment         // since this moment
+	since RealTime       // since this moment
 }
 
 // waitMax is how long the World stands still at most: once until a page asks the question of the lesson, and once until
@@ -131,9 +131,9 @@ const waitMax = 2*frame.AnswerMillisMax*Millisecond + 2*Second
 // pupil is a member, or somebody who will be one. The first two are teachers.
 type pupil struct {
 	*tab
-	there bool   // the page is open: it connects again by itself
-	back  Moment // when it does
-	habit int    // how they answer
+	there bool     // the page is open: it connects again by itself
+	back  RealTime // when it does
+	habit int      // how they answer
 	// What a teacher's page knows of the lesson (see pose in package page).
 	posed int
 	due   consensus.Time
@@ -162,10 +162,10 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 	s.lab = newLab(s, classScript, seed)
 	s.own = seed%4 == 0
 	if seed%3 == 0 { // as on Cloudflare, when the maker has other busy rooms
-		s.c.Throttle = func(now Moment, effort int) Moment { return now + Moment(effort)*Millisecond/4 }
+		s.c.Throttle = func(now RealTime, effort int) RealTime { return now + RealTime(effort)*Millisecond/4 }
 		s.room.config.Throttle = s.c.Throttle
 	}
-	s.lag = Moment(s.draw.Below(3)) * 20 * Millisecond
+	s.lag = RealTime(s.draw.Below(3)) * 20 * Millisecond
 	for i := range 8 {
 		p := &pupil{tab: s.newTab(fmt.Sprint("P", i), ""), habit: i % 4}
 		if i < 2 {
@@ -225,7 +225,7 @@ func (s *school) do(d deed) {
 	case 0, 1:
 		s.says("%s loses the connection", p.name)
 		p.lose()
-		p.back = s.now + Moment(d.how)*20*Millisecond
+		p.back = s.now + RealTime(d.how)*20*Millisecond
 	case 2, 3:
 		s.says("%s closes the page", p.name)
 		p.shut()
@@ -321,12 +321,12 @@ func (s *school) restarts(end func()) {
 		}
 	}
 	for _, p := range s.pupils {
-		p.back = s.now + Moment(s.draw.Below(3000))*Millisecond
+		p.back = s.now + RealTime(s.draw.Below(3000))*Millisecond
 	}
 }
 
 // passes lets time pass, in which pages do what they do by themselves, and people answer.
-func (s *school) passes(real Moment) {
+func (s *school) passes(real RealTime) {
 	for end := s.now + real; ; {
 		s.until(max(0, min(end-s.now, Second/4)))
 		for i, p := range s.pupils {

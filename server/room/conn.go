@@ -10,12 +10,12 @@ import (
 type conn struct {
 	peer           Peer
 	visitor        Visitor
-	deadline       Moment         // the time limit for its Hello, or for the answer of the member's first tab
+	deadline       RealTime       // the time limit for its Hello, or for the reply of the member's first tab
 	waitingHello   *hosting.Hello // its Hello, if another tab uses the same token; see secondTab
 	member         *member        // nil: it has not sent Hello yet
 	workerInstance uint64         // identifies the worker of the tab
-	lastReceivedAt Moment
-	pingQueriedAt  Moment // when the relay was asked for its last ping; 0: it was not
+	lastReceivedAt RealTime
+	pingQueriedAt  RealTime // when the relay was asked for its last ping; 0: it was not
 
 	frameBucket, byteBucket limit.Bucket // the rate limits for what it sends
 
@@ -32,7 +32,7 @@ type conn struct {
 }
 
 // Receive takes one binary message from a connection. It keeps no reference to b.
-func (r *Room) Receive(now Moment, p Peer, b []byte) {
+func (r *Room) Receive(now RealTime, p Peer, b []byte) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
 		r.handleMessage(now, c, b)
@@ -41,7 +41,7 @@ func (r *Room) Receive(now Moment, p Peer, b []byte) {
 }
 
 // handleMessage checks a message, and passes it to the handler for its type.
-func (r *Room) handleMessage(now Moment, c *conn, message []byte) {
+func (r *Room) handleMessage(now RealTime, c *conn, message []byte) {
 	c.noteAlive(now)
 	r.pastEffort++
 	if len(message) > hosting.SizeMax {
@@ -63,7 +63,7 @@ func (r *Room) handleMessage(now Moment, c *conn, message []byte) {
 }
 
 // handleHostingFrame handles a frame of package hosting. The first frame of a connection must be Hello.
-func (r *Room) handleHostingFrame(now Moment, c *conn, message []byte) {
+func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	f, err := hosting.Decode(message)
 	isEarlyCommand := c.member == nil && hosting.IsPageFrame(message) // refused below, because it is not Hello
 	if err != nil && !isEarlyCommand {
@@ -98,7 +98,7 @@ func (r *Room) handleHostingFrame(now Moment, c *conn, message []byte) {
 
 // chargeMessage counts a message against the limits of its connection, and closes the connection if it
 // sends too much. It reports whether the message is accepted.
-func (r *Room) chargeMessage(now Moment, c *conn, size int) bool {
+func (r *Room) chargeMessage(now RealTime, c *conn, size int) bool {
 	limits := &r.config.Limits
 	if c.frameBucket.Take(int64(now), limits.frameRate(), 1) == 0 && c.byteBucket.Take(int64(now), limits.byteRate(), size) == 0 {
 		return true
@@ -108,7 +108,7 @@ func (r *Room) chargeMessage(now Moment, c *conn, size int) bool {
 }
 
 // handleCommand carries out a frame of package frame, or sends the member a refusal.
-func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
+func (r *Room) handleCommand(now RealTime, c *conn, b []byte) {
 	request, f, err := frame.Decode(b)
 	if err != nil {
 		r.closeConn(c, hosting.CloseMalformed, err.Error())
@@ -118,7 +118,7 @@ func (r *Room) handleCommand(now Moment, c *conn, b []byte) {
 	case frame.ActLine:
 		err = r.requestAction(c, request, f)
 	case frame.Choose:
-		if err = r.recordChoice(c.member, f); err == nil {
+		if err = r.acceptChoice(c.member, f); err == nil {
 			r.sendFrame(c, frame.Append(nil, request, r.questionsFor(c.member)))
 		}
 	case frame.GetRun:

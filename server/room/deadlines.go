@@ -3,22 +3,22 @@ package room
 import "parley/consensus/hosting"
 
 // Next returns when Tick has to be called. It returns false if nothing is due.
-func (r *Room) Next() (Moment, bool) {
+func (r *Room) Next() (RealTime, bool) {
 	if r.endedByOwner {
 		return 0, false
 	}
-	next := earliestMoment{}
+	next := earliestTime{}
 	r.addConnDeadlines(&next)
 	r.addSilenceDeadlines(&next)
 	if !r.unattended {
 		r.addWorldDeadlines(&next)
 		r.addBroadcastDeadlines(&next)
 	}
-	return max(next.moment, r.throttledUntil), next.found
+	return max(next.time, r.throttledUntil), next.found
 }
 
-// addConnDeadlines adds the time limits for Hello, and the moment at which an empty room expires.
-func (r *Room) addConnDeadlines(next *earliestMoment) {
+// addConnDeadlines adds the time limits for Hello, and the time at which an empty room expires.
+func (r *Room) addConnDeadlines(next *earliestTime) {
 	for _, c := range r.conns {
 		if c.member == nil {
 			next.add(c.deadline)
@@ -29,8 +29,8 @@ func (r *Room) addConnDeadlines(next *earliestMoment) {
 	}
 }
 
-// addWorldDeadlines adds the moments at which the World continues, or a late tab is shown as away.
-func (r *Room) addWorldDeadlines(next *earliestMoment) {
+// addWorldDeadlines adds the times at which the World continues, or a late tab is shown as away.
+func (r *Room) addWorldDeadlines(next *earliestTime) {
 	for i := range r.seats {
 		if at, found := r.awayDeadline(&r.seats[i]); found {
 			next.add(at)
@@ -47,13 +47,13 @@ func (r *Room) addWorldDeadlines(next *earliestMoment) {
 	}
 }
 
-// addBroadcastDeadlines adds the moments at which pending changes may be sent to the tabs.
-func (r *Room) addBroadcastDeadlines(next *earliestMoment) {
+// addBroadcastDeadlines adds the times at which pending changes may be sent to the tabs.
+func (r *Room) addBroadcastDeadlines(next *earliestTime) {
 	switch {
 	case r.hasUpdates(r.now):
 		next.add(r.lastFlush + r.flushInterval())
 	case r.stateChanged:
-		next.add(r.now + Moment(roomStateRate.Every))
+		next.add(r.now + RealTime(roomStateRate.Every))
 	case r.latenciesChanged:
 		next.add(r.lastBroadcast + latencyInterval)
 	}
@@ -64,27 +64,27 @@ func (r *Room) addBroadcastDeadlines(next *earliestMoment) {
 
 // awayDeadline returns when the tab of a seat is to be shown as away. It returns false if the tab is not late, or is
 // shown as away already.
-func (r *Room) awayDeadline(s *seat) (Moment, bool) {
+func (r *Room) awayDeadline(s *seat) (RealTime, bool) {
 	if s.overdueTask == nil || s.shownAsAway {
 		return 0, false
 	}
 	return s.overdueTask.neededAt + r.config.Limits.ShowAwayAfter, true
 }
 
-// earliestMoment collects the minimum of several moments.
-type earliestMoment struct {
-	moment Moment
-	found  bool
+// earliestTime collects the minimum of several times.
+type earliestTime struct {
+	time  RealTime
+	found bool
 }
 
-func (e *earliestMoment) add(t Moment) {
-	if !e.found || t < e.moment {
-		e.moment, e.found = t, true
+func (e *earliestTime) add(t RealTime) {
+	if !e.found || t < e.time {
+		e.time, e.found = t, true
 	}
 }
 
-// passDeadlines closes the connections whose time is up, and marks the tabs whose answers are long overdue.
-func (r *Room) passDeadlines(now Moment) {
+// passDeadlines closes the connections whose time is up, and marks the tabs whose effects are long overdue.
+func (r *Room) passDeadlines(now RealTime) {
 	r.expireHellos(now)
 	r.closeSilentConns(now)
 	for i := range r.seats {
@@ -97,7 +97,7 @@ func (r *Room) passDeadlines(now Moment) {
 }
 
 // expireHellos handles the connections that have not become members by their deadline.
-func (r *Room) expireHellos(now Moment) {
+func (r *Room) expireHellos(now RealTime) {
 	isExpired := func(c *conn) bool { return c.member == nil && now >= c.deadline }
 	for c := find(r.conns, isExpired); c != nil; c = find(r.conns, isExpired) {
 		if c.waitingHello != nil {
@@ -108,8 +108,8 @@ func (r *Room) expireHellos(now Moment) {
 	}
 }
 
-// replaceFirstTab gives a member's second tab the place of the first one, which has not answered in time.
-func (r *Room) replaceFirstTab(now Moment, second *conn) {
+// replaceFirstTab gives a member's second tab the place of the first one, which has not replied in time.
+func (r *Room) replaceFirstTab(now RealTime, second *conn) {
 	hello := second.waitingHello
 	second.waitingHello = nil
 	m := r.memberByToken(hello.Token)

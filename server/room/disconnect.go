@@ -15,7 +15,7 @@ const (
 )
 
 // removeConn removes a connection, and disconnects its member if it has one.
-func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
+func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
 	if r.connByPeer[c.peer] != c {
 		return
 	}
@@ -31,12 +31,12 @@ func (r *Room) removeConn(now Moment, c *conn, orderly bool) {
 
 // disconnectMember marks a member as absent. After an orderly close their nodes crash, unless the room runs a lesson.
 // Otherwise the relay's engines continue, and the tab may catch up later.
-func (r *Room) disconnectMember(now Moment, m *member, orderly bool) {
+func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 	m.conn, m.disconnectedAt = nil, now
 	r.stateChanged, r.dirty = true, true
 	for i := range r.seats {
 		s := &r.seats[i]
-		if s.holder != m && s.runner != m {
+		if s.holder != m && s.runningMember != m {
 			continue
 		}
 		s.clearOverdue()
@@ -54,7 +54,7 @@ func (r *Room) disconnectMember(now Moment, m *member, orderly bool) {
 // crashWithTab lets a node crash because a member has closed their tab. If the member has made nodes crash too often,
 // the relay's engine continues instead.
 func (r *Room) crashWithTab(s *seat, m *member) {
-	runsInTab := r.hasBegun() && s.runner == m && !s.engineLost
+	runsInTab := r.hasBegun() && s.runningMember == m && !s.engineLost
 	relayCanContinue := runsInTab && !r.hasOwnEngines()
 	if relayCanContinue && !r.allowCrash(m) {
 		return
@@ -81,7 +81,7 @@ func (r *Room) takeOver(s *seat, reason frame.Reason) {
 	if c := s.tab(); c != nil {
 		r.sendFrame(c, forgetFrame(s.node))
 	}
-	needsMove := s.holder == s.runner && !r.hasPendingMove(s)
+	needsMove := s.holder == s.runningMember && !r.hasPendingMove(s)
 	r.markEngineLost(s, reason)
 	if needsMove {
 		r.queueForNode(operation{kind: opMove, node: s.node})
@@ -97,7 +97,7 @@ func (r *Room) onCrash(id consensus.NodeID) {
 	if c := s.tab(); c != nil {
 		r.sendFrame(c, forgetFrame(id))
 	}
-	s.runner = nil
+	s.runningMember = nil
 	s.engineLost, s.crashedWithTab, s.tabBehind = false, false, false
 	s.catchUpInputs, s.catchUpBytes = nil, 0
 	s.clearOverdue()
@@ -107,9 +107,9 @@ func (r *Room) onCrash(id consensus.NodeID) {
 func forgetFrame(id consensus.NodeID) []byte { return hosting.Append(nil, hosting.Forget{Node: id}) }
 
 // resumeSeats calls resumeSeat for each node of the member who has connected again.
-func (r *Room) resumeSeats(now Moment, c *conn, hello *hosting.Hello) {
+func (r *Room) resumeSeats(now RealTime, c *conn, hello *hosting.Hello) {
 	for i := range r.seats {
-		if s := &r.seats[i]; s.holder == c.member || s.runner == c.member {
+		if s := &r.seats[i]; s.holder == c.member || s.runningMember == c.member {
 			r.resumeSeat(now, s, c, hello)
 		}
 	}
@@ -117,7 +117,7 @@ func (r *Room) resumeSeats(now Moment, c *conn, hello *hosting.Hello) {
 
 // resumeSeat is called when the holder of a seat is connected again. The node continues if the tab can catch up.
 // Otherwise it crashes and starts in the tab.
-func (r *Room) resumeSeat(now Moment, s *seat, c *conn, hello *hosting.Hello) {
+func (r *Room) resumeSeat(now RealTime, s *seat, c *conn, hello *hosting.Hello) {
 	s.tabClosed = false
 	if !r.hasBegun() {
 		return
@@ -133,23 +133,23 @@ func (r *Room) resumeSeat(now Moment, s *seat, c *conn, hello *hosting.Hello) {
 		r.resumeOwnSeat(now, s, c, tabPlace)
 	case s.engineLost || s.crashedWithTab:
 		r.queueForNode(operation{kind: opRestart, node: s.node, reason: frame.TabBack})
-	case s.runner != c.member: // the relay runs the node, or it is down
+	case s.runningMember != c.member: // the relay runs the node, or it is down
 		r.sendFrame(c, forgetFrame(s.node))
-	case s.currentTask != nil && s.currentTask.isStart && !s.currentTask.answered:
+	case s.currentTask != nil && s.currentTask.isStart && !s.currentTask.hasAllEffects:
 		r.transmitTask(now, s) // a start does not depend on earlier inputs
 	default:
 		r.catchUpOrRestart(now, s, c, tabPlace)
 	}
 }
 
-// catchUpOrRestart sends a tab what it has missed and its unanswered task. If the tab cannot catch up, its node restarts.
-func (r *Room) catchUpOrRestart(now Moment, s *seat, c *conn, tabPlace hosting.Place) {
+// catchUpOrRestart sends a tab what it has missed and its unfinished task. If the tab cannot catch up, its node restarts.
+func (r *Room) catchUpOrRestart(now RealTime, s *seat, c *conn, tabPlace hosting.Place) {
 	if caughtUp := r.catchUp(c, s, tabPlace); !caughtUp {
 		r.restartInTab(s)
 		return
 	}
 	if t := s.currentTask; t != nil {
-		t.answered = t.answered && tabPlace == t.Place // otherwise another tab has answered
+		t.hasAllEffects = t.hasAllEffects && tabPlace == t.Place // otherwise another tab has sent them
 		r.transmitTask(now, s)
 	}
 }

@@ -19,10 +19,10 @@
 //
 // # The protocol
 //
-// The frames are those of packages hosting and frame. A tab says Hello first. The answer is Joined, Room, Opened if the
+// The frames are those of packages hosting and frame. A tab says Hello first. The reply is Joined, Room, Opened if the
 // tab has nothing of this room's trace, then the part of the trace that the tab lacks (Events, with each Did before the
 // events that follow from it), and a Head. A tab that comes back first gets the inputs that it has missed, as Work with
-// NoReply. Then it gets its unanswered Work again. A tab that lacks the engine gets Wanted, and is closed with 1000.
+// NoReply. Then it gets its unfinished Work again. A tab that lacks the algorithm gets Wanted, and is closed with 1000.
 //
 // # Who runs a node
 //
@@ -43,7 +43,7 @@
 //
 // With the script line "engine own tabs", each tab runs a file of its own, and the relay has no engines (ownengine.go). It takes
 // any effects that an own engine can have, within the node's share of the room (allowance.go), and stores them (tape.go).
-// A node whose tab is gone, has no file or does not answer in time crashes. Such a run has no lessons, no questions and no
+// A node whose tab is gone, has no file or sends no effects in time crashes. Such a run has no lessons, no questions and no
 // recording.
 //
 // # Who may do what
@@ -55,7 +55,7 @@
 //
 //	room.go        the state of a room, and what the relay has to do (Out)
 //	limits.go      limits and times; deadlines.go: what is due when; effort.go: how work is counted
-//	conn.go        the frames of a connection; hello.go: its first one; answers.go: the effects of its nodes
+//	conn.go        the frames of a connection; hello.go: its first one; effects.go: the effects of its nodes
 //	closure.go     the codes and reasons with which connections are closed
 //	member.go      members and their rates; ban.go: removed members; rights.go: what members may do
 //	requests.go    changes to the room: play, pause, who runs a node

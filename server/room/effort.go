@@ -35,7 +35,7 @@ const SliceTime = 5 * Millisecond
 // workSlice is the work that a room does before it returns to its relay.
 type workSlice struct {
 	effortEnd int
-	deadline  Moment
+	deadline  RealTime
 }
 
 func (r *Room) beginSlice() workSlice {

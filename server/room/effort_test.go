@@ -100,8 +100,8 @@ func playing(t *testing.T, script string) *Room {
 // A slice ends on time, however little effort it has counted.
 func TestASliceEndsOnTime(t *testing.T) {
 	r := playing(t, "nodes 5\nclients 8\npace 1000/s\n")
-	var clock Moment
-	r.config.Clock = func() Moment { clock += SliceTime / 4; return clock }
+	var clock RealTime
+	r.config.Clock = func() RealTime { clock += SliceTime / 4; return clock }
 	for now := Second; now < 10*Second; now += Second {
 		before := r.Effort()
 		r.Tick(now)

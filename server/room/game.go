@@ -46,7 +46,7 @@ type nodeTrace struct {
 var errDuringGame = errors.New("this is not possible during the game")
 
 // newGame begins another run, which is a game.
-func (r *Room) newGame(now Moment, owner *member) error {
+func (r *Room) newGame(now RealTime, owner *member) error {
 	return r.loadRun(now, owner, frame.Load{Script: "title " + gameTitle + "\n" + gameScript}, frame.GameLobby)
 }
 

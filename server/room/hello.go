@@ -10,13 +10,13 @@ import (
 )
 
 // handleHello lets a tab in, or closes its connection with the reason.
-func (r *Room) handleHello(now Moment, c *conn, hello *hosting.Hello) {
+func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 	if hello.Room != r.id {
 		r.closeConn(c, hosting.CloseNoRoom, "there is no such room here")
 		return
 	}
-	want := hosting.Engine{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
-	if !slices.Contains(hello.Engines, want) {
+	want := hosting.Algorithm{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
+	if !slices.Contains(hello.Algorithms, want) {
 		reply := frame.Wanted{Engine: want.Name, EngineEpoch: want.Epoch, WorldEpoch: want.WorldEpoch}
 		r.sendFrame(c, frame.Append(nil, 0, reply))
 		r.closeConn(c, closeNormal, "the room needs another engine")
@@ -31,7 +31,7 @@ func (r *Room) handleHello(now Moment, c *conn, hello *hosting.Hello) {
 }
 
 // readmitMember connects a tab that has sent the token of a member, or closes its connection with the reason.
-func (r *Room) readmitMember(now Moment, c *conn, hello *hosting.Hello) {
+func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 	m := r.memberByToken(hello.Token)
 	switch {
 	case m == nil && r.isBanned(hello.Token):
@@ -47,7 +47,7 @@ func (r *Room) readmitMember(now Moment, c *conn, hello *hosting.Hello) {
 		r.connectMember(now, c, m, hello)
 	case r.secondTab(m) != nil:
 		r.closeConn(c, hosting.CloseDuplicateTab, "another tab sits here with the same token")
-	default: // another tab uses the token; it keeps its place if it answers in time
+	default: // another tab uses the token; it keeps its place if it replies in time
 		c.waitingHello = hello
 		c.deadline = now + r.config.Limits.ProbeTimeout
 		r.sendFrame(m.conn, hosting.Append(nil, hosting.Ask{}))
@@ -55,7 +55,7 @@ func (r *Room) readmitMember(now Moment, c *conn, hello *hosting.Hello) {
 }
 
 // admitNewcomer makes a new member of a tab, or closes its connection with the reason.
-func (r *Room) admitNewcomer(now Moment, c *conn, hello *hosting.Hello, isOwner bool) {
+func (r *Room) admitNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwner bool) {
 	watchOnly, refusal := r.checkBan(now, c.visitor)
 	if isOwner {
 		watchOnly, refusal = false, ""
@@ -66,17 +66,17 @@ func (r *Room) admitNewcomer(now Moment, c *conn, hello *hosting.Hello, isOwner 
 	}
 	wait := r.joinRates.Take(int64(now), c.visitor, visitorJoinRate, 1)
 	if wait > 0 && c.visitor != 0 && !isOwner {
-		seconds := int(Moment(wait)/Second) + 1
+		seconds := int(RealTime(wait)/Second) + 1
 		r.closeConn(c, closeTryAgainLater,
 			phrase.Format("many people from your network have joined this room: try again in {1} s", seconds))
 		return
 	}
 	privileged := isOwner || r.isOwnerAddress(c.visitor)
-	hasSlot := r.makeMemberSlot(c.visitor)
-	if !hasSlot && privileged {
-		hasSlot = r.evictStranger()
+	hasSpace := r.makeSpaceForMember(c.visitor)
+	if !hasSpace && privileged {
+		hasSpace = r.evictStranger()
 	}
-	if !hasSlot {
+	if !hasSpace {
 		r.closeConn(c, closeTryAgainLater, "this room is full")
 		return
 	}
@@ -92,7 +92,7 @@ func (r *Room) admitNewcomer(now Moment, c *conn, hello *hosting.Hello, isOwner 
 }
 
 // secondTab returns the connection that has come with the token of a connected member, or nil. It waits to see whether
-// the member's first tab still answers.
+// the member's first tab still replies.
 func (r *Room) secondTab(m *member) *conn {
 	return find(r.conns, func(c *conn) bool {
 		return c.waitingHello != nil && hashToken(c.waitingHello.Token) == m.tokenHash
@@ -107,7 +107,7 @@ func (r *Room) rejectSecondTab(c *conn) {
 }
 
 // connectMember connects a tab to its member, and sends it the room, the run and its work.
-func (r *Room) connectMember(now Moment, c *conn, m *member, hello *hosting.Hello) {
+func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.Hello) {
 	if m.name == defaultName && !m.watchOnly { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
 	}
@@ -135,7 +135,7 @@ func (r *Room) sendWelcome(c *conn, token string) {
 	r.sendFrame(c, frame.Append(nil, 0, frame.Joined{
 		Room: r.id, Token: token, Member: c.member.number, PingMillis: uint32(r.config.Limits.PingInterval / Millisecond),
 	}))
-	c.roomRequests = append(c.roomRequests, 0) // the number 0 marks a frame that answers no request
+	c.roomRequests = append(c.roomRequests, 0) // the number 0 marks a frame that replies to no request
 	r.replyWithRoom(c, r.roomState())
 	if r.questionMode != frame.AsksNever || r.game.Stage != frame.NoGame {
 		r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))

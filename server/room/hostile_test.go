@@ -21,7 +21,7 @@ func (l *lab) stranger() *tab {
 }
 
 func hello() *hosting.Hello {
-	return &hosting.Hello{Room: roomID, Name: "M", Instance: 1, Engines: []hosting.Engine{{Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}}}
+	return &hosting.Hello{Room: roomID, Name: "M", Instance: 1, Algorithms: []hosting.Algorithm{{Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}}}
 }
 
 // wait advances the room until the node's tab has work that it does not answer.
@@ -61,8 +61,8 @@ func TestHostilePeers(t *testing.T) {
 		"another room":      {code: 4004, stranger: func(l *lab, x *tab) { h := hello(); h.Room = "z" + roomID[1:]; x.say(h) }},
 		"a wrong token":     {code: 4005, stranger: func(l *lab, x *tab) { h := hello(); h.Token = NewToken(); x.say(h) }},
 		"too large at once": {code: 1009, stranger: func(l *lab, x *tab) { x.sends(make([]byte, hosting.SizeMax+1)) }},
-		"another engine":    {code: 1000, stranger: func(l *lab, x *tab) { h := hello(); h.Engines[0].Epoch++; x.say(h) }},
-		"no engine":         {code: 1000, stranger: func(l *lab, x *tab) { h := hello(); h.Engines = nil; x.say(h) }},
+		"another engine":    {code: 1000, stranger: func(l *lab, x *tab) { h := hello(); h.Algorithms[0].Epoch++; x.say(h) }},
+		"no engine":         {code: 1000, stranger: func(l *lab, x *tab) { h := hello(); h.Algorithms = nil; x.say(h) }},
 		"a second hello":    {code: 4001, member: func(l *lab, x *tab) { x.say(hello()) }},
 		"malformed":         {code: 4000, member: func(l *lab, x *tab) { x.sends([]byte{frame.Version, 66}) }},
 		"half a command":    {code: 4000, member: func(l *lab, x *tab) { x.sends([]byte{frame.Version, 10, 0, 0}) }},
@@ -140,7 +140,7 @@ func TestHostilePeers(t *testing.T) {
 			case c.member == nil:
 				want(t, ada)
 			case c.code == 4007:
-				want(t, ada, "crash n5", frame.BadTabAnswer, "restart n5", frame.SeatMoved)
+				want(t, ada, "crash n5", frame.WrongTabEffects, "restart n5", frame.SeatMoved)
 			default:
 				want(t, ada, "crash n5", frame.TabGone)
 			}
@@ -202,7 +202,7 @@ func TestALie(t *testing.T) {
 			want(t, ada)
 			eve.lie = lie
 			l.until(8 * Second)
-			want(t, ada, "crash n5", frame.BadTabAnswer, "restart n5", frame.SeatMoved)
+			want(t, ada, "crash n5", frame.WrongTabEffects, "restart n5", frame.SeatMoved)
 			if eve.code != hosting.CloseWrongEffects || !strings.Contains(eve.why, "the server runs the node now") {
 				t.Errorf("the liar was closed with %d %q", eve.code, eve.why)
 			}
@@ -396,7 +396,7 @@ func TestAnUnfinishedAnswerHurtsNobodyElse(t *testing.T) {
 	l.until(Second)
 	l.wait(eve, 5)
 	part := hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: hosting.EffectsMax}
-	others, _ := l.room.answerBytes()
+	others, _ := l.room.effectsBytes()
 	for fill := uint32(hosting.EffectsMax - others - 1); part.Offset < fill; { // so the answer of another tab exceeds the limit
 		part.Effects = make([]byte, min(31<<10, fill-part.Offset))
 		eve.say(&part)
@@ -404,7 +404,7 @@ func TestAnUnfinishedAnswerHurtsNobodyElse(t *testing.T) {
 	}
 	l.until(10 * Second)
 	want(t, ada, "crash n5", frame.SeatMoved, "restart n5", frame.SeatMoved)
-	if n, _ := l.room.answerBytes(); n > 1000 {
+	if n, _ := l.room.effectsBytes(); n > 1000 {
 		t.Errorf("answers take %d bytes", n)
 	}
 }

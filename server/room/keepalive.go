@@ -9,19 +9,19 @@ import (
 // Limits.PingInterval. If nothing has come from a tab for Limits.SilenceTimeout, the room closes the connection with
 // CloseIdle, as if it had broken. The same tab may come back. Meanwhile the relay's engine continues without it (catchup.go).
 //
-// A relay may answer pings without calling Pinged: on Cloudflare a ping does not wake the room. So before the room
+// A relay may reply to pings without calling Pinged: on Cloudflare a ping does not wake the room. So before the room
 // closes a connection, it asks the relay when the last ping came (Out.QueryPing). Pings that the relay reports count
 // as frames (Limits.FramesPerSecond).
 //
 // A room in which nothing happens (paused, in its lobby, or over) does not wake up to look for
 // silent tabs, since nobody waits for them. It looks when something else wakes it.
 
-// pingQueryTimeout is how long a relay has to answer Out.QueryPing.
+// pingQueryTimeout is how long a relay has to reply to Out.QueryPing.
 const pingQueryTimeout = Second
 
-// Pinged is called when a ping came from a connection, now or at an earlier moment. A relay calls it for
+// Pinged is called when a ping came from a connection, now or earlier. A relay calls it for
 // each ping, or for the last one when it is asked.
-func (r *Room) Pinged(now Moment, p Peer, pingedAt Moment) {
+func (r *Room) Pinged(now RealTime, p Peer, pingedAt RealTime) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
 		if accepted := r.chargeMessage(now, c, len(hosting.Ping)); accepted {
@@ -31,15 +31,15 @@ func (r *Room) Pinged(now Moment, p Peer, pingedAt Moment) {
 	r.update(now)
 }
 
-// noteAlive records that a message or a ping was received at the given moment.
-func (c *conn) noteAlive(at Moment) {
+// noteAlive stores that a message or a ping was received at the given time.
+func (c *conn) noteAlive(at RealTime) {
 	if at > c.lastReceivedAt {
 		c.lastReceivedAt, c.pingQueriedAt = at, 0
 	}
 }
 
 // closeSilentConns closes the connections that have been silent for too long.
-func (r *Room) closeSilentConns(now Moment) {
+func (r *Room) closeSilentConns(now RealTime) {
 	for i := 0; i < len(r.conns); i++ {
 		c := r.conns[i]
 		switch {
@@ -55,8 +55,8 @@ func (r *Room) closeSilentConns(now Moment) {
 	}
 }
 
-// addSilenceDeadlines adds the moments at which closeSilentConns has to be called.
-func (r *Room) addSilenceDeadlines(next *earliestMoment) {
+// addSilenceDeadlines adds the times at which closeSilentConns has to be called.
+func (r *Room) addSilenceDeadlines(next *earliestTime) {
 	active := r.state == frame.Playing && !r.runIsOver() && (r.currentWork != nil || !r.world.Idle())
 	for _, c := range r.conns {
 		switch {

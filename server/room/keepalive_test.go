@@ -63,7 +63,7 @@ func TestASilentTabIsWaitedFor(t *testing.T) {
 	l.until(Second)
 	eve.noPings = true
 	for _, c := range []struct {
-		after Moment
+		after RealTime
 		state frame.SeatState
 	}{{silence - 3*Second, frame.SeatHere}, {5 * Second, frame.SeatAway}} {
 		if l.until(c.after); ada.room.Seats[4].State != c.state {
@@ -118,7 +118,7 @@ func TestARoomAsksToBeWoken(t *testing.T) {
 	limits := DefaultLimits()
 	for name, c := range map[string]struct {
 		begin func(l *lab, tabs []*tab) (happened func() bool)
-		after Moment
+		after RealTime
 	}{
 		"a stranger says nothing": {after: limits.HelloTimeout, begin: func(l *lab, _ []*tab) func() bool {
 			x := l.stranger()
@@ -129,7 +129,7 @@ func TestARoomAsksToBeWoken(t *testing.T) {
 			x.connect()
 			return func() bool { return x.joined.Member != 0 }
 		}},
-		"the World stops waiting for a tab": {after: limits.AnswerTimeout, begin: func(l *lab, tabs []*tab) func() bool {
+		"the World stops waiting for a tab": {after: limits.EffectsTimeout, begin: func(l *lab, tabs []*tab) func() bool {
 			tabs[4].mute = true
 			tabs[0].conduct(frame.Play, 0, 0)
 			tabs[0].conduct(frame.Pause, 0, 0)

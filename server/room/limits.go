@@ -7,15 +7,15 @@ import (
 	"parley/server/limit"
 )
 
-// Moment is real time in nanoseconds since a moment that the relay chooses. It never goes back.
-type Moment int64
+// RealTime is a time in nanoseconds since a start that the relay chooses. It never goes back.
+type RealTime int64
 
 // Spans of real time.
 const (
-	Millisecond Moment = 1_000_000
-	Second             = 1000 * Millisecond
-	Minute             = 60 * Second
-	Hour               = 60 * Minute
+	Millisecond RealTime = 1_000_000
+	Second               = 1000 * Millisecond
+	Minute               = 60 * Second
+	Hour                 = 60 * Minute
 )
 
 // Peer is the number of a connection. The relay uses no number twice.
@@ -23,21 +23,21 @@ type Peer uint32
 
 // Config is what the rooms of one relay have in common.
 type Config struct {
-	// Throttle is called with the effort of each slice in which the World has advanced. It returns the moment before
+	// Throttle is called with the effort of each slice in which the World has advanced. It returns the time before
 	// which the World must not continue. A relay with one thread shares the processor in this way. It may be nil.
-	Throttle func(now Moment, effort int) Moment
+	Throttle func(now RealTime, effort int) RealTime
 	// OnRestoreProgress is called after each slice of work while a room is restored, with its Effort and its estimated
 	// memory so far. It returns false to give up for lack of memory. It may be nil.
 	OnRestoreProgress func(effort, memory int) bool
 	// Clock returns the real time while the room works. It decides only where slices of work end, never what happens in
 	// a run. It is nil on Cloudflare, where the clock stands still during a call.
-	Clock func() Moment
+	Clock func() RealTime
 	// Limits bound a room. The zero value means DefaultLimits.
 	Limits Limits
 }
 
 // readClock returns the time of Clock, or 0 if there is none.
-func (c *Config) readClock() Moment {
+func (c *Config) readClock() RealTime {
 	if c.Clock == nil {
 		return 0
 	}
@@ -53,33 +53,33 @@ type Limits struct {
 	ConnsPerVisitor int
 	// Events is the number of events after which the run is over. It is also over when the room takes MemoryBytes.
 	Events, MemoryBytes int
-	// FramesPerSecond and BytesPerSecond bound what one connection sends, on average. Answers to work do not count.
+	// FramesPerSecond and BytesPerSecond bound what one connection sends, on average. Effects do not count.
 	FramesPerSecond, BytesPerSecond int
-	// AnswerTimeout is how long the World waits for the answer of a tab, at most. Then the relay's engine continues
+	// EffectsTimeout is how long the World waits for the effects of a tab, at most. Then the relay's engine continues
 	// alone, and the tab catches up.
-	AnswerTimeout Moment
-	// ShowAwayAfter is how late the answer of a tab may be before members see the tab as away.
-	ShowAwayAfter Moment
+	EffectsTimeout RealTime
+	// ShowAwayAfter is how late the effects of a tab may be before members see the tab as away.
+	ShowAwayAfter RealTime
 	// HelloTimeout is how long a new connection has to send Hello.
-	HelloTimeout Moment
+	HelloTimeout RealTime
 	// PingInterval is how often a tab is asked to send a ping, at most frame.PingMillisMax. A tab that was silent
 	// for SilenceTimeout, which is longer than two intervals, is disconnected.
-	PingInterval, SilenceTimeout Moment
-	// ProbeTimeout is how long a tab has to answer when a second tab connects with its token.
-	ProbeTimeout Moment
+	PingInterval, SilenceTimeout RealTime
+	// ProbeTimeout is how long a tab has to reply when a second tab connects with its token.
+	ProbeTimeout RealTime
 	// SeatReservation is how long a member may be away before somebody else may take their node.
-	SeatReservation Moment
+	SeatReservation RealTime
 	// BanDuration is how long newcomers can only watch, if they come from the network of a removed member.
-	BanDuration Moment
+	BanDuration RealTime
 	// EmptyRetention is how long an empty room is kept. UnusedRetention is how long a new room is kept if nobody enters it.
-	EmptyRetention, UnusedRetention Moment
+	EmptyRetention, UnusedRetention RealTime
 	// Lease is how far the stored horizon is ahead of the run, in real time at the present pace. So a room that plays is
 	// stored once in that time.
-	Lease Moment
-	// AllowOwnEngines is set if an owner may let the members run their own engines. OwnAnswerTimeout is how long the World
-	// waits for the answer of such an engine, at most. Then its node crashes.
-	AllowOwnEngines  bool
-	OwnAnswerTimeout Moment
+	Lease RealTime
+	// AllowOwnEngines is set if an owner may let the members run their own engines. OwnEffectsTimeout is how long the World
+	// waits for the effects of such an engine, at most. Then its node crashes.
+	AllowOwnEngines   bool
+	OwnEffectsTimeout RealTime
 }
 
 // connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
@@ -98,11 +98,11 @@ func DefaultLimits() Limits {
 	return Limits{
 		Members: 100, ConnsPerVisitor: 80, Events: 500_000, MemoryBytes: 48 << 20,
 		FramesPerSecond: 50, BytesPerSecond: 64 << 10,
-		AnswerTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
+		EffectsTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
 		SeatReservation: Minute, BanDuration: 10 * Minute,
 		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, Lease: Second,
-		AllowOwnEngines: true, OwnAnswerTimeout: 5 * Second,
+		AllowOwnEngines: true, OwnEffectsTimeout: 5 * Second,
 	}
 }
 

@@ -31,7 +31,7 @@ const (
 )
 
 // loadRun handles an owner's request to replace the present run with a new one, which waits in the lobby.
-func (r *Room) loadRun(now Moment, m *member, request frame.Load, stage frame.Game) error {
+func (r *Room) loadRun(now RealTime, m *member, request frame.Load, stage frame.Game) error {
 	if !m.isOwner {
 		return r.ownersOnlyError()
 	}

@@ -95,7 +95,7 @@ func TestLoadInTheMiddle(t *testing.T) {
 		if i == 6 {
 			ada.conduct(frame.SetQuestionMode, 0, 0)
 		}
-		l.until(3*Second + Moment(i*17)*Millisecond)
+		l.until(3*Second + RealTime(i*17)*Millisecond)
 		ben.say(hosting.WantDisk{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}})
 		ada.act("crash n1")
 		ada.ask(frame.Load{Script: classScript})
@@ -118,7 +118,7 @@ func TestLoadInTheMiddle(t *testing.T) {
 func TestEarlierRunsAreBounded(t *testing.T) {
 	l, ada := quiet(t, classScript)
 	large := classScript + "# " + strings.Repeat("at 100s heal all\n", 1000)
-	load := func(script string, wait Moment) {
+	load := func(script string, wait RealTime) {
 		ada.conduct(frame.Play, 0, 0)
 		l.until(100 * Millisecond)
 		ada.ask(frame.Load{Script: script})

@@ -43,7 +43,7 @@ func TestRandomMachines(t *testing.T) {
 					lines := []string{"wipe n%d", "remove n%d", "pause n%d 1s", "wake n%d", "crash n%d", "restart n%d", "operator: add-voter n%d", "operator: remove n%d"}
 					ada.act(fmt.Sprintf(lines[random.IntN(len(lines))], node))
 				}
-				l.until(Moment(random.IntN(400)) * Millisecond)
+				l.until(RealTime(random.IntN(400)) * Millisecond)
 			}
 			l.rest(ada)
 			l.same()

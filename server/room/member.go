@@ -19,8 +19,8 @@ type member struct {
 	name           string
 	tokenHash      tokenHash
 	conn           *conn // nil: not connected
-	disconnectedAt Moment
-	everHeldNodes  consensus.NodeSet // a late answer for one of these nodes is ignored, not punished
+	disconnectedAt RealTime
+	everHeldNodes  consensus.NodeSet // late effects for one of these nodes are ignored, not punished
 	visitor        Visitor           // of the last connection
 	engineFile     frame.File        // the own engine that their tab has
 	isOwner        bool              // may do everything
@@ -31,7 +31,7 @@ type member struct {
 
 	requestBucket limit.Bucket
 	changeBucket  limit.Bucket // changes that everybody sees, such as a new name
-	partBucket    limit.Bucket // the frames of long answers
+	partBucket    limit.Bucket // the frames of long effects
 	crashBucket   limit.Bucket // crashes of their nodes, because the tab closed or came back
 }
 
@@ -48,7 +48,7 @@ var (
 	// address.
 	memberChangeRate  = limit.Rate{Burst: 3, Every: int64(20 * Second)}
 	visitorChangeRate = limit.Rate{Burst: 60, Every: int64(4 * Second)}
-	// Parts of answers that need several frames. A burst is enough for two answers of the largest size.
+	// Parts of effects that need several frames. A burst is enough for two steps with effects of the largest size.
 	memberPartRate, visitorPartRate = limit.PerSecond(32, 270), limit.PerSecond(128, 1000)
 	// Newcomers from one address.
 	visitorJoinRate = limit.Rate{Burst: 120, Every: int64(2 * Second)}
@@ -67,7 +67,7 @@ func (r *Room) addMember(hash tokenHash, name string) *member {
 
 // chargeRequest counts a request of a member. A simple request has the cost 1. It refuses the request if the member
 // has asked too often.
-func (r *Room) chargeRequest(now Moment, m *member, cost int) error {
+func (r *Room) chargeRequest(now RealTime, m *member, cost int) error {
 	var allowed bool
 	if m.isOwner {
 		allowed = m.requestBucket.Take(int64(now), ownerRequestRate, cost) == 0
@@ -83,7 +83,7 @@ func (r *Room) chargeRequest(now Moment, m *member, cost int) error {
 // takeTokens takes cost from a member's own bucket and from that of their address. It takes nothing and returns
 // false unless both have enough.
 func (r *Room) takeTokens(
-	now Moment, m *member, own *limit.Bucket, ownRate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int,
+	now RealTime, m *member, own *limit.Bucket, ownRate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int,
 ) bool {
 	if own.Take(int64(now), ownRate, cost) != 0 {
 		return false
@@ -95,7 +95,7 @@ func (r *Room) takeTokens(
 	return true
 }
 
-func (r *Room) renameMember(now Moment, m *member, name string) error {
+func (r *Room) renameMember(now RealTime, m *member, name string) error {
 	if name = cleanName(name); name == m.name {
 		return nil
 	}
@@ -110,7 +110,7 @@ func (r *Room) renameMember(now Moment, m *member, name string) error {
 func (m *member) isExcused() bool { return m.probationAnswers > 0 || m.watchOnly }
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
-func (r *Room) allowVisibleChange(now Moment, m *member) bool {
+func (r *Room) allowVisibleChange(now RealTime, m *member) bool {
 	return r.takeTokens(now, m, &m.changeBucket, memberChangeRate, &r.changeRates, visitorChangeRate, 1)
 }
 
@@ -126,8 +126,8 @@ func (r *Room) allowCrash(m *member) bool {
 	return r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeRates, visitorChangeRate, 1)
 }
 
-// makeMemberSlot reports whether a newcomer can become a member. If the room is full, it removes an absent member.
-func (r *Room) makeMemberSlot(visitor Visitor) bool {
+// makeSpaceForMember reports whether a newcomer can become a member. If the room is full, it removes an absent member.
+func (r *Room) makeSpaceForMember(visitor Visitor) bool {
 	if len(r.members) < min(r.config.Limits.Members, frame.MembersMax) {
 		return true
 	}
@@ -180,7 +180,7 @@ func (r *Room) evictStranger() bool {
 // hasSeat reports whether a member holds a seat, still runs a node, or is about to get a seat. A seat in an earlier run
 // with more nodes also counts.
 func (r *Room) hasSeat(m *member) bool {
-	return slices.ContainsFunc(r.seats, func(s seat) bool { return s.holder == m || s.runner == m }) ||
+	return slices.ContainsFunc(r.seats, func(s seat) bool { return s.holder == m || s.runningMember == m }) ||
 		slices.ContainsFunc(r.pendingOps, func(op operation) bool { return op.newHolder == m }) ||
 		slices.Contains(r.spareHolders, m)
 }

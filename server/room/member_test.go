@@ -42,7 +42,7 @@ func TestASeatIsFreeAfterAMinuteOfAbsence(t *testing.T) {
 	tabs[1].lose()
 	l.until(Minute - 1)
 	for _, c := range []struct {
-		passes Moment
+		passes RealTime
 		who    *tab
 		do     frame.Conduct
 		want   string
@@ -269,11 +269,11 @@ func TestWhoMakesRoomForANewcomer(t *testing.T) {
 		{name: "owner", visitor: 1, isOwner: true}, {name: "here", visitor: 1, conn: new(conn)},
 		{name: "holder", visitor: 1}, {name: "runner", visitor: 1}, {name: "spare", visitor: 1}, {name: "next", visitor: 1},
 	}
-	r.seats[0].holder, r.seats[1].runner, r.spareHolders, r.pendingOps = r.members[5], r.members[6], []*member{r.members[7]}, []operation{{kind: opMove, newHolder: r.members[8]}}
+	r.seats[0].holder, r.seats[1].runningMember, r.spareHolders, r.pendingOps = r.members[5], r.members[6], []*member{r.members[7]}, []operation{{kind: opMove, newHolder: r.members[8]}}
 	for _, want := range []string{"early", "late", "stranger", ""} {
 		before := slices.Clone(r.members)
 		r.config.Limits.Members = len(before)
-		admitted, gone := r.makeMemberSlot(1), ""
+		admitted, gone := r.makeSpaceForMember(1), ""
 		if m := find(before, func(m *member) bool { return !slices.Contains(r.members, m) }); m != nil {
 			gone = m.name
 		}
@@ -316,7 +316,7 @@ func TestTheReachOfABan(t *testing.T) {
 	l.room.bans = []ban{{From: limit.VisitorOf("192.0.2.1"), Until: l.now + Minute}, {From: limit.VisitorOf("198.51.100.1"), Until: l.now + 90*Second, Total: true}, {Until: l.now + Hour}}
 	l.stop()
 	for _, c := range []struct {
-		after   Moment
+		after   RealTime
 		address string
 		watches bool
 		why     string

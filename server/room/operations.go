@@ -222,7 +222,7 @@ func (r *Room) applyAction(a scenario.Action, initiator *member, reason frame.Re
 		return err
 	}
 	line := r.world.Actions()[r.world.ActionsDone()-1].String()
-	r.recordAction(frame.Did{Member: memberNumberOf(initiator), Why: reason, Line: line}, eventsBefore)
+	r.appendAction(frame.Did{Member: memberNumberOf(initiator), Why: reason, Line: line}, eventsBefore)
 	r.drainEvents()
 	if survival != nil {
 		survival.Before = r.world.Now()
@@ -285,14 +285,14 @@ func (r *Room) handOver(s *seat, newHolder *member) {
 		r.sendFrame(c, forgetFrame(s.node))
 	}
 	r.setHolder(s, newHolder)
-	s.runner, s.tabBehind = nil, false
+	s.runningMember, s.tabBehind = nil, false
 	if newHolder == nil || !r.world.Up(s.node) {
 		return
 	}
-	s.runner, s.tabBehind = newHolder, true
+	s.runningMember, s.tabBehind = newHolder, true
 	if c := s.tab(); c != nil {
 		if caughtUp := r.catchUp(c, s, hosting.Place{}); !caughtUp {
-			s.runner, s.tabBehind = nil, false
+			s.runningMember, s.tabBehind = nil, false
 		}
 	}
 }

@@ -14,13 +14,13 @@ import (
 )
 
 // In a run of own engines, each member brings a file, which stays in their tab. The relay has no engine that could
-// replace such a tab. So a node is up only while its tab answers, and it starts again from its disk when the tab is
+// replace such a tab. So a node is up only while its tab responds, and it starts again from its disk when the tab is
 // back.
 
 // ownSeat is the additional state of a seat in a run of own engines. The exported fields are stored.
 type ownSeat struct {
 	Failure   string // see frame.Seat
-	Silent    bool   // the node has crashed because its tab did not answer in time
+	Silent    bool   // the node has crashed because its tab did not send effects in time
 	Allowance allowance
 
 	waitCredit limit.Bucket // milliseconds for which the World has waited beyond ownFreeWait
@@ -34,7 +34,7 @@ var errTabTimeout = errors.New("the tab did not answer in time")
 // ownCreditRate refills ownSeat.waitCredit by 100 ms each second. So the node of a slow tab crashes before it has cost
 // the others much time.
 func (l *Limits) ownCreditRate() limit.Rate {
-	return limit.PerSecond(100, max(int((l.OwnAnswerTimeout-ownFreeWait)/Millisecond), 1))
+	return limit.PerSecond(100, max(int((l.OwnEffectsTimeout-ownFreeWait)/Millisecond), 1))
 }
 
 // worldConfig returns the configuration of a World for a room. The error is written for members.
@@ -73,7 +73,7 @@ func (r *Room) restartWithFile(m *member, file frame.File) error {
 	return nil
 }
 
-// setFile records which file the tab of a member has. Their nodes crash if they run another one.
+// setFile stores which file the tab of a member has. Their nodes crash if they run another one.
 func (r *Room) setFile(m *member, file frame.File) {
 	reason := frame.NewFile
 	file.Name = cleanName(file.Name)
@@ -81,7 +81,7 @@ func (r *Room) setFile(m *member, file frame.File) {
 		file, reason = frame.File{}, frame.TabGone
 	}
 	for i := range r.seats {
-		if s := &r.seats[i]; r.hasOwnEngines() && s.runner == m && file.Digest != m.engineFile.Digest {
+		if s := &r.seats[i]; r.hasOwnEngines() && s.runningMember == m && file.Digest != m.engineFile.Digest {
 			r.markEngineLost(s, reason)
 		}
 	}
@@ -107,7 +107,7 @@ func (r *Room) queueLimitedRestart(s *seat, reason frame.Reason) {
 }
 
 // restartSilentNodes is called when a tab has sent Here. It restarts the nodes that crashed because the tab did not
-// answer in time.
+// send effects in time.
 func (r *Room) restartSilentNodes(m *member) {
 	for i := range r.seats {
 		if s := &r.seats[i]; s.holder == m && s.ownEngine.Silent {
@@ -120,7 +120,7 @@ func (r *Room) restartSilentNodes(m *member) {
 // assignOwnEngine clears the last failure of a node that starts. If its holder has no file, no tab runs the node.
 func (r *Room) assignOwnEngine(s *seat) {
 	if !s.hasFile() {
-		s.runner = nil
+		s.runningMember = nil
 	}
 	r.stateChanged = r.stateChanged || s.ownEngine.Failure != ""
 	s.ownEngine.Failure, s.ownEngine.Silent = "", false
@@ -142,11 +142,11 @@ func (r *Room) moveOwnSeat(s *seat, op operation) {
 
 // resumeOwnSeat is called when the holder of a seat is connected again. tabPlace is the last input that their engine
 // took. The node continues if the engine is in sync with the World. Otherwise it crashes and starts again.
-func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, tabPlace hosting.Place) {
+func (r *Room) resumeOwnSeat(now RealTime, s *seat, c *conn, tabPlace hosting.Place) {
 	t := s.currentTask
 	completedSeq := r.lastCompletedSeq(s)
-	isStarting := t != nil && t.isStart && !t.answered
-	// The tab is one step ahead if its answer was lost, or if the relay was killed before it had stored that.
+	isStarting := t != nil && t.isStart && !t.hasAllEffects
+	// The tab is one step ahead if its effects were lost, or if the relay was killed before it had stored them.
 	inSync := tabPlace.Boot == s.boot && (tabPlace.Seq == completedSeq || tabPlace.Seq == completedSeq+1)
 	if !inSync || s.tab() != c {
 		r.sendFrame(c, forgetFrame(s.node))
@@ -161,23 +161,23 @@ func (r *Room) resumeOwnSeat(now Moment, s *seat, c *conn, tabPlace hosting.Plac
 }
 
 // ownDeadline returns until when the World waits for the own engine that has the present work, or 0 if it does not.
-func (r *Room) ownDeadline(s *seat) Moment {
-	if !s.tabHasEngine() || s.currentTask == nil || s.currentTask.answered {
+func (r *Room) ownDeadline(s *seat) RealTime {
+	if !s.tabHasEngine() || s.currentTask == nil || s.currentTask.hasAllEffects {
 		return 0
 	}
 	waitStart := max(s.currentTask.neededAt, r.attendedSince)
-	credit := Moment(s.ownEngine.waitCredit.TokensLeft(int64(waitStart), r.config.Limits.ownCreditRate())) * Millisecond
+	credit := RealTime(s.ownEngine.waitCredit.TokensLeft(int64(waitStart), r.config.Limits.ownCreditRate())) * Millisecond
 	return waitStart + ownFreeWait + credit
 }
 
-// completeOwnWork is completeWork for own engines. Without a valid answer in time, the node crashes.
-func (r *Room) completeOwnWork(now Moment, s *seat) bool {
+// completeOwnWork is completeWork for own engines. Without valid effects in time, the node crashes.
+func (r *Room) completeOwnWork(now RealTime, s *seat) bool {
 	if s.currentTask == nil && s.tabHasEngine() { // the tab is away, and gets the work when it is back
 		r.sendWork(now, s, r.currentWork, workDue)
 	}
 	deadline := r.ownDeadline(s)
-	lacksAnswer := deadline != 0
-	if lacksAnswer && (r.unattended || now < deadline) {
+	lacksEffects := deadline != 0
+	if lacksEffects && (r.unattended || now < deadline) {
 		return false
 	}
 	tab := s.tab() // after a crash, the seat no longer knows its tab
@@ -185,10 +185,10 @@ func (r *Room) completeOwnWork(now Moment, s *seat) bool {
 		r.chargeOwnWait(now, s)
 	}
 	fx := &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Absent}}
-	if t := s.currentTask; t != nil && t.answered {
+	if t := s.currentTask; t != nil && t.hasAllEffects {
 		fx = r.effectsOrFailure(s, t.effects)
 		r.stats.TabSteps++
-	} else if lacksAnswer {
+	} else if lacksEffects {
 		fx.Failure.Text = errTabTimeout.Error()
 		s.ownEngine.Silent = true
 	}
@@ -200,15 +200,15 @@ func (r *Room) completeOwnWork(now Moment, s *seat) bool {
 }
 
 // chargeOwnWait takes the time that the World has waited for the seat's task from the seat's credit.
-func (r *Room) chargeOwnWait(now Moment, s *seat) {
+func (r *Room) chargeOwnWait(now RealTime, s *seat) {
 	waited := now - max(s.currentTask.neededAt, r.attendedSince) - ownFreeWait
-	charged := min(max(waited, 0), r.config.Limits.OwnAnswerTimeout)
+	charged := min(max(waited, 0), r.config.Limits.OwnEffectsTimeout)
 	s.ownEngine.waitCredit.Spend(int64(now), r.config.Limits.ownCreditRate(), int(charged/Millisecond))
 }
 
-// effectsOrFailure returns the effects in a tab's answer. If they are not allowed, it returns effects that crash the node.
-func (r *Room) effectsOrFailure(s *seat, answer []byte) *consensus.Effects {
-	fx, err := r.checkOwnEffects(s, answer)
+// effectsOrFailure decodes the effects that a tab has sent. If they are not allowed, it returns effects that crash the node.
+func (r *Room) effectsOrFailure(s *seat, encoded []byte) *consensus.Effects {
+	fx, err := r.checkOwnEffects(s, encoded)
 	if err != nil {
 		return &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Of(err)}}
 	}

@@ -163,7 +163,7 @@ func TestASilentOwnEngineCrashes(t *testing.T) {
 		t.Fatal("a tab that was back after a second has crashed")
 	}
 	tabs[2].mute = true
-	l.until(l.c.Limits.OwnAnswerTimeout + Second)
+	l.until(l.c.Limits.OwnEffectsTimeout + Second)
 	l.wantDown(3)
 	l.wantAnswers(tabs[0])
 	tabs[2].mute = false
@@ -422,7 +422,7 @@ func TestWhichOwnEnginesContinue(t *testing.T) {
 		"no file":            {whileAway(func(ben *tab) { ben.file = frame.File{} }), 1, "down"},
 		"it was away too long": {func(l *lab, _, ben *tab) {
 			ben.lose()
-			l.until(l.c.Limits.OwnAnswerTimeout + Second)
+			l.until(l.c.Limits.OwnEffectsTimeout + Second)
 		}, 1, "Ben"},
 		"the owner has crashed it": {func(l *lab, ada, ben *tab) {
 			l.rest(ada)
@@ -553,7 +553,7 @@ func TestOnlyItsOwnTabRevivesASilentNode(t *testing.T) {
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/10))
 	ben.mute = true
-	l.until(l.c.Limits.OwnAnswerTimeout + Second)
+	l.until(l.c.Limits.OwnEffectsTimeout + Second)
 	ada.say(hosting.Here{})
 	l.until(Second)
 	if l.wantDown(2); ada.room.Seats[1].Failure != errTabTimeout.Error() {

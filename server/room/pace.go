@@ -22,14 +22,14 @@ const (
 func (r *Room) isRunning() bool { return r.state == frame.Playing && !r.unattended }
 
 // virtualSpan returns how much virtual time passes in a span of real time.
-func (r *Room) virtualSpan(span Moment) consensus.Duration {
+func (r *Room) virtualSpan(span RealTime) consensus.Duration {
 	hi, lo := bits.Mul64(uint64(max(span, 0)), r.pace)
 	virtual, _ := bits.Div64(hi, lo, uint64(Second)) // no overflow: span is below a day, and pace below 2^37
 	return consensus.Duration(virtual)
 }
 
 // updateTarget computes up to which time the World may run now.
-func (r *Room) updateTarget(now Moment) {
+func (r *Room) updateTarget(now RealTime) {
 	elapsed := min(now-r.targetUpdatedAt, lagMax)
 	r.targetUpdatedAt = now
 	if !r.isRunning() || elapsed <= 0 {
@@ -43,7 +43,7 @@ func (r *Room) updateTarget(now Moment) {
 
 // targetAdvance returns how far the target moves in a span of real time. With hurryEnabled, it moves faster than the
 // pace while no work and no message is under way.
-func (r *Room) targetAdvance(elapsed Moment) consensus.Duration {
+func (r *Room) targetAdvance(elapsed RealTime) consensus.Duration {
 	atPace := r.virtualSpan(elapsed)
 	mayHurry := r.hurryEnabled && r.currentWork == nil && r.world.InFlight() == 0
 	if !mayHurry {

@@ -136,7 +136,7 @@ func TestASlowTab(t *testing.T) {
 	ada.conduct(frame.SetPace, 0, uint64(100*consensus.Millisecond))
 	ada.conduct(frame.Play, 0, 0)
 	l.until(5 * Second)
-	passed := func(real Moment) consensus.Duration {
+	passed := func(real RealTime) consensus.Duration {
 		at := l.room.world.Now()
 		l.until(real)
 		return l.room.world.Now() - at
@@ -233,9 +233,9 @@ func TestARunDoesNotRushAfterADelay(t *testing.T) {
 func TestTheLatencyOfASeat(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 25)
 	s := l.room.seat(2)
-	answerAfter := func(took Moment, want uint32) {
+	answerAfter := func(took RealTime, want uint32) {
 		t.Helper()
-		if l.room.recordLatency(l.now, s, &task{sentAt: l.now - took}); s.latencyMicros != want {
+		if l.room.updateLatency(l.now, s, &task{sentAt: l.now - took}); s.latencyMicros != want {
 			t.Errorf("after an answer in %d ms the latency is %d µs, want %d", took/Millisecond, s.latencyMicros, want)
 		}
 	}

@@ -23,11 +23,11 @@ type questions struct {
 	list           []question
 	lastNumber     uint32          // of the latest question
 	lessonStopTime consensus.Time  // the World waits at this moment for the next question of the lesson; 0: there is none
-	deadline       Moment          // when the World continues without answers; 0: it is not waiting
-	quietUntil     Moment          // until then there are no questions about log entries, which can be very frequent
+	deadline       RealTime        // when the World continues without answers; 0: it is not waiting
+	quietUntil     RealTime        // until then there are no questions about log entries, which can be very frequent
 	roles          [NodesMax]uint8 // the present role of each node, by NodeID-1
 	changed        bool            // the questions have changed since lastSentAt
-	lastSentAt     Moment
+	lastSentAt     RealTime
 }
 
 // question is a frame.Question, with what the room needs to find the right answer. Its fields are stored.
@@ -299,8 +299,8 @@ func (r *Room) isValidChoice(q *question, c frame.Choice) bool {
 	return c == frame.Yes || c == frame.No
 }
 
-// recordChoice records a member's answer. The error is the reason for a refusal.
-func (r *Room) recordChoice(m *member, f frame.Choose) error {
+// acceptChoice stores a member's answer. The error is the reason for a refusal.
+func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	if err := r.chargeRequest(r.now, m, 1); err != nil {
 		return err
 	}
@@ -351,7 +351,7 @@ func (r *Room) mayAnswer(q *question, m *member) bool {
 
 // runToTarget runs the World towards its target. While the room asks questions, it stops after each moment, since that
 // may raise one.
-func (r *Room) runToTarget(now Moment) bool {
+func (r *Room) runToTarget(now RealTime) bool {
 	until := r.clampToQuestion(r.targetTime)
 	if r.questionMode != frame.AsksNever && !r.hasOwnEngines() {
 		if next, more := r.world.NextStepTime(); more && next <= until {
@@ -383,7 +383,7 @@ func (r *Room) questionsFor(m *member) frame.Questions {
 }
 
 // nextBroadcast returns when the questions are to be sent again, or false if only a change makes that necessary.
-func (qs *questions) nextBroadcast() (Moment, bool) {
+func (qs *questions) nextBroadcast() (RealTime, bool) {
 	if qs.changed {
 		return qs.lastSentAt + questionsInterval, true
 	}
@@ -391,7 +391,7 @@ func (qs *questions) nextBroadcast() (Moment, bool) {
 }
 
 // broadcastQuestions sends everybody the questions if it is time for that.
-func (r *Room) broadcastQuestions(now Moment) {
+func (r *Room) broadcastQuestions(now RealTime) {
 	questions := &r.questions
 	if dueAt, found := questions.nextBroadcast(); !found || now < dueAt {
 		return

@@ -286,7 +286,7 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 	ada.conduct(frame.Play, 0, 0)
-	stands := func(span Moment) {
+	stands := func(span RealTime) {
 		t.Helper()
 		for range 400 { // the tabs answer for no node, so the World has waited for them before
 			if l.room.world.Now() == due {
@@ -361,7 +361,7 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 	want := ""
 	for _, c := range []struct {
 		what   string
-		passes Moment
+		passes RealTime
 		event  trace.Event
 		want   string // "": as before
 	}{

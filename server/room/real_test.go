@@ -29,8 +29,8 @@ type page struct {
 	peer   Peer
 	socket uint32
 	open   bool
-	dead   bool   // nothing of this connection arrives, either way
-	alarm  Moment // 0: none
+	dead   bool     // nothing of this connection arrives, either way
+	alarm  RealTime // 0: none
 	queue  []func()
 	send   [][]byte
 
@@ -66,7 +66,7 @@ func (p *page) Ping() {
 	}
 }
 
-func (p *page) SetAlarm(after int) { p.alarm = p.all.now + max(Moment(after), 1)*Millisecond }
+func (p *page) SetAlarm(after int) { p.alarm = p.all.now + max(RealTime(after), 1)*Millisecond }
 func (p *page) RandomBits() uint64 { return p.all.draw.Uint64() }
 func (p *page) Report(why string)  { p.all.t.Errorf("a tab reports: %s", why) }
 func (p *page) Discard(string)     {}
@@ -153,7 +153,7 @@ func (p *page) crash() {
 
 func (p *page) start() {
 	p.queue, p.alarm = nil, 0
-	p.tab = browser.New(p, p.shown, registry.Engines())
+	p.tab = browser.New(p, p.shown, registry.TabAlgorithms())
 	p.tab.Join(frame.Join{Address: "ws://relay", Room: roomID, Token: p.token, Name: "P"})
 }
 
@@ -203,7 +203,7 @@ func (a *pages) pump() {
 	}
 }
 
-func (a *pages) until(real Moment) {
+func (a *pages) until(real RealTime) {
 	a.pump()
 	for end := a.now + real; a.now < end; {
 		next := end
@@ -280,7 +280,7 @@ func TestRealTabs(t *testing.T) {
 			case 7:
 				p.crash()
 			}
-			a.until(Moment(rapid.SampledFrom([]int{0, 1, 30, 700, 3000}).Draw(t, "for")) * Millisecond)
+			a.until(RealTime(rapid.SampledFrom([]int{0, 1, 30, 700, 3000}).Draw(t, "for")) * Millisecond)
 		}
 		a.until(40 * Second) // all are back by then
 		ada.tab.SendCommand(5, frame.Conduct{Verb: frame.Pause})
@@ -315,9 +315,9 @@ func TestAPageStartsAnewWhileAPhoneSleeps(t *testing.T) {
 		}
 		a.list[0].tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(consensus.Second)})
 		a.list[0].tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
-		a.until(2*Second + Moment(seed)*7*Millisecond)
+		a.until(2*Second + RealTime(seed)*7*Millisecond)
 		a.list[3].dead = true
-		a.until(Moment(seed%10) * 5 * Millisecond)
+		a.until(RealTime(seed%10) * 5 * Millisecond)
 		a.list[2].crash()
 		a.until(5 * Second)
 	}

@@ -11,10 +11,10 @@ import (
 	"parley/consensus/trace"
 )
 
-// record is a room as it is stored, encoded with package gob. It holds no trace: the run follows from the script, the
+// roomRecord is a room as it is stored, encoded with package gob. It holds no trace: the run follows from the script, the
 // actions and the horizon, and from the tape if it has own engines. Fields may be added, but a renamed field loses its
 // value in rooms that are stored.
-type record struct {
+type roomRecord struct {
 	EngineEpoch, WorldEpoch uint32
 	Run, Boots              uint32 // run.number and run.earlierBoots
 	Script, Lesson          string
@@ -42,7 +42,7 @@ type record struct {
 	Questions    []question
 	LastQuestion uint32
 	QuestionDue  consensus.Time // questions.lessonStopTime
-	AnswerTime   Moment         // the time that is left for answers
+	AnswerTime   RealTime       // the time that is left for answers
 }
 
 // memberRecord is the stored part of a member.
@@ -63,7 +63,7 @@ type seatRecord struct {
 	Own                ownSeat
 }
 
-func (rec *record) encode() []byte {
+func (rec *roomRecord) encode() []byte {
 	var b bytes.Buffer
 	if err := gob.NewEncoder(&b).Encode(rec); err != nil {
 		panic(err) // gob can encode every type in a record
@@ -71,8 +71,8 @@ func (rec *record) encode() []byte {
 	return b.Bytes()
 }
 
-func decodeRecord(b []byte) (*record, error) {
-	rec := new(record)
+func decodeRecord(b []byte) (*roomRecord, error) {
+	rec := new(roomRecord)
 	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(rec); err != nil {
 		return nil, fmt.Errorf("decode the record of the room: %w", err)
 	}
@@ -88,7 +88,7 @@ func (r *Room) Unsaved() []byte {
 }
 
 // Stop returns the last record of a room before the relay stops. The run continues exactly where members have seen it.
-func (r *Room) Stop(now Moment) []byte {
+func (r *Room) Stop(now RealTime) []byte {
 	if r.endedByOwner {
 		return nil
 	}
@@ -110,9 +110,9 @@ func (r *Room) encodeRecord() []byte {
 	return r.makeRecord().encode()
 }
 
-func (r *Room) makeRecord() *record {
+func (r *Room) makeRecord() *roomRecord {
 	q := &r.questions
-	rec := &record{
+	rec := &roomRecord{
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
 		Script: r.script.String(), Lesson: r.lesson, Actions: r.actions, Earlier: r.earlierRuns, Game: r.game,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
@@ -134,7 +134,7 @@ func (r *Room) makeRecord() *record {
 		s := &r.seats[i]
 		rec.Seats = append(rec.Seats, seatRecord{
 			Member: memberNumberOf(s.holder), Instance: s.workerInstance, Own: s.ownEngine,
-			Gone: s.tabClosed, Lost: s.engineLost || s.runner != s.holder, Fallen: s.crashedWithTab,
+			Gone: s.tabClosed, Lost: s.engineLost || s.runningMember != s.holder, Fallen: s.crashedWithTab,
 		})
 	}
 	for _, m := range r.spareHolders {

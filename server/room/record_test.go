@@ -63,9 +63,9 @@ func TestDamagedRecords(t *testing.T) {
 		tabs[0].act("crash n2")
 		l.until(Second)
 		stored := l.room.Stop(l.now)
-		for why, damage := range map[string]func(*record){
-			"read the script": func(rec *record) { rec.Script = "engine none\n" },
-			"read an action":  func(rec *record) { rec.Actions[0].Line = "at 1s fly" },
+		for why, damage := range map[string]func(*roomRecord){
+			"read the script": func(rec *roomRecord) { rec.Script = "engine none\n" },
+			"read an action":  func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
 		} {
 			rec, _ := decodeRecord(stored)
 			damage(rec)
@@ -73,14 +73,14 @@ func TestDamagedRecords(t *testing.T) {
 				t.Errorf("got %v, want %q", err, why)
 			}
 		}
-		for name, damage := range map[string]func(*record){
-			"another digest":   func(rec *record) { rec.Digest++ },
-			"more events":      func(rec *record) { rec.Events++ },
-			"a missing action": func(rec *record) { rec.Actions = nil },
-			"an action too many": func(rec *record) {
+		for name, damage := range map[string]func(*roomRecord){
+			"another digest":   func(rec *roomRecord) { rec.Digest++ },
+			"more events":      func(rec *roomRecord) { rec.Events++ },
+			"a missing action": func(rec *roomRecord) { rec.Actions = nil },
+			"an action too many": func(rec *roomRecord) {
 				rec.Actions = append(rec.Actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
 			},
-			"half of the run": func(rec *record) { rec.Horizon, rec.Tape = rec.Horizon/2, rec.Tape[:len(rec.Tape)/2] },
+			"half of the run": func(rec *roomRecord) { rec.Horizon, rec.Tape = rec.Horizon/2, rec.Tape[:len(rec.Tape)/2] },
 		} {
 			rec, _ := decodeRecord(stored)
 			damage(rec)
@@ -307,7 +307,7 @@ func TestRestoringIsBounded(t *testing.T) {
 	}
 }
 
-// A machine that is added gets a seat, which a member can take. It is still theirs after the server was killed, also
+// A node that is added gets a seat, which a member can take. It is still theirs after the server was killed, also
 // while their node is paused.
 func TestAnAddedMachineHasASeat(t *testing.T) {
 	l, tabs := class(t, classScript+"at 1ms timeout n1\n", 33)

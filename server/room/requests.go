@@ -12,7 +12,7 @@ import (
 )
 
 // handleConduct carries out a member's request to change the room. The error is the reason for a refusal.
-func (r *Room) handleConduct(now Moment, c *conn, request *frame.Conduct) error {
+func (r *Room) handleConduct(now RealTime, c *conn, request *frame.Conduct) error {
 	sender := c.member
 	if err := r.chargeRequest(now, sender, 1); err != nil {
 		return err
@@ -35,7 +35,7 @@ func (r *Room) handleConduct(now Moment, c *conn, request *frame.Conduct) error 
 }
 
 // handleOwnerConduct carries out the requests that only owners may make.
-func (r *Room) handleOwnerConduct(now Moment, sender *member, request *frame.Conduct) error {
+func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.Conduct) error {
 	switch request.Verb {
 	case frame.NewGame:
 		return r.newGame(now, sender)
@@ -128,7 +128,7 @@ func (r *Room) controlTime(verb frame.Verb) error {
 }
 
 // changeSeat handles the verbs Claim, Release and GiveSeat, which change the holder of a seat.
-func (r *Room) changeSeat(now Moment, sender *member, request *frame.Conduct) error {
+func (r *Room) changeSeat(now RealTime, sender *member, request *frame.Conduct) error {
 	if r.game.Stage.IsSecret() && r.hasBegun() {
 		return errDuringGame
 	}
@@ -165,7 +165,7 @@ func (r *Room) changeSeat(now Moment, sender *member, request *frame.Conduct) er
 }
 
 // requestedSeat returns the seat that a request is about. A Claim without a node is about any free seat.
-func (r *Room) requestedSeat(now Moment, request *frame.Conduct) (*seat, error) {
+func (r *Room) requestedSeat(now RealTime, request *frame.Conduct) (*seat, error) {
 	node := request.Node
 	if request.Verb == frame.Claim && node == consensus.None {
 		if node = r.findFreeNode(now); node == consensus.None {
@@ -179,7 +179,7 @@ func (r *Room) requestedSeat(now Moment, request *frame.Conduct) (*seat, error) 
 	return s, nil
 }
 
-func (r *Room) checkClaim(now Moment, s *seat, sender *member) error {
+func (r *Room) checkClaim(now RealTime, s *seat, sender *member) error {
 	if s.holder == sender {
 		return errors.New("this is your seat already")
 	}
@@ -214,13 +214,13 @@ func (r *Room) checkGiveSeat(s *seat, sender, newHolder *member) error {
 
 // isSeatFree reports whether anybody may take a seat: nobody holds it, or its holder has been away for
 // Limits.SeatReservation.
-func (r *Room) isSeatFree(now Moment, s *seat) bool {
+func (r *Room) isSeatFree(now RealTime, s *seat) bool {
 	return s.holder == nil || s.holder.conn == nil && now >= s.holder.disconnectedAt+r.config.Limits.SeatReservation
 }
 
 // findFreeNode returns a node that is free and not about to move, None if there is none. It prefers a
 // seat that nobody holds.
-func (r *Room) findFreeNode(now Moment) consensus.NodeID {
+func (r *Room) findFreeNode(now RealTime) consensus.NodeID {
 	abandoned := consensus.None
 	for i := range r.seats {
 		switch s := &r.seats[i]; {

@@ -20,7 +20,7 @@ var errDiverged = errors.New(
 
 // Restore makes the room of a record, and replays its run as far as members may have seen it. If another version of the
 // engine has made the run and it does not replay, it begins again in the lobby.
-func Restore(c Config, id string, encoded []byte, now Moment) (*Room, error) {
+func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	rec, err := decodeRecord(encoded)
 	if err != nil {
 		return nil, err
@@ -40,7 +40,7 @@ func Restore(c Config, id string, encoded []byte, now Moment) (*Room, error) {
 }
 
 // resetRun changes a record so that its script begins again in the lobby, as the next run.
-func (rec *record) resetRun(scriptActions int) {
+func (rec *roomRecord) resetRun(scriptActions int) {
 	rec.Boots += uint32(1 + len(rec.Actions) + scriptActions) // no node can have started more often
 	rec.Run++
 	rec.State = frame.Lobby
@@ -55,7 +55,7 @@ func (rec *record) resetRun(scriptActions int) {
 }
 
 // restore fills an empty room from a record.
-func (r *Room) restore(rec *record) (err error) {
+func (r *Room) restore(rec *roomRecord) (err error) {
 	if r.run, err = r.newRun(rec.Run, rec.Script); err != nil {
 		return fmt.Errorf("read the script of the room: %w", err)
 	}
@@ -84,7 +84,7 @@ func (r *Room) restore(rec *record) (err error) {
 }
 
 // restoreMembers makes the members of a record. None of them is connected.
-func (r *Room) restoreMembers(rec *record) {
+func (r *Room) restoreMembers(rec *roomRecord) {
 	r.ownerKeyHash = rec.Key
 	r.nextMemberNumber = rec.NextMember
 	for _, m := range rec.Members {
@@ -104,7 +104,7 @@ func (r *Room) restoreMembers(rec *record) {
 
 // scheduleActions gives the World the actions of the script and those of the record. It returns the index that each
 // action of the record has among them.
-func (r *Room) scheduleActions(rec *record) (indexes []int, err error) {
+func (r *Room) scheduleActions(rec *roomRecord) (indexes []int, err error) {
 	scripted, setup := r.script.Actions, r.script.Setup
 	setup.IncludeAddedNodes(scripted)
 	var plan []scenario.Action
@@ -124,7 +124,7 @@ func (r *Room) scheduleActions(rec *record) (indexes []int, err error) {
 }
 
 // replayRun brings the run to the state that a record describes.
-func (r *Room) replayRun(rec *record) error {
+func (r *Room) replayRun(rec *roomRecord) error {
 	actionIndexes, err := r.scheduleActions(rec)
 	if err != nil {
 		return err
@@ -141,7 +141,7 @@ func (r *Room) replayRun(rec *record) error {
 
 // replayToHorizon runs the World up to the horizon of a record, with the relay's engines or with the tape. The error is
 // errDiverged if the run does not pass through the state at which the record was made.
-func (r *Room) replayToHorizon(rec *record, actionIndexes []int) error {
+func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 	reachedRecord := false // the run has reached the event at which the record was made
 	restoreQuestionsIfReached := func() {
 		if !reachedRecord && r.world.EventCount() == rec.Events && r.world.Digest() == rec.Digest {
@@ -162,7 +162,7 @@ func (r *Room) replayToHorizon(rec *record, actionIndexes []int) error {
 	restoreQuestionsIfReached()
 	slice := r.beginSlice()
 	for step() {
-		r.recordReplayedAction(rec, actionIndexes)
+		r.appendReplayedAction(rec, actionIndexes)
 		r.drainEvents()
 		restoreQuestionsIfReached()
 		if !r.isSliceOver(slice) {
@@ -182,11 +182,11 @@ func (r *Room) replayToHorizon(rec *record, actionIndexes []int) error {
 	return nil
 }
 
-// recordReplayedAction records the next action of a record, if the World has just done it.
-func (r *Room) recordReplayedAction(rec *record, actionIndexes []int) {
+// appendReplayedAction appends the next action of a record, if the World has just done it.
+func (r *Room) appendReplayedAction(rec *roomRecord, actionIndexes []int) {
 	next := len(r.actions)
 	if next < len(actionIndexes) && r.world.ActionsDone() == actionIndexes[next]+1 {
-		r.recordAction(rec.Actions[next].Did, r.log.Len())
+		r.appendAction(rec.Actions[next].Did, r.log.Len())
 	}
 }
 
@@ -201,7 +201,7 @@ func (r *Room) isTooLargeToRestore() bool {
 }
 
 // restoreQuestions makes the questions as they were when the record was made. Later events may answer them.
-func (r *Room) restoreQuestions(rec *record) {
+func (r *Room) restoreQuestions(rec *roomRecord) {
 	q := &r.questions
 	r.questionMode = rec.Asking
 	q.list, q.lastNumber = rec.Questions, rec.LastQuestion
@@ -212,7 +212,7 @@ func (r *Room) restoreQuestions(rec *record) {
 }
 
 // restoreSeats puts the members on their seats: their tabs may still have the engines.
-func (r *Room) restoreSeats(rec *record) {
+func (r *Room) restoreSeats(rec *roomRecord) {
 	for i, stored := range rec.Seats {
 		s := r.seat(consensus.NodeID(i + 1))
 		if s == nil { // the run begins again, without the nodes that were added
@@ -237,7 +237,7 @@ func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 	if !isUp {
 		return
 	}
-	s.runner, s.workerInstance = s.holder, stored.Instance
+	s.runningMember, s.workerInstance = s.holder, stored.Instance
 	s.tabBehind = !r.hasOwnEngines()
 	if s.tabClosed || stored.Lost {
 		r.markEngineLost(s, frame.TabGone)

@@ -31,10 +31,10 @@ type Stats struct {
 	Actions int // actions that were done
 	Digest  trace.Digest
 	// Since the room was made or restored:
-	TabSteps    int    // steps that tabs have done
-	SentAhead   int    // steps that were sent to tabs before their time
-	MemoryBytes int    // an estimate
-	Retention   Moment // how long the room is kept while it is empty
+	TabSteps    int      // steps that tabs have done
+	SentAhead   int      // steps that were sent to tabs before their time
+	MemoryBytes int      // an estimate
+	Retention   RealTime // how long the room is kept while it is empty
 }
 
 // Room is one live room. It is not safe for concurrent use.
@@ -49,8 +49,8 @@ type Room struct {
 	stats           Stats
 	pace            uint64 // virtual nanoseconds per second
 	hurryEnabled    bool   // the room skips periods in which nothing happens
-	targetUpdatedAt Moment
-	throttledUntil  Moment            // see Config.Throttle
+	targetUpdatedAt RealTime
+	throttledUntil  RealTime          // see Config.Throttle
 	waitCredit      limit.Bucket      // milliseconds for which the World has waited for tabs, see tabDeadline
 	effectsBuffer   consensus.Effects // for the steps of the relay's engines
 	lookaheadBuffer []sim.Work        // for sendAhead
@@ -70,11 +70,11 @@ type Room struct {
 	requestRates, changeRates, joinRates, partRates limit.Table
 	missesByVisitor                                 limit.Shares // questions that they did not answer in time
 
-	unattended      bool   // no member is connected
-	attendedSince   Moment // when a member came into the empty room
-	unattendedSince Moment // when the last member left, or the room was restored
-	emptySince      Moment // when the last connection ended
-	now             Moment // the time of the present call
+	unattended      bool     // no member is connected
+	attendedSince   RealTime // when a member came into the empty room
+	unattendedSince RealTime // when the last member left, or the room was restored
+	emptySince      RealTime // when the last connection ended
+	now             RealTime // the time of the present call
 	endedByOwner    bool
 
 	// Pending output.
@@ -84,16 +84,16 @@ type Room struct {
 	flushRequested   bool // a reply or a change waits for the next flush
 	flushAtOnce      bool // do not wait for the next tick
 	guestFlushBucket limit.Bucket
-	lastFlush        Moment
+	lastFlush        RealTime
 	broadcastRate    limit.Bucket // limits how often frame.Room is sent, see roomStateDue
-	lastBroadcast    Moment       // when frame.Room was sent last
+	lastBroadcast    RealTime     // when frame.Room was sent last
 
 	dirty bool // the room has to be stored
 }
 
 // New makes a room in its lobby. A tab that sends the key in its Hello becomes an owner. The error describes what is
 // wrong with the script.
-func New(c Config, id, script, key string, now Moment) (*Room, error) {
+func New(c Config, id, script, key string, now RealTime) (*Room, error) {
 	r := newEmptyRoom(c, id, now)
 	var err error
 	if r.run, err = r.newRun(1, script); err != nil {
@@ -109,7 +109,7 @@ func New(c Config, id, script, key string, now Moment) (*Room, error) {
 }
 
 // newEmptyRoom makes a room without members and without a run.
-func newEmptyRoom(c Config, id string, now Moment) *Room {
+func newEmptyRoom(c Config, id string, now RealTime) *Room {
 	if c.Limits == (Limits{}) {
 		c.Limits = DefaultLimits()
 	}
@@ -121,7 +121,7 @@ func newEmptyRoom(c Config, id string, now Moment) *Room {
 }
 
 // Connect is called for a new connection. It panics if the peer is connected already.
-func (r *Room) Connect(now Moment, p Peer, from Visitor) {
+func (r *Room) Connect(now RealTime, p Peer, from Visitor) {
 	if r.connByPeer[p] != nil {
 		panic("room: a peer was named twice")
 	}
@@ -153,7 +153,7 @@ func (r *Room) limitConns(c *conn) {
 }
 
 // Drained is called when a frame with Out.ReportDrained was written.
-func (r *Room) Drained(now Moment, p Peer) {
+func (r *Room) Drained(now RealTime, p Peer) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && c.awaitsDrain {
 		c.awaitsDrain = false
@@ -172,7 +172,7 @@ func (r *Room) VisitorOf(p Peer) Visitor {
 
 // Disconnect is called when a connection has ended. The argument orderly is true if the tab closed it with the close
 // code 1000 or 1001, and false if it broke. An unknown peer is ignored.
-func (r *Room) Disconnect(now Moment, p Peer, orderly bool) {
+func (r *Room) Disconnect(now RealTime, p Peer, orderly bool) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil {
 		r.removeConn(now, c, orderly)
@@ -181,10 +181,10 @@ func (r *Room) Disconnect(now Moment, p Peer, orderly bool) {
 }
 
 // Tick lets time pass.
-func (r *Room) Tick(now Moment) { r.update(now) }
+func (r *Room) Tick(now RealTime) { r.update(now) }
 
 // update ends each call of the relay: it handles deadlines, runs the World, and sends the changes to the members.
-func (r *Room) update(now Moment) {
+func (r *Room) update(now RealTime) {
 	r.now = now
 	if r.endedByOwner {
 		r.closeAll()
@@ -206,8 +206,8 @@ func (r *Room) Outs() []Out {
 // Stats returns numbers about the room.
 func (r *Room) Stats() Stats {
 	s := r.stats
-	answerSize, _ := r.answerBytes()
-	s.MemoryBytes = r.memoryBytes() + answerSize
+	effectsSize, _ := r.effectsBytes()
+	s.MemoryBytes = r.memoryBytes() + effectsSize
 	s.Retention = r.retentionTime()
 	s.Events = r.world.EventCount()
 	s.Actions = r.world.ActionsDone()
@@ -217,12 +217,12 @@ func (r *Room) Stats() Stats {
 
 // Over reports whether the room has ended or expired, and is to be dropped and removed
 // from the store.
-func (r *Room) Over(now Moment) bool {
+func (r *Room) Over(now RealTime) bool {
 	return r.endedByOwner || len(r.conns) == 0 && now >= r.emptySince+r.retentionTime()
 }
 
 // EndRun ends the run, since the relay has no memory for more of it. Members can still look at it.
-func (r *Room) EndRun(now Moment) {
+func (r *Room) EndRun(now RealTime) {
 	r.endedEarly = true
 	r.update(now)
 }
@@ -251,7 +251,7 @@ const emptyRoomBytes = 192 << 10
 
 // retentionTime returns how long the room is kept while it is empty. That is shorter if its run has not begun, and shorter
 // still if nobody has entered it.
-func (r *Room) retentionTime() Moment {
+func (r *Room) retentionTime() RealTime {
 	switch limits := &r.config.Limits; {
 	case r.hasBegun():
 		return limits.EmptyRetention

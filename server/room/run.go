@@ -30,7 +30,7 @@ type run struct {
 	endedEarly   bool // the room or the relay has ended the run
 	state        frame.RoomState
 	seats        []seat // by NodeID-1
-	earlierBoots uint32 // the last boot number of earlier runs; late answers of tabs may still carry it
+	earlierBoots uint32 // the last boot number of earlier runs; late effects of tabs may still carry it
 
 	questions  questions
 	game       game

@@ -47,7 +47,7 @@ func TestAnySchedule(t *testing.T) {
 	var sum Stats
 	rapid.Check(t, func(t *rapid.T) {
 		l := newLab(t, scriptOf(t), rapid.Uint64().Draw(t, "draws"))
-		l.lag = Moment(rapid.SampledFrom([]int{0, 1, 30, 400}).Draw(t, "lag")) * Millisecond
+		l.lag = RealTime(rapid.SampledFrom([]int{0, 1, 30, 400}).Draw(t, "lag")) * Millisecond
 		owner := l.newTab("Ada", l.owner)
 		owner.connect()
 		tabs := []*tab{owner}
@@ -96,7 +96,7 @@ func TestAnySchedule(t *testing.T) {
 			case what == 15:
 				x.mute = !x.mute
 			}
-			l.until(Moment(rapid.SampledFrom([]int{0, 1, 10, 120, 900, 11_000}).Draw(t, "for")) * Millisecond)
+			l.until(RealTime(rapid.SampledFrom([]int{0, 1, 10, 120, 900, 11_000}).Draw(t, "for")) * Millisecond)
 		}
 		for _, x := range tabs {
 			x.mute = false

@@ -12,12 +12,12 @@ import (
 type seat struct {
 	node           consensus.NodeID
 	holder         *member // nil: the relay runs the node
-	runner         *member // the member whose tab runs the present boot; nil: the relay does, or the node is down
+	runningMember  *member // the member whose tab runs the present boot; nil: the relay does, or the node is down
 	workerInstance uint64  // identifies the worker of that tab
 	boot           uint32  // how many starts the World has handed out
 	seq            uint32  // how many inputs it has handed out since the last start
 	currentTask    *task   // work that the tab has, or gets when it is back; nil: none
-	latencyMicros  uint32  // the average time that the tab takes to answer
+	latencyMicros  uint32  // the average time that the tab takes for a task
 
 	tabClosed      bool // the holder has closed their tab
 	engineLost     bool // the tab's engine is lost; the relay's engine continues until the node has crashed
@@ -28,7 +28,7 @@ type seat struct {
 	tabBehind     bool
 	catchUpInputs []catchUpInput
 	catchUpBytes  int   // the size of catchUpInputs
-	overdueTask   *task // work that the World has stopped waiting for; the tab has to answer it before it catches up
+	overdueTask   *task // work that the World has stopped waiting for; the tab has to finish it before it catches up
 	shownAsAway   bool  // overdueTask is so late that members see the tab as away
 
 	ownEngine ownSeat // in a run of own engines
@@ -46,14 +46,14 @@ type task struct {
 	virtualTime consensus.Time
 	isStart     bool
 	frame       []byte
-	sentAhead   bool   // the World has not handed it out yet
-	sentAt      Moment // when it was last sent; 0: not yet, because the tab is away
-	neededAt    Moment // when the World began to need the answer
-	diskSent    bool   // the tab was given the bytes of the disk
+	sentAhead   bool     // the World has not handed it out yet
+	sentAt      RealTime // when it was last sent; 0: not yet, because the tab is away
+	neededAt    RealTime // when the World began to need the effects
+	diskSent    bool     // the tab was given the bytes of the disk
 
-	effects      []byte // what the tab has sent so far
-	answered     bool   // effects is complete
-	expectedHash uint64 // hash of the effects of the relay's engine, if that continued without the tab
+	effects       []byte // what the tab has sent so far
+	hasAllEffects bool   // effects is complete
+	expectedHash  uint64 // hash of the effects of the relay's engine, if that continued without the tab
 }
 
 // state returns what members see of a seat.
@@ -69,7 +69,7 @@ func (s *seat) state() frame.SeatState {
 	return frame.SeatAway
 }
 
-// tasks returns the tasks for which the tab may send an answer.
+// tasks returns the tasks for which the tab may send effects.
 func (s *seat) tasks() []*task {
 	return slices.DeleteFunc([]*task{s.currentTask, s.overdueTask}, func(t *task) bool { return t == nil })
 }
@@ -77,14 +77,14 @@ func (s *seat) tasks() []*task {
 func (s *seat) clearOverdue() { s.overdueTask, s.shownAsAway = nil, false }
 
 // tabHasEngine reports whether the node's engine is in a tab. That tab may be disconnected at present.
-func (s *seat) tabHasEngine() bool { return s.runner != nil && !s.engineLost }
+func (s *seat) tabHasEngine() bool { return s.runningMember != nil && !s.engineLost }
 
 // tab returns the connection of the tab that has the engine, nil if there is none.
 func (s *seat) tab() *conn {
 	if !s.tabHasEngine() {
 		return nil
 	}
-	return s.runner.conn
+	return s.runningMember.conn
 }
 
 // hasTabInSync reports whether the tab that has the engine is connected and has missed no input.

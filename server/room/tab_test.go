@@ -29,16 +29,16 @@ type lab struct {
 	t          tb
 	c          Config
 	room       *Room
-	now        Moment
+	now        RealTime
 	peers      Peer
 	tabs       []*tab
 	store      []byte // what was stored last
 	draw       consensus.Rand
-	owner      string // token
-	lag        Moment // how long a tab takes to answer
-	seen       Stats  // of rooms before the relay was restarted
-	hibernates bool   // the host tells of pings when it is asked, and wakes the room for what is due alone
-	ticks      int    // how often it was woken
+	owner      string   // token
+	lag        RealTime // how long a tab takes to answer
+	seen       Stats    // of rooms before the relay was restarted
+	hibernates bool     // the host tells of pings when it is asked, and wakes the room for what is due alone
+	ticks      int      // how often it was woken
 
 	stored durable // what store holds
 }
@@ -89,7 +89,7 @@ type tab struct {
 	quiet   int
 	mute    bool                     // sleeps: does not answer work
 	missed  [][]byte                 // what came meanwhile
-	lag     Moment                   // how much longer than others it takes to answer
+	lag     RealTime                 // how much longer than others it takes to answer
 	lie     func(*consensus.Effects) // changes what it answers
 	file    frame.File               // its own engine, see bring
 	send    []queuedFrame            // on its way to the room
@@ -110,10 +110,10 @@ type tab struct {
 	asked     frame.Questions
 	acted     []string
 	wanted    []frame.Wanted
-	asks      int    // for a sign of life
-	nextPing  Moment // when the next ping is due; 0: none is
-	pinged    Moment // when the last one came to the host; 0: none has
-	noPings   bool   // sends no pings
+	asks      int      // for a sign of life
+	nextPing  RealTime // when the next ping is due; 0: none is
+	pinged    RealTime // when the last one came to the host; 0: none has
+	noPings   bool     // sends no pings
 	drained   bool
 	kept      []byte // what the host keeps with the connection
 	again     bool   // the connection outlived the room: it may be told something twice
@@ -122,7 +122,7 @@ type tab struct {
 }
 
 type queuedFrame struct {
-	at    Moment
+	at    RealTime
 	frame []byte
 }
 
@@ -156,8 +156,8 @@ func (x *tab) connect() {
 	x.l.room.Connect(x.l.now, x.peer, x.from)
 	h := hosting.Hello{
 		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance, File: x.file,
-		Engines:   []hosting.Engine{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "own", Epoch: 1, WorldEpoch: sim.Epoch}},
-		RunNumber: x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
+		Algorithms: []hosting.Algorithm{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "own", Epoch: 1, WorldEpoch: sim.Epoch}},
+		RunNumber:  x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
 	}
 	for id := consensus.NodeID(1); id <= NodesMax; id++ {
 		if e := x.engines[id]; e != nil {
@@ -240,7 +240,7 @@ func (x *tab) receive(b []byte) {
 	switch f := f.(type) {
 	case frame.Joined:
 		x.joined, x.token = f, f.Token
-		x.nextPing = x.l.now + Moment(f.PingMillis)*Millisecond
+		x.nextPing = x.l.now + RealTime(f.PingMillis)*Millisecond
 	case frame.Room:
 		x.room = f
 	case frame.Opened:
@@ -418,7 +418,7 @@ func (l *lab) carry(o Out) {
 }
 
 // until lets a duration pass, and wakes the room whenever it has asked for that.
-func (l *lab) until(real Moment) {
+func (l *lab) until(real RealTime) {
 	l.pump()
 	end := l.now + real
 	for l.now < end {
@@ -453,7 +453,7 @@ func (x *tab) ping() {
 	if !x.sendsPings() || x.l.now < x.nextPing {
 		return
 	}
-	x.nextPing, x.pinged = x.l.now+Moment(x.joined.PingMillis)*Millisecond, x.l.now
+	x.nextPing, x.pinged = x.l.now+RealTime(x.joined.PingMillis)*Millisecond, x.l.now
 	if !x.l.hibernates {
 		x.l.room.Pinged(x.l.now, x.peer, x.l.now)
 	}

@@ -12,7 +12,7 @@ import (
 	"parley/consensus/sim"
 )
 
-// tape records the effects of all steps of own engines, in the order in which the World took them. The relay cannot compute
+// tape holds the effects of all steps of own engines, in the order in which the World took them. The relay cannot compute
 // them again, so a room that is restored reads them from here.
 type tape struct {
 	deflated   bytes.Buffer  // DEFLATE without a final block; each step is its length as a varint, then its effects
@@ -62,7 +62,7 @@ func readStep(steps *bufio.Reader) *consensus.Effects {
 // replayTape returns a function that does the next step of a stored run, and reports whether there was one. It calls
 // beforeStep before each step of an engine. If the tape ends before the horizon, that step stays unfinished in
 // currentWork.
-func (r *Room) replayTape(rec *record, beforeStep func()) func() bool {
+func (r *Room) replayTape(rec *roomRecord, beforeStep func()) func() bool {
 	r.tape.deflated.Write(rec.Tape)
 	steps := bufio.NewReader(flate.NewReader(bytes.NewReader(rec.Tape)))
 	return func() bool {

@@ -31,13 +31,13 @@ const allExcusedWait = 8 * Second
 // probationDoublingsMax is how often a member's probation can double, see setMisses.
 const probationDoublingsMax = 10
 
-// waitDeadline returns until when the World waits if nobody answers, or 0 if it does not wait.
-func (r *Room) waitDeadline() Moment {
+// waitDeadline returns until when the World waits if nothing arrives, or 0 if it does not wait.
+func (r *Room) waitDeadline() RealTime {
 	if r.currentWork != nil && r.hasOwnEngines() {
 		return r.ownDeadline(r.seat(r.currentWork.Node))
 	}
 	if r.currentWork != nil {
-		if s := r.seat(r.currentWork.Node); s.hasTabInSync() && s.currentTask != nil && !s.currentTask.answered {
+		if s := r.seat(r.currentWork.Node); s.hasTabInSync() && s.currentTask != nil && !s.currentTask.hasAllEffects {
 			return r.tabDeadline(s.currentTask)
 		}
 		return 0
@@ -46,7 +46,7 @@ func (r *Room) waitDeadline() Moment {
 }
 
 // questionDeadline returns until when the World waits for the answers of members, or 0 if it does not.
-func (r *Room) questionDeadline() (until Moment) {
+func (r *Room) questionDeadline() (until RealTime) {
 	questions := &r.questions
 	if questions.deadline == 0 || r.awaitsLessonQuestion() {
 		return questions.deadline
@@ -69,27 +69,27 @@ func (r *Room) questionDeadline() (until Moment) {
 }
 
 // answerDeadline returns until when the World waits for the answer of a member.
-func (r *Room) answerDeadline(m *member) Moment {
+func (r *Room) answerDeadline(m *member) RealTime {
 	if m.conn == nil {
 		return min(r.questions.deadline, m.disconnectedAt+reconnectGrace)
 	}
 	return r.questions.deadline
 }
 
-// tabDeadline returns until when the World waits for the answer of a tab. While an operation is pending the wait is
+// tabDeadline returns until when the World waits for the effects of a tab. While an operation is pending the wait is
 // short, since several tabs may have work that was sent ahead. A tab that connects again gets its task again, but no
 // more time.
-func (r *Room) tabDeadline(t *task) Moment {
+func (r *Room) tabDeadline(t *task) RealTime {
 	if len(r.pendingOps) > 0 {
 		return min(t.sentAt, t.neededAt) + freeWait
 	}
-	credit := Moment(r.waitCredit.TokensLeft(int64(t.neededAt), waitCreditRate)) * Millisecond
-	return t.neededAt + min(r.config.Limits.AnswerTimeout, max(freeWait, credit))
+	credit := RealTime(r.waitCredit.TokensLeft(int64(t.neededAt), waitCreditRate)) * Millisecond
+	return t.neededAt + min(r.config.Limits.EffectsTimeout, max(freeWait, credit))
 }
 
 // chargeWait takes the time that the World has waited for a task from the credit, however the wait has ended.
-func (r *Room) chargeWait(now Moment, t *task) {
-	if waited := min(now-t.neededAt, r.config.Limits.AnswerTimeout) - freeWait; waited > 0 {
+func (r *Room) chargeWait(now RealTime, t *task) {
+	if waited := min(now-t.neededAt, r.config.Limits.EffectsTimeout) - freeWait; waited > 0 {
 		r.waitCredit.Spend(int64(now), waitCreditRate, int(waited/Millisecond))
 	}
 }
@@ -149,7 +149,7 @@ func (r *Room) isAddressedTo(q *question, m *member) bool {
 
 // updateAnswerTimer starts the time for answers when the World stops at a question. It lets the World continue when all
 // have answered or the time is up.
-func (r *Room) updateAnswerTimer(now Moment) {
+func (r *Room) updateAnswerTimer(now RealTime) {
 	if r.unattended {
 		return
 	}
@@ -167,7 +167,7 @@ func (r *Room) updateAnswerTimer(now Moment) {
 }
 
 // setAnswerDeadline starts the time for answers, or ends it if the deadline is 0.
-func (r *Room) setAnswerDeadline(deadline Moment) {
+func (r *Room) setAnswerDeadline(deadline RealTime) {
 	r.questions.deadline = deadline
 	r.questions.changed = true
 	r.resetTarget()
@@ -176,7 +176,7 @@ func (r *Room) setAnswerDeadline(deadline Moment) {
 // excuse lets the World continue without a member's answers, until the member answers again.
 func (r *Room) excuse(m *member) { r.setProbation(m, max(m.probationAnswers, 1)) }
 
-// setMisses records how many questions a member did not answer in time. A new member starts with the misses of their
+// setMisses stores how many questions a member did not answer in time. A new member starts with the misses of their
 // address. After one miss, the member has to give one answer before the World waits for them again. Each further miss
 // doubles that number. So nobody can make the class wait often by answering now and then, or by joining again.
 func (r *Room) setMisses(m *member, misses int) {
@@ -192,13 +192,13 @@ func (r *Room) setProbation(m *member, answers int) {
 	m.probationAnswers = answers
 }
 
-// closeQuestions closes the questions for which the World has waited, and records which members have not answered.
+// closeQuestions closes the questions for which the World has waited, and counts the misses of members.
 func (r *Room) closeQuestions() {
 	questions := &r.questions
 	if questions.deadline == 0 {
 		return
 	}
-	r.recordMisses()
+	r.countMisses()
 	for i := range questions.list {
 		questions.list[i].Open = false
 	}
@@ -209,9 +209,9 @@ func (r *Room) closeQuestions() {
 	r.setAnswerDeadline(0)
 }
 
-// recordMisses counts a miss for each member whose answer the World has waited for in vain, and one for each of their
+// countMisses counts a miss for each member whose answer the World has waited for in vain, and one for each of their
 // addresses.
-func (r *Room) recordMisses() {
+func (r *Room) countMisses() {
 	var countedVisitors []Visitor
 	for _, m := range r.members {
 		deadline := r.answerDeadline(m)
@@ -234,7 +234,7 @@ func (r *Room) recordMisses() {
 // missesMax bounds the memory of Room.missesByVisitor. A class does not miss that many questions.
 const missesMax = 1000
 
-// countMiss records that a visitor has not answered a question in time. After missesMax, the room forgets all of them.
+// countMiss notes that a visitor has not answered a question in time. After missesMax, the room forgets all of them.
 func (r *Room) countMiss(v Visitor) {
 	if r.missesByVisitor.Total() >= missesMax {
 		r.missesByVisitor = limit.Shares{}

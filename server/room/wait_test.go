@@ -162,7 +162,7 @@ func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
 	const whole = frame.AnswerMillisMax * Millisecond
 	for name, c := range map[string]struct {
 		before, then func(l *lab, ada, fay *tab) // before the question is asked, and a second after it
-		waits        Moment                      // from the question on
+		waits        RealTime                    // from the question on
 		misses       int
 		excused      bool
 	}{
@@ -263,13 +263,13 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 	}
 }
 
-// The World waits for a tab as long as Limits.AnswerTimeout while the room has credit. When slow answers have used that up, it
+// The World waits for a tab as long as Limits.EffectsTimeout while the room has credit. When slow answers have used that up, it
 // waits only briefly.
 func TestSlowTabsUseUpTheCredit(t *testing.T) {
-	for _, lag := range []Moment{200 * Millisecond, Second} { // in time, and too late
+	for _, lag := range []RealTime{200 * Millisecond, Second} { // in time, and too late
 		l, tabs := class(t, "nodes 5\n", 80)
-		patience := func() Moment { return l.room.tabDeadline(&task{neededAt: l.now}) - l.now }
-		if got := patience(); got != l.c.Limits.AnswerTimeout {
+		patience := func() RealTime { return l.room.tabDeadline(&task{neededAt: l.now}) - l.now }
+		if got := patience(); got != l.c.Limits.EffectsTimeout {
 			t.Errorf("at first the World waits for %d ms", got/Millisecond)
 		}
 		for _, x := range tabs {
@@ -277,7 +277,7 @@ func TestSlowTabsUseUpTheCredit(t *testing.T) {
 		}
 		tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
 		tabs[0].conduct(frame.Play, 0, 0)
-		if l.until(20 * Second); patience() >= l.c.Limits.AnswerTimeout {
+		if l.until(20 * Second); patience() >= l.c.Limits.EffectsTimeout {
 			t.Errorf("after answers that take %d ms, the World still waits for %d ms", lag/Millisecond, patience()/Millisecond)
 		}
 	}
@@ -307,9 +307,9 @@ func TestReconnectingRenewsNoWait(t *testing.T) {
 func TestThrottle(t *testing.T) {
 	l, tabs := class(t, "nodes 5\nclients 8\npace 10000/s\n", 1)
 	const perEffort = Millisecond
-	var allowedUntil Moment
-	l.room.config.Throttle = func(now Moment, effort int) Moment {
-		allowedUntil = max(allowedUntil, now) + Moment(effort)*perEffort
+	var allowedUntil RealTime
+	l.room.config.Throttle = func(now RealTime, effort int) RealTime {
+		allowedUntil = max(allowedUntil, now) + RealTime(effort)*perEffort
 		return allowedUntil
 	}
 	tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// sendAheadTime is how early work is sent to a tab, in real time at the present pace. A tab that answers within
+	// sendAheadTime is how early work is sent to a tab, in real time at the present pace. A tab that sends its effects within
 	// this time slows nobody down. An action skips at most this time.
 	sendAheadTime = 200 * Millisecond
 	// actionTimeUnit is the unit to which the times of actions are rounded up, so that links are short.
@@ -20,7 +20,7 @@ const (
 )
 
 // runWorld runs the World up to the present time, or until it has to wait for a tab.
-func (r *Room) runWorld(now Moment) {
+func (r *Room) runWorld(now RealTime) {
 	r.updateTarget(now)
 	r.stoppedMidway = false
 	if !r.hasBegun() {
@@ -43,8 +43,8 @@ func (r *Room) runWorld(now Moment) {
 	}
 }
 
-// runSlice lets the World take steps until nothing is due, a tab has to answer first, or the slice of work is over.
-func (r *Room) runSlice(now Moment) {
+// runSlice lets the World take steps until nothing is due, a tab's effects are missing, or the slice of work is over.
+func (r *Room) runSlice(now RealTime) {
 	slice := r.beginSlice()
 	for {
 		if r.currentWork == nil {
@@ -71,7 +71,7 @@ func (r *Room) runIsOver() bool {
 }
 
 // advance takes the next step: a pending operation, or else the World's next work. It reports whether there was one.
-func (r *Room) advance(now Moment) bool {
+func (r *Room) advance(now RealTime) bool {
 	if r.runIsOver() {
 		r.markRunOver()
 		return false
@@ -90,7 +90,7 @@ func (r *Room) advance(now Moment) bool {
 
 // advanceToOperation takes one step towards the first pending operation, or performs it. All work that was sent ahead
 // comes first.
-func (r *Room) advanceToOperation(now Moment) {
+func (r *Room) advanceToOperation(now RealTime) {
 	until, sentAhead := r.latestSentAhead()
 	if !sentAhead {
 		until = r.world.Now()
@@ -115,7 +115,7 @@ func (r *Room) advanceToOperation(now Moment) {
 
 // stepWorld lets the World take its next step, no later than until, and dispatches the work of that step if it has any.
 // It reports whether there was a step.
-func (r *Room) stepWorld(now Moment, until consensus.Time) bool {
+func (r *Room) stepWorld(now RealTime, until consensus.Time) bool {
 	w, more := r.world.StepOnce(until)
 	if w != nil {
 		r.dispatchWork(now, w)
@@ -125,7 +125,7 @@ func (r *Room) stepWorld(now Moment, until consensus.Time) bool {
 
 // stepToNotable runs to the next moment at which something happens. Stepping ends with the first notable event. It
 // reports whether the World can advance further.
-func (r *Room) stepToNotable(now Moment) bool {
+func (r *Room) stepToNotable(now RealTime) bool {
 	r.drainEvents()
 	if !r.stepping {
 		return false
@@ -163,7 +163,7 @@ func isNotable(k trace.Kind) bool {
 }
 
 // dispatchWork makes w the present work, and sends it to the tab that runs its node.
-func (r *Room) dispatchWork(now Moment, w *sim.Work) {
+func (r *Room) dispatchWork(now RealTime, w *sim.Work) {
 	r.currentWork = w
 	s := r.seat(w.Node)
 	s.boot, s.seq = r.nextBootAndSeq(s, w)
@@ -193,17 +193,17 @@ func (r *Room) nextBootAndSeq(s *seat, w *sim.Work) (boot, seq uint32) {
 	return s.boot, s.seq + 1
 }
 
-// assignEngine makes the holder of a seat the runner of its node, which starts now. The runner does not change if the
+// assignEngine lets the holder of a seat run its node, which starts now. The running member does not change if the
 // start was sent ahead to a tab whose engine has been lost since.
 func (r *Room) assignEngine(s *seat) {
-	if s.runner != s.holder && !s.engineLost {
-		s.runner, s.workerInstance = s.holder, 0
+	if s.runningMember != s.holder && !s.engineLost {
+		s.runningMember, s.workerInstance = s.holder, 0
 	}
 	s.catchUpInputs, s.catchUpBytes = nil, 0
 	if r.hasOwnEngines() {
 		r.assignOwnEngine(s)
 	}
-	if s.runner != nil && s.tabClosed {
+	if s.runningMember != nil && s.tabClosed {
 		r.markEngineLost(s, frame.TabGone)
 	}
 }
@@ -215,7 +215,7 @@ const (
 )
 
 // sendWork makes w the task of a seat, and sends it to the tab.
-func (r *Room) sendWork(now Moment, s *seat, w *sim.Work, early bool) {
+func (r *Room) sendWork(now RealTime, s *seat, w *sim.Work, early bool) {
 	t := &task{virtualTime: w.At, isStart: w.Input.Kind == consensus.InputStart, sentAhead: early, neededAt: now}
 	if t.isStart {
 		s.tabBehind = false
@@ -232,10 +232,10 @@ func (r *Room) sendWork(now Moment, s *seat, w *sim.Work, early bool) {
 	r.transmitTask(now, s)
 }
 
-// transmitTask sends the unanswered task of a seat to its tab, if the tab is connected.
-func (r *Room) transmitTask(now Moment, s *seat) {
+// transmitTask sends the unfinished task of a seat to its tab, if the tab is connected.
+func (r *Room) transmitTask(now RealTime, s *seat) {
 	t := s.currentTask
-	if c := s.tab(); c != nil && !t.answered {
+	if c := s.tab(); c != nil && !t.hasAllEffects {
 		if t.isStart {
 			s.workerInstance = c.workerInstance
 			r.dirty = true
@@ -264,9 +264,9 @@ func (r *Room) engineConfigOf(w *sim.Work) hosting.Config {
 	return hosting.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
 }
 
-// completeWork completes the work that the World has handed out, unless a tab has to answer first. It
+// completeWork completes the work that the World has handed out, unless a tab's effects are missing. It
 // reports whether it did.
-func (r *Room) completeWork(now Moment) bool {
+func (r *Room) completeWork(now RealTime) bool {
 	s := r.seat(r.currentWork.Node)
 	if r.hasOwnEngines() {
 		return r.completeOwnWork(now, s)
@@ -281,15 +281,15 @@ func (r *Room) completeWork(now Moment) bool {
 	if t != nil {
 		r.chargeWait(now, t)
 	}
-	answered := t != nil && t.answered
-	expectsAnswer := s.tabHasEngine() && !s.tabBehind
-	if expectsAnswer && !answered {
+	hasEffects := t != nil && t.hasAllEffects
+	expectsEffects := s.tabHasEngine() && !s.tabBehind
+	if expectsEffects && !hasEffects {
 		s.continueWithoutTab()
 	}
 	if r.inLesson() || s.tabBehind && !s.engineLost {
 		r.keepInput(s, r.currentWork)
 	}
-	fx, refused := r.verifyEffects(s, t, answered)
+	fx, refused := r.verifyEffects(s, t, hasEffects)
 	r.applyEffects(s, fx)
 	if refused {
 		r.rejectTab(now, s)
@@ -311,15 +311,15 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 
 // verifyEffects lets the relay's engine do the present work. It returns the tab's effects if they are the same, and
 // otherwise the relay's. The result refused is true if the tab has sent wrong effects.
-func (r *Room) verifyEffects(s *seat, t *task, answered bool) (fx *consensus.Effects, refused bool) {
+func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.Effects, refused bool) {
 	r.effectsBuffer.Reset()
 	r.host.Step(r.currentWork, &r.effectsBuffer)
 	isOverdue := t != nil && t == s.overdueTask
-	if !s.tabHasEngine() || !answered && !isOverdue {
+	if !s.tabHasEngine() || !hasEffects && !isOverdue {
 		return &r.effectsBuffer, false
 	}
 	expected := hosting.AppendEffects(nil, &r.effectsBuffer)
-	if !answered {
+	if !hasEffects {
 		t.expectedHash = consensus.Hash(expected)
 		return &r.effectsBuffer, false
 	}
@@ -335,9 +335,9 @@ func (r *Room) verifyEffects(s *seat, t *task, answered bool) (fx *consensus.Eff
 }
 
 // rejectTab takes the node from a tab whose effects differ from those of the relay's engine.
-func (r *Room) rejectTab(now Moment, s *seat) {
+func (r *Room) rejectTab(now RealTime, s *seat) {
 	tab := s.tab()
-	r.takeOver(s, frame.BadTabAnswer)
+	r.takeOver(s, frame.WrongTabEffects)
 	if tab != nil {
 		r.removeConn(now, tab, connClosed)
 		r.sendClose(tab, hosting.CloseWrongEffects,
@@ -349,8 +349,8 @@ func (r *Room) rejectTab(now Moment, s *seat) {
 const eventsPerDrain = 1024
 
 // sendAhead sends work ahead of its time if it is certain to come. So several tabs work at once, and
-// their answers are there when the World needs them.
-func (r *Room) sendAhead(now Moment) {
+// their effects are there when the World needs them.
+func (r *Room) sendAhead(now RealTime) {
 	if !r.isRunning() || r.stepping || len(r.pendingOps) > 0 || r.runIsOver() {
 		return
 	}
@@ -370,7 +370,7 @@ func (r *Room) sendAhead(now Moment) {
 		case s.currentTask != nil, r.currentWork != nil && r.currentWork.Node == w.Node: // the node has unfinished work
 		case isStart && r.hasOwnEngines(): // the member may bring another file before the start
 		case isStart && holderConnected && !s.engineLost:
-			s.runner = s.holder
+			s.runningMember = s.holder
 			r.sendWork(now, s, w, workAhead)
 		case !isStart && s.hasTabInSync():
 			r.sendWork(now, s, w, workAhead)

@@ -58,7 +58,7 @@ func loneNode(t *testing.T) (l *lab, ada *tab, timer consensus.Time) {
 }
 
 // runToLead lets time pass until the World is at most a span of real time before a moment.
-func (l *lab) runToLead(lead Moment, at consensus.Time) {
+func (l *lab) runToLead(lead RealTime, at consensus.Time) {
 	for l.room.world.Now()+l.room.virtualSpan(lead) < at {
 		l.until(tickInterval)
 	}
@@ -140,7 +140,7 @@ func TestAnActionIsNotPutOffByWorkThatIsSentAhead(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)
 	for i, x := range tabs[1:] {
-		x.lag = Moment(7+3*i) * Millisecond
+		x.lag = RealTime(7+3*i) * Millisecond
 	}
 	waited := 0
 	for range 10 {

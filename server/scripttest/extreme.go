@@ -157,7 +157,7 @@ func (g generator) action() string {
 	)
 }
 
-// membership returns a random configuration. It can name machines that do not exist.
+// membership returns a random configuration. It can name nodes that do not exist.
 func (g generator) membership() (m consensus.Membership) {
 	for _, set := range m.Sets() {
 		for range pick(g, 0, 0, 1, 4) {

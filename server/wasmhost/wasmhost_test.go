@@ -65,13 +65,13 @@ func TestOurAlgorithmsAsOwnEngines(t *testing.T) {
 			w := start(t, file, storm)
 			w.RunUntil(3*consensus.Second, 0)
 			_, events := w.Drain()
-			judge, state, count := search.NewJudge(w), trace.NewState(5, 2), map[trace.Kind]int{}
+			checker, state, count := search.NewAnswerChecker(w), trace.NewState(5, 2), map[trace.Kind]int{}
 			for i := range events {
-				judge.Observe(&events[i], uint32(i))
+				checker.Observe(&events[i], uint32(i))
 				state.Apply(&events[i])
 				count[events[i].Kind]++
 			}
-			if broken, _, _ := judge.BrokenPromise(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
+			if broken, _, _ := checker.BrokenPromise(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
 				t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.HaltReason())
 			}
 			for id := consensus.NodeID(1); id <= 5; id++ {

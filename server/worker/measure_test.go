@@ -198,8 +198,8 @@ func look(t *testing.T, url, room string) *websocket.Conn {
 	}
 	ws.SetReadLimit(-1)
 	h := &hosting.Hello{Room: room, Name: "Looker", Instance: rand.Uint64()}
-	for _, e := range registry.Engines() {
-		h.Engines = append(h.Engines, e.Engine)
+	for _, a := range registry.TabAlgorithms() {
+		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	if err := ws.Write(context.Background(), websocket.MessageBinary, hosting.Append(nil, h)); err != nil {
 		t.Fatal(err)

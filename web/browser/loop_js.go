@@ -73,8 +73,8 @@ func start() {
 	callback.Yield()
 	texts.Use(boot.Get("language").String(), boot.Get("texts").String())
 	b.translateTitle()
-	workers, links := b.newWorkers(boot.Get("engines").Length())
-	b.page = page.New(links, storage{})
+	workers, ports := b.newWorkers(boot.Get("engines").Length())
+	b.page = page.New(ports, storage{})
 	b.page.Fold = page.ParseFolds(b.html.Get("dataset").Get("fold").String()) // boot.js has set it
 	b.openContent()
 	b.screen = new(components.Screen)
@@ -109,15 +109,15 @@ func (b *browser) translateTitle() {
 	}
 }
 
-// newWorkers returns the workers, and the same workers as links for the player.
-func (b *browser) newWorkers(count int) ([]*worker, []player.Link) {
+// newWorkers returns the workers, and the same workers as ports for the player.
+func (b *browser) newWorkers(count int) ([]*worker, []player.Port) {
 	workers := make([]*worker, count)
-	links := make([]player.Link, count)
+	ports := make([]player.Port, count)
 	for i := range workers {
 		workers[i] = newWorker(b, i)
-		links[i] = workers[i]
+		ports[i] = workers[i]
 	}
-	return workers, links
+	return workers, ports
 }
 
 // openContent opens what the address asks for: on the site itself, or as a lesson or a figure in an article.

@@ -107,7 +107,7 @@ func (b *browser) popoverNodeCircle() (x, y, radius float64) {
 	switch b.page.Popover.Kind {
 	case page.PopoverNode, page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
 		id = b.page.Side().Selected.Node
-	case page.PopoverLinkTo:
+	case page.PopoverPeerChoice:
 		id = b.page.Popover.Node
 	}
 	ring := b.painters.sides[b.page.Player.FocusedIndex].ring

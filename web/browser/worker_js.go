@@ -7,7 +7,7 @@ import (
 	"parley/web/callback"
 )
 
-// worker is the player.Link to the Web Worker of a side, or to a Web Worker for searches. boot.js starts the first one.
+// worker is the player.Port to the Web Worker of a side, or to a Web Worker for searches. boot.js starts the first one.
 type worker struct {
 	browser     *browser
 	side        int

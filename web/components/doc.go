@@ -10,7 +10,7 @@
 //	acts.go       the buttons below the ring
 //	popover.go    the small panel beside what was clicked
 //	faults.go     the faults that this panel offers; operate.go: the operations; variants.go: partial connectivity
-//	settings.go   the settings of one node or link in that panel
+//	settings.go   the settings of one node or network link in that panel
 //	notices.go    messages that appear over the scene
 //	why.go        the feed: what happened, and by which rule
 //	inspector.go  every field of what is selected
@@ -26,7 +26,7 @@
 //	classroom.go  the questions of a live room, and its wall (the view for a projector)
 //	mine.go       the node that a member of a room runs
 //	game.go       the game "Who is it?"
-//	trials.go     why clients waited after a fault, in both runs, and with 100 other seeds
+//	outages.go    why clients waited after a fault, in both runs, and with 100 other seeds
 //	transport.go  play, step, speed
 //	sharing.go    the dialog that offers the run to others
 //	own.go        the dialog that takes an own engine, and the panel about it

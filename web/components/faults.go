@@ -72,9 +72,9 @@ func (c *Popover) addPause(id consensus.NodeID, d consensus.Duration) {
 	c.addAction("pause", pause, "process", id.String(), "time", view.FormatSpan(d))
 }
 
-// addPeerFaults offers the faults that need other nodes: cut links, and lies.
+// addPeerFaults offers the faults that need other nodes: cut network links, and lies.
 func (c *Popover) addPeerFaults(p *page.Page, id consensus.NodeID) {
-	c.addButton("cut-to", "x", func() { p.AskForLinkEnd(id) }, "node", id.String())
+	c.addButton("cut-to", "x", func() { p.AskForPeer(id) }, "node", id.String())
 	c.addButton("isolate", "", func() { p.Isolate(id) }, "node", id.String())
 	// Only lessons about Byzantine algorithms offer lies. In other lessons, a lie would make the tasks trivial.
 	protocol := p.Side().Run.Protocol
@@ -137,9 +137,9 @@ func (c *Popover) fillMessage(p *page.Page) {
 	c.addButton("inspect", "", p.Inspect)
 }
 
-// fillLink offers to cut or heal the selected link, in each direction and in both.
-func (c *Popover) fillLink(p *page.Page) {
-	a, b := p.Side().Selected.Link[0], p.Side().Selected.Link[1]
+// fillNetworkLink offers to cut or heal the selected network link, in each direction and in both.
+func (c *Popover) fillNetworkLink(p *page.Page) {
+	a, b := p.Side().Selected.NetworkLink[0], p.Side().Selected.NetworkLink[1]
 	st := p.Side().State()
 	c.Kind = "link"
 	c.Title = texts.Get("pop.link", "one", a.String(), "other", b.String())
@@ -152,32 +152,32 @@ func (c *Popover) fillLink(p *page.Page) {
 		if st.Cuts[from].Has(to) {
 			name = "heal-link"
 		}
-		c.addButton(name, "", func() { p.ToggleLink(from, to) }, "from", from.String(), "to", to.String())
+		c.addButton(name, "", func() { p.ToggleNetworkLink(from, to) }, "from", from.String(), "to", to.String())
 	}
 	if !a.IsNode() || !b.IsNode() {
 		return
 	}
-	c.addLinkSettings(a, b)
+	c.addNetworkSettings(a, b)
 	if cut := st.Cuts[a].Has(b); cut == st.Cuts[b].Has(a) {
 		name := "cut-both"
 		if cut {
 			name = "heal-both"
 		}
 		c.addButton(name, "", func() {
-			p.ToggleLink(a, b)
-			p.ToggleLink(b, a)
+			p.ToggleNetworkLink(a, b)
+			p.ToggleNetworkLink(b, a)
 		}, "one", a.String(), "other", b.String())
 	}
 }
 
-// fillLinkEndChoice asks for the other end of a link.
-func (c *Popover) fillLinkEndChoice(p *page.Page) {
+// fillPeerChoice asks for the other end of a network link.
+func (c *Popover) fillPeerChoice(p *page.Page) {
 	from := p.Popover.Node
 	c.Kind = "link-to"
 	c.Title, c.Description = texts.Get("pop.link-to", "node", from.String()), texts.Get("pop.link-to.says", "node", from.String())
 	for i := range p.Side().State().Nodes {
 		if id := consensus.NodeID(i + 1); id != from {
-			button := c.addButton("to", "", func() { p.ChooseLinkEnd(id) }, "from", from.String(), "to", id.String())
+			button := c.addButton("to", "", func() { p.ChoosePeer(id) }, "from", from.String(), "to", id.String())
 			button.Label = id.String()
 		}
 	}

@@ -115,7 +115,7 @@ func (c *Popover) fillAdd(p *page.Page) {
 	}
 }
 
-// fillVoters lets the visitor choose the new voters, among the machines that exist and those that can be added.
+// fillVoters lets the visitor choose the new voters, among the nodes that exist and those that can be added.
 func (c *Popover) fillVoters(p *page.Page) {
 	if !c.beginOperatorPage(p, "voters") {
 		return
@@ -128,10 +128,10 @@ func (c *Popover) fillVoters(p *page.Page) {
 	c.addLeaveJointSetting(p)
 }
 
-// addVoterToggles adds a button for each machine that can become a voter.
+// addVoterToggles adds a button for each node that can become a voter.
 func (c *Popover) addVoterToggles(p *page.Page) {
 	s := p.Side()
-	// The list offers at least two new machines, and always one more than are chosen.
+	// The list offers at least two new nodes, and always one more than are chosen.
 	existing := len(s.State().Nodes)
 	chosenNew := p.Popover.ChosenNodes.Minus(consensus.FirstNodes(existing)).Len()
 	offered := existing + max(2, chosenNew+1)

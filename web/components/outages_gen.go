@@ -157,7 +157,7 @@ func (c *Outages) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(c.StartLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.Trials.Start() },
+				Func:      func(event vugu.DOMEvent) { c.Failovers.Start() },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -173,8 +173,8 @@ func (c *Outages) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "progress", Attr: []vugu.VGAttribute(nil)}
 					vgparent.AppendChild(vgn)
 					vgn.AddAttrInterface("aria-label", T("trials.title"))
-					vgn.AddAttrInterface("max", c.TotalTrials)
-					vgn.AddAttrInterface("value", c.FinishedTrials)
+					vgn.AddAttrInterface("max", c.TotalSeeds)
+					vgn.AddAttrInterface("value", c.FinishedSeeds)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
@@ -187,7 +187,7 @@ func (c *Outages) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(T("trials.stop"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.Trials.Stop() },
+						Func:      func(event vugu.DOMEvent) { c.Failovers.Stop() },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -312,9 +312,9 @@ func (c *Outages) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "range"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "seed-picked"}, vugu.VGAttribute{Namespace: "", Key: "min", Val: "1"}, vugu.VGAttribute{Namespace: "", Key: "step", Val: "1"}}}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("aria-valuetext", c.PickedText)
-						vgn.AddAttrInterface("max", c.FinishedTrials)
+						vgn.AddAttrInterface("max", c.FinishedSeeds)
 						{
-							b, err := vjson.Marshal(c.PickedTrial + 1)
+							b, err := vjson.Marshal(c.PickedIndex + 1)
 							if err != nil {
 								panic(err)
 							}
@@ -322,7 +322,7 @@ func (c *Outages) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						}
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "input",
-							Func:      func(event vugu.DOMEvent) { c.Page.Trials.Pick(sliderValue(event) - 1) },
+							Func:      func(event vugu.DOMEvent) { c.Page.Failovers.Pick(sliderValue(event) - 1) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
@@ -338,7 +338,7 @@ func (c *Outages) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(c.OpenLabel)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.OpenTrial(c.PickedTrial) },
+						Func:      func(event vugu.DOMEvent) { c.OpenFailover(c.PickedIndex) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}

@@ -69,10 +69,10 @@ func newPopover(p *page.Page) Popover {
 		c.fillEntry(p)
 	case page.PopoverMessage:
 		c.fillMessage(p)
-	case page.PopoverLink:
-		c.fillLink(p)
-	case page.PopoverLinkTo:
-		c.fillLinkEndChoice(p)
+	case page.PopoverNetworkLink:
+		c.fillNetworkLink(p)
+	case page.PopoverPeerChoice:
+		c.fillPeerChoice(p)
 	case page.PopoverPartition:
 		c.fillPartition(p)
 	case page.PopoverLie:

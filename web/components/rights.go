@@ -69,9 +69,9 @@ func popoverAction(p *page.Page) (action scenario.Action, ok bool) {
 		return scenario.Action{Kind: scenario.Crash, Node: selected.Node}, true
 	case page.PopoverClient:
 		return scenario.Action{Kind: scenario.Request, Node: selected.Node}, true
-	case page.PopoverLink:
-		return scenario.Action{Kind: scenario.Cut, Node: selected.Link[0], Peer: selected.Link[1]}, true
-	case page.PopoverLinkTo:
+	case page.PopoverNetworkLink:
+		return scenario.Action{Kind: scenario.Cut, Node: selected.NetworkLink[0], Peer: selected.NetworkLink[1]}, true
+	case page.PopoverPeerChoice:
 		return scenario.Action{Kind: scenario.Cut, Node: p.Popover.Node}, true
 	case page.PopoverMessage:
 		return scenario.Action{Kind: scenario.Drop, Node: selected.Node}, true

@@ -10,7 +10,7 @@ import (
 	"parley/web/view"
 )
 
-// Setting is a value of one node or link in the popover, with the values that it can be set to.
+// Setting is a value of one node or network link in the popover, with the values that it can be set to.
 type Setting struct {
 	Name, Label, Description string
 	Choices                  []Choice
@@ -45,15 +45,15 @@ func (c *Popover) addNodeSettings(id consensus.NodeID) {
 	}, "node", id.String())
 }
 
-// addLinkSettings adds the dials of both directions of a link.
-func (c *Popover) addLinkSettings(a, b consensus.NodeID) {
+// addNetworkSettings adds the dials of both directions of a network link.
+func (c *Popover) addNetworkSettings(a, b consensus.NodeID) {
 	for _, d := range [...]scenario.Dial{scenario.Latency, scenario.Jitter, scenario.LossRate} {
 		c.addDialSetting("way", d, a, b)
 		c.addDialSetting("way", d, b, a)
 	}
 }
 
-// addDialSetting adds the setting for a dial of a link, or of a node if to is None.
+// addDialSetting adds the setting for a dial of a network link, or of a node if to is None.
 func (c *Popover) addDialSetting(name string, d scenario.Dial, from, to consensus.NodeID) {
 	label, description := view.DialLabel(d)
 	current := c.Side().Run.Dial(c.Side().State(), d, from, to)

@@ -18,7 +18,7 @@ type Trace struct {
 	*page.Page
 	Title, SourceText, Note string
 	PartText                string // describes the part of a long trace that is shown; "" if all of it is shown
-	PartStartStep           int    // where that part begins, from 0 to partSteps
+	PartStartPosition       int    // where that part begins, from 0 to partPositions
 	Checks                  []TraceCheck
 	MissingData             []string
 }
@@ -33,13 +33,13 @@ type TraceCheck struct {
 // checkStateOrder is the order in which the panel lists the verdicts.
 var checkStateOrder = []string{"broken", "holds", "unchecked"}
 
-// partSteps is the number of positions of the slider that chooses where the shown part begins.
-const partSteps = 1000
+// partPositions is the number of positions of the slider that chooses where the shown part begins.
+const partPositions = 1000
 
 // SlidePart shows the part that begins at a position of the slider.
 func (c *Trace) SlidePart(value string) {
-	step, _ := strconv.Atoi(value)
-	c.ShowPart(c.Side().Run.Source.Length / partSteps * consensus.Time(step))
+	position, _ := strconv.Atoi(value)
+	c.ShowPart(c.Side().Run.Source.Length / partPositions * consensus.Time(position))
 }
 
 func newTrace(p *page.Page) Trace {
@@ -53,7 +53,7 @@ func newTrace(p *page.Page) Trace {
 		c.PartText = texts.Get("trace.part",
 			"from", formatTraceTime(run, source.From), "until", formatTraceTime(run, source.Until),
 			"first", formatTraceTime(run, 0), "last", formatTraceTime(run, source.Length))
-		c.PartStartStep = int(source.From / max(source.Length/partSteps, 1))
+		c.PartStartPosition = int(source.From / max(source.Length/partPositions, 1))
 	}
 	for _, invariant := range source.Checks {
 		c.Checks = append(c.Checks, newTraceCheck(run, invariant))

@@ -68,10 +68,10 @@ func (c *Trace) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "range"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "trace-from"}, vugu.VGAttribute{Namespace: "", Key: "min", Val: "0"}, vugu.VGAttribute{Namespace: "", Key: "step", Val: "1"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("aria-label", T("trace.part.choose"))
-				vgn.AddAttrInterface("max", partSteps-1)
+				vgn.AddAttrInterface("max", partPositions-1)
 				vgn.AddAttrInterface("title", T("trace.part.choose"))
 				{
-					b, err := vjson.Marshal(c.PartStartStep)
+					b, err := vjson.Marshal(c.PartStartPosition)
 					if err != nil {
 						panic(err)
 					}

@@ -139,13 +139,13 @@ func (d *Draft) moveCaption(index int, later bool) error {
 }
 
 // adjacentStop returns the nearest moment after or before from at which a step through the run stops. It steps at the
-// level view.Story. ok is false if there is no such moment.
+// level view.Synopsis. ok is false if there is no such moment.
 func (d *Draft) adjacentStop(from consensus.Time, later bool) (to consensus.Time, ok bool) {
 	position := d.run.Moment(from).Events
 	for {
-		next := d.run.PrevStop(position, view.Story)
+		next := d.run.PrevStop(position, view.Synopsis)
 		if later {
-			next = d.run.NextStop(position, view.Story)
+			next = d.run.NextStop(position, view.Synopsis)
 		}
 		to = roundUp(d.run.At(next).T)
 		if next == position || to > d.original.End {

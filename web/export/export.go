@@ -18,8 +18,8 @@ import (
 // Range is a time range of a run, including both ends.
 type Range struct{ From, Until consensus.Time }
 
-// Story holds an author's title and captions for a run.
-type Story struct {
+// Annotations holds an author's title and captions for a run.
+type Annotations struct {
 	Title   string
 	Markers []scenario.Marker // in the order of time
 }

@@ -74,7 +74,7 @@ func run(t testing.TB, script string, length consensus.Time) (*view.Run, *trace.
 const ms = consensus.Millisecond
 
 // story has characters that are special in Mermaid.
-var story = export.Story{Title: "A <b>storm</b>; #1", Markers: []scenario.Marker{{At: 220 * ms, Caption: "N1 crashes: {why}?"}}}
+var annotations = export.Annotations{Title: "A <b>storm</b>; #1", Markers: []scenario.Marker{{At: 220 * ms, Caption: "N1 crashes: {why}?"}}}
 
 // These expressions follow Mermaid's grammar (packages/mermaid, sequenceDiagram.jison). Each statement is one line. A
 // text extends to the end of its line, and contains # and ; only in entity codes, which are replaced before parsing. %%
@@ -89,7 +89,7 @@ func TestMermaidIsInItsGrammar(t *testing.T) {
 	for _, script := range []string{storm, strings.NewReplacer("engine raft", "engine synod", "off raft.vote-once", "off synod.nack").Replace(storm), strings.NewReplacer("engine raft", "engine multipaxos", "off raft.vote-once", "off multipaxos.nack").Replace(storm)} {
 		run, _, _, _ := run(t, script, 600*ms)
 		for _, r := range []export.Range{{0, 150 * ms}, {200 * ms, 300 * ms}, {300 * ms, 450 * ms}, {0, 600 * ms}, {100 * ms, 99 * ms}, {700 * ms, 800 * ms}} {
-			text := string(export.Mermaid(run, r, story))
+			text := string(export.Mermaid(run, r, annotations))
 			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 			if lines[0] != "sequenceDiagram" {
 				t.Fatalf("it begins with %q", lines[0])
@@ -126,7 +126,7 @@ func TestMermaidIsInItsGrammar(t *testing.T) {
 func TestMermaidTellsEachMessage(t *testing.T) {
 	run, log, _, _ := run(t, storm, 600*ms)
 	r := export.Range{From: 100 * ms, Until: 450 * ms}
-	text := string(export.Mermaid(run, r, story))
+	text := string(export.Mermaid(run, r, annotations))
 	sent, lost := 0, 0
 	gone := map[uint32]bool{}
 	for i := range log.Len() {
@@ -156,7 +156,7 @@ func TestMermaidTellsEachMessage(t *testing.T) {
 // What is appended or committed has the name of its command, and not only an index.
 func TestEntriesHaveNames(t *testing.T) {
 	run, _, _, _ := run(t, "engine raft\nnodes 3\nseed 7\nat 400ms request c1: set x 1", 600*ms)
-	text := string(export.Mermaid(run, export.Range{Until: 600 * ms}, export.Story{}))
+	text := string(export.Mermaid(run, export.Range{Until: 600 * ms}, export.Annotations{}))
 	if !strings.Contains(text, "is committed. (set x 1)\n") || !strings.Contains(text, "title Raft, ") {
 		t.Errorf("the command has no name in\n%s", text)
 	}
@@ -357,7 +357,7 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 func TestNothingBreaksALine(t *testing.T) {
 	run, _, _, _ := run(t, storm, 60*ms)
 	for name, text := range map[string]string{
-		"mermaid": string(export.Mermaid(run, export.Range{Until: 60 * ms}, story)),
+		"mermaid": string(export.Mermaid(run, export.Range{Until: 60 * ms}, annotations)),
 		"shiviz":  string(export.ShiViz(run, export.Range{Until: 60 * ms})),
 	} {
 		for i, c := range []byte(text) {
@@ -395,7 +395,7 @@ func TestMermaidOfAShortRange(t *testing.T) {
     N1--)N2: RequestVote reply, term 1
     Note over N1,N3: last
 `
-	got := string(export.Mermaid(run, export.Range{From: ms, Until: 15 * ms}, export.Story{Markers: markers}))
+	got := string(export.Mermaid(run, export.Range{From: ms, Until: 15 * ms}, export.Annotations{Markers: markers}))
 	if !slices.Equal(strings.Fields(got), strings.Fields(want)) { // times contain non-breaking spaces
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
@@ -405,7 +405,7 @@ func TestAddedMachinesAreExported(t *testing.T) {
 	run, _, _, _ := run(t, "nodes 3\nat 1ms timeout n1\nat 100ms add n4\nat 100ms operator: add-voter n4\n", 200*ms)
 	all := export.Range{Until: 200 * ms}
 	parseShiViz(t, string(export.ShiViz(run, all)))
-	if !strings.Contains(string(export.ShiViz(run, all)), "\nN4 {") || !strings.Contains(string(export.Mermaid(run, all, export.Story{})), "participant N4") {
+	if !strings.Contains(string(export.ShiViz(run, all)), "\nN4 {") || !strings.Contains(string(export.Mermaid(run, all, export.Annotations{})), "participant N4") {
 		t.Error("an export lacks N4")
 	}
 }
@@ -431,7 +431,7 @@ func TestMermaidNotesEachChangeOnce(t *testing.T) {
 		151 * ms: "C1 160",                                                           // the followers learn of a commit before the range
 	} {
 		var notes []string
-		text := string(export.Mermaid(run, export.Range{From: from, Until: 300 * ms}, export.Story{Markers: []scenario.Marker{{At: 200 * ms}}}))
+		text := string(export.Mermaid(run, export.Range{From: from, Until: 300 * ms}, export.Annotations{Markers: []scenario.Marker{{At: 200 * ms}}}))
 		for _, m := range note.FindAllStringSubmatch(text, -1) {
 			notes = append(notes, m[1]+" "+m[2])
 		}
@@ -443,7 +443,7 @@ func TestMermaidNotesEachChangeOnce(t *testing.T) {
 
 func TestALongMermaidDiagramSaysWhatItLeavesOut(t *testing.T) {
 	run, _, _, _ := run(t, calm+"at 0s pace 200/s\n", 2*consensus.Second)
-	_, body, _ := strings.Cut(string(export.Mermaid(run, export.Range{Until: 2 * consensus.Second}, export.Story{})), "actor C4\n")
+	_, body, _ := strings.Cut(string(export.Mermaid(run, export.Range{Until: 2 * consensus.Second}, export.Annotations{})), "actor C4\n")
 	lines := slices.Collect(strings.Lines(body))
 	if last := lines[len(lines)-1]; len(lines) != export.MermaidMax+1 || !strings.HasPrefix(last, "    Note over N1,N3: … ") {
 		t.Errorf("%d lines end with %q", len(lines), last)
@@ -453,7 +453,7 @@ func TestALongMermaidDiagramSaysWhatItLeavesOut(t *testing.T) {
 func TestMermaidCrossesOnlyWhatIsLostWithinItsRange(t *testing.T) {
 	run, _, _, _ := run(t, calm+"at 5ms crash n3\n", 20*ms)
 	for until, want := range map[consensus.Time]string{10*ms - 1: "N1-)N3", 10 * ms: "N1-xN3"} {
-		if text := string(export.Mermaid(run, export.Range{Until: until}, export.Story{})); !strings.Contains(text, want) {
+		if text := string(export.Mermaid(run, export.Range{Until: until}, export.Annotations{})); !strings.Contains(text, want) {
 			t.Errorf("until %v there is no %s in\n%s", until, want, text)
 		}
 	}
@@ -464,7 +464,7 @@ func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
 	run, log, _, _ := run(t, s.String(), s.Duration)
 	i := slices.IndexFunc(log.Events(0, log.Len()), func(e trace.Event) bool { return e.Kind == trace.Served })
 	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}
-	if text := string(export.Mermaid(run, r, export.Story{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {
+	if text := string(export.Mermaid(run, r, export.Annotations{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {
 		t.Errorf("the service takes no part in\n%s", text)
 	}
 	hosts := map[string]bool{}
@@ -478,8 +478,8 @@ func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
 
 func TestControlCharactersOfATitleBecomeSpaces(t *testing.T) {
 	run, _, _, _ := run(t, "nodes 1\n", ms)
-	story := export.Story{Title: "a\nb\x1fc\x7fd", Markers: []scenario.Marker{{Caption: "alone"}}}
-	if text := string(export.Mermaid(run, export.Range{Until: ms}, story)); !strings.Contains(text, "title a b c d\n") || !strings.Contains(text, "over N1: alone\n") {
+	annotations := export.Annotations{Title: "a\nb\x1fc\x7fd", Markers: []scenario.Marker{{Caption: "alone"}}}
+	if text := string(export.Mermaid(run, export.Range{Until: ms}, annotations)); !strings.Contains(text, "title a b c d\n") || !strings.Contains(text, "over N1: alone\n") {
 		t.Errorf("the diagram is\n%s", text)
 	}
 }

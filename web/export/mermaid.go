@@ -18,11 +18,11 @@ const MermaidMax = 400
 // message at the time when it was sent: dotted for a reply, with a cross at its end if it was
 // lost. Notes describe changes, and show the author's captions. After MermaidMax messages and notes
 // the diagram ends with a note that says so. See mermaid.js.org/syntax/sequenceDiagram.
-func Mermaid(run *view.Run, r Range, story Story) []byte {
+func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
 	first, end := r.eventRange(run)
 	title := run.Protocol.Title + ", " + r.String()
-	if story.Title != "" {
-		title = texts.Say(story.Title)
+	if annotations.Title != "" {
+		title = texts.Say(annotations.Title)
 	}
 	nodeCount := run.NodesAfter(end)
 	initialState := run.State(first)
@@ -30,7 +30,7 @@ func Mermaid(run *view.Run, r Range, story Story) []byte {
 		run:             run,
 		allNodes:        nodeSpan(nodeCount),
 		highestCommit:   highestCommitOf(initialState),
-		pendingCaptions: markersFrom(story.Markers, r.From),
+		pendingCaptions: markersFrom(annotations.Markers, r.From),
 	}
 	m.writeHeader(title, nodeCount, initialState)
 	m.writeEvents(first, end, r.Until)

@@ -59,7 +59,7 @@ func isLogged(run *view.Run, i int, e *trace.Event) bool {
 		trace.Dial, trace.Option, trace.Switch, trace.Refused:
 		return false // these events belong to no node
 	}
-	return run.InStory(i)
+	return run.InSynopsis(i)
 }
 
 // vectorClocks holds the vector clocks of a time range. A lane is the index of a participant: first the nodes, then

@@ -6,7 +6,7 @@
 //	text.go          en.txt and zh.txt: the texts of the steps
 //	files.go         a lesson in one file, as the page downloads it
 //	fact.go          facts: "n2 is leader", "a client got 1"
-//	judge.go         whether a fact is true at a moment of a run
+//	evaluator.go     whether a fact is true at a moment of a run
 //	locate.go        when each step happens in its run, and which answer is right
 //	request.go       requests that a node answers with yes or no
 //	question.go      the questions of lessons, of the quiz and of rooms, in words

@@ -52,7 +52,7 @@ type verb struct {
 	isForClients bool   // false: the subject must be a node
 }
 
-// verbs are the verbs for nodes and clients. judge.go evaluates them.
+// verbs are the verbs for nodes and clients. evaluator.go evaluates them.
 var verbs = []verb{
 	{name: "is", objectHint: "a role, up or down"},
 	{name: "has", objectHint: "a command in quotation marks, or a number of votes"},
@@ -299,7 +299,7 @@ func parseNodeID(word string) consensus.NodeID {
 // Fits returns an error if the fact names a node, role, message, rule or invariant that the run does not have. The
 // error is a sentence without a full stop.
 func (f *Fact) Fits(run *view.Run) error {
-	st := run.State(run.Len()) // machines can be added during a run
+	st := run.State(run.Len()) // nodes can be added during a run
 	for i := range f.clauses {
 		c := &f.clauses[i]
 		for _, id := range []consensus.NodeID{c.subject.id, c.peer} {

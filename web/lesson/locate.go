@@ -44,7 +44,7 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 			if place.End, place.nodeAfterAnswer, found = findFact(run, step.Until, run.Moment(place.Start), end); !found {
 				return places, "until"
 			}
-			place.judgeAnswers(step, run)
+			place.findTrueAnswers(step, run)
 		case Decide:
 			if found = place.findRequest(run, end); !found {
 				return places, "decide"
@@ -64,9 +64,9 @@ func findFact(
 	if fact == nil {
 		return 0, consensus.None, false
 	}
-	judge := NewJudge(run, fact, begin)
-	at, found = judge.FirstTrueTime(end)
-	return at, judge.LastActor, found
+	evaluator := NewEvaluator(run, fact, begin)
+	at, found = evaluator.FirstTrueTime(end)
+	return at, evaluator.LastActor, found
 }
 
 // findRequest places a Decide step at the first request from Start on. It reports whether that request is answered by end.
@@ -82,10 +82,10 @@ func (p *Place) findRequest(run *view.Run, end consensus.Time) bool {
 	return true
 }
 
-// judgeAnswers finds the answers that are true.
-func (p *Place) judgeAnswers(s *Step, run *view.Run) {
+// findTrueAnswers finds the answers that are true.
+func (p *Place) findTrueAnswers(s *Step, run *view.Run) {
 	for _, a := range s.Answers {
-		if a.Fact != nil && NewJudge(run, a.Fact, run.Moment(p.Start)).IsTrueAt(p.End) {
+		if a.Fact != nil && NewEvaluator(run, a.Fact, run.Moment(p.Start)).IsTrueAt(p.End) {
 			p.TrueKeys = append(p.TrueKeys, a.Key)
 		}
 	}

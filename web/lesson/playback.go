@@ -101,7 +101,7 @@ func splitIntoLegs(run *view.Run, from, to consensus.Time) (legs []Leg) {
 		switch e := run.Event(i); {
 		case e.Kind == trace.Send && !run.IsRoutine(e.ID):
 			addBusyLeg(e.T, consensus.Time(trace.Wide(e.A, e.B))) // until the message arrives
-		case run.InStory(i):
+		case run.InSynopsis(i):
 			addBusyLeg(e.T, e.T+lingerTime)
 		}
 	}

@@ -85,7 +85,7 @@ func TestWhoMakesAFactTrueAndWhen(t *testing.T) {
 	} {
 		got := "malformed"
 		if fact, err := ParseFact(text); err == nil {
-			j := NewJudge(run, fact, view.Cursor{})
+			j := NewEvaluator(run, fact, view.Cursor{})
 			got = "never"
 			if at, ok := j.FirstTrueTime(end.T); ok {
 				got = fmt.Sprintf("%d %v", at/ms, j.LastActor)

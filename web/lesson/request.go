@@ -94,7 +94,7 @@ func (r *Request) JustBeforeArrival() consensus.Time { return max(0, r.ArrivesAt
 func (r *Request) Explanation(run *view.Run) string {
 	first, end := run.Block(r.replyEvent)
 	for i := end - 1; i >= first; i-- {
-		if e := run.Event(i); e.Kind == trace.Rule && run.InStory(i) {
+		if e := run.Event(i); e.Kind == trace.Rule && run.InSynopsis(i) {
 			return texts.Join(run.Sentence(i), run.RuleDescription(e.Rule))
 		}
 	}

@@ -20,7 +20,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// play plays a script to its end, and judges the answers of its clients.
+// play plays a script to its end, and checks the answers of its clients.
 func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	t.Helper()
 	script, err := scenario.ParseFor(text, registry.Known())
@@ -39,9 +39,9 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	run = new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), script.Setup)
 	must(t, run.Add(0, events, 0, texts))
-	var judges jury.Jury
-	for question, progress, more := run.NextJudgeCommand(); more; question, progress, more = run.NextJudgeCommand() {
-		verdict, err := judges.JudgeMoments(question)
+	var j jury.Jury
+	for question, progress, more := run.NextAnswerCheck(); more; question, progress, more = run.NextAnswerCheck() {
+		verdict, err := j.CheckAnswers(question)
 		must(t, err)
 		run.StoreVerdict(verdict, progress)
 	}

@@ -33,7 +33,7 @@ func open(t *testing.T, r *Room) {
 }
 
 func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
-	r, link := joined(anna, storage{})
+	r, port := joined(anna, storage{})
 	paused := class()
 	paused.State = frame.Paused
 	for _, c := range []struct {
@@ -65,11 +65,11 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 		}
 		expect(t, c.name, got, c.want)
 	}
-	expect(t, "requests to the relay", len(link.sent), 0)
+	expect(t, "requests to the relay", len(port.sent), 0)
 }
 
 func TestAGameIsPlayedBackOnce(t *testing.T) {
-	r, link := joined(anna, storage{})
+	r, port := joined(anna, storage{})
 	over := class()
 	r.Status.Game, over.Game = frame.GameVote, frame.GameOver
 	r.Receive(over)
@@ -79,7 +79,7 @@ func TestAGameIsPlayedBackOnce(t *testing.T) {
 	}
 	r.Restart()
 	r.AdvanceGame()
-	expect(t, "the requests", link.sent, []frame.Frame{frame.Conduct{Verb: frame.NewGame}, frame.Conduct{Verb: frame.NewGame}})
+	expect(t, "the requests", port.sent, []frame.Frame{frame.Conduct{Verb: frame.NewGame}, frame.Conduct{Verb: frame.NewGame}})
 }
 
 func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
@@ -104,32 +104,32 @@ func TestAMemberWithoutANodeGetsAnIdleClient(t *testing.T) {
 
 func TestLeavingForgetsThePlaceAndFreesNodesOnlyInTheLobby(t *testing.T) {
 	kept := storage{}
-	r, link := joined(ben, kept)
+	r, port := joined(ben, kept)
 	r.Sides[0].WorkerReady = true
 	r.Join("https://parley.example")
 	r.Receive(frame.Joined{Member: ben, Token: "token"})
 	r.Leave()
-	expect(t, "the requests", link.sent, []frame.Frame{frame.Join{Address: "wss://parley.example/rooms/abc/socket", Room: "abc", Token: "token"}, frame.Leave{}})
+	expect(t, "the requests", port.sent, []frame.Frame{frame.Join{Address: "wss://parley.example/rooms/abc/socket", Room: "abc", Token: "token"}, frame.Leave{}})
 	again := New(r.Player, kept, "abc")
 	again.BorrowToken()
 	expect(t, "the token of the next visit", again.Token, "")
 }
 
 func TestATabKeepsItsOwnToken(t *testing.T) {
-	r := New(player.New([]player.Link{new(relay)}), storage{tabTokenPrefix + "abc": "own", memberTokenList: "abc other"}, "abc")
+	r := New(player.New([]player.Port{new(relay)}), storage{tabTokenPrefix + "abc": "own", memberTokenList: "abc other"}, "abc")
 	r.BorrowToken()
 	expect(t, "the token", r.Token, "own")
 }
 
 func TestOnlyTheCreatorSwitchesQuestionsOnAndOnlyOnce(t *testing.T) {
 	for created, want := range map[bool]int{true: 1, false: 0} {
-		r, link := joined(anna, storage{})
+		r, port := joined(anna, storage{})
 		r.JustCreated = created
 		for range 2 {
 			r.Synced = false // as after a lost connection
 			r.Receive(class())
 		}
-		expect(t, "requests", len(link.sent), want)
+		expect(t, "requests", len(port.sent), want)
 	}
 }
 
@@ -145,14 +145,14 @@ func TestNamesLoseInvisibleCharacters(t *testing.T) {
 }
 
 func TestALostConnectionAllowsNothing(t *testing.T) {
-	r, link := joined(cleo, storage{})
+	r, port := joined(cleo, storage{})
 	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{{Number: 1, Kind: frame.QuestionWhoLeads, Open: true}}})
 	r.Joining = true
 	r.Receive(frame.Line{State: frame.Lost, RetryMillis: 1000})
 	r.AnswerQuestion(1)
 	r.RequestRunLink(1, nil)
 	lost := texts.Count("room.lost", 1)
-	expect(t, "the state", []any{len(link.sent), r.Joining, r.Announcement, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
+	expect(t, "the state", []any{len(port.sent), r.Joining, r.Announcement, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
 }
 
 func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
@@ -177,13 +177,13 @@ func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
 }
 
 func TestAGuestPausesOnlyForThemselves(t *testing.T) {
-	r, link := joined(cleo, storage{})
+	r, port := joined(cleo, storage{})
 	open(t, r)
 	r.Toggle()
 	r.SetSpeed(view.SpeedMax)
 	r.Receive(frame.Head{Time: 40, EventCount: 2})
 	r.Tick(consensus.Second)
-	expect(t, "the state", []any{r.T(), r.IsLive(), r.Playing, r.Speed, r.Announcement, len(link.sent)},
+	expect(t, "the state", []any{r.T(), r.IsLive(), r.Playing, r.Speed, r.Announcement, len(port.sent)},
 		[]any{consensus.Time(30), false, false, view.Speed(view.SpeedMax), texts.Get("room.looks-back"), 0})
 	r.Status.Rights = frame.MayWatch
 	expect(t, "why they cannot try something in a copy", r.WhyCannotAct(), "")
@@ -203,12 +203,12 @@ func TestAnEarlierEventOfTheLatestMomentIsThePast(t *testing.T) {
 }
 
 func TestOnlyARunThatHasArrivedIsShown(t *testing.T) {
-	r, link := joined(anna, storage{})
+	r, port := joined(anna, storage{})
 	r.Phase = player.Opening
 	r.Receive(frame.Head{Time: 30})
 	r.Tick(consensus.Second)
 	r.Toggle()
-	expect(t, "before the run", []any{r.Phase, r.T(), r.IsAnimating(), len(link.sent)}, []any{player.Opening, consensus.Time(0), false, 0})
+	expect(t, "before the run", []any{r.Phase, r.T(), r.IsAnimating(), len(port.sent)}, []any{player.Opening, consensus.Time(0), false, 0})
 	r.LastActionText, r.LooksBack, r.FollowsCursor = "about the run before", true, false
 	open(t, r)
 	expect(t, "with the run", []any{r.Phase, r.LastActionText, r.IsLive(), r.FollowsCursor}, []any{player.Running, "", true, true})

@@ -16,7 +16,7 @@ import (
 
 // relay records the frames that a room sends.
 type relay struct {
-	player.Link
+	player.Port
 	sent []frame.Frame
 }
 
@@ -37,12 +37,12 @@ func class() frame.Room {
 
 // joined returns the room of the class, as the tab of a member knows it.
 func joined(me uint32, kept storage) (*Room, *relay) {
-	link := new(relay)
-	r := New(player.New([]player.Link{link}), kept, "abc")
+	port := new(relay)
+	r := New(player.New([]player.Port{port}), kept, "abc")
 	r.Receive(frame.Joined{Member: me, Token: "token"})
 	r.Receive(class())
 	r.Phase = player.Running
-	return r, link
+	return r, port
 }
 
 func TestWhoMayAct(t *testing.T) {
@@ -114,10 +114,10 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		"an earlier run":   {ben, func(r *Room) { r.RequestRunLink(7, nil) }, frame.GetRun{Number: 7}},
 		"leave the lobby":  {ben, func(r *Room) { r.Status.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
 	} {
-		r, link := joined(c.me, storage{})
+		r, port := joined(c.me, storage{})
 		c.do(r)
-		if c.want == nil && (len(link.sent) != 0 || len(r.List) != 1) || c.want != nil && !reflect.DeepEqual(link.sent, []frame.Frame{c.want}) {
-			t.Errorf("%s: the relay got %+v, and the notices are %v", name, link.sent, r.List)
+		if c.want == nil && (len(port.sent) != 0 || len(r.List) != 1) || c.want != nil && !reflect.DeepEqual(port.sent, []frame.Frame{c.want}) {
+			t.Errorf("%s: the relay got %+v, and the notices are %v", name, port.sent, r.List)
 		}
 	}
 }
@@ -336,8 +336,8 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 		"before a game":            {1, func(f *frame.Room) { f.Game = frame.GameLobby }, first, ""},
 		"during a game":            {1, func(f *frame.Room) { f.Game = frame.GameTraitorChosen }, nil, ""},
 	} {
-		link, state := new(relay), class()
-		r := New(player.New([]player.Link{link}), storage{}, "abc")
+		port, state := new(relay), class()
+		r := New(player.New([]player.Port{port}), storage{}, "abc")
 		r.WantsNode, r.WantedNode = true, c.place
 		c.change(&state)
 		r.Receive(frame.Joined{Member: cleo})
@@ -347,8 +347,8 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 		for _, n := range r.List {
 			note += n.Text
 		}
-		if !reflect.DeepEqual(link.sent, c.want) || note != c.note {
-			t.Errorf("%s: the relay got %+v, and the note is %q", name, link.sent, note)
+		if !reflect.DeepEqual(port.sent, c.want) || note != c.note {
+			t.Errorf("%s: the relay got %+v, and the note is %q", name, port.sent, note)
 		}
 	}
 }
@@ -357,7 +357,7 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 func TestABorrowedToken(t *testing.T) {
 	for line, listed := range map[frame.Line]string{{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: ""} {
 		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
-		r := New(player.New([]player.Link{new(relay)}), kept, "abc")
+		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
 		r.BorrowToken()
 		r.Joining = true
 		r.Receive(line)
@@ -415,9 +415,9 @@ func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
 }
 
 func TestTheStagesOfJoining(t *testing.T) {
-	link, lobby := new(relay), class()
+	port, lobby := new(relay), class()
 	lobby.State = frame.Lobby
-	r := New(player.New([]player.Link{link}), storage{ownerKeyList: "abc key"}, "abc")
+	r := New(player.New([]player.Port{port}), storage{ownerKeyList: "abc key"}, "abc")
 	r.VisitorName = "Anna"
 	const site = "http://parley.example"
 	for _, c := range []struct {
@@ -449,7 +449,7 @@ func TestTheStagesOfJoining(t *testing.T) {
 	join := func(token string) frame.Frame {
 		return frame.Join{Address: "ws://parley.example/rooms/abc/socket", Room: "abc", Token: token, Name: "Anna"}
 	}
-	expect(t, "the requests", link.sent, []frame.Frame{join("key"), join("token")})
+	expect(t, "the requests", port.sent, []frame.Frame{join("key"), join("token")})
 	expect(t, "what is left of the run before", []any{r.Phase, r.End()}, []any{player.Opening, consensus.Time(0)})
 }
 
@@ -479,16 +479,16 @@ func TestAWallExcusesItselfFromAnswering(t *testing.T) {
 		wall, excused bool
 		want          []frame.Frame
 	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, nil}, {anna, true, false, nil}, {cleo, false, false, nil}} {
-		r, link := joined(c.me, storage{})
+		r, port := joined(c.me, storage{})
 		state := class()
 		r.IsWall, state.Members[c.me-1].Excused = c.wall, c.excused
 		r.Receive(state)
-		expect(t, fmt.Sprintf("%+v", c), link.sent, c.want)
+		expect(t, fmt.Sprintf("%+v", c), port.sent, c.want)
 	}
 }
 
 func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) {
-	r, link := joined(ben, storage{})
+	r, port := joined(ben, storage{})
 	r.Status.Members[ben-1].Owner = true
 	forClass, forBen := frame.Question{Number: 5, Kind: frame.QuestionWhoLeads, Open: true}, frame.Question{Number: 3, Kind: frame.QuestionWillAccept, Node: 2, Open: true}
 	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{forClass, forBen}})
@@ -497,7 +497,7 @@ func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) 
 	expect(t, "the question after their own", r.ShownQuestion().Number, 5)
 	r.Questions.List[0].Open = false
 	r.AnswerQuestion(1)
-	expect(t, "the answers", link.sent, []frame.Frame{frame.Choose{Question: 3, Choice: 2}})
+	expect(t, "the answers", port.sent, []frame.Frame{frame.Choose{Question: 3, Choice: 2}})
 }
 
 func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
@@ -523,7 +523,7 @@ func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
 func TestAKeyThatIsRefusedIsNotTriedAgain(t *testing.T) {
 	for code, want := range map[frame.Line]string{{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
 		kept := storage{ownerKeyList: "abc key"}
-		r := New(player.New([]player.Link{new(relay)}), kept, "abc")
+		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
 		r.Receive(code)
 		expect(t, "the key of the tab and of the browser", []string{r.OwnerKey, findToken(kept, ownerKeyList, "abc")}, []string{want, want})
 	}

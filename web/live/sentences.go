@@ -95,11 +95,11 @@ func (r *Room) describeAction(action frame.Did) string {
 		return texts.Get("room.did-against", "who", r.NameOrYou(action.Member))
 	}
 	key := [...]string{
-		frame.TabGone:      "room.did-gone",
-		frame.TabBack:      "room.did-back",
-		frame.SeatMoved:    "room.did-moved",
-		frame.BadTabAnswer: "room.did-wrong",
-		frame.NewFile:      "room.did-file",
+		frame.TabGone:         "room.did-gone",
+		frame.TabBack:         "room.did-back",
+		frame.SeatMoved:       "room.did-moved",
+		frame.WrongTabEffects: "room.did-wrong",
+		frame.NewFile:         "room.did-file",
 	}[action.Why]
 	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
 }

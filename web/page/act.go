@@ -189,14 +189,14 @@ func (p *Page) ExpireTimer(id consensus.NodeID) {
 	p.Act(scenario.Action{Kind: scenario.Timeout, Node: id, Timer: timer})
 }
 
-// CanHeal reports whether the network is partitioned or a link is cut.
+// CanHeal reports whether the network is partitioned or a network link is cut.
 func (p *Page) CanHeal() bool { return !view.IsNetworkIntact(p.Side().State()) }
 
 // Heal ends all cuts and partitions.
 func (p *Page) Heal() { p.Act(scenario.Action{Kind: scenario.Heal}) }
 
-// ToggleLink cuts or heals the link from one node to another.
-func (p *Page) ToggleLink(from, to consensus.NodeID) {
+// ToggleNetworkLink cuts or heals the network link from one node to another.
+func (p *Page) ToggleNetworkLink(from, to consensus.NodeID) {
 	kind := scenario.Cut
 	if p.Side().State().Cuts[from].Has(to) {
 		kind = scenario.Heal
@@ -217,10 +217,10 @@ func (p *Page) PartitionBy(preset player.Split) {
 }
 
 // Isolate separates a node from all others. Existing groups stay apart. In a live room, a member who may act only on
-// this node cuts its links instead.
+// this node cuts its network links instead.
 func (p *Page) Isolate(id consensus.NodeID) {
 	if r := p.Room(); r != nil && r.WhyForbidden(scenario.Action{Kind: scenario.Partition}) != "" {
-		p.cutAllLinks(id)
+		p.cutNetworkLinks(id)
 		return
 	}
 	alone := consensus.SetOf(id)
@@ -234,8 +234,8 @@ func (p *Page) Isolate(id consensus.NodeID) {
 	p.Partition(groups...) // all other nodes form one more group
 }
 
-// cutAllLinks cuts the links from and to a node that are not cut yet.
-func (p *Page) cutAllLinks(id consensus.NodeID) {
+// cutNetworkLinks cuts the network links from and to a node that are not cut yet.
+func (p *Page) cutNetworkLinks(id consensus.NodeID) {
 	st := p.Side().State()
 	for i := range st.Nodes {
 		peer := consensus.NodeID(i + 1)
@@ -243,10 +243,10 @@ func (p *Page) cutAllLinks(id consensus.NodeID) {
 			continue
 		}
 		if !st.Cuts[id].Has(peer) {
-			p.ToggleLink(id, peer)
+			p.ToggleNetworkLink(id, peer)
 		}
 		if !st.Cuts[peer].Has(id) {
-			p.ToggleLink(peer, id)
+			p.ToggleNetworkLink(peer, id)
 		}
 	}
 }

@@ -51,7 +51,7 @@ func differingOptions(a, b *player.Side) (onlyA, onlyB []string) {
 func (p *Page) endComparison() {
 	if p.Player.IsComparing() {
 		p.FocusSide(0)
-		p.Trials.Stop()
+		p.Failovers.Stop()
 		p.Player.DropSecond()
 		p.Side().VariantOptions = nil
 		p.enterMode(playground{p}, p.Player)
@@ -130,12 +130,12 @@ func (p *Page) openSecondRun(algorithm string) {
 // focusedOnlyNote returns the notice that an action was applied to the focused side only.
 func (p *Page) focusedOnlyNote() string { return texts.Get("compare.own", "side", p.Side().Title()) }
 
-// OpenTrial opens both runs of a trial, shortly before their crash. seedIndex counts from 0, and seeds count from 1.
-func (p *Page) OpenTrial(seedIndex int) {
+// OpenFailover opens both runs of another seed, shortly before their crash. seedIndex counts from 0, and seeds count from 1.
+func (p *Page) OpenFailover(seedIndex int) {
 	if p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
 	}
-	scripts, goal := p.Trials.Open(seedIndex)
+	scripts, goal := p.Failovers.Open(seedIndex)
 	if scripts == nil {
 		return
 	}

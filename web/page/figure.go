@@ -224,8 +224,8 @@ func (f *Figure) showStart() {
 }
 
 const (
-	// seekStep is how much virtual time one request to the worker searches for an event.
-	seekStep = 2 * consensus.Second
+	// seekSpan is how much virtual time one request to the worker searches for an event.
+	seekSpan = 2 * consensus.Second
 	// seekMax is how far beyond the frontier the figure searches for an event.
 	seekMax = 60 * consensus.Second
 )
@@ -247,7 +247,7 @@ func (f *Figure) continueSeek() {
 	case s.Head.Time > f.player.Frontier+seekMax:
 		f.reportMissingEvent(s)
 	default:
-		s.Advance(s.Head.Time + seekStep)
+		s.Advance(s.Head.Time + seekSpan)
 	}
 }
 

@@ -102,10 +102,10 @@ func (p *Page) PressKey(k Key) bool {
 	return false
 }
 
-// handleDigitKey selects a node. If the popover asks for the other end of a link, the node becomes that end.
+// handleDigitKey selects a node. If the popover asks for the other end of a network link, the node becomes that end.
 func (p *Page) handleDigitKey(id consensus.NodeID) {
-	if p.Popover.Kind == PopoverLinkTo && p.Side().Node(id) != nil && id != p.Popover.Node {
-		p.ChooseLinkEnd(id)
+	if p.Popover.Kind == PopoverPeerChoice && p.Side().Node(id) != nil && id != p.Popover.Node {
+		p.ChoosePeer(id)
 	} else {
 		p.ChooseNode(id)
 	}
@@ -145,11 +145,11 @@ func (p *Page) selectedNodeOrLeader() consensus.NodeID {
 
 // handleCutKey cuts or heals the selected link. If no link is selected, it asks the visitor to choose one.
 func (p *Page) handleCutKey() {
-	if link := p.Side().Selected.Link; link != [2]consensus.NodeID{} {
-		p.ToggleLink(link[0], link[1])
+	if networkLink := p.Side().Selected.NetworkLink; networkLink != [2]consensus.NodeID{} {
+		p.ToggleNetworkLink(networkLink[0], networkLink[1])
 	} else if id := p.selectedNodeOrLeader(); id != consensus.None {
 		p.Popover.X, p.Popover.Y = noPosition, noPosition // a key has no position on the screen
-		p.AskForLinkEnd(id)
+		p.AskForPeer(id)
 	}
 }
 

@@ -186,7 +186,7 @@ func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
 	}
 }
 
-// HandleFrame handles a frame from the worker. When a run has been opened and judged, it shows the step.
+// HandleFrame handles a frame from the worker. When a run has been opened and checked, it shows the step.
 func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
 	wasOpening := l.Phase != player.Running
 	l.playground.HandleFrame(s, f, requestNumber)
@@ -199,7 +199,7 @@ func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32
 		return
 	}
 	// The worker must first check the answers that clients got, because steps can depend on the result.
-	_, _, l.awaitsVerdict = s.Run.NextJudgeCommand()
+	_, _, l.awaitsVerdict = s.Run.NextAnswerCheck()
 	if l.awaitsVerdict {
 		l.Phase = player.Opening
 		s.RequestVerdict()
@@ -227,9 +227,9 @@ func (l *Lesson) handleOpened(s *player.Side) {
 	l.GoTo(l.StepIndex)
 }
 
-// handleTaskOpened begins to judge the run of the task, or plays the solution if the reader has asked for it.
+// handleTaskOpened begins to evaluate the run of the task, or plays the solution if the reader has asked for it.
 func (l *Lesson) handleTaskOpened(s *player.Side) {
-	l.task.judge = l.newJudge(s)
+	l.task.evaluator = l.newEvaluator(s)
 	l.ActionsUsed = l.usedActions()
 	if l.task.showsSolution {
 		l.playSolution(s)

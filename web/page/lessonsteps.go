@@ -182,8 +182,8 @@ func (l *Lesson) Advance() {
 	}
 }
 
-// StepBack goes to the previous step. While the run is moving, it returns to the beginning of the current step.
-func (l *Lesson) StepBack() {
+// GoBack goes to the previous step. While the run is moving, it returns to the beginning of the current step.
+func (l *Lesson) GoBack() {
 	switch {
 	case l.Plan == nil || l.Phase != player.Running:
 	case l.legs != nil:
@@ -200,7 +200,7 @@ func (l *Lesson) handleKey(name string) bool {
 	case "ArrowRight", "PageDown":
 		l.Advance()
 	case "ArrowLeft", "PageUp":
-		l.StepBack()
+		l.GoBack()
 	case "f", "F":
 		l.page.ToggleFullScreen()
 	case "s", "S":

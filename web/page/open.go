@@ -50,7 +50,7 @@ func (p *Page) leaveRun() {
 func (p *Page) openScripts(scripts []string) {
 	p.cancelStoryAndReplay()
 	p.closeEngineDialog()
-	p.Trials.Stop()
+	p.Failovers.Stop()
 	if len(scripts) < len(p.Player.Sides) {
 		p.endComparison()
 	}

@@ -49,16 +49,16 @@ type Page struct {
 	Share        *share.Share   // the origin of the run, and the dialog that shares it
 	RoomDialog   RoomDialog
 	EngineDialog EngineDialog
-	Rules        RuleList        // the list of the algorithm's rules
-	NamedByLink  string          // the rule or option that the link of the run names; "" for none
-	Replay       Replay          // replays the same faults with other rules
-	Workers      *search.Workers // the workers for searches
-	Hunter       search.Hunter   // looks for a run that shows what a rule is for
-	Explorer     search.Explorer // tries every order of events
-	Judge        search.Judge    // puts the engine through trials
-	Futures      *search.Futures // tries other continuations of a run that breaks a promise
-	Trials       *search.Trials  // repeats a comparison with other seeds
-	Variants     search.Variants // tries variants of the algorithms under partial connectivity
+	Rules        RuleList          // the list of the algorithm's rules
+	NamedByLink  string            // the rule or option that the link of the run names; "" for none
+	Replay       Replay            // replays the same faults with other rules
+	Workers      *search.Workers   // the workers for searches
+	Hunter       search.Hunter     // looks for a run that shows what a rule is for
+	Explorer     search.Explorer   // tries every order of events
+	Judge        search.Judge      // puts the engine through trials
+	Futures      *search.Futures   // tries other continuations of a run that breaks a promise
+	Failovers    *search.Failovers // repeats a comparison with other seeds
+	Variants     search.Variants   // tries variants of the algorithms under partial connectivity
 
 	TraceLoad     TraceLoad // the progress of reading a trace from a file
 	Popover       Popover
@@ -99,18 +99,18 @@ type Page struct {
 	declinedCures []string // the troubles whose cures the visitor does not want to see
 }
 
-// New returns a page whose first worker is still loading. links has the links to the workers of the two sides, followed
-// by at least one link to a worker for searches.
-func New(links []player.Link, storage player.Storage) *Page {
-	runPlayer := player.New(links)
+// New returns a page whose first worker is still loading. ports has the ports of the workers of the two sides, followed
+// by at least one port of a worker for searches.
+func New(ports []player.Port, storage player.Storage) *Page {
+	runPlayer := player.New(ports)
 	p := &Page{
 		Player: runPlayer, Share: share.New(runPlayer, storage),
 		storage: storage, storedValues: map[string]string{}, window: scene.Window{Span: spanDefault},
 	}
 	p.Replay.page = p
-	p.Workers = search.NewWorkers(runPlayer, links, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
+	p.Workers = search.NewWorkers(runPlayer, ports, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
 	p.Hunter.Workers, p.Explorer.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
-	p.Futures, p.Trials = search.NewFutures(runPlayer), search.NewTrials(runPlayer)
+	p.Futures, p.Failovers = search.NewFutures(runPlayer), search.NewFailovers(runPlayer)
 	p.enterMode(playground{p}, runPlayer)
 	p.restorePreferences()
 	p.Forms.reset(scenario.Defaults(), nil)

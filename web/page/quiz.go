@@ -141,7 +141,7 @@ func (p *Page) PressCardNext() {
 func (p *Page) PressCardBack() {
 	switch l, r := p.Lesson(), p.Room(); {
 	case l != nil:
-		l.StepBack()
+		l.GoBack()
 	case r == nil:
 		p.endQuiz()
 	case r.IsWall:

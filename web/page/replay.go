@@ -112,7 +112,7 @@ func (r *Replay) trackOutcome() {
 	}
 	isAtViolation := hasBreach && runPlayer.T() >= breach.T
 	switch {
-	case !state.outcomeAnnounced && (hasBreach || s.Run.AllJudged()):
+	case !state.outcomeAnnounced && (hasBreach || s.Run.AllAnswersChecked()):
 		state.outcomeAnnounced = true
 		r.page.FocusSide(state.side)
 		runPlayer.Notify(r.outcomeNotice(breach, hasBreach))

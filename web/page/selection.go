@@ -11,7 +11,7 @@ import (
 type Popover struct {
 	Kind        PopoverKind
 	X, Y        float64           // the position on the ring's surface, in CSS pixels, or noPosition
-	Node        consensus.NodeID  // PopoverLinkTo: the node at which the link begins; PopoverLie: the node that lies
+	Node        consensus.NodeID  // PopoverPeerChoice: where the network link begins; PopoverLie: the node that lies
 	ChosenNodes consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
 
 	Symbol  string // explains the symbol that was long-pressed
@@ -35,16 +35,16 @@ const (
 	PopoverService // the service outside the cluster
 	PopoverEntry   // a log entry
 	PopoverMessage
-	PopoverLink      // both ends are known: Side.Selected.Link
-	PopoverLinkTo    // asks for the other end of a link that begins at From
-	PopoverPartition // which node is in which group
-	PopoverLie       // how the node From lies, and to which Group
-	PopoverVariants  // variants of the algorithms under partial connectivity
-	PopoverNew       // the form for a new run
-	PopoverBranches  // the branches of the run
-	PopoverActs      // all buttons below the ring, on a narrow screen
-	PopoverScenarios // the scenarios of the library
-	PopoverTraces    // how to watch a real system
+	PopoverNetworkLink // both ends are known: Side.Selected.NetworkLink
+	PopoverPeerChoice  // asks for the other end of a network link that begins at From
+	PopoverPartition   // which node is in which group
+	PopoverLie         // how the node From lies, and to which Group
+	PopoverVariants    // variants of the algorithms under partial connectivity
+	PopoverNew         // the form for a new run
+	PopoverBranches    // the branches of the run
+	PopoverActs        // all buttons below the ring, on a narrow screen
+	PopoverScenarios   // the scenarios of the library
+	PopoverTraces      // how to watch a real system
 	PopoverHelp
 	PopoverLegend // what the symbols on the scene mean
 )
@@ -62,12 +62,12 @@ func (p *Page) ChooseOnSide(side int, pick view.Pick, x, y float64) {
 	if side < len(p.Player.Sides) && p.Player.Phase == player.Running {
 		p.FocusSide(side)
 		p.Choose(pick, x, y)
-		p.mirrorSelection()
+		p.selectOnOtherSide()
 	}
 }
 
-// mirrorSelection selects the same node on the other side. Messages and entries exist on one side only.
-func (p *Page) mirrorSelection() {
+// selectOnOtherSide selects the same node on the other side. Messages and entries exist on one side only.
+func (p *Page) selectOnOtherSide() {
 	chosen := p.Side().Selected
 	for _, s := range p.Player.Sides {
 		if s != p.Side() {
@@ -79,13 +79,13 @@ func (p *Page) mirrorSelection() {
 	}
 }
 
-// Choose handles a click at x and y of the ring's surface. The click completes a link that the popover has asked for,
+// Choose handles a click at x and y of the ring's surface. The click completes a network link, if the popover asks for one,
 // moves the cursor to a time or an event, or selects an object.
 func (p *Page) Choose(pick view.Pick, x, y float64) {
 	switch {
 	case p.Player.Phase != player.Running:
-	case p.Popover.Kind == PopoverLinkTo && pick.Node.IsNode() && pick.Node != p.Popover.Node:
-		p.chooseLink(p.Popover.Node, pick.Node, x, y)
+	case p.Popover.Kind == PopoverPeerChoice && pick.Node.IsNode() && pick.Node != p.Popover.Node:
+		p.chooseNetworkLink(p.Popover.Node, pick.Node, x, y)
 	case pick.Event > 0:
 		p.JumpToEvent(p.Side().Number, pick.Event-1)
 		p.chooseObject(pick, x, y)
@@ -96,9 +96,9 @@ func (p *Page) Choose(pick view.Pick, x, y float64) {
 	}
 }
 
-// isSameObject reports whether two picks name the same node, message, link or entry, at whatever moment.
+// isSameObject reports whether two picks name the same node, message, network link or entry, at whatever moment.
 func isSameObject(a, b view.Pick) bool {
-	return a.Node == b.Node && a.Message == b.Message && a.Link == b.Link && a.Entry == b.Entry
+	return a.Node == b.Node && a.Message == b.Message && a.NetworkLink == b.NetworkLink && a.Entry == b.Entry
 }
 
 // chooseObject selects an object and opens its popover. If the object is selected already and a popover is open, it
@@ -133,8 +133,8 @@ func popoverFor(pick view.Pick, x, y float64) Popover {
 		return Popover{Kind: PopoverNode, X: x, Y: y}
 	case pick.Message != 0:
 		return Popover{Kind: PopoverMessage, X: x, Y: y}
-	case pick.Link != [2]consensus.NodeID{}:
-		return Popover{Kind: PopoverLink, X: x, Y: y}
+	case pick.NetworkLink != [2]consensus.NodeID{}:
+		return Popover{Kind: PopoverNetworkLink, X: x, Y: y}
 	}
 	return Popover{}
 }
@@ -143,7 +143,7 @@ func popoverFor(pick view.Pick, x, y float64) Popover {
 func (p *Page) ChooseNode(id consensus.NodeID) {
 	if p.Side().Node(id) != nil {
 		p.Side().Selected = view.Pick{Node: id, T: -1}
-		p.mirrorSelection()
+		p.selectOnOtherSide()
 		p.Popover = Popover{}
 		p.announceSelection()
 	}
@@ -194,20 +194,20 @@ func MessageTitle(s *player.Side, id uint32) string {
 		"from", s.Run.Name(message.From), "to", s.Run.Name(message.To))
 }
 
-// AskForLinkEnd asks for the other end of a link that begins at a node.
-func (p *Page) AskForLinkEnd(from consensus.NodeID) {
-	p.Popover = Popover{Kind: PopoverLinkTo, X: p.Popover.X, Y: p.Popover.Y, Node: from}
+// AskForPeer asks for the other end of a network link that begins at a node.
+func (p *Page) AskForPeer(from consensus.NodeID) {
+	p.Popover = Popover{Kind: PopoverPeerChoice, X: p.Popover.X, Y: p.Popover.Y, Node: from}
 }
 
-// chooseLink chooses the link between two nodes.
-func (p *Page) chooseLink(from, to consensus.NodeID, x, y float64) {
-	p.Side().Selected = view.Pick{Link: [2]consensus.NodeID{from, to}, T: -1}
-	p.Popover = Popover{Kind: PopoverLink, X: x, Y: y}
+// chooseNetworkLink chooses the network link between two nodes.
+func (p *Page) chooseNetworkLink(from, to consensus.NodeID, x, y float64) {
+	p.Side().Selected = view.Pick{NetworkLink: [2]consensus.NodeID{from, to}, T: -1}
+	p.Popover = Popover{Kind: PopoverNetworkLink, X: x, Y: y}
 }
 
-// ChooseLinkEnd selects the link that AskForLinkEnd has asked about, given its other end.
-func (p *Page) ChooseLinkEnd(to consensus.NodeID) {
-	p.chooseLink(p.Popover.Node, to, p.Popover.X, p.Popover.Y)
+// ChoosePeer selects the network link that AskForPeer has asked about, given its other end.
+func (p *Page) ChoosePeer(to consensus.NodeID) {
+	p.chooseNetworkLink(p.Popover.Node, to, p.Popover.X, p.Popover.Y)
 }
 
 // TogglePopover opens or closes a popover that belongs to no object on the ring.

@@ -48,7 +48,7 @@ func (p *Page) pollFoundRun() {
 		p.openStory(found, view.Breach{})
 	case isViolated:
 		p.openStory(found, violation)
-	case run.AllJudged():
+	case run.AllAnswersChecked():
 		p.foundRun = nil
 		p.FocusSide(found.side)
 		p.Player.Notify(player.Notice{Text: texts.Get("replay.off.holds")})

@@ -12,10 +12,10 @@ import (
 
 // task is the state of a lesson step in which the reader must reach a goal by acting on the cluster.
 type task struct {
-	judge              *lesson.Judge  // nil while its run is being opened
-	initialActionCount int            // how many actions the script had before the reader began
-	solvedAt           consensus.Time // when the goal was reached
-	showsSolution      bool           // the run that is being opened shows the solution
+	evaluator          *lesson.Evaluator // nil while its run is being opened
+	initialActionCount int               // how many actions the script had before the reader began
+	solvedAt           consensus.Time    // when the goal was reached
+	showsSolution      bool              // the run that is being opened shows the solution
 }
 
 // solutionDurationMax limits the duration of a solution from a link, counted from the beginning of the task.
@@ -70,16 +70,16 @@ func (l *Lesson) Solve() {
 	l.openScript(script, player.Goal{Cursor: start, Frontier: start, ComputeUntil: start + solutionLookahead, Playing: true})
 }
 
-// newJudge returns a judge that checks whether the run of a side reaches the goal of the task.
-func (l *Lesson) newJudge(s *player.Side) *lesson.Judge {
-	return lesson.NewJudge(&s.Run, l.Plan.Steps[l.StepIndex].Goal, s.Run.Moment(l.placeOfStep(l.StepIndex).Start))
+// newEvaluator returns an evaluator that checks whether the run of a side reaches the goal of the task.
+func (l *Lesson) newEvaluator(s *player.Side) *lesson.Evaluator {
+	return lesson.NewEvaluator(&s.Run, l.Plan.Steps[l.StepIndex].Goal, s.Run.Moment(l.placeOfStep(l.StepIndex).Start))
 }
 
 // playSolution plays a solution up to the goal, at the pace that is used between two steps. If the computed part of the
 // run does not reach the goal, the run plays at the normal speed instead.
 func (l *Lesson) playSolution(s *player.Side) {
 	l.task.showsSolution = false
-	if until, ok := l.newJudge(s).FirstTrueTime(s.Head.Time); ok {
+	if until, ok := l.newEvaluator(s).FirstTrueTime(s.Head.Time); ok {
 		l.playTo(until, func() {
 			l.Playing = true
 			l.checkGoal()
@@ -108,10 +108,10 @@ func (l *Lesson) fastForwardSpan(elapsed consensus.Duration) consensus.Duration 
 
 // checkGoal checks whether the task is solved at the moment that is shown.
 func (l *Lesson) checkGoal() {
-	if l.AnswerRevealed || l.task.judge == nil {
+	if l.AnswerRevealed || l.task.evaluator == nil {
 		return
 	}
-	if at, ok := l.task.judge.FirstTrueTime(l.T()); ok {
+	if at, ok := l.task.evaluator.FirstTrueTime(l.T()); ok {
 		l.task.solvedAt = at
 		l.AnswerRevealed = true
 		l.NeedsRenderNow = true

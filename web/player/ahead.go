@@ -25,7 +25,7 @@ func (s *Side) PlayPrerecorded(record []byte, receive func(f frame.Frame, number
 				return nil // the page opens another run: the worker will answer
 			}
 		case frame.Advance:
-			lastRequest = s.link.Send(f)
+			lastRequest = s.port.Send(f)
 		default:
 			receive(f, openRequest)
 		}

@@ -33,11 +33,11 @@ func TestOnlyTimeWithoutMessagesIsSkipped(t *testing.T) {
 
 func TestTheWorldStaysTwoSecondsAhead(t *testing.T) {
 	for head, asks := range map[frame.Head]bool{{Time: 3 * second}: false, {Time: 3*second - 1}: true, {Time: second, State: frame.Idle}: false} {
-		p, link := playerOf(t, nil)
+		p, port := playerOf(t, nil)
 		p.Show(second)
 		p.Side().Head = head
 		p.Tick(1)
-		expect(t, "it asks for more", len(link.sent) == 1 && link.sent[0].(frame.Advance).Until == 5*second, asks)
+		expect(t, "it asks for more", len(port.sent) == 1 && port.sent[0].(frame.Advance).Until == 5*second, asks)
 	}
 }
 

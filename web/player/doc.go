@@ -2,7 +2,7 @@
 // that is shown.
 //
 // A [Side] is one run. A [Player] has one side, or two that are compared and move together. The package is plain Go: a
-// [Link] abstracts the worker, so everything is tested without a browser.
+// [Port] abstracts the worker, so everything is tested without a browser.
 //
 //	player.go        the runs, how they are opened, and the answers to actions
 //	clock.go         playing: pace, how far the World is computed ahead, where playing stops

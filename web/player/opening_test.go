@@ -25,7 +25,7 @@ func expect[T any](t *testing.T, what string, got, want T) {
 
 // The same player opens one run after the other.
 func TestARunIsShownWhenItHasReachedItsGoal(t *testing.T) {
-	p, link := playerOf(t, nil)
+	p, port := playerOf(t, nil)
 	s := p.Side()
 	p.OpeningEventsMax, s.WorkerReady = 100, true
 	for _, c := range []struct {
@@ -40,32 +40,32 @@ func TestARunIsShownWhenItHasReachedItsGoal(t *testing.T) {
 		earlier := s.Send(frame.Inspect{})
 		p.Open(s, "nodes 5", frame.Open{}, nil)
 		expect(t, "after Open", fmt.Sprint(p.Phase == Opening, s.IsPending(earlier), " ", s.Script), "true false nodes 5")
-		p.Goal, p.FollowsCursor, link.sent = &Goal{Cursor: 2 * second, Frontier: 3 * second}, false, nil
+		p.Goal, p.FollowsCursor, port.sent = &Goal{Cursor: 2 * second, Frontier: 3 * second}, false, nil
 		if ready := p.ReceiveHead(s, c.head, frame.Open{}); c.shown == 0 {
-			expect(t, "the requests", link.sent, []frame.Frame{frame.Advance{Until: 3 * second, EventLimit: frame.EventsMax}})
+			expect(t, "the requests", port.sent, []frame.Frame{frame.Advance{Until: 3 * second, EventLimit: frame.EventsMax}})
 			expect(t, "ready", ready || p.ReceiveHead(s, frame.Head{Time: 3 * second}, frame.Verify{}), false)
 		} else {
 			expect(t, "the state", []any{ready, p.Phase, p.T(), p.Frontier, p.FollowsCursor, p.Playing}, []any{true, Running, c.shown, c.head.Time, true, false})
-			expect(t, "the World goes on", len(link.sent) == 1, c.head.State == frame.Running)
+			expect(t, "the World goes on", len(port.sent) == 1, c.head.State == frame.Running)
 		}
 	}
 }
 
 func TestARunWaitsForAllWorkers(t *testing.T) {
-	p, link := playerOf(t, nil, nil)
+	p, port := playerOf(t, nil, nil)
 	p.Sides[0].WorkerReady, p.Sides[1].WorkerReady, p.Sides[0].reachedGoal = true, true, true
 	request := p.Sides[0].Send(frame.Inspect{})
 	p.Restart()
 	expect(t, "after a restart", []any{p.Phase, p.Sides[0].IsPending(request), p.Sides[0].reachedGoal}, []any{Waiting, false, false})
 	p.HandleReady(p.Sides[0], frame.Ready{})
-	link.sent = nil
+	port.sent = nil
 	for _, s := range p.Sides {
 		p.Open(s, "", frame.Open{}, nil)
-		expect(t, "the phase and the requests", []any{p.Phase, len(link.sent)}, []any{Waiting, 1})
+		expect(t, "the phase and the requests", []any{p.Phase, len(port.sent)}, []any{Waiting, 1})
 	}
 	p.FocusedIndex, p.Sides[0].TitleKey = 1, "left"
 	p.DropSecond()
-	expect(t, "without the second run", []any{p.Side().Number, p.Side().TitleKey, len(link.sent), p.WithSideTitle(p.Side(), "text")}, []any{0, "", 0, "text"})
+	expect(t, "without the second run", []any{p.Side().Number, p.Side().TitleKey, len(port.sent), p.WithSideTitle(p.Side(), "text")}, []any{0, "", 0, "text"})
 }
 
 func TestAnotherRunKeepsNothingOfTheOneBefore(t *testing.T) {
@@ -98,12 +98,12 @@ func TestTheWorkerTakesOverWhereTheRecordEnds(t *testing.T) {
 // A restarted node boots only when the World advances.
 func TestAPausedRunShowsTheConsequencesOfAnAction(t *testing.T) {
 	for want, meanwhile := range map[int]func(*Player){2: func(*Player) {}, 1: func(p *Player) { p.JumpToEvent(0, 0) }} {
-		p, link := playerOf(t, nil)
+		p, port := playerOf(t, nil)
 		s := p.Side()
 		p.Show(10)
 		_ = s.Run.Add(0, crashes(10), 0, nil)
 		p.ReceiveHead(s, frame.Head{Time: 10}, frame.ActLine{})
-		expect(t, "after the action", []any{s.Cursor.Events, p.Announcement, len(link.sent)}, []any{1, s.Run.Sentence(0), 1})
+		expect(t, "after the action", []any{s.Cursor.Events, p.Announcement, len(port.sent)}, []any{1, s.Run.Sentence(0), 1})
 		p.ReceiveHead(s, frame.Head{Time: 10}, frame.Advance{})
 		meanwhile(p)
 		_ = s.Run.Add(1, []trace.Event{{T: 10, Kind: trace.Boot, Node: 1}}, 0, nil)
@@ -114,7 +114,7 @@ func TestAPausedRunShowsTheConsequencesOfAnAction(t *testing.T) {
 
 func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 	request := []trace.Event{{Kind: trace.Invoke, Node: consensus.Client(1), B: 1}, {Kind: trace.Answer, Node: consensus.Client(1), B: 1}}
-	p, link := playerOf(t, request)
+	p, port := playerOf(t, request)
 	s := p.Side()
 	for i, forks := range []bool{true, false} {
 		s.RequestVerdict()
@@ -122,12 +122,12 @@ func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 		if forks {
 			_ = s.Run.Add(1, request[1:], 0, nil)
 		}
-		r, _ := s.MatchRequest(frame.Judged{}, uint32(i+1))
-		r.Dispatch(frame.Judged{})
-		expect(t, "all answers are judged", s.Run.AllJudged(), !forks)
+		r, _ := s.MatchRequest(frame.AnswersChecked{}, uint32(i+1))
+		r.Dispatch(frame.AnswersChecked{})
+		expect(t, "all answers are judged", s.Run.AllAnswersChecked(), !forks)
 	}
 	s.RequestVerdict()
-	expect(t, "requests", len(link.sent), 2)
+	expect(t, "requests", len(port.sent), 2)
 }
 
 func TestTheSetupOfAMomentHasItsSettingsAndLiars(t *testing.T) {

@@ -48,7 +48,7 @@ type Player struct {
 	NeedsRenderNow bool // the components must be rendered again at once
 	FollowsCursor  bool // the diagram's window moves with the cursor
 
-	links         []Link             // the links to the workers of the sides
+	ports         []Port             // the ports of the workers of the sides
 	timeSinceStep consensus.Duration // real time since the last step, when motion is reduced
 }
 
@@ -60,10 +60,10 @@ type Goal struct {
 	AtOpening        bool // ignore Cursor, and show the usual first moment of a new run
 }
 
-// New returns a player whose first worker is still loading. The links lead to the workers of the two sides.
-func New(links []Link) *Player {
+// New returns a player whose first worker is still loading. The ports lead to the workers of the two sides.
+func New(ports []Port) *Player {
 	return &Player{
-		links: links, fileNameByDigest: map[uint64]string{}, Sides: []*Side{newSide(links[0], 0)},
+		ports: ports, fileNameByDigest: map[uint64]string{}, Sides: []*Side{newSide(ports[0], 0)},
 		Speed: view.SpeedDefault, Hurry: true, Playing: true, FollowsCursor: true,
 	}
 }
@@ -100,7 +100,7 @@ func (p *Player) WithSideTitle(s *Side, text string) string {
 
 // AddSecond opens the run of a script beside the first one.
 func (p *Player) AddSecond(script string) {
-	s := newSide(p.links[1], 1)
+	s := newSide(p.ports[1], 1)
 	s.Script = script
 	p.Sides = append(p.Sides, s)
 	p.restartWorker(s)
@@ -198,7 +198,7 @@ func (p *Player) AdvanceToGoal(s *Side) bool {
 	if p.Goal != nil {
 		goal = *p.Goal
 	}
-	// A new run is computed ahead before it is shown, so that the beginning of its story is known.
+	// A new run is computed ahead before it is shown, so that the beginning of its synopsis is known.
 	until := max(goal.Frontier, goal.ComputeUntil, openingLookahead)
 	tooManyEvents := p.OpeningEventsMax > 0 && s.Head.EventCount >= p.OpeningEventsMax
 	canAdvance := s.Head.State == frame.Running && !s.IsTrace && !tooManyEvents

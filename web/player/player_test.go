@@ -12,7 +12,7 @@ import (
 
 // recordingLink is a worker that never answers.
 type recordingLink struct {
-	Link
+	Port
 	sent []frame.Frame
 }
 
@@ -23,7 +23,7 @@ func (l *recordingLink) Send(f frame.Frame) uint32 {
 
 // playerAt returns a playing player at a moment, with markers at 10, 20 (twice) and 30.
 func playerAt(t consensus.Time) *Player {
-	p := New([]Link{new(recordingLink)})
+	p := New([]Port{new(recordingLink)})
 	p.Markers = []scenario.Marker{{At: 10}, {At: 20}, {At: 20}, {At: 30}}
 	p.Sides[0].Cursor.T = t
 	return p
@@ -103,17 +103,17 @@ func TestTheSpeedHasLimits(t *testing.T) {
 }
 
 func TestOneAdvanceIsOpenAtATime(t *testing.T) {
-	link := new(recordingLink)
-	p := New([]Link{link})
+	port := new(recordingLink)
+	p := New([]Port{port})
 	s := p.Sides[0]
 	s.Advance(1)
 	s.Advance(2)
-	p.ReceiveHead(s, frame.Head{}, link.sent[0])
+	p.ReceiveHead(s, frame.Head{}, port.sent[0])
 	s.Advance(3)
 	s.DropRequests()
 	s.Advance(4)
 	var asked []consensus.Time
-	for _, f := range link.sent {
+	for _, f := range port.sent {
 		asked = append(asked, f.(frame.Advance).Until)
 	}
 	if fmt.Sprintf("%d", asked) != "[1 3 4]" || s.IsPending(2) || !s.IsPending(3) {

@@ -35,15 +35,15 @@ type Side struct {
 
 	detailQuery         frame.Inspect  // the last query of RequestDetail
 	detailRequest       uint32         // the number of that request
-	verdictRequest      uint32         // the number of the last frame.Judge request
+	verdictRequest      uint32         // the number of the last frame.CheckAnswers request
 	lastRecordedRequest uint32         // the last request that PlayPrerecorded has answered; 0 once the worker has caught up
 	advancePending      bool           // an Advance request is pending
 	reachedGoal         bool           // the run that was opened has been computed up to its goal
 	lastActionTime      consensus.Time // the moment of the last action, until its consequences are shown; or noTime
 }
 
-func newSide(link Link, number int) *Side {
-	return &Side{Worker: NewWorker(link), Number: number, lastActionTime: noTime, Selected: NoSelection, Hover: NoSelection}
+func newSide(port Port, number int) *Side {
+	return &Side{Worker: NewWorker(port), Number: number, lastActionTime: noTime, Selected: NoSelection, Hover: NoSelection}
 }
 
 // HasRun reports whether the side has a run to show. That remains true when its worker is lost.

@@ -18,10 +18,10 @@ import (
 // nodes and two clients, and is computed for ten seconds.
 func playerOf(t *testing.T, runs ...[]trace.Event) (*Player, *recordingLink) {
 	t.Helper()
-	link := new(recordingLink)
+	port := new(recordingLink)
 	p := &Player{Phase: Running}
 	for i, events := range runs {
-		s := newSide(link, i)
+		s := newSide(port, i)
 		s.HandleOpened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}, Setup: scenario.Setup{Nodes: 5, Clients: 2}})
 		if err := s.Run.Add(0, events, 0, nil); err != nil {
 			t.Fatal(err)
@@ -29,7 +29,7 @@ func playerOf(t *testing.T, runs ...[]trace.Event) (*Player, *recordingLink) {
 		s.Head = frame.Head{Time: 10 * consensus.Second, State: frame.Running}
 		p.Sides = append(p.Sides, s)
 	}
-	return p, link
+	return p, port
 }
 
 // crashes returns a crash of another node at each moment.
@@ -98,12 +98,12 @@ func TestEachEndOfARunHasItsNotice(t *testing.T) {
 
 // The worker is asked once for each node and moment, and again for another run.
 func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
-	p, link := playerOf(t, crashes(10))
+	p, port := playerOf(t, crashes(10))
 	s := p.Side()
 	examine := func(node consensus.NodeID, message uint32) {
 		s.RequestDetail(node, message)
 		s.RequestDetail(5, 0) // while the answer is due
-		s.MatchRequest(frame.Detail{}, uint32(len(link.sent)))
+		s.MatchRequest(frame.Detail{}, uint32(len(port.sent)))
 	}
 	examine(1, 0)
 	s.RequestDetail(1, 0)
@@ -116,8 +116,8 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	s.HandleOpened(frame.Opened{Setup: scenario.Setup{Nodes: 5}})
 	examine(0, 7)
 	want := []frame.Frame{frame.Inspect{Node: 1}, frame.Inspect{Node: 2}, frame.Inspect{AfterEvents: 1, Node: 2}, frame.Inspect{Message: 7}, frame.Inspect{Message: 7}}
-	if !slices.Equal(link.sent, want) {
-		t.Errorf("the worker got %+v", link.sent)
+	if !slices.Equal(port.sent, want) {
+		t.Errorf("the worker got %+v", port.sent)
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"parley/web/texts"
 )
 
-// Link carries commands to the worker that runs a World.
-type Link interface {
+// Port carries commands to the worker that runs a World.
+type Port interface {
 	// Send sends a command and returns its request number, which is never 0.
 	Send(f frame.Frame) uint32
 	// Restart replaces the worker with a new one. The new one sends frame.Ready.
@@ -48,21 +48,21 @@ func (r Request) Dispatch(answer frame.Frame) bool {
 	return r.OnAnswer != nil
 }
 
-// Worker is the link to a Web Worker, with the requests that it has not answered yet.
+// Worker is a Web Worker behind a port, with the requests that it has not answered yet.
 type Worker struct {
-	link    Link
+	port    Port
 	pending map[uint32]Request // by number
 }
 
-// NewWorker returns the worker of a link.
-func NewWorker(link Link) *Worker { return &Worker{link, map[uint32]Request{}} }
+// NewWorker returns the worker behind a port.
+func NewWorker(port Port) *Worker { return &Worker{port, map[uint32]Request{}} }
 
 // Send sends a command whose answer the page handles.
 func (w *Worker) Send(f frame.Frame) uint32 { return w.Request(Request{Command: f}) }
 
 // Request sends a command and remembers what is done with the answer.
 func (w *Worker) Request(r Request) uint32 {
-	n := w.link.Send(r.Command)
+	n := w.port.Send(r.Command)
 	w.pending[n] = r
 	return n
 }
@@ -89,7 +89,7 @@ func (w *Worker) MatchRequest(f frame.Frame, number uint32) (Request, bool) {
 }
 
 // Stop ends the worker. No more frames arrive from it.
-func (w *Worker) Stop() { w.link.Stop() }
+func (w *Worker) Stop() { w.port.Stop() }
 
 // Ask sends a command to a worker, and calls onAnswer with its answer. onRefusal gets the reason for a refusal.
 // If onRefusal is nil, a notice shows the reason.
@@ -110,12 +110,12 @@ func (s *Side) RequestVerdict() {
 	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		return
 	}
-	command, progress, more := s.Run.NextJudgeCommand()
+	command, progress, more := s.Run.NextAnswerCheck()
 	if !more {
 		return
 	}
 	forks := s.Run.Forks()
-	s.verdictRequest = Ask(s, command, func(f frame.Judged) {
+	s.verdictRequest = Ask(s, command, func(f frame.AnswersChecked) {
 		if s.Run.Forks() == forks { // otherwise it is about events that a fork has dropped
 			s.Run.StoreVerdict(f, progress)
 		}
@@ -150,7 +150,7 @@ func (p *Player) restartWorker(s *Side) {
 	s.DropRequests()
 	s.WorkerReady, s.lastRecordedRequest = false, 0
 	p.Phase = Waiting
-	s.link.Restart()
+	s.port.Restart()
 }
 
 // Restart replaces all workers. The page opens its runs again when they are ready.

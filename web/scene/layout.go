@@ -20,8 +20,8 @@ type Layout struct {
 	Service          Point // the service outside the cluster, if there is one
 	labels           labelling
 
-	wallStops          map[view.Link]float64 // a cache: where each lane meets a wall
-	wallStopsPartition []consensus.NodeSet   // the partition for which wallStops is valid
+	wallStops          map[view.NetworkLink]float64 // a cache: where each lane meets a wall
+	wallStopsPartition []consensus.NodeSet          // the partition for which wallStops is valid
 }
 
 // FirstPictures are the sizes of the pictures of the ring that are shown before the page's program runs: for a large

@@ -313,7 +313,7 @@ func TestSideOfALinkSaysItsDirection(t *testing.T) {
 	l := r.Layout(900, 500, s.Run.State(s.Cursor.Events))
 	for _, link := range [][2]consensus.NodeID{{1, 2}, {2, 1}, {3, 4}, {4, 3}} {
 		lane, _ := l.Lane(link[0], link[1])
-		if got := r.Pick(lane.pointAt(.62), 6, 900, 500, &s); got.Link != link && got.Message == 0 {
+		if got := r.Pick(lane.pointAt(.62), 6, 900, 500, &s); got.NetworkLink != link && got.Message == 0 {
 			t.Errorf("the lane of %v picks %+v", link, got)
 		}
 	}
@@ -330,8 +330,8 @@ func TestPickLines(t *testing.T) {
 				p := Point{a.X + (b.X-a.X)*part, a.Y + (b.Y-a.Y)*part}
 				got := r.Pick(p, reachMouse, 700, 500, &s)
 				want := [2]consensus.NodeID{consensus.NodeID(j + 1), consensus.NodeID(i + 1)}
-				if back := [2]consensus.NodeID{want[1], want[0]}; got.Message == 0 && got.Node == 0 && got.Link != want && got.Link != back && !crossing(l, p, i, j) {
-					t.Errorf("at %v of the line between N%d and N%d, %v is picked", part, j+1, i+1, got.Link)
+				if back := [2]consensus.NodeID{want[1], want[0]}; got.Message == 0 && got.Node == 0 && got.NetworkLink != want && got.NetworkLink != back && !crossing(l, p, i, j) {
+					t.Errorf("at %v of the line between N%d and N%d, %v is picked", part, j+1, i+1, got.NetworkLink)
 				}
 			}
 		}

@@ -63,7 +63,7 @@ func (rg *ring) describeNode(n *trace.Node, role consensus.RoleInfo) string {
 	if n.Writing {
 		description = texts.Clauses(description, texts.Get("scene.writes"))
 	}
-	return texts.Clauses(description, rg.overrides.Labels[view.Link{n.ID}]...)
+	return texts.Clauses(description, rg.overrides.Labels[view.NetworkLink{n.ID}]...)
 }
 
 // fitName shortens the name of a person to a width: first to its first word, then with an ellipsis.
@@ -124,7 +124,7 @@ const crowdedNodesMin = 8
 func (rg *ring) drawNodeLabels(id consensus.NodeID, p Point, mark *Mark, name, activity string, ink RGBA) {
 	outward := rg.outwardDirection(p)
 	labels := nodeLabels{
-		name: name, activity: activity, mark: *mark, notes: rg.overrides.Labels[view.Link{id}],
+		name: name, activity: activity, mark: *mark, notes: rg.overrides.Labels[view.NetworkLink{id}],
 		nameStyle:   Style{Fill: ink, Stroke: rg.Paper, Width: 4, FontSize: 14, Bold: true, Align: Middle},
 		detailStyle: Style{Fill: rg.Dim, Stroke: rg.Paper, Width: 4, FontSize: 12, Align: Middle},
 	}

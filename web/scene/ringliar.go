@@ -16,9 +16,9 @@ func (rg *ring) addLiarNotes() {
 		n := &rg.state.Nodes[i]
 		switch {
 		case guilty.Has(n.ID):
-			rg.overrides.AddLabel(view.Link{n.ID}, texts.Get("scene.guilty"))
+			rg.overrides.AddLabel(view.NetworkLink{n.ID}, texts.Get("scene.guilty"))
 		case n.Lies != nil:
-			rg.overrides.AddLabel(view.Link{n.ID}, texts.Get("scene.lies"))
+			rg.overrides.AddLabel(view.NetworkLink{n.ID}, texts.Get("scene.lies"))
 		}
 	}
 }

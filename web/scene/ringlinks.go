@@ -13,7 +13,7 @@ func (rg *ring) drawLinks() {
 		}
 	}
 	for _, pick := range [...]view.Pick{rg.scene.Hover, rg.scene.Selected} {
-		if lane, ok := rg.Lane(pick.Link[0], pick.Link[1]); ok {
+		if lane, ok := rg.Lane(pick.NetworkLink[0], pick.NetworkLink[1]); ok {
 			highlight := Style{Stroke: rg.Accent.withAlpha(.7), Width: 2, RoundEnds: true}
 			rg.Line(highlight, lane.From.X, lane.From.Y, lane.To.X, lane.To.Y)
 		}
@@ -50,7 +50,7 @@ func (rg *ring) drawLinkLane(from, to consensus.NodeID) {
 
 // hasOwnSettings reports whether the settings of a link differ from those of the whole network.
 func (rg *ring) hasOwnSettings(from, to consensus.NodeID) bool {
-	return rg.overrides.DifferingDials[view.Link{from, to}] != 0
+	return rg.overrides.DifferingDials[view.NetworkLink{from, to}] != 0
 }
 
 // linkStyle returns the style of an open link: thin, or dashed if it has settings of its own.
@@ -66,7 +66,7 @@ func (rg *ring) drawLinkNotes() {
 	for i := range rg.Nodes {
 		for j := range rg.Nodes {
 			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
-			if notes := rg.overrides.Labels[view.Link{from, to}]; len(notes) > 0 {
+			if notes := rg.overrides.Labels[view.NetworkLink{from, to}]; len(notes) > 0 {
 				lane, _ := rg.Lane(from, to)
 				rg.drawNotes(notes, lane.pointAt(.35), Middle, noteHeight)
 			}

@@ -10,7 +10,7 @@ import (
 	"parley/web/view"
 )
 
-// isMember reports whether a node is a member of the configuration in force, and its machine exists.
+// isMember reports whether a node is a member of the configuration in force, and exists.
 func (rg *ring) isMember(id consensus.NodeID) bool {
 	return rg.members.Kind(id) != consensus.NonMember && !rg.state.Removed.Has(id)
 }

@@ -159,7 +159,7 @@ func (rg *ring) nodeColours(n *trace.Node, m *Mark) (fill, ink RGBA) {
 
 // drawNode draws one node with its labels.
 func (rg *ring) drawNode(n *trace.Node, p Point) {
-	if n.BootCount == 0 && !rg.state.Founders.Has(n.ID) { // the machine is added later
+	if n.BootCount == 0 && !rg.state.Founders.Has(n.ID) { // the node is added later
 		return
 	}
 	mark := rg.nodeMark(n.ID)

@@ -27,7 +27,7 @@ func (r *Ring) Pick(p Point, reach float64, w, h float64, s *view.Scene) view.Pi
 	if messageDistance <= reach {
 		return view.Pick{Message: message, T: -1}
 	}
-	return view.Pick{Link: layout.linkAt(p, reach), T: -1}
+	return view.Pick{NetworkLink: layout.linkAt(p, reach), T: -1}
 }
 
 // nodeOrClientAt returns the first node or client that is within reach of p and nearer than distanceMax, or None.
@@ -56,7 +56,7 @@ func (l *Layout) isOnService(p Point) bool {
 
 // linkAt returns the link at p, or the zero Link. The visible line between two nodes has priority over the lanes beside
 // it, on which messages travel.
-func (l *Layout) linkAt(p Point, reach float64) view.Link {
+func (l *Layout) linkAt(p Point, reach float64) view.NetworkLink {
 	const lineReachPixels = 3
 	if link := l.nearestLink(p, lineReachPixels, l.distanceToLine); link[0] != consensus.None {
 		return link
@@ -90,7 +90,9 @@ func (l *Layout) nearestMessage(p Point, st *trace.State, t consensus.Time) (id 
 
 // nearestLink returns the nearest link within reach, as measured by the given function. The lane that is nearer to the
 // point decides the direction.
-func (l *Layout) nearestLink(p Point, reach float64, distance func(p Point, from, to consensus.NodeID) float64) (link view.Link) {
+func (l *Layout) nearestLink(
+	p Point, reach float64, distance func(p Point, from, to consensus.NodeID) float64,
+) (link view.NetworkLink) {
 	for i := range l.Nodes {
 		for j := range i {
 			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
@@ -98,7 +100,7 @@ func (l *Layout) nearestLink(p Point, reach float64, distance func(p Point, from
 				if l.distanceToLane(p, to, from) < l.distanceToLane(p, from, to) {
 					from, to = to, from
 				}
-				reach, link = d, view.Link{from, to}
+				reach, link = d, view.NetworkLink{from, to}
 			}
 		}
 	}

@@ -198,14 +198,14 @@ func (l *Layout) laneFraction(st *trace.State, f *trace.Flight, travelled float6
 // wallStop is wallContactFraction for the lane between two nodes. It caches its results until the partition changes.
 func (l *Layout) wallStop(st *trace.State, from, to consensus.NodeID) float64 {
 	if !slices.Equal(l.wallStopsPartition, st.Groups) {
-		l.wallStops = map[view.Link]float64{}
+		l.wallStops = map[view.NetworkLink]float64{}
 		l.wallStopsPartition = slices.Clone(st.Groups)
 	}
-	stop, isCached := l.wallStops[view.Link{from, to}]
+	stop, isCached := l.wallStops[view.NetworkLink{from, to}]
 	if !isCached {
 		lane, _ := l.Lane(from, to)
 		stop = wallContactFraction(lane, l.Walls(st))
-		l.wallStops[view.Link{from, to}] = stop
+		l.wallStops[view.NetworkLink{from, to}] = stop
 	}
 	return stop
 }

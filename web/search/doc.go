@@ -6,7 +6,7 @@
 //
 // These use the workers of the runs that are shown:
 //
-//	trials.go    runs a comparison with other seeds
+//	failovers.go measures how long clients wait after a crash, with other seeds
 //	variants.go  compares variants of the algorithms under partial connectivity
 //	futures.go   tries other continuations of a run
 package search

@@ -137,7 +137,7 @@ func (h *Hunter) Start(seeksStall bool) {
 
 // beginHunt discards the results, and gives each worker a script with a seed of its own.
 func (h *Hunter) beginHunt(seeksStall bool) {
-	h.beginTask(h, len(h.links))
+	h.beginTask(h, len(h.ports))
 	h.hunt = Hunt{
 		script: h.startScript(1), SeeksStall: seeksStall, answerByWorker: make([]frame.Hunted, len(h.active)),
 	}

@@ -47,7 +47,7 @@ func (j *Judge) Start() {
 		return
 	}
 	if r == nil || j.task != j {
-		j.beginTask(j, len(j.links))
+		j.beginTask(j, len(j.ports))
 		j.judgedScript = j.shownEngineScript()
 		j.report = report.New(j.judgedScript, 1)
 	}

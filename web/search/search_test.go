@@ -36,7 +36,7 @@ var toy = consensus.Protocol{Name: "toy", Rules: []consensus.Rule{
 // fixture is a page with two workers for runs and two for searches.
 type fixture struct {
 	*player.Player
-	links    [4]link
+	ports    [4]link
 	workers  *Workers
 	hunter   *Hunter
 	explorer *Explorer
@@ -47,10 +47,10 @@ type fixture struct {
 // newFixture returns a page whose run has some rules of toy switched off.
 func newFixture(t *testing.T, off ...consensus.RuleID) *fixture {
 	f := &fixture{own: true}
-	links := []player.Link{&f.links[0], &f.links[1], &f.links[2], &f.links[3]}
-	f.Player = player.New(links)
+	ports := []player.Port{&f.ports[0], &f.ports[1], &f.ports[2], &f.ports[3]}
+	f.Player = player.New(ports)
 	own, show := func() bool { return f.own }, func(found Found) { f.shown = append(f.shown, found) }
-	f.workers = NewWorkers(f.Player, links, own, show)
+	f.workers = NewWorkers(f.Player, ports, own, show)
 	f.hunter, f.explorer = &Hunter{Workers: f.workers}, &Explorer{Workers: f.workers}
 	f.open(t, 0, off...)
 	return f
@@ -76,7 +76,7 @@ func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleID) {
 
 // answer answers the last request to a worker.
 func (f *fixture) answer(worker int, answer frame.Frame) {
-	number := uint32(len(f.links[worker].sent))
+	number := uint32(len(f.ports[worker].sent))
 	if worker >= FirstWorker {
 		f.workers.Receive(worker, answer, number)
 	} else if r, open := f.Sides[worker].MatchRequest(answer, number); open {
@@ -86,7 +86,7 @@ func (f *fixture) answer(worker int, answer frame.Frame) {
 
 // last returns the last request to a worker.
 func (f *fixture) last(worker int) frame.Frame {
-	sent := f.links[worker].sent
+	sent := f.ports[worker].sent
 	return sent[len(sent)-1]
 }
 
@@ -108,7 +108,7 @@ func TestOnlyTheVisitorsOwnRunIsSearched(t *testing.T) {
 	f.own = false
 	f.hunter.Start(false)
 	f.explorer.Start()
-	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestExample() != "" || f.links[2].running {
+	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestExample() != "" || f.ports[2].running {
 		t.Error("a search is offered or was started")
 	}
 }
@@ -161,7 +161,7 @@ func TestAStoppedHuntContinuesOnlyWithTheSameGoal(t *testing.T) {
 		f.hunter.Start(false)
 		f.hunter.Stop()
 		f.answer(2, frame.Hunted{Runs: 10})
-		expect(t, "requests while it is stopped", len(f.links[2].sent), 1)
+		expect(t, "requests while it is stopped", len(f.ports[2].sent), 1)
 		f.hunter.Start(stalls)
 		request := f.last(2).(frame.Hunt)
 		if continues := f.hunter.Hunt().Runs == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
@@ -180,12 +180,12 @@ func TestExplorationBeginsAgainAfterAHuntUsedItsWorker(t *testing.T) {
 	expect(t, "running during the hunt", f.explorer.Exploration().Running, false)
 	f.explorer.Start()
 	expect(t, "request after the hunt", f.last(2), first)
-	expect(t, "the other worker runs", f.links[3].running, false)
+	expect(t, "the other worker runs", f.ports[3].running, false)
 
 	f.answer(2, frame.Explored{Done: true, Script: "found", At: 9})
-	requests := len(f.links[2].sent)
+	requests := len(f.ports[2].sent)
 	f.explorer.Start()
-	expect(t, "requests after the end", len(f.links[2].sent), requests)
+	expect(t, "requests after the end", len(f.ports[2].sent), requests)
 	f.explorer.Open()
 	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, BreaksPromise: true}})
 }
@@ -200,7 +200,7 @@ func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
 		}
 		futures.Tick()
 		futures.Tick()
-		expect(t, "requests", len(f.links[0].sent), i+1)
+		expect(t, "requests", len(f.ports[0].sent), i+1)
 		expect[frame.Frame](t, "request", f.last(0), frame.Foresee{Script: "first", At: consensus.Time(i+1) * ms})
 		f.answer(0, frame.Foreseen{BrokenRuns: broken, Runs: 100})
 		expect(t, "moments with results", len(futures.RiskPoints()), i+1)
@@ -221,47 +221,47 @@ func TestRefusedFuturesAreNotAskedForAgain(t *testing.T) {
 		futures.Tick()
 		f.answer(0, frame.Refused{Why: "no"})
 		futures.Tick()
-		expect(t, "requests", len(f.links[0].sent), requests)
+		expect(t, "requests", len(f.ports[0].sent), requests)
 	}
 }
 
-func TestTrialsOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
+func TestFailoversOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
 	f := newFixture(t)
 	f.open(t, 1, 1)
-	trials := NewTrials(f.Player)
-	trials.Start()
-	f.answer(0, frame.Tried{Script: "left 1", CrashAt: 300 * ms})
-	f.answer(0, frame.Tried{Script: "left 2"})
-	f.answer(1, frame.Tried{Script: "right 1", CrashAt: 100 * ms})
-	if script := f.last(1).(frame.Try).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "clients 2") || !strings.Contains(script, "toy.fast") {
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	f.answer(0, frame.Failover{Script: "left 1", CrashAt: 300 * ms})
+	f.answer(0, frame.Failover{Script: "left 2"})
+	f.answer(1, frame.Failover{Script: "right 1", CrashAt: 100 * ms})
+	if script := f.last(1).(frame.MeasureFailover).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "clients 2") || !strings.Contains(script, "toy.fast") {
 		t.Errorf("the second trial of the right side is\n%s", script)
 	}
-	trials.Pick(5)
-	expect(t, "picked", trials.Results().PickedIndex, 0)
+	failovers.Pick(5)
+	expect(t, "picked", failovers.Results().PickedIndex, 0)
 	for _, seed := range []int{-1, 1} {
-		if scripts, _ := trials.Open(seed); scripts != nil || !trials.Results().Running {
+		if scripts, _ := failovers.Open(seed); scripts != nil || !failovers.Results().Running {
 			t.Errorf("seed %d opens %q, or stops the trials", seed, scripts)
 		}
 	}
-	scripts, goal := trials.Open(0)
+	scripts, goal := failovers.Open(0)
 	expect(t, "scripts", scripts, []string{"left 1", "right 1"})
 	expect(t, "goal", *goal, player.Goal{Cursor: 80 * ms, Frontier: 80 * ms, ComputeUntil: 1300 * ms, Playing: true})
-	expect(t, "running", trials.Results().Running, false)
+	expect(t, "running", failovers.Results().Running, false)
 }
 
-// Trials stop when a setting changes. They go on with the next seed when it is as before.
-func TestTrialsDoNotMixSettings(t *testing.T) {
+// Measurements stop when a setting changes. They go on with the next seed when it is as before.
+func TestFailoversDoNotMixSettings(t *testing.T) {
 	f := newFixture(t)
 	f.open(t, 1, 1)
-	trials := NewTrials(f.Player)
-	trials.Start()
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
 	f.open(t, 1, 2)
-	f.answer(1, frame.Tried{Script: "right 1"})
-	expect(t, "requests with another setting", len(f.links[1].sent), 1)
-	expect(t, "results of another setting", *trials.Results(), TrialResults{})
+	f.answer(1, frame.Failover{Script: "right 1"})
+	expect(t, "requests with another setting", len(f.ports[1].sent), 1)
+	expect(t, "results of another setting", *failovers.Results(), FailoverResults{})
 	f.open(t, 1, 1)
-	trials.Start()
-	if script := f.last(1).(frame.Try).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "toy.fast") {
+	failovers.Start()
+	if script := f.last(1).(frame.MeasureFailover).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "toy.fast") {
 		t.Errorf("the second trial of the right side is\n%s", script)
 	}
 }
@@ -276,7 +276,7 @@ func TestVariantsAreSummedUpForTheirOwnFault(t *testing.T) {
 		expect[frame.Frame](t, "request", f.last(0), frame.TryVariants{Fault: 1, Seed: uint64(seed + 1)})
 		f.answer(0, frame.VariantsTried{At: 2, Runs: []frame.VariantRun{{Outage: consensus.Duration(9-seed) * ms, LeaderChanges: seed * 3 % 10 * 2, StillServes: seed < 3}}})
 	}
-	expect(t, "requests", len(f.links[0].sent), 1+VariantSeeds)
+	expect(t, "requests", len(f.ports[0].sent), 1+VariantSeeds)
 	first := frame.VariantRun{Outage: 9 * ms, StillServes: true}
 	expect(t, "results", v.Results(), []VariantResult{{FirstRun: first, FaultTime: 2, ServingRuns: 3, TotalRuns: 10, MedianOutage: 5 * ms, MedianElections: 10}})
 }
@@ -316,7 +316,7 @@ func TestASearchThatFailsSaysSoAndBeginsAgain(t *testing.T) {
 			f.workers.HandleLoss(2, "stopped") // the task has ended already
 			expect(t, name+" after its failure", []any{search.runs(), len(f.List)}, []any{false, 1})
 			search.start()
-			expect(t, name+" again", []any{search.runs(), len(f.links[2].sent), f.last(2)}, []any{true, 2, first})
+			expect(t, name+" again", []any{search.runs(), len(f.ports[2].sent), f.last(2)}, []any{true, 2, first})
 		}
 	}
 }
@@ -344,7 +344,7 @@ func TestAnExplorationHasThreeNodesAndStopsWithOtherRules(t *testing.T) {
 	expect(t, "running", f.explorer.Exploration().Running, false)
 	f.explorer.Start()
 	f.answer(2, frame.Explored{Done: true})
-	expect(t, "after the end", []bool{f.explorer.Exploration().Running, f.links[2].running}, []bool{false, false})
+	expect(t, "after the end", []bool{f.explorer.Exploration().Running, f.ports[2].running}, []bool{false, false})
 }
 
 func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
@@ -378,24 +378,24 @@ func TestFuturesOfAnEarlierRunAreIgnored(t *testing.T) {
 	futures.Tick()
 	f.answer(0, frame.Foreseen{Runs: 100})
 	futures.Tick()
-	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.links[0].sent)}, []int{1, 2})
+	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.ports[0].sent)}, []int{1, 2})
 }
 
-func TestTrialsEndWithTheLastSeedOrARefusal(t *testing.T) {
+func TestFailoversEndWithTheLastSeedOrARefusal(t *testing.T) {
 	f := newFixture(t)
 	f.open(t, 1, 1)
-	trials := NewTrials(f.Player)
-	trials.Start()
-	expect(t, "clients have work", strings.Contains(f.last(0).(frame.Try).Script, "pace 50/s"), true)
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	expect(t, "clients have work", strings.Contains(f.last(0).(frame.MeasureFailover).Script, "pace 50/s"), true)
 	f.answer(0, frame.Refused{Why: "no"})
-	expect(t, "after a refusal", []any{trials.Results().Running, len(f.List)}, []any{false, 1})
-	earlier := uint32(len(f.links[1].sent))
-	trials.Start()
+	expect(t, "after a refusal", []any{failovers.Results().Running, len(f.List)}, []any{false, 1})
+	earlier := uint32(len(f.ports[1].sent))
+	failovers.Start()
 	for range SeedsMax {
-		f.answer(0, frame.Tried{})
-		f.answer(1, frame.Tried{})
+		f.answer(0, frame.Failover{})
+		f.answer(1, frame.Failover{})
 	}
-	late, _ := f.Sides[1].MatchRequest(frame.Tried{}, earlier)
-	late.Dispatch(frame.Tried{})
-	expect(t, "in the end", []any{trials.Results().Running, len(trials.Results().Runs[0]), len(trials.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
+	late, _ := f.Sides[1].MatchRequest(frame.Failover{}, earlier)
+	late.Dispatch(frame.Failover{})
+	expect(t, "in the end", []any{failovers.Results().Running, len(failovers.Results().Runs[0]), len(failovers.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
 }

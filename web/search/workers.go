@@ -16,7 +16,7 @@ const FirstWorker = 2
 // and continued later.
 type Workers struct {
 	player *player.Player
-	links  []player.Link    // the links to the workers from FirstWorker on
+	ports  []player.Port    // the ports of the workers from FirstWorker on
 	active []*player.Worker // the workers of the task; an element is nil if that worker is lost
 	task   task
 
@@ -38,19 +38,19 @@ type Found struct {
 	StallReason   string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
 }
 
-// NewWorkers returns the workers for searches. links must have the links to all workers of the page. showRun is called
+// NewWorkers returns the workers for searches. ports must have the ports of all workers of the page. showRun is called
 // with a run that is found.
-func NewWorkers(p *player.Player, links []player.Link, isOwnRun func() bool, showRun func(Found)) *Workers {
-	return &Workers{player: p, links: links[FirstWorker:], isOwnRun: isOwnRun, showRun: showRun}
+func NewWorkers(p *player.Player, ports []player.Port, isOwnRun func() bool, showRun func(Found)) *Workers {
+	return &Workers{player: p, ports: ports[FirstWorker:], isOwnRun: isOwnRun, showRun: showRun}
 }
 
 // beginTask ends the previous task, and starts workers for a new one.
 func (w *Workers) beginTask(t task, workerCount int) {
 	w.endTask()
 	w.task = t
-	for _, link := range w.links[:workerCount] {
-		link.Restart()
-		w.active = append(w.active, player.NewWorker(link))
+	for _, port := range w.ports[:workerCount] {
+		port.Restart()
+		w.active = append(w.active, player.NewWorker(port))
 	}
 }
 

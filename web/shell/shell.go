@@ -78,7 +78,7 @@ func renderWithKeys() (string, error) {
 		return "", err
 	}
 	const workers = 3 // two for the runs and one for searches; none is started
-	screen := components.Loading(page.New(make([]player.Link, workers), noStorage{}))
+	screen := components.Loading(page.New(make([]player.Port, workers), noStorage{}))
 	var b strings.Builder
 	err = staticrender.New(&b).Render(env.RunBuild(&screen))
 	return b.String(), err

@@ -90,7 +90,7 @@ func (run *Run) FirstBreach() (b Breach, ok bool) {
 			b, ok = first[0], true
 		}
 	}
-	anomalies := run.judgement.Anomalies
+	anomalies := run.answerCheck.Anomalies
 	if len(anomalies) == 0 {
 		return b, ok
 	}

@@ -158,16 +158,16 @@ func playCase(t *testing.T, name string, setup ...string) *view.Run {
 	return s
 }
 
-// play plays a script to its end, and judges the answers of its clients.
+// play plays a script to its end, and checks the answers of its clients.
 func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
 	script, err := scenario.ParseFor(text, registry.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := newRun(t, text).until(script.End())
-	var judges jury.Jury
-	for question, told, more := r.run.NextJudgeCommand(); more; question, told, more = r.run.NextJudgeCommand() {
-		verdict, err := judges.JudgeMoments(question)
+	var j jury.Jury
+	for question, told, more := r.run.NextAnswerCheck(); more; question, told, more = r.run.NextAnswerCheck() {
+		verdict, err := j.CheckAnswers(question)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -224,13 +224,13 @@ at 2ms loss n2 0%
 at 2ms disk n1 200us
 at 2ms clock n1 offset 0 drift 0
 `)
-	uneven := func(at consensus.Time) (notes map[view.Link]string, links []view.Link) {
+	uneven := func(at consensus.Time) (notes map[view.NetworkLink]string, links []view.NetworkLink) {
 		u := r.until(at).run.Overrides(r.run.State(r.run.Len()), false)
-		notes = map[view.Link]string{}
+		notes = map[view.NetworkLink]string{}
 		for way, words := range u.Labels {
 			notes[way] = plain(strings.Join(words, ", "))
 		}
-		for _, way := range []view.Link{{1, 2}, {1, 3}, {2, 1}, {2, 3}, {3, 1}, {3, 2}} {
+		for _, way := range []view.NetworkLink{{1, 2}, {1, 3}, {2, 1}, {2, 3}, {3, 1}, {3, 2}} {
 			if u.DifferingDials[way] != 0 {
 				links = append(links, way)
 			}
@@ -241,10 +241,10 @@ at 2ms clock n1 offset 0 drift 0
 	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DifferingDials) > 0 {
 		t.Errorf("a staged run shows the links %v", u.DifferingDials)
 	}
-	if want := map[view.Link]string{{3}: "200 ms", {1}: "disk 3 s, 1 s behind · 10 % fast", {1, 2}: "loss 20 %"}; !reflect.DeepEqual(notes, want) {
+	if want := map[view.NetworkLink]string{{3}: "200 ms", {1}: "disk 3 s, 1 s behind · 10 % fast", {1, 2}: "loss 20 %"}; !reflect.DeepEqual(notes, want) {
 		t.Errorf("the notes are %q, want %q", notes, want)
 	}
-	if want := []view.Link{{1, 2}, {1, 3}, {2, 3}, {3, 2}}; !slices.Equal(links, want) {
+	if want := []view.NetworkLink{{1, 2}, {1, 3}, {2, 3}, {3, 2}}; !slices.Equal(links, want) {
 		t.Errorf("these links differ: %v, want %v", links, want)
 	}
 	if notes, links := uneven(2 * ms); len(notes)+len(links) > 0 {

@@ -62,7 +62,7 @@ func (run *Run) historyVerdict(history *ClientHistory) string {
 	switch {
 	case len(history.WrongAnswers) > 0:
 		return texts.Count("seen.odd", len(history.WrongAnswers))
-	case run.judgement.GaveUp:
+	case run.answerCheck.GaveUp:
 		return texts.Get("seen.too-many")
 	case history.Answered == 0:
 		return texts.Get("seen.none")
@@ -111,7 +111,7 @@ func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []W
 			continue
 		}
 		w.From = max(w.From, from)
-		for _, a := range run.judgement.Anomalies {
+		for _, a := range run.answerCheck.Anomalies {
 			endsThisWait := a.AnswerEvent+1 == op.endEvent && run.Event(int(a.AnswerEvent)).T <= to
 			w.Incorrect = w.Incorrect || endsThisWait
 		}

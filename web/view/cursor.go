@@ -12,12 +12,12 @@ type Cursor struct {
 // Pick is something that a visitor selects or points at. At most one of Node, Message and
 // Link is set. Entry is set only with Node. Event is set when the visitor points at a moment.
 type Pick struct {
-	Node    consensus.NodeID
-	Message uint32 // the message's send number, from 1; 0: none
-	Link    [2]consensus.NodeID
-	Entry   consensus.Index // in Node's log
-	Event   int             // event number + 1; 0: none
-	T       consensus.Time  // the time under the pointer on the diagram or the timeline; -1: none
+	Node        consensus.NodeID
+	Message     uint32 // the message's send number, from 1; 0: none
+	NetworkLink [2]consensus.NodeID
+	Entry       consensus.Index // in Node's log
+	Event       int             // event number + 1; 0: none
+	T           consensus.Time  // the time under the pointer on the diagram or the timeline; -1: none
 }
 
 // Scene is everything that a painter needs to draw a run at one moment.
@@ -43,7 +43,7 @@ const (
 	PickNothing PickKind = iota
 	PickNode
 	PickMessage
-	PickLink
+	PickNetworkLink
 	PickEntry
 	PickEvent
 )
@@ -57,8 +57,8 @@ func (p Pick) Kind() PickKind {
 		return PickNode
 	case p.Message != 0:
 		return PickMessage
-	case p.Link[0] != consensus.None && p.Link[1] != consensus.None:
-		return PickLink
+	case p.NetworkLink[0] != consensus.None && p.NetworkLink[1] != consensus.None:
+		return PickNetworkLink
 	case p.Event > 0:
 		return PickEvent
 	}

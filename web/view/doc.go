@@ -11,10 +11,10 @@
 //
 //	run.go            the trace, and the state at any moment; options.go: options and dials at a moment
 //	index.go          what is computed once for every event, such as where messages were sent and arrived
-//	story.go          which events belong to the story: those that change something
+//	synopsis.go       which events belong to the synopsis: those that change something
 //	cursor.go         Cursor, Pick and Scene: what is shown, selected and painted
 //	namedmoment.go    moments as links and articles name them; opening.go: where playback begins
-//	feed.go           the story as lines; stops.go: where the step buttons stop, and what is announced there
+//	feed.go           the synopsis as lines; stops.go: where the step buttons stop, and what is announced there
 //	sentence.go       a sentence for each event; sentenceact.go: for faults, repairs and settings
 //	refusal.go        what a node refused last
 //	headline.go       the state of the cluster in a sentence or two; breach.go: broken promises
@@ -27,7 +27,7 @@
 //	pseudocode.go     the pseudocode, and explanations of rules
 //	operations.go     the requests of clients
 //	service.go        paused clients, and the service outside the cluster
-//	clienthistory.go  what clients saw; judgement.go: whether that is linearizable
+//	clienthistory.go  what clients saw; answercheck.go: whether that is linearizable
 //	timeline.go       leaders and marks along the time axis
 //	metrics.go        numbers about a run; metricsindex.go: what they are computed from
 //	compare.go        the numbers of two runs next to each other

@@ -14,7 +14,7 @@ type Level uint8
 
 // Levels of the feed.
 const (
-	Story      Level = iota // events that change something: elections, entries, faults, requests
+	Synopsis   Level = iota // events that change something: elections, entries, faults, requests
 	Everything              // every event of the trace
 )
 
@@ -51,22 +51,22 @@ func (run *Run) Feed(at Cursor, q FeedQuery) []Line {
 	if q.Level == Everything {
 		return run.feedAll(at, q)
 	}
-	return append(run.storyLinesBefore(at, q.LinesBefore), run.storyLinesAfter(at, q)...)
+	return append(run.synopsisLinesBefore(at, q.LinesBefore), run.synopsisLinesAfter(at, q)...)
 }
 
-// LastSentence returns the text of the last line of the story before the cursor, or "".
+// LastSentence returns the text of the last line of the synopsis before the cursor, or "".
 func (run *Run) LastSentence(at Cursor) string {
-	if lines := run.storyLinesBefore(at, 1); lines != nil {
+	if lines := run.synopsisLinesBefore(at, 1); lines != nil {
 		return lines[0].Text
 	}
 	return ""
 }
 
-// storyLinesBefore returns the last lines of the story before the cursor, at most limit. It merges equal lines.
-func (run *Run) storyLinesBefore(at Cursor, limit int) (lines []Line) {
+// synopsisLinesBefore returns the last lines of the synopsis before the cursor, at most limit. It merges equal lines.
+func (run *Run) synopsisLinesBefore(at Cursor, limit int) (lines []Line) {
 	currentStep := run.stepAt(at)
-	for i := run.storyCountBefore(at.Events) - 1; i >= 0 && len(lines) < limit; {
-		last := run.index.story[i]
+	for i := run.synopsisCountBefore(at.Events) - 1; i >= 0 && len(lines) < limit; {
+		last := run.index.synopsis[i]
 		equalLines := int(last.repeatCount) + 1
 		lines = append(lines, run.feedLine(int(last.event), last.class, equalLines, currentStep))
 		i -= equalLines
@@ -75,16 +75,16 @@ func (run *Run) storyLinesBefore(at Cursor, limit int) (lines []Line) {
 	return lines
 }
 
-// storyLinesAfter returns the first lines of the story after the cursor. It merges equal lines.
-func (run *Run) storyLinesAfter(at Cursor, q FeedQuery) (lines []Line) {
-	story, currentStep := run.index.story, run.stepAt(at)
-	isInRange := func(i int) bool { return i < len(story) && run.happensBy(int(story[i].event), q.Until) }
-	for i := run.storyCountBefore(at.Events); len(lines) < q.LinesAfter && isInRange(i); {
+// synopsisLinesAfter returns the first lines of the synopsis after the cursor. It merges equal lines.
+func (run *Run) synopsisLinesAfter(at Cursor, q FeedQuery) (lines []Line) {
+	synopsis, currentStep := run.index.synopsis, run.stepAt(at)
+	isInRange := func(i int) bool { return i < len(synopsis) && run.happensBy(int(synopsis[i].event), q.Until) }
+	for i := run.synopsisCountBefore(at.Events); len(lines) < q.LinesAfter && isInRange(i); {
 		last := i // the last of the equal lines that begin at i
-		for isInRange(last+1) && story[last+1].repeatCount > 0 {
+		for isInRange(last+1) && synopsis[last+1].repeatCount > 0 {
 			last++
 		}
-		lines = append(lines, run.feedLine(int(story[i].event), story[i].class, last-i+1, currentStep))
+		lines = append(lines, run.feedLine(int(synopsis[i].event), synopsis[i].class, last-i+1, currentStep))
 		i = last + 1
 	}
 	return lines
@@ -107,16 +107,16 @@ func (run *Run) happensBy(i int, until consensus.Time) bool {
 	return until <= 0 || run.Event(i).T <= until
 }
 
-// storyCountBefore returns how many of the first n events belong to the story.
-func (run *Run) storyCountBefore(n int) int {
-	story := run.index.story
-	return sort.Search(len(story), func(i int) bool { return int(story[i].event) >= n })
+// synopsisCountBefore returns how many of the first n events belong to the synopsis.
+func (run *Run) synopsisCountBefore(n int) int {
+	synopsis := run.index.synopsis
+	return sort.Search(len(synopsis), func(i int) bool { return int(synopsis[i].event) >= n })
 }
 
 // eventClass returns the class of the line of event i.
 func (run *Run) eventClass(i int) Class {
-	if k := run.storyCountBefore(i); k < len(run.index.story) && int(run.index.story[k].event) == i {
-		return run.index.story[k].class
+	if k := run.synopsisCountBefore(i); k < len(run.index.synopsis) && int(run.index.synopsis[k].event) == i {
+		return run.index.synopsis[k].class
 	}
 	return ClassDetail
 }
@@ -172,14 +172,14 @@ func (run *Run) repeatedSentence(e *trace.Event, count int) string {
 	return ""
 }
 
-// InStory reports whether event i belongs to the story.
-func (run *Run) InStory(i int) bool { return run.eventClass(i) != ClassDetail }
+// InSynopsis reports whether event i belongs to the synopsis.
+func (run *Run) InSynopsis(i int) bool { return run.eventClass(i) != ClassDetail }
 
-// NextChange returns the time of the next event, from event i on, that belongs to the story or sends a message other
+// NextChange returns the time of the next event, from event i on, that belongs to the synopsis or sends a message other
 // than a heartbeat.
 func (run *Run) NextChange(i int) (t consensus.Time, ok bool) {
 	for ; i < run.Len(); i++ {
-		if e := run.Event(i); e.Kind == trace.Send && !run.IsRoutine(e.ID) || run.InStory(i) {
+		if e := run.Event(i); e.Kind == trace.Send && !run.IsRoutine(e.ID) || run.InSynopsis(i) {
 			return e.T, true
 		}
 	}
@@ -188,7 +188,7 @@ func (run *Run) NextChange(i int) (t consensus.Time, ok bool) {
 
 // DescribeLastAction describes the last fault, change of a setting or request up to a moment, with its time.
 func (run *Run) DescribeLastAction(until consensus.Time) string {
-	for _, line := range slices.Backward(run.index.story) {
+	for _, line := range slices.Backward(run.index.synopsis) {
 		e := run.Event(int(line.event))
 		isAction := line.class == ClassFault || line.class == ClassSetting || e.Kind == trace.Invoke && e.Node.IsClient()
 		if isAction && e.T > 0 && e.T <= until {

@@ -44,14 +44,14 @@ func told(lines []view.Line) string {
 
 func TestARunWithRulesOffBeginsWithItsNodes(t *testing.T) {
 	r := newRun(t, "nodes 3\noff raft.vote-once\noff raft.majority-wins\n").until(ms)
-	if story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})); story != "3 nodes start. There is no leader yet.\n" {
-		t.Errorf("the story is %q", story)
+	if synopsis := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})); synopsis != "3 nodes start. There is no leader yet.\n" {
+		t.Errorf("the story is %q", synopsis)
 	}
 }
 
 func TestStoryOfALesson(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
-	story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
+	synopsis := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
 	at := 0
 	for _, want := range []string{
 		"5 nodes start. There is no leader yet.\n",
@@ -80,15 +80,15 @@ func TestStoryOfALesson(t *testing.T) {
 		"is now 40 ms.\n",
 		"Loss is now 20 % on the link from N1 to N2.\n",
 	} {
-		k := strings.Index(story[at:], want)
+		k := strings.Index(synopsis[at:], want)
 		if k < 0 {
-			t.Fatalf("%q is not told, or too early, in\n%s", want, story)
+			t.Fatalf("%q is not told, or too early, in\n%s", want, synopsis)
 		}
 		at += k
 	}
 	for _, never := range []string{"hears from its leader", "bytes to its disk", "‹", "{", "restarts its election timeout"} {
-		if strings.Contains(story, never) {
-			t.Errorf("the story says %q:\n%s", never, story)
+		if strings.Contains(synopsis, never) {
+			t.Errorf("the story says %q:\n%s", never, synopsis)
 		}
 	}
 }
@@ -161,13 +161,13 @@ func TestFeedRoundTheCursor(t *testing.T) {
 }
 
 // Steps forward and back stop at the same moments, each after a whole step of a node. They miss
-// no line of the story.
+// no line of the synopsis.
 func TestStepsVisitTheStory(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	s := &r.run
 	stops := []int{0}
 	for n := 0; ; {
-		next := s.NextStop(n, view.Story)
+		next := s.NextStop(n, view.Synopsis)
 		if next == n {
 			break
 		}
@@ -182,7 +182,7 @@ func TestStepsVisitTheStory(t *testing.T) {
 	}
 	back := []int{}
 	for n := s.Len(); n > 0; {
-		n = s.PrevStop(n, view.Story)
+		n = s.PrevStop(n, view.Synopsis)
 		back = append(back, n)
 	}
 	slices.Reverse(back)
@@ -239,7 +239,7 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 	if got := last(lost + 1); !strings.HasPrefix(got, "RequestVote from N1 to N") {
 		t.Errorf("the first loss is told as %q", got)
 	}
-	if got := last(s.NextStop(lost+1, view.Story)); got != "2 messages of N1 are lost: the receivers are down." {
+	if got := last(s.NextStop(lost+1, view.Synopsis)); got != "2 messages of N1 are lost: the receivers are down." {
 		t.Errorf("both losses are told as %q", got)
 	}
 	if lines := s.Feed(s.At(lost), view.FeedQuery{LinesAfter: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].AfterCursor {
@@ -249,13 +249,13 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 
 func TestWhyAClientAsksAgain(t *testing.T) {
 	r := newRun(t, "nodes 3\nseed 3\nat 1000ms request c1 via n1: set x 1\nat 2000ms request c1 via n2: get x\nat 2000ms cut n1 > n2\nat 2000ms cut n3 > n2\n").until(4000 * ms)
-	story := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
-	if !strings.Contains(story, "redirects C1 to N") || !strings.Contains(story, "C1 asks N") {
-		t.Errorf("a client that is sent on is not told in\n%s", story)
+	synopsis := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
+	if !strings.Contains(synopsis, "redirects C1 to N") || !strings.Contains(synopsis, "C1 asks N") {
+		t.Errorf("a client that is sent on is not told in\n%s", synopsis)
 	}
 	gone := newRun(t, "nodes 3\nseed 3\nat 900ms crash n1\nat 1000ms request c1 via n1: set x 1\n").until(2000 * ms)
-	if story := told(gone.run.Feed(gone.end(), view.FeedQuery{LinesBefore: 500})); !strings.Contains(story, "C1 got no answer in time and asks N2 for “set x 1” again.") {
-		t.Errorf("a client that waited in vain is not told in\n%s", story)
+	if synopsis := told(gone.run.Feed(gone.end(), view.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "C1 got no answer in time and asks N2 for “set x 1” again.") {
+		t.Errorf("a client that waited in vain is not told in\n%s", synopsis)
 	}
 }
 
@@ -322,7 +322,7 @@ func TestLitRulesAndCode(t *testing.T) {
 	}
 }
 
-// Removed nodes ask for pre-votes after each timeout. The story tells that once, and again after a fault.
+// Removed nodes ask for pre-votes after each timeout. The synopsis tells that once, and again after a fault.
 func TestPreVotesOfRemovedNodesAreToldOnce(t *testing.T) {
 	r := newRun(t, `nodes 5
 clients 0
@@ -351,7 +351,7 @@ at 4s crash n3
 
 func TestTheFeedShowsExactlyWhatIsAskedFor(t *testing.T) {
 	s := &newRun(t, everyAction).until(200 * ms).run
-	for _, level := range []view.Level{view.Story, view.Everything} {
+	for _, level := range []view.Level{view.Synopsis, view.Everything} {
 		at := s.Moment(49 * ms)
 		few := s.Feed(at, view.FeedQuery{LinesAfter: 3, Level: level})
 		seen := s.Feed(at, view.FeedQuery{LinesAfter: 99, Level: level, Until: 50 * ms})

@@ -63,13 +63,13 @@ func tellAll(t *testing.T, s *Run) {
 		s.RuleView(at, 1)
 		s.Announcement(n/2, n)
 		s.Announcement(n, n/2)
-		for _, p := range []Pick{{Node: 1}, {Node: 3, Entry: 1}, {Node: consensus.Client(1)}, {Message: 1}, {Link: [2]consensus.NodeID{1, 2}}, {Link: [2]consensus.NodeID{1, consensus.Client(2)}}, {Event: n}} {
+		for _, p := range []Pick{{Node: 1}, {Node: 3, Entry: 1}, {Node: consensus.Client(1)}, {Message: 1}, {NetworkLink: [2]consensus.NodeID{1, 2}}, {NetworkLink: [2]consensus.NodeID{1, consensus.Client(2)}}, {Event: n}} {
 			s.Inspect(at, p, nil)
 		}
-		if next := s.NextStop(n, Story); next < n || next > s.Len() {
+		if next := s.NextStop(n, Synopsis); next < n || next > s.Len() {
 			t.Fatalf("the step from %d leads to %d", n, next)
 		}
-		if prev := s.PrevStop(n, Story); n > 0 && prev >= n || prev < 0 {
+		if prev := s.PrevStop(n, Synopsis); n > 0 && prev >= n || prev < 0 {
 			t.Fatalf("the step back from %d leads to %d", n, prev)
 		}
 		if n < s.Len() && strings.ContainsAny(s.Sentence(n), "‹›") {

@@ -33,7 +33,7 @@ func tell(t *testing.T, setup scenario.Setup, source frame.Source, texts []strin
 	}
 	for i, c := range all {
 		got := plain(s.Sentence(i))
-		if !s.InStory(i) {
+		if !s.InSynopsis(i) {
 			got = "(" + got + ")"
 		}
 		if got != c.sentence {
@@ -95,7 +95,7 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 	if unanswered := s.Metrics(s.Moment(9 * ms)).GivenUp; requests != "refused: busy, unknown" || unanswered != 1 {
 		t.Errorf("the requests are %q, and %d of them are unanswered", requests, unanswered)
 	}
-	command, _, _ := s.NextJudgeCommand()
+	command, _, _ := s.NextAnswerCheck()
 	if len(command.ClientEvents) != 4 || command.ClientEvents[1].Kind != trace.Refuse || command.ClientEvents[3].Kind != trace.GiveUp {
 		t.Errorf("the judge gets %+v", command.ClientEvents)
 	}

@@ -10,12 +10,12 @@ import (
 // index holds what is computed once for each event, so that no part of the page has to search the whole trace. It is
 // built again after a fork.
 type index struct {
-	story          []storyLine
+	synopsis       []synopsisLine
 	block          block             // the step whose events are being added
 	hasRoles       bool              // a node has changed its role or term
 	restartRule    consensus.RuleID  // the rule with which a node starts
-	storyRules     consensus.RuleSet // the rules that hold back a decision or prove a lie; they always belong to the story
-	mechanismRules consensus.RuleSet // the rules of options and operations; they belong to the story unless they are routine
+	synopsisRules  consensus.RuleSet // the rules that hold back a decision or prove a lie; they always belong to the synopsis
+	mechanismRules consensus.RuleSet // the rules of options and operations; in the synopsis unless they are routine
 
 	messages []messageRecord // by send number-1
 
@@ -30,7 +30,7 @@ type index struct {
 	riskEvents      []uint32 // events that may void a promise of the algorithm; see LostPromises
 	firedRules      consensus.RuleSet
 
-	attemptsInStory map[attempt]bool // since the last fault or changed setting
+	attemptsInSynopsis map[attempt]bool // since the last fault or changed setting
 
 	liars         liarIndex
 	quiet         quietIndex
@@ -54,12 +54,12 @@ type messageRecord struct {
 
 // newIndex returns the index of a run without events.
 func newIndex(s *Run) index {
-	x := index{spans: []leaderSpan{{}}, attemptsInStory: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
+	x := index{spans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.metrics.decidedAhead = map[consensus.Index]bool{}
 	x.restartRule, _ = s.Protocol.Rule(s.Protocol.Name + ".restart")
 	x.liars.evidenceRule, _ = s.Protocol.Rule(s.Protocol.Byzantine.EvidenceRule)
 	if x.liars.evidenceRule != 0 {
-		x.storyRules = x.storyRules.With(x.liars.evidenceRule)
+		x.synopsisRules = x.synopsisRules.With(x.liars.evidenceRule)
 	}
 	for i := range s.Protocol.Rules {
 		if r := &s.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
@@ -68,7 +68,7 @@ func newIndex(s *Run) index {
 	}
 	for i := range s.Protocol.Roles {
 		if r, ok := s.Protocol.Rule(s.Protocol.Roles[i].CommitDelayRule); ok {
-			x.storyRules = x.storyRules.With(r)
+			x.synopsisRules = x.synopsisRules.With(r)
 		}
 	}
 	return x
@@ -77,7 +77,7 @@ func newIndex(s *Run) index {
 // add indexes event i. The head state already includes it.
 func (x *index) add(s *Run, i int, e *trace.Event) {
 	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
-	x.addToStory(s, i, e)
+	x.addToSynopsis(s, i, e)
 	x.trackMessage(i, e)
 	x.trackRequest(i, e)
 	x.recordMark(s, i, e)

@@ -44,8 +44,8 @@ func (run *Run) Inspect(at Cursor, pick Pick, detail *frame.Detail) Inspection {
 		run.inspectNode(&inspection, at, pick.Node, detail)
 	case PickMessage:
 		run.inspectMessage(&inspection, at, pick.Message, detail)
-	case PickLink:
-		run.inspectLink(&inspection, at, pick.Link[0], pick.Link[1])
+	case PickNetworkLink:
+		run.inspectLink(&inspection, at, pick.NetworkLink[0], pick.NetworkLink[1])
 	case PickEntry:
 		run.inspectEntry(&inspection, at, pick.Node, pick.Entry)
 	case PickEvent:

@@ -54,11 +54,11 @@ func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
 	return a, true
 }
 
-// onlyRepeatsAttempts reports whether the current block only repeats attempts that are in the story already.
+// onlyRepeatsAttempts reports whether the current block only repeats attempts that are in the synopsis already.
 func (x *index) onlyRepeatsAttempts(s *Run) bool {
 	b := &x.block
 	for _, i := range b.pendingEvents {
-		if a, ok := s.asAttempt(s.Event(int(i))); !ok || !x.attemptsInStory[a] {
+		if a, ok := s.asAttempt(s.Event(int(i))); !ok || !x.attemptsInSynopsis[a] {
 			return false
 		}
 	}
@@ -72,7 +72,7 @@ func (x *index) recordAttempts(s *Run) {
 		if !ok {
 			return
 		}
-		x.attemptsInStory[a] = true
+		x.attemptsInSynopsis[a] = true
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"parley/web/view"
 )
 
-// With any election options, learners, witnesses, joint configurations, pauses and lost machines, the headline says
+// With any election options, learners, witnesses, joint configurations, pauses and lost nodes, the headline says
 // that nothing can be decided only if that is so. If it reports no trouble, a request to the leader is answered.
 func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 	changes := []string{

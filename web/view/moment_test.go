@@ -450,17 +450,17 @@ func TestInspectorOfAMessage(t *testing.T) {
 func TestInspectorOfLinksEntriesAndEvents(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	s := &r.run
-	cut := s.Inspect(s.Moment(470*ms), view.Pick{Link: [2]consensus.NodeID{2, 3}}, nil)
+	cut := s.Inspect(s.Moment(470*ms), view.Pick{NetworkLink: [2]consensus.NodeID{2, 3}}, nil)
 	if len(cut.Groups) != 2 || row(cut, "state") != "cut" || row(cut, "Latency") != "12 ms" {
 		t.Errorf("the cut link is %+v", cut)
 	}
-	if got := row(s.Inspect(s.Moment(900*ms), view.Pick{Link: [2]consensus.NodeID{1, 2}}, nil), "state"); got != "blocked by a partition" {
+	if got := row(s.Inspect(s.Moment(900*ms), view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, nil), "state"); got != "blocked by a partition" {
 		t.Errorf("through the wall it is %q", got)
 	}
-	if got := row(s.Inspect(s.Moment(100*ms), view.Pick{Link: [2]consensus.NodeID{1, consensus.Client(1)}}, nil), "state"); got != "open" {
+	if got := row(s.Inspect(s.Moment(100*ms), view.Pick{NetworkLink: [2]consensus.NodeID{1, consensus.Client(1)}}, nil), "state"); got != "open" {
 		t.Errorf("to the client it is %q", got)
 	}
-	if got := row(s.Inspect(r.end(), view.Pick{Link: [2]consensus.NodeID{1, 2}}, nil), "Loss"); got != "20 %" {
+	if got := row(s.Inspect(r.end(), view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, nil), "Loss"); got != "20 %" {
 		t.Errorf("its own loss is %q", got)
 	}
 	entry := s.Inspect(s.Moment(330*ms), view.Pick{Node: 4, Entry: 2}, nil)

@@ -7,25 +7,25 @@ import (
 	"parley/web/texts"
 )
 
-// Link is the link from one node to another. If the second node is None, it means the first node alone.
-type Link = [2]consensus.NodeID
+// NetworkLink is the link from one node to another. If the second node is None, it means the first node alone.
+type NetworkLink = [2]consensus.NodeID
 
 // Overrides lists the nodes and links that have settings of their own.
 type Overrides struct {
-	Labels         map[Link][]string // what was set for a node or link, in a few words each: "disk 3 s"
-	DifferingDials map[Link]uint16   // a bit for each dial in which a link differs, including dials set on either end
+	Labels         map[NetworkLink][]string // what was set for a node or link, in a few words each: "disk 3 s"
+	DifferingDials map[NetworkLink]uint16   // a bit for each dial in which a link differs, including dials set on either end
 }
 
 // Overrides returns the nodes and links whose dials or clocks differ from those of the whole run. If ignoreDials is
 // set, only clocks count; see Scene.HidesOverrides.
 func (run *Run) Overrides(st *trace.State, ignoreDials bool) Overrides {
-	overrides := Overrides{Labels: map[Link][]string{}, DifferingDials: map[Link]uint16{}}
+	overrides := Overrides{Labels: map[NetworkLink][]string{}, DifferingDials: map[NetworkLink]uint16{}}
 	if !ignoreDials {
 		run.addDialOverrides(&overrides, st)
 	}
 	for i := range st.Nodes {
 		if n := &st.Nodes[i]; n.ClockOffset != 0 || n.ClockDriftPPM != 0 {
-			overrides.AddLabel(Link{n.ID}, FormatSkew(n.ClockOffset, n.ClockDriftPPM))
+			overrides.AddLabel(NetworkLink{n.ID}, FormatSkew(n.ClockOffset, n.ClockDriftPPM))
 		}
 	}
 	return overrides
@@ -35,7 +35,7 @@ func (run *Run) Overrides(st *trace.State, ignoreDials bool) Overrides {
 // applies to all its links, in both directions.
 func (run *Run) addDialOverrides(overrides *Overrides, st *trace.State) {
 	for _, change := range st.Dials {
-		dial, link := scenario.Dial(change.Setting), Link{change.From, change.To}
+		dial, link := scenario.Dial(change.Setting), NetworkLink{change.From, change.To}
 		if change.From == consensus.None || dial.Info() == nil {
 			continue
 		}
@@ -47,20 +47,20 @@ func (run *Run) addDialOverrides(overrides *Overrides, st *trace.State) {
 			overrides.setDiffers(link, dial, differs)
 		} else if dial.Info().Scope == scenario.PerLink {
 			for i := range st.Nodes {
-				overrides.setDiffers(Link{change.From, st.Nodes[i].ID}, dial, differs)
-				overrides.setDiffers(Link{st.Nodes[i].ID, change.From}, dial, differs)
+				overrides.setDiffers(NetworkLink{change.From, st.Nodes[i].ID}, dial, differs)
+				overrides.setDiffers(NetworkLink{st.Nodes[i].ID, change.From}, dial, differs)
 			}
 		}
 	}
 }
 
 // AddLabel adds a few words about a node or link.
-func (o *Overrides) AddLabel(link Link, label string) {
+func (o *Overrides) AddLabel(link NetworkLink, label string) {
 	o.Labels[link] = append(o.Labels[link], label)
 }
 
 // setDiffers sets or clears the link's bit for a dial.
-func (o *Overrides) setDiffers(link Link, dial scenario.Dial, differs bool) {
+func (o *Overrides) setDiffers(link NetworkLink, dial scenario.Dial, differs bool) {
 	o.DifferingDials[link] &^= 1 << dial
 	if differs {
 		o.DifferingDials[link] |= 1 << dial

@@ -5,22 +5,22 @@ import (
 	"parley/consensus/trace"
 )
 
-// refusalLookback bounds how many events of the story LastRefusal searches.
+// refusalLookback bounds how many events of the synopsis LastRefusal searches.
 const refusalLookback = 500
 
 // LastRefusal returns the line of the feed about the last refusal by one of the nodes before the cursor. A node refuses
 // when it rejects a message or redirects a client. The second result is false if no refusal is found.
 func (run *Run) LastRefusal(at Cursor, nodes consensus.NodeSet) (Line, bool) {
-	story := run.index.story
-	end := run.storyCountBefore(at.Events)
+	synopsis := run.index.synopsis
+	end := run.synopsisCountBefore(at.Events)
 	for k := end - 1; k >= max(0, end-refusalLookback); k-- {
-		i := int(story[k].event)
+		i := int(synopsis[k].event)
 		e := run.Event(i)
 		refusesClient := e.Kind == trace.Refuse && nodes.Has(e.Peer)
 		rejectsMessage := e.Kind == trace.Rule && nodes.Has(e.Node) && run.sendsNegativeReply(i)
 		if refusesClient || rejectsMessage {
 			const lineCount = 1 // equal lines are not folded into this one
-			return run.feedLine(i, story[k].class, lineCount, run.stepAt(at)), true
+			return run.feedLine(i, synopsis[k].class, lineCount, run.stepAt(at)), true
 		}
 	}
 	return Line{}, false

@@ -38,8 +38,8 @@ type Run struct {
 	cachedState       *trace.State   // what State returned last
 	cachedEvents      int            // the number of events in cachedState; -1: cachedState is not valid
 
-	index     index
-	judgement judgement
+	index       index
+	answerCheck answerCheck
 }
 
 // Open discards the current run and begins a new one. protocol and machine may be nil.
@@ -196,7 +196,7 @@ func (run *Run) checkpointBytes() (bytes int) {
 // depend on later events.
 func (run *Run) truncate(n int) {
 	run.forks++
-	run.judgement = judgement{}
+	run.answerCheck = answerCheck{}
 	run.log.Truncate(n, len(run.log.Texts()))
 	if keepCount := n/run.checkpointSpacing + 1; keepCount < len(run.checkpoints) {
 		clear(run.checkpoints[keepCount:])

@@ -112,12 +112,12 @@ func slowState(events []trace.Event, n int) *trace.State {
 	return s
 }
 
-// story returns everything that a run tells about its trace.
-func story(s *Run) []any {
+// factsOf returns everything that a run tells about its trace.
+func factsOf(s *Run) []any {
 	end := Cursor{Events: s.Len(), T: s.At(s.Len()).T}
 	var stops []int
 	for n := 0; ; {
-		next := s.NextStop(n, Story)
+		next := s.NextStop(n, Synopsis)
 		if next == n {
 			break
 		}
@@ -204,8 +204,8 @@ func TestRunAgreesWithSlowFold(t *testing.T) {
 		if err := fresh.Add(0, events, 0, nil); err != nil {
 			t.Fatal(err)
 		}
-		for i, want := range story(fresh) {
-			if got := story(s)[i]; !reflect.DeepEqual(got, want) {
+		for i, want := range factsOf(fresh) {
+			if got := factsOf(s)[i]; !reflect.DeepEqual(got, want) {
 				t.Fatalf("after forks the run tells (%d)\n%+v, want\n%+v", i, got, want)
 			}
 		}

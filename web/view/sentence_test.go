@@ -123,8 +123,8 @@ func TestTheInspectorShowsTheMomentOfTheCursor(t *testing.T) {
 	}{
 		{cluster, 6 * ms, view.Pick{Message: 3}, "copy of: 1; sent: 5.000 ms; arrives: 15.000 ms, in 9 ms"},
 		{cluster, 40 * ms, view.Pick{Message: 2}, "from: N2; to: N3; number: 2; term: 1; sent: 2.000 ms; arrived: 15.000 ms, after 13 ms"},
-		{cluster, 125 * ms, view.Pick{Link: view.Link{3, 2}}, "state: open; messages in flight: 0;"},
-		{cluster, 125 * ms, view.Pick{Link: view.Link{3, 2}}, "state: cut; messages in flight: 1;"},
+		{cluster, 125 * ms, view.Pick{NetworkLink: view.NetworkLink{3, 2}}, "state: open; messages in flight: 0;"},
+		{cluster, 125 * ms, view.Pick{NetworkLink: view.NetworkLink{3, 2}}, "state: cut; messages in flight: 1;"},
 		{cluster, 183 * ms, view.Pick{Node: consensus.Client(1)}, "Paused for another: 3 ms"},
 		{cluster, 100 * ms, view.Pick{Node: 2}, "commitIndex: 1; lastApplied: 1; nextIndex[N1]: 3; matchIndex[N1]: 1; nextIndex[N3]: 3; matchIndex[N3]: 1;"},
 		{cluster, 100 * ms, view.Pick{Node: 2}, "2: “set x 1” of C2, term 1, not known to be committed; 1: a no-op, term 1, applied"},
@@ -185,8 +185,8 @@ func TestTheWaitsOfAClientAreCutToAWindow(t *testing.T) {
 func TestAWrongAnswerCountsFromItsEventOn(t *testing.T) {
 	r := newRun(t, everyAction).until(200 * ms)
 	answer := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Answer })
-	_, progress, _ := r.run.NextJudgeCommand()
-	r.run.StoreVerdict(frame.Judged{Anomalies: []frame.Anomaly{{AnswerEvent: uint32(answer)}}}, progress)
+	_, progress, _ := r.run.NextAnswerCheck()
+	r.run.StoreVerdict(frame.AnswersChecked{Anomalies: []frame.Anomaly{{AnswerEvent: uint32(answer)}}}, progress)
 	for events, want := range map[int]int{answer: 0, answer + 1: 1} {
 		before, _ := r.run.CountWrongAnswers(0, events)
 		after, lost := r.run.CountWrongAnswers(events, r.run.Len())
@@ -197,7 +197,7 @@ func TestAWrongAnswerCountsFromItsEventOn(t *testing.T) {
 	if broken, _ := r.run.FirstBreach(); broken.Event != answer {
 		t.Errorf("the first broken promise is %+v", broken)
 	}
-	if err := r.run.Add(uint32(answer), []trace.Event{*r.run.Event(answer)}, 0, nil); err != nil || r.run.AllJudged() {
+	if err := r.run.Add(uint32(answer), []trace.Event{*r.run.Event(answer)}, 0, nil); err != nil || r.run.AllAnswersChecked() {
 		t.Errorf("the verdict outlives a fork: %v", err)
 	}
 }

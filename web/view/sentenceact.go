@@ -56,7 +56,7 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 // bootSentence describes the start of the run, or the start or restart of a node. args name the node.
 func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
 	beginsRun := e.T == 0 && run.isFirstAfterSetup(i)
-	isNewMachine := i > 0 && run.Event(i-1).Kind == trace.Added
+	isNewNode := i > 0 && run.Event(i-1).Kind == trace.Added
 	switch {
 	case beginsRun && (run.Protocol.Leaderless || run.Protocol.IsByzantine()):
 		return texts.Count("event.begin-leaderless", run.NodesAfter(0))
@@ -64,7 +64,7 @@ func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
 		return texts.Count("event.begin", run.NodesAfter(0))
 	case e.Sub == trace.BootFromDisk:
 		return texts.Get("event.restart", append(args, "size", FormatSize(int64(e.A)))...)
-	case e.T > 0 && !isNewMachine:
+	case e.T > 0 && !isNewNode:
 		return texts.Get("event.reboot", args...)
 	}
 	return texts.Get("event.boot", args...)
@@ -97,7 +97,7 @@ func (run *Run) dialSentence(e *trace.Event) string {
 	return texts.Get(key, "node", run.Name(e.Node), "peer", run.Name(e.Peer), "dial", label, "value", value)
 }
 
-// crashLosesDisk reports whether the crash at event i belongs to an action that wipes or removes the machine.
+// crashLosesDisk reports whether the crash at event i belongs to an action that wipes or removes the node.
 func (run *Run) crashLosesDisk(i int) bool {
 	crash := run.Event(i)
 	for i++; i < run.Len() && run.Event(i).T == crash.T; i++ {

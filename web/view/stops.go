@@ -18,8 +18,8 @@ func (run *Run) NextStop(position int, level Level) int {
 	if level == Everything {
 		return position + 1
 	}
-	for k := run.storyCountBefore(position); k < len(run.index.story); k++ {
-		if stop := run.stopAfter(int(run.index.story[k].event)); stop > position {
+	for k := run.synopsisCountBefore(position); k < len(run.index.synopsis); k++ {
+		if stop := run.stopAfter(int(run.index.synopsis[k].event)); stop > position {
 			return stop
 		}
 	}
@@ -35,8 +35,8 @@ func (run *Run) PrevStop(position int, level Level) int {
 	if level == Everything {
 		return position - 1
 	}
-	for k := run.storyCountBefore(position) - 1; k >= 0; k-- {
-		if stop := run.stopAfter(int(run.index.story[k].event)); stop < position {
+	for k := run.synopsisCountBefore(position) - 1; k >= 0; k-- {
+		if stop := run.stopAfter(int(run.index.synopsis[k].event)); stop < position {
 			return stop
 		}
 	}
@@ -63,25 +63,25 @@ func (run *Run) Announcement(from, to int) string {
 	return run.announcedText(from, to)
 }
 
-// lastStepStart returns the first event of the block of the last story line before a position.
+// lastStepStart returns the first event of the block of the last synopsis line before a position.
 func (run *Run) lastStepStart(position int) int {
-	if k := run.storyCountBefore(position) - 1; k >= 0 {
-		first, _ := run.Block(int(run.index.story[k].event))
+	if k := run.synopsisCountBefore(position) - 1; k >= 0 {
+		first, _ := run.Block(int(run.index.synopsis[k].event))
 		return first
 	}
 	return position - 1
 }
 
-// announcedText joins the last sentences of the story between two positions. If the story has none there, it
+// announcedText joins the last sentences of the synopsis between two positions. If the synopsis has none there, it
 // returns the sentence of the last event.
 func (run *Run) announcedText(from, to int) string {
-	begin, end := run.storyCountBefore(from), run.storyCountBefore(to)
+	begin, end := run.synopsisCountBefore(from), run.synopsisCountBefore(to)
 	begin = max(begin, end-announcedSentencesMax)
 	if begin >= end {
 		return run.Sentence(to - 1)
 	}
 	text := ""
-	for _, line := range run.index.story[begin:end] {
+	for _, line := range run.index.synopsis[begin:end] {
 		text = texts.Join(text, run.Sentence(int(line.event)))
 	}
 	return text

@@ -96,7 +96,7 @@ func pickOf(text string) view.Pick {
 	case matches("n%d[%d]", &a, &b):
 		return entry(consensus.NodeID(a), consensus.Index(b))
 	case matches("n%d-n%d", &a, &b):
-		return view.Pick{Link: view.Link{consensus.NodeID(a), consensus.NodeID(b)}}
+		return view.Pick{NetworkLink: view.NetworkLink{consensus.NodeID(a), consensus.NodeID(b)}}
 	case matches("n%d", &a):
 		return node(consensus.NodeID(a))
 	case matches("c%d", &a):

@@ -47,12 +47,12 @@ func TestWhyFigure8NeedsItsRule(t *testing.T) {
 	})
 }
 
-// The story tells that an entry is held back, although nothing changes then.
+// The synopsis tells that an entry is held back, although nothing changes then.
 func TestFeedTellsWhatIsHeldBack(t *testing.T) {
 	_, script, _ := library.Find("raft-figure-8")
 	r := newRun(t, script).until(101 * ms)
-	if story := told(r.run.Feed(r.run.Moment(95*ms), view.FeedQuery{LinesBefore: 500})); !strings.Contains(story, "N1 does not commit index 2 yet") {
-		t.Errorf("the rule of Figure 8 is not told in\n%s", story)
+	if synopsis := told(r.run.Feed(r.run.Moment(95*ms), view.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "N1 does not commit index 2 yet") {
+		t.Errorf("the rule of Figure 8 is not told in\n%s", synopsis)
 	}
 }
 

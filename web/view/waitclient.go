@@ -46,9 +46,9 @@ type retryState struct {
 func (run *Run) replayRetries(request *requestRecord, at Cursor) retryState {
 	invoked := int(request.invokeEvent)
 	r := retryState{lastEvent: invoked, attempts: 1, roundRobinNode: run.firstAskedNode(invoked)}
-	story := run.index.story
-	for k := run.storyCountBefore(invoked + 1); k < len(story) && int(story[k].event) < at.Events; k++ {
-		e := run.Event(int(story[k].event))
+	synopsis := run.index.synopsis
+	for k := run.synopsisCountBefore(invoked + 1); k < len(synopsis) && int(synopsis[k].event) < at.Events; k++ {
+		e := run.Event(int(synopsis[k].event))
 		if e.Node != request.client || e.Kind != trace.Retry && e.Kind != trace.Refuse {
 			continue
 		}
@@ -57,7 +57,7 @@ func (run *Run) replayRetries(request *requestRecord, at Cursor) retryState {
 		} else {
 			r.applyRefusal(run, e, run.NodesAfter(at.Events))
 		}
-		r.lastEvent = int(story[k].event)
+		r.lastEvent = int(synopsis[k].event)
 	}
 	return r
 }

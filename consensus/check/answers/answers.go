@@ -1,10 +1,10 @@
 // Package answers checks during a run that the answers to clients are linearizable: a single machine that carries out
 // one command after the other could have given them. Package linear checks the same after a run, with a library.
 //
-// A [Judge] takes requests and answers in their order, and judges them with Run. First it tries the order in which
+// A [Checker] takes requests and answers in their order, and checks them with Run. First it tries the order in which
 // nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
-// Otherwise the Judge keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
-// calls this just-in-time linearization). When an answer fits none of them, the Judge looks for an explanation: which
+// Otherwise the Checker keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
+// calls this just-in-time linearization). When an answer fits none of them, the Checker looks for an explanation: which
 // acknowledged commands must have been lost, or whether an answer was stale.
 //
 // search.go keeps the states, and this file has the explanations.
@@ -12,12 +12,12 @@ package answers
 
 import "parley/consensus"
 
-// Judge judges one run. Make one with New.
-type Judge struct {
+// Checker checks one run. Make one with New.
+type Checker struct {
 	// Anomalies are the answers that no single machine gives, in the order in which they were found. A later answer can
 	// change the explanation of an earlier anomaly.
 	Anomalies []Anomaly
-	// GaveUp says that there were too many possible states or anomalies. Some later answers were not judged.
+	// GaveUp says that there were too many possible states or anomalies. Some later answers were not checked.
 	GaveUp bool
 
 	machineType    consensus.MachineType
@@ -26,7 +26,7 @@ type Judge struct {
 	openByClient   map[consensus.NodeID]*op // the command whose answer the client waits for
 	latestByClient map[consensus.NodeID]*op
 	clockOpsBySeq  map[uint32]*op // the commands of consensus.Clock
-	unjudgedSteps  []step         // the steps since the last Run
+	uncheckedSteps []step         // the steps since the last Run
 	workSpent      int            // work for explanations that later steps have not earned back
 }
 
@@ -66,7 +66,7 @@ type part struct {
 	applyOrderMachine consensus.Machine
 	unappliedCount    int    // commands that have not taken effect in applyOrderMachine, and still may
 	steps             []step // its history since search.baseMachine
-	lastAnomalyNumber int    // the position in Judge.Anomalies, from 1
+	lastAnomalyNumber int    // the position in Checker.Anomalies, from 1
 	lastAnomalyOp     *op
 	lostOps           []*op // the commands whose loss explains the last anomaly
 }
@@ -90,115 +90,115 @@ const (
 	lostOpsMax = 12
 	// replayStepsMax bounds a history that is searched again for an explanation.
 	replayStepsMax = 2000
-	// anomaliesMax is the largest number of anomalies. After that, the Judge gives up.
+	// anomaliesMax is the largest number of anomalies. After that, the Checker gives up.
 	anomaliesMax = 256
 	// workMax bounds the work for explanations, and each step earns a little of it back. Beyond the bound, anomalies
 	// get no explanation. The bound is needed in a live room, where a stranger's engine can give any answers and the
-	// Judge shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
+	// Checker shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
 	workMax, workEarnedByStep = 1 << 26, 1 << 12
 )
 
-// New returns a Judge of the answers of a machine.
-func New(m consensus.MachineType) *Judge {
-	j := &Judge{
+// New returns a Checker of the answers of a machine.
+func New(m consensus.MachineType) *Checker {
+	c := &Checker{
 		machineType: m, parts: map[string]*part{}, clockOpsBySeq: map[uint32]*op{},
 		openByClient: map[consensus.NodeID]*op{}, latestByClient: map[consensus.NodeID]*op{},
 	}
 	for i := range m.Info.Commands {
-		j.hasSinglePart = j.hasSinglePart || m.Info.Commands[i].Part == ""
+		c.hasSinglePart = c.hasSinglePart || m.Info.Commands[i].Part == ""
 	}
-	return j
+	return c
 }
 
 // Invoke records a request. A client has at most one open request at a time.
-func (j *Judge) Invoke(client consensus.NodeID, seq uint32, command string) {
-	if client == consensus.Clock && j.clockOpsBySeq[seq] != nil {
+func (c *Checker) Invoke(client consensus.NodeID, seq uint32, command string) {
+	if client == consensus.Clock && c.clockOpsBySeq[seq] != nil {
 		return // Several leaders may propose the same command.
 	}
-	p := j.findOrAddPart(command)
-	o := &op{client: client, seq: seq, command: command, isRead: j.machineType.Info.IsRead(command), part: p}
+	p := c.findOrAddPart(command)
+	o := &op{client: client, seq: seq, command: command, isRead: c.machineType.Info.IsRead(command), part: p}
 	if client == consensus.Clock {
-		j.clockOpsBySeq[seq] = o
+		c.clockOpsBySeq[seq] = o
 	} else {
-		j.openByClient[client], j.latestByClient[client] = o, o
+		c.openByClient[client], c.latestByClient[client] = o, o
 	}
-	j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepBegin})
+	c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepBegin})
 }
 
 // findOrAddPart returns the part of the state that a command uses.
-func (j *Judge) findOrAddPart(command string) *part {
+func (c *Checker) findOrAddPart(command string) *part {
 	name := ""
-	if !j.hasSinglePart {
-		name = j.machineType.Info.Part(command)
+	if !c.hasSinglePart {
+		name = c.machineType.Info.Part(command)
 	}
-	p := j.parts[name]
+	p := c.parts[name]
 	if p == nil {
-		p = &part{search: newSearch(j.machineType.New()), applyOrderMachine: j.machineType.New()}
-		j.parts[name] = p
+		p = &part{search: newSearch(c.machineType.New()), applyOrderMachine: c.machineType.New()}
+		c.parts[name] = p
 	}
 	return p
 }
 
 // Apply records that a node has applied a command. A call for the first such node is enough. A command of consensus.Clock
 // has no answer, so it ends here.
-func (j *Judge) Apply(client consensus.NodeID, seq uint32) {
+func (c *Checker) Apply(client consensus.NodeID, seq uint32) {
 	if client != consensus.Clock {
-		if o := j.latestByClient[client]; o != nil && o.seq == seq {
-			j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepApply})
+		if o := c.latestByClient[client]; o != nil && o.seq == seq {
+			c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepApply})
 		}
-	} else if o := j.clockOpsBySeq[seq]; o != nil && !o.clockOpEnded {
+	} else if o := c.clockOpsBySeq[seq]; o != nil && !o.clockOpEnded {
 		o.clockOpEnded = true
-		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 	}
 }
 
 // Answer records an answer and the number of its event.
-func (j *Judge) Answer(client consensus.NodeID, seq uint32, result string, event uint32) {
-	o := j.takeOpen(client, seq)
+func (c *Checker) Answer(client consensus.NodeID, seq uint32, result string, event uint32) {
+	o := c.takeOpen(client, seq)
 	if o != nil {
 		o.hasResult, o.result = true, result
 		o.endEvent = event
-		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 	}
 }
 
 // Abandon records that a client has stopped waiting. Its command may have happened, or may still do so.
-func (j *Judge) Abandon(client consensus.NodeID, seq uint32) {
-	if o := j.takeOpen(client, seq); o != nil {
+func (c *Checker) Abandon(client consensus.NodeID, seq uint32) {
+	if o := c.takeOpen(client, seq); o != nil {
 		o.unconstrained = true
-		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 	}
 }
 
 // Refuse records a reply that the command will never happen, and the number of its event. If an earlier answer shows
 // the effect of the command, the refusal is the anomaly.
-func (j *Judge) Refuse(client consensus.NodeID, seq uint32, event uint32) {
-	if o := j.takeOpen(client, seq); o != nil {
+func (c *Checker) Refuse(client consensus.NodeID, seq uint32, event uint32) {
+	if o := c.takeOpen(client, seq); o != nil {
 		o.wasRefused, o.endEvent = true, event
-		j.unjudgedSteps = append(j.unjudgedSteps, step{o, stepEnd})
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 	}
 }
 
-// Run judges the steps since its last call. It is quicker when it knows the answers to most requests, so call it
+// Run checks the steps since its last call. It is quicker when it knows the answers to most requests, so call it
 // seldom.
-func (j *Judge) Run() {
-	for _, next := range j.unjudgedSteps {
+func (c *Checker) Run() {
+	for _, next := range c.uncheckedSteps {
 		p := next.op.part
-		j.workSpent = max(j.workSpent-workEarnedByStep, 0)
-		j.judgeStep(next)
-		j.GaveUp = j.GaveUp || p.gaveUp
+		c.workSpent = max(c.workSpent-workEarnedByStep, 0)
+		c.checkStep(next)
+		c.GaveUp = c.GaveUp || p.gaveUp
 		p.resumeApplyOrderIfSettled()
 		p.compactLongHistory()
 	}
-	j.unjudgedSteps = j.unjudgedSteps[:0]
+	c.uncheckedSteps = c.uncheckedSteps[:0]
 }
 
-// judgeStep follows the order in which nodes applied the commands. When that order gives a wrong answer, the search
+// checkStep follows the order in which nodes applied the commands. When that order gives a wrong answer, the search
 // takes over, beginning with the whole history of the part.
-func (j *Judge) judgeStep(next step) {
+func (c *Checker) checkStep(next step) {
 	p := next.op.part
 	if p.applyOrderMachine == nil {
-		j.searchStep(next)
+		c.searchStep(next)
 		return
 	}
 	if fits := p.followApplyOrder(next); fits {
@@ -209,7 +209,7 @@ func (j *Judge) judgeStep(next step) {
 	p.search = newSearch(p.baseMachine)
 	p.applyOrderMachine, p.steps = nil, nil
 	for _, earlier := range history {
-		j.searchStep(earlier)
+		c.searchStep(earlier)
 	}
 }
 
@@ -230,7 +230,7 @@ func (p *part) compactLongHistory() {
 }
 
 // searchStep takes a step in the search, which keeps all possible states. It explains an answer that fits none.
-func (j *Judge) searchStep(next step) {
+func (c *Checker) searchStep(next step) {
 	p := next.op.part
 	p.steps = append(p.steps, next)
 	switch {
@@ -239,7 +239,7 @@ func (j *Judge) searchStep(next step) {
 		p.beginOp(next.op)
 	default:
 		if fits := p.endOp(next.op); !fits {
-			j.explainAnomaly(next.op)
+			c.explainAnomaly(next.op)
 		}
 	}
 }
@@ -266,46 +266,46 @@ func (p *part) followApplyOrder(next step) bool {
 }
 
 // takeOpen returns the open request of a client and closes it. It returns nil if that request is not open.
-func (j *Judge) takeOpen(client consensus.NodeID, seq uint32) *op {
-	o := j.openByClient[client]
+func (c *Checker) takeOpen(client consensus.NodeID, seq uint32) *op {
+	o := c.openByClient[client]
 	if o == nil || o.seq != seq {
 		return nil
 	}
-	delete(j.openByClient, client)
+	delete(c.openByClient, client)
 	return o
 }
 
 // explainAnomaly reports a wrong answer with its explanation. It changes the history so that later answers can still
-// be judged.
-func (j *Judge) explainAnomaly(o *op) {
+// be checked.
+func (c *Checker) explainAnomaly(o *op) {
 	p := o.part
-	if len(j.Anomalies) == anomaliesMax {
-		j.GaveUp, p.gaveUp = true, true
+	if len(c.Anomalies) == anomaliesMax {
+		c.GaveUp, p.gaveUp = true, true
 		return
 	}
 	if len(p.steps) <= replayStepsMax {
-		if explained := j.explainAsStale(p); explained {
+		if explained := c.explainAsStale(p); explained {
 			return
 		}
-		if explained := j.explainAsLost(o); explained {
+		if explained := c.explainAsLost(o); explained {
 			return
 		}
 	}
 	o.unconstrained = true
 	p.endOp(o)
-	j.reportAnomaly(o, nil)
+	c.reportAnomaly(o, nil)
 }
 
 // explainAsStale tries a new explanation for the last anomaly of a part: that answer was only stale, and no command was
 // lost. It keeps the explanation and returns true if all answers fit then.
-func (j *Judge) explainAsStale(p *part) bool {
+func (c *Checker) explainAsStale(p *part) bool {
 	if p.lastAnomalyOp == nil || len(p.lostOps) == 0 {
 		return false
 	}
 	p.lastAnomalyOp.unconstrained = true
 	setLost(p.lostOps, false)
-	if j.replayHistory(p) {
-		j.Anomalies[p.lastAnomalyNumber-1].Lost = false
+	if c.replayHistory(p) {
+		c.Anomalies[p.lastAnomalyNumber-1].Lost = false
 		p.lostOps = nil
 		return true
 	}
@@ -316,15 +316,15 @@ func (j *Judge) explainAsStale(p *part) bool {
 
 // explainAsLost reports an anomaly and returns true if the answer is right without some acknowledged commands. It tries
 // groups of commands that were answered one after the other, the smallest and latest groups first.
-func (j *Judge) explainAsLost(o *op) bool {
+func (c *Checker) explainAsLost(o *op) bool {
 	p := o.part
 	writes := p.losableWritesBefore(o)
 	for groupSize := 1; groupSize <= len(writes); groupSize++ {
 		for from := 0; from+groupSize <= len(writes); from++ {
 			lostOps := writes[from : from+groupSize]
 			setLost(lostOps, true)
-			if j.replayHistory(p) {
-				j.reportAnomaly(o, lostOps)
+			if c.replayHistory(p) {
+				c.reportAnomaly(o, lostOps)
 				return true
 			}
 			setLost(lostOps, false)
@@ -353,24 +353,24 @@ func setLost(ops []*op, lost bool) {
 }
 
 // reportAnomaly adds an anomaly, with the lost commands that explain it, if there are any.
-func (j *Judge) reportAnomaly(o *op, lostOps []*op) {
+func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
 	anomaly := Anomaly{AnswerEvent: o.endEvent, Lost: len(lostOps) > 0}
 	for _, w := range lostOps {
 		anomaly.Contradicted = append(anomaly.Contradicted, w.endEvent)
 	}
-	j.Anomalies = append(j.Anomalies, anomaly)
-	o.part.lastAnomalyNumber, o.part.lastAnomalyOp = len(j.Anomalies), o
+	c.Anomalies = append(c.Anomalies, anomaly)
+	o.part.lastAnomalyNumber, o.part.lastAnomalyOp = len(c.Anomalies), o
 	o.part.lostOps = lostOps
 }
 
 // replayHistory searches the history again. If all answers fit now, it replaces the search of the part and returns
 // true. It gives up at workMax.
-func (j *Judge) replayHistory(p *part) bool {
+func (c *Checker) replayHistory(p *part) bool {
 	s := newSearch(p.baseMachine)
-	defer func() { j.workSpent += s.workSpent }()
+	defer func() { c.workSpent += s.workSpent }()
 	for _, next := range p.steps {
 		switch {
-		case j.workSpent+s.workSpent >= workMax:
+		case c.workSpent+s.workSpent >= workMax:
 			return false
 		case next.op.assumedLost || next.kind == stepApply:
 		case next.kind == stepBegin:

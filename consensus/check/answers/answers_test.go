@@ -13,11 +13,11 @@ import (
 	"parley/consensus/machine/kv"
 )
 
-// server plays a random history for a Judge. Each command takes effect at some moment after its request, or never.
+// server plays a random history for a Checker. Each command takes effect at some moment after its request, or never.
 // The server sometimes gives a wrong answer, and the order of Apply may be wrong too.
 type server struct {
 	rand    consensus.Rand
-	judge   *answers.Judge
+	checker *answers.Checker
 	machine kv.KV
 	ops     []linear.Op // what clients have seen
 	open    []*command  // commands that have no answer, or may still take effect
@@ -37,7 +37,7 @@ func (s *server) step(now int) {
 	waits := func(c *command) bool { return s.ops[c.op].Client == client && !c.left }
 	if s.rand.Below(3) == 0 && !slices.ContainsFunc(s.open, waits) || len(s.open) == 0 {
 		o := linear.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
-		s.judge.Invoke(o.Client, o.Seq, o.Command)
+		s.checker.Invoke(o.Client, o.Seq, o.Command)
 		s.ops, s.open = append(s.ops, o), append(s.open, &command{op: len(s.ops)})
 		return
 	}
@@ -53,19 +53,19 @@ func (s *server) advance(c *command, now int) bool {
 	switch draw := s.rand.Below(12); {
 	case draw == 0 && !o.IsClockOp:
 		c.left = true
-		s.judge.Abandon(o.Client, o.Seq)
-		s.judge.Answer(o.Client, o.Seq, "too late", 0)
+		s.checker.Abandon(o.Client, o.Seq)
+		s.checker.Answer(o.Client, o.Seq, "too late", 0)
 	case draw == 1 && !o.IsClockOp && !c.left:
-		s.judge.Refuse(o.Client, o.Seq, 0)
+		s.checker.Refuse(o.Client, o.Seq, 0)
 		o.Command = "get x" // A read without an answer changes nothing, like a refused command.
 		return true
 	case draw < 4 && !o.IsClockOp:
-		s.judge.Apply(o.Client, o.Seq)
+		s.checker.Apply(o.Client, o.Seq)
 	case !c.done:
 		c.done, c.result = true, string(s.machine.Apply([]byte(o.Command)))
 	case o.IsClockOp:
 		o.ReturnPosition = now
-		s.judge.Apply(o.Client, o.Seq)
+		s.checker.Apply(o.Client, o.Seq)
 		return true
 	case c.left:
 		return true
@@ -73,14 +73,14 @@ func (s *server) advance(c *command, now int) bool {
 		if o.HasAnswer, o.Result, o.ReturnPosition = true, c.result, now; draw == 4 {
 			o.Result = []string{"1", "2", "ok", "no such key"}[s.rand.Below(4)]
 		}
-		s.judge.Answer(o.Client, o.Seq-1, "for an earlier request", 0)
-		s.judge.Answer(o.Client, o.Seq, o.Result, 0)
+		s.checker.Answer(o.Client, o.Seq-1, "for an earlier request", 0)
+		s.checker.Answer(o.Client, o.Seq, o.Result, 0)
 		return true
 	}
 	return false
 }
 
-// Porcupine and the Judge agree about every history, however often the Judge runs, and with or without parts.
+// Porcupine and the Checker agree about every history, however often the Checker runs, and with or without parts.
 func TestJudgeAgreesWithPorcupine(t *testing.T) {
 	whole := kv.Type()
 	info := *whole.Info
@@ -91,16 +91,16 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 	broken := 0
 	for seed := range histories {
 		m := []consensus.MachineType{kv.Type(), whole}[seed%2]
-		s := server{rand: consensus.Rand(seed), judge: answers.New(m)}
+		s := server{rand: consensus.Rand(seed), checker: answers.New(m)}
 		for now := 1; now <= 50; now++ {
 			if s.step(now); now%[]int{1, 7, 50}[seed%3] == 0 {
-				s.judge.Run()
+				s.checker.Run()
 			}
 		}
-		s.judge.Run()
+		s.checker.Run()
 		want := linear.Check(s.ops, linear.ModelOf(m)).Outcome == linear.Broken
-		if len(s.judge.Anomalies) > 0 != want || s.judge.GaveUp {
-			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.judge.Anomalies, want, s.ops)
+		if len(s.checker.Anomalies) > 0 != want || s.checker.GaveUp {
+			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.checker.Anomalies, want, s.ops)
 		}
 		if want {
 			broken++
@@ -111,7 +111,7 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 	}
 }
 
-// explained returns what a Judge says about a history that has one command after the other: "client command > answer".
+// explained returns what a Checker says about a history that has one command after the other: "client command > answer".
 func explained(history string) string {
 	lines := strings.Split(history, ", ")
 	j := answers.New(kv.Type())
@@ -167,9 +167,9 @@ func TestExplanations(t *testing.T) {
 	}
 }
 
-// transcript gives a Judge steps such as "1 ask set x 1", "1 apply", "1 answer ok", "1 refuse" and "1 leave". The first
+// transcript gives a Checker steps such as "1 ask set x 1", "1 apply", "1 answer ok", "1 refuse" and "1 leave". The first
 // word is a client or "clock", and the number of an event is that of its step, from 0.
-func transcript(steps string, runOften bool) *answers.Judge {
+func transcript(steps string, runOften bool) *answers.Checker {
 	j, seq := answers.New(kv.Type()), map[consensus.NodeID]uint32{}
 	for i, line := range strings.Split(steps, ", ") {
 		who, rest, _ := strings.Cut(line, " ")
@@ -244,7 +244,7 @@ func TestManyWritesAtOnce(t *testing.T) {
 	}
 }
 
-// A Judge says when it has stopped judging: after 256 anomalies, or with more than 64 writes that may still happen.
+// A Checker says when it has stopped checking: after 256 anomalies, or with more than 64 writes that may still happen.
 func TestAJudgeSaysThatItGaveUp(t *testing.T) {
 	const wrong, open = "2 ask get x, 2 answer 7", "1 ask set x 1, 1 leave, "
 	for _, c := range []struct {
@@ -287,7 +287,7 @@ func TestWrongAnswersCostLittle(t *testing.T) {
 	}
 }
 
-// BenchmarkJudge judges 200 operations of four clients that always wait for something.
+// BenchmarkJudge checks 200 operations of four clients that always wait for something.
 func BenchmarkJudge(b *testing.B) {
 	for b.Loop() {
 		j, m := answers.New(kv.Type()), new(kv.KV)

@@ -54,7 +54,7 @@ func history(b *testing.B, engine, machine string) (all []frame.ClientEvent) {
 	}
 }
 
-// BenchmarkVerdict judges 200 requests of four clients at once, as when a link is opened.
+// BenchmarkVerdict checks 200 requests of four clients at once, as when a link is opened.
 func BenchmarkVerdict(b *testing.B) {
 	for _, engine := range []string{"raft", "copying"} {
 		for _, m := range registry.Known().Machines {
@@ -62,7 +62,7 @@ func BenchmarkVerdict(b *testing.B) {
 				all := history(b, engine, m.Name)
 				odd := 0
 				for b.Loop() {
-					told, err := new(jury.Jury).JudgeMoments(frame.Judge{Machine: m.Name, FromStart: true, ClientEvents: all})
+					told, err := new(jury.Jury).CheckAnswers(frame.CheckAnswers{Machine: m.Name, FromStart: true, ClientEvents: all})
 					if err != nil || told.GaveUp {
 						b.Fatalf("%v %+v", err, told)
 					}

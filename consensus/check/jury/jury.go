@@ -1,5 +1,5 @@
-// Package jury judges the answers that clients got. The caller passes it the events of the clients. So it works for
-// every run that can be shown, including a run in a live room or from a file.
+// Package jury checks whether the answers that clients got are linearizable. The caller passes it the events of the
+// clients. So it works for every run that can be shown, including a run in a live room or from a file.
 package jury
 
 import (
@@ -11,13 +11,13 @@ import (
 	"parley/consensus/trace"
 )
 
-// Jury judges one run at a time. The zero value is ready to use.
-type Jury struct{ judge *answers.Judge }
+// Jury checks one run at a time. The zero value is ready to use.
+type Jury struct{ checker *answers.Checker }
 
-// JudgeMoments takes the client events since its last call, and returns the verdict on the whole run so far. It returns
+// CheckAnswers takes the client events since its last call, and returns the verdict on the whole run so far. It returns
 // an error if the machine is unknown, or if the first call does not begin the run.
-func (j *Jury) JudgeMoments(request frame.Judge) (verdict frame.Judged, err error) {
-	if request.FromStart || j.judge == nil {
+func (j *Jury) CheckAnswers(request frame.CheckAnswers) (verdict frame.AnswersChecked, err error) {
+	if request.FromStart || j.checker == nil {
 		machine, err := registry.Machine(request.Machine)
 		if err != nil {
 			return verdict, err
@@ -25,25 +25,25 @@ func (j *Jury) JudgeMoments(request frame.Judge) (verdict frame.Judged, err erro
 		if !request.FromStart {
 			return verdict, errors.New("the first moments of the run are missing")
 		}
-		j.judge = answers.New(machine)
+		j.checker = answers.New(machine)
 	}
 	for i := range request.ClientEvents {
 		switch m := &request.ClientEvents[i]; m.Kind {
 		case trace.Invoke:
-			j.judge.Invoke(m.Client, m.Seq, m.Text)
+			j.checker.Invoke(m.Client, m.Seq, m.Text)
 		case trace.Answer:
-			j.judge.Answer(m.Client, m.Seq, m.Text, m.Event)
+			j.checker.Answer(m.Client, m.Seq, m.Text, m.Event)
 		case trace.Apply:
-			j.judge.Apply(m.Client, m.Seq)
+			j.checker.Apply(m.Client, m.Seq)
 		case trace.Refuse:
-			j.judge.Refuse(m.Client, m.Seq, m.Event)
+			j.checker.Refuse(m.Client, m.Seq, m.Event)
 		case trace.GiveUp:
-			j.judge.Abandon(m.Client, m.Seq)
+			j.checker.Abandon(m.Client, m.Seq)
 		}
 	}
-	j.judge.Run()
-	verdict.GaveUp = j.judge.GaveUp
-	for _, anomaly := range j.judge.Anomalies {
+	j.checker.Run()
+	verdict.GaveUp = j.checker.GaveUp
+	for _, anomaly := range j.checker.Anomalies {
 		verdict.Anomalies = append(verdict.Anomalies, frame.Anomaly(anomaly))
 	}
 	return verdict, nil

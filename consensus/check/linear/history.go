@@ -1,7 +1,7 @@
 // Package linear checks whether the history of a run's clients is linearizable: whether one
 // order of their operations explains all answers, with each operation at some moment between
 // its request and its answer (Herlihy and Wing, "Linearizability: a correctness condition for
-// concurrent objects", 1990). Porcupine does the search. This package judges runs of real processes. Tests use
+// concurrent objects", 1990). Porcupine does the search. This package checks runs of real processes. Tests use
 // it as an oracle, including those of package answers.
 package linear
 

@@ -25,7 +25,7 @@ const (
 // FailureText is the text of the failures of Traps and Halts.
 const FailureText = "panic: index out of range"
 
-// New makes the engine for the digest of a file, with the state machine kv. It is a function for tab.Engine.New.
+// New makes the engine for the digest of a file, with the state machine kv. It is a function for tab.Algorithm.New.
 func New(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error) {
 	algorithm, machine := raft.Algorithm(), kv.Type()
 	c.Settings.Options = algorithm.Protocol.Defaults()

@@ -59,8 +59,8 @@ func (t *Tab) Opened(socket uint32) {
 		RunNumber: t.position.runNumber, EventCount: t.position.eventCount, TextCount: t.position.textCount,
 		ActionCount: t.position.actionCount, Nodes: t.Nodes(),
 	}
-	for _, e := range t.engines {
-		h.Engines = append(h.Engines, e.Engine)
+	for _, a := range t.algorithms {
+		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	t.platform.Send(hosting.Append(nil, h))
 }

@@ -33,7 +33,7 @@ func TestJoining(t *testing.T) {
 	b.open = true
 	b.tab.Opened(b.socket)
 	h := b.took().(*hosting.Hello)
-	if h.Room != "r" || h.Token != "t" || h.Name != "Ada" || len(h.Engines) != 1 || h.Engines[0].Name != "raft" || h.EventCount+h.TextCount+h.ActionCount != 0 {
+	if h.Room != "r" || h.Token != "t" || h.Name != "Ada" || len(h.Algorithms) != 1 || h.Algorithms[0].Name != "raft" || h.EventCount+h.TextCount+h.ActionCount != 0 {
 		t.Errorf("it says %+v", h)
 	}
 	if b.tab.Joined() {

@@ -62,10 +62,10 @@ func (t *Tab) handleJoined(f frame.Joined) {
 // the trace from its beginning.
 func (t *Tab) handleOpened(f frame.Opened, encoded []byte) {
 	t.position = tracePosition{runNumber: t.runNumber}
-	t.runEngine, t.knowsRun = nil, true
-	for i := range t.engines {
-		if t.engines[i].Name == f.Protocol.Name {
-			t.runEngine = &t.engines[i]
+	t.runAlgorithm, t.knowsRun = nil, true
+	for i := range t.algorithms {
+		if t.algorithms[i].Name == f.Protocol.Name {
+			t.runAlgorithm = &t.algorithms[i]
 		}
 	}
 	t.deliverToPage(f, encoded)

@@ -41,7 +41,7 @@ type bench struct {
 
 func newBench(t *testing.T) *bench {
 	b := &bench{t: t, alarm: -1}
-	b.tab = tab.New(b, b.page, registry.Engines()[:1])
+	b.tab = tab.New(b, b.page, registry.TabAlgorithms()[:1])
 	return b
 }
 

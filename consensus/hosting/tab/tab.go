@@ -86,9 +86,9 @@ type Disk struct {
 	Node consensus.NodeID
 }
 
-// Engine is an algorithm that a tab can run.
-type Engine struct {
-	hosting.Engine
+// Algorithm makes the engines of one algorithm that a tab can run.
+type Algorithm struct {
+	hosting.Algorithm
 	// New makes the engine of one node. file is the digest of the own engine (see package guest) that the page has
 	// brought. The error is a sentence for users.
 	New func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
@@ -98,7 +98,7 @@ type Engine struct {
 type Tab struct {
 	platform      Platform
 	deliverToPage func(frame.Frame, []byte) // takes each frame for the page, with its encoding
-	engines       []Engine
+	algorithms    []Algorithm
 	instance      uint64 // a random number that changes when the tab drops its engines
 	join          frame.Join
 	ownEngineFile frame.File // the own engine that the page has brought to this room
@@ -111,21 +111,21 @@ type Tab struct {
 	suspended         bool     // between Suspend and Resume
 	reportedNoStorage bool     // the page knows that the storage does not work
 
-	knowsRun   bool    // frame.Opened has arrived
-	runEngine  *Engine // nil if this tab has no engine for the run
-	runNumber  uint32
-	position   tracePosition
-	earlyWork  []*hosting.Work   // work that came before frame.Opened
-	nodes      []*node           // in the order of their first work
-	lastTicket uint32            // numbers the requests to the storage
-	effects    consensus.Effects // of the current step; a field so that its memory is reused
+	knowsRun     bool       // frame.Opened has arrived
+	runAlgorithm *Algorithm // nil if this tab lacks the algorithm of the run
+	runNumber    uint32
+	position     tracePosition
+	earlyWork    []*hosting.Work   // work that came before frame.Opened
+	nodes        []*node           // in the order of their first work
+	lastTicket   uint32            // numbers the requests to the storage
+	effects      consensus.Effects // of the current step; a field so that its memory is reused
 }
 
 // New returns a tab that is in no room. It calls page with each frame for its page, and with
-// the encoding of that frame, which may be kept. It tells the relay which engines it has, at
-// most hosting.EnginesMax.
-func New(p Platform, page func(f frame.Frame, b []byte), engines []Engine) *Tab {
-	return &Tab{platform: p, deliverToPage: page, engines: engines, instance: p.RandomBits()}
+// the encoding of that frame, which may be kept. It tells the relay which algorithms it has, at
+// most hosting.AlgorithmsMax.
+func New(p Platform, page func(f frame.Frame, b []byte), algorithms []Algorithm) *Tab {
+	return &Tab{platform: p, deliverToPage: page, algorithms: algorithms, instance: p.RandomBits()}
 }
 
 // Join enters a room and leaves the last one. The page gets a Line whenever the connection changes,
@@ -237,7 +237,7 @@ func (t *Tab) removePending(request uint32) {
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
 	t.dropEngines()
-	t.knowsRun, t.runEngine = false, nil
+	t.knowsRun, t.runAlgorithm = false, nil
 	t.position = tracePosition{}
 	t.connectAttempts = 0
 	t.reportedNoStorage = false

@@ -156,11 +156,11 @@ func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 // exactly this disk.
 func (t *Tab) startEngine(n *node, disk []byte, isStored bool) {
 	w := n.pendingStart
-	if t.runEngine == nil { // the relay should have sent Wanted
+	if t.runAlgorithm == nil { // the relay should have sent Wanted
 		t.restartInstance("there is work for " + n.id.String() + ", but this tab has no engine for it")
 		return
 	}
-	engine, err := t.runEngine.New(n.id, w.Config, t.ownEngineFile.Digest)
+	engine, err := t.runAlgorithm.New(n.id, w.Config, t.ownEngineFile.Digest)
 	if err != nil {
 		t.restartInstance("the engine of " + n.id.String() + " cannot be made: " + err.Error())
 		return

@@ -103,13 +103,13 @@ func Join(config Config) *Bot {
 		alarm: time.NewTimer(time.Hour), // the tab resets it
 	}
 	b.view.answerByRequest = map[uint32]frame.Frame{}
-	engines := registry.Engines()
-	for i := range engines {
-		if engines[i].Name == scenario.OwnEngine && config.NewOwnEngine != nil {
-			engines[i].New = config.NewOwnEngine
+	algorithms := registry.TabAlgorithms()
+	for i := range algorithms {
+		if algorithms[i].Name == scenario.OwnEngine && config.NewOwnEngine != nil {
+			algorithms[i].New = config.NewOwnEngine
 		}
 	}
-	b.tab = tab.New((*platform)(b), b.recordFrame, engines)
+	b.tab = tab.New((*platform)(b), b.recordFrame, algorithms)
 	b.goroutines.Go(b.loop)
 	b.post(func() {
 		b.tab.Join(frame.Join{

@@ -73,8 +73,8 @@ func (s *stranger) sendRequest(f frame.Frame)   { s.sendBytes(frame.Append(nil, 
 // hello returns a valid Hello.
 func (s *stranger) hello() *hosting.Hello {
 	h := &hosting.Hello{Room: s.roomID, Token: s.token, Name: "Stranger", Instance: rand.Uint64()}
-	for _, e := range registry.Engines() {
-		h.Engines = append(h.Engines, e.Engine)
+	for _, a := range registry.TabAlgorithms() {
+		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	return h
 }
@@ -188,7 +188,7 @@ var violations = []violation{
 	}},
 	{"no such engine", closeNormal, func(s *stranger, _ *class) {
 		h := s.hello()
-		h.Engines = h.Engines[1:]
+		h.Algorithms = h.Algorithms[1:]
 		s.sendHosting(h)
 		s.awaitFrame(func(f any) bool {
 			w, ok := f.(frame.Wanted)

@@ -37,19 +37,19 @@ type costs struct {
 }
 
 // throttle is room.Config.Throttle.
-func (r *hostedRoom) throttle(now room.Moment, effort int) room.Moment {
+func (r *hostedRoom) throttle(now room.RealTime, effort int) room.RealTime {
 	tabSteps := r.Stats().TabSteps
 	worldEfforts.Spend(int64(now), r.maker, worldRate, effort+tabStepEffort*(tabSteps-r.chargedTabSteps))
 	r.worldEffort += effort
 	r.chargedTabSteps = tabSteps
 	r.chargeRecord = func(effort int) { worldEfforts.Spend(int64(now), r.maker, worldRate, effort) }
-	return now + room.Moment(worldEfforts.Take(int64(now), r.maker, worldRate, 0))
+	return now + room.RealTime(worldEfforts.Take(int64(now), r.maker, worldRate, 0))
 }
 
 // receiveWithinRate passes a message to the room, and charges its sender. If they are beyond messageRate, it closes their
 // connection instead.
 func (r *hostedRoom) receiveWithinRate(nowMs float64, peer uint32, message []byte) {
-	now, sender := toMoment(nowMs), r.VisitorOf(room.Peer(peer))
+	now, sender := toRealTime(nowMs), r.VisitorOf(room.Peer(peer))
 	if wait := messageEfforts.Take(int64(now), sender, messageRate, messageEffort); wait > 0 {
 		closeConn(r, nowMs, peer, room.CloseTooBusy)
 		return

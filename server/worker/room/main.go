@@ -115,8 +115,8 @@ func inputStrings(sizes ...int32) []string {
 	return all
 }
 
-// toMoment converts milliseconds since 1970.
-func toMoment(ms float64) room.Moment { return room.Moment(ms) * room.Millisecond }
+// toRealTime converts milliseconds since 1970.
+func toRealTime(ms float64) room.RealTime { return room.RealTime(ms) * room.Millisecond }
 
 // registerRoom adds an entry for a room, and returns it with its new handle.
 func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
@@ -142,7 +142,7 @@ func create(now float64, ownEngines bool, idSize, makerSize, scriptSize, keySize
 	id, maker, script, key := in[0], limit.VisitorOf(in[1]), in[2], in[3]
 	handle, r := registerRoom(maker)
 	var err error
-	if r.Room, err = room.New(r.config(ownEngines), id, script, key, toMoment(now)); err != nil {
+	if r.Room, err = room.New(r.config(ownEngines), id, script, key, toRealTime(now)); err != nil {
 		forget(handle)
 		setOutput([]byte(phrase.Of(err)))
 		return 0
@@ -192,7 +192,7 @@ func about(handle int32) {
 //
 //go:wasmexport connect
 func connect(handle int32, now float64, peer uint32, addressSize int32) {
-	roomByHandle[handle].Connect(toMoment(now), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
+	roomByHandle[handle].Connect(toRealTime(now), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
 }
 
 // reattach is called for a connection that was open before the room was restored. The input is its attachment. It
@@ -200,7 +200,7 @@ func connect(handle int32, now float64, peer uint32, addressSize int32) {
 //
 //go:wasmexport reattach
 func reattach(handle int32, now float64, peer uint32, size int32) bool {
-	return roomByHandle[handle].Reattach(toMoment(now), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
+	return roomByHandle[handle].Reattach(toRealTime(now), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
 }
 
 // attachment outputs the attachment of a connection, and reports whether it has changed.
@@ -224,7 +224,7 @@ func receive(handle int32, now float64, peer uint32, size int32) {
 //
 //go:wasmexport pinged
 func pinged(handle int32, now float64, peer uint32, lastPing float64) {
-	roomByHandle[handle].Pinged(toMoment(now), room.Peer(peer), toMoment(lastPing))
+	roomByHandle[handle].Pinged(toRealTime(now), room.Peer(peer), toRealTime(lastPing))
 }
 
 // receiveText is called for a text message other than a ping.
@@ -270,7 +270,7 @@ const stallTimeoutMs = 10_000
 // closeConn closes a connection for a reason that package room cannot detect.
 func closeConn(r *hostedRoom, now float64, peer uint32, c *room.Closure) {
 	const orderly = false
-	r.Disconnect(toMoment(now), room.Peer(peer), orderly)
+	r.Disconnect(toRealTime(now), room.Peer(peer), orderly)
 	r.pendingOuts = append(r.pendingOuts, room.Out{Peer: room.Peer(peer), Close: c.Code, CloseReason: c.Reason})
 }
 
@@ -283,10 +283,10 @@ var pieceLimits limit.Table
 //go:wasmexport drained
 func drained(handle int32, now float64, peer uint32) bool {
 	r, p := roomByHandle[handle], room.Peer(peer)
-	if pieceLimits.Take(int64(toMoment(now)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
+	if pieceLimits.Take(int64(toRealTime(now)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
 		return false
 	}
-	r.Drained(toMoment(now), p)
+	r.Drained(toRealTime(now), p)
 	return true
 }
 
@@ -296,13 +296,13 @@ func drained(handle int32, now float64, peer uint32) bool {
 func disconnect(handle int32, now float64, peer uint32, code int32) {
 	const normal, goingAway = 1000, 1001
 	delete(roomByHandle[handle].queueByPeer, peer)
-	roomByHandle[handle].Disconnect(toMoment(now), room.Peer(peer), code == normal || code == goingAway)
+	roomByHandle[handle].Disconnect(toRealTime(now), room.Peer(peer), code == normal || code == goingAway)
 }
 
 // tick is called at the time that next has returned.
 //
 //go:wasmexport tick
-func tick(handle int32, now float64) { roomByHandle[handle].Tick(toMoment(now)) }
+func tick(handle int32, now float64) { roomByHandle[handle].Tick(toRealTime(now)) }
 
 // next returns when tick is to be called, or -1 if no tick is due.
 //
@@ -336,7 +336,7 @@ func unsaved(handle int32) bool {
 //go:wasmexport finalRecord
 func finalRecord(handle int32, now float64) bool {
 	r := roomByHandle[handle]
-	return setOutputRecord(r, r.Stop(toMoment(now)))
+	return setOutputRecord(r, r.Stop(toRealTime(now)))
 }
 
 // setOutputRecord outputs a record and returns true, unless the record is nil or equals the previous one.
@@ -353,7 +353,7 @@ func setOutputRecord(r *hostedRoom, record []byte) bool {
 // isOver reports whether a room is over, and is to be removed.
 //
 //go:wasmexport isOver
-func isOver(handle int32, now float64) bool { return roomByHandle[handle].Over(toMoment(now)) }
+func isOver(handle int32, now float64) bool { return roomByHandle[handle].Over(toRealTime(now)) }
 
 // nextOut outputs the next room.Out of those that unsaved has collected. It returns false if there is none.
 //

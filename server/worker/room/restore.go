@@ -46,7 +46,7 @@ func beginRestore(now, storedAt float64, ownEngines bool, memoryBytes, idSize, m
 	r.restoration.nextSlice, r.restoration.stop = iter.Pull(func(yield func(restoreProgress) bool) {
 		config := r.config(ownEngines)
 		config.OnRestoreProgress = func(effort, memory int) bool { return yield(restoreProgress{effort, memory}) }
-		r.Room, r.restoration.err = room.Restore(config, id, []byte(record), toMoment(storedAt))
+		r.Room, r.restoration.err = room.Restore(config, id, []byte(record), toRealTime(storedAt))
 	})
 	r.setMemory(max(int(memoryBytes), len(record)), now)
 	return handle
@@ -75,14 +75,14 @@ func continueRestore(handle int32, now float64) int32 {
 		if r.lastUsedMs = now; isNetworkRestoring(r.maker, now) {
 			return restoreWaiting
 		}
-		if wait := restoreEfforts.Take(int64(toMoment(now)), r.maker, restoreRate, state.recordEffort); wait > 0 {
+		if wait := restoreEfforts.Take(int64(toRealTime(now)), r.maker, restoreRate, state.recordEffort); wait > 0 {
 			forget(handle)
 			return restoreDropped
 		}
 		state.hasBegun = true
 	}
 	if progress, isUnfinished := state.nextSlice(); isUnfinished {
-		restoreEfforts.Spend(int64(toMoment(now)), r.maker, restoreRate, max(progress.effort-state.chargedEffort, 0))
+		restoreEfforts.Spend(int64(toRealTime(now)), r.maker, restoreRate, max(progress.effort-state.chargedEffort, 0))
 		state.chargedEffort = progress.effort
 		r.setMemory(max(r.memoryBytes, progress.memoryBytes), now)
 		return restoreUnfinished

@@ -75,7 +75,7 @@ func (w *Worker) handleInRoom(request uint32, f frame.Frame) {
 	switch f.(type) {
 	case frame.ActLine:
 		w.forwardToRoom(request, f)
-	case frame.Inspect, frame.GetLink, frame.Judge:
+	case frame.Inspect, frame.GetLink, frame.CheckAnswers:
 		if w.mirror == nil {
 			w.refuse(request, errors.New("the room has not sent its run yet: wait a moment"))
 		} else {
@@ -103,7 +103,7 @@ func (w *Worker) joinRoom(request uint32, f frame.Join) {
 			w.refuse(request, err)
 			return
 		}
-		w.tab = tab.New(p, w.forwardToPage, registry.Engines())
+		w.tab = tab.New(p, w.forwardToPage, registry.TabAlgorithms())
 	}
 	w.mirror = nil
 	w.tab.Join(f)

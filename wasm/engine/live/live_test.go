@@ -21,7 +21,7 @@ type page struct {
 	opens  int
 	wrong  error // of open
 	room   *room.Room
-	now    room.Moment
+	now    room.RealTime
 	peer   room.Peer
 	socket uint32
 	open   bool
@@ -134,7 +134,7 @@ func (p *page) send(f frame.Frame) frame.Frame {
 }
 
 // wait lets time pass and delivers all messages.
-func (p *page) go_(d room.Moment) {
+func (p *page) go_(d room.RealTime) {
 	for end := p.now + d; ; p.now += 10 * room.Millisecond {
 		p.room.Tick(p.now)
 		p.pump()
@@ -225,7 +225,7 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 	if !ok || len(d.Fields) < 5 {
 		t.Errorf("Inspect was answered with %.300v", p.answers[p.n])
 	}
-	if _, ok := p.send(frame.Judge{Machine: "kv", FromStart: true}).(frame.Judged); !ok {
+	if _, ok := p.send(frame.CheckAnswers{Machine: "kv", FromStart: true}).(frame.AnswersChecked); !ok {
 		t.Errorf("Judge was answered with %.300v", p.answers[p.n])
 	}
 	l, ok := p.send(frame.GetLink{Until: p.head.Time, Title: "A class"}).(frame.Link)

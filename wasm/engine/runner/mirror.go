@@ -68,7 +68,7 @@ func (m *Mirror) AddHead(h frame.Head) {
 	}
 }
 
-// Answer answers Inspect, GetLink and Judge.
+// Answer answers Inspect, GetLink and CheckAnswers.
 func (m *Mirror) Answer(f frame.Frame) frame.Frame {
 	answer, err := m.answerOrFail(f)
 	if err != nil {
@@ -78,8 +78,8 @@ func (m *Mirror) Answer(f frame.Frame) frame.Frame {
 }
 
 func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
-	if f, ok := f.(frame.Judge); ok {
-		return m.jury.JudgeMoments(f)
+	if f, ok := f.(frame.CheckAnswers); ok {
+		return m.jury.CheckAnswers(f)
 	}
 	if m.ensureRun() {
 		if f, ok := f.(frame.Inspect); ok {

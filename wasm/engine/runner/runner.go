@@ -3,7 +3,7 @@
 //
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
 // a run, and mirror.go repeats the run of a live room to answer the same questions there. search.go,
-// explore.go, judge.go, trial.go and variants.go try other runs. record.go records the start of a run, which
+// explore.go, judge.go, failover.go and variants.go try other runs. record.go records the start of a run, which
 // the page plays while the worker loads.
 package runner
 
@@ -91,8 +91,8 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		return r.openLink(request, f)
 	case frame.GetLibrary:
 		return listLibrary(), nil
-	case frame.Try:
-		return runTrial(f)
+	case frame.MeasureFailover:
+		return measureFailover(f)
 	case frame.TryVariants:
 		return tryVariants(f)
 	case frame.Hunt:
@@ -106,8 +106,8 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 	case frame.LoadFile:
 		_, err := registry.FindModule(f.Digest)
 		return f, err
-	case frame.Judge:
-		return r.jury.JudgeMoments(f)
+	case frame.CheckAnswers:
+		return r.jury.CheckAnswers(f)
 	}
 	if r.run == nil {
 		return nil, errors.New("no run is open: send Open first")

@@ -71,7 +71,7 @@ func DecodeRun(frames [][]byte) (*view.Run, error) {
 }
 
 // decodeFrames reads an Opened frame and the Events frames after it.
-func decodeFrames(frames [][]byte) (run *view.Run, script string, story export.Story, err error) {
+func decodeFrames(frames [][]byte) (run *view.Run, script string, story export.Annotations, err error) {
 	run = new(view.Run)
 	for _, b := range frames {
 		_, f, err := frame.Decode(b)
@@ -81,7 +81,7 @@ func decodeFrames(frames [][]byte) (run *view.Run, script string, story export.S
 		switch f := f.(type) {
 		case frame.Opened:
 			run.Open(&f.Protocol, &f.Machine, f.Setup)
-			script, story = f.Script, export.Story{Title: f.Title, Markers: f.Markers}
+			script, story = f.Script, export.Annotations{Title: f.Title, Markers: f.Markers}
 		case frame.Source:
 			run.SetSource(f)
 		case frame.Events:

@@ -144,17 +144,17 @@ func TestWhatAClickOpens(t *testing.T) {
 		{view.Pick{Node: consensus.Client(1)}, page.PopoverClient},
 		{view.Pick{Message: 1}, page.PopoverMessage},
 		{view.Pick{Message: 2}, page.PopoverMessage},
-		{view.Pick{Link: [2]consensus.NodeID{1, 2}}, page.PopoverLink},
-		{view.Pick{Link: [2]consensus.NodeID{2, 1}}, page.PopoverLink},
+		{view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, page.PopoverNetworkLink},
+		{view.Pick{NetworkLink: [2]consensus.NodeID{2, 1}}, page.PopoverNetworkLink},
 		{view.Pick{}, page.PopoverNone},
 	} {
 		c.pick.T = -1
 		p.Choose(c.pick, 1, 1)
 		expect(t, fmt.Sprintf("the panel of %+v", c.pick), p.Popover.Kind, c.want)
 	}
-	p.AskForLinkEnd(3)
+	p.AskForPeer(3)
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
-	expect(t, "the link", p.Side().Selected.Link, [2]consensus.NodeID{3, 1})
+	expect(t, "the link", p.Side().Selected.NetworkLink, [2]consensus.NodeID{3, 1})
 	p.Choose(view.Pick{T: 40 * ms}, 1, 1)
 	expect(t, "a click on the diagram's background", p.Player.T(), 40*ms)
 	p.ShowRoutineEvents(true)
@@ -322,7 +322,7 @@ func TestIsolatingANodeKeepsTheGroups(t *testing.T) {
 func TestWhatKeysOpen(t *testing.T) {
 	for keys, want := range map[string]page.PopoverKind{
 		"n": page.PopoverNew, "n n": page.PopoverNone, "p": page.PopoverPartition, "?": page.PopoverLegend,
-		"x": page.PopoverNone, "1 x": page.PopoverLinkTo, "1 x 9": page.PopoverLink, "1 x 1": page.PopoverNone,
+		"x": page.PopoverNone, "1 x": page.PopoverPeerChoice, "1 x 9": page.PopoverNetworkLink, "1 x 1": page.PopoverNone,
 		"m d 9 Escape": page.PopoverNone, // no message is in flight
 	} {
 		p := pausedAt(t, "nodes 9\n", 0)
@@ -349,7 +349,7 @@ func TestWhatKeysOpen(t *testing.T) {
 // On the diagram, each object is under the pointer together with a time.
 func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
 	p := comparedAt(t, ledByN4, ledByN1, 100*ms)
-	for _, pick := range []view.Pick{{Node: 1}, {Message: 1}, {Node: 2, Entry: 1}, {Link: view.Link{1, 2}}, {Node: consensus.Client(1)}} {
+	for _, pick := range []view.Pick{{Node: 1}, {Message: 1}, {Node: 2, Entry: 1}, {NetworkLink: view.NetworkLink{1, 2}}, {Node: consensus.Client(1)}} {
 		pick.T = 40 * ms
 		p.ChooseOnSide(0, pick, 1, 1)
 		p.HoverOnSide(1, pick)
@@ -363,7 +363,7 @@ func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
 	expect(t, "the other side after a key", p.Player.Sides[1].Selected.Node, 3)
 	for _, other := range []consensus.NodeID{3, consensus.Client(1)} { // neither is the other end of a link
 		p.Deselect()
-		p.AskForLinkEnd(3)
+		p.AskForPeer(3)
 		p.Choose(view.Pick{Node: other, T: -1}, 1, 1)
 		expect(t, "the selection", p.Side().Selected, view.Pick{Node: other, T: -1})
 	}

@@ -69,12 +69,12 @@ func newVisitor(t *testing.T, kept storage) *visitor { return newVisitorWith(t, 
 // newVisitorWith is newVisitor with a given number of workers for searches.
 func newVisitorWith(t *testing.T, kept storage, searching int) *visitor {
 	p := &visitor{t: t, store: kept}
-	var links []player.Link
+	var ports []player.Port
 	for side := range 2 + searching {
 		e := &engine{p: p, side: side}
-		p.engines, links = append(p.engines, e), append(links, e)
+		p.engines, ports = append(p.engines, e), append(ports, e)
 	}
-	p.Page = page.New(links, kept)
+	p.Page = page.New(ports, kept)
 	return p
 }
 

@@ -86,7 +86,7 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 	p.says("N4 is the new leader")
 
 	// Back leads to the question, with its answer.
-	p.acted(p.Lesson().StepBack)
+	p.acted(p.Lesson().GoBack)
 	p.says("right: Yes")
 	if o.address != "learn/leader-crash/4" {
 		t.Errorf("the address is %q", o.address)

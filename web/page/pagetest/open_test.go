@@ -33,7 +33,7 @@ func (p *visitor) state() map[string]string {
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
 		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.WordFilter, "rules": p.Rules,
 		"size": p.Forms.Nodes, "dials": p.Forms.Dials, "options": p.Forms.Options,
-		"requests": p.RequestsWaiting(), "notices": p.notices(), "trials": p.Trials.Results().Running,
+		"requests": p.RequestsWaiting(), "notices": p.notices(), "trials": p.Failovers.Results().Running,
 	} {
 		flatten(values, name, reflect.ValueOf(value))
 	}
@@ -220,11 +220,11 @@ func TestALargeClusterWithALiarKeepsItsSize(t *testing.T) {
 func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
 	p := comparedAt(t, ledByN4, "engine synod\n", 100*ms)
 	p.ToggleEngineDialog()
-	p.Trials.Start()
+	p.Failovers.Start()
 	p.Player.Fail("That went wrong.")
 	p.Forms.Seed.Edit("1")
 	p.acted(p.NewRun)
-	expect(t, "the dialog or the trials go on", p.EngineDialog.Open || p.Trials.Results().Running, false)
+	expect(t, "the dialog or the trials go on", p.EngineDialog.Open || p.Failovers.Results().Running, false)
 	expect(t, "the notices", p.notices(), "This is a new run with the seed 1.")
 
 	p = loadAt(t, shortStory, storage{})

@@ -168,7 +168,7 @@ func TestCures(t *testing.T) {
 	} {
 		for _, apply := range []bool{false, true} {
 			p := pausedAt(t, c.script, c.at)
-			p.acted(func() { p.Screen() }) // the worker judges the answers
+			p.acted(func() { p.Screen() }) // the worker checks the answers
 			cure := p.cure()
 			if cure.ButtonLabel != c.label {
 				t.Fatalf("the page offers %q, want %q", cure.ButtonLabel, c.label)

@@ -135,10 +135,10 @@ func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	p.acted(p.Redo)
 
 	p.acted(p.ToggleCompare)
-	p.Trials.Start()
-	p.Trials.Stop()
+	p.Failovers.Start()
+	p.Failovers.Stop()
 	p.pump()
-	expect(t, "the seeds that were tried on both sides", p.Trials.Results().SeedsDone(), 1)
+	expect(t, "the seeds that were tried on both sides", p.Failovers.Results().SeedsDone(), 1)
 	expect(t, "the other side", p.Player.Sides[1].Title()+": "+p.actionsOf(1), "Raft: "+crash)
 	p.drop("next.wasm", build('a'))
 	p.until("the outcome", func() bool { p.Screen(); return p.notices() != "" })

@@ -34,7 +34,7 @@ var changes = []deed{
 	{"restart all", func(p *visitor, _ int) { p.RestartAll() }},
 	{"time out", func(p *visitor, n int) { p.ExpireTimer(p.someNode(n)) }},
 	{"isolate", func(p *visitor, n int) { p.Isolate(p.someNode(n)) }},
-	{"cut", func(p *visitor, n int) { p.ToggleLink(p.someNode(n), p.someNode(n+1)) }},
+	{"cut", func(p *visitor, n int) { p.ToggleNetworkLink(p.someNode(n), p.someNode(n+1)) }},
 	{"heal", func(p *visitor, _ int) { p.Heal() }},
 	{"request", func(p *visitor, _ int) { p.SendWrite(consensus.None) }},
 	{"request at a node", func(p *visitor, n int) { p.SendWrite(p.someNode(n)) }},

@@ -73,8 +73,8 @@ func TestAMemberMayCutOnlyTheirOwnLinks(t *testing.T) {
 	r := newRelay()
 	r.room.Rights, r.room.Seats[0] = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatHere}
 	p, _ := inRoom(t, r)
-	for link, want := range map[view.Link]string{{2, 1}: "cut cut cut-both", {2, 3}: ""} {
-		p.Choose(view.Pick{Link: link, T: -1}, 1, 1)
+	for link, want := range map[view.NetworkLink]string{{2, 1}: "cut cut cut-both", {2, 3}: ""} {
+		p.Choose(view.Pick{NetworkLink: link, T: -1}, 1, 1)
 		expect(t, fmt.Sprint("the buttons of ", link), enabled(p.Screen().Popover.Buttons), want)
 	}
 	p.TogglePopover(page.PopoverPartition)

@@ -36,7 +36,7 @@ func chosen(choices []components.Choice) (names string) {
 
 func TestTheButtonsOfTheSmallPanel(t *testing.T) {
 	const script = "nodes 3\nclients 1\nlatency 10ms jitter 0s\nat 1ms timeout n2\nat 30ms crash n3\nat 30ms cut n1 > n2\n"
-	link := func(a, b consensus.NodeID) view.Pick { return view.Pick{Link: view.Link{a, b}} }
+	link := func(a, b consensus.NodeID) view.Pick { return view.Pick{NetworkLink: view.NetworkLink{a, b}} }
 	for _, c := range []struct {
 		pick    view.Pick
 		buttons string

@@ -41,7 +41,7 @@ func TestSettingsOfNodesAndLinks(t *testing.T) {
 	shows("Latency to all 200 ms, Disk write 3 s, Clock 10 % slow")
 	p.Choose(view.Pick{Node: 2, T: -1}, 1, 1)
 	shows("Latency to all 10 ms, Disk write 200 µs, Clock exact")
-	p.Choose(view.Pick{Link: [2]consensus.NodeID{2, 3}, T: -1}, 1, 1)
+	p.Choose(view.Pick{NetworkLink: [2]consensus.NodeID{2, 3}, T: -1}, 1, 1)
 	set(0, "5 ms")
 	set(5, "20 %")
 	shows("Latency N2 → N3 5 ms, Latency N3 → N2 200 ms, Jitter N2 → N3 10 ms, Jitter N3 → N2 10 ms, Loss N2 → N3 0 %, Loss N3 → N2 20 %")

@@ -22,7 +22,7 @@ func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 		}
 		p.Player.Markers = nil // playing would stop there
 		p.SetSpeed(8)
-		p.Screen() // has the answers judged
+		p.Screen() // has the answers checked
 		without, raft := p.Player.Sides[0], p.Player.Sides[1]
 		p.until("answers", func() bool {
 			return without.Run.Metrics(without.Cursor).Answered == counts.requests && raft.Run.Metrics(raft.Cursor).Answered == counts.requests

@@ -268,7 +268,7 @@ func TestWhatAStoryIsComparedWith(t *testing.T) {
 		sides := p.Player.Sides
 		expect(t, address, fmt.Sprintf("%s | %s, %d nodes", sides[0].Title(), sides[1].Title(), sides[1].Run.Setup.Nodes), want)
 		expect(t, "it plays", p.Player.Playing, true)
-		p.until("the verdict", func() bool { p.Screen(); return sides[1].Run.AllJudged() })
+		p.until("the verdict", func() bool { p.Screen(); return sides[1].Run.AllAnswersChecked() })
 		p.Tick(0)
 		expect(t, "the page talks about a rule", strings.Contains(p.notices(), "With this rule"), address == shortStory)
 	}

@@ -32,7 +32,7 @@ func (p *visitor) switchRule(id string, off, beside bool) {
 		p.t.Fatalf("%s: the row is %+v", id, row)
 	}
 	p.acted(func() { p.Replay.Start(row.ID, beside) })
-	p.Screen() // has the answers judged
+	p.Screen() // has the answers checked
 	p.pump()
 }
 

@@ -32,9 +32,9 @@ func (c Class) String() string {
 
 var classNames = [...]string{"detail", "rule", "election", "log", "commit", "client", "loss", "fault", "setting", "violation"}
 
-// storyLine is an event that belongs to the story. The story is all events that change something, without routine
+// synopsisLine is an event that belongs to the synopsis. The synopsis is all events that change something, without routine
 // such as heartbeats.
-type storyLine struct {
+type synopsisLine struct {
 	event       uint32
 	repeatCount uint16 // how many equal lines come right before it; the feed shows them all as one
 	class       Class
@@ -50,7 +50,7 @@ type block struct {
 	fallbackEvent uint32   // 1 + the index of the event that gets a line if no rule fired; 0: none
 	sendNumbers   []uint32
 
-	previewLines int // how many lines at the end of the story come from previewBlock
+	previewLines int // how many lines at the end of the synopsis come from previewBlock
 }
 
 // isBlockKind reports whether events of that kind are part of a block.
@@ -67,9 +67,9 @@ func (run *Run) continuesBlock(i int) bool {
 	return isBlockKind(previous.Kind) && isBlockKind(current.Kind) && previous.Node == current.Node && previous.T == current.T
 }
 
-// addToStory adds a line for event i to the story, unless the event is routine. Most events of a block get their
+// addToSynopsis adds a line for event i to the synopsis, unless the event is routine. Most events of a block get their
 // lines only when the block is closed.
-func (x *index) addToStory(s *Run, i int, e *trace.Event) {
+func (x *index) addToSynopsis(s *Run, i int, e *trace.Event) {
 	b := &x.block
 	x.removePreview()
 	if !isBlockKind(e.Kind) {
@@ -77,7 +77,7 @@ func (x *index) addToStory(s *Run, i int, e *trace.Event) {
 		if c := x.classOutsideBlock(s, i, e); c != ClassDetail {
 			x.addLine(s, i, c)
 			if c == ClassFault || c == ClassSetting {
-				clear(x.attemptsInStory)
+				clear(x.attemptsInSynopsis)
 			}
 		}
 		return
@@ -100,7 +100,7 @@ func (x *index) addToBlock(s *Run, i int, e *trace.Event) {
 	switch e.Kind {
 	case trace.Rule:
 		b.pendingEvents = append(b.pendingEvents, uint32(i))
-		isNotableRule := x.storyRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !s.isRoutineRule(e)
+		isNotableRule := x.synopsisRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !s.isRoutineRule(e)
 		if isNotableRule || b.followsBoot { // the feed shows with which state a node starts
 			b.hasChanges = true
 		}
@@ -162,7 +162,7 @@ func (b *block) recordChange(c Class) {
 	}
 }
 
-// closeBlock ends the block. Whether its rules belong to the story depends on all of its events.
+// closeBlock ends the block. Whether its rules belong to the synopsis depends on all of its events.
 func (x *index) closeBlock(s *Run) {
 	b := &x.block
 	x.addBlockLines(s)
@@ -175,18 +175,18 @@ func (x *index) closeBlock(s *Run) {
 // previewBlock adds the lines of the open block at the end of the trace, because that block may never be closed.
 // The next event removes these lines again, because it may continue the block.
 func (x *index) previewBlock(s *Run) {
-	linesBefore := len(x.story)
+	linesBefore := len(x.synopsis)
 	x.addBlockLines(s)
-	x.block.previewLines = len(x.story) - linesBefore
+	x.block.previewLines = len(x.synopsis) - linesBefore
 }
 
 // removePreview undoes previewBlock.
 func (x *index) removePreview() {
-	x.story = x.story[:len(x.story)-x.block.previewLines]
+	x.synopsis = x.synopsis[:len(x.synopsis)-x.block.previewLines]
 	x.block.previewLines = 0
 }
 
-// addBlockLines adds the lines of the block to the story if the block is notable. Otherwise it marks the block's
+// addBlockLines adds the lines of the block to the synopsis if the block is notable. Otherwise it marks the block's
 // messages as routine.
 func (x *index) addBlockLines(s *Run) {
 	b := &x.block
@@ -270,16 +270,16 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 // repeatsMax bounds how many equal lines are shown as one.
 const repeatsMax = 9999
 
-// addLine adds event i to the story.
+// addLine adds event i to the synopsis.
 func (x *index) addLine(s *Run, i int, c Class) {
-	line := storyLine{event: uint32(i), class: c}
-	if len(x.story) > 0 {
-		previous := x.story[len(x.story)-1]
+	line := synopsisLine{event: uint32(i), class: c}
+	if len(x.synopsis) > 0 {
+		previous := x.synopsis[len(x.synopsis)-1]
 		if s.isRepetition(s.Event(int(previous.event)), s.Event(i)) && previous.repeatCount < repeatsMax {
 			line.repeatCount = previous.repeatCount + 1
 		}
 	}
-	x.story = append(x.story, line)
+	x.synopsis = append(x.synopsis, line)
 }
 
 // isRepetition reports whether the feed shows two neighbouring events as one line.

@@ -66,8 +66,8 @@ func (l *pairLog) add(e *trace.Event) {
 	l.lastRule[e.Node] = e.Rule
 }
 
-// trial is the result of one run.
-type trial struct {
+// runResult is the result of one run.
+type runResult struct {
 	found         *Found
 	eventCount    int
 	firedPairs    pairLog          // of the rules that fired
@@ -78,35 +78,35 @@ type trial struct {
 
 // observeRule records the rule of an event, if it has one, in the pairs and in nearMissTimes. Event.Rule also holds the cause
 // of a Loss and the lie of a Send. These help to choose the next runs, but they do not count as rules that fired.
-func (t *trial) observeRule(e *trace.Event) {
+func (r *runResult) observeRule(e *trace.Event) {
 	if e.Rule == 0 || !e.Node.IsNode() {
 		return
 	}
 	if e.Kind == trace.Rule {
-		t.firedPairs.add(e)
+		r.firedPairs.add(e)
 	}
-	t.guidingPairs.add(e)
-	if t.rulesOff.Has(e.Rule) && len(t.nearMissTimes) < nearMissesMax {
-		t.nearMissTimes = append(t.nearMissTimes, e.T)
+	r.guidingPairs.add(e)
+	if r.rulesOff.Has(e.Rule) && len(r.nearMissTimes) < nearMissesMax {
+		r.nearMissTimes = append(r.nearMissTimes, e.T)
 	}
 }
 
-// nearMissesMax bounds trial.nearMissTimes.
+// nearMissesMax bounds runResult.nearMissTimes.
 const nearMissesMax = 32
 
 const (
-	// trialEventsMax is the number of events after which a trial stops.
-	trialEventsMax = 200_000
-	// eventsPerJudging is the number of events after which the answers of clients are judged.
-	eventsPerJudging = 4096
+	// runEventsMax is the number of events after which a run stops.
+	runEventsMax = 200_000
+	// eventsPerCheck is the number of events after which the answers of clients are checked.
+	eventsPerCheck = 4096
 )
 
-// seekViolations is the value of seeksStalls for a trial that looks for broken promises.
+// seekViolations is the value of seeksStalls for a run that looks for broken promises.
 const seekViolations = false
 
-// runTrial runs a script until a promise is broken. If seeksStalls is set, it ignores promises, and looks only for a lack
+// runScript runs a script until a promise is broken. If seeksStalls is set, it ignores promises, and looks only for a lack
 // of progress at the end.
-func runTrial(script scenario.Script, seeksStalls bool) (result trial, err error) {
+func runScript(script scenario.Script, seeksStalls bool) (result runResult, err error) {
 	world, err := registry.Start(script)
 	if err != nil {
 		return result, err
@@ -126,23 +126,23 @@ func runTrial(script scenario.Script, seeksStalls bool) (result trial, err error
 
 // findViolation runs the World until an invariant breaks or a client gets a wrong answer. It returns nil if no promise
 // is broken.
-func (t *trial) findViolation(world *sim.World, script scenario.Script) *Found {
-	judge := NewJudge(world)
+func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Found {
+	checker := NewAnswerChecker(world)
 	for {
-		first, events, isLast := t.runBatch(world, script.Duration)
+		first, events, isLast := r.runBatch(world, script.Duration)
 		for i := range events {
 			e := &events[i]
 			if e.Kind != trace.Violation {
-				t.observeRule(e)
+				r.observeRule(e)
 			} else if found := newFound(script, world.Protocol(), int(e.Sub), e.T, first+i); found != nil {
-				t.eventCount = first + i + 1
+				r.eventCount = first + i + 1
 				return found
 			}
-			judge.Observe(e, uint32(first+i))
+			checker.Observe(e, uint32(first+i))
 		}
-		judge.Run()
-		if len(judge.Anomalies) > 0 {
-			return firstWrongAnswer(judge, script)
+		checker.Run()
+		if len(checker.Anomalies) > 0 {
+			return firstWrongAnswer(checker, script)
 		}
 		if isLast {
 			return nil
@@ -150,27 +150,27 @@ func (t *trial) findViolation(world *sim.World, script scenario.Script) *Found {
 	}
 }
 
-// firstWrongAnswer describes the first anomaly of a judge. It returns nil if the algorithm promises nothing about answers.
-func firstWrongAnswer(judge *Judge, script scenario.Script) *Found {
-	protocol := judge.world.Protocol()
+// firstWrongAnswer describes the first anomaly of a checker. It returns nil if the algorithm promises nothing about answers.
+func firstWrongAnswer(checker *AnswerChecker, script scenario.Script) *Found {
+	protocol := checker.world.Protocol()
 	invariant := linearizabilityIndex(protocol)
 	if invariant < 0 {
 		return nil
 	}
-	event := judge.Anomalies[0].AnswerEvent
-	return newFound(script, protocol, invariant, judge.answerTimes[event], int(event))
+	event := checker.Anomalies[0].AnswerEvent
+	return newFound(script, protocol, invariant, checker.answerTimes[event], int(event))
 }
 
 // findStall runs the World to the end of the script. It returns nil if the cluster makes progress after the last fault.
-func (t *trial) findStall(world *sim.World, script scenario.Script) *Found {
+func (r *runResult) findStall(world *sim.World, script scenario.Script) *Found {
 	protocol := world.Protocol()
 	progress := progressTracker{
 		initialNodes: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{},
 	}
 	for {
-		_, events, isLast := t.runBatch(world, script.Duration)
+		_, events, isLast := r.runBatch(world, script.Duration)
 		for i := range events {
-			t.observeRule(&events[i])
+			r.observeRule(&events[i])
 			progress.observe(&events[i], protocol.Roles)
 		}
 		if world.ActionsDone() == len(world.Actions()) && progress.hasRecovered() {
@@ -184,15 +184,15 @@ func (t *trial) findStall(world *sim.World, script scenario.Script) *Found {
 	if world.Now() < script.Duration || reason == "" {
 		return nil
 	}
-	return &Found{Script: script, Failure: reason, At: world.Now(), Events: t.eventCount}
+	return &Found{Script: script, Failure: reason, At: world.Now(), Events: r.eventCount}
 }
 
-// runBatch runs the World for about eventsPerJudging events, but not past time end. It returns the new events, the number
-// of the first one, and whether the trial ends after them.
-func (t *trial) runBatch(world *sim.World, end consensus.Time) (first int, events []trace.Event, isLast bool) {
-	world.RunUntil(end, eventsPerJudging)
+// runBatch runs the World for about eventsPerCheck events, but not past time end. It returns the new events, the number
+// of the first one, and whether the run ends after them.
+func (r *runResult) runBatch(world *sim.World, end consensus.Time) (first int, events []trace.Event, isLast bool) {
+	world.RunUntil(end, eventsPerCheck)
 	first, events = world.Drain()
-	t.eventCount = first + len(events)
-	isLast = world.Now() >= end || t.eventCount > trialEventsMax || len(events) == 0
+	r.eventCount = first + len(events)
+	isLast = world.Now() >= end || r.eventCount > runEventsMax || len(events) == 0
 	return first, events, isLast
 }

@@ -13,21 +13,21 @@ import (
 	"parley/web/view"
 )
 
-// Outages shows why clients waited after a fault, in two runs. A trial repeats both runs with another seed.
+// Outages shows why clients waited after a fault, in two runs. It can repeat both runs with other seeds.
 type Outages struct {
 	*page.Page
 	Shown  bool // there was a fault
 	Bars   []OutageBar
 	Phases []PhaseRow
 
-	Plots                       []PlotView // empty if no seeds were tried
-	Running                     bool
-	StartLabel, ProgressText    string
-	FinishedTrials, TotalTrials int
-	AxisMin, AxisMax            string // the times at the edges of the plots
-	RulesOffText                string
-	PickedTrial                 int
-	PickedText, OpenLabel       string
+	Plots                     []PlotView // empty if no seeds were tried
+	Running                   bool
+	StartLabel, ProgressText  string
+	FinishedSeeds, TotalSeeds int
+	AxisMin, AxisMax          string // the times at the edges of the plots
+	RulesOffText              string
+	PickedIndex               int
+	PickedText, OpenLabel     string
 }
 
 // OutageBar is the outage of one side, drawn as a bar with one segment for each phase.
@@ -68,10 +68,10 @@ func newOutages(p *page.Page, titles [2]string, first, second *view.Metrics) Out
 	for side := range outages {
 		c.Bars = append(c.Bars, newOutageBar(titles[side], &outages[side], longest))
 	}
-	results := p.Trials.Results()
+	results := p.Failovers.Results()
 	c.fillProgress(results)
-	if c.FinishedTrials > 0 {
-		c.fillPickedTrial(results)
+	if c.FinishedSeeds > 0 {
+		c.fillPickedSeed(results)
 		c.addPlots(results, titles)
 	}
 	return c
@@ -102,32 +102,32 @@ func formatPhaseDuration(d consensus.Duration) string {
 	return formatSpan(d)
 }
 
-// fillProgress describes how far the trials are, and labels the button that starts or continues them.
-func (c *Outages) fillProgress(results *search.TrialResults) {
-	c.Running, c.FinishedTrials, c.TotalTrials = results.Running, results.SeedsDone(), search.SeedsMax
-	total := strconv.Itoa(c.TotalTrials)
+// fillProgress describes how far the measurements are, and labels the button that starts or continues them.
+func (c *Outages) fillProgress(results *search.FailoverResults) {
+	c.Running, c.FinishedSeeds, c.TotalSeeds = results.Running, results.SeedsDone(), search.SeedsMax
+	total := strconv.Itoa(c.TotalSeeds)
 	switch {
 	case c.Running:
-		c.ProgressText = texts.Get("trials.progress", "n", strconv.Itoa(c.FinishedTrials), "all", total)
-	case c.FinishedTrials == 0:
+		c.ProgressText = texts.Get("trials.progress", "n", strconv.Itoa(c.FinishedSeeds), "all", total)
+	case c.FinishedSeeds == 0:
 		c.StartLabel = texts.Get("trials.run", "all", total)
-	case c.FinishedTrials < c.TotalTrials:
-		c.StartLabel = texts.Get("trials.go-on", "n", strconv.Itoa(c.FinishedTrials))
+	case c.FinishedSeeds < c.TotalSeeds:
+		c.StartLabel = texts.Get("trials.go-on", "n", strconv.Itoa(c.FinishedSeeds))
 	}
 }
 
-// fillPickedTrial describes the trial that the slider points to, and offers to open it.
-func (c *Outages) fillPickedTrial(results *search.TrialResults) {
-	c.PickedTrial = min(results.PickedIndex, c.FinishedTrials-1)
-	seed := strconv.Itoa(c.PickedTrial + 1)
+// fillPickedSeed describes the seed that the slider points to, and offers to open it.
+func (c *Outages) fillPickedSeed(results *search.FailoverResults) {
+	c.PickedIndex = min(results.PickedIndex, c.FinishedSeeds-1)
+	seed := strconv.Itoa(c.PickedIndex + 1)
 	c.PickedText = texts.Get("trials.seed", "seed", seed,
-		"one", formatClientWait(results.Runs[0][c.PickedTrial]), "other", formatClientWait(results.Runs[1][c.PickedTrial]))
+		"one", formatClientWait(results.Runs[0][c.PickedIndex]), "other", formatClientWait(results.Runs[1][c.PickedIndex]))
 	c.OpenLabel = texts.Get("trials.open", "seed", seed)
 }
 
-// addPlots adds a plot of the finished trials for each side. Both plots have the same axis.
-func (c *Outages) addPlots(results *search.TrialResults, titles [2]string) {
-	bySide := [2][]view.Outage{results.Outages(0)[:c.FinishedTrials], results.Outages(1)[:c.FinishedTrials]}
+// addPlots adds a plot of the finished seeds for each side. Both plots have the same axis.
+func (c *Outages) addPlots(results *search.FailoverResults, titles [2]string) {
+	bySide := [2][]view.Outage{results.Outages(0)[:c.FinishedSeeds], results.Outages(1)[:c.FinishedSeeds]}
 	shortest, longest := outageRange(bySide)
 	c.AxisMin, c.AxisMax = formatSpan(max(0, shortest)), formatSpan(longest)
 	for side, outages := range bySide {
@@ -136,7 +136,7 @@ func (c *Outages) addPlots(results *search.TrialResults, titles [2]string) {
 			ViewBox: "0 0 " + strconv.Itoa(view.PlotWidth) + " " + strconv.Itoa(view.PlotHeight),
 		}
 		plot.Description = plot.describeSpread()
-		plot.drawDots(c.PickedTrial)
+		plot.drawDots(c.PickedIndex)
 		c.Plots = append(c.Plots, plot)
 	}
 }
@@ -155,14 +155,14 @@ func (v *PlotView) describeSpread() string {
 }
 
 // drawDots sets DotsPath and PickedDots.
-func (v *PlotView) drawDots(pickedTrial int) {
+func (v *PlotView) drawDots(pickedIndex int) {
 	var path []byte // of SVG: a line of length 0 with round ends looks like a dot
 	for i, d := range v.Plot.Dots {
-		if d.Y <= 0 { // the trial has no dot
+		if d.Y <= 0 { // the seed has no dot
 			continue
 		}
 		path = append(path, "M"+strconv.Itoa(d.X)+" "+strconv.Itoa(d.Y)+"h0"...)
-		if i == pickedTrial {
+		if i == pickedIndex {
 			v.PickedDots = []view.Dot{d}
 		}
 	}
@@ -186,18 +186,18 @@ func outageRange(bySide [2][]view.Outage) (shortest, longest consensus.Duration)
 	return shortest, longest
 }
 
-// formatClientWait formats how long clients waited in a trial. They may never have been served.
-func formatClientWait(trial frame.Tried) string {
-	if trial.UntilAnswer < 0 {
+// formatClientWait formats how long clients waited in a measured run. They may never have been served.
+func formatClientWait(failover frame.Failover) string {
+	if failover.UntilAnswer < 0 {
 		return texts.Get("metric.none")
 	}
-	return formatSpan(trial.UntilAnswer)
+	return formatSpan(failover.UntilAnswer)
 }
 
 // OpenDot opens the run whose dot was clicked.
 func (c *Outages) OpenDot(plot *PlotView, event vugu.DOMEvent) {
 	if width := event.PropFloat64("target", "clientWidth"); width > 0 {
 		scale := view.PlotWidth / width
-		c.Page.OpenTrial(plot.Nearest(event.PropFloat64("offsetX")*scale, event.PropFloat64("offsetY")*scale))
+		c.Page.OpenFailover(plot.Nearest(event.PropFloat64("offsetX")*scale, event.PropFloat64("offsetY")*scale))
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"parley/consensus/trace"
 )
 
-// A trial tells which promise broke first and when. With a rule off, it ignores what the algorithm never promised.
-func TestWhatATrialFinds(t *testing.T) {
+// runScript tells which promise broke first and when. With a rule off, it ignores what the algorithm never promised.
+func TestWhatARunFinds(t *testing.T) {
 	const twoLeaders = "nodes 3\njitter 0s\ndisk 0s\nfor 100ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
 	known := func(name string, off ...string) scenario.Script {
 		x, _ := library.Script(name, registry.Known())
@@ -32,7 +32,7 @@ func TestWhatATrialFinds(t *testing.T) {
 		"what people expect":       {known("copying-two-primaries"), "copying.one-primary", false},
 		"it is not about the rule": {known("copying-two-primaries", "copying.once"), "", false},
 	} {
-		run, err := runTrial(c.script, false)
+		run, err := runScript(c.script, false)
 		f := run.found
 		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedPromise != c.other) {
 			t.Errorf("%s: %+v, %v", name, f, err)
@@ -43,7 +43,7 @@ func TestWhatATrialFinds(t *testing.T) {
 }
 
 func TestLossesAndLiesAreNoFiredRules(t *testing.T) {
-	var run trial
+	var run runResult
 	for i, kind := range []trace.Kind{trace.Rule, trace.Loss, trace.Send, trace.Rule} {
 		run.observeRule(&trace.Event{Kind: kind, Node: 1, Rule: consensus.RuleID(i + 1)})
 	}
@@ -59,7 +59,7 @@ func wantFoundAt(t *testing.T, f *Found) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	j := NewJudge(w)
+	j := NewAnswerChecker(w)
 	w.RunUntil(f.Script.Duration, 0)
 	_, events := w.Drain()
 	for i := range events {

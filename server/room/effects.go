@@ -20,8 +20,8 @@ func (r *Room) seatForFrame(c *conn, place hosting.Place) *seat {
 	return r.seat(place.Node)
 }
 
-// handleDone handles a tab's answer to its work, or a part of that answer.
-func (r *Room) handleDone(now Moment, c *conn, part *hosting.Done, frameBytes int) {
+// handleDone handles the effects that a tab has sent for its work, or a part of them.
+func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes int) {
 	s := r.seatForFrame(c, part.Place)
 	if s == nil {
 		return
@@ -33,24 +33,24 @@ func (r *Room) handleDone(now Moment, c *conn, part *hosting.Done, frameBytes in
 	case runsNode && s.currentTask != nil && s.currentTask.Place == part.Place:
 		t := s.currentTask
 		if isComplete := r.collectPart(c, s, t, part, frameBytes); isComplete {
-			t.answered = true
-			r.recordLatency(now, s, t)
+			t.hasAllEffects = true
+			r.updateLatency(now, s, t)
 		}
 	case runsNode && s.overdueTask != nil && s.overdueTask.Place == part.Place:
 		t := s.overdueTask
 		if isComplete := r.collectPart(c, s, t, part, frameBytes); isComplete {
-			r.handleLateAnswer(now, c, s, t)
+			r.handleLateEffects(now, c, s, t)
 		}
 	case r.hasOwnEngines(): // the work may be unknown, since a killed relay forgets the steps that nobody has seen
 	case isInvalid || isAhead:
 		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("{1} was never given that work", part.Node.String()))
 	}
-	// Anything else was answered before, or belongs to an engine that has crashed.
+	// Anything else has arrived before, or belongs to an engine that has crashed.
 }
 
-// handleLateAnswer lets a tab catch up when it has answered its overdue task. If the answer is wrong, the tab loses its node.
-func (r *Room) handleLateAnswer(now Moment, c *conn, s *seat, t *task) {
-	r.recordLatency(now, s, t)
+// handleLateEffects lets a tab catch up when it has finished its overdue task. If the effects are wrong, it loses its node.
+func (r *Room) handleLateEffects(now RealTime, c *conn, s *seat, t *task) {
+	r.updateLatency(now, s, t)
 	s.clearOverdue()
 	r.stateChanged = true
 	if caughtUp := r.catchUp(c, s, t.Place); !caughtUp {
@@ -61,17 +61,17 @@ func (r *Room) handleLateAnswer(now Moment, c *conn, s *seat, t *task) {
 	}
 }
 
-// collectPart keeps a part of a tab's answer. It reports whether that completes the answer. Answers do not count for the
-// limits of the connection, but the parts of long answers have a rate of their own.
+// collectPart keeps a part of a tab's effects. It reports whether they are complete now. Effects do not count for the
+// limits of the connection, but the parts of long effects have a rate of their own.
 func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameBytes int) bool {
-	if t.answered {
+	if t.hasAllEffects {
 		return false
 	}
 	if part.Offset == 0 {
-		t.effects = nil // the tab has connected again, and sends its answer from the beginning
+		t.effects = nil // the tab has connected again, and sends its effects from the beginning
 	}
 	if !r.allowPart(c.member, part) {
-		r.discardAnswers(s)
+		r.discardEffects(s)
 		return false
 	}
 	if !t.isContinuedBy(part) {
@@ -81,31 +81,31 @@ func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameB
 	c.frameBucket.Refund(r.config.Limits.frameRate(), 1)
 	c.byteBucket.Refund(r.config.Limits.byteRate(), frameBytes)
 	t.effects = append(t.effects, part.Effects...)
-	if total, largest := r.answerBytes(); total > hosting.EffectsMax {
-		r.discardAnswers(largest)
+	if total, largest := r.effectsBytes(); total > hosting.EffectsMax {
+		r.discardEffects(largest)
 	}
 	return len(t.effects) == int(part.Size)
 }
 
-// allowPart counts a part of a long answer, and reports whether the size of the answer and the rate of parts are allowed.
+// allowPart counts a part of long effects, and reports whether their size and the rate of parts are allowed.
 func (r *Room) allowPart(m *member, part *hosting.Done) bool {
 	if part.Size > hosting.EffectsMax {
 		return false
 	}
 	if len(part.Effects) >= int(part.Size) {
-		return true // the answer has only this part
+		return true // the effects have only this part
 	}
 	return r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partRates, visitorPartRate, 1)
 }
 
-// isContinuedBy reports whether a part has the next bytes of the task's answer.
+// isContinuedBy reports whether a part has the next bytes of the task's effects.
 func (t *task) isContinuedBy(part *hosting.Done) bool {
 	received := len(t.effects)
 	return int(part.Offset) == received && len(part.Effects) > 0 && received+len(part.Effects) <= int(part.Size)
 }
 
-// answerBytes returns how many bytes the answers of all tabs take, and the seat whose answers take most.
-func (r *Room) answerBytes() (total int, largest *seat) {
+// effectsBytes returns how many bytes the effects of all tabs take, and the seat whose effects take most.
+func (r *Room) effectsBytes() (total int, largest *seat) {
 	largestBytes := 0
 	for i := range r.seats {
 		bytes := 0
@@ -120,15 +120,15 @@ func (r *Room) answerBytes() (total int, largest *seat) {
 	return total, largest
 }
 
-// discardAnswers frees the answers of a tab that sends too much. The relay runs its node from now on, or the node of
+// discardEffects frees the effects of a tab that sends too much. The relay runs its node from now on, or the node of
 // an own engine crashes.
-func (r *Room) discardAnswers(s *seat) {
+func (r *Room) discardEffects(s *seat) {
 	if r.hasOwnEngines() {
-		s.currentTask.effects, s.currentTask.answered = nil, true // refused by checkOwnEffects
+		s.currentTask.effects, s.currentTask.hasAllEffects = nil, true // refused by checkOwnEffects
 		return
 	}
 	for _, t := range s.tasks() {
-		t.effects, t.answered = nil, false
+		t.effects, t.hasAllEffects = nil, false
 	}
 	r.takeOver(s, frame.SeatMoved)
 }
@@ -136,8 +136,8 @@ func (r *Room) discardAnswers(s *seat) {
 // latencySmoothing sets how slowly the moving average follows: a new sample has the weight 1/latencySmoothing.
 const latencySmoothing = 8
 
-// recordLatency adds the time that an answer took to the seat's moving average.
-func (r *Room) recordLatency(now Moment, s *seat, t *task) {
+// updateLatency adds the time that the tab took for a task to the seat's moving average.
+func (r *Room) updateLatency(now RealTime, s *seat, t *task) {
 	if t.sentAt == 0 {
 		return
 	}
@@ -180,9 +180,9 @@ func (r *Room) handleWantDisk(c *conn, f hosting.WantDisk) {
 	if s.overdueTask != nil {
 		t = s.overdueTask
 	}
-	isOpenStart := t != nil && t.Place == f.Place && t.isStart && !t.answered
+	isOpenStart := t != nil && t.Place == f.Place && t.isStart && !t.hasAllEffects
 	if s.tab() != c || !isOpenStart || t.diskSent {
-		return // the request is out of date, or was answered before
+		return // the request is out of date, or was handled before
 	}
 	t.diskSent = true
 	work := decodeWork(t.frame)

@@ -9,12 +9,13 @@ import (
 	"parley/consensus/sim"
 )
 
-// Engines returns all algorithms of this program and the own engines that it has loaded, for a tab that runs nodes.
-func Engines() []tab.Engine {
-	var list []tab.Engine
+// TabAlgorithms returns all algorithms of this program and the own engines that it has loaded, for a tab that runs nodes.
+func TabAlgorithms() []tab.Algorithm {
+	var list []tab.Algorithm
 	for _, algorithm := range append(Algorithms(), OwnAlgorithm()) {
-		list = append(list, tab.Engine{
-			Engine: hosting.Engine{Name: algorithm.Protocol.Name, Epoch: algorithm.Protocol.Epoch, WorldEpoch: sim.Epoch},
+		p := algorithm.Protocol
+		list = append(list, tab.Algorithm{
+			Algorithm: hosting.Algorithm{Name: p.Name, Epoch: p.Epoch, WorldEpoch: sim.Epoch},
 			New: func(id consensus.NodeID, config hosting.Config, fileDigest uint64) (consensus.Engine, error) {
 				return newEngine(algorithm, id, config, fileDigest)
 			},

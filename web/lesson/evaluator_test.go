@@ -12,7 +12,7 @@ import (
 	"parley/web/view"
 )
 
-// After a fork, the judge forgets the events that were replaced, and sees the new ones.
+// After a fork, the evaluator forgets the events that were replaced, and sees the new ones.
 func TestAJudgeFollowsAFork(t *testing.T) {
 	var run view.Run
 	run.Open(nil, nil, scenario.Setup{Nodes: 2})
@@ -20,7 +20,7 @@ func TestAJudgeFollowsAFork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	judge := NewJudge(&run, fact, view.Cursor{})
+	judge := NewEvaluator(&run, fact, view.Cursor{})
 	for _, crash := range []trace.Event{{T: 5, Kind: trace.Crash, Node: 1}, {T: 5, Kind: trace.Crash, Node: 2}, {T: 7, Kind: trace.Crash, Node: 1}} {
 		if err := run.Add(0, []trace.Event{crash}, 0, nil); err != nil {
 			t.Fatal(err)
@@ -31,16 +31,16 @@ func TestAJudgeFollowsAFork(t *testing.T) {
 	}
 }
 
-func judgeOf(t *testing.T, run *view.Run, text string, from view.Cursor) *Judge {
+func judgeOf(t *testing.T, run *view.Run, text string, from view.Cursor) *Evaluator {
 	t.Helper()
 	fact, err := ParseFact(text)
 	must(t, err)
 	must(t, fact.Fits(run))
-	return NewJudge(run, fact, from)
+	return NewEvaluator(run, fact, from)
 }
 
 // checkPeriods checks in which milliseconds facts are true, for a step that begins at a moment. "5-9 20-" means from 5 ms
-// until just before 9 ms, and from 20 ms on. A judge that jumps must find the first of these moments too.
+// until just before 9 ms, and from 20 ms on. An evaluator that jumps must find the first of these moments too.
 func checkPeriods(t *testing.T, script string, begin consensus.Time, periods map[string]string) {
 	t.Helper()
 	run, end := play(t, script)

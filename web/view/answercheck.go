@@ -10,29 +10,29 @@ import (
 	"parley/web/texts"
 )
 
-// judgement is the worker's verdict so far on whether the answers to clients are linearizable.
-type judgement struct {
-	JudgeProgress
-	frame.Judged
+// answerCheck is the worker's verdict so far on whether the answers to clients are linearizable.
+type answerCheck struct {
+	CheckProgress
+	frame.AnswersChecked
 }
 
-// JudgeProgress records how much of the clients' history the worker has been sent.
-type JudgeProgress struct {
+// CheckProgress records how much of the clients' history the worker has been sent.
+type CheckProgress struct {
 	scannedEvents  int
 	lastAppliedSeq [consensus.ClientsMax]uint32 // by client
 }
 
-// judgeEventsMax bounds the events in one Judge command, so that the worker is soon free for other commands.
-const judgeEventsMax = 200
+// checkEventsMax bounds the events in one CheckAnswers command, so that the worker is soon free for other commands.
+const checkEventsMax = 200
 
-// NextJudgeCommand returns the command that sends the new events of clients to the worker, and the progress after that
+// NextAnswerCheck returns the command that sends the new events of clients to the worker, and the progress after that
 // command. ok is false if there are no new events.
-func (run *Run) NextJudgeCommand() (command frame.Judge, progress JudgeProgress, ok bool) {
-	command = frame.Judge{Machine: run.Machine.Name, FromStart: run.judgement.scannedEvents == 0}
-	progress = run.judgement.JudgeProgress
-	for ; progress.scannedEvents < run.Len() && len(command.ClientEvents) < judgeEventsMax; progress.scannedEvents++ {
+func (run *Run) NextAnswerCheck() (command frame.CheckAnswers, progress CheckProgress, ok bool) {
+	command = frame.CheckAnswers{Machine: run.Machine.Name, FromStart: run.answerCheck.scannedEvents == 0}
+	progress = run.answerCheck.CheckProgress
+	for ; progress.scannedEvents < run.Len() && len(command.ClientEvents) < checkEventsMax; progress.scannedEvents++ {
 		e := run.Event(progress.scannedEvents)
-		if !run.needsJudging(e, &progress) {
+		if !run.needsChecking(e, &progress) {
 			continue
 		}
 		if e.Kind == trace.Apply && e.Peer.IsClient() {
@@ -43,9 +43,9 @@ func (run *Run) NextJudgeCommand() (command frame.Judge, progress JudgeProgress,
 	return command, progress, len(command.ClientEvents) > 0
 }
 
-// needsJudging reports whether an event belongs to the history that the worker judges. Writes to the outside service do
+// needsChecking reports whether an event belongs to the history that the worker checks. Writes to the outside service do
 // not, because the cluster does not see them.
-func (run *Run) needsJudging(e *trace.Event, progress *JudgeProgress) bool {
+func (run *Run) needsChecking(e *trace.Event, progress *CheckProgress) bool {
 	if e.Peer == consensus.Service || run.isSlotProposal(e) {
 		return false
 	}
@@ -59,7 +59,7 @@ func (run *Run) needsJudging(e *trace.Event, progress *JudgeProgress) bool {
 }
 
 // isFirstApply reports whether an Apply event is about a client's request that no node has applied before.
-func (p *JudgeProgress) isFirstApply(e *trace.Event) bool {
+func (p *CheckProgress) isFirstApply(e *trace.Event) bool {
 	return e.Peer.IsClient() && e.B > p.lastAppliedSeq[e.Peer-consensus.ClientFirst]
 }
 
@@ -85,9 +85,9 @@ func (run *Run) isSlotProposal(e *trace.Event) bool {
 	return run.Protocol.Leaderless && client.IsClient() && strings.HasPrefix(run.Command(client, e.B), "propose ")
 }
 
-// AllJudged reports whether the worker has judged every answer that is in the trace so far.
-func (run *Run) AllJudged() bool {
-	for i := run.judgement.scannedEvents; i < run.Len(); i++ {
+// AllAnswersChecked reports whether the worker has checked every answer that is in the trace so far.
+func (run *Run) AllAnswersChecked() bool {
+	for i := run.answerCheck.scannedEvents; i < run.Len(); i++ {
 		if run.Event(i).Kind == trace.Answer {
 			return false
 		}
@@ -95,14 +95,14 @@ func (run *Run) AllJudged() bool {
 	return true
 }
 
-// StoreVerdict stores the worker's verdict on a command from NextJudgeCommand, with the progress after that command.
-func (run *Run) StoreVerdict(verdict frame.Judged, progress JudgeProgress) {
-	run.judgement = judgement{progress, verdict}
+// StoreVerdict stores the worker's verdict on a command from NextAnswerCheck, with the progress after that command.
+func (run *Run) StoreVerdict(verdict frame.AnswersChecked, progress CheckProgress) {
+	run.answerCheck = answerCheck{progress, verdict}
 }
 
 // wrongAnswers returns the answers before the cursor that are not linearizable.
 func (run *Run) wrongAnswers(at Cursor) []frame.Anomaly {
-	all := run.judgement.Anomalies
+	all := run.answerCheck.Anomalies
 	return all[:sort.Search(len(all), func(i int) bool { return int(all[i].AnswerEvent) >= at.Events })]
 }
 
@@ -126,7 +126,7 @@ func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
 // CountWrongAnswers returns how many answers between two events are not linearizable, and how many of them show that
 // an acknowledged write is lost.
 func (run *Run) CountWrongAnswers(from, to int) (wrong, lost int) {
-	for _, anomaly := range run.judgement.Anomalies {
+	for _, anomaly := range run.answerCheck.Anomalies {
 		if int(anomaly.AnswerEvent) >= from && int(anomaly.AnswerEvent) < to {
 			wrong++
 			if anomaly.Lost {

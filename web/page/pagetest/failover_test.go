@@ -14,8 +14,8 @@ import (
 	"parley/web/view"
 )
 
-// What the worker measures in a trial is what the page shows of the same run.
-func TestATrialMeasuresWhatThePageShows(t *testing.T) {
+// What the worker measures of a failover is what the page shows of the same run.
+func TestTheWorkerMeasuresWhatThePageShows(t *testing.T) {
 	served := 0
 	for _, name := range []string{"raft", "multipaxos", "synod", "copying"} {
 		p := open(t, nil)
@@ -25,8 +25,8 @@ func TestATrialMeasuresWhatThePageShows(t *testing.T) {
 		s.Dials[scenario.Pace] = 50_000
 		for seed := range 12 {
 			s.Seed = uint64(seed)
-			var tried frame.Tried
-			player.Ask(p.Side(), frame.Try{Script: s.Text()}, func(f frame.Tried) { tried = f }, func(why string) { t.Fatal(why) })
+			var tried frame.Failover
+			player.Ask(p.Side(), frame.MeasureFailover{Script: s.Text()}, func(f frame.Failover) { tried = f }, func(why string) { t.Fatal(why) })
 			p.pump()
 			p.acted(func() { p.OpenText(tried.Script) })
 			p.Player.Goal = nil
@@ -58,37 +58,37 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 	if v := view(); v.StartLabel == "" || len(v.Plots) > 0 {
 		t.Fatalf("at first: %+v", v)
 	}
-	p.Trials.Start()
+	p.Failovers.Start()
 	for range 3 { // a seed each, and the page goes on
 		for _, e := range p.engines {
 			e.turn()
 		}
 	}
-	if v := view(); !v.Running || v.FinishedTrials == 0 || v.FinishedTrials == v.TotalTrials || v.ProgressText == "" || len(v.Plots) != 2 {
+	if v := view(); !v.Running || v.FinishedSeeds == 0 || v.FinishedSeeds == v.TotalSeeds || v.ProgressText == "" || len(v.Plots) != 2 {
 		t.Fatalf("in between: %+v", v)
 	}
-	p.Trials.Stop()
+	p.Failovers.Stop()
 	p.pump()
-	some := view().FinishedTrials
-	if v := view(); v.Running || some == v.TotalTrials || !strings.Contains(v.StartLabel, strconv.Itoa(some)) {
+	some := view().FinishedSeeds
+	if v := view(); v.Running || some == v.TotalSeeds || !strings.Contains(v.StartLabel, strconv.Itoa(some)) {
 		t.Fatalf("stopped: %+v", v)
 	}
-	p.acted(p.Trials.Start)
+	p.acted(p.Failovers.Start)
 	v := view()
-	if v.Running || v.FinishedTrials != v.TotalTrials || v.StartLabel != "" || v.Plots[0].MedianTime <= 0 || v.Plots[1].MedianTime <= 0 || strings.Count(v.Plots[0].DotsPath, "M") != v.TotalTrials-v.Plots[0].UnservedRuns {
+	if v.Running || v.FinishedSeeds != v.TotalSeeds || v.StartLabel != "" || v.Plots[0].MedianTime <= 0 || v.Plots[1].MedianTime <= 0 || strings.Count(v.Plots[0].DotsPath, "M") != v.TotalSeeds-v.Plots[0].UnservedRuns {
 		t.Fatalf("at the end: %+v", v)
 	}
 
 	// A dot opens its run, shortly before the crash, and the others stay.
 	dot := v.Plots[1].Plot.Dots[41]
 	i := v.Plots[1].Nearest(float64(dot.X), float64(dot.Y))
-	p.acted(func() { p.OpenTrial(i) })
-	tried := p.Trials.Results().Runs[1][i]
+	p.acted(func() { p.OpenFailover(i) })
+	tried := p.Failovers.Results().Runs[1][i]
 	if s := p.Player.Sides[1]; i != 41 || s.Run.Setup.Seed != 42 || p.Player.T() >= tried.CrashAt || p.Player.T() < tried.CrashAt-consensus.Second/10 {
 		t.Errorf("dot %d opens seed %d at %v", i, p.Player.Sides[1].Run.Setup.Seed, p.Player.T())
 	}
-	if v := view(); v.FinishedTrials != v.TotalTrials || v.PickedTrial != 41 {
-		t.Errorf("%d runs are left, and %d is chosen", v.FinishedTrials, v.PickedTrial)
+	if v := view(); v.FinishedSeeds != v.TotalSeeds || v.PickedIndex != 41 {
+		t.Errorf("%d runs are left, and %d is chosen", v.FinishedSeeds, v.PickedIndex)
 	}
 	p.until("an answer", func() bool { return p.Player.T() > tried.CrashAt+tried.UntilAnswer })
 	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.Moment(tried.CrashAt+tried.UntilAnswer)).ServedAfter != tried.UntilAnswer {
@@ -97,7 +97,7 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 
 	// The runs of other settings say nothing about these.
 	p.acted(func() { p.TurnDial(scenario.Latency, "50") })
-	if v := view(); v.FinishedTrials != 0 || v.StartLabel == "" {
-		t.Errorf("with another latency there are still %d runs", v.FinishedTrials)
+	if v := view(); v.FinishedSeeds != 0 || v.StartLabel == "" {
+		t.Errorf("with another latency there are still %d runs", v.FinishedSeeds)
 	}
 }

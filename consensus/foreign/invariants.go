@@ -29,9 +29,9 @@ const (
 	votesMax = 256
 )
 
-// invariantJudge runs the checks on the whole trace. It gives them only facts that are certain, so that a gap in the trace
+// invariantChecks runs the checks on the whole trace. It gives them only facts that are certain, so that a gap in the trace
 // causes no false alarm. None of the invariants depends on how the records of different nodes are ordered.
-type invariantJudge struct {
+type invariantChecks struct {
 	electionChecker, logChecker checker
 	entriesChecked              uint64              // by the current logChecker
 	firstHashes                 map[entryKey]uint32 // the hash of the first data that was seen for each entry
@@ -39,10 +39,10 @@ type invariantJudge struct {
 	firstViolations             map[string]*violation // by the name of the invariant
 }
 
-// checker is a check.Checker, with a mirror of the events that it has observed.
+// checker is a check.Checker, with an emitter for the events that it has observed.
 type checker struct {
 	*check.Checker
-	mirror
+	emitter
 	protocol   consensus.Protocol
 	eventCount int
 }
@@ -64,18 +64,18 @@ type violation struct {
 	sentences []string
 }
 
-func (j *invariantJudge) reset() {
-	j.firstViolations = map[string]*violation{}
-	j.electionChecker = newChecker(electionSafety)
-	j.resetLogChecker(0)
+func (checks *invariantChecks) reset() {
+	checks.firstViolations = map[string]*violation{}
+	checks.electionChecker = newChecker(electionSafety)
+	checks.resetLogChecker(0)
 }
 
 // resetLogChecker replaces logChecker with a new one that ignores the indexes up to shift.
-func (j *invariantJudge) resetLogChecker(shift uint64) {
-	j.logChecker = newChecker(leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety)
-	j.logChecker.indexShift = shift
-	j.entriesChecked = 0
-	j.firstHashes = map[entryKey]uint32{}
+func (checks *invariantChecks) resetLogChecker(shift uint64) {
+	checks.logChecker = newChecker(leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety)
+	checks.logChecker.indexShift = shift
+	checks.entriesChecked = 0
+	checks.firstHashes = map[entryKey]uint32{}
 }
 
 // newChecker returns a checker of the invariants with these names.
@@ -92,104 +92,104 @@ func newChecker(names ...string) checker {
 }
 
 // recordVote keeps a vote with the time at which it was first seen.
-func (j *invariantJudge) recordVote(v vote) {
+func (checks *invariantChecks) recordVote(v vote) {
 	isSame := func(o vote) bool { return o.voter == v.voter && o.candidate == v.candidate && o.term == v.term }
-	if !slices.ContainsFunc(j.votes, isSame) {
-		j.votes = append(j.votes[max(0, len(j.votes)-votesMax):], v)
+	if !slices.ContainsFunc(checks.votes, isSame) {
+		checks.votes = append(checks.votes[max(0, len(checks.votes)-votesMax):], v)
 	}
 }
 
-// judgeNode gives the changes of a node to the checks.
-func (b *builder) judgeNode(n *node) {
+// checkNode gives the changes of a node to the checks.
+func (b *builder) checkNode(n *node) {
 	if n.isTermKnown && !b.about.Guessed {
-		b.judgeElection(n)
-		b.judgeLogOrReset(n)
+		b.checkElection(n)
+		b.checkLogOrReset(n)
 	}
 }
 
-// judgeElection records the vote of a node, and gives its term and its role to electionChecker.
-func (b *builder) judgeElection(n *node) {
-	j := &b.judge
-	mirrored := &j.electionChecker.nodes[n.id-1]
-	isNewVote := n.votedFor != consensus.None && (n.votedFor != mirrored.votedFor || n.term != mirrored.term)
+// checkElection records the vote of a node, and gives its term and its role to electionChecker.
+func (b *builder) checkElection(n *node) {
+	checks := &b.invariants
+	emitted := &checks.electionChecker.nodes[n.id-1]
+	isNewVote := n.votedFor != consensus.None && (n.votedFor != emitted.votedFor || n.term != emitted.term)
 	if isNewVote {
-		j.recordVote(vote{n.id, n.votedFor, n.term, b.now})
+		checks.recordVote(vote{n.id, n.votedFor, n.term, b.now})
 	}
-	mirrored.votedFor = n.votedFor
-	if j.electionChecker.eventCount > checkerEventsMax {
-		j.electionChecker = newChecker(electionSafety)
+	emitted.votedFor = n.votedFor
+	if checks.electionChecker.eventCount > checkerEventsMax {
+		checks.electionChecker = newChecker(electionSafety)
 	}
-	observe := b.observerFor(&j.electionChecker)
-	j.electionChecker.emitTerm(n, n.role, observe)
-	j.electionChecker.emitRole(n, n.role, observe)
+	observe := b.observerFor(&checks.electionChecker)
+	checks.electionChecker.emitTerm(n, n.role, observe)
+	checks.electionChecker.emitRole(n, n.role, observe)
 }
 
-// judgeLogOrReset checks the log of a node. If that log is too far ahead for logChecker, or logChecker is too large, it
+// checkLogOrReset checks the log of a node. If that log is too far ahead for logChecker, or logChecker is too large, it
 // resets logChecker to begin near the end of the longest log, and checks the logs of all nodes.
-func (b *builder) judgeLogOrReset(n *node) {
+func (b *builder) checkLogOrReset(n *node) {
 	const aheadMax = check.AheadMax / 2
-	j := &b.judge
-	isWithinReach := n.log.lastIndex() <= j.logChecker.indexShift+j.entriesChecked+aheadMax
-	if isWithinReach && j.logChecker.eventCount <= checkerEventsMax {
-		b.judgeLog(n)
+	checks := &b.invariants
+	isWithinReach := n.log.lastIndex() <= checks.logChecker.indexShift+checks.entriesChecked+aheadMax
+	if isWithinReach && checks.logChecker.eventCount <= checkerEventsMax {
+		b.checkLog(n)
 		return
 	}
 	var highestIndex uint64
 	for _, other := range b.nodes {
 		highestIndex = max(highestIndex, other.log.lastIndex())
 	}
-	j.resetLogChecker(max(highestIndex, aheadMax/2) - aheadMax/2)
+	checks.resetLogChecker(max(highestIndex, aheadMax/2) - aheadMax/2)
 	for _, other := range b.nodes {
-		b.judgeLog(other)
+		b.checkLog(other)
 	}
 }
 
-// judgeLog gives the changes of a node to logChecker. A node counts as a leader only if its log is known.
-func (b *builder) judgeLog(n *node) {
+// checkLog gives the changes of a node to logChecker. A node counts as a leader only if its log is known.
+func (b *builder) checkLog(n *node) {
 	if !n.isTermKnown {
 		return
 	}
-	j := &b.judge
-	c := &j.logChecker
+	checks := &b.invariants
+	c := &checks.logChecker
 	observe := b.observerFor(c)
 	if !n.log.isEndKnown {
 		c.emitTerm(n, follower, observe)
 		return
 	}
 	c.emitTerm(n, n.role, observe)
-	c.emitLog(n, min(n.log.firstRemoved.get(), n.log.firstUnknown.get()), j.setHash, func(e trace.Event) {
+	c.emitLog(n, min(n.log.firstRemoved.get(), n.log.firstUnknown.get()), checks.setHash, func(e trace.Event) {
 		if e.Kind == trace.Entry && e.Term == 0 {
 			e.Kind = trace.Compact // The checker treats an unknown entry like one in a snapshot.
 		} else if e.Kind == trace.Entry {
-			j.entriesChecked++
+			checks.entriesChecked++
 		}
 		observe(e)
 	})
 	c.emitRole(n, n.role, observe)
 	c.emitCommit(n, observe)
-	j.emitApplies(n, observe)
+	checks.emitApplies(n, observe)
 }
 
 // emitApplies emits an Apply event for each known entry that a node has committed since the last call.
-func (j *invariantJudge) emitApplies(n *node, observe func(trace.Event)) {
-	c := &j.logChecker
-	mirrored := &c.nodes[n.id-1]
-	for i := max(mirrored.appliedIndex, n.log.offset, n.log.snapshotIndex, c.indexShift) + 1; i <= mirrored.commitIndex; i++ {
+func (checks *invariantChecks) emitApplies(n *node, observe func(trace.Event)) {
+	c := &checks.logChecker
+	emitted := &c.nodes[n.id-1]
+	for i := max(emitted.appliedIndex, n.log.offset, n.log.snapshotIndex, c.indexShift) + 1; i <= emitted.commitIndex; i++ {
 		e := trace.Event{Kind: trace.Apply, Node: n.id, A: c.eventIndex(i), Term: n.log.entryAt(i).term}
 		if e.Term != 0 {
-			j.setHash(&e, n.log.entryAt(i))
+			checks.setHash(&e, n.log.entryAt(i))
 			observe(e)
 		}
 	}
-	mirrored.appliedIndex = mirrored.commitIndex
+	emitted.appliedIndex = emitted.commitIndex
 }
 
 // setHash sets e.C to the hash of the entry's data. e.C stays 0 for unknown data, and for the first data that was
 // seen with this index and term. So unknown data causes no violation by itself.
-func (j *invariantJudge) setHash(e *trace.Event, entry *logEntry) {
-	if key := (entryKey{e.A, e.Term}); j.firstHashes[key] == 0 && entry.hash != 0 {
-		j.firstHashes[key] = entry.hash
-	} else if entry.hash != j.firstHashes[key] {
+func (checks *invariantChecks) setHash(e *trace.Event, entry *logEntry) {
+	if key := (entryKey{e.A, e.Term}); checks.firstHashes[key] == 0 && entry.hash != 0 {
+		checks.firstHashes[key] = entry.hash
+	} else if entry.hash != checks.firstHashes[key] {
 		e.C = entry.hash
 	}
 }
@@ -209,11 +209,11 @@ func (b *builder) reportViolation(c *checker, v trace.Event) {
 	if name == electionSafety {
 		sentences = append(sentences, b.explainTwoLeaders(&v))
 	}
-	v.A = b.part.mirror.eventIndex(index)
+	v.A = b.part.emitter.eventIndex(index)
 	v.ID = b.part.textNumber(strings.Join(sentences, "\n"))
 	b.emit(v)
-	if b.judge.firstViolations[name] == nil {
-		b.judge.firstViolations[name] = &violation{b.now, sentences}
+	if b.invariants.firstViolations[name] == nil {
+		b.invariants.firstViolations[name] = &violation{b.now, sentences}
 	}
 }
 
@@ -240,7 +240,7 @@ func (b *builder) violationSentence(invariant string, v *trace.Event, index stri
 // explainTwoLeaders describes the votes that elected two leaders in one term.
 func (b *builder) explainTwoLeaders(v *trace.Event) string {
 	votesFor := func(leader consensus.NodeID) []vote {
-		return slices.DeleteFunc(slices.Clone(b.judge.votes), func(o vote) bool {
+		return slices.DeleteFunc(slices.Clone(b.invariants.votes), func(o vote) bool {
 			return o.term != v.Term || o.candidate != leader
 		})
 	}
