@@ -33,7 +33,7 @@ func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes 
 	case runsNode && s.currentTask != nil && s.currentTask.Place == part.Place:
 		t := s.currentTask
 		if isComplete := r.collectPart(c, s, t, part, frameBytes); isComplete {
-			t.hasAllEffects = true
+			t.hasAllEffects, t.completedAt = true, now
 			r.updateLatency(now, s, t)
 		}
 	case runsNode && s.overdueTask != nil && s.overdueTask.Place == part.Place:

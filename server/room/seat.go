@@ -51,9 +51,10 @@ type task struct {
 	neededAt    RealTime // when the World began to need the effects
 	diskSent    bool     // the tab was given the bytes of the disk
 
-	effects       []byte // what the tab has sent so far
-	hasAllEffects bool   // effects is complete
-	expectedHash  uint64 // hash of the effects of the relay's engine, if that continued without the tab
+	effects       []byte   // what the tab has sent so far
+	hasAllEffects bool     // effects is complete
+	completedAt   RealTime // when its last part came
+	expectedHash  uint64   // hash of the effects of the relay's engine, if that continued without the tab
 }
 
 // state returns what members see of a seat.

@@ -317,6 +317,9 @@ func TestThrottle(t *testing.T) {
 	l.until(10 * Second)
 	tabs[1].ask(frame.Conduct{Verb: frame.Rename, Text: "Bea"})
 	l.pump()
+	if patience := l.room.tabDeadline(&task{neededAt: l.now}) - l.now; patience != l.c.Limits.EffectsTimeout {
+		t.Errorf("the tabs were quick, but the World now waits only %d ms for them", patience/Millisecond)
+	}
 	if events := l.room.world.EventCount(); events < 3000 || events > 10_000+SliceEffort || tabs[1].room.Members[1].Name != "Bea" {
 		t.Errorf("the run has %d events, and the members are %+v", events, tabs[1].room.Members)
 	}

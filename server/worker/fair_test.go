@@ -201,11 +201,14 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 
 // The requests of a class wait for each other, and all are answered.
 func TestAClassCallsTheAPIAtOnce(t *testing.T) {
-	l := start(t)
-	t.Parallel()
+	l := start(t) // not in parallel: on a busy machine, the last requests would give up
 	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
 	var pupils sync.WaitGroup
-	for range 12 { // gate.mjs lets two in at once
+	size := 60
+	if testing.Short() {
+		size = 8 // gate.mjs lets two in at once
+	}
+	for range size {
 		pupils.Go(func() {
 			if r, body := ask(t, "GET", page, "", "CF-Connecting-IP", string(school)); r.StatusCode != http.StatusOK {
 				t.Errorf("a pupil gets %d %.200s", r.StatusCode, body)

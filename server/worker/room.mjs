@@ -207,7 +207,8 @@ export class Room extends DurableObject {
     if (id === undefined) return Closure.noRoom;
     const { parts, saved, first, memoryBytes = 0 } = kv.get("record");
     const rest = Array.from({ length: parts - 1 }, (_, i) => kv.get("record" + (i + 1)));
-    const [idSize, makerSize, ...partSizes] = go.put(id, kv.get("maker") ?? "", first, ...rest);
+    const maker = kv.get("maker") ?? id; // an older room counts as a maker of its own
+    const [idSize, makerSize, ...partSizes] = go.put(id, maker, first, ...rest);
     const recordSize = partSizes.reduce((sum, size) => sum + size), begunAt = Date.now();
     const handle = go.call("beginRestore", begunAt, saved, this.env.OWN_ENGINES !== "false", memoryBytes, idSize, makerSize, recordSize);
     let result;
