@@ -24,6 +24,7 @@ type conn struct {
 	runner     *runner
 	peer       room.Peer // used by the runner only
 	wakeWriter chan struct{}
+	evicted    chan struct{} // closed when the relay has given its place to another connection
 
 	partialPieceBytes int // see throttle; used by the writer only
 
@@ -51,7 +52,7 @@ func newConn(r *Relay, ws *websocket.Conn, tcp *meteredConn, address string) *co
 	ws.SetReadLimit(hosting.SizeMax)
 	return &conn{
 		relay: r, ws: ws, tcp: tcp, address: address, visitor: limit.VisitorOf(address),
-		wakeWriter: make(chan struct{}, 1),
+		wakeWriter: make(chan struct{}, 1), evicted: make(chan struct{}),
 	}
 }
 
@@ -60,9 +61,10 @@ func (c *conn) serve() {
 	var writer sync.WaitGroup
 	readerDone := make(chan struct{})
 	writer.Go(func() { c.writeLoop(readerDone) })
-	c.runner.postEvent(connEvent{kind: eventOpened, conn: c})
-	ending := c.readLoop()
-	c.runner.postEvent(connEvent{kind: ending, conn: c})
+	if c.runner.postOpened(c) {
+		ending := c.readLoop()
+		c.runner.postEvent(connEvent{kind: ending, conn: c})
+	}
 	close(readerDone)
 	c.close(&room.Closure{}) // the client is gone, so no close frame is sent
 	writer.Wait()

@@ -56,34 +56,33 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	return victim.runner.ended
 }
 
+// classConnsMin is how many connections a room needs to count as a class.
+const classConnsMin = 4
+
 // isSmallClass reports whether a room has several connections, and its maker takes little memory. The caller holds r.mu.
 func (r *Relay) isSmallClass(e *roomEntry) bool {
-	const classConnsMin = 4
 	return e.connCount >= classConnsMin && r.usesLittleMemory(e.Maker)
 }
 
-// chooseByRealMemory returns the running room to evict among some candidates, or nil. The estimates do not explain all
-// of usedBytes, and a stranger chooses runs whose estimates are too low. So each running room counts with an equal part
-// of the rest, and a room counts less for each of its connections. The caller holds r.mu.
-func (r *Relay) chooseByRealMemory(usedBytes int, isCandidate func(*roomEntry) bool) (victim *roomEntry) {
+// chooseByRealMemory returns the running room to evict among some candidates, or nil. It is chooseVictim with other
+// amounts. The estimates do not explain all of usedBytes, and a stranger chooses runs whose estimates are too low. So
+// each running room also counts with a part of the rest, which is smaller if it looks like a class. The caller holds r.mu.
+func (r *Relay) chooseByRealMemory(usedBytes int, isCandidate func(*roomEntry) bool) *roomEntry {
+	knownBytes := func(e *roomEntry) int { return e.memoryBytes + e.connCount*connectionBytesMax }
 	var running []*roomEntry
+	unexplained := usedBytes
 	for _, e := range r.rooms {
 		if e.isRunning() {
 			running = append(running, e)
+			unexplained -= knownBytes(e)
 		}
 	}
-	unexplainedPerRoom := max(usedBytes-r.usage.memory.Total(), 0) / max(len(running), 1)
-	weightOf := func(e *roomEntry) int { return (e.memoryBytes + unexplainedPerRoom) / (e.connCount + 1) }
-	var weights limit.Shares
+	var suspected limit.Shares
 	for _, e := range running {
-		weights.Add(e.Maker, weightOf(e))
+		part := max(unexplained, 0) / len(running) / (1 + min(e.connCount, 2*classConnsMin))
+		suspected.Add(e.Maker, knownBytes(e)+part)
 	}
-	for _, e := range running {
-		if isCandidate(e) && (victim == nil || cmp.Or(weights.Compare(e.Maker, victim.Maker), weightOf(e)-weightOf(victim)) > 0) {
-			victim = e
-		}
-	}
-	return victim
+	return r.chooseVictim(&suspected, func(e *roomEntry) bool { return e.isRunning() && isCandidate(e) })
 }
 
 // updateRecentAllocations updates how much each room has allocated recently. The caller holds r.mu.

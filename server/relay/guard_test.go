@@ -99,3 +99,16 @@ func TestTheGuardDoesNotTrustEstimates(t *testing.T) {
 		t.Errorf("the hoarder is told %v, and the class %v", hoarder.evictionClosure, class.evictionClosure)
 	}
 }
+
+// Strangers with large rooms do not look like a class by opening many connections.
+func TestConnectionsHideNoMemory(t *testing.T) {
+	const mib = 1 << 20
+	r := newAwakeRooms(133 * mib)
+	class := r.open("198.51.100.1", 30, 5*mib)
+	for n := range 10 {
+		r.open(fmt.Sprintf("%d.0.0.1", 1+n), 150, 12*mib)
+	}
+	if r.evictIfOverLimit(303*mib, 300*mib) == nil || class.evictionClosure != nil {
+		t.Errorf("no room is evicted, or the class is told %v", class.evictionClosure)
+	}
+}

@@ -44,7 +44,7 @@ func (r *Relay) setMemory(e *roomEntry, bytes int) {
 func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	limits, used := &r.config.Limits, &r.usage.memory
 	for used.AmountOf(visitor) > limits.visitorMemoryMax() || used.Total() > limits.RoomsMemoryBytes {
-		victim := r.chooseVictim(func(e *roomEntry) bool {
+		victim := r.chooseVictim(used, func(e *roomEntry) bool {
 			return used.Total() > limits.RoomsMemoryBytes || used.AmountOf(e.Maker) > limits.visitorMemoryMax()
 		})
 		r.evict(victim, victim.memoryBytes > limits.visitorMemoryMax())
@@ -52,10 +52,9 @@ func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 }
 
 // chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It chooses among the
-// rooms of the visitor who uses the most memory. It takes the room with the most memory per connection, so that a room
+// rooms of the visitor who has most in used. It takes the room with the most memory per connection, so that a room
 // with many members stays. The caller holds r.mu.
-func (r *Relay) chooseVictim(isCandidate func(*roomEntry) bool) (largest *roomEntry) {
-	used := &r.usage.memory
+func (r *Relay) chooseVictim(used *limit.Shares, isCandidate func(*roomEntry) bool) (largest *roomEntry) {
 	isLarger := func(a, b *roomEntry) bool {
 		return cmp.Or(used.Compare(a.Maker, b.Maker), a.memoryBytes/(a.connCount+1)-b.memoryBytes/(b.connCount+1)) > 0
 	}

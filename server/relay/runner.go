@@ -120,6 +120,17 @@ func (r *runner) postEvent(e connEvent) {
 	}
 }
 
+// postOpened is postEvent for a new connection. It gives up and returns false if the relay evicts that connection.
+func (r *runner) postOpened(c *conn) bool {
+	select {
+	case r.events <- connEvent{kind: eventOpened, conn: c}:
+	case <-r.ended:
+	case <-c.evicted:
+		return false
+	}
+	return true
+}
+
 func (r *runner) log(level slog.Level, message string, args ...any) {
 	r.relay.config.Log.Log(context.Background(), level, message, append([]any{"room", shortID(r.entry.id)}, args...)...)
 }
@@ -227,6 +238,9 @@ const restoringBytesPerRecordByte = 4
 
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
+	// An evicted room is written without a rest. So it pays for that now.
+	r.restUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, r.entry.recordBytes))
+	r.rest()
 	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
 	r.unchargedBytes = r.entry.recordBytes
 	const isWaking = true

@@ -130,6 +130,7 @@ func (r *Relay) evictConnection(newcomer *conn) bool {
 		return false
 	}
 	_ = victim.tcp.Close()
+	close(victim.evicted)
 	r.removeConn(victim)
 	return true
 }

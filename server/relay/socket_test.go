@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"runtime"
 	"strings"
 	"testing"
+	"time"
+	"weak"
 
 	"github.com/coder/websocket"
 
 	"parley/consensus/hosting"
+	"parley/server/room"
 	"parley/server/roomhttp"
 )
 
@@ -84,5 +88,31 @@ func TestRefusalsAreBounded(t *testing.T) {
 	}
 	if _, _, err := b.dial("none", nil).ws.Read(t.Context()); websocket.CloseStatus(err) != -1 {
 		t.Errorf("one socket too many waits for its client: %v", err)
+	}
+}
+
+// An evicted connection is no longer counted. So it has to end, even if its room takes no events for a long time.
+func TestAnEvictedConnectionDoesNotWaitForItsRoom(t *testing.T) {
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections = 2 })})
+	busy := &runner{relay: b.relay, entry: new(roomEntry), closure: room.CloseNoRoom, ended: make(chan struct{})}
+	defer close(busy.ended)
+	id := b.create()
+	b.relay.mu.Lock()
+	b.relay.rooms["busy"] = &roomEntry{id: "busy", runner: busy}
+	b.relay.mu.Unlock()
+	b.dial("busy", from("stranger"))
+	b.dial("busy", from("stranger"))
+	var waiting []weak.Pointer[conn]
+	b.until(func() bool { return len(b.relay.conns) == 2 })
+	b.relay.mu.Lock()
+	for c := range b.relay.conns {
+		waiting = append(waiting, weak.Make(c))
+	}
+	b.relay.mu.Unlock()
+	b.dial(id, from("teacher")).expect("so far ")
+	for deadline := time.Now().Add(20 * time.Second); waiting[0].Value() != nil && waiting[1].Value() != nil; runtime.GC() {
+		if time.Now().After(deadline) {
+			t.Fatal("both connections of the stranger are still in memory")
+		}
 	}
 }
