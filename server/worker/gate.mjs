@@ -85,7 +85,7 @@ async function answerInTurn(request, env, ctx, networks) {
   const turns = filePath.test(new URL(request.url).pathname) ? fileTurns : otherTurns;
   // A class asks for the same picture at once. So the cache may have it when the turn comes.
   const work = () => cachedPicture(request) ?? runInstance(request, env, ctx, networks[0]);
-  return cachedPicture(request) ?? (await turns.run(networks, work)) ?? busy(request);
+  return cachedPicture(request) ?? (await turns.run(networks, work)) ?? cachedPicture(request) ?? busy(request);
 }
 
 // runInstance returns the API's answer, or null if it is large and too many such answers are unread.

@@ -30,12 +30,14 @@ export class Turns {
     this.#admitWaiting();
     if (!this.#waiting.hasSpace(networks, waitingMax)) return null;
     const { promise, resolve } = Promise.withResolvers();
+    const request = { network: networks[0], deadline: Date.now() + waitMaxMs, admit: resolve };
     const timer = setTimeout(() => resolve(null), waitMaxMs), checker = setInterval(() => this.#admitWaiting(), checkMs);
-    this.#waiting.push(networks, { network: networks[0], deadline: Date.now() + waitMaxMs, admit: resolve });
+    this.#waiting.push(networks, request);
     this.#admitWaiting();
     const place = await promise;
     clearTimeout(timer);
     clearInterval(checker);
+    if (!place) this.#waiting.remove(networks, request); // otherwise it would use up a turn of its network
     try {
       return place && (await work());
     } finally {
@@ -50,7 +52,7 @@ export class Turns {
     for (const place of places) if (now > place.lostAt) places.delete(place);
     const mayEnter = (network) => [...places].filter((place) => place.network === network).length < this.#networkPlacesMax;
     for (let request; places.size < this.#placesMax && (request = this.#waiting.shift(mayEnter)); ) {
-      if (now >= request.deadline) continue;
+      if (now >= request.deadline) continue; // the runtime has cancelled it
       const place = { network: request.network, lostAt: now + placeMaxMs };
       places.add(place);
       request.admit(place);
@@ -76,6 +78,16 @@ class FairQueue {
     if (network === undefined) return this.#items.push(item);
     if (!this.#parts.has(network)) this.#parts.set(network, new FairQueue());
     this.#parts.get(network).push(inner, item);
+  }
+
+  // remove removes an item that push has added for these networks, and returns whether it was still there.
+  remove([network, ...inner], item) {
+    const part = this.#parts.get(network), index = this.#items.indexOf(item);
+    if (index >= 0) this.#items.splice(index, 1);
+    else if (!part?.remove(inner, item)) return false;
+    if (part?.size === 0) this.#parts.delete(network);
+    this.size--;
+    return true;
   }
 
   // shift removes and returns the next item of a widest network for which mayEnter is true, or undefined.
