@@ -61,7 +61,7 @@ func (c *conn) serve() {
 	var writer sync.WaitGroup
 	readerDone := make(chan struct{})
 	writer.Go(func() { c.writeLoop(readerDone) })
-	if c.runner.postOpened(c) {
+	if c.runner.offerEvent(connEvent{kind: eventOpened, conn: c}) {
 		ending := c.readLoop()
 		c.runner.postEvent(connEvent{kind: ending, conn: c})
 	}
@@ -214,7 +214,7 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 		}
 		c.throttle(cost, readerDone)
 		if message.reportWritten {
-			go c.runner.postEvent(connEvent{kind: eventWritten, conn: c})
+			go c.runner.offerEvent(connEvent{kind: eventWritten, conn: c})
 		}
 	}
 }
@@ -296,11 +296,11 @@ func (c *conn) readLoop() eventKind {
 		c.relay.metrics.bytesIn.Add(len(data))
 		switch {
 		case kind == websocket.MessageBinary:
-			c.runner.postEvent(connEvent{kind: eventFrame, conn: c, data: data})
+			c.runner.offerEvent(connEvent{kind: eventFrame, conn: c, data: data})
 		case string(data) == hosting.Ping:
 			pong := outgoingMessage{kind: websocket.MessageText, data: []byte(hosting.Pong)}
 			c.enqueue(pong) // a full queue drops it, and the tab notices that
-			c.runner.postEvent(connEvent{kind: eventPing, conn: c})
+			c.runner.offerEvent(connEvent{kind: eventPing, conn: c})
 		default:
 			c.abort(room.CloseText)
 			return eventBroken

@@ -68,19 +68,18 @@ func (r *Relay) isSmallClass(e *roomEntry) bool {
 // amounts. The estimates do not explain all of usedBytes, and a stranger chooses runs whose estimates are too low. So
 // each running room also counts with a part of the rest, which is smaller if it looks like a class. The caller holds r.mu.
 func (r *Relay) chooseByRealMemory(usedBytes int, isCandidate func(*roomEntry) bool) *roomEntry {
-	knownBytes := func(e *roomEntry) int { return e.memoryBytes + e.connCount*connectionBytesMax }
 	var running []*roomEntry
 	unexplained := usedBytes
 	for _, e := range r.rooms {
 		if e.isRunning() {
 			running = append(running, e)
-			unexplained -= knownBytes(e)
+			unexplained -= e.memoryBytes + e.connCount*connectionBytesMax
 		}
 	}
 	var suspected limit.Shares
 	for _, e := range running {
 		part := max(unexplained, 0) / len(running) / (1 + min(e.connCount, 2*classConnsMin))
-		suspected.Add(e.Maker, knownBytes(e)+part)
+		suspected.Add(e.Maker, e.memoryBytes+part)
 	}
 	return r.chooseVictim(&suspected, func(e *roomEntry) bool { return e.isRunning() && isCandidate(e) })
 }

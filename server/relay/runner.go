@@ -120,12 +120,13 @@ func (r *runner) postEvent(e connEvent) {
 	}
 }
 
-// postOpened is postEvent for a new connection. It gives up and returns false if the relay evicts that connection.
-func (r *runner) postOpened(c *conn) bool {
+// offerEvent is postEvent for an event that the room can do without. It gives up and returns false if the relay evicts
+// the connection.
+func (r *runner) offerEvent(e connEvent) bool {
 	select {
-	case r.events <- connEvent{kind: eventOpened, conn: c}:
+	case r.events <- e:
 	case <-r.ended:
-	case <-c.evicted:
+	case <-e.conn.evicted:
 		return false
 	}
 	return true

@@ -125,6 +125,7 @@ func (r *Room) effectsBytes() (total int, largest *seat) {
 func (r *Room) discardEffects(s *seat) {
 	if r.hasOwnEngines() {
 		s.currentTask.effects, s.currentTask.hasAllEffects = nil, true // refused by checkOwnEffects
+		s.currentTask.completedAt = r.now
 		return
 	}
 	for _, t := range s.tasks() {

@@ -201,7 +201,7 @@ func (r *Room) completeOwnWork(now RealTime, s *seat) bool {
 
 // chargeOwnWait takes the time that the World has waited for the seat's task from the seat's credit.
 func (r *Room) chargeOwnWait(now RealTime, s *seat) {
-	waited := now - max(s.currentTask.neededAt, r.attendedSince) - ownFreeWait
+	waited := s.currentTask.waitEnd(now) - max(s.currentTask.neededAt, r.attendedSince) - ownFreeWait
 	charged := min(max(waited, 0), r.config.Limits.OwnEffectsTimeout)
 	s.ownEngine.waitCredit.Spend(int64(now), r.config.Limits.ownCreditRate(), int(charged/Millisecond))
 }

@@ -57,6 +57,14 @@ type task struct {
 	expectedHash  uint64   // hash of the effects of the relay's engine, if that continued without the tab
 }
 
+// waitEnd returns until when the tab has kept the World waiting. A throttled World takes the effects later than they came.
+func (t *task) waitEnd(now RealTime) RealTime {
+	if t.hasAllEffects {
+		return t.completedAt
+	}
+	return now
+}
+
 // state returns what members see of a seat.
 func (s *seat) state() frame.SeatState {
 	switch {

@@ -89,11 +89,7 @@ func (r *Room) tabDeadline(t *task) RealTime {
 
 // chargeWait takes the time that the World has waited for a task from the credit, however the wait has ended.
 func (r *Room) chargeWait(now RealTime, t *task) {
-	end := now
-	if t.hasAllEffects { // a throttled World takes them later, and that is not the tab's fault
-		end = t.completedAt
-	}
-	if waited := min(end-t.neededAt, r.config.Limits.EffectsTimeout) - freeWait; waited > 0 {
+	if waited := min(t.waitEnd(now)-t.neededAt, r.config.Limits.EffectsTimeout) - freeWait; waited > 0 {
 		r.waitCredit.Spend(int64(now), waitCreditRate, int(waited/Millisecond))
 	}
 }
