@@ -389,8 +389,8 @@ func TestNames(t *testing.T) {
 func TestRuleSet(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := consensus.RuleSet(rapid.Uint64().Draw(t, "set"))
-		r := consensus.RuleID(rapid.IntRange(1, 64).Draw(t, "rule"))
-		o := consensus.RuleID(rapid.IntRange(1, 64).Draw(t, "other"))
+		r := consensus.RuleNumber(rapid.IntRange(1, 64).Draw(t, "rule"))
+		o := consensus.RuleNumber(rapid.IntRange(1, 64).Draw(t, "other"))
 		if !s.With(r).Has(r) || s.Without(r).Has(r) || s.Has(0) {
 			t.Fatal("a rule that was put in is out, or the other way round")
 		}

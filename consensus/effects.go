@@ -276,14 +276,14 @@ type Note struct {
 	Kind       NoteKind
 	Peer       NodeID
 	Sub        uint8
-	Rule       RuleID
+	Rule       RuleNumber
 	Term       Term
 	A, B, C, D uint32
 }
 
 // Fire notes that a rule fired. The outcome selects the sentence in Rule.Sentences, and up to four numbers fill its
 // placeholders.
-func (e *Effects) Fire(r RuleID, outcome uint8, peer NodeID, term Term, numbers ...uint32) {
+func (e *Effects) Fire(r RuleNumber, outcome uint8, peer NodeID, term Term, numbers ...uint32) {
 	n := e.nextNote()
 	n.Kind, n.Rule, n.Sub, n.Peer, n.Term = NoteRule, r, outcome, peer, term
 	n.A, n.B, n.C, n.D = 0, 0, 0, 0

@@ -29,8 +29,8 @@ func (d Deadline) String() string { return d.Subject + "@" + strconv.FormatUint(
 //
 // An engine calls Update at the end of each step, and HandleTimer when the timer expires.
 type Lessor struct {
-	Timer TimerID // the timer that the engine reserves for the lessor
-	Rule  RuleID  // the engine's TimeRule
+	Timer TimerID    // the timer that the engine reserves for the lessor
+	Rule  RuleNumber // the engine's TimeRule
 
 	isLeader     bool
 	newestID     uint32 // the ID of the newest deadline that was added to waits

@@ -62,7 +62,7 @@ func (p *Protocol) LieInfo(l Lie) *LieInfo {
 
 // IsBrokenBy reports whether a single node with this lie can break invariants that the algorithm otherwise guarantees.
 func (p *Protocol) IsBrokenBy(l Lie) bool {
-	breaksAnyway := slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.Unpromised })
+	breaksAnyway := slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.NotGuaranteed })
 	return l != Silent && p.LieInfo(l) != nil && !p.IsByzantine() && !breaksAnyway
 }
 

@@ -2,20 +2,20 @@ package consensus
 
 import "slices"
 
-// RuleID is the position of a rule in Protocol.Rules, counted from 1. 0 is no rule.
-type RuleID uint16
+// RuleNumber is the position of a rule in Protocol.Rules, counted from 1. 0 is no rule.
+type RuleNumber uint16
 
 // RuleSet is a set of rules. Bit i-1 stands for rule i, so an engine has at most 64 rules.
 type RuleSet uint64
 
 // Has reports whether the rule is in the set.
-func (s RuleSet) Has(r RuleID) bool { return r != 0 && s>>(r-1)&1 == 1 }
+func (s RuleSet) Has(r RuleNumber) bool { return r != 0 && s>>(r-1)&1 == 1 }
 
 // With returns the set with the rule added.
-func (s RuleSet) With(r RuleID) RuleSet { return s | 1<<(r-1) }
+func (s RuleSet) With(r RuleNumber) RuleSet { return s | 1<<(r-1) }
 
 // Without returns the set with the rule removed.
-func (s RuleSet) Without(r RuleID) RuleSet { return s &^ (1 << (r - 1)) }
+func (s RuleSet) Without(r RuleNumber) RuleSet { return s &^ (1 << (r - 1)) }
 
 // Rule is a rule of a paper. The table of an engine's rules is the source for the feed, the
 // pseudocode, the explanations, the switches and the tests.
@@ -25,19 +25,20 @@ type Rule struct {
 	Source            string // "Raft (extended version), section 5.2"
 	Description       string // what the rule demands
 	Protects          string // ID of the Invariant that needs the rule; empty if none does
-	NeededForProgress bool   // without it, a cluster can get stuck although a majority runs and no message is lost
+	NeededForLiveness bool   // without it, a cluster can get stuck although a majority runs and no message is lost
 	Switchable        bool
 	WhenOff           string // what happens when a switchable rule is off
 	// Option names the option that turns the rule on. Operation names an operation or a fault that makes it fire. Both
 	// are empty for the rules of the basic algorithm.
 	Option, Operation string
-	// Sentences are for the feed, one for each outcome (Note.Sub), with the
-	// placeholders of FillSentence.
+	// Sentences has one template for each outcome, indexed by Note.Sub. An outcome is one way in which a rule can fire,
+	// such as granting or refusing a vote. The page's list of events (the feed) shows them. See FillSentence for their
+	// placeholders.
 	Sentences []string
 	// QuietOutcomes is the set of routine outcomes (bit i for Sentences[i]). A short feed omits them.
 	QuietOutcomes uint32
-	// DecisiveOutcomes is the set of outcomes in which the rule is off and would have made a difference. 0 means all
-	// outcomes: such a rule fires only while it is off.
+	// DecisiveOutcomes has bit i set if outcome i means that the rule was off and would have changed the step. Leave it
+	// 0 for a rule that is reported only while it is off. Every outcome then counts.
 	DecisiveOutcomes uint32
 }
 
@@ -53,11 +54,11 @@ type Invariant struct {
 	Source      string
 	Description string
 	Violation   string // sentence of a violation; the same placeholders as Rule.Sentences
-	// Unpromised is set if users expect the property, but the algorithm does not guarantee it. It can break with all
+	// NotGuaranteed is set if users expect the property, but the algorithm does not guarantee it. It can break with all
 	// rules on.
-	Unpromised bool
-	// IdentifiesLiar is set if each single node must keep the invariant. The checks report a violation of it
-	// only after an invariant of the whole cluster has broken.
+	NotGuaranteed bool
+	// IdentifiesLiar is set for an invariant about one node's behaviour, so that a violation shows which node is
+	// Byzantine. The checks report such a violation only after an invariant of the whole cluster has broken.
 	IdentifiesLiar bool
 }
 
@@ -65,7 +66,7 @@ type Invariant struct {
 type MessageInfo struct {
 	Kind        MessageKind
 	Name        string // "AppendEntries"
-	Short       string // at most three letters, drawn beside it
+	Short       string // an abbreviation of at most three letters, drawn beside the message
 	Description string // its purpose
 	ReplyKind   MessageKind
 	// CarriesSnapshot is set if the data is a piece of a snapshot.
@@ -106,11 +107,11 @@ type OptionInfo struct {
 	Group             string // heading under which the page shows it; may be empty
 	Source            string // may be empty
 	Tradeoff          string // one line: which problem it solves, and what it costs; may be empty
-	// BreaksInvariant is the ID of an invariant that can break if the option is not 0. With NeedsClocks, it breaks
-	// only if a clock or a timer is wrong.
-	BreaksInvariant string
-	NeedsClocks     bool
-	Purpose         Purpose
+	// BreaksInvariant is the ID of an invariant that can break if the option is not 0. With AssumesBoundedClockDrift,
+	// it breaks only if a clock or a timer is wrong.
+	BreaksInvariant          string
+	AssumesBoundedClockDrift bool
+	Purpose                  Purpose
 }
 
 // Purpose tells the page what an option is for, so that it can offer the option where it is needed.
@@ -118,21 +119,21 @@ type Purpose uint8
 
 // The purposes. Most options have none.
 const (
-	CuresDisruption  Purpose = iota + 1 // a node that cannot win no longer deposes leaders
-	CuresStuckLeader                    // a leader without replies from a quorum steps down
-	CuresSlowDisk                       // a leader keeps working while its disk writes
-	ChoosesReads                        // a kind of read; if several are on, the last in the table applies
-	BoundsDrift                         // the drift in % that the options with NeedsClocks tolerate
-	LeavesJoint                         // the leader leaves a joint configuration without the operator
+	PurposePreventDisruption Purpose = iota + 1 // a node that cannot win no longer deposes leaders
+	PurposeCheckQuorum                          // a leader without replies from a quorum steps down
+	PurposeTolerateSlowDisk                     // a leader keeps working while its disk writes
+	PurposeReadMode                             // a kind of read; if several are on, the last in the table applies
+	PurposeMaxClockDrift                        // the drift in % that the options with AssumesBoundedClockDrift tolerate
+	PurposeAutoLeaveJoint                       // the leader leaves a joint configuration without the operator
 )
 
-// OptionNamed returns the index in Options of the option with a name, or -1.
-func (p *Protocol) OptionNamed(name string) int {
+// OptionIndex returns the index in Options of the option with a name, or -1.
+func (p *Protocol) OptionIndex(name string) int {
 	return slices.IndexFunc(p.Options, func(o OptionInfo) bool { return o.Name == name })
 }
 
-// OptionFor returns the index in Options of the first option with a purpose, or -1.
-func (p *Protocol) OptionFor(purpose Purpose) int {
+// OptionIndexByPurpose returns the index in Options of the first option with a purpose, or -1.
+func (p *Protocol) OptionIndexByPurpose(purpose Purpose) int {
 	return slices.IndexFunc(p.Options, func(o OptionInfo) bool { return o.Purpose == purpose })
 }
 
@@ -200,16 +201,16 @@ type Protocol struct {
 	Options    []OptionInfo
 	Presets    []Preset
 	Operations []OperationInfo // empty if the members of a cluster never change
-	Code       []CodeLine
-	Words      []Word
+	Pseudocode []CodeLine
+	Glossary   []Word
 	Headlines  Headlines
 }
 
-// Rule returns the RuleID of the rule with the given ID, and whether it exists.
-func (p *Protocol) Rule(id string) (RuleID, bool) {
+// Rule returns the number of the rule with the given ID, and whether it exists.
+func (p *Protocol) Rule(id string) (RuleNumber, bool) {
 	for i := range p.Rules {
 		if p.Rules[i].ID == id {
-			return RuleID(i + 1), true
+			return RuleNumber(i + 1), true
 		}
 	}
 	return 0, false
@@ -240,7 +241,7 @@ type Algorithm struct {
 	// such opposite.
 	InvertReply func(Message) (Message, bool)
 	// ApplyLie returns the messages that a liar sends instead of m, or nil if the lie does not change m. It does not
-	// change the data of m. The World carries out Silent and Invent itself.
+	// change the data of m. It is not called for the lies Silent and Invent, which the World implements.
 	ApplyLie func(how Lie, m Message) []Message
 	// EncodeDisk returns the bytes of a disk that holds d. It fails if the algorithm never stores such a state.
 	EncodeDisk func(d Disk) ([]byte, error)

@@ -62,7 +62,7 @@ func QuorumSizes(n, election, decision int) (electionSize, decisionSize int) {
 // majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them.
 func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quorums {
 	optionByName := func(name string) int64 {
-		if i := p.OptionNamed(name); i >= 0 {
+		if i := p.OptionIndex(name); i >= 0 {
 			return min(max(option(i), p.Options[i].Min), p.Options[i].Max)
 		}
 		return 0

@@ -95,7 +95,7 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 			mistakes++
 			fmt.Fprintln(stdout, m.Error())
 			status = max(status, statusUsage)
-			if errors.Is(m.Why, article.ErrDiffers) {
+			if errors.Is(m.Err, article.ErrDiffers) {
 				status = statusDiffers
 			}
 		}

@@ -71,7 +71,7 @@ func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
 
 // buildFiles returns the files that the site has for the lessons and the /why pages of a folder, by their paths.
 func (s *lessonServer) buildFiles(ctx context.Context, folder lessonFolder) (map[string][]byte, error) {
-	files, err := folder.whyPages.Site(ctx)
+	files, err := folder.whyPages.BuildSite(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ const (
 type Blocks struct {
 	reporter
 	nodeCount                   int
-	statementRule, decisionRule consensus.RuleID // see consensus.ByzantineInfo
+	statementRule, decisionRule consensus.RuleNumber // see consensus.ByzantineInfo
 
 	faulty       consensus.NodeSet // the nodes that have lied or have lost their disk
 	rulesEverOff consensus.RuleSet

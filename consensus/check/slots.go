@@ -39,7 +39,7 @@ const (
 // than AheadMax is ignored.
 type Slots struct {
 	reporter
-	restartRule consensus.RuleID // the rule that a node notes at the end of its start
+	restartRule consensus.RuleNumber // the rule that a node notes at the end of its start
 
 	nodes         []slotNode                               // by NodeID-1
 	chosen        vector[nodeEntry]                        // by slot: the value that was learned first

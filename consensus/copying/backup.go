@@ -2,9 +2,9 @@ package copying
 
 import "parley/consensus"
 
-// handleCopy handles a copy from a node that claims to be the primary.
-func (n *Node) handleCopy(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if m.Term < n.takeover && n.role != Candidate {
+// handleReplicate handles entries or a heartbeat from a node that claims to be the primary.
+func (n *Node) handleReplicate(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if m.Term < n.term && n.role != Candidate {
 		n.fireRule(out, ruleLaterWins, laterIgnored, m.From, uint32(m.Term))
 		return
 	}
@@ -12,12 +12,12 @@ func (n *Node) handleCopy(m *consensus.Message, body *messageBody, out *consensu
 		n.fireRule(out, ruleLaterWins, laterYields, m.From, uint32(m.Term))
 	}
 	n.stepDown(m.From, out)
-	n.setTakeover(out, m.Term)
+	n.setTerm(out, m.Term)
 	n.lastContact = n.now
 	n.resetTakeoverTimer(out)
-	reply := consensus.Message{From: n.id, To: m.From, Kind: KindCopyReply, Term: m.Term}
+	reply := consensus.Message{From: n.id, To: m.From, Kind: KindReplicateReply, Term: m.Term}
 	if body.index > n.matchIndex+1 {
-		n.fireRule(out, ruleCopy, copyGap, m.From, uint32(n.matchIndex)+1)
+		n.fireRule(out, ruleReplicate, replicateGap, m.From, uint32(n.matchIndex)+1)
 		reply.Flags = consensus.FlagReply | consensus.FlagNo
 	} else {
 		n.acceptEntries(m.From, body, out)
@@ -52,9 +52,9 @@ func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *c
 	}
 	switch {
 	case firstAppended > 0 && firstAppended == n.matchIndex:
-		n.fireRule(out, ruleCopy, copyOne, primary, uint32(firstAppended))
+		n.fireRule(out, ruleReplicate, replicateOne, primary, uint32(firstAppended))
 	case firstAppended > 0:
-		n.fireRule(out, ruleCopy, copyMany, primary, uint32(firstAppended), uint32(n.matchIndex))
+		n.fireRule(out, ruleReplicate, replicateMany, primary, uint32(firstAppended), uint32(n.matchIndex))
 	}
 	n.applyUpTo(n.lastIndex(), out)
 }

@@ -18,9 +18,9 @@ type Node struct {
 	machineInfo *consensus.MachineInfo
 
 	// On disk.
-	takeover consensus.Term    // the takeover that the node follows, or its own
-	log      []consensus.Entry // shared with clones: only append, and clip after a truncation
-	// watermark is the index up to which the log is known to have enough copies. It is kept only if an option needs it.
+	term consensus.Term    // names the takeover that the node follows, or its own
+	log  []consensus.Entry // shared with clones: only append, and clip after a truncation
+	// watermark is the index up to which the log is known to have enough replicas. It is kept only if an option needs it.
 	watermark consensus.Index
 
 	role         uint8
@@ -28,7 +28,7 @@ type Node struct {
 	emptyMachine consensus.Machine // the first state, from which the log is applied again after a truncation
 	machine      consensus.Machine
 	sessions     consensus.Sessions
-	lastApplied  consensus.Index // behind the log only at a primary that waits for copies
+	lastApplied  consensus.Index // behind the log only at a primary that waits for replicas
 
 	// State of a backup.
 	matchIndex  consensus.Index // the log is known to equal the primary's up to this index
@@ -47,7 +47,7 @@ type progress struct {
 	lastContact consensus.Time // when the primary sent the last message that the backup has answered
 }
 
-// pendingRequest is a request in the log that waits for enough copies.
+// pendingRequest is a request in the log that waits for enough replicas.
 type pendingRequest struct {
 	index  consensus.Index
 	seq    uint32
@@ -100,7 +100,7 @@ func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 		case in.Timer == HeartbeatTimer && n.role == Primary:
 			n.sendHeartbeats(out)
 		case in.Timer == DeadlineTimer && n.role == Primary:
-			for _, request := range n.lessor.HandleTimer(n.machine, n.takeover, n.now, out) {
+			for _, request := range n.lessor.HandleTimer(n.machine, n.term, n.now, out) {
 				n.appendAndSend(&request, out)
 			}
 		}
@@ -109,10 +109,10 @@ func (n *Node) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputConfigure:
 		n.opt = readOptions(in.Settings.Options, n.nodes.Len())
 		n.rulesOff = in.Settings.Off
-		n.applyCopiedEntries(out) // fewer copies may be enough now
+		n.applyReplicatedEntries(out) // fewer copies may be enough now
 	}
 	const noDelay = 0
-	n.lessor.Update(n.machine, n.role == Primary, n.takeover, n.now, noDelay, out)
+	n.lessor.Update(n.machine, n.role == Primary, n.term, n.now, noDelay, out)
 }
 
 // receive passes a message to its handler. It ignores invalid ones.
@@ -121,10 +121,10 @@ func (n *Node) receive(m *consensus.Message, out *consensus.Effects) {
 	isFromPeer := n.nodes.Has(m.From) && m.From != n.id
 	valid := ok && isFromPeer && m.Term > 0
 	switch {
-	case valid && m.Kind == KindCopy && takeoverOwner(m.Term) == m.From:
-		n.handleCopy(m, &body, out)
-	case valid && m.Kind == KindCopyReply:
-		n.handleCopyReply(m, &body, out)
+	case valid && m.Kind == KindReplicate && takeoverOwner(m.Term) == m.From:
+		n.handleReplicate(m, &body, out)
+	case valid && m.Kind == KindReplicateReply:
+		n.handleReplicateReply(m, &body, out)
 	case valid && m.Kind == KindAsk && takeoverOwner(m.Term) == m.From:
 		n.handleAsk(m, &body, out)
 	case valid && m.Kind == KindAskReply:

@@ -43,7 +43,7 @@ func (n *Node) replayRecord(kind byte, payload []byte) (problem string) {
 		}
 		n.log = append(n.log, e)
 	case kind == recordTakeover && len(payload) == record.PairSize:
-		n.takeover = consensus.Term(binary.LittleEndian.Uint32(payload))
+		n.term = consensus.Term(binary.LittleEndian.Uint32(payload))
 	case kind == recordRemove && len(payload) == record.PairSize:
 		i := consensus.Index(binary.LittleEndian.Uint32(payload))
 		if i == 0 || i > n.lastIndex() {
@@ -81,7 +81,7 @@ func (n *Node) start(disk []byte, out *consensus.Effects) {
 
 func (n *Node) noteRestoredState(out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteRole})
-	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.takeover})
+	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.term})
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(n.lastIndex()) + 1})
 	for i := range n.log {
 		out.Note(n.log[i].Note(consensus.NoteEntry, consensus.Index(i+1)))
@@ -91,7 +91,7 @@ func (n *Node) noteRestoredState(out *consensus.Effects) {
 // rewriteDisk replaces the contents of the disk with the node's current state.
 func (n *Node) rewriteDisk(out *consensus.Effects) {
 	out.Replace = true
-	rewritten, _ := encodeDisk(consensus.Disk{Term: n.takeover, Log: n.log}) // replayRecord has checked the entries
+	rewritten, _ := encodeDisk(consensus.Disk{Term: n.term, Log: n.log}) // replayRecord has checked the entries
 	out.Write = append(out.Write, rewritten...)
 	n.saveWatermark(out)
 }

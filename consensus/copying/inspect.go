@@ -17,9 +17,9 @@ func Describe(m consensus.Message) []consensus.Field {
 	body, ok := decodeBody(m.Data)
 	list.AddText("takeover", protocol.TermText(m.Term))
 	switch {
-	case !ok || m.Kind < KindCopy || m.Kind > KindAskReply:
+	case !ok || m.Kind < KindReplicate || m.Kind > KindAskReply:
 		list.AddText("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
-	case m.Kind == KindCopy:
+	case m.Kind == KindReplicate:
 		list.AddNumber("first index", uint32(body.index))
 		list.AddNumber("last index of the primary", uint32(body.primaryLastIndex))
 		if body.watermark > 0 {
@@ -29,7 +29,7 @@ func Describe(m consensus.Message) []consensus.Field {
 		for i := range min(len(body.entries), listedEntriesMax) {
 			list.AddText(phrase.Format("index {1}", int(body.index)+i), body.entries[i].String())
 		}
-	case m.Kind == KindCopyReply:
+	case m.Kind == KindReplicateReply:
 		list.AddNumber("has the primary's log up to", uint32(body.index))
 	case m.Kind == KindAskReply:
 		list.AddText("agrees", strconv.FormatBool(m.Flags&consensus.FlagYes != 0))
@@ -40,11 +40,11 @@ func Describe(m consensus.Message) []consensus.Field {
 // Inspect returns the state that the page and the tests see.
 func (n *Node) Inspect() consensus.State {
 	state := consensus.State{
-		Role: n.role, Term: n.takeover, Leader: n.leader, Commit: n.lastApplied, Applied: n.lastApplied,
+		Role: n.role, Term: n.term, Leader: n.leader, Commit: n.lastApplied, Applied: n.lastApplied,
 		FirstIndex: 1, Entries: slices.Clip(n.log), Machine: n.machine.Inspect(),
 	}
 	list := consensus.FieldList{Group: "On disk"}
-	list.AddText("takeover", protocol.TermText(n.takeover))
+	list.AddText("takeover", protocol.TermText(n.term))
 	list.AddNumber("entries", uint32(n.lastIndex()))
 	if n.opt.truncatesToWatermark {
 		list.AddNumber("high watermark", uint32(n.watermark))

@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // invertReply returns the opposite of a reply; see consensus.Algorithm.
 func invertReply(m consensus.Message) (consensus.Message, bool) {
-	if m.Kind != KindCopyReply && m.Kind != KindAskReply {
+	if m.Kind != KindReplicateReply && m.Kind != KindAskReply {
 		return m, false
 	}
 	m.Flags ^= consensus.FlagYes | consensus.FlagNo
@@ -28,7 +28,7 @@ func falsifyMessage(lie consensus.Lie, m consensus.Message) []consensus.Message 
 	switch {
 	case !ok:
 		return nil
-	case lie == consensus.TwoFaced && m.Kind == KindCopy && len(body.entries) > 0:
+	case lie == consensus.TwoFaced && m.Kind == KindReplicate && len(body.entries) > 0:
 		for i := range body.entries {
 			if e := &body.entries[i]; e.Client.IsClient() {
 				e.Command = consensus.Forge(e.Command)
@@ -37,7 +37,7 @@ func falsifyMessage(lie consensus.Lie, m consensus.Message) []consensus.Message 
 		m.Data = body.appendTo(nil)
 	case lie == consensus.VoteAll && m.Kind == KindAskReply && m.Flags&consensus.FlagNo != 0:
 		m, _ = invertReply(m)
-	case lie == consensus.ClaimTerm && m.Kind == KindCopy:
+	case lie == consensus.ClaimTerm && m.Kind == KindReplicate:
 		m.Term = max(m.Term, m.Term+claimedTakeoverOffset*termBase) // max keeps the term if the sum overflows
 	default:
 		return nil

@@ -7,10 +7,10 @@ import (
 
 // The kinds of messages. Their term is the takeover that they are about.
 const (
-	KindCopy      = consensus.KindEngine + iota // a primary sends entries, or a heartbeat without any
-	KindCopyReply                               // a backup has the log up to an index
-	KindAsk                                     // a node asks whether it may take over
-	KindAskReply                                // a node agrees or not
+	KindReplicate      = consensus.KindEngine + iota // a primary sends entries, or a heartbeat without any
+	KindReplicateReply                               // a backup has the log up to an index
+	KindAsk                                          // a node asks whether it may take over
+	KindAskReply                                     // a node agrees or not
 )
 
 // Limits of valid messages.
@@ -20,7 +20,7 @@ const (
 	batchBytesMax                      = 64 << 10 // bytes of entries in a message; the last entry may exceed it
 	entryOverheadBytes                 = 16       // counted for each entry in addition to its command
 	batchEntriesMax                    = batchBytesMax / entryOverheadBytes
-	pendingRequestsMax                 = 256 // requests that wait for copies
+	pendingRequestsMax                 = 256 // requests that wait for replicas
 )
 
 // messageBody is the content of every message. Unused fields are 0.

@@ -29,7 +29,7 @@ func (n *Node) take(in consensus.Input) *consensus.Effects {
 // copyOf returns the message in which N2 sends its whole log.
 func copyOf(log ...consensus.Entry) consensus.Input {
 	body := messageBody{index: 1, primaryLastIndex: consensus.Index(len(log)), entries: log}
-	return consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 2, To: 1, Kind: KindCopy, Term: takeoverOfN2, Data: body.appendTo(nil)}}
+	return consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 2, To: 1, Kind: KindReplicate, Term: takeoverOfN2, Data: body.appendTo(nil)}}
 }
 
 func TestInvalidMessagesAreIgnored(t *testing.T) {
@@ -44,7 +44,7 @@ func TestInvalidMessagesAreIgnored(t *testing.T) {
 		"the node itself":             func(m *consensus.Message) { m.From, m.Term = 1, termBase+1 },
 		"a copy in another's name":    func(m *consensus.Message) { m.From = 3 },
 		"an ask in another's name":    func(m *consensus.Message) { m.From, m.Kind = 3, KindAsk },
-		"no takeover":                 func(m *consensus.Message) { m.Kind, m.Term = KindCopyReply, 0 },
+		"no takeover":                 func(m *consensus.Message) { m.Kind, m.Term = KindReplicateReply, 0 },
 		"an unknown kind":             func(m *consensus.Message) { m.Kind = KindAskReply + 1 },
 		"bytes after the end":         func(m *consensus.Message) { m.Data = append(m.Data, 1, 1) },
 		"a log that is too long":      carry(messageBody{primaryLastIndex: LogMax + 1}),
@@ -116,7 +116,7 @@ func TestALongLogIsCopiedInBatches(t *testing.T) {
 
 func TestACloneAndItsOriginalAppendToLogsOfTheirOwn(t *testing.T) {
 	n, _ := started(nil)
-	n.opt.copiesNeeded = 2
+	n.opt.writeQuorum = 2
 	n.take(consensus.Input{Kind: consensus.InputTimer, Timer: TakeoverTimer})
 	write := func(n *Node, seq uint32) {
 		n.take(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: command.Client, Seq: seq, Command: command.Command}})
@@ -139,7 +139,7 @@ func TestALiarTurnsOnlyItsRefusalsIntoVotes(t *testing.T) {
 		t.Errorf("the opposite is %+v, and the lie is %+v", yes, falsifyMessage(consensus.VoteAll, no))
 	}
 	gap := no
-	gap.Kind = KindCopyReply
+	gap.Kind = KindReplicateReply
 	if told := slices.Concat(falsifyMessage(consensus.VoteAll, yes), falsifyMessage(consensus.VoteAll, gap), falsifyMessage(consensus.ClaimTerm, no), falsifyMessage(consensus.TwoFaced, copyOf().Message)); len(told) > 0 {
 		t.Errorf("needless lies: %+v", told)
 	}

@@ -27,7 +27,7 @@ func TestAnyInputIsHandled(t *testing.T) {
 				in.Kind, in.Request = consensus.InputRequest, consensus.Request{Client: consensus.Client(1), Seq: uint32(r.Below(9)), Command: []byte("set x 1")}
 			default:
 				from := 2 + r.Below(2)
-				m := consensus.Message{From: consensus.NodeID(from), To: 1, Kind: copying.KindCopy + consensus.MessageKind(r.Below(5)),
+				m := consensus.Message{From: consensus.NodeID(from), To: 1, Kind: copying.KindReplicate + consensus.MessageKind(r.Below(5)),
 					Flags: consensus.MessageFlags(r.Below(8)), Term: consensus.Term(r.Below(60)*128 + from)}
 				if len(seen) > 0 {
 					m.Data = append(m.Data, seen[r.Below(int64(len(seen)))]...)

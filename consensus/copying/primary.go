@@ -11,7 +11,7 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 	case n.role != Primary:
 		outcome := redirectPrimary
 		if n.leader == consensus.None {
-			outcome = redirectNobody
+			outcome = redirectPrimaryUnknown
 		}
 		n.fireRule(out, ruleRedirect, outcome, request.Client, request.Seq, uint32(n.leader))
 		reply.Status, reply.Leader = consensus.StatusNotLeader, n.leader
@@ -20,7 +20,7 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 		n.fireRule(out, ruleRead, onlyOutcome, request.Client, request.Seq)
 		out.Answer(reply, out.Metered(n.machine).Apply(request.Command))
 	case !n.rulesOff.Has(ruleAtMostOnce) && n.findRequest(request) > 0:
-		n.answerRepeated(request, out)
+		n.handleDuplicate(request, out)
 	case len(n.pendingRequests) >= pendingRequestsMax || n.lastIndex() >= LogMax:
 		n.fireRule(out, ruleBusy, onlyOutcome, request.Client, request.Seq)
 		reply.Status = consensus.StatusBusy
@@ -33,15 +33,16 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 
 // appendAndSend appends a command to the log and sends it to all backups.
 func (n *Node) appendAndSend(request *consensus.Request, out *consensus.Effects) {
-	n.addEntry(out, consensus.Entry{Term: n.takeover, Client: request.Client, Seq: request.Seq, Command: request.Command})
+	n.addEntry(out, consensus.Entry{Term: n.term, Client: request.Client, Seq: request.Seq, Command: request.Command})
 	n.fireRule(out, ruleWrite, onlyOutcome, request.Client, uint32(n.lastIndex()), request.Seq)
 	for _, peer := range n.peers {
 		n.sendEntries(peer, n.progress[peer].next, out)
 	}
-	n.applyCopiedEntries(out)
+	n.applyReplicatedEntries(out)
 }
 
-// findRequest returns the index of a request in the log, or 0 if it is not there.
+// findRequest returns the index of a request in the log, or 0 if it is not there. It searches backwards and stops at
+// the client's first older request, because the sequence numbers of a client grow along the log.
 func (n *Node) findRequest(request *consensus.Request) consensus.Index {
 	i := n.lastIndex()
 	for i > 0 && (n.log[i-1].Client != request.Client || n.log[i-1].Seq > request.Seq) {
@@ -53,14 +54,14 @@ func (n *Node) findRequest(request *consensus.Request) consensus.Index {
 	return i
 }
 
-// answerRepeated handles a request that is in the log already. The answer still waits for enough copies, because an
-// earlier primary may have written the entry without them.
-func (n *Node) answerRepeated(request *consensus.Request, out *consensus.Effects) {
-	if i := n.findRequest(request); i > n.lastApplied || n.countCopies(i) < n.opt.copiesNeeded {
-		n.fireRule(out, ruleAtMostOnce, onceWaits, request.Client, request.Seq)
+// handleDuplicate handles a request that is in the log already. The answer still waits for enough replicas, because
+// an earlier primary may have written the entry without them.
+func (n *Node) handleDuplicate(request *consensus.Request, out *consensus.Effects) {
+	if i := n.findRequest(request); i > n.lastApplied || n.countReplicas(i) < n.opt.writeQuorum {
+		n.fireRule(out, ruleAtMostOnce, duplicatePending, request.Client, request.Seq)
 		return
 	}
-	n.fireRule(out, ruleAtMostOnce, onceRepeated, request.Client, request.Seq)
+	n.fireRule(out, ruleAtMostOnce, duplicateAnswered, request.Client, request.Seq)
 	result, _ := n.sessions.Apply(n.machine, *request)
 	out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
 }
@@ -72,7 +73,7 @@ func (n *Node) sendEntries(peer consensus.NodeID, i consensus.Index, out *consen
 		size += len(n.log[i-1].Command) + entryOverheadBytes
 		body.entries = append(body.entries, n.log[i-1])
 	}
-	m := consensus.Message{From: n.id, To: peer, Kind: KindCopy, Term: n.takeover}
+	m := consensus.Message{From: n.id, To: peer, Kind: KindReplicate, Term: n.term}
 	if len(body.entries) > 0 {
 		m.Flags = consensus.FlagPayload
 	}
@@ -91,20 +92,21 @@ func (n *Node) setProgress(peer consensus.NodeID, next, match consensus.Index, o
 // instead.
 func (n *Node) sendHeartbeats(out *consensus.Effects) {
 	if n.opt.votesNeeded > 1 && !n.hasQuorum() {
-		n.fireRule(out, ruleAsk, askQuorumLost, consensus.None, uint32(n.opt.votesNeeded))
+		n.fireRule(out, ruleElection, electionQuorumLost, consensus.None, uint32(n.opt.votesNeeded))
 		n.stepDown(consensus.None, out)
 		return
 	}
 	out.SetTimer(HeartbeatTimer, n.opt.heartbeatInterval)
-	n.fireRule(out, ruleCopy, copySent, consensus.None)
+	n.fireRule(out, ruleReplicate, replicateSent, consensus.None)
 	for _, peer := range n.peers {
 		n.sendEntries(peer, n.progress[peer].match+1, out)
 	}
 }
 
-// handleCopyReply handles a backup's reply to a copy.
-func (n *Node) handleCopyReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if n.role != Primary || m.Term != n.takeover || body.index > n.lastIndex() {
+// handleReplicateReply records how much of the log a backup has, sends it the rest, and applies the entries that now
+// have enough replicas.
+func (n *Node) handleReplicateReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+	if n.role != Primary || m.Term != n.term || body.index > n.lastIndex() {
 		n.fireRule(out, ruleIgnore, ignoredLate, m.From)
 		return
 	}
@@ -120,34 +122,34 @@ func (n *Node) handleCopyReply(m *consensus.Message, body *messageBody, out *con
 	if p.next <= n.lastIndex() {
 		n.sendEntries(m.From, p.next, out)
 	}
-	n.applyCopiedEntries(out)
+	n.applyReplicatedEntries(out)
 }
 
-// applyCopiedEntries applies and answers the entries that have enough copies. The primary counts itself.
-func (n *Node) applyCopiedEntries(out *consensus.Effects) {
-	for n.role == Primary && n.lastApplied < n.lastIndex() && n.countCopies(n.lastApplied+1) >= n.opt.copiesNeeded {
+// applyReplicatedEntries applies and answers the entries that have enough replicas. The primary counts itself.
+func (n *Node) applyReplicatedEntries(out *consensus.Effects) {
+	for n.role == Primary && n.lastApplied < n.lastIndex() && n.countReplicas(n.lastApplied+1) >= n.opt.writeQuorum {
 		n.applyUpTo(n.lastApplied+1, out)
 		n.raiseWatermark(n.lastApplied, out)
 	}
 }
 
-// countCopies returns how many nodes are known to have the entry at index i.
-func (n *Node) countCopies(i consensus.Index) int {
-	copies := 1
+// countReplicas returns how many nodes are known to have the entry at index i.
+func (n *Node) countReplicas(i consensus.Index) int {
+	replicas := 1
 	for _, peer := range n.peers {
 		if n.progress[peer].match >= i {
-			copies++
+			replicas++
 		}
 	}
-	return copies
+	return replicas
 }
 
 // answerClient sends a client the result of its request.
 func (n *Node) answerClient(pending pendingRequest, result []byte, out *consensus.Effects) {
-	outcome := answerAlone
-	if n.opt.copiesNeeded > 1 {
-		outcome = answerWithCopies
+	outcome := answerUnreplicated
+	if n.opt.writeQuorum > 1 {
+		outcome = answerReplicated
 	}
-	n.fireRule(out, ruleAnswer, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.copiesNeeded))
+	n.fireRule(out, ruleAnswer, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.writeQuorum))
 	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: n.id}, result)
 }

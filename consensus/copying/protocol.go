@@ -21,8 +21,8 @@ var protocol = consensus.Protocol{
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
 	Lies:       lieTable,
-	Code:       pseudocode,
-	Words:      conceptWords,
+	Pseudocode: pseudocode,
+	Glossary:   conceptWords,
 	Headlines:  headlines,
 }
 
@@ -71,7 +71,7 @@ var optionTable = [optEnd]consensus.OptionInfo{
 
 // options are the values of the options table, by name.
 type options struct {
-	copiesNeeded, votesNeeded             int
+	writeQuorum, votesNeeded              int
 	countsTakeovers, truncatesToWatermark bool
 	takeoverTimeout, heartbeatInterval    consensus.Duration
 }
@@ -79,7 +79,7 @@ type options struct {
 func readOptions(values []int64, nodeCount int) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
 	return options{
-		copiesNeeded:         min(int(value(optCopies)), nodeCount),
+		writeQuorum:          min(int(value(optCopies)), nodeCount),
 		votesNeeded:          min(int(value(optVotes)), nodeCount),
 		countsTakeovers:      value(optCountTakeovers) == 1,
 		takeoverTimeout:      consensus.Duration(value(optTakeoverTimeout)),
@@ -93,21 +93,21 @@ func readOptions(values []int64, nodeCount int) options {
 var invariantTable = []consensus.Invariant{
 	{
 		ID: durability, Name: "Durability", Source: "what a client expects of “done”",
-		Description: "A write that a client was told is done is not lost. This design does not promise it.",
-		Violation:   "{node} was the primary and lacked acknowledged writes ({a}), such as request {c} of {b:node}. The design allows this loss. It cannot happen if all nodes must have a write before the answer, and keep it when they restart.",
-		Unpromised:  true,
+		Description:   "A write that a client was told is done is not lost. This design does not promise it.",
+		Violation:     "{node} was the primary and lacked acknowledged writes ({a}), such as request {c} of {b:node}. The design allows this loss. It cannot happen if all nodes must have a write before the answer, and keep it when they restart.",
+		NotGuaranteed: true,
 	},
 	{
 		ID: onePrimary, Name: "One primary", Source: "Fischer, Lynch and Paterson, 1985: silence does not prove a crash",
-		Description: "At most one node is the primary at any time. This design does not promise it.",
-		Violation:   "{node} took over while {peer} was the primary. If two primaries answer clients, the writes of one are deleted later. The design allows it. It cannot happen if a majority must agree to a takeover.",
-		Unpromised:  true,
+		Description:   "At most one node is the primary at any time. This design does not promise it.",
+		Violation:     "{node} took over while {peer} was the primary. If two primaries answer clients, the writes of one are deleted later. The design allows it. It cannot happen if a majority must agree to a takeover.",
+		NotGuaranteed: true,
 	},
 	{
 		ID: newestWins, Name: "Newest wins", Source: "what people expect of “last write wins”",
-		Description: "A new primary never gives way to the one that it replaced. This design does not promise it.",
-		Violation:   "{node} had replaced {peer}, but gave way to it, because {peer}'s clock was ahead. That deletes the newer writes. The design allows it. It cannot happen if takeovers are counted.",
-		Unpromised:  true,
+		Description:   "A new primary never gives way to the one that it replaced. This design does not promise it.",
+		Violation:     "{node} had replaced {peer}, but gave way to it, because {peer}'s clock was ahead. That deletes the newer writes. The design allows it. It cannot happen if takeovers are counted.",
+		NotGuaranteed: true,
 	},
 	{
 		ID: atMostOnce, Name: "At most once", Source: "Birrell and Nelson, Implementing Remote Procedure Calls, 1984",
@@ -117,8 +117,8 @@ var invariantTable = []consensus.Invariant{
 }
 
 var messageTable = []consensus.MessageInfo{
-	{Kind: KindCopy, Name: "copy", Short: "CP", ReplyKind: KindCopyReply, Description: "A primary sends entries of its log. Without entries this is a heartbeat."},
-	{Kind: KindCopyReply, Name: "copy reply", Short: "cp", Description: "A backup tells up to where it has the primary's log."},
+	{Kind: KindReplicate, Name: "copy", Short: "CP", ReplyKind: KindReplicateReply, Description: "A primary sends entries of its log. Without entries this is a heartbeat."},
+	{Kind: KindReplicateReply, Name: "copy reply", Short: "cp", Description: "A backup tells up to where it has the primary's log."},
 	{Kind: KindAsk, Name: "ask", Short: "AS", ReplyKind: KindAskReply, Description: "A backup asks whether it may take over."},
 	{Kind: KindAskReply, Name: "ask reply", Short: "as", Description: "A node agrees if it has heard no primary either."},
 }

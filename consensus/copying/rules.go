@@ -4,12 +4,12 @@ import "parley/consensus"
 
 // The rules, as positions in ruleTable, counted from 1. Add new rules at the end.
 const (
-	ruleRestart consensus.RuleID = iota + 1
+	ruleRestart consensus.RuleNumber = iota + 1
 	ruleWrite
 	ruleAnswer
-	ruleCopy
+	ruleReplicate
 	ruleTakeover
-	ruleAsk
+	ruleElection
 	ruleLaterWins
 	ruleDiscard
 	ruleRead
@@ -31,35 +31,35 @@ const ( // of ruleRestart
 	restartWithData
 )
 const ( // of ruleAnswer
-	answerAlone uint8 = iota
-	answerWithCopies
+	answerUnreplicated uint8 = iota
+	answerReplicated
 )
-const ( // of ruleCopy
-	copySent uint8 = iota
-	copyOne
-	copyMany
-	copyGap
+const ( // of ruleReplicate
+	replicateSent uint8 = iota
+	replicateOne
+	replicateMany
+	replicateGap
 )
 const ( // of ruleTakeover
 	takeoverFirst uint8 = iota
 	takeoverReplaces
 )
-const ( // of ruleAsk
-	askSent uint8 = iota
-	askGranted
-	askDenied
-	askWon
-	askQuorumLost
-	askTooEarly
+const ( // of ruleElection
+	electionStarted uint8 = iota
+	electionVoteGranted
+	electionVoteDenied
+	electionWon
+	electionQuorumLost
+	electionTooEarly
 )
 const ( // of ruleLaterWins
 	laterYields uint8 = iota
 	laterIgnored
 )
 const ( // of ruleAtMostOnce
-	onceRepeated uint8 = iota
-	onceWaits
-	onceRuleOff
+	duplicateAnswered uint8 = iota
+	duplicatePending
+	duplicateRuleOff
 )
 const ( // of ruleDiscard
 	discardOne uint8 = iota
@@ -67,7 +67,7 @@ const ( // of ruleDiscard
 )
 const ( // of ruleRedirect
 	redirectPrimary uint8 = iota
-	redirectNobody
+	redirectPrimaryUnknown
 	redirectDeposed
 )
 const ( // of ruleIgnore
@@ -102,19 +102,19 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "The primary answers as soon as it has written itself. The option “copies” makes it wait for backups. With all of them no crash loses a write, but a single dead backup then stops all writes.",
 		Protects:    durability,
 		Sentences: []string{
-			answerAlone:      "{node} answers request {b} of {peer}. It does not know whether any backup has the write.",
-			answerWithCopies: "{node} answers request {b} of {peer}: {c} nodes have the write.",
+			answerUnreplicated: "{node} answers request {b} of {peer}. It does not know whether any backup has the write.",
+			answerReplicated:   "{node} answers request {b} of {peer}: {c} nodes have the write.",
 		},
 	},
-	ruleCopy - 1: {
+	ruleReplicate - 1: {
 		ID: "copying.copy", Title: "Copy entries to the backups", Source: "Redis documentation, Replication: partial and full resynchronization",
 		Description: "The primary sends new entries at once, and repeats at each heartbeat what a backup has not confirmed. To a new backup it sends the whole log.",
 		Sentences: []string{
-			copySent: "{node} sends heartbeats to all backups.",
-			copyOne:  "{node} copies entry {a} from {peer}.",
-			copyMany: "{node} copies the entries {a} to {b} from {peer}.",
-			copyGap:  "{node} asks {peer} for everything from index {a} on.",
-		}, QuietOutcomes: 1 << copySent,
+			replicateSent: "{node} sends heartbeats to all backups.",
+			replicateOne:  "{node} copies entry {a} from {peer}.",
+			replicateMany: "{node} copies the entries {a} to {b} from {peer}.",
+			replicateGap:  "{node} asks {peer} for everything from index {a} on.",
+		}, QuietOutcomes: 1 << replicateSent,
 	},
 	ruleTakeover - 1: {
 		ID: "copying.takeover", Title: "Replace a silent primary", Source: "automatic failover, as in MySQL with an orchestrator",
@@ -125,17 +125,17 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			takeoverReplaces: "{node} has heard nothing from {peer} for a while, and replaces it with takeover {term}.",
 		},
 	},
-	ruleAsk - 1: {
+	ruleElection - 1: {
 		ID: "copying.ask", Title: "Ask others before taking over", Source: "Redis Sentinel documentation, quorum; Gray and Cheriton, Leases, 1989",
 		Description: "With the option “votes”, a backup takes over only if so many nodes agree that the primary is silent, and a primary that reaches fewer steps down. A majority prevents two primaries. The cost: a minority serves nobody. The nodes do not compare their logs, so the new primary may lack writes. Raft's servers do, and that is the difference.",
 		Protects:    onePrimary,
 		Sentences: []string{
-			askSent:       "{node} has heard no primary for a while. It needs {a} nodes that agree before it takes over.",
-			askGranted:    "{node} has heard no primary either and agrees that {peer} takes over.",
-			askDenied:     "{node} does not agree that {peer} takes over: it is or has heard a primary, or another node wants to take over.",
-			askWon:        "{node} takes over: {a} nodes agree. Nobody asked whether its log is complete.",
-			askQuorumLost: "{node} stops being the primary: fewer than {a} nodes still follow it.",
-			askTooEarly:   "{node} does not ask to take over: it has heard the primary, or agreed to a takeover, too recently.",
+			electionStarted:     "{node} has heard no primary for a while. It needs {a} nodes that agree before it takes over.",
+			electionVoteGranted: "{node} has heard no primary either and agrees that {peer} takes over.",
+			electionVoteDenied:  "{node} does not agree that {peer} takes over: it is or has heard a primary, or another node wants to take over.",
+			electionWon:         "{node} takes over: {a} nodes agree. Nobody asked whether its log is complete.",
+			electionQuorumLost:  "{node} stops being the primary: fewer than {a} nodes still follow it.",
+			electionTooEarly:    "{node} does not ask to take over: it has heard the primary, or agreed to a takeover, too recently.",
 		},
 	},
 	ruleLaterWins - 1: {
@@ -167,19 +167,19 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Protects:    atMostOnce, Switchable: true,
 		WhenOff: "A request that is sent twice is carried out twice.",
 		Sentences: []string{
-			onceRepeated: "{node} has carried out request {a} of {peer} before and only repeats the answer.",
-			onceWaits:    "{node} has request {a} of {peer} already and answers when enough nodes have it.",
-			onceRuleOff:  "{node} carries out request {a} of {peer} again, at index {b}: the rule against this is off.",
+			duplicateAnswered: "{node} has carried out request {a} of {peer} before and only repeats the answer.",
+			duplicatePending:  "{node} has request {a} of {peer} already and answers when enough nodes have it.",
+			duplicateRuleOff:  "{node} carries out request {a} of {peer} again, at index {b}: the rule against this is off.",
 		},
-		DecisiveOutcomes: 1 << onceRuleOff,
+		DecisiveOutcomes: 1 << duplicateRuleOff,
 	},
 	ruleRedirect - 1: {
 		ID: "copying.redirect", Title: "Send clients to the primary", Source: "common practice",
 		Description: "A backup refuses requests and names the primary.",
 		Sentences: []string{
-			redirectPrimary: "{node} is a backup and sends {peer} to {b:node}.",
-			redirectNobody:  "{node} cannot serve {peer}: it knows no primary.",
-			redirectDeposed: "{node} is no longer the primary and refuses request {a} of {peer}, which still waited for copies.",
+			redirectPrimary:        "{node} is a backup and sends {peer} to {b:node}.",
+			redirectPrimaryUnknown: "{node} cannot serve {peer}: it knows no primary.",
+			redirectDeposed:        "{node} is no longer the primary and refuses request {a} of {peer}, which still waited for copies.",
 		},
 	},
 	ruleBusy - 1: {

@@ -12,14 +12,14 @@ import (
 const appliedBefore = 1
 
 // fireRule records that a rule has fired with the given outcome.
-func (n *Node) fireRule(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
-	out.Fire(rule, outcome, peer, n.takeover, numbers...)
+func (n *Node) fireRule(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
+	out.Fire(rule, outcome, peer, n.term, numbers...)
 }
 
-// setTakeover makes the node follow a takeover, and writes that to the disk.
-func (n *Node) setTakeover(out *consensus.Effects, t consensus.Term) {
-	if n.takeover != t {
-		n.takeover, n.matchIndex = t, 0
+// setTerm makes the node follow the takeover with the term t, and writes that to the disk.
+func (n *Node) setTerm(out *consensus.Effects, t consensus.Term) {
+	if n.term != t {
+		n.term, n.matchIndex = t, 0
 		out.Write = diskMark.AppendPair(out.Write, recordTakeover, uint32(t), 0)
 		out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: t})
 	}
@@ -82,7 +82,7 @@ func (n *Node) applyUpTo(i consensus.Index, out *consensus.Effects) {
 		note := n.log[n.lastApplied-1].Note(consensus.NoteApply, n.lastApplied)
 		switch {
 		case repeated && n.rulesOff.Has(ruleAtMostOnce):
-			n.fireRule(out, ruleAtMostOnce, onceRuleOff, note.Peer, note.B, note.A)
+			n.fireRule(out, ruleAtMostOnce, duplicateRuleOff, note.Peer, note.B, note.A)
 		case repeated:
 			note.Sub = appliedBefore
 		}

@@ -14,12 +14,12 @@ const (
 // takeoverOwner returns the node that has made a takeover.
 func takeoverOwner(t consensus.Term) consensus.NodeID { return consensus.NodeID(t % termBase) }
 
-// newTakeoverName returns the name of a takeover that begins now. A name from the wall clock can be lower than the one
+// newTerm returns the term of a takeover that begins now. A term from the wall clock can be lower than the one
 // before. A counted name is always higher, like Raft's term.
-func (n *Node) newTakeoverName() consensus.Term {
+func (n *Node) newTerm() consensus.Term {
 	number := min(max(int64(n.now/takeoverClockUnit), 1), takeoverNumberMax)
 	if n.opt.countsTakeovers {
-		number = min(int64(n.takeover/termBase)+1, takeoverNumberMax)
+		number = min(int64(n.term/termBase)+1, takeoverNumberMax)
 	}
 	return consensus.Term(number)*termBase + consensus.Term(n.id)
 }
@@ -42,13 +42,13 @@ func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
 	case n.hasTimedOut():
 		n.becomeCandidate(out)
 	default: // the timer was made to expire early
-		n.fireRule(out, ruleAsk, askTooEarly, consensus.None)
+		n.fireRule(out, ruleElection, electionTooEarly, consensus.None)
 		n.resetTakeoverTimer(out)
 	}
 }
 
 func (n *Node) takeOverAtOnce(out *consensus.Effects) {
-	n.setTakeover(out, n.newTakeoverName())
+	n.setTerm(out, n.newTerm())
 	outcome := takeoverReplaces
 	if n.leader == consensus.None {
 		outcome = takeoverFirst
@@ -60,14 +60,14 @@ func (n *Node) takeOverAtOnce(out *consensus.Effects) {
 // becomeCandidate asks all other nodes whether this one may take over.
 func (n *Node) becomeCandidate(out *consensus.Effects) {
 	n.resetTakeoverTimer(out)
-	n.setTakeover(out, n.newTakeoverName())
+	n.setTerm(out, n.newTerm())
 	out.SetRole(&n.role, Candidate)
 	out.SetLeader(&n.leader, consensus.None)
 	out.SetTally(&n.votes, consensus.SetOf(n.id))
-	n.fireRule(out, ruleAsk, askSent, consensus.None, uint32(n.opt.votesNeeded))
+	n.fireRule(out, ruleElection, electionStarted, consensus.None, uint32(n.opt.votesNeeded))
 	for _, peer := range n.peers {
 		body := messageBody{sentAt: n.now}
-		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.takeover}, body.appendTo(out.Buffer()))
+		out.Send(consensus.Message{From: n.id, To: peer, Kind: KindAsk, Term: n.term}, body.appendTo(out.Buffer()))
 	}
 }
 
@@ -76,23 +76,23 @@ func (n *Node) becomeCandidate(out *consensus.Effects) {
 // for the whole takeover timeout.
 func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	flags := consensus.FlagReply | consensus.FlagNo
-	outcome := askDenied
-	isBetterCandidate := n.role == Candidate && n.takeover >= m.Term
+	outcome := electionVoteDenied
+	isBetterCandidate := n.role == Candidate && n.term >= m.Term
 	if n.role != Primary && n.hasTimedOut() && !isBetterCandidate {
-		flags, outcome = consensus.FlagReply|consensus.FlagYes, askGranted
+		flags, outcome = consensus.FlagReply|consensus.FlagYes, electionVoteGranted
 		n.stepDown(consensus.None, out)
-		n.setTakeover(out, m.Term)
+		n.setTerm(out, m.Term)
 		n.lastContact = n.now
 		n.resetTakeoverTimer(out)
 	}
-	n.fireRule(out, ruleAsk, outcome, m.From)
+	n.fireRule(out, ruleElection, outcome, m.From)
 	reply := consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}
 	out.Send(reply, body.appendTo(out.Buffer()))
 }
 
 // handleAskReply handles a node's answer to the question whether this node may take over.
 func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if n.role != Candidate || m.Term != n.takeover || body.sentAt > n.now {
+	if n.role != Candidate || m.Term != n.term || body.sentAt > n.now {
 		n.fireRule(out, ruleIgnore, ignoredLate, m.From)
 		return
 	}
@@ -104,7 +104,7 @@ func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *cons
 	out.SetTally(&n.votes, votes)
 	n.progress[m.From].lastContact = body.sentAt
 	if votes.Len() >= n.opt.votesNeeded && n.hasQuorum() {
-		n.fireRule(out, ruleAsk, askWon, consensus.None, uint32(votes.Len()))
+		n.fireRule(out, ruleElection, electionWon, consensus.None, uint32(votes.Len()))
 		n.becomePrimary(out)
 	}
 }

@@ -174,7 +174,7 @@ func (b *builder) checkAnswers() {
 	if table.answerChecker == nil || b.invariants.firstViolations[linearizability] != nil {
 		return
 	}
-	table.answerChecker.Run()
+	table.answerChecker.CheckPending()
 	if len(table.answerChecker.Anomalies) > 0 {
 		wrong := table.endedRequests[table.answerChecker.Anomalies[0].AnswerEvent]
 		explanation := phrase.Format("{1} asked “{2}” and got “{3}”. No order of the requests explains that.",

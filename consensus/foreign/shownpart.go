@@ -68,7 +68,7 @@ func (p *pendingEvent) setArrival(t consensus.Time) {
 func (p *pendingEvent) endEvent(kind trace.Kind) trace.Event {
 	return trace.Event{
 		Kind: kind, ID: p.ID, Node: p.Peer, Peer: p.Node,
-		Sub: p.Sub, Flags: p.Flags, Term: p.Term, Rule: consensus.RuleID(p.lossCause),
+		Sub: p.Sub, Flags: p.Flags, Term: p.Term, Rule: consensus.RuleNumber(p.lossCause),
 	}
 }
 

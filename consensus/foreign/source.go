@@ -16,7 +16,7 @@ import (
 func traceProtocol() consensus.Protocol {
 	raft, _ := registry.Algorithm("raft")
 	p := *raft.Protocol
-	p.Rules, p.Code, p.Timers, p.Options, p.Presets, p.Lies = nil, nil, nil, nil, nil, nil
+	p.Rules, p.Pseudocode, p.Timers, p.Options, p.Presets, p.Lies = nil, nil, nil, nil, nil, nil
 	p.Roles = slices.Clone(p.Roles)
 	for i := range p.Roles {
 		p.Roles[i].WaitSentence, p.Roles[i].CommitDelayRule = "", ""

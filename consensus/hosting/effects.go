@@ -124,7 +124,7 @@ func codeNote(c *wire.Coder, n *consensus.Note) {
 	c.Byte(&n.Sub)
 	rule := uint32(n.Rule)
 	c.Uint32(&rule)
-	n.Rule = consensus.RuleID(rule)
+	n.Rule = consensus.RuleNumber(rule)
 	c.Uint32((*uint32)(&n.Term))
 	c.Uint32(&n.A)
 	c.Uint32(&n.B)

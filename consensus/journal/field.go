@@ -55,7 +55,7 @@ var (
 	inNode  = accessorOf(func(e *trace.Event) *consensus.NodeID { return &e.Node })
 	inPeer  = accessorOf(func(e *trace.Event) *consensus.NodeID { return &e.Peer })
 	inSub   = accessorOf(func(e *trace.Event) *uint8 { return &e.Sub })
-	inRule  = accessorOf(func(e *trace.Event) *consensus.RuleID { return &e.Rule })
+	inRule  = accessorOf(func(e *trace.Event) *consensus.RuleNumber { return &e.Rule })
 	inDrift = accessor{func(e *trace.Event) int64 { return int64(int32(e.C)) }, inC.set}
 )
 

@@ -38,7 +38,7 @@ type hand struct {
 // outcome is an outcome of a rule. heard has those that occurred in any test.
 type outcome struct {
 	algorithm string
-	rule      consensus.RuleID
+	rule      consensus.RuleNumber
 	sub       uint8
 }
 
@@ -112,7 +112,7 @@ func (h *hand) configure(changes ...string) {
 	}
 }
 
-func (h *hand) rule(name string) consensus.RuleID {
+func (h *hand) rule(name string) consensus.RuleNumber {
 	h.t.Helper()
 	r, ok := h.alg.Protocol.Rule(h.alg.Protocol.Name + "." + name)
 	if !ok {
@@ -374,7 +374,7 @@ func (h *hand) chosen(id consensus.NodeID, slot int) string {
 }
 
 // count returns how often a node (None: any) fired a rule with an outcome.
-func (h *hand) count(id consensus.NodeID, rule consensus.RuleID, outcome uint8) int {
+func (h *hand) count(id consensus.NodeID, rule consensus.RuleNumber, outcome uint8) int {
 	n := 0
 	for _, f := range h.fired {
 		if (id == 0 || f.node == id) && f.note.Rule == rule && f.note.Sub == outcome {
@@ -384,7 +384,7 @@ func (h *hand) count(id consensus.NodeID, rule consensus.RuleID, outcome uint8) 
 	return n
 }
 
-func (h *hand) wantFired(id consensus.NodeID, rule consensus.RuleID, outcome uint8) {
+func (h *hand) wantFired(id consensus.NodeID, rule consensus.RuleNumber, outcome uint8) {
 	h.t.Helper()
 	if h.count(id, rule, outcome) == 0 {
 		h.t.Errorf("%v did not fire %s with outcome %d", id, h.alg.Protocol.Rules[rule-1].ID, outcome)

@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // The rules of Multi-Paxos only.
 const (
-	ruleFailureDetector consensus.RuleID = lastSharedRule + 1 + iota
+	ruleFailureDetector consensus.RuleNumber = lastSharedRule + 1 + iota
 	ruleStableLeader
 	ruleOnePhase1
 	ruleWindow
@@ -56,7 +56,7 @@ const ( // of ruleCatchUp
 )
 
 // multiRules has the shared rules, with additional sentences for Multi-Paxos, followed by its own rules.
-var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]string{
+var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} for all slots from {a} on. It needs {b} promises."},
 	rulePromise: {
 		promiseGiven:     "{node} promises ballot {term} to {peer}, for all slots. It has accepted nothing from slot {a} on.",
@@ -91,7 +91,7 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleID][]st
 	consensus.Rule{
 		ID: "stable-leader", Title: "Let a leader lead", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",
 		Description:       "A node that learns of a higher ballot lets the other node lead. It tries again only when it hears from no leader.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "The node tries again immediately. Nodes can interrupt one another forever, so that nothing is chosen.",
 		Sentences: []string{
 			stableLeaderWaits: "{node} lets {peer} lead with ballot {term}.",

@@ -54,8 +54,8 @@ var synodProtocol = consensus.Protocol{
 	Timers:     synodTimers[:],
 	Options:    synodOptionTable[:],
 	Lies:       lieTable,
-	Code:       synodCode,
-	Words:      synodWords,
+	Pseudocode: synodCode,
+	Glossary:   synodWords,
 	Headlines:  synodHeadlines,
 }
 
@@ -73,8 +73,8 @@ var multiProtocol = consensus.Protocol{
 	Timers:     multiTimers[:],
 	Options:    multiOptionTable[:],
 	Lies:       lieTable,
-	Code:       multiCode,
-	Words:      multiWords,
+	Pseudocode: multiCode,
+	Glossary:   multiWords,
 	Headlines:  multiHeadlines,
 }
 

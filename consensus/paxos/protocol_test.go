@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 		for _, alg := range algorithms {
 			for i, r := range alg.Protocol.Rules {
 				for sub, tell := range r.Sentences {
-					if !heard[outcome{alg.Protocol.Name, consensus.RuleID(i + 1), uint8(sub)}] {
+					if !heard[outcome{alg.Protocol.Name, consensus.RuleNumber(i + 1), uint8(sub)}] {
 						fmt.Printf("no test leads to outcome %d of %s: %q\n", sub, r.ID, tell)
 						code = 1
 					}
@@ -90,7 +90,7 @@ func TestPseudocodeNamesTheRules(t *testing.T) {
 	for _, alg := range algorithms {
 		p := alg.Protocol
 		lit := map[string]bool{}
-		for _, line := range p.Code {
+		for _, line := range p.Pseudocode {
 			if line.Block == "" || line.Text == "" {
 				t.Errorf("%s: a line without its box or its text: %+v", p.Name, line)
 			}
@@ -157,10 +157,10 @@ func TestTheLegendIsComplete(t *testing.T) {
 	want := append(slices.Clone(basic), consensus.ConceptMissing)
 	for _, alg := range algorithms {
 		p := alg.Protocol
-		if len(p.Words) != len(want) {
-			t.Fatalf("%s: %d words for %d concepts", p.Name, len(p.Words), len(want))
+		if len(p.Glossary) != len(want) {
+			t.Fatalf("%s: %d words for %d concepts", p.Name, len(p.Glossary), len(want))
 		}
-		for i, w := range p.Words {
+		for i, w := range p.Glossary {
 			if w.Concept != want[i] || !strings.HasSuffix(w.Description, ".") {
 				t.Errorf("%s: word %d is %+v", p.Name, i, w)
 			}

@@ -303,7 +303,7 @@ const onlyOutcome uint8 = 0
 
 // fire records in the trace that a rule was applied. The outcome selects one of its sentences, and the numbers fill
 // the placeholders {a}, {b} and so on. A rule that is about a ballot other than the node's own calls out.Fire itself.
-func (r *replica) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
+func (r *replica) fire(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, r.term, numbers...)
 }
 

@@ -10,7 +10,7 @@ import (
 // belong to only one algorithm follow after lastSharedRule. Recordings name rules by their ID string,
 // traces by this number: add new rules at the end of a table.
 const (
-	ruleRestart consensus.RuleID = iota + 1
+	ruleRestart consensus.RuleNumber = iota + 1
 	rulePersist
 	ruleQuorumsMeet
 	ruleUniqueBallots
@@ -156,14 +156,14 @@ const (
 // front of each ID, and adds moreSentences to the shared rules. neededForProgress is a shared rule without which
 // this algorithm can get stuck.
 func ruleTable(
-	name string, neededForProgress consensus.RuleID, moreSentences map[consensus.RuleID][]string, ownRules ...consensus.Rule,
+	name string, neededForProgress consensus.RuleNumber, moreSentences map[consensus.RuleNumber][]string, ownRules ...consensus.Rule,
 ) []consensus.Rule {
 	rules := slices.Concat(sharedRules[:], ownRules)
 	for i := range rules {
 		r := &rules[i]
 		r.ID = name + "." + r.ID
-		r.Sentences = append(slices.Clip(r.Sentences), moreSentences[consensus.RuleID(i+1)]...)
-		r.NeededForProgress = r.NeededForProgress || consensus.RuleID(i+1) == neededForProgress
+		r.Sentences = append(slices.Clip(r.Sentences), moreSentences[consensus.RuleNumber(i+1)]...)
+		r.NeededForLiveness = r.NeededForLiveness || consensus.RuleNumber(i+1) == neededForProgress
 	}
 	return rules
 }

@@ -462,7 +462,7 @@ func TestStormsWithoutRules(t *testing.T) {
 // Storms are violent enough to reach the rare rules.
 func TestStormsReachTheRareRules(t *testing.T) {
 	for _, alg := range algorithms {
-		ops, starts, slots, rules := 0, 0, 0, map[consensus.RuleID]int{}
+		ops, starts, slots, rules := 0, 0, 0, map[consensus.RuleNumber]int{}
 		for seed := uint64(1); seed <= 15; seed++ {
 			s := newStorm(t, alg, 5, 3, seed)
 			s.loss, s.copies, s.reorder = 50_000, 50_000, 50_000
@@ -483,7 +483,7 @@ func TestStormsReachTheRareRules(t *testing.T) {
 		if ops < 150 || slots < 150 || starts < 120 {
 			t.Errorf("%s: too little happened", alg.Protocol.Name)
 		}
-		for _, r := range []consensus.RuleID{ruleNack, rulePreempted, ruleAdopt, ruleKeepPromise, ruleLearn, ruleAsk, ruleOnce, ruleRetransmit} {
+		for _, r := range []consensus.RuleNumber{ruleNack, rulePreempted, ruleAdopt, ruleKeepPromise, ruleLearn, ruleAsk, ruleOnce, ruleRetransmit} {
 			if rules[r] == 0 {
 				t.Errorf("%s: %s never fired", alg.Protocol.Name, alg.Protocol.Rules[r-1].ID)
 			}

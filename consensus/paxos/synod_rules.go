@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // The rules of Synod only.
 const (
-	ruleBackOff consensus.RuleID = lastSharedRule + 1 + iota
+	ruleBackOff consensus.RuleNumber = lastSharedRule + 1 + iota
 	rulePassOn
 	ruleAnswerWithDecision
 	ruleFindOut
@@ -51,7 +51,7 @@ const ( // of ruleSlotRequest
 	slotRequestRefused
 )
 
-var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleID][]string{
+var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} in slot {a}. It needs {b} promises."},
 	rulePromise: {
 		promiseGiven:     "{node} promises ballot {term} to {peer} in slot {a}. It has accepted nothing there.",
@@ -77,7 +77,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleID][]string{
 	consensus.Rule{
 		ID: "back-off", Title: "Wait at random before a new ballot", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",
 		Description:       "A proposer that was interrupted by a higher ballot waits for a random time before it tries again. The wait gets longer each time.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "Proposers try again immediately and can interrupt one another forever. Nothing is chosen, although no node has failed.",
 		Sentences: []string{
 			backOffWaits: "{node} was interrupted by a higher ballot in slot {a}, {c} times so far, and waits {b} ms before it tries again.",

@@ -13,7 +13,7 @@ func TestTimeEntersThroughTheLog(t *testing.T) {
 	for _, c := range []struct {
 		alg   consensus.Algorithm
 		timer consensus.TimerID
-		rule  consensus.RuleID
+		rule  consensus.RuleNumber
 	}{{MultiPaxos(), DeadlineTimer, ruleMultiDeadline}, {Synod(), SynodDeadlineTimer, ruleSynodTime}} {
 		h := prepareHand(t, c.alg, 3)
 		h.make = func() consensus.Machine { return new(cache.Cache) }

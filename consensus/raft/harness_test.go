@@ -148,7 +148,7 @@ func newCluster(t tester, n int, off ...string) *cluster {
 	return c
 }
 
-func ruleNamed(t tester, id string) consensus.RuleID {
+func ruleNamed(t tester, id string) consensus.RuleNumber {
 	r, ok := protocol.Rule(id)
 	if !ok {
 		t.Fatalf("there is no rule %q", id)
@@ -563,11 +563,11 @@ func (c *cluster) elect(id consensus.NodeID) {
 }
 
 // fired reports whether a rule fired with that outcome in the server's last step.
-func (c *cluster) fired(id consensus.NodeID, rule consensus.RuleID, outcome uint8) bool {
+func (c *cluster) fired(id consensus.NodeID, rule consensus.RuleNumber, outcome uint8) bool {
 	return slices.ContainsFunc(c.node(id).fired, func(n consensus.Note) bool { return n.Rule == rule && n.Sub == outcome })
 }
 
-func (c *cluster) wantFired(id consensus.NodeID, rule consensus.RuleID, outcome uint8) {
+func (c *cluster) wantFired(id consensus.NodeID, rule consensus.RuleNumber, outcome uint8) {
 	c.t.Helper()
 	if !c.fired(id, rule, outcome) {
 		c.t.Errorf("%v did not fire %s outcome %d, but %v", id, ruleTable[rule-1].ID, outcome, c.node(id).fired)

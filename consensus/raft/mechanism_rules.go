@@ -140,7 +140,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 	ruleStalePreVote - basicRulesEnd: {
 		ID: "raft.answer-old-pre-vote", Title: "Answer a PreVote of an old term", Source: "etcd, issue 8501", Option: "pre-vote",
 		Description:       "A server answers a PreVote from an older term, so that the sender learns the newer term.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "A server with the best log but an old term never learns the newer term. If the others need its vote, no leader is elected.",
 		Sentences: []string{
 			stalePreVoteAnswered: "{node} gives {peer} no pre-vote: {peer} is in term {a}, and the current term is {term}.",

@@ -175,15 +175,15 @@ func (r *Raft) checkChange(leavesJoint bool) error {
 // membershipAfter returns the configuration after some changes, or an error if they are not possible.
 func (r *Raft) membershipAfter(operations []consensus.Operation) (consensus.Membership, error) {
 	m := r.config().Membership
-	var named consensus.NodeSet
+	var seen consensus.NodeSet
 	for _, o := range operations {
-		if named.Has(o.Node) || !o.Node.IsNode() {
+		if seen.Has(o.Node) || !o.Node.IsNode() {
 			return m, errors.New("a change can name each server once")
 		}
 		if err := r.checkMember(o); err != nil {
 			return m, err
 		}
-		named.Add(o.Node)
+		seen.Add(o.Node)
 		m.Voters.Remove(o.Node)
 		m.Learners.Remove(o.Node)
 		switch o.Kind {

@@ -97,7 +97,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Name: "pre-vote", Label: "PreVote", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 9.6",
 		Description: "A server first asks whether it could win an election. Only then does it start a new term.",
 		Tradeoff:    "Cures: a server that was cut off deposes a healthy leader. Costs: one more round trip for each election.",
-		Purpose:     consensus.CuresDisruption,
+		Purpose:     consensus.PurposePreventDisruption,
 	},
 	optStickiness: {
 		Name: "leader-stickiness", Label: "Stay with the leader", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 4.2.3",
@@ -108,7 +108,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Name: "check-quorum", Label: "CheckQuorum", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 6.2",
 		Description: "A leader steps down if no majority has answered it during an election timeout.",
 		Tradeoff:    "Cures: a leader that can commit nothing prevents elections. Costs: a leader also steps down when the answers are only slow.",
-		Purpose:     consensus.CuresStuckLeader,
+		Purpose:     consensus.PurposeCheckQuorum,
 	},
 	optPreferred: {
 		Name: "preferred-leader", Label: "Highest priority", Unit: "node", Max: consensus.NodesMax, Group: groupElections,
@@ -125,7 +125,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Name: "auto-leave", Label: "Leave joint configurations at once", Unit: "on", Default: 1, Max: 1, Group: groupMembership, Source: paper + "section 6",
 		Description: "The leader leaves a joint configuration as soon as it is committed. Otherwise it waits for the operator.",
 		Tradeoff:    "Cures: a cluster that needs two majorities for long. Costs: the operator cannot check the new servers in between.",
-		Purpose:     consensus.LeavesJoint,
+		Purpose:     consensus.PurposeAutoLeaveJoint,
 	},
 	optSnapshotEvery: {
 		Name: "snapshot-every", Label: "Entries between snapshots", Max: int64(LogMax), Group: groupSnapshots, Source: paper + "section 7",
@@ -147,39 +147,39 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Name: "read-index", Label: "ReadIndex", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
 		Description: "A read does not go through the log. The leader answers it after a majority has confirmed that it still leads.",
 		Tradeoff:    "Cures: each read is written to all disks. Costs: still one round trip for each read.",
-		Purpose:     consensus.ChoosesReads,
+		Purpose:     consensus.PurposeReadMode,
 	},
 	optLeases: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4.1",
 		Description:     "After a majority has answered its heartbeats, the leader answers reads alone for almost an election timeout. This includes ReadIndex and staying with the leader.",
 		Tradeoff:        "Cures: the round trip of ReadIndex. Costs: a read can be stale if a clock is wrong.",
-		BreaksInvariant: linearizability, NeedsClocks: true,
-		Purpose: consensus.ChoosesReads,
+		BreaksInvariant: linearizability, AssumesBoundedClockDrift: true,
+		Purpose: consensus.PurposeReadMode,
 	},
 	optLeaseDrift: {
 		Name: "lease-drift", Label: "Clock drift that leases allow, in %", Default: 1, Max: 50, Group: groupReads, Source: thesis + "section 6.4.1",
 		Description: "A lease is so short that it stays safe if each clock is too fast or too slow by this share.",
 		Tradeoff:    "Larger: leases survive worse clocks. But they are shorter.",
-		Purpose:     consensus.BoundsDrift,
+		Purpose:     consensus.PurposeMaxClockDrift,
 	},
 	optFollowerReads: {
 		Name: "follower-reads", Label: "Follower reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
 		Description: "A follower asks the leader for its commit index, applies its log up to there, and answers the read itself. This includes ReadIndex.",
 		Tradeoff:    "Cures: the leader answers all reads. Costs: one more round trip for each read.",
-		Purpose:     consensus.ChoosesReads,
+		Purpose:     consensus.PurposeReadMode,
 	},
 	optLocalReads: {
 		Name: "local-reads", Label: "Local reads (unsafe)", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
 		Description:     "Each server answers reads from its own state, without asking anybody.",
 		Tradeoff:        "Cures: all waiting, even without a majority. Costs: a read can be stale.",
 		BreaksInvariant: linearizability,
-		Purpose:         consensus.ChoosesReads,
+		Purpose:         consensus.PurposeReadMode,
 	},
 	optParallelWrite: {
 		Name: "parallel-write", Label: "Leader writes while it sends", Unit: "on", Max: 1, Group: groupReplication, Source: thesis + "section 10.2.1",
 		Description: "The leader sends entries at once and writes them in the background. It counts its own copy only when that is durable.",
 		Tradeoff:    "Cures: a slow disk of the leader holds up the cluster. Costs: a leader with a dead disk stays the leader.",
-		Purpose:     consensus.CuresSlowDisk,
+		Purpose:     consensus.PurposeTolerateSlowDisk,
 	},
 }
 

@@ -15,7 +15,7 @@ func (r *Raft) recordLeaderContact() {
 
 // hasLiveLeader reports whether the server leads, or had contact with a leader within the shortest election timeout.
 // If so, it also fires the given rule, with the reason as the outcome.
-func (r *Raft) hasLiveLeader(rule consensus.RuleID, candidate consensus.NodeID, out *consensus.Effects) bool {
+func (r *Raft) hasLiveLeader(rule consensus.RuleNumber, candidate consensus.NodeID, out *consensus.Effects) bool {
 	sinceContact := r.now - r.leaderContact.receivedAt
 	outcome := heardLeader
 	switch {

@@ -20,8 +20,8 @@ var protocol = consensus.Protocol{
 	Presets:    presets,
 	Operations: operationTable[:],
 	Lies:       lieTable,
-	Code:       code,
-	Words:      words,
+	Pseudocode: code,
+	Glossary:   words,
 	Headlines:  headlines,
 }
 

@@ -87,7 +87,7 @@ func TestChaosWithMechanisms(t *testing.T) {
 		}
 		for i := range ruleTable {
 			if ruleTable[i].Switchable && seed%2 == 0 && random.Below(3) == 0 {
-				c.settings.Off = c.settings.Off.With(consensus.RuleID(i + 1))
+				c.settings.Off = c.settings.Off.With(consensus.RuleNumber(i + 1))
 			}
 		}
 		for range 800 {
@@ -198,7 +198,7 @@ func TestChaosWithoutRules(t *testing.T) {
 		c.set(optEntriesMax, 1+int64(seed%4))
 		for i := range ruleTable {
 			if ruleTable[i].Switchable && random.Below(3) == 0 {
-				c.settings.Off = c.settings.Off.With(consensus.RuleID(i + 1))
+				c.settings.Off = c.settings.Off.With(consensus.RuleNumber(i + 1))
 			}
 		}
 		for range 300 {

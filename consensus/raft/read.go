@@ -168,7 +168,7 @@ func (r *Raft) isCommitCurrent(read *pendingRead, out *consensus.Effects) bool {
 }
 
 // answerRead answers a read from the state machine.
-func (r *Raft) answerRead(read *pendingRead, rule consensus.RuleID, outcome uint8, out *consensus.Effects) {
+func (r *Raft) answerRead(read *pendingRead, rule consensus.RuleNumber, outcome uint8, out *consensus.Effects) {
 	r.fire(out, rule, outcome, read.client, read.seq, uint32(r.applied), milliseconds(r.lease.expiresAt-r.now))
 	result := out.Metered(r.machine).Apply([]byte(read.command))
 	out.Answer(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusDone, Leader: r.leader}, result)

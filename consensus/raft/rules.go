@@ -9,7 +9,7 @@ import (
 // The rules of the basic algorithm, as positions in ruleTable, counted from 1. Traces refer to a rule by this number, so
 // the numbers must not change: add new rules at the end of mechanism_rules.go. Recordings use the ID string instead.
 const (
-	ruleRestart consensus.RuleID = iota + 1
+	ruleRestart consensus.RuleNumber = iota + 1
 	ruleTermNewer
 	ruleTermStale
 	ruleStaleReply
@@ -245,7 +245,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	ruleRandomized - 1: {
 		ID: "raft.randomized-timeout", Title: "Random election timeouts", Source: paper + "sections 5.2 and 9.3",
 		Description:       "Each election timeout is chosen at random from a fixed range. Usually one server times out first and wins before the others start.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "All servers time out together and split the vote again and again. Nothing wrong is decided, but nothing is decided at all.",
 		Sentences: []string{
 			randomizedDrawn: "{node} chose an election timeout of {a} ms.",

@@ -7,7 +7,7 @@ import "parley/consensus"
 
 // fire records that a rule applied in the current term. The outcome selects one of the rule's sentences, and the numbers
 // fill its placeholders {a}, {b} and so on.
-func (r *Raft) fire(out *consensus.Effects, rule consensus.RuleID, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
+func (r *Raft) fire(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, r.term, numbers...)
 }
 

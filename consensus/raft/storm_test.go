@@ -50,7 +50,7 @@ func (s *storm) node() consensus.NodeID { return consensus.NodeID(1 + s.rand.Bel
 // drawOption returns a value for an option that keeps all promises, and false for an option that stays as it is.
 func (s *storm) drawOption(o *consensus.OptionInfo) (scenario.Option, bool) {
 	value := o.Min + s.rand.Below(min(o.Max-o.Min, 5)+1)
-	return scenario.Option{Name: o.Name, Value: value}, o.Unit != "ms" && o.Name != "lease-drift" && (o.BreaksInvariant == "" || o.NeedsClocks && s.exactClocks)
+	return scenario.Option{Name: o.Name, Value: value}, o.Unit != "ms" && o.Name != "lease-drift" && (o.BreaksInvariant == "" || o.AssumesBoundedClockDrift && s.exactClocks)
 }
 
 // addFaults adds faults of all kinds but wiped disks, and requests of an operator, until the calm begins.

@@ -53,7 +53,9 @@ type Option struct {
 // NeedsRightClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and timers
 // are right.
 func (s *Setup) NeedsRightClocks(p *consensus.Protocol) bool {
-	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool { return o.NeedsClocks && s.OptionValue(p, o.Name) != 0 })
+	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool {
+		return o.AssumesBoundedClockDrift && s.OptionValue(p, o.Name) != 0
+	})
 }
 
 // OptionValue returns the value that the setup gives an option, or else its default. It returns 0 for an unknown option.
@@ -63,7 +65,7 @@ func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
 			return o.Value
 		}
 	}
-	if i := p.OptionNamed(name); i >= 0 {
+	if i := p.OptionIndex(name); i >= 0 {
 		return p.Options[i].Default
 	}
 	return 0

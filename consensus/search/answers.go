@@ -26,7 +26,7 @@ func NewAnswerChecker(w *sim.World) *AnswerChecker {
 // BrokenPromise returns the promise that the answers so far break, and the event and time of the first wrong
 // answer. It returns nil if the answers break no promise, or if the algorithm promises nothing about answers.
 func (c *AnswerChecker) BrokenPromise() (promise *consensus.Invariant, event uint32, at consensus.Time) {
-	c.Run()
+	c.CheckPending()
 	if i := linearizabilityIndex(c.world.Protocol()); i >= 0 && len(c.Anomalies) > 0 {
 		event = c.Anomalies[0].AnswerEvent
 		return &c.world.Protocol().Invariants[i], event, c.answerTimes[event]

@@ -76,7 +76,7 @@ func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 	if err != nil {
 		return scenario.Script{}, err
 	}
-	s.faults, s.operationKinds = faultsWithRightClocks, nil
+	s.faults, s.operationKinds = faultsWithoutClockSkew, nil
 	run := s.drawScript()
 	run.Setup.Options = setup.Options
 	return run, nil

@@ -12,8 +12,8 @@ type fault func(s *Search, at consensus.Time, run *scenario.Script)
 // commonFaults are the faults for all algorithms.
 var commonFaults = [...]fault{crashNode, expireTimer, partitionNodes, cutLink, slowLink, pauseNode, setClock}
 
-// faultsWithRightClocks are commonFaults without setClock, which must be the last of them.
-var faultsWithRightClocks = commonFaults[:len(commonFaults)-1]
+// faultsWithoutClockSkew are commonFaults without setClock, which must be the last of them.
+var faultsWithoutClockSkew = commonFaults[:len(commonFaults)-1]
 
 // faultSpanMax is the longest time that a fault lasts.
 const faultSpanMax = 800 * ms

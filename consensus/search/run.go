@@ -39,19 +39,19 @@ func newFound(script scenario.Script, p *consensus.Protocol, invariant int, at c
 	f.UnrelatedPromise = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
 		return r.Protects == f.Failure && slices.Contains(script.Setup.RulesOff, r.ID)
 	})
-	if f.UnrelatedPromise && i.Unpromised {
+	if f.UnrelatedPromise && i.NotGuaranteed {
 		return nil
 	}
 	return f
 }
 
 // rulePair is two rules that followed each other on a node.
-type rulePair [2]consensus.RuleID
+type rulePair [2]consensus.RuleNumber
 
 // pairLog records which rules have followed each other on a node. The zero value is empty and ready.
 type pairLog struct {
-	firstTimes map[rulePair]consensus.Time              // when each pair first occurred
-	lastRule   [consensus.NodesMax + 1]consensus.RuleID // by node
+	firstTimes map[rulePair]consensus.Time                  // when each pair first occurred
+	lastRule   [consensus.NodesMax + 1]consensus.RuleNumber // by node
 }
 
 // add records the rule of an event of a node.
@@ -140,7 +140,7 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fou
 			}
 			checker.Observe(e, uint32(first+i))
 		}
-		checker.Run()
+		checker.CheckPending()
 		if len(checker.Anomalies) > 0 {
 			return firstWrongAnswer(checker, script)
 		}

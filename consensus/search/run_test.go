@@ -45,7 +45,7 @@ func TestWhatARunFinds(t *testing.T) {
 func TestLossesAndLiesAreNoFiredRules(t *testing.T) {
 	var run runResult
 	for i, kind := range []trace.Kind{trace.Rule, trace.Loss, trace.Send, trace.Rule} {
-		run.observeRule(&trace.Event{Kind: kind, Node: 1, Rule: consensus.RuleID(i + 1)})
+		run.observeRule(&trace.Event{Kind: kind, Node: 1, Rule: consensus.RuleNumber(i + 1)})
 	}
 	if got := run.firedPairs.firstTimes; !maps.Equal(got, map[rulePair]consensus.Time{{0, 1}: 0, {1, 4}: 0}) {
 		t.Errorf("the pairs are %v", got)

@@ -79,7 +79,7 @@ func New(setup scenario.Setup, seed uint64) (*Search, error) {
 		if i, ok := s.protocol.Rule(id); ok {
 			r := &s.protocol.Rules[i-1]
 			canBreakPromise = canBreakPromise || r.Protects != ""
-			canStall = canStall || r.NeededForProgress
+			canStall = canStall || r.NeededForLiveness
 			s.needsClients = s.needsClients || isAboutAnswers(r.Protects)
 		}
 	}

@@ -147,7 +147,7 @@ func NewStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	requestedOff := setup.RulesOff
 	setup.RulesOff = slices.DeleteFunc(slices.Clone(requestedOff), func(id string) bool {
 		r, ok := a.Protocol.Rule(id)
-		return ok && !a.Protocol.Rules[r-1].NeededForProgress
+		return ok && !a.Protocol.Rules[r-1].NeededForLiveness
 	})
 	if len(requestedOff) > 0 && len(setup.RulesOff) == 0 {
 		return nil, errors.New("nobody gets stuck without what is switched off")
@@ -187,11 +187,11 @@ func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
 
 // addFaultsBefore chooses some kinds of faults, and adds such faults at random times before end.
 func (s *Search) addFaultsBefore(run *scenario.Script, end consensus.Time) {
-	kindCount := int64(len(faultsWithRightClocks))
+	kindCount := int64(len(faultsWithoutClockSkew))
 	faultMask := 1 + s.rand.Below(1<<kindCount-1) // bit i: this run has faults of kind i
 	for at := consensus.Time(0); at < end; at += consensus.Time(1 + s.rand.Below(int64(200*ms))) {
 		if i := s.rand.Below(kindCount); faultMask>>i&1 != 0 {
-			faultsWithRightClocks[i](s, at, run)
+			faultsWithoutClockSkew[i](s, at, run)
 		}
 	}
 }

@@ -23,8 +23,8 @@ func TestStalls(t *testing.T) {
 			if r := &a.Protocol.Rules[i]; r.Switchable && r.Protects == "" {
 				t.Run(r.ID, func(t *testing.T) {
 					t.Parallel()
-					if r.NeededForProgress != (why[r.ID] != "") {
-						t.Errorf("the table says that progress needs it: %v", r.NeededForProgress)
+					if r.NeededForLiveness != (why[r.ID] != "") {
+						t.Errorf("the table says that progress needs it: %v", r.NeededForLiveness)
 					}
 					stalls(t, a.Protocol.Name, r, why[r.ID])
 				})

@@ -344,7 +344,7 @@ func (w *World) delayFlight(slot uint32, delay consensus.Duration) {
 
 // setOption sets an option of all engines.
 func (w *World) setOption(a *scenario.Action, cause uint32) {
-	i := w.protocol.OptionNamed(a.Text)
+	i := w.protocol.OptionIndex(a.Text)
 	w.settings.Options = slices.Clone(w.settings.Options)
 	w.settings.Options[i] = a.Value
 	e := trace.Event{Kind: trace.Option, ID: cause, Sub: uint8(i)}

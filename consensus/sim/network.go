@@ -210,7 +210,7 @@ func (w *World) sendFlight(slot, hash uint32) {
 
 func (w *World) addSendEvent(f *flight, hash uint32) {
 	e := w.events.add(w.now, trace.Send)
-	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleID(f.lie)
+	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleNumber(f.lie)
 	e.A, e.B = trace.Halves(int64(f.dueAt))
 	e.C, e.D = uint32(len(f.data)), hash
 	w.observeMessage(f, e)
@@ -392,7 +392,7 @@ func (w *World) addDeliverEvent(slot uint32) {
 func (w *World) loseFlight(slot uint32, cause trace.Cause) {
 	f := &w.flights[slot]
 	e := w.events.add(w.now, trace.Loss)
-	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleID(cause)
+	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleNumber(cause)
 	w.observeMessage(f, e)
 	w.freeFlight(slot)
 }

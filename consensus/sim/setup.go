@@ -20,7 +20,7 @@ func (c *Config) Settings() (settings consensus.Settings, err error) {
 	}
 	settings.Options = p.Defaults()
 	for _, o := range s.Options {
-		settings.Options[p.OptionNamed(o.Name)] = o.Value
+		settings.Options[p.OptionIndex(o.Name)] = o.Value
 	}
 	for _, id := range s.RulesOff {
 		r, _ := p.Rule(id)

@@ -124,7 +124,7 @@ func (w *World) startFirstNodes() {
 
 // emitRulesOff adds an event for each rule that is switched off.
 func (w *World) emitRulesOff() {
-	for r := consensus.RuleID(1); int(r) <= len(w.protocol.Rules); r++ {
+	for r := consensus.RuleNumber(1); int(r) <= len(w.protocol.Rules); r++ {
 		if w.settings.Off.Has(r) {
 			w.emit(trace.Event{Kind: trace.Switch, Rule: r, Sub: trace.SwitchedOff})
 		}

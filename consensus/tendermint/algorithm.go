@@ -105,7 +105,7 @@ func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 
 // prevoteOn prevotes for a proposed block if it is valid and the node's lock allows it, and for nil otherwise (lines
 // 23 to 27, and 29 to 33). unlocked means that the node has no lock, or that the proposal overrides it.
-func (t *Tendermint) prevoteOn(p *statement, unlocked bool, rule consensus.RuleID, out *consensus.Effects) {
+func (t *Tendermint) prevoteOn(p *statement, unlocked bool, rule consensus.RuleNumber, out *consensus.Effects) {
 	v := p.value
 	switch {
 	case !isValid(p.block):

@@ -58,7 +58,7 @@ func (n *node) looks(role uint8, entries int, tally ...consensus.NodeID) {
 	}
 }
 
-func (n *node) fired(rule consensus.RuleID, outcome uint8) bool {
+func (n *node) fired(rule consensus.RuleNumber, outcome uint8) bool {
 	return slices.ContainsFunc(n.last.Notes, func(note consensus.Note) bool { return note.Rule == rule && note.Sub == outcome })
 }
 

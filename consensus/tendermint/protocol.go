@@ -24,8 +24,8 @@ var protocol = consensus.Protocol{
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
 	Lies:       lieTable,
-	Code:       pseudocode,
-	Words:      words,
+	Pseudocode: pseudocode,
+	Glossary:   words,
 	Headlines:  headlines,
 }
 

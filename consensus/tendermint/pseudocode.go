@@ -40,7 +40,7 @@ var pseudocode = []consensus.CodeLine{
 
 // line returns a line of the pseudocode. indent is its level of indentation, from 0. The page highlights the line when one
 // of the rules fires.
-func line(block, text string, indent uint8, rules ...consensus.RuleID) consensus.CodeLine {
+func line(block, text string, indent uint8, rules ...consensus.RuleNumber) consensus.CodeLine {
 	l := consensus.CodeLine{Block: block, Text: text, Indent: indent}
 	for _, r := range rules {
 		l.Rules = append(l.Rules, ruleTable[r-1].ID)

@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // The rules, as positions in ruleTable, counted from 1. Add new rules at the end.
 const (
-	ruleRestart consensus.RuleID = iota + 1
+	ruleRestart consensus.RuleNumber = iota + 1
 	ruleSpreadCommand
 	ruleStartRound
 	rulePropose
@@ -102,7 +102,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleValidValue - 1: {
 		ID: "tendermint.valid-value", Title: "Propose the valid value again", Source: linesSource + "15, 16, 42 and 43",
 		Description:       "A node remembers the last block for which a quorum has prevoted: its valid value. As the proposer, it proposes this block again, because nodes may be locked on it.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "Proposers always propose new blocks. Locked nodes refuse them, and the height is never decided.",
 		Sentences: []string{
 			validValueNoted:    "{node} remembers {entry} as its valid value.",
@@ -199,7 +199,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleGrowingTimeouts - 1: {
 		ID: "tendermint.growing-timeouts", Title: "Timeouts grow with the round", Source: paperSource + "section III",
 		Description:       "Each round of a height waits longer than the one before. So some round is long enough, however slow the network is.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "If messages take longer than the timeouts, every round ends before its proposal arrives.",
 		Sentences: []string{
 			timeoutsGrown: "{node} waits longer for the proposal in round {term}: {a} ms.",
@@ -222,7 +222,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleGossip - 1: {
 		ID: "tendermint.gossip", Title: "Pass on proposals and votes", Source: paperSource + "section II-A",
 		Description:       "What one honest node receives, reaches all honest nodes. Nodes regularly compare what they hold, and pass on what the other lacks.",
-		NeededForProgress: true, Switchable: true,
+		NeededForLiveness: true, Switchable: true,
 		WhenOff: "A lost vote stays lost. A liar who talks only to some nodes can stop the cluster, and nobody can prove that it lies.",
 		Sentences: []string{
 			gossipStatusSent:     "{node} tells {peer} which proposals and votes it holds.",

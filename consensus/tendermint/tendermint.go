@@ -204,6 +204,6 @@ func (t *Tendermint) currentRound() round { return t.messageLog.ofTerm(t.term())
 
 // fireRule notes that a rule fired. outcome selects the rule's sentence, and is 0 if there is only one. In the sentence, v
 // fills {entry} and number fills {a}.
-func (t *Tendermint) fireRule(out *consensus.Effects, rule consensus.RuleID, outcome uint8, v value, number uint32) {
+func (t *Tendermint) fireRule(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, v value, number uint32) {
 	out.Fire(rule, outcome, v.client, t.term(), number, v.seq)
 }

@@ -39,7 +39,7 @@ func (e *Event) Decode(b []byte) error {
 		T: consensus.Time(le.Uint64(b)), Term: consensus.Term(le.Uint32(b[8:])), ID: le.Uint32(b[12:]),
 		A: le.Uint32(b[16:]), B: le.Uint32(b[20:]), C: le.Uint32(b[24:]), D: le.Uint32(b[28:]),
 		Kind: Kind(b[32]), Node: consensus.NodeID(b[33]), Peer: consensus.NodeID(b[34]), Sub: b[35],
-		Rule: consensus.RuleID(le.Uint16(b[36:])), Flags: consensus.MessageFlags(b[38]),
+		Rule: consensus.RuleNumber(le.Uint16(b[36:])), Flags: consensus.MessageFlags(b[38]),
 	}
 	isKnownKind := e.Kind != None && e.Kind < kindCount
 	padding := b[39]

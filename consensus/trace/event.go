@@ -173,7 +173,7 @@ type Event struct {
 	Kind       Kind
 	Node, Peer consensus.NodeID
 	Sub        uint8
-	Rule       consensus.RuleID
+	Rule       consensus.RuleNumber
 	Flags      consensus.MessageFlags
 }
 

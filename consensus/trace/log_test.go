@@ -22,7 +22,7 @@ func anyEvent() *rapid.Generator[trace.Event] {
 			Kind: trace.Kind(rapid.IntRange(1, trace.Kinds-1).Draw(t, "Kind")),
 			Node: consensus.NodeID(rapid.Byte().Draw(t, "Node")), Peer: consensus.NodeID(rapid.Byte().Draw(t, "Peer")),
 			Sub:  rapid.Byte().Draw(t, "Sub"),
-			Rule: consensus.RuleID(rapid.Uint16().Draw(t, "Rule")), Flags: consensus.MessageFlags(rapid.Byte().Draw(t, "Flags")),
+			Rule: consensus.RuleNumber(rapid.Uint16().Draw(t, "Rule")), Flags: consensus.MessageFlags(rapid.Byte().Draw(t, "Flags")),
 		}
 	})
 }

@@ -24,7 +24,7 @@ func anyEvent(t *rapid.T, at consensus.Time) Event {
 		Node: consensus.NodeID(small("node", testNodes+1)),
 		Peer: consensus.NodeID(small("peer", testNodes+1)),
 		Sub:  uint8(small("sub", 3)),
-		Rule: consensus.RuleID(small("rule", 5)),
+		Rule: consensus.RuleNumber(small("rule", 5)),
 		Term: consensus.Term(small("term", 4)),
 		ID:   small("id", 12),
 		A:    small("a", 8),
@@ -354,7 +354,7 @@ func TestLostMessageStopsWhereItIs(t *testing.T) {
 		s.Apply(&e)
 	}
 	for id := uint32(1); id <= LostMax+5; id++ {
-		e := Event{T: at(10), Kind: Loss, ID: id, Node: 2, Peer: 1, Rule: consensus.RuleID(CauseCut)}
+		e := Event{T: at(10), Kind: Loss, ID: id, Node: 2, Peer: 1, Rule: consensus.RuleNumber(CauseCut)}
 		s.Apply(&e)
 	}
 	if len(s.Messages) != 0 || len(s.LostMessages) != LostMax {

@@ -270,7 +270,7 @@ func (p *Printer) timerName(i uint8) string {
 	return "timer " + itoa(i)
 }
 
-func (p *Printer) ruleName(id consensus.RuleID) string {
+func (p *Printer) ruleName(id consensus.RuleNumber) string {
 	if id >= 1 && int(id) <= len(p.Protocol.Rules) {
 		return p.Protocol.Rules[id-1].ID
 	}

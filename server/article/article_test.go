@@ -144,8 +144,8 @@ func TestCheck(t *testing.T) {
 		var got []string
 		for _, m := range mistakes {
 			got = append(got, strings.TrimPrefix(m.Error(), file+":"))
-			if errors.Is(m.Why, ErrDiffers) != (name == "untrue.html") {
-				t.Errorf("%s: %v: is the run another one?", name, m.Why)
+			if errors.Is(m.Err, ErrDiffers) != (name == "untrue.html") {
+				t.Errorf("%s: %v: is the run another one?", name, m.Err)
 			}
 		}
 		if !slices.EqualFunc(got, c.wrong, strings.HasPrefix) {

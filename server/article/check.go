@@ -47,10 +47,10 @@ type Run struct {
 type Mistake struct {
 	Page string
 	Line int
-	Why  error // a sentence without a full stop
+	Err  error // a sentence without a full stop
 }
 
-func (m *Mistake) Error() string { return formatAtLine(m.Page, m.Line, m.Why.Error()) }
+func (m *Mistake) Error() string { return formatAtLine(m.Page, m.Line, m.Err.Error()) }
 
 // messageRunesMax is the length at which formatAtLine truncates a text.
 const messageRunesMax = 1000

@@ -15,9 +15,9 @@ import (
 // pictureTypes are the media types of pictures, by their extension.
 var pictureTypes = map[string]string{"svg": "image/svg+xml", "png": "image/png"}
 
-// latePictureLifetime is how long a picture is kept if its drawing reached workTimeMax. Such a picture has only the title,
+// timedOutPictureLifetime is how long a picture is kept if its drawing reached workTimeMax. Such a picture has only the title,
 // perhaps because the server was busy. It is kept for a while, so that repeated requests do not repeat the work.
-const latePictureLifetime = time.Minute
+const timedOutPictureLifetime = time.Minute
 
 // lookOf returns the look that a request asks for. The error is an *answer.Refusal.
 func lookOf(r *http.Request) (Look, error) {
@@ -57,7 +57,7 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 			picture.data, err = h.config.DrawPoster(ctx, run, look)
 		}
 		if ctx.Err() != nil {
-			picture.expires = time.Now().Add(latePictureLifetime)
+			picture.expires = time.Now().Add(timedOutPictureLifetime)
 		}
 	})
 	var lookErr *poster.OptionsError
@@ -85,7 +85,7 @@ func (h *Handler) sendPicture(w http.ResponseWriter, r *http.Request, extension 
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
 	cacheControl := "public, max-age=86400, stale-while-revalidate=604800"
 	if !picture.expires.IsZero() {
-		cacheControl = "public, max-age=" + strconv.Itoa(int(latePictureLifetime.Seconds()))
+		cacheControl = "public, max-age=" + strconv.Itoa(int(timedOutPictureLifetime.Seconds()))
 	}
 	return h.sendAnswer(w, r, pictureTypes[extension], picture.data, cacheControl)
 }

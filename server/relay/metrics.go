@@ -11,9 +11,11 @@ type relayMetrics struct {
 	set *metrics.Set
 
 	roomsCreated, roomsRestored            *metrics.Counter
-	roomsEnded, roomsExpired, roomsFailed  *metrics.Counter
-	roomsEvicted                           *metrics.Counter // to free memory
-	roomsDisplaced                         *metrics.Counter // to make space for a new room
+	roomsEnded                             *metrics.Counter // rooms that ended for good while they were running
+	roomsExpired                           *metrics.Counter // sleeping rooms removed because their time was over
+	roomsFailed                            *metrics.Counter // panics while a room was created or running
+	roomsEvicted                           *metrics.Counter // rooms evicted because the relay was short of memory
+	roomsDisplaced                         *metrics.Counter // rooms removed to make space for a new room
 	framesIn, framesOut, bytesIn, bytesOut *metrics.Counter
 	storeDuration                          *metrics.PrometheusHistogram
 }

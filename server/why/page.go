@@ -67,7 +67,7 @@ func Read(dir fs.FS) (*Folder, error) {
 		}
 		return err
 	})
-	slices.SortStableFunc(f.Pages, func(a, b *Page) int { return cmp.Or(a.section()-b.section(), a.Number-b.Number) })
+	slices.SortStableFunc(f.Pages, func(a, b *Page) int { return cmp.Or(a.sortGroup()-b.sortGroup(), a.Number-b.Number) })
 	return f, err
 }
 
@@ -82,8 +82,8 @@ func (f *Folder) pageByName(name string) *Page {
 // IsFailure reports whether the page is about a failure.
 func (p *Page) IsFailure() bool { return p.Kind != pageKinds[0] }
 
-// section returns 0 for a question and 1 for a failure.
-func (p *Page) section() int {
+// sortGroup returns 0 for a question and 1 for a failure.
+func (p *Page) sortGroup() int {
 	if p.IsFailure() {
 		return 1
 	}

@@ -45,7 +45,7 @@ type choice struct {
 }
 
 type timelineItem struct {
-	At    string // a time of the run; "" for a symptom of a failure, see pageView.Seen
+	At    string // a time of the run; "" for a symptom of a failure, see pageView.Symptoms
 	Title string
 	Text  template.HTML
 }
@@ -169,13 +169,13 @@ func encodeLink(script scenario.Script, end consensus.Time) (string, error) {
 }
 
 // drawPictures adds two pictures of the figure to the site: one for phones, and one for wider screens.
-func (r *run) drawPictures(ctx context.Context, site map[string][]byte, basePath, pictureTime string) (err error) {
+func (r *run) drawPictures(ctx context.Context, files map[string][]byte, basePath, pictureTime string) (err error) {
 	f := &r.Figure
 	f.Picture, f.PictureTime = "/"+basePath, pictureTime
 	for _, width := range []int{narrowWidth, wideWidth} {
 		options := poster.Options{Moment: pictureTime, View: f.View, Lang: f.Lang, Width: width}
 		file := fmt.Sprintf("%s.%d.svg", basePath, width)
-		if site[file], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
+		if files[file], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
 			return err
 		}
 	}

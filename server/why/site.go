@@ -29,7 +29,7 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"hasPrefix": strings.HasPrefix, "breakable": withLineBreaks,
 }).ParseFS(embedded, "pages.html"))
 
-// pageLabel returns the label with a key from the file of a language, whose lines are "key = label".
+// pageLabel looks up key in LANG.txt, whose lines are "key = label". It returns "" if the key is missing.
 func pageLabel(lang, key string) string {
 	labels, _ := embedded.ReadFile(lang + ".txt")
 	_, rest, _ := strings.Cut("\n"+string(labels), "\n"+key+" = ")
@@ -46,53 +46,53 @@ func pageAddress(lang, name string) string {
 }
 
 // pageHead has the values for the <head> and the <header> of an HTML page.
-type pageHead struct{ Lang, Name, Title, About, Picture string }
+type pageHead struct{ Lang, Name, Title, Description, PreviewImagePath string }
 
 // pageView is a page in one language.
 type pageView struct {
 	pageHead
 	*Page
-	Name         string              // hides the equal fields of pageHead and Page, which would be ambiguous
-	Answer, Read string              // the conclusion of the page, and further reading
-	Notes        map[string][]string // by one of noteNames
-	Seen         []timelineItem      // the symptoms of a failure
-	First        *run                // the run that the page begins with
-	Pair         []run               // for a failure: the first run and the cure
-	Variants     []*run
-	Controls     []Link // the rules, options and operations in the playground
-	Related      []Link
+	Name                       string // shadows pageHead.Name and Page.Name, so that .Name is not ambiguous
+	Conclusion, FurtherReading string
+	Notes                      map[string][]string // the key is one of noteNames
+	Symptoms                   []timelineItem      // only on a page about a failure
+	FirstRun                   *run
+	Comparison                 []run // for a failure: the failing run and the fixed run, shown side by side
+	Variants                   []*run
+	PlaygroundLinks            []Link // the rules, options and operations in the playground
+	Related                    []Link
 }
 
-// Site returns the files of all pages by their paths. It does not check their claims; Check does that.
+// BuildSite returns the files of all pages by their paths. It does not check their claims; Check does that.
 //
 //	why/index.html, why/zh.html            the overview in each language
 //	why/words.html, why/zh/words.html      the glossary
 //	why/wipe.html, why/zh/wipe.html        a page
 //	why/wipe.png                           the preview picture for links to the page
-//	why/wipe.run.640.svg                   the picture of a run until its figure starts; also as .320.svg
-func (f *Folder) Site(ctx context.Context) (map[string][]byte, error) {
-	site := map[string][]byte{}
+//	why/wipe.run.640.svg                   the placeholder image shown while a figure loads; also as .320.svg
+func (f *Folder) BuildSite(ctx context.Context) (map[string][]byte, error) {
+	files := map[string][]byte{}
 	if len(f.Pages) == 0 {
-		return site, nil
+		return files, nil
 	}
 	for _, lang := range texts.Codes() {
 		var views []*pageView
 		for _, p := range f.Pages {
-			v, err := f.addPage(ctx, site, p, lang)
+			v, err := f.addPage(ctx, files, p, lang)
 			if err != nil {
 				return nil, fmt.Errorf("make the page %s: %w", pageAddress(lang, p.Name), err)
 			}
 			views = append(views, v)
 		}
-		if err := f.addOverviewAndGlossary(site, views, lang); err != nil {
+		if err := f.addOverviewAndGlossary(files, views, lang); err != nil {
 			return nil, err
 		}
 	}
-	return site, nil
+	return files, nil
 }
 
 // addPage adds a page and its pictures.
-func (f *Folder) addPage(ctx context.Context, site map[string][]byte, page *Page, lang string) (*pageView, error) {
+func (f *Folder) addPage(ctx context.Context, files map[string][]byte, page *Page, lang string) (*pageView, error) {
 	parsed, mistakes := lesson.Parse(page.Name, page.files, lang)
 	if len(mistakes) > 0 {
 		return nil, mistakes[0]
@@ -100,23 +100,23 @@ func (f *Folder) addPage(ctx context.Context, site map[string][]byte, page *Page
 	if problems := f.unmetRequirements(page); len(problems) > 0 {
 		return nil, errors.New(problems[0])
 	}
-	file := pageAddress(lang, page.Name)[1:]
+	basePath := pageAddress(lang, page.Name)[1:]
 	view := &pageView{
-		pageHead: pageHead{lang, page.Name, parsed.Text.Title, parsed.Text.About, "/" + file + ".png"},
-		Page:     page, Name: page.Name, Answer: parsed.Text.Summary, Read: parsed.Text.PaperSection,
+		pageHead: pageHead{lang, page.Name, parsed.Text.Title, parsed.Text.About, "/" + basePath + ".png"},
+		Page:     page, Name: page.Name, Conclusion: parsed.Text.Summary, FurtherReading: parsed.Text.PaperSection,
 		Notes: page.notesByLanguage[lang],
 	}
 	for _, steps := range lessons.StepsByRun(parsed) {
 		r, err := page.playRun(ctx, parsed, steps, lang)
 		if err == nil {
-			err = view.addRun(ctx, site, r)
+			err = view.addRun(ctx, files, r)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	view.Seen = parseSymptoms(view.Notes["seen"])
-	view.Controls = page.controlLinks(lang, view.First.Figure)
+	view.Symptoms = parseSymptoms(view.Notes["seen"])
+	view.PlaygroundLinks = page.playgroundLinks(lang, view.FirstRun.Figure)
 	for _, name := range page.RelatedNames {
 		view.Related = append(view.Related, Link{f.pageByName(name).title(lang), pageAddress(lang, name)})
 	}
@@ -124,8 +124,8 @@ func (f *Folder) addPage(ctx context.Context, site map[string][]byte, page *Page
 	if err != nil {
 		return nil, err
 	}
-	site[file+".png"] = preview
-	return view, renderPage(site, "page", view.pageHead, view)
+	files[basePath+".png"] = preview
+	return view, renderPage(files, "page", view.pageHead, view)
 }
 
 // parseSymptoms reads lines of the form "title | text".
@@ -137,8 +137,9 @@ func parseSymptoms(lines []string) (symptoms []timelineItem) {
 	return symptoms
 }
 
-// controlLinks returns a link for each control that the page explains. It opens a figure's run in the playground.
-func (p *Page) controlLinks(lang string, f figure) (links []Link) {
+// playgroundLinks returns a link for each rule, option and operation that the page explains. Each link opens the run of
+// a figure in the playground.
+func (p *Page) playgroundLinks(lang string, f figure) (links []Link) {
 	for _, id := range p.Explains {
 		label, _ := texts.Translate(lang, controlLabel(p.protocol(), id))
 		if slices.ContainsFunc(p.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
@@ -151,11 +152,11 @@ func (p *Page) controlLinks(lang string, f figure) (links []Link) {
 
 // drawPreview returns the PNG that chats show for a link to the page.
 func (v *pageView) drawPreview(ctx context.Context) ([]byte, error) {
-	moment, err := poster.FindMoment(ctx, &v.First.markedScript, poster.Options{Lang: v.Lang}, poster.LocalBudget)
+	moment, err := poster.FindMoment(ctx, &v.FirstRun.markedScript, poster.Options{Lang: v.Lang}, poster.LocalBudget)
 	if err != nil {
 		return nil, err
 	}
-	moment.Title, moment.Description = v.Title, v.About
+	moment.Title, moment.Description = v.Title, v.Description
 	return raster.Card(moment, v.Page.title(texts.English))
 }
 
@@ -165,36 +166,37 @@ func (p *Page) title(lang string) string {
 	return l.Text.Title
 }
 
-// addRun adds a run to First, Pair or Variants, and draws its pictures.
-func (v *pageView) addRun(ctx context.Context, site map[string][]byte, r *run) error {
-	file := pageAddress(v.Lang, v.Name)[1:] + "." + r.Name
-	if v.IsFailure() && (v.First == nil || r.Name == cureRunName) {
-		if err := v.addToPair(ctx, site, file+"-end", *r); err != nil {
+// addRun stores the first run in FirstRun and later ones in Variants, and draws their pictures. On a page about a
+// failure, the first run is also copied to Comparison, and the fixed run goes only there.
+func (v *pageView) addRun(ctx context.Context, files map[string][]byte, r *run) error {
+	basePath := pageAddress(v.Lang, v.Name)[1:] + "." + r.Name
+	if v.IsFailure() && (v.FirstRun == nil || r.Name == cureRunName) {
+		if err := v.addToComparison(ctx, files, basePath+"-end", *r); err != nil {
 			return err
 		}
-		r.Timeline = nil // the pair shows it
+		r.Timeline = nil // the comparison shows it
 	}
 	switch {
-	case v.First == nil:
-		v.First = r
+	case v.FirstRun == nil:
+		v.FirstRun = r
 	case r.Name == cureRunName:
 		return nil
 	default:
 		v.Variants = append(v.Variants, r)
 	}
-	return r.drawPictures(ctx, site, file, r.Figure.From)
+	return r.drawPictures(ctx, files, basePath, r.Figure.From)
 }
 
-// addToPair adds a copy of a failure's run or of its cure to Pair. The two are shown side by side, with pictures of their ends.
-func (v *pageView) addToPair(ctx context.Context, site map[string][]byte, basePath string, r run) error {
+// addToComparison adds a copy of the failing run or of the fixed run to Comparison, with pictures of its end.
+func (v *pageView) addToComparison(ctx context.Context, files map[string][]byte, basePath string, r run) error {
 	r.Figure.ID += "-end"
 	if r.Choices != nil {
 		r.Timeline = append([]timelineItem{r.outcome}, r.Timeline...)
 	}
-	if err := r.drawPictures(ctx, site, basePath, r.Figure.Until); err != nil {
+	if err := r.drawPictures(ctx, files, basePath, r.Figure.Until); err != nil {
 		return err
 	}
-	v.Pair = append(v.Pair, r)
+	v.Comparison = append(v.Comparison, r)
 	return nil
 }
 
@@ -218,30 +220,31 @@ func groupPages(views []*pageView) (groups []pageGroup) {
 	return groups
 }
 
-func (f *Folder) addOverviewAndGlossary(site map[string][]byte, views []*pageView, lang string) error {
-	overview := pageHead{lang, "", pageLabel(lang, "overview"), pageLabel(lang, "overview.about"), views[0].Picture}
-	if err := renderPage(site, "overview", overview, groupPages(views)); err != nil {
+func (f *Folder) addOverviewAndGlossary(files map[string][]byte, views []*pageView, lang string) error {
+	imagePath := views[0].PreviewImagePath
+	overview := pageHead{lang, "", pageLabel(lang, "overview"), pageLabel(lang, "overview.about"), imagePath}
+	if err := renderPage(files, "overview", overview, groupPages(views)); err != nil {
 		return err
 	}
 	tables, err := f.glossaryTables(lang)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", glossaryFile, err)
 	}
-	glossary := pageHead{lang, "words", pageLabel(lang, "words.title"), pageLabel(lang, "words.about"), views[0].Picture}
-	return renderPage(site, "words", glossary, tables)
+	glossary := pageHead{lang, "words", pageLabel(lang, "words.title"), pageLabel(lang, "words.about"), imagePath}
+	return renderPage(files, "words", glossary, tables)
 }
 
 // renderPage adds an HTML page to the site. Its template gets the head, and the content as Body.
-func renderPage(site map[string][]byte, templateName string, h pageHead, content any) error {
+func renderPage(files map[string][]byte, templateName string, h pageHead, content any) error {
 	var page bytes.Buffer
 	err := templates.ExecuteTemplate(&page, templateName, struct {
 		pageHead
 		Body any
 	}{h, content})
-	file := pageAddress(h.Lang, h.Name)[1:]
-	if file == "why" {
-		file += "/index"
+	basePath := pageAddress(h.Lang, h.Name)[1:]
+	if basePath == "why" {
+		basePath += "/index"
 	}
-	site[file+".html"] = page.Bytes()
+	files[basePath+".html"] = page.Bytes()
 	return err
 }

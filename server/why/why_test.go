@@ -119,7 +119,7 @@ func TestMistakes(t *testing.T) {
 func TestSite(t *testing.T) {
 	f, _ := changed(t, "kafka", "title: Kafka's", "title: <Kafka>'s")
 	f.glossaryText = "page | en | zh | Kafka\ntable | Things | 概念 | https://kafka.example\nkafka | Term | 任期 | leader epoch\n"
-	site, err := f.Site(t.Context())
+	site, err := f.BuildSite(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

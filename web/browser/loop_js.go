@@ -44,7 +44,7 @@ type browser struct {
 	renderedHighlights   string            // the highlighted lines of the pseudocode
 	renderedTopRules     consensus.RuleSet // the rules that are at the top of the list
 	renderedLinkedOption string            // the option that a link has named
-	renderedOpenRule     consensus.RuleID
+	renderedOpenRule     consensus.RuleNumber
 	renderedReplayRule   string      // the rule whose replay buttons are shown
 	feedCursor           view.Cursor // the moment whose lines of the feed were scrolled into view
 	popoverKind          string      // "" if no popover is open

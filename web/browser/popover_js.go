@@ -77,7 +77,7 @@ func (b *browser) positionPopover(popover js.Value) {
 	overflowsRight := left+width > ringW-popoverMargin
 	fitsOuterLeft := x < ringW/2 && x-offset-width > popoverMargin
 	switch kind := b.page.Popover.Kind; {
-	case kind == page.PopoverBranches, kind == page.PopoverScenarios, kind == page.PopoverNew: // above their buttons
+	case kind == page.PopoverBranches, kind == page.PopoverScenarios, kind == page.PopoverNewRun: // above their buttons
 		left, top = ringW-width-popoverIndent, ringH-height-popoverMargin
 	case x < 0: // the object is not on the ring: cover neither the ring nor the settings
 		drawerRight := b.document.Call("getElementById", "drawer").Call("getBoundingClientRect").Get("right").Float()
@@ -105,7 +105,7 @@ func keepInside(position, popoverSize, areaSize float64) float64 {
 func (b *browser) popoverNodeCircle() (x, y, radius float64) {
 	id := consensus.None
 	switch b.page.Popover.Kind {
-	case page.PopoverNode, page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
+	case page.PopoverNode, page.PopoverOperations, page.PopoverAddNode, page.PopoverVoters:
 		id = b.page.Side().Selected.Node
 	case page.PopoverPeerChoice:
 		id = b.page.Popover.Node

@@ -93,7 +93,7 @@ func (b *browser) newRing(side int, surface js.Value) *scene.RingPainter {
 	events.Menu = func(pick view.Pick, x, y float64) {
 		at := toSurface(x, y)
 		p.ChooseOnSide(side, pick, at.X, at.Y)
-		p.Popover.Symbol = b.painters.sides[side].ring.Tooltip(at)
+		p.Popover.SymbolExplanation = b.painters.sides[side].ring.Tooltip(at)
 		b.afterInput()
 	}
 	surface.Call("addEventListener", "pointerdown", callback.Func(func(args []js.Value) {

@@ -100,7 +100,7 @@ var sequels = map[string]string{"raft-liar": "tendermint-liar"}
 
 // sequel returns the name and the title of the scenario that follows the open one in the library.
 func sequel(p *page.Page) (name, title string) {
-	current := p.Share.ExampleName()
+	current := p.Share.ScenarioName()
 	next, hasFixedSequel := sequels[current]
 	for i := 1; i < len(p.Library); i++ {
 		if p.Library[i].Name == next || !hasFixedSequel && p.Library[i-1].Name == current {

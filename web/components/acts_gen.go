@@ -63,7 +63,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.AddAttrInterface("title", c.SequelTitle)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.OpenExample(c.Sequel) },
+				Func:      func(event vugu.DOMEvent) { c.OpenScenario(c.Sequel) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			{
@@ -323,7 +323,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(T("acts.new"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.TogglePopover(popoverNew) },
+					Func:      func(event vugu.DOMEvent) { c.TogglePopover(popoverNewRun) },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}

@@ -12,8 +12,7 @@ import (
 	"parley/web/texts"
 )
 
-// Card shows a step of a lesson, or a question of the quiz or of a live room. A story is a lesson that explains a run
-// which a search has found.
+// Card shows a step of a lesson, or a question of the quiz or of a live room.
 type Card struct {
 	*page.Page
 	Open        bool
@@ -22,7 +21,7 @@ type Card struct {
 
 	// The header.
 	Heading      string   // names the lesson and its part
-	LeaveLabel   string   // the label of the button that leaves a story; "" in other lessons
+	LeaveLabel   string   // the label of the button that leaves a story (a lesson about a run that a search found), or ""
 	ProgressText string   // the current step and the number of steps, as a sentence
 	StepStates   []string // for each step: "done", "now" or ""
 

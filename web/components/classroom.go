@@ -190,7 +190,7 @@ func (c *Card) addClientTotals(s *player.Side) {
 		c.Hints = []string{
 			texts.Get("play.acknowledged", "n", strconv.Itoa(metrics.Answered)),
 			texts.Get("play.lost", "n", strconv.Itoa(metrics.LostWrites)),
-			texts.Get("play.outage", "time", view.FormatMillis(metrics.LongestOutage)),
+			texts.Get("play.outage", "time", view.FormatDurationTruncated(metrics.LongestOutage)),
 		}
 	}
 }

@@ -69,7 +69,7 @@ func newClients(p *page.Page) Clients {
 	}
 	c.Numbers = clientTotals(&history)
 	if history.Lanes != nil {
-		c.LanesCaption = texts.Get("seen.lanes", "span", view.FormatMillis(history.Span))
+		c.LanesCaption = texts.Get("seen.lanes", "span", view.FormatDurationTruncated(history.Span))
 	}
 	for _, l := range history.Lanes {
 		lane := Lane{Client: s.Run.Name(l.Client)}
@@ -91,7 +91,7 @@ func clientTotals(history *view.ClientHistory) []Number {
 		{view.FormatInt(int64(history.Answered)), texts.Get("seen.answered"), texts.Get("metric.done.says"), ""},
 		{view.FormatInt(int64(history.LostWrites)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), lostState},
 		{view.FormatInt(int64(history.GivenUp)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
-		{view.FormatMillis(history.LongestOutage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
+		{view.FormatDurationTruncated(history.LongestOutage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
 	}
 }
 

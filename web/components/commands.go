@@ -103,7 +103,7 @@ func (c *Commands) fillForm(p *page.Page, command *consensus.CommandInfo) {
 	for i := range command.Params {
 		info := &command.Params[i]
 		param := Param{
-			ID: "param-" + info.Name, Label: view.Label(texts.Say(info.Name)), Description: texts.Say(info.Description),
+			ID: "param-" + info.Name, Label: view.Capitalize(texts.Say(info.Name)), Description: texts.Say(info.Description),
 			IsFlag: info.Kind == consensus.ParamFlag, Field: p.Forms.Param(info),
 		}
 		if info.Keyword != "" {
@@ -129,14 +129,14 @@ func (c *Commands) fillContents(s *player.Side) {
 // addReadModes lists the read modes. The name of each choice is the index of its option. Reads through the log need no
 // option, and have the name "".
 func (c *Commands) addReadModes(s *player.Side) {
-	if s.Run.Protocol.OptionFor(consensus.ChoosesReads) < 0 {
+	if s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeReadMode) < 0 {
 		return
 	}
 	chosenMode := s.Run.ReadOption(s.State())
 	c.ReadModes = []Choice{{"", texts.Get("store.reads.log"), chosenMode < 0}}
 	c.ReadModeTradeoff = texts.Get("store.reads.log.says")
 	for i, o := range s.Run.Protocol.Options {
-		if o.Purpose == consensus.ChoosesReads {
+		if o.Purpose == consensus.PurposeReadMode {
 			c.ReadModes = append(c.ReadModes, Choice{strconv.Itoa(i), texts.Say(o.Label), i == chosenMode})
 		}
 		if i == chosenMode {
@@ -150,7 +150,7 @@ func (c *Commands) ChooseReadMode(name string) {
 	s := c.Side()
 	option, value := parseIndex(s.Run.Protocol.Options, name), int64(1)
 	if name == "" {
-		option, value = s.Run.Protocol.OptionFor(consensus.ChoosesReads), 0
+		option, value = s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeReadMode), 0
 	}
 	c.SetOptions(s.Run.OptionsWith(s.State(), option, value))
 }

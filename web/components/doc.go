@@ -18,7 +18,7 @@
 //	rules.go      the rules and their switches
 //	hunt.go       the search for a run that shows why a rule is needed
 //	code.go       the pseudocode
-//	lexicon.go    the words of an algorithm, beside those of another
+//	glossary.go   the terms of an algorithm, beside those of another
 //	commands.go   the form that sends commands to the machine, and the answers
 //	clients.go    what clients saw, and whether a single machine could have answered like this
 //	compare.go    two runs side by side: metrics and words (verdict.go: which recovered sooner, and why)

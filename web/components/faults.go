@@ -69,7 +69,7 @@ func (c *Popover) addRunningNodeButtons(p *page.Page, id consensus.NodeID) {
 // addPause offers to suspend a client or a node for a duration. Afterwards it continues where it stopped.
 func (c *Popover) addPause(id consensus.NodeID, d consensus.Duration) {
 	pause := scenario.Action{Kind: scenario.Pause, Node: id, Value: int64(d)}
-	c.addAction("pause", pause, "process", id.String(), "time", view.FormatSpan(d))
+	c.addAction("pause", pause, "process", id.String(), "time", view.FormatDuration(d))
 }
 
 // addPeerFaults offers the faults that need other nodes: cut network links, and lies.
@@ -132,7 +132,8 @@ func (c *Popover) fillMessage(p *page.Page) {
 		c.addButton("drop", "d", func() { p.DropMessage(id) }).Class = "danger"
 		c.addAction("duplicate", scenario.Action{Kind: scenario.Copy, Message: id})
 		const delay = 50 * consensus.Millisecond
-		c.addAction("delay", scenario.Action{Kind: scenario.Hold, Message: id, Value: int64(delay)}, "time", view.FormatSpan(delay))
+		c.addAction("delay", scenario.Action{Kind: scenario.Hold, Message: id, Value: int64(delay)},
+			"time", view.FormatDuration(delay))
 	}
 	c.addButton("inspect", "", p.Inspect)
 }
@@ -213,7 +214,7 @@ func (c *Popover) addPartitionPresets(p *page.Page) {
 			continue
 		}
 		groupsText := formatGroups(g...)
-		c.addButton(preset.name, "", func() { p.PartitionBy(preset.split) }, "groups", groupsText).Aside = groupsText
+		c.addButton(preset.name, "", func() { p.PartitionBy(preset.split) }, "groups", groupsText).SecondaryText = groupsText
 	}
 }
 
@@ -247,7 +248,7 @@ func lieSection(p *page.Page, id consensus.NodeID) Section {
 		title, description := s.Run.LieTitle(lie)
 		isActive := lie != consensus.Honest && (view.Audience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
 		lies.Buttons = append(lies.Buttons, Button{
-			Name: lie.String(), Label: title, Aside: description, Pressed: isActive, Do: func() { p.StartLying(lie) },
+			Name: lie.String(), Label: title, SecondaryText: description, Pressed: isActive, Do: func() { p.StartLying(lie) },
 		})
 	}
 	if n.Lies != nil {

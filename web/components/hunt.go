@@ -16,7 +16,7 @@ type Hunt struct {
 	Shown, Running, CanOpen             bool
 	SafetySearchLabel, StallSearchLabel string // the labels of the buttons that start a search; "" hides a button
 	Status                              string
-	ShortestExample                     string // the name of the library's shortest such run; "" if there is none
+	ShortestScenario                    string // the name of the library's shortest such run; "" if there is none
 
 	ExploreStatus string // the progress of the exhaustive search, or why it is not possible
 	ExploreLabel  string // the label of the button that starts or stops it, or opens its result; "" hides it
@@ -41,7 +41,7 @@ func newHunt(p *page.Page) Hunt {
 	if h := p.Hunter.Hunt(); h != nil {
 		c.Shown, c.Running = true, h.Running
 		c.CanOpen = h.Script != "" && !h.Running
-		c.ShortestExample = p.Hunter.ShortestExample()
+		c.ShortestScenario = p.Hunter.ShortestScenario()
 		c.offerSearches(p)
 		c.fillProgress(p, h)
 	}
@@ -111,7 +111,7 @@ func (c *Hunt) fillExploration(e *search.Exploration) {
 	default:
 		c.ExploreStatus = texts.Get("every.safe", "states", states, "events", strconv.Itoa(int(e.Depth)))
 	}
-	if e.Done && e.Script == "" && c.Hunter.ShortestExample() != "" {
+	if e.Done && e.Script == "" && c.Hunter.ShortestScenario() != "" {
 		c.ExploreStatus = texts.Join(c.ExploreStatus, texts.Get("every.longer"))
 	}
 }

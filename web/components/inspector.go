@@ -51,14 +51,14 @@ func nodeList(p *page.Page) PickList {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		button := Button{
-			Name: "node", Label: s.Run.Name(n.ID), Aside: texts.Get("scene.down"), Do: func() { p.ChooseNode(n.ID) },
+			Name: "node", Label: s.Run.Name(n.ID), SecondaryText: texts.Get("scene.down"), Do: func() { p.ChooseNode(n.ID) },
 		}
 		if n.Up {
-			button.Aside = texts.Get("inspect.role", "role", s.Run.RoleName(n.Role),
+			button.SecondaryText = texts.Get("inspect.role", "role", s.Run.RoleName(n.Role),
 				"termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
 		}
 		if n.Up && n.Term == 0 && s.Run.LacksRoles() {
-			button.Aside = s.Run.RoleName(n.Role)
+			button.SecondaryText = s.Run.RoleName(n.Role)
 		}
 		list.Buttons = append(list.Buttons, button)
 	}
@@ -83,7 +83,7 @@ func flightList(p *page.Page, to consensus.NodeID) PickList {
 		id := f.ID
 		list.Buttons = append(list.Buttons, Button{
 			Name: "message", Label: s.Run.MessageName(f.Kind), Do: func() { p.ChooseMessage(id) },
-			Aside: texts.Get("inspect.way", "from", s.Run.Name(f.From), "to", s.Run.Name(f.To)),
+			SecondaryText: texts.Get("inspect.way", "from", s.Run.Name(f.From), "to", s.Run.Name(f.To)),
 		})
 	}
 	if len(flights) == 0 {

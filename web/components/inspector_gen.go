@@ -209,7 +209,7 @@ func (c *Inspector) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									vgn.SetInnerHTML(p.Label)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "aside"}}}
 									vgparent.AppendChild(vgn)
-									vgn.SetInnerHTML(p.Aside)
+									vgn.SetInnerHTML(p.SecondaryText)
 								}
 							}
 						}

@@ -80,7 +80,7 @@ func (row *SeatRow) adaptToOwnEngines(s frame.Seat) {
 func formatLatency(micros uint32) string {
 	const microsPerMilli = 1000
 	millis := (consensus.Duration(micros) + microsPerMilli/2) / microsPerMilli
-	return view.FormatSpan(max(1, millis) * consensus.Millisecond)
+	return view.FormatDuration(max(1, millis) * consensus.Millisecond)
 }
 
 // addButtons adds the buttons with which this member can take, release or assign the seat.

@@ -17,7 +17,7 @@ func (c *Popover) addNodeTabs(p *page.Page) {
 	}
 	onFaultsPage := p.Popover.Kind == page.PopoverNode
 	showFaults := func() { p.ShowPopoverPage(page.PopoverNode) }
-	showOperations := func() { p.ShowPopoverPage(page.PopoverOperate) }
+	showOperations := func() { p.ShowPopoverPage(page.PopoverOperations) }
 	c.Tabs = []Button{
 		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: onFaultsPage, Do: showFaults},
 		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !onFaultsPage, Do: showOperations},
@@ -32,7 +32,7 @@ func (c *Popover) beginOperatorPage(p *page.Page, kind string) bool {
 	if c.Open {
 		c.Kind, c.Title = kind, page.NodeTitle(s, s.Selected.Node)
 		c.addNodeTabs(p)
-		c.Question = questionLink(p, questionIDByPage[kind])
+		c.QuestionLink = questionLink(p, questionIDByPage[kind])
 	}
 	return c.Open
 }
@@ -45,7 +45,8 @@ func (c *Popover) addOperation(kind int, id consensus.NodeID) *Button {
 	p := c.Page
 	info := &p.Side().Run.Protocol.Operations[kind]
 	b := Button{
-		Name: info.Name, Label: texts.Say(info.Label), Aside: texts.Say(info.Description), Description: texts.Say(info.Source),
+		Name: info.Name, Label: texts.Say(info.Label),
+		SecondaryText: texts.Say(info.Description), Description: texts.Say(info.Source),
 		Do: func() { p.Operate(consensus.Operation{Kind: uint8(kind), Node: id}) },
 	}
 	if info.Unsafe {
@@ -55,8 +56,8 @@ func (c *Popover) addOperation(kind int, id consensus.NodeID) *Button {
 	return &c.Buttons[len(c.Buttons)-1]
 }
 
-// fillOperate lists what an operator can do with the selected node, and with the cluster.
-func (c *Popover) fillOperate(p *page.Page) {
+// fillOperations lists what an operator can do with the selected node, and with the cluster.
+func (c *Popover) fillOperations(p *page.Page) {
 	if !c.beginOperatorPage(p, "operate") {
 		return
 	}
@@ -79,8 +80,8 @@ func (c *Popover) fillOperate(p *page.Page) {
 			b.Label = texts.Get("pop.hand-over", "label", b.Label, "node", to.String())
 		}
 	}
-	c.addButton("add", "", func() { p.ShowPopoverPage(page.PopoverAdd) }).Aside = texts.Get("pop.add.says")
-	c.addButton("voters", "", func() { p.ShowPopoverPage(page.PopoverVoters) }).Aside = texts.Get("pop.voters.says")
+	c.addButton("add", "", func() { p.ShowPopoverPage(page.PopoverAddNode) }).SecondaryText = texts.Get("pop.add.says")
+	c.addButton("voters", "", func() { p.ShowPopoverPage(page.PopoverVoters) }).SecondaryText = texts.Get("pop.voters.says")
 	addMatching(func(o *consensus.OperationInfo) bool { return o.ChangesMembers })
 	addMatching(func(o *consensus.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
 }
@@ -101,8 +102,8 @@ func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Members
 	return id
 }
 
-// fillAdd asks what a new node should be.
-func (c *Popover) fillAdd(p *page.Page) {
+// fillAddNode asks what a new node should be.
+func (c *Popover) fillAddNode(p *page.Page) {
 	if !c.beginOperatorPage(p, "add") {
 		return
 	}
@@ -151,7 +152,7 @@ func (c *Popover) addVoterToggles(p *page.Page) {
 // addLeaveJointSetting adds the option that decides how a joint configuration ends, if the algorithm has it.
 func (c *Popover) addLeaveJointSetting(p *page.Page) {
 	s := p.Side()
-	if i := s.Run.Protocol.OptionFor(consensus.LeavesJoint); i >= 0 {
+	if i := s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeAutoLeaveJoint); i >= 0 {
 		label, description := s.Run.OptionLabel(i)
 		const on, off = 1, 0
 		addSetting(c, "option", []int64{on, off}, s.Option(i), func(v int64) (string, scenario.Action) {

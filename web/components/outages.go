@@ -81,7 +81,7 @@ func newOutages(p *page.Page, titles [2]string, first, second *view.Metrics) Out
 func newOutageBar(title string, o *view.Outage, fullWidth consensus.Duration) OutageBar {
 	bar := OutageBar{Title: title, Total: texts.Get("outage.open")}
 	if o.Served {
-		bar.Total = formatSpan(o.Total())
+		bar.Total = formatRoundedDuration(o.Total())
 	}
 	percentOf := func(d consensus.Duration) string { return formatPercent(float64(d) / float64(fullWidth)) }
 	var offset consensus.Duration
@@ -99,7 +99,7 @@ func formatPhaseDuration(d consensus.Duration) string {
 	if d == 0 {
 		return texts.Get("metric.none")
 	}
-	return formatSpan(d)
+	return formatRoundedDuration(d)
 }
 
 // fillProgress describes how far the measurements are, and labels the button that starts or continues them.
@@ -129,7 +129,7 @@ func (c *Outages) fillPickedSeed(results *search.FailoverResults) {
 func (c *Outages) addPlots(results *search.FailoverResults, titles [2]string) {
 	bySide := [2][]view.Outage{results.Outages(0)[:c.FinishedSeeds], results.Outages(1)[:c.FinishedSeeds]}
 	shortest, longest := outageRange(bySide)
-	c.AxisMin, c.AxisMax = formatSpan(max(0, shortest)), formatSpan(longest)
+	c.AxisMin, c.AxisMax = formatRoundedDuration(max(0, shortest)), formatRoundedDuration(longest)
 	for side, outages := range bySide {
 		plot := PlotView{
 			Plot: view.NewPlot(outages, shortest, longest), Title: titles[side],
@@ -147,7 +147,8 @@ func (v *PlotView) describeSpread() string {
 		return texts.Get("trials.none", "side", v.Title)
 	}
 	text := texts.Get("trials.spread", "side", v.Title,
-		"median", formatSpan(v.MedianTime), "low", formatSpan(v.LowTime), "high", formatSpan(v.HighTime))
+		"median", formatRoundedDuration(v.MedianTime), "low", formatRoundedDuration(v.LowTime),
+		"high", formatRoundedDuration(v.HighTime))
 	if v.UnservedRuns > 0 {
 		return texts.Join(text, texts.Count("trials.missing", v.UnservedRuns))
 	}
@@ -191,7 +192,7 @@ func formatClientWait(failover frame.Failover) string {
 	if failover.UntilAnswer < 0 {
 		return texts.Get("metric.none")
 	}
-	return formatSpan(failover.UntilAnswer)
+	return formatRoundedDuration(failover.UntilAnswer)
 }
 
 // OpenDot opens the run whose dot was clicked.

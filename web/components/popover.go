@@ -14,21 +14,24 @@ import (
 	"parley/web/view"
 )
 
-// Popover is the small panel beside what was clicked.
+// Popover is the floating panel for a clicked object or button. Each kind fills only the fields that it needs.
 type Popover struct {
 	*page.Page
-	Open                     bool
-	Kind, Title, Description string
-	Details                  []string // lines below Description: what the selected object waits for, or stores
-	Tabs                     []Button // the pages of a node's menu
-	Buttons                  []Button
-	Sections                 []Section
-	Settings                 []Setting
-	VariantRows              []VariantRow
-	Findings                 []string // the sentences below VariantRows
-	Keys                     []page.KeyHelp
-	Question                 QuestionLink // the link below a page of operations
-	Legend                   []scene.LegendRow
+	Open bool
+	// Kind selects the layout: "node", "message", "link", "link-to", "partition", "lie", "looked" (a description of the
+	// selected object), "operate", "add", "voters", "variants", "new", "branches", "scenarios", "traces", "help" or "legend".
+	Kind               string
+	Title, Description string
+	Details            []string // lines below Description: what the selected object waits for, or stores
+	Tabs               []Button // the pages of a node's menu
+	Buttons            []Button
+	Sections           []Section
+	Settings           []Setting
+	VariantRows        []VariantRow
+	Findings           []string // the sentences below VariantRows
+	Shortcuts          []page.KeyHelp
+	QuestionLink       QuestionLink // the link to a /why page, shown below a node's operations
+	Legend             []scene.LegendRow
 }
 
 // Section is a part of a long list of buttons.
@@ -37,11 +40,11 @@ type Section struct {
 	Buttons []Button
 }
 
-// nodesShown is the largest cluster that the form offers. The template cannot import the constant.
-const nodesShown = scenario.ShownNodesMax
+// formNodesMax is the largest cluster that the form offers. The template cannot import the constant.
+const formNodesMax = scenario.ShownNodesMax
 
-// Submit starts a new run with the values of the form.
-func (c *Popover) Submit(event vugu.DOMEvent) {
+// SubmitNewRun starts a new run with the values of the form.
+func (c *Popover) SubmitNewRun(event vugu.DOMEvent) {
 	event.PreventDefault()
 	c.NewRun()
 }
@@ -55,10 +58,10 @@ func newPopover(p *page.Page) Popover {
 	switch p.Popover.Kind {
 	case page.PopoverNode:
 		c.fillNode(p)
-	case page.PopoverOperate:
-		c.fillOperate(p)
-	case page.PopoverAdd:
-		c.fillAdd(p)
+	case page.PopoverOperations:
+		c.fillOperations(p)
+	case page.PopoverAddNode:
+		c.fillAddNode(p)
 	case page.PopoverVoters:
 		c.fillVoters(p)
 	case page.PopoverClient:
@@ -79,7 +82,7 @@ func newPopover(p *page.Page) Popover {
 		c.fillLie(p)
 	case page.PopoverVariants:
 		c.fillVariants(p)
-	case page.PopoverNew:
+	case page.PopoverNewRun:
 		c.Kind, c.Title, c.Description = "new", texts.Get("setup.title"), texts.Get("setup.says", "seed", seedText(p))
 	case page.PopoverBranches:
 		c.fillBranches(p)
@@ -88,14 +91,14 @@ func newPopover(p *page.Page) Popover {
 	case page.PopoverTraces:
 		c.fillTraces(p)
 	case page.PopoverHelp:
-		c.Kind, c.Title, c.Description, c.Keys = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
+		c.Kind, c.Title, c.Description, c.Shortcuts = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
 	case page.PopoverLegend:
 		c.fillLegend(p)
 	default:
 		c.Open = false
 	}
-	if p.Popover.Symbol != "" {
-		c.Description = p.Popover.Symbol
+	if p.Popover.SymbolExplanation != "" {
+		c.Description = p.Popover.SymbolExplanation
 	}
 	return c
 }
@@ -125,32 +128,33 @@ func (c *Popover) fillLegend(p *page.Page) {
 // seedText returns the seed of the run that is shown.
 func seedText(p *page.Page) string { return strconv.FormatUint(p.Side().Run.Setup.Seed, 10) }
 
-// addButton adds a button whose label is the text pop.NAME and whose explanation is the text pop.NAME.says. args are the
-// names and values of their placeholders.
-func (c *Popover) addButton(name, shortcut string, do func(), args ...string) *Button {
+// addButton adds a button whose label is the text pop.NAME and whose explanation is the text pop.NAME.says.
+// placeholders has the names and values for these texts, in turn.
+func (c *Popover) addButton(name, shortcut string, do func(), placeholders ...string) *Button {
 	c.Buttons = append(c.Buttons, Button{
-		Name: name, Label: texts.Get("pop."+name, args...), Description: texts.Get("pop."+name+".says", args...),
+		Name: name, Label: texts.Get("pop."+name, placeholders...), Description: texts.Get("pop."+name+".says", placeholders...),
 		Shortcut: shortcut, Do: do,
 	})
 	return &c.Buttons[len(c.Buttons)-1]
 }
 
 // addAction is addButton for a button that applies an action, and has no shortcut.
-func (c *Popover) addAction(name string, a scenario.Action, args ...string) *Button {
+func (c *Popover) addAction(name string, a scenario.Action, placeholders ...string) *Button {
 	p := c.Page
-	return c.addButton(name, "", func() { p.Act(a) }, args...)
+	return c.addButton(name, "", func() { p.Act(a) }, placeholders...)
 }
 
-// disableAll disables all buttons and settings that would change the run.
-func (c *Popover) disableAll(why string) {
+// disableAll disables all buttons and settings that would change the run. It leaves the Inspect button and the
+// buttons in Sections enabled. It does nothing in the legend, or in a popover without buttons.
+func (c *Popover) disableAll(reason string) {
 	if len(c.Buttons) == 0 || c.Legend != nil {
 		return
 	}
-	c.Description = why
-	c.disableSettings(why)
+	c.Description = reason
+	c.disableSettings(reason)
 	for i := range c.Buttons {
-		if a := &c.Buttons[i]; a.Name != "inspect" {
-			a.Disabled, a.Description = true, why
+		if button := &c.Buttons[i]; button.Name != "inspect" {
+			button.Disabled, button.Description = true, reason
 		}
 	}
 }
@@ -173,8 +177,8 @@ func (c *Popover) fillBranches(p *page.Page) {
 	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
 	for i, b := range p.Branches() {
 		c.Buttons = append(c.Buttons, Button{
-			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatSpan(b.Frontier)),
-			Aside: b.LastAction, Pressed: b.IsShown, Do: func() { p.OpenBranch(i) },
+			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatRoundedDuration(b.Frontier)),
+			SecondaryText: b.LastAction, Pressed: b.IsShown, Do: func() { p.OpenBranch(i) },
 		})
 	}
 }
@@ -190,8 +194,8 @@ func (c *Popover) fillScenarios(p *page.Page) {
 		}
 		section := &c.Sections[len(c.Sections)-1]
 		section.Buttons = append(section.Buttons, Button{
-			Name: e.Name, Label: label, Aside: texts.Say(e.Summary),
-			Pressed: e.Name == p.Share.ExampleName(), Do: func() { p.OpenExample(e.Name) },
+			Name: e.Name, Label: label, SecondaryText: texts.Say(e.Summary),
+			Pressed: e.Name == p.Share.ScenarioName(), Do: func() { p.OpenScenario(e.Name) },
 		})
 	}
 }

@@ -127,7 +127,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "submit",
-						Func:      func(event vugu.DOMEvent) { c.Submit(event) },
+						Func:      func(event vugu.DOMEvent) { c.SubmitNewRun(event) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -143,7 +143,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "input", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "number"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "nodes"}, vugu.VGAttribute{Namespace: "", Key: "min", Val: "1"}, vugu.VGAttribute{Namespace: "", Key: "step", Val: "1"}, vugu.VGAttribute{Namespace: "", Key: "aria-describedby", Val: "nodes-wrong"}}}
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("aria-invalid", ariaBool(c.Forms.Nodes.Problem != ""))
-						vgn.AddAttrInterface("max", nodesShown)
+						vgn.AddAttrInterface("max", formNodesMax)
 						{
 							b, err := vjson.Marshal(c.Forms.Nodes.Text)
 							if err != nil {
@@ -252,10 +252,10 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 							vgparent.AppendChild(vgn)
 							vgn.SetInnerHTML(a.Label)
-							if a.Aside != "" {
+							if a.SecondaryText != "" {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "aside"}}}
 								vgparent.AppendChild(vgn)
-								vgn.SetInnerHTML(a.Aside)
+								vgn.SetInnerHTML(a.SecondaryText)
 							}
 							if a.Shortcut != "" {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "kbd", Attr: []vugu.VGAttribute(nil)}
@@ -309,7 +309,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn.SetInnerHTML(a.Label)
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "aside"}}}
 								vgparent.AppendChild(vgn)
-								vgn.SetInnerHTML(a.Aside)
+								vgn.SetInnerHTML(a.SecondaryText)
 							}
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -428,7 +428,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
-				if c.Question.Label != "" {
+				if c.QuestionLink.Label != "" {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
 					vgparent.AppendChild(vgn)
 					{
@@ -436,8 +436,8 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "question"}, vugu.VGAttribute{Namespace: "", Key: "target", Val: "_blank"}}}
 						vgparent.AppendChild(vgn)
-						vgn.AddAttrInterface("href", "/why#"+c.Question.ID)
-						vgn.SetInnerHTML(c.Question.Label)
+						vgn.AddAttrInterface("href", "/why#"+c.QuestionLink.ID)
+						vgn.SetInnerHTML(c.QuestionLink.Label)
 					}
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -550,7 +550,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
-					for vgiterkeyt, k := range c.Keys {
+					for vgiterkeyt, k := range c.Shortcuts {
 						var vgiterkey interface{} = vgiterkeyt
 						_ = vgiterkey
 						k := k
@@ -581,7 +581,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", len(c.Keys) > 0)
+				vgn.AddAttrInterface("data-shown", len(c.Shortcuts) > 0)
 				{
 					vgparent := vgn
 					_ = vgparent

@@ -79,7 +79,7 @@ func popoverAction(p *page.Page) (action scenario.Action, ok bool) {
 		return scenario.Action{Kind: scenario.Partition, Node: selected.Node}, true
 	case page.PopoverService:
 		return scenario.Action{Kind: scenario.SetDial, Node: selected.Node}, true
-	case page.PopoverOperate, page.PopoverAdd, page.PopoverVoters:
+	case page.PopoverOperations, page.PopoverAddNode, page.PopoverVoters:
 		return scenario.Action{Kind: scenario.Operate}, true
 	}
 	return scenario.Action{}, false

@@ -53,7 +53,7 @@ func ruleRows(p *page.Page) (rows []RuleRow) {
 }
 
 // enableHint explains what would make an unused rule apply: an option, or else an operation.
-func enableHint(run *view.Run, id consensus.RuleID) string {
+func enableHint(run *view.Run, id consensus.RuleNumber) string {
 	option := run.OptionIndex(run.Protocol.Rules[id-1].Option)
 	if option < 0 {
 		return texts.Get("rules.needs-operator")
@@ -93,7 +93,7 @@ func (row *RuleRow) describeSwitch() {
 func moreRulesLabel(p *page.Page) string {
 	s, unused := p.Side(), 0
 	for i := range s.Run.Protocol.Rules {
-		if !s.Run.IsRuleInUse(s.State(), consensus.RuleID(i+1)) {
+		if !s.Run.IsRuleInUse(s.State(), consensus.RuleNumber(i+1)) {
 			unused++
 		}
 	}

@@ -41,7 +41,7 @@ type Screen struct {
 	Commands       Commands
 	Clients        Clients
 	Comparison     Numbers
-	Lexicon        Lexicon
+	Glossary       Glossary
 	Dials          Dials
 	Transport      Transport
 	Sharing        Sharing
@@ -54,7 +54,7 @@ const (
 	popoverActs      = page.PopoverActs
 	popoverBranches  = page.PopoverBranches
 	popoverLegend    = page.PopoverLegend
-	popoverNew       = page.PopoverNew
+	popoverNewRun    = page.PopoverNewRun
 	popoverPartition = page.PopoverPartition
 	popoverScenarios = page.PopoverScenarios
 	popoverTraces    = page.PopoverTraces
@@ -177,7 +177,7 @@ func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
 	case page.TabCompare:
 		c.Comparison = newNumbers(p)
 	case page.TabGlossary:
-		c.Lexicon = newLexicon(p)
+		c.Glossary = newGlossary(p)
 	}
 }
 
@@ -219,10 +219,10 @@ type ChoiceGroup struct {
 	Choices []Choice
 }
 
-// Button is an item of a list of buttons that is computed from the state of the run or room. Aside is a second, smaller
+// Button is an item of a list of buttons that is computed from the state of the run or room. SecondaryText is a smaller
 // text beside the label, and Description is the tooltip.
 type Button struct {
-	Name, Label, Aside, Description, Shortcut, Class string
-	Pressed, Disabled                                bool
-	Do                                               func()
+	Name, Label, SecondaryText, Description, Shortcut, Class string
+	Pressed, Disabled                                        bool
+	Do                                                       func()
 }

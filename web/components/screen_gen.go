@@ -668,7 +668,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					if c.Panel == "words" {
 						{
-							var vgcomp vugu.Builder = &c.Lexicon
+							var vgcomp vugu.Builder = &c.Glossary
 							if vgcomp != nil {
 								vgin.BuildEnv.WireComponent(vgcomp)
 								vgout.Components = append(vgout.Components, vgcomp)

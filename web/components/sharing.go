@@ -89,7 +89,7 @@ func describeLink(s *share.Share, hasOwnEngine bool) string {
 	switch {
 	case !s.Link.FitsInLink:
 		return texts.Get("share.long")
-	case s.ExampleName() != "":
+	case s.ScenarioName() != "":
 		return texts.Get("share.says-example")
 	}
 	description := texts.Count("share.says", len(s.Link.Code))

@@ -71,7 +71,7 @@ func newTrace(p *page.Page) Trace {
 func describeSource(source *frame.Source) string {
 	text := texts.Get("trace.own")
 	if source.Foreign {
-		text = texts.Get("trace.foreign", "format", source.Format, "span", view.FormatSpan(source.Length))
+		text = texts.Get("trace.foreign", "format", source.Format, "span", view.FormatDuration(source.Length))
 	}
 	if source.Date != "" {
 		text = texts.Join(text, texts.Get("trace.date", "date", source.Date))

@@ -24,12 +24,12 @@ func (c *Popover) addPartialFaults(p *page.Page) {
 	section := Section{Heading: texts.Get("partial.title")}
 	for i, name := range scenario.PartialFaultNames {
 		section.Buttons = append(section.Buttons, Button{
-			Name: name, Label: texts.Get("partial." + name), Aside: texts.Get("partial." + name + ".says"),
+			Name: name, Label: texts.Get("partial." + name), SecondaryText: texts.Get("partial." + name + ".says"),
 			Disabled: !p.CanCutPartly(), Do: func() { p.CutPartly(scenario.PartialFault(i)) },
 		})
 	}
 	section.Buttons = append(section.Buttons, Button{
-		Name: "variants", Label: texts.Get("partial.compare"), Aside: texts.Get("partial.compare.says"),
+		Name: "variants", Label: texts.Get("partial.compare"), SecondaryText: texts.Get("partial.compare.says"),
 		Do: func() { p.ShowVariants(p.Variants.Fault) },
 	})
 	c.Sections = append(c.Sections, section)
@@ -50,7 +50,7 @@ func (c *Popover) fillVariants(p *page.Page) {
 		row := VariantRow{
 			Title:       player.VariantTitle(scenario.EngineOf(r.FirstRun.Script), r.FirstRun.Options),
 			ServedRuns:  texts.Get("partial.of", "n", strconv.Itoa(r.ServingRuns), "all", strconv.Itoa(r.TotalRuns)),
-			Outage:      view.FormatMillis(r.MedianOutage),
+			Outage:      view.FormatDurationTruncated(r.MedianOutage),
 			LeaderCount: strconv.Itoa(int(r.MedianElections)),
 			IsStuck:     r.ServingRuns == 0,
 		}

@@ -25,20 +25,20 @@ func compareRecovery(xTitle, yTitle string, x, y view.Metrics) string {
 	case x.FaultAt < 0 || y.FaultAt < 0:
 		return texts.Get("compare.no-fault")
 	case x.ServedAfter < 0 && y.ServedAfter < 0:
-		return texts.Get("compare.none", "fault", formatSpan(max(x.FaultAt, y.FaultAt)))
+		return texts.Get("compare.none", "fault", formatRoundedDuration(max(x.FaultAt, y.FaultAt)))
 	case x.ServedAfter < 0 || y.ServedAfter >= 0 && y.ServedAfter < x.ServedAfter:
 		xTitle, yTitle, x, y = yTitle, xTitle, y, x // from here on, x is the faster side
 	}
 	if y.ServedAfter < 0 {
-		return texts.Get("compare.one", "side", xTitle, "time", formatSpan(x.ServedAfter), "other", yTitle,
-			"fault", formatSpan(x.FaultAt))
+		return texts.Get("compare.one", "side", xTitle, "time", formatRoundedDuration(x.ServedAfter), "other", yTitle,
+			"fault", formatRoundedDuration(x.FaultAt))
 	}
 	key := "compare.sooner"
 	if x.ServedAfter == y.ServedAfter {
 		key = "compare.equal"
 	}
-	result := texts.Get(key, "side", xTitle, "other", yTitle, "time", formatSpan(x.ServedAfter),
-		"othertime", formatSpan(y.ServedAfter), "by", formatSpan(y.ServedAfter-x.ServedAfter))
+	result := texts.Get(key, "side", xTitle, "other", yTitle, "time", formatRoundedDuration(x.ServedAfter),
+		"othertime", formatRoundedDuration(y.ServedAfter), "by", formatRoundedDuration(y.ServedAfter-x.ServedAfter))
 	return texts.Join(result, texts.Join(explainGap(xTitle, yTitle, &x, &y), noiseNote(&x, &y)))
 }
 
@@ -72,13 +72,14 @@ func explainGap(xTitle, yTitle string, x, y *view.Metrics) string {
 		key = "compare.why-way"
 	}
 	return texts.Get(key, "side", xTitle, "other", yTitle,
-		"leader", formatSpan(max(0, x.LeaderAfter)), "otherleader", formatSpan(max(0, y.LeaderAfter)),
-		"asked", formatSpan(x.LastSentAfter), "otherasked", formatSpan(y.LastSentAfter),
-		"served", formatSpan(x.ServedAfter-x.LastSentAfter), "otherserved", formatSpan(y.ServedAfter-y.LastSentAfter))
+		"leader", formatRoundedDuration(max(0, x.LeaderAfter)), "otherleader", formatRoundedDuration(max(0, y.LeaderAfter)),
+		"asked", formatRoundedDuration(x.LastSentAfter), "otherasked", formatRoundedDuration(y.LastSentAfter),
+		"served", formatRoundedDuration(x.ServedAfter-x.LastSentAfter),
+		"otherserved", formatRoundedDuration(y.ServedAfter-y.LastSentAfter))
 }
 
-// formatSpan formats a duration, rounded to a tenth of a millisecond.
-func formatSpan(d consensus.Duration) string {
+// formatRoundedDuration formats a duration, rounded to a tenth of a millisecond.
+func formatRoundedDuration(d consensus.Duration) string {
 	const tenth = consensus.Millisecond / 10
-	return view.FormatSpan((d + tenth/2) / tenth * tenth)
+	return view.FormatDuration((d + tenth/2) / tenth * tenth)
 }

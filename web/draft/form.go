@@ -125,7 +125,7 @@ func (d *Draft) rangeSection() string {
 	from := []choice{{"", texts.Get("draft.first")}, {"0s", texts.Get("draft.beginning")}}
 	to := []choice{{"", texts.Get("draft.end")}}
 	for _, moment := range d.notableMoments() {
-		c := choice{scenario.FormatSpan(moment.At), view.FormatSpan(moment.At) + "  " + moment.Caption}
+		c := choice{scenario.FormatSpan(moment.At), view.FormatDuration(moment.At) + "  " + moment.Caption}
 		from, to = append(from, c), append(to, c)
 	}
 	return fillHTML(`<section><h3>{draft.where}</h3>`) +
@@ -152,7 +152,7 @@ func (d *Draft) captionsSection() string {
 <button type="button" class="plain icon i-on" data-do="later {i}" aria-label="{draft.later}" title="{draft.later}"></button>
 <button type="button" class="plain icon i-close" data-do="delete {i}" aria-label="{draft.delete}" title="{draft.delete}">`+
 			`</button></li>`,
-			"i", strconv.Itoa(i), "id", captionID(i), "time", view.FormatSpan(caption.At), "text", texts.Say(caption.Caption),
+			"i", strconv.Itoa(i), "id", captionID(i), "time", view.FormatDuration(caption.At), "text", texts.Say(caption.Caption),
 			"says", texts.Get("draft.caption", "n", strconv.Itoa(i+1)))
 	}
 	return html + fillHTML(`</ol><button type="button" data-do="suggest">{draft.suggest}</button></section>`)

@@ -117,5 +117,5 @@ func formatRoundedSpan(d consensus.Duration) string {
 	if d < 10*consensus.Millisecond {
 		unit /= 10
 	}
-	return view.FormatSpan((d + unit/2) / unit * unit)
+	return view.FormatDuration((d + unit/2) / unit * unit)
 }

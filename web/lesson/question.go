@@ -97,7 +97,7 @@ func (r *Request) Question(run *view.Run, personName string, revealed bool) Ques
 func (r *Request) comparisonRows(run *view.Run, send *trace.Event, withVotes bool) [][3]string {
 	st := run.State(run.CountEventsUntil(r.JustBeforeArrival()))
 	node, peer := st.Node(r.Node), st.Node(r.Peer)
-	rows := [][3]string{{view.Label(run.TermWord()), run.TermText(node.Term), run.TermText(send.Term)}}
+	rows := [][3]string{{view.Capitalize(run.TermWord()), run.TermText(node.Term), run.TermText(send.Term)}}
 	if run.Protocol.HasSlots {
 		return rows
 	}

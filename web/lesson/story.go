@@ -40,7 +40,7 @@ func (o *Outcome) breaksPromise() bool { return o.Breach.Name != "" }
 // topic identifies what a sentence is about, so that a story does not repeat it.
 type topic struct {
 	node, peer  consensus.NodeID
-	rule        consensus.RuleID
+	rule        consensus.RuleNumber
 	ruleOutcome uint8
 }
 

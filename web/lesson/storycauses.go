@@ -235,14 +235,14 @@ func mainDisabledRule(run *view.Run, outcome *Outcome) (bestRule view.RuleView, 
 
 // suspectRules returns the rules that are off at the end of the run.
 func suspectRules(run *view.Run, outcome *Outcome) (suspects []suspectRule) {
-	lastSkipByRule := map[consensus.RuleID]int{}
+	lastSkipByRule := map[consensus.RuleNumber]int{}
 	for i := range outcome.End.Events {
 		if isSkippedCheck(run, i) {
 			lastSkipByRule[run.Event(i).Rule] = i
 		}
 	}
 	for i := range run.Protocol.Rules {
-		rule := run.RuleView(outcome.End, consensus.RuleID(i+1))
+		rule := run.RuleView(outcome.End, consensus.RuleNumber(i+1))
 		if !rule.Off {
 			continue
 		}

@@ -255,7 +255,7 @@ func (p *Page) cutNetworkLinks(id consensus.NodeID) {
 func (p *Page) DropMessage(id uint32) { p.Act(scenario.Action{Kind: scenario.Drop, Message: id}) }
 
 // SwitchRule switches a rule off or on again.
-func (p *Page) SwitchRule(id consensus.RuleID, off bool) {
+func (p *Page) SwitchRule(id consensus.RuleNumber, off bool) {
 	protocol := p.Side().Run.Protocol
 	if protocol == nil || id == 0 || int(id) > len(protocol.Rules) {
 		return

@@ -102,8 +102,8 @@ func (p *Page) OpenText(text string) {
 	}
 }
 
-// OpenExample opens a scenario that comes with Parley, at its own address.
-func (p *Page) OpenExample(name string) {
+// OpenScenario opens a scenario that comes with Parley, at its own address.
+func (p *Page) OpenScenario(name string) {
 	if name == "" || p.Player.Phase != player.Running {
 		return
 	}

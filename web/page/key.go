@@ -53,7 +53,7 @@ var shortcuts = []shortcut{
 	{"d D Delete", "d", "drop", func(p *Page, _ bool) { p.dropSelectedMessage() }},
 	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.Undo() }},
 	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.Redo() }},
-	{"n N", "n", "new", func(p *Page, _ bool) { p.TogglePopover(PopoverNew) }},
+	{"n N", "n", "new", func(p *Page, _ bool) { p.TogglePopover(PopoverNewRun) }},
 	{"s S", "s", "share", func(p *Page, _ bool) { p.ToggleShare() }},
 	{"Escape", "Esc", "dismiss", func(p *Page, _ bool) { p.handleEscapeKey() }},
 	{"?", "?", "help", func(p *Page, _ bool) { p.ToggleLegend() }},

@@ -97,7 +97,7 @@ func (p *Page) resetRunState() {
 	p.Popover = Popover{}
 	p.requests = requestQueue{}
 	p.FeedPagesBack = 0
-	p.WordFilter = ""
+	p.GlossaryQuery = ""
 	p.dropQuestion()
 }
 

@@ -66,7 +66,7 @@ type Page struct {
 	FeedPagesBack int         // how many pages the feed is turned back from the cursor
 	clickedLine   clickedLine // the line of the feed that was clicked last
 	ExplainedKey  string      // the metric or glossary row whose explanation is open; "" for none
-	WordFilter    string      // the text that filters the glossary
+	GlossaryQuery string      // the text that filters the glossary
 	Library       []frame.LibraryEntry
 
 	// Lessons lists the lessons that a room can run. It is nil until the list is requested, and after a failed request.
@@ -136,7 +136,7 @@ const tickMax = 100 * consensus.Millisecond
 func (p *Page) TogglePlay() {
 	end := p.Share.StopTime()
 	hasEnded := end > 0 && p.Player.T() >= end
-	if p.Share.ExampleName() != "" && hasEnded && !p.Player.Playing {
+	if p.Share.ScenarioName() != "" && hasEnded && !p.Player.Playing {
 		p.Player.Show(p.Side().Run.Opening().T)
 	}
 	p.Playback.Toggle()

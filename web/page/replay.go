@@ -42,7 +42,7 @@ func (r *Replay) scriptsToReplay() []string {
 
 // CanStart reports whether the run can be replayed with a rule in its current state. That needs a rule that was switched
 // during the run, and a run with faults.
-func (r *Replay) CanStart(rule consensus.RuleID) bool {
+func (r *Replay) CanStart(rule consensus.RuleNumber) bool {
 	p := r.page
 	s := p.Side()
 	isOwnSimulation := p.Player.Phase == player.Running && p.Traits().OwnsRun && !s.IsTrace
@@ -55,7 +55,7 @@ func (r *Replay) CanStart(rule consensus.RuleID) bool {
 
 // Start runs the same faults again from the beginning, with the current rules. The run stops when a promise breaks. If
 // besideOriginal is true, the original run is shown beside the replay.
-func (r *Replay) Start(rule consensus.RuleID, besideOriginal bool) {
+func (r *Replay) Start(rule consensus.RuleNumber, besideOriginal bool) {
 	p := r.page
 	if !r.CanStart(rule) || !p.checkCanReplace() {
 		return
@@ -134,7 +134,7 @@ func (r *Replay) outcomeNotice(breach view.Breach, hasBreach bool) player.Notice
 		return player.Notice{Text: texts.Get(key+".holds", "file", s.FileName)}
 	}
 	return player.Notice{
-		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", breach.Name, "time", view.FormatSpan(breach.T)),
+		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", breach.Name, "time", view.FormatDuration(breach.T)),
 		Label: texts.Get("notice.jump"), OnClick: func() { r.page.JumpToEvent(side, breach.Event) },
 	}
 }

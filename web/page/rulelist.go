@@ -8,13 +8,13 @@ import (
 
 // RuleList is the list of rules on the page. Rules that are off come first.
 type RuleList struct {
-	OpenRule    consensus.RuleID  // the rule whose text is shown; 0 for none
-	TopRules    consensus.RuleSet // the rules at the top of the list
-	ShowsUnused bool              // the list and the pseudocode also show the mechanisms that the run does not use
+	OpenRule    consensus.RuleNumber // the rule whose text is shown; 0 for none
+	TopRules    consensus.RuleSet    // the rules at the top of the list
+	ShowsUnused bool                 // the list and the pseudocode also show the mechanisms that the run does not use
 }
 
 // ToggleText shows or hides the text of a rule.
-func (l *RuleList) ToggleText(id consensus.RuleID) {
+func (l *RuleList) ToggleText(id consensus.RuleNumber) {
 	if l.OpenRule == id {
 		id = 0
 	}
@@ -25,10 +25,10 @@ func (l *RuleList) ToggleText(id consensus.RuleID) {
 func (l *RuleList) ToggleUnused() { l.ShowsUnused = !l.ShowsUnused }
 
 // Order returns the rules of an algorithm in the order of the list.
-func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleID {
-	var top, others []consensus.RuleID
+func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleNumber {
+	var top, others []consensus.RuleNumber
 	for i := range protocol.Rules {
-		if id := consensus.RuleID(i + 1); l.TopRules.Has(id) {
+		if id := consensus.RuleNumber(i + 1); l.TopRules.Has(id) {
 			top = append(top, id)
 		} else {
 			others = append(others, id)

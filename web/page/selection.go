@@ -14,8 +14,8 @@ type Popover struct {
 	Node        consensus.NodeID  // PopoverPeerChoice: where the network link begins; PopoverLie: the node that lies
 	ChosenNodes consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
 
-	Symbol  string // explains the symbol that was long-pressed
-	Problem string // why the last action in the panel was refused
+	SymbolExplanation string // explains the symbol that was long-pressed
+	Problem           string // why the last action in the panel was refused
 }
 
 // noPosition is the X and Y of a popover that is not placed beside an object.
@@ -28,9 +28,9 @@ type PopoverKind uint8
 const (
 	PopoverNone PopoverKind = iota
 	PopoverNode
-	PopoverOperate // the second page of a node's menu: what an operator can do
-	PopoverAdd     // asks what a new node should be
-	PopoverVoters  // asks who the voters should be
+	PopoverOperations // the second page of a node's menu: what an operator can do
+	PopoverAddNode    // asks what a new node should be
+	PopoverVoters     // asks who the voters should be
 	PopoverClient
 	PopoverService // the service outside the cluster
 	PopoverEntry   // a log entry
@@ -40,7 +40,7 @@ const (
 	PopoverPartition   // which node is in which group
 	PopoverLie         // how the node From lies, and to which Group
 	PopoverVariants    // variants of the algorithms under partial connectivity
-	PopoverNew         // the form for a new run
+	PopoverNewRun      // the form for a new run
 	PopoverBranches    // the branches of the run
 	PopoverActs        // all buttons below the ring, on a narrow screen
 	PopoverScenarios   // the scenarios of the library
@@ -237,7 +237,7 @@ func (p *Page) ToggleLegend() {
 func (p *Page) LookUpWords(sentence string) {
 	if p.Traits().HasGlossary {
 		p.Popover = Popover{}
-		p.WordFilter = sentence
+		p.GlossaryQuery = sentence
 		p.ShowTab(TabGlossary)
 	}
 }
@@ -291,5 +291,5 @@ func (p *Page) ToggleExplanation(key string) {
 	p.ExplainedKey = key
 }
 
-// FilterWords filters the list of words by a text.
-func (p *Page) FilterWords(text string) { p.WordFilter = text }
+// FilterGlossary filters the glossary by a text.
+func (p *Page) FilterGlossary(text string) { p.GlossaryQuery = text }

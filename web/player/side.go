@@ -194,7 +194,7 @@ func (s *Side) changedOptions() (options []scenario.Option) {
 // DisabledRules returns the rules that are off at the moment that is shown.
 func (s *Side) DisabledRules() (rules []view.RuleView) {
 	for i := range s.Run.Protocol.Rules {
-		if id := consensus.RuleID(i + 1); s.State().RulesOff.Has(id) {
+		if id := consensus.RuleNumber(i + 1); s.State().RulesOff.Has(id) {
 			rules = append(rules, s.Run.RuleView(s.Cursor, id))
 		}
 	}

@@ -91,7 +91,7 @@ func (a *animation) fractionAt(t consensus.Time) float64 {
 }
 
 // shapesAt returns the shapes of a part of the ring at a moment, without the arcs of timers.
-func (a *animation) shapesAt(at view.Cursor, drawPart func(d *ring)) []Shape {
+func (a *animation) shapesAt(at view.Cursor, drawPart func(d *ringDrawing)) []Shape {
 	var l List
 	l.Begin()
 	s := a.scene
@@ -164,7 +164,7 @@ func (a *animation) printTimeAttributes() {
 func (a *animation) printStillPicture() {
 	a.text(reducedMotionStyle + "<g class=\"still\">\n")
 	end := a.scene.Run.Moment(a.options.Until)
-	a.printShapes(a.shapesAt(end, func(d *ring) { a.ring.Draw(d.List, a.w, a.h, d.scene) }))
+	a.printShapes(a.shapesAt(end, func(d *ringDrawing) { a.ring.Draw(d.List, a.w, a.h, d.scene) }))
 	a.text("</g>\n")
 }
 

@@ -83,7 +83,7 @@ func (a *animation) printFlight(f *flightTrack, layout *Layout) {
 	a.printMotion(f, lane)
 	const withDetail = true
 	start := a.scene.Run.Moment(a.options.From)
-	a.printShapes(a.shapesAt(start, func(d *ring) { d.drawMessage(&f.Flight, Point{}, scale, withDetail) }))
+	a.printShapes(a.shapesAt(start, func(d *ringDrawing) { d.drawMessage(&f.Flight, Point{}, scale, withDetail) }))
 	a.text("</g>\n")
 	if f.isLost {
 		a.printLossCross(f, lane.pointAt(f.keyProgress[lastFrame]), scale)
@@ -114,6 +114,6 @@ func (a *animation) printLossCross(f *flightTrack, p Point, scale float64) {
 	a.printList("keyTimes", 0, from, from, from+(until-from)/2, until, 1)
 	a.printList("values", 0, 0, 1, 1, 0, 0).printRepeatAndClose()
 	radius := flightRadius(&f.Flight, scale)
-	a.printShapes(a.shapesAt(a.scene.Run.Moment(a.options.From), func(d *ring) { d.drawLossCross(p, radius, scale) }))
+	a.printShapes(a.shapesAt(a.scene.Run.Moment(a.options.From), func(d *ringDrawing) { d.drawLossCross(p, radius, scale) }))
 	a.text("</g>\n")
 }

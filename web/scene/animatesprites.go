@@ -10,7 +10,7 @@ import (
 // sprite is a part of the ring that does not move. It is printed once for each of its appearances.
 type sprite struct {
 	owner       consensus.NodeID // the node, client or service that it shows; None for links and walls
-	draw        func(d *ring)
+	draw        func(d *ringDrawing)
 	hasTimerArc bool
 	needsRedraw bool
 	appearances []appearance
@@ -26,14 +26,14 @@ type appearance struct {
 
 // newSprites returns all sprites in the order of drawing. The first one has the links and walls.
 func newSprites(l *Layout) []sprite {
-	sprites := []sprite{{draw: func(d *ring) { d.drawLinks(); d.drawWalls(); d.drawJointQuorums() }}}
+	sprites := []sprite{{draw: func(d *ringDrawing) { d.drawLinks(); d.drawWalls(); d.drawJointQuorums() }}}
 	for i, p := range l.Nodes {
 		id := consensus.NodeID(i + 1)
-		node := sprite{owner: id, hasTimerArc: true, draw: func(d *ring) {
+		node := sprite{owner: id, hasTimerArc: true, draw: func(d *ringDrawing) {
 			d.drawHaloAndTimer(&d.state.Nodes[i], p)
 			d.drawNode(&d.state.Nodes[i], p)
 		}}
-		chip := sprite{owner: id, draw: func(d *ring) {
+		chip := sprite{owner: id, draw: func(d *ringDrawing) {
 			if d.state.Nodes[i].Up {
 				d.drawChip(&d.state.Nodes[i], p)
 			}
@@ -41,9 +41,9 @@ func newSprites(l *Layout) []sprite {
 		sprites = append(sprites, node, chip)
 	}
 	for i := range l.Clients {
-		sprites = append(sprites, sprite{owner: consensus.Client(i + 1), draw: func(d *ring) { d.drawClient(i) }})
+		sprites = append(sprites, sprite{owner: consensus.Client(i + 1), draw: func(d *ringDrawing) { d.drawClient(i) }})
 	}
-	return append(sprites, sprite{owner: consensus.Service, draw: (*ring).drawService})
+	return append(sprites, sprite{owner: consensus.Service, draw: (*ringDrawing).drawService})
 }
 
 // affects reports whether an event may change the appearance of a sprite.
@@ -96,7 +96,7 @@ func (a *animation) recordAppearances(sprites []sprite, first, end int) error {
 func (a *animation) redrawSprite(s *sprite, cursor view.Cursor) (added int) {
 	s.needsRedraw = false
 	arc := arcPeriod{from: cursor.T}
-	current := appearance{fromFraction: a.fractionAt(cursor.T), shapes: a.shapesAt(cursor, func(d *ring) {
+	current := appearance{fromFraction: a.fractionAt(cursor.T), shapes: a.shapesAt(cursor, func(d *ringDrawing) {
 		s.draw(d)
 		if n := d.state.Node(s.owner); s.hasTimerArc && n.Up {
 			arc.timer, _ = d.run.ArcTimer(n)

@@ -8,8 +8,8 @@ import (
 	"parley/web/view"
 )
 
-// Explain returns what the symbol at a point means, in a sentence; "" when there is none.
-func (l *Logs) Explain(p Point, w, h float64, s *view.Scene) string {
+// TooltipAt returns what the symbol at a point means, in a sentence; "" when there is none.
+func (l *Logs) TooltipAt(p Point, w, h float64, s *view.Scene) string {
 	if p.X > l.grid.gutter && p.Y < logsHeaderHeight {
 		return "" // rows that are scrolled away lie under the header
 	}

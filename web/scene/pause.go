@@ -8,14 +8,14 @@ import (
 )
 
 // drawPauseArc draws an arc that shows the remaining time of a pause.
-func (rg *ring) drawPauseArc(pause trace.Timer, p Point, radius float64) {
+func (rg *ringDrawing) drawPauseArc(pause trace.Timer, p Point, radius float64) {
 	if left := remainingFraction(pause, rg.now); left > visibleArcMin {
 		rg.drawCountdown(Style{Stroke: rg.Danger, Width: 2, RoundEnds: true}, p, radius, left)
 	}
 }
 
 // drawPauseBars draws the pause symbol: two vertical bars.
-func (rg *ring) drawPauseBars(p Point, size float64) {
+func (rg *ringDrawing) drawPauseBars(p Point, size float64) {
 	for _, x := range [...]float64{p.X - size*.3, p.X + size*.3} {
 		rg.Line(Style{Stroke: rg.Danger, Width: 2}, x, p.Y-size*.45, x, p.Y+size*.45)
 	}
@@ -44,7 +44,7 @@ func (d *diagram) drawPauses() {
 			d.Line(bar, fromX-1.5, y-4, fromX-1.5, y+4)
 			d.Line(bar, fromX+2.5, y-4, fromX+2.5, y+4)
 		}
-		text := texts.Get("scene.paused") + " " + view.FormatSpan(pause.to-pause.from)
+		text := texts.Get("scene.paused") + " " + view.FormatDuration(pause.to-pause.from)
 		if textWidth(text, 10, sansFont) < toX-fromX-12 {
 			d.Label(Style{Fill: d.Danger, Stroke: d.Paper, Width: 3, FontSize: 10}, fromX+8, y-5, text)
 		}

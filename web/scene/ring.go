@@ -40,8 +40,8 @@ func (r *Ring) Layout(w, h float64, st *trace.State) *Layout {
 	return &r.layout
 }
 
-// ring is one drawing of a Ring.
-type ring struct {
+// ringDrawing is one drawing of a Ring.
+type ringDrawing struct {
 	drawing
 	*Layout
 	marks       []Mark
@@ -55,13 +55,13 @@ type ring struct {
 }
 
 // prepare returns a drawing of a scene, ready to add shapes to l.
-func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ring {
+func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ringDrawing {
 	st := s.Run.State(s.Cursor.Events)
 	for len(st.Nodes) < r.nodesMin {
 		st = st.Clone()
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
-	d := &ring{
+	d := &ringDrawing{
 		drawing: drawing{l, pageTheme(s.Dark), s, s.Run}, Layout: r.Layout(w, h, st), marks: r.Marks,
 		state: st, now: s.Cursor.T, focusedNode: r.Focus,
 	}
@@ -104,7 +104,7 @@ func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 const noteHeight = 12
 
 // drawNotes writes the special settings of a node or link, and keeps them inside the surface.
-func (rg *ring) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
+func (rg *ringDrawing) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
 	for i, note := range notes {
 		width := textWidth(note, 10, sansFont)
 		leftOfAnchor := width * [...]float64{Start: 0, Middle: .5, End: 1}[align]
@@ -120,7 +120,7 @@ const (
 )
 
 // drawClient draws a client and its current request.
-func (rg *ring) drawClient(i int) {
+func (rg *ringDrawing) drawClient(i int) {
 	p := rg.Clients[i]
 	id := consensus.Client(i + 1)
 	client := &rg.state.Clients[i]
@@ -130,7 +130,7 @@ func (rg *ring) drawClient(i int) {
 	}
 	pause := ""
 	if client.Pause.Running() {
-		pause = view.FormatSpan(client.Pause.Span)
+		pause = view.FormatDuration(client.Pause.Span)
 		activity = texts.Get("scene.paused") + " " + pause
 	}
 	ariaLabel := texts.Clauses(texts.Get("scene.client")+" "+rg.run.Name(id), activity)
@@ -143,7 +143,7 @@ func (rg *ring) drawClient(i int) {
 }
 
 // drawClientSquare draws the square of client i: filled while it waits for an answer, red while it is paused.
-func (rg *ring) drawClientSquare(i int) {
+func (rg *ringDrawing) drawClientSquare(i int) {
 	p := rg.Clients[i]
 	client := &rg.state.Clients[i]
 	style := Style{Stroke: rg.Dim, Width: 1.5, Fill: rg.Paper}
@@ -164,7 +164,7 @@ func (rg *ring) drawClientSquare(i int) {
 }
 
 // drawClientLabel writes a client's name beside it, with its activity or the length of its pause if there is space.
-func (rg *ring) drawClientLabel(id consensus.NodeID, p Point, activity, pause string) {
+func (rg *ringDrawing) drawClientLabel(id consensus.NodeID, p Point, activity, pause string) {
 	if rg.ClientHalfSide < clientLabelHalfSizeMin {
 		return
 	}
@@ -188,7 +188,7 @@ func (rg *ring) drawClientLabel(id consensus.NodeID, p Point, activity, pause st
 }
 
 // isHighlighted reports whether a client or the service is selected, focused or under the pointer.
-func (rg *ring) isHighlighted(id consensus.NodeID) bool {
+func (rg *ringDrawing) isHighlighted(id consensus.NodeID) bool {
 	return rg.scene.Selected.Node == id || rg.scene.Hover.Node == id || rg.focusedNode == id
 }
 
@@ -196,12 +196,12 @@ func (rg *ring) isHighlighted(id consensus.NodeID) bool {
 const fingerRadius = 22
 
 // drawHitArea draws a nearly invisible disc, so that an element can be tapped between its strokes too.
-func (rg *ring) drawHitArea(p Point, radius float64) {
+func (rg *ringDrawing) drawHitArea(p Point, radius float64) {
 	rg.Circle(Style{Fill: rg.Paper.withAlpha(.004)}, p, radius)
 }
 
 // drawCountdown draws an arc that begins at twelve o'clock. fraction is its share of a full circle.
-func (rg *ring) drawCountdown(s Style, p Point, radius, fraction float64) {
+func (rg *ringDrawing) drawCountdown(s Style, p Point, radius, fraction float64) {
 	const twelveOClock = -math.Pi / 2
 	rg.Arc(s, p, radius, twelveOClock, twelveOClock+2*math.Pi*fraction)
 }
@@ -218,7 +218,7 @@ type Mark struct {
 }
 
 // drawTitle writes the title in the corner.
-func (rg *ring) drawTitle(text string) {
+func (rg *ringDrawing) drawTitle(text string) {
 	if text != "" {
 		style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 3, FontSize: 13, Bold: true}
 		rg.Label(style, 10, 18, shorten(text, rg.W/2-20, 13, sansFont))

@@ -20,7 +20,7 @@ func NewRing(element js.Value, events Events) *RingPainter {
 	r := &RingPainter{surface: newSurface(element, "manipulation", events, "canvas", "svg")}
 	r.paint = func() { r.Ring.Draw(&r.list, r.w, r.h, &r.scene) }
 	r.pick = func(p Point, reach float64) view.Pick { return r.Ring.Pick(p, reach, r.w, r.h, &r.scene) }
-	r.explain = func(p Point) string { return r.Ring.Explain(p, r.w, r.h, &r.scene) }
+	r.explain = func(p Point) string { return r.Ring.TooltipAt(p, r.w, r.h, &r.scene) }
 	svg := r.jsSurface.Get("layers").Index(ringNodes).Get("svg")
 	svg.Call("setAttribute", "role", "group")
 	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))

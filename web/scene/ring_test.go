@@ -383,7 +383,7 @@ func TestRolesStayOnTheSurface(t *testing.T) {
 	for _, size := range [][2]float64{{320, 200}, {390, 205}, {390, 335}, {390, 400}, {664, 240}} {
 		for nodes := 1; nodes <= 10; nodes++ {
 			l := newLayout(size[0], size[1], nodes, 2, false)
-			d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
+			d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 			d.List.Begin()
 			for _, p := range l.Nodes {
 				d.drawNodeLabels(0, p, &Mark{}, "candidate", "", 0xff)
@@ -404,7 +404,7 @@ func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
 		for nodes := crowdedNodesMin; nodes <= 10; nodes++ {
 			l := newLayout(size[0], size[1], nodes, 2, false)
 			for i, p := range l.Nodes {
-				d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
+				d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 				d.List.Begin()
 				d.drawNodeLabels(0, p, &Mark{}, "N1", "", 0xff)
 				for _, s := range d.List.Shapes() {

@@ -12,7 +12,7 @@ import (
 )
 
 // activityText returns the text below the name of a node that is up: its role or its current activity.
-func (rg *ring) activityText(n *trace.Node, role consensus.RoleInfo) string {
+func (rg *ringDrawing) activityText(n *trace.Node, role consensus.RoleInfo) string {
 	awaitsAcceptances, _ := rg.pendingAcceptances(n)
 	switch membership := rg.run.MembershipSymbol(rg.state, n); {
 	case n.Pause.Running():
@@ -30,7 +30,7 @@ func (rg *ring) activityText(n *trace.Node, role consensus.RoleInfo) string {
 
 // describeNode describes a node in words, for screen readers. It begins with the visible labels in their order, so that
 // users of voice control can say what they see.
-func (rg *ring) describeNode(n *trace.Node, role consensus.RoleInfo) string {
+func (rg *ringDrawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
 	mark := rg.nodeMark(n.ID)
 	description := texts.Clauses(rg.run.Name(n.ID), mark.PersonName, mark.AwayLabel, mark.GoneLabel)
 	if !n.Up {
@@ -78,7 +78,7 @@ func fitName(name string, width float64, size uint8) string {
 
 // appendPersonName adds the name of the person who runs a node to the node's name, as far as it fits into a width. When
 // space is short, it does so only for the node of this tab.
-func (rg *ring) appendPersonName(name string, m *Mark, width float64, size uint8) string {
+func (rg *ringDrawing) appendPersonName(name string, m *Mark, width float64, size uint8) string {
 	person := fitName(m.PersonName, min(width, 140)-textWidth(name+" · ", float64(size), sansFont), size)
 	if person == "" || rg.labels != labelsBeside && !m.IsLocal {
 		return name
@@ -88,7 +88,7 @@ func (rg *ring) appendPersonName(name string, m *Mark, width float64, size uint8
 
 // tallyText returns how many of the required answers a node has: "2/3". In a joint configuration, it
 // counts the old and the new voters.
-func (rg *ring) tallyText(n *trace.Node, role consensus.RoleInfo) string {
+func (rg *ringDrawing) tallyText(n *trace.Node, role consensus.RoleInfo) string {
 	q := rg.run.QuorumsOf(rg.state, n.Members)
 	if q.IsJoint() {
 		tallyAmong := func(voters consensus.NodeSet) string {
@@ -107,7 +107,7 @@ func (rg *ring) tallyText(n *trace.Node, role consensus.RoleInfo) string {
 }
 
 // outwardDirection returns the direction from the centre of the ring to a node.
-func (rg *ring) outwardDirection(p Point) Point {
+func (rg *ringDrawing) outwardDirection(p Point) Point {
 	u := p.sub(rg.Centre)
 	if u.length() < 1 {
 		return Point{0, 1}
@@ -121,7 +121,7 @@ const crowdedNodesMin = 8
 
 // drawNodeLabels writes the labels of a node outside the ring: its name, the person who runs it, its role and its
 // special settings.
-func (rg *ring) drawNodeLabels(id consensus.NodeID, p Point, mark *Mark, name, activity string, ink RGBA) {
+func (rg *ringDrawing) drawNodeLabels(id consensus.NodeID, p Point, mark *Mark, name, activity string, ink RGBA) {
 	outward := rg.outwardDirection(p)
 	labels := nodeLabels{
 		name: name, activity: activity, mark: *mark, notes: rg.overrides.Labels[view.NetworkLink{id}],
@@ -152,7 +152,7 @@ type nodeLabels struct {
 }
 
 // drawStackedLabels writes the name and the activity above or below the node at p.
-func (rg *ring) drawStackedLabels(l nodeLabels, p, outward Point) {
+func (rg *ringDrawing) drawStackedLabels(l nodeLabels, p, outward Point) {
 	l.nameStyle.FontSize, l.detailStyle.FontSize = 13, 11
 	name := rg.appendPersonName(l.name, &l.mark, 100, l.nameStyle.FontSize)
 	halfWidth := max(textWidth(l.activity, 11, sansFont), textWidth(name, 13, sansFont), 20) / 2
@@ -167,7 +167,7 @@ func (rg *ring) drawStackedLabels(l nodeLabels, p, outward Point) {
 }
 
 // drawCrowdedLabels writes the name above or below the node at p, because its neighbours leave no space beside it.
-func (rg *ring) drawCrowdedLabels(l nodeLabels, p, outward Point) {
+func (rg *ringDrawing) drawCrowdedLabels(l nodeLabels, p, outward Point) {
 	at := Point{p.X - 8, p.Y + rg.NodeRadius + pickGap + 8}
 	if outward.Y < 0 {
 		at = Point{p.X + 12, p.Y - rg.NodeRadius - 14} // beside the crown
@@ -180,7 +180,7 @@ func (rg *ring) drawCrowdedLabels(l nodeLabels, p, outward Point) {
 
 // drawSideLabels writes the labels to the left or right of the node at p. A single label that would leave the surface
 // there is written below the node.
-func (rg *ring) drawSideLabels(l nodeLabels, p, outward Point) {
+func (rg *ringDrawing) drawSideLabels(l nodeLabels, p, outward Point) {
 	gap := pickGap - 2.
 	if rg.labels == labelsBeside {
 		gap = labelGap
@@ -213,7 +213,7 @@ func (rg *ring) drawSideLabels(l nodeLabels, p, outward Point) {
 
 // labelAnchor returns where a node's name begins or ends: to the left or right of the node, so that the
 // ring can take all the height. The name of the top node is on its right.
-func (rg *ring) labelAnchor(p, outward Point, gap float64) (Point, Align) {
+func (rg *ringDrawing) labelAnchor(p, outward Point, gap float64) (Point, Align) {
 	at := Point{p.X + rg.NodeRadius + gap, p.Y + outward.Y*rg.NodeRadius*.6}
 	if outward.X < -.1 {
 		at.X = p.X - rg.NodeRadius - gap

@@ -10,7 +10,7 @@ import (
 )
 
 // addLiarNotes adds a note to each node that lies, or that is proven to have lied.
-func (rg *ring) addLiarNotes() {
+func (rg *ringDrawing) addLiarNotes() {
 	guilty := rg.run.ProvenLiars(rg.scene.Cursor)
 	for i := range rg.state.Nodes {
 		n := &rg.state.Nodes[i]
@@ -24,10 +24,10 @@ func (rg *ring) addLiarNotes() {
 }
 
 // maskCentre returns the centre of the mask on the node at p.
-func (rg *ring) maskCentre(p Point) Point { return polar(p, rg.NodeRadius+arcGap, -3*math.Pi/4) }
+func (rg *ringDrawing) maskCentre(p Point) Point { return polar(p, rg.NodeRadius+arcGap, -3*math.Pi/4) }
 
 // drawMask draws an eye mask, the symbol of a node that lies.
-func (rg *ring) drawMask(p Point) {
+func (rg *ringDrawing) drawMask(p Point) {
 	centre, w := rg.maskCentre(p), clamp(rg.NodeRadius*.48, 9, 15)
 	maskPoint := func(x, y float64) Point { return Point{centre.X + x*w, centre.Y + y*w} }
 	outline := []Point{
@@ -41,7 +41,7 @@ func (rg *ring) drawMask(p Point) {
 }
 
 // drawLie draws a message that is a lie: a diamond in the colour of danger, with an exclamation mark.
-func (rg *ring) drawLie(p Point, r float64) {
+func (rg *ringDrawing) drawLie(p Point, r float64) {
 	r *= 1.45
 	rg.drawDiamond(Style{Fill: rg.Danger, Stroke: rg.Paper, Width: 1.5}, p, r)
 	mark := Style{Stroke: rg.Paper, Width: float32(r * .2)}
@@ -50,12 +50,12 @@ func (rg *ring) drawLie(p Point, r float64) {
 }
 
 // isLocked reports whether a node is locked on the block that it has accepted in the shown slot.
-func (rg *ring) isLocked(n *trace.Node) bool {
+func (rg *ringDrawing) isLocked(n *trace.Node) bool {
 	return rg.run.Protocol.IsByzantine() && n.Vote != consensus.None && rg.shownSlot > n.Commit
 }
 
 // drawPadlock draws a padlock with its centre at p.
-func (rg *ring) drawPadlock(p Point, size float64, ink RGBA) {
+func (rg *ringDrawing) drawPadlock(p Point, size float64, ink RGBA) {
 	rg.Arc(Style{Stroke: ink, Width: 1.3}, Point{p.X, p.Y - size*.1}, size*.26, math.Pi, 2*math.Pi)
 	rg.Rect(Style{Fill: ink}, p.X-size*.38, p.Y-size*.1, size*.76, size*.55, 1)
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // drawLinks draws the links between all nodes, and highlights those that are selected or under the pointer.
-func (rg *ring) drawLinks() {
+func (rg *ringDrawing) drawLinks() {
 	for i := range rg.Nodes {
 		for j := i + 1; j < len(rg.Nodes); j++ {
 			rg.drawLink(consensus.NodeID(i+1), consensus.NodeID(j+1))
@@ -22,10 +22,10 @@ func (rg *ring) drawLinks() {
 
 // drawLink draws one line between two nodes if both directions are open and look the same. Otherwise it draws the
 // lane of each direction. Links of non-members are drawn only if they are cut or have settings of their own.
-func (rg *ring) drawLink(a, b consensus.NodeID) {
-	hasSettings := rg.hasOwnSettings(a, b)
+func (rg *ringDrawing) drawLink(a, b consensus.NodeID) {
+	hasSettings := rg.hasLinkOverrides(a, b)
 	isCut := rg.state.Cuts[a].Has(b) || rg.state.Cuts[b].Has(a)
-	if isCut || hasSettings != rg.hasOwnSettings(b, a) {
+	if isCut || hasSettings != rg.hasLinkOverrides(b, a) {
 		rg.drawLinkLane(a, b)
 		rg.drawLinkLane(b, a)
 		return
@@ -38,7 +38,7 @@ func (rg *ring) drawLink(a, b consensus.NodeID) {
 }
 
 // drawLinkLane draws one direction of a link.
-func (rg *ring) drawLinkLane(from, to consensus.NodeID) {
+func (rg *ringDrawing) drawLinkLane(from, to consensus.NodeID) {
 	lane, _ := rg.Lane(from, to)
 	switch {
 	case rg.state.Cuts[from].Has(to):
@@ -48,21 +48,21 @@ func (rg *ring) drawLinkLane(from, to consensus.NodeID) {
 	}
 }
 
-// hasOwnSettings reports whether the settings of a link differ from those of the whole network.
-func (rg *ring) hasOwnSettings(from, to consensus.NodeID) bool {
+// hasLinkOverrides reports whether the settings of a link differ from those of the whole network.
+func (rg *ringDrawing) hasLinkOverrides(from, to consensus.NodeID) bool {
 	return rg.overrides.DifferingDials[view.NetworkLink{from, to}] != 0
 }
 
 // linkStyle returns the style of an open link: thin, or dashed if it has settings of its own.
-func (rg *ring) linkStyle(from, to consensus.NodeID) Style {
-	if rg.hasOwnSettings(from, to) {
+func (rg *ringDrawing) linkStyle(from, to consensus.NodeID) Style {
+	if rg.hasLinkOverrides(from, to) {
 		return Style{Stroke: rg.Dim.withAlpha(.7), Width: 1.25, DashOn: 7, DashOff: 4}
 	}
 	return Style{Stroke: rg.Faint, Width: 1}
 }
 
 // drawLinkNotes writes the special settings of each link on its first half.
-func (rg *ring) drawLinkNotes() {
+func (rg *ringDrawing) drawLinkNotes() {
 	for i := range rg.Nodes {
 		for j := range rg.Nodes {
 			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
@@ -75,7 +75,7 @@ func (rg *ring) drawLinkNotes() {
 }
 
 // drawCutLane draws a lane that is cut: dotted, with a gap between two bars in the middle.
-func (rg *ring) drawCutLane(l Lane) {
+func (rg *ringDrawing) drawCutLane(l Lane) {
 	const halfGap = .045 // as a share of the lane
 	dotted := Style{Stroke: rg.Danger, Width: 1.25, DashOn: 2, DashOff: 5, RoundEnds: true}
 	bar := Style{Stroke: rg.Danger, Width: 2, RoundEnds: true}
@@ -90,13 +90,13 @@ func (rg *ring) drawCutLane(l Lane) {
 }
 
 // drawSelectedPaths draws the path of the message that is selected or under the pointer.
-func (rg *ring) drawSelectedPaths() {
+func (rg *ringDrawing) drawSelectedPaths() {
 	rg.drawMessagePath(rg.scene.Hover.Message, rg.Accent.withAlpha(.45))
 	rg.drawMessagePath(rg.scene.Selected.Message, rg.Accent)
 }
 
 // drawMessagePath draws the lane of a message that is in flight or was lost. It draws nothing for any other id.
-func (rg *ring) drawMessagePath(id uint32, colour RGBA) {
+func (rg *ringDrawing) drawMessagePath(id uint32, colour RGBA) {
 	f := rg.state.Flight(id)
 	if f == nil {
 		lost := rg.state.LostFlight(id)

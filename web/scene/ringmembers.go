@@ -11,12 +11,12 @@ import (
 )
 
 // isMember reports whether a node is a member of the configuration in force, and exists.
-func (rg *ring) isMember(id consensus.NodeID) bool {
+func (rg *ringDrawing) isMember(id consensus.NodeID) bool {
 	return rg.members.Kind(id) != consensus.NonMember && !rg.state.Removed.Has(id)
 }
 
 // downSymbolName returns the name of the symbol for a node that is down.
-func (rg *ring) downSymbolName(n *trace.Node) string {
+func (rg *ringDrawing) downSymbolName(n *trace.Node) string {
 	if rg.state.Removed.Has(n.ID) {
 		return "gone"
 	}
@@ -25,7 +25,7 @@ func (rg *ring) downSymbolName(n *trace.Node) string {
 
 // drawBody draws the shape of a node that is up, and returns the colour for text on it. A voter is a full disc, a learner
 // a hollow one, a witness a diamond. A node outside the configuration is grey.
-func (rg *ring) drawBody(n *trace.Node, p Point, fill, ink RGBA) RGBA {
+func (rg *ringDrawing) drawBody(n *trace.Node, p Point, fill, ink RGBA) RGBA {
 	switch kind := rg.members.Kind(n.ID); {
 	case kind == consensus.Voter || rg.run.Role(n.Role).IsLeader:
 		rg.Circle(Style{Fill: fill}, p, rg.NodeRadius)
@@ -42,7 +42,7 @@ func (rg *ring) drawBody(n *trace.Node, p Point, fill, ink RGBA) RGBA {
 }
 
 // jointHalfName returns the half of a joint configuration in which a node votes: "old", "new", "both", or "".
-func (rg *ring) jointHalfName(id consensus.NodeID) string {
+func (rg *ringDrawing) jointHalfName(id consensus.NodeID) string {
 	switch inOld, inNew := rg.members.Outgoing.Has(id), rg.members.Voters.Has(id); {
 	case inOld && inNew:
 		return "both"
@@ -55,7 +55,7 @@ func (rg *ring) jointHalfName(id consensus.NodeID) string {
 }
 
 // drawJointHalfLabel labels a node with the half of a joint configuration in which it votes.
-func (rg *ring) drawJointHalfLabel(id consensus.NodeID, p Point) {
+func (rg *ringDrawing) drawJointHalfLabel(id consensus.NodeID, p Point) {
 	word := rg.jointHalfName(id)
 	if word == "" {
 		return
@@ -76,7 +76,7 @@ func (rg *ring) drawJointHalfLabel(id consensus.NodeID, p Point) {
 }
 
 // drawJointQuorums draws the two quorums of a joint configuration in a corner, one row each.
-func (rg *ring) drawJointQuorums() {
+func (rg *ringDrawing) drawJointQuorums() {
 	if !rg.members.IsJoint() {
 		return
 	}
@@ -88,7 +88,7 @@ func (rg *ring) drawJointQuorums() {
 
 // jointSupporters returns the nodes that have the leader's last entry. Without a leader, it returns those that have voted
 // for the candidate with the most votes.
-func (rg *ring) jointSupporters() (supporters consensus.NodeSet) {
+func (rg *ringDrawing) jointSupporters() (supporters consensus.NodeSet) {
 	if _, id := rg.run.Leader(rg.state); id != consensus.None {
 		leader := rg.state.Node(id)
 		return view.NodesWithEntry(rg.state, leader.At(leader.LastIndex()), leader.LastIndex())
@@ -102,7 +102,7 @@ func (rg *ring) jointSupporters() (supporters consensus.NodeSet) {
 }
 
 // drawJointRow draws a dot for each voter, filled for a supporter. The title is red while the supporters are no majority.
-func (rg *ring) drawJointRow(title string, voters, supporters consensus.NodeSet, firstDot Point, step float64) {
+func (rg *ringDrawing) drawJointRow(title string, voters, supporters consensus.NodeSet, firstDot Point, step float64) {
 	fontSize := uint8(step * .72)
 	majority := voters.Len()/2 + 1
 	label := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 3, FontSize: fontSize + 1, Align: End}
@@ -123,23 +123,23 @@ func (rg *ring) drawJointRow(title string, voters, supporters consensus.NodeSet,
 }
 
 // jointRowsLayout returns the distance between the voters in the rows of drawJointQuorums, and the centre of the first dot.
-func (rg *ring) jointRowsLayout() (step float64, firstDot Point) {
+func (rg *ringDrawing) jointRowsLayout() (step float64, firstDot Point) {
 	step = clamp(rg.W/40, 13, 18)
 	return step, Point{rg.W - step*float64(max(rg.members.Voters.Len(), rg.members.Outgoing.Len())), step}
 }
 
 // hasLease reports whether a node is an elected leader with a running timer, in a protocol that supports leases.
-func (rg *ring) hasLease(n *trace.Node) bool {
+func (rg *ringDrawing) hasLease(n *trace.Node) bool {
 	_, hasTimer := rg.run.ArcTimer(n)
 	role := rg.run.Role(n.Role)
 	isElectedLeader := role.IsLeader && !role.CollectsVotes && !rg.run.Protocol.Leaderless
-	return hasTimer && isElectedLeader && rg.run.Protocol.OptionFor(consensus.BoundsDrift) >= 0
+	return hasTimer && isElectedLeader && rg.run.Protocol.OptionIndexByPurpose(consensus.PurposeMaxClockDrift) >= 0
 }
 
 // drawLease draws the remaining time of a leader's lease: as an arc, and as a time on the inner side of the node.
-func (rg *ring) drawLease(timer trace.Timer, p Point) {
+func (rg *ringDrawing) drawLease(timer trace.Timer, p Point) {
 	rg.drawCountdown(Style{Stroke: rg.Text, Width: 2.5, RoundEnds: true}, p, rg.outerArcRadius(), remainingFraction(timer, rg.now))
-	text := texts.Get("scene.lease", "left", view.FormatMillis(timer.Due-rg.now))
+	text := texts.Get("scene.lease", "left", view.FormatDurationTruncated(timer.Due-rg.now))
 	outward := rg.outwardDirection(p)
 	at := p.sub(outward.times(rg.NodeRadius + pickGap + 10))
 	style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 4, FontSize: 12, Align: Middle}

@@ -37,7 +37,7 @@ func flightRadius(f *trace.Flight, scale float64) float64 {
 
 // drawMessages draws the messages in flight. The trails come first, so that no trail covers a
 // message.
-func (rg *ring) drawMessages() {
+func (rg *ringDrawing) drawMessages() {
 	count := len(rg.state.Messages)
 	scale := messageScale(count, rg.NodeRadius)
 	if count <= mediumMessagesMax {
@@ -58,7 +58,7 @@ func (rg *ring) drawMessages() {
 }
 
 // drawTrail draws where a message came from: a wedge that grows as the message moves.
-func (rg *ring) drawTrail(f *trace.Flight, scale float64) {
+func (rg *ringDrawing) drawTrail(f *trace.Flight, scale float64) {
 	l, ok := rg.Lane(f.From, f.To)
 	if !ok {
 		return
@@ -90,7 +90,7 @@ func (rg *ring) drawTrail(f *trace.Flight, scale float64) {
 
 // drawMessage draws one message. A request is filled and a reply hollow, with a sign for yes or no. A
 // message with commands is larger, and a client's message is square.
-func (rg *ring) drawMessage(flight *trace.Flight, p Point, scale float64, withDetail bool) {
+func (rg *ringDrawing) drawMessage(flight *trace.Flight, p Point, scale float64, withDetail bool) {
 	fill, ink := rg.termColours(flight.Term)
 	isClientMessage := flight.From.IsClient() || flight.To.IsClient()
 	if isClientMessage {
@@ -133,7 +133,7 @@ func (rg *ring) drawMessage(flight *trace.Flight, p Point, scale float64, withDe
 }
 
 // drawMessageHalo marks the message that is selected or under the pointer.
-func (rg *ring) drawMessageHalo(id uint32, p Point, radius float64) {
+func (rg *ringDrawing) drawMessageHalo(id uint32, p Point, radius float64) {
 	switch id {
 	case rg.scene.Selected.Message:
 		rg.Circle(Style{Stroke: rg.Accent, Width: 2}, p, radius+4.5)
@@ -143,7 +143,7 @@ func (rg *ring) drawMessageHalo(id uint32, p Point, radius float64) {
 }
 
 // drawMessageSign draws a plus for yes, a minus for no, or lines for a request with a payload. w is half its width.
-func (rg *ring) drawMessageSign(flags consensus.MessageFlags, style Style, p Point, w float64) {
+func (rg *ringDrawing) drawMessageSign(flags consensus.MessageFlags, style Style, p Point, w float64) {
 	switch {
 	case flags&consensus.FlagYes != 0:
 		rg.Line(style, p.X-w, p.Y, p.X+w, p.Y)
@@ -158,14 +158,14 @@ func (rg *ring) drawMessageSign(flags consensus.MessageFlags, style Style, p Poi
 }
 
 // isSnapshot reports whether a message carries a piece of a snapshot.
-func (rg *ring) isSnapshot(f *trace.Flight) bool {
+func (rg *ringDrawing) isSnapshot(f *trace.Flight) bool {
 	info := rg.run.MessageInfo(f.Kind)
 	return info != nil && info.CarriesSnapshot
 }
 
 // drawMessageLabels writes the kind of each message beside it, unless a node, a client or another message is
 // in the way.
-func (rg *ring) drawMessageLabels(scale float64) {
+func (rg *ringDrawing) drawMessageLabels(scale float64) {
 	obstacles := make([]obstacle, 0, labelledMessagesMax+32)
 	var lanes [labelledMessagesMax]Lane
 	for i := range rg.state.Messages {
@@ -197,7 +197,7 @@ type obstacle struct {
 }
 
 // drawMessageLabel writes the kind of one message. The nearer the label is to an obstacle, the fainter it is.
-func (rg *ring) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
+func (rg *ringDrawing) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
 	f := &rg.state.Messages[m.messageIndex]
 	name := shortMessageName(rg.run, f.Kind)
 	if name == "" {
@@ -225,7 +225,7 @@ func (rg *ring) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle) {
 
 // drawLosses draws the messages that were lost a moment ago: a cross at the place of the loss, and a
 // ring that grows and fades with the time since.
-func (rg *ring) drawLosses() {
+func (rg *ringDrawing) drawLosses() {
 	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
 	for i := range rg.state.LostMessages {
 		f := &rg.state.LostMessages[i]
@@ -249,7 +249,7 @@ func (rg *ring) drawLosses() {
 }
 
 // drawLossCross draws the cross of a lost message of radius r.
-func (rg *ring) drawLossCross(p Point, r, scale float64) {
+func (rg *ringDrawing) drawLossCross(p Point, r, scale float64) {
 	rg.Cross(Style{Stroke: rg.Danger, Width: float32(clamp(2.2*scale, 1.4, 2.4)), RoundEnds: true}, p, r*.62)
 }
 
@@ -260,7 +260,7 @@ func lossDuration(f *trace.LostFlight) consensus.Time {
 }
 
 // laneFractionNow returns where on its lane a message is, from 0 to 1.
-func (rg *ring) laneFractionNow(f *trace.Flight) float64 {
+func (rg *ringDrawing) laneFractionNow(f *trace.Flight) float64 {
 	return rg.laneFraction(rg.state, f, flightProgress(f, rg.now))
 }
 

@@ -20,7 +20,7 @@ func roleAttribute(n *trace.Node, role consensus.RoleInfo) string {
 }
 
 // nodeMark returns the Mark of a node, or the zero Mark outside live rooms.
-func (rg *ring) nodeMark(id consensus.NodeID) (m Mark) {
+func (rg *ringDrawing) nodeMark(id consensus.NodeID) (m Mark) {
 	if i := int(id) - 1; i >= 0 && i < len(rg.marks) {
 		m = rg.marks[i]
 	}
@@ -36,7 +36,7 @@ func boolAttribute(on bool) string {
 }
 
 // drawHalo marks the node that is selected, focused or under the pointer.
-func (rg *ring) drawHalo(id consensus.NodeID, p Point) {
+func (rg *ringDrawing) drawHalo(id consensus.NodeID, p Point) {
 	switch {
 	case rg.scene.Selected.Node == id && rg.scene.Selected.Message == 0:
 		rg.Circle(Style{Stroke: rg.Accent, Width: 2, Fill: rg.Accent.withAlpha(.08)}, p, rg.NodeRadius+pickGap)
@@ -48,7 +48,7 @@ func (rg *ring) drawHalo(id consensus.NodeID, p Point) {
 }
 
 // drawCrown draws the symbol of a leader, at twelve o'clock.
-func (rg *ring) drawCrown(p Point, fill RGBA) {
+func (rg *ringDrawing) drawCrown(p Point, fill RGBA) {
 	w := clamp(rg.NodeRadius*.4, 7, 12)
 	h := w
 	x, y := p.X, p.Y-rg.NodeRadius-ringGap
@@ -63,7 +63,7 @@ func (rg *ring) drawCrown(p Point, fill RGBA) {
 
 // drawTally draws a ring around a node that waits for answers, and marks the nodes that have answered. The ring is dashed
 // while the node asks for votes or promises, and solid while it asks for acceptances.
-func (rg *ring) drawTally(p Point, fill, ink RGBA, solid bool, answeredBy consensus.NodeSet) {
+func (rg *ringDrawing) drawTally(p Point, fill, ink RGBA, solid bool, answeredBy consensus.NodeSet) {
 	s := Style{Stroke: fill, Width: 1.75, DashOn: 3, DashOff: 4}
 	if solid {
 		s.DashOn = 0
@@ -73,7 +73,7 @@ func (rg *ring) drawTally(p Point, fill, ink RGBA, solid bool, answeredBy consen
 }
 
 // discText returns the text inside a node's disc and its size. The text is the term, or the name in a simplified scene.
-func (rg *ring) discText(n *trace.Node) (text string, size float64) {
+func (rg *ringDrawing) discText(n *trace.Node) (text string, size float64) {
 	if rg.scene.Simplified {
 		return rg.run.Name(n.ID), clamp(math.Round(rg.NodeRadius*.7), 11, 24)
 	}
@@ -96,7 +96,7 @@ const voteDotsOffset = .76
 
 // drawVotes draws a dot for each node inside the disc, in the direction of that node. The dot is full
 // if the node has granted its vote.
-func (rg *ring) drawVotes(granted consensus.NodeSet, p Point, ink RGBA) {
+func (rg *ringDrawing) drawVotes(granted consensus.NodeSet, p Point, ink RGBA) {
 	radius := clamp(rg.NodeRadius*.095, 1.4, 3)
 	full := Style{Fill: ink}
 	missing := Style{Stroke: ink.withAlpha(.45), Width: 1}
@@ -111,7 +111,7 @@ func (rg *ring) drawVotes(granted consensus.NodeSet, p Point, ink RGBA) {
 }
 
 // drawDisk draws the symbol of a node that waits for its disk.
-func (rg *ring) drawDisk(p Point) {
+func (rg *ringDrawing) drawDisk(p Point) {
 	at := polar(p, rg.NodeRadius+arcGap, math.Pi/4)
 	w, h := clamp(rg.NodeRadius*.24, 4, 7), clamp(rg.NodeRadius*.2, 3.5, 6)
 	body := Style{Fill: rg.Paper, Stroke: rg.Text, Width: 1.5}
@@ -122,7 +122,7 @@ func (rg *ring) drawDisk(p Point) {
 // drawHaloAndTimer draws what surrounds a node: the halo of the selected node, and the arc of its timer.
 // Both are on the canvas because the arc changes all the time; the elements change only when
 // something happens.
-func (rg *ring) drawHaloAndTimer(n *trace.Node, p Point) {
+func (rg *ringDrawing) drawHaloAndTimer(n *trace.Node, p Point) {
 	rg.drawHalo(n.ID, p)
 	if !n.Up {
 		return
@@ -145,11 +145,11 @@ func (rg *ring) drawHaloAndTimer(n *trace.Node, p Point) {
 }
 
 // outerArcRadius returns the radius of the arc that shows a pause or a lease.
-func (rg *ring) outerArcRadius() float64 { return rg.NodeRadius + ringGap + 4 }
+func (rg *ringDrawing) outerArcRadius() float64 { return rg.NodeRadius + ringGap + 4 }
 
 // nodeColours returns the colour of a node and of the text on it. The node is pale while it is paused, or while
 // its tab is disconnected.
-func (rg *ring) nodeColours(n *trace.Node, m *Mark) (fill, ink RGBA) {
+func (rg *ringDrawing) nodeColours(n *trace.Node, m *Mark) (fill, ink RGBA) {
 	fill, ink = rg.termColours(n.Term)
 	if m.AwayLabel != "" || n.Pause.Running() {
 		return fill.withAlpha(.35), rg.Text
@@ -158,7 +158,7 @@ func (rg *ring) nodeColours(n *trace.Node, m *Mark) (fill, ink RGBA) {
 }
 
 // drawNode draws one node with its labels.
-func (rg *ring) drawNode(n *trace.Node, p Point) {
+func (rg *ringDrawing) drawNode(n *trace.Node, p Point) {
 	if n.BootCount == 0 && !rg.state.Founders.Has(n.ID) { // the node is added later
 		return
 	}
@@ -181,7 +181,7 @@ func (rg *ring) drawNode(n *trace.Node, p Point) {
 }
 
 // beginNodeGroup begins the element of a node, with its attributes for screen readers, style sheets and tests.
-func (rg *ring) beginNodeGroup(n *trace.Node, mark *Mark) {
+func (rg *ringDrawing) beginNodeGroup(n *trace.Node, mark *Mark) {
 	role := rg.run.Role(n.Role)
 	attributes := []string{
 		"data-testid", "node-" + strconv.Itoa(int(n.ID)), "data-node", strconv.Itoa(int(n.ID)),
@@ -195,7 +195,7 @@ func (rg *ring) beginNodeGroup(n *trace.Node, mark *Mark) {
 }
 
 // drawDownNode draws a node that has not started yet, has crashed, or was removed.
-func (rg *ring) drawDownNode(n *trace.Node, p Point, mark *Mark) {
+func (rg *ringDrawing) drawDownNode(n *trace.Node, p Point, mark *Mark) {
 	if !rg.state.Removed.Has(n.ID) {
 		rg.Circle(Style{Fill: rg.Paper, Stroke: rg.Dim, Width: 1.5, DashOn: 4, DashOff: 4}, p, rg.NodeRadius)
 	}
@@ -209,7 +209,7 @@ func (rg *ring) drawDownNode(n *trace.Node, p Point, mark *Mark) {
 }
 
 // drawUpNode draws a node that is up, with the symbols of its role. It returns the colour for text on the node.
-func (rg *ring) drawUpNode(n *trace.Node, p Point, mark *Mark) RGBA {
+func (rg *ringDrawing) drawUpNode(n *trace.Node, p Point, mark *Mark) RGBA {
 	role := rg.run.Role(n.Role)
 	fill, ink := rg.nodeColours(n, mark)
 	ink = rg.drawBody(n, p, fill, ink)
@@ -236,7 +236,7 @@ func (rg *ring) drawUpNode(n *trace.Node, p Point, mark *Mark) RGBA {
 }
 
 // drawDiscText writes the result of discText inside a node's disc.
-func (rg *ring) drawDiscText(n *trace.Node, p Point, ink RGBA) {
+func (rg *ringDrawing) drawDiscText(n *trace.Node, p Point, ink RGBA) {
 	text, size := rg.discText(n)
 	baseline := p.Y + size*.36
 	if n.PromisedSlot > 0 && rg.NodeRadius >= 18 { // the ballot is for one slot only, so the slot is named below it
@@ -249,7 +249,7 @@ func (rg *ring) drawDiscText(n *trace.Node, p Point, ink RGBA) {
 }
 
 // drawBadges draws the small symbols on the edge of a node that is up.
-func (rg *ring) drawBadges(n *trace.Node, p Point) {
+func (rg *ringDrawing) drawBadges(n *trace.Node, p Point) {
 	if !rg.withoutArcs { // the chip lies on the arc
 		rg.drawChip(n, p)
 	}

@@ -47,7 +47,7 @@ const slotLookaheadMax = 256
 
 // pendingAcceptances reports whether a leader waits for acceptances in its lowest open slot, and which
 // nodes have accepted there. That includes acceptances whose replies have not reached the leader yet.
-func (rg *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors consensus.NodeSet) {
+func (rg *ringDrawing) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors consensus.NodeSet) {
 	role := rg.run.Role(n.Role)
 	isActiveLeader := n.Up && role.IsLeader && !role.CollectsVotes
 	if !rg.run.Protocol.HasSlots || rg.shownSlot == 0 || !isActiveLeader {
@@ -65,7 +65,7 @@ func (rg *ring) pendingAcceptances(n *trace.Node) (isWaiting bool, acceptors con
 
 // acceptedValue returns what a node has accepted in the current slot ("" for nothing), and whether the
 // node knows that it is chosen.
-func (rg *ring) acceptedValue(n *trace.Node) (text string, chosen bool) {
+func (rg *ringDrawing) acceptedValue(n *trace.Node) (text string, chosen bool) {
 	cell := n.At(rg.shownSlot)
 	if rg.shownSlot == 0 || !cell.HasEntry {
 		return "", false
@@ -81,7 +81,7 @@ const chipOffset = 1.1
 
 // drawChip draws a chip: a small label with the value that a node has accepted in the current slot. The chip has a dashed
 // border, and is filled once the node knows that the value is chosen.
-func (rg *ring) drawChip(n *trace.Node, p Point) {
+func (rg *ringDrawing) drawChip(n *trace.Node, p Point) {
 	if rg.NodeRadius < chipNodeRadiusMin {
 		return
 	}

@@ -10,14 +10,28 @@ import (
 	"parley/web/view"
 )
 
-// Explain returns what the symbol at a point means, in a sentence; "" when there is none.
-func (r *Ring) Explain(p Point, w, h float64, s *view.Scene) string {
+// Sizes of the areas in which a symbol shows its tooltip, in pixels. They cover the drawn shapes only roughly, so they
+// need not match the painter.
+const (
+	lostMessageHalfSide                       = 8
+	linkHalfSide                              = 9
+	diskHalfSide                              = 8
+	crownHalfSide                             = 10
+	crownCentreHeight                         = 7 // above the base of the crown
+	maskHalfWidth, maskHalfHeight             = 14, 9
+	jointLabelHalfWidth, jointLabelHalfHeight = 16, 9
+	acceptedValueHalfHeight                   = 10
+)
+
+// TooltipAt returns what the symbol at a point means, in a sentence; "" when there is none.
+func (r *Ring) TooltipAt(p Point, w, h float64, s *view.Scene) string {
 	return explainSymbolAt(s.Run, r.prepare(new(List), w, h, s).symbols(), p)
 }
 
-// symbols returns the areas of the ring that have an explanation, the small ones first.
-func (rg *ring) symbols() []symbol {
-	all := rg.flightSymbols()
+// symbols returns the symbols of the ring, each with the area in which it shows its tooltip. Small areas come first, so
+// that a large one does not hide them.
+func (rg *ringDrawing) symbols() []symbol {
+	all := rg.inFlightMessageSymbols()
 	for i := range rg.Nodes {
 		all = append(all, rg.nodeSymbols(&rg.state.Nodes[i], rg.Nodes[i])...)
 	}
@@ -42,38 +56,39 @@ func squareSymbol(name string, centre Point, halfSide float64, placeholders ...s
 	return symbol{name: name, placeholders: placeholders, centre: centre, halfSize: Point{halfSide, halfSide}}
 }
 
-// flightSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
-func (rg *ring) flightSymbols() (all []symbol) {
+// inFlightMessageSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
+func (rg *ringDrawing) inFlightMessageSymbols() (all []symbol) {
 	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
 	for i := range rg.state.Messages {
 		f := &rg.state.Messages[i]
 		if l, ok := rg.Lane(f.From, f.To); ok {
-			name, args := rg.messageSymbol(f)
-			all = append(all, squareSymbol(name, l.pointAt(rg.laneFractionNow(f)), flightRadius(f, scale)+2, args...))
+			name, placeholders := rg.messageSymbol(f)
+			all = append(all, squareSymbol(name, l.pointAt(rg.laneFractionNow(f)), flightRadius(f, scale)+2, placeholders...))
 		}
 	}
 	for i := range rg.state.LostMessages {
 		f := &rg.state.LostMessages[i]
 		if l, ok := rg.Lane(f.From, f.To); ok && rg.now-f.LostAt < lossDuration(f) {
 			p := l.pointAt(rg.laneFractionOfLoss(rg.state, f))
-			all = append(all, squareSymbol("lost", p, 8, "cause", rg.run.CauseText(f.Cause, f.To)))
+			all = append(all, squareSymbol("lost", p, lostMessageHalfSide, "cause", rg.run.CauseText(f.Cause, f.To)))
 		}
 	}
 	return all
 }
 
 // linkSymbols returns the symbols of the links that are cut or have settings of their own.
-func (rg *ring) linkSymbols() (all []symbol) {
+func (rg *ringDrawing) linkSymbols() (all []symbol) {
 	for from := consensus.NodeID(1); int(from) <= len(rg.Nodes); from++ {
 		for to := consensus.NodeID(1); int(to) <= len(rg.Nodes); to++ {
 			name := "uneven"
 			if rg.state.Cuts[from].Has(to) {
 				name = "cut"
-			} else if !rg.hasOwnSettings(from, to) {
+			} else if !rg.hasLinkOverrides(from, to) {
 				continue
 			}
 			if l, ok := rg.Lane(from, to); ok {
-				all = append(all, squareSymbol(name, l.pointAt(.5), 9, "node", rg.run.Name(from), "peer", rg.run.Name(to)))
+				placeholders := []string{"node", rg.run.Name(from), "peer", rg.run.Name(to)}
+				all = append(all, squareSymbol(name, l.pointAt(.5), linkHalfSide, placeholders...))
 			}
 		}
 	}
@@ -81,8 +96,8 @@ func (rg *ring) linkSymbols() (all []symbol) {
 }
 
 // messageSymbol returns the name of the symbol for a message, and the placeholders of its texts.
-func (rg *ring) messageSymbol(f *trace.Flight) (name string, args []string) {
-	args = []string{
+func (rg *ringDrawing) messageSymbol(f *trace.Flight) (name string, placeholders []string) {
+	placeholders = []string{
 		"short", shortMessageName(rg.run, f.Kind), "message", rg.run.MessageName(f.Kind),
 		"says", rg.run.MessageDescription(f.Kind),
 	}
@@ -95,71 +110,72 @@ func (rg *ring) messageSymbol(f *trace.Flight) (name string, args []string) {
 	case f.To.IsClient():
 		return "answer", []string{"client", rg.run.Name(f.To)}
 	case rg.isSnapshot(f):
-		return "snapshot", args
+		return "snapshot", placeholders
 	case f.Flags&consensus.FlagYes != 0:
-		return "yes", args
+		return "yes", placeholders
 	case f.Flags&consensus.FlagNo != 0:
-		return "no", args
+		return "no", placeholders
 	case f.Flags&consensus.FlagReply != 0:
-		return "reply", args
+		return "reply", placeholders
 	case f.Flags&consensus.FlagPayload != 0:
-		return "payload", args
+		return "payload", placeholders
 	}
-	return "message", args
+	return "message", placeholders
 }
 
 // nodeSymbols returns the symbols on and around a node, each with the placeholders that describe the node.
-func (rg *ring) nodeSymbols(node *trace.Node, centre Point) (all []symbol) {
+func (rg *ringDrawing) nodeSymbols(node *trace.Node, centre Point) (all []symbol) {
 	if node.Up {
 		all = rg.upNodeSymbols(node, centre)
-	} else if rg.scene.Cursor.Events > 0 {
+	} else if rg.scene.Cursor.Events > 0 { // before the first event, a node is not down: it has not started yet
 		all = []symbol{squareSymbol(rg.downSymbolName(node), centre, rg.NodeRadius)}
 	}
-	nodeArgs := []string{
+	nodePlaceholders := []string{
 		"node", rg.run.Name(node.ID), "role", rg.run.RoleName(node.Role), "says", rg.run.RoleDescription(node.Role),
 		"termword", rg.run.TermWord(), "term", rg.run.TermText(node.Term), "indexword", rg.run.IndexWord(),
 	}
 	for i := range all {
-		all[i].placeholders = append(all[i].placeholders, nodeArgs...)
+		all[i].placeholders = append(all[i].placeholders, nodePlaceholders...)
 	}
 	return all
 }
 
 // upNodeSymbols returns the symbols of a node that is up, the small ones first.
-func (rg *ring) upNodeSymbols(node *trace.Node, centre Point) (all []symbol) {
+func (rg *ringDrawing) upNodeSymbols(node *trace.Node, centre Point) (all []symbol) {
 	add := func(s symbol) { all = append(all, s) }
 	role := rg.run.Role(node.Role)
 	if role.IsLeader && !role.CollectsVotes {
-		add(squareSymbol("leads", Point{centre.X, centre.Y - rg.NodeRadius - ringGap - 7}, 10))
+		add(squareSymbol("leads", Point{centre.X, centre.Y - rg.NodeRadius - ringGap - crownCentreHeight}, crownHalfSide))
 	}
 	if node.Lies != nil {
-		add(symbol{name: "liar", centre: rg.maskCentre(centre), halfSize: Point{14, 9}})
+		add(symbol{name: "liar", centre: rg.maskCentre(centre), halfSize: Point{maskHalfWidth, maskHalfHeight}})
 	}
 	if node.Writing {
 		name := "disk"
 		if rg.run.WritesInBackground(rg.state, node) {
 			name = "disk-background"
 		}
-		add(squareSymbol(name, polar(centre, rg.NodeRadius+arcGap, math.Pi/4), 8))
+		add(squareSymbol(name, polar(centre, rg.NodeRadius+arcGap, math.Pi/4), diskHalfSide))
 	}
 	if node.Pause.Running() {
 		add(squareSymbol("paused", centre, rg.NodeRadius+ringGap))
 	}
 	if rg.jointHalfName(node.ID) != "" {
-		add(symbol{name: "half", centre: Point{centre.X, centre.Y + rg.NodeRadius}, halfSize: Point{16, 9}})
+		labelCentre := Point{centre.X, centre.Y + rg.NodeRadius}
+		add(symbol{name: "half", centre: labelCentre, halfSize: Point{jointLabelHalfWidth, jointLabelHalfHeight}})
 	}
 	if membership := rg.run.MembershipSymbol(rg.state, node); membership != "" {
 		add(squareSymbol(membership, centre, rg.NodeRadius))
 	}
 	if text, chosen := rg.acceptedValue(node); text != "" && rg.NodeRadius >= chipNodeRadiusMin {
-		add(rg.chipSymbol(node, centre, text, chosen))
+		add(rg.acceptedValueSymbol(node, centre, text, chosen))
 	}
 	if timer, ok := rg.run.ArcTimer(node); ok && node.Members.Kind(node.ID) == consensus.Voter {
 		add(rg.timerSymbol(node, centre, timer))
 	}
 	if awaitsAcceptances, _ := rg.pendingAcceptances(node); role.CollectsVotes || awaitsAcceptances {
-		args := []string{"have", rg.tallyText(node, role)}
-		add(symbol{name: "seeks", centre: centre, radius: rg.NodeRadius * voteDotsOffset, placeholders: args})
+		placeholders := []string{"have", rg.tallyText(node, role)}
+		add(symbol{name: "seeks", centre: centre, radius: rg.NodeRadius * voteDotsOffset, placeholders: placeholders})
 	}
 	if !rg.scene.Simplified {
 		add(squareSymbol("term", centre, rg.NodeRadius))
@@ -167,8 +183,8 @@ func (rg *ring) upNodeSymbols(node *trace.Node, centre Point) (all []symbol) {
 	return all
 }
 
-// chipSymbol returns the symbol of the label with the value that a node has accepted.
-func (rg *ring) chipSymbol(node *trace.Node, centre Point, value string, chosen bool) symbol {
+// acceptedValueSymbol returns the symbol of the label with the value that a node has accepted.
+func (rg *ringDrawing) acceptedValueSymbol(node *trace.Node, centre Point, value string, chosen bool) symbol {
 	name := "chip"
 	if chosen {
 		name = "chip-chosen"
@@ -176,19 +192,21 @@ func (rg *ring) chipSymbol(node *trace.Node, centre Point, value string, chosen 
 		name = "chip-locked"
 	}
 	return symbol{
-		name: name, centre: Point{centre.X, centre.Y + rg.NodeRadius*chipOffset}, halfSize: Point{rg.NodeRadius, 10},
+		name: name, centre: Point{centre.X, centre.Y + rg.NodeRadius*chipOffset},
+		halfSize:     Point{rg.NodeRadius, acceptedValueHalfHeight},
 		placeholders: []string{"command", value, "index", strconv.Itoa(int(rg.shownSlot))},
 	}
 }
 
 // timerSymbol returns the symbol of the arc that shows a node's timer or lease.
-func (rg *ring) timerSymbol(node *trace.Node, centre Point, timer trace.Timer) symbol {
+func (rg *ringDrawing) timerSymbol(node *trace.Node, centre Point, timer trace.Timer) symbol {
 	timerID := uint8(slices.Index(node.Timers[:], timer))
 	name, radius := "timer", rg.NodeRadius+arcGap
 	if rg.hasLease(node) {
 		name, radius = "lease", rg.outerArcRadius()
 	}
 	return symbol{name: name, centre: centre, radius: radius, placeholders: []string{
-		"timer", rg.run.TimerName(timerID), "left", view.FormatMillis(timer.Due - rg.now), "says", rg.run.TimerDescription(timerID),
+		"timer", rg.run.TimerName(timerID), "left", view.FormatDurationTruncated(timer.Due - rg.now),
+		"says", rg.run.TimerDescription(timerID),
 	}}
 }

@@ -93,7 +93,7 @@ func (r *sample) Send(t consensus.Time, from, to consensus.NodeID, kind consensu
 	r.Add(e)
 	end := trace.Event{T: t + takes, Kind: trace.Deliver, Node: to, Peer: from, ID: e.ID, Sub: e.Sub, Flags: flags, Term: e.Term}
 	if lost != 0 {
-		end.T, end.Kind, end.Rule = t+takes/2, trace.Loss, consensus.RuleID(lost)
+		end.T, end.Kind, end.Rule = t+takes/2, trace.Loss, consensus.RuleNumber(lost)
 		if lost == trace.CauseDown {
 			end.T = t + takes
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 // drawService draws the service outside the cluster, if there is one, with the writes that it stores.
-func (rg *ring) drawService() {
+func (rg *ringDrawing) drawService() {
 	exists, fenced := rg.run.HasService(rg.state)
 	if !exists {
 		return
@@ -29,7 +29,7 @@ func (rg *ring) drawService() {
 }
 
 // serviceContents lists the writes that the service stores, and reports whether one of them is stale.
-func (rg *ring) serviceContents() (contents string, hasLostWrite bool) {
+func (rg *ringDrawing) serviceContents() (contents string, hasLostWrite bool) {
 	for _, w := range rg.state.ServedWrites {
 		write := consensus.ParseServiceWrite(rg.run.Text(w.TextID))
 		if contents != "" {
@@ -41,7 +41,7 @@ func (rg *ring) serviceContents() (contents string, hasLostWrite bool) {
 	return contents, hasLostWrite
 }
 
-func (rg *ring) drawServiceBox(ink RGBA, fenced bool) {
+func (rg *ringDrawing) drawServiceBox(ink RGBA, fenced bool) {
 	centre := rg.Service
 	if rg.isHighlighted(consensus.Service) {
 		const side = 2*serviceHalfSide + 8
@@ -59,7 +59,7 @@ func (rg *ring) drawServiceBox(ink RGBA, fenced bool) {
 }
 
 // drawServiceLabels writes two lines to the left of the service, in the space that the clients leave.
-func (rg *ring) drawServiceLabels(name, contents string, contentsInk RGBA) {
+func (rg *ringDrawing) drawServiceLabels(name, contents string, contentsInk RGBA) {
 	right := rg.Service.X - serviceHalfSide - 8
 	labelWidthMax := right - rg.W/2
 	if n := len(rg.Clients); n > 0 {

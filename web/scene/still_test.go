@@ -35,7 +35,7 @@ func still(name string, w, h float64) string {
 		a, z := polar(p, l.NodeRadius+arcGap, -math.Pi/2), polar(p, l.NodeRadius+arcGap, 2*math.Pi*left-math.Pi/2)
 		line(`<path class="arc" d="M`, n(a.X), " ", n(a.Y), "A", n(l.NodeRadius+arcGap), " ", n(l.NodeRadius+arcGap), " 0 1 1 ", n(z.X), " ", n(z.Y), `"/>`)
 		line(`<text class="term" x="`, n(p.X), `" y="`, n(p.Y+size*.36), `" font-size="`, strconv.Itoa(int(size)), `">0</text>`)
-		d := ring{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
+		d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 		d.List.Begin()
 		d.drawNodeLabels(0, p, &Mark{}, "N"+strconv.Itoa(i+1), "", 0xff)
 		for _, s := range d.List.Shapes() {

@@ -229,7 +229,7 @@ func wallContactFraction(lane Lane, walls []Wall) float64 {
 
 // drawWalls draws the partition: two outlines with hatching between them, like a wall in a floor
 // plan.
-func (rg *ring) drawWalls() {
+func (rg *ringDrawing) drawWalls() {
 	edge := Style{Stroke: rg.Danger, Width: 1.5, RoundEnds: true}
 	fill := Style{Fill: rg.Danger.withAlpha(.13)}
 	hatch := Style{Stroke: rg.Danger.withAlpha(.55), Width: 1}
@@ -255,7 +255,7 @@ func parallelLines(line []Point, distance float64) (left, right []Point) {
 }
 
 // drawHatching draws the hatching of a wall at regular distances.
-func (rg *ring) drawHatching(s Style, line []Point) {
+func (rg *ringDrawing) drawHatching(s Style, line []Point) {
 	const spacing = 8.
 	next := spacing / 2
 	for i := 1; i < len(line); i++ {

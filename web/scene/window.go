@@ -80,16 +80,16 @@ func runTickLabel(run *view.Run, t, step consensus.Time) string {
 		return tickLabel(source.From+t, step)
 	case step < consensus.Millisecond: // there is no space for hours and minutes
 		fraction := (source.StartTimeOfDay + source.From + t) % consensus.Millisecond
-		return run.FormatClock(t)[len("12:03:"):] + tickLabel(consensus.Millisecond+fraction, step)[len("1."):]
+		return run.FormatTimeWithoutUnit(t)[len("12:03:"):] + tickLabel(consensus.Millisecond+fraction, step)[len("1."):]
 	case step < consensus.Second:
-		return run.FormatClock(t)
+		return run.FormatTimeWithoutUnit(t)
 	}
-	return run.FormatClock(t)[:len("12:03:07")]
+	return run.FormatTimeWithoutUnit(t)[:len("12:03:07")]
 }
 
 // tickLabel formats a moment in milliseconds, with as many decimals as the step needs.
 func tickLabel(t, step consensus.Time) string {
-	text := view.FormatClock(t)
+	text := view.FormatTimeWithoutUnit(t)
 	for unit := 10 * consensus.Microsecond; unit <= consensus.Millisecond && step%unit == 0; unit *= 10 {
 		text = text[:len(text)-1]
 	}

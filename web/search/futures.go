@@ -66,7 +66,7 @@ func (f *Futures) DecisiveMoment() (text string, at consensus.Time) {
 		return "", 0
 	}
 	from, to := &points[i-1], &points[i]
-	return texts.Get("futures.steepest", "time", view.FormatSpan(to.T), "says", to.Text,
+	return texts.Get("futures.steepest", "time", view.FormatDuration(to.T), "says", to.Text,
 		"before", strconv.Itoa(from.BrokenFutures), "after", strconv.Itoa(to.BrokenFutures),
 		"all", strconv.Itoa(to.TriedFutures)), to.T
 }

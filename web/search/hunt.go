@@ -78,7 +78,7 @@ func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 		switch r := &s.Run.Protocol.Rules[disabled.ID-1]; {
 		case r.Protects != "":
 			promise = cmp.Or(promise, r)
-		case r.NeededForProgress:
+		case r.NeededForLiveness:
 			progress = cmp.Or(progress, r)
 		default:
 			speed = cmp.Or(speed, r)
@@ -87,16 +87,16 @@ func (h *Hunter) RulesOff() (promise, progress, speed *consensus.Rule) {
 	return promise, progress, speed
 }
 
-// ShortestExample returns the name of the library's shortest run that shows the purpose of a rule that is off now.
+// ShortestScenario returns the name of the library's shortest run that shows the purpose of a rule that is off now.
 // If no promise needs such a rule, it returns the run for a current lie, or "". A rule that protects linearizability
 // has one run for each state machine.
-func (h *Hunter) ShortestExample() string {
+func (h *Hunter) ShortestScenario() string {
 	if h.startScript(1) == "" {
 		return ""
 	}
 	r, _, _ := h.RulesOff()
 	if r == nil {
-		return h.shortestLieExample()
+		return h.shortestLieScenario()
 	}
 	name := strings.Replace(r.ID, ".", "-without-", 1)
 	if strings.HasSuffix(r.Protects, ".linearizability") {
@@ -105,8 +105,8 @@ func (h *Hunter) ShortestExample() string {
 	return name
 }
 
-// shortestLieExample returns the name of the library's shortest run in which a current lie breaks a promise, or "".
-func (h *Hunter) shortestLieExample() string {
+// shortestLieScenario returns the name of the library's shortest run in which a current lie breaks a promise, or "".
+func (h *Hunter) shortestLieScenario() string {
 	s := h.player.Side()
 	for _, n := range s.State().Nodes {
 		for to := range len(s.State().Nodes) + 1 {

@@ -29,7 +29,7 @@ func (l *link) Restart() { l.running = true }
 func (l *link) Stop()    { l.running = false }
 
 var toy = consensus.Protocol{Name: "toy", Rules: []consensus.Rule{
-	{ID: "toy.fast"}, {ID: "toy.live", NeededForProgress: true},
+	{ID: "toy.fast"}, {ID: "toy.live", NeededForLiveness: true},
 	{ID: "toy.safe", Protects: "toy.agreement"}, {ID: "toy.fresh", Protects: "toy.linearizability"},
 }}
 
@@ -45,7 +45,7 @@ type fixture struct {
 }
 
 // newFixture returns a page whose run has some rules of toy switched off.
-func newFixture(t *testing.T, off ...consensus.RuleID) *fixture {
+func newFixture(t *testing.T, off ...consensus.RuleNumber) *fixture {
 	f := &fixture{own: true}
 	ports := []player.Port{&f.ports[0], &f.ports[1], &f.ports[2], &f.ports[3]}
 	f.Player = player.New(ports)
@@ -57,7 +57,7 @@ func newFixture(t *testing.T, off ...consensus.RuleID) *fixture {
 }
 
 // open shows a new run on a side.
-func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleID) {
+func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleNumber) {
 	if side == len(f.Sides) {
 		f.AddSecond("")
 	}
@@ -98,8 +98,8 @@ func expect[T any](t *testing.T, what string, got, want T) {
 }
 
 func TestShortestRunOfTheLibrary(t *testing.T) {
-	for want, off := range map[string][]consensus.RuleID{"": {1, 2}, "toy-without-safe": {1, 3, 4}, "toy-without-fresh-kv": {4}} {
-		expect(t, "name", newFixture(t, off...).hunter.ShortestExample(), want)
+	for want, off := range map[string][]consensus.RuleNumber{"": {1, 2}, "toy-without-safe": {1, 3, 4}, "toy-without-fresh-kv": {4}} {
+		expect(t, "name", newFixture(t, off...).hunter.ShortestScenario(), want)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestOnlyTheVisitorsOwnRunIsSearched(t *testing.T) {
 	f.own = false
 	f.hunter.Start(false)
 	f.explorer.Start()
-	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestExample() != "" || f.ports[2].running {
+	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestScenario() != "" || f.ports[2].running {
 		t.Error("a search is offered or was started")
 	}
 }

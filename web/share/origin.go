@@ -133,8 +133,8 @@ func (s *Share) StopTime() consensus.Time {
 	}
 }
 
-// ExampleName returns the name of the open scenario if it comes with Parley and is unchanged, otherwise "".
-func (s *Share) ExampleName() string {
+// ScenarioName returns the name of the open scenario if it comes with Parley and is unchanged, otherwise "".
+func (s *Share) ScenarioName() string {
 	o := s.Origin
 	isUnchanged := o != nil && !s.IsRunChanged() && s.Title == o.Title
 	if isUnchanged && !o.Linked.IsRecording {
@@ -149,7 +149,7 @@ func (s *Share) ExampleName() string {
 // linkFragment returns the part of the full link after the site's address.
 func (s *Share) linkFragment() string {
 	code := s.Link.Code
-	if name := s.ExampleName(); name != "" {
+	if name := s.ScenarioName(); name != "" {
 		code = "s=" + name // a name is easier to read than a code
 	}
 	return "#" + code + "&t=" + scenario.FormatSpan(s.player.T())

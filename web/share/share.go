@@ -175,7 +175,7 @@ func (s *Share) MakeShortLink() {
 		}
 		s.finishRenewal()
 	}
-	if name := s.ExampleName(); name != "" {
+	if name := s.ScenarioName(); name != "" {
 		done(name, "") // the name of an example is already the ID of a short link
 		return
 	}
@@ -187,7 +187,7 @@ func (s *Share) MakeShortLink() {
 func (s *Share) OpenFigureEditor(isOwnRun bool) {
 	if s.Outside != nil && s.HasLink {
 		s.IsOpen = false
-		s.Outside.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code, s.ExampleName(), isOwnRun)
+		s.Outside.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code, s.ScenarioName(), isOwnRun)
 	}
 }
 

@@ -67,7 +67,7 @@ func (run *Run) AlarmingBreach(at Cursor) (b Breach, ok bool) {
 	}
 	b = latest[0]
 	invariants, invariantIndex := run.protocol().Invariants, int(run.Event(b.Event).Sub)
-	unpromised := invariantIndex < len(invariants) && invariants[invariantIndex].Unpromised
+	unpromised := invariantIndex < len(invariants) && invariants[invariantIndex].NotGuaranteed
 	afterRequest := len(run.index.requests) > 0 && int(run.index.requests[0].invokeEvent) < b.Event
 	afterFault := countBefore(run.index.eventsByMark[MarkFault], b.Event) > 0
 	return b, !unpromised || afterRequest || afterFault

@@ -131,7 +131,7 @@ func ratioOrNone(dividend, divisor int) int64 {
 }
 
 // formatDuration formats a duration, rounded down to microseconds.
-func formatDuration(v int64) string { return FormatSpan(truncateToMicros(consensus.Duration(v))) }
+func formatDuration(v int64) string { return FormatDuration(truncateToMicros(consensus.Duration(v))) }
 
 func formatHundredths(v int64) string { return formatDecimal(v, 100) }
 

@@ -23,33 +23,35 @@ type Cure struct {
 // unused cure for it.
 func (run *Run) Cure(at Cursor) (c Cure, ok bool) {
 	st, p := run.State(at.Events), run.Protocol
-	isOff := func(purpose consensus.Purpose) bool { return p.OptionFor(purpose) >= 0 && !run.isOptionOn(st, purpose) }
+	isOff := func(purpose consensus.Purpose) bool {
+		return p.OptionIndexByPurpose(purpose) >= 0 && !run.isOptionOn(st, purpose)
+	}
 	now := func() consensus.Time { return at.T }
 
 	if wrong := run.wrongAnswers(at); len(wrong) > 0 && run.readsUnsafely(st) {
 		answerEvent := int(wrong[0].AnswerEvent)
 		answer := run.Event(answerEvent)
 		beforeRequest := run.lazyTimeBefore(answerEvent, trace.Invoke, answer.Node)
-		return run.optionCure("stale-read", consensus.ChoosesReads, answer.Peer, beforeRequest), true
+		return run.optionCure("stale-read", consensus.PurposeReadMode, answer.Peer, beforeRequest), true
 	}
 	if run.isQuorumLostForever(st) {
 		return run.lastResortCure(st)
 	}
-	if id := run.diskBoundLeader(st, at.T); id != consensus.None && isOff(consensus.CuresSlowDisk) {
-		return run.optionCure("slow-disk", consensus.CuresSlowDisk, id, run.lazyTimeBefore(at.Events, trace.Write, id)), true
+	if id := run.diskBoundLeader(st, at.T); id != consensus.None && isOff(consensus.PurposeTolerateSlowDisk) {
+		return run.optionCure("slow-disk", consensus.PurposeTolerateSlowDisk, id, run.lazyTimeBefore(at.Events, trace.Write, id)), true
 	}
-	if id := run.disruptor(st); id != consensus.None && isOff(consensus.CuresDisruption) {
-		return run.optionCure("disruption", consensus.CuresDisruption, id, now), true
+	if id := run.disruptor(st); id != consensus.None && isOff(consensus.PurposePreventDisruption) {
+		return run.optionCure("disruption", consensus.PurposePreventDisruption, id, now), true
 	}
-	if id := run.stuckLeader(st); id != consensus.None && isOff(consensus.CuresStuckLeader) {
-		return run.optionCure("stuck-leader", consensus.CuresStuckLeader, id, now), true
+	if id := run.stuckLeader(st); id != consensus.None && isOff(consensus.PurposeCheckQuorum) {
+		return run.optionCure("stuck-leader", consensus.PurposeCheckQuorum, id, now), true
 	}
 	return c, false
 }
 
 // optionCure returns the cure that switches on the option with a purpose. node is the node that has the problem.
 func (run *Run) optionCure(problem string, purpose consensus.Purpose, node consensus.NodeID, since func() consensus.Time) Cure {
-	option := run.Protocol.OptionFor(purpose)
+	option := run.Protocol.OptionIndexByPurpose(purpose)
 	label, _ := run.OptionLabel(option)
 	return Cure{
 		Problem: problem, Option: option, WouldHelpFrom: since,
@@ -74,7 +76,7 @@ func (run *Run) lazyTimeBefore(eventCount int, kind trace.Kind, node consensus.N
 // ReadOption returns the option that decides how reads are answered, or -1 if they go through the log.
 func (run *Run) ReadOption(st *trace.State) int {
 	for i, o := range slices.Backward(run.Protocol.Options) {
-		if o.Purpose == consensus.ChoosesReads && run.Option(st, i) != 0 {
+		if o.Purpose == consensus.PurposeReadMode && run.Option(st, i) != 0 {
 			return i
 		}
 	}
@@ -84,7 +86,7 @@ func (run *Run) ReadOption(st *trace.State) int {
 // readsUnsafely reports whether an option is on with which reads can give stale answers.
 func (run *Run) readsUnsafely(st *trace.State) bool {
 	for i := range run.Protocol.Options {
-		if o := &run.Protocol.Options[i]; o.Purpose == consensus.ChoosesReads && o.BreaksInvariant != "" && run.Option(st, i) != 0 {
+		if o := &run.Protocol.Options[i]; o.Purpose == consensus.PurposeReadMode && o.BreaksInvariant != "" && run.Option(st, i) != 0 {
 			return true
 		}
 	}

@@ -34,7 +34,7 @@
 //	outage.go         the time from a fault until clients are served; plot.go: the outages of many runs
 //	riskpoints.go     the moments that decide whether a promise breaks
 //	quiet.go          periods in which nothing happens
-//	lexicon.go        what several algorithms call the same thing
+//	glossary.go       what several algorithms call the same thing
 //	quorum.go         which quorums are in effect
 //	mechanisms.go     kinds of members, and rules in use
 //	promises.go       the promises that no longer hold; cure.go: which option helps now

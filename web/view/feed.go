@@ -25,7 +25,7 @@ type Line struct {
 	Time          string // "1 204.567"
 	Text          string
 	Class         Class
-	Rule          consensus.RuleID
+	Rule          consensus.RuleNumber
 	RuleName      string // "One vote per term"; "" when no rule fired
 	Source        string // the place in the paper; "" when no rule fired
 	MergedLines   int    // how many equal lines this one stands for, at least 1
@@ -140,7 +140,7 @@ func (run *Run) stepAt(at Cursor) shownStep {
 func (run *Run) feedLine(i int, class Class, count int, currentStep shownStep) Line {
 	e := run.Event(i)
 	l := Line{
-		Event: i, T: e.T, Time: run.FormatClock(e.T), Text: run.Sentence(i), Class: class,
+		Event: i, T: e.T, Time: run.FormatTimeWithoutUnit(e.T), Text: run.Sentence(i), Class: class,
 		MergedLines: count, AfterCursor: i >= currentStep.eventsBeforeCursor,
 		InCurrentStep: i >= currentStep.firstEvent && i < currentStep.endEvent,
 	}
@@ -192,7 +192,7 @@ func (run *Run) DescribeLastAction(until consensus.Time) string {
 		e := run.Event(int(line.event))
 		isAction := line.class == ClassFault || line.class == ClassSetting || e.Kind == trace.Invoke && e.Node.IsClient()
 		if isAction && e.T > 0 && e.T <= until {
-			return texts.Get("acts.last", "time", FormatSpan(e.T), "says", run.Sentence(int(line.event)))
+			return texts.Get("acts.last", "time", FormatDuration(e.T), "says", run.Sentence(int(line.event)))
 		}
 	}
 	return texts.Get("acts.last.none")

@@ -287,7 +287,7 @@ func TestLitRulesAndCode(t *testing.T) {
 			}
 		}
 	}
-	if lines != len(s.Protocol.Code) || lits < 2 || lits > 6 {
+	if lines != len(s.Protocol.Pseudocode) || lits < 2 || lits > 6 {
 		t.Errorf("%d lines, %d lit", lines, lits)
 	}
 
@@ -313,7 +313,7 @@ func TestLitRulesAndCode(t *testing.T) {
 		t.Error("no line is marked as switched off")
 	}
 	for i := range s.Protocol.Rules {
-		if v := s.RuleView(r.end(), consensus.RuleID(i+1)); v.Off != (v.ID == once) || v.Description == "" || v.Key == "" {
+		if v := s.RuleView(r.end(), consensus.RuleNumber(i+1)); v.Off != (v.ID == once) || v.Description == "" || v.Key == "" {
 			t.Errorf("rule %+v", v)
 		}
 	}
@@ -379,7 +379,7 @@ func TestTheCodeShowsTheRulesThatAreInUse(t *testing.T) {
 		s := &newRun(t, "nodes 3\n"+strings.Replace(setup, "at 50ms", "at 1ms timeout n1\nat 50ms", 1)+"\n").until(100 * ms).run
 		st, used := s.State(s.Len()), map[string]bool{}
 		for i, r := range s.Protocol.Rules {
-			mechanism, inUse := r.Option+r.Operation, s.IsRuleInUse(st, consensus.RuleID(i+1))
+			mechanism, inUse := r.Option+r.Operation, s.IsRuleInUse(st, consensus.RuleNumber(i+1))
 			if mechanism == "" && !inUse {
 				t.Errorf("the basic rule %s is not in use", r.ID)
 			}

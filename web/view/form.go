@@ -57,7 +57,7 @@ func (run *Run) ParseOption(i int, text string) (v int64, problem string) {
 
 // ParamProblem returns what is wrong with a value for a parameter of a command, or "".
 func ParamProblem(p *consensus.ParamInfo, text string) string {
-	args := []string{"what", Label(texts.Say(p.Name)), "max", strconv.FormatInt(p.Max, 10)}
+	args := []string{"what", Capitalize(texts.Say(p.Name)), "max", strconv.FormatInt(p.Max, 10)}
 	if text == "" {
 		if p.Keyword != "" {
 			return "" // a parameter with a keyword is optional

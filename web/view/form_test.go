@@ -31,7 +31,7 @@ func TestSettingsAreWrittenWithTheirUnits(t *testing.T) {
 		{run.FormatOption(0, 1), "on"}, {run.FormatOption(0, 0), "off"}, {run.FormatOption(1, 1000), "1 000"}, {run.FormatOption(2, 5), "5 B"},
 		{FormatDial(scenario.Pace, 0), "none"}, {FormatDial(scenario.Pace, 2500), "2.5 per second"},
 		{FormatSize(1023), "1023 B"}, {FormatSize(1024), "1 KiB"}, {FormatSize(1 << 20), "1 MiB"},
-		{FormatSpan(1000), "1 µs"}, {FormatSpan(consensus.Millisecond), "1 ms"}, {FormatSpan(consensus.Second), "1 s"},
+		{FormatDuration(1000), "1 µs"}, {FormatDuration(consensus.Millisecond), "1 ms"}, {FormatDuration(consensus.Second), "1 s"},
 	} {
 		if plain(c[0]) != c[1] {
 			t.Errorf("%q, want %q", plain(c[0]), c[1])

@@ -20,10 +20,10 @@ const minusSign = "\u2212"
 // FormatTime writes a moment in milliseconds with three decimals and digits in groups of three:
 // "1 204.567 ms". The unit and the number of decimals never change, so a running clock does not
 // jump.
-func FormatTime(t consensus.Time) string { return FormatClock(t) + thinSpace + "ms" }
+func FormatTime(t consensus.Time) string { return FormatTimeWithoutUnit(t) + thinSpace + "ms" }
 
-// FormatClock is FormatTime without the unit, for columns.
-func FormatClock(t consensus.Time) string {
+// FormatTimeWithoutUnit is FormatTime without the unit, for columns.
+func FormatTimeWithoutUnit(t consensus.Time) string {
 	us := abs(int64(t)) / int64(consensus.Microsecond)
 	s := FormatInt(us/1000) + "." + zeroPadded(us%1000, 1000)
 	if t < 0 {
@@ -32,9 +32,9 @@ func FormatClock(t consensus.Time) string {
 	return s
 }
 
-// FormatSpan writes a duration with a suitable unit and about three significant digits:
+// FormatDuration writes a duration with a suitable unit and up to four significant digits:
 // "0", "250 ns", "12.5 µs", "150 ms", "1.25 s", "2 min 5 s".
-func FormatSpan(d consensus.Duration) string {
+func FormatDuration(d consensus.Duration) string {
 	nanos := abs(int64(d))
 	var text string
 	switch {
@@ -88,8 +88,8 @@ func FormatSize(bytes int64) string {
 	return formatDecimal(bytes, 1<<20) + thinSpace + "MiB"
 }
 
-// FormatShare writes parts per million as a percentage: "0 %", "2.5 %", "100 %".
-func FormatShare(ppm int64) string { return formatDecimal(ppm, 10_000) + thinSpace + "%" }
+// FormatPercent writes parts per million as a percentage: "0 %", "2.5 %", "100 %".
+func FormatPercent(ppm int64) string { return formatDecimal(ppm, 10_000) + thinSpace + "%" }
 
 // FormatSkew describes the error of a clock in a few words: "1 s ahead", "10 % slow", or "exact".
 // drift is in parts per million.
@@ -97,21 +97,21 @@ func FormatSkew(offset consensus.Duration, drift int32) string {
 	var words []string
 	switch {
 	case offset > 0:
-		words = append(words, texts.Get("clock.ahead", "value", FormatSpan(offset)))
+		words = append(words, texts.Get("clock.ahead", "value", FormatDuration(offset)))
 	case offset < 0:
-		words = append(words, texts.Get("clock.behind", "value", FormatSpan(-offset)))
+		words = append(words, texts.Get("clock.behind", "value", FormatDuration(-offset)))
 	}
 	switch {
 	case drift > 0:
-		words = append(words, texts.Get("clock.fast", "value", FormatShare(int64(drift))))
+		words = append(words, texts.Get("clock.fast", "value", FormatPercent(int64(drift))))
 	case drift < 0:
-		words = append(words, texts.Get("clock.slow", "value", FormatShare(-int64(drift))))
+		words = append(words, texts.Get("clock.slow", "value", FormatPercent(-int64(drift))))
 	}
 	return cmp.Or(strings.Join(words, " · "), texts.Get("clock.exact"))
 }
 
-// formatDecimal writes v/unit with at least three significant digits and without zeros at the end. It
-// rounds down.
+// formatDecimal writes v/unit with three decimals below 10, two below 100, and otherwise one. It rounds down, and
+// removes trailing zeros.
 func formatDecimal(v, unit int64) string {
 	whole, rest := v/unit, v%unit
 	s := FormatInt(whole)
@@ -130,8 +130,8 @@ func formatDecimal(v, unit int64) string {
 // zeroPadded writes v with leading zeros: "007" for a scale of 1000. The scale is a power of ten above v.
 func zeroPadded(v, scale int64) string { return itoa(scale + v)[1:] }
 
-// Label capitalizes a name of an engine or a machine for use as a label: "Key" for "key".
-func Label(name string) string {
+// Capitalize turns the first letter of a name into upper case, if it is an ASCII letter: "Key" for "key".
+func Capitalize(name string) string {
 	if name == "" || name[0] < 'a' || name[0] > 'z' {
 		return name
 	}
@@ -145,9 +145,9 @@ func abs(v int64) int64 {
 	return v
 }
 
-// FormatMillis is FormatSpan, rounded down to milliseconds.
-func FormatMillis(d consensus.Duration) string {
-	return FormatSpan(d / consensus.Millisecond * consensus.Millisecond)
+// FormatDurationTruncated is FormatDuration, rounded down to milliseconds.
+func FormatDurationTruncated(d consensus.Duration) string {
+	return FormatDuration(d / consensus.Millisecond * consensus.Millisecond)
 }
 
 // commandRunesMax bounds how many characters of a command a sentence shows.
@@ -181,7 +181,7 @@ func truncateToMicros(d consensus.Duration) consensus.Duration {
 // flicker.
 func formatTimeLeft(d consensus.Duration) string {
 	if d >= 2*consensus.Millisecond {
-		return FormatSpan((d + consensus.Millisecond - 1) / consensus.Millisecond * consensus.Millisecond)
+		return FormatDuration((d + consensus.Millisecond - 1) / consensus.Millisecond * consensus.Millisecond)
 	}
-	return FormatSpan(truncateToMicros(max(0, d)))
+	return FormatDuration(truncateToMicros(max(0, d)))
 }

@@ -18,17 +18,17 @@ func TestFormats(t *testing.T) {
 		{FormatTime(0), "0.000 ms"},
 		{FormatTime(1_204_567_899), "1 204.567 ms"},
 		{FormatTime(-5 * ms), "-5.000 ms"},
-		{FormatClock(12 * ms), "12.000"},
-		{FormatSpan(0), "0"},
-		{FormatSpan(250), "250 ns"},
-		{FormatSpan(12_500), "12.5 µs"},
-		{FormatSpan(200_000), "200 µs"},
-		{FormatSpan(150 * ms), "150 ms"},
-		{FormatSpan(15_250_000), "15.25 ms"},
-		{FormatSpan(1250 * ms), "1.25 s"},
-		{FormatSpan(60_000 * ms), "1 min"},
-		{FormatSpan(125_000 * ms), "2 min 5 s"},
-		{FormatSpan(-3 * ms), "-3 ms"},
+		{FormatTimeWithoutUnit(12 * ms), "12.000"},
+		{FormatDuration(0), "0"},
+		{FormatDuration(250), "250 ns"},
+		{FormatDuration(12_500), "12.5 µs"},
+		{FormatDuration(200_000), "200 µs"},
+		{FormatDuration(150 * ms), "150 ms"},
+		{FormatDuration(15_250_000), "15.25 ms"},
+		{FormatDuration(1250 * ms), "1.25 s"},
+		{FormatDuration(60_000 * ms), "1 min"},
+		{FormatDuration(125_000 * ms), "2 min 5 s"},
+		{FormatDuration(-3 * ms), "-3 ms"},
 		{FormatInt(0), "0"},
 		{FormatInt(999), "999"},
 		{FormatInt(1000), "1 000"},
@@ -37,11 +37,11 @@ func TestFormats(t *testing.T) {
 		{FormatSize(512), "512 B"},
 		{FormatSize(1536), "1.5 KiB"},
 		{FormatSize(3 << 20), "3 MiB"},
-		{FormatShare(0), "0 %"},
-		{FormatShare(25_000), "2.5 %"},
-		{FormatShare(1_000_000), "100 %"},
-		{FormatShare(1), "0 %"},
-		{FormatShare(100), "0.01 %"},
+		{FormatPercent(0), "0 %"},
+		{FormatPercent(25_000), "2.5 %"},
+		{FormatPercent(1_000_000), "100 %"},
+		{FormatPercent(1), "0 %"},
+		{FormatPercent(100), "0.01 %"},
 		{FormatSkew(0, 0), "exact"},
 		{FormatSkew(0, -1000), "0.1 % slow"},
 	} {
@@ -72,10 +72,10 @@ func TestSpeeds(t *testing.T) {
 		}
 	}
 	if got := SpeedDefault.VirtualDuration(1500 * consensus.Millisecond); got != 15*consensus.Millisecond {
-		t.Errorf("1.5 s at 1/100 is %v", FormatSpan(got))
+		t.Errorf("1.5 s at 1/100 is %v", FormatDuration(got))
 	}
 	if got := SpeedMax.VirtualDuration(3 * consensus.Second); got != 300*consensus.Second {
-		t.Errorf("3 s at 100 is %v", FormatSpan(got))
+		t.Errorf("3 s at 100 is %v", FormatDuration(got))
 	}
 	for v := Speed(1); v <= SpeedMax; v++ {
 		if v.VirtualDuration(consensus.Second) <= (v - 1).VirtualDuration(consensus.Second) {

@@ -209,7 +209,7 @@ func (c *clusterFacts) describeBlockedLeader() string {
 		return texts.Get("status.proposer-alone", c.textArgs...)
 	case successor != "":
 		return texts.Join(texts.Get(c.quorumKey("status.cut-off"), c.textArgs...)+texts.Get("list.stop"), successor)
-	case reachesAllVoters && !c.isOptionOn(c.state, consensus.CuresStuckLeader):
+	case reachesAllVoters && !c.isOptionOn(c.state, consensus.PurposeCheckQuorum):
 		return texts.Get("status.deaf-stays", c.textArgs...)
 	case c.quorums.CanDecide(reachedNodes):
 		return texts.Get("status.deaf", c.textArgs...)

@@ -39,17 +39,17 @@ func (run *Run) importedName(id consensus.NodeID) string {
 // FormatTime formats a moment of the run. For a real system it returns the time that the system's clocks showed.
 func (run *Run) FormatTime(t consensus.Time) string {
 	if run.Source.Date != "" {
-		return run.FormatClock(t)
+		return run.FormatTimeWithoutUnit(t)
 	}
 	return FormatTime(run.Source.From + t)
 }
 
-// FormatClock is FormatTime without a unit, for columns.
-func (run *Run) FormatClock(t consensus.Time) string {
+// FormatTimeWithoutUnit is FormatTime without a unit, for columns.
+func (run *Run) FormatTimeWithoutUnit(t consensus.Time) string {
 	if run.Source.Date != "" {
 		return run.Source.TimeOfDay(run.Source.From + t)
 	}
-	return FormatClock(run.Source.From + t)
+	return FormatTimeWithoutUnit(run.Source.From + t)
 }
 
 // OriginalIndex converts an index of an event to the index in the nodes' logs. The trace of a real system may shift its

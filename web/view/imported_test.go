@@ -109,7 +109,7 @@ func TestAnExcerptHasTheTimesOfItsWholeTrace(t *testing.T) {
 		{trace.Event{T: 2, Kind: trace.Commit, Node: 1, A: 2}, "N1 knows that everything up to index 2 is committed."},
 	})
 	check(t, s, map[string]string{"headline": "0s: N2 is down.\n1ms: The trace of 2 nodes.", "inspector n2 at 1ms": "1ms: N2, running"})
-	without := plain(s.FormatTime(2*ms) + ", " + s.FormatClock(2*ms))
+	without := plain(s.FormatTime(2*ms) + ", " + s.FormatTimeWithoutUnit(2*ms))
 	s.Source.Date, s.Source.StartTimeOfDay = "2026-01-02", 3600*consensus.Second
 	if with := s.FormatTime(2 * ms); without != "1 002.000 ms, 1 002.000" || with != "01:00:01.002" {
 		t.Errorf("the time is %q without a date, and %q with one", without, with)

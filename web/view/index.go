@@ -11,11 +11,11 @@ import (
 // built again after a fork.
 type index struct {
 	synopsis       []synopsisLine
-	block          block             // the step whose events are being added
-	hasRoles       bool              // a node has changed its role or term
-	restartRule    consensus.RuleID  // the rule with which a node starts
-	synopsisRules  consensus.RuleSet // the rules that hold back a decision or prove a lie; they always belong to the synopsis
-	mechanismRules consensus.RuleSet // the rules of options and operations; in the synopsis unless they are routine
+	block          block                // the step whose events are being added
+	hasRoles       bool                 // a node has changed its role or term
+	restartRule    consensus.RuleNumber // the rule with which a node starts
+	synopsisRules  consensus.RuleSet    // the rules that hold back a decision or prove a lie; they always belong to the synopsis
+	mechanismRules consensus.RuleSet    // the rules of options and operations; in the synopsis unless they are routine
 
 	messages []messageRecord // by send number-1
 
@@ -63,7 +63,7 @@ func newIndex(s *Run) index {
 	}
 	for i := range s.Protocol.Rules {
 		if r := &s.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
-			x.mechanismRules = x.mechanismRules.With(consensus.RuleID(i + 1))
+			x.mechanismRules = x.mechanismRules.With(consensus.RuleNumber(i + 1))
 		}
 	}
 	for i := range s.Protocol.Roles {

@@ -25,7 +25,7 @@ func (run *Run) machineTitle(g *consensus.GroupInfo) string {
 	if g.Name == "" {
 		return texts.Say(run.Machine.Title)
 	}
-	return Label(texts.Say(g.Name))
+	return Capitalize(texts.Say(g.Name))
 }
 
 // machineRowsMax bounds the rows that are shown for one group of the state machine.
@@ -37,7 +37,7 @@ func (run *Run) MachineState(detail *frame.Detail) []RowGroup {
 	var groups []RowGroup
 	for i := range run.Machine.Groups {
 		info := &run.Machine.Groups[i]
-		g := RowGroup{Title: Label(texts.Say(info.Name)), Description: texts.Say(info.Description)}
+		g := RowGroup{Title: Capitalize(texts.Say(info.Name)), Description: texts.Say(info.Description)}
 		fieldCount := 0
 		for _, f := range detail.Fields {
 			if f.Group != info.Name {
@@ -227,8 +227,8 @@ func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 		}
 		value := texts.Get("timer.stopped")
 		if t.Running() {
-			timeLeft := FormatSpan(truncateToMicros(max(0, t.Due-at.T)))
-			value = texts.Get("timer.running", "left", timeLeft, "span", FormatSpan(truncateToMicros(t.Span)))
+			timeLeft := FormatDuration(truncateToMicros(max(0, t.Due-at.T)))
+			value = texts.Get("timer.running", "left", timeLeft, "span", FormatDuration(truncateToMicros(t.Span)))
 		}
 		g.add(run.TimerName(uint8(i)), value)
 	}
@@ -240,7 +240,7 @@ func (run *Run) hostRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: texts.Get("group.host")}
 	switch {
 	case n.Writing:
-		timeLeft := FormatSpan(truncateToMicros(max(0, n.DurableAt-at.T)))
+		timeLeft := FormatDuration(truncateToMicros(max(0, n.DurableAt-at.T)))
 		g.add(texts.Get("field.disk"), texts.Get("disk.writing", "size", FormatSize(int64(n.WriteBytes)), "left", timeLeft))
 	case n.Up:
 		g.add(texts.Get("field.disk"), texts.Get("disk.idle"))
@@ -299,12 +299,12 @@ func (run *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor
 	}
 	if client.HasRequest {
 		g.add(texts.Get("field.asked"), run.Name(client.AskedNode))
-		g.add(texts.Get("field.waiting"), FormatSpan(truncateToMicros(at.T-client.InvokedAt)))
+		g.add(texts.Get("field.waiting"), FormatDuration(truncateToMicros(at.T-client.InvokedAt)))
 	} else {
 		g.add(texts.Get("field.waiting"), texts.Get("word.no"))
 	}
 	if client.Pause.Running() {
-		g.add(texts.Get("field.paused"), FormatSpan(truncateToMicros(max(0, client.Pause.Due-at.T))))
+		g.add(texts.Get("field.paused"), FormatDuration(truncateToMicros(max(0, client.Pause.Due-at.T))))
 	}
 	inspection.Groups = append(inspection.Groups, g)
 }

@@ -151,7 +151,7 @@ func (run *Run) addFlightRows(journey *RowGroup, flight *trace.Flight, now conse
 		journey.add(texts.Get("field.place"), texts.Get("place.inbox", "node", run.Name(flight.To)))
 		return
 	}
-	timeLeft := FormatSpan(truncateToMicros(flight.Due - now))
+	timeLeft := FormatDuration(truncateToMicros(flight.Due - now))
 	journey.add(texts.Get("field.arrives"), texts.Get("arrives.in", "time", run.FormatTime(flight.Due), "left", timeLeft))
 	journey.add(texts.Get("field.place"), itoa(int64(flight.Place(now))*100/trace.Whole)+thinSpace+"%")
 }
@@ -163,7 +163,7 @@ func (run *Run) addOutcomeRows(journey *RowGroup, send, end *trace.Event) {
 		journey.add(texts.Get("field.cause"), run.CauseText(trace.Cause(end.Rule), send.Peer))
 		return
 	}
-	travelTime := FormatSpan(truncateToMicros(end.T - send.T))
+	travelTime := FormatDuration(truncateToMicros(end.T - send.T))
 	journey.add(texts.Get("field.arrived"), texts.Get("arrived.after", "time", run.FormatTime(end.T), "span", travelTime))
 }
 

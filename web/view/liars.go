@@ -12,9 +12,9 @@ import (
 
 // liarIndex is the part of index that holds the events about liars.
 type liarIndex struct {
-	liarEvents     []uint32         // a node starts or stops lying
-	evidenceEvents []uint32         // an honest node gets proof of a lie
-	evidenceRule   consensus.RuleID // fires when a node gets such a proof; 0: the algorithm has none
+	liarEvents     []uint32             // a node starts or stops lying
+	evidenceEvents []uint32             // an honest node gets proof of a lie
+	evidenceRule   consensus.RuleNumber // fires when a node gets such a proof; 0: the algorithm has none
 }
 
 // add indexes event i. after is the state that includes the event.

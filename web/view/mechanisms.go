@@ -31,7 +31,7 @@ func (x *index) trackMechanisms(s *Run, i int, e *trace.Event) {
 // attempt is one firing of an option's rule that involves a node outside the configuration. Attempts repeat: a removed
 // node does not know that it was removed, so it asks for pre-votes again after each timeout.
 type attempt struct {
-	rule           consensus.RuleID
+	rule           consensus.RuleNumber
 	outcome        uint8
 	node, peer     consensus.NodeID
 	term, peerTerm consensus.Term
@@ -78,7 +78,7 @@ func (x *index) recordAttempts(s *Run) {
 
 // WritesInBackground reports whether a node handles input while its disk writes.
 func (run *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
-	return run.Role(n.Role).IsLeader && run.isOptionOn(st, consensus.CuresSlowDisk)
+	return run.Role(n.Role).IsLeader && run.isOptionOn(st, consensus.PurposeTolerateSlowDisk)
 }
 
 // MembershipSymbol returns the name of the symbol for a node, or "" for a plain voter of the configuration in force.
@@ -120,7 +120,7 @@ func (run *Run) describeOperations(text string) string {
 
 // IsRuleInUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its
 // option is on, or it has fired. All rules of an option or an operation are in use when their first rule has fired.
-func (run *Run) IsRuleInUse(st *trace.State, id consensus.RuleID) bool {
+func (run *Run) IsRuleInUse(st *trace.State, id consensus.RuleNumber) bool {
 	r := run.rule(id)
 	if isBasic := !run.index.mechanismRules.Has(id); isBasic || st.RulesOff.Has(id) {
 		return true
@@ -131,5 +131,5 @@ func (run *Run) IsRuleInUse(st *trace.State, id consensus.RuleID) bool {
 	firstOfMechanism := slices.IndexFunc(run.Protocol.Rules, func(o consensus.Rule) bool {
 		return o.Option == r.Option && (r.Option != "" || o.Operation == r.Operation)
 	})
-	return run.index.firedRules.Has(consensus.RuleID(firstOfMechanism + 1))
+	return run.index.firedRules.Has(consensus.RuleNumber(firstOfMechanism + 1))
 }

@@ -433,7 +433,7 @@ func TestInspectorOfAMessage(t *testing.T) {
 		t.Errorf("it does not arrive")
 	}
 	lost := r.find(0, func(e *trace.Event) bool {
-		return e.Kind == trace.Loss && e.Rule == consensus.RuleID(trace.CausePartition)
+		return e.Kind == trace.Loss && e.Rule == consensus.RuleNumber(trace.CausePartition)
 	})
 	if got := row(s.Inspect(r.end(), view.Pick{Message: s.Event(lost).ID}, nil), "reason"); got != "a partition separates them" {
 		t.Errorf("it was lost because %q", got)

@@ -95,7 +95,7 @@ func (run *Run) TermWord() string { return texts.Say(cmp.Or(run.Protocol.TermWor
 func (run *Run) IndexWord() string { return texts.Say(cmp.Or(run.Protocol.IndexWord, "index")) }
 
 // rule returns a rule of the protocol; nil for an unknown number.
-func (run *Run) rule(r consensus.RuleID) *consensus.Rule {
+func (run *Run) rule(r consensus.RuleNumber) *consensus.Rule {
 	if r == 0 || int(r) > len(run.Protocol.Rules) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (run *Run) rule(r consensus.RuleID) *consensus.Rule {
 }
 
 // RuleName returns the title of a rule: "One vote per term"; "" for no rule.
-func (run *Run) RuleName(id consensus.RuleID) string {
+func (run *Run) RuleName(id consensus.RuleNumber) string {
 	r := run.rule(id)
 	if r == nil {
 		return ""
@@ -112,7 +112,7 @@ func (run *Run) RuleName(id consensus.RuleID) string {
 }
 
 // RuleDescription returns what a rule demands.
-func (run *Run) RuleDescription(id consensus.RuleID) string {
+func (run *Run) RuleDescription(id consensus.RuleNumber) string {
 	r := run.rule(id)
 	if r == nil {
 		return ""

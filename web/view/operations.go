@@ -178,6 +178,6 @@ func (run *Run) describeRequest(o requestRecord, at Cursor) Operation {
 			row.State, row.Outcome = OpRefused, texts.Get("op.refused-why", "why", text)
 		}
 	}
-	row.Latency = FormatSpan(truncateToMicros(row.Duration))
+	row.Latency = FormatDuration(truncateToMicros(row.Duration))
 	return row
 }

@@ -11,7 +11,7 @@ import (
 
 // isOptionOn reports whether the algorithm has an option for the given purpose, and that option is on.
 func (run *Run) isOptionOn(st *trace.State, purpose consensus.Purpose) bool {
-	return run.Option(st, run.Protocol.OptionFor(purpose)) != 0
+	return run.Option(st, run.Protocol.OptionIndexByPurpose(purpose)) != 0
 }
 
 // OptionIndex returns the index of an option in the protocol's table, or -1.
@@ -33,7 +33,7 @@ func (run *Run) Options(st *trace.State) []int64 {
 func (run *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
 	values, table := run.Options(st), run.Protocol.Options
 	for i := range values {
-		if table[i].Purpose == consensus.ChoosesReads && table[option].Purpose == consensus.ChoosesReads {
+		if table[i].Purpose == consensus.PurposeReadMode && table[option].Purpose == consensus.PurposeReadMode {
 			values[i] = 0
 		}
 	}
@@ -101,7 +101,7 @@ func (run *Run) FormatOption(i int, v int64) string {
 	}
 	switch run.Protocol.Options[i].Unit {
 	case "ms":
-		return FormatSpan(consensus.Duration(v))
+		return FormatDuration(consensus.Duration(v))
 	case "on":
 		if v != 0 {
 			return texts.Get("word.on")
@@ -136,9 +136,9 @@ func FormatDial(d scenario.Dial, v int64) string {
 	const thousandths = 1000 // rates and speeds are stored in thousandths of the unit that is shown
 	switch info.Unit {
 	case scenario.UnitDuration:
-		return FormatSpan(consensus.Duration(v))
+		return FormatDuration(consensus.Duration(v))
 	case scenario.UnitShare:
-		return FormatShare(v)
+		return FormatPercent(v)
 	case scenario.UnitRate:
 		if v == 0 {
 			return texts.Get("word.none")

@@ -45,7 +45,7 @@ func (run *Run) promisesLostByOptions(st *trace.State, risks []uint32) (lost []L
 			continue
 		}
 		key, node := "promise.option", consensus.None
-		if o.NeedsClocks {
+		if o.AssumesBoundedClockDrift {
 			key, node = run.findClockFault(st, risks)
 			if key == "" {
 				continue
@@ -60,7 +60,8 @@ func (run *Run) promisesLostByOptions(st *trace.State, risks []uint32) (lost []L
 // findClockFault finds the first event at which a clock jumps or drifts too much, or a timer expires early. It returns
 // the key of the text that describes the fault, and the node. The key is "" if there is no such event.
 func (run *Run) findClockFault(st *trace.State, events []uint32) (key string, node consensus.NodeID) {
-	driftMax := run.Option(st, run.Protocol.OptionFor(consensus.BoundsDrift)) * scenario.Million / 100 // from percent to ppm
+	driftOption := run.Protocol.OptionIndexByPurpose(consensus.PurposeMaxClockDrift)
+	driftMax := run.Option(st, driftOption) * scenario.Million / 100 // from percent to ppm
 
 	var offsets [consensus.NodesMax + 1]int64 // by node: the offset to which its clock was last set
 	var isDrifting [consensus.NodesMax + 1]bool

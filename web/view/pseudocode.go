@@ -17,9 +17,9 @@ type CodeBlock struct {
 type CodeLine struct {
 	Text        string
 	Indent      int
-	Rules       []consensus.RuleID // a click on the line explains them
-	Highlighted bool               // one of the rules fired in the step that is shown
-	Off         bool               // one of the rules is switched off
+	Rules       []consensus.RuleNumber // a click on the line explains them
+	Highlighted bool                   // one of the rules fired in the step that is shown
+	Off         bool                   // one of the rules is switched off
 }
 
 // firedRulesLookback bounds how many events back LastFiredRules searches.
@@ -51,8 +51,8 @@ func (run *Run) LastFiredRules(at Cursor, node consensus.NodeID) consensus.RuleS
 func (run *Run) Pseudocode(at Cursor, highlight consensus.RuleSet, includeUnused bool) []CodeBlock {
 	st := run.State(at.Events)
 	var blocks []CodeBlock
-	for i := range run.Protocol.Code {
-		source := &run.Protocol.Code[i]
+	for i := range run.Protocol.Pseudocode {
+		source := &run.Protocol.Pseudocode[i]
 		used := includeUnused || len(source.Rules) == 0
 		line := CodeLine{Text: texts.Say(source.Text), Indent: int(source.Indent)}
 		for _, id := range source.Rules {
@@ -78,7 +78,7 @@ func (run *Run) Pseudocode(at Cursor, highlight consensus.RuleSet, includeUnused
 
 // RuleView explains a rule.
 type RuleView struct {
-	ID            consensus.RuleID
+	ID            consensus.RuleNumber
 	Key           string // "raft.vote-once": the name in actions
 	Name          string // "One vote per term"
 	Source        string // the place in the paper
@@ -90,7 +90,7 @@ type RuleView struct {
 }
 
 // RuleView explains a rule. It returns the zero value for an unknown rule.
-func (run *Run) RuleView(at Cursor, id consensus.RuleID) RuleView {
+func (run *Run) RuleView(at Cursor, id consensus.RuleNumber) RuleView {
 	r := run.rule(id)
 	if r == nil {
 		return RuleView{}

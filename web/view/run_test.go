@@ -27,7 +27,7 @@ var testProtocol = consensus.Protocol{
 	Roles:      []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate", CollectsVotes: true}, {Name: "leader", IsLeader: true}},
 	Timers:     []consensus.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
 	Options:    []consensus.OptionInfo{{Name: "beat", Label: "Heartbeat", Unit: "ms", Default: 50_000_000, Min: 0, Max: 1 << 40}},
-	Code:       []consensus.CodeLine{{Block: "All", Text: "do one", Rules: []string{"test.one"}}, {Block: "All", Text: "then two", Indent: 1, Rules: []string{"test.two"}}, {Block: "Leaders", Text: "rest"}},
+	Pseudocode: []consensus.CodeLine{{Block: "All", Text: "do one", Rules: []string{"test.one"}}, {Block: "All", Text: "then two", Indent: 1, Rules: []string{"test.two"}}, {Block: "Leaders", Text: "rest"}},
 }
 
 const testNodes, testClients = 3, 2
@@ -74,7 +74,7 @@ func anyTrace(t *rapid.T, most int, sent uint32) []trace.Event {
 		}
 		switch e.Kind {
 		case trace.Rule, trace.Loss, trace.Switch:
-			e.Rule = consensus.RuleID(1 + num("rule", 2))
+			e.Rule = consensus.RuleNumber(1 + num("rule", 2))
 		case trace.Send, trace.Duplicate:
 			sent++
 			e.ID = sent

@@ -95,7 +95,7 @@ func (run *Run) timerOrDiskSentence(e *trace.Event) string {
 	switch e.Kind {
 	case trace.TimerSet:
 		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Sub),
-			"span", FormatSpan(consensus.Time(trace.Wide(e.C, e.D))))
+			"span", FormatDuration(consensus.Time(trace.Wide(e.C, e.D))))
 	case trace.TimerCancel:
 		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Sub))
 	case trace.TimerFire:

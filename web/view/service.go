@@ -32,7 +32,7 @@ func (run *Run) serviceSentence(e *trace.Event) string {
 	client := run.Name(e.Node)
 	switch {
 	case e.Kind == trace.Pause:
-		return texts.Get("event.pause", "client", client, "span", FormatSpan(consensus.Time(trace.Wide(e.A, e.B))-e.T))
+		return texts.Get("event.pause", "client", client, "span", FormatDuration(consensus.Time(trace.Wide(e.A, e.B))-e.T))
 	case e.Kind == trace.Wake:
 		return texts.Get("event.wake", "client", client)
 	}

@@ -169,7 +169,7 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	},
 	"clients": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		h := s.ClientHistory(at, 9)
-		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.GivenUp, h.LostWrites, view.FormatSpan(h.LongestOutage), h.Verdict) +
+		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.GivenUp, h.LostWrites, view.FormatDuration(h.LongestOutage), h.Verdict) +
 			list(h.WrongAnswers, "", func(a view.WrongAnswer) string { return "\n  " + a.Text }) +
 			list(h.Lanes, "", func(l view.Lane) string { return "\n  " + l.Client.String() + ":" + list(l.Bars, ";", describeBar) })
 	},

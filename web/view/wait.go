@@ -168,7 +168,7 @@ func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace
 }
 
 // addBlockedCommit adds that a rule keeps the leader from committing entry i, because the entry is from an earlier term.
-func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, blockingRule consensus.RuleID) {
+func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, blockingRule consensus.RuleNumber) {
 	entryTerm := leader.At(i).Term
 	e := trace.Event{Kind: trace.Rule, Node: leader.ID, Rule: blockingRule, Term: leader.Term, A: uint32(i), B: uint32(entryTerm)}
 	w.sentences = append(w.sentences, w.ruleSentence(&e))

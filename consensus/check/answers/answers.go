@@ -1,8 +1,8 @@
 // Package answers checks during a run that the answers to clients are linearizable: a single machine that carries out
 // one command after the other could have given them. Package linear checks the same after a run, with a library.
 //
-// A [Checker] takes requests and answers in their order, and checks them with Run. First it tries the order in which
-// nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
+// A [Checker] takes requests and answers in their order, and checks them with CheckPending. First it tries the order
+// in which nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
 // Otherwise the Checker keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
 // calls this just-in-time linearization). When an answer fits none of them, the Checker looks for an explanation: which
 // acknowledged commands must have been lost, or whether an answer was stale.
@@ -25,8 +25,8 @@ type Checker struct {
 	parts          map[string]*part         // by name, see consensus.MachineInfo.Part
 	openByClient   map[consensus.NodeID]*op // the command whose answer the client waits for
 	latestByClient map[consensus.NodeID]*op
-	clockOpsBySeq  map[uint32]*op // the commands of consensus.Clock
-	uncheckedSteps []step         // the steps since the last Run
+	clockOpsBySeq  map[uint32]*op // the commands that a leader proposes at a deadline; their client is consensus.Clock
+	uncheckedSteps []step         // the steps since the last CheckPending
 	workSpent      int            // work for explanations that later steps have not earned back
 }
 
@@ -46,7 +46,7 @@ type op struct {
 	isRead        bool
 	client        consensus.NodeID
 	seq           uint32
-	hasResult     bool // may be true before Run reaches the step of the answer
+	hasResult     bool // may be true before CheckPending reaches the step of the answer
 	result        string
 	endEvent      uint32 // the event of its answer or refusal
 	clockOpEnded  bool   // it is a command of the clock, and has taken effect
@@ -179,9 +179,9 @@ func (c *Checker) Refuse(client consensus.NodeID, seq uint32, event uint32) {
 	}
 }
 
-// Run checks the steps since its last call. It is quicker when it knows the answers to most requests, so call it
+// CheckPending checks the steps since its last call. It is quicker when it knows the answers to most requests, so call it
 // seldom.
-func (c *Checker) Run() {
+func (c *Checker) CheckPending() {
 	for _, next := range c.uncheckedSteps {
 		p := next.op.part
 		c.workSpent = max(c.workSpent-workEarnedByStep, 0)

@@ -94,10 +94,10 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 		s := server{rand: consensus.Rand(seed), checker: answers.New(m)}
 		for now := 1; now <= 50; now++ {
 			if s.step(now); now%[]int{1, 7, 50}[seed%3] == 0 {
-				s.checker.Run()
+				s.checker.CheckPending()
 			}
 		}
-		s.checker.Run()
+		s.checker.CheckPending()
 		want := linear.Check(s.ops, linear.ModelOf(m)).Outcome == linear.Broken
 		if len(s.checker.Anomalies) > 0 != want || s.checker.GaveUp {
 			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.checker.Anomalies, want, s.ops)
@@ -123,7 +123,7 @@ func explained(history string) string {
 			j.Answer(client, seq, result, uint32(i))
 		}
 		j.Abandon(client, seq)
-		j.Run()
+		j.CheckPending()
 	}
 	var all []string
 	for _, a := range j.Anomalies {
@@ -193,10 +193,10 @@ func transcript(steps string, runOften bool) *answers.Checker {
 			j.Abandon(client, seq[client])
 		}
 		if runOften {
-			j.Run()
+			j.CheckPending()
 		}
 	}
-	j.Run()
+	j.CheckPending()
 	return j
 }
 
@@ -277,7 +277,7 @@ func TestWrongAnswersCostLittle(t *testing.T) {
 				j.Invoke(consensus.ClientFirst, n+1, command)
 				j.Answer(consensus.ClientFirst, n+1, result, n)
 			}
-			if j.Run(); len(j.Anomalies) != wrong {
+			if j.CheckPending(); len(j.Anomalies) != wrong {
 				t.Errorf("%d of %d wrong answers are found", len(j.Anomalies), wrong)
 			}
 		})
@@ -301,7 +301,7 @@ func BenchmarkJudge(b *testing.B) {
 			j.Invoke(client, i+1, command)
 			results[i%4] = string(m.Apply([]byte(command)))
 		}
-		if j.Run(); len(j.Anomalies) > 0 || j.GaveUp {
+		if j.CheckPending(); len(j.Anomalies) > 0 || j.GaveUp {
 			b.Fatalf("%+v", j.Anomalies)
 		}
 	}

@@ -41,7 +41,7 @@ func (j *Jury) CheckAnswers(request frame.CheckAnswers) (verdict frame.AnswersCh
 			j.checker.Abandon(m.Client, m.Seq)
 		}
 	}
-	j.checker.Run()
+	j.checker.CheckPending()
 	verdict.GaveUp = j.checker.GaveUp
 	for _, anomaly := range j.checker.Anomalies {
 		verdict.Anomalies = append(verdict.Anomalies, frame.Anomaly(anomaly))

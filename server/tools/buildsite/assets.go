@@ -63,7 +63,7 @@ func (s *siteSource) addLessons(folder fs.FS) error {
 	if err != nil {
 		return err
 	}
-	pages, err = questions.Site(context.Background())
+	pages, err = questions.BuildSite(context.Background())
 	maps.Copy(s.Pages, pages)
 	return err
 }

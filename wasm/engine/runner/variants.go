@@ -26,9 +26,9 @@ var variants = [...]struct {
 	enabledOptions []consensus.Purpose
 }{
 	{raftIndex, nil},
-	{raftIndex, []consensus.Purpose{consensus.CuresDisruption}},
-	{raftIndex, []consensus.Purpose{consensus.CuresStuckLeader}},
-	{raftIndex, []consensus.Purpose{consensus.CuresDisruption, consensus.CuresStuckLeader}},
+	{raftIndex, []consensus.Purpose{consensus.PurposePreventDisruption}},
+	{raftIndex, []consensus.Purpose{consensus.PurposeCheckQuorum}},
+	{raftIndex, []consensus.Purpose{consensus.PurposePreventDisruption, consensus.PurposeCheckQuorum}},
 	{multiPaxosIndex, nil},
 }
 
@@ -40,7 +40,7 @@ func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 		s := partialFaultScript(protocol.Name, f)
 		var run frame.VariantRun
 		for _, purpose := range v.enabledOptions {
-			option := &protocol.Options[protocol.OptionFor(purpose)]
+			option := &protocol.Options[protocol.OptionIndexByPurpose(purpose)]
 			s.Setup.Options = append(s.Setup.Options, scenario.Option{Name: option.Name, Value: 1})
 			run.Options = append(run.Options, option.Label)
 		}

@@ -321,7 +321,7 @@ func TestIsolatingANodeKeepsTheGroups(t *testing.T) {
 
 func TestWhatKeysOpen(t *testing.T) {
 	for keys, want := range map[string]page.PopoverKind{
-		"n": page.PopoverNew, "n n": page.PopoverNone, "p": page.PopoverPartition, "?": page.PopoverLegend,
+		"n": page.PopoverNewRun, "n n": page.PopoverNone, "p": page.PopoverPartition, "?": page.PopoverLegend,
 		"x": page.PopoverNone, "1 x": page.PopoverPeerChoice, "1 x 9": page.PopoverNetworkLink, "1 x 1": page.PopoverNone,
 		"m d 9 Escape": page.PopoverNone, // no message is in flight
 	} {

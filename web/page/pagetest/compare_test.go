@@ -243,7 +243,7 @@ func TestTwoProposersDuelUntilTheyBackOff(t *testing.T) {
 	if v.Acts.CanCrash || !p.Side().IsLeaderless() || !v.Acts.CanDuel {
 		t.Errorf("of an idle cluster without a leader these acts are offered: %+v", v.Acts)
 	}
-	var backOff consensus.RuleID
+	var backOff consensus.RuleNumber
 	for _, r := range func() []components.RuleRow { p.ShowTab(page.TabRules); return p.Screen().Rules }() {
 		if strings.Contains(r.Key, "back-off") {
 			backOff = r.ID

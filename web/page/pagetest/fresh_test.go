@@ -87,7 +87,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	if p.TogglePlay(); !p.CanUndo() {
 		t.Error("there is no other way back")
 	}
-	p.TogglePopover(page.PopoverNew)
+	p.TogglePopover(page.PopoverNewRun)
 	if v := p.Screen().Popover; v.Forms.Seed.Text != "" || v.Forms.Nodes.Text != "5" || !strings.Contains(v.Description, p.Screen().Transport.SeedLabel[len("Seed "):]) {
 		t.Errorf("the form has %+v", v)
 	}

@@ -21,7 +21,7 @@ func TestFindWhatBreaks(t *testing.T) {
 	}
 	fast, _ := p.rule("raft.backtrack-fast")
 	p.acted(func() { p.SwitchRule(fast.ID, true) })
-	if v := p.Screen().Hunt; v.SafetySearchLabel+v.StallSearchLabel+v.ShortestExample != "" || !strings.Contains(v.Status, "only becomes slower") {
+	if v := p.Screen().Hunt; v.SafetySearchLabel+v.StallSearchLabel+v.ShortestScenario != "" || !strings.Contains(v.Status, "only becomes slower") {
 		t.Errorf("there is nothing to find, but the page says %+v", v)
 	}
 	once, _ := p.rule("raft.vote-once")
@@ -105,7 +105,7 @@ func TestFindWhatGetsStuck(t *testing.T) {
 		}
 		other, _ := p.rule(also)
 		p.acted(func() { p.SwitchRule(other.ID, true) })
-		if v := p.Screen().Hunt; v.SafetySearchLabel == "" || v.StallSearchLabel == "" || v.ShortestExample == "" {
+		if v := p.Screen().Hunt; v.SafetySearchLabel == "" || v.StallSearchLabel == "" || v.ShortestScenario == "" {
 			t.Errorf("%s and %s: the page offers %+v", rule, also, v)
 		}
 		p.acted(func() { p.Hunter.Start(true) })

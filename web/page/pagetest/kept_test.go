@@ -21,7 +21,7 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 	}
 	for name, look := range map[string]func(*visitor){
 		"": func(p *visitor) { p.Hunter.Start(false) },
-		"s=raft-without-commit-only-current-term": func(p *visitor) { p.OpenExample(p.Hunter.ShortestExample()) },
+		"s=raft-without-commit-only-current-term": func(p *visitor) { p.OpenScenario(p.Hunter.ShortestScenario()) },
 	} {
 		p := open(t, nil)
 		p.SetOutside(&outside{})
@@ -59,7 +59,7 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.acted(func() { p.SwitchRule(p.current(), true) })
 	left := p.Side().Script
-	p.acted(func() { p.OpenExample(p.Hunter.ShortestExample()) })
+	p.acted(func() { p.OpenScenario(p.Hunter.ShortestScenario()) })
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	p.acted(p.Lesson().OpenPlayground)
 	p.acted(func() { p.CrashOrRestart(1) })
@@ -76,7 +76,7 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 }
 
 // current returns the rule of section 5.4.2 of the Raft paper.
-func (p *visitor) current() consensus.RuleID {
+func (p *visitor) current() consensus.RuleNumber {
 	r, _ := p.rule("raft.commit-only-current-term")
 	return r.ID
 }

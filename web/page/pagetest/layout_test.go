@@ -80,7 +80,7 @@ func TestASecondClickClosesWhatTheFirstOpened(t *testing.T) {
 		click int
 		want  string
 	}{{1, "1 1 1"}, {2, "2 2 2"}, {2, "0  0"}} {
-		p.Rules.ToggleText(consensus.RuleID(c.click))
+		p.Rules.ToggleText(consensus.RuleNumber(c.click))
 		p.ToggleExplanation(fmt.Sprint(c.click))
 		p.TogglePopover(page.PopoverKind(c.click))
 		expect(t, "the rule, the metric and the panel", fmt.Sprintf("%d %s %d", p.Rules.OpenRule, p.ExplainedKey, p.Popover.Kind), c.want)

@@ -31,7 +31,7 @@ func (p *visitor) state() map[string]string {
 		"side": s.Title(), "traced": s.IsTrace, "reading": p.TraceLoad.AwaitsPart, "markers": p.Player.Markers,
 		"origin": origin.Address, "changed": p.Share.IsRunChanged(), "title": p.Share.Title, "no address": p.HasNoAddress(),
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
-		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.WordFilter, "rules": p.Rules,
+		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.GlossaryQuery, "rules": p.Rules,
 		"size": p.Forms.Nodes, "dials": p.Forms.Dials, "options": p.Forms.Options,
 		"requests": p.RequestsWaiting(), "notices": p.notices(), "trials": p.Failovers.Results().Running,
 	} {
@@ -69,7 +69,7 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"menus and forms": func(p *visitor) {
 			p.ShowRoutineEvents(true)
 			p.TurnFeedPage(1)
-			p.FilterWords("term")
+			p.FilterGlossary("term")
 			p.Rules.ToggleText(1)
 			p.TurnDial(scenario.Latency, "soon")
 			p.SetOption(0, "soon")
@@ -129,7 +129,7 @@ func TestControlsWaitForARun(t *testing.T) {
 		for name, press := range map[string]func(){
 			"Crash": p.CrashLeader, "Undo": p.Undo, "Redo": p.Redo, "a branch": func() { p.OpenBranch(0) },
 			"New run": p.NewRun, "Same seed": p.RestartWithSameSeed, "Compare": p.ToggleCompare, "Share": p.ToggleShare,
-			"a scenario": func() { p.OpenExample("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.ToggleQuiz,
+			"a scenario": func() { p.OpenScenario("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.ToggleQuiz,
 			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.RoomDialog.Name.Edit("Anna"); p.CreateRoom() },
 			"a fault": func() { p.OpenFault(&frame.Fault{Script: "nodes 3\n"}, 0) },
 		} {

@@ -177,7 +177,7 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 		{"Undo", p.Undo, leaderCrash, false},
 		{"Redo", p.Redo, leaderCrash, true},
 		{"New run", p.NewRun, "", false},
-		{"a scenario", func() { p.OpenExample("raft-figure-8") }, figure8, false},
+		{"a scenario", func() { p.OpenScenario("raft-figure-8") }, figure8, false},
 		{"Back", func() { p.RestoreHistoryEntry(leaderCrash, ledByN4, 0, 0) }, leaderCrash, true},
 		{"the way to the original", p.BackToOrigin, leaderCrash, false},
 	} {

@@ -166,7 +166,7 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 		p.Forms.Nodes.Edit(c.nodes)
 		p.Forms.Seed.Edit(c.seed)
 		p.acted(p.NewRun)
-		p.Popover = page.Popover{Kind: page.PopoverNew}
+		p.Popover = page.Popover{Kind: page.PopoverNewRun}
 		if v := p.Screen().Popover; v.Forms.Nodes.Problem+v.Forms.Seed.Problem == "" {
 			t.Errorf("%s nodes, seed %s: the form is content", c.nodes, c.seed)
 		}

@@ -42,7 +42,7 @@ var changes = []deed{
 		p.Act(scenario.Action{Kind: scenario.Pause, Node: p.someNode(n), Value: int64(50 * ms)})
 	}},
 	{"turn a dial", func(p *visitor, n int) { p.TurnDial(scenario.Latency, strconv.Itoa(5+n%20)) }},
-	{"switch a rule", func(p *visitor, n int) { p.SwitchRule(consensus.RuleID(1+n/2%20), n%2 == 0) }},
+	{"switch a rule", func(p *visitor, n int) { p.SwitchRule(consensus.RuleNumber(1+n/2%20), n%2 == 0) }},
 	{"drop", func(p *visitor, _ int) { p.PressKey(page.Key{Name: "m"}); p.PressKey(page.Key{Name: "d"}) }},
 	{"same seed", func(p *visitor, _ int) { p.RestartWithSameSeed() }},
 	{"algorithm", func(p *visitor, n int) {

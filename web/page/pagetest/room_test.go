@@ -213,7 +213,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		}
 	}
 	for name, act := range map[string]func(){
-		"algorithm": func() { p.ChooseAlgorithm("synod") }, "example": func() { p.OpenExample("raft-leader-crash") }, "new run": p.NewRun,
+		"algorithm": func() { p.ChooseAlgorithm("synod") }, "example": func() { p.OpenScenario("raft-leader-crash") }, "new run": p.NewRun,
 		"file": func() { p.OpenText(roomScript) },
 	} {
 		p.Player.List = nil
@@ -677,7 +677,7 @@ func TestAnOwnerOpensEarlierRunsAndChoosesTheNext(t *testing.T) {
 	p.acted(func() { p.OpenEarlierRun(1) })
 	p.acted(func() { p.OpenEarlierRun(2) })
 	expect(t, "the tab and the file", fmt.Sprint(out.opened, out.saved), "[#1abc]too long for a link")
-	p.TogglePopover(page.PopoverNew)
+	p.TogglePopover(page.PopoverNewRun)
 	p.acted(func() { p.LoadNextRun(page.NextAlgorithmPrefix + "synod") })
 	contains(t, "the next run", strings.Join(r.loads, ""), "engine synod")
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)

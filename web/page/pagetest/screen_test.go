@@ -72,8 +72,8 @@ func TestThePanelOfAPartition(t *testing.T) {
 	p.Screen().Popover.Buttons[0].Do()
 	var shown []string
 	for _, b := range p.Screen().Popover.Buttons {
-		if b.Pressed || b.Aside != "" {
-			shown = append(shown, b.Name+" "+b.Aside)
+		if b.Pressed || b.SecondaryText != "" {
+			shown = append(shown, b.Name+" "+b.SecondaryText)
 		}
 	}
 	expect(t, "the first group and the presets", strings.Join(shown, "; "), "side ; side ; side ; halves N1, N4, N5 | N2, N3; thirds N4, N5 | N1, N2 | N3; leader N4 | N1, N2, N3, N5")
@@ -183,7 +183,7 @@ func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
 		}
 	}
 	p.LookUpWords("AppendEntries")
-	words := p.Screen().Lexicon
+	words := p.Screen().Glossary
 	expect(t, "the words of both runs", words.PairedRows[0].Words[0].Name+" "+words.PairedRows[0].Words[1].Name+" "+words.SecondTitle, "AppendEntries accept (2a) Multi-Paxos")
 }
 

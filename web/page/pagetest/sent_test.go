@@ -206,8 +206,8 @@ func TestAScenarioThatHasEnded(t *testing.T) {
 	p := open(t, nil)
 	p.acted(func() { p.OpenAddress("s=copying-queue-lost-message") })
 	end := p.Share.StopTime()
-	if end == 0 || p.Share.ExampleName() == "" {
-		t.Fatalf("the end is %d, and the scenario %q: %q", end, p.Share.ExampleName(), p.notices())
+	if end == 0 || p.Share.ScenarioName() == "" {
+		t.Fatalf("the end is %d, and the scenario %q: %q", end, p.Share.ScenarioName(), p.notices())
 	}
 	p.JumpTo(0)
 	for n := 0; p.Player.T() < end; n++ {

@@ -153,7 +153,7 @@ func TestTheShortestStory(t *testing.T) {
 	r, _ := p.rule("raft.commit-only-current-term")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
 	p.ShowTab(page.TabRules)
-	p.OpenExample(p.Screen().Hunt.ShortestExample)
+	p.OpenScenario(p.Screen().Hunt.ShortestScenario)
 	p.pump()
 	tells(p)
 
@@ -183,8 +183,8 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	}
 	r, _ := p.rule("copying.once")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
-	known := p.Screen().Hunt.ShortestExample
-	for _, look := range []func(){func() { p.Hunter.Start(false) }, func() { p.OpenExample(known) }} {
+	known := p.Screen().Hunt.ShortestScenario
+	for _, look := range []func(){func() { p.Hunter.Start(false) }, func() { p.OpenScenario(known) }} {
 		p.acted(look)
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if said := p.story(); !strings.Contains(said, "the rule against this is off") || !strings.Contains(said, "At most once is broken") {
@@ -205,7 +205,7 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
 		p.ShowTab(page.TabRules)
-		p.acted(func() { p.OpenExample(p.Screen().Hunt.ShortestExample) })
+		p.acted(func() { p.OpenScenario(p.Screen().Hunt.ShortestScenario) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if p.Screen().Card.CompareLabel != "" {
 			t.Errorf("%s: the story is compared before it is told", rule)
@@ -236,7 +236,7 @@ func inStory(t *testing.T, address string) (*visitor, *outside) {
 	p, out := pausedAt(t, ledByN4, 100*ms).connect()
 	p.keys("1 c")
 	p.ToggleFold("logs")
-	p.acted(func() { p.OpenExample(strings.TrimPrefix(address, "s=")) })
+	p.acted(func() { p.OpenScenario(strings.TrimPrefix(address, "s=")) })
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	return p, out
 }

@@ -8,28 +8,28 @@ import (
 	"parley/web/texts"
 )
 
-// LexiconRow is a line of the legend: the words of several algorithms for the same thing.
-type LexiconRow struct {
-	Concept string        // one of consensus.Concepts, for tests and style sheets
-	Words   []LexiconWord // one for each algorithm, in the given order
+// GlossaryRow is a row of the glossary: the words of several algorithms for the same thing.
+type GlossaryRow struct {
+	Concept string         // one of consensus.Concepts, for tests and style sheets
+	Words   []GlossaryWord // one for each algorithm, in the given order
 }
 
-// LexiconWord is an algorithm's word for a concept.
-type LexiconWord struct {
+// GlossaryWord is an algorithm's word for a concept.
+type GlossaryWord struct {
 	Name        string // "AppendEntries"; a dash when the algorithm has no such thing
 	Description string // explains the word, or why it is missing; may be ""
 	IsMissing   bool   // the algorithm has no such thing
 }
 
-// Lexicon compares the words of several algorithms, one row for each concept. It leaves out
+// Glossary compares the words of several algorithms, one row for each concept. It leaves out
 // concepts for which no algorithm has a word.
-func Lexicon(algorithms ...*consensus.Protocol) []LexiconRow {
-	var rows []LexiconRow
+func Glossary(algorithms ...*consensus.Protocol) []GlossaryRow {
+	var rows []GlossaryRow
 	for _, concept := range consensus.Concepts {
-		row := LexiconRow{Concept: concept}
+		row := GlossaryRow{Concept: concept}
 		hasWord := false
 		for _, p := range algorithms {
-			w := lexiconWord(p, concept)
+			w := glossaryWord(p, concept)
 			hasWord = hasWord || !w.IsMissing
 			row.Words = append(row.Words, w)
 		}
@@ -40,16 +40,16 @@ func Lexicon(algorithms ...*consensus.Protocol) []LexiconRow {
 	return rows
 }
 
-// FilterWords returns the rows that contain the query: first the matches in a word, then the matches in a description.
+// FilterGlossary returns the rows that contain the query: first the matches in a word, then the matches in a description.
 // If the query is a sentence, a row also matches when one of its words appears in that sentence.
-func FilterWords(rows []LexiconRow, query string) []LexiconRow {
+func FilterGlossary(rows []GlossaryRow, query string) []GlossaryRow {
 	query = strings.ToLower(strings.TrimSpace(query))
 	if query == "" {
 		return rows
 	}
 	isSentence := strings.Contains(query, " ")
-	appearsInQuery := func(w LexiconWord) bool { return !w.IsMissing && strings.Contains(query, stem(w.Name)) }
-	var inWord, inDescription []LexiconRow
+	appearsInQuery := func(w GlossaryWord) bool { return !w.IsMissing && strings.Contains(query, stem(w.Name)) }
+	var inWord, inDescription []GlossaryRow
 	for _, r := range rows {
 		names, descriptions := r.Concept, ""
 		for _, w := range r.Words {
@@ -74,11 +74,11 @@ func stem(word string) string {
 	return strings.ToLower(word)
 }
 
-// lexiconWord returns an algorithm's word for a concept.
-func lexiconWord(p *consensus.Protocol, concept string) LexiconWord {
-	w := LexiconWord{Name: texts.Get("lexicon.none"), IsMissing: true}
-	for i := range p.Words {
-		info := &p.Words[i]
+// glossaryWord returns an algorithm's word for a concept.
+func glossaryWord(p *consensus.Protocol, concept string) GlossaryWord {
+	w := GlossaryWord{Name: texts.Get("lexicon.none"), IsMissing: true}
+	for i := range p.Glossary {
+		info := &p.Glossary[i]
 		if info.Concept != concept {
 			continue
 		}

@@ -10,7 +10,7 @@ import "github.com/vugu/vugu"
 import js "github.com/vugu/vugu/js"
 import "log"
 
-func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
+func (c *Glossary) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 
 	vgout = &vugu.BuildOut{}
 
@@ -34,7 +34,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn.AddAttrInterface("aria-label", T("words.seek"))
 		vgn.AddAttrInterface("placeholder", T("words.seek"))
 		{
-			b, err := vjson.Marshal(c.WordFilter)
+			b, err := vjson.Marshal(c.GlossaryQuery)
 			if err != nil {
 				panic(err)
 			}
@@ -42,7 +42,7 @@ func (c *Lexicon) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		}
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "input",
-			Func:      func(event vugu.DOMEvent) { c.FilterWords(event.PropString("target", "value")) },
+			Func:      func(event vugu.DOMEvent) { c.FilterGlossary(event.PropString("target", "value")) },
 			// TODO: implement capture, etc. mostly need to decide syntax
 		})
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}

@@ -15,11 +15,11 @@ import (
 // says why it has none.
 func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 	protocols := []*consensus.Protocol{raft.Algorithm().Protocol, paxos.MultiPaxos().Protocol, paxos.Synod().Protocol}
-	rows := view.Lexicon(protocols...)
+	rows := view.Glossary(protocols...)
 	if len(rows) != len(consensus.Concepts) {
 		t.Errorf("%d rows for %d concepts", len(rows), len(consensus.Concepts))
 	}
-	at := map[string]view.LexiconRow{}
+	at := map[string]view.GlossaryRow{}
 	for i, row := range rows {
 		at[row.Concept] = row
 		if row.Concept != consensus.Concepts[i] || len(row.Words) != len(protocols) {
@@ -46,7 +46,7 @@ func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 	}
 	for _, p := range protocols { // otherwise an unknown concept would be missing silently
 		seen := map[string]bool{}
-		for _, w := range p.Words {
+		for _, w := range p.Glossary {
 			if _, known := at[w.Concept]; !known || seen[w.Concept] {
 				t.Errorf("%s: the word %q is for the concept %q, which is unknown or has one already", p.Name, w.Name, w.Concept)
 			}
@@ -56,33 +56,33 @@ func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 			t.Errorf("%s has no word for its terms", p.Name)
 		}
 	}
-	if rows := view.Lexicon(&consensus.Protocol{}, &consensus.Protocol{}); len(rows) != 0 {
+	if rows := view.Glossary(&consensus.Protocol{}, &consensus.Protocol{}); len(rows) != 0 {
 		t.Errorf("algorithms without words have a legend: %+v", rows)
 	}
-	one := &consensus.Protocol{Words: []consensus.Word{{Concept: consensus.ConceptNoOp, Name: "nop"}}}
-	if rows := view.Lexicon(one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].IsMissing {
+	one := &consensus.Protocol{Glossary: []consensus.Word{{Concept: consensus.ConceptNoOp, Name: "nop"}}}
+	if rows := view.Glossary(one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].IsMissing {
 		t.Errorf("only one of them has a word: %+v", rows)
 	}
 }
 
 func TestWordsAreFoundByWhatTheyMean(t *testing.T) {
-	rows := view.Lexicon(raft.Algorithm().Protocol)
-	if all := view.FilterWords(rows, " "); len(all) != len(rows) {
+	rows := view.Glossary(raft.Algorithm().Protocol)
+	if all := view.FilterGlossary(rows, " "); len(all) != len(rows) {
 		t.Errorf("without a text there are %d of %d rows", len(all), len(rows))
 	}
 	for text, want := range map[string]string{"COMMITTED": "committed", "candidate": "candidate", "heartbeat": "AppendEntries without entries", "split": "split vote", "N3 leads term 1.": "term", "N3 leads.": "leader"} {
-		if found := view.FilterWords(rows, text); len(found) == 0 || len(found) == len(rows) || found[0].Words[0].Name != want {
+		if found := view.FilterGlossary(rows, text); len(found) == 0 || len(found) == len(rows) || found[0].Words[0].Name != want {
 			t.Errorf("%q finds %+v, want %q first", text, found, want)
 		}
 	}
-	if found := view.FilterWords(rows, "xylophone"); found != nil {
+	if found := view.FilterGlossary(rows, "xylophone"); found != nil {
 		t.Errorf("found %+v", found)
 	}
 }
 
 func TestWordsAreFoundInAChineseSentence(t *testing.T) {
-	rows := []view.LexiconRow{{Words: []view.LexiconWord{{Name: "任期"}}}, {Words: []view.LexiconWord{{Name: "候选者"}}}}
-	if found := view.FilterWords(rows, "N3 进入任期 2。"); len(found) != 1 || found[0].Words[0].Name != "任期" {
+	rows := []view.GlossaryRow{{Words: []view.GlossaryWord{{Name: "任期"}}}, {Words: []view.GlossaryWord{{Name: "候选者"}}}}
+	if found := view.FilterGlossary(rows, "N3 进入任期 2。"); len(found) != 1 || found[0].Words[0].Name != "任期" {
 		t.Errorf("found %+v", found)
 	}
 }
