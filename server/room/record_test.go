@@ -3,7 +3,9 @@ package room
 import (
 	"bytes"
 	"errors"
+	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -383,4 +385,34 @@ func TestWhatStopStores(t *testing.T) {
 	if _, due := l.room.Next(); due || l.room.Stop(l.now) != nil || l.room.Reattach(l.now, 99, ada.kept) {
 		t.Error("a room that has ended goes on")
 	}
+}
+
+// Package gob finds fields by their names. So a renamed field would lose its value in the rooms that are stored.
+func TestStoredFieldsKeepTheirNames(t *testing.T) {
+	present := storedFields("", reflect.TypeFor[roomRecord]())
+	released, err := os.ReadFile("testdata/fields.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range strings.Fields(string(released)) {
+		if !slices.Contains(present, name) {
+			t.Errorf("stored rooms have the field %s, and a record no longer does", name)
+		}
+	}
+}
+
+// storedFields returns the paths of all exported fields in a type, such as ".Seats.Own.Failure".
+func storedFields(path string, t reflect.Type) (paths []string) {
+	switch t.Kind() {
+	case reflect.Slice, reflect.Array, reflect.Pointer:
+		return storedFields(path, t.Elem())
+	case reflect.Struct:
+		for field := range t.Fields() {
+			if field.IsExported() {
+				paths = append(paths, storedFields(path+"."+field.Name, field.Type)...)
+			}
+		}
+		return paths
+	}
+	return []string{path}
 }
