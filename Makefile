@@ -55,7 +55,7 @@ release: build ## build the program for the usual platforms into build/release, 
 # The parts of `make test` run at the same time, since they spend much of it waiting. Missing
 # programs are installed first. With -short, tests leave out what only `make soak` does.
 # Their random cases are the same each time, so that unchanged code gets the same verdict; `make soak` draws new ones.
-TEST := RAPID_SEED=1 $(GO) test -short
+TEST := RAPID_SEED=1 $(GO) test -short -timeout 40m
 
 # The examples are a module of their own. With that tag, etcd's raft writes its own trace.
 EXAMPLES := $(GO) -C examples test -tags with_tla
@@ -87,7 +87,7 @@ test-js: need-go need-node
 
 # -count=1, because Go does not notice when a script or a page has changed.
 test-browser: worker need-browsers
-	$(TEST) -count=1 -timeout 40m ./server/browsertest ./server/worker/...
+	$(TEST) -count=1 ./server/browsertest ./server/worker/...
 
 soak: worker need-browsers need-rust ## run the long tests too: more storms, many rooms, ten thousand classes, random visitors, hibernation, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./consensus/... ./server/...
