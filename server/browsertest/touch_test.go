@@ -55,10 +55,15 @@ func TestTouch(t *testing.T) {
 	p.pause()
 	disc := ByTest("node-3") + " circle"
 
+	Eval[bool](p, `(addEventListener("touchend", e => window.mayClick = e.cancelable && !e.defaultPrevented), true)`)
 	p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(disc))
 	p.WaitFor(`#pop[data-kind="node"]`) // while the finger rests
 	p.touch(input.DispatchTouchEventTypeTouchEnd)
 	p.Wait(`new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+	p.Wait(`window.mayClick !== undefined`)
+	if Eval[bool](p, `window.mayClick`) {
+		t.Error("lifting the finger can click the button of the menu that is below it")
+	}
 	p.WaitFor(`#pop[data-kind="node"]`)
 	if title := p.Text("#pop"); !strings.Contains(title, "N3") {
 		t.Errorf("the small panel is about %q", title)

@@ -43,6 +43,7 @@ type surface struct {
 	hovered        view.Pick
 	longPressTimer js.Value
 	onLongPress    js.Func
+	wasLongPress   bool // the last press lasted until onLongPress
 }
 
 // newSurface puts layers ("canvas" or "svg") into an element. touchAction is the CSS property that
@@ -108,6 +109,15 @@ func (s *surface) listenPointers() {
 	s.listen("pointercancel", endPress(pressCancelled))
 	s.listen("pointerleave", s.handlePointerLeave)
 	s.listen("contextmenu", s.handleContextMenu)
+	s.listen("touchend", s.handleTouchEnd)
+}
+
+// handleTouchEnd prevents the click that a browser may send after a long press. It would press a button of the menu that
+// has opened below the finger.
+func (s *surface) handleTouchEnd(e js.Value) {
+	if s.wasLongPress && e.Get("cancelable").Bool() {
+		e.Call("preventDefault")
+	}
 }
 
 // Values for the parameter completed of Gestures.End.
@@ -203,8 +213,10 @@ func (s *surface) hideTooltip() {
 // awaitLongPress waits for a long press. Then it calls Menu, or shows a tooltip if that place has no menu.
 func (s *surface) awaitLongPress(x, y float64) {
 	s.cancelLongPress()
+	s.wasLongPress = false
 	s.onLongPress = callback.Func(func([]js.Value) {
 		s.cancelLongPress()
+		s.wasLongPress = true
 		if p, held := s.HeldPoint(); held && s.hasScene {
 			s.CancelTap()
 			if pick := s.pick(p, reachTouch); s.events.Menu != nil && pick.Kind() != view.PickNothing {
