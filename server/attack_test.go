@@ -77,15 +77,16 @@ func TestAttack(t *testing.T) {
 	if peak > memoryLimit {
 		t.Errorf("the program took up to %d MiB of memory", peak)
 	}
-	// Rooms that nobody has entered go after five minutes, and Go looks for garbage every two minutes. The cache of pictures stays.
-	// So does the run of the class, which has grown meanwhile.
+	// Rooms that nobody has entered go after five minutes, and Go looks for garbage every two minutes. The run of the class stays,
+	// and has grown meanwhile. So do the cache of pictures and the gzip forms of the site's files, which take 11 MiB.
+	const keptMax = (32 + 11) << 20
 	outsideRooms := func() int { return v.memory(t) - v.figure(t, "parley_rooms_memory_bytes") }
 	after := outsideRooms()
-	for end := time.Now().Add(10 * time.Minute); (after > before+32<<20 || v.figure(t, "parley_rooms_awake") > 1) && time.Now().Before(end); after = outsideRooms() {
+	for end := time.Now().Add(10 * time.Minute); (after > before+keptMax || v.figure(t, "parley_rooms_awake") > 1) && time.Now().Before(end); after = outsideRooms() {
 		time.Sleep(time.Second)
 	}
 	t.Logf("the heap takes %d MiB afterwards, without the rooms", after>>20)
-	if after > before+32<<20 {
+	if after > before+keptMax {
 		t.Errorf("the heap took %d MiB before the attack, and takes %d MiB long after", before>>20, after>>20)
 	}
 }
