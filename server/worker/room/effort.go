@@ -25,7 +25,7 @@ const (
 	// messageEffort is what the runtime and room.mjs spend on each message.
 	messageEffort = 20
 	// tabStepEffort is what a maker pays for a step that a tab has done. It is more than messageEffort, so the World
-	// slows down before the answers of its tabs reach messageRate.
+	// slows down before the effects of its tabs reach messageRate.
 	tabStepEffort = 2 * messageEffort
 )
 
