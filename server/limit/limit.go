@@ -25,15 +25,20 @@ type Bucket int64
 // Take takes n tokens. If fewer are left, it takes nothing and returns how many nanoseconds to wait.
 func (b *Bucket) Take(now int64, r Rate, n int) (wait int64) {
 	after := b.afterTaking(now, r, n)
-	if wait = int64(after) - now - int64(r.Burst)*r.Every; wait > 0 {
+	if wait = after.debt(now, r); wait > 0 {
 		return wait
 	}
 	*b = after
 	return 0
 }
 
-// Spend takes n tokens, even if fewer are left. Then the wait for the next one is longer.
-func (b *Bucket) Spend(now int64, r Rate, n int) { *b = b.afterTaking(now, r, n) }
+// Spend takes n tokens, even if fewer are left. It returns how many nanoseconds it takes to earn those that were missing.
+func (b *Bucket) Spend(now int64, r Rate, n int) (debt int64) {
+	*b = b.afterTaking(now, r, n)
+	return b.debt(now, r)
+}
+
+func (b Bucket) debt(now int64, r Rate) int64 { return max(int64(b)-now-int64(r.Burst)*r.Every, 0) }
 
 // Refund puts n tokens back.
 func (b *Bucket) Refund(r Rate, n int) { *b -= Bucket(int64(n) * r.Every) }
@@ -75,8 +80,9 @@ func (t *Table) Take(now int64, v Visitor, r Rate, n int) (wait int64) {
 	return wait
 }
 
-// Spend takes n tokens for a visitor, even if fewer are left.
-func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
+// Spend takes n tokens for a visitor, even if fewer are left. It returns the largest debt of the visitor and their
+// networks, in nanoseconds.
+func (t *Table) Spend(now int64, v Visitor, r Rate, n int) (debt int64) {
 	if len(t.buckets) >= max(2*t.sizeAfterShrink, bucketsMin) {
 		t.shrink(now)
 	}
@@ -85,9 +91,10 @@ func (t *Table) Spend(now int64, v Visitor, r Rate, n int) {
 	}
 	for _, network := range v.Networks() {
 		b := t.buckets[network]
-		b.Spend(now, network.rate(r), n)
+		debt = max(debt, b.Spend(now, network.rate(r), n))
 		t.buckets[network] = b
 	}
+	return debt
 }
 
 // shrink drops the full buckets. If more than half of bucketsMax remain, it drops them too. Some visitors then get

@@ -20,8 +20,8 @@ func TestBucket(t *testing.T) {
 	if now += second / 2; b.Take(now, r, 1) != 0 || b.Take(now, r, 1) == 0 {
 		t.Error("half a second later there is not one")
 	}
-	if b.Spend(now, r, 4); b.TokensLeft(now, r) != -4 {
-		t.Errorf("%d are left", b.TokensLeft(now, r))
+	if debt := b.Spend(now, r, 4); debt != 2*second || b.TokensLeft(now, r) != -4 {
+		t.Errorf("%d are left, and the debt is %d", b.TokensLeft(now, r), debt)
 	}
 	if b.Refund(r, 5); b.TokensLeft(now, r) != 1 {
 		t.Errorf("%d are left", b.TokensLeft(now, r))

@@ -86,9 +86,14 @@ func (v Visitor) Networks() (all [len(levels)]Network) {
 func (v Visitor) CounterKeys() (keys []string) {
 	for _, n := range v.Networks() {
 		counter := rand.IntN(n.QuotaFactor())
-		keys = append(keys, strconv.Itoa(int(n.level))+" "+strconv.FormatUint(n.hash, 36)+" "+strconv.Itoa(counter))
+		keys = append(keys, n.String()+" "+strconv.Itoa(counter))
 	}
 	return keys
+}
+
+// String returns a short text that identifies the network.
+func (n Network) String() string {
+	return strconv.Itoa(int(n.level)) + " " + strconv.FormatUint(n.hash, 36)
 }
 
 // QuotaFactor returns the network's quota as a multiple of one visitor's quota.

@@ -100,16 +100,12 @@ func (r *Relay) spendWrite(maker limit.Visitor, recordBytes int) time.Duration {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	now := int64(r.now())
-	r.usage.writes.Spend(now, maker, writeRate, recordBytes>>10)
-	return time.Duration(r.usage.writes.Take(now, maker, writeRate, 0))
+	return time.Duration(r.usage.writes.Spend(int64(r.now()), maker, writeRate, recordBytes>>10))
 }
 
 // spendPieces counts the pieces (room.PieceSize) that were sent to a visitor, and returns how long the next must wait.
 func (r *Relay) spendPieces(v limit.Visitor, pieces int) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	now := int64(r.now())
-	r.usage.pieces.Spend(now, v, room.PieceRate, pieces)
-	return time.Duration(r.usage.pieces.Take(now, v, room.PieceRate, 0))
+	return time.Duration(r.usage.pieces.Spend(int64(r.now()), v, room.PieceRate, pieces))
 }

@@ -57,9 +57,7 @@ const frameHeaderBytesMax = 14
 func (m *meteredConn) Read(p []byte) (int, error) {
 	n, err := m.Conn.Read(p)
 	m.mu.Lock()
-	now := int64(time.Since(m.openedAt))
-	m.overheadBucket.Spend(now, overheadRate, n)
-	wait := m.overheadBucket.Take(now, overheadRate, 0) // takes no tokens, and only asks how long to wait
+	wait := m.overheadBucket.Spend(int64(time.Since(m.openedAt)), overheadRate, n)
 	m.mu.Unlock()
 	time.Sleep(time.Duration(wait))
 	return n, err
