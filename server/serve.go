@@ -122,7 +122,7 @@ func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.H
 	c := links.Config{
 		Page: pages.File("index.html"), Embed: pages.File("embed.html"), Site: site.Content, Gzip: site.Gzip,
 		Address: o.siteAddress(), ClientOf: o.visitorOf, Limit: &o.newLinkLimit,
-		Work: work.run, OptionalWork: work.runIfAffordable,
+		LongWork: work.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), o.memoryBytes)), ShortWork: work.withSlots(1),
 		OnError: func(err error) { log.Error("a request failed", "error", err) },
 	}
 	if o.dataDir != "" {

@@ -3,11 +3,11 @@ package main
 import (
 	"context"
 	"net/http"
-	"runtime"
 	"time"
 
 	"parley/server/cputime"
 	"parley/server/limit"
+	"parley/server/links"
 	"parley/server/visitor"
 )
 
@@ -18,7 +18,6 @@ type workLimiter struct {
 	budget         visitor.Limit // of each visitor, in tokens of timePerToken
 	visitorOf      func(*http.Request) string
 	measureCPUTime func(f func()) time.Duration // calls f, and returns the processor time that it took
-	queue          *limit.Queue
 }
 
 const (
@@ -26,14 +25,18 @@ const (
 	timePerToken = 100 * time.Microsecond
 	// workWaitMax is how long a request waits for others.
 	workWaitMax = 10 * time.Second
-	// parallelWorkMax is the largest number of requests that are worked on at once. It bounds the memory that they use.
-	parallelWorkMax = 4
 )
 
-// newWorkLimiter returns a limiter that gives each visitor timePerMinute of processor time, and all visitors together
-// at most half of the processors. visitorOf identifies the sender of a request.
+// longWorkSlots returns how many pictures and files are made at once. They get half of the processors. Each can hold
+// about 50 MiB, so there are at most four, and fewer in a program with little memory.
+func longWorkSlots(processors int, memoryBytes int64) int {
+	const slotsMax, memoryPerSlot = 4, 256 << 20
+	return max(1, min(processors/2, int(min(memoryBytes/memoryPerSlot, slotsMax))))
+}
+
+// newWorkLimiter returns a limiter that gives each visitor timePerMinute of processor time. visitorOf identifies the
+// sender of a request.
 func newWorkLimiter(timePerMinute time.Duration, visitorOf func(*http.Request) string) *workLimiter {
-	halfOfProcessors := max(runtime.GOMAXPROCS(0)/2, 1)
 	return &workLimiter{
 		budget: visitor.Limit{
 			Burst: int(timePerMinute / timePerToken),
@@ -41,33 +44,30 @@ func newWorkLimiter(timePerMinute time.Duration, visitorOf func(*http.Request) s
 		},
 		visitorOf:      visitorOf,
 		measureCPUTime: cputime.Measure,
-		queue:          limit.NewQueue(min(halfOfProcessors, parallelWorkMax)),
 	}
 }
 
-// run calls f for a request, or returns how long its visitor has to wait before the next try.
-func (w *workLimiter) run(r *http.Request, f func()) (wait time.Duration) {
+// withSlots returns a links.Work with a queue of its own, in which this many requests are worked on at once.
+func (w *workLimiter) withSlots(slots int) links.Work {
+	queue := limit.NewQueue(slots)
+	return func(r *http.Request, f func()) time.Duration { return w.run(queue, r, f) }
+}
+
+// run calls f for a request when the queue admits it, or returns how long its visitor has to wait before the next try.
+func (w *workLimiter) run(queue *limit.Queue, r *http.Request, f func()) (wait time.Duration) {
 	client := w.visitorOf(r)
 	if wait := w.budget.Take(client); wait > 0 {
 		return wait
 	}
 	waitCtx, cancel := context.WithTimeout(r.Context(), workWaitMax)
 	defer cancel()
-	if !w.queue.Enter(w.budget.RefillTimeFunc(client), 0, waitCtx.Done()) {
+	if !queue.Enter(w.budget.RefillTimeFunc(client), 0, waitCtx.Done()) {
 		return workWaitMax
 	}
-	defer w.queue.Leave()
+	defer queue.Leave()
 	if wait := w.budget.Take(client); wait > 0 { // other requests of this visitor came first
 		return wait
 	}
 	w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))
 	return 0
-}
-
-// runIfAffordable calls f for a request without waiting for a turn, unless its visitor has no time left. f must be short.
-func (w *workLimiter) runIfAffordable(r *http.Request, f func()) {
-	client := w.visitorOf(r)
-	if wait := w.budget.Take(client); wait == 0 {
-		w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))
-	}
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"sync"
@@ -25,12 +26,12 @@ func TestWork(t *testing.T) {
 	w.budget.Now = func() time.Time { return now }
 	w.measureCPUTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
 	const seats = 2
-	w.queue = limit.NewQueue(seats)
+	queue := limit.NewQueue(seats)
 	var done, refused, running, most atomic.Int32
 	var all sync.WaitGroup
 	for range 50 {
 		all.Go(func() {
-			wait := w.run(requestFrom("192.0.2.1"), func() {
+			wait := w.run(queue, requestFrom("192.0.2.1"), func() {
 				if n := running.Add(1); n > most.Load() {
 					most.Store(n)
 				}
@@ -46,11 +47,11 @@ func TestWork(t *testing.T) {
 	if n := int(done.Load()); n < 3 || n > 4+seats || n+int(refused.Load()) != 50 || most.Load() > seats {
 		t.Errorf("%d requests were worked on, %d at a time, and %d were refused", n, most.Load(), refused.Load())
 	}
-	if wait := w.run(requestFrom("192.0.2.2"), func() {}); wait > 0 {
+	if wait := w.run(queue, requestFrom("192.0.2.2"), func() {}); wait > 0 {
 		t.Errorf("another visitor waits %s", wait)
 	}
 	now = now.Add(time.Minute)
-	if wait := w.run(requestFrom("192.0.2.1"), func() {}); wait > 0 {
+	if wait := w.run(queue, requestFrom("192.0.2.1"), func() {}); wait > 0 {
 		t.Errorf("a minute later the first visitor waits %s", wait)
 	}
 }
@@ -59,25 +60,25 @@ func TestWork(t *testing.T) {
 func TestWorkWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorkLimiter(time.Second, visitor.ClientByConnection)
-		w.queue = limit.NewQueue(0)
+		queue := limit.NewQueue(0)
 		var order []string
 		var all sync.WaitGroup
 		for i, address := range []string{"1.0.0.1", "2.0.0.1", "3.0.0.1"} {
 			w.budget.Spend(address, 3000-1000*i)
-			all.Go(func() { w.run(requestFrom(address), func() { order = append(order, address) }) })
+			all.Go(func() { w.run(queue, requestFrom(address), func() { order = append(order, address) }) })
 			synctest.Wait()
 		}
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
-		if wait := w.run(requestFrom("192.0.2.4").WithContext(ctx), func() { t.Error("a cancelled request was worked on") }); wait == 0 {
+		if wait := w.run(queue, requestFrom("192.0.2.4").WithContext(ctx), func() { t.Error("a cancelled request was worked on") }); wait == 0 {
 			t.Error("a cancelled request counts as done")
 		}
-		w.queue.Leave()
+		queue.Leave()
 		all.Wait()
 		if fmt.Sprint(order) != "[3.0.0.1 2.0.0.1 1.0.0.1]" {
 			t.Errorf("the order was %v", order)
 		}
-		if !w.queue.Enter(nil, 0, ctx.Done()) || w.queue.Enter(nil, 0, ctx.Done()) {
+		if !queue.Enter(nil, 0, ctx.Done()) || queue.Enter(nil, 0, ctx.Done()) {
 			t.Error("afterwards, there is not exactly one free place")
 		}
 	})
@@ -89,20 +90,21 @@ func TestStrangersDoNotJumpTheQueue(t *testing.T) {
 	for _, addresses := range []int{1, 10} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorkLimiter(5*time.Second, visitor.ClientByConnection)
-			w.queue, w.measureCPUTime = limit.NewQueue(0), func(f func()) time.Duration { f(); return 400 * time.Millisecond }
+			queue := limit.NewQueue(0)
+			w.measureCPUTime = func(f func()) time.Duration { f(); return 400 * time.Millisecond }
 			const class = "192.0.2.1"
 			w.budget.Spend(class, int(20*time.Millisecond/timePerToken))
 			var order []string
 			var all sync.WaitGroup
 			ask := func(address string) {
-				all.Go(func() { w.run(requestFrom(address), func() { order = append(order, address) }) })
+				all.Go(func() { w.run(queue, requestFrom(address), func() { order = append(order, address) }) })
 			}
 			for i := range 10 {
 				ask(fmt.Sprintf("[2001:db8:%d::1]", i%addresses))
 			}
 			ask(class)
 			synctest.Wait()
-			w.queue.Leave()
+			queue.Leave()
 			all.Wait()
 			if slices.Index(order, class) != 1 {
 				t.Errorf("the order was %v", order)
@@ -111,16 +113,15 @@ func TestStrangersDoNotJumpTheQueue(t *testing.T) {
 	}
 }
 
-// Small answers are compressed at once, but only as long as their visitor has processor time.
-func TestOptionalWorkIsCharged(t *testing.T) {
-	w, now := newWorkLimiter(time.Second, visitor.ClientByConnection), time.Now()
-	w.budget.Now, w.queue = func() time.Time { return now }, limit.NewQueue(0)
-	w.measureCPUTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
-	calls := 0
-	for range 10 {
-		w.runIfAffordable(requestFrom("192.0.2.1"), func() { calls++ })
-	}
-	if w.runIfAffordable(requestFrom("198.51.100.1"), func() { calls++ }); calls != 4+1 {
-		t.Errorf("%d calls were made, want 4 for the first visitor and 1 for the second", calls)
+// More processors do not make more pictures at once than the memory allows.
+func TestPicturesFitIntoTheMemory(t *testing.T) {
+	for _, c := range []struct {
+		processors int
+		memory     int64
+		want       int
+	}{{1, math.MaxInt64, 1}, {6, math.MaxInt64, 3}, {64, math.MaxInt64, 4}, {8, 400 << 20, 1}, {8, 512 << 20, 2}, {8, 100 << 20, 1}} {
+		if got := longWorkSlots(c.processors, c.memory); got != c.want {
+			t.Errorf("%+v: %d slots", c, got)
+		}
 	}
 }

@@ -24,7 +24,7 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 		return err
 	}
 	var before, programs, after []byte
-	refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
+	refused := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
 		before, after, err = h.offlinePage(ctx, id, run, look, h.config.Address.OriginOf(r))
 		if err == nil {
 			programs, err = h.offlinePrograms()

@@ -42,12 +42,9 @@ type Config struct {
 	Address visitor.Address
 	// Limit says how often a client may make a link; nil means no limit.
 	Limit visitor.Limiter
-	// Work calls f, which needs much processor time, or returns how long the visitor
-	// has to wait before the next try. If Work is nil, f is called at once.
-	Work func(r *http.Request, f func()) (wait time.Duration)
-	// OptionalWork calls f at once if the visitor has processor time left, and otherwise not at all. It must be set if
-	// Gzip is.
-	OptionalWork func(r *http.Request, f func())
+	// LongWork is for pictures and files, which can take seconds. ShortWork is for reading a link and compressing a
+	// page. They have separate queues, so that a page never waits behind a picture.
+	LongWork, ShortWork Work
 	// OnError gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
 	OnError func(error)
 	// ClientOf identifies the visitor who sent a request. If it is nil, the connection's address is used.
@@ -175,7 +172,7 @@ func (h *Handler) serveLink(w http.ResponseWriter, r *http.Request) error {
 func (h *Handler) serveJSON(w http.ResponseWriter, r *http.Request, id string) error {
 	var document []byte
 	cacheControl := "public, max-age=31536000, immutable"
-	err := h.workOnRun(r, id, func(_ context.Context, run Run) {
+	err := h.workOnRun(h.config.LongWork, r, id, func(_ context.Context, run Run) {
 		document = run.JSON()
 		if run.scenarioName() != "" {
 			cacheControl = "no-cache" // a later version may change the scenario
@@ -203,11 +200,15 @@ func busyRefusal(wait time.Duration) error {
 	}
 }
 
-// doWork calls f, which needs much processor time. The error is an *answer.Refusal.
-func (h *Handler) doWork(r *http.Request, f func()) error {
-	if h.config.Work == nil {
+// Work calls f, which needs processor time, or returns how long the visitor has to wait before the next try. With a nil
+// Work, f is called at once.
+type Work func(r *http.Request, f func()) (wait time.Duration)
+
+// do calls f, or returns an *answer.Refusal.
+func (w Work) do(r *http.Request, f func()) error {
+	if w == nil {
 		f()
-	} else if wait := h.config.Work(r, f); wait > 0 {
+	} else if wait := w(r, f); wait > 0 {
 		return busyRefusal(wait)
 	}
 	return nil
@@ -216,7 +217,7 @@ func (h *Handler) doWork(r *http.Request, f func()) error {
 // readRun reads a recording. The error is an *answer.Refusal; for an invalid recording, it has the given status,
 // and its text is format with the cause as {1}.
 func (h *Handler) readRun(r *http.Request, text string, status int, format string) (run Run, err error) {
-	if refused := h.doWork(r, func() { run, err = h.config.Read(text) }); refused != nil {
+	if refused := h.config.ShortWork.do(r, func() { run, err = h.config.Read(text) }); refused != nil {
 		return Run{}, refused
 	}
 	if err != nil {
@@ -230,7 +231,7 @@ func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 	if run, ok := h.config.FindScenario(id); ok {
 		return run, nil
 	}
-	err = h.workOnRun(r, id, func(_ context.Context, run Run) { found = run })
+	err = h.workOnRun(h.config.ShortWork, r, id, func(_ context.Context, run Run) { found = run })
 	return found, err
 }
 
@@ -238,23 +239,23 @@ func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 // steps cost more than the budget poster.ServerBudget assumes.
 const workTimeMax = 5 * time.Second
 
-// workOnRun calls f, which needs much processor time, with the run of a short link. It parses the recording in the
-// same call of doWork, because a parsed run can take megabytes, and many requests may be waiting in the queue.
+// workOnRun calls f with the run of a short link, in one turn of work. It parses the recording in the
+// same turn, because a parsed run can take megabytes, and many requests may be waiting in the queue.
 // The error is an *answer.Refusal.
-func (h *Handler) workOnRun(r *http.Request, id string, f func(context.Context, Run)) error {
+func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(context.Context, Run)) error {
 	use := func(run Run) {
 		ctx, cancel := context.WithTimeout(r.Context(), workTimeMax)
 		defer cancel()
 		f(ctx, run)
 	}
 	if run, ok := h.config.FindScenario(id); ok {
-		return h.doWork(r, func() { use(run) })
+		return work.do(r, func() { use(run) })
 	}
 	content, err := h.loadRecording(r, id)
 	if err != nil {
 		return err
 	}
-	refused := h.doWork(r, func() {
+	refused := work.do(r, func() {
 		run, readErr := h.config.Read(string(content))
 		if readErr != nil {
 			err = answer.Refuse(http.StatusInternalServerError,

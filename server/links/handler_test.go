@@ -217,7 +217,13 @@ func TestLimit(t *testing.T) {
 func TestBusy(t *testing.T) {
 	c := testConfig()
 	id := keepRun(t, mounted(t, c), "run one")
-	c.Work = func(*http.Request, func()) time.Duration { return time.Minute }
+	c.LongWork = func(*http.Request, func()) time.Duration { return time.Minute }
+	for _, path := range []string{"/s/" + id, "/embed?s=" + id} {
+		if r, _ := ask(mounted(t, c), "GET", path, ""); r.StatusCode != 200 {
+			t.Errorf("GET %s waits behind pictures: %d", path, r.StatusCode)
+		}
+	}
+	c.ShortWork = c.LongWork
 	h := mounted(t, c)
 	for _, path := range []string{"/s/" + id, "/s/" + id + ".svg", "/s/" + id + ".json", "/s/a-story.svg", "/s/a-story.json", "/embed?s=" + id, "/oembed?url=https://parley.example/%23xone"} {
 		r, body := ask(h, "GET", path, "")
@@ -269,7 +275,7 @@ func TestTheLongestLinkThatIsKept(t *testing.T) {
 // A request holds no run while it waits for its turn, since a run can take megabytes.
 func TestARunIsReadAndUsedInOneTurn(t *testing.T) {
 	c, turns := testConfig(), 0
-	c.Work = func(_ *http.Request, f func()) time.Duration {
+	c.LongWork = func(_ *http.Request, f func()) time.Duration {
 		turns++
 		f()
 		return 0

@@ -47,7 +47,7 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 
 // drawPicture returns the picture of a run; the error is an *answer.Refusal.
 func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) (picture drawnPicture, err error) {
-	refused := h.workOnRun(r, id, func(ctx context.Context, run Run) {
+	refused := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
 		switch {
 		case extension == "png":
 			picture.data, err = h.config.DrawCard(ctx, run, look)

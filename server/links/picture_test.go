@@ -39,7 +39,7 @@ func TestPicturesAreNotMixedUp(t *testing.T) {
 
 func TestAPictureIsDrawnOnce(t *testing.T) {
 	c, drawn := testConfig(), 0
-	c.Work = func(_ *http.Request, f func()) time.Duration { drawn++; f(); return 0 }
+	c.LongWork = func(_ *http.Request, f func()) time.Duration { drawn++; f(); return 0 }
 	h := mounted(t, c)
 	for _, query := range []string{"t=1s&view=logs", "view=logs&t=1s&unknown=1"} {
 		ask(h, "GET", "/s/a-story.svg?"+query, "")

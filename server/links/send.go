@@ -50,10 +50,10 @@ func (h *Handler) compressIfAccepted(w http.ResponseWriter, r *http.Request, med
 		w.Header().Set("Content-Encoding", "gzip")
 	}
 	if len(body) <= smallAnswerMax {
-		h.config.OptionalWork(r, compress) // so a page never waits behind a picture
+		_ = h.config.ShortWork.do(r, compress) // after a refusal, the body is sent as it is
 		return body, nil
 	}
-	err := h.doWork(r, compress)
+	err := h.config.LongWork.do(r, compress)
 	return body, err
 }
 

@@ -109,8 +109,7 @@ func TestWhatIsCompressed(t *testing.T) {
 	} {
 		c, turns := testConfig(), 0
 		c.PlainPicture, c.Gzip = make([]byte, d.size), func([]byte) []byte { return []byte("small") }
-		c.Work = func(_ *http.Request, f func()) time.Duration { turns++; f(); return 0 }
-		c.OptionalWork = func(_ *http.Request, f func()) { f() }
+		c.LongWork = func(_ *http.Request, f func()) time.Duration { turns++; f(); return 0 }
 		r, body := ask(mounted(t, c), "GET", d.path, "", "Accept-Encoding", d.accepts)
 		if (body == "small") != d.compressed || (r.Header.Get("Content-Encoding") == "gzip") != d.compressed || turns != d.turns ||
 			(r.Header.Get("Vary") == "Accept-Encoding") != (d.size > 0) {

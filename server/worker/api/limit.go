@@ -31,7 +31,7 @@ func (l rateLimit) Take(client string) (wait time.Duration) {
 	return wait
 }
 
-// runLimited implements links.Config.Work. It counts requests, because a Worker cannot measure its own time.
+// runLimited is a links.Work. It counts requests, because a Worker cannot measure its own time.
 func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
 	if wait = l.Take(visitor.ClientByConnection(r)); wait == 0 {
 		f()

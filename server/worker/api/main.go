@@ -57,9 +57,8 @@ func newHandler() (http.Handler, error) {
 	shortLinks, err := links.New(links.Config{
 		Store: kvstore.Store{Namespace: namespace}, Site: readSiteFile,
 		Page: []byte(cloudflare.Getenv(variableIndexPage)), Embed: []byte(cloudflare.Getenv(variableEmbedPage)),
-		Address: siteAddress(),
-		Limit:   rateLimit{bindingLinkLimit},
-		Work:    rateLimit{bindingWorkLimit}.runLimited,
+		Address: siteAddress(), Limit: rateLimit{bindingLinkLimit},
+		LongWork: rateLimit{bindingWorkLimit}.runLimited, ShortWork: rateLimit{bindingWorkLimit}.runLimited,
 	})
 	if err != nil {
 		return nil, err
