@@ -32,6 +32,7 @@ type conn struct {
 	queue            []outgoingMessage
 	removedSinceCopy int           // see removeFirst
 	queuedBytes      int           // including the message that is being written
+	backlogSince     time.Time     // when queuedBytes was 0 for the last time
 	closure          *room.Closure // set once: the writer closes the socket when the queue is empty
 }
 
@@ -80,6 +81,9 @@ func (c *conn) enqueue(o outgoingMessage) bool {
 	case c.queuedBytes > 0 && c.queuedBytes+o.size() > c.relay.config.Limits.QueueBytes:
 		return false
 	default:
+		if c.queuedBytes == 0 {
+			c.backlogSince = time.Now()
+		}
 		c.queue = append(c.queue, o)
 		c.addQueued(o.size())
 		notify(c.wakeWriter)
@@ -134,10 +138,11 @@ func (c *conn) dropQueue() {
 	c.queue = nil
 }
 
-func (c *conn) queueSize() int {
+// backlog returns how many bytes wait, and since when bytes have been waiting without a break.
+func (c *conn) backlog() (bytes int, since time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.queuedBytes
+	return c.queuedBytes, c.backlogSince
 }
 
 func (c *conn) isClosing() bool {
@@ -237,7 +242,8 @@ const (
 // writeMessage writes a message that dequeue has returned, and then stops counting it as queued. If more messages wait,
 // a small one is sent together with them. The cost is for throttle.
 func (c *conn) writeMessage(o outgoingMessage) (cost int, err error) {
-	moreWait := c.queueSize() > o.size()
+	queuedBytes, _ := c.backlog()
+	moreWait := queuedBytes > o.size()
 	sent, err := c.tcp.batch(moreWait, func() error { return c.ws.Write(context.Background(), o.kind, o.data) })
 	if err == nil {
 		c.relay.metrics.framesOut.Inc()

@@ -45,7 +45,7 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	}
 	isCritical := used > allowed/6*7 // a sixth above the limit
 	isSuspectTooLarge := suspect != nil && suspect.runner.recentAllocBytes > allowed/4
-	victim := r.chooseByRealMemory(used, func(e *roomEntry) bool { return isCritical || !r.isSmallClass(e) })
+	victim := r.chooseByRealMemory(used, isCritical)
 	if isSuspectTooLarge || isCritical && suspect != nil {
 		victim = suspect
 	}
@@ -56,33 +56,37 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	return victim.runner.ended
 }
 
-// classConnsMin is how many connections a room needs to count as a class.
-const classConnsMin = 4
+// A room counts as a class if it has at least classConnsMin connections. An ordinary class has at most classConnsMax.
+const classConnsMin, classConnsMax = 4, 100
 
-// isSmallClass reports whether a room has several connections, and its maker takes little memory. The caller holds r.mu.
-func (r *Relay) isSmallClass(e *roomEntry) bool {
-	return e.connCount >= classConnsMin && r.usesLittleMemory(e.Maker)
-}
-
-// chooseByRealMemory returns the running room to evict among some candidates, or nil. It is chooseVictim with other
-// amounts. The estimates do not explain all of usedBytes, and a stranger chooses runs whose estimates are too low. So
-// each running room also counts with a part of the rest, which is smaller if it looks like a class. The caller holds r.mu.
-func (r *Relay) chooseByRealMemory(usedBytes int, isCandidate func(*roomEntry) bool) *roomEntry {
+// chooseByRealMemory returns the running room to evict, or nil. Unless the use is critical, it spares a class whose maker
+// takes little memory for rooms and their connections.
+//
+// The estimates do not explain all of usedBytes, and a stranger chooses runs whose estimates are too low. So each running
+// room also counts with a part of the rest, which is smaller if it looks like a class. The caller holds r.mu.
+func (r *Relay) chooseByRealMemory(usedBytes int, isCritical bool) *roomEntry {
 	var running []*roomEntry
-	unexplained := usedBytes
+	var estimated, suspected limit.Shares
 	for _, e := range r.rooms {
 		if e.isRunning() {
 			running = append(running, e)
-			unexplained -= e.memoryBytes + e.connCount*connectionBytesMax
+			estimated.Add(e.Maker, e.bytesWithConns())
 		}
 	}
-	var suspected limit.Shares
+	unexplained := max(usedBytes-estimated.Total(), 0)
 	for _, e := range running {
-		part := max(unexplained, 0) / len(running) / (1 + min(e.connCount, 2*classConnsMin))
-		suspected.Add(e.Maker, e.memoryBytes+part)
+		part := unexplained / len(running) / (1 + min(e.connCount, 2*classConnsMin))
+		suspected.Add(e.Maker, e.bytesWithConns()+part)
 	}
-	return r.chooseVictim(&suspected, func(e *roomEntry) bool { return e.isRunning() && isCandidate(e) })
+	smallClassBytes := r.config.Limits.littleMemoryBytes() + classConnsMax*connectionBytesMax
+	return r.chooseVictim(&suspected, func(e *roomEntry) bool {
+		isSmallClass := e.connCount >= classConnsMin && estimated.AmountOf(e.Maker) <= smallClassBytes
+		return e.isRunning() && (isCritical || !isSmallClass)
+	})
 }
+
+// bytesWithConns estimates the memory of a room and its connections.
+func (e *roomEntry) bytesWithConns() int { return e.memoryBytes + e.connCount*connectionBytesMax }
 
 // updateRecentAllocations updates how much each room has allocated recently. The caller holds r.mu.
 func (r *Relay) updateRecentAllocations() {

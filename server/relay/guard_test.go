@@ -112,3 +112,16 @@ func TestConnectionsHideNoMemory(t *testing.T) {
 		t.Errorf("no room is evicted, or the class is told %v", class.evictionClosure)
 	}
 }
+
+// Strangers have tiny rooms, and take the memory with their connections. One of their rooms sleeps, and not the class.
+func TestConnectionsCountAsMemory(t *testing.T) {
+	const mib = 1 << 20
+	r := newAwakeRooms(133 * mib)
+	class := r.open("198.51.100.1", 30, 6*mib)
+	for n := range 8 {
+		r.open(fmt.Sprintf("%d.0.0.1", 1+n), 200, mib)
+	}
+	if r.evictIfOverLimit(310*mib, 300*mib) == nil || class.evictionClosure != nil {
+		t.Errorf("no room is evicted, or the class is told %v", class.evictionClosure)
+	}
+}

@@ -3,6 +3,7 @@ package relay
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"parley/server/limit"
 	"parley/server/room"
@@ -10,6 +11,10 @@ import (
 
 // visitorMemoryMax returns how many bytes the rooms of one visitor may take.
 func (l *Limits) visitorMemoryMax() int { return l.RoomsMemoryBytes / 4 }
+
+// littleMemoryBytes returns how many bytes the rooms of a visitor may take and still count as little. It is enough for
+// a typical class.
+func (l *Limits) littleMemoryBytes() int { return l.RoomsMemoryBytes / 32 }
 
 // roomConfig returns the configuration of a room. It limits the run to three quarters of a visitor's memory. So a run that
 // grows too large ends before its whole room has to be evicted.
@@ -20,17 +25,11 @@ func (r *Relay) roomConfig() room.Config {
 	return c
 }
 
-// usesLittleMemory reports whether the rooms of a visitor take no more memory than a classroom typically needs.
-// The caller holds r.mu.
-func (r *Relay) usesLittleMemory(visitor limit.Visitor) bool {
-	const smallShares = 32 // this many such visitors fit into the memory
-	return r.usage.memory.AmountOf(visitor) <= r.config.Limits.RoomsMemoryBytes/smallShares
-}
-
 // hasMemoryFor reports whether a room of a visitor may be created or woken. The last quarter of the memory is kept for
 // rooms that are awake, and for visitors who take little. The caller holds r.mu.
 func (r *Relay) hasMemoryFor(visitor limit.Visitor) bool {
-	return !r.lowOnMemory && (r.usage.memory.Total() <= r.config.Limits.RoomsMemoryBytes/4*3 || r.usesLittleMemory(visitor))
+	limits, used := &r.config.Limits, &r.usage.memory
+	return !r.lowOnMemory && (used.Total() <= limits.RoomsMemoryBytes/4*3 || used.AmountOf(visitor) <= limits.littleMemoryBytes())
 }
 
 // setMemory records how much memory a room takes. The caller holds r.mu.
@@ -85,33 +84,45 @@ func (r *Relay) evict(e *roomEntry, tooLarge bool) {
 }
 
 // enforceQueueLimit aborts connections if all queues together exceed Limits.AllQueueBytes, until a quarter of that is free.
-// It begins with the longest queue of the visitor who has the most bytes queued.
 func (r *Relay) enforceQueueLimit() {
-	bytesMax := int64(r.config.Limits.AllQueueBytes)
-	if r.queuedBytes.Load() <= bytesMax {
+	bytesMax := r.config.Limits.AllQueueBytes
+	if r.queuedBytes.Load() <= int64(bytesMax) {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	var shares limit.Shares
-	var backlogged []*conn
-	bytesByConn := map[*conn]int{}
+	keptBytes := 0
+	for _, b := range r.rankBacklogs(time.Now()) {
+		if keptBytes += b.bytes; keptBytes > bytesMax/4*3 {
+			b.conn.abortNow(room.CloseTooSlow)
+		}
+	}
+}
+
+// backlog is what waits for a connection.
+type backlog struct {
+	conn   *conn
+	bytes  int
+	weight int // see rankBacklogs
+}
+
+// rankBacklogs returns the backlogs of all connections, beginning with the one that most deserves to stay. A backlog
+// weighs its size times its age, so the frames that a class has just been sent weigh almost nothing. The lighter backlogs
+// of the same visitor are added, so nobody gains by using many connections. The caller holds r.mu.
+func (r *Relay) rankBacklogs(now time.Time) (backlogs []backlog) {
 	for c := range r.conns {
-		if bytes := c.queueSize(); bytes > 0 {
-			bytesByConn[c] = bytes
-			shares.Add(c.visitor, bytes)
-			backlogged = append(backlogged, c)
+		if bytes, since := c.backlog(); bytes > 0 {
+			backlogs = append(backlogs, backlog{c, bytes, bytes * (1 + int(now.Sub(since).Milliseconds()))})
 		}
 	}
-	slices.SortFunc(backlogged, func(a, b *conn) int {
-		return cmp.Or(shares.Compare(b.visitor, a.visitor), bytesByConn[b]-bytesByConn[a])
-	})
-	remaining := shares.Total() // r.queuedBytes falls only when the writers have noticed the abort
-	for _, c := range backlogged {
-		if int64(remaining) <= bytesMax/4*3 {
-			break
-		}
-		c.abortNow(room.CloseTooSlow)
-		remaining -= bytesByConn[c]
+	byWeight := func(a, b backlog) int { return cmp.Compare(a.weight, b.weight) }
+	slices.SortFunc(backlogs, byWeight)
+	var weights limit.Shares
+	for i := range backlogs {
+		b := &backlogs[i]
+		weights.Add(b.conn.visitor, b.weight)
+		b.weight = weights.AmountOf(b.conn.visitor)
 	}
+	slices.SortFunc(backlogs, byWeight)
+	return backlogs
 }

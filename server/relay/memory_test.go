@@ -8,10 +8,12 @@ import (
 	"math"
 	"net"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"parley/consensus/hosting"
@@ -182,6 +184,30 @@ func TestQueuesAreShared(t *testing.T) {
 	}
 }
 
+// Ten strangers hold nearly all bytes that queues may have. Then a class is sent more than any of them holds. It loses no tab.
+func TestAFreshBroadcastCutsNoClassOff(t *testing.T) {
+	r := newAwakeRooms(1 << 30).Relay
+	r.conns, r.config.Limits.AllQueueBytes = map[*conn]struct{}{}, 1000<<10
+	queue := func(address string, kib int, age time.Duration) *conn {
+		socket, _ := net.Pipe()
+		c := &conn{relay: r, tcp: &meteredConn{batchingConn: batchingConn{Conn: socket}}, visitor: limit.VisitorOf(address)}
+		c.enqueue(outgoingMessage{data: make([]byte, kib<<10)})
+		c.backlogSince, r.conns[c] = c.backlogSince.Add(-age), struct{}{}
+		return c
+	}
+	for n := range 100 {
+		queue(fmt.Sprintf("%d.0.0.1", 1+n%10), 9, 2*time.Second)
+	}
+	class := []*conn{queue("192.0.2.1", 20, 3*time.Second)} // a slow phone
+	for range 30 {
+		class = append(class, queue("192.0.2.1", 4, 0))
+	}
+	r.enforceQueueLimit()
+	if left := r.queuedBytes.Load() >> 10; slices.ContainsFunc(class, (*conn).isClosing) || left > 750 || left < 700 {
+		t.Errorf("a tab of the class was cut off, or %d KiB are left where 750 may be", left)
+	}
+}
+
 // The writer of an aborted connection holds its message until the client reads it or the time is over.
 func TestAMessageCountsUntilItIsWritten(t *testing.T) {
 	socket, _ := net.Pipe()
@@ -261,7 +287,9 @@ func TestWhoGetsMemoryForARoom(t *testing.T) {
 }
 
 // When all queues together hold too much, the longest ones of the visitor who holds most are cut, until a quarter is free.
-func TestWhichQueuesAreCut(t *testing.T) {
+func TestWhichQueuesAreCut(t *testing.T) { synctest.Test(t, cutQueuesOfOneAge) }
+
+func cutQueuesOfOneAge(t *testing.T) {
 	r := newAwakeRooms(1000)
 	r.conns, r.config.Limits.AllQueueBytes = map[*conn]struct{}{}, 1000
 	var all []*conn

@@ -118,18 +118,22 @@ func (r *Relay) startConn(c *conn, e *roomEntry) {
 // more connections than the newcomer's visitor will have. It reports whether it has closed a connection. The caller
 // holds r.mu.
 func (r *Relay) evictConnection(newcomer *conn) bool {
-	shares, victim := &r.usage.connections, newcomer
+	const sampleSize = 64 // all rooms wait for r.mu, and a visitor with many connections is nearly always in the sample
+	shares, victim, sampled := &r.usage.connections, newcomer, 0
 	shares.Add(newcomer.visitor, 1) // so two visitors do not take one connection from each other again and again
 	defer shares.Add(newcomer.visitor, -1)
-	for c := range r.conns {
+	for c := range r.conns { // in random order
 		if shares.HasMore(c.visitor, victim.visitor) {
 			victim = c
+		}
+		if sampled++; sampled == sampleSize {
+			break
 		}
 	}
 	if victim == newcomer {
 		return false
 	}
-	_ = victim.tcp.Close()
+	victim.abortNow(&room.Closure{}) // this drops its queue, which enforceQueueLimit would not find any more
 	close(victim.evicted)
 	r.removeConn(victim)
 	return true

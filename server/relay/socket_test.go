@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"errors"
+	"net"
 	"net/http"
 	"runtime"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus/hosting"
+	"parley/server/limit"
 	"parley/server/room"
 	"parley/server/roomhttp"
 )
@@ -88,6 +90,23 @@ func TestRefusalsAreBounded(t *testing.T) {
 	}
 	if _, _, err := b.dial("none", nil).ws.Read(t.Context()); websocket.CloseStatus(err) != -1 {
 		t.Errorf("one socket too many waits for its client: %v", err)
+	}
+}
+
+// No limit finds the queue of an evicted connection. So it is dropped at once, without waiting for the room.
+func TestAnEvictedConnectionDropsItsQueue(t *testing.T) {
+	r := &Relay{config: Config{Limits: DefaultLimits()}, conns: map[*conn]struct{}{}}
+	for range 2 {
+		socket, _ := net.Pipe()
+		c := &conn{relay: r, tcp: &meteredConn{batchingConn: batchingConn{Conn: socket}}, visitor: limit.VisitorOf("stranger")}
+		c.runner, c.evicted = &runner{entry: new(roomEntry)}, make(chan struct{})
+		c.enqueue(outgoingMessage{data: make([]byte, 1000)})
+		r.conns[c] = struct{}{}
+		r.usage.connections.Add(c.visitor, 1)
+	}
+	before := r.queuedBytes.Load()
+	if !r.evictConnection(&conn{visitor: limit.VisitorOf("teacher")}) || r.queuedBytes.Load() != before/2 {
+		t.Errorf("%d of %d bytes are still queued", r.queuedBytes.Load(), before)
 	}
 }
 
