@@ -37,9 +37,12 @@ func (m Malformed) Unwrap() error { return ErrFrame }
 // headerSize is the number of bytes before the body: version, type and request number.
 const headerSize = 6
 
+// TypeNumber returns the byte that names the type of f in its encoding.
+func TypeNumber(f Frame) byte { return frameTypes.TypeNumber(f) }
+
 // Append adds the encoding of f to b.
 func Append(b []byte, request uint32, f Frame) []byte {
-	b = append(b, Version, frameTypes.TypeNumber(f))
+	b = append(b, Version, TypeNumber(f))
 	return frameTypes.Append(binary.LittleEndian.AppendUint32(b, request), f)
 }
 

@@ -19,6 +19,13 @@ const (
 // IsPageFrame reports whether b is a frame of package frame, which is for the page.
 func IsPageFrame(b []byte) bool { return len(b) >= headSize && b[1] < firstType }
 
+// MayBeLong reports whether b has one of the types that carry the long texts and effects of a tab: Done, frame.ActLine
+// or frame.Load. These have no lists, so they are cheap to decode.
+func MayBeLong(b []byte) bool {
+	return len(b) >= headSize && (b[1] == firstType+frameTypes.TypeNumber(&Done{}) ||
+		b[1] == frame.TypeNumber(frame.ActLine{}) || b[1] == frame.TypeNumber(frame.Load{}))
+}
+
 // HasOtherVersion reports whether b comes from a program with another version.
 func HasOtherVersion(b []byte) bool { return len(b) > 0 && b[0] != Version }
 

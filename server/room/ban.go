@@ -38,7 +38,7 @@ func (r *Room) removeMember(now RealTime, owner, m *member) error {
 	}
 	r.closeTabsOf(m)
 	r.freeSeatsOf(m, owner)
-	r.members = slices.DeleteFunc(r.members, func(other *member) bool { return other == m })
+	r.forgetMember(m)
 	r.addBan(now, m)
 	return nil
 }

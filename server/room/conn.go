@@ -40,6 +40,10 @@ func (r *Room) Receive(now RealTime, p Peer, b []byte) {
 	r.update(now)
 }
 
+// shortFrameBytesMax bounds the frames of a tab that are not hosting.MayBeLong. It is enough for the longest Hello.
+// Decoding a frame that is full of lists would take milliseconds, during which the class waits.
+const shortFrameBytesMax = 2 << 10
+
 // handleMessage checks a message, and passes it to the handler for its type.
 func (r *Room) handleMessage(now RealTime, c *conn, message []byte) {
 	c.noteAlive(now)
@@ -54,6 +58,8 @@ func (r *Room) handleMessage(now RealTime, c *conn, message []byte) {
 	switch {
 	case hosting.HasOtherVersion(message):
 		r.closeConn(c, hosting.CloseVersion, "this page is of another version than the relay: load it anew")
+	case len(message) > shortFrameBytesMax && !hosting.MayBeLong(message):
+		r.closeConn(c, hosting.CloseMalformed, "a frame of this type is never so long")
 	case c.member != nil && hosting.IsPageFrame(message):
 		r.rejectSecondTab(c)
 		r.handleCommand(now, c, message)

@@ -205,6 +205,34 @@ func TestPaddingIsNotKept(t *testing.T) {
 	}
 }
 
+// A step sends megabytes of answers. The room does not keep them until its next step, which may never come.
+func TestALargeStepIsNotKept(t *testing.T) {
+	var script strings.Builder
+	script.WriteString("machine files\nnodes 2\nclients 32\nlatency 1ms jitter 0s\n")
+	script.WriteString("option max-pending 4096\noption max-entries 1024\nat 1ms timeout n1\n")
+	for i := range 200 {
+		fmt.Fprintf(&script, "at %dms request c%d via n1: create /%0126d\n", 100+i, 1+i%32, i)
+	}
+	script.WriteString("at 2s crash n2\nat 2s patience 1ms\n")
+	for i := range 200 {
+		fmt.Fprintf(&script, "at %dms request c%d via n1: list /\n", 2001+i, 1+i%32)
+	}
+	l := newLab(t, script.String()+"at 3s restart n2\n", 1)
+	for answered := 0; answered < 1<<20; {
+		work, ok := l.room.world.NextWork(4 * consensus.Second)
+		if !ok {
+			t.Fatal("no step has sent a megabyte")
+		}
+		l.room.currentWork = work
+		before := l.room.world.HeldBytes()
+		l.room.completeWorkAtRelay()
+		answered = l.room.world.HeldBytes() - before
+	}
+	if kept := cap(l.room.effectsBuffer.Replies); kept > 0 {
+		t.Errorf("the room keeps %d answers", kept)
+	}
+}
+
 // Inputs that a seat no longer keeps for its tab are freed, although their array has capacity left.
 func TestDroppedInputsAreFreed(t *testing.T) {
 	l := newLab(t, "nodes 3\n", 1)

@@ -101,6 +101,49 @@ func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
 	}
 }
 
+// A stranger answers as a newcomer again and again. Only the answers of those who are still members count.
+func TestReplacedMembersLeaveNoAnswers(t *testing.T) {
+	l, tabs := class(t, classScript, 93)
+	ada := tabs[0]
+	l.room.config.Limits.Members = len(tabs) + 1
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	ada.conduct(frame.AskQuestion, 0, 1)
+	for range 5 {
+		mallory := l.enter("Mallory", "", "")
+		mallory.ask(frame.Choose{Question: mallory.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 1})
+		l.pump()
+		mallory.shut()
+	}
+	l.until(Second)
+	if given := ada.openQuestion(frame.QuestionFromLesson, 0).Given; len(given) != 1 {
+		t.Errorf("the question has the answers %v", given)
+	}
+}
+
+// A long frame that is full of lists is refused before it is decoded. The longest honest Hello is short enough.
+func TestLongListsAreNotDecoded(t *testing.T) {
+	token, name := strings.Repeat("t", frame.TokenMax), strings.Repeat("n", frame.NameMax)
+	longest := &hosting.Hello{
+		Room: token, Token: token, Name: name, File: frame.File{Name: name},
+		Algorithms: slices.Repeat([]hosting.Algorithm{{Name: "a-long-name", Epoch: 1000, WorldEpoch: 1000}}, hosting.AlgorithmsMax),
+		Nodes:      slices.Repeat([]hosting.Place{{Node: 1, Boot: 1 << 31, Seq: 1 << 31}}, NodesMax),
+	}
+	if size := len(hosting.Append(nil, longest)); size > shortFrameBytesMax {
+		t.Errorf("a Hello can have %d bytes", size)
+	}
+	l, flood := newLab(t, "nodes 3\n", 1), hosting.Append(nil, &hosting.Hello{Nodes: make([]hosting.Place, 10_000)})
+	allocations := testing.AllocsPerRun(1, func() {
+		l.room.Connect(l.now, 99, 0)
+		l.room.Receive(l.now, 99, flood)
+	})
+	if outs := l.room.Outs(); allocations > 20 || len(outs) == 0 || outs[0].Close != hosting.CloseMalformed {
+		t.Errorf("after %.0f allocations the room answers %+v", allocations, outs)
+	}
+}
+
 // has reports whether a tab has answered a question.
 func (x *tab) has(q frame.Question) bool {
 	return slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == x.joined.Member })

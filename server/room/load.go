@@ -162,13 +162,8 @@ func (r *Room) finishMoment() bool {
 
 // completeWorkAtRelay completes the present work with the relay's engine, and does not wait for a tab.
 func (r *Room) completeWorkAtRelay() {
-	r.effectsBuffer.Reset()
 	r.host.Step(r.currentWork, &r.effectsBuffer)
-	if err := r.world.Complete(r.currentWork, &r.effectsBuffer); err != nil {
-		panic("room: " + err.Error())
-	}
-	r.seat(r.currentWork.Node).currentTask = nil
-	r.currentWork = nil
+	r.applyEffects(r.seat(r.currentWork.Node), &r.effectsBuffer)
 }
 
 // trimEarlierRuns drops the oldest recordings until the rest is within the limits.

@@ -132,8 +132,22 @@ func (r *Room) makeSpaceForMember(visitor Visitor) bool {
 		return true
 	}
 	victim := r.replaceableMember(visitor)
-	r.members = slices.DeleteFunc(r.members, func(m *member) bool { return m == victim })
+	if victim != nil {
+		r.forgetMember(victim)
+	}
 	return victim != nil
+}
+
+// forgetMember drops a member, with their answers to open questions. So nobody can vote again and again as a newcomer,
+// and a question has no more answers than the room has members.
+func (r *Room) forgetMember(m *member) {
+	r.members = slices.DeleteFunc(r.members, func(other *member) bool { return other == m })
+	for i := range r.questions.list {
+		if q := &r.questions.list[i]; q.Open && q.isAnsweredBy(m) {
+			q.removeAnswer(m)
+			r.questions.changed = true
+		}
+	}
 }
 
 // replaceableMember returns a guest who is gone and holds no seat, or nil. It prefers guests from the newcomer's address,
@@ -166,12 +180,12 @@ func (r *Room) isOwnerAddress(visitor Visitor) bool {
 // evictStranger removes the newest guest who has no seat and does not share an owner's address. It reports whether
 // there was one. So strangers who fill a room cannot keep out its owners or their class.
 func (r *Room) evictStranger() bool {
-	for i, m := range slices.Backward(r.members) {
+	for _, m := range slices.Backward(r.members) {
 		if m.isOwner || m.conn == nil || r.hasSeat(m) || r.isOwnerAddress(m.visitor) {
 			continue
 		}
 		r.closeConn(m.conn, closeTryAgainLater, "this room is full")
-		r.members = slices.Delete(r.members, i, i+1)
+		r.forgetMember(m)
 		return true
 	}
 	return false

@@ -324,17 +324,15 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	if !q.isAnsweredBy(m) {
 		r.setProbation(m, max(m.probationAnswers-1, 0))
 	}
-	q.setAnswer(m, f.Choice)
+	q.removeAnswer(m)
+	q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: f.Choice})
 	r.questions.changed = true
 	return nil
 }
 
-// setAnswer adds a member's answer, or replaces their earlier one.
-func (q *question) setAnswer(m *member, choice frame.Choice) {
+// removeAnswer removes a member's answer, if they have given one.
+func (q *question) removeAnswer(m *member) {
 	q.Given = slices.DeleteFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == m.number })
-	if len(q.Given) < frame.MembersMax {
-		q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: choice})
-	}
 }
 
 // mayAnswer reports whether a member may answer a question. A question to a node is for its holder. Questions of the

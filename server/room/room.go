@@ -3,7 +3,6 @@ package room
 import (
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/sim"
 	"parley/consensus/trace"
@@ -32,6 +31,7 @@ type Stats struct {
 	Digest  trace.Digest
 	// Since the room was made or restored:
 	TabSteps    int      // steps that tabs have done
+	EffectParts int      // messages with effects that the room was waiting for
 	SentAhead   int      // steps that were sent to tabs before their time
 	MemoryBytes int      // an estimate
 	Retention   RealTime // how long the room is kept while it is empty
@@ -50,10 +50,9 @@ type Room struct {
 	pace            uint64 // virtual nanoseconds per second
 	hurryEnabled    bool   // the room skips periods in which nothing happens
 	targetUpdatedAt RealTime
-	throttledUntil  RealTime          // see Config.Throttle
-	waitCredit      limit.Bucket      // milliseconds for which the World has waited for tabs, see tabDeadline
-	effectsBuffer   consensus.Effects // for the steps of the relay's engines
-	lookaheadBuffer []sim.Work        // for sendAhead
+	throttledUntil  RealTime     // see Config.Throttle
+	waitCredit      limit.Bucket // milliseconds for which the World has waited for tabs, see tabDeadline
+	lookaheadBuffer []sim.Work   // for sendAhead
 
 	// The people.
 	members          []*member // in the order of their numbers
@@ -246,7 +245,7 @@ func (r *Room) memoryBytes() int {
 // actionBytes is the memory of an action without its texts. The World has it, and so has the script or Room.actions.
 const actionBytes = 256
 
-// emptyRoomBytes is the memory of an empty room. Most of it is the first chunk of its trace.
+// emptyRoomBytes is the memory of a young room: its World, its engines and the first chunk of its trace.
 const emptyRoomBytes = 192 << 10
 
 // retentionTime returns how long the room is kept while it is empty. That is shorter if its run has not begun, and shorter

@@ -37,11 +37,12 @@ type run struct {
 	nodeTraces [NodesMax + 1]nodeTrace // by NodeID, while a game is secret
 
 	// How the World advances, see world.go.
-	currentWork   *sim.Work      // the work that the World waits for; nil if there is none
-	pendingOps    []operation    // to be done as soon as no work is under way
-	stepping      bool           // the World runs only up to the next interesting event
-	targetTime    consensus.Time // the World may run up to this time
-	stoppedMidway bool           // runWorld has stopped early, and has to be called again at once
+	currentWork   *sim.Work         // the work that the World waits for; nil if there is none
+	effectsBuffer consensus.Effects // for the steps of the relay's engines; empty between steps
+	pendingOps    []operation       // to be done as soon as no work is under way
+	stepping      bool              // the World runs only up to the next interesting event
+	targetTime    consensus.Time    // the World may run up to this time
+	stoppedMidway bool              // runWorld has stopped early, and has to be called again at once
 
 	// Frames that are encoded once for all tabs.
 	openedFrame []byte // frame.Opened; nil until a tab needs it

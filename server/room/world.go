@@ -304,6 +304,7 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 	if err := r.world.Complete(work, fx); err != nil {
 		panic("room: " + err.Error())
 	}
+	r.effectsBuffer.Reset() // frees the memory of a large step, which no estimate counts
 	if r.world.EventCount()-r.log.Len() >= eventsPerDrain {
 		r.drainEvents()
 	}
@@ -312,7 +313,6 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 // verifyEffects lets the relay's engine do the present work. It returns the tab's effects if they are the same, and
 // otherwise the relay's. The result refused is true if the tab has sent wrong effects.
 func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.Effects, refused bool) {
-	r.effectsBuffer.Reset()
 	r.host.Step(r.currentWork, &r.effectsBuffer)
 	isOverdue := t != nil && t == s.overdueTask
 	if !s.tabHasEngine() || !hasEffects && !isOverdue {
