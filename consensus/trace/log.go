@@ -13,8 +13,8 @@ type Log struct {
 	texts      []string
 }
 
-// chunkLen is the number of events of a chunk: 160 KiB.
-const chunkLen = 4096
+// chunkLen is the number of events of a chunk: 40 KiB. Each room of a server has at least one.
+const chunkLen = 1024
 
 // Len returns the number of events.
 func (l *Log) Len() int { return l.eventCount }
