@@ -6,9 +6,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -77,16 +74,7 @@ func TestPicturesAreLimited(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it starts a Worker of its own")
 	}
-	copied := copyOfBuild(t)
-	file := filepath.Join(copied, "wrangler.jsonc")
-	settings, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, regexp.MustCompile(`("WORK_LIMIT".*"limit": )\d+`).ReplaceAll(settings, []byte("${1}2")), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	l := own(t, copied)
+	l := own(t, editedBuild(t, "wrangler.jsonc", `("WORK_LIMIT".*"limit": )\d+`, "${1}2"))
 	t.Parallel()
 	const picture = "/s/raft-leader-crash.svg"
 	_, first := ask(t, "GET", l.URL+picture, "")
@@ -223,7 +211,8 @@ func TestNetworksTakeTurnsAtTheAPI(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes many requests")
 	}
-	l := own(t, folder)
+	// Here all objects are in one process, which reads no new request while it has other work. So each turn pauses.
+	l := own(t, editedBuild(t, "gate.mjs", `const answer = await api`, "await scheduler.wait(200);\n$0"))
 	t.Parallel()
 	const requests = 100
 	var strangers sync.WaitGroup
@@ -305,5 +294,140 @@ func TestRestingRoomsPushNoClassOut(t *testing.T) {
 	time.Sleep(restDelay) // the log arrives later than the reply
 	if strings.Contains(l.Log(), "room "+c.room[:6]+" restored") {
 		t.Error("the room of the class was dropped from memory")
+	}
+}
+
+// dialRaw opens a socket to a room. Its client never answers a close frame, because it reads nothing.
+func dialRaw(t *testing.T, url, id string, from visitor) (*websocket.Conn, error) {
+	ws, _, err := websocket.Dial(t.Context(), url+"/rooms/"+id+"/socket", &websocket.DialOptions{HTTPClient: &http.Client{Transport: from}})
+	if err == nil {
+		t.Cleanup(func() { _ = ws.CloseNow() })
+	}
+	return ws, err
+}
+
+// A stranger ignores that the room has closed their sockets. These still count, and the class goes on.
+func TestClosedSocketsCount(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	c, stranger, opened := open(t, l.URL, 2), newcomer(), 0
+	for ; opened <= 300; opened++ {
+		ws, err := dialRaw(t, l.URL, c.room, stranger)
+		if err != nil {
+			break
+		}
+		_ = ws.Write(t.Context(), websocket.MessageText, []byte("a text makes the room close the socket"))
+	}
+	if opened != 200 {
+		t.Errorf("the stranger has opened %d sockets", opened)
+	}
+	if _, err := dialRaw(t, l.URL, c.room, newcomer()); err != nil {
+		t.Errorf("somebody else is refused: %v", err)
+	}
+	c.play(consensus.Second)
+	c.further(1, 100)
+	c.undisturbed()
+}
+
+func TestLongHeadsAreRefused(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	for size, want := range map[int]int{15 << 10: http.StatusOK, 16 << 10: http.StatusRequestHeaderFieldsTooLarge} {
+		if r, _ := ask(t, "GET", l.URL+"/healthz", "", "Cookie", strings.Repeat("x", size)); r.StatusCode != want {
+			t.Errorf("a cookie of %d bytes gets %d", size, r.StatusCode)
+		}
+	}
+}
+
+// Two rooms of one maker play as fast as they can. Together they make no more events than the maker's rate allows.
+func TestAMakersWorldsShareOneRate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it plays long runs")
+	}
+	const burst, perSecond = 200_000, 50_000 // as in room/effort.go
+	l := own(t, folder)
+	t.Parallel()
+	maker := newcomer()
+	rooms := []*class{openAs(t, l.URL, maker, 1), openAs(t, l.URL, maker, 1)}
+	for _, c := range rooms {
+		c.do(0, frame.Conduct{Verb: frame.Release, Node: 1})
+		c.do(0, frame.Load{Script: "nodes 9\nclients 0\noption heartbeat 1ms\n"})
+	}
+	begun, events := time.Now(), 0
+	for _, c := range rooms {
+		c.play(100 * consensus.Second)
+	}
+	for _, c := range rooms {
+		events += int(c.until(0, func(v *bot.View) bool { return v.Head.EventCount > burst*3/2 }).Head.EventCount)
+	}
+	allowed := burst + 2*room.SliceEffort + int(time.Since(begun).Seconds()*perSecond)
+	if events > allowed {
+		t.Errorf("the rooms have made %d events, and %d were allowed", events, allowed)
+	}
+	t.Logf("%d of %d", events, allowed)
+}
+
+// stoppedRoom returns the ID of a room with a run of several slices, and a Worker that has not restored it yet.
+func stoppedRoom(t *testing.T, build string) (l *Local, id string) {
+	t.Helper()
+	options := Options{Folder: build, DataFolder: t.TempDir()}
+	first := ownWith(t, options)
+	c := open(t, first.URL, 1)
+	c.play(consensus.Second)
+	c.further(0, 3*room.SliceEffort)
+	c.do(0, frame.Conduct{Verb: frame.Pause})
+	if err := first.Kill(); err != nil {
+		t.Skip(err)
+	}
+	return ownWith(t, options), c.room
+}
+
+// A request for the page of a room holds a place that all visitors share. So it does not wait while the room is restored.
+func TestTheAPIDoesNotWaitForARestoration(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts two Workers")
+	}
+	t.Parallel()
+	l, id := stoppedRoom(t, editedBuild(t, "room.mjs", `restorePollMs : 1\)`, "restorePollMs : 3000)"))
+	ask(t, "GET", l.URL+"/healthz", "")
+	connected := make(chan error, 1)
+	go func() {
+		_, err := dialRaw(t, l.URL, id, newcomer())
+		connected <- err
+	}()
+	time.Sleep(time.Second) // the socket has woken the room
+	if r, _ := ask(t, "GET", l.URL+"/r/"+id, ""); r.StatusCode != http.StatusOK || len(connected) > 0 {
+		t.Errorf("the page has the status %d, or it came after the socket", r.StatusCode)
+	}
+	if err := <-connected; err != nil {
+		t.Error(err)
+	}
+}
+
+// A room whose record cannot be read is kept for a while, and then removed without anybody's visit.
+func TestAFailedRoomIsRemoved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts two Workers")
+	}
+	t.Parallel()
+	l, id := stoppedRoom(t, editedBuild(t, "room.mjs", `(?s)(failedKeepMs = )[^;]*(.*first: part\(0\))`, "${1}10_000${2}.slice(1)"))
+	ws, err := dialRaw(t, l.URL, id, newcomer())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := ws.Read(t.Context()); websocket.CloseStatus(err) != websocket.StatusCode(room.CloseOtherVersion.Code) {
+		t.Errorf("the connection ends with %v", err)
+	}
+	exists := func() bool {
+		r, _ := ask(t, "GET", l.URL+"/r/"+id, "", "CF-Connecting-IP", string(newcomer()))
+		return r.StatusCode != http.StatusNotFound
+	}
+	if !exists() {
+		t.Fatal("the room was removed at its first failure")
+	}
+	for deadline := time.Now().Add(waitMax); exists(); time.Sleep(time.Second) {
+		if time.Now().After(deadline) {
+			t.Fatal("the room is still there")
+		}
 	}
 }

@@ -8,9 +8,9 @@ import { Turns } from "./turns.mjs";
 
 // Pictures and files of runs take tens of megabytes. They have one place of their own, so no class waits for them.
 const fileTurns = new Turns(1, 1), otherTurns = new Turns(3, 2);
-const filePath = /^\/s\/.*\.|%/; // an escaped path may be that of a file
+const filePath = /^\/s\/.*\./;
 
-// objectMaxMs is how long an instance waits for the object of a room, which does not answer while it is restored.
+// objectMaxMs is how long an instance waits for the object of a room.
 const objectMaxMs = 10_000;
 
 // headMax is the largest size of the URL and the headers of a request, in characters.
@@ -82,7 +82,7 @@ async function answerWithBody(request, env, ctx, networks) {
 }
 
 async function answerInTurn(request, env, ctx, networks) {
-  const turns = filePath.test(new URL(request.url).pathname) ? fileTurns : otherTurns;
+  const turns = filePath.test(unescape(new URL(request.url).pathname)) ? fileTurns : otherTurns;
   // A class asks for the same picture at once. So the cache may have it when the turn comes.
   const work = () => cachedPicture(request) ?? runInstance(request, env, ctx, networks[0]);
   return cachedPicture(request) ?? (await turns.run(networks, work)) ?? cachedPicture(request) ?? busy(request);

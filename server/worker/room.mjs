@@ -5,7 +5,7 @@
 // follow from it are sent. The runtime holds frames back until the writes are durable. The state of each connection is
 // attached to its socket, which the runtime keeps.
 import { DurableObject } from "cloudflare:workers";
-import { Closure, Restore, rules, Trap } from "./rules.mjs";
+import { addressOf, Closure, Restore, rules, Trap } from "./rules.mjs";
 
 // A timer waits for what is due within timerMaxMs, and keeps the object in memory. An alarm waits for anything later.
 const timerMaxMs = 10_000;
@@ -15,7 +15,7 @@ const alarmSlackMs = 1000;
 // restDelayMs is the shortest time between two moments at which a room comes to rest. Each time, its record is encoded.
 const restDelayMs = 1000;
 
-// restoreMaxMs is how long restoring a room may take. The runtime resets an object that blocks its events for 30 s.
+// restoreMaxMs is how long restoring a room may take. The events of its sockets wait meanwhile.
 const restoreMaxMs = 25_000;
 
 // restorePollMs is how often a room that waits to be restored looks whether it may begin.
@@ -30,6 +30,10 @@ const drainPollMs = 5, queuePollMs = 1000;
 // A socket gets more of the trace when at most lowWater bytes are unsent.
 const lowWater = 64 << 10;
 
+// socketsMax is how many sockets a visitor may have in a room. The rules allow fewer, but the runtime also keeps a closed
+// socket until its client has answered the close frame.
+const socketsMax = 200;
+
 // partMax is how many bytes of a record are stored under one key.
 const partMax = 1 << 20;
 
@@ -42,7 +46,8 @@ export class Room extends DurableObject {
   #sockets = new Map(); // by number
   #lastNumber = 0; // the number of the newest socket
   #draining = new Set(); // the numbers of the sockets for which Go waits for a call of drained
-  #pollAfterMs = Infinity; // after how many milliseconds the sockets are checked again
+  #restoration = null; // the promise of #restore while it runs
+  #pollAt = Infinity; // when the queues of the sockets are checked again
   #timer; // the timer for the next tick
   #alarmAt = 0; // when the alarm is due; 0 if this instance has set none
   #nextRestAt = 0; // the earliest time at which the room may come to rest again
@@ -67,13 +72,17 @@ export class Room extends DurableObject {
         return new Response(about ?? null, { status: about === undefined ? 404 : 200 });
       }
     }
+    const networks = rules().networksOf(request);
+    if (networks.some(({ name, quotaFactor }) => this.ctx.getWebSockets(name).length >= socketsMax * quotaFactor)) {
+      return new Response("Your network has too many connections to this room. Try again later.\n", { status: 429 });
+    }
     const [client, server] = Object.values(new WebSocketPair());
-    this.ctx.acceptWebSocket(server);
+    this.ctx.acceptWebSocket(server, networks.map(({ name }) => name));
     await this.#callRules((go) => {
       const number = ++this.#lastNumber;
       this.#sockets.set(number, server);
       server.serializeAttachment([number, null]);
-      go.call("connect", this.#handle, Date.now(), number, ...go.put(request.headers.get("CF-Connecting-IP") ?? ""));
+      go.call("connect", this.#handle, Date.now(), number, ...go.put(addressOf(request)));
     }, server);
     return new Response(null, { status: 101, webSocket: client });
   }
@@ -155,29 +164,18 @@ export class Room extends DurableObject {
     if (attached) return this.#callRules((go) => this.#sockets.has(attached[0]) && callback(go, attached[0]), socket);
   }
 
-  // #callRules calls Go, and carries out the results. It first restores the room unless Go has it in memory. Other events
-  // of this room wait meanwhile.
+  // #callRules calls Go for an event of a socket or of the whole room, and carries out the results. It first restores the
+  // room unless Go has it in memory. Requests of the API do not wait for that, since they hold places that all visitors
+  // share. If Go fails, only this room loses its connections. Other rooms are restored when they are needed next.
   async #callRules(callback, socket) {
-    if (this.#go === rules() && this.#go.call("has", this.#handle)) return this.#callLoadedRules(callback, socket);
-    await this.ctx.blockConcurrencyWhile(async () => {
-      let refusal;
-      try {
-        refusal = await this.#restore();
-      } catch (err) {
-        if (!(err instanceof Trap)) throw err;
-        refusal = Closure.bug;
-      }
-      if (refusal === undefined) this.#callLoadedRules(callback, socket);
-      else this.#fail(refusal, socket);
-    });
-  }
-
-  // #callLoadedRules is #callRules for a room in memory. If Go fails, it closes the connections of this room. Other
-  // rooms keep their connections, and are restored when they are needed next.
-  #callLoadedRules(callback, socket) {
     try {
+      while (this.#go !== rules() || !this.#go.call("has", this.#handle)) {
+        this.#restoration ??= this.#restore().finally(() => (this.#restoration = null));
+        const refusal = await this.#restoration;
+        if (refusal !== undefined) return this.#fail(refusal, socket);
+      }
       callback(this.#go);
-      this.#flush();
+      this.#flush(socket);
     } catch (err) {
       if (!(err instanceof Trap)) throw err;
       this.#fail(Closure.bug, socket);
@@ -241,38 +239,51 @@ export class Room extends DurableObject {
       const attached = socket.deserializeAttachment();
       if (!attached) continue;
       const [number, attachment] = attached;
+      this.#lastNumber = Math.max(this.#lastNumber, number); // a message may still wait under this number
       if (attachment && this.#go.call("reattach", this.#handle, Date.now(), number, ...this.#go.put(attachment))) {
         this.#sockets.set(number, socket);
-        this.#lastNumber = Math.max(this.#lastNumber, number);
       } else {
         this.#closeSocket(socket, this.#go.closure(Closure.restart));
       }
     }
   }
 
-  // #flush stores the room, sends its frames, and schedules the next tick.
-  #flush() {
+  // #flush stores the room, sends its frames, and schedules the next tick. After an event of one socket, it looks only at
+  // that socket and at those that get frames. So a message costs no more in a large room.
+  #flush(source) {
     const go = this.#go, handle = this.#handle;
+    const checksAll = !source || Date.now() >= this.#pollAt;
+    if (checksAll) this.#pollAt = Infinity;
+    const touched = new Set(checksAll ? this.#sockets.keys() : source.deserializeAttachment()?.slice(0, 1));
     for (let more = true; more; ) {
       if (go.call("unsaved", handle)) this.#store(go.bytes());
-      more = this.#sendOuts();
-      if (this.#checkQueues()) more = true;
+      more = this.#sendOuts(touched);
+      if (this.#checkQueues(touched)) more = true;
     }
-    for (const [number, socket] of this.#sockets) {
-      if (go.call("attachment", handle, number)) socket.serializeAttachment([number, new Uint8Array(go.bytes())]);
-    }
+    this.#updateAttachments(touched);
     if (go.call("isOver", handle, Date.now())) return this.#remove();
     this.#scheduleTick();
     go.call("updateMemory", handle, Date.now());
+    go.logGrowth();
   }
 
-  // #sendOuts carries out each room.Out, and returns whether there was one.
-  #sendOuts() {
+  // #updateAttachments stores the state of the connections with these numbers in their sockets.
+  #updateAttachments(numbers) {
+    const go = this.#go;
+    for (const number of numbers) {
+      const socket = this.#sockets.get(number);
+      if (socket && go.call("attachment", this.#handle, number)) socket.serializeAttachment([number, new Uint8Array(go.bytes())]);
+    }
+  }
+
+  // #sendOuts carries out each room.Out, and returns whether there was one. It adds the numbers of their sockets to touched.
+  #sendOuts(touched) {
     const go = this.#go, handle = this.#handle;
     let hasWork = false;
     for (let out; (out = go.nextOut(handle)); hasWork = true) {
       const socket = this.#sockets.get(out.peer);
       if (!socket) continue;
+      touched.add(out.peer);
       if (out.frame.byteLength > 0 && go.call("checkQueue", handle, Date.now(), out.peer, socket.bufferedAmount, 1)) socket.send(out.frame);
       if (out.reportDrained) this.#draining.add(out.peer);
       if (out.queryPing) {
@@ -288,20 +299,20 @@ export class Room extends DurableObject {
     return hasWork;
   }
 
-  // #checkQueues reports the unsent bytes of each socket to Go. It returns whether Go may have new frames to send.
-  #checkQueues() {
+  // #checkQueues reports the unsent bytes of some sockets to Go. It returns whether Go may have new frames to send.
+  #checkQueues(numbers) {
     const go = this.#go, handle = this.#handle, now = Date.now();
     let hasWork = false;
-    this.#pollAfterMs = Infinity;
-    for (const [number, { bufferedAmount: waiting }] of this.#sockets) {
-      const drains = this.#draining.has(number);
+    for (const number of numbers) {
+      if (!this.#sockets.has(number)) continue;
+      const waiting = this.#sockets.get(number).bufferedAmount, drains = this.#draining.has(number);
       if (drains && waiting <= lowWater && go.call("drained", handle, now, number)) {
         this.#draining.delete(number);
         hasWork = true;
       } else if (!go.call("checkQueue", handle, now, number, waiting, 0)) {
         hasWork = true;
       } else if (waiting > 0 || drains) {
-        this.#pollAfterMs = Math.min(this.#pollAfterMs, drains ? drainPollMs : queuePollMs);
+        this.#pollAt = Math.min(this.#pollAt, now + (drains ? drainPollMs : queuePollMs));
       }
     }
     return hasWork;
@@ -325,13 +336,14 @@ export class Room extends DurableObject {
   #scheduleTick() {
     const go = this.#go, now = Date.now();
     const at = go.call("next", this.#handle);
-    let after = Math.min(this.#pollAfterMs, at < 0 ? Infinity : Math.max(0, at - now));
+    let after = Math.max(0, Math.min(this.#pollAt, at < 0 ? Infinity : at) - now);
     if (after >= timerMaxMs && now < this.#nextRestAt) after = this.#nextRestAt - now;
     clearTimeout(this.#timer);
     if (after < timerMaxMs) {
       this.#timer = setTimeout(() => this.#tick(), after);
     } else {
       this.#nextRestAt = now + restDelayMs;
+      this.#updateAttachments(this.#sockets.keys());
       if (go.call("finalRecord", this.#handle, now)) this.#store(go.bytes());
       if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.ctx.storage.setAlarm((this.#alarmAt = at));
     }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -278,6 +279,21 @@ func copyOfBuild(t *testing.T) string {
 	return copied
 }
 
+// editedBuild returns a copy of the build in which a pattern in one file is replaced. So a test can lower a limit.
+func editedBuild(t *testing.T, name, pattern, replacement string) string {
+	t.Helper()
+	copied := copyOfBuild(t)
+	file, matcher := filepath.Join(copied, name), regexp.MustCompile(pattern)
+	text, err := os.ReadFile(file)
+	if err != nil || !matcher.Match(text) {
+		t.Fatalf("%s has no %s: %v", name, pattern, err)
+	}
+	if err := os.WriteFile(file, matcher.ReplaceAll(text, []byte(replacement)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return copied
+}
+
 // errorsOf returns the first error that there is, or what comes then.
 func errorsOf(err, then error) error {
 	if err != nil {
@@ -286,7 +302,8 @@ func errorsOf(err, then error) error {
 	return then
 }
 
-// A hundred playing rooms need less memory than one isolate may have.
+// A hundred playing rooms need at most half of an isolate's 128 MB. The test weighs the memory of Go. What workerd takes is
+// only logged, because most of it is outside of the isolate: databases, compiled code, and sockets.
 func TestAHundredRooms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it measures memory under load")
@@ -297,7 +314,7 @@ func TestAHundredRooms(t *testing.T) {
 		t.Fatalf("the Worker answers with %d", r.StatusCode)
 	}
 	before := resident(t, l)
-	const rooms, limit = 100, 128 << 20
+	const rooms, limitMiB, logStepMiB = 100, 64, 8 // see rules.mjs
 	all := make([]*class, rooms)
 	for i := range all {
 		all[i] = open(t, l.URL, 1)
@@ -308,13 +325,17 @@ func TestAHundredRooms(t *testing.T) {
 	for _, c := range all {
 		c.until(0, func(v *bot.View) bool { return v.Head.EventCount > 200 })
 	}
-	more := resident(t, l) - before
-	t.Logf("%d rooms that play take %d MiB: %d KiB each", rooms, more>>20, more>>10/rooms)
-	if more > limit {
-		t.Errorf("%d rooms take %d MiB, and an isolate has %d", rooms, more>>20, limit>>20)
-	}
+	workerdMiB := (resident(t, l) - before) >> 20
 	all[0].undisturbed()
 	all[rooms-1].undisturbed()
+	goMiB := 0
+	for _, line := range regexp.MustCompile(`the rooms of this isolate take (\d+) MiB`).FindAllStringSubmatch(l.Log(), -1) {
+		goMiB, _ = strconv.Atoi(line[1])
+	}
+	t.Logf("%d rooms that play take %d to %d MiB in Go, and workerd grows by %d MiB", rooms, goMiB, goMiB+logStepMiB, workerdMiB)
+	if goMiB < rooms/10 || goMiB+logStepMiB > limitMiB {
+		t.Errorf("the log says that %d rooms take %d MiB", rooms, goMiB)
+	}
 }
 
 // resident is how much memory workerd has in use, in bytes.

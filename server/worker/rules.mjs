@@ -20,7 +20,15 @@ const outputSize = 8;
 // messageMax is the largest size of a message in bytes: hosting.SizeMax.
 const messageMax = 32 << 10;
 
+// logStepMiB is by how much the memory has to grow before its size is logged again.
+const logStepMiB = 8;
+
 let current = null;
+
+// addressOf returns the address of the visitor who sent a request.
+export function addressOf(request) {
+  return request.headers.get("CF-Connecting-IP") ?? "";
+}
 
 // rules returns the instance, and starts one if there is none.
 export function rules() {
@@ -31,6 +39,7 @@ export function rules() {
 class Rules {
   #go; // the exports of the instance
   #outputAddress; // the address of the array output
+  #loggedMiB = 0; // see logGrowth
 
   constructor() {
     const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: wasi(() => this.#go.memory.buffer) });
@@ -102,6 +111,22 @@ class Rules {
       peer: this.#number(Output.peer), frame: this.bytes(), close: this.#closeFrame(),
       reportDrained: this.#number(Output.reportDrained) === 1, queryPing: this.#number(Output.queryPing) === 1,
     };
+  }
+
+  // networksOf returns the networks around the visitor of a request, the widest first and the visitor last. A network may
+  // have quotaFactor times as much as one visitor.
+  networksOf(request) {
+    this.call("networks", ...this.put(addressOf(request)));
+    const lines = this.text().split("\n").reverse();
+    return lines.map((line) => line.split(",")).map(([name, factor]) => ({ name, quotaFactor: Number(factor) }));
+  }
+
+  // logGrowth logs the size of the instance's memory when it has grown by logStepMiB. That memory never shrinks.
+  logGrowth() {
+    const mib = this.#go.memory.buffer.byteLength >> 20;
+    if (mib < this.#loggedMiB + logStepMiB) return;
+    this.#loggedMiB = mib;
+    console.log(`the rooms of this isolate take ${mib} MiB`);
   }
 
   // closure returns the close code and the reason for a value of Closure.

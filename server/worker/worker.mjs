@@ -2,7 +2,7 @@
 // Durable Object. The HTTP API, which is written in Go (api/), answers everything else. Go also decides whether a
 // socket may be opened (room/).
 import { callAPI, refusal, withOrigin } from "./gate.mjs";
-import { Closure, rules } from "./rules.mjs";
+import { addressOf, Closure, rules } from "./rules.mjs";
 
 export { Room } from "./room.mjs";
 
@@ -33,12 +33,10 @@ export default {
           return closedSocket(go.closure(Closure.noRoom));
       }
     }
-    const keys = limitKeys(request);
-    if (!(await isWithinLimit(request.body ? env.BODY_LIMIT : env.REQUEST_LIMIT, keys))) {
+    if (!(await isWithinLimit(request.body ? env.BODY_LIMIT : env.REQUEST_LIMIT, limitKeys(request)))) {
       return refusal(request, 429, "Your network has asked this server for very much in a short time. Try again in a minute.");
     }
-    const networks = keys.map((key) => key.slice(0, key.lastIndexOf(" "))).reverse(); // a key ends with a random counter
-    return callAPI(request, env, ctx, networks);
+    return callAPI(request, env, ctx, rules().networksOf(request).map(({ name }) => name));
   },
 };
 
@@ -52,7 +50,7 @@ function fileOf(path) {
 // limitKeys returns the keys of the rate limits for the visitor of a request, and then for the networks around them.
 function limitKeys(request) {
   const go = rules();
-  go.call("rateLimitKeys", ...go.put(request.headers.get("CF-Connecting-IP") ?? ""));
+  go.call("rateLimitKeys", ...go.put(addressOf(request)));
   return go.text().split("\n");
 }
 

@@ -73,7 +73,13 @@ func start(t *testing.T) *Local {
 // own returns a Worker that nobody else uses.
 func own(t *testing.T, folder string) *Local {
 	t.Helper()
-	l, err := Start(Options{Folder: folder, DataFolder: t.TempDir()})
+	return ownWith(t, Options{Folder: folder, DataFolder: t.TempDir()})
+}
+
+// ownWith starts a Worker, and stops it at the end of the test.
+func ownWith(t *testing.T, options Options) *Local {
+	t.Helper()
+	l, err := Start(options)
 	if errors.Is(err, ErrNotBuilt) {
 		t.Skip(err)
 	}

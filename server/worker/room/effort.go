@@ -24,6 +24,9 @@ var (
 const (
 	// messageEffort is what the runtime and room.mjs spend on each message.
 	messageEffort = 20
+	// unaskedEffort is added for a message that the room has not asked for. So a visitor can send 500 of these a second,
+	// which is half of what Cloudflare recommends for an object.
+	unaskedEffort = 80
 	// tabStepEffort is what a maker pays for a step that a tab has done. It is more than messageEffort, so the World
 	// slows down before the effects of its tabs reach messageRate.
 	tabStepEffort = 2 * messageEffort
@@ -39,11 +42,11 @@ type costs struct {
 // throttle is room.Config.Throttle.
 func (r *hostedRoom) throttle(now room.RealTime, effort int) room.RealTime {
 	tabSteps := r.Stats().TabSteps
-	worldEfforts.Spend(int64(now), r.maker, worldRate, effort+tabStepEffort*(tabSteps-r.chargedTabSteps))
+	debt := worldEfforts.Spend(int64(now), r.maker, worldRate, effort+tabStepEffort*(tabSteps-r.chargedTabSteps))
 	r.worldEffort += effort
 	r.chargedTabSteps = tabSteps
 	r.chargeRecord = func(effort int) { worldEfforts.Spend(int64(now), r.maker, worldRate, effort) }
-	return now + room.RealTime(worldEfforts.Take(int64(now), r.maker, worldRate, 0))
+	return now + room.RealTime(debt)
 }
 
 // receiveWithinRate passes a message to the room, and charges its sender. If they are beyond messageRate, it closes their
@@ -54,11 +57,14 @@ func (r *hostedRoom) receiveWithinRate(nowMs float64, peer uint32, message []byt
 		closeConn(r, nowMs, peer, room.CloseTooBusy)
 		return
 	}
-	effortBefore, worldEffortBefore := r.Effort(), r.worldEffort
+	effortBefore, worldEffortBefore, partsBefore := r.Effort(), r.worldEffort, r.Stats().EffectParts
 	r.Receive(now, room.Peer(peer), message)
 	worldEffort := r.worldEffort - worldEffortBefore
 	chargeSender := func(effort int) { messageEfforts.Spend(int64(now), sender, messageRate, effort) }
 	chargeSender(max(r.Effort()-effortBefore-worldEffort, 0))
+	if r.Stats().EffectParts == partsBefore {
+		chargeSender(unaskedEffort)
+	}
 	// The effects of a tab let the World continue, which may then do the actions of others. The maker pays for that record.
 	if worldEffort == 0 || hosting.IsPageFrame(message) {
 		r.chargeRecord = chargeSender

@@ -180,6 +180,18 @@ func rateLimitKeys(addressSize int32) {
 	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).CounterKeys(), "\n")))
 }
 
+// networks outputs the visitor of the address in the input and the networks around them, the widest last. Each line has a
+// name, a comma, and the limit.Network.QuotaFactor.
+//
+//go:wasmexport networks
+func networks(addressSize int32) {
+	var lines []string
+	for _, n := range limit.VisitorOf(inputStrings(addressSize)[0]).Networks() {
+		lines = append(lines, n.String()+","+strconv.Itoa(n.QuotaFactor()))
+	}
+	setOutput([]byte(strings.Join(lines, "\n")))
+}
+
 // about outputs the engine of a room, its number of nodes and its title, one on each line.
 //
 //go:wasmexport about
