@@ -96,6 +96,8 @@ func TestHeadlinesOfRareNetworks(t *testing.T) {
 			"No leader: N1 and N2 ask for votes in term 1."},
 		{"answers that come too late", "nodes 5\nseed 2\nlatency 400ms\n", 3000 * ms,
 			"4 nodes try to lead, but the latency is too high: answers need 800 ms, and the timeout is 293 ms."},
+		{"answers that take longer than requests", "nodes 2\nlatency n2 > n1 900ms\nat 50ms timeout n1\n", 55 * ms,
+			"N1 tries to lead, but the latency is too high: answers need 910 ms, and the timeout is 197 ms."},
 		{"a far candidate beside a near one", "nodes 5\nlatency n1 400ms\nat 50ms timeout n1\nat 50ms timeout n2\n", 55 * ms,
 			"No leader: N1 and N2 ask for votes in term 1."},
 		{"a leader that a high latency has deposed", "nodes 5\nseed 7\nat 500ms latency 400ms\n", 850 * ms,
