@@ -431,3 +431,30 @@ func TestAFailedRoomIsRemoved(t *testing.T) {
 		}
 	}
 }
+
+// Messages wait in memory while their room is restored. So a socket that sends many of them meanwhile is closed.
+func TestFewMessagesWaitForARestoration(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts a Worker of its own")
+	}
+	// Each call finds the room dropped from memory, and its restoration takes longer than the test.
+	l := own(t, editedBuild(t, "room.mjs", `(?s)(#onSocket\(socket, callback\) \{)(.*#waitingBytes = 0;)`,
+		"$1 this.#go = null; $2 await scheduler.wait(600_000);"))
+	t.Parallel()
+	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, l.URL, "nodes 3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ws, err := dialRaw(t, l.URL, made.ID, newcomer())
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), waitMax)
+	defer cancel()
+	for range 12 {
+		_ = ws.Write(ctx, websocket.MessageBinary, make([]byte, 30<<10))
+	}
+	if _, _, err := ws.Read(ctx); websocket.CloseStatus(err) != websocket.StatusServiceRestart {
+		t.Errorf("the connection ends with %v", err)
+	}
+}

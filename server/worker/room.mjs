@@ -18,6 +18,9 @@ const restDelayMs = 1000;
 // restoreMaxMs is how long restoring a room may take. The events of its sockets wait meanwhile.
 const restoreMaxMs = 25_000;
 
+// waitingBytesMax bounds the messages that wait while a room is restored. Each counts with messageOverheadBytes more.
+const waitingBytesMax = 256 << 10, messageOverheadBytes = 512;
+
 // restorePollMs is how often a room that waits to be restored looks whether it may begin.
 const restorePollMs = 50;
 
@@ -47,6 +50,7 @@ export class Room extends DurableObject {
   #lastNumber = 0; // the number of the newest socket
   #draining = new Set(); // the numbers of the sockets for which Go waits for a call of drained
   #restoration = null; // the promise of #restore while it runs
+  #waitingBytes = 0; // of the messages that have come during that restoration
   #pollAt = Infinity; // when the queues of the sockets are checked again
   #timer; // the timer for the next tick
   #alarmAt = 0; // when the alarm is due; 0 if this instance has set none
@@ -88,6 +92,11 @@ export class Room extends DurableObject {
   }
 
   webSocketMessage(socket, message) {
+    if (this.#restoration && socket.deserializeAttachment()) {
+      const bytes = this.#waitingBytes + messageOverheadBytes + (message.byteLength ?? message.length);
+      if (bytes > waitingBytesMax) return this.#closeSocket(socket, rules().closure(Closure.restart));
+      this.#waitingBytes = bytes;
+    }
     return this.#onSocket(socket, (go, number) => {
       if (typeof message === "string") go.call("receiveText", this.#handle, Date.now(), number);
       else go.call("receive", this.#handle, Date.now(), number, go.putMessage(message));
@@ -161,7 +170,7 @@ export class Room extends DurableObject {
   // #onSocket passes an event of a socket to Go, unless the room has closed that socket.
   #onSocket(socket, callback) {
     const attached = socket.deserializeAttachment();
-    if (attached) return this.#callRules((go) => this.#sockets.has(attached[0]) && callback(go, attached[0]), socket);
+    if (attached) return this.#callRules((go) => this.#sockets.get(attached[0]) === socket && callback(go, attached[0]), socket);
   }
 
   // #callRules calls Go for an event of a socket or of the whole room, and carries out the results. It first restores the
@@ -200,6 +209,7 @@ export class Room extends DurableObject {
 
   // #restore restores the room from the storage, in slices. If that fails, it returns the Closure for its connections.
   async #restore() {
+    this.#waitingBytes = 0;
     const go = rules(), { kv } = this.ctx.storage;
     const id = kv.get("id");
     if (id === undefined) return Closure.noRoom;
@@ -239,9 +249,9 @@ export class Room extends DurableObject {
       const attached = socket.deserializeAttachment();
       if (!attached) continue;
       const [number, attachment] = attached;
-      this.#lastNumber = Math.max(this.#lastNumber, number); // a message may still wait under this number
       if (attachment && this.#go.call("reattach", this.#handle, Date.now(), number, ...this.#go.put(attachment))) {
         this.#sockets.set(number, socket);
+        this.#lastNumber = Math.max(this.#lastNumber, number);
       } else {
         this.#closeSocket(socket, this.#go.closure(Closure.restart));
       }
