@@ -217,6 +217,7 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 			c.awaitCloseFrame(readerDone)
 			return
 		}
+		message.data = nil // it no longer counts as queued, so it must not stay in memory during the wait
 		c.throttle(cost, readerDone)
 		if message.reportWritten {
 			go c.runner.offerEvent(connEvent{kind: eventWritten, conn: c})

@@ -14,6 +14,8 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus/hosting"
+	"parley/server/limit"
+	"parley/server/room"
 )
 
 // TestRoom carries frames between those who are in a room, in order, and tells of those
@@ -152,5 +154,29 @@ func TestAQueueShrinks(t *testing.T) {
 	}
 	if runtime.GC(); array.Value() != nil || cap(c.queue) > 200 {
 		t.Errorf("the queue still holds its array, or has a capacity of %d", cap(c.queue))
+	}
+}
+
+// A writer that waits for its visitor's rate has stopped counting its last message. So it must not hold that message.
+func TestAThrottledWriterHoldsNoMessage(t *testing.T) {
+	b := start(t, Config{})
+	tab := b.dial(b.create(), from("stranger"))
+	tab.expect("so far ")
+	b.relay.spendPieces(limit.VisitorOf("stranger"), 1_000_000)
+	data := make([]byte, room.PieceSize)
+	held := weak.Make(&data[0])
+	b.relay.mu.Lock()
+	for c := range b.relay.conns {
+		c.enqueue(outgoingMessage{kind: websocket.MessageBinary, data: data})
+	}
+	b.relay.mu.Unlock()
+	tab.ws.SetReadLimit(-1)
+	if _, _, err := tab.ws.Read(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for deadline := time.Now().Add(20 * time.Second); held.Value() != nil; runtime.GC() {
+		if time.Now().After(deadline) {
+			t.Fatal("the message is still in memory")
+		}
 	}
 }

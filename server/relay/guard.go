@@ -78,7 +78,7 @@ func (r *Relay) chooseByRealMemory(usedBytes int, isCritical bool) *roomEntry {
 		part := unexplained / len(running) / (1 + min(e.connCount, 2*classConnsMin))
 		suspected.Add(e.Maker, e.bytesWithConns()+part)
 	}
-	smallClassBytes := r.config.Limits.littleMemoryBytes() + classConnsMax*connectionBytesMax
+	smallClassBytes := r.config.Limits.lightUsageBytesMax() + classConnsMax*connectionBytesMax
 	return r.chooseVictim(&suspected, func(e *roomEntry) bool {
 		isSmallClass := e.connCount >= classConnsMin && estimated.AmountOf(e.Maker) <= smallClassBytes
 		return e.isRunning() && (isCritical || !isSmallClass)

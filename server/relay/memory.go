@@ -12,9 +12,9 @@ import (
 // visitorMemoryMax returns how many bytes the rooms of one visitor may take.
 func (l *Limits) visitorMemoryMax() int { return l.RoomsMemoryBytes / 4 }
 
-// littleMemoryBytes returns how many bytes the rooms of a visitor may take and still count as little. It is enough for
-// a typical class.
-func (l *Limits) littleMemoryBytes() int { return l.RoomsMemoryBytes / 32 }
+// lightUsageBytesMax returns the memory use up to which a visitor may still create or wake rooms when memory is scarce.
+// It is enough for a typical class.
+func (l *Limits) lightUsageBytesMax() int { return l.RoomsMemoryBytes / 32 }
 
 // roomConfig returns the configuration of a room. It limits the run to three quarters of a visitor's memory. So a run that
 // grows too large ends before its whole room has to be evicted.
@@ -29,7 +29,7 @@ func (r *Relay) roomConfig() room.Config {
 // rooms that are awake, and for visitors who take little. The caller holds r.mu.
 func (r *Relay) hasMemoryFor(visitor limit.Visitor) bool {
 	limits, used := &r.config.Limits, &r.usage.memory
-	return !r.lowOnMemory && (used.Total() <= limits.RoomsMemoryBytes/4*3 || used.AmountOf(visitor) <= limits.littleMemoryBytes())
+	return !r.lowOnMemory && (used.Total() <= limits.RoomsMemoryBytes/4*3 || used.AmountOf(visitor) <= limits.lightUsageBytesMax())
 }
 
 // setMemory records how much memory a room takes. The caller holds r.mu.
@@ -50,12 +50,12 @@ func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	}
 }
 
-// chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It chooses among the
-// rooms of the visitor who has most in used. It takes the room with the most memory per connection, so that a room
-// with many members stays. The caller holds r.mu.
-func (r *Relay) chooseVictim(used *limit.Shares, isCandidate func(*roomEntry) bool) (largest *roomEntry) {
+// chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It picks the
+// visitor with the largest share, and then their room with the most memory per connection. That spares rooms with many
+// members. The caller holds r.mu.
+func (r *Relay) chooseVictim(shares *limit.Shares, isCandidate func(*roomEntry) bool) (largest *roomEntry) {
 	isLarger := func(a, b *roomEntry) bool {
-		return cmp.Or(used.Compare(a.Maker, b.Maker), a.memoryBytes/(a.connCount+1)-b.memoryBytes/(b.connCount+1)) > 0
+		return cmp.Or(shares.Compare(a.Maker, b.Maker), a.memoryBytes/(a.connCount+1)-b.memoryBytes/(b.connCount+1)) > 0
 	}
 	for _, e := range r.rooms {
 		if e.memoryBytes > 0 && isCandidate(e) && (largest == nil || isLarger(e, largest)) {
@@ -99,16 +99,16 @@ func (r *Relay) enforceQueueLimit() {
 	}
 }
 
-// backlog is what waits for a connection.
+// backlog describes the messages that are queued for a connection.
 type backlog struct {
 	conn   *conn
 	bytes  int
 	weight int // see rankBacklogs
 }
 
-// rankBacklogs returns the backlogs of all connections, beginning with the one that most deserves to stay. A backlog
-// weighs its size times its age, so the frames that a class has just been sent weigh almost nothing. The lighter backlogs
-// of the same visitor are added, so nobody gains by using many connections. The caller holds r.mu.
+// rankBacklogs returns the backlogs of all connections by ascending weight. The weight is size times age, so a fresh
+// broadcast weighs almost nothing. Each weight includes the lighter backlogs of the same visitor, so it does not help to
+// spread a backlog over many connections. The caller holds r.mu.
 func (r *Relay) rankBacklogs(now time.Time) (backlogs []backlog) {
 	for c := range r.conns {
 		if bytes, since := c.backlog(); bytes > 0 {

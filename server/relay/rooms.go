@@ -100,8 +100,7 @@ func (r *Relay) makeSpaceForRoom(visitor limit.Visitor) error {
 }
 
 // mayDisplace reports whether a room may be removed for a new room of a visitor. Its maker must have more rooms than that
-// visitor, and either many rooms or more than two for each connection to this one. So strangers who hold all places
-// need many addresses, and most of the connections too. A room that has been empty for an hour also goes for a visitor
+// visitor, and many rooms if somebody is in this one. A room that has been empty for an hour also goes for a visitor
 // who has made it, or who has few rooms.
 func (r *Relay) mayDisplace(e *roomEntry, visitor limit.Visitor) bool {
 	shares := &r.usage.rooms
@@ -110,7 +109,7 @@ func (r *Relay) mayDisplace(e *roomEntry, visitor limit.Visitor) bool {
 	if isStale && (e.Maker == visitor || !hasMany(visitor)) {
 		return true
 	}
-	return shares.HasMore(e.Maker, visitor) && (shares.AmountOf(e.Maker) > 2*e.connCount || hasMany(e.Maker))
+	return shares.HasMore(e.Maker, visitor) && (e.connCount == 0 || hasMany(e.Maker))
 }
 
 // shouldDisplaceFirst reports whether a should be removed before b. The rooms of the visitor with the most rooms go first.

@@ -114,25 +114,6 @@ func TestHeldPlacesAreShared(t *testing.T) {
 	}
 }
 
-// Forty strangers sit alone in 25 rooms each. A teacher still gets a room, and a school keeps its three classes.
-func TestLonelyRoomsHoldNoPlaces(t *testing.T) {
-	r := newAwakeRooms(1 << 30)
-	r.config.Store = new(Memory)
-	for n := range 40 * 25 {
-		r.open(fmt.Sprintf("%d.0.0.1", 1+n%40), 1, 1)
-	}
-	if err := r.makeSpaceForRoom(limit.VisitorOf("192.0.2.1")); err != nil {
-		t.Errorf("the teacher gets no room: %v", err)
-	}
-	var class *runner
-	for range 3 {
-		class = r.open("198.51.100.1", 2, 1)
-	}
-	if r.mayDisplace(class.entry, limit.VisitorOf("192.0.2.1")) {
-		t.Error("a room of the school may be removed")
-	}
-}
-
 // Of the rooms of one maker, those go first that nobody has entered, then empty ones, the oldest first.
 func TestTheOrderOfEviction(t *testing.T) {
 	r := &Relay{config: Config{Store: new(Memory), Limits: DefaultLimits()}, rooms: map[string]*roomEntry{}, startedAt: time.Now()}
@@ -179,15 +160,13 @@ func TestWhichRoomsMayBeDisplaced(t *testing.T) {
 			its, ours int // the rooms of its maker, and of the visitor who wants another one
 			may       bool
 		}{
-			"empty for an hour":        {roomEntry{}, room.Hour, 1, 1, false},
-			"empty for longer":         {roomEntry{}, room.Hour + 1, 1, 9, true},
-			"paused for longer":        {roomEntry{runner: new(runner), connCount: 1}, room.Hour + 1, 1, 1, false},
-			"empty, maker has more":    {roomEntry{}, 0, 2, 1, true},
-			"one tab, maker has two":   {roomEntry{connCount: 1}, 0, 2, 0, false},
-			"one tab, maker has three": {roomEntry{connCount: 1}, 0, 3, 0, true},
-			"a class, maker has more":  {roomEntry{connCount: 30}, 0, many - 1, 0, false},
-			"a class, maker has many":  {roomEntry{connCount: 30}, 0, many, 0, true},
-			"in use, we have as many":  {roomEntry{connCount: 1}, 0, many, many, false},
+			"empty for an hour":       {roomEntry{}, room.Hour, 1, 1, false},
+			"empty for longer":        {roomEntry{}, room.Hour + 1, 1, 9, true},
+			"paused for longer":       {roomEntry{runner: new(runner), connCount: 1}, room.Hour + 1, 1, 1, false},
+			"empty, maker has more":   {roomEntry{}, 0, 2, 1, true},
+			"in use, maker has more":  {roomEntry{connCount: 1}, 0, many - 1, 0, false},
+			"in use, maker has many":  {roomEntry{connCount: 1}, 0, many, 0, true},
+			"in use, we have as many": {roomEntry{connCount: 1}, 0, many, many, false},
 		} {
 			r, we := newAwakeRooms(1000), limit.VisitorOf("198.51.100.1")
 			r.startedAt, r.epoch, c.room.Maker = time.Now(), c.age, limit.VisitorOf("192.0.2.1")
