@@ -5,7 +5,7 @@
 // follow from it are sent. The runtime holds frames back until the writes are durable. The state of each connection is
 // attached to its socket, which the runtime keeps.
 import { DurableObject } from "cloudflare:workers";
-import { addressOf, Closure, Restore, rules, Trap } from "./rules.mjs";
+import { addressOf, clipMessage, Closure, Restore, rules, Trap } from "./rules.mjs";
 
 // A timer waits for what is due within timerMaxMs, and keeps the object in memory. An alarm waits for anything later.
 const timerMaxMs = 10_000;
@@ -92,14 +92,15 @@ export class Room extends DurableObject {
   }
 
   webSocketMessage(socket, message) {
+    const bytes = clipMessage(message); // so that a huge message is not held while the room is restored
     if (this.#restoration && socket.deserializeAttachment()) {
-      const bytes = this.#waitingBytes + messageOverheadBytes + (message.byteLength ?? message.length);
-      if (bytes > waitingBytesMax) return this.#closeSocket(socket, rules().closure(Closure.restart));
-      this.#waitingBytes = bytes;
+      const total = this.#waitingBytes + messageOverheadBytes + (bytes?.length ?? 0);
+      if (total > waitingBytesMax) return this.#closeSocket(socket, rules().closure(Closure.restart));
+      this.#waitingBytes = total;
     }
     return this.#onSocket(socket, (go, number) => {
-      if (typeof message === "string") go.call("receiveText", this.#handle, Date.now(), number);
-      else go.call("receive", this.#handle, Date.now(), number, go.putMessage(message));
+      if (bytes) go.call("receive", this.#handle, Date.now(), number, ...go.put(bytes));
+      else go.call("receiveText", this.#handle, Date.now(), number);
     });
   }
 
@@ -177,24 +178,32 @@ export class Room extends DurableObject {
   // room unless Go has it in memory. Requests of the API do not wait for that, since they hold places that all visitors
   // share. If Go fails, only this room loses its connections. Other rooms are restored when they are needed next.
   async #callRules(callback, socket) {
+    let refusal;
     try {
-      while (this.#go !== rules() || !this.#go.call("has", this.#handle)) {
-        this.#restoration ??= this.#restore().finally(() => (this.#restoration = null));
-        const refusal = await this.#restoration;
-        if (refusal !== undefined) return this.#fail(refusal, socket);
+      while (refusal === undefined && !(this.#go === rules() && this.#go.call("has", this.#handle))) {
+        refusal = await (this.#restoration ??= this.#restoreOrFail().finally(() => (this.#restoration = null)));
       }
-      callback(this.#go);
-      this.#flush(socket);
+      if (refusal === undefined) {
+        callback(this.#go);
+        return this.#flush(socket);
+      }
     } catch (err) {
       if (!(err instanceof Trap)) throw err;
-      this.#fail(Closure.bug, socket);
+      this.#fail((refusal = Closure.bug));
     }
+    if (socket?.readyState === WebSocket.OPEN) this.#closeSocket(socket, rules().closure(refusal)); // #fail misses a new one
   }
 
-  // #fail closes the connections of a room that Go cannot run. socket is one of them that may be new. Go cannot say when
-  // such a room is over, so a fixed time does. Without that, it would stay in the storage for ever.
-  #fail(why, socket) {
-    if (socket?.readyState === WebSocket.OPEN) this.#closeSocket(socket, rules().closure(why));
+  // #restoreOrFail is #restore, and calls #fail once for all events that wait.
+  async #restoreOrFail() {
+    const refusal = await this.#restore().catch((err) => (err instanceof Trap ? Closure.bug : Promise.reject(err)));
+    if (refusal !== undefined) this.#fail(refusal);
+    return refusal;
+  }
+
+  // #fail closes the connections of a room that Go cannot run. Go cannot say when such a room is over, so a fixed time
+  // does. Without that, it would stay in the storage for ever.
+  #fail(why) {
     this.#closeAll(why);
     const record = this.ctx.storage.kv.get("record");
     if (record === undefined) return;
@@ -210,6 +219,7 @@ export class Room extends DurableObject {
   // #restore restores the room from the storage, in slices. If that fails, it returns the Closure for its connections.
   async #restore() {
     this.#waitingBytes = 0;
+    const sockets = this.ctx.getWebSockets(); // later, the runtime no longer lists a socket whose close event waits
     const go = rules(), { kv } = this.ctx.storage;
     const id = kv.get("id");
     if (id === undefined) return Closure.noRoom;
@@ -236,16 +246,16 @@ export class Room extends DurableObject {
     }
     this.#go = go;
     this.#handle = handle;
-    this.#reattach();
+    this.#reattach(sockets);
     console.log(`room ${id.slice(0, 6)} restored, with ${this.#sockets.size} connections`);
     go.call("tick", handle, Date.now());
   }
 
-  // #reattach passes the open sockets to a room that was restored.
-  #reattach() {
+  // #reattach passes its sockets to a room that was restored.
+  #reattach(sockets) {
     this.#sockets.clear();
     this.#draining.clear();
-    for (const socket of this.ctx.getWebSockets()) {
+    for (const socket of sockets) {
       const attached = socket.deserializeAttachment();
       if (!attached) continue;
       const [number, attachment] = attached;
@@ -292,7 +302,7 @@ export class Room extends DurableObject {
     let hasWork = false;
     for (let out; (out = go.nextOut(handle)); hasWork = true) {
       const socket = this.#sockets.get(out.peer);
-      if (!socket) continue;
+      if (socket?.readyState !== WebSocket.OPEN) continue; // its close event may still wait
       touched.add(out.peer);
       if (out.frame.byteLength > 0 && go.call("checkQueue", handle, Date.now(), out.peer, socket.bufferedAmount, 1)) socket.send(out.frame);
       if (out.reportDrained) this.#draining.add(out.peer);

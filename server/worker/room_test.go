@@ -378,3 +378,31 @@ func TestConnectionsAreLimited(t *testing.T) {
 		t.Errorf("somebody else's connection was closed with %d", code)
 	}
 }
+
+// The closing of its last tab wakes a room. The room gets that connection back, and so learns that it was not empty until now.
+func TestAClosingSocketIsRestored(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts a Worker of its own")
+	}
+	// A close finds the room dropped from memory, and its restoration takes several slices.
+	l := own(t, editedBuild(t, "room.mjs", `(?s)(async webSocketClose\(socket, code\) \{)(.*)(let result;)`,
+		"$1 this.#go = null; $2 await scheduler.wait(200); $3"))
+	t.Parallel()
+	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, l.URL, "nodes 3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ws, err := dialRaw(t, l.URL, made.ID, newcomer())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = ws.Close(websocket.StatusGoingAway, "")
+	for deadline := time.Now().Add(waitMax); !strings.Contains(l.Log(), "restored, with"); time.Sleep(time.Second / 10) {
+		if time.Now().After(deadline) {
+			t.Fatal("the room was not restored")
+		}
+	}
+	if !strings.Contains(l.Log(), "restored, with 1 connections") || strings.Contains(l.Log(), "Error") {
+		t.Error("the connection was lost, or the object has failed")
+	}
+}

@@ -30,6 +30,13 @@ export function addressOf(request) {
   return request.headers.get("CF-Connecting-IP") ?? "";
 }
 
+// clipMessage returns the bytes of a binary message, or null for a text. It cuts a message that is too large after one byte
+// too many, which is enough for Go to refuse it.
+export function clipMessage(message) {
+  if (typeof message === "string") return null;
+  return new Uint8Array(message.byteLength > messageMax ? message.slice(0, messageMax + 1) : message);
+}
+
 // rules returns the instance, and starts one if there is none.
 export function rules() {
   return (current ??= new Rules());
@@ -70,12 +77,6 @@ class Rules {
       at += b.byteLength;
     }
     return encoded.map((b) => b.byteLength);
-  }
-
-  // putMessage writes a message, and returns its length. It cuts a message that is too large after one byte too many,
-  // which is enough for Go to refuse it.
-  putMessage(message) {
-    return this.put(new Uint8Array(message, 0, Math.min(message.byteLength, messageMax + 1)))[0];
   }
 
   // #number returns an element of the array output.
