@@ -93,6 +93,15 @@ func TestEffectsReuseTheirMemory(t *testing.T) {
 	}
 }
 
+// The World replaces the data of long messages by copies. Effects that are used again do not keep these alive.
+func TestResetForgetsTheDataOfMessages(t *testing.T) {
+	var fx consensus.Effects
+	fx.Send(consensus.Message{To: 1}, []byte("data"))
+	if fx.Reset(); fx.Messages[:1][0].Data != nil {
+		t.Error("the array of messages still refers to the data")
+	}
+}
+
 // Messages and answers share one budget. Beyond it only short ones are sent, and a copy of the effects loses no more.
 func TestOneStepHasOneBudget(t *testing.T) {
 	var fx, copied consensus.Effects

@@ -61,6 +61,7 @@ func (e *Effects) Reset() {
 	}
 	e.Write = e.Write[:0]
 	e.Replace, e.AsyncWrite, e.Confirm = false, false, false
+	clear(e.Messages) // a host may have given them data of their own, which nobody would count
 	e.Messages = e.Messages[:0]
 	e.Timers = e.Timers[:0]
 	e.Replies = e.Replies[:0]

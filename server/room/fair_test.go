@@ -123,6 +123,20 @@ func TestReplacedMembersLeaveNoAnswers(t *testing.T) {
 	}
 }
 
+// An idle World skips to the end of a pause. So one long pause of a guest would end the run.
+func TestGuestsCannotPauseForLong(t *testing.T) {
+	l, tabs := class(t, "engine synod\nnodes 5\nclients 2\n", 94)
+	owner, guest := tabs[0], tabs[1]
+	owner.conduct(frame.Play, 0, 0)
+	l.until(5 * Second)
+	guest.act("pause c1 3599s")
+	guest.act("pause c2 10s")
+	l.until(20 * Second)
+	if actions := l.room.world.Actions(); l.room.state == frame.Over || len(actions) != 1 {
+		t.Errorf("the run has the state %v after %v", l.room.state, actions)
+	}
+}
+
 // A long frame that is full of lists is refused before it is decoded. The longest honest Hello is short enough.
 func TestLongListsAreNotDecoded(t *testing.T) {
 	token, name := strings.Repeat("t", frame.TokenMax), strings.Repeat("n", frame.NameMax)
