@@ -35,7 +35,7 @@ func TestFaultsEndBeforeTheCalm(t *testing.T) {
 	for range 200 {
 		x := h.drawScript()
 		var down, removed consensus.NodeSet
-		calm, blocked, dials := x.Duration-faultFreeTime, false, map[dialPlace]int64{}
+		calm, blocked, dials := x.Duration-faultFreeTime, false, map[dialKey]int64{}
 		for _, a := range x.Actions {
 			switch a.Kind {
 			case scenario.Crash:
@@ -47,7 +47,7 @@ func TestFaultsEndBeforeTheCalm(t *testing.T) {
 			case scenario.Cut, scenario.Partition, scenario.Heal:
 				blocked = a.Kind != scenario.Heal || blocked && !a.AppliesEverywhere()
 			case scenario.SetDial:
-				dials[dialPlace{a.Dial, a.Node, a.Peer}] = a.Value
+				dials[dialKey{a.Dial, a.Node, a.Peer}] = a.Value
 			case scenario.Pause:
 				a.At += consensus.Time(a.Value)
 			}

@@ -165,7 +165,7 @@ func firstWrongAnswer(checker *AnswerChecker, script scenario.Script) *Found {
 func (r *runResult) findStall(world *sim.World, script scenario.Script) *Found {
 	protocol := world.Protocol()
 	progress := progressTracker{
-		initialNodes: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{},
+		initialNodeCount: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialKey]bool{},
 	}
 	for {
 		_, events, isLast := r.runBatch(world, script.Duration)

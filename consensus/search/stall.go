@@ -30,22 +30,22 @@ const (
 
 // progressTracker follows the events of a run, to find out whether the cluster has stalled.
 type progressTracker struct {
-	initialNodes  int
-	downNodes     consensus.NodeSet // the nodes that have crashed or are paused
-	removedNodes  int               // a removed minority does not count as a fault
-	cutLinks      int
-	partitioned   bool
-	changedDials  map[dialPlace]bool // the dials that differ from their defaults
-	lastFaultAt   consensus.Time     // the last moment at which a fault was in effect
-	clientWaiting bool               // a client has sent a request since the last answer
-	lastAnswerAt  consensus.Time
-	waitingSince  consensus.Time // when the first unanswered request was sent
-	isLeader      map[consensus.NodeID]bool
-	leadAttempts  int // since the last answer
+	initialNodeCount int
+	downNodes        consensus.NodeSet // the nodes that have crashed or are paused
+	removedNodeCount int               // a removed minority does not count as a fault
+	cutLinkCount     int
+	partitioned      bool
+	changedDials     map[dialKey]bool // the dials that differ from their defaults
+	lastFaultAt      consensus.Time   // the last moment at which a fault was in effect
+	clientWaiting    bool             // a client has sent a request since the last answer
+	lastAnswerAt     consensus.Time
+	waitingSince     consensus.Time // when the first unanswered request was sent
+	isLeader         map[consensus.NodeID]bool
+	leadAttempts     int // since the last answer
 }
 
-// dialPlace identifies a dial of one link, or of all links.
-type dialPlace struct {
+// dialKey identifies a dial of one link, or of all links.
+type dialKey struct {
 	dial     scenario.Dial
 	from, to consensus.NodeID
 }
@@ -68,16 +68,16 @@ func (p *progressTracker) trackFaults(e *trace.Event) {
 		p.downNodes.Add(e.Node)
 	case trace.Removed:
 		p.downNodes.Remove(e.Node)
-		p.removedNodes++
+		p.removedNodeCount++
 	case trace.Cut:
-		p.cutLinks++
+		p.cutLinkCount++
 	case trace.Heal:
-		p.cutLinks--
+		p.cutLinkCount--
 	case trace.Partition:
 		p.partitioned = e.Sub > 0 || e.NodeSet().Len() > 0
 	case trace.Dial:
 		defaults := scenario.Defaults().Dials
-		if place := (dialPlace{scenario.Dial(e.Sub), e.Node, e.Peer}); trace.Wide(e.A, e.B) == defaults[e.Sub] {
+		if place := (dialKey{scenario.Dial(e.Sub), e.Node, e.Peer}); trace.Wide(e.A, e.B) == defaults[e.Sub] {
 			delete(p.changedDials, place)
 		} else {
 			p.changedDials[place] = true
@@ -107,8 +107,8 @@ func (p *progressTracker) trackProgress(e *trace.Event, roles []consensus.RoleIn
 }
 
 func (p *progressTracker) hasFault() bool {
-	networkFault := p.cutLinks > 0 || p.partitioned
-	nodeFault := p.downNodes.Len() > 0 || 2*p.removedNodes >= p.initialNodes
+	networkFault := p.cutLinkCount > 0 || p.partitioned
+	nodeFault := p.downNodes.Len() > 0 || 2*p.removedNodeCount >= p.initialNodeCount
 	return networkFault || nodeFault || len(p.changedDials) > 0
 }
 
@@ -137,7 +137,7 @@ func (p *progressTracker) stallReason(now consensus.Time, protocol *consensus.Pr
 }
 
 // NewStallHunt returns a hunt for runs that make no progress, although a majority of the nodes is up and connected.
-// Rules that progress does not depend on are switched on again. It returns an error if the setup is invalid, or if
+// Rules that are off but not needed for liveness are switched back on. It returns an error if the setup is invalid, or if
 // such a hunt cannot find anything.
 func NewStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	a, err := registry.Algorithm(setup.Engine)
@@ -150,7 +150,7 @@ func NewStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 		return ok && !a.Protocol.Rules[r-1].NeededForLiveness
 	})
 	if len(requestedOff) > 0 && len(setup.RulesOff) == 0 {
-		return nil, errors.New("nobody gets stuck without what is switched off")
+		return nil, errors.New("none of the rules that are off is needed for progress, so there is no stall to find")
 	}
 	return newStallHunt(setup, seed)
 }
@@ -169,15 +169,16 @@ func newStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
 	faultsEnd := s.drawTime(consensus.Second)
 	run.Actions = run.Actions[:0]
+	run.Setup.Dials = scenario.Defaults().Dials // a fault ends by returning to these, and progressTracker expects them
 	if !s.oneIn(4) {
 		s.addFaultsBefore(run, faultsEnd)
 	}
 	if len(s.protocol.Operations) > 0 && s.oneIn(2) {
-		s.loseMinority(run, faultsEnd)
+		s.removeMinority(run, faultsEnd)
 	}
 	faultsEnd = max(faultsEnd, endOfActions(run.Actions))
 	run.Actions = append(run.Actions, scenario.Action{At: faultsEnd, Kind: scenario.Heal})
-	if s.oneIn(2) { // until then, messages get lost
+	if s.oneIn(2) { // lose messages from the start of the run until faultsEnd
 		loss := scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million / 2 >> s.rand.Below(3)}
 		run.Actions = append(run.Actions, loss, scenario.Action{At: faultsEnd, Kind: scenario.SetDial, Dial: scenario.LossRate})
 	}
@@ -207,9 +208,8 @@ func endOfActions(actions []scenario.Action) (end consensus.Time) {
 	return end
 }
 
-// drawStallSetup resets the dials, and draws a load and timeouts with which a cluster may stall.
+// drawStallSetup draws a load and timeouts with which a cluster may stall.
 func (s *Search) drawStallSetup(setup *scenario.Setup) {
-	setup.Dials = scenario.Defaults().Dials
 	// The load is 20 to 160 commands a second.
 	setup.Dials[scenario.Pace] = 20_000 << s.rand.Below(4)
 	if s.oneIn(2) { // without jitter, nodes that compete stay in step
@@ -223,10 +223,10 @@ func (s *Search) drawStallSetup(setup *scenario.Setup) {
 	}
 }
 
-// loseMinority removes up to a minority of the nodes for good. It does so in the middle of an election, which leaves
+// removeMinority removes up to a minority of the nodes for good. It does so in the middle of an election, which leaves
 // the remaining nodes in different states. Only algorithms whose members can change get this fault, because the quorums
 // of other algorithms may need more than a majority.
-func (s *Search) loseMinority(run *scenario.Script, at consensus.Time) {
+func (s *Search) removeMinority(run *scenario.Script, at consensus.Time) {
 	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(run)})
 	for range (run.Setup.Nodes - 1) / 2 {
 		run.Actions = append(run.Actions,

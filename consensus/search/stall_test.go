@@ -82,6 +82,25 @@ func TestStallsNeedARule(t *testing.T) {
 	}
 }
 
+// A slow link has to end with the latency that the run has. Otherwise it counts as a fault until the end, and hides a stall.
+func TestFaultsOfAStallHuntEnd(t *testing.T) {
+	setup := scenario.Defaults()
+	setup.Dials[scenario.Latency] *= 3
+	for seed := range uint64(50) {
+		h, err := newStallHunt(setup, seed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := scenario.Script{Setup: setup}
+		h.drawFaultsThenCalm(&run)
+		for _, a := range run.Actions {
+			if a.Kind == scenario.SetDial && a.Dial == scenario.Latency && a.Value == setup.Dials[scenario.Latency] {
+				t.Fatalf("%v returns to a latency that the run does not have", a)
+			}
+		}
+	}
+}
+
 // A run is stuck if a client has waited for four seconds, and nothing was broken for five.
 func TestWhenARunCountsAsStuck(t *testing.T) {
 	const follower, candidate, leader, end = 0, 1, 2, 10 * consensus.Second
@@ -128,7 +147,7 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 		"too few tries":            {slices.Concat(events{ask}, tries[1:]), true, Unanswered},
 		"an earlier duel":          {slices.Concat(tries, events{{Kind: trace.Answer}, ask}), true, Unanswered},
 	} {
-		p := progressTracker{initialNodes: 4, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialPlace]bool{}}
+		p := progressTracker{initialNodeCount: 4, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialKey]bool{}}
 		for i := range c.events {
 			p.observe(&c.events[i], []consensus.RoleInfo{{}, {CollectsVotes: true}, {IsLeader: true}})
 		}
