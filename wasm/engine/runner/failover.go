@@ -11,7 +11,7 @@ import (
 
 // The times of a measurement.
 const (
-	earliestCrash   = consensus.Second           // the crash is delayed until a client has got an answer
+	earliestCrash   = consensus.Second           // when the node crashes, or later if no client has had an answer yet
 	failoverTimeout = 10 * consensus.Second      // how long the meter waits for an answer, before the crash and after it
 	failoverStep    = 10 * consensus.Millisecond // the time of the crash is a multiple of this
 	failoverTail    = consensus.Second           // how long the resulting script continues after the answer
@@ -29,7 +29,7 @@ type failoverMeter struct {
 	lastApplied       [consensus.ClientsMax + 1]uint32         // by client: the number of its last applied request
 	lastSentAt        [consensus.ClientsMax + 1]consensus.Time // by client: when it last sent or resent a request
 	invokedAfterCrash [consensus.ClientsMax + 1]bool           // by client
-	appliedAfterCrash bool                                     // true if any request was applied after the crash
+	appliedAfterCrash [consensus.ClientsMax + 1]bool           // by client
 }
 
 // measureFailover returns the measured times, and a script that repeats the run. It takes some tens of milliseconds.
@@ -60,17 +60,20 @@ func measureFailover(f frame.MeasureFailover) (frame.Frame, error) {
 	if err := world.Act(crash); err != nil {
 		return nil, err
 	}
-	for at := m.CrashAt + failoverStep; at <= m.CrashAt+failoverTimeout && m.UntilAnswer < 0; at += failoverStep {
+	for at := m.CrashAt + failoverStep; at <= m.CrashAt+failoverTimeout && m.UntilAnswer == notYet; at += failoverStep {
 		m.runUntil(world, at)
 	}
 	script.Actions = []scenario.Action{crash}
-	script.Duration = m.CrashAt + max(m.UntilAnswer, 0) + failoverTail
+	script.Duration = m.CrashAt + m.UntilAnswer + failoverTail
+	if m.UntilAnswer == notYet {
+		script.Duration = m.CrashAt + failoverTimeout
+	}
 	m.Script = script.String()
 	return m.Failover, nil
 }
 
-// nodeToCrash returns the node that answered last. In some algorithms every node answers clients. Then it returns the
-// leader, which would propose next.
+// nodeToCrash returns the node that answered last. If that node does not lead and another one does, it returns the leader
+// instead. That happens in algorithms in which every node answers clients.
 func (m *failoverMeter) nodeToCrash() consensus.NodeID {
 	if m.leaders.Len() > 0 && !m.leaders.Has(m.lastServer) {
 		return m.leaders.Members()[0]
@@ -90,11 +93,11 @@ func (m *failoverMeter) runUntil(w *sim.World, until consensus.Time) {
 // observe handles the next event. The measurement ends with the first answer to a request that was invoked or
 // applied after the crash.
 func (m *failoverMeter) observe(e *trace.Event) {
-	if m.UntilAnswer >= 0 {
+	if m.UntilAnswer != notYet {
 		return
 	}
 	sinceCrash := consensus.Duration(notYet) // negative before the crash
-	if m.CrashAt >= 0 {
+	if m.CrashAt != notYet {
 		sinceCrash = e.T - m.CrashAt
 	}
 	switch e.Kind {
@@ -116,12 +119,12 @@ func (m *failoverMeter) observe(e *trace.Event) {
 	case trace.Apply:
 		if client := e.Peer - consensus.ClientFirst; e.Peer.IsClient() && e.B > m.lastApplied[client] {
 			m.lastApplied[client] = e.B
-			m.appliedAfterCrash = sinceCrash >= 0
+			m.appliedAfterCrash[client] = sinceCrash >= 0
 		}
 	case trace.Answer:
 		if sinceCrash < 0 {
 			m.lastServer = e.Peer
-		} else if client := e.Node - consensus.ClientFirst; m.appliedAfterCrash || m.invokedAfterCrash[client] {
+		} else if client := e.Node - consensus.ClientFirst; m.appliedAfterCrash[client] || m.invokedAfterCrash[client] {
 			m.UntilRequest = max(0, m.lastSentAt[client]-m.CrashAt)
 			m.UntilAnswer = sinceCrash
 		}
@@ -139,10 +142,10 @@ func (m *failoverMeter) observeRole(e *trace.Event, sinceCrash consensus.Duratio
 	if role.IsLeader {
 		m.leaders.Add(e.Node)
 	}
-	if sinceCrash >= 0 && m.UntilElection < 0 && (role.IsLeader || role.CollectsVotes) {
+	if sinceCrash >= 0 && m.UntilElection == notYet && (role.IsLeader || role.CollectsVotes) {
 		m.UntilElection = sinceCrash
 	}
-	if sinceCrash >= 0 && m.UntilLeader < 0 && role.IsLeader {
+	if sinceCrash >= 0 && m.UntilLeader == notYet && role.IsLeader {
 		m.UntilLeader = sinceCrash
 	}
 }

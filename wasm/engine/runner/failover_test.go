@@ -4,9 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/registry"
 	"parley/consensus/scenario"
+	"parley/consensus/trace"
 )
 
 func TestAMeasurementTellsTheStagesOfAnOutageInTheirOrder(t *testing.T) {
@@ -26,5 +28,23 @@ func TestAMeasurementGivesUpOnAClusterThatDoesNotAnswer(t *testing.T) {
 		if got.UntilAnswer >= 0 || got.UntilLeader >= 0 || (got.CrashAt >= 0) != crashes || got.Script == "" || strings.Contains(got.Script, " crash ") != crashes {
 			t.Errorf("%q: the trial is %+v", setup, got)
 		}
+		if s, _ := scenario.ParseFor(got.Script, registry.Known()); crashes && s.Duration != got.CrashAt+failoverTimeout {
+			t.Errorf("%q: the script ends at %v, and does not show the wait", setup, s.Duration)
+		}
+	}
+}
+
+// An answer that was on its way at the crash does not end the outage, even if another client's request is applied meanwhile.
+func TestAnOldAnswerEndsNoMeasurement(t *testing.T) {
+	const first, second = consensus.ClientFirst, consensus.ClientFirst + 1
+	m := failoverMeter{Failover: frame.Failover{CrashAt: 100, UntilAnswer: notYet}}
+	for _, e := range []trace.Event{
+		{T: 90, Kind: trace.Apply, Peer: first, B: 1}, {T: 110, Kind: trace.Apply, Peer: second, B: 1},
+		{T: 120, Kind: trace.Answer, Node: first}, {T: 150, Kind: trace.Answer, Node: second},
+	} {
+		m.observe(&e)
+	}
+	if m.UntilAnswer != 50 {
+		t.Errorf("the outage has lasted %d ns", m.UntilAnswer)
 	}
 }
