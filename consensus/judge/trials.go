@@ -15,14 +15,14 @@ type trial struct {
 // play drives a run into a situation. Afterwards the driver ends all disturbances, and reads everything that was written.
 type play struct {
 	drive        func(*driver)
-	variantCount int // the number of combinations of its choices, or of its random runs
+	variantCount int // one for each combination of its parameters, or for each random run
 }
 
 // trials are in the order in which people build an engine.
 var trials = []trial{
 	{
 		"elections", phrase.Format("Elections"),
-		phrase.Format("There is one leader in a term, it stays, and another one follows when it fails."),
+		phrase.Format("Each term has at most one leader. It leads until it fails, and then a new one is elected."),
 		[]play{
 			{undisturbedCluster, 1}, {leaderSuccession, 4}, {splitVote, 2},
 			{rivalCandidates, 6}, {doubledVote, 1}, {lateVote, 1},
@@ -53,7 +53,7 @@ var trials = []trial{
 	},
 	{
 		"figure-8", phrase.Format("Figure 8"),
-		phrase.Format("An entry of an old term is not committed only because a majority has it."),
+		phrase.Format("A majority of copies is not enough to commit an entry of an earlier term."),
 		[]play{{figure8, 6}},
 	},
 	{
@@ -88,10 +88,13 @@ func (j *Judge) listTrials(effort int) (list []frame.Trial) {
 	return list
 }
 
-// skipReason returns why a trial makes no sense for the engine, or "" if it does.
+// skipReason returns why a trial does not apply to the engine, or "" if the trial should run.
 func (j *Judge) skipReason(t *trial) string {
 	switch {
-	case t.id == "elections" && (j.notesRole || j.answersRequests), t.id == "replication":
+	case t.id == "replication":
+		return ""
+	case t.id == "elections" && (j.notesRole || j.answersRequests):
+		return ""
 	case t.id == "elections":
 		return phrase.Format("the engine notes no role and answers no request")
 	case !j.answersRequests:

@@ -18,10 +18,10 @@ import (
 
 // Draft is a figure that an author makes of a run.
 type Draft struct {
-	site     string // "https://parley.example"
-	example  string // the name of the run's scenario if it comes with Parley; otherwise ""
-	run      *view.Run
-	original replay.Recording // the recording with which the editor was opened
+	siteURL      string // such as "https://parley.example"
+	scenarioName string // the name of the run's scenario if it comes with Parley; otherwise ""
+	run          *view.Run
+	original     replay.Recording // the recording with which the editor was opened
 
 	figure             // the current state
 	undoStack []figure // the state before each change, the latest last
@@ -47,23 +47,23 @@ type figure struct {
 
 // New returns a draft that shows a run from the beginning to the end. code is the link of the run, and
 // example the name of the scenario if it comes with Parley. An error is a sentence without a full stop.
-func New(site, code, example string, run *view.Run) (*Draft, error) {
-	rec, err := replay.ReadLink(code)
+func New(siteURL, linkCode, scenarioName string, run *view.Run) (*Draft, error) {
+	rec, err := replay.ReadLink(linkCode)
 	if err != nil {
 		return nil, err
 	}
 	return &Draft{
-		site: site, example: example, run: run, original: rec, snippetForm: snippet.Forms[0],
-		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: library.Parts(example)}},
+		siteURL: siteURL, scenarioName: scenarioName, run: run, original: rec, snippetForm: snippet.Forms[0],
+		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: library.Parts(scenarioName)}},
 	}, nil
 }
 
-// editsByName holds the edits of the title, the captions and the time range. n is the index of a caption.
-var editsByName = map[string]func(d *Draft, n int, value string) error{
+// editsByName holds the edits of the title, the captions and the time range.
+var editsByName = map[string]func(d *Draft, captionIndex int, value string) error{
 	"title":   (*Draft).setTitle,
 	"caption": (*Draft).editCaption,
-	"earlier": func(d *Draft, n int, _ string) error { return d.moveCaption(n, moveEarlier) },
-	"later":   func(d *Draft, n int, _ string) error { return d.moveCaption(n, moveLater) },
+	"earlier": func(d *Draft, captionIndex int, _ string) error { return d.moveCaption(captionIndex, moveEarlier) },
+	"later":   func(d *Draft, captionIndex int, _ string) error { return d.moveCaption(captionIndex, moveLater) },
 	"delete":  (*Draft).deleteCaption,
 	"add":     (*Draft).addCaption,
 	"suggest": (*Draft).suggestCaptions,
@@ -74,11 +74,11 @@ var editsByName = map[string]func(d *Draft, n int, value string) error{
 // Do applies an edit of the form. edit is its name, which may be followed by a space and an argument. If the
 // edit is refused, the form shows why. draft.js also reports results through Do, with these names and values:
 //
-//	short      the ID of a short link
-//	refused    the reason why the server made no short link
-//	saved      the HTML that embeds a saved file
-//	copied     the ID of the field that was copied
-//	uncopied   no value; copying failed
+//	short         the ID of a short link
+//	refused       the reason why the server made no short link
+//	saved         the HTML that embeds a saved file
+//	copied        the ID of the field that was copied
+//	copy-failed   no value
 func (d *Draft) Do(edit, value string) {
 	name, argument, _ := strings.Cut(edit, " ")
 	d.focusFieldID, d.copiedFieldID = "", ""
@@ -102,7 +102,7 @@ func (d *Draft) Do(edit, value string) {
 		d.copiedFieldID = value
 	case "refused":
 		d.problem = cmp.Or(texts.Sentence(value), texts.Get("share.short-failed"))
-	case "uncopied":
+	case "copy-failed":
 		d.problem = texts.Get("share.not-copied")
 	default:
 		d.editFigure(name, argument, value)
@@ -208,7 +208,7 @@ func (d *Draft) setPart(part string, visible bool) {
 		}
 	}
 	d.look.View = cmp.Or(strings.Join(list, ","), scenario.Views[0])
-	if d.look.View == scenario.Views[0] && library.Parts(d.example) == "" {
+	if d.look.View == scenario.Views[0] && library.Parts(d.scenarioName) == "" {
 		d.look.View = ""
 	}
 }

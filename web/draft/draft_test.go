@@ -82,7 +82,7 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		{"part logs", "yes", `data-do="part logs" checked`},
 		{"theme", "dark", `value="dark" selected`},
 		{"title", "Raft 09: a|z", "#raft-09-a-z"},
-		{"uncopied", "", `role="alert"`},
+		{"copy-failed", "", `role="alert"`},
 		{"short", "abc", "/s/abc.svg"},
 	} {
 		before := strings.Contains(d.Form(), c.sign)

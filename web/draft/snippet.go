@@ -30,12 +30,12 @@ func (d *Draft) Code() string {
 func (d *Draft) address() (address, id string) {
 	code := d.Code()
 	switch {
-	case d.example != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
-		return d.site + "/s/" + d.example, d.example
+	case d.scenarioName != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
+		return d.siteURL + "/s/" + d.scenarioName, d.scenarioName
 	case d.shortID != "" && d.shortenedCode == code:
-		return d.site + "/s/" + d.shortID, d.shortID
+		return d.siteURL + "/s/" + d.shortID, d.shortID
 	}
-	return d.site + "/#" + code, ""
+	return d.siteURL + "/#" + code, ""
 }
 
 // HasCompleteSnippet reports whether the snippet is complete. The HTML forms need a short link and a picture, so the server
@@ -102,7 +102,7 @@ func (d *Draft) Snippet() string {
 	}
 	page, id := d.address()
 	f := snippet.Figure{
-		Site: d.site, Title: d.displayTitle(), Address: page, IframeAddress: d.site + d.PreviewAddress(), ID: d.elementID(),
+		Site: d.siteURL, Title: d.displayTitle(), Address: page, IframeAddress: d.siteURL + d.PreviewAddress(), ID: d.elementID(),
 		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heightAttribute()}),
 	}
 	if id != "" {

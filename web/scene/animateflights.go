@@ -25,7 +25,7 @@ func (f *flightTrack) addKeyFrame(t consensus.Time, travelled float64) {
 	f.keyTimes, f.keyProgress = append(f.keyTimes, t), append(f.keyProgress, travelled)
 }
 
-// trackFlights returns the paths of the messages that are in flight between the moment from and the event endEvent.
+// trackFlights returns a track for each message that is in flight between a time and the event with the index endEvent.
 func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*flightTrack, err error) {
 	inFlightByID := map[uint32]*flightTrack{}
 	beginTrack := func(f trace.Flight, t consensus.Time) {
@@ -71,13 +71,14 @@ func (a *animation) printFlight(f *flightTrack, layout *Layout) {
 		f.addKeyFrame(a.options.Until, flightProgress(&f.Flight, a.options.Until))
 	}
 	lastFrame := len(f.keyTimes) - 1
-	if f.isLost { // it may have been stopped by a wall
+	if f.isLost { // if a partition has dropped it, it stops at the line that shows the partition
 		st := a.scene.Run.State(a.scene.Run.Moment(f.keyTimes[lastFrame]).Events)
 		for i, travelled := range f.keyProgress {
 			f.keyProgress[i] = layout.laneFraction(st, &f.Flight, travelled)
 		}
 	}
-	scale := messageScale(0, layout.NodeRadius)
+	const messageCount = 0 // so messages always have their full size
+	scale := messageScale(messageCount, layout.NodeRadius)
 	a.text("<g>")
 	a.printVisibility(a.fractionAt(f.keyTimes[0]), a.fractionAt(f.keyTimes[lastFrame]))
 	a.printMotion(f, lane)

@@ -84,7 +84,7 @@ func TestRingFitsItsSurface(t *testing.T) {
 			for _, clients := range []int{0, 1, 5, 32} {
 				l := newLayout(size[0], size[1], n, clients, false)
 				for i, p := range l.Nodes {
-					if m := l.NodeRadius + pickGap; p.X < m || p.Y < m || p.X > size[0]-m || p.Y > size[1]-m {
+					if m := l.NodeRadius + haloGap; p.X < m || p.Y < m || p.X > size[0]-m || p.Y > size[1]-m {
 						t.Errorf("%d nodes in %v: node %d at %v with radius %.1f leaves the surface", n, size, i+1, p, l.NodeRadius)
 					}
 					for j, q := range l.Nodes[:i] {

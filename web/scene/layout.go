@@ -49,7 +49,7 @@ const (
 const (
 	arcGap   = 6.  // to its timer arc
 	ringGap  = 11. // to the ring of a leader or candidate
-	pickGap  = 17. // to the mark of the selected node
+	haloGap  = 17. // to the mark of the selected node
 	labelGap = 22. // to its name
 	crownGap = 28. // to the top of a leader's crown
 )
@@ -92,7 +92,7 @@ func chooseLabelling(w, h float64, nodes int, showPeople bool) labelling {
 
 // margins returns the space that discs and labels need outside the ring.
 func (l *Layout) margins(nodes int) (sides, top, bottom float64) {
-	sides, top, bottom = l.NodeRadius+pickGap+26, l.NodeRadius+crownGap+2, l.NodeRadius+pickGap+2
+	sides, top, bottom = l.NodeRadius+haloGap+26, l.NodeRadius+crownGap+2, l.NodeRadius+haloGap+2
 	if nodes%2 == 0 && nodes > 2 { // a name is below the lowest node
 		bottom += 14
 	}
@@ -100,11 +100,11 @@ func (l *Layout) margins(nodes int) (sides, top, bottom float64) {
 	case labelsBeside:
 		sides = l.NodeRadius + labelGap + 92
 	case labelsWithPeople:
-		sides = l.NodeRadius + pickGap + 84
+		sides = l.NodeRadius + haloGap + 84
 	case labelsNameBelow:
-		return l.NodeRadius + ringGap + 4, l.NodeRadius + crownGap - 4, l.NodeRadius + pickGap + 2
+		return l.NodeRadius + ringGap + 4, l.NodeRadius + crownGap - 4, l.NodeRadius + haloGap + 2
 	case labelsStacked:
-		return max(l.NodeRadius+pickGap, 42) + 4, l.NodeRadius + crownGap + 30, l.NodeRadius + pickGap + 28
+		return max(l.NodeRadius+haloGap, 42) + 4, l.NodeRadius + crownGap + 30, l.NodeRadius + haloGap + 28
 	}
 	return sides, top, bottom
 }

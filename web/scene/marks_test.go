@@ -199,7 +199,7 @@ func TestHalos(t *testing.T) {
 		r := Ring{Focus: c.focus}
 		s.Selected, s.Hover = c.selected, c.hover
 		expect(t, fmt.Sprintf("%+v", c), describeShapes(shapes(t, &r, 900, 500, s), func(s Shape) string {
-			halo := s.Op == OpCircle && s.Operands[2] == r.layout.NodeRadius+pickGap
+			halo := s.Op == OpCircle && s.Operands[2] == r.layout.NodeRadius+haloGap
 			return when(halo, nodeAt(&r, s)+when(s.Style.Fill != 0, " filled")+when(s.Style.DashOn > 0, " dashed"))
 		}), c.want)
 	}

@@ -133,7 +133,7 @@ func (rg *ringDrawing) drawNodeLabels(id consensus.NodeID, p Point, mark *Mark, 
 	switch {
 	case rg.labels == labelsNameBelow && !isTop: // the name of the top node is written beside it
 		labels.nameStyle.FontSize = 11
-		rg.Label(labels.nameStyle, p.X+6*outward.X, p.Y+rg.NodeRadius+pickGap+4, name)
+		rg.Label(labels.nameStyle, p.X+6*outward.X, p.Y+rg.NodeRadius+haloGap+4, name)
 	case rg.labels == labelsStacked:
 		rg.drawStackedLabels(labels, p, outward)
 	case rg.labels == labelsNameOnly && len(rg.Nodes) >= crowdedNodesMin && isTopOrBottom:
@@ -157,7 +157,7 @@ func (rg *ringDrawing) drawStackedLabels(l nodeLabels, p, outward Point) {
 	name := rg.appendPersonName(l.name, &l.mark, 100, l.nameStyle.FontSize)
 	halfWidth := max(textWidth(l.activity, 11, sansFont), textWidth(name, 13, sansFont), 20) / 2
 	x := clamp(p.X+16*outward.X, halfWidth+2, rg.W-halfWidth-2)
-	y := p.Y + rg.NodeRadius + pickGap + 11
+	y := p.Y + rg.NodeRadius + haloGap + 11
 	if outward.Y < .1 {
 		y = p.Y - rg.NodeRadius - crownGap - 15
 	}
@@ -168,7 +168,7 @@ func (rg *ringDrawing) drawStackedLabels(l nodeLabels, p, outward Point) {
 
 // drawCrowdedLabels writes the name above or below the node at p, because its neighbours leave no space beside it.
 func (rg *ringDrawing) drawCrowdedLabels(l nodeLabels, p, outward Point) {
-	at := Point{p.X - 8, p.Y + rg.NodeRadius + pickGap + 8}
+	at := Point{p.X - 8, p.Y + rg.NodeRadius + haloGap + 8}
 	if outward.Y < 0 {
 		at = Point{p.X + 12, p.Y - rg.NodeRadius - 14} // beside the crown
 	}
@@ -181,7 +181,7 @@ func (rg *ringDrawing) drawCrowdedLabels(l nodeLabels, p, outward Point) {
 // drawSideLabels writes the labels to the left or right of the node at p. A single label that would leave the surface
 // there is written below the node.
 func (rg *ringDrawing) drawSideLabels(l nodeLabels, p, outward Point) {
-	gap := pickGap - 2.
+	gap := haloGap - 2.
 	if rg.labels == labelsBeside {
 		gap = labelGap
 	}
@@ -195,7 +195,7 @@ func (rg *ringDrawing) drawSideLabels(l nodeLabels, p, outward Point) {
 	case labelsNameOnly, labelsNameBelow:
 		l.nameStyle.FontSize = 12
 		if width := textWidth(l.name, 12, sansFont) * boldWidth; width > widthMax+4 { // a role is longer than a name
-			at = Point{clamp(p.X, width/2+2, rg.W-width/2-2), p.Y + rg.NodeRadius + pickGap + 4}
+			at = Point{clamp(p.X, width/2+2, rg.W-width/2-2), p.Y + rg.NodeRadius + haloGap + 4}
 			l.nameStyle.Align, align = Middle, Middle
 		}
 		rg.Label(l.nameStyle, at.X, at.Y+4, rg.appendPersonName(l.name, &l.mark, widthMax, l.nameStyle.FontSize))

@@ -141,7 +141,7 @@ func (rg *ringDrawing) drawLease(timer trace.Timer, p Point) {
 	rg.drawCountdown(Style{Stroke: rg.Text, Width: 2.5, RoundEnds: true}, p, rg.outerArcRadius(), remainingFraction(timer, rg.now))
 	text := texts.Get("scene.lease", "left", view.FormatDurationTruncated(timer.Due-rg.now))
 	outward := rg.outwardDirection(p)
-	at := p.sub(outward.times(rg.NodeRadius + pickGap + 10))
+	at := p.sub(outward.times(rg.NodeRadius + haloGap + 10))
 	style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 4, FontSize: 12, Align: Middle}
 	rg.Label(style, at.X-outward.X*textWidth(text, 12, sansFont)/2, at.Y+4, text)
 }

@@ -19,7 +19,7 @@ func roleAttribute(n *trace.Node, role consensus.RoleInfo) string {
 	return role.Name
 }
 
-// nodeMark returns the Mark of a node, or the zero Mark outside live rooms.
+// nodeMark returns what a live room shows about the tab of a node. Outside live rooms it returns the zero Mark.
 func (rg *ringDrawing) nodeMark(id consensus.NodeID) (m Mark) {
 	if i := int(id) - 1; i >= 0 && i < len(rg.marks) {
 		m = rg.marks[i]
@@ -39,11 +39,11 @@ func boolAttribute(on bool) string {
 func (rg *ringDrawing) drawHalo(id consensus.NodeID, p Point) {
 	switch {
 	case rg.scene.Selected.Node == id && rg.scene.Selected.Message == 0:
-		rg.Circle(Style{Stroke: rg.Accent, Width: 2, Fill: rg.Accent.withAlpha(.08)}, p, rg.NodeRadius+pickGap)
+		rg.Circle(Style{Stroke: rg.Accent, Width: 2, Fill: rg.Accent.withAlpha(.08)}, p, rg.NodeRadius+haloGap)
 	case rg.focusedNode == id:
-		rg.Circle(Style{Stroke: rg.Accent, Width: 2, DashOn: 2, DashOff: 3}, p, rg.NodeRadius+pickGap)
+		rg.Circle(Style{Stroke: rg.Accent, Width: 2, DashOn: 2, DashOff: 3}, p, rg.NodeRadius+haloGap)
 	case rg.scene.Hover.Node == id && rg.scene.Hover.Message == 0:
-		rg.Circle(Style{Stroke: rg.Accent.withAlpha(.5), Width: 1.5}, p, rg.NodeRadius+pickGap)
+		rg.Circle(Style{Stroke: rg.Accent.withAlpha(.5), Width: 1.5}, p, rg.NodeRadius+haloGap)
 	}
 }
 
@@ -94,8 +94,8 @@ func (rg *ringDrawing) discText(n *trace.Node) (text string, size float64) {
 // voteDotsOffset is the distance of the vote dots from the centre of a node, as a share of its radius.
 const voteDotsOffset = .76
 
-// drawVotes draws a dot for each node inside the disc, in the direction of that node. The dot is full
-// if the node has granted its vote.
+// drawVotes draws dots inside the disc at p: one in the direction of each node of the cluster. A dot is filled
+// if its node has granted its vote.
 func (rg *ringDrawing) drawVotes(granted consensus.NodeSet, p Point, ink RGBA) {
 	radius := clamp(rg.NodeRadius*.095, 1.4, 3)
 	full := Style{Fill: ink}
@@ -120,8 +120,8 @@ func (rg *ringDrawing) drawDisk(p Point) {
 }
 
 // drawHaloAndTimer draws what surrounds a node: the halo of the selected node, and the arc of its timer.
-// Both are on the canvas because the arc changes all the time; the elements change only when
-// something happens.
+// Both are on the canvas because the arc changes in every frame. The node itself is an SVG element,
+// which is updated only when its state changes.
 func (rg *ringDrawing) drawHaloAndTimer(n *trace.Node, p Point) {
 	rg.drawHalo(n.ID, p)
 	if !n.Up {

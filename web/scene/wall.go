@@ -109,7 +109,7 @@ func (l *Layout) wallAround(seg segment) []Point {
 	anglePerNode := 2 * math.Pi / n
 	from := l.nodeAngle(seg.firstNode, len(l.Nodes)) - anglePerNode/2
 	to := from + anglePerNode*float64(seg.nodeCount)
-	outerRadius := 1 + (l.NodeRadius+pickGap)/min(l.RadiusX, l.RadiusY)
+	outerRadius := 1 + (l.NodeRadius+haloGap)/min(l.RadiusX, l.RadiusY)
 	a, b := l.pointOnRing(from, outerRadius), l.pointOnRing(to, outerRadius)
 	top := l.pointOnRing((from+to)/2, l.wallDepth((to-from)/2, anglePerNode))
 	bend := top.times(2).sub(lerp(a, b, .5)) // control point of a parabola through top

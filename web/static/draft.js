@@ -150,7 +150,7 @@ async function copy(id) {
         edit("copied", id);
     } catch {
         document.getElementById(id).select();
-        edit("uncopied", "");
+        edit("copy-failed", "");
     }
 }
 
