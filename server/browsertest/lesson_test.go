@@ -80,6 +80,9 @@ func TestLessons(t *testing.T) {
 	p.WaitText(".done", "Solved with 4 actions")
 	p.Size(390, 520) // the text no longer fits
 	p.Wait(`document.querySelector(".card .ways").getBoundingClientRect().bottom <= innerHeight`)
+	p.Size(664, 360) // sideways, the text and the cluster are both in sight
+	p.Wait(`[".card .text", ".rings"].map(s => document.querySelector(s).getBoundingClientRect())
+		.every(box => box.top >= 0 && box.height > 100 && box.bottom <= innerHeight)`)
 }
 
 // TestAChallengeKeepsItsAnswer: nothing invites the reader to go on before they have tried, also while the page loads.
