@@ -54,7 +54,7 @@ func newActs(p *page.Page) Acts {
 		c.RequestBadge = texts.Count("acts.waiting", n)
 	}
 	if !isLessonOrFigure(p) && !p.Share.IsRunChanged() {
-		c.Title = texts.Say(p.Share.Title)
+		c.Title = p.RunTitle(p.Share.Title)
 	}
 	if s.IsTrace {
 		c.adaptToTrace(s)

@@ -3,6 +3,7 @@ package components
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -104,6 +105,10 @@ func (c *Card) fillLobby(p *page.Page, r *live.Room) {
 func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
+	}
+	hasCaption := r.Role() == live.RoleTeacher && !p.Narrow // the story stands below the cluster
+	if story := p.LessonStatus(); q.Open && q.Kind == frame.QuestionFromLesson && story != "" && !hasCaption {
+		c.addParagraph(story)
 	}
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))
 	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Role().AnswersQuestions() && r.IsForMe(q))
@@ -255,7 +260,7 @@ func (c *Card) addAwaitedNames(names []string) {
 func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
 	if r.Status.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
 		address, code := joinAddressAndCode(p, r)
-		c.addParagraph(texts.Get("play.join", "address", address, "code", code))
+		c.addParagraph(texts.Get("play.join", "address", address, "code", strings.ReplaceAll(code, " ", "\u00a0"))) // on one line
 		c.RoomURL = p.RoomAddress()
 	}
 }

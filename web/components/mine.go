@@ -54,6 +54,12 @@ func newMine(p *page.Page, id consensus.NodeID) Mine {
 		mine.Description = texts.Get("play.follows", "node", node.Leader.String())
 	}
 	mine.Log = lastEntries(run, node)
+	if p.HasPlainLabels() {
+		mine.Term = ""
+		for i := range mine.Log {
+			mine.Log[i].Term = ""
+		}
+	}
 	mine.Inbox = inboxLines(run, state, id)
 	return mine
 }

@@ -219,7 +219,7 @@ func (c *Rooms) fillNextRuns(p *page.Page) {
 		{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: page.NextSameRun, Title: texts.Get("room.next-same")},
 	}
 	if status := &p.Room().Status; status.State == frame.Lobby && status.Title != "" { // the next run has been chosen already
-		c.NextRunDefaults = []Choice{{Title: texts.Say(status.Title), Chosen: true}}
+		c.NextRunDefaults = []Choice{{Title: p.RunTitle(status.Title), Chosen: true}}
 	}
 	if p.Player.ByzantineAlgorithm != "" {
 		c.NextRunDefaults = append(c.NextRunDefaults, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})

@@ -22,6 +22,7 @@ type LessonTitle struct{ Name, Part, Title string }
 // lessonRun is one run of a lesson. A lesson with several runs begins with the first, and an owner starts the next.
 type lessonRun struct {
 	name          string   // the lesson, followed by its run if that is not the first: "cache/raft"
+	title         string   // of the lesson, in the language of the page
 	runNames      []string // the names of the lesson's runs, in order
 	runIndex      int
 	scriptEnd     consensus.Time
@@ -38,6 +39,7 @@ type roomLesson struct {
 	showsLogs            bool           // the current step shows the logs
 	stepText             string         // the text of the last step that was reached
 	lastOutdatedQuestion uint32         // the number of the last question that was closed before the latest step
+	introducedStep       int            // the last step whose story was shown with its open question, from 1
 	lastPosedStep        int            // the last step whose question this owner's page has asked, from 1
 	questionDue          consensus.Time // when the relay expects the next question; 0: it expects none
 }
@@ -68,6 +70,29 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 	if isSearchDue && progress.stepsReached < len(progress.steps) {
 		progress.showReachedStep(mode.room)
 	}
+	for i := range mode.room.Questions.List {
+		if q := &mode.room.Questions.List[i]; q.Open && q.Kind == frame.QuestionFromLesson {
+			mode.introduceQuestion(int(q.Index))
+		}
+	}
+}
+
+// introduceQuestion shows the story that leads to the question of a step, counted from 1. People need it now, so earlier
+// steps that still wait for their reading time are skipped.
+func (mode *roomMode) introduceQuestion(stepNumber int) {
+	l, s := &mode.lesson, mode.room.Sides[0]
+	if !mode.hasQuestion(stepNumber) || stepNumber <= max(l.introducedStep, l.stepsReached) {
+		return
+	}
+	places := mode.placesUpTo(stepNumber)
+	if len(places) < stepNumber { // the events have not arrived yet
+		return
+	}
+	for l.stepsReached < stepNumber-1 && l.tryNextStep(&s.Run, s.Head) {
+	}
+	l.introducedStep, l.headsForReading = stepNumber, 0
+	const revealed = false
+	l.showStep(&s.Run, places, stepNumber-1, revealed)
 }
 
 // switchLesson forgets the previous lesson, and fetches the run with this name. name is "" for no lesson.
@@ -87,7 +112,11 @@ func (mode *roomMode) switchLesson(name string) {
 
 // showReachedStep shows the next step that the run has reached. A page that joined late skips to the latest step.
 func (l *roomLesson) showReachedStep(r *live.Room) {
-	isCatchingUp := l.stepsReached == 0
+	isCatchingUp := false
+	if l.stepsReached == 0 { // several steps can begin at the first moment, and then nobody is late
+		places, _ := lesson.Locate(l.steps, &r.Sides[0].Run, r.Sides[0].Head.Time)
+		isCatchingUp = len(places) > 0 && places[len(places)-1].End > places[0].End
+	}
 	l.headsSinceSearch, l.headsForReading = 0, 0
 	for l.stepsReached < len(l.steps) && l.tryNextStep(&r.Sides[0].Run, r.Sides[0].Head) {
 		l.headsForReading = len(l.stepText)
@@ -125,7 +154,7 @@ func (p *Page) fetchLessonRun(name string, done func(found lessonRun, script, wh
 			last.Text.Title, last.Text.Paragraphs = "", []string{plan.Text.Summary}
 		}
 		found := selectLessonRun(plan, run)
-		found.name = name
+		found.name, found.title = name, plan.Text.Title
 		found.questionTimes = files.Moments(found.steps)
 		script := files[found.runNames[found.runIndex]+".txt"]
 		found.scriptEnd = lesson.ScriptLength(script)
@@ -184,34 +213,35 @@ func (l *roomLesson) tryNextStep(run *view.Run, head frame.Head) bool {
 	if len(places) <= l.stepsReached {
 		return false
 	}
-	l.stepText = l.textOfStep(run, places, l.stepsReached)
-	if parts := l.steps[l.stepsReached].VisibleParts; parts != nil {
-		l.showsLogs = slices.Contains(parts, "logs")
-	}
+	kind := l.steps[l.stepsReached].Kind
+	l.showStep(run, places, l.stepsReached, kind == lesson.Predict || kind == lesson.Decide)
 	l.stepsReached++
 	return true
 }
 
-// textOfStep returns the text of step i as one plain paragraph. A step with a question includes the answer.
-func (l *roomLesson) textOfStep(run *view.Run, places []lesson.Place, i int) string {
+// showStep shows the text of step i as one plain paragraph. That is its story, or its question with the answer if that
+// is revealed.
+func (l *roomLesson) showStep(run *view.Run, places []lesson.Place, i int, revealed bool) {
 	step := &l.steps[i]
 	var paragraphs []string
-	switch step.Kind {
-	case lesson.Predict:
-		paragraphs = []string{step.Text.Question, step.Text.Answer(places[i].RightKey).Why}
-	case lesson.Decide:
-		paragraphs = []string{step.Text.Question, places[i].Request.Explanation(run)}
-	default:
+	switch {
+	case !revealed:
 		paragraphs = append([]string{titleAsSentence(step.Text.Title)}, step.Text.Paragraphs...)
+	case step.Kind == lesson.Predict:
+		paragraphs = []string{step.Text.Question, step.Text.Answer(places[i].RightKey).Why}
+	default:
+		paragraphs = []string{step.Text.Question, places[i].Request.Explanation(run)}
 	}
 	text := ""
 	for _, paragraph := range paragraphs {
 		text = texts.Join(text, paragraph)
 	}
-	revealed := step.Kind == lesson.Predict || step.Kind == lesson.Decide
 	values := lesson.ValuesAt(run, l.steps, places, i, revealed)
 	filled, _ := values.Fill(text)
-	return strings.TrimSpace(strings.ReplaceAll(filled, "**", ""))
+	l.stepText = strings.TrimSpace(strings.ReplaceAll(filled, "**", ""))
+	if step.VisibleParts != nil {
+		l.showsLogs = slices.Contains(step.VisibleParts, "logs")
+	}
 }
 
 // titleAsSentence adds a full stop to a title, unless the title is empty or a question.
@@ -246,6 +276,23 @@ func (p *Page) LessonStatus() string {
 		return mode.lesson.stepText
 	}
 	return ""
+}
+
+// RunTitle translates the title of the run that is shown. In a room that runs a lesson, it returns the lesson's title.
+func (p *Page) RunTitle(english string) string {
+	if mode, ok := p.Mode.(*roomMode); ok && mode.lesson.title != "" {
+		return mode.lesson.title
+	}
+	return texts.Say(english)
+}
+
+// HasPlainLabels reports whether a lesson wants nodes to show their names instead of terms, alone or in a room.
+func (p *Page) HasPlainLabels() bool {
+	if mode, ok := p.Mode.(*roomMode); ok && len(mode.lesson.steps) > 0 {
+		return mode.lesson.steps[max(mode.lesson.stepsReached-1, 0)].Simplified
+	}
+	l := p.Lesson()
+	return l != nil && l.HasPlainLabels()
 }
 
 // fetchLessonTitles fetches the titles of the lessons, unless the page has them already.

@@ -59,7 +59,7 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 	window, l := p.Window(), p.Lesson()
 	inScriptedStep := l != nil && !l.isStory() && !l.HasTask()
 	return view.Scene{
-		Simplified:     l != nil && l.HasPlainLabels(),
+		Simplified:     p.HasPlainLabels(),
 		HidesOverrides: inScriptedStep || p.IsLessonRunning(),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.Playing, Frontier: p.Player.Frontier,

@@ -116,6 +116,39 @@ func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
 	expect(t, "it runs after the room has left it", p.IsLessonRunning(), false)
 }
 
+// Nobody can answer a question of a lesson without its story. So the story does not wait for the texts before it.
+func TestAQuestionInARoomComesWithItsStory(t *testing.T) {
+	all, _ := allLessons()
+	r := lessonRelay(t, 40*ms)
+	r.script, r.room.Lesson, r.room.Seats = all["two-copies"]["run.txt"], "two-copies", make([]frame.Seat, 2)
+	p, _ := inRoom(t, r)
+	contains(t, "the first text", p.LessonStatus(), "A bank with two computers.")
+	r.run(80 * ms)
+	asked := frame.Question{Number: 1, Kind: frame.QuestionFromLesson, Index: 3, Open: true}
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
+	contains(t, "the card", fmt.Sprint(p.Screen().Card.Paragraphs), "Alice wants to pay Bob another 50.")
+	contains(t, "the text", p.LessonStatus(), "N2 is off for a moment.")
+	expect(t, "the nodes show their names", p.Scene(p.Side()).Simplified, true)
+
+	asked.Open = false
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
+	for range 40 {
+		r.run(2 * ms)
+	}
+	contains(t, "the text after the answer", p.LessonStatus(), "The bank stays open")
+}
+
+// The two steps of a run begin at the same moment. The class reads the first one first, under the title of the lesson.
+func TestARoomSkipsNoFirstStep(t *testing.T) {
+	all, _ := allLessons()
+	r := lessonRelay(t, 0)
+	r.script, r.room.Lesson, r.room.Seats = all["two-copies"]["second.txt"], "two-copies/second", make([]frame.Seat, 2)
+	p, _ := inRoom(t, r)
+	r.run(200 * ms)
+	contains(t, "the first text", p.LessonStatus(), "The bank becomes careful.")
+	expect(t, "the title", p.RunTitle("Both must have it"), "Two copies, two answers")
+}
+
 func TestALessonThatArrivesLateInARoom(t *testing.T) {
 	r := lessonRelay(t, 2*second)
 	r.room.Lesson = ""
