@@ -106,8 +106,8 @@ func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
-	hasCaption := r.Role() == live.RoleTeacher && !p.Narrow // the story stands below the cluster
-	if story := p.LessonStatus(); q.Open && q.Kind == frame.QuestionFromLesson && story != "" && !hasCaption {
+	hasCaption := r.Role() == live.RoleTeacher && !p.Narrow && r.Questions.MillisLeft > 0 // then the story stands below the cluster
+	if story := p.QuestionStory(q); story != "" && !hasCaption {
 		c.addParagraph(story)
 	}
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))

@@ -24,7 +24,7 @@ func (c *Popover) fillNode(p *page.Page) {
 		return
 	}
 	c.Kind, c.Title, c.Details = "node", page.NodeTitle(s, id), s.Run.WaitsFor(s.Cursor, s.Selected)
-	if l := p.Lesson(); l != nil && l.HasPlainLabels() && node.Up {
+	if p.HasPlainLabels() && node.Up {
 		c.Title = texts.Get("pop.node-plain", "node", id.String(), "role", s.Run.RoleName(node.Role))
 	}
 	c.addNodeTabs(p)

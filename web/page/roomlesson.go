@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -39,7 +40,6 @@ type roomLesson struct {
 	showsLogs            bool           // the current step shows the logs
 	stepText             string         // the text of the last step that was reached
 	lastOutdatedQuestion uint32         // the number of the last question that was closed before the latest step
-	introducedStep       int            // the last step whose story was shown with its open question, from 1
 	lastPosedStep        int            // the last step whose question this owner's page has asked, from 1
 	questionDue          consensus.Time // when the relay expects the next question; 0: it expects none
 }
@@ -70,29 +70,6 @@ func (mode *roomMode) updateLesson(f frame.Frame) {
 	if isSearchDue && progress.stepsReached < len(progress.steps) {
 		progress.showReachedStep(mode.room)
 	}
-	for i := range mode.room.Questions.List {
-		if q := &mode.room.Questions.List[i]; q.Open && q.Kind == frame.QuestionFromLesson {
-			mode.introduceQuestion(int(q.Index))
-		}
-	}
-}
-
-// introduceQuestion shows the story that leads to the question of a step, counted from 1. People need it now, so earlier
-// steps that still wait for their reading time are skipped.
-func (mode *roomMode) introduceQuestion(stepNumber int) {
-	l, s := &mode.lesson, mode.room.Sides[0]
-	if !mode.hasQuestion(stepNumber) || stepNumber <= max(l.introducedStep, l.stepsReached) {
-		return
-	}
-	places := mode.placesUpTo(stepNumber)
-	if len(places) < stepNumber { // the events have not arrived yet
-		return
-	}
-	for l.stepsReached < stepNumber-1 && l.tryNextStep(&s.Run, s.Head) {
-	}
-	l.introducedStep, l.headsForReading = stepNumber, 0
-	const revealed = false
-	l.showStep(&s.Run, places, stepNumber-1, revealed)
 }
 
 // switchLesson forgets the previous lesson, and fetches the run with this name. name is "" for no lesson.
@@ -213,15 +190,18 @@ func (l *roomLesson) tryNextStep(run *view.Run, head frame.Head) bool {
 	if len(places) <= l.stepsReached {
 		return false
 	}
-	kind := l.steps[l.stepsReached].Kind
-	l.showStep(run, places, l.stepsReached, kind == lesson.Predict || kind == lesson.Decide)
+	step := &l.steps[l.stepsReached]
+	l.stepText = l.textOfStep(run, places, l.stepsReached, step.Kind == lesson.Predict || step.Kind == lesson.Decide)
+	if step.VisibleParts != nil {
+		l.showsLogs = slices.Contains(step.VisibleParts, "logs")
+	}
 	l.stepsReached++
 	return true
 }
 
-// showStep shows the text of step i as one plain paragraph. That is its story, or its question with the answer if that
+// textOfStep returns the text of step i as one plain paragraph. That is its story, or its question with the answer if that
 // is revealed.
-func (l *roomLesson) showStep(run *view.Run, places []lesson.Place, i int, revealed bool) {
+func (l *roomLesson) textOfStep(run *view.Run, places []lesson.Place, i int, revealed bool) string {
 	step := &l.steps[i]
 	var paragraphs []string
 	switch {
@@ -238,10 +218,27 @@ func (l *roomLesson) showStep(run *view.Run, places []lesson.Place, i int, revea
 	}
 	values := lesson.ValuesAt(run, l.steps, places, i, revealed)
 	filled, _ := values.Fill(text)
-	l.stepText = strings.TrimSpace(strings.ReplaceAll(filled, "**", ""))
-	if step.VisibleParts != nil {
-		l.showsLogs = slices.Contains(step.VisibleParts, "logs")
+	return strings.TrimSpace(strings.ReplaceAll(filled, "**", ""))
+}
+
+// QuestionStory returns the text that leads to an open question of the lesson, and "" for any other question. q may be nil.
+// If the step before tells about the same moment, the story begins with its text.
+func (p *Page) QuestionStory(q *frame.Question) string {
+	mode := p.Mode.(*roomMode)
+	if q == nil || !q.Open || q.Kind != frame.QuestionFromLesson || !mode.hasQuestion(int(q.Index)) {
+		return ""
 	}
+	l, run, i := &mode.lesson, &mode.room.Sides[0].Run, int(q.Index)-1
+	places := mode.placesUpTo(i + 1)
+	if len(places) <= i { // the events have not arrived yet
+		return ""
+	}
+	const revealed = false
+	story := l.textOfStep(run, places, i, revealed)
+	if i > 0 && l.steps[i-1].Kind == lesson.Tell && places[i-1].Start == places[i].Start {
+		return texts.Join(l.textOfStep(run, places, i-1, revealed), story)
+	}
+	return story
 }
 
 // titleAsSentence adds a full stop to a title, unless the title is empty or a question.
@@ -270,12 +267,17 @@ func (p *Page) IsLessonRunning() bool {
 	return ok && mode.lesson.hasMoreSteps()
 }
 
-// LessonStatus returns the text of the current step of the room's lesson, or "" if there is none.
+// LessonStatus returns the text of the current step of the room's lesson, or "" if there is none. While the room waits
+// for the answers to a question of the lesson, it returns the story of that question.
 func (p *Page) LessonStatus() string {
-	if mode, ok := p.Mode.(*roomMode); ok && !mode.room.LooksBack {
-		return mode.lesson.stepText
+	mode, ok := p.Mode.(*roomMode)
+	if !ok || mode.room.LooksBack {
+		return ""
 	}
-	return ""
+	if mode.room.Questions.MillisLeft > 0 {
+		return cmp.Or(p.QuestionStory(mode.room.ShownQuestion()), mode.lesson.stepText)
+	}
+	return mode.lesson.stepText
 }
 
 // RunTitle translates the title of the run that is shown. In a room that runs a lesson, it returns the lesson's title.

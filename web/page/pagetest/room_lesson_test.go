@@ -116,7 +116,8 @@ func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
 	expect(t, "it runs after the room has left it", p.IsLessonRunning(), false)
 }
 
-// Nobody can answer a question of a lesson without its story. So the story does not wait for the texts before it.
+// Nobody can answer a question of a lesson without its story. The story never has the answer, and it replaces no
+// text that is still to be read.
 func TestAQuestionInARoomComesWithItsStory(t *testing.T) {
 	all, _ := allLessons()
 	r := lessonRelay(t, 40*ms)
@@ -125,17 +126,20 @@ func TestAQuestionInARoomComesWithItsStory(t *testing.T) {
 	contains(t, "the first text", p.LessonStatus(), "A bank with two computers.")
 	r.run(80 * ms)
 	asked := frame.Question{Number: 1, Kind: frame.QuestionFromLesson, Index: 3, Open: true}
-	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}, MillisLeft: 1000})
 	contains(t, "the card", fmt.Sprint(p.Screen().Card.Paragraphs), "Alice wants to pay Bob another 50.")
 	contains(t, "the text", p.LessonStatus(), "N2 is off for a moment.")
 	expect(t, "the nodes show their names", p.Scene(p.Side()).Simplified, true)
 
-	asked.Open = false
-	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}})
-	for range 40 {
-		r.run(2 * ms)
+	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{asked}})
+	r.run(50 * ms) // the run shows the answer
+	for _, next := range []string{"Alice pays Bob 10.", "The bank stays open"} {
+		for before, heads := p.LessonStatus(), 0; p.LessonStatus() == before && heads < 1000; heads++ {
+			r.run(0)
+		}
+		contains(t, "the next text", p.LessonStatus(), next)
+		contains(t, "the card of the open question", fmt.Sprint(p.Screen().Card.Paragraphs), "another 50.")
 	}
-	contains(t, "the text after the answer", p.LessonStatus(), "The bank stays open")
 }
 
 // The two steps of a run begin at the same moment. The class reads the first one first, under the title of the lesson.
