@@ -74,6 +74,14 @@ func (e *Effects) Reset() {
 	e.metered.work = 0
 }
 
+// CapacityBytes estimates the memory of the effects, with the unused capacity of their lists. It depends on how the effects
+// were used before, so it must not influence a run.
+func (e *Effects) CapacityBytes() int {
+	const smallItemBytes, largeItemBytes = 32, 64
+	return cap(e.Write) + cap(e.arena) + smallItemBytes*(cap(e.Timers)+cap(e.Notes)) +
+		largeItemBytes*(cap(e.Messages)+cap(e.Replies)+cap(e.SelfProposed))
+}
+
 // CopyFrom overwrites e with a copy of other that shares no memory with it, except for the commands in SelfProposed.
 func (e *Effects) CopyFrom(other *Effects) {
 	e.Reset()

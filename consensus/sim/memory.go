@@ -36,11 +36,15 @@ const (
 // cache, effects that wait for a disk, and texts.
 func (w *World) HeldBytes() int { return w.heldBytes }
 
-// SpareBytes estimates the memory that the World keeps for reuse, since it was needed at a peak. HeldBytes leaves it out.
+// SpareBytes estimates the memory of the buffers that the World reuses. They keep the size that they had at a peak, which
+// HeldBytes leaves out. What is in use may count in both.
 func (w *World) SpareBytes() int {
 	const keySize = 16
-	freeFlights := flightSize*len(w.freeSlots) + copiedDataMax*min(len(w.freeSlots), bufferedSlotsMax)
-	return freeFlights + keySize*cap(w.queue.keys) + trace.EventSize*cap(w.events.undrained)
+	size := flightSize*len(w.freeSlots) + copiedDataMax*min(len(w.flights), bufferedSlotsMax)
+	for i := range w.nodes {
+		size += w.nodes[i].effects.CapacityBytes()
+	}
+	return size + keySize*cap(w.queue.keys) + trace.EventSize*cap(w.events.undrained)
 }
 
 // HoldsTooMuch reports whether the run is full because the World holds too much.

@@ -249,3 +249,18 @@ func TestArrivedMessagesTakeNoMemory(t *testing.T) {
 	}
 	runtime.KeepAlive(h)
 }
+
+// An own engine chooses its effects freely. Their lists take memory while they wait for a slow disk, and the estimates say so.
+func TestWaitingEffectsCountAsSpare(t *testing.T) {
+	s := quietSetup(1, 0)
+	s.Dials[scenario.DiskTime] = int64(consensus.Second)
+	w := open(t, s)
+	work, _ := w.NextWork(0)
+	const changes, changeBytes = 30_000, 16
+	if err := w.Complete(work, &consensus.Effects{Write: []byte{1}, Timers: make([]consensus.TimerChange, changes)}); err != nil {
+		t.Fatal(err)
+	}
+	if estimate := w.HeldBytes() + w.SpareBytes(); estimate < changes*changeBytes {
+		t.Errorf("%d changes of timers count as %d bytes", changes, estimate)
+	}
+}

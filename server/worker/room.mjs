@@ -324,8 +324,9 @@ export class Room extends DurableObject {
     const go = this.#go, handle = this.#handle, now = Date.now();
     let hasWork = false;
     for (const number of numbers) {
-      if (!this.#sockets.has(number)) continue;
-      const waiting = this.#sockets.get(number).bufferedAmount, drains = this.#draining.has(number);
+      const socket = this.#sockets.get(number);
+      if (socket?.readyState !== WebSocket.OPEN) continue;
+      const waiting = socket.bufferedAmount, drains = this.#draining.has(number);
       if (drains && waiting <= lowWater && go.call("drained", handle, now, number)) {
         this.#draining.delete(number);
         hasWork = true;
