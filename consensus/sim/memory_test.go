@@ -264,3 +264,52 @@ func TestWaitingEffectsCountAsSpare(t *testing.T) {
 		t.Errorf("%d changes of timers count as %d bytes", changes, estimate)
 	}
 }
+
+// Own engines choose the shapes of their effects freely, and change them in phases. Whatever remains of an earlier phase, the
+// World takes little more memory than it estimates.
+func TestMemoryFollowsTheEstimateWithAnyEffects(t *testing.T) {
+	if runtime.GOOS == "js" {
+		return
+	}
+	data := make([]byte, 20<<10)
+	for seed := uint64(1); seed <= 12; seed++ {
+		random, before := consensus.Rand(seed), heap()
+		pick := func(values ...int) int { return values[random.Below(int64(len(values)))] }
+		s := quietSetup(8, 0)
+		s.Dials[scenario.Latency] = int64(pick(1, 1, 500)) * int64(ms)
+		w := open(t, s)
+		w.Mute()
+		for phase := range 4 {
+			messages, size, lastSize := pick(0, 50), pick(0, 0, 1023), pick(0, len(data))
+			timers, writeBytes, isShrinking := pick(0, 0, 0, 5000), pick(0, 1), pick(0, 1) == 1
+			for step := 0; step < 400; {
+				work, ok := w.NextWork(scenario.RunMax)
+				if !ok { // the run is full
+					break
+				}
+				fx := consensus.Effects{}
+				if work.Input.Kind != consensus.InputMessage {
+					step++
+					count := messages
+					if isShrinking {
+						count = max(messages-step/8, 0)
+					}
+					to := consensus.Message{To: work.Node%8 + 1, Kind: consensus.KindEngine}
+					for range count {
+						fx.Send(to, data[:size])
+					}
+					fx.Send(to, data[:lastSize])
+					fx.Write, fx.Timers = data[:writeBytes], make([]consensus.TimerChange, timers)
+					fx.SetTimer(0, 5*ms)
+				}
+				if err := w.Complete(work, &fx); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if used, estimate := heap()-before, w.HeldBytes()+w.SpareBytes(); used > estimate*3/2+1<<20 {
+				t.Errorf("seed %d, phase %d: the World takes %d KiB, and estimates %d KiB", seed, phase, used>>10, estimate>>10)
+			}
+		}
+		runtime.KeepAlive(w)
+	}
+}
