@@ -145,6 +145,11 @@ func (p *Page) Expect(text string) {
 // Faults returns the errors, warnings and exceptions of the console so far, except for the expected ones.
 func (p *Page) Faults() []string {
 	p.catchUp()
+	return p.unexpectedFaults()
+}
+
+// unexpectedFaults is Faults without waiting for messages that are still on their way.
+func (p *Page) unexpectedFaults() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var faults []string

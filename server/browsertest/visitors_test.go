@@ -155,6 +155,7 @@ func (w *visitor) enter(p *Page, phone bool) *Page {
 	p.do("stay on the site", chromedp.Steps(
 		command(page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: stay}),
 		command(page.SetInterceptFileChooserDialog, page.SetInterceptFileChooserDialogParams{Enabled: true})))
+	p.Expect("/join?code=") // a wrong code gets a page with the status 404, which Chromium logs as an error
 	if phone {
 		p.Size(390, 664)
 		p.fingers()
@@ -228,9 +229,7 @@ func (w *visitor) look() (seen, error) {
 		case at.Failed != "":
 			return at, errors.New("the page has failed: " + at.Failed)
 		}
-		w.page.mu.Lock()
-		defer w.page.mu.Unlock()
-		if len(w.page.faults) > 0 {
+		if len(w.page.unexpectedFaults()) > 0 {
 			return at, errors.New("there is an error on the console")
 		}
 		return at, nil
