@@ -75,7 +75,7 @@ func (e *Effects) Reset() {
 }
 
 // CapacityBytes estimates the memory of the effects, with the unused capacity of their lists. It depends on how the effects
-// were used before, so it must not influence a run.
+// were used before, so no event may depend on it.
 func (e *Effects) CapacityBytes() int {
 	const smallItemBytes, largeItemBytes = 32, 64
 	return cap(e.Write) + cap(e.arena) + smallItemBytes*(cap(e.Timers)+cap(e.Notes)) +

@@ -45,8 +45,8 @@ type figure struct {
 	look     snippet.Look
 }
 
-// New returns a draft that shows a run from the beginning to the end. code is the link of the run, and
-// example the name of the scenario if it comes with Parley. An error is a sentence without a full stop.
+// New returns a draft that shows a run from the beginning to the end. scenarioName is "" unless the run
+// comes with Parley. An error is a sentence without a full stop.
 func New(siteURL, linkCode, scenarioName string, run *view.Run) (*Draft, error) {
 	rec, err := replay.ReadLink(linkCode)
 	if err != nil {
