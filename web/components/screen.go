@@ -133,9 +133,7 @@ func Loading(p *page.Page) Screen {
 	c.Top.CanCompare, c.Top.CanOpenRoom, c.Top.CanShare = true, true, true
 	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit, c.Acts.CanQuiz = true, true, true, true
 	c.Acts.Caption, c.Why.Notice = texts.Get("acts.hint"), texts.Get("page.about")
-	// A list is as wide as its longest choice. These placeholders give the lists their final width.
-	c.Top.Algorithms = []Choice{{Title: "Raft"}, {Title: "No consensus"}}
-	c.Top.Machines = []Choice{{Title: "Key-value store"}, {Title: "Coordination service"}}
+	c.Top.Algorithms, c.Top.Machines = []Choice{{Title: "Raft"}}, []Choice{{Title: "Key-value store"}}
 	return c
 }
 
