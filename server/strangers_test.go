@@ -132,7 +132,7 @@ func (s *stranger) command() frame.Frame {
 			fmt.Sprintf("%s n%d", pick(s.random, "wipe", "add", "remove", "operator: add-voter", "operator: remove"), n), fmt.Sprintf("pause n%d 60s", n),
 			fmt.Sprintf("cut n%d > n%d", n, m), fmt.Sprintf("request c%d: set x %s", n, s.text(15<<10)), fmt.Sprintf("copy %d", s.number()), fmt.Sprintf("hold %d 3000s", s.number()), "pace 100000/s")}
 	}
-	c := frame.Conduct{Verb: frame.Verb(1 + s.random.IntN(int(frame.ExpectQuestion))), Node: s.node(), Member: s.number(), Value: uint64(s.number()), Text: s.text(frame.NameMax)}
+	c := frame.Conduct{Verb: frame.Verb(1 + s.random.IntN(int(frame.ExpectStep))), Node: s.node(), Member: s.number(), Value: uint64(s.number()), Millis: s.number() % (frame.ReadingMillisMax + 1), Text: s.text(frame.NameMax)}
 	switch c.Verb {
 	case frame.End, frame.Pause: // seldom, or little would happen
 		c.Verb = pick(s.random, c.Verb, frame.Play, frame.Play, frame.Play, frame.Play)

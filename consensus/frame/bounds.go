@@ -18,7 +18,9 @@ func (f Join) InBounds() bool {
 }
 
 // InBounds reports whether the verb is valid and the text is short enough.
-func (f Conduct) InBounds() bool { return f.Verb >= Play && f.Verb < verbEnd && len(f.Text) <= NameMax }
+func (f Conduct) InBounds() bool {
+	return f.Verb >= Play && f.Verb < verbEnd && f.Millis <= ReadingMillisMax && len(f.Text) <= NameMax
+}
 
 // InBounds reports whether the name of the lesson is short enough.
 func (f Load) InBounds() bool { return len(f.Lesson) <= NameMax }
@@ -43,8 +45,8 @@ func (f Room) InBounds() bool {
 // InBounds reports whether the reason is valid.
 func (f Did) InBounds() bool { return f.Why <= NewFile }
 
-// InBounds reports whether the mode, the time left and the kinds of the questions are valid.
+// InBounds reports whether the mode, the waits and the kinds of the questions are valid.
 func (f Questions) InBounds() bool {
-	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax &&
+	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax && f.LessonWait <= WaitsForReaders &&
 		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionWhoLies })
 }

@@ -76,7 +76,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 27
+const Version = 28
 
 // Bounds of a frame.
 const (

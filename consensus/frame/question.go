@@ -8,6 +8,19 @@ const QuestionsMax = 16
 // AnswerMillisMax is the longest time for which a room waits for answers.
 const AnswerMillisMax = 20_000
 
+// ReadingMillisMax is the longest time for which a room that plays waits while its members read a text of the lesson.
+const ReadingMillisMax = 60_000
+
+// LessonWait is why the World of a room waits for its lesson.
+type LessonWait uint8
+
+// The reasons.
+const (
+	NoLessonWait    LessonWait = iota
+	WaitsForPage               // a step is due, and the page of an owner has to ask or show it (ExpectStep)
+	WaitsForReaders            // the members read the text of a step (ShowStep); Play and Step end that
+)
+
 // Questions of a live room. The room derives them from the run, or takes them from its lesson.
 type (
 	// Choose answers a question. The relay answers with Questions or Refused.
@@ -21,7 +34,9 @@ type (
 		Mode       QuestionMode
 		MillisLeft uint32 // how long the World still waits for answers, at most AnswerMillisMax; 0: it does not wait
 		List       []Question
-		IsTraitor  bool // the member who gets this frame is the traitor of the Game
+		IsTraitor  bool   // the member who gets this frame is the traitor of the Game
+		LessonStep uint32 // the last step of the lesson that was shown, from 1; 0: none
+		LessonWait LessonWait
 	}
 	// Question is a question about the run. Kind decides which fields are set. The relay stores it with package gob, so
 	// its field names must not change.

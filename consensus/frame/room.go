@@ -31,6 +31,7 @@ type (
 		Node   consensus.NodeID
 		Member uint32
 		Value  uint64
+		Millis uint32 // at most ReadingMillisMax
 		Text   string // at most NameMax bytes
 	}
 	// Load begins another run in the room, and keeps the earlier one. All members stay, and each keeps their node if
@@ -64,7 +65,8 @@ const (
 	Remove                          // Member has to leave, and the relay runs the nodes of its seats
 	SetQuestionMode                 // Value: a QuestionMode
 	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
-	ExpectQuestion                  // at the time Value (0: never), the World waits up to AnswerMillisMax for AskQuestion
+	ShowStep                        // shows everybody the text of the lesson's step number Value; the World then waits for Millis
+	ExpectStep                      // at the time Value (0: never), the World waits up to AnswerMillisMax for one of these two
 	NewGame                         // begins another run, which is a Game
 	NextGameStage                   // the Game goes to its next stage
 	UseOwnEngine                    // this tab restarts its nodes with a loaded own engine; Value and Text: its File

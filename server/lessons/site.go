@@ -48,9 +48,8 @@ func Site(ctx context.Context, lessons map[string]lesson.Files, indexHTML string
 		for i, l := range course {
 			files := lessons[l.Name]
 			if lang == texts.English {
-				runs := &lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
-				if momentsFiles[l.Name], err = runs.predictionMoments(ctx); err == nil {
-					err = addPages(ctx, site, runs, indexHTML)
+				if momentsFiles[l.Name], err = Moments(ctx, l, files); err == nil {
+					err = addPages(ctx, site, newLessonRuns(l, files), indexHTML)
 				}
 				if err != nil {
 					return nil, fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
@@ -318,6 +317,10 @@ type lessonRuns struct {
 	runByName map[string]*poster.Run
 }
 
+func newLessonRuns(l *lesson.Lesson, files lesson.Files) *lessonRuns {
+	return &lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
+}
+
 // locateUpTo returns the run of a step, and the places at which the steps of that run occur, up to and including this step.
 func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []lesson.Place, error) {
 	steps := lr.lesson.Steps
@@ -342,18 +345,19 @@ func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []
 	return r, places, nil
 }
 
-// predictionMoments returns the content of lesson.MomentsFile: the run and the time of each Predict step.
-func (lr *lessonRuns) predictionMoments(ctx context.Context) (moments string, err error) {
-	for i, step := range lr.lesson.Steps {
-		if step.Kind != lesson.Predict {
+// Moments plays the runs of a lesson, and returns the content of its lesson.MomentsFile.
+func Moments(ctx context.Context, l *lesson.Lesson, files lesson.Files) (moments string, err error) {
+	steps, runs := l.Steps, newLessonRuns(l, files)
+	for i, step := range steps {
+		if isLastOfRun := i+1 == len(steps) || steps[i+1].Run != step.Run; !isLastOfRun {
 			continue
 		}
-		_, places, err := lr.locateUpTo(ctx, i)
+		_, places, err := runs.locateUpTo(ctx, i)
 		if err != nil {
 			return "", err
 		}
-		if len(places) > 0 {
-			moments += step.Run + " " + scenario.FormatSpan(places[len(places)-1].Start) + "\n"
+		for _, place := range places {
+			moments += step.Run + " " + scenario.FormatSpan(place.Start) + " " + scenario.FormatSpan(place.End) + "\n"
 		}
 	}
 	return moments, nil

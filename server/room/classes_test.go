@@ -121,12 +121,16 @@ type school struct {
 
 	at    consensus.Time // where the World is,
 	run   uint32         // in this run,
+	step  uint32         // with this text,
 	since RealTime       // since this moment
 }
 
-// waitMax is how long the World stands still at most: once until a page asks the question of the lesson, and once until
-// the members have answered. That is also enough for all tabs of own engines.
-const waitMax = 2*frame.AnswerMillisMax*Millisecond + 2*Second
+// readingMillis is how long a class reads a text of its lesson.
+const readingMillis = 3000
+
+// waitMax is how long the World stands still at most after a text: while the class reads it, until a page asks the
+// question of the lesson, and until the members have answered. That is also enough for all tabs of own engines.
+const waitMax = (readingMillis+2*frame.AnswerMillisMax)*Millisecond + 2*Second
 
 // pupil is a member, or somebody who will be one. The first two are teachers.
 type pupil struct {
@@ -292,9 +296,10 @@ func (s *school) do(d deed) {
 		s.says("%s gives %v to %s", teacher.name, node, p.name)
 		teacher.ask(frame.Conduct{Verb: frame.GiveSeat, Node: node, Member: p.joined.Member})
 	case 29:
-		s.says("%s expects a question in %d ms, and asks that of step %d", teacher.name, d.how/10, d.how%9)
-		teacher.conduct(frame.ExpectQuestion, 0, uint64(s.room.world.Now()+consensus.Time(d.how/10)*consensus.Millisecond))
-		teacher.conduct(frame.AskQuestion, 0, uint64(d.how%9))
+		s.says("%s expects a question in %d ms, and asks or shows step %d", teacher.name, d.how/10, d.how%9)
+		teacher.conduct(frame.ExpectStep, 0, uint64(s.room.world.Now()+consensus.Time(d.how/10)*consensus.Millisecond))
+		verb := []frame.Verb{frame.AskQuestion, frame.ShowStep}[d.how%2]
+		teacher.ask(frame.Conduct{Verb: verb, Value: uint64(d.how % 9), Millis: readingMillis})
 	}
 }
 
@@ -351,7 +356,7 @@ func (s *school) passes(real RealTime) {
 	}
 }
 
-// asks does what a teacher's page does in a lesson: it asks each question when the run has come to it, and says when the
+// asks does what a teacher's page does in a lesson: it shows a text and asks a question when the run has come to it, and says when the
 // next one comes.
 func (s *school) asks(p *pupil) {
 	if p.room.Lesson == "" || p.asked.Mode == frame.AsksNever || p.run != p.room.RunNumber || p.room.State == frame.Lobby {
@@ -364,11 +369,12 @@ func (s *school) asks(p *pupil) {
 			break
 		}
 		p.posed, due = next, 0
+		p.ask(frame.Conduct{Verb: frame.ShowStep, Value: uint64(next), Millis: readingMillis})
 		p.conduct(frame.AskQuestion, 0, uint64(next))
 	}
 	if due != p.due {
 		p.due = due
-		p.conduct(frame.ExpectQuestion, 0, uint64(due))
+		p.conduct(frame.ExpectStep, 0, uint64(due))
 	}
 }
 
@@ -393,8 +399,9 @@ func (s *school) answers(p *pupil) {
 // moves checks that the World does not stand still for too long.
 func (s *school) moves() {
 	r := s.room
-	if at := r.world.Now(); r.state != frame.Playing || r.unattended || r.runIsOver() || r.world.Idle() || at != s.at || r.number != s.run {
-		s.at, s.run, s.since = at, r.number, s.now
+	hasMoved := r.world.Now() != s.at || r.number != s.run || r.questions.lessonStep != s.step
+	if hasMoved || !r.isRunning() || r.runIsOver() || r.world.Idle() {
+		s.at, s.run, s.step, s.since = r.world.Now(), r.number, r.questions.lessonStep, s.now
 	}
 	if s.now > s.since+waitMax {
 		s.Errorf("the World has stood still at %v for %v ms: %+v, out is %+v, %+v wait", s.at, (s.now-s.since)/Millisecond, r.questions, r.currentWork, r.pendingOps)

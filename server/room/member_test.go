@@ -242,9 +242,10 @@ func TestANewRunForgivesOneMissedQuestion(t *testing.T) {
 
 func TestTheRunDoesNotWaitForAQuestionInItsPast(t *testing.T) {
 	l, ada, _, _ := lessonRoom(t)
-	ada.conduct(frame.ExpectQuestion, 0, 1)
-	if l.until(Second); ada.asked.MillisLeft != 0 {
-		t.Errorf("the room waits for %d ms", ada.asked.MillisLeft)
+	l.until(Second)
+	ada.conduct(frame.ExpectStep, 0, 1)
+	if l.until(Second); ada.asked.LessonWait != frame.NoLessonWait {
+		t.Errorf("the room waits: %+v", ada.asked)
 	}
 }
 

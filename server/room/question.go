@@ -22,7 +22,9 @@ import (
 type questions struct {
 	list           []question
 	lastNumber     uint32          // of the latest question
-	lessonStopTime consensus.Time  // the World waits at this moment for the next question of the lesson; 0: there is none
+	lessonStopTime consensus.Time  // the World waits at this moment for the next step of the lesson; 0: there is none
+	lessonStep     uint32          // the last step of the lesson that was shown
+	readingUntil   RealTime        // until then the members read the text of that step; 0: they do not
 	deadline       RealTime        // when the World continues without answers; 0: it is not waiting
 	quietUntil     RealTime        // until then there are no questions about log entries, which can be very frequent
 	roles          [NodesMax]uint8 // the present role of each node, by NodeID-1
@@ -261,31 +263,6 @@ func (r *Room) addQuestion(q question) {
 	questions.changed = true
 }
 
-// The largest number of answers of a question in a lesson, and the largest number of a step.
-const lessonAnswersMax, lessonStepMax = 4, 99
-
-// askLessonQuestion asks the question of a step of the lesson. It is asked once, though the pages of several owners
-// may want it.
-func (r *Room) askLessonQuestion(step uint64) error {
-	switch {
-	case r.questionMode == frame.AsksNever:
-		return errors.New("the room asks no questions now")
-	case r.lesson == "" || step < 1 || step > lessonStepMax:
-		return errors.New("the room runs no lesson with this step")
-	}
-	for i := range r.questions.list {
-		if q := &r.questions.list[i]; q.Kind == frame.QuestionFromLesson && uint64(q.Index) >= step {
-			return nil
-		}
-	}
-	if r.awaitsLessonQuestion() {
-		r.questions.lessonStopTime, r.questions.deadline = 0, 0 // people have the whole time for their answers
-	}
-	q := frame.Question{Kind: frame.QuestionFromLesson, Index: consensus.Index(step)}
-	r.addQuestion(question{Question: q, Before: r.world.Now()})
-	return nil
-}
-
 // isValidChoice reports whether a choice is an answer to a question.
 func (r *Room) isValidChoice(q *question, c frame.Choice) bool {
 	switch q.Kind {
@@ -364,8 +341,8 @@ func (r *Room) runToTarget(now RealTime) bool {
 // questionsFor returns the questions as a member sees them. While a question is open, the answers of others are secret.
 func (r *Room) questionsFor(m *member) frame.Questions {
 	r.dirty = true // what members have seen must be stored
-	f := frame.Questions{Mode: r.questionMode, IsTraitor: r.isTraitor(m)}
-	if r.questions.deadline != 0 {
+	f := frame.Questions{Mode: r.questionMode, IsTraitor: r.isTraitor(m), LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait()}
+	if r.questions.deadline != 0 && f.LessonWait == frame.NoLessonWait {
 		f.MillisLeft = uint32(max(r.questions.deadline-r.now, 0) / Millisecond)
 	}
 	for _, q := range r.questions.list {

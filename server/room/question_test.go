@@ -44,7 +44,7 @@ func (l *lab) answer(tabs []*tab, c frame.Choice, viewers []*tab, leader frame.C
 func (l *lab) waits(x *tab) {
 	l.t.Helper()
 	for range 400 {
-		if l.until(50 * Millisecond); x.asked.MillisLeft > 0 {
+		if l.until(50 * Millisecond); x.asked.MillisLeft > 0 || x.asked.LessonWait == frame.WaitsForPage {
 			return
 		}
 	}
@@ -283,7 +283,7 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.ask(frame.Load{Script: "nodes 5\nat 500ms crash n3\n", Lesson: "leader-crash"})
 	due := 500 * consensus.Millisecond
-	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
+	ada.conduct(frame.ExpectStep, 0, uint64(due))
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 	ada.conduct(frame.Play, 0, 0)
 	stands := func(span RealTime) {
@@ -303,7 +303,7 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	stands(15 * Second) // nobody has answered
 	q := fay.openQuestion(frame.QuestionFromLesson, 0)
 	due += consensus.Second
-	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
+	ada.conduct(frame.ExpectStep, 0, uint64(due))
 	fay.ask(frame.Choose{Question: q.Number, Choice: 1})
 	stands(15 * Second)
 	if l.until(10 * Second); l.room.world.Now() == due {

@@ -43,6 +43,8 @@ type roomRecord struct {
 	LastQuestion uint32
 	QuestionDue  consensus.Time // questions.lessonStopTime
 	AnswerTime   RealTime       // the time that is left for answers
+	LessonStep   uint32
+	ReadingTime  RealTime // the time that is left for reading; 0: nobody reads
 }
 
 // memberRecord is the stored part of a member.
@@ -119,7 +121,10 @@ func (r *Room) makeRecord() *roomRecord {
 		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.hurryEnabled,
 		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,
 		Asking: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
-		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0),
+		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
+	}
+	if r.isReading() {
+		rec.ReadingTime = max(q.readingUntil-r.now, 1)
 	}
 	if r.hasOwnEngines() {
 		rec.Tape = r.tape.deflated.Bytes()

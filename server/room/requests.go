@@ -2,7 +2,6 @@ package room
 
 import (
 	"errors"
-	"math"
 	"slices"
 	"strconv"
 
@@ -62,11 +61,10 @@ func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.C
 		r.rights = frame.Rights(request.Value)
 	case frame.AskQuestion:
 		return r.askLessonQuestion(request.Value)
-	case frame.ExpectQuestion:
-		// The time 0 cancels the stop for a question. A time in the past is ignored.
-		if at := consensus.Time(min(request.Value, math.MaxInt64)); at == 0 || at > r.world.Now() {
-			r.questions.lessonStopTime = at
-		}
+	case frame.ShowStep:
+		return r.showLessonStep(request.Value, RealTime(request.Millis)*Millisecond)
+	case frame.ExpectStep:
+		r.expectLessonStep(request.Value)
 	case frame.SetQuestionMode:
 		if request.Value > uint64(frame.AsksAndAppliesAnswers) {
 			return errors.New("a room cannot ask like that")
@@ -110,6 +108,7 @@ func (r *Room) controlTime(verb frame.Verb) error {
 	r.stepping = false
 	if verb != frame.Pause {
 		r.closeQuestions()
+		r.endReading()
 	}
 	switch verb {
 	case frame.Play:

@@ -48,6 +48,7 @@ func (rec *roomRecord) resetRun(scriptActions int) {
 	rec.Actions, rec.Tape = nil, nil
 	rec.Questions, rec.LastQuestion = nil, 0
 	rec.QuestionDue, rec.AnswerTime = 0, 0
+	rec.LessonStep, rec.ReadingTime = 0, 0
 	for i := range rec.Seats {
 		rec.Seats[i].Own = ownSeat{}
 	}
@@ -205,7 +206,10 @@ func (r *Room) restoreQuestions(rec *roomRecord) {
 	q := &r.questions
 	r.questionMode = rec.Asking
 	q.list, q.lastNumber = rec.Questions, rec.LastQuestion
-	q.lessonStopTime = rec.QuestionDue
+	q.lessonStopTime, q.lessonStep = rec.QuestionDue, rec.LessonStep
+	if rec.ReadingTime > 0 {
+		q.readingUntil = r.now + rec.ReadingTime
+	}
 	if rec.AnswerTime > 0 {
 		q.deadline = r.now + rec.AnswerTime
 	}

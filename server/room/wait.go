@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -9,9 +10,9 @@ import (
 	"parley/server/limit"
 )
 
-// When the World waits, everybody in the room waits with it. It waits for tabs that run a node, and for members who
-// were asked a question. Both kinds of wait end at waitDeadline. For a question, the World first runs up to
-// questionStopTime. Then the time for the answers begins (updateAnswerTimer).
+// When the World waits, everybody in the room waits with it. It waits for tabs that run a node, for members who
+// were asked a question, and for a lesson (lesson.go). Each wait ends at waitDeadline. For a question, the World first runs
+// up to questionStopTime. Then the time for the answers begins (updateAnswerTimer).
 
 // freeWait is the part of each wait for a tab that costs no credit. The room has a credit of milliseconds for longer
 // waits, which comes back slowly. So a slow tab cannot slow down the run for long.
@@ -42,13 +43,16 @@ func (r *Room) waitDeadline() RealTime {
 		}
 		return 0
 	}
+	if r.isReading() {
+		return r.readingDeadline()
+	}
 	return r.questionDeadline()
 }
 
 // questionDeadline returns until when the World waits for the answers of members, or 0 if it does not.
 func (r *Room) questionDeadline() (until RealTime) {
 	questions := &r.questions
-	if questions.deadline == 0 || r.awaitsLessonQuestion() {
+	if questions.deadline == 0 || r.awaitsLessonStep() {
 		return questions.deadline
 	}
 	allExcused := true
@@ -94,19 +98,16 @@ func (r *Room) chargeWait(now RealTime, t *task) {
 	}
 }
 
-// questionStopTime returns the virtual time at which the World stops for a question. There it waits for the answers of
-// members, or until a page has asked the next question of the lesson.
+// questionStopTime returns the virtual time at which the World stops for people. There it waits for the answers of
+// members, for the next step of the lesson, or while the members read.
 func (r *Room) questionStopTime() consensus.Time {
+	if r.isReading() {
+		return r.world.Now()
+	}
 	questions := &r.questions
-	stop := consensus.Time(math.MaxInt64)
-	if r.questionMode < frame.AsksAndWaits {
-		return stop
-	}
-	if questions.lessonStopTime > 0 {
-		stop = questions.lessonStopTime
-	}
+	stop := cmp.Or(questions.lessonStopTime, math.MaxInt64)
 	for i := range questions.list {
-		if q := &questions.list[i]; q.Open {
+		if q := &questions.list[i]; q.Open && r.questionMode >= frame.AsksAndWaits {
 			stop = min(stop, q.Before)
 		}
 	}
@@ -120,12 +121,6 @@ func (r *Room) clampToQuestion(t consensus.Time) consensus.Time {
 		stop = r.game.Until
 	}
 	return min(t, max(stop, r.world.Now()))
-}
-
-// awaitsLessonQuestion reports whether the run has come to a question of the lesson that no page has asked yet.
-func (r *Room) awaitsLessonQuestion() bool {
-	questions := &r.questions
-	return r.questionMode >= frame.AsksAndWaits && questions.lessonStopTime > 0 && r.world.Now() >= questions.lessonStopTime
 }
 
 // isAwaited reports whether the World waits for a member's answer.
@@ -148,14 +143,22 @@ func (r *Room) isAddressedTo(q *question, m *member) bool {
 }
 
 // updateAnswerTimer starts the time for answers when the World stops at a question. It lets the World continue when all
-// have answered or the time is up.
+// have answered, or when the time for answers or for reading is up.
 func (r *Room) updateAnswerTimer(now RealTime) {
-	if r.unattended {
+	if until := r.readingDeadline(); until != 0 && now >= until {
+		r.endReading()
+	}
+	if r.unattended || r.isReading() {
 		return
 	}
 	questions := &r.questions
 	isAtQuestion := r.world.Now() >= r.questionStopTime()
 	switch {
+	case r.awaitsLessonStep() && questions.deadline == 0:
+		if r.currentWork == nil && !r.stoppedMidway { // the page needs all events of this moment to find the step
+			r.requestFlush(nil)
+			r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
+		}
 	case isAtQuestion && questions.deadline == 0:
 		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
 	case !isAtQuestion && questions.deadline != 0:
@@ -202,7 +205,7 @@ func (r *Room) closeQuestions() {
 	for i := range questions.list {
 		questions.list[i].Open = false
 	}
-	if r.awaitsLessonQuestion() {
+	if r.awaitsLessonStep() {
 		questions.lessonStopTime = 0
 	}
 	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers

@@ -19,7 +19,7 @@ func TestNobodyAsksTheQuestionOfTheLesson(t *testing.T) {
 		ada := tabs[0]
 		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
-		ada.conduct(frame.ExpectQuestion, 0, uint64(due))
+		ada.conduct(frame.ExpectStep, 0, uint64(due))
 		ada.conduct(frame.Play, 0, 0)
 		l.until(5 * Minute)
 		if at := l.room.world.Now(); at < 300*consensus.Millisecond {
@@ -73,7 +73,7 @@ func TestAQuestionSurvivesARestart(t *testing.T) {
 	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
 	due := 100 * consensus.Millisecond
-	ada.conduct(frame.ExpectQuestion, 0, uint64(due))
+	ada.conduct(frame.ExpectStep, 0, uint64(due))
 	ada.conduct(frame.Play, 0, 0)
 	l.waits(ada)
 	ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
@@ -112,7 +112,7 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 	for run := range 2 {
 		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
-		ada.conduct(frame.ExpectQuestion, 0, uint64(100*consensus.Millisecond))
+		ada.conduct(frame.ExpectStep, 0, uint64(100*consensus.Millisecond))
 		ada.conduct(frame.Play, 0, 0)
 		l.waits(ada)
 		ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
@@ -120,7 +120,7 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 			t.Fatalf("in run %d, the World did not wait for the class: it is at %v", run+1, l.room.world.Now())
 		}
 		l.until(10 * Second) // nobody answers
-		ada.conduct(frame.ExpectQuestion, 0, uint64(l.room.world.Now()+20*consensus.Millisecond))
+		ada.conduct(frame.ExpectStep, 0, uint64(l.room.world.Now()+20*consensus.Millisecond))
 		l.waits(ada)
 		ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 4})
 		l.until(3 * Second)
@@ -237,7 +237,7 @@ func TestTheTimeForAnswersPassesWhileSomebodyIsThere(t *testing.T) {
 	}
 }
 
-// The World stops for the next question of a lesson only if the room waits for answers, and the page still expects it.
+// The World stops for the next step of a lesson while the page expects it, however the room asks questions.
 func TestWhenTheWorldStopsForALesson(t *testing.T) {
 	const due = 900 * consensus.Millisecond
 	for name, c := range map[string]struct {
@@ -246,11 +246,11 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 	}{
 		"it is expected":                 {frame.Conduct{Verb: frame.Play}, true},
 		"an earlier question is asked":   {frame.Conduct{Verb: frame.AskQuestion, Value: 1}, true},
-		"it is no longer expected":       {frame.Conduct{Verb: frame.ExpectQuestion}, false},
-		"the room asks without stopping": {frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksWithoutWaiting)}, false},
+		"it is no longer expected":       {frame.Conduct{Verb: frame.ExpectStep}, false},
+		"the room asks without stopping": {frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksWithoutWaiting)}, true},
 	} {
 		l, ada, fay, gil := lessonRoom(t)
-		ada.conduct(frame.ExpectQuestion, 0, uint64(due))
+		ada.conduct(frame.ExpectStep, 0, uint64(due))
 		ada.ask(c.then)
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		l.until(Second / 2)

@@ -64,8 +64,7 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 // what the member can do.
 func (c *Card) fillClass(p *page.Page, r *live.Room) {
 	role, q := r.Role(), r.ShownQuestion()
-	// The teacher's card keeps an outdated question, because the teacher reads the lesson below the cluster.
-	if q != nil && (role == live.RoleTeacher || !p.IsQuestionOutdated(q)) {
+	if q != nil && (hasLessonCaption(p, r) || !p.YieldsToLessonText(q)) {
 		c.ContentKey = strconv.Itoa(int(q.Number)) + strconv.FormatBool(q.Open)
 		c.fillRoomQuestion(p, r, q)
 	} else if status := p.LessonStatus(); status != "" {
@@ -78,6 +77,11 @@ func (c *Card) fillClass(p *page.Page, r *live.Room) {
 	} else if !p.IsLessonRunning() && !owesAnswer(r, q) {
 		c.addMemberActions(p, r)
 	}
+}
+
+// hasLessonCaption reports whether the text of a lesson stands below the cluster. Otherwise the card has to show it.
+func hasLessonCaption(p *page.Page, r *live.Room) bool {
+	return r.Role() == live.RoleTeacher && !p.Narrow
 }
 
 // owesAnswer reports whether q is open and this member has not answered it. q may be nil.
@@ -106,8 +110,7 @@ func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
-	hasCaption := r.Role() == live.RoleTeacher && !p.Narrow && r.Questions.MillisLeft > 0 // then the story stands below the cluster
-	if story := p.QuestionStory(q); story != "" && !hasCaption {
+	if story := p.QuestionStory(q); story != "" && (!hasLessonCaption(p, r) || story != p.LessonStatus()) {
 		c.addParagraph(story)
 	}
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))

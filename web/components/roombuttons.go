@@ -32,6 +32,9 @@ func playButtons(r *live.Room) []Button {
 		if r.Questions.MillisLeft > 0 {
 			return []Button{roomButton("go-on", "main", play, "n", strconv.Itoa(r.SecondsLeft()))}
 		}
+		if r.WaitsForLesson() {
+			return []Button{roomButton("pause", "", pause), roomButton("read-on", "main", play)}
+		}
 		return []Button{roomButton("pause", "", pause), roomButton("step", "", step)}
 	case frame.Paused:
 		return []Button{roomButton("play", "main", play), roomButton("step", "", step)}

@@ -28,24 +28,23 @@ func (f Files) Languages() (codes []string) {
 // line. Authors do not write it.
 const NextFile = "next"
 
-// MomentsFile is the file of a bundle that holds the time of each question, as long as the reader does not change
-// the run. Each line has the name of a run and a time. Authors do not write it.
+// MomentsFile is the file of a bundle that holds the times of the steps, as long as the reader does not change the run.
+// Each line has the name of a run, and the Start and End of a step's Place. Authors do not write it.
 const MomentsFile = "moments"
 
-// Moments returns the time at which each Predict step begins, and 0 for all other steps.
-func (f Files) Moments(steps []Step) []consensus.Time {
-	times := make([]consensus.Time, len(steps))
-	lines := strings.Split(f[MomentsFile], "\n")
-	for i := range steps {
-		for n, line := range lines {
-			if span, found := strings.CutPrefix(line, steps[i].Run+" "); found && steps[i].Kind == Predict {
-				times[i], _ = scenario.ParseSpan(span)
-				lines[n] = "" // each line belongs to one step
-				break
-			}
+// Span is the Start and End of a Place.
+type Span struct{ Start, End consensus.Time }
+
+// Moments returns the spans of the steps of a run, as far as the unchanged run reaches them.
+func (f Files) Moments(run string) (spans []Span) {
+	for line := range strings.Lines(f[MomentsFile]) {
+		if words := strings.Fields(line); len(words) == 3 && words[0] == run {
+			start, _ := scenario.ParseSpan(words[1])
+			end, _ := scenario.ParseSpan(words[2])
+			spans = append(spans, Span{start, end})
 		}
 	}
-	return times
+	return spans
 }
 
 // fileHeaderPrefix begins the line before each file in a bundle.

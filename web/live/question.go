@@ -97,6 +97,19 @@ func takesPrecedence(q, other *frame.Question) bool {
 	return q.Number > other.Number
 }
 
+// LastAskedStep returns the last step of the lesson whose question the room has asked, from 1, or 0 if there is none.
+func (r *Room) LastAskedStep() (step int) {
+	for i := range r.Questions.List {
+		if q := &r.Questions.List[i]; q.Kind == frame.QuestionFromLesson {
+			step = max(step, int(q.Index))
+		}
+	}
+	return step
+}
+
+// WaitsForLesson reports whether the run stands still at a text of its lesson.
+func (r *Room) WaitsForLesson() bool { return r.Questions.LessonWait != frame.NoLessonWait }
+
 // AnswerQuestion answers the question that is shown.
 func (r *Room) AnswerQuestion(c frame.Choice) {
 	if q := r.ShownQuestion(); q != nil && q.Open && r.IsConnected() {

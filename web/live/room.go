@@ -217,7 +217,7 @@ func (r *Room) handleRoom(f frame.Room) {
 	before, isFirstState := r.Status, !r.Synced
 	r.Status, r.Synced = f, true
 	if !isFirstState && f.RunNumber != before.RunNumber {
-		r.Questions.List = nil // the questions belong to the previous run
+		r.Questions = frame.Questions{Mode: r.Questions.Mode} // the rest belongs to the previous run
 	}
 	r.replayPending = f.Game == frame.GameOver && (r.replayPending || before.Game.IsSecret())
 	if r.hasLostOwner(before.Members) {

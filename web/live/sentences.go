@@ -128,6 +128,8 @@ func (r *Room) StatusText() string {
 		return texts.Get("room.over")
 	case r.Questions.MillisLeft > 0:
 		return texts.Get("room.waits")
+	case r.WaitsForLesson():
+		return texts.Get("room.reads")
 	}
 	return texts.Get("room.playing", "speed", view.SpeedOf(r.Status.Pace).String())
 }

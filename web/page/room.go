@@ -19,7 +19,8 @@ type roomMode struct {
 	page            *Page
 	ownNodeSelected bool // this tab's node has already been selected automatically
 	keepsScreenOn   bool
-	isLeaving       bool // the page waits for a link with which the member continues alone
+	isLeaving       bool   // the page waits for a link with which the member continues alone
+	openedRun       uint32 // the number of the run whose events the page has; the relay announces the next one earlier
 
 	lesson roomLesson
 	engine roomEngine

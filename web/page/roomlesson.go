@@ -14,61 +14,63 @@ import (
 	"parley/web/view"
 )
 
-// A room can run a lesson. Each page then shows the text of a step as soon as the run reaches it. A step begins when a
-// fact about the run becomes true.
+// A room can run a lesson. A step begins when a fact about the run becomes true. The page of an owner then has the
+// relay show the step (roomlead.go), and each page finds its text in the lesson.
 
 // LessonTitle is a lesson that a room can run. Part is one of lesson.Parts.
 type LessonTitle struct{ Name, Part, Title string }
 
 // lessonRun is one run of a lesson. A lesson with several runs begins with the first, and an owner starts the next.
 type lessonRun struct {
-	name          string   // the lesson, followed by its run if that is not the first: "cache/raft"
-	title         string   // of the lesson, in the language of the page
-	runNames      []string // the names of the lesson's runs, in order
-	runIndex      int
-	scriptEnd     consensus.Time
-	steps         []lesson.Step    // the steps of this run
-	questionTimes []consensus.Time // by step: when its question comes in the unchanged run; 0 if it has none
+	name      string   // the lesson, followed by its run if that is not the first: "cache/raft"
+	title     string   // of the lesson, in the language of the page
+	runNames  []string // the names of the lesson's runs, in order
+	runIndex  int
+	scriptEnd consensus.Time
+	steps     []lesson.Step // the steps of this run
+	spans     []lesson.Span // by step: when it comes in the unchanged run
 }
 
 // roomLesson is the progress of the lesson that explains the run of a room.
 type roomLesson struct {
 	lessonRun
-	stepsReached         int
-	headsSinceSearch     int            // the number of frame.Head frames since the last search for a step
-	headsForReading      int            // how many more such frames to wait, so that people can read the last text
-	showsLogs            bool           // the current step shows the logs
-	stepText             string         // the text of the last step that was reached
-	lastOutdatedQuestion uint32         // the number of the last question that was closed before the latest step
-	lastPosedStep        int            // the last step whose question this owner's page has asked, from 1
-	questionDue          consensus.Time // when the relay expects the next question; 0: it expects none
+	places               []lesson.Place // of the steps that the run had reached at the last search
+	framesSinceSearch    int            // the number of frames from the relay since that search
+	shownStep            int            // the step whose text is shown, from 1; 0: none
+	stepText             string
+	showsLogs            bool   // that step shows the logs
+	lastOutdatedQuestion uint32 // the number of the last question that was closed before that step
+	leading              lessonLeading
 }
 
-// headsPerSearch is the number of frame.Head frames between two searches for a step, which is about one second. After a new
-// text, the page waits one more such frame for each byte of the text, so that people can read it.
-const headsPerSearch = 16
+// framesPerSearch is the number of frames between two searches for steps, which is about one second.
+const framesPerSearch = 16
 
-// updateLesson updates the lesson after a frame. Until the first step is reached, it searches after every frame.
+// updateLesson updates the lesson after a frame. f is nil when the lesson has just been fetched.
 func (mode *roomMode) updateLesson(f frame.Frame) {
-	progress, name := &mode.lesson, mode.room.Status.Lesson
+	progress, room := &mode.lesson, mode.room
+	if room.Status.Lesson != progress.name {
+		mode.switchLesson(room.Status.Lesson)
+	}
 	switch f.(type) {
 	case frame.Opened:
 		*progress = roomLesson{lessonRun: progress.lessonRun}
-	case frame.Head:
-		progress.headsSinceSearch++
-	}
-	if name != progress.name {
-		mode.switchLesson(name)
-	}
-	switch f.(type) {
-	case frame.Head, frame.Questions:
-		if mode.room.Phase == player.Running && mode.room.IsOwner() && mode.room.Questions.Mode != frame.AsksNever {
-			mode.poseQuestions()
+		mode.openedRun = room.Status.RunNumber
+	case frame.Joined: // requests may have been lost with the last connection
+		progress.leading = lessonLeading{}
+	case frame.Head, frame.Questions, nil:
+		progress.framesSinceSearch++
+		hasRun := room.Phase == player.Running && mode.openedRun == room.Status.RunNumber
+		if len(progress.steps) == 0 || !hasRun {
+			return
 		}
-	}
-	isSearchDue := progress.stepsReached == 0 || progress.headsSinceSearch >= headsPerSearch+progress.headsForReading
-	if isSearchDue && progress.stepsReached < len(progress.steps) {
-		progress.showReachedStep(mode.room)
+		lacksText := progress.shownStep < max(1, int(room.Questions.LessonStep))
+		if room.IsOwner() || lacksText || progress.framesSinceSearch >= framesPerSearch {
+			progress.findSteps(room)
+		}
+		if room.IsOwner() && room.IsConnected() {
+			mode.leadLesson()
+		}
 	}
 }
 
@@ -87,25 +89,37 @@ func (mode *roomMode) switchLesson(name string) {
 	})
 }
 
-// showReachedStep shows the next step that the run has reached. A page that joined late skips to the latest step.
-func (l *roomLesson) showReachedStep(r *live.Room) {
-	isCatchingUp := false
-	if l.stepsReached == 0 { // several steps can begin at the first moment, and then nobody is late
-		places, _ := lesson.Locate(l.steps, &r.Sides[0].Run, r.Sides[0].Head.Time)
-		isCatchingUp = len(places) > 0 && places[len(places)-1].End > places[0].End
+// findSteps locates the steps that the run has reached, and shows the one that the relay shows. It shows a later one if
+// the run has passed that, which happens while no owner is there.
+func (l *roomLesson) findSteps(r *live.Room) {
+	side := r.Sides[0]
+	l.framesSinceSearch = 0
+	if len(l.places) < len(l.steps) {
+		l.places, _ = lesson.Locate(l.steps, &side.Run, side.Head.Time)
 	}
-	l.headsSinceSearch, l.headsForReading = 0, 0
-	for l.stepsReached < len(l.steps) && l.tryNextStep(&r.Sides[0].Run, r.Sides[0].Head) {
-		l.headsForReading = len(l.stepText)
-		for i := range r.Questions.List {
-			if q := &r.Questions.List[i]; !q.Open {
-				l.lastOutdatedQuestion = max(l.lastOutdatedQuestion, q.Number)
-			}
-		}
-		if !isCatchingUp {
-			return
+	step := min(max(1, int(r.Questions.LessonStep), l.passedSteps(side.Head.Time)), len(l.places))
+	if step <= l.shownStep {
+		return
+	}
+	l.shownStep, l.stepText = step, l.textToRead(r, step)
+	for i := range step {
+		if parts := l.steps[i].VisibleParts; parts != nil {
+			l.showsLogs = slices.Contains(parts, "logs")
 		}
 	}
+	for i := range r.Questions.List {
+		if q := &r.Questions.List[i]; !q.Open {
+			l.lastOutdatedQuestion = max(l.lastOutdatedQuestion, q.Number)
+		}
+	}
+}
+
+// passedSteps returns the number of steps that have ended before now.
+func (l *roomLesson) passedSteps(now consensus.Time) (count int) {
+	for count < len(l.places) && stopTime(l.places[count].End) < now {
+		count++
+	}
+	return count
 }
 
 // parseLessonBundle parses the bundled files of a lesson. plan is nil if they hold no lesson.
@@ -132,7 +146,7 @@ func (p *Page) fetchLessonRun(name string, done func(found lessonRun, script, wh
 		}
 		found := selectLessonRun(plan, run)
 		found.name, found.title = name, plan.Text.Title
-		found.questionTimes = files.Moments(found.steps)
+		found.spans = files.Moments(found.runNames[found.runIndex])
 		script := files[found.runNames[found.runIndex]+".txt"]
 		found.scriptEnd = lesson.ScriptLength(script)
 		done(found, script, "")
@@ -155,9 +169,9 @@ func selectLessonRun(plan *lesson.Lesson, runName string) (found lessonRun) {
 	return found
 }
 
-// hasMoreSteps reports whether the lesson has steps that the run has not reached.
+// hasMoreSteps reports whether the lesson has steps that were not shown yet.
 func (l *roomLesson) hasMoreSteps() bool {
-	return l.name != "" && (len(l.steps) == 0 || l.stepsReached < len(l.steps))
+	return l.name != "" && (len(l.steps) == 0 || l.shownStep < len(l.steps))
 }
 
 // NextRunNumber returns the number of the lesson's next run, counted from 1, and the number of its runs. Both are 0 if there
@@ -183,20 +197,15 @@ func (p *Page) startNextRun() {
 	}
 }
 
-// tryNextStep moves to the next step if the run has reached it, and reports whether it did. A step with a question counts
-// as reached when the run has shown the answer.
-func (l *roomLesson) tryNextStep(run *view.Run, head frame.Head) bool {
-	places, _ := lesson.Locate(l.steps[:l.stepsReached+1], run, head.Time)
-	if len(places) <= l.stepsReached {
-		return false
+// textToRead returns the text of a step that the run has reached, counted from 1. For a step with a question, that is
+// the question with its answer. If the room has not asked the question, its story comes first.
+func (l *roomLesson) textToRead(r *live.Room, step int) string {
+	run, kind := &r.Sides[0].Run, l.steps[step-1].Kind
+	text := l.textOfStep(run, l.places, step-1, kind == lesson.Predict || kind == lesson.Decide)
+	if kind == lesson.Predict && r.LastAskedStep() < step {
+		return texts.Join(l.textOfStep(run, l.places, step-1, false /* revealed */), text)
 	}
-	step := &l.steps[l.stepsReached]
-	l.stepText = l.textOfStep(run, places, l.stepsReached, step.Kind == lesson.Predict || step.Kind == lesson.Decide)
-	if step.VisibleParts != nil {
-		l.showsLogs = slices.Contains(step.VisibleParts, "logs")
-	}
-	l.stepsReached++
-	return true
+	return text
 }
 
 // textOfStep returns the text of step i as one plain paragraph. That is its story, or its question with the answer if that
@@ -222,23 +231,24 @@ func (l *roomLesson) textOfStep(run *view.Run, places []lesson.Place, i int, rev
 }
 
 // QuestionStory returns the text that leads to an open question of the lesson, and "" for any other question. q may be nil.
-// If the step before tells about the same moment, the story begins with its text.
 func (p *Page) QuestionStory(q *frame.Question) string {
-	mode := p.Mode.(*roomMode)
-	if q == nil || !q.Open || q.Kind != frame.QuestionFromLesson || !mode.hasQuestion(int(q.Index)) {
+	if q == nil || !q.Open || q.Kind != frame.QuestionFromLesson {
 		return ""
 	}
-	l, run, i := &mode.lesson, &mode.room.Sides[0].Run, int(q.Index)-1
-	places := mode.placesUpTo(i + 1)
-	if len(places) <= i { // the events have not arrived yet
+	return p.Mode.(*roomMode).storyOfStep(int(q.Index))
+}
+
+// storyOfStep returns the text that leads to the question of a step, counted from 1. It is "" if the step has no question,
+// or if its events have not arrived yet.
+func (mode *roomMode) storyOfStep(step int) string {
+	if !mode.hasQuestion(step) {
 		return ""
 	}
-	const revealed = false
-	story := l.textOfStep(run, places, i, revealed)
-	if i > 0 && l.steps[i-1].Kind == lesson.Tell && places[i-1].Start == places[i].Start {
-		return texts.Join(l.textOfStep(run, places, i-1, revealed), story)
+	places := mode.placesUpTo(step)
+	if len(places) < step {
+		return ""
 	}
-	return story
+	return mode.lesson.textOfStep(&mode.room.Sides[0].Run, places, step-1, false /* revealed */)
 }
 
 // titleAsSentence adds a full stop to a title, unless the title is empty or a question.
@@ -249,13 +259,17 @@ func titleAsSentence(title string) string {
 	return title + texts.Get("list.stop")
 }
 
-// IsQuestionOutdated reports whether the lesson has reached a new step since a question was closed.
-func (p *Page) IsQuestionOutdated(q *frame.Question) bool {
-	progress := &p.Mode.(*roomMode).lesson
-	if q.Kind == frame.QuestionFromLesson {
-		return !q.Open && progress.stepsReached > int(q.Index)
+// YieldsToLessonText reports whether the text of the lesson is shown in place of a question. That is so if the question was
+// closed before the text came, or if it comes after the text, which the class still reads.
+func (p *Page) YieldsToLessonText(q *frame.Question) bool {
+	mode := p.Mode.(*roomMode)
+	switch {
+	case q.Kind == frame.QuestionFromLesson:
+		return !q.Open && mode.lesson.shownStep > int(q.Index)
+	case q.Open:
+		return mode.room.WaitsForLesson()
 	}
-	return !q.Open && q.Number <= progress.lastOutdatedQuestion
+	return q.Number <= mode.lesson.lastOutdatedQuestion
 }
 
 // ShowsLogs reports whether the current step of the lesson shows the logs.
@@ -267,15 +281,15 @@ func (p *Page) IsLessonRunning() bool {
 	return ok && mode.lesson.hasMoreSteps()
 }
 
-// LessonStatus returns the text of the current step of the room's lesson, or "" if there is none. While the room waits
-// for the answers to a question of the lesson, it returns the story of that question.
+// LessonStatus returns the text of the current step of the room's lesson, or "" if there is none. From a question of the
+// lesson until its answer, it returns the story of that question.
 func (p *Page) LessonStatus() string {
 	mode, ok := p.Mode.(*roomMode)
 	if !ok || mode.room.LooksBack {
 		return ""
 	}
-	if mode.room.Questions.MillisLeft > 0 {
-		return cmp.Or(p.QuestionStory(mode.room.ShownQuestion()), mode.lesson.stepText)
+	if step := mode.room.LastAskedStep(); step > mode.lesson.shownStep {
+		return cmp.Or(mode.storyOfStep(step), mode.lesson.stepText)
 	}
 	return mode.lesson.stepText
 }
@@ -291,7 +305,7 @@ func (p *Page) RunTitle(english string) string {
 // HasPlainLabels reports whether a lesson wants nodes to show their names instead of terms, alone or in a room.
 func (p *Page) HasPlainLabels() bool {
 	if mode, ok := p.Mode.(*roomMode); ok && len(mode.lesson.steps) > 0 {
-		return mode.lesson.steps[max(mode.lesson.stepsReached-1, 0)].Simplified
+		return mode.lesson.steps[max(mode.lesson.shownStep-1, 0)].Simplified
 	}
 	l := p.Lesson()
 	return l != nil && l.HasPlainLabels()
@@ -325,6 +339,7 @@ func (p *Page) loadLesson(name string, playAtOnce bool) {
 		default:
 			r.LoadLesson(name, script)
 			if playAtOnce {
+				r.SendRequest(expectStep(stopTime(0))) // the run waits until this page has found its first step
 				r.SetPlaying(true)
 			}
 		}

@@ -11,9 +11,8 @@ import (
 	"parley/web/texts"
 )
 
-// A room that asks questions also asks those of its lesson. An owner's page notices that the run has reached such a
-// step, and the relay then pauses the World. Each page finds the question in the lesson, and the right answer in the
-// run.
+// A room that asks questions also asks those of its lesson. Each page finds the question in the lesson, and the
+// right answer in the run.
 
 // RoomQuestion returns the text and the options of a question that the room asks. The keys of its options are
 // those of ChoiceKey.
@@ -147,40 +146,4 @@ func (mode *roomMode) placesUpTo(stepCount int) []lesson.Place {
 	steps[stepCount-1].Kind = lesson.Tell // Locate finds such a step without waiting for an answer
 	places, _ := lesson.Locate(steps, &mode.room.Sides[0].Run, mode.room.Sides[0].Head.Time)
 	return places
-}
-
-// poseQuestions asks the questions that the run has reached, and tells the relay when the next one is due. At that time
-// the relay pauses the World and waits for this page, which may be slow.
-func (mode *roomMode) poseQuestions() {
-	nextDue := mode.askReachedQuestions()
-	mode.expectQuestionAt(nextDue)
-}
-
-// askReachedQuestions asks the questions that the run has newly reached. It returns when the next one is due, or 0.
-func (mode *roomMode) askReachedQuestions() (nextDue consensus.Time) {
-	progress := &mode.lesson
-	for stepNumber := max(progress.stepsReached, progress.lastPosedStep) + 1; stepNumber <= len(progress.steps); stepNumber++ {
-		if !mode.hasQuestion(stepNumber) {
-			continue
-		}
-		if len(mode.placesUpTo(stepNumber)) < stepNumber {
-			return progress.questionTimes[stepNumber-1]
-		}
-		progress.lastPosedStep = stepNumber
-		mode.room.SendRequest(frame.Conduct{Verb: frame.AskQuestion, Value: uint64(stepNumber)})
-	}
-	return 0
-}
-
-// expectQuestionAt sends the relay the time of the next question, if that has changed. 0 means that none is due.
-func (mode *roomMode) expectQuestionAt(due consensus.Time) {
-	progress := &mode.lesson
-	now, waitsForAnswers := mode.room.Sides[0].Head.Time, mode.room.Questions.MillisLeft > 0
-	if due < now || due == now && waitsForAnswers { // the question did not come on time: somebody has changed the run
-		due = 0
-	}
-	if due != progress.questionDue {
-		progress.questionDue = due
-		mode.room.SendRequest(frame.Conduct{Verb: frame.ExpectQuestion, Value: uint64(due)})
-	}
 }

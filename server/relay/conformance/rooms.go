@@ -345,7 +345,7 @@ func (c *class) restartInLesson() {
 	c.mustDo(0, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
 	c.mustDo(0, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
 	stopTime := 100 * consensus.Millisecond
-	c.mustDo(0, frame.Conduct{Verb: frame.ExpectQuestion, Value: uint64(stopTime)})
+	c.mustDo(0, frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stopTime)})
 	c.play(consensus.Second)
 	c.waitUntil(0, func(v *bot.View) bool { return v.Head.Time == stopTime })
 	c.mustDo(0, frame.Conduct{Verb: frame.AskQuestion, Value: 3})

@@ -13,33 +13,13 @@ import (
 	"parley/web/page"
 )
 
-// The owner's page asks each question of a lesson when the run reaches it, and not earlier. The pages of the other
-// members show the question and its answer.
+// The pages of the members show a question of the lesson, and later its answer.
 func TestQuestionsOfALessonInARoom(t *testing.T) {
-	owner := newRelay()
-	p, _ := inRoom(t, owner)
-	owner.owns()
-	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "leader-crash") })
-	r := newRelay()
-	r.script, r.room.Lesson = owner.loads[0], "leader-crash"
-	r.room.Seats = make([]frame.Seat, 5)
-	p, _ = inRoom(t, r)
-	r.owns()
-	r.say(frame.Questions{Mode: frame.AsksAndWaits})
-	posed := func() (all []frame.Conduct) {
-		return slices.DeleteFunc(slices.Clone(r.asked), func(c frame.Conduct) bool { return c.Verb != frame.AskQuestion })
-	}
-	for n := 0; len(posed()) == 0; n++ {
-		if r.run(consensus.Millisecond / 2); n > 4000 {
-			t.Fatal("the page asks nothing")
-		}
-	}
-	if due := slices.IndexFunc(r.asked, func(c frame.Conduct) bool { return c.Verb == frame.ExpectQuestion && c.Value == uint64(600*ms) }); due < 0 || r.asked[due+1].Verb != frame.AskQuestion || r.now != 600*ms {
-		t.Errorf("at %d the page has asked for %+v", r.now, r.asked)
-	}
-	step := posed()[0].Value
-	r.change(func(room *frame.Room) { room.Members[r.me-1].Owner = false })
-	asked := frame.Question{Number: 1, Kind: frame.QuestionFromLesson, Index: consensus.Index(step), Open: true}
+	const step = 3
+	r := lessonRelay(t, 0)
+	p, _ := inRoom(t, r)
+	r.run(600 * ms)
+	asked := frame.Question{Number: 1, Kind: frame.QuestionFromLesson, Index: step, Open: true}
 	r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 9_000, List: []frame.Question{asked}})
 	p.play(second / 100)
 	c := p.Screen().Card

@@ -27,13 +27,15 @@ func lessonRelay(t *testing.T, now consensus.Time) *relay {
 	return r
 }
 
-// questionRequests returns what the page has told the relay about the questions of the lesson, and forgets it.
-func (r *relay) questionRequests() (all string) {
+// lessonRequests returns what the page has told the relay about the lesson, and forgets it.
+func (r *relay) lessonRequests() (all string) {
 	for _, c := range r.asked {
 		switch c.Verb {
 		case frame.AskQuestion:
-			all += fmt.Sprint("pose ", c.Value, "; ")
-		case frame.ExpectQuestion:
+			all += fmt.Sprint("ask ", c.Value, "; ")
+		case frame.ShowStep:
+			all += fmt.Sprint("show ", c.Value, "; ")
+		case frame.ExpectStep:
 			all += fmt.Sprint("expect ", consensus.Time(c.Value)/ms*ms, "; ")
 		}
 	}
@@ -41,26 +43,91 @@ func (r *relay) questionRequests() (all string) {
 	return all
 }
 
-func TestOnlyAnOwnerPosesEachQuestionOnce(t *testing.T) {
-	for _, c := range []struct {
-		owner  bool
-		asking frame.QuestionMode
-		want   string
-	}{
-		{true, frame.AsksAndWaits, "expect 600ms; pose 3; expect 1.3s; pose 7; expect 0s; "},
-		{true, frame.AsksNever, ""},
-		{false, frame.AsksAndWaits, ""},
-	} {
-		r := lessonRelay(t, 0)
-		if inRoom(t, r); c.owner {
-			r.owns()
+// followLesson does what the page of an owner tells the relay, until the page expects no more steps. It calls onStop
+// whenever the World waits for the class.
+func (r *relay) followLesson(mode frame.QuestionMode, onStop func(request frame.Conduct)) {
+	state := frame.Questions{Mode: mode}
+	r.say(state)
+	for stopTime := consensus.Time(0); len(r.asked) > 0; {
+		requests := r.asked
+		r.asked = nil
+		for _, c := range requests {
+			switch c.Verb {
+			case frame.ExpectStep:
+				stopTime = consensus.Time(c.Value)
+			case frame.ShowStep:
+				state.LessonStep, state.LessonWait = uint32(c.Value), frame.WaitsForReaders
+				r.say(state)
+				onStop(c)
+			case frame.AskQuestion:
+				state.LessonWait, state.MillisLeft = frame.NoLessonWait, 1000
+				state.List = []frame.Question{{Number: uint32(c.Value), Kind: frame.QuestionFromLesson, Index: consensus.Index(c.Value), Open: true}}
+				r.say(state)
+				onStop(c)
+				state.MillisLeft, state.List[0].Open = 0, false
+			}
 		}
-		r.say(frame.Questions{Mode: c.asking})
-		for range 15 {
-			r.run(100 * ms)
+		if stopTime >= max(r.now, 1) {
+			r.run(stopTime - r.now)
+			state.LessonWait = frame.WaitsForPage
+			r.say(state)
 		}
-		expect(t, fmt.Sprintf("%+v", c), r.questionRequests(), c.want)
 	}
+}
+
+// In each run of each lesson, the World stops at the moment of each text and each question, in their order.
+func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
+	all, _ := allLessons()
+	for name, files := range all {
+		plan, _ := lesson.Parse(name, files, "en")
+		for first, end := 0, 0; first < len(plan.Steps); first = end {
+			run := plan.Steps[first].Run
+			for end < len(plan.Steps) && plan.Steps[end].Run == run {
+				end++
+			}
+			steps := plan.Steps[first:end]
+			for _, mode := range []frame.QuestionMode{frame.AsksNever, frame.AsksAndWaits} {
+				r := newRelay()
+				r.script, r.room.Lesson, r.room.Members[r.me-1].Owner = files[run+".txt"], name+"/"+run, true
+				p, _ := inRoom(t, r)
+				var got, want, texts []string
+				r.followLesson(mode, func(c frame.Conduct) {
+					got = append(got, fmt.Sprint(c.Verb == frame.AskQuestion, c.Value, r.now))
+					text := p.LessonStatus()
+					if c.Verb == frame.ShowStep && (text == "" || slices.Contains(texts, text) || int(c.Millis) < min(60*len(text), frame.ReadingMillisMax)) {
+						t.Errorf("%s shows step %d for %d ms: %q", r.room.Lesson, c.Value, c.Millis, text)
+					}
+					texts = append(texts, text)
+				})
+				places, _ := lesson.Locate(steps, &p.Side().Run, r.now)
+				for i, place := range places {
+					if steps[i].Kind == lesson.Predict && mode != frame.AsksNever {
+						want = append(want, fmt.Sprint(true, i+1, max(place.Start, 1)))
+					}
+					want = append(want, fmt.Sprint(false, i+1, max(place.End, 1)))
+				}
+				if !slices.Equal(got, want) || p.IsLessonRunning() {
+					t.Errorf("%s, mode %d: the stops are %q, want %q for %d steps", r.room.Lesson, mode, got, want, len(steps))
+				}
+			}
+		}
+	}
+}
+
+func TestOnlyAnOwnerLeadsALesson(t *testing.T) {
+	r := lessonRelay(t, 0)
+	inRoom(t, r)
+	r.say(frame.Questions{Mode: frame.AsksAndWaits})
+	r.run(600 * ms)
+	expect(t, "a guest", r.lessonRequests(), "")
+	r.owns()
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForReaders})
+	expect(t, "a new owner, while the class reads", r.lessonRequests(), "expect 600ms; ")
+	r.say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForPage})
+	r.run(0)
+	contains(t, "afterwards", r.lessonRequests(), "ask 3; expect ")
+	r.run(0)
+	expect(t, "until the relay has answered", r.lessonRequests(), "")
 }
 
 // The relay waits at the moment of a question. If the run no longer leads to it, the page lets the relay go on.
@@ -71,41 +138,43 @@ func TestAQuestionThatDoesNotComeIsGivenUp(t *testing.T) {
 		r.script = strings.Replace(r.script, "at 1.3s restart n3\n", "", 1)
 		inRoom(t, r)
 		r.owns()
-		r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1000}) // for another question
-		r.say(frame.Questions{Mode: frame.AsksAndWaits})
+		state := frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2}
+		r.say(state)
 		r.run(100 * ms)
-		expect(t, "until the question is due", r.questionRequests(), "expect 600ms; ")
+		expect(t, "until the question is due", r.lessonRequests(), "expect 600ms; ")
 		if waits {
-			r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1000})
+			r.say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 2, LessonWait: frame.WaitsForPage}, state)
 		} else {
 			r.run(ms)
 		}
-		expect(t, "afterwards", r.questionRequests(), "expect 0s; ")
+		expect(t, "afterwards", r.lessonRequests(), "expect 0s; ")
 	}
 }
 
-func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
+func TestAMemberReadsTheStepThatTheRelayShows(t *testing.T) {
 	r := lessonRelay(t, 300*ms)
 	p, _ := inRoom(t, r)
-	first := p.LessonStatus()
-	contains(t, "the first text", first, "N3 is the leader.")
+	contains(t, "the first text", p.LessonStatus(), "N3 is the leader.")
 	_, write := p.MemberWrites()
 	expect(t, "the logs, and a write of the member", fmt.Sprint(p.ShowsLogs(), write), "false")
 	closed, open := frame.Question{Number: 4, Kind: frame.QuestionWhoLeads}, frame.Question{Number: 5, Kind: frame.QuestionWhoLeads, Open: true}
-	r.say(frame.Questions{List: []frame.Question{closed, open}})
-	expect(t, "a closed question is outdated before the next text", p.IsQuestionOutdated(&closed), false)
+	state := frame.Questions{List: []frame.Question{closed, open}, LessonStep: 1}
+	r.say(state)
+	expect(t, "questions yield before the next text", p.YieldsToLessonText(&closed) || p.YieldsToLessonText(&open), false)
 
-	r.run(second) // far beyond the second step
-	heads := 1
-	for ; p.LessonStatus() == first && heads < 1000; heads++ {
-		r.run(0)
-	}
-	expect(t, "the reports of the relay until the next text", heads, 16+len(first))
+	state.LessonStep, state.LessonWait = 2, frame.WaitsForReaders
+	r.say(state) // before its events
+	r.run(250 * ms)
 	contains(t, "the second text", p.LessonStatus(), "A value is safe.")
 	expect(t, "it shows the logs", p.ShowsLogs(), true)
-	expect(t, "the closed question is outdated", p.IsQuestionOutdated(&closed), true)
+	expect(t, "both questions yield", p.YieldsToLessonText(&closed) && p.YieldsToLessonText(&open), true)
 	open.Open = false
-	expect(t, "the question that was open is outdated", p.IsQuestionOutdated(&open), false)
+	expect(t, "the question that was open yields", p.YieldsToLessonText(&open), false)
+
+	for range 20 { // no owner leads the class
+		r.run(30 * ms)
+	}
+	expect(t, "the text stays behind the run", strings.HasPrefix(p.LessonStatus(), "A value is safe."), false)
 
 	p.JumpTo(0)
 	expect(t, "the text in the past", p.LessonStatus(), "")
@@ -116,40 +185,35 @@ func TestTheTextsOfALessonInARoomStayLongEnough(t *testing.T) {
 	expect(t, "it runs after the room has left it", p.IsLessonRunning(), false)
 }
 
-// Nobody can answer a question of a lesson without its story. The story never has the answer, and it replaces no
-// text that is still to be read.
+// Nobody can answer a question of a lesson without its story. A class that is not asked reads it before the answer.
 func TestAQuestionInARoomComesWithItsStory(t *testing.T) {
+	const story = "Alice wants to pay Bob another 50."
 	all, _ := allLessons()
-	r := lessonRelay(t, 40*ms)
-	r.script, r.room.Lesson, r.room.Seats = all["two-copies"]["run.txt"], "two-copies", make([]frame.Seat, 2)
-	p, _ := inRoom(t, r)
-	contains(t, "the first text", p.LessonStatus(), "A bank with two computers.")
-	r.run(80 * ms)
-	asked := frame.Question{Number: 1, Kind: frame.QuestionFromLesson, Index: 3, Open: true}
-	r.say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{asked}, MillisLeft: 1000})
-	contains(t, "the card", fmt.Sprint(p.Screen().Card.Paragraphs), "Alice wants to pay Bob another 50.")
-	contains(t, "the text", p.LessonStatus(), "N2 is off for a moment.")
-	expect(t, "the nodes show their names", p.Scene(p.Side()).Simplified, true)
-
-	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{asked}})
-	r.run(50 * ms) // the run shows the answer
-	for _, next := range []string{"Alice pays Bob 10.", "The bank stays open"} {
-		for before, heads := p.LessonStatus(), 0; p.LessonStatus() == before && heads < 1000; heads++ {
-			r.run(0)
-		}
-		contains(t, "the next text", p.LessonStatus(), next)
-		contains(t, "the card of the open question", fmt.Sprint(p.Screen().Card.Paragraphs), "another 50.")
+	for _, mode := range []frame.QuestionMode{frame.AsksNever, frame.AsksAndWaits} {
+		r := newRelay()
+		r.script, r.room.Lesson, r.room.Seats = all["two-copies"]["run.txt"], "two-copies", make([]frame.Seat, 2)
+		r.room.Members[r.me-1].Owner = true
+		p, _ := inRoom(t, r)
+		p.Narrow = true
+		stories := 0
+		r.followLesson(mode, func(c frame.Conduct) {
+			if strings.Contains(p.LessonStatus(), story) {
+				stories++
+			}
+			if c.Verb == frame.AskQuestion && c.Value == 3 {
+				contains(t, "the card", fmt.Sprint(p.Screen().Card.Paragraphs), story)
+			}
+		})
+		expect(t, "the texts with the story", stories, 1)
+		expect(t, "the nodes show their names", p.Scene(p.Side()).Simplified, true)
 	}
 }
 
-// The two steps of a run begin at the same moment. The class reads the first one first, under the title of the lesson.
-func TestARoomSkipsNoFirstStep(t *testing.T) {
+func TestALaterRunHasTheTitleOfItsLesson(t *testing.T) {
 	all, _ := allLessons()
 	r := lessonRelay(t, 0)
 	r.script, r.room.Lesson, r.room.Seats = all["two-copies"]["second.txt"], "two-copies/second", make([]frame.Seat, 2)
 	p, _ := inRoom(t, r)
-	r.run(200 * ms)
-	contains(t, "the first text", p.LessonStatus(), "The bank becomes careful.")
 	expect(t, "the title", p.RunTitle("Both must have it"), "Two copies, two answers")
 }
 

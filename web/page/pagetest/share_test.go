@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"context"
 	"maps"
 	"os"
 	"strings"
@@ -155,7 +156,9 @@ func (o *outside) FetchLesson(name string, done func(files, why string)) {
 	files := maps.Clone(all[name])
 	delete(files, "zh.txt")
 	files[lesson.NextFile] = "paxos-duel\nThe duel"
-	files[lesson.MomentsFile] = "run 600ms\nrun 1.3s\n"
+	if plan, _ := lesson.Parse(name, files, "en"); plan != nil {
+		files[lesson.MomentsFile], _ = lessons.Moments(context.Background(), plan, files)
+	}
 	done(lesson.Bundle(files), "")
 }
 

@@ -1,0 +1,104 @@
+package room
+
+import (
+	"errors"
+	"math"
+
+	"parley/consensus"
+	"parley/consensus/frame"
+)
+
+// The relay has no lessons. The page of an owner leads the class through one. It tells the relay when the next step is
+// due, and the World stops there. Then the page either asks the step's question, or shows its text. The World stands
+// still while the class answers or reads.
+
+// The largest number of answers of a question in a lesson, and the largest number of a step.
+const lessonAnswersMax, lessonStepMax = 4, 99
+
+var errNoSuchStep = errors.New("the room runs no lesson with this step")
+
+func (r *Room) hasLessonStep(step uint64) bool {
+	return r.lesson != "" && step >= 1 && step <= lessonStepMax
+}
+
+// expectLessonStep makes the World stop at a time, in nanoseconds. The time 0 cancels the stop. A time in the past is ignored.
+func (r *Room) expectLessonStep(nanos uint64) {
+	if at := consensus.Time(min(nanos, math.MaxInt64)); at == 0 || at >= r.world.Now() {
+		r.questions.lessonStopTime = at
+		r.questions.changed = true
+	}
+}
+
+// awaitsLessonStep reports whether the run has come to a step of the lesson that no page has asked or shown yet.
+func (r *Room) awaitsLessonStep() bool {
+	return r.questions.lessonStopTime > 0 && r.world.Now() >= r.questions.lessonStopTime
+}
+
+// askLessonQuestion asks the question of a step of the lesson. It is asked once, though the pages of several owners
+// may want it.
+func (r *Room) askLessonQuestion(step uint64) error {
+	switch {
+	case r.questionMode == frame.AsksNever:
+		return errors.New("the room asks no questions now")
+	case !r.hasLessonStep(step):
+		return errNoSuchStep
+	}
+	for i := range r.questions.list {
+		if q := &r.questions.list[i]; q.Kind == frame.QuestionFromLesson && uint64(q.Index) >= step {
+			return nil
+		}
+	}
+	if r.awaitsLessonStep() {
+		r.questions.lessonStopTime, r.questions.deadline = 0, 0 // people have the whole time for their answers
+	}
+	q := frame.Question{Kind: frame.QuestionFromLesson, Index: consensus.Index(step)}
+	r.addQuestion(question{Question: q, Before: r.world.Now()})
+	return nil
+}
+
+// showLessonStep shows everybody the text of a step, and stops the World while they read it. A step is shown once, though
+// the pages of several owners may want it.
+func (r *Room) showLessonStep(step uint64, readingTime RealTime) error {
+	if !r.hasLessonStep(step) {
+		return errNoSuchStep
+	}
+	questions := &r.questions
+	if !r.hasBegun() || step <= uint64(questions.lessonStep) {
+		return nil
+	}
+	if r.awaitsLessonStep() {
+		questions.lessonStopTime = 0
+	}
+	questions.lessonStep, questions.readingUntil = uint32(step), r.now+readingTime
+	r.setAnswerDeadline(0) // the time for answers begins after the reading
+	return nil
+}
+
+func (r *Room) isReading() bool { return r.questions.readingUntil != 0 }
+
+// readingDeadline returns when the World goes on after a text, or 0. A paused room keeps its text until an owner goes on.
+func (r *Room) readingDeadline() RealTime {
+	if !r.isRunning() {
+		return 0
+	}
+	return r.questions.readingUntil
+}
+
+// endReading lets the World go on, if the class is reading.
+func (r *Room) endReading() {
+	if r.isReading() {
+		r.questions.readingUntil, r.questions.changed = 0, true
+		r.resetTarget()
+	}
+}
+
+// lessonWait returns why the World waits for the lesson.
+func (r *Room) lessonWait() frame.LessonWait {
+	switch {
+	case r.isReading():
+		return frame.WaitsForReaders
+	case r.questions.deadline != 0 && r.awaitsLessonStep():
+		return frame.WaitsForPage
+	}
+	return frame.NoLessonWait
+}
