@@ -140,6 +140,32 @@ var attackers = [...]struct {
 		}
 		c.read(ctx, time.Second)
 	}},
+	{"sends lines that take long to parse to the class", 4, func(ctx context.Context, s *stranger) {
+		s.joins(ctx, bot.Config{Room: s.class})
+		for range 30 {
+			s.ask(frame.ActLine{Text: "partition " + strings.Repeat("n1 | ", 3000) + "n1"})
+		}
+		if s.rest(ctx, 2*time.Second); s.ws != nil {
+			_ = s.ws.CloseNow()
+		}
+	}},
+	{"sends messages in fragments of one byte", 4, func(ctx context.Context, s *stranger) {
+		if s.enter(ctx, "nodes 3\n").ws == nil {
+			return
+		}
+		defer s.ws.CloseNow()
+		line := frame.Append(nil, 1, frame.ActLine{Text: strings.Repeat("x", 15<<10)})
+		for ; ctx.Err() == nil; s.rest(ctx, time.Second) {
+			w, err := s.ws.Writer(ctx, websocket.MessageBinary)
+			if err != nil {
+				return
+			}
+			for i := range line {
+				_, _ = w.Write(line[i : i+1])
+			}
+			_ = w.Close()
+		}
+	}},
 	{"sends half of a message", 60, func(ctx context.Context, s *stranger) {
 		c := s.enter(ctx, "nodes 3\n")
 		if c.ws != nil {

@@ -46,7 +46,7 @@ type meteredConn struct {
 }
 
 var (
-	overheadRate = limit.PerSecond(64<<10, 1<<20) // bytes that are not part of a message
+	overheadRate = limit.PerSecond(4<<10, 128<<10) // bytes that are not part of a message
 	controlRate  = limit.PerSecond(1, 20)         // pings and pongs; browsers send no pings, and proxies send few
 )
 

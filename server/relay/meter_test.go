@@ -39,8 +39,8 @@ func TestOverheadIsLimited(t *testing.T) {
 		if waited := time.Since(m.openedAt); waited > 0 {
 			t.Errorf("messages have waited for %v", waited)
 		}
-		if _, _ = io.CopyN(io.Discard, m, 5<<20); time.Since(m.openedAt) < time.Minute {
-			t.Errorf("5 MiB without a message were read in %v", time.Since(m.openedAt))
+		if _, _ = io.CopyN(io.Discard, m, 512<<10); time.Since(m.openedAt) < time.Minute {
+			t.Errorf("512 KiB without a message were read in %v", time.Since(m.openedAt))
 		}
 	})
 }

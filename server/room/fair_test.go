@@ -279,6 +279,15 @@ func TestExactLimits(t *testing.T) {
 	}
 }
 
+// Parsing takes time, so a line counts as a request even if it is wrong.
+func TestWrongLinesCountAsRequests(t *testing.T) {
+	l, _, fay, _ := lessonRoom(t)
+	line := frame.ActLine{Text: "partition " + strings.Repeat("n1 | ", 3000) + "n1"}
+	fay.ask(line)
+	l.pump()
+	l.refuses(fay, line, "you have asked for much in a short time: wait a few seconds")
+}
+
 // Strangers who take all places of a room keep out neither an owner nor the class behind the owner's router.
 func TestStrangersKeepNoClassOut(t *testing.T) {
 	l := newLab(t, classScript, 97)

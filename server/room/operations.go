@@ -41,16 +41,16 @@ var errRunFull = errors.New("this run is full: nothing more can happen in it")
 
 const pendingOpsMax = 256
 
-// textBytesPerRequest is how many bytes of text in an action count as another request.
+// textBytesPerRequest is how many bytes of an action's line count as another request.
 const textBytesPerRequest = 256
 
 // requestAction queues an action that a member asks for.
 func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
+	if err := r.chargeRequest(r.now, c.member, 1+len(f.Text)/textBytesPerRequest); err != nil { // parsing takes time, too
+		return err
+	}
 	f.At = 0 // The action happens when its turn comes.
 	a, err := f.Action(r.world.PresentSetup())
-	if err == nil {
-		err = r.chargeRequest(r.now, c.member, 1+len(a.Text)/textBytesPerRequest)
-	}
 	if err == nil {
 		err = r.checkAction(c.member, &a)
 	}

@@ -124,8 +124,15 @@ func (s *Site) addBrotli(name string, compressed []byte) {
 
 // lazyGzip returns a function that compresses content the first time that it is called.
 func lazyGzip(content func() []byte) func() []byte {
-	return sync.OnceValue(func() []byte { return bytes.Clone(Gzip(content())) }) // the copy has no spare capacity
+	return sync.OnceValue(func() []byte {
+		lazyGzipLock.Lock()
+		defer lazyGzipLock.Unlock()
+		return bytes.Clone(Gzip(content())) // the copy has no spare capacity
+	})
 }
+
+// lazyGzipLock lets one file be compressed at a time. Otherwise requests for all files would take all processors.
+var lazyGzipLock sync.Mutex
 
 // compressors are kept for the next call of Gzip, since each takes a megabyte.
 var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
