@@ -116,3 +116,30 @@ func TestAClassPlays(t *testing.T) {
 	c.on(10 * consensus.Millisecond)
 	c.rest()
 }
+
+// A lesson in a room stands still at each text, which the phones show too. The teacher goes on when they like.
+func TestALessonWaitsForItsReaders(t *testing.T) {
+	t.Parallel()
+	s := Serve(t)
+	teacher, room := makeRoom(t, s)
+	teacher.Click(`#rooming [data-seat="N1"] [data-act="release"]`)
+	teacher.pick("#room-asking", "2")
+	teacher.WaitFor(`#room-next [value="lesson:two-copies"]`)
+	teacher.pick("#room-next", "lesson:two-copies")
+	phone := join(t, s, room, "Fay", "watch")
+	phone.Size(390, 664)
+	teacher.WaitText("#headline", "Two copies, two answers")
+	teacher.Click(`#rooming [data-act="start"]`)
+	for _, text := range []string{"A bank with two computers.", "Alice pays Bob 10."} {
+		teacher.WaitText(".caption", text)
+		teacher.WaitText("#room-state", "while everybody reads")
+		teacher.Click(`.roombar [data-act="pause"]`) // so that a slow machine does not miss the text
+		phone.WaitText("#card", text)
+		teacher.Click(`.roombar [data-act="play"]`)
+	}
+	phone.WaitText("#card", "Alice wants to pay Bob another 50.")
+	phone.Click(`#card .answers button`)
+	phone.WaitText("#card", "The bank stays open")
+	teacher.Click(`.roombar [data-act="read-on"]`)
+	phone.WaitText("#card", "What does Bob see in his account?")
+}
