@@ -46,3 +46,22 @@ func (s *Shares) Compare(a, b Visitor) int {
 	}
 	return 0
 }
+
+// victimSampleSize is how many items ChooseVictim compares. Its callers hold a lock, and a visitor with many items is nearly
+// always in the sample.
+const victimSampleSize = 64
+
+// ChooseVictim returns the item that makes way for a newcomer: one of the visitor who has most, among a random sample of
+// owners. found is false if nobody in the sample has more than the newcomer.
+func ChooseVictim[Item comparable](shares *Shares, owners map[Item]Visitor, newcomer Visitor) (victim Item, found bool) {
+	largest, sampled := newcomer, 0
+	for item, owner := range owners { // in random order
+		if shares.HasMore(owner, largest) {
+			victim, largest, found = item, owner, true
+		}
+		if sampled++; sampled == victimSampleSize {
+			break
+		}
+	}
+	return victim, found
+}

@@ -187,12 +187,12 @@ func TestQueuesAreShared(t *testing.T) {
 // Ten strangers hold nearly all bytes that queues may have. Then a class is sent more than any of them holds. It loses no tab.
 func TestAFreshBroadcastCutsNoClassOff(t *testing.T) {
 	r := newAwakeRooms(1 << 30).Relay
-	r.conns, r.config.Limits.AllQueueBytes = map[*conn]struct{}{}, 1000<<10
+	r.conns, r.config.Limits.AllQueueBytes = map[*conn]limit.Visitor{}, 1000<<10
 	queue := func(address string, kib int, age time.Duration) *conn {
 		socket, _ := net.Pipe()
 		c := &conn{relay: r, tcp: &meteredConn{batchingConn: batchingConn{Conn: socket}}, visitor: limit.VisitorOf(address)}
 		c.enqueue(outgoingMessage{data: make([]byte, kib<<10)})
-		c.backlogSince, r.conns[c] = c.backlogSince.Add(-age), struct{}{}
+		c.backlogSince, r.conns[c] = c.backlogSince.Add(-age), c.visitor
 		return c
 	}
 	for n := range 100 {
@@ -291,7 +291,7 @@ func TestWhichQueuesAreCut(t *testing.T) { synctest.Test(t, cutQueuesOfOneAge) }
 
 func cutQueuesOfOneAge(t *testing.T) {
 	r := newAwakeRooms(1000)
-	r.conns, r.config.Limits.AllQueueBytes = map[*conn]struct{}{}, 1000
+	r.conns, r.config.Limits.AllQueueBytes = map[*conn]limit.Visitor{}, 1000
 	var all []*conn
 	for _, c := range []struct {
 		address string
@@ -304,7 +304,7 @@ func cutQueuesOfOneAge(t *testing.T) {
 		raw, _ := net.Pipe()
 		added := &conn{relay: r.Relay, visitor: limit.VisitorOf(c.address), tcp: &meteredConn{batchingConn: batchingConn{Conn: raw}}}
 		added.enqueue(outgoingMessage{data: make([]byte, c.bytes-outgoingOverhead)})
-		all, r.conns[added] = append(all, added), struct{}{}
+		all, r.conns[added] = append(all, added), added.visitor
 		r.enforceQueueLimit()
 		closed := ""
 		for _, conn := range all {

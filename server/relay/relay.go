@@ -46,7 +46,7 @@ type Relay struct {
 
 	mu          sync.Mutex
 	rooms       map[string]*roomEntry // by ID
-	conns       map[*conn]struct{}
+	conns       map[*conn]limit.Visitor
 	usage       usage
 	virtualTime int64 // of the fair queue in nanoseconds, see turns.go
 	lowOnMemory bool  // set by guardMemory
@@ -68,7 +68,7 @@ const (
 // New starts a relay. It fails if the stored rooms cannot be listed.
 func New(config Config) (*Relay, error) {
 	r := &Relay{
-		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{}, conns: map[*conn]struct{}{},
+		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{}, conns: map[*conn]limit.Visitor{},
 		throttledRooms:  limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
 		pendingRefusals: make(chan struct{}, refusedSocketsMax),
 		stopping:        make(chan struct{}),

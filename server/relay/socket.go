@@ -104,7 +104,7 @@ func (r *Relay) startConn(c *conn, e *roomEntry) {
 	c.runner = e.runner
 	e.wasEntered = true
 	e.connCount++
-	r.conns[c] = struct{}{}
+	r.conns[c] = c.visitor
 	r.usage.connections.Add(c.visitor, 1)
 	r.goroutines.Go(func() {
 		c.serve()
@@ -118,19 +118,11 @@ func (r *Relay) startConn(c *conn, e *roomEntry) {
 // more connections than the newcomer's visitor will have. It reports whether it has closed a connection. The caller
 // holds r.mu.
 func (r *Relay) evictConnection(newcomer *conn) bool {
-	const sampleSize = 64 // all rooms wait for r.mu, and a visitor with many connections is nearly always in the sample
-	shares, victim, sampled := &r.usage.connections, newcomer, 0
+	shares := &r.usage.connections
 	shares.Add(newcomer.visitor, 1) // so two visitors do not take one connection from each other again and again
 	defer shares.Add(newcomer.visitor, -1)
-	for c := range r.conns { // in random order
-		if shares.HasMore(c.visitor, victim.visitor) {
-			victim = c
-		}
-		if sampled++; sampled == sampleSize {
-			break
-		}
-	}
-	if victim == newcomer {
+	victim, found := limit.ChooseVictim(shares, r.conns, newcomer.visitor)
+	if !found {
 		return false
 	}
 	victim.abortNow(&room.Closure{}) // this drops its queue, which enforceQueueLimit would not find any more

@@ -95,13 +95,13 @@ func TestRefusalsAreBounded(t *testing.T) {
 
 // No limit finds the queue of an evicted connection. So it is dropped at once, without waiting for the room.
 func TestAnEvictedConnectionDropsItsQueue(t *testing.T) {
-	r := &Relay{config: Config{Limits: DefaultLimits()}, conns: map[*conn]struct{}{}}
+	r := &Relay{config: Config{Limits: DefaultLimits()}, conns: map[*conn]limit.Visitor{}}
 	for range 2 {
 		socket, _ := net.Pipe()
 		c := &conn{relay: r, tcp: &meteredConn{batchingConn: batchingConn{Conn: socket}}, visitor: limit.VisitorOf("stranger")}
 		c.runner, c.evicted = &runner{entry: new(roomEntry)}, make(chan struct{})
 		c.enqueue(outgoingMessage{data: make([]byte, 1000)})
-		r.conns[c] = struct{}{}
+		r.conns[c] = c.visitor
 		r.usage.connections.Add(c.visitor, 1)
 	}
 	before := r.queuedBytes.Load()

@@ -106,23 +106,10 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	return true
 }
 
-// sampleSize is how many connections evictFor compares. A client with many connections is nearly always in the sample.
-const sampleSize = 64
-
 // evictFor closes a connection of a client who has more than a newcomer, and reports whether there was one.
 func (c *Connections) evictFor(newcomer limit.Visitor) bool {
-	var victim io.Closer
-	victimClient, sampled := newcomer, 0
-	for conn, owner := range c.clientByConn { // in random order
-		if c.openCounts.HasMore(owner, victimClient) {
-			victim, victimClient = conn, owner
-		}
-		sampled++
-		if sampled == sampleSize {
-			break
-		}
-	}
-	if victim == nil {
+	victim, found := limit.ChooseVictim(&c.openCounts, c.clientByConn, newcomer)
+	if !found {
 		return false
 	}
 	c.remove(victim)
