@@ -259,13 +259,18 @@ func (c *Card) addAwaitedNames(names []string) {
 	c.ResultText = append(c.ResultText, parseSpans(sentence)...)
 }
 
-// addJoinAddress shows the address of the room before its run begins.
+// addJoinAddress shows the address of the room before its run begins, or why nobody can open it.
 func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
-	if r.Status.State == frame.Lobby && p.Share.WhyUnreachable() == "" {
-		address, code := joinAddressAndCode(p, r)
-		c.addParagraph(texts.Get("play.join", "address", address, "code", strings.ReplaceAll(code, " ", "\u00a0"))) // on one line
-		c.RoomURL = p.RoomAddress()
+	if r.Status.State != frame.Lobby {
+		return
 	}
+	if why := p.Share.WhyUnreachable(); why != "" {
+		c.addParagraph(why)
+		return
+	}
+	address, code := joinAddressAndCode(p, r)
+	c.addParagraph(texts.Get("play.join", "address", address, "code", strings.ReplaceAll(code, " ", "\u00a0"))) // on one line
+	c.RoomURL = p.RoomAddress()
 }
 
 // addMemberActions offers what members can do besides answering.
