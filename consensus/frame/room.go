@@ -45,6 +45,10 @@ type (
 	GetRun struct{ Number uint32 }
 )
 
+// GuestPauseMax is the longest pause of a node or client that a member other than an owner may cause. An idle World skips
+// to the end of a pause, so a very long one would use up the time of the run.
+const GuestPauseMax = 10 * consensus.Second
+
 // Verb is what Conduct does.
 type Verb uint8
 

@@ -70,10 +70,6 @@ func (r *Room) queueForNode(op operation) {
 	r.pendingOps = append(slices.DeleteFunc(r.pendingOps, isReplaced), op)
 }
 
-// guestPauseMax is the longest pause that the page offers. An idle World skips to the end of a pause, so a very long one
-// would use up the time of the run.
-const guestPauseMax = 10 * consensus.Second
-
 // checkRights returns an error if an action is not one that the member may do.
 func (r *Room) checkRights(m *member, a *scenario.Action) error {
 	switch {
@@ -83,7 +79,7 @@ func (r *Room) checkRights(m *member, a *scenario.Action) error {
 		return r.checkGameAction(m, a)
 	case !m.isOwner && !r.rights.Allows(a, r.nodesOf(m)):
 		return r.rightsError(a)
-	case !m.isOwner && a.Kind == scenario.Pause && a.Value > int64(guestPauseMax):
+	case !m.isOwner && a.Kind == scenario.Pause && a.Value > int64(frame.GuestPauseMax):
 		return errors.New("only an owner can pause something for more than 10 s")
 	}
 	return nil

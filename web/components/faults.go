@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/frame"
 	"parley/consensus/scenario"
 	"parley/web/page"
 	"parley/web/player"
@@ -83,7 +84,7 @@ func (c *Popover) addPeerFaults(p *page.Page, id consensus.NodeID) {
 	}
 }
 
-var clientPauseDurations = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, 10 * consensus.Second}
+var clientPauseDurations = [...]consensus.Duration{consensus.Second, 3 * consensus.Second, frame.GuestPauseMax}
 
 // fillClient offers to pause or wake the selected client.
 func (c *Popover) fillClient(p *page.Page) {
