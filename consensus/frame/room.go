@@ -69,7 +69,7 @@ const (
 	Remove                          // Member has to leave, and the relay runs the nodes of its seats
 	SetQuestionMode                 // Value: a QuestionMode
 	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
-	ShowStep                        // shows everybody the text of the lesson's step number Value; the World then waits for Millis
+	ShowStep                        // shows everybody the text of the lesson's step number Value; the World then waits for at most Millis
 	ExpectStep                      // at the time Value (0: never), the World waits up to AnswerMillisMax for one of these two
 	NewGame                         // begins another run, which is a Game
 	NextGameStage                   // the Game goes to its next stage

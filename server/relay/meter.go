@@ -47,7 +47,7 @@ type meteredConn struct {
 
 var (
 	overheadRate = limit.PerSecond(4<<10, 128<<10) // bytes that are not part of a message
-	controlRate  = limit.PerSecond(1, 20)         // pings and pongs; browsers send no pings, and proxies send few
+	controlRate  = limit.PerSecond(1, 20)          // pings and pongs; browsers send no pings, and proxies send few
 )
 
 // frameHeaderBytesMax is the size of the largest header of a WebSocket frame (RFC 6455, section 5.2).

@@ -118,6 +118,9 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 	if r.unattended && r.questions.deadline != 0 {
 		r.questions.deadline += now - r.unattendedSince // nobody could answer meanwhile
 	}
+	if r.unattended && r.isReading() {
+		r.questions.readingUntil += now - r.unattendedSince
+	}
 	r.noteArrival(now, m)
 	r.setFile(m, hello.File)
 	r.stateChanged, r.dirty = true, true

@@ -42,6 +42,8 @@ func (r *Room) askLessonQuestion(step uint64) error {
 		return errors.New("the room asks no questions now")
 	case !r.hasLessonStep(step):
 		return errNoSuchStep
+	case !r.hasBegun(): // the request was meant for the run before
+		return nil
 	}
 	for i := range r.questions.list {
 		if q := &r.questions.list[i]; q.Kind == frame.QuestionFromLesson && uint64(q.Index) >= step {
@@ -56,21 +58,25 @@ func (r *Room) askLessonQuestion(step uint64) error {
 	return nil
 }
 
-// showLessonStep shows everybody the text of a step, and stops the World while they read it. A step is shown once, though
-// the pages of several owners may want it.
+// showLessonStep shows everybody the text of a step, and stops the World while they read it. Showing the step again can
+// only shorten that time, since the pages of several owners may want it.
 func (r *Room) showLessonStep(step uint64, readingTime RealTime) error {
-	if !r.hasLessonStep(step) {
-		return errNoSuchStep
-	}
 	questions := &r.questions
-	if !r.hasBegun() || step <= uint64(questions.lessonStep) {
-		return nil
+	switch {
+	case !r.hasLessonStep(step):
+		return errNoSuchStep
+	case !r.hasBegun(): // the request was meant for the run before
+	case step == uint64(questions.lessonStep):
+		questions.readingUntil = min(questions.readingUntil, r.now+readingTime)
+	case step > uint64(questions.lessonStep):
+		questions.lessonStep, questions.readingUntil = uint32(step), r.now+readingTime
+		r.setAnswerDeadline(0) // the time for answers begins after the reading
+		for i := range questions.list {
+			if q := &questions.list[i]; q.Kind == frame.QuestionFromLesson && uint64(q.Index) <= step {
+				q.Open = false // the text gives the answer away
+			}
+		}
 	}
-	if r.awaitsLessonStep() {
-		questions.lessonStopTime = 0
-	}
-	questions.lessonStep, questions.readingUntil = uint32(step), r.now+readingTime
-	r.setAnswerDeadline(0) // the time for answers begins after the reading
 	return nil
 }
 

@@ -30,7 +30,6 @@ func TestTheWorldWaitsForReaders(t *testing.T) {
 		expect("at the step", 0, frame.WaitsForPage)
 
 		show(1)
-		ada.conduct(frame.ExpectStep, 0, uint64(due))
 		l.until(4 * Second)
 		expect("before the time is up", 1, frame.WaitsForReaders)
 		show(1) // the page of another owner
@@ -38,6 +37,7 @@ func TestTheWorldWaitsForReaders(t *testing.T) {
 		expect("after the first text", 1, frame.WaitsForPage)
 
 		show(2)
+		ada.conduct(frame.ExpectStep, 0, 0)
 		l.until(Second)
 		ada.conduct(frame.Pause, 0, 0)
 		l.until(Minute)
@@ -53,6 +53,23 @@ func TestTheWorldWaitsForReaders(t *testing.T) {
 		expect("after Play", 2, frame.NoLessonWait)
 		l.rest(ada)
 		l.asWritten()
+	}
+}
+
+// The teacher ends a reading early. A second click leaves the next question open. The text of its step closes it.
+func TestATeacherGoesOnAfterAText(t *testing.T) {
+	l, ada, fay, _ := lessonRoom(t)
+	ada.ask(frame.Conduct{Verb: frame.ShowStep, Value: 1, Millis: frame.ReadingMillisMax})
+	ada.conduct(frame.ShowStep, 0, 1)
+	if l.until(Second); fay.asked.LessonWait != frame.NoLessonWait {
+		t.Errorf("after the first click: %+v", fay.asked)
+	}
+	l.pose(ada, 2)
+	for step, isOpen := range []bool{true, false} {
+		ada.conduct(frame.ShowStep, 0, uint64(step+1))
+		if l.until(Second); fay.asked.List[0].Open != isOpen || fay.room.Members[1].Excused {
+			t.Errorf("after step %d: %+v", step+1, fay.asked)
+		}
 	}
 }
 

@@ -201,12 +201,14 @@ func (r *Room) closeQuestions() {
 	if questions.deadline == 0 {
 		return
 	}
+	if r.awaitsLessonStep() { // it has waited for a page, and not for answers
+		questions.lessonStopTime = 0
+		r.setAnswerDeadline(0)
+		return
+	}
 	r.countMisses()
 	for i := range questions.list {
 		questions.list[i].Open = false
-	}
-	if r.awaitsLessonStep() {
-		questions.lessonStopTime = 0
 	}
 	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers
 	r.setAnswerDeadline(0)

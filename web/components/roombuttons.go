@@ -33,7 +33,7 @@ func playButtons(r *live.Room) []Button {
 			return []Button{roomButton("go-on", "main", play, "n", strconv.Itoa(r.SecondsLeft()))}
 		}
 		if r.WaitsForLesson() {
-			return []Button{roomButton("pause", "", pause), roomButton("read-on", "main", play)}
+			return []Button{roomButton("pause", "", pause), roomButton("read-on", "main", r.EndReading)}
 		}
 		return []Button{roomButton("pause", "", pause), roomButton("step", "", step)}
 	case frame.Paused:

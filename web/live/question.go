@@ -110,6 +110,13 @@ func (r *Room) LastAskedStep() (step int) {
 // WaitsForLesson reports whether the run stands still at a text of its lesson.
 func (r *Room) WaitsForLesson() bool { return r.Questions.LessonWait != frame.NoLessonWait }
 
+// EndReading lets the lesson go on after the text that is shown. Unlike Play, it cannot close a question that has just come.
+func (r *Room) EndReading() {
+	if step := r.Questions.LessonStep; step > 0 {
+		r.sendAsOwner(frame.Conduct{Verb: frame.ShowStep, Value: uint64(step), Millis: 0})
+	}
+}
+
 // AnswerQuestion answers the question that is shown.
 func (r *Room) AnswerQuestion(c frame.Choice) {
 	if q := r.ShownQuestion(); q != nil && q.Open && r.IsConnected() {
