@@ -96,7 +96,10 @@ func checkAgain(events []trace.Event, nodeCount int, checks trace.Watcher) (chec
 	for _, e := range events {
 		if e.Kind != trace.Violation {
 			checked = append(checked, e)
-			checks.Observe(&e, func(v trace.Event) { checked = append(checked, v) })
+			checks.Observe(&e, func(violation trace.Event) {
+				violation.Kind, violation.T = trace.Violation, e.T
+				checked = append(checked, violation)
+			})
 		}
 	}
 	return checked

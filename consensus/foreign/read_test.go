@@ -464,3 +464,17 @@ func TestOnlyTheBrokenInvariantOfAJournalIsReported(t *testing.T) {
 		t.Error("the events of a journal are said to show that answers are linearizable")
 	}
 }
+
+// blamer reports each event as a violation. Like most watchers, it leaves the time to its caller.
+type blamer struct{ trace.Watcher }
+
+func (blamer) Observe(_ *trace.Event, report func(trace.Event)) {
+	report(trace.Event{Kind: trace.Violation})
+}
+
+func TestAViolationInAJournalHasTheTimeOfItsCause(t *testing.T) {
+	events := checkAgain([]trace.Event{{Kind: trace.Boot, Node: 1, T: 5}}, 1, blamer{})
+	if len(events) != 2 || events[1].T != 5 {
+		t.Errorf("the events are %+v", events)
+	}
+}
