@@ -142,7 +142,9 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fou
 		}
 		checker.CheckPending()
 		if len(checker.Anomalies) > 0 {
-			return firstWrongAnswer(checker, script)
+			if found := firstWrongAnswer(checker, script); found != nil {
+				return found
+			}
 		}
 		if isLast {
 			return nil
