@@ -255,7 +255,7 @@ func (t *Tab) send(b []byte) {
 
 // reportNoStorage tells the page once that the storage does not work.
 func (t *Tab) reportNoStorage() {
-	if !t.reportedNoStorage {
+	if !t.reportedNoStorage && t.connState == connJoined { // the report also says that the tab is connected
 		t.reportedNoStorage = true
 		t.reportConnState(frame.Line{
 			State: frame.Connected,
