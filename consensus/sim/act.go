@@ -19,7 +19,7 @@ type performer func(cause uint32)
 // returns the reason, and nothing changes.
 func (w *World) Act(a scenario.Action) error {
 	if w.workInProgress {
-		panic("sim: Act between Next and Complete")
+		panic("sim: Act between NextWork and Complete")
 	}
 	for w.StepUntil(w.now) {
 	}

@@ -135,7 +135,7 @@ func (w *World) emitRulesOff() {
 // Do not call it between Next and Complete.
 func (w *World) Clone() *World {
 	if w.workInProgress {
-		panic("sim: Clone between Next and Complete")
+		panic("sim: Clone between NextWork and Complete")
 	}
 	clone := *w
 	clone.host = w.host.Clone()
