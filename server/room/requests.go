@@ -149,15 +149,15 @@ func (r *Room) changeSeat(now RealTime, sender *member, request *frame.Conduct) 
 	if err != nil {
 		return err
 	}
-	if request.Verb == frame.GiveSeat {
-		newHolder.watchOnly = false
-	}
 	if r.hasPendingMove(s) {
 		return phrase.Errorf("{1} is on its way to another seat: try again in a moment", s.node.String())
 	}
 	isRateLimited := request.Verb == frame.Claim && r.hasBegun() && !sender.isOwner
 	if isRateLimited && !r.allowVisibleChange(now, sender) {
 		return errors.New("you have taken several nodes in a short time: try again in 20 s")
+	}
+	if request.Verb == frame.GiveSeat {
+		newHolder.watchOnly = false
 	}
 	r.assignSeat(s, sender, newHolder)
 	return nil
