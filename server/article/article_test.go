@@ -178,7 +178,9 @@ func TestCrawl(t *testing.T) {
 				<a href="/other">4</a> <a href="https://elsewhere.example/raft/">5</a> <a href="paper.pdf">6</a> <a href="/s/raft-figure-8">7</a>
 				<a href="http://elsewhere.invalid/raft/">8</a> <a href="https://` + r.Host + `/raft/secure">9</a>`))
 		case "/raft/one":
-			_, _ = w.Write([]byte(`<a href="/raft/">up</a> <a href="two/three.html">on</a>`))
+			_, _ = w.Write([]byte(`<a href="/raft/">up</a> <a href="two">on</a>`))
+		case "/raft/two":
+			http.Redirect(w, r, "/raft/two/three.html", http.StatusFound)
 		case "/raft/two/three.html":
 			_, _ = w.Write([]byte(`<script src="https://parley.example/embed.js"></script><parley-play src="/s/raft-figure-8"></parley-play>
 				<a href="beside">on</a>`))
@@ -203,7 +205,7 @@ func TestCrawl(t *testing.T) {
 	if err != nil || len(all) != 3 || len(all[2].Mentions) != 1 || all[2].Name != site.URL+"/raft/two/three.html" {
 		t.Errorf("%d pages, %v", len(all), err)
 	}
-	if want := map[string]int{"/raft/": 1, "/raft/one": 1, "/raft/two/three.html": 1, "/raft/two/beside": 1, "/raft/gone": 1, "/raft/away": 1}; !maps.Equal(asked, want) {
+	if want := map[string]int{"/raft/": 1, "/raft/one": 1, "/raft/two": 1, "/raft/two/three.html": 1, "/raft/two/beside": 1, "/raft/gone": 1, "/raft/away": 1}; !maps.Equal(asked, want) {
 		t.Errorf("it was asked for %v", asked)
 	}
 	for path, says := range map[string]string{"/nothing/": "answers 404", "/endless/": "more than 1000 pages", "/broken/": "answers 500", "/loop/": "too many redirects"} {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -36,18 +37,20 @@ func Crawl(ctx context.Context, address string) (pages []*Page, err error) {
 	for len(queue) > 0 {
 		u := queue[0]
 		queue = queue[1:]
-		content, status, err := fetch(ctx, siteClient, u.String(), pageBytesMax)
-		switch {
+		got, err := fetch(ctx, siteClient, u.String(), pageBytesMax)
+		switch status := got.status; {
 		case err != nil:
 			return nil, err
 		case status >= http.StatusInternalServerError, status != http.StatusOK && u == root:
 			return nil, fmt.Errorf("%s answers %d (%s)", u, status, http.StatusText(status))
 		case status != http.StatusOK:
 			continue // a broken link, or a redirect out of the folder
+		case slices.ContainsFunc(pages, func(p *Page) bool { return p.Name == got.finalURL.String() }):
+			continue // a redirect has led to the same page
 		}
-		p := Parse(u.String(), content)
+		p := Parse(got.finalURL.String(), got.body)
 		pages = append(pages, p)
-		for _, target := range linkedPagesBelow(root, u, p.hrefs) {
+		for _, target := range linkedPagesBelow(root, got.finalURL, p.hrefs) {
 			if wasQueued[target.String()] {
 				continue
 			}

@@ -25,11 +25,11 @@ func isWebAddress(name string) bool {
 // Load returns the page in a file or at a web address.
 func Load(ctx context.Context, name string) ([]byte, error) {
 	if isWebAddress(name) {
-		b, status, err := fetch(ctx, &defaultClient, name, pageBytesMax)
-		if err == nil && status != http.StatusOK {
-			err = fmt.Errorf("%s answers %d (%s)", name, status, http.StatusText(status))
+		got, err := fetch(ctx, &defaultClient, name, pageBytesMax)
+		if err == nil && got.status != http.StatusOK {
+			err = fmt.Errorf("%s answers %d (%s)", name, got.status, http.StatusText(got.status))
 		}
-		return b, err
+		return got.body, err
 	}
 	f, err := os.Open(name)
 	if err != nil {
@@ -54,19 +54,26 @@ func resolveName(page, reference string) string {
 	return u.String()
 }
 
-// fetch returns the body and the status of the response to a GET request. A body above bytesMax is an error.
-func fetch(ctx context.Context, client *http.Client, address string, bytesMax int64) (body []byte, status int, err error) {
+// download is the response to a GET request.
+type download struct {
+	body     []byte
+	status   int
+	finalURL *url.URL // after redirects; relative links in the body start from here
+}
+
+// fetch sends a GET request. A body above bytesMax is an error.
+func fetch(ctx context.Context, client *http.Client, address string, bytesMax int64) (download, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return nil, 0, err
+		return download{}, err
 	}
 	response, err := client.Do(request)
 	if err != nil {
-		return nil, 0, err
+		return download{}, err
 	}
 	defer func() { _ = response.Body.Close() }()
-	body, err = readAtMost(response.Body, address, bytesMax)
-	return body, response.StatusCode, err
+	body, err := readAtMost(response.Body, address, bytesMax)
+	return download{body, response.StatusCode, response.Request.URL}, err
 }
 
 // readAtMost reads r to its end, and fails if r has more than bytesMax bytes. name is used in the error.
