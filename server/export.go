@@ -29,7 +29,7 @@ the HTML for your article.
 
 Without a size, the picture is the same that a server shows at /s/ID.svg. With -until, the ring becomes
 a moving picture, and the diagram shows the time from -t to -until. For the other formats, -t and -until
-select a part of the run.
+select a part of the run. A journal always begins at the start, because its digest covers all events.
 
 A recording that gives another run here (see "parley help replay") is not exported, since the result
 would show what did not happen. Then the exit status is 4.
