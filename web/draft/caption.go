@@ -105,9 +105,9 @@ func (d *Draft) editCaption(index int, text string) error {
 	if index >= len(d.captions) || text == texts.Say(d.captions[index].Caption) {
 		return nil // a caption that comes with Parley keeps its translations
 	}
-	caption := d.takeCaption(index)
-	caption.Caption = text
-	d.insertCaption(caption)
+	d.captions = slices.Clone(d.captions)
+	d.captions[index].Caption = text
+	d.previewMoment = scenario.FormatSpan(d.captions[index].At)
 	return d.validate()
 }
 

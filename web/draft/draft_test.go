@@ -40,6 +40,15 @@ func newDraft(t *testing.T) *Draft {
 	return d
 }
 
+func TestAnEditedCaptionKeepsItsPlace(t *testing.T) {
+	d := newDraft(t)
+	d.Do("add", "50000000")
+	d.Do("add", "50000000")
+	if d.Do("caption 0", "first"); d.captions[0].Caption != "first" {
+		t.Errorf("the captions are %+v", d.captions)
+	}
+}
+
 func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 	d := newDraft(t)
 	for _, c := range []struct{ what, value, want string }{
