@@ -51,6 +51,18 @@ func TestADecideStepAsksAboutTheNextRequest(t *testing.T) {
 	}
 }
 
+func TestALostRequestHasNoAnswer(t *testing.T) {
+	run, _ := play(t, "nodes 3\nfor 400ms\nat 1ms timeout n1\nat 2ms crash n2\nat 50ms restart n2\n")
+	for i := range run.Len() {
+		if e := run.Event(i); e.Kind == trace.Send && e.Peer == 2 {
+			if request, answered := RequestOf(run, e.ID); answered {
+				t.Errorf("the request to a crashed node is %+v", request)
+			}
+			return
+		}
+	}
+}
+
 // Candidates compete, and several requests reach a node at once.
 func TestEachRequestIsFoundWithItsOwnAnswer(t *testing.T) {
 	run, _ := play(t, "nodes 5\ndisk 1ms\nfor 400ms\nat 1ms timeout n1\nat 1ms timeout n2\nat 2ms timeout n3\nat 250ms request c1: set x 1\n")

@@ -64,7 +64,7 @@ func RequestOf(run *view.Run, messageID uint32) (r Request, answered bool) {
 	}
 	e := run.Event(sendIndex)
 	r = Request{Node: e.Peer, Peer: e.Node, MessageID: messageID, ArrivesAt: consensus.Time(trace.Wide(e.A, e.B))}
-	if endIndex < 0 { // the request is still on its way
+	if endIndex < 0 || run.Event(endIndex).Kind != trace.Deliver { // the request is still on its way, or lost
 		return r, false
 	}
 	for i := endIndex; i < run.Len(); i++ {
