@@ -85,9 +85,10 @@ func (run *Run) isRecoveredTrap(at Cursor, b Breach) bool {
 // FirstBreach returns the first broken promise in the known part of the run: a violated invariant, or an answer that is
 // not linearizable.
 func (run *Run) FirstBreach() (b Breach, ok bool) {
-	if events := run.index.eventsByMark[MarkViolation]; len(events) > 0 {
-		if first := run.Violations(run.At(int(events[0])+1), 1); len(first) > 0 {
-			b, ok = first[0], true
+	for _, i := range run.index.eventsByMark[MarkViolation] {
+		if !run.blamesLiar(run.Event(int(i))) {
+			b, ok = run.breachOfViolation(int(i)), true
+			break
 		}
 	}
 	anomalies := run.answerCheck.Anomalies

@@ -201,6 +201,15 @@ func shown(s *view.Run, at view.Cursor) map[string]string {
 	return all
 }
 
+// The first violations of this run only name the liars. A promise breaks later.
+func TestLiarsDoNotHideABrokenPromise(t *testing.T) {
+	_, script, _ := library.Find("tendermint-two-liars")
+	run, _ := play(t, script)
+	if _, broken := run.FirstBreach(); !broken {
+		t.Error("no promise is broken")
+	}
+}
+
 // A Run that is new and knows only the past must show the same as one that knows the future, has shown other moments,
 // and has held other runs and other branches before.
 func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
