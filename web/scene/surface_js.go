@@ -85,14 +85,16 @@ func (s *surface) makeFocusable(role, label string, keyActions map[string]func()
 	})
 }
 
-// eventPoint returns the position of an event in the coordinates of the list. A style sheet may show the
-// surface larger.
+// eventPoint returns the position of an event in the coordinates of the list.
 func (s *surface) eventPoint(e js.Value) Point {
+	corner, zoom := s.placeInWindow()
+	return Point{(e.Get("clientX").Float() - corner.X) / zoom, (e.Get("clientY").Float() - corner.Y) / zoom}
+}
+
+// placeInWindow returns the top left corner of the surface in the window, and by how much a style sheet enlarges it.
+func (s *surface) placeInWindow() (corner Point, zoom float64) {
 	box := s.root.Call("getBoundingClientRect")
-	zoom := box.Get("width").Float() / max(s.root.Get("clientWidth").Float(), 1)
-	x := e.Get("clientX").Float() - box.Get("left").Float()
-	y := e.Get("clientY").Float() - box.Get("top").Float()
-	return Point{x / zoom, y / zoom}
+	return Point{box.Get("left").Float(), box.Get("top").Float()}, box.Get("width").Float() / max(s.root.Get("clientWidth").Float(), 1)
 }
 
 // listenPointers passes the events of mice, pens and fingers to the gestures, the tooltip and the menu.
@@ -197,8 +199,8 @@ func (s *surface) showTooltip(p Point, gap float64, atOnce bool) {
 	if text == "" {
 		return
 	}
-	box := s.root.Call("getBoundingClientRect")
-	x, y := box.Get("left").Float()+p.X, box.Get("top").Float()+p.Y
+	corner, zoom := s.placeInWindow()
+	x, y := corner.X+p.X*zoom, corner.Y+p.Y*zoom
 	s.tooltipElement = js.Global().Get("parleyPainter").Call("tip", text, x, y, gap, atOnce)
 }
 
