@@ -199,7 +199,7 @@ func (r *Room) tickQuestions(elapsed consensus.Duration) {
 	if before == 0 {
 		return
 	}
-	after := before - min(before-countdownMinMillis, uint32(elapsed/consensus.Millisecond))
+	after := before - min(before-countdownMinMillis, uint32((elapsed+consensus.Millisecond/2)/consensus.Millisecond))
 	r.Questions.MillisLeft = after
 	if after/millisPerSecond != before/millisPerSecond {
 		r.NeedsRenderNow = true
