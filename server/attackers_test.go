@@ -149,6 +149,16 @@ var attackers = [...]struct {
 			_ = s.ws.CloseNow()
 		}
 	}},
+	{"sends signs of life to the class", 10, func(ctx context.Context, s *stranger) {
+		s.joins(ctx, bot.Config{Room: s.class})
+		for range 250 {
+			s.tell(hosting.Here{})
+			s.rest(ctx, 20*time.Millisecond)
+		}
+		if s.ws != nil {
+			_ = s.ws.CloseNow()
+		}
+	}},
 	{"sends messages in fragments of one byte", 4, func(ctx context.Context, s *stranger) {
 		if s.enter(ctx, "nodes 3\n").ws == nil {
 			return

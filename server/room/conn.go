@@ -94,6 +94,7 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 		r.handleWantDisk(c, f)
 	case hosting.Here:
 		r.restartSilentNodes(c.member)
+		r.chargeIdleMessage(c)
 	case hosting.Bye:
 		r.removeConn(now, c, connClosed)
 		r.sendClose(c, closeNormal, "")
@@ -109,8 +110,18 @@ func (r *Room) chargeMessage(now RealTime, c *conn, size int) bool {
 	if c.frameBucket.Take(int64(now), limits.frameRate(), 1) == 0 && c.byteBucket.Take(int64(now), limits.byteRate(), size) == 0 {
 		return true
 	}
-	r.closeConn(c, hosting.CloseRateLimit, "too much was sent in too short a time")
+	r.closeConn(c, hosting.CloseRateLimit, tooMuchSent)
 	return false
+}
+
+const tooMuchSent = "too much was sent in too short a time"
+
+// chargeIdleMessage counts a message that is no accepted request against the limit of its address, and closes the
+// connection above that. Otherwise a guest with many connections could keep the room busy.
+func (r *Room) chargeIdleMessage(c *conn) {
+	if !c.member.isOwner && c.visitor != 0 && r.idleMessageRates.Take(int64(r.now), c.visitor, visitorIdleMessageRate, 1) != 0 {
+		r.closeConn(c, hosting.CloseRateLimit, tooMuchSent)
+	}
 }
 
 // handleCommand carries out a frame of package frame, or sends the member a refusal.
@@ -142,6 +153,7 @@ func (r *Room) handleCommand(now RealTime, c *conn, b []byte) {
 	}
 	if err != nil {
 		r.refuse(c, request, err)
+		r.chargeIdleMessage(c)
 	}
 }
 

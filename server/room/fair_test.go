@@ -279,6 +279,26 @@ func TestExactLimits(t *testing.T) {
 	}
 }
 
+// Each connection keeps within its own limit, and together they would keep the room busy.
+func TestIdleMessagesOfAnAddressAreLimited(t *testing.T) {
+	for _, send := range []func(*tab){func(x *tab) { x.say(hosting.Here{}) }, func(x *tab) { x.conduct(frame.Play, 0, 0) }} {
+		l := newLab(t, classScript, 94)
+		pupil := l.enter("Pupil", "", "198.51.100.1")
+		var last *tab
+		for range 1 + visitorIdleMessageRate.Burst/100 {
+			last = l.enter("Eve", "", "192.0.2.1")
+			for range 110 {
+				send(last)
+			}
+			l.pump()
+		}
+		send(pupil)
+		if l.pump(); last.code != hosting.CloseRateLimit || !pupil.open {
+			t.Errorf("the stranger is closed with %d, and the pupil with %d", last.code, pupil.code)
+		}
+	}
+}
+
 // Parsing takes time, so a line counts as a request even if it is wrong.
 func TestWrongLinesCountAsRequests(t *testing.T) {
 	l, _, fay, _ := lessonRoom(t)

@@ -210,7 +210,10 @@ func (r *Room) chargeOwnWait(now RealTime, s *seat) {
 func (r *Room) effectsOrFailure(s *seat, encoded []byte) *consensus.Effects {
 	fx, err := r.checkOwnEffects(s, encoded)
 	if err != nil {
-		return &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Of(err)}}
+		fx = &consensus.Effects{Failure: consensus.Failure{Kind: consensus.Trapped, Text: phrase.Of(err)}}
+	}
+	if fx.Failure.Kind != consensus.NoFailure { // the effects were decoded, but they will not count as a part of the tape
+		r.pastEffort += len(encoded) / tapeBytesPerEffort
 	}
 	return fx
 }

@@ -327,6 +327,10 @@ func TestOwnEnginesCountAsEffort(t *testing.T) {
 		t.Errorf("a look at %d keys counts %d", timers, l.room.Effort()-before)
 	}
 	l.wantDown()
+	refused := func(fx *consensus.Effects) { fx.Write = make([]byte, ownStepBytesMax) }
+	if got := effortOfStep(refused); got < size/tapeBytesPerEffort {
+		t.Errorf("to receive and refuse %d bytes counts %d", ownStepBytesMax, got)
+	}
 }
 
 // lab.restart and tab.receive check that nothing is lost that a tab was shown.

@@ -176,10 +176,11 @@ func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
 // onElected answers the questions about an election that a node has won.
 func (r *Room) onElected(id consensus.NodeID) {
 	for i := range r.questions.list {
-		switch q := &r.questions.list[i]; q.Kind {
-		case frame.QuestionWhoLeads:
+		switch q := &r.questions.list[i]; {
+		case q.Right != frame.NotKnownYet: // hasEntry copies the whole log, which is too slow for each election
+		case q.Kind == frame.QuestionWhoLeads:
 			r.revealAnswer(q, frame.Choice(id))
-		case frame.QuestionWillSurvive:
+		case q.Kind == frame.QuestionWillSurvive:
 			correct := frame.No
 			if r.hasEntry(id, q) {
 				correct = frame.Yes

@@ -66,8 +66,8 @@ type Room struct {
 	connByPeer       map[Peer]*conn
 
 	// Rate limits and counts for all members from one address.
-	requestRates, changeRates, joinRates, partRates limit.Table
-	missesByVisitor                                 limit.Shares // questions that they did not answer in time
+	requestRates, idleMessageRates, changeRates, joinRates, partRates limit.Table
+	missesByVisitor                                                   limit.Shares // questions that they did not answer in time
 
 	unattended      bool     // no member is connected
 	attendedSince   RealTime // when a member came into the empty room
