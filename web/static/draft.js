@@ -86,7 +86,7 @@ function mend(old, next) {
     } else if (old.type === "checkbox") {
         old.checked = next.defaultChecked;
     } else if (old !== document.activeElement && (old.nodeName === "TEXTAREA" || old.nodeName === "INPUT")) {
-        old.value = next.defaultValue;
+        old.value = old.defaultValue; // the text of next may have moved to old
     }
 }
 

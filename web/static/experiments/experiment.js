@@ -12,6 +12,7 @@ const fileWidth = 720; // of pictures that leave the page, in pixels
 // It sends the events "opened" with the code of a new text, and "drawn".
 export class Experiment {
     #job; // of the last text that was right
+    #firstRun; // the promise of the run that saving has started; all buttons that save wait for it
     #starts = 0;
     #drawing = false;
     #stale = false; // the picture is older than the results
@@ -147,8 +148,9 @@ export class Experiment {
     // results returns the job whose results are shown. Those of a finished picture must be computed first.
     async #results() {
         if (!this.#job) {
-            await this.run();
+            this.#firstRun ??= this.run().finally(() => this.#firstRun = null);
         }
+        await this.#firstRun;
         return this.#job;
     }
 
