@@ -44,19 +44,19 @@ func (b *browser) listenFiles() {
 		case "text":
 			b.page.OpenText(args[1].String())
 		case "engine":
-			b.page.OpenEngine(args[1].String(), engineFileOf(args[2]))
+			b.page.EngineDialog.OpenFile(args[1].String(), engineFileOf(args[2]))
 		case "large engine":
-			b.page.RefuseEngine(args[1].String(), texts.Get("own.large"))
+			b.page.EngineDialog.RefuseFile(args[1].String(), texts.Get("own.large"))
 		case "reading":
-			b.page.BeginReading()
+			b.page.Traces.BeginReading()
 		case "frame":
 			b.receiveTrace(args[1])
 			b.requestFrame()
 			return
 		case "refused":
-			b.page.RefuseTrace(texts.Sentence(args[1].String()))
+			b.page.Traces.Refuse(texts.Sentence(args[1].String()))
 		default:
-			b.page.RefuseTrace(texts.Get("link.file." + kind))
+			b.page.Traces.Refuse(texts.Get("link.file." + kind))
 		}
 		b.afterInput()
 	}))

@@ -147,6 +147,6 @@ func (b *browser) receiveTrace(array js.Value) {
 	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
 		b.page.ReportMalformed(err)
 	} else {
-		b.page.ReceiveTrace(f)
+		b.page.Traces.Receive(f)
 	}
 }

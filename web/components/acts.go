@@ -50,7 +50,7 @@ func newActs(p *page.Page) Acts {
 		CrashLabel:  texts.Get(leaderlessKey(s, "acts.crash-leader")),
 		CrashHint:   texts.Get(leaderlessKey(s, "acts.crash-leader.none")),
 	}
-	if n := p.RequestsWaiting(); n > 0 {
+	if n := p.Requests.WaitingCount(); n > 0 {
 		c.RequestBadge = texts.Count("acts.waiting", n)
 	}
 	if !isLessonOrFigure(p) && !p.Share.IsRunChanged() {
@@ -80,7 +80,7 @@ func (c *Acts) offerNext(p *page.Page) {
 // enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
 func (c *Acts) enableButtons(p *page.Page) {
 	s := p.Side()
-	c.CanQuiz = p.CanStartQuiz()
+	c.CanQuiz = p.Quiz.CanStart()
 	c.CanRequest = len(s.State().Clients) > 0
 	c.CanDuel = p.CanDuel()
 	if !c.CanRequest {

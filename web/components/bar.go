@@ -84,7 +84,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 		c.Buttons = playButtons(r)
 	}
 	if id := r.MyNode(); r.Status.OwnEngines && id != consensus.None && r.Status.Seats[id-1].File.Digest == 0 {
-		c.Buttons = append(c.Buttons, roomButton("bring", "", p.ToggleEngineDialog))
+		c.Buttons = append(c.Buttons, roomButton("bring", "", p.EngineDialog.Toggle))
 	}
 	return c
 }

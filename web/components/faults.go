@@ -63,7 +63,7 @@ func (c *Popover) addRunningNodeButtons(p *page.Page, id consensus.NodeID) {
 		timerName = s.Run.TimerName(uint8(timer))
 	}
 	c.addButton("timeout", "t", func() { p.ExpireTimer(id) }, "node", name, "timer", timerName).Disabled = !hasTimer
-	c.addButton("request", "r", func() { p.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0
+	c.addButton("request", "r", func() { p.Requests.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0
 }
 
 // addPause offers to suspend a client or a node for a duration. Afterwards it continues where it stopped.

@@ -60,10 +60,10 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 			Kind: "lost", AriaRole: "alert", Text: texts.Join(texts.Get("lost."+p.LossReason), texts.Get("lost.kept")),
 			ButtonLabel: texts.Get("lost.again"), Do: p.StartAgain,
 		}, true
-	case p.TraceLoad.AwaitsPart:
+	case p.Traces.AwaitsPart:
 		return Notice{
-			Kind: "note", AriaRole: "status", Text: readingPercentText(p.TraceLoad.PercentRead),
-			CanClose: true, Close: p.StopReading,
+			Kind: "note", AriaRole: "status", Text: readingPercentText(p.Traces.PercentRead),
+			CanClose: true, Close: p.Traces.StopReading,
 		}, true
 	case p.Player.WaitsForWorker(), isOpening && p.Player.Sides[0].IsLoading():
 		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.coming")}, true

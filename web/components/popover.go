@@ -175,10 +175,10 @@ func (c *Popover) describeSelection(p *page.Page) view.Inspection {
 // fillBranches lists the branches of the run.
 func (c *Popover) fillBranches(p *page.Page) {
 	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
-	for i, b := range p.Branches() {
+	for i, b := range p.History.Branches() {
 		c.Buttons = append(c.Buttons, Button{
 			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatRoundedDuration(b.Frontier)),
-			SecondaryText: b.LastAction, Pressed: b.IsShown, Do: func() { p.OpenBranch(i) },
+			SecondaryText: b.LastAction, Pressed: b.IsShown, Do: func() { p.History.OpenBranch(i) },
 		})
 	}
 }

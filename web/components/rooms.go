@@ -47,7 +47,7 @@ type Rooms struct {
 // Submit creates or joins the room when the visitor presses Enter in the name field.
 func (c *Rooms) Submit(event vugu.DOMEvent) {
 	event.PreventDefault()
-	c.SubmitRoomDialog()
+	c.RoomDialog.Submit()
 }
 
 func newRooms(p *page.Page) Rooms {
@@ -70,8 +70,8 @@ func newRooms(p *page.Page) Rooms {
 		c.Description, c.AsksName = texts.Get("room.says-join"), true
 		c.SeatChoices = seatChoices(r.NodeCount, r.WantedNode)
 		c.Buttons = append(c.Buttons,
-			roomButton("join", "main", func() { p.JoinRoom(true) }),
-			roomButton("watch", "", func() { p.JoinRoom(false) }))
+			roomButton("join", "main", func() { p.RoomDialog.JoinRoom(true) }),
+			roomButton("watch", "", func() { p.RoomDialog.JoinRoom(false) }))
 	case "results":
 		c.Description = texts.Get("results.says")
 		c.Buttons = append(c.Buttons,
@@ -99,7 +99,7 @@ func (c *Rooms) fillCreate(p *page.Page) {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)
 	}
-	create := roomButton("create", "main", p.CreateRoom)
+	create := roomButton("create", "main", p.RoomDialog.CreateRoom)
 	create.Disabled = dialog.IsCreating || p.Player.Phase != player.Running
 	c.Buttons = append(c.Buttons, create)
 }
@@ -121,7 +121,7 @@ func seatChoices(nodes int, chosen consensus.NodeID) (list []Choice) {
 func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 	rejoin := roomButton("again", "", func() { r.Rejoin(p.Site()) })
 	joinAsNewMember := roomButton("anew", "main", p.JoinAsNewMember)
-	createRoom := roomButton("another", "", p.CreateAnotherRoom)
+	createRoom := roomButton("another", "", p.RoomDialog.CreateAnotherRoom)
 	leave := roomButton("playground", "", p.LeaveRoom)
 	if canKeepRun := r.Phase == player.Running && p.Side().Head.EventCount > 0 && !r.Status.OwnEngines; canKeepRun {
 		leave = roomButton("keep", "", p.LeaveRoom)
@@ -200,7 +200,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	c.Buttons = append(c.Buttons, leave)
 	if c.IsOwner {
 		if link := p.OwnersAddress(); link != "" {
-			c.Buttons = append(c.Buttons, roomButton("owners-link", "", func() { p.CopyRoomAddress(link) }))
+			c.Buttons = append(c.Buttons, roomButton("owners-link", "", func() { p.RoomDialog.CopyAddress(link) }))
 		}
 		c.Buttons = append(c.Buttons, confirmingButton(p, "end", "end", func() { r.SendRequest(frame.Conduct{Verb: frame.End}) }))
 	}

@@ -101,8 +101,8 @@ func Show(p *page.Page) Screen {
 	if l := p.Lesson(); l != nil {
 		c.adaptToLesson(p, l)
 	}
-	if q := p.Quiz(); q != nil {
-		c.adaptToQuiz(p, q)
+	if p.Quiz.IsRunning {
+		c.adaptToQuiz(p, &p.Quiz)
 	}
 	return c
 }

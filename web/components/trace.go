@@ -39,7 +39,7 @@ const partPositions = 1000
 // SlidePart shows the part that begins at a position of the slider.
 func (c *Trace) SlidePart(value string) {
 	position, _ := strconv.Atoi(value)
-	c.ShowPart(c.Side().Run.Source.Length / partPositions * consensus.Time(position))
+	c.Traces.ShowPart(c.Side().Run.Source.Length / partPositions * consensus.Time(position))
 }
 
 func newTrace(p *page.Page) Trace {
@@ -120,7 +120,7 @@ func readingPercentText(percent uint8) string {
 func (c *Popover) fillTraces(p *page.Page) {
 	c.Kind, c.Title, c.Description = "traces", texts.Get("trace.invite"), texts.Get("trace.invite.says")
 	c.addButton("choose-file", "", p.ChooseFile)
-	c.addButton("example-trace", "", func() { p.OpenTrace(page.ExampleTrace) })
+	c.addButton("example-trace", "", func() { p.Traces.Open(page.ExampleTrace) })
 }
 
 // adaptToTrace replaces the buttons that need a simulation with the buttons for a trace.

@@ -107,16 +107,16 @@ func (p *Page) sendAct(a Act) {
 func (p *Page) handleActed(s *player.Side, at consensus.Time, acted frame.Acted) {
 	p.Player.Drop(player.NoticeError, player.NoticeInfo)
 	p.Player.DropMarkersAfter(at)
-	if p.quiz != nil && at < p.quiz.Request.AnsweredAt { // the request may now get another answer, or not be sent
-		p.dropQuestion()
+	if at < p.Quiz.Request.AnsweredAt { // the request may now get another answer, or not be sent
+		p.Quiz.dropQuestion()
 	}
-	if p.forkIfPastChanged(at) {
-		if at < p.requests.notBefore {
-			p.requests = requestQueue{} // the waiting requests belong to the branch that the visitor has left
+	if p.History.forkIfPastChanged(at) {
+		if at < p.Requests.notBefore {
+			p.Requests.clear() // the waiting requests belong to the branch that the visitor has left
 		}
 		p.Player.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", view.FormatTime(at)),
-			Label: texts.Get("notice.undo"), OnClick: p.Undo,
+			Label: texts.Get("notice.undo"), OnClick: p.History.Undo,
 		})
 	}
 	p.Player.Frontier = min(p.Player.Frontier, max(at, p.Player.T()))

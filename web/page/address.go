@@ -59,7 +59,7 @@ func (p *Page) StartWith(address string) {
 		return
 	}
 	if IsTraceAddress(address) {
-		p.readTrace(address[len(traceAddressPrefix):])
+		p.Traces.read(address[len(traceAddressPrefix):])
 		return
 	}
 	storedAddress, runWasChanged := p.storage.Load(share.AddressKey), p.storage.Load(share.ChangedKey) != ""
@@ -78,7 +78,7 @@ func (p *Page) StartWith(address string) {
 // HasNoAddress reports whether the visitor's run has no address, because it is new or has been changed. The address bar
 // must then be cleared.
 func (p *Page) HasNoAddress() bool {
-	showsTraceFromServer := p.TraceLoad.address != "" && (p.TraceLoad.AwaitsPart || p.Side().IsTrace)
+	showsTraceFromServer := p.Traces.address != "" && (p.Traces.AwaitsPart || p.Side().IsTrace)
 	if showsTraceFromServer || !p.showsOwnRun() || p.pendingOrigin != nil {
 		return false
 	}
@@ -91,7 +91,7 @@ func (p *Page) OpenAddress(address string) { p.openOrigin(&share.Origin{Address:
 // OpenText opens a recording, or a script, as text.
 func (p *Page) OpenText(text string) {
 	if len(text) > frame.RecordingMax {
-		p.RefuseTrace(texts.Get("link.file.large"))
+		p.Traces.Refuse(texts.Get("link.file.large"))
 		return
 	}
 	if p.loadInRoom(text) {
@@ -139,10 +139,10 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 		p.EnterLesson(address)
 		return
 	case IsTraceAddress(address):
-		p.readTrace(address[len(traceAddressPrefix):])
+		p.Traces.read(address[len(traceAddressPrefix):])
 		return
 	case script == "" && address == "" && p.Side().IsTrace:
-		p.CloseTrace()
+		p.Traces.Close()
 		return
 	case script == "" && address != "":
 		p.OpenAddress(address)
@@ -153,7 +153,7 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 		return // the visitor must press "Start again" first
 	}
 	if p.Player.Phase == player.Running && !inRoom {
-		p.rememberRun()
+		p.History.rememberRun()
 	}
 	p.openHistoryScript(address, script, &player.Goal{Cursor: cursor, Frontier: frontier})
 }
@@ -200,7 +200,7 @@ func (p *Page) ToggleShare() {
 	p.Player.RoundCursor() // the link contains the current moment
 	p.Popover = Popover{}
 	p.RoomDialog.Open = false
-	p.closeEngineDialog()
+	p.EngineDialog.close()
 	p.Share.Offer(p.End(), p.Traits().OwnsRun)
 }
 

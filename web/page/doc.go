@@ -4,6 +4,9 @@
 // Four things change the state: a frame from a worker ([Page.Receive]), time ([Page.Tick]), the visitor (the other
 // methods), and the loss of a worker ([Page.LoseWorker]).
 //
+// [History], [Requests], [Traces], [Replay], [Quiz], [RoomDialog] and [EngineDialog] are parts of the page with their own
+// state and methods. [New] points each to the page, and none is ever replaced: a reset assigns only the fields of its state.
+//
 // The page is always in one [Mode]: the playground, a comparison, a figure in an article, a lesson or a live room. To
 // add a mode, write a type that embeds playground, and override what is different.
 //

@@ -147,6 +147,6 @@ func (p *Page) SendCommand() {
 		if !node.IsNode() {
 			node = consensus.None
 		}
-		p.sendCommand(line, node, func(why string) { forms.Problem = why })
+		p.Requests.sendCommand(line, node, func(why string) { forms.Problem = why })
 	}
 }

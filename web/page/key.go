@@ -45,14 +45,14 @@ var shortcuts = []shortcut{
 	{"", "1 … 9", "node", nil},
 	{"c C", "c", "crash", func(p *Page, _ bool) { p.CrashOrRestart(p.selectedNodeOrLeader()) }},
 	{"t T", "t", "timeout", func(p *Page, _ bool) { p.ExpireTimer(p.selectedNodeOrLeader()) }},
-	{"r R", "r", "request", func(p *Page, _ bool) { p.SendWrite(p.Side().Selected.Node) }},
+	{"r R", "r", "request", func(p *Page, _ bool) { p.Requests.SendWrite(p.Side().Selected.Node) }},
 	{"x X", "x", "cut", func(p *Page, _ bool) { p.handleCutKey() }},
 	{"p P", "p", "partition", func(p *Page, _ bool) { p.TogglePopover(PopoverPartition) }},
 	{"h H", "h", "heal", func(p *Page, _ bool) { p.Heal() }},
 	{"m M", "m", "message", func(p *Page, shift bool) { p.cycleMessage(!shift) }},
 	{"d D Delete", "d", "drop", func(p *Page, _ bool) { p.dropSelectedMessage() }},
-	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.Undo() }},
-	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.Redo() }},
+	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.History.Undo() }},
+	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.History.Redo() }},
 	{"n N", "n", "new", func(p *Page, _ bool) { p.TogglePopover(PopoverNewRun) }},
 	{"s S", "s", "share", func(p *Page, _ bool) { p.ToggleShare() }},
 	{"Escape", "Esc", "dismiss", func(p *Page, _ bool) { p.handleEscapeKey() }},
@@ -115,13 +115,13 @@ func (p *Page) handleDigitKey(id consensus.NodeID) {
 func (p *Page) handleEscapeKey() {
 	switch {
 	case p.EngineDialog.Open:
-		p.ToggleEngineDialog()
+		p.EngineDialog.Toggle()
 	case p.Share.IsOpen:
 		p.ToggleShare()
 	case p.RoomDialog.ShowsLargeCode:
-		p.ToggleLargeCode()
+		p.RoomDialog.ToggleLargeCode()
 	case p.RoomDialog.Open:
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 	case p.Popover.Kind == PopoverNone && !p.Narrow && !p.Fold.Drawer:
 		p.ToggleFold("drawer")
 	default:

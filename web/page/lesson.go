@@ -143,7 +143,7 @@ func parseStepIndex(text string) int {
 // resetPage resets the history, the folds and the speed for the lesson.
 func (l *Lesson) resetPage() {
 	p := l.page
-	p.history = history{}
+	p.History.clear()
 	p.Popover = Popover{}
 	p.pausedLesson = nil
 	p.Fold = lessonFolds
@@ -262,7 +262,7 @@ func (l *Lesson) OpenPlayground() {
 	l.Frontier = l.T()
 	l.page.exitLesson()
 	if l.isStory() {
-		l.page.offerUndo(texts.Get("story.explore"))
+		l.page.History.offerUndo(texts.Get("story.explore"))
 	}
 	l.page.outside.ShowAddress("", newHistoryEntry)
 }
@@ -280,7 +280,7 @@ func (p *Page) exitLesson() {
 	p.enterMode(playground{p}, p.Player)
 	p.Fold = l.playgroundFolds
 	if l.isStory() {
-		p.history.undoStack = l.playgroundHistory
+		p.History.undoStack = l.playgroundHistory
 	} else if l.Plan != nil {
 		p.pausedLesson = l
 	}

@@ -82,7 +82,7 @@ func (l *Lesson) showStep() {
 
 // openScript opens a script in place of the current run, and takes the new run to the goal.
 func (l *Lesson) openScript(script string, goal player.Goal) {
-	l.page.history = history{}
+	l.page.History.clear()
 	l.page.Share.Origin = nil
 	l.Goal = &goal
 	l.page.openScript(l.Sides[0], script)

@@ -19,17 +19,17 @@ func (p *Page) openOrigin(origin *share.Origin) {
 	if p.Player.Phase == player.Lost {
 		return // the visitor must press "Start again" first
 	}
-	p.StopReading()
+	p.Traces.StopReading()
 	if p.Player.Phase == player.Running {
 		p.StoreRun()
-		p.rememberRun()
+		p.History.rememberRun()
 	}
 	p.leaveRun()
 	s := p.Player.Sides[0]
-	p.previousTrace = nil
+	p.Traces.previous = nil
 	if s.IsTrace {
 		frames := append(p.Share.EncodeRun(s), frame.Append(nil, 0, s.Head))
-		p.previousTrace = &savedTrace{frames, p.Player.CurrentGoal(false /* playing */)}
+		p.Traces.previous = &savedTrace{frames, p.Player.CurrentGoal(false /* playing */)}
 	}
 	p.pendingOrigin = origin
 	p.Player.Goal = nil
@@ -56,8 +56,8 @@ func (p *Page) handleRefusedLink(why string) {
 	}
 	why = texts.Get(key, "why", why)
 	switch {
-	case p.previousTrace != nil:
-		p.restoreTrace(p.previousTrace)
+	case p.Traces.previous != nil:
+		p.Traces.restorePrevious()
 	case s.HasRun():
 		p.Player.Goal = p.Player.CurrentGoal(false /* playing */)
 		p.openScript(s, s.Script)
@@ -78,7 +78,7 @@ func (p *Page) handleLinked(linked frame.Linked) {
 		return
 	}
 	p.Share.Origin = origin
-	p.pendingOrigin, p.previousTrace = nil, nil
+	p.pendingOrigin, p.Traces.previous = nil, nil
 	origin.Linked = linked
 	p.Player.OpeningEventsMax = linkEventsMax
 	if p.Player.Goal == nil {

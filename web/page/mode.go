@@ -53,7 +53,7 @@ func (a *Act) fail(p *Page, why string) {
 
 // enterMode changes the mode. playback moves the cursor in the new mode.
 func (p *Page) enterMode(mode Mode, playback player.Playback) {
-	p.endQuiz()
+	p.Quiz.end()
 	p.Mode, p.Playback = mode, playback
 }
 
@@ -109,7 +109,7 @@ func (mode playground) ApplyAct(a Act) {
 		return
 	}
 	p.Player.RoundCursor()
-	p.saveUndoPoint()
+	p.History.saveUndoPoint()
 	p.cancelStoryAndReplay()
 	p.sendAct(a)
 	p.actNotice = ""

@@ -90,7 +90,7 @@ func (p *Page) ChooseAlgorithm(name string) {
 		return
 	}
 	if name == OwnEngineChoice {
-		p.ToggleEngineDialog()
+		p.EngineDialog.Toggle()
 		return
 	}
 	firstSide := p.Player.Sides[0]
@@ -170,5 +170,5 @@ func (p *Page) announceNewRun(seed uint64, liars consensus.NodeSet) {
 	if liars.Len() > 0 {
 		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.ListNodes(liars)))
 	}
-	p.offerUndo(text)
+	p.History.offerUndo(text)
 }

@@ -13,6 +13,14 @@ func defaultScript() string {
 	return s.Text()
 }
 
+// scripts returns the recording of each side.
+func (p *Page) scripts() (all []string) {
+	for _, s := range p.Player.Sides {
+		all = append(all, s.Script)
+	}
+	return all
+}
+
 // openScript opens a script on a side.
 func (p *Page) openScript(s *player.Side, script string) {
 	command := frame.Frame(frame.Open{Script: script})
@@ -37,10 +45,10 @@ func (p *Page) cancelStoryAndReplay() {
 // a lesson or a room takes the place of the run.
 func (p *Page) leaveRun() {
 	p.exitLesson()
-	p.endQuiz()
+	p.Quiz.end()
 	p.endComparison()
 	p.cancelStoryAndReplay()
-	p.closeEngineDialog()
+	p.EngineDialog.close()
 	p.Popover = Popover{}
 	p.Share.IsOpen = false
 	p.Player.List = nil
@@ -49,7 +57,7 @@ func (p *Page) leaveRun() {
 // openScripts opens scripts, one for each side.
 func (p *Page) openScripts(scripts []string) {
 	p.cancelStoryAndReplay()
-	p.closeEngineDialog()
+	p.EngineDialog.close()
 	p.Failovers.Stop()
 	if len(scripts) < len(p.Player.Sides) {
 		p.endComparison()
@@ -66,7 +74,7 @@ func (p *Page) openScripts(scripts []string) {
 // replaceRuns opens new runs in place of those that are open. Undo returns to the old ones.
 func (p *Page) replaceRuns(scripts []string) {
 	p.Player.List = nil
-	p.rememberRun()
+	p.History.rememberRun()
 	p.Player.Goal, p.Share.Origin = nil, nil
 	p.openScripts(scripts)
 }
@@ -95,10 +103,10 @@ func (p *Page) resetRunState() {
 	p.Player.Level = 0
 	p.declinedCures = nil
 	p.Popover = Popover{}
-	p.requests = requestQueue{}
+	p.Requests.clear()
 	p.FeedPagesBack = 0
 	p.GlossaryQuery = ""
-	p.dropQuestion()
+	p.Quiz.dropQuestion()
 }
 
 // handleRefusedScript handles a script that the worker refused. It returns to the run that was open, or else opens a new one.

@@ -83,7 +83,7 @@ func (p *Page) SetOptions(values []int64) {
 // is none, or if the visitor has closed the notice about it.
 func (p *Page) SuggestedCure() (cure view.Cure, ok bool) {
 	s := p.Side()
-	if !p.isSingleSimulation() || p.Player.Phase != player.Running || p.Quiz() != nil {
+	if !p.isSingleSimulation() || p.Player.Phase != player.Running || p.Quiz.IsRunning {
 		return cure, false
 	}
 	if p.Player.AdjacentMarker(1) >= 0 { // the author's next caption may be about the cure

@@ -34,6 +34,7 @@ type EngineDialog struct {
 	Problem     string      // why the last file was refused
 	NeededFile  *NeededFile // nil unless a run waits for its file
 
+	page            *Page
 	searchedDigests [2]uint64 // by side: the file that was looked for since its run began to open
 }
 
@@ -50,61 +51,57 @@ type NeededFile struct {
 // OwnEngineChoice is the entry of the list of algorithms that opens the dialog.
 const OwnEngineChoice = scenario.OwnEngine
 
-// ToggleEngineDialog opens the dialog, or closes it. Closing it abandons a run that waits for its file.
-func (p *Page) ToggleEngineDialog() {
-	if p.EngineDialog.Open {
-		p.closeEngineDialog()
+// Toggle opens the dialog, or closes it. Closing it abandons a run that waits for its file.
+func (d *EngineDialog) Toggle() {
+	if d.Open {
+		d.close()
 		return
 	}
-	p.EngineDialog.Open = true
-	p.Share.IsOpen, p.RoomDialog.Open = false, false
-	p.Popover = Popover{}
+	d.Open = true
+	d.page.Share.IsOpen, d.page.RoomDialog.Open = false, false
+	d.page.Popover = Popover{}
 }
 
-// closeEngineDialog closes the dialog, and forgets its state.
-func (p *Page) closeEngineDialog() {
-	p.EngineDialog = EngineDialog{searchedDigests: p.EngineDialog.searchedDigests}
-}
+// close closes the dialog, and forgets what it showed.
+func (d *EngineDialog) close() { d.Open, d.LoadingName, d.Problem, d.NeededFile = false, "", "", nil }
 
-// OpenExampleEngine runs the engine that comes with the site.
-func (p *Page) OpenExampleEngine() {
-	p.outside.FetchExampleEngine(func(name string, file []byte) {
+// OpenExample runs the engine that comes with the site.
+func (d *EngineDialog) OpenExample() {
+	d.page.outside.FetchExampleEngine(func(name string, file []byte) {
 		if len(file) == 0 {
-			p.EngineDialog.Problem = texts.Get("own.no-example")
+			d.Problem = texts.Get("own.no-example")
 			return
 		}
-		p.OpenEngine(name, file)
+		d.OpenFile(name, file)
 	})
 }
 
 // RunsExampleEngine reports whether the first side runs the engine that comes with the site.
 func (p *Page) RunsExampleEngine() bool { return p.outside.IsExample(p.Player.Sides[0].Run.Setup.File) }
 
-// OpenEngine loads the file of an own engine. If a run waits for the file, that run is opened. If an own engine is already
+// OpenFile loads the file of an own engine. If a run waits for the file, that run is opened. If an own engine is already
 // running, the file counts as a new build and replays the same script. In a room with own engines, the file runs this
 // tab's nodes.
-func (p *Page) OpenEngine(name string, file []byte) {
-	if p.Player.Phase != player.Running && p.Traits().OwnsRun {
-		p.pendingChoice = func() { p.OpenEngine(name, file) }
-		return
-	}
-	if p.HasRoomEngines() {
+func (d *EngineDialog) OpenFile(name string, file []byte) {
+	p := d.page
+	switch {
+	case p.Player.Phase != player.Running && p.Traits().OwnsRun:
+		p.pendingChoice = func() { d.OpenFile(name, file) }
+	case p.HasRoomEngines():
 		p.RoomDialog.Open = false
-		p.loadEngine(name, file, p.reportEngineFile)
-		return
+		d.loadFile(name, file, p.reportEngineFile)
+	case p.checkCanReplace():
+		d.loadFile(name, file, d.runLoadedFile)
 	}
-	if !p.checkCanReplace() {
-		return
-	}
-	p.loadEngine(name, file, p.runLoadedEngine)
 }
 
-// runLoadedEngine opens a run with a file that has been compiled: the run that waits for it, a replay, or a new run.
-func (p *Page) runLoadedEngine(digest uint64) {
+// runLoadedFile opens a run with a file that has been compiled: the run that waits for it, a replay, or a new run.
+func (d *EngineDialog) runLoadedFile(digest uint64) {
+	p := d.page
 	if l := p.Lesson(); l != nil {
 		l.OpenPlayground()
 	}
-	switch needed := p.EngineDialog.NeededFile; {
+	switch needed := d.NeededFile; {
 	case needed != nil && needed.Digest == digest:
 		needed.openRun()
 	case needed != nil:
@@ -117,31 +114,32 @@ func (p *Page) runLoadedEngine(digest uint64) {
 	}
 }
 
-// loadEngine sends a file to all workers, and lets the first one compile it. It calls onLoaded if the file is an engine.
+// loadFile sends a file to all workers, and lets the first one compile it. It calls onLoaded if the file is an engine.
 // Otherwise the dialog shows the reason.
-func (p *Page) loadEngine(name string, file []byte, onLoaded func(digest uint64)) {
+func (d *EngineDialog) loadFile(name string, file []byte, onLoaded func(digest uint64)) {
+	p := d.page
 	digest := consensus.FileDigest(file)
 	p.outside.SendEngine(digest, name, file)
-	p.EngineDialog.Open = true
-	p.EngineDialog.LoadingName = name
-	p.EngineDialog.Problem = ""
+	d.Open = true
+	d.LoadingName = name
+	d.Problem = ""
 	p.Share.IsOpen = false
 	player.Ask(p.Player.Sides[0], frame.LoadFile{Digest: digest}, func(frame.LoadFile) {
 		p.outside.StoreEngine(digest)
 		p.Player.AddFile(digest, name)
-		if p.EngineDialog.LoadingName == name { // otherwise the visitor has closed the dialog, or given another file
-			p.EngineDialog.Open = p.EngineDialog.NeededFile != nil
-			p.EngineDialog.LoadingName = ""
+		if d.LoadingName == name { // otherwise the visitor has closed the dialog, or given another file
+			d.Open = d.NeededFile != nil
+			d.LoadingName = ""
 			onLoaded(digest)
 		}
-	}, func(why string) { p.RefuseEngine(name, why) })
+	}, func(why string) { d.RefuseFile(name, why) })
 }
 
-// RefuseEngine shows in the dialog why a file is not an engine.
-func (p *Page) RefuseEngine(name, why string) {
-	p.EngineDialog.Open = true
-	p.EngineDialog.LoadingName = ""
-	p.EngineDialog.Problem = texts.Get("own.refused", "name", name, "why", why)
+// RefuseFile shows in the dialog why a file is not an engine.
+func (d *EngineDialog) RefuseFile(name, why string) {
+	d.Open = true
+	d.LoadingName = ""
+	d.Problem = texts.Get("own.refused", "name", name, "why", why)
 }
 
 // ownEngineSide returns the side that runs an own engine, or nil.
@@ -162,18 +160,19 @@ func (p *Page) showEngineTab() {
 }
 
 // RunOtherFile runs the waiting script with the file that the visitor has supplied in place of the needed one.
-func (p *Page) RunOtherFile() {
-	if needed := p.EngineDialog.NeededFile; needed != nil && needed.OtherDigest != 0 && p.Player.Phase == player.Running {
-		p.Replay.startWithFile([]string{needed.script}, 0, needed.OtherDigest, needed.runEnd)
+func (d *EngineDialog) RunOtherFile() {
+	if needed := d.NeededFile; needed != nil && needed.OtherDigest != 0 && d.page.Player.Phase == player.Running {
+		d.page.Replay.startWithFile([]string{needed.script}, 0, needed.OtherDigest, needed.runEnd)
 	}
 }
 
 // findFile handles the refusal of a run whose file the worker does not have. If the browser has stored the file, the
 // request is sent again. Otherwise the dialog asks for the file.
-func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Request) {
-	digest, searchedDigest := scenario.FileDigestOf(refused.Script), &p.EngineDialog.searchedDigests[s.Number]
+func (d *EngineDialog) findFile(s *player.Side, refused frame.Refused, request player.Request) {
+	p := d.page
+	digest, searchedDigest := scenario.FileDigestOf(refused.Script), &d.searchedDigests[s.Number]
 	if *searchedDigest == digest {
-		p.askForFile(refused, request)
+		d.askForFile(refused, request)
 		return
 	}
 	*searchedDigest = digest
@@ -181,7 +180,7 @@ func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Re
 		switch {
 		case *searchedDigest != digest || s.IsBusy() || p.Player.Phase == player.Running: // another run was opened meanwhile
 		case name == "":
-			p.askForFile(refused, request)
+			d.askForFile(refused, request)
 		default:
 			p.Player.AddFile(digest, name)
 			s.Request(request)
@@ -190,18 +189,18 @@ func (p *Page) findFile(s *player.Side, refused frame.Refused, request player.Re
 }
 
 // askForFile cancels the request that opens a run, and asks the visitor for its file.
-func (p *Page) askForFile(refused frame.Refused, request player.Request) {
-	openRun := p.reopenFunc(refused.Script) // before Dispatch, which forgets the pending link and the goal
-	needed := p.EngineDialog.NeededFile
+func (d *EngineDialog) askForFile(refused frame.Refused, request player.Request) {
+	openRun := d.page.reopenFunc(refused.Script) // before Dispatch, which forgets the pending link and the goal
+	needed := d.NeededFile
 	request.Dispatch(refused)
-	p.Player.List = nil // the dialog replaces the notices
-	if needed == nil {  // otherwise the page has just tried to return to the stored run, which lacks a file too
+	d.page.Player.List = nil // the dialog replaces the notices
+	if needed == nil {       // otherwise the page has just tried to return to the stored run, which lacks a file too
 		digest := scenario.FileDigestOf(refused.Script)
 		needed = &NeededFile{Digest: digest, script: refused.Script, runEnd: refused.Until, openRun: openRun}
 	}
-	p.EngineDialog.Open = true
-	p.EngineDialog.NeededFile = needed
-	p.Player.Playing = false
+	d.Open = true
+	d.NeededFile = needed
+	d.page.Player.Playing = false
 }
 
 // reopenFunc returns a function that repeats the opening that is in progress: of the pending link, or else of script.

@@ -33,7 +33,7 @@ type Outside interface {
 	// ChooseFile lets the visitor choose a file to open.
 	ChooseFile()
 	// ReadTrace reads the server's trace with the given name, or the last trace again if name is "". It passes the
-	// frames of the part that begins at from to ReceiveTrace.
+	// frames of the part that begins at from to Traces.Receive.
 	ReadTrace(name string, from consensus.Time)
 	// StopTrace cancels ReadTrace.
 	StopTrace()
@@ -47,6 +47,10 @@ type Page struct {
 
 	Player       *player.Player // the runs that are open
 	Share        *share.Share   // the origin of the run, and the dialog that shares it
+	History      History        // Undo, Redo and branches
+	Requests     Requests       // the visitor's requests to the cluster
+	Traces       Traces         // traces from files
+	Quiz         Quiz
 	RoomDialog   RoomDialog
 	EngineDialog EngineDialog
 	Rules        RuleList          // the list of the algorithm's rules
@@ -60,7 +64,6 @@ type Page struct {
 	Failovers    *search.Failovers // repeats a comparison with other seeds
 	Variants     search.Variants   // tries variants of the algorithms under partial connectivity
 
-	TraceLoad     TraceLoad // the progress of reading a trace from a file
 	Popover       Popover
 	Forms         Forms
 	FeedPagesBack int         // how many pages the feed is turned back from the cursor
@@ -81,13 +84,9 @@ type Page struct {
 	window            scene.Window
 	pendingOrigin     *share.Origin      // the link or file that is being opened
 	pendingChoice     func()             // applies a choice that the visitor made while a run was still opening
-	previousTrace     *savedTrace        // the trace to return to if pendingOrigin is refused
-	requests          requestQueue       // the requests that wait for an idle client
-	history           history            // the versions for Undo and Redo
 	foundRun          *foundRun          // the result of a search that is open and waits for its story; may be nil
 	actNotice         string             // the notice to show when the last act is confirmed
 	pausedLesson      *Lesson            // the lesson from which the playground was opened; may be nil
-	quiz              *Quiz              // nil: there is none
 	roomSizes         map[string]int     // by room: its number of nodes, known before it is entered
 	opensAsWall       bool               // this tab was opened as the wall of a room
 	storedValues      map[string]string  // the values that were stored last, by key
@@ -107,7 +106,8 @@ func New(ports []player.Port, storage player.Storage) *Page {
 		Player: runPlayer, Share: share.New(runPlayer, storage),
 		storage: storage, storedValues: map[string]string{}, window: scene.Window{Span: spanDefault},
 	}
-	p.Replay.page = p
+	p.History.page, p.Requests.page, p.Traces.page, p.Replay.page = p, p, p, p
+	p.Quiz.page, p.RoomDialog.page, p.EngineDialog.page = p, p, p
 	p.Workers = search.NewWorkers(runPlayer, ports, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
 	p.Hunter.Workers, p.Explorer.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
 	p.Futures, p.Failovers = search.NewFutures(runPlayer), search.NewFailovers(runPlayer)
@@ -149,10 +149,10 @@ func (p *Page) Tick(elapsed consensus.Duration) {
 	p.fadeNotices(min(elapsed, tickMax))
 	p.pollFoundRun()
 	p.Replay.trackOutcome()
-	p.sendQueuedRequest()
+	p.Requests.sendQueued()
 	p.Futures.Tick()
 	p.Playback.Tick(min(elapsed, tickMax))
-	p.tickQuiz()
+	p.Quiz.tick()
 	p.sinceCursorStored += elapsed
 	if p.sinceCursorStored >= storeInterval && p.Player.Playing {
 		p.StoreRun()
@@ -186,10 +186,10 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 	default:
 		p.HandleFrame(s, f, requestNumber)
 	}
-	p.sendQueuedRequest()
+	p.Requests.sendQueued()
 	p.storeScripts()
 	if p.Player.Phase == player.Running {
-		p.receiveEarlyFrames()
+		p.Traces.receiveEarlyFrames()
 	}
 }
 
@@ -217,7 +217,7 @@ func (p *Page) handleRunFrame(s *player.Side, f frame.Frame, request player.Requ
 	refused, isRefused := f.(frame.Refused)
 	lacksEngineFile := isRefused && refused.Script != ""
 	if lacksEngineFile && p.outside != nil && p.Traits().OwnsRun {
-		p.findFile(s, refused, request)
+		p.EngineDialog.findFile(s, refused, request)
 		return
 	}
 	if request.Dispatch(f) {

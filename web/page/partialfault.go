@@ -30,7 +30,7 @@ func (p *Page) CanCutPartly() bool { return partialCuts(p.Side(), scenario.Chain
 func (p *Page) CutPartly(fault scenario.PartialFault) {
 	p.Player.RoundCursor()
 	if fault == scenario.ConstrainedElection {
-		p.SendWrite(p.Side().Leader())
+		p.Requests.SendWrite(p.Side().Leader())
 	}
 	for _, side := range p.Player.Sides {
 		for _, cut := range partialCuts(side, fault) {

@@ -9,75 +9,77 @@ import (
 
 // Quiz asks the visitor to answer the requests of the running cluster in the place of its nodes.
 type Quiz struct {
-	Request      lesson.Request
-	IsAsking     bool   // the run is paused at the request; otherwise it is on its way there
-	ChosenAnswer string // "yes" or "no"; "": nothing yet
-	Revealed     bool   // the run has shown the answer
+	quizQuestion // empty while no quiz is running
+	page         *Page
+	IsRunning    bool
 	RightAnswers int
 	TotalAnswers int
 }
 
-// Quiz returns the quiz that is running, or nil.
-func (p *Page) Quiz() *Quiz { return p.quiz }
-
-// CanStartQuiz reports whether the page offers a quiz. That needs a single run in the playground, and an algorithm whose
-// nodes answer requests with yes or no.
-func (p *Page) CanStartQuiz() bool {
-	s := p.Side()
-	return p.isSingleSimulation() && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
+// quizQuestion is the current question of the quiz.
+type quizQuestion struct {
+	Request      lesson.Request
+	IsAsking     bool   // the run is paused at the request; otherwise it is on its way there
+	ChosenAnswer string // "yes" or "no"; "": nothing yet
+	Revealed     bool   // the run has shown the answer
 }
 
-// ToggleQuiz begins a quiz, or ends it.
-func (p *Page) ToggleQuiz() {
+// CanStart reports whether the page offers a quiz. That needs a single run in the playground, and an algorithm whose
+// nodes answer requests with yes or no.
+func (q *Quiz) CanStart() bool {
+	s := q.page.Side()
+	return q.page.isSingleSimulation() && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
+}
+
+// Toggle begins a quiz, or ends it.
+func (q *Quiz) Toggle() {
+	p := q.page
 	canBegin := p.Player.Phase == player.Running && !p.Player.IsComparing() && !p.Side().IsTrace
-	if p.quiz != nil || !canBegin {
-		p.endQuiz()
+	if q.IsRunning || !canBegin {
+		q.end()
 		return
 	}
-	p.quiz = &Quiz{}
+	q.IsRunning, q.RightAnswers, q.TotalAnswers = true, 0, 0
 	p.Popover = Popover{}
-	p.seekQuestion()
+	q.seekQuestion()
 }
 
-// endQuiz ends the quiz, if one is running.
-func (p *Page) endQuiz() {
-	if p.quiz != nil {
-		p.quiz = nil
-		p.Player.Stops.ActivityEnd = 0
+// end ends the quiz, if one is running.
+func (q *Quiz) end() {
+	if q.IsRunning {
+		q.IsRunning = false
+		q.dropQuestion()
+		q.page.Player.Stops.ActivityEnd = 0
 	}
 }
 
-// dropQuestion forgets the question of the quiz, if there is one. The score stays.
-func (p *Page) dropQuestion() {
-	if q := p.quiz; q != nil {
-		*q = Quiz{RightAnswers: q.RightAnswers, TotalAnswers: q.TotalAnswers}
-	}
-}
+// dropQuestion forgets the question, if there is one. The score stays.
+func (q *Quiz) dropQuestion() { q.quizQuestion = quizQuestion{} }
 
 // seekQuestion lets the run play on to the next request.
-func (p *Page) seekQuestion() {
-	p.dropQuestion()
-	p.Player.Playing, p.Player.FollowsCursor = true, true
-	p.tickQuiz()
+func (q *Quiz) seekQuestion() {
+	q.dropQuestion()
+	q.page.Player.Playing, q.page.Player.FollowsCursor = true, true
+	q.tick()
 }
 
-// tickQuiz stops the run where a request arrives, and where it is answered.
-func (p *Page) tickQuiz() {
-	q := p.quiz
-	if q == nil || p.Player.Phase != player.Running {
+// tick stops the run where a request arrives, and where it is answered.
+func (q *Quiz) tick() {
+	if !q.IsRunning || q.page.Player.Phase != player.Running {
 		return
 	}
-	p.Player.Stops.ActivityEnd = 0
+	q.page.Player.Stops.ActivityEnd = 0
 	switch {
 	case !q.IsAsking:
-		p.stopAtRequest(q)
+		q.stopAtRequest()
 	case q.ChosenAnswer != "" && !q.Revealed:
-		p.stopAtAnswer(q)
+		q.stopAtAnswer()
 	}
 }
 
 // stopAtRequest pauses the run just before the next request arrives, and then asks the question.
-func (p *Page) stopAtRequest(q *Quiz) {
+func (q *Quiz) stopAtRequest() {
+	p := q.page
 	// The World is computed ahead, so the answer is known before the request arrives. The visitor
 	// may have changed the run meanwhile, so the question is looked for again.
 	next, ok := lesson.NextRequest(&p.Side().Run, p.Side().Cursor.Events)
@@ -96,14 +98,14 @@ func (p *Page) stopAtRequest(q *Quiz) {
 }
 
 // stopAtAnswer pauses the run when the node answers the request, and then scores the visitor's answer.
-func (p *Page) stopAtAnswer(q *Quiz) {
-	p.Player.Stops.ActivityEnd = q.Request.AnsweredAt
-	if p.Player.T() < q.Request.AnsweredAt {
+func (q *Quiz) stopAtAnswer() {
+	q.page.Player.Stops.ActivityEnd = q.Request.AnsweredAt
+	if q.page.Player.T() < q.Request.AnsweredAt {
 		return
 	}
 	q.Revealed = true
-	p.Player.Playing = false
-	p.Player.NeedsRenderNow = true
+	q.page.Player.Playing = false
+	q.page.Player.NeedsRenderNow = true
 	q.TotalAnswers++
 	if q.ChosenAnswer == q.Request.RightKey() {
 		q.RightAnswers++
@@ -116,10 +118,10 @@ func (p *Page) Answer(key string) {
 		l.submitAnswer(key)
 	} else if r := p.Room(); r != nil {
 		r.AnswerQuestion(parseChoiceKey(key))
-	} else if q := p.quiz; q != nil && q.IsAsking && q.ChosenAnswer == "" {
+	} else if q := &p.Quiz; q.IsAsking && q.ChosenAnswer == "" {
 		q.ChosenAnswer = key
 		p.Player.Playing = true
-		p.tickQuiz()
+		q.tick()
 	}
 }
 
@@ -130,8 +132,8 @@ func (p *Page) PressCardNext() {
 		l.Advance()
 	} else if p.Room() != nil {
 		p.doMemberAction()
-	} else if p.quiz != nil {
-		p.seekQuestion()
+	} else if p.Quiz.IsRunning {
+		p.Quiz.seekQuestion()
 	}
 }
 
@@ -143,7 +145,7 @@ func (p *Page) PressCardBack() {
 	case l != nil:
 		l.GoBack()
 	case r == nil:
-		p.endQuiz()
+		p.Quiz.end()
 	case r.IsWall:
 		r.IsWall = false
 		p.SeesCluster = false

@@ -82,7 +82,7 @@ func (r *Replay) Start(rule consensus.RuleNumber, besideOriginal bool) {
 // latestSeenTime returns the latest moment that the visitor has seen, in this run or in one that Undo restores.
 func (r *Replay) latestSeenTime() consensus.Time {
 	latest := r.page.Player.Frontier
-	for _, earlier := range r.page.history.undoStack {
+	for _, earlier := range r.page.History.undoStack {
 		latest = max(latest, earlier.goal.Frontier)
 	}
 	return latest

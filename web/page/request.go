@@ -13,40 +13,43 @@ import (
 // requestsMax is the number of requests that can wait for a client.
 const requestsMax = 99
 
-// requestQueue has the requests that wait for an idle client.
-type requestQueue struct {
+// Requests sends the visitor's requests through idle clients. It queues them while all clients are busy.
+type Requests struct {
+	page         *Page
 	pendingSends []func()       // each lets a client send one request; the oldest is first
 	notBefore    consensus.Time // no request is sent before this moment, so that looking at the past does not fork the run
 }
 
+// clear drops the requests that wait.
+func (r *Requests) clear() { r.pendingSends, r.notBefore = nil, 0 }
+
 // SendWrite lets an idle client send a write. The client asks node first, or chooses a node itself if node is None.
-func (p *Page) SendWrite(node consensus.NodeID) {
-	p.sendWhenIdle(func() {
-		p.sendFromIdleClient(func(client consensus.NodeID) string { return p.exampleWrite(1, client) }, node, nil)
-	})
+func (r *Requests) SendWrite(node consensus.NodeID) {
+	r.sendWhenIdle(func(client consensus.NodeID) string { return r.page.exampleWrite(1, client) }, node, nil)
 }
 
-// sendWhenIdle queues a request until a client is idle. It calls send at once if a client is idle already, or if the
+// sendWhenIdle queues a request until a client is idle. It sends at once if a client is idle already, or if the
 // request cannot be queued.
-func (p *Page) sendWhenIdle(send func()) {
-	q := &p.requests
-	canQueue := p.Traits().OwnsRun && len(p.Side().State().Clients) > 0 && len(q.pendingSends) != requestsMax
-	if !canQueue || p.hasIdleClient() && !p.Side().HasPendingAction() {
+func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, node consensus.NodeID, onRefusal func(string)) {
+	p := r.page
+	send := func() { p.sendFromIdleClient(command, node, onRefusal) }
+	canQueue := p.Traits().OwnsRun && len(p.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
+	if !canQueue || r.hasIdleClient() && !p.Side().HasPendingAction() {
 		send()
 		return
 	}
-	q.pendingSends = append(q.pendingSends, send)
-	q.notBefore = p.Player.T()
-	if len(q.pendingSends) == 1 && !p.hasIdleClient() {
+	r.pendingSends = append(r.pendingSends, send)
+	r.notBefore = p.Player.T()
+	if len(r.pendingSends) == 1 && !r.hasIdleClient() {
 		p.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: texts.Get("notice.request-waits")})
 	}
 }
 
-// RequestsWaiting returns how many requests wait for an idle client.
-func (p *Page) RequestsWaiting() int { return len(p.requests.pendingSends) }
+// WaitingCount returns how many requests wait for an idle client.
+func (r *Requests) WaitingCount() int { return len(r.pendingSends) }
 
 // hasIdleClient reports whether a client of the focused side can send a request.
-func (p *Page) hasIdleClient() bool { return idleClient(p.Side()) != consensus.None }
+func (r *Requests) hasIdleClient() bool { return idleClient(r.page.Side()) != consensus.None }
 
 // idleClient returns the first client that is idle on all these sides, or None.
 func idleClient(sides ...*player.Side) consensus.NodeID {
@@ -58,16 +61,16 @@ func idleClient(sides ...*player.Side) consensus.NodeID {
 	return consensus.None
 }
 
-// sendQueuedRequest sends the request that has waited longest as soon as a client is idle.
-func (p *Page) sendQueuedRequest() {
-	q := &p.requests
-	isDue := len(q.pendingSends) > 0 && p.Player.Phase == player.Running && p.Player.T() >= q.notBefore
-	if isDue && !p.Side().HasPendingAction() && p.hasIdleClient() {
-		send, popover := q.pendingSends[0], p.Popover
-		q.pendingSends = q.pendingSends[1:]
+// sendQueued sends the request that has waited longest as soon as a client is idle.
+func (r *Requests) sendQueued() {
+	p := r.page
+	isDue := len(r.pendingSends) > 0 && p.Player.Phase == player.Running && p.Player.T() >= r.notBefore
+	if isDue && !p.Side().HasPendingAction() && r.hasIdleClient() {
+		send, popover := r.pendingSends[0], p.Popover
+		r.pendingSends = r.pendingSends[1:]
 		send()
 		p.Popover = popover // send closes it, but the visitor may be using a menu
-		q.notBefore = p.Player.T()
+		r.notBefore = p.Player.T()
 	}
 }
 
@@ -79,8 +82,8 @@ func (p *Page) exampleWrite(number int, client consensus.NodeID) string {
 
 // sendCommand lets an idle client send a command. When two runs are compared, it prefers a client that is idle
 // in both.
-func (p *Page) sendCommand(command string, node consensus.NodeID, onRefusal func(string)) {
-	p.sendWhenIdle(func() { p.sendFromIdleClient(func(consensus.NodeID) string { return command }, node, onRefusal) })
+func (r *Requests) sendCommand(command string, node consensus.NodeID, onRefusal func(string)) {
+	r.sendWhenIdle(func(consensus.NodeID) string { return command }, node, onRefusal)
 }
 
 // sendFromIdleClient sends a command that depends on the client.

@@ -93,7 +93,7 @@ func (mode *roomMode) updateDialog(before roomStage) {
 	p, room := mode.page, mode.room
 	switch now := stageOf(room); {
 	case !before.isClosed && now.isClosed:
-		p.openRoomDialog()
+		p.RoomDialog.show()
 	case !before.isSynced && now.isSynced:
 		p.RoomDialog.Open = !room.IsWall && now.inLobby && room.IsOwner()
 		p.RoomDialog.Name = view.Field{Text: room.NameOf(room.MyNumber)}
@@ -228,10 +228,10 @@ func (p *Page) switchToRoom(r *live.Room) {
 	p.Player.Reset(p.Player.Sides[0])
 	p.Player.Phase, p.Player.Goal = player.Waiting, nil
 	p.pendingOrigin, p.Share.Origin = nil, nil
-	p.history = history{}
+	p.History.clear()
 	p.pausedLesson = nil
 	p.enterMode(&roomMode{room: r, page: p}, r)
-	p.openRoomDialog()
+	p.RoomDialog.show()
 	r.NodeCount = p.roomSizes[r.ID]
 	r.VisitorName = p.RoomDialog.Name.Text
 	if r.IsWall {
@@ -265,10 +265,10 @@ func (p *Page) LeaveRoom() {
 func (p *Page) releaseRoom() {
 	p.Mode.(*roomMode).keepAwake(false)
 	p.Room().Leave()
-	p.closeEngineDialog()
+	p.EngineDialog.close()
 	p.enterMode(playground{p}, p.Player)
-	p.RoomDialog = RoomDialog{}
-	p.history = history{}
+	p.RoomDialog.roomDialogState = roomDialogState{}
+	p.History.clear()
 	p.Player.List = nil
 }
 
@@ -294,7 +294,7 @@ func (p *Page) leaveRoomAndOpen(link string) {
 	if link != "" {
 		p.openOrigin(&share.Origin{Address: link, IsFile: isFile})
 		p.Player.Goal = &player.Goal{Cursor: cursor, Frontier: end}
-		p.history = history{}
+		p.History.clear()
 		return
 	}
 	p.Player.Phase, p.Player.Goal = player.Waiting, nil

@@ -12,8 +12,14 @@ import (
 	"parley/web/view"
 )
 
-// RoomDialog is the state of the dialog in which a visitor creates or joins a live room, and sees its members.
+// RoomDialog is the dialog in which a visitor creates or joins a live room, and sees its members.
 type RoomDialog struct {
+	roomDialogState
+	page *Page
+}
+
+// roomDialogState is what the dialog forgets each time it opens.
+type roomDialogState struct {
 	Open           bool
 	Name           view.Field
 	IsCreating     bool   // a request for a new room is waiting for the server
@@ -26,11 +32,13 @@ type RoomDialog struct {
 	ShowsResults bool // the members' answers to the room's questions
 }
 
-func (p *Page) openRoomDialog() {
-	dialog := &p.RoomDialog
-	*dialog = RoomDialog{Open: true, Name: view.Field{Text: p.storage.Load(storageKeyName)}, OwnEngines: p.Side().HasOwnEngine()}
+// show opens the dialog with a fresh state.
+func (d *RoomDialog) show() {
+	p := d.page
+	d.roomDialogState = roomDialogState{Open: true, OwnEngines: p.Side().HasOwnEngine()}
+	d.Name.Text = p.storage.Load(storageKeyName)
 	if r := p.Room(); r != nil && r.Synced {
-		dialog.Name.Text = r.NameOf(r.MyNumber)
+		d.Name.Text = r.NameOf(r.MyNumber)
 	}
 	if p.Room() != nil {
 		p.fetchLessonTitles()
@@ -38,43 +46,43 @@ func (p *Page) openRoomDialog() {
 	p.Share.FindSites(func() {})
 }
 
-// ToggleRoomDialog opens the dialog of live rooms, or closes it. A visitor who closes it before joining
+// Toggle opens the dialog, or closes it. A visitor who closes it before joining
 // returns to the playground.
-func (p *Page) ToggleRoomDialog() {
+func (d *RoomDialog) Toggle() {
+	p := d.page
 	switch r := p.Room(); {
-	case !p.RoomDialog.Open:
+	case !d.Open:
 		p.Share.IsOpen = false
 		p.Popover = Popover{}
-		p.closeEngineDialog()
-		p.openRoomDialog()
+		p.EngineDialog.close()
+		d.show()
 	case r != nil && !r.Synced:
 		p.leaveRoomAndOpen("")
 	default:
-		p.RoomDialog.Open = false
+		d.Open = false
 	}
 }
 
 // RenameMember renames this tab's member to the name that was typed.
-func (p *Page) RenameMember(text string) {
-	p.RoomDialog.Name.Edit(text)
-	r := p.Room()
+func (d *RoomDialog) RenameMember(text string) {
+	d.Name.Edit(text)
+	r := d.page.Room()
 	if r == nil || !r.Synced {
 		return
 	}
-	if isValid := p.checkName(); isValid && p.RoomDialog.Name.Text != r.NameOf(r.MyNumber) {
-		r.SendRequest(frame.Conduct{Verb: frame.Rename, Text: p.RoomDialog.Name.Text})
+	if isValid := d.checkName(); isValid && d.Name.Text != r.NameOf(r.MyNumber) {
+		r.SendRequest(frame.Conduct{Verb: frame.Rename, Text: d.Name.Text})
 	}
 }
 
 // checkName checks the name that was typed, and stores it for other rooms.
-func (p *Page) checkName() bool {
-	field := &p.RoomDialog.Name
-	field.Text = strings.TrimSpace(field.Text)
-	field.Problem = live.CheckName(field.Text)
-	if field.Problem != "" {
+func (d *RoomDialog) checkName() bool {
+	d.Name.Text = strings.TrimSpace(d.Name.Text)
+	d.Name.Problem = live.CheckName(d.Name.Text)
+	if d.Name.Problem != "" {
 		return false
 	}
-	p.storage.Store(storageKeyName, field.Text)
+	d.page.storage.Store(storageKeyName, d.Name.Text)
 	return true
 }
 
@@ -84,38 +92,38 @@ const roomClientsMin = 8
 
 // CreateRoom asks the server for a room with the setup of the run that is shown, from its
 // beginning, and enters it.
-func (p *Page) CreateRoom() {
-	dialog := &p.RoomDialog
+func (d *RoomDialog) CreateRoom() {
+	p := d.page
 	canCreate := p.outside != nil && p.Player.Phase == player.Running && p.Room() == nil
-	if !canCreate || dialog.IsCreating || !p.checkName() {
+	if !canCreate || d.IsCreating || !d.checkName() {
 		return
 	}
 	if p.Side().IsTrace {
-		dialog.Problem = texts.Get("room.no-trace")
+		d.Problem = texts.Get("room.no-trace")
 		return
 	}
-	setup := p.newRoomSetup()
-	dialog.IsCreating, dialog.Problem = true, ""
+	setup := d.newRoomSetup()
+	d.IsCreating, d.Problem = true, ""
 	p.outside.CreateRoom(setup.Text(), func(id, key, why string) {
-		dialog.IsCreating, dialog.Problem = false, why
-		if id == "" || p.Room() != nil || !dialog.Open {
+		d.IsCreating, d.Problem = false, why
+		if id == "" || p.Room() != nil || !d.Open {
 			return
 		}
 		p.outside.ShowAddress(roomAddress(id), newHistoryEntry)
 		live.StoreOwnerKey(p.storage, id, key)
 		p.EnterRoom(id)
-		p.Room().WantsNode = p.CreatorRunsNode()
+		p.Room().WantsNode = d.CreatorRunsNode()
 		p.Room().JustCreated = true
 	})
 }
 
 // newRoomSetup returns the setup of the run that a new room begins with.
-func (p *Page) newRoomSetup() scenario.Setup {
-	setup := p.Side().Setup()
-	if p.RoomDialog.OwnEngines {
-		setup = p.roomEnginesSetup()
+func (d *RoomDialog) newRoomSetup() scenario.Setup {
+	setup := d.page.Side().Setup()
+	if d.OwnEngines {
+		setup = d.page.roomEnginesSetup()
 	}
-	if p.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
+	if d.page.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
 		setup.Clients = max(setup.Clients, roomClientsMin)
 	}
 	return setup
@@ -130,32 +138,32 @@ func (p *Page) SetRights(value string) {
 
 // CreatorRunsNode reports whether the visitor runs a node in the rooms that they create. If not, all nodes are free for
 // others.
-func (p *Page) CreatorRunsNode() bool { return p.storage.Load(storageKeyRunsNode) != "" }
+func (d *RoomDialog) CreatorRunsNode() bool { return d.page.storage.Load(storageKeyRunsNode) != "" }
 
 // SetCreatorRunsNode stores whether the visitor runs a node in the rooms that they create.
-func (p *Page) SetCreatorRunsNode(on bool) {
+func (d *RoomDialog) SetCreatorRunsNode(on bool) {
 	value := ""
 	if on {
 		value = "yes"
 	}
-	p.storage.Store(storageKeyRunsNode, value)
+	d.page.storage.Store(storageKeyRunsNode, value)
 }
 
-// SubmitRoomDialog creates or joins the room, as the main button of the dialog does.
-func (p *Page) SubmitRoomDialog() {
-	switch r := p.Room(); {
+// Submit creates or joins the room, as the main button of the dialog does.
+func (d *RoomDialog) Submit() {
+	switch r := d.page.Room(); {
 	case r == nil:
-		p.CreateRoom()
+		d.CreateRoom()
 	case r.JoinStage() == "join":
-		p.JoinRoom(true /* wantsNode */)
+		d.JoinRoom(true /* wantsNode */)
 	}
 }
 
 // JoinRoom enters the room under the name that was typed, to run a node or to watch.
-func (p *Page) JoinRoom(wantsNode bool) {
-	if r := p.Room(); !r.Joining && p.checkName() {
-		r.WantsNode, r.VisitorName = wantsNode, p.RoomDialog.Name.Text
-		r.Join(p.Site())
+func (d *RoomDialog) JoinRoom(wantsNode bool) {
+	if r := d.page.Room(); !r.Joining && d.checkName() {
+		r.WantsNode, r.VisitorName = wantsNode, d.Name.Text
+		r.Join(d.page.Site())
 	}
 }
 
@@ -167,9 +175,9 @@ func (p *Page) JoinAsNewMember() {
 }
 
 // CreateAnotherRoom leaves the room, and opens the dialog that creates a new one.
-func (p *Page) CreateAnotherRoom() {
-	p.leaveRoomAndOpen("")
-	p.openRoomDialog()
+func (d *RoomDialog) CreateAnotherRoom() {
+	d.page.leaveRoomAndOpen("")
+	d.show()
 }
 
 // Reload loads the page again.
@@ -194,16 +202,17 @@ func (p *Page) OwnersAddress() string {
 }
 
 // ToggleLargeCode switches the short code and the QR code between their normal size and the whole window.
-func (p *Page) ToggleLargeCode() { p.RoomDialog.ShowsLargeCode = !p.RoomDialog.ShowsLargeCode }
+func (d *RoomDialog) ToggleLargeCode() { d.ShowsLargeCode = !d.ShowsLargeCode }
 
-// CopyRoomAddress copies an address of the room to the clipboard.
-func (p *Page) CopyRoomAddress(address string) {
+// CopyAddress copies an address of the room to the clipboard.
+func (d *RoomDialog) CopyAddress(address string) {
+	p := d.page
 	p.outside.Copy(address, func(ok bool) {
-		p.RoomDialog.AddressCopied = ok
+		d.AddressCopied = ok
 		p.Player.Announcement = texts.Get("share.copied")
 		if !ok {
 			p.Player.Announcement = texts.Get("share.not-copied")
-			p.RoomDialog.Problem = p.Player.Announcement
+			d.Problem = p.Player.Announcement
 		}
 	})
 }

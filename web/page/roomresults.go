@@ -65,7 +65,7 @@ func (mode *roomMode) resultOf(q *frame.Question, wording *lesson.Question) live
 
 // ShowResults opens the dialog of the room with the results of the class.
 func (p *Page) ShowResults() {
-	p.openRoomDialog()
+	p.RoomDialog.show()
 	p.RoomDialog.ShowsResults = true
 }
 

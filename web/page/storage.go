@@ -105,7 +105,7 @@ func (p *Page) storeScripts() {
 // encodePreviousRun returns the value for storageKeyPreviousRun: the latest version in the undo history whose setup
 // differs from that of the open run. It returns "" if there is none.
 func (p *Page) encodePreviousRun() string {
-	for _, past := range slices.Backward(p.history.undoStack) {
+	for _, past := range slices.Backward(p.History.undoStack) {
 		if setupOf(past.scripts[0]) != setupOf(p.Player.Sides[0].Script) {
 			return strconv.FormatInt(int64(past.goal.Cursor), 10) + "\n" + past.scripts[0]
 		}
@@ -161,9 +161,9 @@ func (p *Page) restoreRun() string {
 	if p.Player.Goal == nil {
 		p.Player.Goal = p.loadGoal()
 	}
-	p.history.undoStack = p.loadPreviousRun()
-	if p.history.undoStack != nil {
-		p.offerUndo(texts.Get("notice.earlier"))
+	p.History.undoStack = p.loadPreviousRun()
+	if p.History.undoStack != nil {
+		p.History.offerUndo(texts.Get("notice.earlier"))
 	}
 	if secondScript := p.storage.Load(storageKeySecondScript); secondScript != "" {
 		p.compareWith(secondScript)

@@ -77,8 +77,8 @@ func (p *Page) openStory(f *foundRun, violation view.Breach) {
 // historyBeforeStory returns the undo history that leads from a story back to the visitor's own run. If the page was
 // opened with the story, it is made of the runs that are stored for this tab.
 func (p *Page) historyBeforeStory() []version {
-	if len(p.history.undoStack) > 0 {
-		return p.history.undoStack
+	if len(p.History.undoStack) > 0 {
+		return p.History.undoStack
 	}
 	return append(p.loadPreviousRun(), p.loadVersion())
 }
@@ -117,12 +117,12 @@ func (l *Lesson) Compare() {
 	}
 	l.OpenPlayground()
 	p.replaceRuns([]string{script, secondScript})
-	p.history.undoStack = l.playgroundHistory
+	p.History.undoStack = l.playgroundHistory
 	p.Player.Goal = &player.Goal{Cursor: from, Frontier: from, ComputeUntil: l.violationTime + replayAhead, Playing: true}
 	if tolerant == "" {
 		p.Replay.current = &replayState{side: 1, changeKey: "on"}
 	}
-	p.offerUndo(texts.Get("story.explore"))
+	p.History.offerUndo(texts.Get("story.explore"))
 }
 
 // Leave ends a story, and returns to the visitor's own run.
@@ -132,8 +132,8 @@ func (l *Lesson) Leave() {
 		return
 	}
 	p.exitLesson()
-	p.Undo()
-	p.history.redoStack = nil // the story is not a branch of the run
+	p.History.Undo()
+	p.History.redoStack = nil // the story is not a branch of the run
 	l.NeedsRenderNow = true
 	p.outside.ShowAddress("", false)
 }

@@ -19,8 +19,15 @@ const ExampleTrace = "etcd"
 // IsTraceAddress reports whether an address is that of a trace on the server.
 func IsTraceAddress(address string) bool { return strings.HasPrefix(address, traceAddressPrefix) }
 
-// TraceLoad is the progress of the worker that reads a trace (wasm/traces). A long trace is shown one part at a time.
-type TraceLoad struct {
+// Traces opens and shows traces from files, which have no World. A long trace is shown one part at a time.
+type Traces struct {
+	traceProgress
+	page     *Page
+	previous *savedTrace // the trace to return to if Page.pendingOrigin is refused; may be nil
+}
+
+// traceProgress is the progress of the worker that reads a trace (wasm/traces).
+type traceProgress struct {
 	AwaitsPart  bool  // the worker has not reached the part to show yet
 	PercentRead uint8 // how much of the file was read so far
 
@@ -29,29 +36,29 @@ type TraceLoad struct {
 	earlyFrames []frame.Frame  // the frames that arrived before the page was ready for them
 }
 
-// OpenTrace opens the trace that the server has under a name.
-func (p *Page) OpenTrace(name string) {
-	if p.outside != nil && p.checkCanReplace() {
-		p.outside.ShowAddress("#"+traceAddressPrefix+name, false)
-		p.readTrace(name)
+// Open opens the trace that the server has under a name.
+func (t *Traces) Open(name string) {
+	if t.page.outside != nil && t.page.checkCanReplace() {
+		t.page.outside.ShowAddress("#"+traceAddressPrefix+name, false)
+		t.read(name)
 	}
 }
 
-// readTrace starts to read a trace from the server. It does not change the address bar.
-func (p *Page) readTrace(name string) {
-	p.Popover = Popover{}
-	p.TraceLoad = TraceLoad{AwaitsPart: true, address: traceAddressPrefix + name}
-	p.outside.ReadTrace(name, 0)
+// read starts to read a trace from the server. It does not change the address bar.
+func (t *Traces) read(name string) {
+	t.page.Popover = Popover{}
+	t.traceProgress = traceProgress{AwaitsPart: true, address: traceAddressPrefix + name}
+	t.page.outside.ReadTrace(name, 0)
 }
 
 // BeginReading notes that a file of the visitor is being read as a trace.
-func (p *Page) BeginReading() { p.TraceLoad = TraceLoad{AwaitsPart: true} }
+func (t *Traces) BeginReading() { t.traceProgress = traceProgress{AwaitsPart: true} }
 
 // StopReading ends the reading of a trace. The part that was read stays open.
-func (p *Page) StopReading() {
-	p.TraceLoad.AwaitsPart = false
-	if p.outside != nil {
-		p.outside.StopTrace()
+func (t *Traces) StopReading() {
+	t.AwaitsPart = false
+	if t.page.outside != nil {
+		t.page.outside.StopTrace()
 	}
 }
 
@@ -64,91 +71,94 @@ func (p *Page) ChooseFile() {
 }
 
 // ShowPart reads the trace again, and shows the part that begins at a time.
-func (p *Page) ShowPart(from consensus.Time) {
-	p.TraceLoad = TraceLoad{AwaitsPart: true, address: p.TraceLoad.address}
-	p.outside.ReadTrace("", from)
+func (t *Traces) ShowPart(from consensus.Time) {
+	t.traceProgress = traceProgress{AwaitsPart: true, address: t.address}
+	t.page.outside.ReadTrace("", from)
 }
 
 // partLeadIn is how long before the requested moment a part begins.
 const partLeadIn = consensus.Second
 
-// ShowTraceAt shows a moment that counts from the beginning of the trace. It may be in another part.
-func (p *Page) ShowTraceAt(t consensus.Time) {
-	s := p.Side()
-	timeInPart := t - s.Run.Source.From
+// ShowAt shows a moment that counts from the beginning of the trace. It may be in another part.
+func (t *Traces) ShowAt(at consensus.Time) {
+	s := t.page.Side()
+	timeInPart := at - s.Run.Source.From
 	isInLaterPart := timeInPart > s.Head.Time && s.Run.Source.Truncated
-	if t >= s.Run.Source.From && !isInLaterPart {
-		p.Pause()
-		p.JumpTo(timeInPart)
+	if at >= s.Run.Source.From && !isInLaterPart {
+		t.page.Pause()
+		t.page.JumpTo(timeInPart)
 		return
 	}
-	p.ShowPart(max(t-partLeadIn, 0))
-	p.TraceLoad.targetTime = t
+	t.ShowPart(max(at-partLeadIn, 0))
+	t.targetTime = at
 }
 
-// ReceiveTrace handles a frame of the worker that reads a trace. The run can only be watched, because it has no World.
-func (p *Page) ReceiveTrace(f frame.Frame) {
-	p.Player.NeedsRender, p.Player.NeedsPaint = true, true
+// Receive handles a frame of the worker that reads a trace. The run can only be watched, because it has no World.
+func (t *Traces) Receive(f frame.Frame) {
+	t.page.Player.NeedsRender, t.page.Player.NeedsPaint = true, true
 	switch {
-	case p.TraceLoad.AwaitsPart:
-		p.handleFrameBeforePart(f)
-	case p.Player.Sides[0].IsTrace:
-		p.handleTraceFrame(f)
+	case t.AwaitsPart:
+		t.handleFrameBeforePart(f)
+	case t.page.Player.Sides[0].IsTrace:
+		t.handleFrame(f)
 	default: // the visitor has opened something else
-		p.StopReading()
+		t.StopReading()
 	}
 }
 
 // handleFrameBeforePart handles a frame that arrives while the page waits for the part to show. That part begins with
 // an Opened frame.
-func (p *Page) handleFrameBeforePart(f frame.Frame) {
+func (t *Traces) handleFrameBeforePart(f frame.Frame) {
+	p := t.page
 	if p.Player.Phase != player.Running {
-		p.TraceLoad.earlyFrames = append(p.TraceLoad.earlyFrames, f)
+		t.earlyFrames = append(t.earlyFrames, f)
 		return
 	}
 	switch f := f.(type) {
 	case frame.Source:
-		p.TraceLoad.PercentRead = f.PercentRead
+		t.PercentRead = f.PercentRead
 		p.Pause() // the worker that reads needs the processor
 	case frame.Opened:
 		if !p.checkCanReplace() {
-			p.StopReading()
+			t.StopReading()
 			return
 		}
-		p.rememberRun()
+		p.History.rememberRun()
 		p.leaveRun()
-		p.beginTrace(f, nil)
+		t.begin(f, nil)
 		p.Tab = TabTrace
 	default:
-		p.StopReading()
+		t.StopReading()
 	}
 }
 
 // receiveEarlyFrames handles the frames of a trace that arrived while another run was being opened.
-func (p *Page) receiveEarlyFrames() {
-	saved := p.TraceLoad.earlyFrames
-	p.TraceLoad.earlyFrames = nil
+func (t *Traces) receiveEarlyFrames() {
+	saved := t.earlyFrames
+	t.earlyFrames = nil
 	for _, f := range saved {
-		p.ReceiveTrace(f)
+		t.Receive(f)
 	}
 }
 
-// beginTrace replaces the run with that of an Opened frame. at is the moment to show; nil: the beginning.
-func (p *Page) beginTrace(opened frame.Frame, at *player.Goal) {
+// begin replaces the run with that of an Opened frame. at is the moment to show; nil: the beginning.
+func (t *Traces) begin(opened frame.Frame, at *player.Goal) {
+	p := t.page
 	s := p.Player.Sides[0]
 	p.Share.Origin, p.pendingOrigin = nil, nil
-	p.TraceLoad.AwaitsPart = false
+	t.AwaitsPart = false
 	p.Player.Reset(s)
 	s.IsTrace = true
 	p.handleRunFrame(s, opened, player.Request{})
 	p.Player.Goal = at
 	if at == nil {
-		p.Player.Goal = &player.Goal{AtOpening: true, Playing: p.TraceLoad.targetTime == 0}
+		p.Player.Goal = &player.Goal{AtOpening: true, Playing: t.targetTime == 0}
 	}
 }
 
-// handleTraceFrame handles a frame of the trace that is shown.
-func (p *Page) handleTraceFrame(f frame.Frame) {
+// handleFrame handles a frame of the trace that is shown.
+func (t *Traces) handleFrame(f frame.Frame) {
+	p := t.page
 	s := p.Player.Sides[0]
 	switch f := f.(type) {
 	case frame.Source:
@@ -159,21 +169,21 @@ func (p *Page) handleTraceFrame(f frame.Frame) {
 	case frame.Head:
 		p.handleRunFrame(s, f, player.Request{})
 		p.Player.Frontier = f.Time // the visitor may jump to any moment of a trace
-		p.jumpToTargetIfRead(f)
+		t.jumpToTargetIfRead(f)
 	default:
 		p.handleRunFrame(s, f, player.Request{})
 	}
 }
 
 // jumpToTargetIfRead shows the moment that the visitor asked for, once the worker has read that far or has finished.
-func (p *Page) jumpToTargetIfRead(head frame.Head) {
-	if p.TraceLoad.targetTime <= 0 {
+func (t *Traces) jumpToTargetIfRead(head frame.Head) {
+	if t.targetTime <= 0 {
 		return
 	}
-	timeInPart := p.TraceLoad.targetTime - p.Player.Sides[0].Run.Source.From
+	timeInPart := t.targetTime - t.page.Player.Sides[0].Run.Source.From
 	if timeInPart <= head.Time || head.State == frame.Idle {
-		p.TraceLoad.targetTime = 0
-		p.JumpTo(timeInPart)
+		t.targetTime = 0
+		t.page.JumpTo(timeInPart)
 	}
 }
 
@@ -196,25 +206,26 @@ type savedTrace struct {
 	goal   *player.Goal
 }
 
-// restoreTrace shows a saved trace again.
-func (p *Page) restoreTrace(saved *savedTrace) {
-	for i, b := range saved.frames {
+// restorePrevious shows the previous trace again.
+func (t *Traces) restorePrevious() {
+	for i, b := range t.previous.frames {
 		if _, f, _ := frame.Decode(b); i == 0 {
-			p.beginTrace(f, saved.goal)
+			t.begin(f, t.previous.goal)
 		} else {
-			p.handleTraceFrame(f)
+			t.handleFrame(f)
 		}
 	}
 }
 
-// RefuseTrace shows a notice with the reason why a file cannot be opened.
-func (p *Page) RefuseTrace(why string) {
-	p.TraceLoad.AwaitsPart = false
-	p.Player.Fail(texts.Get("link.refused-file", "why", why))
+// Refuse shows a notice with the reason why a file cannot be opened.
+func (t *Traces) Refuse(why string) {
+	t.AwaitsPart = false
+	t.page.Player.Fail(texts.Get("link.refused-file", "why", why))
 }
 
-// ContinueTrace lets Parley's engine continue a trace from the moment that is shown.
-func (p *Page) ContinueTrace() {
+// Continue lets Parley's engine continue a trace from the moment that is shown.
+func (t *Traces) Continue() {
+	p := t.page
 	s := p.Side()
 	if p.Player.Phase != player.Running || !s.IsTrace {
 		return
@@ -249,8 +260,8 @@ func continuationNotice(nodeNames []string) string {
 	return notice
 }
 
-// CloseTrace returns to the run that was open before the trace.
-func (p *Page) CloseTrace() {
-	p.Player.SetSpeed(view.SpeedDefault)
-	p.Undo()
+// Close returns to the run that was open before the trace.
+func (t *Traces) Close() {
+	t.page.Player.SetSpeed(view.SpeedDefault)
+	t.page.History.Undo()
 }

@@ -25,8 +25,9 @@ type branchID struct {
 	index int        // the index into tips
 }
 
-// history holds the versions that Undo and Redo restore.
-type history struct {
+// History holds the versions that Undo and Redo restore.
+type History struct {
+	page      *Page
 	undoStack []version // the versions before each action, the latest last
 	redoStack []version // the versions that Redo restores, the latest last
 	branch    branchID  // the branch of the open run
@@ -37,8 +38,11 @@ const (
 	branchesMax = 32 // the number of branches of one run; further actions continue the last branch
 )
 
+// clear forgets all versions and branches.
+func (h *History) clear() { h.undoStack, h.redoStack, h.branch = nil, nil, branchID{} }
+
 // push records the version before an action. Actions that begin from the same recording are undone together.
-func (h *history) push(before version) {
+func (h *History) push(before version) {
 	if n := len(h.undoStack); n > 0 && len(h.redoStack) == 0 && slices.Equal(h.undoStack[n-1].scripts, before.scripts) {
 		return
 	}
@@ -48,7 +52,7 @@ func (h *history) push(before version) {
 }
 
 // fork begins a new branch. The caller must have called saveTip.
-func (h *history) fork() {
+func (h *History) fork() {
 	if tips := h.branch.tips; len(*tips) < branchesMax {
 		*tips = append(*tips, version{})
 	}
@@ -56,7 +60,7 @@ func (h *history) fork() {
 }
 
 // tip returns the latest version of the branch that is open: the one that is shown, unless later actions were undone.
-func (h *history) tip(shown version) version {
+func (h *History) tip(shown version) version {
 	saved := (*h.branch.tips)[h.branch.index]
 	if len(h.redoStack) == 0 || saved.goal == nil || slices.Equal(saved.scripts, shown.scripts) {
 		return shown
@@ -65,20 +69,18 @@ func (h *history) tip(shown version) version {
 }
 
 // saveTip stores the latest version of the open branch, before the run changes. It returns the version that is shown.
-func (p *Page) saveTip() (shown version) {
-	h := &p.history
-	shown = p.shownVersion()
+func (h *History) saveTip() (shown version) {
+	shown = h.shownVersion()
 	(*h.branch.tips)[h.branch.index] = h.tip(shown)
 	return shown
 }
 
 // saveUndoPoint stores the current version, so that the next action can be undone. After Undo, it begins a new branch.
-func (p *Page) saveUndoPoint() {
-	if !p.isUndoable() {
+func (h *History) saveUndoPoint() {
+	if !h.isUndoable() {
 		return
 	}
-	h := &p.history
-	shown := p.saveTip()
+	shown := h.saveTip()
 	if !slices.Equal(h.tip(shown).scripts, shown.scripts) {
 		h.fork()
 	}
@@ -87,13 +89,12 @@ func (p *Page) saveUndoPoint() {
 
 // forkIfPastChanged reports whether a newly recorded action lies before the latest moment that the visitor has seen.
 // If so, it begins a new branch, so that the run that the visitor has seen remains available.
-func (p *Page) forkIfPastChanged(actionTime consensus.Time) bool {
-	h := &p.history
+func (h *History) forkIfPastChanged(actionTime consensus.Time) bool {
 	if len(h.undoStack) == 0 {
 		return false
 	}
 	beforeAction := h.undoStack[len(h.undoStack)-1]
-	if actionTime >= min(beforeAction.goal.Frontier, p.Player.Frontier) {
+	if actionTime >= min(beforeAction.goal.Frontier, h.page.Player.Frontier) {
 		return false
 	}
 	if beforeAction.branch == h.branch {
@@ -103,78 +104,74 @@ func (p *Page) forkIfPastChanged(actionTime consensus.Time) bool {
 }
 
 // rememberRun adds the run that is shown to the undo history, before another run is opened.
-func (p *Page) rememberRun() {
-	if p.isUndoable() {
-		p.history.push(p.saveTip())
+func (h *History) rememberRun() {
+	if h.isUndoable() {
+		h.push(h.saveTip())
 	}
-	p.history.branch = branchID{}
+	h.branch = branchID{}
 }
 
 // isUndoable reports whether Undo can return to the run that is shown. It cannot return to the run of a room, or to a
 // trace from a file.
-func (p *Page) isUndoable() bool { return !p.Player.Sides[0].IsTrace && p.Traits().OwnsRun }
+func (h *History) isUndoable() bool {
+	return !h.page.Player.Sides[0].IsTrace && h.page.Traits().OwnsRun
+}
 
 // shownVersion returns the runs that are open, at the moment that is shown.
-func (p *Page) shownVersion() version {
-	if p.history.branch.tips == nil {
-		p.history.branch.tips = &[]version{{}}
+func (h *History) shownVersion() version {
+	p := h.page
+	if h.branch.tips == nil {
+		h.branch.tips = &[]version{{}}
 	}
 	lastAction := p.Player.Sides[0].Run.DescribeLastAction(p.Player.Frontier)
 	return version{
 		scripts: p.scripts(), originalScripts: p.Replay.originalScripts, goal: p.Player.CurrentGoal(false),
-		origin: p.Share.Origin, branch: p.history.branch, lastAction: lastAction,
+		origin: p.Share.Origin, branch: h.branch, lastAction: lastAction,
 	}
-}
-
-// scripts returns the recording of each side.
-func (p *Page) scripts() (all []string) {
-	for _, s := range p.Player.Sides {
-		all = append(all, s.Script)
-	}
-	return all
 }
 
 // CanUndo reports whether there is an action to undo.
-func (p *Page) CanUndo() bool {
-	return len(p.history.undoStack) > 0 && p.Player.Phase == player.Running
+func (h *History) CanUndo() bool {
+	return len(h.undoStack) > 0 && h.page.Player.Phase == player.Running
 }
 
 // CanRedo reports whether there is an action that was undone.
-func (p *Page) CanRedo() bool {
-	return len(p.history.redoStack) > 0 && p.Player.Phase == player.Running
+func (h *History) CanRedo() bool {
+	return len(h.redoStack) > 0 && h.page.Player.Phase == player.Running
 }
 
 // Undo goes back to the run as it was before the last action, at the moment it was done.
-func (p *Page) Undo() {
-	if p.CanUndo() {
-		p.popAndOpen(&p.history.undoStack, &p.history.redoStack)
+func (h *History) Undo() {
+	if h.CanUndo() {
+		h.popAndOpen(&h.undoStack, &h.redoStack)
 	}
 }
 
 // Redo goes to the run as it was before the last Undo.
-func (p *Page) Redo() {
-	if p.CanRedo() {
-		p.popAndOpen(&p.history.redoStack, &p.history.undoStack)
+func (h *History) Redo() {
+	if h.CanRedo() {
+		h.popAndOpen(&h.redoStack, &h.undoStack)
 	}
 }
 
 // popAndOpen pops a version from one stack and opens it. It pushes the version that was open onto the other stack.
-func (p *Page) popAndOpen(from, to *[]version) {
-	shown := p.saveTip()
+func (h *History) popAndOpen(from, to *[]version) {
+	shown := h.saveTip()
 	v := (*from)[len(*from)-1]
 	*from = (*from)[:len(*from)-1]
-	if !p.Player.Sides[0].IsTrace {
+	if !h.page.Player.Sides[0].IsTrace {
 		*to = append(*to, shown)
 	}
-	p.openVersion(v)
+	h.openVersion(v)
 }
 
 // openVersion opens the runs of a version at its moment.
-func (p *Page) openVersion(v version) {
+func (h *History) openVersion(v version) {
+	p := h.page
 	p.Player.Drop(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
 	p.Player.Goal = v.goal
 	p.Share.Origin = v.origin
-	p.history.branch = v.branch
+	h.branch = v.branch
 	p.openScripts(v.scripts)
 	p.Replay.originalScripts = v.originalScripts
 }
@@ -187,20 +184,19 @@ type Branch struct {
 }
 
 // HasBranches reports whether the run that is open has more than one branch.
-func (p *Page) HasBranches() bool {
-	tips := p.history.branch.tips
-	return tips != nil && len(*tips) > 1 && p.isUndoable()
+func (h *History) HasBranches() bool {
+	tips := h.branch.tips
+	return tips != nil && len(*tips) > 1 && h.isUndoable()
 }
 
 // Branches returns the branches of the run in the order in which they began; none if it has only one.
-func (p *Page) Branches() (list []Branch) {
-	if !p.HasBranches() {
+func (h *History) Branches() (list []Branch) {
+	if !h.HasBranches() {
 		return nil
 	}
-	h := &p.history
 	for i, v := range *h.branch.tips {
 		if i == h.branch.index {
-			v = h.tip(p.shownVersion())
+			v = h.tip(h.shownVersion())
 		}
 		list = append(list, Branch{v.lastAction, v.goal.Frontier, i == h.branch.index})
 	}
@@ -208,18 +204,18 @@ func (p *Page) Branches() (list []Branch) {
 }
 
 // OpenBranch shows the end of one of Branches. Undo leads back.
-func (p *Page) OpenBranch(number int) {
-	h := &p.history
-	if p.Player.Phase != player.Running || number >= len(p.Branches()) {
+func (h *History) OpenBranch(number int) {
+	if h.page.Player.Phase != player.Running || number >= len(h.Branches()) {
 		return
 	}
-	h.push(p.saveTip())
+	h.push(h.saveTip())
 	v := (*h.branch.tips)[number]
 	v.goal = &player.Goal{Cursor: v.goal.Frontier, Frontier: v.goal.Frontier}
-	p.openVersion(v)
+	h.openVersion(v)
 }
 
 // offerUndo shows a notice with a button that returns to the previous run.
-func (p *Page) offerUndo(text string) {
-	p.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: text, Label: texts.Get("notice.back-to-run"), OnClick: p.Undo})
+func (h *History) offerUndo(text string) {
+	label := texts.Get("notice.back-to-run")
+	h.page.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: text, Label: label, OnClick: h.Undo})
 }

@@ -202,20 +202,20 @@ func TestRequestsGoToTheSelectedNodeFromAnIdleClient(t *testing.T) {
 	p.acted(p.SendCommand)
 	expect(t, "the refusal after a valid command", p.Forms.Problem, "")
 	expect(t, "the actions", p.actionsOf(0), "timeout n4; request c1 via n2: set x 1; request c2: get x")
-	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
 	p.acted(p.RestartWithSameSeed)
-	expect(t, "the requests that wait in a new run", p.RequestsWaiting(), 0)
+	expect(t, "the requests that wait in a new run", p.Requests.WaitingCount(), 0)
 }
 
 func TestAPausedClientSendsNothing(t *testing.T) {
 	p := pausedAt(t, "nodes 3\nclients 2\nat 1ms pause c1 1s\n", 100*ms)
-	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
 	expect(t, "C2 sends the request", strings.HasPrefix(p.actionsOf(0), "pause c1 1s; request c2:"), true)
 }
 
 func TestOnlyFaultsEndTheHints(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
-	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
 	expect(t, "a request counts as a fault", p.HasActed, false)
 	p.acted(p.CrashLeader)
 	expect(t, "the fault is remembered after a reload", open(t, p).HasActed, true)
@@ -225,10 +225,10 @@ func TestAnActionAtThePresentChangesNoPast(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.acted(p.CrashLeader)
 	expect(t, "the notices", p.notices(), "")
-	expect(t, "the run has branches", p.HasBranches(), false)
+	expect(t, "the run has branches", p.History.HasBranches(), false)
 	p.acted(func() { p.CrashOrRestart(1) })
 	p.acted(p.RestartAll) // two actions
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	expect(t, "the actions after Undo", p.actionsOf(0), "timeout n4; crash n4; crash n1")
 }
 
@@ -327,14 +327,14 @@ func TestWhatKeysOpen(t *testing.T) {
 	} {
 		p := pausedAt(t, "nodes 9\n", 0)
 		p.keys(keys)
-		if p.Popover.Kind != want || p.CanUndo() || p.notices() != "" {
+		if p.Popover.Kind != want || p.History.CanUndo() || p.notices() != "" {
 			t.Errorf("%q opens panel %d, want %d; the page says %q after %q", keys, p.Popover.Kind, want, p.notices(), p.actionsOf(0))
 		}
 	}
 	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
 	p.keys("s")
 	expect(t, "s shares", p.Share.IsOpen, true)
-	p.ToggleEngineDialog()
+	p.EngineDialog.Toggle()
 	p.keys("Escape")
 	expect(t, "a dialog is open after Escape", p.EngineDialog.Open || p.Share.IsOpen, false)
 	p.keys("End Home")
@@ -371,7 +371,7 @@ func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
 
 func TestOneDialogIsOpenAtATime(t *testing.T) {
 	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
-	toggles := []func(){p.ToggleShare, p.ToggleRoomDialog, p.ToggleEngineDialog}
+	toggles := []func(){p.ToggleShare, p.RoomDialog.Toggle, p.EngineDialog.Toggle}
 	for _, i := range []int{0, 1, 2, 0, 2, 1, 0} {
 		p.TogglePopover(page.PopoverHelp)
 		p.acted(toggles[i])
@@ -392,7 +392,7 @@ func TestWaitingRequestsLeaveInTheirOrderAndCloseNoMenu(t *testing.T) {
 	p.TogglePopover(page.PopoverHelp)
 	p.SetSpeed(8)
 	p.TogglePlay()
-	p.until("all requests", func() bool { return p.RequestsWaiting() == 0 })
+	p.until("all requests", func() bool { return p.Requests.WaitingCount() == 0 })
 	expect(t, "the actions", p.actionsOf(0), "timeout n1; request c1: set x 1; crash n2; request c1: set x 2; request c1: get x")
 	expect(t, "the menu", p.Popover.Kind, page.PopoverHelp)
 }

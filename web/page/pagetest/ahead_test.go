@@ -115,7 +115,7 @@ func TestAnEarlyActWaitsForTheEngine(t *testing.T) {
 		t.Errorf("%v is up at %d (crashed at %d); the notices are %q", leader, p.Player.T(), at, p.notices())
 	}
 	p.until("another leader", func() bool { return p.leader() != consensus.None && p.leader() != leader })
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if n := p.Side().Node(leader); !n.Up || p.leader() != leader {
 		t.Errorf("after Undo, %v leads", p.leader())
 	}

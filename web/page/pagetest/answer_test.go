@@ -23,8 +23,8 @@ func TestOnlyTheFirstAnswerCountsInALesson(t *testing.T) {
 
 func TestOnlyTheFirstAnswerCountsInTheQuiz(t *testing.T) {
 	p := open(t, nil)
-	p.ToggleQuiz()
-	q := p.Quiz()
+	p.Quiz.Toggle()
+	q := &p.Quiz
 	if p.Answer("yes"); q.ChosenAnswer != "" {
 		t.Error("an answer counts before the question is asked")
 	}
@@ -42,25 +42,25 @@ func TestOnlyTheFirstAnswerCountsInTheQuiz(t *testing.T) {
 // The score counts right and wrong answers, lasts from one question to the next, and begins anew with each quiz.
 func TestTheScoreOfTheQuiz(t *testing.T) {
 	p := open(t, nil)
-	score := func() [2]int { return [2]int{p.Quiz().RightAnswers, p.Quiz().TotalAnswers} }
-	p.ToggleQuiz()
+	score := func() [2]int { return [2]int{p.Quiz.RightAnswers, p.Quiz.TotalAnswers} }
+	p.Quiz.Toggle()
 	for _, c := range []struct {
 		right bool
 		score [2]int
 	}{{false, [2]int{0, 1}}, {true, [2]int{1, 2}}, {false, [2]int{1, 3}}} {
-		p.until("a question", func() bool { return p.Quiz().IsAsking })
-		answer := p.Quiz().Request.RightKey()
+		p.until("a question", func() bool { return p.Quiz.IsAsking })
+		answer := p.Quiz.Request.RightKey()
 		if !c.right {
 			answer = map[string]string{"yes": "no", "no": "yes"}[answer]
 		}
 		p.Answer(answer)
-		p.until("the answer", func() bool { return p.Quiz().Revealed })
+		p.until("the answer", func() bool { return p.Quiz.Revealed })
 		expect(t, "the score after an answer", score(), c.score)
 		p.PressCardNext()
 		expect(t, "the score before the next question", score(), c.score)
 	}
-	p.ToggleQuiz()
-	p.ToggleQuiz()
+	p.Quiz.Toggle()
+	p.Quiz.Toggle()
 	expect(t, "the score of the next quiz", score(), [2]int{})
 }
 
@@ -85,10 +85,10 @@ func TestTheQuizStopsAtTheQuestionAndAtTheAnswer(t *testing.T) {
 	p := pausedAt(t, ledByN4, 0)
 	p.SetSpeed(view.SpeedMax)
 	p.TogglePopover(page.PopoverActs)
-	p.ToggleQuiz()
+	p.Quiz.Toggle()
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
 	for range 2 {
-		q := p.Quiz()
+		q := &p.Quiz
 		p.until("a pause", func() bool { return !p.Player.Playing })
 		expect(t, "the moment of the question", p.Player.T(), q.Request.JustBeforeArrival())
 		expect(t, "the words for a screen reader", p.Player.Announcement, "You are "+q.Request.Node.String()+".")
@@ -97,15 +97,15 @@ func TestTheQuizStopsAtTheQuestionAndAtTheAnswer(t *testing.T) {
 		expect(t, "the moment of the answer", p.Player.T(), q.Request.AnsweredAt)
 		p.PressCardNext()
 	}
-	p.until("a question", func() bool { return p.Quiz().IsAsking })
+	p.until("a question", func() bool { return p.Quiz.IsAsking })
 	p.TogglePlay()
 	p.play(second / 30)
-	expect(t, "a question that was played past counts", p.Quiz().TotalAnswers, 2)
+	expect(t, "a question that was played past counts", p.Quiz.TotalAnswers, 2)
 
 	p.dropTrace(twoLeaders)
-	expect(t, "the quiz goes on in a trace", p.Quiz(), nil)
-	p.ToggleQuiz()
-	expect(t, "a quiz begins in a trace", p.Quiz(), nil)
+	expect(t, "the quiz goes on in a trace", p.Quiz.IsRunning, false)
+	p.Quiz.Toggle()
+	expect(t, "a quiz begins in a trace", p.Quiz.IsRunning, false)
 }
 
 func TestAQuestionOfTheQuizEndsWithItsRequest(t *testing.T) {
@@ -114,8 +114,8 @@ func TestAQuestionOfTheQuizEndsWithItsRequest(t *testing.T) {
 		"a smaller cluster":          func(p *visitor) { p.Forms.Nodes.Edit("1"); p.NewRun() },
 	} {
 		p := pausedAt(t, ledByN4, 0)
-		p.ToggleQuiz()
-		p.until("a question", func() bool { return p.Quiz().IsAsking })
+		p.Quiz.Toggle()
+		p.until("a question", func() bool { return p.Quiz.IsAsking })
 		p.acted(func() { change(p) })
 		expect(t, "the question after "+name, p.Screen().Card.Question, "")
 	}

@@ -49,10 +49,10 @@ func TestAnotherAlgorithmIsANewRun(t *testing.T) {
 		t.Errorf("a reload shows %s at %v, want %v", q.title(), q.Side().Cursor, p.Side().Cursor)
 	}
 	for range 3 { // the value, the algorithm, the size
-		q.acted(q.Undo)
+		q.acted(q.History.Undo)
 	}
-	p.acted(p.Undo)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
+	p.acted(p.History.Undo)
 	if p.title() != "Raft" || p.Player.Phase != player.Running {
 		t.Errorf("undone, %s is shown in phase %d", p.title(), p.Player.Phase)
 	}
@@ -113,7 +113,7 @@ func TestComparedRunsGetTheSameActions(t *testing.T) {
 	}
 
 	// One request goes to both, and is answered on both.
-	p.acted(func() { p.SendWrite(consensus.None) })
+	p.acted(func() { p.Requests.SendWrite(consensus.None) })
 	p.ShowTab(page.TabCompare)
 	p.until("answers", func() bool { a, b := p.figure("done"); return a == "1" && b == "1" })
 	if v := p.Screen().Comparison.Verdict; !strings.Contains(v, "sooner") {
@@ -221,7 +221,7 @@ func TestThePartnerCanBeChosen(t *testing.T) {
 	if _, chosen := offered(); chosen != "synod" || p.Player.Sides[1].Title() != "Synod" || p.Side().Cursor.T != at {
 		t.Fatalf("%q is shown as %q at %v, want Synod at %v", chosen, p.Player.Sides[1].Title(), p.Side().Cursor.T, at)
 	}
-	p.acted(func() { p.SendWrite(consensus.None) })
+	p.acted(func() { p.Requests.SendWrite(consensus.None) })
 	p.ShowTab(page.TabCompare)
 	p.until("answers", func() bool { a, b := p.figure("done"); return a == "1" && b == "1" })
 	if v := p.Screen().Comparison.Verdict; !strings.Contains(v, "5.4\u202fms sooner than Raft") || !strings.Contains(v, "Raft’s client reached the right node later") {

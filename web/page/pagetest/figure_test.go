@@ -282,7 +282,7 @@ func TestWhoWatchesChangesNothing(t *testing.T) {
 	f := frameOf(t, leaderCrash, snippet.Look{T: "0.3s"})
 	script := f.store["run.script"]
 	n := f.Side().Run.Len()
-	for _, do := range []func(){f.CrashLeader, f.Heal, func() { f.CrashOrRestart(1) }, func() { f.PressKey(page.Key{Name: "c"}) }, func() { f.SendWrite(1) }, f.Undo} {
+	for _, do := range []func(){f.CrashLeader, f.Heal, func() { f.CrashOrRestart(1) }, func() { f.PressKey(page.Key{Name: "c"}) }, func() { f.Requests.SendWrite(1) }, f.History.Undo} {
 		f.acted(do)
 	}
 	if f.store["run.script"] != script || f.last("action", "line") != nil || f.Side().Run.Len() < n {
@@ -466,7 +466,7 @@ func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
 		expect(t, c.name+" "+c.value, f.messages()+f.moment(), c.messages+c.moment)
 	}
 	f.do("act", "crash n4")
-	f.acted(f.Undo)
+	f.acted(f.History.Undo)
 	expect(t, "the reader's run after Undo", f.moment(), "250 of 250, paused")
 	f.acted(f.figure.RestoreAuthorRun)
 	f.told = nil

@@ -45,7 +45,7 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 		if got := p.Screen().Transport.SeedLabel; !strings.HasSuffix(got, " "+strconv.FormatUint(now.Seed, 10)) {
 			t.Errorf("%s: the seed is shown as %q", name, got)
 		}
-		p.acted(p.Undo)
+		p.acted(p.History.Undo)
 		if now := p.Side().Setup(); name != "New run, next time" && (now.Seed != old.Seed || len(now.RulesOff) != 1) {
 			t.Errorf("%s, undone: %+v", name, now)
 		}
@@ -84,7 +84,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	if says := p.notices(); says != "" || p.Player.HasExpiring() {
 		t.Errorf("there is still %q", says)
 	}
-	if p.TogglePlay(); !p.CanUndo() {
+	if p.TogglePlay(); !p.History.CanUndo() {
 		t.Error("there is no other way back")
 	}
 	p.TogglePopover(page.PopoverNewRun)

@@ -34,7 +34,7 @@ func TestJudgeTellsAFaultAndOpensItsRun(t *testing.T) {
 
 func TestJudgePassesTheExampleEngine(t *testing.T) {
 	p, _ := firstVisit(t)
-	p.acted(p.OpenExampleEngine)
+	p.acted(p.EngineDialog.OpenExample)
 	judging := p.Screen().Engine.Judging
 	p.acted(judging.Toggle)
 	p.until("the report", func() bool { return !p.Judge.Running })

@@ -67,10 +67,10 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	if n := p.Side().Run.Setup.Nodes; n != 3 {
 		t.Fatalf("the run that is open has %d nodes", n)
 	}
-	if p.acted(p.Undo); p.Side().Script != left {
+	if p.acted(p.History.Undo); p.Side().Script != left {
 		t.Errorf("the way back leads to\n%s\nnot to\n%s", p.Side().Script, left)
 	}
-	if p = open(t, p); p.CanUndo() || p.Side().Script != left {
+	if p = open(t, p); p.History.CanUndo() || p.Side().Script != left {
 		t.Error("the own run is not kept")
 	}
 }
@@ -116,15 +116,15 @@ func TestBranches(t *testing.T) {
 		return list
 	}
 	p.acted(func() { p.CrashOrRestart(1) })
-	p.acted(p.Undo)
-	p.acted(p.Redo)
-	if down() != "N1" || p.CanRedo() {
+	p.acted(p.History.Undo)
+	p.acted(p.History.Redo)
+	if down() != "N1" || p.History.CanRedo() {
 		t.Errorf("after Undo and Redo %q is down", down())
 	}
-	if p.HasBranches() {
+	if p.History.HasBranches() {
 		t.Error("Undo and Redo have made a branch")
 	}
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	p.acted(func() { p.CrashOrRestart(2) }) // branch 2, after Undo
 	fork := p.Player.T()
 	p.acted(func() { p.Step(20) })
@@ -139,20 +139,20 @@ func TestBranches(t *testing.T) {
 		branch     int
 		down, last string
 	}{{0, "N1", "N1 crashes"}, {2, "N2N4", "N5 restarts"}, {1, "N2N3", "N3 crashes"}, {0, "N1", "N1 crashes"}} {
-		p.acted(func() { p.OpenBranch(c.branch) })
-		all := p.Branches()
+		p.acted(func() { p.History.OpenBranch(c.branch) })
+		all := p.History.Branches()
 		if down() != c.down || len(all) != 3 || !all[c.branch].IsShown || !strings.Contains(all[c.branch].LastAction, c.last) {
 			t.Fatalf("in branch %d %q is down, want %q; the branches are %v", c.branch+1, down(), c.down, all)
 		}
 	}
-	if p.acted(p.Undo); down() != "N2N3" || p.Player.T() != end {
+	if p.acted(p.History.Undo); down() != "N2N3" || p.Player.T() != end {
 		t.Errorf("Undo leads to a run in which %q is down, at %v", down(), p.Player.T())
 	}
-	if p.acted(p.NewRun); p.HasBranches() {
+	if p.acted(p.NewRun); p.History.HasBranches() {
 		t.Error("a new run has the branches of the old one")
 	}
-	if p.acted(p.Undo); len(p.Branches()) != 3 {
-		t.Errorf("after the way back from a new run, the branches are %v", p.Branches())
+	if p.acted(p.History.Undo); len(p.History.Branches()) != 3 {
+		t.Errorf("after the way back from a new run, the branches are %v", p.History.Branches())
 	}
 }
 
@@ -161,21 +161,21 @@ func TestRequestsWait(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
 	for range 12 {
-		p.acted(func() { p.SendWrite(0) })
+		p.acted(func() { p.Requests.SendWrite(0) })
 	}
 	if got := p.Screen().Acts.RequestBadge; got != "11 waiting" {
 		t.Errorf("the button says %q", got)
 	}
 	p.Pause()
 	p.JumpTo(0)
-	if p.play(consensus.Second); p.RequestsWaiting() != 11 {
-		t.Errorf("%d requests wait after a look at the past", p.RequestsWaiting())
+	if p.play(consensus.Second); p.Requests.WaitingCount() != 11 {
+		t.Errorf("%d requests wait after a look at the past", p.Requests.WaitingCount())
 	}
 	p.SetSpeed(view.SpeedDefault + 4)
 	p.GoLive()
 	p.until("all requests", func() bool { return p.Side().RequestCount() == 12 })
-	if p.Screen().Acts.RequestBadge != "" || p.HasBranches() {
-		t.Errorf("the button says %q, and the branches are %v", p.Screen().Acts.RequestBadge, p.Branches())
+	if p.Screen().Acts.RequestBadge != "" || p.History.HasBranches() {
+		t.Errorf("the button says %q, and the branches are %v", p.Screen().Acts.RequestBadge, p.History.Branches())
 	}
 }
 
@@ -208,8 +208,8 @@ func TestARequestThatWaitsOnlyForTheWorkerNeedsNoNotice(t *testing.T) {
 	p := open(t, nil)
 	p.Pause()
 	p.CrashOrRestart(1) // which the worker has not confirmed yet
-	if p.SendWrite(0); p.RequestsWaiting() != 1 || strings.Contains(p.notices(), "All clients wait") {
-		t.Errorf("%d requests wait, and the page says %q", p.RequestsWaiting(), p.notices())
+	if p.Requests.SendWrite(0); p.Requests.WaitingCount() != 1 || strings.Contains(p.notices(), "All clients wait") {
+		t.Errorf("%d requests wait, and the page says %q", p.Requests.WaitingCount(), p.notices())
 	}
 }
 
@@ -220,13 +220,13 @@ func TestWaitingRequestsStayBehind(t *testing.T) {
 	p.Pause()
 	led := p.Player.T()
 	p.acted(func() { p.Step(4) })
-	p.acted(func() { p.SendWrite(0) })
-	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
 	p.JumpTo(led)
-	if p.RequestsWaiting() != 1 {
-		t.Fatalf("%d requests wait", p.RequestsWaiting())
+	if p.Requests.WaitingCount() != 1 {
+		t.Fatalf("%d requests wait", p.Requests.WaitingCount())
 	}
-	if p.acted(p.CrashLeader); p.RequestsWaiting() != 0 {
+	if p.acted(p.CrashLeader); p.Requests.WaitingCount() != 0 {
 		t.Error("a request waits in a branch in which nobody has asked for it")
 	}
 }

@@ -191,23 +191,23 @@ func TestALessonDoesNotTellTheAnswer(t *testing.T) {
 
 func TestQuizOnTheRunningCluster(t *testing.T) {
 	p := open(t, nil)
-	p.ToggleQuiz()
+	p.Quiz.Toggle()
 	for n := 1; n <= 4; n++ {
 		p.until("a pause", func() bool { return !p.Player.Playing }) // no time passes after that
-		q := p.Quiz().Request
+		q := p.Quiz.Request
 		if st := p.Side().State(); p.Player.Playing || st.Flight(q.MessageID) == nil {
 			t.Fatalf("question %d: the request is not about to arrive", n)
 		}
 		p.says("You are " + q.Node.String())
 		p.Answer(q.RightKey())
 		p.until("the answer", func() bool { return !p.Player.Playing })
-		if q := p.Quiz(); q.RightAnswers != n || q.TotalAnswers != n || said(p.Screen().Card.Answers[0].Explanation)+said(p.Screen().Card.Answers[1].Explanation) == "" {
+		if q := &p.Quiz; q.RightAnswers != n || q.TotalAnswers != n || said(p.Screen().Card.Answers[0].Explanation)+said(p.Screen().Card.Answers[1].Explanation) == "" {
 			t.Errorf("question %d: %+v", n, q)
 		}
 		p.PressCardNext()
 	}
 	p.PressCardBack()
-	if p.Quiz() != nil || p.Screen().Card.Open {
+	if p.Quiz.IsRunning || p.Screen().Card.Open {
 		t.Error("the quiz does not end")
 	}
 }
@@ -215,9 +215,9 @@ func TestQuizOnTheRunningCluster(t *testing.T) {
 // The facts of a question have a column for the node that is asked, and one for the node that asks.
 func TestAQuestionComparesTheTwoNodes(t *testing.T) {
 	p := open(t, nil)
-	p.ToggleQuiz()
-	p.until("a question", func() bool { return p.Quiz().IsAsking })
-	q := p.Quiz().Request
+	p.Quiz.Toggle()
+	p.until("a question", func() bool { return p.Quiz.IsAsking })
+	q := p.Quiz.Request
 	peer := q.Peer.String()
 	want := [][3]string{{"Node", "You", peer}, {"Term", "0", "1"}, {"Vote in term 1", "nobody", peer}, {"Last entry", "empty", "empty"}}
 	if facts := p.Screen().Card.Table; !slices.Equal(facts, want) {
@@ -225,9 +225,9 @@ func TestAQuestionComparesTheTwoNodes(t *testing.T) {
 	}
 	for range 4 { // one request for each of the other nodes
 		p.Answer("yes")
-		p.until("the answer", func() bool { return p.Quiz().Revealed })
+		p.until("the answer", func() bool { return p.Quiz.Revealed })
 		p.PressCardNext()
-		p.until("a question", func() bool { return p.Quiz().IsAsking })
+		p.until("a question", func() bool { return p.Quiz.IsAsking })
 	}
 	want = [][3]string{{"Node", "You", peer}, {"Term", "1", "1"}, {"Last entry", "empty", "1, term 1"}}
 	if facts := p.Screen().Card.Table; !slices.Equal(facts, want) {
@@ -398,7 +398,7 @@ func TestImpatientReaders(t *testing.T) {
 					l.OpenPlayground()
 				}
 			case 6:
-				p.Undo()
+				p.History.Undo()
 			case 7:
 				p.RestoreHistoryEntry("", "", 0, 0)
 			case 8:
@@ -437,7 +437,7 @@ func TestHintsEndAndBeginAgain(t *testing.T) {
 
 func TestUndoInATaskTakesBackTheAction(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/8", storage{})
-	expect(t, "Undo at the beginning", p.CanUndo(), false)
+	expect(t, "Undo at the beginning", p.History.CanUndo(), false)
 	p.keys("1 c 2 c")
 	expect(t, "the actions", p.Lesson().ActionsUsed, 2)
 	p.keys("z")
@@ -469,10 +469,10 @@ func TestGoingBackOnTheWayStaysAtTheStep(t *testing.T) {
 
 func TestAQuizEndsWithItsMode(t *testing.T) {
 	p := open(t, nil)
-	p.ToggleQuiz()
+	p.Quiz.Toggle()
 	p.acted(p.ToggleCompare)
-	p.ToggleQuiz()
-	expect(t, "the quiz of a comparison", p.Quiz(), nil)
+	p.Quiz.Toggle()
+	expect(t, "the quiz of a comparison", p.Quiz.IsRunning, false)
 	expect(t, "the stop for its question", p.Player.Stops.ActivityEnd, 0)
 }
 
@@ -601,7 +601,7 @@ func TestALessonThatWaitsBehindThePlayground(t *testing.T) {
 	p.acted(p.ToggleCompare)
 	p.acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
 	p.says("wrong: N1")
-	if p.Player.IsComparing() || p.CanUndo() || p.PausedLesson() != nil || p.Player.Speed != view.SpeedDefault {
+	if p.Player.IsComparing() || p.History.CanUndo() || p.PausedLesson() != nil || p.Player.Speed != view.SpeedDefault {
 		t.Errorf("the lesson has kept something of the playground: %+v", p.state())
 	}
 	p.acted(l.OpenPlayground)

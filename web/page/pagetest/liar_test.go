@@ -30,7 +30,7 @@ func TestTheSameLiarInTendermint(t *testing.T) {
 	}
 	p.Player.Playing = true
 	p.until("the lie", func() bool { return p.Side().Node(1).Lies.To(4) == consensus.TwoFaced })
-	p.acted(func() { p.SendWrite(consensus.None) })
+	p.acted(func() { p.Requests.SendWrite(consensus.None) })
 	p.until("the lie in the feed", func() bool {
 		return slices.ContainsFunc(p.Screen().Why.Lines, func(l components.FeedRow) bool { return strings.Contains(l.Text, "N1 lies to N4") })
 	})

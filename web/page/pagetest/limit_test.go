@@ -15,8 +15,8 @@ func TestThirtyTwoActsCanBeUndone(t *testing.T) {
 		p.acted(func() { p.CrashOrRestart(1) })
 	}
 	undone := 0
-	for ; p.CanUndo(); undone++ {
-		p.acted(p.Undo)
+	for ; p.History.CanUndo(); undone++ {
+		p.acted(p.History.Undo)
 	}
 	if undone != 32 {
 		t.Errorf("%d acts were undone", undone)
@@ -28,21 +28,21 @@ func TestARunHasThirtyTwoBranchesAtMost(t *testing.T) {
 	p.Pause()
 	for range 33 {
 		p.acted(func() { p.CrashOrRestart(1) })
-		p.acted(p.Undo)
+		p.acted(p.History.Undo)
 	}
-	if n := len(p.Branches()); n != 32 {
+	if n := len(p.History.Branches()); n != 32 {
 		t.Errorf("there are %d branches", n)
 	}
-	p.acted(func() { p.OpenBranch(32) }) // there is none
+	p.acted(func() { p.History.OpenBranch(32) }) // there is none
 }
 
 func TestNinetyNineRequestsCanWait(t *testing.T) {
 	p := open(t, nil)
 	p.Pause()
 	for range 101 {
-		p.acted(func() { p.SendWrite(0) })
+		p.acted(func() { p.Requests.SendWrite(0) })
 	}
-	if n := p.RequestsWaiting(); n != 99 {
+	if n := p.Requests.WaitingCount(); n != 99 {
 		t.Errorf("%d requests wait", n)
 	}
 }

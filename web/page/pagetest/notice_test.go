@@ -27,15 +27,15 @@ func TestANoticeLeavesWhenItIsNoLongerTrue(t *testing.T) {
 		do    func()
 		want  string
 	}{
-		{"a request", func() { p.SendWrite(0) }, ""},
-		{"one that waits", func() { p.SendWrite(0) }, texts.Get("notice.request-waits")},
-		{"closing that notice, and one more request", func() { p.Player.Dismiss(0); p.SendWrite(0) }, ""},
+		{"a request", func() { p.Requests.SendWrite(0) }, ""},
+		{"one that waits", func() { p.Requests.SendWrite(0) }, texts.Get("notice.request-waits")},
+		{"closing that notice, and one more request", func() { p.Player.Dismiss(0); p.Requests.SendWrite(0) }, ""},
 		{"an error", func() { p.Player.Fail("No.") }, "No."},
 		{"an act", func() { p.CrashOrRestart(2) }, ""},
 		{"a timeout of a node that is down", func() { p.ExpireTimer(2) }, ""},
 		{"an act in the past", func() { p.JumpTo(80 * ms); p.CrashOrRestart(3) }, fork},
 		{"its button", func() { p.pressNotice("Undo") }, ""},
-		{"Redo, and another act in the past", func() { p.acted(p.Redo); p.Player.Show(90 * ms); p.JumpTo(80 * ms); p.CrashOrRestart(3) }, fork},
+		{"Redo, and another act in the past", func() { p.acted(p.History.Redo); p.Player.Show(90 * ms); p.JumpTo(80 * ms); p.CrashOrRestart(3) }, fork},
 		{"Compare", p.ToggleCompare, ""},
 		{"a timeout on one side", func() { p.FocusSide(1); p.ExpireTimer(2) }, own},
 		{"a crash on both sides", func() { p.CrashOrRestart(2) }, ""},
@@ -54,14 +54,14 @@ func TestTheNoticeNamesOnlyLeadersThatHaveCrashed(t *testing.T) {
 
 func TestWhyARequestIsNotSent(t *testing.T) {
 	p := pausedAt(t, "clients 0\n", 0)
-	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
 	expect(t, "without clients", p.notices(), "This run has no clients.")
 
 	r := newRelay()
 	p, _ = inRoom(t, r)
 	r.owns()
-	p.acted(func() { p.SendWrite(0) })
-	p.acted(func() { p.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
 	expect(t, "in a room, where no request waits", p.notices(), texts.Get("form.clients-busy"))
 }
 
@@ -99,9 +99,9 @@ func TestWhereNoCureIsOffered(t *testing.T) {
 	expect(t, "in a room", offered(p), false)
 
 	p = pausedAt(t, disrupted, 520*ms)
-	p.ToggleQuiz()
+	p.Quiz.Toggle()
 	expect(t, "in the quiz", offered(p), false)
-	p.ToggleQuiz()
+	p.Quiz.Toggle()
 	p.cure().Close()
 	p.acted(func() { p.RestoreHistoryEntry("", disrupted, 520*ms, 520*ms) })
 	expect(t, "in the run after the one in which it was declined", offered(p), true)

@@ -26,14 +26,14 @@ func (p *visitor) state() map[string]string {
 		origin = *p.Share.Origin
 	}
 	for name, value := range map[string]any{
-		"traits": p.Traits(), "lesson": p.Lesson() != nil, "question": p.Quiz() != nil && p.Quiz().IsAsking,
+		"traits": p.Traits(), "lesson": p.Lesson() != nil, "question": p.Quiz.IsAsking,
 		"scripts": p.version().scripts, "moment": p.moment(), "phase": p.Player.Phase, "stops": p.Player.Stops,
-		"side": s.Title(), "traced": s.IsTrace, "reading": p.TraceLoad.AwaitsPart, "markers": p.Player.Markers,
+		"side": s.Title(), "traced": s.IsTrace, "reading": p.Traces.AwaitsPart, "markers": p.Player.Markers,
 		"origin": origin.Address, "changed": p.Share.IsRunChanged(), "title": p.Share.Title, "no address": p.HasNoAddress(),
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
 		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.GlossaryQuery, "rules": p.Rules,
 		"size": p.Forms.Nodes, "dials": p.Forms.Dials, "options": p.Forms.Options,
-		"requests": p.RequestsWaiting(), "notices": p.notices(), "trials": p.Failovers.Results().Running,
+		"requests": p.Requests.WaitingCount(), "notices": p.notices(), "trials": p.Failovers.Results().Running,
 	} {
 		flatten(values, name, reflect.ValueOf(value))
 	}
@@ -76,13 +76,13 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 			p.Forms.Nodes.Edit("7")
 			p.Choose(view.Pick{Node: 2, T: -1}, 1, 1)
 		},
-		"the dialog of own engines": func(p *visitor) { p.ToggleEngineDialog() },
+		"the dialog of own engines": func(p *visitor) { p.EngineDialog.Toggle() },
 		"the dialog that shares":    func(p *visitor) { p.ToggleShare() },
 		"a link with an end":        func(p *visitor) { p.OpenAddress(figure8 + "&until=200ms") },
 		"notices and waiting requests": func(p *visitor) {
 			p.JumpTo(50 * ms)
 			for range 3 {
-				p.acted(func() { p.SendWrite(0) })
+				p.acted(func() { p.Requests.SendWrite(0) })
 			}
 			p.Player.Fail("That went wrong.")
 		},
@@ -94,8 +94,8 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"a run that waits for its story": func(p *visitor) { p.OpenAddress(shortStory) },
 		"a question of the quiz": func(p *visitor) {
 			p.JumpTo(0)
-			p.ToggleQuiz()
-			p.until("a question", func() bool { return p.Quiz().IsAsking })
+			p.Quiz.Toggle()
+			p.until("a question", func() bool { return p.Quiz.IsAsking })
 		},
 		"a story":  func(p *visitor) { p.acted(func() { p.OpenAddress(shortStory) }); p.Tick(0) },
 		"a lesson": func(p *visitor) { p.EnterLesson("learn/leader-crash/3") },
@@ -119,7 +119,7 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 // While a run is being opened, and while the engine is lost, no control changes or replaces the run.
 func TestControlsWaitForARun(t *testing.T) {
 	for situation, interrupt := range map[string]func(p *visitor){
-		"opening": func(p *visitor) { p.Undo() },
+		"opening": func(p *visitor) { p.History.Undo() },
 		"lost":    func(p *visitor) { p.LoseWorker(0, "stopped") },
 	} {
 		p, out := loadAt(t, leaderCrash+"&t=450ms", storage{}).connect()
@@ -127,15 +127,15 @@ func TestControlsWaitForARun(t *testing.T) {
 		interrupt(p)
 		want, sent := p.state(), p.engines[0].last
 		for name, press := range map[string]func(){
-			"Crash": p.CrashLeader, "Undo": p.Undo, "Redo": p.Redo, "a branch": func() { p.OpenBranch(0) },
+			"Crash": p.CrashLeader, "Undo": p.History.Undo, "Redo": p.History.Redo, "a branch": func() { p.History.OpenBranch(0) },
 			"New run": p.NewRun, "Same seed": p.RestartWithSameSeed, "Compare": p.ToggleCompare, "Share": p.ToggleShare,
-			"a scenario": func() { p.OpenScenario("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.ToggleQuiz,
-			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.RoomDialog.Name.Edit("Anna"); p.CreateRoom() },
+			"a scenario": func() { p.OpenScenario("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.Quiz.Toggle,
+			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.RoomDialog.Name.Edit("Anna"); p.RoomDialog.CreateRoom() },
 			"a fault": func() { p.OpenFault(&frame.Fault{Script: "nodes 3\n"}, 0) },
 		} {
 			press()
 			expectState(t, name+" while "+situation, p.state(), want)
-			if p.engines[0].last != sent || p.Quiz() != nil || out.script != "" {
+			if p.engines[0].last != sent || p.Quiz.IsRunning || out.script != "" {
 				t.Errorf("%s while %s: something has begun", name, situation)
 			}
 		}
@@ -159,7 +159,7 @@ func TestWhatThePageSaysAboutARunThatCannotBeOpened(t *testing.T) {
 		"The link could not be opened: ":                 func() { p.OpenAddress("s=nothing") },
 		"This file could not be opened: line 1":          func() { p.OpenText("dance") },
 		"This file could not be opened: it is too large": func() { p.OpenText(strings.Repeat("#", frame.RecordingMax+1)) },
-		"This file could not be opened: it is empty":     func() { p.BeginReading(); p.RefuseTrace("it is empty") },
+		"This file could not be opened: it is empty":     func() { p.Traces.BeginReading(); p.Traces.Refuse("it is empty") },
 		"line 1": func() { p.RestoreHistoryEntry("", "dance", 0, 0) },
 	} {
 		p.acted(try)
@@ -185,7 +185,7 @@ func TestWhatThePageSaysAboutARunThatCannotBeOpened(t *testing.T) {
 func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.acted(func() { p.ChooseMachine("kv") })
-	expect(t, "the machine that runs already begins a run", p.CanUndo(), false)
+	expect(t, "the machine that runs already begins a run", p.History.CanUndo(), false)
 	p.ChooseCommand(page.FreeTextCommand)
 	p.acted(func() { p.ChooseMachine("lock") })
 	expect(t, "the panel", p.VisibleTab(), page.TabStore)
@@ -202,14 +202,14 @@ func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	p = newVisitor(t, storage{})
 	p.ChooseMachine("queue")
 	expect(t, "a machine that was chosen while the page loaded", p.load().Side().Run.Machine.Name, "queue")
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	expect(t, "the machine after Undo", p.Side().Run.Machine.Name, "kv")
 }
 
 func TestALargeClusterWithALiarKeepsItsSize(t *testing.T) {
 	p := pausedAt(t, "nodes 7\nat 0s lie n7 two-faced to n1\n", 10*ms)
 	p.acted(func() { p.ChooseAlgorithm("nothing") })
-	expect(t, "an unknown algorithm begins a run", p.CanUndo(), false)
+	expect(t, "an unknown algorithm begins a run", p.History.CanUndo(), false)
 	p.acted(func() { p.ChooseAlgorithm("tendermint") })
 	expect(t, "the run", fmt.Sprint(p.Side().Title(), " ", p.Side().Run.Setup.Nodes, " ", p.actionsOf(0)), "Tendermint 7 lie n7 two-faced to n1")
 	p.Forms.Seed.Edit("7")
@@ -219,7 +219,7 @@ func TestALargeClusterWithALiarKeepsItsSize(t *testing.T) {
 
 func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
 	p := comparedAt(t, ledByN4, "engine synod\n", 100*ms)
-	p.ToggleEngineDialog()
+	p.EngineDialog.Toggle()
 	p.Failovers.Start()
 	p.Player.Fail("That went wrong.")
 	p.Forms.Seed.Edit("1")
@@ -239,7 +239,7 @@ func TestARefusedLinkLeadsBackToTheLatestRun(t *testing.T) {
 	for _, traced := range []bool{true, false} {
 		p.acted(func() { p.OpenAddress("s=nothing") })
 		expect(t, "the trace is shown", p.Side().IsTrace, traced)
-		p.acted(p.CloseTrace)
+		p.acted(p.Traces.Close)
 	}
 }
 

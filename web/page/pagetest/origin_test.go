@@ -73,16 +73,16 @@ func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
 	p.acted(func() { p.OpenAddress(figure8) })
 	p.acted(p.NewRun)
 	p.comesFrom("after New run", "", false)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	p.comesFrom("after one Undo", figure8, false)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	p.comesFrom("after two", leaderCrash, true)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	p.comesFrom("after three", leaderCrash, false)
-	p.acted(p.Redo)
-	p.acted(p.Redo)
+	p.acted(p.History.Redo)
+	p.acted(p.History.Redo)
 	p.comesFrom("after two Redos", figure8, false)
-	if p.acted(func() { p.CrashOrRestart(1) }); p.CanRedo() {
+	if p.acted(func() { p.CrashOrRestart(1) }); p.History.CanRedo() {
 		t.Error("Redo is offered after a new act")
 	}
 }
@@ -102,7 +102,7 @@ func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	p.acted(func() { p.RestoreHistoryEntry(origin, script, cursor, frontier) })
 	p.comesFrom("after Back", leaderCrash, true)
 	expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.End()}, [2]consensus.Time{300 * ms, 450 * ms})
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	p.comesFrom("after Undo", figure8, false)
 }
 
@@ -174,8 +174,8 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 		changed bool
 	}{
 		{"a crash", crash, leaderCrash, true},
-		{"Undo", p.Undo, leaderCrash, false},
-		{"Redo", p.Redo, leaderCrash, true},
+		{"Undo", p.History.Undo, leaderCrash, false},
+		{"Redo", p.History.Redo, leaderCrash, true},
 		{"New run", p.NewRun, "", false},
 		{"a scenario", func() { p.OpenScenario("raft-figure-8") }, figure8, false},
 		{"Back", func() { p.RestoreHistoryEntry(leaderCrash, ledByN4, 0, 0) }, leaderCrash, true},
@@ -204,7 +204,7 @@ func TestTheAddressStaysWhereTheRunIsNotTheVisitors(t *testing.T) {
 	opening, reading := pausedAt(t, ledByN4, 0), pausedAt(t, ledByN4, 0)
 	opening.OpenAddress(figure8)
 	reading.connect()
-	reading.OpenTrace("abc")
+	reading.Traces.Open("abc")
 	for name, p := range map[string]*visitor{
 		"a lesson": inLesson, "a room": member, "a link that is being opened": opening, "a trace that is being read": reading,
 		"a run that waits for its story": loadAt(t, shortStory, storage{}), "a page that loads": newVisitor(t, storage{}),

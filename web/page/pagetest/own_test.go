@@ -90,7 +90,9 @@ func firstVisit(t *testing.T) (*visitor, *outside) {
 	return visitWithFiles(t, storage{}, "", map[uint64]namedFile{})
 }
 
-func (p *visitor) drop(name string, file []byte) { p.acted(func() { p.OpenEngine(name, file) }) }
+func (p *visitor) drop(name string, file []byte) {
+	p.acted(func() { p.EngineDialog.OpenFile(name, file) })
+}
 
 func (p *visitor) chosenAlgorithm() string {
 	all := p.Screen().Top.Algorithms
@@ -108,7 +110,7 @@ func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	p, _ := firstVisit(t)
 	p.ChooseAlgorithm(page.OwnEngineChoice)
 	expect(t, "the list while the dialog is open", p.chosenAlgorithm(), "Own engine…")
-	p.acted(p.OpenExampleEngine)
+	p.acted(p.EngineDialog.OpenExample)
 	expect(t, "the dialog is open", p.EngineDialog.Open, false)
 	expect(t, "the algorithm", p.chosenAlgorithm(), "example.wasm")
 	expect(t, "the panel", p.Screen().Engine.Name, "example.wasm")
@@ -130,9 +132,9 @@ func TestOwnEngineRunsLikeOurs(t *testing.T) {
 	}
 	p.acted(p.CrashLeader)
 	crash := p.actionsOf(0)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	expect(t, "the actions after Undo", p.actionsOf(0), "")
-	p.acted(p.Redo)
+	p.acted(p.History.Redo)
 
 	p.acted(p.ToggleCompare)
 	p.Failovers.Start()
@@ -164,7 +166,7 @@ func TestPanelsKeepTheirElements(t *testing.T) {
 		screen = p.Screen()
 		return tree.Update(&screen, env.RunBuild(&screen))
 	}
-	for _, open := range []func(){func() {}, p.OpenExampleEngine, func() { p.dropTrace(twoLeaders) }} {
+	for _, open := range []func(){func() {}, p.EngineDialog.OpenExample, func() { p.dropTrace(twoLeaders) }} {
 		p.acted(open)
 		for _, p.Tab = range []page.Tab{page.TabEngine, page.TabTrace, page.TabInspect, page.TabRules, page.TabStore, page.TabClients} {
 			if render(); strings.Contains(render(), `["remove",`) {
@@ -190,7 +192,7 @@ func TestRefusedEngineLeavesTheRun(t *testing.T) {
 	script := p.Side().Script
 	p.drop("empty.wasm", []byte("\x00asm\x01\x00\x00\x00"))
 	contains(t, "the problem", p.EngineDialog.Problem, "empty.wasm cannot run: the engine does not export parley_start")
-	if !p.EngineDialog.Open || p.Side().Script != script || p.CanUndo() || len(out.kept) > 0 {
+	if !p.EngineDialog.Open || p.Side().Script != script || p.History.CanUndo() || len(out.kept) > 0 {
 		t.Errorf("dialog %+v, %d files are kept, script:\n%s", p.EngineDialog, len(out.kept), p.Side().Script)
 	}
 }
@@ -223,7 +225,7 @@ func TestLinkAsksForItsEngine(t *testing.T) {
 
 	p, _ := visitWithFiles(t, storage{}, link, map[uint64]namedFile{})
 	p.drop("other.wasm", build('b'))
-	p.acted(p.RunOtherFile)
+	p.acted(p.EngineDialog.RunOtherFile)
 	expect(t, "with another file", p.chosenAlgorithm()+": "+p.actionsOf(0), "other.wasm: "+crash)
 }
 
@@ -282,8 +284,8 @@ func TestJournalOfAnOwnEngine(t *testing.T) {
 
 func TestAFileOfAnEngineAtAnAwkwardMoment(t *testing.T) {
 	p, _ := firstVisit(t)
-	p.OpenEngine("closed.wasm", build('a'))
-	p.acted(p.ToggleEngineDialog)
+	p.EngineDialog.OpenFile("closed.wasm", build('a'))
+	p.acted(p.EngineDialog.Toggle)
 	expect(t, "the algorithm after the dialog was closed", p.chosenAlgorithm(), "Raft")
 
 	p.RestartWithSameSeed()

@@ -132,8 +132,8 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 	// A client that waits takes no second command. That waits, too.
 	p.command("set", "x", "1")
 	p.command("set", "x", "1")
-	if v := p.Screen().Commands; v.Forms.Problem != "" || len(v.Ops) != 1 || p.RequestsWaiting() != 1 {
-		t.Errorf("a second command: the form says %q, and %d wait", v.Forms.Problem, p.RequestsWaiting())
+	if v := p.Screen().Commands; v.Forms.Problem != "" || len(v.Ops) != 1 || p.Requests.WaitingCount() != 1 {
+		t.Errorf("a second command: the form says %q, and %d wait", v.Forms.Problem, p.Requests.WaitingCount())
 	}
 
 	p.ToggleFold("drawer")
@@ -219,11 +219,11 @@ func TestActingInThePastForksAndCanBeUndone(t *testing.T) {
 	forked := p.store["run.script"]
 	p.acted(func() { p.PartitionBy(player.SplitHalves) })
 	p.play(second)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if p.store["run.script"] != forked || p.Side().Cursor.T != when {
 		t.Errorf("a partition undone, the moment is %v, want %v; the script\n%s", p.Side().Cursor.T, when, p.store["run.script"])
 	}
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if p.store["run.script"] != after || p.Player.Frontier != frontier || p.Side().Cursor.T != when {
 		t.Errorf("undone, the frontier is %v (want %v), the moment %v (want %v), the script\n%s", p.Player.Frontier, frontier, p.Side().Cursor.T, when, p.store["run.script"])
 	}
@@ -328,7 +328,7 @@ func TestAnswersOfARunThatWasReplacedAreIgnored(t *testing.T) {
 		t.Errorf("the new run has %d nodes, phase %d", len(p.Side().Run.State(0).Nodes), p.Player.Phase)
 	}
 	p.until("a leader of three", p.leads)
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if p.Side().Run.Setup.Nodes != 5 {
 		t.Error("the run before did not come back")
 	}

@@ -223,7 +223,7 @@ func TestBeforeTheStart(t *testing.T) {
 		r := newRelay()
 		r.room.Rights = frame.MayRequest
 		p, _ := visit(t, r, map[string]string{"name": "Cleo"})
-		p.acted(func() { p.JoinRoom(c.node) })
+		p.acted(func() { p.RoomDialog.JoinRoom(c.node) })
 		r.say(frame.Questions{Mode: frame.AsksAndWaits})
 		v := p.Screen()
 		says := ""

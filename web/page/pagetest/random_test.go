@@ -36,8 +36,8 @@ var changes = []deed{
 	{"isolate", func(p *visitor, n int) { p.Isolate(p.someNode(n)) }},
 	{"cut", func(p *visitor, n int) { p.ToggleNetworkLink(p.someNode(n), p.someNode(n+1)) }},
 	{"heal", func(p *visitor, _ int) { p.Heal() }},
-	{"request", func(p *visitor, _ int) { p.SendWrite(consensus.None) }},
-	{"request at a node", func(p *visitor, n int) { p.SendWrite(p.someNode(n)) }},
+	{"request", func(p *visitor, _ int) { p.Requests.SendWrite(consensus.None) }},
+	{"request at a node", func(p *visitor, n int) { p.Requests.SendWrite(p.someNode(n)) }},
 	{"pause a node", func(p *visitor, n int) {
 		p.Act(scenario.Action{Kind: scenario.Pause, Node: p.someNode(n), Value: int64(50 * ms)})
 	}},
@@ -63,9 +63,9 @@ var moves = []deed{
 	}},
 	{"step", func(p *visitor, n int) { p.Step(n%30 - 10) }},
 	{"go back", func(p *visitor, n int) { p.JumpTo(p.Player.Frontier / 100 * consensus.Time(n%100)) }},
-	{"undo", func(p *visitor, _ int) { p.Undo() }},
-	{"redo", func(p *visitor, _ int) { p.Redo() }},
-	{"open a branch", func(p *visitor, n int) { p.OpenBranch(n % 3) }},
+	{"undo", func(p *visitor, _ int) { p.History.Undo() }},
+	{"redo", func(p *visitor, _ int) { p.History.Redo() }},
+	{"open a branch", func(p *visitor, n int) { p.History.OpenBranch(n % 3) }},
 	{"compare", func(p *visitor, _ int) { p.ToggleCompare() }},
 	{"look at a side", func(p *visitor, n int) { p.FocusSide(n % 2) }},
 }
@@ -88,17 +88,17 @@ func TestRandomVisitors(t *testing.T) {
 				if isChange {
 					d = changes[below(len(changes))]
 				}
-				isChange = isChange && p.RequestsWaiting() == 0 // a request that waits is another act
+				isChange = isChange && p.Requests.WaitingCount() == 0 // a request that waits is another act
 				t.Log(d.name)
 				p.acted(func() { d.do(p, below(1000)) })
 				p.Pause()
 				p.checkRuns()
 				if after := p.version(); isChange && after.scripts != before.scripts && below(4) == 0 {
-					p.acted(p.Undo)
+					p.acted(p.History.Undo)
 					expect(t, "the runs after Undo", p.version().scripts, before.scripts)
 					// The moment is rounded. It is earlier if an act without an effect came before: both are undone together.
 					expect(t, "the moment after Undo is not later than before", p.Player.T() < before.at+ms/10, true)
-					p.acted(p.Redo)
+					p.acted(p.History.Redo)
 					expect(t, "the runs after Redo", p.version(), after)
 				}
 				if step%4 == 3 {

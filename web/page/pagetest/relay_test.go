@@ -184,7 +184,7 @@ func inRoom(t *testing.T, r *relay) (*visitor, *outside) {
 	r.room.State = frame.Playing
 	p, out := visit(t, r, nil)
 	p.RoomDialog.Name.Edit("Cleo")
-	p.acted(func() { p.JoinRoom(false) })
+	p.acted(func() { p.RoomDialog.JoinRoom(false) })
 	if p.Player.Phase != player.Running || !p.IsLive() {
 		t.Fatalf("in the room the page is in phase %d", p.Player.Phase)
 	}

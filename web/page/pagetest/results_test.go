@@ -37,7 +37,7 @@ func TestResultsOfAClass(t *testing.T) {
 	again := newRelay()
 	again.room = r.room
 	p, out := visit(t, again, p.store)
-	p.acted(p.ToggleRoomDialog)
+	p.acted(p.RoomDialog.Toggle)
 	press(t, p, "results")
 	if all := p.Room().Results; fmt.Sprint(all[0].Score(), all[1].Score(), all[2].Score()) != "{1 2} {0 1} {0 0}" {
 		t.Errorf("after a reload the results are %+v", all)

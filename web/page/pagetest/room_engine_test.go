@@ -73,7 +73,7 @@ func TestAPupilBringsAnEngine(t *testing.T) {
 		p, out := visit(t, r, store)
 		out.engineFiles = files.engineFiles
 		p.RoomDialog.Name.Edit("Cleo")
-		p.acted(func() { p.JoinRoom(false) })
+		p.acted(func() { p.RoomDialog.JoinRoom(false) })
 		r.loadOwnEngines(guesttest.Raft, guesttest.Raft, guesttest.Raft)
 		return p
 	}
@@ -100,7 +100,7 @@ func TestAPupilBringsAnEngine(t *testing.T) {
 	expect(t, "the own engine", nodes[0].Aside+": "+nodes[0].Failure, "failed: mine.wasm: "+guesttest.FailureText)
 	expect(t, "the engine of Ben", nodes[2].Aside+" "+nodes[2].Digest, "ben.wasm abcdef")
 
-	p.acted(p.CreateAnotherRoom)
+	p.acted(p.RoomDialog.CreateAnotherRoom)
 	expect(t, "the algorithm after the room", p.chosenAlgorithm(), "Raft")
 }
 

@@ -27,7 +27,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	p.acted(p.CrashLeader)
 	p.play(second)
 
-	p.ToggleRoomDialog()
+	p.RoomDialog.Toggle()
 	v := p.Screen().Room
 	if v.Kind != "create" || !strings.Contains(v.Description, "Raft, 3 nodes") || !p.RoomDialog.Open {
 		t.Fatalf("the dialog is %+v", v)
@@ -46,7 +46,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 		}
 	}
 	p.RoomDialog.Name.Edit(" Cleo ")
-	p.SetCreatorRunsNode(true)
+	p.RoomDialog.SetCreatorRunsNode(true)
 	press(t, p, "create")
 	if want := "nodes 3"; !strings.Contains(out.script, want) || strings.Contains(out.script, "crash") || strings.Contains(out.script, "at ") {
 		t.Errorf("the room was to be made of\n%s", out.script)
@@ -91,7 +91,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		out := &outside{}
 		p.SetOutside(out)
 		p.acted(func() { p.OpenScenario(e.Name) })
-		p.acted(p.ToggleRoomDialog)
+		p.acted(p.RoomDialog.Toggle)
 		p.RoomDialog.Name.Edit("Cleo")
 		press(t, p, "create")
 		of, _ := library.Script(e.Name, registry.Known())
@@ -125,12 +125,12 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	if v := p.Screen().Room; v.Kind != "join" || !p.RoomDialog.Open || len(r.joined) != 0 {
 		t.Fatalf("the dialog is %+v, and %d joined", v, len(r.joined))
 	}
-	p.acted(p.SubmitRoomDialog)
+	p.acted(p.RoomDialog.Submit)
 	if p.RoomDialog.Name.Problem == "" || len(r.joined) != 0 {
 		t.Error("nobody joins without a name")
 	}
 	p.RoomDialog.Name.Edit("Cleo")
-	p.acted(p.SubmitRoomDialog)
+	p.acted(p.RoomDialog.Submit)
 	if len(r.joined) != 1 || r.joined[0].Token != "" || r.joined[0].Name != "Cleo" {
 		t.Fatalf("joined: %+v", r.joined)
 	}
@@ -141,7 +141,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	if p.RoomDialog.Open {
 		t.Error("the dialog hides what the member waits for")
 	}
-	p.acted(p.ToggleRoomDialog)
+	p.acted(p.RoomDialog.Toggle)
 	v := p.Screen()
 	if v.Room.Kind != "lobby" || !strings.Contains(v.Bar.StatusText, "Anna") || v.Bar.OwnNodesLabel != "You are N1" {
 		t.Errorf("the lobby is %+v, the strip %+v", v.Room, v.Bar)
@@ -177,7 +177,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 			t.Fatalf("%d places are offered for three nodes", n)
 		}
 		p.Room().SetWantedNode(c.seat)
-		p.acted(p.SubmitRoomDialog)
+		p.acted(p.RoomDialog.Submit)
 		if !slices.Equal(chosen.asked, c.asked) {
 			t.Errorf("who wants %s asks for %+v", c.seat, chosen.asked)
 		}
@@ -196,7 +196,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 		full.room.Seats[i] = frame.Seat{Member: 2, State: frame.SeatHere}
 	}
 	q, _ := visit(t, full, map[string]string{"name": "Dora"})
-	q.acted(q.SubmitRoomDialog)
+	q.acted(q.RoomDialog.Submit)
 	if v := q.Screen(); len(full.asked) != 0 || strings.Contains(v.Room.Description, "Choose a node") || len(v.Notices) != 1 || !strings.Contains(v.Notices[0].Text, "All nodes are taken") {
 		t.Errorf("who comes to a full room reads %q and %+v", v.Room.Description, v.Notices)
 	}
@@ -204,7 +204,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	late := newRelay()
 	late.room.State = frame.Playing
 	q, _ = visit(t, late, map[string]string{"name": "Dora"})
-	q.acted(q.SubmitRoomDialog)
+	q.acted(q.RoomDialog.Submit)
 	if len(late.asked) != 0 || q.RoomDialog.Open || !strings.Contains(q.Screen().Notices[0].Text, "already running") || q.Screen().Bar.OwnNodesLabel != "You watch" {
 		t.Errorf("who is late asked for %+v; the strip is %+v", late.asked, q.Screen().Bar)
 	}
@@ -212,7 +212,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	late = newRelay()
 	late.room.State, late.room.Lesson = frame.Playing, "leader-crash"
 	q, _ = visit(t, late, map[string]string{"name": "Dora"})
-	q.acted(q.SubmitRoomDialog)
+	q.acted(q.RoomDialog.Submit)
 	if q.RoomDialog.Open || q.Room().MyNode() != 1 {
 		t.Errorf("who is late for a lesson runs %v; the dialog is open: %v", q.Room().MyNode(), q.RoomDialog.Open)
 	}
@@ -272,7 +272,7 @@ func TestAClosedTabComesBack(t *testing.T) {
 			t.Fatalf("after %d the dialog is %+v", code, v)
 		}
 		other.refuses = 0
-		q.acted(q.SubmitRoomDialog)
+		q.acted(q.RoomDialog.Submit)
 		if n := len(other.joined); n != 2 || other.joined[1].Token != "" {
 			t.Errorf("after %d: joined %+v", code, other.joined)
 		}
@@ -428,12 +428,12 @@ func TestPhonesGetAnAddress(t *testing.T) {
 		{[]string{}, "", "", "", 0, 1},
 	} {
 		out.sites, p.Share.Sites, p.Share.ChosenSite = c.sites, nil, c.choose
-		p.acted(p.ToggleRoomDialog)
+		p.acted(p.RoomDialog.Toggle)
 		v := p.Screen().Room
 		if v.JoinAddress != c.at || v.QRAddress != c.qr || len(v.ServerAddresses) != c.choices || (v.UnreachableReason != "") != (c.impossible > 0) {
 			t.Errorf("%v: the invitation is %+v", c.sites, v)
 		}
-		p.acted(p.ToggleRoomDialog)
+		p.acted(p.RoomDialog.Toggle)
 	}
 }
 
@@ -458,7 +458,7 @@ func TestARoomOfAnotherVersion(t *testing.T) {
 	r := newRelay()
 	p, _ := visit(t, r, map[string]string{"name": "Cleo"})
 	r.p.relay = nil // it does not let the page in
-	p.JoinRoom(false)
+	p.RoomDialog.JoinRoom(false)
 	r.say(frame.Wanted{Engine: "synod", EngineEpoch: 2, WorldEpoch: 1})
 	if v := p.Screen().Room; v.Kind != "closed" || !strings.Contains(v.Description, "different versions") {
 		t.Errorf("an engine of another epoch is told as %+v", v)
@@ -472,7 +472,7 @@ func TestARemovedOwnerJoinsAgain(t *testing.T) {
 	p, _ := visit(t, r, storage{"keys": "abc old", "name": "Eve"})
 	r.refuses = 0
 	p.acted(p.JoinAsNewMember)
-	p.acted(func() { p.JoinRoom(false) })
+	p.acted(func() { p.RoomDialog.JoinRoom(false) })
 	if len(r.joined) != 2 || r.joined[0].Token != "old" || r.joined[1].Token != "" {
 		t.Errorf("with a void key the page joins as %+v", r.joined)
 	}

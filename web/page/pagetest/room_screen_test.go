@@ -50,7 +50,7 @@ func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 	expect(t, "the speed of a guest", fmt.Sprint(p.Screen().Transport.Speed, p.Screen().Transport.SpeedDisabled), "1× true")
 	r.owns()
 	r.say(frame.Questions{Mode: frame.AsksAndAppliesAnswers})
-	p.ToggleRoomDialog()
+	p.RoomDialog.Toggle()
 	v := p.Screen().Room
 	expect(t, "the rights, the questions and the holder of N2", chosen(v.Rights)+chosen(v.QuestionModes)+chosen(v.Seats[1].Assignees), "232")
 	expect(t, "the choices for N2: the relay, Ben and Cleo", len(v.Seats[1].Assignees), 3)
@@ -154,8 +154,8 @@ func TestTheListOfLessonsIsFetchedUntilItArrives(t *testing.T) {
 	p.Lessons, p.RoomDialog.Open = nil, false
 	p.SetOutside(&lessonServer{lists: []string{"", "stop raft Stop\n", ""}})
 	for _, want := range []int{0, 1, 1} {
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 		expect(t, "the number of lessons", len(p.Lessons), want)
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 	}
 }

@@ -29,7 +29,7 @@ func TestNamesOfOthersCannotDisturb(t *testing.T) {
 	if v.Room.Title = ""; v.Bar.Seats[1].MemberName != "Somebody" {
 		t.Errorf("a name of nothing is shown as %q", v.Bar.Seats[1].MemberName)
 	}
-	p.ToggleRoomDialog()
+	p.RoomDialog.Toggle()
 	if got := p.Screen().Room.Members[0].Name; got != "Eve<b>" {
 		t.Errorf("an odd name is shown as %q", got)
 	}
@@ -157,7 +157,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	p.play(2 * second)
 	asked := len(r.asked)
 	v := p.Screen()
-	if a := v.Acts; a.CanRequest || a.CanCrash || a.CanSplit || a.CanHeal || a.CanRestart || a.CanUndo() || !strings.Contains(a.Caption, "Only Anna can act") {
+	if a := v.Acts; a.CanRequest || a.CanCrash || a.CanSplit || a.CanHeal || a.CanRestart || a.History.CanUndo() || !strings.Contains(a.Caption, "Only Anna can act") {
 		t.Errorf("the buttons are %+v", a)
 	}
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
@@ -168,7 +168,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	}
 	events := p.Side().Run.Len()
 	for name, act := range map[string]func(){
-		"crash": func() { p.CrashOrRestart(1) }, "heal": p.Heal, "write": func() { p.SendWrite(0) }, "line": func() { p.ActLine("crash n1") },
+		"crash": func() { p.CrashOrRestart(1) }, "heal": p.Heal, "write": func() { p.Requests.SendWrite(0) }, "line": func() { p.ActLine("crash n1") },
 		"step": func() { p.Step(1) }, "speed": func() { p.SetSpeed(9) }, "hurry": func() { p.SetHurry(false) },
 	} {
 		p.Player.List = nil
@@ -189,7 +189,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	}
 	p.GoLive()
 	r.owns()
-	if a := p.Screen().Acts; !a.CanRequest || !a.CanSplit || a.CanUndo() {
+	if a := p.Screen().Acts; !a.CanRequest || !a.CanSplit || a.History.CanUndo() {
 		t.Errorf("when everybody may act the buttons are %+v", a)
 	}
 	p.acted(p.TogglePlay)
@@ -205,7 +205,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 	p, out := inRoom(t, r)
 	r.run(second)
 	for name, act := range map[string]func(){
-		"compare": p.ToggleCompare, "trace": func() { p.BeginReading(); p.ReceiveTrace(frame.Opened{}) },
+		"compare": p.ToggleCompare, "trace": func() { p.Traces.BeginReading(); p.Traces.Receive(frame.Opened{}) },
 	} {
 		p.Player.List = nil
 		if p.acted(act); !strings.Contains(p.notices(), "Leave the room first") || p.Room() == nil || p.Player.IsComparing() {
@@ -237,7 +237,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		t.Errorf("the link holds the run up to %d, the room is at %d: %v", rec.End, r.now, err)
 	}
 	p.ToggleShare()
-	p.ToggleRoomDialog()
+	p.RoomDialog.Toggle()
 	press(t, p, "leave")
 	if p.Room() == nil {
 		t.Fatal("pressed once, it is left")
@@ -300,7 +300,7 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	if v := p.Screen().Room; v.Kind != "join" || v.Page.RoomDialog.Name.Text != "Cleo" {
 		t.Errorf("who is there twice sees %+v", v)
 	}
-	p.acted(p.SubmitRoomDialog)
+	p.acted(p.RoomDialog.Submit)
 	if n := len(r.joined); n != 2 || r.joined[1].Token != "" {
 		t.Errorf("joined as somebody new: %+v", r.joined)
 	}
@@ -397,7 +397,7 @@ func TestWhyMyNodeRefused(t *testing.T) {
 func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	p.ToggleRoomDialog()
+	p.RoomDialog.Toggle()
 	act := func(member int, name string) *components.Button {
 		for i := range p.Screen().Room.Members[member].Buttons {
 			if a := &p.Screen().Room.Members[member].Buttons[i]; a.Name == name {
@@ -443,7 +443,7 @@ func TestWhoIsSentAwayMayComeAsSomebodyNew(t *testing.T) {
 		t.Errorf("the dialog is %+v, the token %q", v, p.store["run.room.abc"])
 	}
 	press(t, p, "anew")
-	p.acted(p.SubmitRoomDialog)
+	p.acted(p.RoomDialog.Submit)
 	if n := len(r.joined); n != 2 || r.joined[1].Token != "" {
 		t.Errorf("joined: %+v", r.joined)
 	}
@@ -457,9 +457,9 @@ func TestWhatTheDialogAsksTheRelayFor(t *testing.T) {
 		do   func()
 		want []frame.Conduct
 	}{
-		{func() { p.RenameMember(" Dora ") }, []frame.Conduct{{Verb: frame.Rename, Text: "Dora"}}},
-		{func() { p.RenameMember("Cleo") }, nil}, // the name that the room has
-		{func() { p.RenameMember("") }, nil},
+		{func() { p.RoomDialog.RenameMember(" Dora ") }, []frame.Conduct{{Verb: frame.Rename, Text: "Dora"}}},
+		{func() { p.RoomDialog.RenameMember("Cleo") }, nil}, // the name that the room has
+		{func() { p.RoomDialog.RenameMember("") }, nil},
 		{func() { p.SetAsking("0") }, []frame.Conduct{{Verb: frame.SetQuestionMode}}},
 		{func() { p.SetAsking("1") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 1}, {Verb: frame.SetRights, Value: uint64(frame.MayRequest)}}},
 		{func() { p.SetRights("3") }, []frame.Conduct{{Verb: frame.SetRights, Value: uint64(frame.MayAct)}}},
@@ -500,15 +500,15 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 	for script, want := range map[string]string{"clients 2\n": "clients 8\n", "clients 9\n": "clients 9\n", "clients 0\n": "clients 0\n", "clients 2\npace 5/s\n": "clients 2\n"} {
 		p, out := pausedAt(t, script, 0), &outside{}
 		p.SetOutside(out)
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 		p.RoomDialog.Name.Edit("Anna")
-		if p.SubmitRoomDialog(); !strings.Contains(out.script, want) {
+		if p.RoomDialog.Submit(); !strings.Contains(out.script, want) {
 			t.Errorf("%q becomes\n%s", script, out.script)
 		}
 		out.script = ""
-		p.SubmitRoomDialog()
+		p.RoomDialog.Submit()
 		expect(t, "a double click asks again", out.script, "")
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 		out.made("xyz", "key", "")
 		expect(t, "the room after the dialog was closed", p.Room(), nil)
 	}
@@ -518,7 +518,7 @@ func TestBackLeavesARoom(t *testing.T) {
 	r := newRelay()
 	p, out := inRoom(t, r)
 	p.acted(func() { p.RestoreHistoryEntry("", "", 0, 0) })
-	if p.Room() != nil || r.left != 1 || out.awake || p.Side().Run.Setup.Nodes != 5 || p.CanUndo() {
+	if p.Room() != nil || r.left != 1 || out.awake || p.Side().Run.Setup.Nodes != 5 || p.History.CanUndo() {
 		t.Errorf("after Back the room was left %d times, and the page shows\n%s", r.left, p.Side().Script)
 	}
 }
@@ -528,16 +528,17 @@ func TestWhatAVisitorKeepsOfARoom(t *testing.T) {
 	r.now = 300 * ms
 	p, _ := inRoom(t, r)
 	p.JumpTo(200 * ms)
-	p.ToggleRoomDialog()
+	p.RoomDialog.Toggle()
 	p.Player.Fail("That was in the room.")
 	p.LeaveRoom()
 	p.acted(p.LeaveRoom) // a double click
 	expect(t, "the run", fmt.Sprint(p.moment(), ", ", p.Side().Run.Setup.Nodes, " nodes"), "200 of 300, paused, 3 nodes")
-	if r.left != 1 || p.CanUndo() || p.RoomDialog.Open || p.notices() != "" {
+	if r.left != 1 || p.History.CanUndo() || p.RoomDialog.Open || p.notices() != "" {
 		t.Errorf("the room was left %d times, and the page is %+v", r.left, p.state())
 	}
 
-	for name, leave := range map[string]func(*page.Page){"Leave": (*page.Page).LeaveRoom, "closing the dialog": (*page.Page).ToggleRoomDialog} {
+	closeDialog := func(p *page.Page) { p.RoomDialog.Toggle() }
+	for name, leave := range map[string]func(*page.Page){"Leave": (*page.Page).LeaveRoom, "closing the dialog": closeDialog} {
 		p, out := visit(t, newRelay(), pausedAt(t, ledByN4, 100*ms).store)
 		p.relay, out.address = nil, "r/abc"
 		p.acted(func() { leave(p.Page) })
@@ -556,14 +557,14 @@ func TestTheDialogOfARoomOpensAndClosesByItself(t *testing.T) {
 		expect(t, fmt.Sprintf("%+v: the dialog", c), p.RoomDialog.Open, c.open)
 		expect(t, "the name in the dialog", p.RoomDialog.Name.Text, "Cleo")
 		p.RoomDialog.Open = false
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 		r.change(func(room *frame.Room) { room.Members[0].Connected = false })
 		expect(t, "the dialog after somebody has left", fmt.Sprint(p.RoomDialog.Name.Text, p.RoomDialog.Open), "Cleotrue")
 
 		r.say(frame.Line{State: frame.Lost})
 		expect(t, "the screen stays on without a connection", out.awake, false)
 		r.say(frame.Line{State: frame.Closed})
-		p.ToggleRoomDialog()
+		p.RoomDialog.Toggle()
 		r.run(0)
 		expect(t, "the dialog of a closed room comes back", p.RoomDialog.Open, false)
 	}
@@ -572,10 +573,10 @@ func TestTheDialogOfARoomOpensAndClosesByItself(t *testing.T) {
 func TestADoubleClickJoinsOnce(t *testing.T) {
 	r := newRelay()
 	p, _ := visit(t, r, storage{"keys": "abc key"}) // an owner without a name
-	p.RenameMember("Cleo")
+	p.RoomDialog.RenameMember("Cleo")
 	expect(t, "the requests before the button", fmt.Sprint(len(r.joined), len(p.engines[0].to), p.notices()), "0 0")
-	p.JoinRoom(false)
-	p.acted(func() { p.JoinRoom(true) })
+	p.RoomDialog.JoinRoom(false)
+	p.acted(func() { p.RoomDialog.JoinRoom(true) })
 	expect(t, "the requests", fmt.Sprint(len(r.joined), r.asked), "1 []")
 }
 
@@ -663,7 +664,7 @@ func TestDialogsOfAMemberDoNotPauseTheRoom(t *testing.T) {
 	expect(t, "the room plays", p.Player.Playing && len(r.asked) == 0, true)
 	for _, refused := range []bool{false, true} {
 		out.noClipboard = refused
-		p.CopyRoomAddress(p.RoomAddress())
+		p.RoomDialog.CopyAddress(p.RoomAddress())
 		expect(t, "the address was copied", p.RoomDialog.AddressCopied, !refused)
 		expect(t, "the dialog says why not", p.RoomDialog.Problem != "", refused)
 	}
@@ -753,15 +754,15 @@ func TestAFrameOfTheOwnRunDoesNotReachTheRoom(t *testing.T) {
 	p.engines[0].turn()
 	expect(t, "the page shows a run before the relay has sent one", p.Player.Phase == player.Running, false)
 	p.pump()
-	p.OpenTrace("xyz")
+	p.Traces.Open("xyz")
 	contains(t, "the notice about a trace", p.notices(), "Leave the room first")
-	expect(t, "the trace is read", p.TraceLoad.AwaitsPart, false)
+	expect(t, "the trace is read", p.Traces.AwaitsPart, false)
 }
 
 func TestWhetherTheOwnerRunsANodeIsRemembered(t *testing.T) {
 	p := newVisitor(t, storage{})
 	for _, on := range []bool{true, false} {
-		p.SetCreatorRunsNode(on)
-		expect(t, "after a reload", newVisitor(t, p.store).CreatorRunsNode(), on)
+		p.RoomDialog.SetCreatorRunsNode(on)
+		expect(t, "after a reload", newVisitor(t, p.store).RoomDialog.CreatorRunsNode(), on)
 	}
 }

@@ -48,7 +48,7 @@ func TestARecordingIsCompared(t *testing.T) {
 	if o := p.origin(); o.State != "changed" || !strings.Contains(o.Label, "Three things") || !o.CanReturn {
 		t.Errorf("after an act it is %+v", o)
 	}
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if o := p.origin(); o.State != "same" {
 		t.Errorf("after the act was undone it is %+v", o)
 	}
@@ -178,7 +178,7 @@ func TestATraceStays(t *testing.T) {
 			t.Errorf("the trace can be changed: %q", p.notices())
 		}
 	}
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if p.store["run.script"] != script || p.Player.Phase != player.Running || !p.leads() {
 		t.Errorf("the way back leads to phase %d, %q", p.Player.Phase, p.Screen().Top.Headline)
 	}

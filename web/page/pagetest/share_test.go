@@ -39,7 +39,7 @@ func handmade(t *testing.T, engine string, seed uint64, acts int) *visitor {
 				p.CrashOrRestart(1 + below(5))
 			case 2, 3:
 				if p.Side().IsClientIdle(0) || p.Side().IsClientIdle(1) { // otherwise the request waits, and is an act later
-					p.SendWrite(1)
+					p.Requests.SendWrite(1)
 				}
 			case 4:
 				p.ExpireTimer(1 + below(5))

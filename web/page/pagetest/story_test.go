@@ -48,7 +48,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		if !p.Screen().Hunt.Shown {
 			t.Errorf("%s: the rule is on again", c.rule)
 		}
-		p.acted(p.Undo)
+		p.acted(p.History.Undo)
 		if n := p.Side().Run.Setup.Nodes; n != 5 || p.broken(0) != "" {
 			t.Errorf("%s: the way back leads to a run of %d nodes that breaks %q", c.rule, n, p.broken(0))
 		}
@@ -220,7 +220,7 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		if got := p.broken(1); got != "" {
 			t.Errorf("%s: with the rule on, the run breaks %q", rule, got)
 		}
-		p.acted(p.Undo)
+		p.acted(p.History.Undo)
 		if p.Player.IsComparing() || p.Side().Run.Setup.Nodes != 5 {
 			t.Errorf("%s: the way back does not lead to the visitor's own run", rule)
 		}
@@ -243,7 +243,10 @@ func inStory(t *testing.T, address string) (*visitor, *outside) {
 
 func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
 	for name, leave := range map[string]func(p *visitor){
-		"Leave":   func(p *visitor) { p.acted(p.Lesson().Leave); expect(t, "Redo leads to the story", p.CanRedo(), false) },
+		"Leave": func(p *visitor) {
+			p.acted(p.Lesson().Leave)
+			expect(t, "Redo leads to the story", p.History.CanRedo(), false)
+		},
 		"Explore": func(p *visitor) { p.acted(p.Lesson().OpenPlayground); p.pressNotice("Back to the previous run") },
 		"Compare": func(p *visitor) { p.acted(p.Lesson().Compare); p.pressNotice("Back to the previous run") },
 	} {

@@ -22,7 +22,7 @@ import (
 // readTrace does the work of the worker that reads a trace.
 func (p *visitor) readTrace(file string, from consensus.Time) {
 	p.t.Helper()
-	if _, err := foreign.Read(strings.NewReader(file), foreign.Options{From: from}, p.ReceiveTrace); err != nil {
+	if _, err := foreign.Read(strings.NewReader(file), foreign.Options{From: from}, p.Traces.Receive); err != nil {
 		p.t.Fatal(err)
 	}
 	p.pump()
@@ -30,8 +30,8 @@ func (p *visitor) readTrace(file string, from consensus.Time) {
 
 func (p *visitor) dropTrace(file string) {
 	p.t.Helper()
-	p.BeginReading()
-	p.readTrace(file, 0)
+	p.Traces.BeginReading()
+	p.Traces.read(file, 0)
 }
 
 // exampleTrace returns the trace of etcd's raft that comes with the site. Its nodes are called srv-1 to srv-5.
@@ -87,7 +87,7 @@ func TestTheDiagramFitsTheLatencyOfATrace(t *testing.T) {
 {"time":"2026-01-31T12:03:07.101Z","node":"bea","received":{"id":"1","from":"al","kind":"ping"}}
 `)
 	expect(t, "the span for a latency of 1 ms", p.Window().Span, 10*consensus.Millisecond)
-	p.acted(p.CloseTrace)
+	p.acted(p.Traces.Close)
 	expect(t, "the span after the trace", p.Window().Span, usual)
 }
 
@@ -99,8 +99,8 @@ func TestAViolationInAnotherPartIsShownWithItsVotes(t *testing.T) {
 	if c.Checks[0].Verdict != "Election Safety broke at 14:03:07.218." || c.PartText == "" || c.Note != "A test has written this." {
 		t.Fatalf("the panel says %+v", c)
 	}
-	p.ShowTraceAt(c.Checks[0].BrokenAt)
-	p.readTrace(twoLeaders, browser.from)
+	p.Traces.ShowAt(c.Checks[0].BrokenAt)
+	p.Traces.read(twoLeaders, browser.from)
 	const votes = "bea voted for al at 12:03:07.100 and for cy at 14:03:07.200."
 	if now := p.Screen().Transport.TimeText; now != "14:03:07.218" || p.Player.Playing || !strings.Contains(p.notices(), votes) {
 		t.Errorf("at %s the page says %q", now, p.notices())
@@ -129,7 +129,7 @@ func TestGoingOnFromATrace(t *testing.T) {
 		p.dropTrace(exampleTrace(t))
 		p.JumpTo(at)
 		before := p.Side().State().Clone()
-		p.acted(p.ContinueTrace)
+		p.acted(p.Traces.Continue)
 		p.Pause()
 		p.JumpTo(10 * ms)
 		for i, n := range p.Side().State().Nodes {
@@ -150,9 +150,9 @@ func TestATraceThatGrows(t *testing.T) {
 	var frames []frame.Frame
 	_, _ = foreign.Read(strings.NewReader(exampleTrace(t)), foreign.Options{}, func(f frame.Frame) { frames = append(frames, f) })
 	for _, f := range frames[:len(frames)-1] {
-		p.ReceiveTrace(f)
+		p.Traces.Receive(f)
 	}
-	p.ReceiveTrace(frame.Head{Time: 5 * ms})
+	p.Traces.Receive(frame.Head{Time: 5 * ms})
 	p.load()
 	p.SetSpeed(view.SpeedMax)
 	for range 5 {
@@ -162,8 +162,8 @@ func TestATraceThatGrows(t *testing.T) {
 	if browser.trace != "abc" || p.Player.Phase != player.Running || p.Player.T() != 5*ms || !p.Player.Playing || p.HasNoAddress() {
 		t.Fatalf("the page is in phase %d at %s: %q", p.Player.Phase, p.Player.T(), p.notices())
 	}
-	p.acted(p.CloseTrace)
-	p.ReceiveTrace(frame.Head{Time: 6 * ms, State: frame.Idle})
+	p.acted(p.Traces.Close)
+	p.Traces.Receive(frame.Head{Time: 6 * ms, State: frame.Idle})
 	if browser.reading || p.Side().IsTrace || p.Side().Head.State != frame.Running || !p.HasNoAddress() {
 		t.Errorf("the trace is still read: %t, or shown: %t", browser.reading, p.Side().IsTrace)
 	}
@@ -213,8 +213,8 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 		for i := range 200 {
 			file += fmt.Sprintf(`{"time":%d.#,"node":"n#",%s,%s}`+"\n", i/20, parts[random.IntN(len(parts))], parts[random.IntN(len(parts))])
 		}
-		p.BeginReading()
-		p.readTrace(strings.Map(func(r rune) rune {
+		p.Traces.BeginReading()
+		p.Traces.read(strings.Map(func(r rune) rune {
 			if r == '#' {
 				return '1' + random.Int32N(6)
 			}
@@ -231,7 +231,7 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 				export.Picture(picture, p.Scene(p.Side()), export.Size{W: 600, H: 400}, scene.Light)
 			}
 		}
-		if p.acted(p.ContinueTrace); strings.Contains(p.notices(), "line ") || p.Side().IsTrace {
+		if p.acted(p.Traces.Continue); strings.Contains(p.notices(), "line ") || p.Side().IsTrace {
 			t.Errorf("seed %d: %s", seed, p.notices())
 		}
 	}
@@ -240,10 +240,10 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p, out := pausedAt(t, ledByN4, 100*ms).connect()
 	p.TogglePlay()
-	p.OpenTrace("abc")
-	p.ReceiveTrace(frame.Source{PercentRead: 40})
-	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.TraceLoad.PercentRead, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
-	p.readTrace(twoLeaders, 0)
+	p.Traces.Open("abc")
+	p.Traces.Receive(frame.Source{PercentRead: 40})
+	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.Traces.PercentRead, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
+	p.Traces.read(twoLeaders, 0)
 	_, script, _, _ := p.HistoryEntry()
 	expect(t, "the panel, and the script for Back", string(p.VisibleTab())+script, "trace")
 	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[trace inspect words]")
@@ -255,7 +255,7 @@ func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p.RestoreHistoryEntry("trace=xyz", "", 0, 0)
 	expect(t, "the trace that Forward reads", out.trace, "xyz")
 	p.acted(func() { p.OpenAddress(figure8) })
-	expect(t, "it is read although a link was opened", out.reading || p.TraceLoad.AwaitsPart, false)
+	expect(t, "it is read although a link was opened", out.reading || p.Traces.AwaitsPart, false)
 }
 
 func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
@@ -267,14 +267,14 @@ func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
 		reads bool
 		now   string
 	}{{10 * ms, false, "12:03:07.110"}, {0, false, "12:03:07.100"}, {late, true, "14:03:07.200"}, {late + 18*ms, false, "14:03:07.218"}, {10 * ms, true, "12:03:07.110"}} {
-		p.ShowTraceAt(c.at)
-		if expect(t, "another part is read for "+c.now, p.TraceLoad.AwaitsPart, c.reads); p.TraceLoad.AwaitsPart {
-			p.readTrace(twoLeaders, out.from)
+		p.Traces.ShowAt(c.at)
+		if expect(t, "another part is read for "+c.now, p.Traces.AwaitsPart, c.reads); p.Traces.AwaitsPart {
+			p.Traces.read(twoLeaders, out.from)
 		}
 		expect(t, "the moment", fmt.Sprint(p.Screen().Transport.TimeText, " ", p.Player.Playing), c.now+" false")
 	}
 	p.JumpTo(0)
-	p.ReceiveTrace(p.Side().Head)
+	p.Traces.Receive(p.Side().Head)
 	expect(t, "the moment after more of the trace has come", p.Player.T(), 0)
 }
 
@@ -282,20 +282,20 @@ func TestWhatGoingOnFromATraceSays(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.dropTrace(string(export.Journal(&p.Side().Run, p.Side().Script, second)))
 	p.JumpTo(70 * ms)
-	p.acted(p.ContinueTrace)
+	p.acted(p.Traces.Continue)
 	expect(t, "a journal goes on with its script", fmt.Sprint(p.actionsOf(0), " ", p.Player.T(), " ", p.Side().IsTrace), "timeout n4 70ms false")
 
 	p.dropTrace(`{"node":"n1","term":1,"role":"leader"}` + "\n" + `{"node":"zoe","term":1}` + "\n")
 	p.SetSpeed(view.SpeedMax)
-	p.acted(p.ContinueTrace)
+	p.acted(p.Traces.Continue)
 	expect(t, "the notice", p.notices(), texts.Get("trace.gone-on")+" zoe is now N2.")
 	expect(t, "the run", fmt.Sprint(p.moment(), p.Player.Speed), fmt.Sprint("0 of 0, playing", view.SpeedDefault))
 
 	p, _ = p.connect()
 	p.dropTrace(`{"node":"a","note":"no roles"}` + "\n")
-	p.acted(p.ContinueTrace)
+	p.acted(p.Traces.Continue)
 	expect(t, "the notice without roles", p.notices(), texts.Get("trace.go-on.cannot"))
 	p.RoomDialog.Name.Edit("Anna")
-	p.CreateRoom()
+	p.RoomDialog.CreateRoom()
 	expect(t, "a room of a trace", p.RoomDialog.Problem, texts.Get("room.no-trace"))
 }

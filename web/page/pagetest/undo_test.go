@@ -22,28 +22,28 @@ func TestUndoRedoAndBranchesStepByStep(t *testing.T) {
 	}{
 		{crash(1, 100), "n1 | 100 of 100 | undo |"},
 		{crash(2, 200), "n1 n2 | 200 of 200 | undo |"},
-		{func() { p.Player.Show(300 * ms); p.Undo() }, "n1 | 200 of 200 | undo redo |"},
-		{p.Undo, " | 100 of 100 | redo |"},
-		{p.Undo, " | 100 of 100 | redo |"},
-		{p.Redo, "n1 | 200 of 200 | undo redo |"},
-		{p.Redo, "n1 n2 | 300 of 300 | undo |"},
-		{p.Redo, "n1 n2 | 300 of 300 | undo |"},
+		{func() { p.Player.Show(300 * ms); p.History.Undo() }, "n1 | 200 of 200 | undo redo |"},
+		{p.History.Undo, " | 100 of 100 | redo |"},
+		{p.History.Undo, " | 100 of 100 | redo |"},
+		{p.History.Redo, "n1 | 200 of 200 | undo redo |"},
+		{p.History.Redo, "n1 n2 | 300 of 300 | undo |"},
+		{p.History.Redo, "n1 n2 | 300 of 300 | undo |"},
 		{crash(3, 150), "n1 n3 | 150 of 150 | undo | N2:300 *N3:150"}, // in the past
 		{crash(4, 160), "n1 n3 n4 | 160 of 160 | undo | N2:300 *N4:160"},
-		{p.Undo, "n1 n3 | 160 of 160 | undo redo | N2:300 *N4:160"},
+		{p.History.Undo, "n1 n3 | 160 of 160 | undo redo | N2:300 *N4:160"},
 		{crash(5, 170), "n1 n3 n5 | 170 of 170 | undo | N2:300 N4:160 *N5:170"}, // after Undo
-		{func() { p.OpenBranch(0) }, "n1 n2 | 300 of 300 | undo | *N2:300 N4:160 N5:170"},
-		{p.Undo, "n1 n3 n5 | 170 of 170 | undo redo | N2:300 N4:160 *N5:170"},
+		{func() { p.History.OpenBranch(0) }, "n1 n2 | 300 of 300 | undo | *N2:300 N4:160 N5:170"},
+		{p.History.Undo, "n1 n3 n5 | 170 of 170 | undo redo | N2:300 N4:160 *N5:170"},
 		{func() { p.Player.Show(180 * ms) }, "n1 n3 n5 | 180 of 180 | undo redo | N2:300 N4:160 *N5:180"},
 		{crash(2, 190), "n1 n3 n5 n2 | 190 of 190 | undo | N2:300 N4:160 *N2:190"}, // at the end of its branch
-		{p.Undo, "n1 n3 n5 | 190 of 190 | undo redo | N2:300 N4:160 *N2:190"},
+		{p.History.Undo, "n1 n3 n5 | 190 of 190 | undo redo | N2:300 N4:160 *N2:190"},
 		{crash(4, 110), "n1 n4 | 110 of 110 | undo | N2:300 N4:160 N2:190 *N4:110"}, // after Undo, and in the past
-		{p.Undo, "n1 n3 n5 | 110 of 190 | undo redo | N2:300 N4:160 *N2:190 N4:110"},
+		{p.History.Undo, "n1 n3 n5 | 110 of 190 | undo redo | N2:300 N4:160 *N2:190 N4:110"},
 	} {
 		p.acted(c.do)
 		got := strings.NewReplacer("crash ", "", ";", "").Replace(p.actionsOf(0)) + " | " + strings.TrimSuffix(p.moment(), ", paused") + " |"
-		got += map[bool]string{true: " undo"}[p.CanUndo()] + map[bool]string{true: " redo"}[p.CanRedo()] + " |"
-		for _, b := range p.Branches() {
+		got += map[bool]string{true: " undo"}[p.History.CanUndo()] + map[bool]string{true: " redo"}[p.History.CanRedo()] + " |"
+		for _, b := range p.History.Branches() {
 			got += fmt.Sprintf(" %s%s:%d", map[bool]string{true: "*"}[b.IsShown], regexp.MustCompile(`N\d`).FindString(b.LastAction), b.Frontier/ms)
 		}
 		expect(t, fmt.Sprint("step ", i+1), got, c.want)
@@ -68,17 +68,17 @@ func TestATraceHasNoBranchesAndNoRedo(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.keys("1 c z 2 c")
 	p.dropTrace(twoLeaders)
-	expect(t, "the branches of the trace", p.HasBranches(), false)
-	p.acted(p.CloseTrace)
-	expect(t, "Redo leads to the trace", p.CanRedo(), false)
-	expect(t, "the branches after the trace", len(p.Branches()), 2)
+	expect(t, "the branches of the trace", p.History.HasBranches(), false)
+	p.acted(p.Traces.Close)
+	expect(t, "Redo leads to the trace", p.History.CanRedo(), false)
+	expect(t, "the branches after the trace", len(p.History.Branches()), 2)
 }
 
 // The storage has the last run with another setup, at the moment at which it was left.
 func TestAReloadOffersThePreviousRun(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.keys("1 c")
-	expect(t, "a reload offers the same run without the crash", open(t, p).CanUndo(), false)
+	expect(t, "a reload offers the same run without the crash", open(t, p).History.CanUndo(), false)
 	p.JumpTo(70 * ms)
 	p.acted(p.NewRun)
 	p.keys("2 c 3 c")

@@ -90,11 +90,11 @@ func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
 	if p.Player.T() == b.T {
 		t.Error("it does not play on")
 	}
-	p.acted(p.Undo) // to the run in which the rule was switched off from some moment on
+	p.acted(p.History.Undo) // to the run in which the rule was switched off from some moment on
 	if row, _ := p.rule("raft.commit-only-current-term"); !row.Off || row.ReplayLabel == "" {
 		t.Errorf("undone, the rule is %+v", row)
 	}
-	p.acted(p.Undo)
+	p.acted(p.History.Undo)
 	if row, _ := p.rule("raft.commit-only-current-term"); row.Off {
 		t.Error("undone twice, the rule is still off")
 	}
@@ -260,7 +260,7 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 		{"nothing", func() { p.Replay.Start(once.ID, false) }, false},
 		{"a switch before the crash", func() { p.SwitchRule(once.ID, true) }, true},
 		{"the switch of another rule", func() { p.SwitchRule(other.ID, true) }, true},
-		{"Undo", p.Undo, true},
+		{"Undo", p.History.Undo, true},
 		{"the switch back", func() { p.SwitchRule(once.ID, false) }, false},
 		{"a switch in a run without faults", func() { p.acted(p.RestartWithSameSeed); p.SwitchRule(once.ID, true) }, false},
 	} {
