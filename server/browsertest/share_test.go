@@ -182,13 +182,15 @@ func TestAddresses(t *testing.T) {
 	scenario("copying-bank-lost-transfer", "copying") // another engine
 	p.Back()
 	shows("#s=raft-bank-same-faults", "raft")
-	p.Back()
-	p.Wait(`location.hash === "" && document.querySelector("#app").dataset.phase === "running" && document.querySelector('[data-role="down"]') !== null`)
-	if again := p.cluster(); again != state {
-		t.Errorf("back at the run: %s; it was left at: %s", again, state)
+	for range 2 {
+		p.Back()
+		p.Wait(`location.hash === "" && document.querySelector("#app").dataset.phase === "running" && document.querySelector('[data-role="down"]') !== null`)
+		if again := p.cluster(); again != state {
+			t.Errorf("back at the run: %s; it was left at: %s", again, state)
+		}
+		p.Forward()
+		shows("#s=raft-bank-same-faults", "raft")
 	}
-	p.Forward()
-	shows("#s=raft-bank-same-faults", "raft")
 	// A place on the page is no run.
 	Eval[bool](p, `(location.hash = "#ring", true)`)
 	if text := p.Text("#notices"); strings.Contains(text, "opened") {

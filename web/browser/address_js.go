@@ -92,9 +92,7 @@ func (b *browser) currentAddress() string {
 
 // listenAddress opens the new address when the visitor edits the address bar, or presses Back or Forward.
 func (b *browser) listenAddress() {
-	listener := callback.Func(func([]js.Value) { b.onAddressChange() })
-	js.Global().Call("addEventListener", "popstate", listener)
-	js.Global().Call("addEventListener", "hashchange", listener)
+	js.Global().Call("addEventListener", "popstate", callback.Func(func([]js.Value) { b.onAddressChange() }))
 }
 
 func (b *browser) onAddressChange() {
@@ -120,7 +118,6 @@ func (b *browser) restoreSavedRun(address string, state js.Value) {
 		address = state.Get("origin").String()
 	}
 	cursor, frontier := state.Get("cursor").Float(), state.Get("frontier").Float()
-	js.Global().Get("history").Call("replaceState", js.Null(), "") // the saved copy will soon be out of date
 	b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
 }
 

@@ -1,6 +1,7 @@
 package components
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/vugu/vugu"
@@ -145,9 +146,10 @@ func (c *Popover) addAction(name string, a scenario.Action, placeholders ...stri
 }
 
 // disableAll disables all buttons and settings that would change the run. It leaves the Inspect button and the
-// buttons in Sections enabled. It does nothing in the legend, or in a popover without buttons.
+// buttons in Sections enabled. It does nothing in the legend, or in a popover that has nothing to disable.
 func (c *Popover) disableAll(reason string) {
-	if len(c.Buttons) == 0 || c.Legend != nil {
+	hasActions := slices.ContainsFunc(c.Buttons, func(b Button) bool { return b.Name != "inspect" })
+	if !hasActions || c.Legend != nil {
 		return
 	}
 	c.Description = reason

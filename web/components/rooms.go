@@ -144,7 +144,8 @@ func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 // fillForMember fills in the dialog for a member of the room.
 func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	c.Description, c.AsksName = r.StatusText(), true
-	c.Link, c.CopyLabel = p.RoomAddress(), copyLabel(p.RoomDialog.AddressCopied)
+	c.Link = p.RoomAddress()
+	c.CopyLabel = copyLabel(p.RoomDialog.CopiedAddress == c.Link)
 	c.fillInvitation(p, r)
 	c.addSeatsAndMembers(p, r)
 	c.Speed, c.SkipsIdleTime = view.SpeedOf(r.Status.Pace), r.Status.SkipIdle
@@ -200,7 +201,11 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	c.Buttons = append(c.Buttons, leave)
 	if c.IsOwner {
 		if link := p.OwnersAddress(); link != "" {
-			c.Buttons = append(c.Buttons, roomButton("owners-link", "", func() { p.RoomDialog.CopyAddress(link) }))
+			button := roomButton("owners-link", "", func() { p.RoomDialog.CopyAddress(link) })
+			if p.RoomDialog.CopiedAddress == link {
+				button.Label = texts.Get("share.copied")
+			}
+			c.Buttons = append(c.Buttons, button)
 		}
 		c.Buttons = append(c.Buttons, confirmingButton(p, "end", "end", func() { r.SendRequest(frame.Conduct{Verb: frame.End}) }))
 	}

@@ -82,10 +82,8 @@ func visibleFeed(p *page.Page) (lines []sideLine, hasOlder bool) {
 	}
 	futureCount := min(len(lines)-pastCount, maxFuture)
 	lines = lines[max(0, pastCount-maxPast) : pastCount+futureCount]
-	if p.FeedPagesBack > 0 { // drop the newer pages
-		lines = lines[:max(0, len(lines)-pageSize*p.FeedPagesBack)]
-	}
-	return lines, pastCount > maxPast
+	newerPages := min(p.FeedPagesBack, max(0, pastCount-1)/pageSize) // an earlier moment has fewer pages
+	return lines[:len(lines)-pageSize*newerPages], pastCount > maxPast
 }
 
 // emptyFeedNotice explains why the feed has no lines.

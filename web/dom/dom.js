@@ -32,9 +32,10 @@ window.parleyDOM = (element, handle) => {
             space ? node.removeAttributeNS(spaces[space], name) : node.removeAttribute(name);
         },
         // A property is written only if the page has another value, so that the cursor of a field stays where it is.
+        // A slider that is being dragged keeps its value.
         property(number, name, value) {
             const node = nodes.get(number);
-            if (node[name] !== value) {
+            if (node[name] !== value && !(name === "value" && node.matches("[type=range]:active"))) {
                 node[name] = value;
             }
         },

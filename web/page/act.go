@@ -168,7 +168,11 @@ func (p *Page) CanRestartAll() bool {
 
 // RestartAll restarts every node that is down.
 func (p *Page) RestartAll() {
-	for i := range p.Side().State().Nodes {
+	nodeCount := 0
+	for _, s := range p.Player.Sides {
+		nodeCount = max(nodeCount, len(s.State().Nodes))
+	}
+	for i := range nodeCount {
 		restart := scenario.Action{Kind: scenario.Restart, Node: consensus.NodeID(i + 1)}
 		p.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) { return restart, hasEffect(s, restart) })
 	}

@@ -8,6 +8,7 @@ import (
 
 // compareWith opens the run of a script beside the first one.
 func (p *Page) compareWith(script string) {
+	p.Replay.cancel() // it has one script for each side
 	p.Player.AddSecond(script)
 	p.enterMode(comparison{playground{p}}, p.Player)
 }
@@ -52,6 +53,7 @@ func (p *Page) endComparison() {
 	if p.Player.IsComparing() {
 		p.FocusSide(0)
 		p.Failovers.Stop()
+		p.cancelStoryAndReplay() // they may be about the second side
 		p.Player.DropSecond()
 		p.Side().VariantOptions = nil
 		p.enterMode(playground{p}, p.Player)

@@ -82,7 +82,7 @@ func (p *Page) PressKey(k Key) bool {
 	if l := p.Lesson(); l != nil {
 		handled := l.handleKey(k.Name)
 		if handled || !l.HasTask() { // the keys of the playground work only in a task
-			return true
+			return handled
 		}
 	}
 	name := k.Name

@@ -191,8 +191,10 @@ func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32
 	wasOpening := l.Phase != player.Running
 	l.playground.HandleFrame(s, f, requestNumber)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
-		l.ActionsUsed = l.usedActions()
 		l.legs = nil
+		if !l.AnswerRevealed { // what the reader does after solving the task does not count
+			l.ActionsUsed = l.usedActions()
+		}
 	}
 	isOpen := l.Phase == player.Running || l.awaitsVerdict
 	if l.Plan == nil || !wasOpening || !isOpen {
@@ -230,7 +232,7 @@ func (l *Lesson) handleOpened(s *player.Side) {
 // handleTaskOpened begins to evaluate the run of the task, or plays the solution if the reader has asked for it.
 func (l *Lesson) handleTaskOpened(s *player.Side) {
 	l.task.evaluator = l.newEvaluator(s)
-	l.ActionsUsed = l.usedActions()
+	l.ActionsUsed, l.AnswerRevealed = l.usedActions(), false // Undo may have taken the solution back
 	if l.task.showsSolution {
 		l.playSolution(s)
 		return

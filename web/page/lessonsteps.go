@@ -209,6 +209,7 @@ func (l *Lesson) handleKey(name string) bool {
 		l.page.ToggleLegend()
 	case "Escape":
 		l.page.handleEscapeKey()
+	case "n", "N": // a new run would replace that of the task
 	default:
 		return false
 	}

@@ -25,9 +25,9 @@ type roomDialogState struct {
 	IsCreating     bool   // a request for a new room is waiting for the server
 	Problem        string // why no room was created, or why nothing was copied
 	ConfirmKey     string // the key of the button that waits for a second press
-	AddressCopied  bool
-	OwnEngines     bool // the members of the new room bring their own engines
-	ShowsLargeCode bool // the short code and the QR code fill the window
+	CopiedAddress  string // the address of the room that is in the clipboard
+	OwnEngines     bool   // the members of the new room bring their own engines
+	ShowsLargeCode bool   // the short code and the QR code fill the window
 
 	ShowsResults bool // the members' answers to the room's questions
 }
@@ -208,11 +208,11 @@ func (d *RoomDialog) ToggleLargeCode() { d.ShowsLargeCode = !d.ShowsLargeCode }
 func (d *RoomDialog) CopyAddress(address string) {
 	p := d.page
 	p.outside.Copy(address, func(ok bool) {
-		d.AddressCopied = ok
+		d.CopiedAddress = address
 		p.Player.Announcement = texts.Get("share.copied")
 		if !ok {
 			p.Player.Announcement = texts.Get("share.not-copied")
-			d.Problem = p.Player.Announcement
+			d.CopiedAddress, d.Problem = "", p.Player.Announcement
 		}
 	})
 }

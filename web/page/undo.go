@@ -85,6 +85,9 @@ func (h *History) saveUndoPoint() {
 		h.fork()
 	}
 	h.push(shown)
+	if !slices.ContainsFunc(h.page.Player.Sides, (*player.Side).HasPendingAction) {
+		h.undoStack[len(h.undoStack)-1].goal = shown.goal // an action that was refused has left an older moment there
+	}
 }
 
 // forkIfPastChanged reports whether a newly recorded action lies before the latest moment that the visitor has seen.
@@ -170,6 +173,9 @@ func (h *History) openVersion(v version) {
 	p := h.page
 	p.Player.Drop(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
 	p.Player.Goal = v.goal
+	if isOtherLink := v.origin != nil && v.origin != p.Share.Origin && !v.origin.IsFile; isOtherLink && p.outside != nil {
+		p.outside.ShowAddress("#"+v.origin.Address, true /* replace */) // HasNoAddress clears it if the run was changed
+	}
 	p.Share.Origin = v.origin
 	h.branch = v.branch
 	p.openScripts(v.scripts)

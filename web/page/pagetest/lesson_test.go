@@ -177,6 +177,9 @@ func TestKeysInALesson(t *testing.T) {
 	p.says("N3 has crashed")
 	press("PageUp")
 	p.says("A value is safe")
+	for _, name := range []string{"Tab", "Enter", " ", "ArrowDown", "F5"} {
+		expect(t, "the browser gets the key "+name, p.PressKey(page.Key{Name: name}), false)
+	}
 }
 
 // TestALessonDoesNotTellTheAnswer opens the question after N2 has taken over without a payment. A notice
@@ -442,6 +445,18 @@ func TestUndoInATaskTakesBackTheAction(t *testing.T) {
 	expect(t, "the actions", p.Lesson().ActionsUsed, 2)
 	p.keys("z")
 	expect(t, "the actions after Undo", p.Lesson().ActionsUsed, 1)
+	p.keys("n")
+	expect(t, "the popover after the key for a new run", p.Popover.Kind, page.PopoverNone)
+}
+
+func TestATaskCountsOnlyTheActionsThatSolveIt(t *testing.T) {
+	p, _ := learn(t, "learn/two-copies/7", storage{})
+	p.keys("2 c")
+	p.until("the task is solved", func() bool { return p.Lesson().AnswerRevealed })
+	p.keys("1 c")
+	expect(t, "the actions", p.Lesson().ActionsUsed, 1)
+	p.keys("z z")
+	expect(t, "it is solved after Undo", p.Lesson().AnswerRevealed, false)
 }
 
 func TestALessonGivesTheFoldsBack(t *testing.T) {

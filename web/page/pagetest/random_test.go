@@ -67,6 +67,11 @@ var moves = []deed{
 	{"redo", func(p *visitor, _ int) { p.History.Redo() }},
 	{"open a branch", func(p *visitor, n int) { p.History.OpenBranch(n % 3) }},
 	{"compare", func(p *visitor, _ int) { p.ToggleCompare() }},
+	{"replay", func(p *visitor, n int) {
+		rule := consensus.RuleNumber(1 + n/2%20)
+		p.acted(func() { p.SwitchRule(rule, true) })
+		p.Replay.Start(rule, n%2 == 0)
+	}},
 	{"look at a side", func(p *visitor, n int) { p.FocusSide(n % 2) }},
 }
 
@@ -92,6 +97,7 @@ func TestRandomVisitors(t *testing.T) {
 				t.Log(d.name)
 				p.acted(func() { d.do(p, below(1000)) })
 				p.Pause()
+				p.Tick(0)
 				p.checkRuns()
 				if after := p.version(); isChange && after.scripts != before.scripts && below(4) == 0 {
 					p.acted(p.History.Undo)

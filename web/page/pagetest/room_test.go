@@ -665,7 +665,7 @@ func TestDialogsOfAMemberDoNotPauseTheRoom(t *testing.T) {
 	for _, refused := range []bool{false, true} {
 		out.noClipboard = refused
 		p.RoomDialog.CopyAddress(p.RoomAddress())
-		expect(t, "the address was copied", p.RoomDialog.AddressCopied, !refused)
+		expect(t, "the address was copied", p.RoomDialog.CopiedAddress == p.RoomAddress(), !refused)
 		expect(t, "the dialog says why not", p.RoomDialog.Problem != "", refused)
 	}
 }

@@ -88,3 +88,23 @@ func TestAReloadOffersThePreviousRun(t *testing.T) {
 	expect(t, "the run", p.actionsOf(0)+" at "+p.moment(), "timeout n4; crash n1 at 70 of 70, paused")
 	expect(t, "the notices of the run that was left", p.notices(), "")
 }
+
+func TestARefusedActLeavesNoOldMoment(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.acted(func() { p.DropMessage(9999) })
+	p.acted(func() { p.Player.Playing = true })
+	p.until("500 ms have passed", func() bool { return p.Player.T() >= 500*ms })
+	p.Pause()
+	p.JumpTo(300 * ms)
+	p.keys("1 c")
+	expect(t, "the branches", len(p.History.Branches()), 2)
+}
+
+func TestUndoBringsTheAddressBack(t *testing.T) {
+	p, out := open(t, nil).connect()
+	for _, name := range []string{"raft-figure-8", "raft-snapshot"} {
+		p.acted(func() { p.OpenScenario(name) })
+	}
+	p.keys("z")
+	expect(t, "the address", out.address, "#s=raft-figure-8")
+}

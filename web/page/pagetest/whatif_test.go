@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/web/components"
 	"parley/web/page"
 	"parley/web/player"
@@ -277,5 +278,23 @@ func TestOpeningTheListOfRulesSortsIt(t *testing.T) {
 		p.acted(func() { p.SwitchRule(row.ID, want == 0) })
 		_, now := p.rule("raft.vote-once")
 		expect(t, "the place of the rule", now, want)
+	}
+}
+
+// A replay refers to sides, so it ends when their number changes.
+func TestAReplayEndsWhenAComparisonBeginsOrEnds(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nat 50ms crash n1\n", 10*ms)
+	p.switchRule("raft.vote-once", true, true)
+	p.acted(p.ToggleCompare)
+	p.play(second / 10)
+	expect(t, "the sides", len(p.Player.Sides), 1)
+
+	once, _ := p.rule("raft.vote-once")
+	p.acted(func() { p.SwitchRule(once.ID, true) })
+	p.acted(p.ToggleCompare)
+	p.FocusSide(1)
+	for rule := range consensus.RuleNumber(10) {
+		p.acted(func() { p.SwitchRule(rule, true) })
+		p.Replay.CanStart(rule)
 	}
 }
