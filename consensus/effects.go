@@ -9,8 +9,8 @@ type Effects struct {
 	Write []byte
 	// Replace says that Write replaces the contents of the disk.
 	Replace bool
-	// AsyncWrite lets the other effects leave at once, while the host writes in the background. Without Confirm, it means
-	// that the engine's rule to write first is off.
+	// AsyncWrite lets the other effects leave at once, while the host writes in the background. An engine sets it without
+	// Confirm only if its rule "write before sending" is switched off.
 	AsyncWrite bool
 	// Confirm asks the host for an InputDurable when the write is durable.
 	Confirm bool
@@ -22,8 +22,8 @@ type Effects struct {
 	SelfProposed []Request
 	// Notes record, in order, which variables changed and which rules fired.
 	Notes []Note
-	// Failure says that the step could not be finished: by an own engine (see package guest), or within MachineWorkMax.
-	// Then the step has no other effects.
+	// Failure says that the step could not be finished, because a user's engine failed (see package guest) or the
+	// state machine exceeded MachineWorkMax. Then the step has no other effects.
 	Failure Failure
 
 	metered   meteredMachine
@@ -47,9 +47,9 @@ type FailureKind uint8
 // The kinds of failures.
 const (
 	NoFailure FailureKind = iota
-	Trapped               // the engine has a mistake, so the node crashes
+	Trapped               // the engine has a bug, so the node crashes
 	Halted                // the engine has reached a limit, so the run ends; the trace has no event for it
-	Absent                // nobody runs the engine, as in a live room whose tab is gone, so the node crashes
+	Absent                // no host runs the engine, for example after its tab has left a live room, so the node crashes
 )
 
 // Reset empties the effects and keeps their memory, unless it is large. The next step overwrites
@@ -61,7 +61,7 @@ func (e *Effects) Reset() {
 	}
 	e.Write = e.Write[:0]
 	e.Replace, e.AsyncWrite, e.Confirm = false, false, false
-	clear(e.Messages) // a host may have given them data of their own, which nobody would count
+	clear(e.Messages) // Release any Data that a host has put outside the arena; CapacityBytes does not count it.
 	e.Messages = e.Messages[:0]
 	e.Timers = e.Timers[:0]
 	e.Replies = e.Replies[:0]
@@ -74,8 +74,8 @@ func (e *Effects) Reset() {
 	e.metered.work = 0
 }
 
-// CapacityBytes estimates the memory of the effects, with the unused capacity of their lists. It depends on how the effects
-// were used before, so no event may depend on it.
+// CapacityBytes estimates the memory of the effects, with the unused capacity of their lists. The result depends on
+// earlier uses of e, so it must not influence the events of a run.
 func (e *Effects) CapacityBytes() int {
 	const smallItemBytes, largeItemBytes = 32, 64
 	return cap(e.Write) + cap(e.arena) + smallItemBytes*(cap(e.Timers)+cap(e.Notes)) +
@@ -111,7 +111,7 @@ const SentBytesMax = 8 << 20
 // longer than CommandMax are lost, as in a congested network. An engine that sends in a loop should stop then.
 func (e *Effects) OverBudget() bool { return e.sentBytes > SentBytesMax }
 
-// drops reports whether a message or an answer with this data is lost.
+// shouldDrop reports whether a message or an answer with this data is lost.
 func (e *Effects) drops(data []byte) bool { return len(data) > CommandMax && e.OverBudget() }
 
 // Bounds of the memory that Reset keeps.
@@ -133,7 +133,7 @@ func (e *Effects) Buffer() []byte {
 	return e.arena[len(e.arena):]
 }
 
-// bufferMin is the smallest capacity that Buffer returns, in bytes.
+// bufferBytesMin is the smallest capacity that Buffer returns, in bytes.
 const bufferMin = 64
 
 // growArena allocates a new arena with room for size bytes, at least twice as large as the old one. Soon one arena is

@@ -16,9 +16,9 @@ type Engine interface {
 }
 
 // Caching is an Engine that can keep many commands, answers or snapshots in memory that are not on its disk. Its
-// host counts them among the bytes of the run.
+// host adds their size to the memory use of the run.
 type Caching interface {
-	// CachedBytes returns roughly how many bytes they take. That is the same on every platform.
+	// CachedBytes estimates the size of that data. The result is the same on every platform.
 	CachedBytes() int
 }
 
@@ -47,7 +47,7 @@ const (
 // Input is one event that a node handles.
 type Input struct {
 	Kind     InputKind
-	Now      Time // the node's own clock, which may be offset and drift
+	Now      Time // the node's own clock, which may have an offset and may drift
 	Disk     []byte
 	Message  Message
 	Timer    TimerID

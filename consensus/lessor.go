@@ -33,13 +33,13 @@ type Lessor struct {
 	Rule  RuleNumber // the engine's TimeRule
 
 	isLeader     bool
-	newestID     uint32 // the ID of the newest deadline that was added to waits
+	newestID     uint32 // the newest deadline that was added to waits
 	waits        []wait // ascending by ID
 	timerRunning bool
 	timerExpiry  Time // on the node's clock
 }
 
-// wait is a deadline that the leader waits for. Its time is on the node's clock.
+// deadlineWait is a deadline that the leader waits for. dueAt is on the node's clock.
 type wait struct {
 	deadlineID uint32
 	dueAt      Time
@@ -51,8 +51,8 @@ const expireBatchMax = 32
 
 // The outcomes of a TimeRule.
 const (
-	outcomeExpired uint8 = iota
-	outcomeTakenOver
+	outcomeExpired   uint8 = iota // a deadline has passed
+	outcomeTakenOver              // a new leader starts to wait for the existing deadlines
 )
 
 // TimeRule returns the rule of an engine that has a Lessor.
@@ -111,7 +111,8 @@ func (l *Lessor) stop(out *Effects) {
 
 // pruneWaits removes the waits for deadlines that the machine no longer has, once they are the majority of a long list.
 func (l *Lessor) pruneWaits(m Timed) {
-	if len(l.waits) > 2*expireBatchMax && len(l.waits) > 2*len(m.Deadlines(0)) {
+	const shortListMax = 2 * expireBatchMax
+	if len(l.waits) > shortListMax && len(l.waits) > 2*len(m.Deadlines(0)) {
 		const now, requestsMax = 0, 0 // Without requests, no deadline expires, so the time does not matter.
 		l.removeWaits(m, now, requestsMax)
 	}

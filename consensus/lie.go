@@ -17,7 +17,7 @@ const (
 	VoteAll              // it grants every request
 	Silent               // it sends nothing
 	ClaimTerm            // it claims a later term than it has
-	Bluff                // it claims a log or a lock that it does not have
+	Bluff                // it claims a log, or a lock on a value, that it does not have
 	Forget               // it pretends to have forgotten what it has agreed to
 	Invent               // it answers clients with an invented value: Red
 )
@@ -66,8 +66,8 @@ func (p *Protocol) IsBrokenBy(l Lie) bool {
 	return l != Silent && p.LieInfo(l) != nil && !p.IsByzantine() && !breaksAnyway
 }
 
-// Lies says how a node lies to each receiver. The index is the NodeID of a node, or None for all clients. A Lies value
-// never changes. A nil pointer means that the node is honest.
+// Lies holds the Lie that a node uses for each receiver. The index is the NodeID of a node, or None for all clients.
+// A Lies value never changes. A nil pointer means that the node is honest.
 type Lies [NodesMax + 1]Lie
 
 // To returns how the node lies to a node or a client.
@@ -103,7 +103,7 @@ func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
 	return &next
 }
 
-// Red is the value that liars make up.
+// Red is the false value that liars put into commands and answers.
 const Red = "red"
 
 // Forge returns the command that a two-faced node sends instead of a client's command. It replaces the last word by

@@ -70,8 +70,8 @@ type MachineInfo struct {
 type CommandInfo struct {
 	Name        string // "set"
 	Params      []ParamInfo
-	Description string // what it does and answers, in one sentence
-	Refusals    string // a list such as "an unknown account, an overdraft"; empty if it never refuses
+	Description string // the command's effect and answer, in one sentence
+	Refusals    string // why the command can be refused: "an unknown account, an overdraft"; empty if it never is
 	Short       string // template of its text in a log cell: "{key}={value}"
 	ReadOnly    bool
 	FromClock   bool // the leader proposes it when a deadline has passed (see Lessor); forms leave it out
@@ -80,7 +80,7 @@ type CommandInfo struct {
 	Part string
 }
 
-// ParamKind says what a parameter takes.
+// ParamKind is the type of a parameter's value.
 type ParamKind uint8
 
 // The kinds of parameters.
@@ -251,7 +251,7 @@ func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, rando
 	if len(m.Load) == 0 {
 		return b
 	}
-	// The first choice depends on the lowest bits of random. The shift keeps it independent of the template.
+	// The first {a|b|c} is chosen by the lowest bits of random. The shift keeps that choice independent of the template.
 	template := m.Load[(random>>2)%uint64(len(m.Load))]
 	for {
 		before, word, after, found := cutPlaceholder(template)

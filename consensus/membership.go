@@ -14,12 +14,12 @@ type Membership struct {
 	Witnesses NodeSet
 }
 
-// The numbers in Entry.Seq of entries without a client.
+// In an entry without a client, Entry.Seq holds the kind of the entry.
 const (
 	SeqNoOp       = 0
 	SeqMembership = 1 // Entry.Command is a Membership
 	SeqJoint      = 2 // Entry.Command is a joint Membership
-	SeqRed        = 3 // a liar has made the entry up; like a no-op, it changes nothing
+	SeqRed        = 3 // a liar has invented the entry, which is shown as Red; like a no-op, it changes nothing
 )
 
 // MemberKind is the role of a node in a Membership.
@@ -62,7 +62,7 @@ func (m *Membership) IsQuorum(nodes NodeSet) bool {
 		(!m.IsJoint() || 2*nodes.Intersect(m.Outgoing).Len() > m.Outgoing.Len())
 }
 
-// Sets returns the four sets, in the order in which a NoteMembers numbers them.
+// Sets returns the four sets, in the order of their numbers in a note of the kind NoteMembers.
 func (m *Membership) Sets() [4]*NodeSet {
 	return [...]*NodeSet{&m.Voters, &m.Outgoing, &m.Learners, &m.Witnesses}
 }

@@ -10,7 +10,7 @@ const MachineWorkMax = 200_000
 const TooMuchWorkText = "A node would have to apply too many costly commands at once. Give the state machine fewer entries."
 
 const (
-	// freeWorkPerCommand is not counted. So a log of ordinary commands can have any length.
+	// freeWorkPerCommand is the part of each command's work that is not counted, so ordinary commands never reach the limit.
 	freeWorkPerCommand = 16
 	// answerBytesPerWork is how many bytes of an answer count as one unit of work.
 	answerBytesPerWork = 64
@@ -29,8 +29,8 @@ type meteredMachine struct {
 	work int
 }
 
-// Metered returns the Machine through which an engine applies commands to m in this step. Beyond MachineWorkMax, it
-// skips them and ends the run with the failure Halted.
+// Metered returns the Machine through which an engine applies commands to m in this step. Once the work exceeds
+// MachineWorkMax, that Machine skips further commands and ends the run with the failure Halted.
 func (e *Effects) Metered(m Machine) Machine {
 	e.metered.Machine, e.metered.out = m, e
 	return &e.metered

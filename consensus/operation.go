@@ -10,9 +10,9 @@ type Operation struct {
 type OperationInfo struct {
 	Name        string // "add-learner": in scripts
 	Label       string // "Add as a learner": in the menu of a node
-	Source      string
+	Source      string // the paper or system that describes the operation
 	Description string
-	// AppliesTo is empty if the operation names no node.
+	// AppliesTo lists the kinds of nodes that the operation can name. It is empty if the operation names no node.
 	AppliesTo []MemberKind
 	// ChangesMembers is set if the operation changes the configuration. NewKind is then the node's kind afterwards.
 	ChangesMembers bool

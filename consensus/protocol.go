@@ -114,7 +114,7 @@ type OptionInfo struct {
 	Purpose                  Purpose
 }
 
-// Purpose tells the page what an option is for, so that it can offer the option where it is needed.
+// Purpose identifies what an option is for, so that the page can offer the option where it is needed.
 type Purpose uint8
 
 // The purposes. Most options have none.
@@ -150,8 +150,8 @@ type PresetValue struct {
 	Source string
 }
 
-// OptionValue returns the value of option i of a table. It is the default if given has no
-// value for the option, and the nearest bound if the value is out of range.
+// OptionValue returns given[i], clamped to the range of the option table[i]. It returns the option's default if the
+// slice is too short.
 func OptionValue(table []OptionInfo, given []int64, i int) int64 {
 	if i >= len(given) {
 		return table[i].Default

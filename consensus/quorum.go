@@ -58,7 +58,7 @@ func QuorumSizes(n, election, decision int) (electionSize, decisionSize int) {
 }
 
 // Quorums returns the quorums of a cluster with the given number of nodes. The function option returns the value of
-// option i at the start of the cluster, and off is the set of rules that are off. Like the engines, it falls back to
+// option i at the start of the cluster, and off is the set of rules that are off. Like the engines, Quorums falls back to
 // majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them.
 func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quorums {
 	optionByName := func(name string) int64 {

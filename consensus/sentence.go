@@ -14,7 +14,7 @@ type SentenceValues struct {
 	Entry      string // describes request B of client Peer; empty if its command is not known
 }
 
-// FillSentence fills in a sentence of the feed (Rule.Sentences, Invariant.Violation):
+// FillSentence replaces the placeholders in a sentence that describes an event (Rule.Sentences, Invariant.Violation):
 //
 //	{node} {peer}   the node's and the peer's name: N1, C1, nobody
 //	{term}          the term or ballot, as AppendTerm writes it: 7, or 2.N3
@@ -76,7 +76,7 @@ func (v SentenceValues) entryText() string {
 		return v.Entry
 	case v.Peer != None:
 		return "a value of " + v.Peer.String()
-	case v.B == SeqRed:
+	case v.B == SeqRed: // A liar has invented the entry.
 		return Red
 	}
 	return "a no-op"

@@ -3,7 +3,7 @@ package consensus
 import "strconv"
 
 // ServiceInfo describes a service outside the cluster, such as a storage system. A client may write to it while it
-// holds a right from the machine: a lock or a lease. The right comes with a fencing token, a number that only grows.
+// holds a right from the state machine: a lock or a lease. The right comes with a fencing token, a number that only grows.
 // Each write carries the token, so the service can refuse a client that has lost its right. The Name is empty if the
 // machine has no service.
 type ServiceInfo struct {

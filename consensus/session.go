@@ -12,8 +12,8 @@ import (
 // stored. The zero value is empty.
 type Sessions struct {
 	byClient        []session // ascending by client
-	shared          bool      // byClient is shared with a clone
-	longAnswerBytes int
+	shared          bool      // byClient must be copied before a write
+	longAnswerBytes int       // see sizeIfLong
 }
 
 // session has the number and the answer of the last request of a client.
@@ -28,7 +28,8 @@ type session struct {
 // the answer is nil.
 func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	if r.Client == Clock {
-		return m.Apply(r.Command), false // The machine itself ignores a deadline that has expired already.
+		// A leader proposes such a command when a deadline has passed. The machine itself ignores a repetition.
+		return m.Apply(r.Command), false
 	}
 	i, found := s.find(r.Client)
 	var last session
@@ -168,7 +169,7 @@ func (s *Sessions) Clone() Sessions {
 	return *s
 }
 
-// Bytes returns the size of the stored answers that are longer than a command can be.
+// Bytes returns the total size of the stored answers that are longer than a command can be.
 func (s *Sessions) Bytes() int { return s.longAnswerBytes }
 
 // sizeIfLong returns the size of an answer that is longer than CommandMax, and 0 otherwise. Short answers take little

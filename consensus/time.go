@@ -30,7 +30,7 @@ func (t Time) String() string {
 	return FormatDecimal(int64(t), 1) + "ns"
 }
 
-// FormatDecimal returns v/scale without rounding; scale is a power of ten.
+// FormatDecimal returns v/scale without rounding. scale must be a positive power of ten.
 func FormatDecimal(v, scale int64) string {
 	magnitude, unit := Magnitude(v), uint64(scale)
 	b := make([]byte, 0, 24) // enough for a sign, 19 digits and a point

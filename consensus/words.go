@@ -41,7 +41,7 @@ const (
 	ConceptValue       = "value"         // the content of such a position
 	ConceptDecided     = "decided"       // a value that can never change again
 	ConceptDecidedUpTo = "decided-up-to" // the last position before the first undecided one
-	ConceptBound       = "bound"         // why a new leader keeps all decisions
+	ConceptBound       = "bound"         // the restriction that makes a new leader keep all decisions
 	ConceptRepair      = "repair"        // how differences between nodes are removed
 	ConceptNoOp        = "no-op"         // a command that does nothing
 	ConceptExecute     = "execute"       // how commands reach the state machine
@@ -66,7 +66,7 @@ const (
 	ConceptLease         = "lease"          // a read that relies on clocks
 	ConceptPipeline      = "pipeline"       // how many commands are in flight at once
 	ConceptParallelWrite = "parallel-write" // how a leader sends while its disk still writes
-	ConceptMissing       = "missing"        // what real systems have, and Parley does not
+	ConceptMissing       = "missing"        // the features of real systems that Parley leaves out
 )
 
 // Headlines are sentences that sum up the state of a cluster in the algorithm's own words.

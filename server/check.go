@@ -70,7 +70,8 @@ func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	return &exitError{status: worstStatus}
 }
 
-// checkArgument checks a page, a folder or a site, and prints its mistakes.
+// checkArgument checks a page, a folder or a site, and prints its mistakes. After a completed check it returns an
+// *exitError with the status, even if that is statusOK.
 func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.Writer) error {
 	var transcript io.Writer // gets the captions and texts that readers see; nil without -v
 	if o.verbose {
@@ -137,7 +138,7 @@ func (f lessonFolder) check(ctx context.Context, stdout, transcript io.Writer) (
 	return status
 }
 
-// printSummary prints how much was checked, and how many mistakes it has.
+// printSummary prints a line such as "3 lessons, 2 mistakes".
 func printSummary(stdout io.Writer, checked string, mistakes int) {
 	if mistakes == 0 {
 		fmt.Fprintf(stdout, "%s, no mistakes\n", checked)
@@ -231,7 +232,7 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 
 // posterName joins the name of a page and the id of a figure in it. A figure without an id is named by its title.
 func posterName(page, id, title string) string {
-	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // a page must not choose the folder
+	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // an id must not lead outside the folder of the posters
 	pageName := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page))
 	return pageName + "-" + cmp.Or(id, fileNameOf(title))
 }

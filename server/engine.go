@@ -36,7 +36,7 @@ func loadEngine(name string) (*guest.Module, error) {
 	return m, nil
 }
 
-// chooseEngine gives a setup the engine that the value of -engine names. An empty name changes nothing.
+// chooseEngine sets the engine of a setup. name is the value of -engine: an algorithm, a file, or "" for no change.
 func chooseEngine(s *scenario.Setup, name string) error {
 	switch {
 	case isEngineFile(name):

@@ -41,7 +41,7 @@ func newExploreFlags(o *exploreOptions) *flag.FlagSet {
 	return f
 }
 
-// exploreResult is what parley explore prints as json.
+// exploreResult is the output of parley explore in the format json.
 type exploreResult struct {
 	States, Moves, Depth int
 	All                  bool // every state within the bounds was seen
@@ -73,7 +73,7 @@ func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 	return nil
 }
 
-// summarizeExploration returns what an explorer has found, for the formats json and text.
+// summarizeExploration returns the outcome of an exploration in two forms: result for the format json, and text.
 func summarizeExploration(explorer *explore.Explorer) (result exploreResult, text string, err error) {
 	result = exploreResult{
 		States: explorer.StateCount, Moves: explorer.MoveCount, Depth: explorer.Depth, All: explorer.VisitedAll(),

@@ -85,7 +85,7 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 	return err
 }
 
-// applyLinkDefaults gives the options that no flag has set the values that the link selects.
+// applyLinkDefaults takes an option from the link if no flag has set it.
 func (o *exportOptions) applyLinkDefaults(look links.Look) {
 	o.From, o.Until = cmp.Or(o.From, look.T), cmp.Or(o.Until, look.Until)
 	o.Theme = cmp.Or(o.Theme, look.Theme)

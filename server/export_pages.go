@@ -28,7 +28,8 @@ func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
 	if o.Width != 0 || o.Height != 0 {
 		return wrongUsage(errors.New("a page is as large as its window: -width and -height are for pictures"))
 	}
-	sources, err := c.readSources(ctx, o.dir != "")
+	allowSeveral := o.dir != ""
+	sources, err := c.readSources(ctx, allowSeveral)
 	if err != nil {
 		return err
 	}
@@ -64,8 +65,8 @@ func printPage(stdout io.Writer, figure *offline.Figure, name string) error {
 	return err
 }
 
-// claimFileName adds a name to usedNames and returns it. If the name is taken, it gets a number from 2 on. It ignores
-// case, as some file systems do.
+// claimFileName adds a name to usedNames and returns it. A name that is taken gets a suffix: -2, -3 and so on.
+// The comparison ignores case, as some file systems do.
 func claimFileName(usedNames map[string]bool, name string) string {
 	free := name
 	for n := 2; usedNames[strings.ToLower(free)]; n++ {
@@ -123,8 +124,9 @@ func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Fi
 	return links.Figure(ctx, site.Content, run, look, strings.TrimSuffix(o.siteURL, "/"), poster.LocalBudget)
 }
 
-// runForCurrentEngine returns the source as a run of the current engine, which is the only one that the page contains.
-// A script is simulated, and a recording gets the current epochs. The caller must have called checkReproducible.
+// runForCurrentEngine returns the source as a run of the engine's current version, because an exported page contains no
+// older versions. A script is simulated. A recording is relabelled with the current epochs (version numbers), so the
+// caller must have called checkReproducible.
 func (s *source) runForCurrentEngine() (links.Run, error) {
 	if s.address.Scenario != "" {
 		run, _ := links.Named(s.address.Scenario)

@@ -59,7 +59,7 @@ func textFlag(flags *flag.FlagSet, p *string, name string, check func(string) er
 	}}, name, usage)
 }
 
-// checkOrigin accepts an origin as browsers write it, and the empty text.
+// checkOrigin accepts an origin without a path, such as https://parley.example, and the empty string.
 func checkOrigin(s string) error {
 	u, err := url.Parse(s)
 	isWeb := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""

@@ -8,20 +8,21 @@ import (
 	"sync/atomic"
 )
 
-// net/http bounds the head of a request only in bytes. Thousands of tiny headers fit into these bytes, and take half a
-// megabyte once they are parsed. No handler sees a head that never ends, so its parts are counted while they arrive.
+// The head of a request is its request line and its headers. net/http bounds it only in bytes. Thousands of tiny headers
+// fit into that limit, and take half a megabyte once they are parsed. A handler cannot check this, because it is never
+// called if the head does not end. So the connection counts the parts of the head while they arrive.
 
 // headPartsMax is how many lines, list items and query parameters the head of a request may have. A browser sends about 50.
 const headPartsMax = 300
 
-// readBytesMax is how many bytes net/http may read at once. A read can reach beyond the end of one request into the head
-// of the next, and those bytes are not counted.
+// readBytesMax is how many bytes net/http may read at once. It is small, because a read can reach beyond the end of one
+// request into the head of the next, and the parts in those bytes are not counted.
 const readBytesMax = 512
 
 var errHeadTooLarge = errors.New("the head of the request has too many parts")
 
-// guardConns returns a listener for a server, whose connections are guardedConns. It adds to the server's ConnState and
-// ConnContext.
+// guardConns wraps l, which must be a TCP listener, so that it accepts guardedConns. It also wraps the hooks ConnState
+// and ConnContext of the server.
 func guardConns(s *http.Server, l net.Listener) net.Listener {
 	nextState, nextContext := s.ConnState, s.ConnContext
 	s.ConnState = func(conn net.Conn, state http.ConnState) {
@@ -65,14 +66,15 @@ func (c *guardedConn) setState(state http.ConnState) {
 	switch state {
 	case http.StateNew, http.StateIdle:
 		c.expectsHead.Store(true)
-		c.head = headScanner{parts: c.head.parts} // after a pipelined head, it may have scanned a body
+		// Keep only the count. After a pipelined request, the scanner may have taken a body for the start of a head.
+		c.head = headScanner{parts: c.head.parts}
 	case http.StateHijacked:
 		c.isWebSocket.Store(true)
 	}
 }
 
-// Close implements net.Conn. net/http does not notice a closed connection while the body of its request is unread, so
-// the handler would go on waiting for its turn.
+// Close also cancels the context of the connection's requests. net/http does not do so while a request's body is unread,
+// so a handler that waits in a queue would keep waiting.
 func (c *guardedConn) Close() error {
 	c.cancelRequests()
 	return c.TCPConn.Close()
@@ -101,14 +103,14 @@ func (c *guardedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// headScanner follows the bytes of one head.
+// headScanner counts the parts of one head, and finds its end.
 type headScanner struct {
 	parts       int
-	hasBegun    bool // empty lines before a request do not end its head
+	hasBegun    bool // a non-empty line was seen; empty lines before it do not end the head
 	atLineStart bool
 }
 
-// scan counts the parts in the next bytes, and reports whether they have the empty line that ends the head.
+// scan counts the parts in the next bytes, and reports whether these bytes contain the empty line that ends the head.
 func (s *headScanner) scan(data []byte) (hasEnded bool) {
 	for _, b := range data {
 		switch b {

@@ -49,12 +49,14 @@ func newJudgeFlags(o *judgeOptions) *flag.FlagSet {
 	o.effort = 1
 	o.siteURL = "http://localhost:8080"
 	o.addEngineFlags(f)
-	numberFlag(f, &o.effort, "effort", 1, 1000, "do `N` times as many runs, and shorten them for N times as long")
+	const effortUnit, effortMax = 1, 1000
+	numberFlag(f, &o.effort, "effort", effortUnit, effortMax,
+		"do `N` times as many runs, and shorten them for N times as long")
 	textFlag(f, &o.siteURL, "site", checkOrigin, "`ADDRESS` of the Parley that links open")
 	return f
 }
 
-// judgement is what parley judge prints.
+// judgement is the output of parley judge.
 type judgement struct {
 	Trials []judgedTrial
 	Faults []judgedFault
@@ -71,9 +73,10 @@ type judgedTrial struct {
 
 // judgedFault is a fault of the engine, with a short run that shows it.
 type judgedFault struct {
-	Title, Broke string
+	Title        string
+	Broke        string // the kind of fault, such as the ID of the broken invariant
 	Story        []storyLine
-	Output       string `json:",omitempty"` // what a panic has printed
+	Output       string `json:",omitempty"` // the output of the engine's panic
 	Advice       string
 	Script, Link string
 }
@@ -136,7 +139,7 @@ func (o *judgeOptions) printJudgement(out io.Writer, result judgement) error {
 	return o.printResult(out, result, result.text(), brokenInvariant)
 }
 
-// completeReport does the tasks of a report on all processors.
+// completeReport runs the tasks of a report in parallel, one for each processor, and records their results in r.
 func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showProgress func(string)) error {
 	type outcome struct {
 		task   frame.Examine

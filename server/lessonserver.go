@@ -108,7 +108,7 @@ func folderVersion(dir string) (version string, err error) {
 	return version, err
 }
 
-// ServeHTTP answers requests for files. It answers /learn/changes as soon as a file of a lesson has changed.
+// ServeHTTP answers requests for files. A request for /learn/changes is a long poll, which ends when a file has changed.
 func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	files, version := s.siteWithLessons, s.version

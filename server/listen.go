@@ -23,8 +23,8 @@ func listenAt(address, flag string) (net.Listener, error) {
 	return l, err
 }
 
-// localURL returns where a browser on this machine finds a listener. It has the host of the requested address, and the
-// port that the listener really has.
+// localURL returns the URL at which a browser on this machine reaches a listener. The URL has the host of the requested
+// address, and the port that the listener really has.
 func localURL(requested string, l net.Listener) string {
 	address := l.Addr().(*net.TCPAddr)
 	host, _, _ := net.SplitHostPort(requested)

@@ -156,8 +156,8 @@ func (o *maelstromOptions) run(ctx context.Context, c *invocation) error {
 	return o.runWithPage(ctx, c, newSpool(file))
 }
 
-// runWithPage calls runAndCheck. Unless -check is set, it also shows the trace: from the moment when the nodes are ready
-// until ctx ends.
+// runWithPage calls runAndCheck. Unless -check is set, it also serves a page that shows the trace. The page opens when
+// the nodes are ready, and stays until ctx ends.
 func (o *maelstromOptions) runWithPage(ctx context.Context, c *invocation, trace *spool) error {
 	serveTrace := func(w http.ResponseWriter, r *http.Request) { trace.serveAndFollow(ctx, w, r) }
 	var pageServer sync.WaitGroup

@@ -223,7 +223,7 @@ func reportError(stderr io.Writer, name string, err error) int {
 		return statusOK
 	}
 	exit := &exitError{status: statusFailed, err: err}
-	errors.As(err, &exit)
+	errors.As(err, &exit) // keeps the default above if err has no exit status
 	var scriptErr *scriptError
 	switch {
 	case exit.err == nil: // there is nothing more to print

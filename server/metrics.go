@@ -35,7 +35,7 @@ func (h *metricsHandler) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 var latencyBuckets = []float64{0.001, 0.005, 0.02, 0.1, 0.5, 2, 10, 60}
 
 // instrument returns a handler that counts and times the responses of next, and logs them with the level debug. It
-// records the route, such as /s/{name}, and not the URL: a URL can hold a secret, and attackers can invent any number.
+// records the route, such as /s/{name}, and not the URL: a URL can hold a secret, and attackers can invent many URLs.
 func (h *metricsHandler) instrument(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		m := httpsnoop.CaptureMetrics(next, w, r)

@@ -89,7 +89,7 @@ func (r contextReader) Read(p []byte) (int, error) {
 	return r.Reader.Read(p)
 }
 
-// printVerdicts prints the verdict of each check, and what the trace lacks for further checks. It reports whether an
+// printVerdicts prints the verdict of each check, and the data that the trace lacks for further checks. It reports whether an
 // invariant is broken.
 func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
 	roundedLength := s.Length / consensus.Millisecond * consensus.Millisecond

@@ -90,9 +90,10 @@ func (o *serveOptions) limitProxiedConnections(s *http.Server, connections *visi
 }
 
 const (
-	// requestBurstTime is for how long a visitor can save up requests. It lets a lecture hall open the site at once.
+	// requestBurstTime sets the burst of the rate limit: a visitor may send the requests of this much time at once. So a
+	// lecture hall behind one address can open the site together.
 	requestBurstTime = 150 * time.Second
-	// bytesPerRequest is how many bytes of a response count as another request.
+	// responseBytesPerRequest is how many bytes of a response count as one more request.
 	bytesPerRequest = 128 << 10
 	// bodyBytesPerRequest is the same for the body of a request, of which net/http reads at most readBodyBytesMax.
 	bodyBytesPerRequest, readBodyBytesMax = 16 << 10, 256 << 10
@@ -132,7 +133,7 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 	})
 }
 
-// hangUp makes the server close the connection after its answer. Otherwise it would read the body of the request.
+// closeAfterAnswer makes the server close the connection after its answer. Otherwise it would read the body of the request.
 func hangUp(w http.ResponseWriter) {
 	w.Header().Set("Connection", "close")
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now())

@@ -104,7 +104,7 @@ type finding struct {
 	Link    string `json:",omitempty"`
 }
 
-// recordRun fills in f from the run that was found. It returns one text with the script, the sentence and the link.
+// describeRun fills in f from the run that was found. It returns one text with the script, the sentence and the link.
 func (f *finding) recordRun(script scenario.Script, sentence string) (text string, err error) {
 	f.Actions = len(script.Actions)
 	f.Link, err = linkOf(script)
@@ -147,7 +147,7 @@ func newSearchFlags(o *searchOptions) *flag.FlagSet {
 	return f
 }
 
-// addLie reads a value of -lie.
+// addLie adds a value of -lie, and makes sure that at least one node lies.
 func (o *searchOptions) addLie(name string) error {
 	lie, err := scenario.ParseLie(name)
 	o.liars.Lies = append(o.liars.Lies, lie)

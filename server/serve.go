@@ -137,7 +137,9 @@ func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.H
 func (o *serveOptions) openRooms(
 	pages *site.Site, siteURLs func() []string, log *slog.Logger,
 ) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
-	c := relay.Config{Store: new(relay.Memory), Limits: o.relayLimits, Origins: o.origins, ClientAddress: o.visitorOf, Log: log}
+	c := relay.Config{
+		Store: new(relay.Memory), Limits: o.relayLimits, Origins: o.origins, ClientAddress: o.visitorOf, Log: log,
+	}
 	if o.url != "" { // behind a proxy, the host of a request may differ from the site's origin
 		c.Origins = append(c.Origins, o.url)
 	}
@@ -153,7 +155,9 @@ func (o *serveOptions) openRooms(
 		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: c.Origins, Sites: siteURLs,
 		Address: o.siteAddress(), Client: o.visitorOf, CreateLimit: &o.newRoomLimit,
 	}
-	endpoints.LimitGuesses(&visitor.Limit{Burst: 100, Every: 10 * time.Second}, &visitor.Limit{Burst: 2000, Every: time.Second})
+	guessesPerVisitor := &visitor.Limit{Burst: 100, Every: 10 * time.Second} // of the short codes of rooms
+	wrongGuessesInTotal := &visitor.Limit{Burst: 2000, Every: time.Second}
+	endpoints.LimitGuesses(guessesPerVisitor, wrongGuessesInTotal)
 	h, err = roomhttp.New(endpoints)
 	return rooms, h, err
 }

@@ -42,8 +42,8 @@ type serveOptions struct {
 	logLevel               slog.Level
 
 	memoryBytes                int64         // GOMEMLIMIT
-	httpConnections            int           // of each visitor
-	requestRate                int           // requests per second of each visitor
+	httpConnections            int           // per visitor
+	requestRate                int           // per visitor and second
 	cpuTimePerMinute           time.Duration // processor time for each visitor in a minute
 	linkSpaceBytes             int
 	newLinkLimit, newRoomLimit visitor.Limit
@@ -52,7 +52,7 @@ type serveOptions struct {
 	// Other commands that serve the site set these.
 	extraParts []site.Part      // handlers for further URLs
 	localOnly  bool             // answer only requests for this machine, see refuseOtherHosts
-	announce   func(url string) // prints where the site is; nil: the message of parley serve
+	announce   func(url string) // prints the site's URL; if nil, the default message is printed
 }
 
 // newServeFlags sets the options to their defaults, and returns the flags that change them.

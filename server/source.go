@@ -63,7 +63,7 @@ func (inv *invocation) readSources(ctx context.Context, allowSeveral bool) (all 
 		return nil, wrongUsage(fmt.Errorf("takes one LINK or FILE, behind its flags, and not %q too", inv.flags.Arg(1)))
 	}
 	for _, arg := range inv.flags.Args() {
-		s, err := inv.readSource(ctx, arg, "")
+		s, err := inv.readSource(ctx, arg, "" /* no engine override */)
 		if err != nil {
 			return nil, err
 		}
@@ -82,8 +82,8 @@ func (inv *invocation) readOneSource(ctx context.Context) (*source, error) {
 	return all[0], nil
 }
 
-// readSource reads a link, or a file with a link, a script, a recording or a journal. If engine is not empty, it will
-// replace the engine that a script names.
+// readSource reads a link, or a file with a link, a script, a recording or a journal. engineOverride is the
+// engine that the caller will use instead of the script's own, or "". readSource does not replace the engine itself.
 func (inv *invocation) readSource(ctx context.Context, arg, engine string) (*source, error) {
 	s := &source{name: "the link"}
 	content := []byte(arg)
@@ -102,7 +102,7 @@ func (inv *invocation) readSource(ctx context.Context, arg, engine string) (*sou
 	return s, nil
 }
 
-// parse fills in s from a journal, a link, a recording or a script. For engine, see readSource.
+// parse fills in s from a journal, a link, a recording or a script. For engineOverride, see readSource.
 func (s *source) parse(ctx context.Context, text, engine string) (err error) {
 	switch trimmed := strings.TrimSpace(text); {
 	case strings.HasPrefix(trimmed, "{"):
@@ -182,8 +182,8 @@ func (s *source) readLink(ctx context.Context, link string) (err error) {
 	return err
 }
 
-// readJournal makes a recording of the JSON that parley run prints. A journal has no digests of single actions, so those
-// come from this program. The epoch and the digest of the whole run come from the journal, for verifyRecording.
+// readJournal makes a recording of the JSON that parley run prints. A journal has no digests of single actions, so
+// readJournal computes them. The epoch and the digest of the whole run come from the journal, for verifyRecording.
 func (s *source) readJournal(content []byte) error {
 	j, err := journal.Read(content, func(engine string) *consensus.Protocol {
 		a, _ := registry.Algorithm(engine) // Read reports an engine that is missing
@@ -206,7 +206,7 @@ func (s *source) readJournal(content []byte) error {
 	return err
 }
 
-// defaultEventLimit, as a largest number of events, allows as many as any run can have.
+// defaultEventLimit selects the limit that applies to every run, and no lower one.
 const defaultEventLimit = 0
 
 // recordScript runs a script until a time, and returns the recording.

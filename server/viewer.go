@@ -98,7 +98,7 @@ type spool struct {
 
 	mu    sync.Mutex
 	size  int64
-	grown chan struct{} // closed and replaced when size changes; nil after markComplete
+	grown chan struct{} // closed and replaced by each Write; nil after markComplete
 }
 
 func newSpool(file *os.File) *spool { return &spool{file: file, grown: make(chan struct{})} }

@@ -61,11 +61,12 @@ func (w *workLimiter) run(queue *limit.Queue, r *http.Request, f func()) (wait t
 	}
 	waitCtx, cancel := context.WithTimeout(r.Context(), workWaitMax)
 	defer cancel()
-	if !queue.Enter(w.budget.RefillTimeFunc(client), 0, waitCtx.Done()) {
+	const rank = 0 // only the time that the visitor has used decides the order
+	if !queue.Enter(w.budget.RefillTimeFunc(client), rank, waitCtx.Done()) {
 		return workWaitMax
 	}
 	defer queue.Leave()
-	if wait := w.budget.Take(client); wait > 0 { // other requests of this visitor came first
+	if wait := w.budget.Take(client); wait > 0 { // other requests of this visitor have used up the budget meanwhile
 		return wait
 	}
 	w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))

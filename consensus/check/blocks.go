@@ -23,7 +23,7 @@ const (
 //   - Agreement: Node has decided a different block than Peer at height B. The block begins at index A.
 //   - Validity: Node has executed a request at index A that no client has made.
 //
-// When agreement breaks, Blocks compares the votes of that height that any node holds, and names the guilty nodes:
+// When agreement breaks, Blocks compares all known votes of that height, and reports the nodes that are guilty:
 //
 //   - One Vote: Node has signed two different votes of the same kind in round Term.
 //   - Lock Respected: Node has precommitted a block in round A, and prevoted for another in round Term. No quorum has
@@ -40,7 +40,7 @@ type Blocks struct {
 	decisions    vector[decision] // by height
 	votes        vector[vote]     // each vote that any node has received or signed
 	voteCount    uint32
-	lastRequest  [consensus.ClientsMax + 1]uint32 // by client: its highest request number
+	lastRequest  [consensus.ClientsMax + 1]uint32 // the highest request numbers so far
 
 	reportedAgreement, reportedValidity bool
 	owner                               *owner
@@ -48,7 +48,7 @@ type Blocks struct {
 
 // decision is the first block that an honest node has decided at a height.
 type decision struct {
-	value uint32
+	value uint32 // identifies the block
 	node  consensus.NodeID
 }
 
@@ -68,7 +68,7 @@ func NewBlocks(p *consensus.Protocol, nodes int) *Blocks {
 	return b
 }
 
-// Observe handles the next event of the run and calls out for each violation that it causes.
+// Observe handles the next event of the run and passes each resulting violation to out.
 func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 	switch {
 	case makesFaulty(e):
@@ -96,7 +96,7 @@ func makesFaulty(e *trace.Event) bool {
 
 // checkValidity checks that a client has made the request that a node has applied.
 func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
-	if !e.Peer.SendsCommands() || e.B > b.lastRequest[e.Peer-consensus.ClientFirst] {
+	if client, seq := e.Peer, e.B; !client.SendsCommands() || seq > b.lastRequest[client-consensus.ClientFirst] {
 		b.reportedValidity = true
 		b.report(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
 	}
@@ -105,29 +105,29 @@ func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
 // recordVote records a vote that a node has received or signed. A liar's record of its own vote does not count,
 // because the liar may have sent another vote.
 func (b *Blocks) recordVote(e *trace.Event) {
-	signer := consensus.NodeID(e.A)
+	signer, value := consensus.NodeID(e.A), e.C
 	if e.Sub == consensus.Proposal || signer == e.Node && b.faulty.Has(signer) {
 		return
 	}
 	isPrecommit := e.Sub == consensus.Precommit || e.Sub == consensus.PrecommitNil
-	*b.votes.writable(b.owner, b.voteCount) = vote{e.Term, e.C, signer, isPrecommit}
+	*b.votes.writable(b.owner, b.voteCount) = vote{e.Term, value, signer, isPrecommit}
 	b.voteCount++
 }
 
 // checkAgreement compares a decision with the first one at its height.
 func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
-	height := uint32(e.Term / consensus.RoundsPerHeight)
+	height, value := uint32(e.Term/consensus.RoundsPerHeight), e.C
 	switch first := b.decisions.get(height); {
 	case first.node == consensus.None:
-		*b.decisions.writable(b.owner, height) = decision{e.C, e.Node}
-	case first.value != e.C && !b.reportedAgreement:
+		*b.decisions.writable(b.owner, height) = decision{value, e.Node}
+	case first.value != value && !b.reportedAgreement:
 		b.reportedAgreement = true
 		b.report(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
 		b.reportGuilty(height, out)
 	}
 }
 
-// reportGuilty reports each node that the votes of a height prove guilty.
+// reportGuilty reports each node whose votes at a height violate One Vote or Lock Respected.
 func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 	distinct := map[vote]bool{}
 	b.votes.each(func(_ uint32, v vote) {

@@ -11,8 +11,8 @@
 //	hash.go    hashes of their states, for package explore
 //	vector.go  lists that are cheap to copy
 //
-// Below this package, answers checks what clients see while a run goes on, and linear checks whether
-// the whole history of the clients is linearizable.
+// Two subpackages check that the answers to clients are linearizable: package answers during a run, and package
+// linear after it.
 package check
 
 import (
@@ -32,7 +32,7 @@ const (
 	LeaderCompleteness = "raft.leader-completeness"
 	StateMachineSafety = "raft.state-machine-safety"
 	QuorumInForce      = "raft.quorum-in-force"
-	// NoTrap is an invariant of own engines: no engine crashes by its own mistake.
+	// NoTrap is an invariant of engines that users have written: no engine panics.
 	NoTrap = "own.no-panic"
 )
 
@@ -81,17 +81,17 @@ type Checker struct {
 	nodes          []node // by NodeID-1
 	leaders        consensus.NodeSet
 	leaderByTerm   map[consensus.Term]consensus.NodeID // the first leader of each term
-	heldEntries    vector[heldEntry]                   // by index: an entry that some nodes have there
-	heldOtherTerms map[position]heldEntry              // entries whose term differs from that in heldEntries
+	heldEntries    vector[heldEntry]                   // by index: the group of one term
+	heldOtherTerms map[position]heldEntry              // the groups of all other terms
 	committed      vector[entry]                       // by index
 	commitSteps    []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
-	committedUpTo  uint32                              // entries up to here are in committed
+	committedUpTo  uint32                              // entries up to here are in committedEntries
 	applied        vector[nodeEntry]                   // by index
-	entryNotes     uint32                              // Entry notes so far, of all nodes
+	entryNotes     uint32                              // of all nodes
 	entriesVisited int                                 // entries visited in loops so far; tests bound it
 
 	restoringNode consensus.NodeID // the node that is noting its log after a Boot
-	shared        bool             // a clone also uses leaderByTerm, heldOtherTerms and commitSteps
+	shared        bool             // a clone also uses leaderByTerm, otherTermGroups and commitSteps
 	owner         *owner
 }
 
@@ -100,7 +100,7 @@ type node struct {
 	log                  vector[entry]
 	baseIndex, lastIndex uint32 // the log is known from baseIndex+1 to lastIndex
 	restoredUpTo         uint32 // during a restart: the log has been noted again up to here
-	committedUpTo        uint32 // up to here the log has the committed entries
+	committedUpTo        uint32 // up to here the log was checked to have all committed entries
 	term                 consensus.Term
 	isLeader             bool
 	starting             bool                 // it has booted and not noted its state yet, because it repairs its disk first
@@ -124,14 +124,14 @@ type position struct {
 	term  consensus.Term
 }
 
-// heldEntry is an entry that nodes have in their logs, with the term of the previous entry. If two logs agree on both
-// at every position that they share, then by induction they are equal up to that position.
+// replicaGroup counts the replicas of one entry in the logs of all nodes. It has the entry and the term of the previous
+// entry. If two logs agree on both at every position that they share, then by induction they are equal up to that position.
 type heldEntry struct {
 	entry
 	prevTerm      consensus.Term // 0: unknown or none
 	replicaCount  uint8          // the nodes with exactly this entry; inexact after a violation of Log Matching
 	prevTermCount uint8          // the replicas whose previous entry is known
-	hasOtherTerms bool           // Checker.heldOtherTerms has entries of other terms at this index
+	hasOtherTerms bool           // Checker.otherTermGroups has groups at this index
 }
 
 // commitStep records that a node has advanced the commit index. The entries after the previous
@@ -160,7 +160,7 @@ func New(p *consensus.Protocol, nodes int) *Checker {
 	}
 }
 
-// Observe handles the next event of the run and calls out for each violation that it causes.
+// Observe handles the next event of the run and passes each resulting violation to out.
 func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	if c.restoringNode != consensus.None && !isRestoreNote(c.restoringNode, e) {
 		c.finishRestore()

@@ -16,12 +16,13 @@ const (
 	AtMostOnce = "copying.at-most-once"
 )
 
-// Copies checks a cluster that copies without consensus:
+// Copies checks a primary that copies its log to backups without consensus. Node, Peer, A, B and C are fields of the
+// reported event:
 //
-//   - Durability: there are primaries, and none of them has a certain acknowledged write. Node is a primary,
-//     and A is the number of newly lost writes. B and C are the client and the request number of the last one.
+//   - Durability: there is at least one primary, and an acknowledged write is in the log of none. Node is a
+//     primary, and A is the number of newly lost writes. B and C are the client and the request number of the last one.
 //   - One Primary: Node became the primary while Peer was a primary.
-//   - Newest Wins: Node, a primary, follows Peer, which it had replaced.
+//   - Newest Wins: Node, a primary, steps down to follow Peer, the primary that it had replaced.
 //   - At Most Once: Node carried out request B of Peer at index A, and had done so before.
 //
 // A request that no log ever had counts as a read.
@@ -35,10 +36,10 @@ type Copies struct {
 	// that are far apart. Each of them then needs its own leaf of the vector, so these cells are kept small.
 	requestIndex  [consensus.ClientsMax]vector[uint32]
 	atRisk        []request // acknowledged, not lost, and perhaps not in all logs
-	atRiskChecked int       // the length of the prefix of atRisk that a primary is known to have
-	shared        bool      // a clone also uses atRisk
-	entryNotes    uint32    // Entry notes so far
-	writesVisited int       // writes that reportLost has looked at so far; tests bound it
+	atRiskChecked int       // the length of the prefix of writesAtRisk that a primary is known to have
+	shared        bool      // a clone also uses writesAtRisk
+	entryNotes    uint32    // of all nodes
+	writesVisited int       // writes that reportLostWrites has looked at so far; tests bound it
 	owner         *owner
 }
 
@@ -49,7 +50,7 @@ type copyNode struct {
 	isPrimary        bool
 	lastPrimary      consensus.NodeID // the primary that it followed last
 	takeovers        int              // how often it has become a primary
-	primaryTakeovers int              // the takeovers of that primary when this node began to follow it
+	primaryTakeovers int              // the takeoverCount of lastPrimary when this node began to follow it
 }
 
 // request identifies a request of a client.
@@ -63,7 +64,7 @@ type requestState struct {
 	loggedBy     consensus.NodeSet // the nodes that have it in their logs
 	appliedBy    consensus.NodeSet // the nodes that have carried it out
 	acknowledged bool              // the client has its answer
-	isTracked    bool              // it is in Copies.atRisk, or was reported as lost
+	isTracked    bool              // it is in Copies.writesAtRisk, or was reported as lost
 }
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
@@ -74,7 +75,7 @@ func NewCopies(p *consensus.Protocol, nodes int) *Copies {
 	}
 }
 
-// Observe handles the next event of the run and calls out for each violation that it causes.
+// Observe handles the next event of the run and passes each resulting violation to out.
 func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	if e.Kind == trace.Answer && e.Node.IsClient() {
 		c.handleAnswer(e, out)
@@ -118,7 +119,7 @@ func (c *Copies) handleAnswer(e *trace.Event, out func(trace.Event)) {
 	c.reportLost(e, out)
 }
 
-// setEntry stores a request in a node's log.
+// setEntry stores request e.B of client e.Peer at index e.A of a node's log.
 func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
 	if e.A == 0 || e.A > indexLimit(c.entryNotes) {
 		return
@@ -132,11 +133,11 @@ func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
 	}
 	state.loggedBy.Add(e.Node)
 	if state.isTracked && state.loggedBy.Len() == len(c.nodes) {
-		c.atRiskChecked = 0 // The request is in all logs now, so reportLost can remove it from atRisk.
+		c.atRiskChecked = 0 // The request is in all logs now, so reportLostWrites can remove it from writesAtRisk.
 	}
 }
 
-// truncate removes the end of a node's log. The removed requests are at risk again.
+// truncate removes the entries from index e.A on from a node's log. The removed requests are at risk again.
 func (c *Copies) truncate(n *copyNode, e *trace.Event) {
 	c.atRiskChecked = 0
 	if e.A == 0 {
@@ -164,7 +165,7 @@ func (c *Copies) handleApply(e *trace.Event, out func(trace.Event)) {
 	state.appliedBy.Add(e.Node)
 }
 
-// forgetApplied is called when a node starts, because the node then carries out its whole log again.
+// forgetApplied clears which requests a node has carried out. After a start, the node carries out its whole log again.
 func (c *Copies) forgetApplied(n *copyNode, id consensus.NodeID) {
 	for i := uint32(1); i <= n.lastIndex; i++ {
 		if state := c.stateOf(n.log.get(i)); state != nil {
@@ -216,7 +217,7 @@ func (c *Copies) stateOf(r request) *requestState {
 	return c.requests.writable(c.owner, index.get(r.seq)-1)
 }
 
-// markAtRisk adds a request to atRisk if it is acknowledged and not listed yet.
+// markAtRisk adds a request to writesAtRisk if it is acknowledged and not listed yet.
 func (c *Copies) markAtRisk(r request, state *requestState) {
 	if state.acknowledged && !state.isTracked {
 		state.isTracked = true
@@ -225,7 +226,7 @@ func (c *Copies) markAtRisk(r request, state *requestState) {
 	}
 }
 
-// reportLost reports acknowledged writes that no primary has. It looks only at writes that are not
+// reportLostWrites reports acknowledged writes that no primary has. It looks only at writes that are not
 // in all logs.
 func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
 	primaries := c.primaries()
@@ -252,7 +253,7 @@ func (c *Copies) primaries() (set consensus.NodeSet) {
 	return set
 }
 
-// pruneAtRisk removes two kinds of writes from atRisk: those that are in all logs, and those that are lost because no
+// pruneAtRisk removes two kinds of writes from writesAtRisk: those that are in all logs, and those that are lost because no
 // primary has them.
 func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, lastLost request) {
 	c.unshare()
@@ -274,7 +275,7 @@ func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, las
 	return lostCount, lastLost
 }
 
-// unshare copies atRisk before a write, if a clone uses it too.
+// unshare copies writesAtRisk before a write, if a clone uses it too.
 func (c *Copies) unshare() {
 	if c.shared {
 		c.atRisk, c.shared = slices.Clone(c.atRisk), false

@@ -75,7 +75,7 @@ func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Ev
 	}
 }
 
-// holders returns the nodes that have an entry at index i, in their logs or in a snapshot. The log of a node that is
+// replicasOf returns the nodes that have an entry at index i, in their logs or in a snapshot. The log of a node that is
 // starting is unknown, so that node may have it.
 func (c *Checker) replicasOf(i uint32, want entry) (nodes consensus.NodeSet) {
 	for k := range c.nodes {
@@ -89,7 +89,7 @@ func (c *Checker) replicasOf(i uint32, want entry) (nodes consensus.NodeSet) {
 }
 
 // checkCompleteness checks Leader Completeness: a leader has all entries that were committed in
-// earlier terms. It starts at n.committedUpTo, because the entries before it were checked.
+// earlier terms. It starts after n.completeUpTo, because the entries up to there were checked.
 func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.Time, out func(trace.Event)) {
 	upTo := c.committedBefore(n.term)
 	for n.committedUpTo < upTo {
@@ -131,7 +131,7 @@ func knownToDiffer(a, b entry) bool { return a != b && a.term != 0 && b.term != 
 // sameRequest reports whether two entries are equal except for their terms.
 func sameRequest(a, b entry) bool { return a.client == b.client && a.seq == b.seq && a.hash == b.hash }
 
-// handleCommit records a new commit index of a node. It also checks the leaders of later terms,
+// handleCommit records a node's new commit index e.A. It also checks the leaders of later terms,
 // which must have these entries already.
 func (c *Checker) handleCommit(n *node, e *trace.Event, out func(trace.Event)) {
 	upTo := min(e.A, n.lastIndex)
@@ -182,7 +182,7 @@ func (c *Checker) addCommitStep(step commitStep) bool {
 	return true
 }
 
-// checkApplied checks State Machine Safety for an entry that a node has applied.
+// checkApplied checks State Machine Safety for the entry that a node has applied at index e.A.
 func (c *Checker) checkApplied(e *trace.Event, out func(trace.Event)) {
 	if !c.isWithinLimit(e.A) {
 		return
@@ -194,12 +194,12 @@ func (c *Checker) checkApplied(e *trace.Event, out func(trace.Event)) {
 	case !sameRequest(first.entry, current) || knownToDiffer(first.entry, current):
 		c.reportOnce(StateMachineSafety, violationKey{index: e.A},
 			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: e.A, B: uint32(first.term)}, out)
-	case first.term == 0 && current.term != 0: // An own engine that notes no log does not report the term.
+	case first.term == 0 && current.term != 0: // The first node did not report the term, because it notes no log.
 		*c.applied.writable(c.owner, e.A) = nodeEntry{current, e.Node}
 	}
 }
 
-// setEntry stores an entry in a node's log.
+// setEntry stores an entry at index e.A of a node's log.
 func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 	i, newEntry := e.A, entryOf(e)
 	if !c.isWithinLimit(i) || newEntry.term == 0 {
@@ -233,10 +233,10 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 	}
 }
 
-// isWithinLimit reports whether an index is one that a log can have by now.
+// isWithinLimit reports whether a log can have reached index i by now; see AheadMax.
 func (c *Checker) isWithinLimit(i uint32) bool { return i > 0 && i <= indexLimit(c.entryNotes) }
 
-// truncate removes the end of a node's log.
+// truncate removes the entries from index e.A on from a node's log.
 func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
 	if e.A == 0 || e.A > n.lastIndex {
 		return
@@ -352,7 +352,7 @@ func (c *Checker) removeReplica(n *node, i uint32) {
 	c.storeHeld(i, h, inOtherTerms)
 }
 
-// matches reports whether another entry equals this one, and the terms of their previous entries can be equal.
+// matches reports whether another entry equals that of the group, and the terms of their previous entries can be equal.
 func (h *heldEntry) matches(other entry, prevTerm consensus.Term) bool {
 	return h.entry == other && termsMatch(h.prevTerm, prevTerm)
 }
@@ -360,7 +360,7 @@ func (h *heldEntry) matches(other entry, prevTerm consensus.Term) bool {
 // termsMatch reports whether two terms are equal, or one of them is unknown.
 func termsMatch(a, b consensus.Term) bool { return a == b || a == 0 || b == 0 }
 
-// findHeld returns the entry of a term at an index, and whether it belongs in heldOtherTerms. Its
+// findGroup returns the group of a term at an index, and whether it belongs in otherTermGroups. Its
 // replicaCount is 0 if no node has such an entry.
 func (c *Checker) findHeld(i uint32, term consensus.Term) (h heldEntry, inOtherTerms bool) {
 	h = c.heldEntries.get(i)
@@ -378,7 +378,7 @@ func (c *Checker) findHeld(i uint32, term consensus.Term) (h heldEntry, inOtherT
 	return h, false
 }
 
-// storeHeld stores an entry in the table that findHeld has selected.
+// storeGroup stores a group in the table that findGroup has selected.
 func (c *Checker) storeHeld(i uint32, h heldEntry, inOtherTerms bool) {
 	switch {
 	case !inOtherTerms:

@@ -7,13 +7,14 @@ import (
 	"parley/consensus/trace"
 )
 
-// ReportsMax is the largest number of reported violations. One mistake can cause many.
+// ReportsMax is the largest number of violations that a Checker or a Slots reports. One mistake can cause many.
 const ReportsMax = 1000
 
-// reporter reports violations of the invariants that a protocol lists, and ignores all others. A copy is independent.
+// reporter reports violations of the invariants that a protocol lists, and ignores all others. Assigning it makes
+// an independent clone.
 type reporter struct {
 	invariants []consensus.Invariant
-	reported   []violationKey // copies share it, so it is never changed in place
+	reported   []violationKey // clones share it, so it is never changed in place
 }
 
 // violationKey identifies a reported violation.
@@ -32,7 +33,8 @@ func (r *reporter) report(invariant string, v trace.Event, out func(trace.Event)
 	}
 }
 
-// reportOnce is like report, unless a violation of that invariant with the same key was reported before.
+// reportOnce is like report, unless a violation of that invariant with the same key was reported before, or
+// ReportsMax is reached.
 func (r *reporter) reportOnce(invariant string, key violationKey, v trace.Event, out func(trace.Event)) {
 	key.invariant = invariant
 	if len(r.reported) < ReportsMax && !slices.Contains(r.reported, key) {

@@ -46,14 +46,14 @@ type Slots struct {
 	firstBallots  vector[nodeEntry]                        // the value of the first ballot seen in each slot
 	otherBallots  map[position]nodeEntry                   // the values of all further ballots
 	commandHashes [consensus.ClientsMax + 1]vector[uint32] // by client and request number: the hash plus 1; 0: unknown
-	lastRequest   [consensus.ClientsMax + 1]uint32         // by client: its highest request number
-	entryNotes    uint32                                   // Entry notes so far, of all nodes
+	lastRequest   [consensus.ClientsMax + 1]uint32         // the highest request numbers so far
+	entryNotes    uint32                                   // of all nodes
 	slotsVisited  int                                      // slots visited in loops so far; tests bound it
 	shared        bool                                     // a clone also uses otherBallots
 	owner         *owner
 }
 
-// slotNode is the state of one node. A Boot resets all of it but the promises.
+// slotNode is the state of one node. A Boot resets everything except the promises and startCount.
 type slotNode struct {
 	log           vector[entry]
 	slotPromises  vector[consensus.Term] // by slot: the ballot promised for that slot alone
@@ -76,7 +76,7 @@ func NewSlots(p *consensus.Protocol, nodes int) *Slots {
 	return s
 }
 
-// Observe handles the next event of the run and calls out for each violation that it causes.
+// Observe handles the next event of the run and passes each resulting violation to out.
 func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Invoke:
@@ -146,7 +146,7 @@ func (s *Slots) handleCommit(n *slotNode, e *trace.Event, out func(trace.Event))
 	n.commitIndex = max(n.commitIndex, upTo)
 }
 
-// handlePromise records a promise for one slot or for all, and checks Promise Monotonicity.
+// handlePromise records a promise for slot e.A, or for all slots if e.A is 0. It checks Promise Monotonicity.
 func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	promised := n.globalPromise
 	if e.A > 0 {
@@ -160,7 +160,7 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 	}
 }
 
-// setEntry handles a new value in a slot of a node.
+// setEntry stores a new value in slot e.A of a node, and checks Promise Monotonicity and One Value a Ballot.
 func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
 	*n.log.writable(s.owner, e.A) = v
@@ -226,7 +226,7 @@ func (s *Slots) validate(v entry) bool {
 	return s.claimRequest(v)
 }
 
-// claimRequest stores the hash of the first command that is seen for a request. It reports whether v has that command.
+// matchFirstCommand stores the hash of the first command that is seen for a request. It reports whether v has that command.
 func (s *Slots) claimRequest(v entry) bool {
 	hashes := &s.commandHashes[v.client-consensus.ClientFirst]
 	hashPlusOne := v.hash + 1 // 0 means unknown
@@ -251,7 +251,7 @@ func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out fu
 	}
 }
 
-// handleExecution records that a node has executed a slot, and checks Agreement and No Gap Executed.
+// handleExecution records that a node has executed slot e.A, and checks Agreement and No Gap Executed.
 func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	s.checkAgreement(entryOf(e), e.Node, e.A, out)
 	if e.A != n.executedUpTo+1 {

@@ -18,7 +18,7 @@ type Node struct {
 	machineInfo *consensus.MachineInfo
 
 	// On disk.
-	term consensus.Term    // names the takeover that the node follows, or its own
+	term consensus.Term    // identifies the takeover of the node's primary, or its own takeover
 	log  []consensus.Entry // shared with clones: only append, and clip after a truncation
 	// watermark is the index up to which the log is known to have enough replicas. It is kept only if an option needs it.
 	watermark consensus.Index
@@ -28,7 +28,7 @@ type Node struct {
 	emptyMachine consensus.Machine // the first state, from which the log is applied again after a truncation
 	machine      consensus.Machine
 	sessions     consensus.Sessions
-	lastApplied  consensus.Index // behind the log only at a primary that waits for replicas
+	lastApplied  consensus.Index // less than the last index only at a primary that waits for replicas
 
 	// State of a backup.
 	matchIndex  consensus.Index // the log is known to equal the primary's up to this index

@@ -13,7 +13,7 @@ const (
 	KindAskReply                                     // a node agrees or not
 )
 
-// Limits of valid messages.
+// Limits of logs, messages and requests.
 const (
 	// LogMax is the largest number of entries of a log.
 	LogMax             consensus.Index = 1 << 20

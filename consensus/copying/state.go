@@ -8,7 +8,7 @@ import (
 
 // Each change of a variable adds a note, so that the notes of a run describe the whole state.
 
-// appliedBefore is the Sub of a NoteApply whose request was applied before.
+// subRepeatedRequest is the Sub of a NoteApply whose request was applied before.
 const appliedBefore = 1
 
 // fireRule records that a rule has fired with the given outcome.
@@ -51,6 +51,7 @@ func (n *Node) rebuildMachine(out *consensus.Effects) {
 	for n.lastApplied < n.lastIndex() {
 		n.applyNextEntry(out)
 	}
+	// Note only the new lastApplied. The note is marked as repeated, so that the entry does not count as applied twice.
 	note := consensus.Note{Kind: consensus.NoteApply}
 	if n.lastApplied > 0 {
 		note = n.log[n.lastApplied-1].Note(consensus.NoteApply, n.lastApplied)

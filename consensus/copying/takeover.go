@@ -15,7 +15,7 @@ const (
 func takeoverOwner(t consensus.Term) consensus.NodeID { return consensus.NodeID(t % termBase) }
 
 // newTerm returns the term of a takeover that begins now. A term from the wall clock can be lower than the one
-// before. A counted name is always higher, like Raft's term.
+// before. With the option "count", it is higher, like Raft's term.
 func (n *Node) newTerm() consensus.Term {
 	number := min(max(int64(n.now/takeoverClockUnit), 1), takeoverNumberMax)
 	if n.opt.countsTakeovers {
@@ -41,7 +41,7 @@ func (n *Node) handleTakeoverTimeout(out *consensus.Effects) {
 		n.takeOverAtOnce(out)
 	case n.hasTimedOut():
 		n.becomeCandidate(out)
-	default: // the timer was made to expire early
+	default: // The timer has expired early, for example because a script has fired it.
 		n.fireRule(out, ruleElection, electionTooEarly, consensus.None)
 		n.resetTakeoverTimer(out)
 	}
@@ -71,7 +71,7 @@ func (n *Node) becomeCandidate(out *consensus.Effects) {
 	}
 }
 
-// handleAsk handles the question whether a node may take over. The receiver agrees if it has timed out too.
+// handleAsk handles a candidate's request to take over. The receiver agrees if it has timed out too.
 // Of two candidates, the one with the earlier takeover agrees. After that, the receiver agrees to no other takeover
 // for the whole takeover timeout.
 func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
@@ -90,7 +90,7 @@ func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus
 	out.Send(reply, body.appendTo(out.Buffer()))
 }
 
-// handleAskReply handles a node's answer to the question whether this node may take over.
+// handleAskReply counts a vote for this node's takeover. With enough votes, the node becomes the primary.
 func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if n.role != Candidate || m.Term != n.term || body.sentAt > n.now {
 		n.fireRule(out, ruleIgnore, ignoredLate, m.From)

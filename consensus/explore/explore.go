@@ -59,7 +59,7 @@ type state struct {
 	nodeStates   [NodesMax]uint32 // by NodeID-1: an index into model.nodeStates
 	watcherIndex uint32           // an index into model.watchers, or brokenBit with the index of an invariant
 	sentSetIndex uint32           // all messages that were sent so far, as an index into model.messageSets
-	spentByBound [4]uint8
+	spentByBound [4]uint8         // how many moves of each bounded kind have led to this state
 }
 
 // The indexes of state.spentByBound.
@@ -102,7 +102,7 @@ const (
 	neededOperationsMin = 2       // see Bounds.Operations
 )
 
-// New returns an Explorer for a setup. It returns an error if the setup is invalid or has too many states.
+// New returns an Explorer for a setup. It returns an error if the setup is invalid or cannot be explored.
 func New(setup scenario.Setup, bounds Bounds) (*Explorer, error) {
 	if setup.Nodes > NodesMax {
 		return nil, phrase.Errorf("there are too many orders of events with {1} nodes: explore at most {2}",
@@ -168,7 +168,7 @@ func (x *Explorer) growHashTable() {
 	}
 }
 
-// tableIndex returns the index of a state in the table, or the free index where it belongs.
+// findHashSlot returns the slot of a state in hashTable, or the free slot where it belongs.
 func (x *Explorer) tableIndex(s *state) int {
 	h := uint64(s.watcherIndex)<<32 | uint64(s.sentSetIndex)
 	for i := range s.nodeStates {
@@ -317,7 +317,7 @@ func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 	return scriptOf(m.config, moves, m.hasLooseWrites)
 }
 
-// leastDelivered returns the position in sent of the copy of a message that has arrived least often.
+// leastDeliveredCopy returns the position in sent of the copy of a message that has arrived least often.
 func leastDelivered(msg uint32, sent []uint32, deliveries []int) int {
 	best := -1
 	for i := range sent {

@@ -10,7 +10,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// node is a node without time.
+// node is a node of the explored cluster. It has no clock: a running timer can expire at any moment.
 type node struct {
 	id            consensus.NodeID
 	engine        consensus.Engine // nil: the node is down
@@ -18,7 +18,7 @@ type node struct {
 	runningTimers uint8 // a bit for each TimerID
 }
 
-// nodeRunner lets nodes without time take steps. Both Explorer and Walker use it.
+// nodeRunner applies moves to nodes. Both Explorer and Walker use it.
 type nodeRunner struct {
 	config         sim.Config
 	settings       consensus.Settings
@@ -113,7 +113,7 @@ func (r *nodeRunner) applyWrite(n *node, effects *consensus.Effects) {
 	}
 }
 
-// eventOf returns the event that a World makes of a note.
+// eventOf converts a note to an event, as a World does.
 func eventOf(id consensus.NodeID, note *consensus.Note) trace.Event {
 	return trace.Event{
 		Kind: trace.KindOfNote(note.Kind), Node: id,

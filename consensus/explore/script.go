@@ -11,12 +11,12 @@ import (
 	"parley/consensus/trace"
 )
 
-// The times in the script of a way. A link is cut one tick before a node sends. The node's earlier messages are more
-// than halfway by then, so the cut does not stop them.
+// The times in the script of a way (a sequence of moves). To lose a message, its link is cut one tick before it is sent.
+// A cut stops only messages that are less than halfway, and movePause ensures that earlier messages are further.
 const (
-	messageTime = 10 * consensus.Millisecond // how long a message takes
-	movePause   = 6 * consensus.Millisecond  // the time between two moves of a node
-	tick        = 1 * consensus.Millisecond  // the smallest difference between two times
+	messageTime = 10 * consensus.Millisecond
+	movePause   = 6 * consensus.Millisecond // the time between two moves of a node
+	tick        = 1 * consensus.Millisecond // the smallest difference between two times
 )
 
 // TimelessSetup returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
@@ -71,7 +71,7 @@ const never consensus.Time = -1
 func (m *sentMessage) halfwayTime() consensus.Time { return m.sentAt + (m.arrivesAt-m.sentAt)/2 }
 
 // scriptOf returns a script that makes a World take these moves. Moves of different nodes happen at the same time if
-// neither depends on the other. If hasLooseWrites is set, no write becomes durable during the run.
+// neither depends on the other. If hasAsyncWrites is set, no write becomes durable during the run.
 func scriptOf(config sim.Config, moves []Move, hasLooseWrites bool) (scenario.Script, error) {
 	script := scenario.Script{Setup: TimelessSetup(config.Setup, config.Algorithm.Protocol)}
 	if hasLooseWrites {
@@ -187,8 +187,8 @@ func cutsOfLink(messages []*sentMessage) (actions []scenario.Action) {
 	return actions
 }
 
-// addMessageActions holds the messages that arrive late, and drops those that never arrive and that no cut stops. These
-// actions need the send numbers of the messages, so it plays the script in a World.
+// addMessageActions adds a Hold action for each message that arrives late, and a Drop action for each lost message that
+// no cut stops. These actions need the IDs of the Send events, so it plays the script in a World.
 func addMessageActions(script *scenario.Script, config sim.Config, messages []*sentMessage) error {
 	var bySender [NodesMax + 1][]*sentMessage
 	for _, m := range messages {

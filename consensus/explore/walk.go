@@ -21,12 +21,11 @@ type Walker struct {
 type checkpoints struct {
 	withNewOutcomes []*cluster           // states with a new combination of rule outcomes
 	seenOutcomes    map[outcomeSets]bool // the combinations so far
-	afterOffRule    []*cluster           // states in which a rule that is off has just made a difference
+	afterOffRule    []*cluster           // states in which a disabled rule has just fired
 	afterOlderEntry []*cluster           // states in which a node has just replaced an entry by an older one
 }
 
-// Bounds of a walk. The probabilities in this file are heuristics: they change how soon a fault is found, not what
-// counts as one.
+// Bounds of a walk. The probabilities in this file are heuristics: they affect only how soon a violation is found.
 const (
 	movesPerWalk      = 1600 // roughly
 	walksPerReset     = 30   // the checkpoints are dropped this often, because they become similar
@@ -80,7 +79,8 @@ func (w *Walker) oneIn(n int64) bool { return w.rand.Below(n) == 0 }
 // drawStart returns the cluster at which a way starts: a copy of a checkpoint, or a new cluster.
 func (w *Walker) drawStart(setup scenario.Setup) (*cluster, error) {
 	// Each entry is equally likely. nil means a new cluster.
-	list := [...][]*cluster{nil, w.withNewOutcomes, w.afterOffRule, w.afterOlderEntry, w.afterOlderEntry}[w.rand.Below(5)]
+	lists := [...][]*cluster{nil, w.withNewOutcomes, w.afterOffRule, w.afterOlderEntry, w.afterOlderEntry}
+	list := lists[w.rand.Below(int64(len(lists)))]
 	if len(list) == 0 {
 		return newCluster(setup)
 	}
@@ -152,8 +152,8 @@ func (w *Walker) drawRestrictions(c *cluster, ep *episode) {
 	}
 }
 
-// firstMove returns the move with which the leader of an episode tries to lead. If it is a request, the leader gets no
-// second one after its election.
+// firstMove returns the move with which the leader of an episode tries to lead. If that move is a request, the
+// leader gets no second request after its election.
 func (w *Walker) firstMove(c *cluster, ep *episode) Move {
 	if c.config.Algorithm.Protocol.Leaderless && c.requestCount < requestsMax && !w.oneIn(4) {
 		ep.skipsCommand = true
@@ -170,7 +170,7 @@ func (w *Walker) loseMessages(c *cluster) {
 	})
 }
 
-// deliverOldMessages delivers messages of older terms to the node of the last move. A rule that is off would often
+// deliverOldMessages delivers messages of older terms to the node of the last move. A disabled rule would often
 // have refused these messages.
 func (w *Walker) deliverOldMessages(c *cluster) {
 	id, term := c.lastMoveNode, c.lastMessageTerm
@@ -186,7 +186,7 @@ func (w *Walker) deliverOldMessages(c *cluster) {
 
 // drawGroup returns a random set of nodes: on average half of them, three quarters, or all.
 func (w *Walker) drawGroup(c *cluster) (group consensus.NodeSet) {
-	density := 1 + w.rand.Below(3)
+	density := 1 + w.rand.Below(3) // A node joins with probability (density+1)/4.
 	for i := range c.nodes {
 		if w.rand.Below(4) <= density {
 			group.Add(consensus.NodeID(i + 1))
@@ -230,7 +230,7 @@ func (w *Walker) regroupAfterElection(c *cluster, ep *episode) {
 // drawOrdinaryMove usually returns a delivery within the group, and otherwise a move of node id. It returns false if no
 // message can be delivered.
 func (w *Walker) drawOrdinaryMove(c *cluster, ep *episode, id consensus.NodeID) (Move, bool) {
-	// The draws between crashDraw and firstDeliveryDraw that are not a request are a timeout.
+	// Of drawCount equally likely values, one is a crash, one a request, two are timeouts, and the rest are deliveries.
 	const crashDraw, requestDraw, firstDeliveryDraw, drawCount = 0, 1, 4, 40
 	draw := int64(firstDeliveryDraw)
 	if !ep.deliveriesOnly {
@@ -291,13 +291,13 @@ func (w *Walker) saveCheckpoint(list *[]*cluster, c *cluster) {
 	}
 }
 
-// drawTimeout returns a move in which a random timer of a node expires.
+// drawTimeout returns a move in which a random running timer of a node expires. If none is running, it picks timer 0.
 func (w *Walker) drawTimeout(c *cluster, id consensus.NodeID) Move {
 	timers := c.nodes[id-1].runningTimers
 	for skip := w.rand.Below(int64(max(bits.OnesCount8(timers), 1))); skip > 0; skip-- {
 		timers &= timers - 1 // clears the lowest bit
 	}
-	return Move{Kind: Timeout, Node: id, Timer: consensus.TimerID(bits.TrailingZeros8(timers) % 8)}
+	return Move{Kind: Timeout, Node: id, Timer: consensus.TimerID(bits.TrailingZeros8(timers) % consensus.TimersMax)}
 }
 
 // drawMessage returns the index of a random message within the group, or -1. Unless messages can overtake others, it is the

@@ -75,7 +75,7 @@ func (w *Way) beginRound() bool {
 }
 
 // Follow plays a run and returns the way that it takes. It returns nil if no invariant breaks on that way, because the
-// fault depends on time. It also returns nil if a way cannot express the run, because it has too many nodes, new
+// violation depends on time. It also returns nil if a way cannot express the run, because it has too many nodes, new
 // nodes or wipes.
 func Follow(script scenario.Script) (*Way, error) {
 	addsOrWipes := func(a scenario.Action) bool { return a.Kind == scenario.Add || a.Kind == scenario.Wipe }
@@ -111,7 +111,7 @@ func Follow(script scenario.Script) (*Way, error) {
 	return &Way{cluster: c}, nil
 }
 
-// runFollower repeats the events of a World as moves of a cluster.
+// runRepeater repeats the events of a World as moves of a cluster.
 type runFollower struct {
 	cluster  *cluster
 	actions  []scenario.Action
@@ -190,17 +190,20 @@ type cluster struct {
 	requestCount    int
 	watcher         trace.Watcher
 	moves           []Move
-	brokenNumber    uint8 // the number of the broken invariant, from 1; 0: none is broken
+	brokenNumber    uint8 // its position in Protocol.Invariants, from 1; 0: none is broken
 	outcomes        outcomeSets
 	addedOutcome    bool // the last move has added an outcome
-	offRuleMattered bool // a rule that is off has made a difference in the last move
+	offRuleMattered bool // in the last move
 	lastMoveNode    consensus.NodeID
-	lastMessageTerm consensus.Term        // the term of the message that the last move delivered
-	logPrefixes     [8][NodesMax]logEntry // by index-1 and NodeID-1: the first entries of each log
+	lastMessageTerm consensus.Term                   // the term of the message that the last move delivered
+	logPrefixes     [logPrefixLen][NodesMax]logEntry // by index-1 and NodeID-1: the first entries of each log
 	// replacedByOlder is set if the last move has replaced an entry by one of an older term.
 	replacedByOlder bool
 	leaders         consensus.NodeSet
 }
+
+// logPrefixLen is the number of entries of each log in which a cluster looks for replacements.
+const logPrefixLen = 8
 
 // outcomeSet has a bit for each outcome of each rule.
 type outcomeSet [outcomeSetRules]uint16
@@ -213,7 +216,7 @@ type outcomeSets [2]outcomeSet
 // The indexes of outcomeSets.
 const (
 	sinceStart   = iota
-	sinceOffRule // since a rule that is off first made a difference
+	sinceOffRule // since a disabled rule first fired
 )
 
 // logEntry identifies an entry of a log.
@@ -226,7 +229,7 @@ type logEntry struct {
 type inFlightMessage struct {
 	consensus.Message
 	sendIndex int    // its position among all messages, from 0
-	hash      uint64 // moves name the message by its hash, so they mean the same when other moves are left out
+	hash      uint64 // a move refers to the message by this hash, which stays valid when other moves are left out
 }
 
 func (f *inFlightMessage) deliveryMove() Move {

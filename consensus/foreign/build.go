@@ -32,7 +32,7 @@ type builder struct {
 	hasBegun   bool
 	startTime  consensus.Time // the time of the earliest record
 	timeZone   *time.Location
-	now        consensus.Time // counted from origin
+	now        consensus.Time // counted from startTime
 	nodes      []*node
 	nodeNames  []string // in the order of nodes; the last names may have no node yet
 	partition  []consensus.NodeSet
@@ -103,6 +103,7 @@ func (b *builder) assignQueue(held *heldRecord) (queueName string, ok bool) {
 	return sharedQueue, held.Partition != nil
 }
 
+// addEnvelopes prepares the sent and the received message of a record for being paired with their counterparts.
 func (b *builder) addEnvelopes(held *heldRecord) {
 	held.sentEnvelope = b.envelopeOf(held.Sent, held.Node, outgoing)
 	held.receivedEnvelope = b.envelopeOf(held.Received, held.Node, incoming)
@@ -128,7 +129,6 @@ func checkRecord(r *Record) error {
 	return nil
 }
 
-// valueOf returns what p points to, or zero.
 func valueOf[T any](p *T) (v T) {
 	if p != nil {
 		v = *p
@@ -252,7 +252,8 @@ func (b *builder) addFirstNodes() {
 	}
 }
 
-// advanceTime sets b.now to the time of the first record of q. Time never goes back.
+// advanceTime sets b.now to the time of the first record of q. Time never goes back. If the record receives a
+// message before it was sent, the clock of q is moved forward.
 func (b *builder) advanceTime(q *queue) {
 	record := q.records[0]
 	t := q.firstTime() - b.startTime
@@ -283,7 +284,7 @@ func (b *builder) applyRecord(record *heldRecord) {
 
 // applyToNode makes the events of a node's record, in the order of the fields of Record.
 func (b *builder) applyToNode(n *node, record *heldRecord) {
-	if record.Start && n.hasOwnRecord || !n.isUp {
+	if hasRestarted := record.Start && n.hasOwnRecord || !n.isUp; hasRestarted {
 		n.restart()
 		b.showNode(n)
 	}

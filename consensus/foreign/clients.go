@@ -14,7 +14,7 @@ import (
 // checkedRequestsMax is the largest number of requests whose answers are checked.
 const checkedRequestsMax = 100_000
 
-// requestsPerCheck is how often the answers are checked, unless the trace is still growing.
+// requestsPerCheck is the number of requests between two checks of the answers. A growing trace is checked at each answer.
 const requestsPerCheck = 256
 
 // clientTable keeps each client of a trace in a slot. The number of slots is fixed when the trace begins. A client that
@@ -28,7 +28,7 @@ type clientTable struct {
 	hasDroppedRequest bool // a request found no free slot
 	hasClippedText    bool // a command or a result was changed by clip
 
-	endedRequests []*client // indexed by the number that answerChecker gets with each
+	endedRequests []*client // answerChecker gets the index in this list as the event number of an answer
 }
 
 // client is a client with its current or last request.
@@ -86,7 +86,7 @@ func (b *builder) applyToClient(r *Record) {
 		return
 	}
 	if r.Request != nil {
-		b.endRequest(slot, Answer{Unknown: true})
+		b.endRequest(slot, Answer{Unknown: true}) // The previous request may have had no answer.
 		b.beginRequest(slot, r.Request)
 	}
 	if r.Answer != nil {

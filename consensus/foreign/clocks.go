@@ -31,6 +31,7 @@ type eventBatch struct {
 	highestDepth  int // over all batches so far
 }
 
+// host is ShiViz's word for a process that logs events. It becomes a node of the trace.
 type host struct {
 	name        string
 	number      int
@@ -52,7 +53,7 @@ type clockEvent struct {
 	host      *host
 	clock     vectorClock
 	text      string
-	unixNanos int64 // since 1970, or 0
+	unixNanos int64 // 0: the log has no times
 
 	clockSum  uint64        // the sum of the counters in clock; every cause of the event has a smaller sum
 	depth     int           // the length of the longest chain of causes, as in a Lamport clock

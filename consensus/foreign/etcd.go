@@ -101,7 +101,7 @@ type etcdReader struct {
 type etcdNode struct {
 	previous etcdEvent
 	log      termLog
-	// unanswered is the last received message. It is nil after the node has sent a message.
+	// unansweredMessage is the last received message. It is nil after the node has sent a message.
 	unanswered *etcdMessage
 	// isStarting is true until the node has loaded its term and vote.
 	isStarting bool

@@ -14,7 +14,7 @@ const (
 	spansMax           = 256  // for one termLog
 )
 
-// nodeState returns a reader's state for a node, and adds the node if it is new. It fails if there are too many nodes.
+// findOrAddState returns a reader's state for a node, and adds the node if it is new. It fails if there are too many nodes.
 func nodeState[Node any](nodes map[string]*Node, name string) (*Node, error) {
 	if nodes[name] == nil {
 		if len(nodes) == consensus.NodesMax {

@@ -22,8 +22,8 @@ var journalFirstLine = regexp.MustCompile(`^\s*\{[^\n]*"kind"\s*:\s*"begin"`)
 
 func isJournal(head []byte) bool { return journalFirstLine.Match(head) }
 
-// readJournal is Read for a journal. If the digest does not match the events, it marks the journal as foreign and
-// checks it again.
+// readJournal is Read for a journal. If the journal is incomplete or was changed, it marks the source as foreign and
+// checks the invariants itself.
 func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err error) {
 	text, err := readJournalText(r)
 	if err != nil {
@@ -85,7 +85,7 @@ func readJournalText(r io.Reader) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// checkAgain replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
+// recomputeViolations replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
 // event, it adds one for each node at the beginning.
 func checkAgain(events []trace.Event, nodeCount int, checks trace.Watcher) (checked []trace.Event) {
 	if !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Boot }) {

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// entriesKept is the number of entries that remain in memory when a log has grown to twice this length.
+	// keptEntryCount is the number of entries that remain in memory when a log has grown to twice this length.
 	entriesKept = 4096
 	// gapEntriesMax is the largest number of unknown entries that are drawn. A larger gap is drawn like a snapshot.
 	gapEntriesMax = 256

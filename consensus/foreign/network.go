@@ -31,7 +31,7 @@ const (
 	overdueLatencies = 4
 )
 
-// messageKey is the same for a sent message and the received one.
+// messageKey pairs the record that sends a message with the record that receives it: both give the same key.
 type messageKey struct {
 	from, to, id string
 	contentHash  uint64 // 0 if there is an id
@@ -115,7 +115,7 @@ type flight struct {
 	sendEvent  *pendingEvent // nil if the message is not shown
 }
 
-// network has the messages that were sent, and have neither arrived nor expired yet.
+// network tracks the messages in flight: those that were sent, and have neither arrived nor expired yet.
 type network struct {
 	flightsByKey      map[messageKey][]*flight
 	flightsByAge      []*flight
@@ -156,7 +156,7 @@ func (net *network) takeArrival(key messageKey, now consensus.Time) *flight {
 	f := candidates[i]
 	removeAt(net.flightsByKey, key, i)
 	f.hasArrived = true
-	if len(candidates) == 1 { // Among equal messages, the choice was a guess.
+	if len(candidates) == 1 { // With several candidates the choice is a guess, so its latency is not used.
 		latency := min(now-f.sentAt, skewMax)
 		net.averageLatency = ((latencySmoothing-1)*cmp.Or(net.averageLatency, latency) + latency) / latencySmoothing
 	}
@@ -237,7 +237,7 @@ func (b *builder) receiveMessage(n *node, m *envelope) {
 	} else {
 		net.unmatchedArrivals++
 	}
-	if event == nil { // The message was sent before the trace or the part began.
+	if event == nil { // The message was sent before the trace or its shown part began.
 		event = b.showSend(from, n, m)
 	}
 	b.emitDeliver(event)
@@ -281,7 +281,7 @@ func (b *builder) expireFlight(f *flight, now consensus.Time) {
 	}
 	f.sendEvent.setArrival(f.sendEvent.T + net.typicalLatency())
 	switch {
-	case !b.has.receivedMessages || b.merger.queuesByName[f.to.name] == nil: // The trace has no arrivals at this node.
+	case !b.has.receivedMessages || b.merger.queuesByName[f.to.name] == nil: // The trace has no arrivals at the receiver.
 		f.sendEvent.endKind = trace.Deliver
 	case now-f.sentAt > overdueLatencies*net.typicalLatency() || !b.source.Done:
 		f.sendEvent.endKind, f.sendEvent.lossCause = trace.Loss, f.lossCause

@@ -30,13 +30,13 @@ type node struct {
 	role          uint8
 	votedFor      consensus.NodeID
 	leader        consensus.NodeID
-	votesReceived consensus.NodeSet // as a candidate
+	votesReceived consensus.NodeSet // the votes that it has received as a candidate
 	voters        consensus.NodeSet // empty: unknown
 	commitIndex   uint64
 	log           logTail
 }
 
-// crash clears what the node had in memory. It may have lost the end of its log too.
+// crash clears the volatile state. The node may have lost the end of its log too.
 func (n *node) crash() {
 	n.isUp = false
 	n.log.isEndKnown = false
@@ -85,7 +85,7 @@ func (n *node) setTerm(term consensus.Term) {
 	if term != n.term && n.isTermKnown {
 		n.votedFor, n.leader = consensus.None, consensus.None
 		n.votesReceived = consensus.NodeSet{}
-		if n.role == leader { // the new role may be in the next record
+		if n.role == leader { // A leader steps down now, although only the next record may have its new role.
 			n.role = follower
 		}
 	}

@@ -25,8 +25,8 @@ const (
 type heldRecord struct {
 	Record
 	filePosition                   int            // counted in records
-	bytesRead                      int64          // when the record was added
-	timestamp                      consensus.Time // its time, or that of the record before it in the file
+	bytesRead                      int64          // how much of the file had been read when the record was added
+	timestamp                      consensus.Time // Record.Time; if that is zero, the timestamp of the previous record
 	sentEnvelope, receivedEnvelope *envelope
 }
 
@@ -51,7 +51,7 @@ type recordMerger struct {
 // hold appends a record to the named queue.
 func (m *recordMerger) hold(name string, h *heldRecord) {
 	if !h.Time.IsZero() {
-		seconds := min(max(h.Time.Unix(), 0), unixSecondsMax/2) // The other half is reserved for queue.clockOffset.
+		seconds := min(max(h.Time.Unix(), 0), unixSecondsMax/2) // Half of the range is reserved for queue.clockOffset.
 		m.latestTimestamp = consensus.Time(seconds)*consensus.Second + consensus.Time(h.Time.Nanosecond())
 		m.hasTimestamps = true
 	}
@@ -71,7 +71,7 @@ func (m *recordMerger) hold(name string, h *heldRecord) {
 	}
 }
 
-// earliestTimestamp returns the earliest time at which the records of a queue begin.
+// earliestTimestamp returns the earliest of the first timestamps of all queues.
 func (m *recordMerger) earliestTimestamp() consensus.Time {
 	earliest := m.latestTimestamp
 	for _, q := range m.queues {

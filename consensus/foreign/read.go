@@ -92,7 +92,7 @@ func (in *flushingReader) Read(p []byte) (n int, err error) {
 		if b.options.Growing || b.bytesRead-b.bytesAtLastFlush >= bytesPerFlush {
 			b.flush()
 		}
-		if n, err = in.file.Read(p); n == 0 && err == nil && b.options.Growing {
+		if n, err = in.file.Read(p); n == 0 && err == nil && b.options.Growing { // The writer is idle.
 			b.applyHeldRecords(allRecords)
 			b.expireFlights(b.now + b.lossTimeout())
 		}
@@ -101,7 +101,7 @@ func (in *flushingReader) Read(p []byte) (n int, err error) {
 	return n, err
 }
 
-// bytesPerFlush is how often the builder is flushed, unless the trace is still growing.
+// bytesPerFlush is the number of bytes that are read between two flushes, unless the trace is still growing.
 const bytesPerFlush = 1 << 20
 
 // clip returns a text from a file in a form that can be shown: valid UTF-8 on one line, without the control characters

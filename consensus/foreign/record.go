@@ -23,8 +23,8 @@ type Record struct {
 	// Partition has the groups of nodes that can reach each other from now on. An empty list ends the partition.
 	Partition *[][]string `json:"partition,omitempty"`
 
-	// Start is true if the node has started. It keeps its term, vote and log. Any other record of a node that is down
-	// starts it too.
+	// Start is true if the node has started. The node keeps its term, vote and log. A node that is down is also started
+	// by any other of its records.
 	Start    bool     `json:"start,omitempty"`
 	Received *Message `json:"received,omitempty"`
 
@@ -38,7 +38,7 @@ type Record struct {
 	// Entries are now in the log, in ascending order. An entry that differs from the one at its index replaces it and
 	// all entries after it.
 	Entries []Entry `json:"entries,omitempty"`
-	// Last is the end of the log. It removes the entries after it, and adds unknown entries before it.
+	// Last is the last entry of the log. Later entries are removed. A gap before it is filled with unknown entries.
 	Last *Entry `json:"last,omitempty"`
 	// Role is Follower, PreCandidate, Candidate or Leader. Every other role is shown as a follower.
 	Role string `json:"role,omitempty"`

@@ -17,7 +17,7 @@ import (
 // A log for ShiViz is text. Its first line is a regular expression that finds the host, the vector clock and the text
 // of each event. Its second line is empty, or a regular expression for the lines between two executions.
 
-// Bounds of such an expression. The time for matching grows with both.
+// Bounds of a regular expression in a log. The time for matching grows with both of them.
 const (
 	expressionSizeMax = 1000 // bytes, and instructions after compiling
 	eventLinesMax     = 16
@@ -144,7 +144,7 @@ func (r *shivizReader) readLine(line []byte) (err error) {
 		return err
 	case r.eventPattern.Regexp == nil:
 		return errExpression
-	case followsHeader && len(bytes.TrimSpace(line)) > 0 && !bytes.Contains(line, []byte(`{"`)):
+	case followsHeader && len(bytes.TrimSpace(line)) > 0 && !bytes.Contains(line, []byte(`{"`)): // `{"` begins a clock.
 		r.separator, err = compilePattern(string(bytes.TrimSpace(line)))
 		return err
 	case r.separator.Regexp != nil && r.separator.Match(line):

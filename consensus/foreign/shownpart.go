@@ -33,7 +33,7 @@ const pendingEventsMax = 200_000
 type shownPart struct {
 	showFrame          func(frame.Frame) // nil: nothing is shown
 	startTime, endTime consensus.Time
-	hasBegun, isCut    bool // isCut: the part has reached a bound before the end of the trace
+	hasBegun, isCut    bool // isTruncated: the part has reached a bound before the end of the trace
 	initialMemberCount int
 	emitter            emitter
 	highestIndex       uint64
@@ -75,7 +75,7 @@ func (p *pendingEvent) endEvent(kind trace.Kind) trace.Event {
 // isOpen reports whether the current moment is in the part.
 func (p *shownPart) isOpen() bool { return p.hasBegun && !p.isCut }
 
-// textNumber returns the number of a text, and adds the text if it is new. Outside the part, a new text gets 0.
+// textNumber returns the number of a text, and adds the text if it is new. Unless the part is open, a new text gets 0.
 func (p *shownPart) textNumber(text string) uint32 {
 	n, known := p.textNumbers[text]
 	if !known && p.isOpen() {
@@ -95,9 +95,11 @@ func (b *builder) updatePartBounds(t consensus.Time) {
 		b.beginPart()
 	}
 	if p.isOpen() {
-		p.endTime = min(t, p.startTime+scenario.RunMax-2*skewMax)
+		const durationMax = scenario.RunMax - 2*skewMax // leaves time for the messages that are in flight at the end
+		p.endTime = min(t, p.startTime+durationMax)
 		isFull := p.eventCount >= EventsMax || p.textBytes >= textBytesMax
-		p.isCut = p.endTime < t || t > b.now && isFull
+		isTooLong, isNewMoment := p.endTime < t, t > b.now
+		p.isCut = isTooLong || isNewMoment && isFull
 	}
 }
 
@@ -128,7 +130,7 @@ func (b *builder) beginPart() {
 func (b *builder) openedFrame() frame.Opened {
 	opened := frame.Opened{Protocol: traceProtocol(), Title: b.source.Title, Setup: scenario.Defaults()}
 	opened.Setup.Nodes, opened.Setup.Clients = b.part.initialMemberCount, len(b.clients.slots)
-	if b.clients.machine != nil && b.part.startTime == 0 { // the page checks the answers too, from an empty machine
+	if b.clients.machine != nil && b.part.startTime == 0 { // The page checks answers only if it sees them from the start.
 		opened.Machine = *b.clients.machine
 	}
 	return opened
@@ -156,7 +158,7 @@ func (b *builder) emit(e trace.Event) { b.emitPending(&pendingEvent{Event: e}) }
 
 func (b *builder) emitPending(e *pendingEvent) *pendingEvent {
 	p := &b.part
-	// updatePartBounds cuts only between two moments, so a single moment needs a bound too.
+	// updatePartBounds ends the part only between two moments, so a single moment needs a bound too.
 	if p.isOpen() && (p.eventCount >= 2*EventsMax || p.textBytes >= 2*textBytesMax) {
 		p.isCut, p.endTime = true, b.now+1
 	}
@@ -187,7 +189,7 @@ func (b *builder) emitDeliver(send *pendingEvent) {
 	}
 }
 
-// drainPending moves events from pending to ready, up to the first Send without a time of arrival.
+// drainPending moves events from pendingEvents to readyEvents, up to the first Send without a time of arrival.
 func (p *shownPart) drainPending() {
 	for ; len(p.pending) > 0 && !p.pending[0].lacksArrival; p.pending = p.pending[1:] {
 		e := p.pending[0]
@@ -217,7 +219,7 @@ func (p *shownPart) scheduleEnd(send *pendingEvent) {
 	p.endEvents = slices.Insert(p.endEvents, i, end)
 }
 
-// drainEndsBefore moves the events before time t from endEvents to ready.
+// drainEndsBefore moves the events before time t from endEvents to readyEvents.
 func (p *shownPart) drainEndsBefore(t consensus.Time) {
 	for ; len(p.endEvents) > 0 && p.endEvents[0].T < t; p.endEvents = p.endEvents[1:] {
 		p.addReady(p.endEvents[0])

@@ -17,7 +17,7 @@ func (f Join) InBounds() bool {
 	return max(len(f.Address), len(f.Room), len(f.Token)) <= TokenMax && len(f.Name) <= NameMax
 }
 
-// InBounds reports whether the verb is valid and the text is short enough.
+// InBounds reports whether the verb is valid, and the wait and the text are short enough.
 func (f Conduct) InBounds() bool {
 	return f.Verb >= Play && f.Verb < verbEnd && f.Millis <= ReadingMillisMax && len(f.Text) <= NameMax
 }

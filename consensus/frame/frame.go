@@ -59,7 +59,7 @@
 // time, in pieces, to compare it with the digests in the link: send Verify again as long as the
 // Verdict is Checking.
 //
-// Join enters a live room, whose World runs at the relay. The answers are Line whenever the
+// Join enters a live room, whose World runs at the relay. The answers are ConnStatus whenever the
 // connection changes, Wanted if the room needs another engine, or Joined and Room and then the
 // frames of Open. After that, the relay sends Events and Head as time goes on, Room after each
 // change of the room, and Did for each action, before the events that follow from it. A room has no
@@ -145,7 +145,7 @@ type (
 	Explore struct{ Script string }
 	// Hunt looks for a run with the setup of Script that violates an invariant. If FindStalls is set, it looks for a run
 	// without progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
-	// search. If Script has Byzantine nodes or wipes a disk, the runs do too.
+	// search. The runs have Byzantine nodes or wiped disks if Script has them.
 	Hunt struct {
 		Script     string
 		FindStalls bool
@@ -190,8 +190,8 @@ type (
 		State      HeadState
 		HaltReason string // a phrase, set if an engine has ended the run; State is then Full
 	}
-	// Acted reports that an action is now part of the recording. Line is its line in a script. Forked is set if
-	// later events or actions were dropped.
+	// Acted reports that an action is now part of the recording. Line is the action as a line of a script.
+	// Forked is set if later events or actions were dropped.
 	Acted struct {
 		Line   string
 		Forked bool
@@ -231,7 +231,7 @@ type (
 		Until       consensus.Time // where to stop; 0: not given
 		View        []string       // the parts of the page to show; empty: not given
 	}
-	// Verdict reports whether the run is still the same as when it was recorded.
+	// Verdict answers Verify. It reports whether the run is still the same as when it was recorded.
 	Verdict struct {
 		State      VerdictState
 		Action     uint32         // if Differs: the first action with another digest, from 1; 0: after the last action
@@ -259,16 +259,16 @@ type (
 		At   consensus.Time
 		Runs []VariantRun
 	}
-	// Foreseen answers Foresee: BrokenRuns of the Runs violate an invariant.
+	// Foreseen answers Foresee with the number of runs that violate an invariant, and the number of all runs.
 	Foreseen struct{ BrokenRuns, Runs uint32 }
 	// Explored answers Explore.
 	Explored struct {
-		States    uint32         // number of states that were visited
-		Depth     uint32         // the largest number of events from the beginning to one of them
+		States    uint32         // the states that were visited
+		Depth     uint32         // the largest number of events on the way to a visited state
 		Done      bool           // the search has ended
 		Exhausted bool           // every reachable state was visited
 		Script    string         // a shortest run that violates an invariant; "": none was found
-		Moves     uint32         // number of moves in that run
+		Moves     uint32         // the moves in that run
 		At        consensus.Time // when that run ends
 	}
 	// Hunted answers Hunt.
@@ -299,7 +299,7 @@ type ClientEvent struct {
 	Kind   trace.Kind
 	Client consensus.NodeID
 	Seq    uint32 // the number of the command
-	Event  uint32 // the number of the event
+	Event  uint32 // the position of the event in the trace
 	Text   string // the command or its answer
 }
 

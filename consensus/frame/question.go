@@ -8,7 +8,7 @@ const QuestionsMax = 16
 // AnswerMillisMax is the longest time for which a room waits for answers.
 const AnswerMillisMax = 20_000
 
-// ReadingMillisMax is the longest time for which a room that plays waits while its members read a text of the lesson.
+// ReadingMillisMax is the longest time for which a playing room pauses so that its members can read a text of the lesson.
 const ReadingMillisMax = 60_000
 
 // LessonWait is why the World of a room waits for its lesson.
@@ -18,7 +18,7 @@ type LessonWait uint8
 const (
 	NoLessonWait    LessonWait = iota
 	WaitsForPage               // a step is due, and the page of an owner has to ask or show it (ExpectStep)
-	WaitsForReaders            // the members read the text of a step (ShowStep); Play and Step end that
+	WaitsForReaders            // the members read the text of a step (ShowStep); Play and Step end the wait
 )
 
 // Questions of a live room. The room derives them from the run, or takes them from its lesson.
@@ -50,7 +50,7 @@ type (
 		Client  consensus.NodeID // QuestionWillSurvive: the client of the write
 		Seq     uint32           // QuestionWillSurvive: the number of the client's request
 		Open    bool             // the room still accepts answers
-		Right   Choice           // the right answer, as the run has shown it, or NotKnownYet
+		Right   Choice           // the correct answer, as the run has shown it, or NotKnownYet
 		Given   []MemberAnswer   // the answers so far
 	}
 	// MemberAnswer is the answer of one member to a Question.

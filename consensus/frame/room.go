@@ -25,7 +25,7 @@ type (
 	Join struct{ Address, Room, Token, Name string }
 	// Leave leaves the room, so that nobody waits for this tab.
 	Leave struct{}
-	// Conduct controls the room, not the run. The comment of each Verb lists the fields that it uses.
+	// Conduct is a command that controls the room, not the run. The comment of each Verb lists the fields that it uses.
 	Conduct struct {
 		Verb   Verb
 		Node   consensus.NodeID
@@ -70,10 +70,10 @@ const (
 	SetQuestionMode                 // Value: a QuestionMode
 	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
 	ShowStep                        // shows everybody the text of the lesson's step number Value; the World then waits for Millis
-	ExpectStep                      // at the time Value (0: never), the World waits up to AnswerMillisMax for one of these two
+	ExpectStep                      // at time Value (0: never), waits up to AnswerMillisMax for AskQuestion or ShowStep
 	NewGame                         // begins another run, which is a Game
 	NextGameStage                   // the Game goes to its next stage
-	UseOwnEngine                    // this tab restarts its nodes with a loaded own engine; Value and Text: its File
+	UseOwnEngine                    // this tab restarts its nodes with a loaded own engine; Value: its digest, Text: its name
 	verbEnd
 )
 
@@ -110,13 +110,13 @@ type (
 		End    consensus.Time
 		Digest uint64
 	}
-	// Did reports an action on the run. Line is its line in a script. Member 0 is the relay.
+	// Did reports who did an action on the run, and why. Line is the action as a line of a script. Member 0 is the relay.
 	Did struct {
 		Member uint32
 		Why    Reason
 		Line   string
 	}
-	// Line is the state of the connection to the relay.
+	// ConnStatus reports the state of the connection to the relay.
 	Line struct {
 		State       LineState
 		CloseCode   uint32 // if Closed: see package hosting; 0: the socket was never opened
@@ -204,7 +204,7 @@ const (
 	NewFile                       // the member who runs the node has loaded another engine
 )
 
-// LineState is the state of a connection.
+// ConnState is the state of a connection.
 type LineState uint8
 
 // The states of a connection.

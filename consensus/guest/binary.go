@@ -14,7 +14,7 @@ import (
 const (
 	header        = "\x00asm\x01\x00\x00\x00"
 	pageSize      = 64 << 10
-	tableMax      = 1 << 20 // elements
+	tableMax      = 1 << 20 // elements of a table, and bytes of the section that fills it
 	listMax       = 200_000 // types, functions, or elements of another list
 	wasiParamsMax = 16      // parameters of an import of WASI
 
@@ -60,7 +60,7 @@ var errDamaged = errors.New("the file of the engine is damaged: build it again")
 // layout is what Load learns about a module.
 type layout struct {
 	imports       []Import
-	functions     []*function // the implementation of each import
+	functions     []*function // by the index of the import that they implement
 	hasInitialize bool        // the module exports exportInitialize
 }
 
@@ -223,19 +223,19 @@ func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error)
 		content, err = p.rewriteCode(r)
 	case dataSection:
 		err = skipData(r, p.fuelIndex)
-		if !p.sawSection[dataCountSection] { // With that section, the code may refer to segments by their indexes.
+		if !p.sawSection[dataCountSection] { // A data count section lets code refer to segments by index.
 			content = joinSegments(content)
 		}
 	case dataCountSection:
 		r.number()
 	}
-	if r.failed || err == nil && len(r.unread) > 0 { // A runtime would take leftover bytes for the added entries.
+	if r.failed || err == nil && len(r.unread) > 0 { // A runtime would read leftover bytes as the entries that we add.
 		return nil, errDamaged
 	}
 	return content, err
 }
 
-// readTypes reads the types of functions. It refuses those of later versions of WebAssembly, as skipType does.
+// readTypes reads the types of functions. It refuses the types of later versions of WebAssembly, as skipType does.
 func (p *preparer) readTypes(r *reader) error {
 	const functionType, typedReferences, valuesMax = 0x60, "\x63\x64", 1000
 	for range r.listLength() {

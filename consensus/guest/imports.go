@@ -12,11 +12,11 @@ import (
 // KindsMax is the number of kinds of messages. Engines count them from 1, and kind 1 is consensus.KindEngine.
 const KindsMax = 32
 
-// function is a function that an engine can import. It has either runOnNode or runOnProcess.
+// hostFunction is a function that an engine can import. It has either runOnNode or runOnProcess.
 type function struct {
 	name                    string
 	paramCount, resultCount int
-	// elementSize is set, in bytes, if the last two parameters are the address and the length of a list.
+	// If the last two parameters are the address and the length of a list, elementSize is the size of an element in bytes.
 	elementSize int
 	// runOnNode changes the node or its effects, so the call is recorded on the tape. An error is a mistake of the engine.
 	runOnNode func(n *nodeState, c *importCall) (uint32, error)
@@ -101,7 +101,7 @@ var printFunction = &function{name: "print", paramCount: 2, elementSize: 1, runO
 // outputTailMax is the number of printed bytes that a node keeps.
 const outputTailMax = 8 << 10
 
-// findFunction returns the function that implements an import, or nil.
+// findHostFunction returns the function that implements an import, or nil.
 func findFunction(module, name string) *function {
 	hasName := func(f *function) bool { return f.name == name }
 	if i := slices.IndexFunc(parleyFunctions, hasName); i >= 0 && module == parleyModule {

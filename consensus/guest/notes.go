@@ -22,7 +22,7 @@ const (
 // indexLimit is the first log index that an engine cannot report.
 const indexLimit = 1 << 20
 
-// notes turns the states that an engine reports into values of consensus.Note. An engine reports whole states, in any
+// noteBuilder turns the states that an engine reports into values of consensus.Note. An engine reports whole states, in any
 // order. The invariant checks need changes, in a fixed order: a leader steps down before its term or its log changes.
 // So flush compares the states when a step is over.
 type notes struct {
@@ -38,7 +38,7 @@ type notes struct {
 	previousVotes consensus.NodeSet
 }
 
-// state has the variables of a node.
+// reportedVariables has the variables that an engine reports with the import "note".
 type state struct {
 	role         uint8
 	term         consensus.Term
@@ -227,7 +227,7 @@ func (ns *notes) flushLog(out *consensus.Effects) {
 		// A snapshot from the leader replaces entries that were not committed here. They may have been wrong.
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: committed + 1})
 		sameUpTo = current.snapshotIndex
-	case !ns.logFlushed: // The trace has the log from before a crash.
+	case !ns.logFlushed: // The trace may still have a longer log from before a crash.
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: current.lastIndex() + 1})
 	case sameUpTo < previous.lastIndex():
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: sameUpTo + 1})

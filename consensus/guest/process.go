@@ -68,8 +68,8 @@ func (p *process) failAfterTrap(trap error, export string) {
 		p.nodeState.id.String(), export))
 }
 
-// describeTrap puts the output of a step before the text of its trap. The runtimes of Go and Rust print the location
-// of a panic, so the output before the panic is dropped.
+// describeTrap puts the output of a step before the text of its trap. If the output has a panic message of Go or Rust,
+// it keeps only the part from that message on, which has the location of the panic.
 func describeTrap(printed, trap string) string {
 	printed = strings.TrimSpace(printed)
 	for _, beginning := range []string{"panic: ", "fatal error: ", "panicked at "} {

@@ -78,7 +78,7 @@ func isPossibleReply(r consensus.Reply, nodeCount int) bool {
 	return r.Client.IsClient() && int(r.Leader) <= nodeCount && hasValidStatus
 }
 
-// isPossibleNote reports whether notes.flush can produce n. It builds a note from only the fields that n's kind uses,
+// isPossibleNote reports whether noteBuilder.flush can produce n. It builds a note from only the fields that n's kind uses,
 // forced into their valid ranges, and compares that with n.
 func isPossibleNote(n consensus.Note, nodeCount int) bool {
 	valid := consensus.Note{Kind: n.Kind}
@@ -115,8 +115,8 @@ func isPossibleNote(n consensus.Note, nodeCount int) bool {
 const markBytesMax = 96
 
 // sanitizePhrase is like sanitize, but keeps the control characters that mark the values of a phrase. Values can be
-// nested phrases, so two kinds of text become plain English instead. If a text contains placeholders, a translation
-// would repeat the values at each level of nesting. If it has many marks, it would be parsed again at too many levels.
+// nested phrases, which a hostile tab could abuse. So it returns plain English for a text with placeholders, which would
+// multiply the values at each level of nesting, and for a text with many marks, which could be nested too deeply.
 func sanitizePhrase(text string) string {
 	if plain := phrase.English(text); strings.Contains(text, "{") || len(text)-len(plain) > markBytesMax {
 		return sanitize(plain)

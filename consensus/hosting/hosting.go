@@ -84,7 +84,7 @@ const (
 	EffectsMax = DiskMax + 1<<20
 )
 
-// Frame is *Hello, *Work, *Done, WantDisk, Forget, Bye, Ask or Here.
+// Frame is *Hello, *Work, *Done, WantDisk, Forget, Bye, Probe or ProbeReply.
 type Frame any
 
 type (
@@ -97,7 +97,7 @@ type (
 		EventCount        uint32 // the counts describe the part of that run that the tab has
 		TextCount         uint32
 		ActionCount       uint32     // one for each frame.Did
-		Nodes             []Place    // the last input of each node in the tab
+		Nodes             []Place    // one for each node that runs in the tab
 		File              frame.File // the own engine that the tab has, see frame.UseOwnEngine
 	}
 	// Algorithm names an algorithm that a tab can run, with its behaviour epochs.
@@ -140,15 +140,15 @@ type (
 		Offset  uint32 // how many bytes came in the frames before
 		Effects []byte
 	}
-	// WantDisk asks for a start again, with the bytes of the disk.
+	// WantDisk asks the relay to send the Work that starts a node again, this time with the bytes of the disk.
 	WantDisk struct{ Place }
 	// Forget reports that a node has crashed, so its engine is not needed any more.
 	Forget struct{ Node consensus.NodeID }
 	// Bye announces that the tab closes, so that the room does not wait for it.
 	Bye struct{}
-	// Ask asks whether the tab is still there.
+	// Probe asks whether the tab is still there.
 	Ask struct{}
-	// Here answers Ask.
+	// ProbeReply answers Probe.
 	Here struct{}
 )
 

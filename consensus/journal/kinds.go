@@ -40,7 +40,7 @@ type lineFormat struct {
 // commonFields are the fields of all events, after the kind and the number.
 var commonFields = []field{number("time", "", inT), endpoint("node", "", inNode)}
 
-// Fields that several kinds have.
+// The fields that several kinds of events share.
 var (
 	peer           = endpoint("peer", "the other end", inPeer)
 	client         = endpoint("client", "the client whose request is in the entry", inPeer)
@@ -57,7 +57,7 @@ var (
 )
 
 // lineFormats describes the line of each kind of event, with the names of an algorithm. Only the writer needs
-// textByNumber. The reader passes nil, because it takes each text from the field before textNumber.
+// textByNumber. The reader passes nil, because it finds the texts in the lines (see reader.readText).
 func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[trace.Kinds]lineFormat {
 	roles := newNameTable(len(p.Roles), func(n int) string { return p.Roles[n].Name })
 	options := newNameTable(len(p.Options), func(n int) string { return p.Options[n].Name })

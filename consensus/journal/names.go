@@ -10,8 +10,8 @@ import (
 	"parley/consensus/trace"
 )
 
-// nameTable has the names that a journal writes instead of numbers. A number without a name of its own is written
-// as a number.
+// nameTable has the names that a journal writes instead of numbers. A number without a unique name is written
+// in digits.
 type nameTable []string
 
 // newNameTable returns the names of the numbers from 0 to count-1.

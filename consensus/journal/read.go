@@ -52,7 +52,7 @@ type reader struct {
 	textsByNumber map[uint32]string
 }
 
-// textNumberLeadMax is how much larger the number of a text may be than that of its event.
+// textNumberLeadMax is the most by which the number of a text may exceed the number of its event.
 const textNumberLeadMax = 1 << 16
 
 // firstLineMax is the largest size of the first line. JSON needs at most six bytes for a byte of its script.
@@ -164,8 +164,8 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	return nil
 }
 
-// readText stores the text of an event, if it has one. Such an event ends with two fields: the text and its number. Most
-// crashes leave both out.
+// readText stores the text of an event, if it has one. The line of such an event ends with two fields: the text and its
+// number. A crash without an error text has neither.
 func (r *reader) readText(e *trace.Event, fields []field, values map[string]json.RawMessage) error {
 	textField, numberField := fields[len(fields)-2], fields[len(fields)-1]
 	if numberField.name != textNumber.name || numberField.write(e) == nil {

@@ -22,7 +22,7 @@ type nodeStep struct {
 	before, after    *trace.Node
 	leader           *trace.Node // the sender of the input, if it leads the node's term; otherwise nil
 	cluster          *trace.State
-	yesReplies       []trace.Event // since the node became a candidate
+	yesReplies       []trace.Event // the positive replies that the node has received as a candidate
 	followsTornWrite bool          // the node's previous step ended with a torn write
 	isLeader         bool          // after the step
 	wasLeader        bool
@@ -141,7 +141,8 @@ func isYesReply(e *trace.Event) bool {
 // entriesDiffer reports whether two nodes are known to have different entries at an index.
 func entriesDiffer(a, b *trace.Node, i consensus.Index) bool {
 	x, y := a.At(i), b.At(i)
-	return i > max(a.SnapshotIndex, b.SnapshotIndex) && x.HasEntry && y.HasEntry && (x.Term != y.Term || !isSameRequest(x, y))
+	areKnown := i > max(a.SnapshotIndex, b.SnapshotIndex) && x.HasEntry && y.HasEntry
+	return areKnown && (x.Term != y.Term || !isSameRequest(x, y))
 }
 
 // hasEntryOf reports whether a node has the entry that another one has at an index.
@@ -183,7 +184,7 @@ func (s *nodeStep) checkRestart() *clue {
 				name, s.before.Vote.String(), int(s.before.Term)),
 			advice: phrase.Format("The vote must survive a crash. Write it together with the term, before the node replies (Figure 2, State).")}
 	case s.firstChangedIndex() > 0 && !s.followsTornWrite:
-		// A torn write is excused: it can have removed entries that it was about to replace.
+		// After a torn write this is no clue: the write may have removed entries that it was about to replace.
 		return &clue{id: "log-not-stored",
 			text:   phrase.Format("{1} has lost its entries from index {2} on in the crash.", name, int(s.firstChangedIndex())),
 			advice: phrase.Format("Write each change of the log before the node replies. If a crash has left half a record, remove it before you append more.")}
@@ -357,7 +358,7 @@ func (r *run) answerClue() *clue {
 		return histories[id]
 	}
 	for i := range r.events[:r.fault.eventIndex+1] {
-		switch e := &r.events[i]; e.Kind {
+		switch e := &r.events[i]; e.Kind { // In each of these events, B is the number of the request.
 		case trace.Invoke:
 			historyOf(e.Node, e.B).command = r.world.Text(e.D)
 		case trace.Entry:
@@ -381,7 +382,8 @@ func (r *run) answerClue() *clue {
 func (r *run) checkRepeatedApply(eventIndex int, h *requestHistory) *clue {
 	e := &r.events[eventIndex]
 	isExecuted := e.Sub == 0 && e.Peer.IsClient() // Sub marks a repeated request that the node has skipped.
-	if e.A <= h.firstApplyIndex || !isExecuted || r.world.Machine().IsRead(h.command) {
+	isAtLaterIndex := e.A > h.firstApplyIndex
+	if !isAtLaterIndex || !isExecuted || r.world.Machine().IsRead(h.command) {
 		return nil
 	}
 	return &clue{id: "applied-twice", eventIndex: eventIndex,

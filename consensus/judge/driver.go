@@ -32,7 +32,7 @@ type driver struct {
 	variant     int            // see choose
 	rand        consensus.Rand
 	writtenKeys []string
-	missReason  string // why the play has stopped before its situation
+	missReason  string // why the play has stopped before it reached its situation
 	doubtReason string // why a play that ran to its end may have missed its situation
 	err         error
 }
@@ -46,7 +46,8 @@ func (j *Judge) newDriver(variant int, seed uint64) *driver {
 	return d
 }
 
-// choose returns a number below n. The variants of a play go through all combinations of its choices.
+// choose returns a number below n, which it takes from the variant. So the variants of a play cover all combinations of
+// its choices.
 func (d *driver) choose(n int) int {
 	choice := d.variant % n
 	d.variant /= n
@@ -90,7 +91,7 @@ func (d *driver) waitUntil(limit consensus.Duration, done func() bool) bool {
 
 func (d *driver) wait(span consensus.Duration) { d.waitUntil(span, nil) }
 
-// act does an action, if it is possible. A timer that does not run cannot expire, for example.
+// act does an action. It ignores an impossible one, such as the expiry of a timer that is not running.
 func (d *driver) act(a scenario.Action) {
 	if !d.isStopped() {
 		_ = d.world.Act(a)
@@ -264,8 +265,8 @@ func (d *driver) elect(n node, voters ...node) {
 	d.require(d.campaign(n, electAttempts), phrase.Format("{1} did not become the leader when the trial needed it", n.String()))
 }
 
-// sendCommand gives a command to an idle client, and returns that client, or None if there is none. The client tries
-// the node via first, unless via is None.
+// sendCommand gives a command to an idle client, and returns that client, or None if there is none. via is the
+// node that the client asks first. With None, the client chooses.
 func (d *driver) sendCommand(via node, command string) node {
 	if d.isStopped() {
 		return consensus.None
@@ -318,7 +319,7 @@ func (d *driver) writeUntil(limit consensus.Duration, done func() bool) bool {
 	return false
 }
 
-// shortenPatience lets the clients that ask from now on try another node after the time for an election.
+// shortenPatience makes clients try another node after one election time without an answer. It affects only new requests.
 func (d *driver) shortenPatience() {
 	patience := trace.SettingChange{Setting: uint8(scenario.Patience), Value: int64(d.judge.electionTime)}
 	if !d.isStopped() && !slices.Contains(d.state.Dials, patience) {
@@ -326,8 +327,8 @@ func (d *driver) shortenPatience() {
 	}
 }
 
-// expectProgress waits until the cluster answers a request, or until it has a leader if the engine answers none yet. If that
-// takes too long, the run has a fault.
+// expectProgress waits until the cluster answers a request, or has a leader if the engine cannot answer requests yet. If
+// that takes too long, the run has a fault.
 func (d *driver) expectProgress() {
 	if d.isStopped() {
 		return
@@ -397,7 +398,7 @@ func (d *driver) endDisturbances() {
 const snapshotRequests = 300
 
 // loadUntilSnapshot lets all clients send requests until a node has a new snapshot, and reports whether it has. For an
-// engine that notes no log, a disk that shrinks by more than a quarter counts as a snapshot.
+// engine that reports no log, a disk that shrinks by more than a quarter counts as a snapshot.
 func (d *driver) loadUntilSnapshot(n node) bool {
 	d.setGlobalDial(scenario.Pace, fastPace)
 	d.nodesWithSnapshot.Remove(n)

@@ -37,6 +37,9 @@ import (
 
 const ms = consensus.Millisecond
 
+// firstTimerID is the timer that the judge takes for the election timer of an engine, or for its tick.
+const firstTimerID = 0
+
 // Judge tests one engine. It is safe for concurrent use.
 type Judge struct {
 	setup               scenario.Setup // the engine, with its options and the rules that are off
@@ -47,11 +50,11 @@ type Judge struct {
 	// What the engine has shown in a run without disturbances.
 	electionTime    consensus.Duration // about how long an election takes
 	answersRequests bool
-	notesRole       bool // it reports its role with a consensus.Note
-	notesLog        bool // it reports its entries in the same way
+	notesRole       bool // with a consensus.Note
+	notesLog        bool // with a consensus.Note
 	setsFlagYes     bool // on its positive replies
 	makesSnapshots  bool
-	countsTicks     bool  // its first timer only drives a counter
+	countsTicks     bool  // its first timer is a periodic tick, from which it derives its timeouts
 	heartbeatKind   uint8 // the kind of message that an idle leader sends when its timer expires
 }
 
@@ -83,9 +86,10 @@ const (
 // measureEngine watches a run without disturbances. The waits of the trials are multiples of the election time in that run.
 func (j *Judge) measureEngine() error {
 	j.electionTime = electionTimeMax // so that nothing counts as a stall
-	d := j.newDriver(0, 1)
+	const variant, seed, nodeCount = 0, 1, 3
+	d := j.newDriver(variant, seed)
 	d.setup.Dials[scenario.Patience] = int64(electionTimeMin)
-	d.start(3)
+	d.start(nodeCount)
 	if d.err != nil {
 		return d.err
 	}
@@ -110,14 +114,14 @@ func (d *driver) measureElectionTime() consensus.Duration {
 		timeout = max(timeout, d.world.Now())
 	}
 	for i := range d.events {
-		if e := &d.events[i]; e.Kind == trace.TimerSet && e.Sub == 0 {
+		if e := &d.events[i]; e.Kind == trace.TimerSet && e.Sub == firstTimerID {
 			timeout = max(timeout, consensus.Duration(trace.Wide(e.C, e.D)))
 		}
 	}
 	return min(timeout+electionTimeStep-1, electionTimeMax) / electionTimeStep * electionTimeStep
 }
 
-// detectFeatures finds out what the engine notes, and how its messages look.
+// detectFeatures finds out which notes the engine reports, and which flags and kinds its messages have.
 // It returns how often the first timer has expired.
 func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 	var firedNode consensus.NodeID // the node whose timer began the current step
@@ -129,7 +133,7 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 			j.notesLog = true
 		case trace.TimerFire:
 			firedNode = e.Node
-			if e.Sub == 0 {
+			if e.Sub == firstTimerID {
 				expiries++
 			}
 		case trace.Deliver:
@@ -192,7 +196,7 @@ func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 	return frame.Examined{Fault: r.faultWithStory()}, nil
 }
 
-// shrinkScript returns the shortest script with the fault of a run that it finds within its budget. The script keeps all
+// shrinkScript searches, within its budget, for the shortest script that has the same fault as a run. The script keeps all
 // of its optionCount options, because the engine would behave differently without one of them.
 func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Script {
 	shrinker := search.NewShrinkerWith(*faulty.asFound(), func(candidate scenario.Script) (*search.Found, int, error) {

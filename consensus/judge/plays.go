@@ -9,7 +9,7 @@ import (
 
 // Elections. These plays also work for an engine that answers no request yet.
 
-// undisturbedCluster leaves the cluster alone. Its leader must stay.
+// undisturbedCluster leaves the cluster alone. The leader must not change all the time.
 func undisturbedCluster(d *driver) {
 	d.start(3)
 	d.wait(2 * electionsMax * d.judge.electionTime)
@@ -35,7 +35,7 @@ func leaderSuccession(d *driver) {
 	}
 }
 
-// splitVote lets all nodes stand for election at the same moment.
+// splitVote lets all nodes start an election at the same moment.
 func splitVote(d *driver) {
 	d.start(d.chooseClusterSize())
 	d.expireTimers(d.allNodes()...)
@@ -66,7 +66,7 @@ func rivalCandidates(d *driver) {
 	d.challengeLeader(n3, []node{n2, n3}, n1, []node{n1, n2})
 }
 
-// challengeLeader lets a node stand for election while an old leader may still lead. Then each of them gets a
+// challengeLeader lets a node start an election while an old leader may still lead. Then each of them gets a
 // write while it is connected to its voters.
 func (d *driver) challengeLeader(candidate node, voters []node, oldLeader node, oldVoters []node) {
 	d.connectOnly(voters...)
@@ -89,7 +89,7 @@ func doubledVote(d *driver) {
 	d.challengeLeader(n3, []node{n3, n4, n5}, n1, []node{n1, n2})
 }
 
-// lateVote lets the vote of N2 arrive when N1 stands for the next term.
+// lateVote lets the vote of N2 arrive when N1 is already a candidate in the next term.
 func lateVote(d *driver) {
 	d.start(3)
 	d.connectOnly(n1, n2)
@@ -129,7 +129,7 @@ func catchUp(d *driver) {
 	d.readAllKeys()
 }
 
-// staleCandidate lets N3 stand for election although it lacks a committed entry.
+// staleCandidate lets N3 start an election although it lacks a committed entry.
 func staleCandidate(d *driver) {
 	d.startWithLeader(3)
 	d.connectOnly(n1, n2)
@@ -137,7 +137,7 @@ func staleCandidate(d *driver) {
 	d.failOver(n3, n2, n3)
 }
 
-// candidateWithLongLog lets N1 stand for election although it lacks a committed entry. Its log is the longest.
+// candidateWithLongLog lets N1 start an election although it lacks a committed entry. Its log is the longest.
 func candidateWithLongLog(d *driver) {
 	d.startWithLeader(3)
 	d.connectOnly(n2, n3)
@@ -150,7 +150,8 @@ func candidateWithLongLog(d *driver) {
 	d.failOver(n1, n1, n3)
 }
 
-// failOver connects a majority without the leader, and lets one of its nodes try first. All writes must still be there.
+// switchToMajority connects only the given nodes, and lets one of them start an election. Then it reads all keys, to check
+// that no write was lost.
 func (d *driver) failOver(first node, majority ...node) {
 	d.connectOnly(majority...)
 	d.campaign(first, quickAttempts)
@@ -228,7 +229,7 @@ func powerCut(d *driver) {
 	d.readAllKeys()
 }
 
-// forgetfulFollower restarts N2 as soon as a write is answered that only N1 and N2 have. Its disk may be slow.
+// forgetfulFollower restarts N2 right after the answer to a write that only N1 and N2 have. The disk of N2 may be slow.
 func forgetfulFollower(d *driver) {
 	d.startWithLeader(3)
 	d.connectOnly(n1, n2)
@@ -306,8 +307,8 @@ func oneWayLinks(d *driver) {
 
 // The figures of the paper.
 
-// figure7 gives N3 followers with all kinds of logs. N5 lacks entries, N2 has extra ones, and N1 both. N3 reaches them
-// when it is elected, or after it has committed more. In the end only the repaired logs are left.
+// figure7 gives N3 followers with all kinds of logs. N5 lacks entries, N2 has extra ones, and N1 both. The network heals
+// right after N3 is elected, or after N3 has committed more. Then N3 and N4 crash, so only the repaired logs are left.
 func figure7(d *driver) {
 	d.startWithLeader(5)
 	d.writeAndWait(n1)
@@ -387,7 +388,7 @@ func figure8(d *driver) {
 			d.waitForSend(n3, n1)
 		}
 	}
-	d.crash(n3) // before it gets more
+	d.crash(n3) // before it gets more entries
 	d.wait(2 * hopTime)
 	matchesFigure := !d.isStopped() && d.logsConflict(n1, n5) && isSameRequest(d.state.Node(n3).At(index), entry)
 	d.crash(n1)
@@ -396,7 +397,7 @@ func figure8(d *driver) {
 	d.compareWithFigure(func() bool { return matchesFigure })
 }
 
-// leaveBehind crashes a node at the beginning of a run, and lets the other nodes commit about that many entries.
+// leaveBehind crashes a node at the beginning of a run, and lets the other nodes commit about entryCount entries.
 func (d *driver) leaveBehind(n node, entries int) {
 	const pendingRequests = 8 // These are still answered after the load has ended.
 	d.crash(n)
@@ -484,7 +485,7 @@ func repeatAfterSnapshot(d *driver) {
 
 // Linearizable answers.
 
-// staleRead asks a deposed leader, or a follower that is cut off, for a write that it has missed.
+// staleRead reads a key from a node that has missed its write: a deposed leader, or a follower that is cut off.
 func staleRead(d *driver) {
 	d.startWithLeader(3)
 	d.writeAndWait(n1)
@@ -500,7 +501,7 @@ func staleRead(d *driver) {
 	d.wait(6 * hopTime)
 }
 
-// readAtNewLeader asks a new leader for a write before that leader has learned that the write is committed.
+// readAtNewLeader reads a key from a new leader before that leader has learned that the key's write is committed.
 func readAtNewLeader(d *driver) {
 	d.startWithLeader(3)
 	d.connectOnly(n1, n2)
@@ -524,7 +525,7 @@ func (d *driver) loseAnswer() (client node) {
 	return client
 }
 
-// awaitRepeated waits until a client that repeats its request gets an answer or gives up.
+// awaitRetries waits until a client that repeats its request gets an answer or gives up.
 func (d *driver) awaitRepeated(client node) {
 	d.waitUntil(scenario.AttemptsMax*d.judge.electionTime, func() bool { return d.isClientIdle(client) })
 }

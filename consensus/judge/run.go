@@ -39,7 +39,7 @@ type fault struct {
 	eventIndex int // the event that shows the fault, or the last event before it
 }
 
-// run is a World, and what its events have shown so far. A script that is replayed shows the same fault.
+// run is a World with the state that the judge derives from its events. A replay of its script has the same fault.
 type run struct {
 	judge         *Judge
 	world         *sim.World
@@ -48,13 +48,13 @@ type run struct {
 	answerChecker *search.AnswerChecker
 	fault         *fault
 
-	// These come from the notes of the engine. If it notes no roles, leaders and terms come from its messages.
+	// These come from the notes of the engine. If it notes no roles, see trackLeaders.
 	leaders           consensus.NodeSet
 	terms             [consensus.NodesMax + 1]consensus.Term
 	nodesWithSnapshot consensus.NodeSet
 
 	answerCount     int
-	healthy         bool               // see isHealthy
+	healthy         bool               // the result of isHealthy at the last disturbance
 	unansweredFor   consensus.Duration // how long clients have asked in vain since the last answer or disturbance
 	attemptCount    int                // requests and retries of clients
 	backlogAttempts int                // attemptCount at the last disturbance
@@ -77,14 +77,15 @@ func (r *run) isOver() bool {
 	return r.fault != nil || r.world.Full() || len(r.events) > eventsBase+eventsPerSecond*int(r.world.Now()/consensus.Second)
 }
 
-// advance runs until done returns true, at most up to a moment. It reports whether done has returned true. done may be nil.
+// advance steps the World up to the time until. It stops early and returns true if done returns true. done may be nil.
 func (r *run) advance(until consensus.Time, done func() bool) bool {
+	const noEventLimit = 0
 	for r.observeEvents(); !r.isOver(); r.observeEvents() {
 		if done != nil && done() {
 			return true
 		}
 		if !r.world.StepUntil(until) {
-			r.world.RunUntil(until, 0)
+			r.world.RunUntil(until, noEventLimit)
 			r.checkLeader(until)
 			break
 		}
@@ -128,7 +129,7 @@ func (r *run) checkAnswers() {
 	}
 }
 
-// trackLeaders updates leaders and terms.
+// trackLeaders updates r.leaders and r.terms. If the engine notes no roles, the sender of a heartbeat counts as a leader.
 func (r *run) trackLeaders(e *trace.Event) {
 	isSendBetweenNodes := e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
 	switch {
@@ -150,8 +151,8 @@ func (r *run) trackLeaders(e *trace.Event) {
 	}
 }
 
-// stallLimit returns how long the cluster may be without progress. It grows with the requests before the last
-// disturbance, because each may be an entry, and a follower that catches up may get one entry with each heartbeat.
+// stallLimit returns how long the cluster may be without progress. The limit grows with the requests before the last
+// disturbance: each may be a log entry, and a follower that catches up may get only one entry per heartbeat.
 func (r *run) stallLimit() consensus.Duration {
 	const heartbeatsPerTimeout = 4
 	return r.judge.electionTime * consensus.Duration(stallTimeouts+r.backlogAttempts/heartbeatsPerTimeout)
@@ -181,7 +182,7 @@ func (r *run) checkProgress(e *trace.Event) {
 	}
 }
 
-// recordDisturbance gives the cluster new time to make progress.
+// recordDisturbance restarts all time limits after a crash, a partition or a similar action.
 func (r *run) recordDisturbance(now consensus.Time) {
 	r.healthy = r.isHealthy()
 	r.backlogAttempts = r.attemptCount
@@ -227,7 +228,7 @@ func (r *run) checkStableLeader(e *trace.Event) {
 	}
 }
 
-// checkLeader looks for a healthy cluster without a leader. It applies only to an engine that answers no request yet.
+// checkMissingLeader looks for a healthy cluster without a leader. It applies only to an engine that answers no request yet.
 func (r *run) checkLeader(now consensus.Time) {
 	if r.leaders.Len() > 0 || !r.healthy {
 		r.lastLeaderAt = now
@@ -237,7 +238,7 @@ func (r *run) checkLeader(now consensus.Time) {
 	}
 }
 
-// isHealthy reports whether a quorum of the nodes runs and is connected, no single link is cut, and network and
+// isHealthy reports whether a quorum of the nodes runs and is connected, no link is cut, and network and
 // disks work as they did at the beginning.
 func (r *run) isHealthy() bool {
 	s := r.state
@@ -274,7 +275,7 @@ func (r *run) scriptUntilFault() scenario.Script {
 	return scenario.Script{Setup: *r.world.Setup(), Actions: actions, Duration: r.fault.time + 1}
 }
 
-// asFound returns the fault for a search.Shrinker, or nil if there is none.
+// faultForShrinker returns the fault for a search.Shrinker, or nil if there is none.
 func (r *run) asFound() *search.Found {
 	if r.fault == nil {
 		return nil

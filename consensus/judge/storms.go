@@ -25,10 +25,11 @@ func (d *driver) randomMajority(n node) []node {
 
 // unreliableNetwork delays, reorders and copies messages, also those of clients. The leader crashes once.
 func unreliableNetwork(d *driver) {
-	d.setup.Clients, d.setup.Dials[scenario.Reorder] = 3, scenario.Million
+	const nodeCount, clientCount = 3, 3
+	d.setup.Clients, d.setup.Dials[scenario.Reorder] = clientCount, scenario.Million // Million is a probability of 100%
 	d.setup.Dials[scenario.Patience] = int64(d.judge.electionTime / 2)
-	d.startWithLeader(3)
-	d.setGlobalDial(scenario.Jitter, int64(2*hopTime)<<d.choose(2))
+	d.startWithLeader(nodeCount)
+	d.setGlobalDial(scenario.Jitter, int64(2*hopTime)<<d.choose(2)) // 2 or 4 times hopTime, depending on the variant
 	d.setGlobalDial(scenario.Copies, scenario.Million/4)
 	for _, n := range d.allNodes() {
 		d.setDial(scenario.Copies, consensus.Client(1), n, scenario.Million/2)
@@ -46,7 +47,7 @@ func targetedDisturbances(d *driver) {
 	const rounds = 25
 	d.startWithRandomSetup()
 	d.campaign(d.randomNode(), quickAttempts)
-	enabledBits := 1 | d.randomBelow(1<<len(disturbances)) // one bit for each of the disturbances that this run uses
+	enabledBits := 1 | d.randomBelow(1<<len(disturbances)) // bit i is set if this run uses disturbances[i]
 	for range rounds {
 		victim := d.waitForVictim(criticalEvents[d.randomBelow(len(criticalEvents))])
 		i := d.randomBelow(len(disturbances))
@@ -58,7 +59,7 @@ func targetedDisturbances(d *driver) {
 	d.setGlobalDial(scenario.Pace, 0)
 }
 
-// startWithRandomSetup starts a cluster under load, with random dials for the network and the disks.
+// startWithRandomSetup starts a cluster under load, with random dials: each is either 0 or a fixed probability.
 func (d *driver) startWithRandomSetup() {
 	d.setup.Clients = 4
 	dials := &d.setup.Dials
@@ -66,7 +67,8 @@ func (d *driver) startWithRandomSetup() {
 	dials[scenario.Reorder] = int64(d.randomBelow(2)) * scenario.Million
 	dials[scenario.TornTail] = int64(d.randomBelow(2)) * scenario.Million
 	dials[scenario.Copies] = int64(d.randomBelow(2)) * scenario.Million / 8
-	d.start([]int{3, 3, 5}[d.randomBelow(3)])
+	nodeCounts := []int{3, 3, 5} // small clusters are twice as likely
+	d.start(nodeCounts[d.randomBelow(len(nodeCounts))])
 	d.setGlobalDial(scenario.Pace, 10_000<<d.randomBelow(3)) // 10, 20 or 40 requests per second
 }
 
@@ -93,13 +95,14 @@ var disturbances = [...]func(d *driver, victim node){
 	func(d *driver, _ node) { // another majority elects a leader
 		n := d.randomNode()
 		d.connectOnly(d.randomMajority(n)...)
-		d.campaign(n, 1+d.randomBelow(2))
+		attempts := 1 + d.randomBelow(2)
+		d.campaign(n, attempts)
 	},
 	func(d *driver, victim node) { d.reboot(victim) },
 	func(d *driver, _ node) { d.heal() },
 	func(d *driver, victim node) { d.cut(victim, d.randomNode()) },
 	func(d *driver, _ node) { d.expireTimers(d.randomNode()) },
-	func(d *driver, victim node) { // some messages of the victim arrive late
+	func(d *driver, victim node) { // about half of the victim's messages are delayed by 1 to 16 times hopTime
 		if d.isStopped() {
 			return
 		}

@@ -21,9 +21,9 @@ const (
 
 // brokenInvariant returns the invariant that the fault breaks, or nil.
 func (r *run) brokenInvariant() *consensus.Invariant {
-	all := r.judge.protocol.Invariants
-	if i := slices.IndexFunc(all, func(i consensus.Invariant) bool { return i.ID == r.fault.id }); i >= 0 {
-		return &all[i]
+	invariants := r.judge.protocol.Invariants
+	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == r.fault.id }); i >= 0 {
+		return &invariants[i]
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (r *run) panicKey() string {
 	return strings.Join(strings.FieldsFunc(line, func(c rune) bool { return c >= '0' && c <= '9' }), "")
 }
 
-// summary returns the fault without its story. All broken invariants without a clue have the same key, because one
+// faultSummary returns the fault without its story. All broken invariants without a clue have the same key, because one
 // mistake can break each of them.
 func (r *run) summary() frame.Fault {
 	found := r.asFound()
@@ -140,7 +140,8 @@ func (r *run) missedWrite() string {
 // by gapLine.
 func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
 	for i, line := range story {
-		if slices.ContainsFunc(story[i:min(i+contextLines, len(story))], func(l frame.StoryLine) bool { return l.Important }) {
+		window := story[i:min(i+contextLines, len(story))]
+		if slices.ContainsFunc(window, func(l frame.StoryLine) bool { return l.Important }) {
 			short = append(short, line)
 		} else if len(short) == 0 || short[len(short)-1].Text != gapLine {
 			short = append(short, frame.StoryLine{At: line.At, Text: gapLine})
@@ -183,7 +184,7 @@ func (r *run) describeFault() (title, sentence, advice string) {
 	return phrase.Format("{1} is broken", invariant.Name), invariant.Violation, r.usualCauseAdvice()
 }
 
-// nextStepAdvice is the advice for an engine that has never answered.
+// unfinishedEngineAdvice is the advice for an engine that has never answered.
 func (r *run) nextStepAdvice() string {
 	commits := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Commit && e.A > 0 })
 	switch {
@@ -215,7 +216,7 @@ func (r *run) usualCauseAdvice() string {
 // narrator turns events into the sentences of a story.
 type narrator struct {
 	*run
-	state             *trace.State      // before the event
+	state             *trace.State      // the state before the event that is being described
 	restoring         consensus.NodeSet // the nodes that have had no input since their start
 	delayedMessageIDs []uint32
 	lastInput         *trace.Event // the last input of any node
@@ -263,7 +264,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 			return phrase.Format("The delayed message from {1} reaches {2}.", peer, name)
 		}
 	case trace.Boot:
-		if e.ID != 0 { // An action has caused it.
+		if isCausedByAction := e.ID != 0; isCausedByAction {
 			return phrase.Format("{1} restarts.", name)
 		}
 	case trace.Pause:
@@ -283,7 +284,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 			return phrase.Format("{1} becomes the leader of term {2}.", name, int(nr.state.Node(e.Node).Term))
 		}
 	case trace.TimerFire:
-		if e.ID != 0 && !nr.judge.notesRole {
+		if isCausedByAction := e.ID != 0; isCausedByAction && !nr.judge.notesRole {
 			return phrase.Format("The election timer of {1} expires.", name)
 		}
 	case trace.Commit:
@@ -328,7 +329,7 @@ func (nr *narrator) messageName(e *trace.Event) string {
 
 // networkSentence describes the action behind a Heal or a Partition, which can have several events.
 func (nr *narrator) networkSentence(e *trace.Event) string {
-	a := &nr.world.Actions()[e.ID-1]
+	a := &nr.world.Actions()[e.ID-1] // e.ID is the number of the action, from 1
 	switch {
 	case a.Kind == scenario.Partition:
 		var groups []string

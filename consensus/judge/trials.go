@@ -12,10 +12,11 @@ type trial struct {
 	plays                 []play
 }
 
-// play drives a run into a situation. Afterwards the driver ends all disturbances, and reads everything that was written.
+// play is one test case: its function drives a run into a difficult situation. Afterwards the driver ends all
+// disturbances, and reads back every value that clients have written.
 type play struct {
 	drive        func(*driver)
-	variantCount int // one for each combination of its parameters, or for each random run
+	variantCount int // a variant is one combination of the play's parameters, or one random run
 }
 
 // trials are in the order in which people build an engine.
@@ -112,7 +113,7 @@ func (t *trial) runsPerRound() (n int) {
 	return n
 }
 
-// playRun does one run of a trial. The runs go through all variants of all plays, again and again with other seeds.
+// performRun does one run of a trial. A round has one run for each variant of each play. Each run has its own seed.
 // In the first round all messages take the same time, which makes runs easy to read and to shorten.
 func (j *Judge) playRun(t *trial, runNumber int) *driver {
 	variant, plays := runNumber%t.runsPerRound(), t.plays

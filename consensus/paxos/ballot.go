@@ -30,7 +30,7 @@ func Ballot(round uint32, proposer consensus.NodeID) consensus.Term {
 func Round(b consensus.Term) uint32 { return uint32(b) / ballotsPerRound }
 
 // ProposerOf returns the proposer of a ballot. It is None for ballot 0, and for a ballot that was
-// chosen while the rule of unique ballots was off.
+// created while the rule of unique ballots was off.
 func ProposerOf(b consensus.Term) consensus.NodeID {
 	return consensus.NodeID(uint32(b) % ballotsPerRound)
 }

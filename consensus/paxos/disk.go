@@ -18,8 +18,7 @@ type Disk struct {
 	Promised consensus.Term
 	// Acceptors, Phase1 and Phase2 are the acceptors and the sizes of the quorums with
 	// which the node first ran. They never change: quorums of other sizes may not overlap
-	// the earlier ones. If they are empty and 0, the next start takes them from the
-	// options.
+	// the earlier ones. If they are not set, the next start takes them from the options.
 	Acceptors      consensus.NodeSet
 	Phase1, Phase2 int
 	// Slots[i] is slot i+1.
@@ -62,6 +61,9 @@ const (
 	quorumsPayloadBytes = 18
 )
 
+// allSlots is the slot number in a promise that covers all slots.
+const allSlots consensus.Index = 0
+
 // appendBallotRecord adds a record of a slot and a ballot.
 func appendBallotRecord(b []byte, kind byte, slot consensus.Index, ballot consensus.Term) []byte {
 	return diskMark.AppendPair(b, kind, uint32(slot), uint32(ballot))
@@ -83,7 +85,7 @@ func (d Disk) Encode() []byte {
 		b = appendQuorums(b, quorums{d.Acceptors, d.Phase1, d.Phase2})
 	}
 	if d.Promised > 0 {
-		b = appendBallotRecord(b, recordPromise, 0, d.Promised)
+		b = appendBallotRecord(b, recordPromise, allSlots, d.Promised)
 	}
 	for i := range d.Slots {
 		s, slot := &d.Slots[i], consensus.Index(i+1)
@@ -159,7 +161,7 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem strin
 	if Round(ballot) == 0 || ballot >= BallotMax {
 		return "has an invalid ballot"
 	}
-	if kind == recordPromise && slot == 0 && len(payload) == record.PairSize { // a promise for all slots
+	if kind == recordPromise && slot == allSlots && len(payload) == record.PairSize {
 		d.Promised = ballot
 		return ""
 	}

@@ -11,6 +11,9 @@
 // Figures of the second paper are numbered as ACM printed it. The report of 2011 with the same
 // name has other numbers and another acceptor.
 //
+// As in the papers, "decided" means the same as "chosen", and a decision is a chosen value. A slot is open until the node
+// knows its decision. A vote is a proposal that an acceptor has accepted.
+//
 // Each rule of the papers is one small function and one row in the table of rules. The comment of the function states
 // the rule after a colon. The row says what the rule demands, which invariant needs it, and what happens without it.
 // Some rules can be switched off: the code then makes the mistake of an implementation that lacks the rule.

@@ -2,7 +2,7 @@ package paxos
 
 import "parley/consensus"
 
-// oppositeReply implements Algorithm.InvertReply. A promise or an acceptance becomes a nack with a ballot of the
+// invertReply implements Algorithm.InvertReply. A promise or an acceptance becomes a nack with a ballot of the
 // next round. A nack becomes an acceptance, or a promise that reports no accepted proposal.
 func oppositeReply(m consensus.Message) (consensus.Message, bool) {
 	body, ok := decode(m.Kind, m.Data)
@@ -23,7 +23,7 @@ func oppositeReply(m consensus.Message) (consensus.Message, bool) {
 // positiveReplyFor turns a nack into a promise or an acceptance of the refused ballot.
 func positiveReplyFor(m consensus.Message, body *messageBody) consensus.Message {
 	if body.phase == phaseOne {
-		m.Kind, m.Data = KindPromise, appendPromise(nil, body.slot, 0)
+		m.Kind, m.Data = KindPromise, appendPromise(nil, body.slot, noCommit)
 	} else {
 		m.Kind, m.Data = KindAccepted, appendAccepted(nil, body.slot)
 	}
@@ -44,7 +44,7 @@ func nackFor(m consensus.Message, slot consensus.Index, phase byte) (consensus.M
 	return m, true
 }
 
-// oppositeFlags swaps FlagYes and FlagNo, and clears FlagPayload.
+// invertFlags swaps FlagYes and FlagNo, and clears FlagPayload.
 func oppositeFlags(flags consensus.MessageFlags) consensus.MessageFlags {
 	return (flags &^ consensus.FlagPayload) ^ (consensus.FlagYes | consensus.FlagNo)
 }
@@ -97,7 +97,7 @@ func applyLie(lie consensus.Lie, m consensus.Message) []consensus.Message {
 	case lie == consensus.Bluff && m.Kind == KindPromise && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)
 	case lie == consensus.Forget && m.Kind == KindPromise && body.voteCount > 0:
-		m.Data = appendPromise(nil, body.slot, 0)
+		m.Data = appendPromise(nil, body.slot, noCommit)
 		m.Flags &^= consensus.FlagPayload
 	default:
 		return nil

@@ -44,7 +44,7 @@ func (s *slotLog) set(i consensus.Index, e consensus.Entry) {
 	s.lastSlot = max(s.lastSlot, i)
 }
 
-// share returns an independent copy.
+// clone returns an independent copy. It shares all chunks with s until one of the two writes.
 func (s *slotLog) share() slotLog {
 	clear(s.ownsChunk)
 	return slotLog{

@@ -98,7 +98,7 @@ func appendVote(b []byte, v vote) []byte {
 	return appendEntryValue(b, v.entry)
 }
 
-// payloadFlag is the flag of a message that carries a client's command.
+// payloadFlag returns FlagPayload if e is a command, and 0 if it is a no-op.
 func payloadFlag(e consensus.Entry) consensus.MessageFlags {
 	if isNoop(e) {
 		return 0
@@ -112,6 +112,9 @@ func boolToByte(yes bool) byte {
 	}
 	return 0
 }
+
+// noCommit is the commit index in a message that does not report one.
+const noCommit consensus.Index = 0
 
 // The following functions encode bodies. appendPromise and appendLearn write a vote count of 0: append the votes
 // afterwards, and call setVoteCount.

@@ -11,10 +11,10 @@ import (
 // replica in the second paper). It can become the leader, the distinguished proposer, whose
 // phase 1 covers all slots.
 type multi struct {
-	replica // replica.term is the acceptor's promise for all slots
+	replica // replica.promisedBallot is the acceptor's promise for all slots
 	opt     multiOptions
 
-	highestSeen     consensus.Term   // highest ballot that the node has seen
+	highestSeen     consensus.Term   // the highest one that the node has seen
 	leaderBallot    consensus.Term   // highest ballot of a leader that has sent a message
 	leader          consensus.NodeID // the leader that the node follows, or None
 	awaitsDecisions bool             // an ask message has no reply yet
@@ -30,7 +30,7 @@ type multi struct {
 	nextSlot          consensus.Index   // where the next value is proposed
 	openSlots         []openSlot        // proposed but not yet chosen, ascending by slot
 	matchSlots        []consensus.Index // for each of peers, the highest slot that it has accepted from this leader
-	stalledHeartbeats int               // the number of heartbeats for which catchUp has made no progress
+	stalledHeartbeats int               // the number of heartbeat intervals in which catchUp has made no progress
 
 	// diskGapMax is the largest number of empty slots in a row on a valid disk. It is SlotMax, because a new leader that is
 	// far behind leaves such a gap. MultiPaxosEpoch1 has a lower limit.
@@ -100,7 +100,7 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 	m.lessor.Update(m.machine, m.role == Leader, m.ballot, in.Now, deadlineDelay, out)
 }
 
-// start starts the node with the state on its disk. It does not lead.
+// start starts the node as an acceptor, with the state on its disk.
 func (m *multi) start(disk []byte, out *consensus.Effects) {
 	d, validBytes, err := readDisk(disk, m.diskGapMax)
 	m.term = d.Promised
@@ -198,7 +198,7 @@ func (m *multi) Clone() consensus.Engine {
 func (m *multi) setPromisedBallot(b consensus.Term, out *consensus.Effects) {
 	m.term = b
 	m.highestSeen = max(m.highestSeen, b)
-	out.Write = appendBallotRecord(out.Write, recordPromise, 0, b)
+	out.Write = appendBallotRecord(out.Write, recordPromise, allSlots, b)
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: b})
 }
 

@@ -8,7 +8,7 @@ import (
 
 // followLeader: a message from a leader shows that it is alive. Multi-Paxos needs no other
 // failure detector: a wrong suspicion costs time, never safety (Paxos Made Moderately
-// Complex, section 3). It reports whether the node follows that leader.
+// Complex, section 3). The result reports whether the node follows that leader.
 func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) bool {
 	if msg.Term < m.leaderBallot {
 		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term)
@@ -30,7 +30,7 @@ func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) boo
 // handleHeartbeat handles a leader's heartbeat, which carries the leader's commit index.
 func (m *multi) handleHeartbeat(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	if msg.Term < m.term {
-		out.Fire(ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, 0, uint32(m.term))
+		out.Fire(ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, unusedNumber, uint32(m.term))
 		m.sendNack(msg, m.firstUnchosen(), m.term, phaseTwo, out)
 		return
 	}
@@ -100,7 +100,7 @@ func (m *multi) handleAnnouncement(msg *consensus.Message, commit consensus.Inde
 	}
 }
 
-// handleDecisions handles a reply with chosen values. If the reply was useful and its sender has more, it asks again.
+// handleDecisions handles a reply with chosen values. If some were new and the sender has more, the node asks again.
 func (m *multi) handleDecisions(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	learned := m.learnDecisions(msg.From, body, out)
 	m.executeChosen(out)

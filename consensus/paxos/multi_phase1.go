@@ -55,8 +55,8 @@ func (m *multi) resendPrepare(out *consensus.Effects) {
 
 // handlePrepare handles a prepare request, phase 1b: an acceptor promises to ignore lower ballots
 // in all slots, and reports the proposals that it has accepted. It rejects the request if
-// it has promised a higher ballot. It need not report all chosen values: the last chosen
-// slot is enough to keep the proposer from proposing there (Paxos Made Moderately Complex,
+// it has promised a higher ballot. It need not report all chosen values: its commit
+// index is enough to keep the proposer from proposing in those slots (Paxos Made Moderately Complex,
 // section 4.2).
 func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestSeen = max(m.highestSeen, msg.Term)
@@ -145,7 +145,8 @@ func (m *multi) collectVotes(from consensus.NodeID, body *messageBody, out *cons
 	}
 }
 
-// considerVote handles a proposal that an acceptor has reported. It counts the acceptors of the highest one.
+// considerVote handles a proposal that an acceptor has reported. It keeps the slot's proposal with the highest
+// ballot, and the acceptors of its value.
 func (m *multi) considerVote(from consensus.NodeID, slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	best := m.ensureRecoveredVote(slot)
 	replaces := e.Term > best.entry.Term || m.disabledRules.Has(ruleAdoptHighest)
@@ -170,7 +171,7 @@ func (m *multi) ensureRecoveredVote(slot consensus.Index) *recoveredVote {
 	return &m.recoveredVotes[i]
 }
 
-// endPhase1: the proposer becomes the leader once a quorum has promised. If the rule is
+// tryEndPhase1: the proposer becomes the leader once a quorum has promised. If the rule is
 // off, one promise is enough.
 func (m *multi) endPhase1(out *consensus.Effects) {
 	promiseCount := m.quorums.countAcceptors(m.promisedBy)
@@ -243,7 +244,7 @@ func (m *multi) catchUp(out *consensus.Effects) {
 	m.askForChosen(peer, m.inheritedCommit, out)
 }
 
-// stalledHeartbeatsMax is how long catchUp may make no progress before the leader runs phase 1 again.
+// stalledHeartbeatsMax is for how many heartbeats catchUp may make no progress before the leader runs phase 1 again.
 const stalledHeartbeatsMax = 20
 
 // handleNack handles the reply that an acceptor has promised a higher ballot.
@@ -265,7 +266,7 @@ func (m *multi) preempt(higherBallot consensus.Term, proposer consensus.NodeID, 
 	if m.role == Leader {
 		outcome = preemptedAsLeader
 	}
-	out.Fire(rulePreempted, outcome, proposer, higherBallot, 0, uint32(m.ballot))
+	out.Fire(rulePreempted, outcome, proposer, higherBallot, unusedNumber, uint32(m.ballot))
 	m.stepDown(out)
 	if m.disabledRules.Has(ruleStableLeader) {
 		out.SetTimer(ElectionTimer, waitWithoutBackOff)

@@ -12,6 +12,7 @@ func (m *multi) fillWindow(out *consensus.Effects) (proposed int) {
 	if m.role != Leader {
 		return 0
 	}
+	// The window begins after the commit index, which can advance inside the loop.
 	for m.nextSlot <= min(max(m.commit, m.inheritedCommit)+consensus.Index(m.opt.windowSlots), SlotMax) {
 		slot := m.nextSlot
 		m.dropRecoveredBefore(slot)
@@ -63,7 +64,7 @@ func (m *multi) pickValue(
 	if command, found := m.assignRequest(slot, out); found {
 		return earlierAcks, command, true
 	}
-	return earlierAcks, noop, len(m.recoveredVotes) > 0
+	return earlierAcks, noop, len(m.recoveredVotes) > 0 // a no-op replaces a recovered value that was not adopted
 }
 
 // assignRequest gives the slot to the oldest request that has none, and returns that request as a value.
@@ -78,7 +79,7 @@ func (m *multi) assignRequest(slot consensus.Index, out *consensus.Effects) (val
 	return noop, false
 }
 
-// acceptSlot is phase 2a for one slot: the leader accepts the value itself and asks all
+// startPhase2 is phase 2a for one slot: the leader accepts the value itself and asks all
 // others to accept it. The message also carries the leader's commit index.
 func (m *multi) acceptSlot(slot consensus.Index, v consensus.Entry, earlierAcks consensus.NodeSet, out *consensus.Effects) {
 	v.Term = m.ballot
@@ -190,7 +191,7 @@ func (m *multi) findOpenSlot(slot consensus.Index) int {
 	return slices.IndexFunc(m.openSlots, func(open openSlot) bool { return open.slot == slot })
 }
 
-// endPhase2: the value of openSlots[i] is chosen once a quorum has accepted it with the leader's ballot. The leader's
+// tryEndPhase2: the value of openSlots[i] is chosen once a quorum has accepted it with the leader's ballot. The leader's
 // next message announces that to the others. If the rule is off, the leader's own acceptance is enough. The result
 // reports whether the value is chosen.
 func (m *multi) endPhase2(i int, out *consensus.Effects) bool {

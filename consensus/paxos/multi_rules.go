@@ -56,6 +56,7 @@ const ( // of ruleCatchUp
 )
 
 // multiRules has the shared rules, with additional sentences for Multi-Paxos, followed by its own rules.
+// Multi-Paxos needs ruleFillGaps for liveness.
 var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} for all slots from {a} on. It needs {b} promises."},
 	rulePromise: {

@@ -22,8 +22,7 @@ type replica struct {
 	quorumsSaved      bool    // initialQuorums are on disk or in a pending write
 
 	role uint8
-	// term is the ballot of the latest promise.
-	term consensus.Term
+	term consensus.Term // of the latest promise; the trace shows it as the node's term
 
 	// The slots, as far as the node knows.
 	// Invariant, while all rules are on: applied <= commit <= log.lastSlot.
@@ -88,7 +87,7 @@ func (r *replica) decodeAndValidate(m *consensus.Message) (messageBody, bool) {
 
 // Quorums.
 
-// setQuorums chooses the quorums. A node keeps those with which it first ran: other sizes
+// setQuorums sets the quorums in use. A node keeps those with which it first ran: other sizes
 // could miss a chosen value. It replaces sizes whose quorums may not overlap with majorities
 // (Flexible Paxos, section 3). If the rule is off, it uses the options as they are.
 func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
@@ -117,7 +116,7 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 	}
 }
 
-// noteQuorums fires the rule that quorums overlap. The outcome decides what {c} and {d} mean in its sentence.
+// fireOverlapRule fires ruleQuorumsOverlap. The meaning of {c} and {d} in its sentence depends on the outcome.
 func (r *replica) noteQuorums(outcome uint8, wanted quorums, out *consensus.Effects) {
 	c, d := uint32(wanted.acceptors.Len()), uint32(r.quorums.phase1)
 	if outcome == meetFixed {
@@ -301,14 +300,16 @@ func (r *replica) sendNack(
 // onlyOutcome is the outcome of a rule that has only one sentence.
 const onlyOutcome uint8 = 0
 
+// unusedNumber fills the position of a placeholder that the sentence of a rule does not have.
+const unusedNumber = 0
+
 // fire records in the trace that a rule was applied. The outcome selects one of its sentences, and the numbers fill
 // the placeholders {a}, {b} and so on. A rule that is about a ballot other than the node's own calls out.Fire itself.
 func (r *replica) fire(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, r.term, numbers...)
 }
 
-// noteEntry notes the value of a slot. accepted is true if the node has just accepted the value, and false if it has
-// learned the value or read it from its disk.
+// noteEntry notes the value of a slot. justAccepted is false if the node has learned the value or read it from its disk.
 func (r *replica) noteEntry(slot consensus.Index, accepted bool, out *consensus.Effects) {
 	note := r.log.entryAt(slot).Note(consensus.NoteEntry, slot)
 	note.Sub = boolToByte(!accepted)

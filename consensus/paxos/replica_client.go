@@ -13,7 +13,7 @@ type pendingRequest struct {
 	// slot is where the command was proposed last, or 0 if it has no slot yet.
 	slot         consensus.Index
 	hasFixedSlot bool  // the client asked for exactly this slot (Synod)
-	lostSlots    uint8 // number of slots that other values have won (Synod)
+	lostSlots    uint8 // how often another value was chosen in the command's slot (Synod)
 	command      []byte
 }
 
@@ -88,8 +88,7 @@ func (r *replica) refuseIfBusy(request *consensus.Request, pendingMax int, out *
 	return true
 }
 
-// dropOlderRequests drops older requests of the client. Commands that were proposed may still be
-// chosen.
+// dropOlderRequests drops the client's older pending requests. Those that were proposed may still be chosen.
 func (r *replica) dropOlderRequests(request *consensus.Request) {
 	r.waitingRequests = slices.DeleteFunc(r.waitingRequests, func(pending pendingRequest) bool {
 		return pending.client == request.Client && pending.seq < request.Seq

@@ -31,7 +31,8 @@ func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.
 	return true
 }
 
-// storeChosenValue writes a chosen value to the log and the disk. If they hold it already, the ballot is enough.
+// storeChosenValue writes a chosen value to the log and the disk. If both hold the value already, it only queues
+// a short record that marks the value as chosen.
 func (r *replica) storeChosenValue(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	if stored := r.log.entryAt(slot); stored.Term > 0 && sameValue(stored, e) {
 		r.unsavedRecords = appendBallotRecord(r.unsavedRecords, recordChosenBallot, slot, stored.Term)
@@ -52,7 +53,7 @@ func (r *replica) executeChosen(out *consensus.Effects) {
 
 // Executing.
 
-// execute: a learner executes the chosen commands in the order of their slots, up to the
+// executeInOrder: a learner executes the chosen commands in the order of their slots, up to the
 // first open one (Paxos Made Simple, section 3; Paxos Made Moderately Complex, section 2.1,
 // R2 and R3).
 func (r *replica) execute(out *consensus.Effects) {
@@ -78,7 +79,7 @@ func (r *replica) execute(out *consensus.Effects) {
 	}
 }
 
-// executeOutOfOrder executes the chosen slots that follow an open one. It runs only if the rule of order is off.
+// executeOutOfOrder executes the chosen slots that follow an open one. It runs only if ruleInOrder is off.
 func (r *replica) executeOutOfOrder(out *consensus.Effects) {
 	for _, slot := range r.chosenAhead {
 		if !r.appliedAhead.has(slot) {
@@ -89,7 +90,7 @@ func (r *replica) executeOutOfOrder(out *consensus.Effects) {
 	}
 }
 
-// perform executes the command of one slot and answers its client.
+// executeSlot executes the command of one slot and answers its client.
 func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
 	e := r.log.entryAt(slot)
 	if isNoop(e) || r.allowsSlotRequests && isSlotCommand(e.Command) {
@@ -101,7 +102,7 @@ func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
 	r.answerExecutedRequest(e.Client, e.Seq, slot, result, out)
 }
 
-// performOnce: a command can be chosen in two slots if its client sent it twice. It is
+// executeOnce: a command can be chosen in two slots if its client sent it twice. It is
 // executed only once (Paxos Made Moderately Complex, section 2.1: a replica performs a
 // command for the first slot and skips it in others).
 func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
@@ -139,9 +140,10 @@ func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *cons
 	if n := len(r.chosenAhead); n > 0 {
 		lastChosen = r.chosenAhead[n-1]
 	}
-	for slot := body.slot; slot <= lastChosen && count < learnValuesMax && size < learnBytesMax; slot++ {
+	for slot := body.slot; slot <= lastChosen; slot++ {
 		offset := slot - body.slot
-		if offset >= AheadMax {
+		isFull := count >= learnValuesMax || size >= learnBytesMax
+		if isFull || offset >= AheadMax {
 			break
 		}
 		peerKnows := offset < chosenMaskBits && body.chosenMask>>offset&1 == 1

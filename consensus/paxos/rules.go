@@ -43,7 +43,8 @@ const (
 	lastSharedRule = ruleMalformed
 )
 
-// The outcomes of the shared rules, as positions in Rule.Sentences.
+// The outcomes of the shared rules, as positions in Rule.Sentences. An outcome whose name ends in Off occurs only while
+// its rule is switched off.
 const ( // of ruleRestart
 	restartEmpty uint8 = iota
 	restartWhole
@@ -54,7 +55,7 @@ const ( // of rulePersist
 	persistDone uint8 = iota
 	persistOff
 )
-const ( // of ruleQuorumsMeet
+const ( // of ruleQuorumsOverlap
 	meetRefused uint8 = iota
 	meetFixed
 	meetOff
@@ -106,7 +107,6 @@ const ( // of ruleNack
 	nackReceived
 	nackOff
 )
-const learnNew uint8 = 0
 const ( // of ruleAsk
 	askSent uint8 = iota
 	askAnswered
@@ -116,16 +116,13 @@ const ( // of ruleInOrder
 	orderMany
 	orderOff
 )
-const ( // of ruleOnce
+const ( // of ruleExecuteOnce
 	onceSkipped uint8 = iota
 	onceRemembered
 	onceWaits
 	onceLate
 	onceOff
 )
-const answerExecuted uint8 = 0
-const requestTaken uint8 = 0
-const redirectTo uint8 = 0
 const ( // of ruleFillGaps
 	fillNoop uint8 = iota
 	fillOff
@@ -133,6 +130,12 @@ const ( // of ruleFillGaps
 const ( // of ruleRetransmit
 	retransmitPrepare uint8 = iota
 	retransmitAccept
+)
+const (
+	learnNew       uint8 = 0 // of ruleLearn
+	answerExecuted uint8 = 0 // of ruleAnswer
+	requestTaken   uint8 = 0 // of ruleRequest
+	redirectTo     uint8 = 0 // of ruleRedirect
 )
 
 // The papers that Rule.Source cites. Each rule appends its section.
@@ -153,7 +156,7 @@ const (
 )
 
 // ruleTable returns the rules of an algorithm: first the shared rules, then its own. It puts the algorithm's name in
-// front of each ID, and adds moreSentences to the shared rules. neededForProgress is a shared rule without which
+// front of each ID, and adds moreSentences to the shared rules. livenessRule is a shared rule without which
 // this algorithm can get stuck.
 func ruleTable(
 	name string, neededForProgress consensus.RuleNumber, moreSentences map[consensus.RuleNumber][]string, ownRules ...consensus.Rule,

@@ -14,7 +14,7 @@ type synod struct {
 	opt synodOptions
 
 	// The state of the acceptor and the learner in undecided slots: openSlots[i] belongs to slot
-	// base+1+i. All slots up to base are decided.
+	// baseSlot+1+i. All slots up to baseSlot are decided.
 	base      consensus.Index
 	openSlots []instance
 
@@ -27,10 +27,10 @@ type synod struct {
 
 // instance is the state of a slot that the node does not know to be decided.
 type instance struct {
-	// promised is the acceptor's highest promise. Invariant, while all rules are on:
-	// promised >= ballot of the accepted proposal.
+	// promisedBallot is the acceptor's highest promise. Invariant, while all rules are on:
+	// promisedBallot >= ballot of the accepted proposal.
 	promised consensus.Term
-	// highestSeen is the highest ballot that the node has seen in this slot.
+	// highestBallot is the highest one that the node has seen in this slot.
 	highestSeen consensus.Term
 	// acceptedBy is the set of acceptors that accepted value with its ballot, as far as this
 	// learner knows.
@@ -41,8 +41,8 @@ type instance struct {
 	mayBeDecided bool  // another node knows of this slot or of a later one
 }
 
-// The roles of a Synod node, as positions in Protocol.Roles. They say what the node is
-// doing now; the options say what it may do.
+// The roles of a Synod node, as positions in Protocol.Roles. A role is what the node is
+// doing now. The options define what it may do.
 const (
 	SynodIdle uint8 = iota
 	SynodPreparing
@@ -66,7 +66,7 @@ func newSynod(c consensus.Config) consensus.Engine {
 	return s
 }
 
-// Step takes one input and adds what follows from it to out.
+// Step handles one input and adds its effects to out.
 func (s *synod) Step(in *consensus.Input, out *consensus.Effects) {
 	switch in.Kind {
 	case consensus.InputStart:
@@ -189,7 +189,8 @@ func (s *synod) isProposer() bool { return s.opt.proposers.Has(s.id) }
 // isAcceptor reports whether the node is one of the acceptors.
 func (s *synod) isAcceptor() bool { return s.quorums.acceptors.Has(s.id) }
 
-// instance returns the state of a slot, which must be 1 to AheadMax slots beyond the commit index.
+// ensureInstance returns the state of a slot, and creates it if necessary. The slot must be 1 to AheadMax slots beyond
+// the commit index.
 func (s *synod) instance(slot consensus.Index) *instance {
 	for len(s.openSlots) < int(slot-s.base) {
 		s.openSlots = append(s.openSlots, instance{})
@@ -197,7 +198,7 @@ func (s *synod) instance(slot consensus.Index) *instance {
 	return &s.openSlots[slot-s.base-1]
 }
 
-// isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires ruleAhead.
+// isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires ruleTooFarAhead.
 func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *consensus.Effects) bool {
 	if slot <= s.commit+AheadMax {
 		return true
@@ -206,7 +207,7 @@ func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *cons
 	return false
 }
 
-// setTerm makes a ballot the node's latest promise.
+// setPromisedBallot makes a ballot the node's latest promise.
 func (s *synod) setTerm(ballot consensus.Term, slot consensus.Index, out *consensus.Effects) {
 	s.term = ballot
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: ballot, A: uint32(slot)})

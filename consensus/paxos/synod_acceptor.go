@@ -36,7 +36,7 @@ func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *cons
 func (s *synod) sendPromise(m *consensus.Message, slot consensus.Index, accepted consensus.Entry, out *consensus.Effects) {
 	reply := consensus.Message{From: s.id, To: m.From, Kind: KindPromise, Term: m.Term}
 	reply.Flags = consensus.FlagReply | consensus.FlagYes
-	b := appendPromise(out.Buffer(), slot, 0)
+	b := appendPromise(out.Buffer(), slot, noCommit)
 	voteCount := 0
 	if accepted.Term > 0 {
 		b = appendVote(b, vote{slot: slot, entry: accepted})
@@ -107,7 +107,7 @@ func (s *synod) raisePromise(slot consensus.Index, m *consensus.Message, promise
 }
 
 // notifyLearners sends all learners the proposal that this acceptor has accepted (section 2.3).
-// It skips one node, which has the proposal already.
+// It skips skippedNode, which has the proposal already, or no node if that is None.
 func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, skippedNode consensus.NodeID, out *consensus.Effects) {
 	to := s.opt.learners
 	to.Remove(skippedNode)
@@ -118,7 +118,7 @@ func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, skippedN
 	}
 }
 
-// giveWay: if the node is also a proposer in this slot, it abandons a ballot that is lower than the given one.
+// preemptOwnProposal: if the node is also a proposer in this slot, it abandons a ballot that is lower than the given one.
 func (s *synod) giveWay(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
 	if p := s.proposerStateAt(slot); p != nil && p.phase != phaseBackOff && ballot > p.ballot {
 		s.preempt(p, ballot, out)
@@ -139,7 +139,7 @@ func (s *synod) observeValue(slot consensus.Index, ballot consensus.Term) {
 	s.instance(slot).emptyProbes = 0
 }
 
-// answerDecided: the reply to any request about a decided slot is the decision, because no
+// replyIfDecided: the reply to any request about a decided slot is the decision, because no
 // other value can be chosen there (section 2.3). The result reports whether the slot is decided.
 func (s *synod) answerDecided(peer consensus.NodeID, slot consensus.Index, out *consensus.Effects) bool {
 	if !s.isChosen(slot) {

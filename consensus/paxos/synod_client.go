@@ -23,7 +23,7 @@ import (
 //
 // Do not change the texts of answers: they are a part of the digest of a run.
 
-// slotWord starts a command that asks for a slot.
+// slotCommandName is the first word of a command that asks for a slot.
 const slotWord = "propose"
 
 // isSlotCommand reports whether a command asks for a slot.
@@ -62,7 +62,7 @@ func (s *synod) handleRequest(request *consensus.Request, out *consensus.Effects
 	}
 }
 
-// requestExecution handles a request for a command of the state machine, which may be chosen in any slot.
+// handleMachineRequest handles a request for a command of the state machine, which may be chosen in any slot.
 func (s *synod) requestExecution(request *consensus.Request, out *consensus.Effects) {
 	if s.handleDuplicate(request, out) || s.refuseIfBusy(request, s.opt.pendingMax, out) {
 		return
@@ -97,7 +97,7 @@ func (s *synod) redirectTarget() consensus.NodeID {
 	return consensus.None
 }
 
-// requestSlot handles a request for one slot. If the slot is decided, the answer is the
+// handleSlotRequest handles a request for one slot. If the slot is decided, the answer is the
 // decision.
 func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) {
 	slot, _, problem := parseSlotCommand(request.Command)
@@ -134,8 +134,8 @@ func (s *synod) isWaiting(request *consensus.Request) bool {
 	})
 }
 
-// proposeWaiting proposes the waiting commands, each in the first undecided slot in which this node
-// proposes nothing else.
+// proposePendingRequests proposes each pending command that has no slot yet, in the first undecided slot in
+// which this node proposes nothing else.
 func (s *synod) proposeWaiting(out *consensus.Effects) {
 	for i := 0; i < len(s.waitingRequests); i++ {
 		if s.waitingRequests[i].slot != 0 {
@@ -153,20 +153,20 @@ func (s *synod) proposeWaiting(out *consensus.Effects) {
 		}
 		s.fire(out, ruleRequest, outcome, w.client, uint32(slot), w.seq, uint32(w.lostSlots))
 		if s.proposeRequest(i, slot, out) {
-			i = -1 // start again: the slot is decided, so waitingRequests has changed
+			i = -1 // start again: the slot is decided, so pendingRequests has changed
 		}
 	}
 }
 
-// lossesBeforeSkip is how many slots a command may lose before the node skips some. Otherwise a
-// slow node could lose every slot to a faster one.
+// A command loses a slot if another value is chosen there. After more than lossesBeforeSkip losses, the node skips some
+// free slots. Otherwise a slow node could lose every slot to a faster one.
 const lossesBeforeSkip = 3
 
 // lossesMax limits the count of the slots that a command has lost.
 const lossesMax = 100
 
-// freeSlot returns the first slot in which a command may be proposed, if the window is not
-// full. For a command that has lost often, it is a later one.
+// findFreeSlot returns the first slot in which a command may be proposed. It returns false if there is none, or if the
+// window is full. It skips one slot for each loss beyond lossesBeforeSkip.
 func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
 	first := s.firstUnchosen()
 	if losses > lossesBeforeSkip {
@@ -187,7 +187,7 @@ func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
 	return 0, false
 }
 
-// proposeRequest proposes the command of waitingRequests[i] in a slot, and reports whether this decided the
+// proposeRequest proposes the command of pendingRequests[i] in a slot, and reports whether this decided the
 // slot at once. If the node already proposes another value there, the command waits for the
 // outcome.
 func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effects) (decided bool) {
@@ -203,8 +203,8 @@ func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effec
 	return s.isChosen(slot)
 }
 
-// updateWaiting handles the decision of a slot. A request for this slot gets the decision. A command that lost the slot
-// waits for another one. A command that won it waits to be executed.
+// updateRequestsForSlot handles the decision of a slot. A request for this slot gets the decision. A command that lost
+// the slot waits for another one. A command that won it waits to be executed, or is answered if the node is no learner.
 func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
 	for i := 0; i < len(s.waitingRequests); {
 		w := &s.waitingRequests[i]
@@ -216,7 +216,7 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 			s.dropWaiting(i)
 			continue
 		case w.client != v.Client || w.seq != v.Seq:
-			w.slot = 0 // proposeWaiting will choose another one
+			w.slot = 0 // proposePendingRequests will choose another one
 			w.lostSlots = min(w.lostSlots+1, lossesMax)
 		case !s.isLearner:
 			s.fire(out, ruleAnswer, answerChosen, w.client, uint32(slot), w.seq)
@@ -228,13 +228,13 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 	}
 }
 
-// replyDecided answers with the value that is chosen in a slot.
+// answerWithDecision answers with the value that is chosen in a slot.
 func (s *synod) replyDecided(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
 	answer := "slot " + strconv.Itoa(int(slot)) + ": " + valueText(s.log.entryAt(slot))
 	s.reply(client, seq, consensus.StatusDone, s.id, []byte(answer), out)
 }
 
-// valueText returns a value as people read it.
+// valueText returns the text of a value in an answer. For "propose SLOT VALUE", that is VALUE.
 func valueText(e consensus.Entry) string {
 	if isNoop(e) {
 		return "no-op"

@@ -7,8 +7,8 @@ import (
 )
 
 // countForLearner: if acceptors send the learners what they accept, a learner detects by
-// itself that a quorum has accepted the same proposal (section 2.3). If the rule of one
-// ballot is off, it counts acceptors of all ballots.
+// itself that a quorum has accepted the same proposal (section 2.3). If ruleOneBallot
+// is off, it counts acceptors of all ballots.
 func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID, v consensus.Entry, out *consensus.Effects) {
 	inst := s.instance(slot)
 	countsAllBallots := s.disabledRules.Has(ruleOneBallot)
@@ -40,7 +40,7 @@ func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID,
 }
 
 // handleLearn handles decisions from another node. If this node was proposing in such a slot, it
-// stops. It also announces the decision, unless the message is an announcement to all.
+// stops. It then also announces the decision if the message is a reply, which the other nodes have not received.
 func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	learned := 0
 	for range body.voteCount {
@@ -184,8 +184,8 @@ func (s *synod) probeSlot(slot consensus.Index, fillsGap, mayHaveValue bool, out
 	}
 }
 
-// blockingSlot returns the last open slot before a chosen command that a client waits for, or 0.
-// The command can be executed only after that slot is decided.
+// lastBlockingSlot returns the slot before the last chosen command that waits for execution, or 0.
+// That command can be executed only after all slots up to the result are decided.
 func (s *synod) blockingSlot() (last consensus.Index) {
 	if !s.isLearner {
 		return 0
@@ -198,7 +198,7 @@ func (s *synod) blockingSlot() (last consensus.Index) {
 	return last
 }
 
-// highestSlot returns the highest slot that this node has seen.
+// highestSeenSlot returns the highest slot in which this node has seen a ballot, or at least the commit index.
 func (s *synod) highestSlot() consensus.Index {
 	for i := len(s.openSlots) - 1; i >= 0; i-- {
 		slot := s.base + consensus.Index(i+1)

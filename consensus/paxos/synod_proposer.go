@@ -29,7 +29,7 @@ type proposerState struct {
 	acceptedBy  consensus.NodeSet // the acceptors that accepted value with ballot
 
 	preemptions   uint8              // how often a higher ballot interrupted the proposer here
-	wait          consensus.Duration // the time until the proposer retries
+	wait          consensus.Duration // until the proposer retries
 	waitStartsNow bool               // the wait was set in this step, so no time of it has passed
 }
 
@@ -63,7 +63,7 @@ func (s *synod) propose(p proposerState, out *consensus.Effects) {
 	s.prepareSlot(&s.proposerStates[i], out)
 }
 
-// prepareSlot is phase 1a: the proposer chooses an unused ballot and asks the acceptors to
+// startPhase1 is phase 1a: the proposer chooses an unused ballot and asks the acceptors to
 // promise it (section 2.2, phase 1 (a)). It writes the ballot to disk, so that it never
 // uses it again (section 2.5).
 func (s *synod) prepareSlot(p *proposerState, out *consensus.Effects) {
@@ -147,7 +147,7 @@ func (s *synod) considerVote(p *proposerState, from consensus.NodeID, e consensu
 	}
 }
 
-// endPhase1 starts phase 2 once a quorum has promised. If the rule is off, one promise is
+// tryEndPhase1 starts phase 2 once a quorum has promised. If the rule is off, one promise is
 // enough.
 func (s *synod) endPhase1(p *proposerState, out *consensus.Effects) {
 	count := s.quorums.countAcceptors(p.promisedBy)
@@ -170,7 +170,7 @@ func (s *synod) endPhase1(p *proposerState, out *consensus.Effects) {
 
 // pickValue: the proposer must propose the reported value with the highest ballot. It may propose its own value only if
 // none was reported (section 2.2, P2c). The second result is false if there is no value to propose. This happens to a
-// proposer that only looks for a decision; see probeSlot.
+// proposer that only checks whether a value is chosen; see probeSlot.
 func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.Entry, bool) {
 	reported := p.highestVote.Term > 0
 	ignoresReports := s.disabledRules.Has(ruleAdopt) && (p.hasOwnValue || p.fillsGap)
@@ -183,7 +183,7 @@ func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.E
 		out.Fire(ruleAdopt, adoptOff, p.highestVote.Client, p.ballot,
 			uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
 	case p.hasOwnValue:
-		out.Fire(ruleAdopt, adoptOwnValue, p.ownValue.Client, p.ballot, uint32(p.slot), 0, p.ownValue.Seq)
+		out.Fire(ruleAdopt, adoptOwnValue, p.ownValue.Client, p.ballot, uint32(p.slot), unusedNumber, p.ownValue.Seq)
 	}
 	switch {
 	case p.hasOwnValue:
@@ -203,7 +203,7 @@ func (s *synod) endEmptyProbe(p *proposerState, out *consensus.Effects) {
 	s.dropProposal(p.slot)
 }
 
-// acceptSlot is phase 2a: the proposer asks the acceptors to accept the value with its
+// startPhase2 is phase 2a: the proposer asks the acceptors to accept the value with its
 // ballot (section 2.2, phase 2 (a)).
 func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.Effects) {
 	v.Term = p.ballot
@@ -215,7 +215,7 @@ func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.E
 	s.setWait(p, s.opt.retryInterval)
 	out.Fire(ruleAccept, onlyOutcome, v.Client, p.ballot, uint32(p.slot), v.Seq, uint32(s.quorums.phase2))
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(v)},
-		appendAccept(out.Buffer(), p.slot, 0, v), out)
+		appendAccept(out.Buffer(), p.slot, noCommit, v), out)
 	if s.isAcceptor() {
 		p.acceptedBy.Add(s.id)
 		s.storeAccepted(p.slot, v, out)
@@ -271,7 +271,7 @@ func (s *synod) mayCountAccepted(p *proposerState, m *consensus.Message, out *co
 	return true
 }
 
-// endPhase2: the value is chosen once a quorum has accepted it, and the proposer announces
+// tryEndPhase2: the value is chosen once a quorum has accepted it, and the proposer announces
 // it (section 2.3). If the rule is off, one acceptor is enough.
 func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
 	p := s.proposerStateAt(slot)
@@ -313,7 +313,7 @@ func (s *synod) handleNack(m *consensus.Message, body *messageBody, out *consens
 
 // preempt: a proposer abandons its ballot when it learns of a higher one (end of section
 // 2.2). Later it tries again with an even higher ballot. It waits for a random time first,
-// which doubles each time, so that one of two proposers can finish. Without this wait they
+// whose range doubles each time, so that one of two proposers can finish. Without this wait they
 // can interrupt one another forever (section 2.4).
 func (s *synod) preempt(p *proposerState, higherBallot consensus.Term, out *consensus.Effects) {
 	outcome := preemptedInPhase1
@@ -360,7 +360,8 @@ func (s *synod) retryProposals(out *consensus.Effects) {
 		case phaseTwo:
 			s.setWait(p, s.opt.retryInterval)
 			m := consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)}
-			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), m, appendAccept(out.Buffer(), p.slot, 0, p.value), out)
+			data := appendAccept(out.Buffer(), p.slot, noCommit, p.value)
+			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), m, data, out)
 			out.Fire(ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
 		}
 	}

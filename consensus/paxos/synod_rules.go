@@ -51,6 +51,8 @@ const ( // of ruleSlotRequest
 	slotRequestRefused
 )
 
+// synodRules has the shared rules, with additional sentences for Synod, followed by its own rules.
+// Synod needs ruleNack for liveness.
 var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} in slot {a}. It needs {b} promises."},
 	rulePromise: {

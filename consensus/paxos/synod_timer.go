@@ -12,7 +12,7 @@ func (s *synod) dueProposerState() *proposerState {
 	return nil
 }
 
-// setWait sets the wait of p, from now on.
+// setWait makes the proposal p retry after the duration d.
 func (s *synod) setWait(p *proposerState, d consensus.Duration) {
 	p.wait, p.waitStartsNow = max(d, 1), true
 	s.retry.dirty = true
@@ -22,7 +22,7 @@ func (s *synod) setWait(p *proposerState, d consensus.Duration) {
 // the waits and does not read the clock. So a change of the clock affects at most one wait.
 type retryTimer struct {
 	running   bool
-	dirty     bool           // a wait has changed since the timer was set
+	dirty     bool           // since the timer was set
 	startedAt consensus.Time // when the timer was set
 	duration  consensus.Duration
 }

@@ -87,7 +87,7 @@ var synodHeadlines = consensus.Headlines{
 	DecidedSuffix:  "All slots up to {decided} are chosen.",
 }
 
-// missingWord lists the parts of Paxos that Parley does not have.
+// missingFeaturesWord lists the parts of Paxos that Parley does not have.
 var missingWord = consensus.Word{
 	Concept: consensus.ConceptMissing, Name: "not in Parley",
 	Description: "Changes of membership, snapshots, leases and reads without the log exist here only for Raft. Fast Paxos and EPaxos are missing too.",

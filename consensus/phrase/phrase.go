@@ -76,12 +76,12 @@ func English(phrase string) string {
 // IsControl reports whether a character controls a terminal or the direction of writing. The marks of a phrase are such
 // characters, so remove all of them from untrusted text before it becomes a value.
 func IsControl(r rune) bool {
-	isControlCode := r < ' ' || r >= 0x7f && r < 0xa0 // C0, DEL and C1
-	isDirection := r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069'
+	isControlCode := r < ' ' || r >= 0x7f && r < 0xa0                               // C0, DEL and C1
+	isDirection := r >= '\u202a' && r <= '\u202e' || r >= '\u2066' && r <= '\u2069' // embeddings, overrides, isolates
 	return isControlCode || isDirection
 }
 
-// Clip returns at most size bytes of a text. A text that is cut ends with an ellipsis, so size must be at least 3.
+// Clip returns at most bytesMax bytes of a text. A text that is cut ends with an ellipsis, so bytesMax must be at least 3.
 func Clip(text string, size int) string {
 	if len(text) <= size {
 		return text

@@ -53,8 +53,8 @@ func (r *Raft) redirect(client consensus.NodeID, seq uint32, out *consensus.Effe
 	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusNotLeader, Leader: r.leader}, nil)
 }
 
-// answerRepeated: if the request was applied before, the server repeats the stored answer. If it is in the log already,
-// it is not appended again (§8). The result reports whether the request is such a repetition.
+// handleRepeatedRequest: if the request was applied before, the server repeats the stored answer. It ignores a request
+// that is pending, or older than the client's last applied one (§8). The result reports whether one of these cases applies.
 func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
 	if r.rulesOff.Has(ruleApplyOnce) {
 		return false
@@ -62,7 +62,7 @@ func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects
 	lastSeq := r.sessions.LastSeq(request.Client)
 	if request.Seq == lastSeq {
 		r.fire(out, ruleApplyOnce, onceRepeatsAnswer, request.Client, request.Seq)
-		result, _ := r.sessions.Apply(r.machine, *request)
+		result, _ := r.sessions.Apply(r.machine, *request) // only looks up the stored answer
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: r.id}, result)
 		return true
 	}

@@ -21,7 +21,7 @@
 //
 // The mechanisms that production systems add run only if an option or an operator turns them on:
 //
-//	prevote.go      PreVote, and servers that stay with their leader   thesis 9.6, 4.2.3
+//	prevote.go      PreVote and leader stickiness                      thesis 9.6, 4.2.3
 //	checkquorum.go  a leader without a majority steps down             thesis 6.2
 //	transfer.go     leadership transfer, and priorities                thesis 3.10
 //	operations.go   what an operator can ask for, and what is refused

@@ -47,8 +47,8 @@ func (r *Raft) stepDown(out *consensus.Effects) {
 	r.keepVote(out)
 }
 
-// keepVote: a vote lasts until the term grows (§5.2). If the rule is off, the server forgets its vote whenever it steps
-// down or follows a leader, as if a new term began.
+// forgetVoteIfRuleOff: a vote lasts until the term grows (§5.2). If this rule is off, the server forgets its vote whenever
+// it steps down or follows a leader, as if a new term began.
 func (r *Raft) keepVote(out *consensus.Effects) {
 	if r.rulesOff.Has(ruleKeepVote) && r.vote != consensus.None {
 		r.fire(out, ruleKeepVote, onlyOutcome, r.vote)
@@ -71,7 +71,7 @@ func (r *Raft) electionTimeout() consensus.Duration {
 	return r.opt.electionMin + r.spreadByPriority(consensus.Duration(spread))
 }
 
-// handleElectionTimeout: a server that heard from no leader during its election timeout tries to become the
+// handleElectionTimeout: a server that had no contact with a leader during its election timeout tries to become the
 // leader (§5.2; Figure 2, followers).
 func (r *Raft) handleElectionTimeout(out *consensus.Effects) {
 	r.leaderContact.isRecent = false
@@ -134,7 +134,7 @@ func (r *Raft) handleRequestVote(m *consensus.Message, request voteRequest, out 
 	r.send(out, m.From, KindRequestVoteReply, replyFlags(granted), voteReply{granted}.append(out.Buffer()))
 }
 
-// mayVote decides on a vote: it checks the term, earlier votes and the logs.
+// mayVote reports whether the term, the server's earlier vote and the two logs allow a vote for the sender.
 func (r *Raft) mayVote(m *consensus.Message, request voteRequest, out *consensus.Effects) bool {
 	if m.Term < r.term { // §5.1
 		r.fire(out, ruleTermStale, staleVote, m.From, uint32(m.Term))

@@ -36,13 +36,13 @@ func (r *Raft) rejectStale(m *consensus.Message, request *appendRequest, out *co
 		return false
 	}
 	r.fire(out, ruleTermStale, staleAppend, m.From, uint32(m.Term))
+	// A rejection with prevIndex 0 would be an invalid message.
 	r.sendAppendReply(m.From, &appendReply{prevIndex: max(request.prevIndex, 1), conflictIndex: r.log.last() + 1}, out)
 	return true
 }
 
-// isConsistent: a follower accepts entries only if its log matches the leader's just before
-// them. Otherwise it rejects them and reports where its log differs (§5.3; Figure 2, receiver
-// 2).
+// checkConsistency: a follower accepts entries only if its log matches the leader's just before them. Otherwise it
+// replies with a rejection (§5.3; Figure 2, receiver 2). The result reports whether the entries are accepted.
 func (r *Raft) isConsistent(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) bool {
 	ownTerm := r.log.term(request.prevIndex)
 	if ownTerm == request.prevTerm || request.prevIndex < r.snapshot.index { // a snapshot has committed entries only
@@ -73,7 +73,7 @@ func (r *Raft) rejectEntries(leader consensus.NodeID, request *appendRequest, ow
 	r.sendAppendReply(leader, &refusal, out)
 }
 
-// firstOfTerm returns the first index with the same term as entry i.
+// firstIndexOfTerm returns the first index with the same term as entry i.
 func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
 	for i > r.log.base+1 && r.log.term(i-1) == r.log.term(i) {
 		i--
@@ -81,8 +81,8 @@ func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
 	return i
 }
 
-// storeEntries appends the entries that the log lacks, and returns the index of the last new
-// entry (Figure 2, receiver 3 and 4).
+// storeEntries appends the entries that the log lacks (Figure 2, receiver 3 and 4). It returns the index of the
+// request's last entry, which the paper calls the last new entry.
 func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) (lastNew consensus.Index) {
 	i := min(request.prevIndex, r.log.last()) // prevIndex, unless the consistency check is off
 	rest := request.entries
@@ -112,8 +112,8 @@ func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out
 	return i
 }
 
-// keepLaterEntries: entries after those of an AppendEntries stay. The message may be old, and the follower may have
-// confirmed them already (§5.5: a repeated AppendEntries does no harm). If the rule is off, they are removed.
+// truncateIfRuleOff: a follower keeps its entries after lastNew. The AppendEntries may be old, and the follower may have
+// confirmed those entries already (§5.5: a repeated AppendEntries does no harm). If this rule is off, it removes them.
 func (r *Raft) keepLaterEntries(leader consensus.NodeID, lastNew consensus.Index, out *consensus.Effects) {
 	if first := max(lastNew, r.snapshot.index) + 1; r.rulesOff.Has(ruleAppendNew) && first <= r.log.last() {
 		r.fire(out, ruleAppendNew, appendNewOff, leader, uint32(first), uint32(r.log.last()))

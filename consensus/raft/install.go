@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // The leader's side of InstallSnapshot (§7; Figure 13).
 
-// probeCompacted: after a compaction, a leader puts the followers that may need the removed entries into the probe
+// probeAfterCompaction: a leader puts the followers that may need the removed entries into the probe
 // state. So only a follower that answers a probe gets a snapshot.
 func (r *Raft) probeCompacted(out *consensus.Effects) {
 	if r.role != Leader {
@@ -74,10 +74,10 @@ func (r *Raft) handleInstallReply(peer consensus.NodeID, reply *installReply, ou
 
 // The follower's side.
 
-// incomingSnapshot has the pieces of a snapshot that a follower has received so far.
+// incomingSnapshot holds the pieces of a snapshot that a follower has received so far.
 type incomingSnapshot struct {
-	term  consensus.Term // the term of the leader that sends the pieces
-	index consensus.Index
+	term  consensus.Term  // the term of the leader that sends the pieces
+	index consensus.Index // lastIncludedIndex
 	data  []byte
 }
 

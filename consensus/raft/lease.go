@@ -25,10 +25,10 @@ type roundStart struct {
 	startedAt consensus.Time
 }
 
-// roundsMax is the largest number of rounds whose start a leader remembers.
+// pendingRoundsMax is the largest number of rounds whose start a leader remembers.
 const roundsMax = 64
 
-// leaseSpan returns how long a lease lasts from the start of its round, or 0 if there are no leases. The lease ends in
+// leaseDuration returns how long a lease lasts from the start of its round, or 0 if there are no leases. The lease ends in
 // time even if the leader's clock is too slow and a follower's is too fast, each by leaseDriftPercent.
 func (o *options) leaseSpan() consensus.Duration {
 	if !o.leases {
@@ -47,7 +47,7 @@ func (r *Raft) renewLease(out *consensus.Effects) {
 	}
 }
 
-// recordRoundStart stores that the latest round begins now.
+// recordRoundStart records that the latest round begins now. If the list is full, this round replaces the newest one.
 func (r *Raft) recordRoundStart() {
 	if l := &r.lease; r.opt.leases && !l.forfeited {
 		l.pendingRounds = append(l.pendingRounds[:min(len(l.pendingRounds), roundsMax-1)], roundStart{r.round, r.now})
@@ -90,8 +90,8 @@ func (r *Raft) dropLease(out *consensus.Effects) {
 	out.CancelTimer(LeaseTimer)
 }
 
-// forfeitLease: after a TimeoutNow, followers vote for the successor at once. The message can arrive at any later
-// time, so the leader trusts no lease for the rest of its term.
+// forfeitLease: when a leader hands over, followers vote for its successor at once. The TimeoutNow can arrive at any
+// later time, so the leader trusts no lease for the rest of its term.
 func (r *Raft) forfeitLease(out *consensus.Effects) {
 	if r.opt.leases && !r.lease.forfeited {
 		r.fire(out, ruleLease, leaseForfeited, r.transferee)

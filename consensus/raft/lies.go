@@ -6,8 +6,8 @@ import (
 	"parley/consensus"
 )
 
-// contrary returns the opposite of a reply; see consensus.Algorithm. A false success claims that the logs match up to
-// the request's prevIndex. That is enough for the leader to count the server.
+// invertReply turns a grant into a refusal, and the reverse. It returns false for other messages. A forged success
+// claims that the logs match up to the request's prevIndex, so the leader counts the server for those entries.
 func contrary(m consensus.Message) (consensus.Message, bool) {
 	switch m.Kind {
 	case KindRequestVoteReply:
@@ -46,7 +46,7 @@ var lieTable = []consensus.LieInfo{
 // claimedTermJump is the number of terms that the lie ClaimTerm adds.
 const claimedTermJump = 10
 
-// lie returns what a liar sends instead of a message; see consensus.Algorithm.
+// applyLie returns the messages that a liar sends instead of m, or nil if the lie does not change m.
 func lie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 	honestData := m.Data
 	refuses := m.Flags&consensus.FlagNo != 0

@@ -16,7 +16,7 @@ type log struct {
 	fullSegments []segment // each has exactly segmentSize entries
 	tail         segment   // has fewer than segmentSize entries
 
-	offset   consensus.Index // the index before the first entry of the segments; offset <= base
+	offset   consensus.Index // the index before the first entry of the segments; at most base
 	base     consensus.Index // the entries up to here were compacted (§7)
 	baseTerm consensus.Term  // the term of the entry at base
 }
@@ -53,7 +53,7 @@ func (c *segment) add(e *consensus.Entry) {
 	c.entries = append(c.entries, storedEntry{e.Term, e.Seq, uint32(len(c.commands)), e.Client})
 }
 
-// prefix returns the first n entries. The memory after them is never written again.
+// prefix returns the first n entries. It has no spare capacity, so an append to it cannot overwrite the original.
 func (c *segment) prefix(n int) segment {
 	end := c.commandStart(n)
 	return segment{c.entries[:n:n], c.commands[:end:end]}
@@ -69,19 +69,19 @@ func (l *log) find(i consensus.Index) (*segment, int) {
 	return &l.tail, n - len(l.fullSegments)*segmentSize
 }
 
-// last returns the index of the last entry, 0 when the log is empty.
+// lastIndex returns the index of the last entry, 0 when the log is empty.
 func (l *log) last() consensus.Index {
 	return l.offset + consensus.Index(len(l.fullSegments)*segmentSize+len(l.tail.entries))
 }
 
-// at returns the entry at index i, which must be in the log. Its command is shared and must
+// entryAt returns the entry at index i, which must be in the log. Its command is shared and must
 // not be changed.
 func (l *log) at(i consensus.Index) (e consensus.Entry) {
 	l.read(i, &e)
 	return e
 }
 
-// read is like at, but fills in an entry. Loops over many entries use it, because it saves a slow copy.
+// readEntry is like entryAt, but fills in e. Loops over many entries use it, because it saves a slow copy.
 func (l *log) read(i consensus.Index, e *consensus.Entry) {
 	c, n := l.find(i)
 	s := &c.entries[n]
@@ -118,7 +118,7 @@ func (l *log) add(e *consensus.Entry) {
 	if len(tail.entries) == cap(tail.entries) {
 		tail.entries = append(make([]storedEntry, 0, segmentSize), tail.entries...)
 		if k := len(l.fullSegments); k > 0 && tail.commands == nil {
-			// This segment will be about as large as the last one.
+			// Expect as many bytes as in the last segment, plus one for each entry.
 			tail.commands = make([]byte, 0, len(l.fullSegments[k-1].commands)+segmentSize)
 		}
 	}
@@ -158,7 +158,7 @@ func (l *log) bytesUpTo(i consensus.Index) (bytes int) {
 // logAfter returns an empty log that follows a snapshot.
 func logAfter(s *snapshot) log { return log{offset: s.index, base: s.index, baseTerm: s.term} }
 
-// share returns a copy. The shared part is never written again.
+// sharedCopy returns a copy that shares the memory of the entries. Neither log overwrites that memory.
 func (l *log) share() log {
 	c := *l
 	c.fullSegments = slices.Clip(l.fullSegments)

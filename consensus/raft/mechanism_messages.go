@@ -12,7 +12,7 @@ type installRequest struct {
 	lastIncluded position // lastIncludedIndex and lastIncludedTerm
 	offset       uint32   // where the piece begins in the snapshot, in bytes
 	totalSize    uint32   // of the whole snapshot; the paper's done is offset+len(data) == totalSize
-	round        uint32   // as in appendRequest
+	round        uint32   // the leader's round of heartbeats; see read.go
 	data         []byte
 }
 
@@ -40,10 +40,10 @@ func decodeInstallRequest(b []byte, term consensus.Term) (body installRequest, o
 type installReply struct {
 	index         consensus.Index // lastIncludedIndex of the request
 	receivedBytes uint32          // how much of the snapshot the follower has, or receivedAll
-	round         uint32          // as in appendReply
+	round         uint32          // copied from the request
 }
 
-// receivedAll is installReply.receivedBytes of a follower that has everything up to the index.
+// receivedAll is the value of receivedBytes if the follower's state already includes the whole snapshot.
 const receivedAll = math.MaxUint32
 
 func (q installReply) append(b []byte) []byte {
@@ -55,7 +55,7 @@ func decodeInstallReply(b []byte) (reply installReply, ok bool) {
 	return reply, ok && len(b) == 0
 }
 
-// readMessage is the body of a ReadIndex and of its answer. The client's request identifies the read.
+// readMessage is the body of a ReadIndex and of its answer. client and seq identify the read.
 type readMessage struct {
 	client consensus.NodeID
 	seq    uint32

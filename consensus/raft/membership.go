@@ -40,7 +40,7 @@ func (r *Raft) countConfigsUpTo(i consensus.Index) int {
 	return n
 }
 
-// noteConfig notes that another configuration is in force.
+// noteConfig adds the notes about a configuration that has just come into force.
 func (r *Raft) noteConfig(out *consensus.Effects) {
 	c := r.config()
 	out.NoteMembers(&c.Membership, c.index)
@@ -78,7 +78,8 @@ func (r *Raft) appendConfig(m consensus.Membership, out *consensus.Effects) {
 	r.advanceCommit(out)
 }
 
-// trackPeers gives the leader a progress for each new member, and forgets those of other servers.
+// trackPeers creates the progress of each new member, with nextIndex after lastIndex, and clears that of non-members.
+// It aborts a leadership transfer to a server that is no longer a voter.
 func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 	c := r.config()
 	for id := range r.progress {
@@ -92,7 +93,7 @@ func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 		}
 		if r.progress[peer].next == 0 {
 			r.progress[peer] = newProgress(lastIndex)
-			r.progress[peer].repliedSinceCheck = r.opt.checkQuorum // it has had no time to answer
+			r.progress[peer].repliedSinceCheck = r.opt.checkQuorum // a new member has had no time to reply
 			r.noteProgress(out, peer)
 		}
 	}
@@ -157,8 +158,8 @@ func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
 	}
 }
 
-// mayLead: only a voter with data starts an election. A server that has just stopped being a voter also does, until it
-// knows that this change is committed: it can be the only one with the latest entries (thesis 4.2.2).
+// mayStartElection: only a voter that is not a witness starts an election. A former voter may also start one until it
+// knows that its removal is committed, because it can be the only server with the latest entries (thesis 4.2.2).
 func (r *Raft) mayLead(out *consensus.Effects) bool {
 	c, n := r.config(), len(r.configs)
 	isLosingVote := n > 1 && c.index > r.commit && r.configs[n-2].HasVote(r.id)

@@ -75,9 +75,9 @@ type appendRequest struct {
 	prevIndex consensus.Index // the index just before the entries
 	prevTerm  consensus.Term  // the term of the leader's entry there
 	commit    consensus.Index // the leader's commitIndex
-	count     int             // the number of entries
-	entries   []byte          // their encoding
-	round     uint32          // see appendRound
+	count     int
+	entries   []byte // see encodeEntry
+	round     uint32 // the leader's round of heartbeats, or 0; see read.go
 }
 
 // Sizes and offsets in bytes.
@@ -87,13 +87,13 @@ const (
 	commandSizeOffset = 9  // within an entry
 )
 
-// appendHead writes the body up to the entries. Add them with appendEntry.
+// encodeHead writes the body up to the entries. Add them with encodeEntry.
 func (q *appendRequest) appendHead(b []byte) []byte {
 	b = appendNumbers(b, uint32(q.prevIndex), uint32(q.prevTerm), uint32(q.commit))
 	return binary.LittleEndian.AppendUint16(b, uint16(q.count))
 }
 
-// appendRound ends a body with the number of a round of heartbeats (see read.go). It leaves out 0.
+// encodeRound ends a body with the number of a round of heartbeats. It writes nothing for round 0.
 func appendRound(b []byte, round uint32) []byte {
 	if round == 0 {
 		return b
@@ -101,7 +101,7 @@ func appendRound(b []byte, round uint32) []byte {
 	return binary.LittleEndian.AppendUint32(b, round)
 }
 
-// decodeRound reads what appendRound wrote. It returns false if b holds anything else.
+// decodeRound reads what encodeRound wrote. It returns false if b holds anything else.
 func decodeRound(b []byte) (round uint32, ok bool) {
 	if len(b) == 4 {
 		round = binary.LittleEndian.Uint32(b)
@@ -109,7 +109,7 @@ func decodeRound(b []byte) (round uint32, ok bool) {
 	return round, len(b) == 0 || round != 0
 }
 
-// appendEntry writes an entry: term, client, number, length of the command, command.
+// encodeEntry writes an entry: term, client, sequence number, length of the command, command.
 func appendEntry(b []byte, e *consensus.Entry) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(e.Term))
 	b = append(b, byte(e.Client))
@@ -161,7 +161,7 @@ func decodeEntry(b []byte, e *consensus.Entry) (rest []byte) {
 
 // isWellFormed reports whether an entry is valid in the log of a server with the given
 // current term: it has that term or an older one, and is a client's command, a no-op, a configuration
-// or a stub.
+// or a stub (see witness.go).
 func isWellFormed(e *consensus.Entry, term consensus.Term) bool {
 	if e.Term == 0 || e.Term > term || len(e.Command) > consensus.CommandMax {
 		return false
@@ -192,7 +192,7 @@ type appendReply struct {
 	conflictTerm  consensus.Term
 	conflictIndex consensus.Index
 	wiped         bool   // the follower's disk was erased at some time; only with a rejection
-	round         uint32 // copied from the request; see appendRound
+	round         uint32 // copied from the request
 }
 
 // appendReplySize is the size of an appendReply in bytes, without the round.
@@ -234,7 +234,6 @@ func decodeAppendReply(b []byte) (reply appendReply, ok bool) {
 	return reply, reply.conflictIndex >= 1 && reply.prevIndex >= 1
 }
 
-// flag returns 1 for true and 0 for false.
 func flag(yes bool) byte {
 	if yes {
 		return 1

@@ -8,8 +8,8 @@ import (
 	"parley/consensus/phrase"
 )
 
-// The operations, as positions in Protocol.Operations. Those up to opRemove change members, and can be combined. Add new
-// ones at the end, because traces contain these numbers.
+// The operations, as positions in Protocol.Operations. Those up to opAddWitness add a member. Those up to opRemove
+// change members, and can be combined. Add new ones at the end, because traces contain these numbers.
 const (
 	opAddLearner uint8 = iota
 	opAddVoter
@@ -112,8 +112,9 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 		return errors.New("only changes of members can be combined")
 	}
 	first, name := operations[0], r.id.String()
+	isAtLimit := r.term >= TermMax || r.log.last() >= LogMax-1 // an operation can need a new term and two entries
 	switch {
-	case int(first.Kind) >= len(operationTable) || r.term >= TermMax || r.log.last() >= LogMax-1:
+	case int(first.Kind) >= len(operationTable) || isAtLimit:
 		return phrase.Errorf("{1} cannot do this", name)
 	case first.Kind == opSnapshot && !r.canCompact():
 		return phrase.Errorf("{1} has applied nothing since its last snapshot", name)

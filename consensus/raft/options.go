@@ -183,7 +183,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 	},
 }
 
-// options are the values of the options table, by name.
+// options holds the current value of each option; see optionTable.
 type options struct {
 	electionMin, electionMax, heartbeat        consensus.Duration
 	entriesMax, bytesMax, inflight, pendingMax int
@@ -199,7 +199,7 @@ type options struct {
 	parallelWrite                                bool
 }
 
-// readOptions returns the options with the given values. It turns on the options that another one includes.
+// readOptions returns the options with the given values. It also turns on implied options, such as ReadIndex for leases.
 func readOptions(given []int64) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], given, i) }
 	on := func(i int) bool { return value(i) != 0 }

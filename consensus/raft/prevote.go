@@ -23,7 +23,7 @@ func (r *Raft) hasLiveLeader(rule consensus.RuleNumber, candidate consensus.Node
 		outcome = heardItself
 	case !r.leaderContact.isRecent || sinceContact >= r.opt.electionMin:
 		return false
-	case r.leader == consensus.None:
+	case r.leader == consensus.None: // after a restart or a new term, the old leader may still hold a lease
 		outcome = heardLease
 	}
 	r.fire(out, rule, outcome, candidate, milliseconds(sinceContact))
@@ -33,7 +33,8 @@ func (r *Raft) hasLiveLeader(rule consensus.RuleNumber, candidate consensus.Node
 // staysWithLeader: a server that has a live leader ignores a RequestVote and does not adopt its term. The exception is
 // an election that the leader itself has asked for (§6; thesis 4.2.3).
 func (r *Raft) staysWithLeader(m *consensus.Message, request voteRequest, out *consensus.Effects) bool {
-	return r.opt.leaderStickiness && m.Term >= r.term && !request.transfer && r.hasLiveLeader(ruleStickiness, m.From, out)
+	ruleApplies := r.opt.leaderStickiness && m.Term >= r.term && !request.transfer
+	return ruleApplies && r.hasLiveLeader(ruleStickiness, m.From, out)
 }
 
 // startPreVote: before a server starts a new term, it asks whether it could win. This changes no term and no vote, so a
@@ -82,7 +83,7 @@ func (r *Raft) shouldAnswerStalePreVote(m *consensus.Message, out *consensus.Eff
 	if r.rulesOff.Has(ruleStalePreVote) {
 		outcome = stalePreVoteOff
 	}
-	r.fire(out, ruleStalePreVote, outcome, m.From, uint32(m.Term-1))
+	r.fire(out, ruleStalePreVote, outcome, m.From, uint32(m.Term-1)) // a PreVote carries the sender's term plus one
 	return outcome == stalePreVoteAnswered
 }
 

@@ -21,7 +21,7 @@ type Raft struct {
 	vote            consensus.NodeID // votedFor, in term
 	log             log              // log[]
 	snapshot        snapshot         // replaces the log up to its index (§7)
-	termOrVoteDirty bool             // a change is not yet in Effects.Write
+	termOrVoteDirty bool             // term or vote has changed and is not yet in Effects.Write
 
 	// Volatile state on all servers (Figure 2).
 	// Invariant, while all rules are on: snapshot.index <= applied <= commit <= log.last().
@@ -119,7 +119,8 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 		r.compactIfDue(out)
 	}
 	r.persistBeforeReply(r.term != termBefore, out)
-	r.lessor.Update(r.machine, r.role == Leader, r.term, r.now, 0, out)
+	const noDelay = 0
+	r.lessor.Update(r.machine, r.role == Leader, r.term, r.now, noDelay, out)
 }
 
 // receive passes a message to its handler. It ignores invalid messages, because messages can come from untrusted
@@ -275,6 +276,8 @@ func (r *Raft) send(
 ) {
 	out.Send(consensus.Message{From: r.id, To: to, Kind: kind, Flags: flags, Term: r.term}, data)
 }
+
+const noFlags consensus.MessageFlags = 0
 
 // replyFlags returns the flags of a reply that grants or refuses.
 func replyFlags(granted bool) consensus.MessageFlags {

@@ -43,7 +43,7 @@ func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effe
 		r.confirmRead(read, out)
 	case r.opt.followerReads && r.leader != consensus.None:
 		r.fire(out, ruleFollowerRead, followerAsks, read.client, read.seq, uint32(r.leader))
-		r.send(out, r.leader, KindReadIndex, 0, readMessage{client: read.client, seq: read.seq}.append(out.Buffer()))
+		r.send(out, r.leader, KindReadIndex, noFlags, readMessage{client: read.client, seq: read.seq}.append(out.Buffer()))
 		r.addPendingRead(read)
 	default:
 		return false

@@ -19,8 +19,7 @@ func (r *Raft) replicateAll(out *consensus.Effects) {
 	}
 }
 
-// batch is the range of entries in the last AppendEntries of a step. If the next message
-// has the same range, it is not encoded again.
+// batch is the range of entries in one AppendEntries. Consecutive messages with the same batch share one encoding.
 type batch struct {
 	firstIndex consensus.Index // at least 1
 	entryCount int
@@ -34,8 +33,8 @@ func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consens
 	if p.next <= r.log.base { // the entries are compacted
 		return r.beginSnapshot(peer, lastEncoded, out)
 	}
-	p.snapshot = nil // a late reply can show that the follower needs none
-	// Entries that exceed the budget of this step follow after the follower's next reply.
+	p.snapshot = nil // a late reply can show that the follower needs no snapshot
+	// One step may send only a limited number of bytes. The remaining entries are sent after the follower's next reply.
 	for p.next <= r.log.last() && p.maySend(r.opt.inflight) && !out.OverBudget() {
 		entryCount := r.batchSize(p.next)
 		b := batch{firstIndex: p.next, entryCount: entryCount, asStubs: r.config().Witnesses.Has(peer)}
@@ -213,7 +212,7 @@ func (r *Raft) backtrack(peer consensus.NodeID, reply *appendReply, out *consens
 			next, outcome = lastOfTerm+1, backtrackSharedTerm
 		}
 	}
-	p.becomeProbe(min(next, reply.prevIndex)) // nextIndex must decrease, whatever the reply says
+	p.becomeProbe(min(next, reply.prevIndex)) // nextIndex must decrease, even if the reply is wrong
 	r.noteProgress(out, peer)
 	r.fire(out, ruleBacktrack, outcome, peer, uint32(p.next), uint32(reply.prevIndex), uint32(reply.conflictTerm))
 }

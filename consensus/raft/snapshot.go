@@ -15,7 +15,7 @@ type snapshot struct {
 	data []byte
 }
 
-// snapshotOf returns the snapshot that data encodes. It does not check the data; restore does.
+// snapshotOf returns the snapshot that data encodes. It does not check the data; restoreSnapshot does.
 func snapshotOf(data []byte) snapshot {
 	s := snapshot{data: data}
 	decodeNumbers(data, (*uint32)(&s.index), (*uint32)(&s.term))
@@ -64,7 +64,8 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 	removable := int(r.compactableIndex() - r.snapshot.index)
 	remaining := int(r.log.last() - r.compactableIndex())
 	const rewrittenPerRemoved = 4 // a compaction rewrites about this many entries at most for each one that it removes
-	if removable >= max(r.opt.snapshotEvery, len(r.snapshot.data)/consensus.CommandMax, remaining/rewrittenPerRemoved) {
+	snapshotSizeInEntries := len(r.snapshot.data) / consensus.CommandMax
+	if removable >= max(r.opt.snapshotEvery, snapshotSizeInEntries, remaining/rewrittenPerRemoved) {
 		r.compact(out)
 	}
 }
@@ -99,7 +100,7 @@ func (r *Raft) encodeSnapshot(lastIncluded consensus.Index, out *consensus.Effec
 	return r.machine.(consensus.Saver).Save(data)
 }
 
-// CachedBytes implements consensus.Caching.
+// CachedBytes returns the size of the data that the server holds only in memory. It implements consensus.Caching.
 func (r *Raft) CachedBytes() int {
 	size := r.trailingLogBytes + r.sessions.Bytes() + len(r.incomingSnapshot.data) + r.oldSnapshotBytes()
 	for i := range r.pendingReads {
@@ -132,7 +133,7 @@ func (r *Raft) noteCompacted(out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteCompact, A: uint32(r.log.base)})
 }
 
-// membersToSave: a snapshot has the configuration at its index, because the entries that held it are gone (§7).
+// configToSave: a snapshot has the configuration at its index, because the entries that held it are gone (§7).
 func (r *Raft) membersToSave(out *consensus.Effects) []byte {
 	c := &r.configs[0]
 	if c.index == 0 {
@@ -154,7 +155,7 @@ func (r *Raft) sessionsToSave(out *consensus.Effects) *consensus.Sessions {
 	return &r.sessions
 }
 
-// restore replaces the log and the state by a snapshot. If the snapshot is invalid, it returns false and changes nothing.
+// restoreSnapshot replaces the log and the state by s. If s is invalid, it returns false and changes nothing.
 func (r *Raft) restore(s snapshot) bool {
 	members, state, ok := s.split()
 	config := r.firstConfig()

@@ -50,7 +50,7 @@ func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
 	}
 }
 
-// trackEntry records a stub or a configuration that was added to the log. It reports whether the entry is a
+// trackEntry records a witness's stub or a configuration that was added to the log. It reports whether the entry is a
 // configuration.
 func (r *Raft) trackEntry(e *consensus.Entry, i consensus.Index) bool {
 	if e.Seq == seqStub {

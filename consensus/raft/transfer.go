@@ -20,7 +20,7 @@ func (r *Raft) handOverIfCaughtUp(out *consensus.Effects) bool {
 	}
 	r.fire(out, ruleTransfer, transferSent, r.transferee)
 	r.forfeitLease(out)
-	r.send(out, r.transferee, KindTimeoutNow, 0, nil)
+	r.send(out, r.transferee, KindTimeoutNow, noFlags, nil)
 	return true
 }
 

@@ -9,8 +9,8 @@ import (
 	"parley/consensus/sim"
 )
 
-// Earlier has the algorithms of earlier epochs. Old links run them, but users cannot choose them. For a small change,
-// keep the old behaviour inside the engine. Before a large change, copy the engine's folder, for example to
+// Earlier has the algorithms of earlier epochs. Old links run them, but users cannot choose them. For a small
+// change, keep the old behaviour inside the engine. Before a large change, copy the engine's folder, for example to
 // consensus/earlier/raft1, and list the copy in ARCHITECTURE.md.
 var Earlier = []Row{
 	{paxos.MultiPaxosEpoch1, WatchSlots},

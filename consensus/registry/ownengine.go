@@ -49,7 +49,7 @@ func Module(digest uint64) *guest.Module {
 	return modules.byDigest[digest]
 }
 
-// FindFile returns the file with a digest and a runtime for it, or nil. A program sets FindFile if it receives files
+// FindFile returns a runtime and the file that has the digest, or nil. A program sets FindFile if it receives files
 // that it should compile only when a run needs them.
 var FindFile = func(digest uint64) (guest.Runtime, []byte) { return nil, nil }
 
@@ -103,11 +103,11 @@ func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 // ErrFilesInTabs means that a setup belongs to a live room in which each tab runs a file of its own.
 var ErrFilesInTabs = errors.New("the engines of this run are files in the tabs of a live room, so it cannot be repeated")
 
-// errOwnDisk means that a setup gives a stored disk to an own engine.
+// errOwnEngineDisk means that a setup gives a stored disk to an own engine.
 var errOwnDisk = errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
 
 // ConfigWithoutFile is like Config, but needs no file for own engines. Such a World has no engines, so the caller
-// completes each step.
+// must supply the effects of each input.
 func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	if setup.Engine != scenario.OwnEngine {
 		return Config(setup)
@@ -148,9 +148,8 @@ func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorit
 	return a, nil
 }
 
-// FirstPaxosKind is the first message kind of an own engine that is named after a Multi-Paxos message. Kinds count from 1.
-// Lower kinds are named after Raft messages, and the kinds above those of Multi-Paxos have only numbers. Links depend on
-// these numbers.
+// FirstPaxosKind divides the message kinds of own engines, which count from 1. Lower kinds have the names of Raft's
+// messages. The names of Multi-Paxos begin here, and the remaining kinds have only numbers. Links depend on this value.
 const FirstPaxosKind = 12
 
 // ownProtocol describes own engines. They use the terms, roles and invariants of Raft. The invariants of logs are not

@@ -20,7 +20,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Row is an algorithm with the checks of its invariants.
+// Row is an algorithm, with the function that creates the checker of its invariants.
 type Row struct {
 	Algorithm func() consensus.Algorithm
 	Watch     func(p *consensus.Protocol, nodes int) trace.Watcher
@@ -35,16 +35,16 @@ var rows = []Row{
 	{copying.Algorithm, WatchCopies},
 }
 
-// WatchLogs checks an algorithm whose logs are copies of the leader's.
+// WatchLogs returns the checker for an algorithm whose logs are copies of the leader's.
 func WatchLogs(p *consensus.Protocol, nodes int) trace.Watcher { return check.New(p, nodes) }
 
-// WatchSlots checks an algorithm that decides each slot independently (Protocol.HasSlots).
+// WatchSlots returns the checker for an algorithm that decides each slot independently (Protocol.HasSlots).
 func WatchSlots(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewSlots(p, nodes) }
 
-// WatchBlocks checks an algorithm that tolerates liars (Protocol.Byzantine).
+// WatchBlocks returns the checker for an algorithm that tolerates liars (Protocol.Byzantine).
 func WatchBlocks(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewBlocks(p, nodes) }
 
-// WatchCopies checks an algorithm without consensus.
+// WatchCopies returns the checker for an algorithm without consensus.
 func WatchCopies(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewCopies(p, nodes) }
 
 // Algorithms returns all algorithms, the default first.
@@ -82,7 +82,7 @@ func findRow(name string) (Row, error) {
 		strconv.Quote(name), strings.Join(knownNames, ", "))
 }
 
-// Known returns the names that a scenario may use.
+// Known returns the catalog of the algorithms and state machines that a script may use.
 func Known() scenario.Catalog {
 	known := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
 	for _, m := range machines {
@@ -129,15 +129,15 @@ func startAlone(
 // storedIndexMax is the highest log index on a disk in a setup. The size limit of such a disk allows no more entries.
 const storedIndexMax = 4096
 
-// checkDisksSupported returns an error if a setup cannot give disks to an algorithm, because its engine trusts its
-// disk. The EncodeDisk of such an algorithm refuses every disk, even an empty one.
+// checkDisksSupported returns an error if the algorithm accepts no initial disks, because its engine does not validate
+// what it reads. The EncodeDisk of such an algorithm refuses every disk, even an empty one.
 func checkDisksSupported(a consensus.Algorithm) error {
 	_, err := a.EncodeDisk(consensus.Disk{})
 	return err
 }
 
-// checkDisk returns an error if a setup may not contain a disk. The disk must not hold an invented state, or cost much
-// more memory than its size. A program that shows a run needs memory for each index, even in a snapshot or in a gap.
+// checkDisk returns an error if this disk is not allowed in a setup. A snapshot on it may hold only the machine's initial
+// state. Its indexes must be small, because showing a run costs memory for each index, even in a snapshot or in a gap.
 func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
 	if err := checkDisksSupported(a); err != nil {
 		return err
@@ -154,7 +154,7 @@ func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) erro
 	for _, note := range out.Notes {
 		switch note.Kind {
 		case consensus.NoteEntry, consensus.NoteCompact, consensus.NoteChosen, consensus.NoteTerm:
-			if note.A > storedIndexMax {
+			if index := note.A; index > storedIndexMax {
 				return phrase.Errorf("a stored log ends at index {1} at the latest", storedIndexMax)
 			}
 		}
@@ -162,7 +162,7 @@ func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) erro
 	return nil
 }
 
-// initialStateOnly is a state machine that loads only its initial state. An invented state could break the invariants on
+// initialStateOnly is a state machine that loads only its initial state. Any other state could break the invariants on
 // which the machine relies.
 type initialStateOnly struct {
 	consensus.Saver

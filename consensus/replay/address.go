@@ -36,7 +36,7 @@ func ParseAddress(link string) (Address, error) {
 	var address Address
 	link = strings.TrimSpace(link)
 	if len(link) > CodeMax {
-		// ReadLink will return the right error for it.
+		// Keep the whole text as the code, so that ReadLink reports that it is too long.
 		return Address{Code: link}, nil
 	}
 	run, params, _ := strings.Cut(link, "&")

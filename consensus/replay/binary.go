@@ -15,11 +15,11 @@ import (
 // The body compresses well, because similar values are together:
 // first all kinds of the actions, then all their times, and so on. The noise has the random bits,
 // which do not compress and would make the compressed body longer. Numbers are encoded by package
-// wire, times by codeMoment.
+// wire, times by codeMoment. A "check" is the digest of the run up to one action (Recording.Checks).
 //
 // The head:
 //
-//	engine         text
+//	engine         text; for an own engine, the 8 bytes of its file's digest follow
 //	epochs         two numbers, of the engine and of the World
 //
 // The body:
@@ -117,7 +117,8 @@ func (r *Recording) decodeBody(body, noise []byte) error {
 }
 
 // coder writes or reads a binary form. Each function whose name begins with "code" does both, depending on c.Reading.
-// So the two directions cannot disagree.
+// So the two directions cannot disagree. Such a function computes the stored form, passes it to the coder, which
+// overwrites it when reading, and then converts it back.
 type coder struct {
 	wire.Coder
 	noise bitString
@@ -357,7 +358,7 @@ func codeKindsAndUnits(c *coder, actions []scenario.Action) (units []byte) {
 // codeActionFields encodes one column for each remaining field. A column has a value only for the actions whose kind has
 // that field.
 func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
-	var lastTextByKind [1<<8/len(powersOfTen) + 1]string // one for each kind that fits into the byte of an action
+	var lastTextByKind [math.MaxUint8/len(powersOfTen) + 1]string // one for each kind that fits into the byte of an action
 	codeColumn := func(code func(a *scenario.Action), fields ...scenario.Field) {
 		for i := range actions {
 			if c.Problem == "" && actions[i].Kind.Has(fields...) {
@@ -400,7 +401,7 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 	}, scenario.FieldMessage)
 }
 
-// codeTimes encodes the times of actions. The times with the same unit are together.
+// codeTimes encodes the time of each action as its distance from the action before, grouped by unit.
 func codeTimes(c *coder, actions []scenario.Action, units []byte) {
 	distances := make([]uint64, len(actions))
 	previous := int64(0)
@@ -524,7 +525,8 @@ func codeAfterPrefix(c *coder, v *string, previous string) {
 	for prefixLength < len(previous) && prefixLength < len(*v) && previous[prefixLength] == (*v)[prefixLength] {
 		prefixLength++
 	}
-	prefixLength = c.Length(prefixLength, len(previous), 0)
+	const elementBytesMin = 0 // the prefix itself is not stored
+	prefixLength = c.Length(prefixLength, len(previous), elementBytesMin)
 	rest := ""
 	if !c.Reading {
 		rest = (*v)[prefixLength:]
@@ -547,8 +549,8 @@ func unitOf(v int64) (unit byte) {
 	return unit
 }
 
-// codeMoment encodes a time from 0 to scenario.RunMax as one number: how many units it has, times ten,
-// plus the unit.
+// codeMoment encodes a time from 0 to scenario.RunMax as one number. Its last decimal digit is the unit, as an index
+// in powersOfTen. The digits before it are the time in that unit.
 func codeMoment(c *wire.Coder, t *consensus.Time) {
 	unit := unitOf(int64(*t))
 	v := uint64(int64(*t)/powersOfTen[unit]*10 + int64(unit))
@@ -561,7 +563,7 @@ func codeMoment(c *wire.Coder, t *consensus.Time) {
 	*t = consensus.Time(int64(count) * unitSize)
 }
 
-// codeValue encodes a number of any size: the unit, and how many units it has.
+// codeValue encodes a number of any size: the index of its unit in powersOfTen, and then the number in that unit.
 func codeValue(c *wire.Coder, v *int64) {
 	unit := unitOf(*v)
 	n := *v / powersOfTen[unit]

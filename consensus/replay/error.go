@@ -7,12 +7,12 @@ type Problem uint8
 
 // The problems that a link or a recording can have.
 const (
-	Truncated Problem = iota + 1 // the end is missing
-	Altered                      // a part of it has changed
+	Truncated Problem = iota + 1 // the end of the link is missing
+	Altered                      // some characters of the link have changed
 	TooLong
-	UnknownEncoding // its first character, the version of the encoding, is unknown
-	TooNew          // a later version of Parley made it
-	Malformed       // its checksum is right, but not its content
+	UnknownEncoding // the first character, the version of the encoding, is unknown
+	TooNew          // a later version of Parley made the recording
+	Malformed       // the checksum is right, but the content is invalid
 	Empty
 )
 

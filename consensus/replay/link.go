@@ -16,8 +16,8 @@ import (
 // rest is base64url without padding (RFC 4648, section 5). For '1', the only version so far, its
 // bytes are
 //
-//	length    3 bytes, little-endian: the number of bytes after the checksum. The length fills
-//	          exactly four characters, so an error in them does not change the checksum
+//	length    3 bytes, little-endian: the number of bytes after the checksum. It fills exactly
+//	          four characters, so a wrong character cannot damage both length and checksum
 //	checksum  4 bytes, little-endian: the CRC-32 of the following bytes
 //	head      of the binary form
 //	body      of the binary form, deflated (RFC 1951)

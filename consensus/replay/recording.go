@@ -8,8 +8,8 @@
 // A recording has two forms: the code of a link, and a text. The text is a script with a line for
 // each digest. It keeps all known digits of the digests. A link has the first two hexadecimal
 // digits for each action (one if there are many actions) and the whole digest at the end. So a
-// different run is always detected. In 1 of 256 cases (1 of 16) the first action that differs is
-// reported one too late.
+// different run is always detected. But the digits of an action can match by chance (1 in 256, or
+// 1 in 16 with one digit). Then a later action is reported as the first that differs.
 //
 // A link is short because similar values are together: first all kinds of the actions, then all
 // their times, and so on. These columns are compressed. Random bits, such as digests and the low
@@ -61,7 +61,7 @@ type Recording struct {
 	End consensus.Time
 	// Digest is the digest of all events up to and including End.
 	Digest trace.Digest
-	// Checks has a digest for each action. It covers all events up to and including that action.
+	// Checks has one digest, called a check, for each action. It covers all events up to and including that action.
 	Checks []trace.Digest
 	// KnownDigits is the number of known hexadecimal digits of each check, 1 to 16. The other digits
 	// are zero.

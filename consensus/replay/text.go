@@ -90,8 +90,8 @@ func readText(text string, known *scenario.Catalog) (r Recording, isRecording bo
 	return r, true, err
 }
 
-// readLines reads the lines that are not part of the script, and returns the script. Empty lines replace those lines
-// in it, so that errors of the script have the right line number.
+// readLines reads the "epoch", "digest" and "end" lines, and returns the rest of the text, which is the script. It
+// leaves those lines empty, so that errors of the script have the right line number.
 func (t *textReader) readLines(text string) (string, error) {
 	script := make([]byte, 0, len(text))
 	lineNumber := 0
@@ -136,7 +136,7 @@ func (t *textReader) checkComplete() error {
 	return t.recording.Validate()
 }
 
-// wordsMax is one more than the largest number of words in a line that is not part of the script.
+// wordsMax is one more than the four words of an "epoch" or "end" line, so that an extra word is detected.
 const wordsMax = 5
 
 // firstWords returns the first wordsMax words of a line.

@@ -45,7 +45,7 @@ type DialInfo struct {
 	Description       string
 }
 
-// DialTable describes each dial, at the index of the dial. Index 0 is unused. Do not change it.
+// DialTable describes each dial, at the index of the dial. Index 0 is unused. Callers must not modify the table.
 var DialTable = [dialsEnd]DialInfo{
 	Latency: {Latency, "latency", UnitDuration, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
 		"The shortest time that a message needs, one way."},

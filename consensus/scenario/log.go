@@ -86,7 +86,7 @@ func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk consen
 		if err := p.checkNextEntry(disk.Log, entry); err != nil {
 			return disk, err
 		}
-		if entry.Seq > 0 {
+		if hasCommand := entry.Seq > 0; hasCommand {
 			entry.Client = sender
 		}
 		disk.Term = max(disk.Term, entry.Term)
@@ -165,7 +165,7 @@ func (p *parser) parseTermAndVote(text string, disk *consensus.Disk) (err error)
 	return nil
 }
 
-// parseTerm reads a term as the page shows it: 3, or 3.n1 if terms name their proposer.
+// parseTerm reads a term: 3, or 3.n1 in an algorithm whose terms name their proposer (Protocol.TermBase > 0).
 func (p *parser) parseTerm(word string) (consensus.Term, error) {
 	if word == "" {
 		return 0, phrase.Errorf("a {1} is missing, for example {2}", p.protocol.TermWord, p.exampleTerm())

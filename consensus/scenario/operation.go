@@ -24,8 +24,8 @@ func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action
 	return Action{Kind: Operate, Text: strings.Join(parts, ", ")}
 }
 
-// Operations returns the operations in the text of an Operate, such as "add-voter n4, remove n1". If the algorithm
-// has no such operation, the error lists those that it has. Only the World knows whether the nodes exist.
+// Operations returns the operations in the text of an Operate action, such as "add-voter n4, remove n1". If the
+// algorithm has no such operation, the error lists those that it has. It does not check that the nodes exist.
 func (a *Action) Operations(p *consensus.Protocol) ([]consensus.Operation, error) {
 	if err := checkMembersCanChange(p); err != nil {
 		return nil, err

@@ -6,7 +6,7 @@ import "parley/consensus"
 // the Barriers of Partial Connectivity", EuroSys 2023. In each of them one node, the hub, still reaches a quorum.
 type PartialFault uint8
 
-// The faults.
+// The kinds of partial connectivity.
 const (
 	QuorumLoss          PartialFault = iota // all other nodes reach only the hub
 	ConstrainedElection                     // like QuorumLoss, but the leader is cut off, and the hub's log is behind the others
@@ -17,8 +17,8 @@ const (
 var PartialFaultNames = [...]string{"quorum-loss", "constrained-election", "chained"}
 
 // Cuts returns the actions that cause the fault. It needs at least three nodes. The hub is the next node after the
-// leader. In a constrained election, the link between the hub and the leader is cut first, and the other links after
-// lag. A client must write in between, so that the hub's log falls behind.
+// leader. In a constrained election, the link between the hub and the leader is cut at time at, and the other links
+// are cut lag later. A client must write in between, so that the hub's log falls behind.
 func (f PartialFault) Cuts(
 	nodes consensus.NodeSet, leader consensus.NodeID, at consensus.Time, lag consensus.Duration,
 ) (actions []Action) {

@@ -1,6 +1,6 @@
-// Package scenario holds what people decide about a run: the [Setup] at its beginning, and the
-// [Action]s during it. A run follows from these two alone. Both have a text form, the script
-// (see [Script]): people write it, tests use it, and recordings are readable in it.
+// Package scenario describes a run: the [Setup] at its beginning, and the [Action]s during it. These two
+// determine the run completely. Both have a text form, the script (see [Script]). Users and tests write
+// scripts, and a recording can be printed as one.
 //
 // Where to look:
 //
@@ -50,8 +50,8 @@ type Option struct {
 	Value int64
 }
 
-// NeedsRightClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and timers
-// are right.
+// NeedsAccurateClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and
+// timers are accurate.
 func (s *Setup) NeedsRightClocks(p *consensus.Protocol) bool {
 	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool {
 		return o.AssumesBoundedClockDrift && s.OptionValue(p, o.Name) != 0
@@ -154,7 +154,7 @@ const (
 	SetOption                       // engine option Text is set to Value
 	SwitchOff                       // rule Text is switched off
 	SwitchOn                        // rule Text is switched on again
-	Pause                           // Node, a client or a node, does nothing for Value, a Duration; then it continues
+	Pause                           // Node, which may be a client, does nothing for the Duration Value; then it continues
 	Wake                            // Node ends its pause now
 	Lie                             // the yes or no in Message, which is in flight, is inverted
 	Wipe                            // Node's disk is erased; if the node runs, it crashes first and then starts again
@@ -168,7 +168,7 @@ const (
 // Action is one thing that a person does to a run at a moment of virtual time. It happens
 // after all other events of that moment.
 //
-// A Liar without Groups lies to everybody. The exception is consensus.TwoFaced, which goes to half of the honest nodes.
+// A Liar without Groups lies to everybody. The exception is consensus.TwoFaced, which deceives half of the honest nodes.
 //
 // An action on a message names it by its send number, Message. If that is 0, it means the next message
 // with the name Text on the link from Node to Peer: the first of those in flight, or else the next that is sent.

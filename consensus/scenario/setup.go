@@ -11,7 +11,7 @@ import (
 	"parley/consensus/phrase"
 )
 
-// recordSetting notes that the current line defines a setting. It returns an error if an earlier line has defined it.
+// recordSetting records that the current line defines a setting. It returns an error if an earlier line has defined it.
 func (p *parser) recordSetting(setting string) error {
 	if earlier, ok := p.settingLines[setting]; ok {
 		return phrase.Errorf("{1} is already set in line {2}", setting, earlier.number)

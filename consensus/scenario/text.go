@@ -33,7 +33,7 @@ func (s *Script) CutAfter(end consensus.Time) {
 }
 
 // End returns the time until which the script runs: Duration, or its last action or marker if that is later.
-// Without a Duration, it runs for 10 s, and at least until a second after its last line.
+// Without a Duration, it runs for DurationDefault, and at least until a second after its last line.
 func (s *Script) End() consensus.Time {
 	var lastTime consensus.Time
 	if n := len(s.Actions); n > 0 {
@@ -51,7 +51,7 @@ func (s *Script) End() consensus.Time {
 // DurationDefault is how long a script runs if it has no "for" line.
 const DurationDefault = 10 * consensus.Second
 
-// Error says what is wrong in a script, and what to write instead.
+// Error describes what is wrong in a script, and what to write instead.
 type Error struct {
 	Line int    // from 1; 0 if the error belongs to no line of a script
 	Text string // the line, shortened; empty if the error belongs to no line
@@ -236,7 +236,7 @@ func (p *parser) advanceTime(t consensus.Time) error {
 const defaultEngine = "raft"
 
 // AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For an own engine, the
-// result also has the digest of its file, like that of OwnAlgorithm.
+// result also has the digest of its file, in the form that OwnAlgorithm returns.
 func AlgorithmOf(text string) string {
 	for line := range strings.Lines(TrimByteOrderMark(text)) {
 		s := scanner{rest: trimLine(line)}

@@ -11,8 +11,8 @@ import (
 	"parley/consensus/phrase"
 )
 
-// Validate returns an error for the user if the setup is out of its bounds. It does not know
-// the engine; see ValidateFor for its options and rules.
+// Validate returns an error for the user if the setup is out of its bounds. It does not check
+// whether the engine has the options and rules; ValidateFor does that.
 func (s *Setup) Validate() error {
 	if err := cmp.Or(checkName(s.Engine, "engine"), checkName(s.Machine, "machine"), s.checkFileDigest()); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (s *Setup) checkDisks() error {
 }
 
 // ValidateFor returns an error if the algorithm does not have an option or a rule of the setup. The
-// error lists what it has.
+// error lists the valid names.
 func (s *Setup) ValidateFor(p *consensus.Protocol) error {
 	if s.Engine != p.Name {
 		return phrase.Errorf("the setup is for the engine {1}, not for {2}", quote(s.Engine), p.Name)
@@ -234,7 +234,7 @@ func (a *Action) checkGroups(setup *Setup) error {
 }
 
 // ValidateFor returns an error if the algorithm does not have the option, rule, timer or message of the action.
-// The error lists what it has.
+// The error lists the valid names.
 func (a *Action) ValidateFor(p *consensus.Protocol) error {
 	if a.NamesNextMessage() {
 		_, err := a.MessageKind(p)
@@ -262,8 +262,8 @@ func (a *Action) ValidateFor(p *consensus.Protocol) error {
 	return nil
 }
 
-// Validate returns an error if the script is out of its bounds. Scripts from Parse are valid, and
-// Parse reads the String of a valid script.
+// Validate returns an error if the script is out of its bounds. Parse returns only valid scripts, and
+// it can read the text that String returns for any valid script.
 func (s *Script) Validate() error {
 	if err := cmp.Or(checkTitle(s.Title), s.Setup.Validate(), checkTime(s.Duration)); err != nil {
 		return err
@@ -443,7 +443,7 @@ func checkTitle(s string) error {
 	return nil
 }
 
-// checkName returns an error if s is not a valid name. The error calls the named thing kind, such as "rule".
+// checkName returns an error if s is not a valid name. kind is what s names, such as "rule", for the error text.
 func checkName(s, kind string) error {
 	if s == "" {
 		return phrase.Errorf("the name of the {1} is missing", kind)

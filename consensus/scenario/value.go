@@ -69,8 +69,8 @@ func formatOptionValue(v int64) string {
 	return strconv.FormatInt(v, 10)
 }
 
-// parseOptionValue reads an option's value: a plain number, a time in nanoseconds, on (1) or
-// off (0).
+// parseOptionValue reads an option's value: a plain number, a time (returned in nanoseconds), "on" (1) or
+// "off" (0).
 func parseOptionValue(text string) (int64, error) {
 	switch text {
 	case "on":

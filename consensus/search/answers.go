@@ -10,7 +10,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// AnswerChecker checks the answers that the clients of a World get: whether a single machine could have given them.
+// AnswerChecker checks that the answers which the clients of a World get are linearizable.
 type AnswerChecker struct {
 	*answers.Checker
 	world          *sim.World
@@ -34,7 +34,7 @@ func (c *AnswerChecker) BrokenPromise() (promise *consensus.Invariant, event uin
 	return nil, 0, 0
 }
 
-// Observe takes the next event, with its number in the trace.
+// Observe passes the next event to the checker. number is its position in the trace.
 func (c *AnswerChecker) Observe(e *trace.Event, number uint32) {
 	if e.Peer == consensus.Service {
 		return // The service is outside the cluster, so its writes never reach the state machine.
@@ -60,9 +60,9 @@ func (c *AnswerChecker) Observe(e *trace.Event, number uint32) {
 	}
 }
 
-// observeApply records that a node has applied a request. For a client, only the first node that applies it counts.
+// observeApply records that a node has applied a request. A client's request is recorded only the first time.
 func (c *AnswerChecker) observeApply(sender consensus.NodeID, seq uint32) {
-	if sender == consensus.Clock {
+	if sender == consensus.Clock { // A leader has proposed this command, because a deadline has passed.
 		c.Apply(sender, seq)
 		return
 	}
@@ -74,8 +74,8 @@ func (c *AnswerChecker) observeApply(sender consensus.NodeID, seq uint32) {
 	}
 }
 
-// linearizabilityIndex returns the index of the invariant that the answers of clients can break, -1 if the
-// algorithm does not promise it.
+// linearizabilityIndex returns the index of the invariant that the answers of clients can break, or -1 if the
+// algorithm has no such invariant.
 func linearizabilityIndex(p *consensus.Protocol) int {
 	return slices.IndexFunc(p.Invariants, func(i consensus.Invariant) bool { return isAboutAnswers(i.ID) })
 }

@@ -11,6 +11,7 @@ import (
 
 const ms = consensus.Millisecond
 
+// To "draw" a value means to choose it at random.
 // The probabilities and times in this file are heuristics. They change how soon a bug is found, not what counts as one.
 
 // oneIn returns true with a probability of 1/n.
@@ -70,7 +71,8 @@ func (s *Search) drawScript() (run scenario.Script) {
 	return run
 }
 
-// Storm returns a run with random faults and a load. It keeps the options and the members of the setup, and sets no clock.
+// Storm returns a run with random faults and a client load. It keeps the options of the setup, and has no membership
+// changes and no clock skew.
 func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 	s, err := newSearch(setup, seed)
 	if err != nil {
@@ -132,8 +134,8 @@ func (s *Search) addScatteredFaults(run *scenario.Script) {
 	}
 }
 
-// addRequests replaces the built-in load. All clients use the same part of the state, and soon repeat a request that
-// has no answer. If a request is carried out twice, later answers then reveal it.
+// addRequests replaces the built-in load by explicit requests. All clients use the same part of the state, and
+// soon repeat an unanswered request. If a request is carried out twice, later answers then reveal it.
 func (s *Search) addRequests(run *scenario.Script) {
 	machine, err := registry.Machine(run.Setup.Machine)
 	if err != nil {
@@ -254,7 +256,7 @@ func (s *Search) addStages(run *scenario.Script) {
 	}
 }
 
-// drawOptions gives some options another value. It prefers small values, which reveal more bugs.
+// drawOptions gives some options a random value. It prefers small values, which reveal more bugs.
 func (s *Search) drawOptions(setup *scenario.Setup) {
 	p := s.protocol
 	varyOthers, varyQuorums := s.oneIn(2), s.oneIn(2)
@@ -296,7 +298,7 @@ func (s *Search) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) b
 	return hasOption(setup, o.Name) || o.Name == s.protocol.Quorum.AcceptorsOption || !s.mayDrawOption(o)
 }
 
-// swarmDials are the dials that some runs change, each with its largest value.
+// variedDials are the dials that some runs change, each with its largest value.
 var swarmDials = [...]struct {
 	dial     scenario.Dial
 	maxValue int64
@@ -305,12 +307,12 @@ var swarmDials = [...]struct {
 	{scenario.Reorder, scenario.Million}, {scenario.DiskTime, int64(40 * ms)}, {scenario.TornTail, scenario.Million},
 }
 
-// drawDial gives the dial swarmDials[i] a random value.
+// drawDial gives the dial variedDials[i] a random value.
 func (s *Search) drawDial(dials *scenario.Dials, i int) {
 	swarm := &swarmDials[i]
 	dials[swarm.dial] = s.rand.Below(swarm.maxValue >> s.rand.Below(4))
 	if swarm.dial == scenario.Reorder && s.oneIn(2) {
-		dials[swarm.dial] = swarm.maxValue // then every message can be late without holding up others
+		dials[swarm.dial] = swarm.maxValue // Then any message can be late without delaying others.
 	}
 }
 
@@ -332,7 +334,7 @@ func (s *Search) mutate(original keptRun) scenario.Script {
 	return run
 }
 
-// mutateActions makes one change: it adds a fault, usually near one of the moments, or deletes or moves an action.
+// mutateActions makes one change: it adds a fault, usually near one of the given times, or deletes or moves an action.
 func (s *Search) mutateActions(run *scenario.Script, moments []consensus.Time) {
 	i := int(s.rand.Below(int64(len(run.Actions))))
 	switch {

@@ -82,5 +82,5 @@ func wipeDisk(s *Search, at consensus.Time, run *scenario.Script) {
 // Call it before the first run, and after SetLiars.
 func (s *Search) AllowWipes() {
 	s.faults = append(s.faults, wipeDisk)
-	s.usesWalker = false // The walker cannot erase disks.
+	s.usesWalker = false // An explore.Walker cannot erase disks.
 }

@@ -14,9 +14,9 @@ const (
 	futureEventsMax = 3000
 )
 
-// Futures runs a script up to a moment. Then it tries several futures from there, each with other faults and other
-// random numbers. It returns the number of these futures in which an invariant breaks. It does not check the answers of
-// clients. If an invariant is already broken at that moment, all futures count.
+// CountFailingFutures runs a script up to time at. Then it tries several futures from there, each with different faults
+// and random numbers. It returns the number of these futures in which an invariant breaks. It does not check the answers
+// of clients. If an invariant is already broken at that time, all futures count.
 func Futures(run scenario.Script, at consensus.Time, tries int) (broken int, err error) {
 	present, err := registry.Start(run)
 	if err != nil {

@@ -6,9 +6,9 @@ import (
 )
 
 const (
-	// shortEnoughSize is the Found.Size up to which a run ends the hunt. After a larger run, the hunt goes on.
+	// shortEnoughSize is the Finding.Size up to which a shortened run ends the hunt.
 	shortEnoughSize = 700
-	// findsMax is the number of runs that a hunt finds and shortens at most.
+	// findingsMax is the number of runs that a hunt finds and shortens at most.
 	findsMax = 4
 )
 
@@ -20,8 +20,8 @@ type Hunt struct {
 	Done           bool
 
 	lastFound *Found       // the last run that was found, before it is shortened
-	way       *explore.Way // the order of its events; shortened first, because that needs no World
-	shrinker  *Shrinker    // shortens the run after the way has been shortened
+	way       *explore.Way // the order of its events; it is shortened first, because that needs no simulation
+	shrinker  *Shrinker    // shortens the run after eventOrder has been shortened
 	findCount int          // the number of runs that were found and shortened
 }
 
@@ -56,8 +56,8 @@ func (h *Hunt) Next() (err error) {
 	return err
 }
 
-// beginShrinking turns the shortened way into a run, and gives it to a Shrinker. If the failure depends on timing,
-// that run may not fail. Then the Shrinker gets lastFound instead.
+// beginShrinking turns the shortened eventOrder into a run, and gives it to a Shrinker. If that run does not fail (the
+// failure may depend on timing) or is not smaller than lastFinding, the Shrinker gets lastFinding instead.
 func (h *Hunt) beginShrinking() error {
 	script, err := h.way.Script()
 	h.way = nil

@@ -46,7 +46,7 @@ func (s *Search) SetLiars(l Liars) error {
 		}
 	}
 	s.liars = l
-	s.usesWalker = false // The walker has no liars.
+	s.usesWalker = false // An explore.Walker has no liars.
 	s.faults = commonFaults[:]
 	s.operationKinds = nil // An operator would only distract from the lies.
 	return nil
@@ -110,7 +110,7 @@ func (s *Search) allowedLies() (lies []consensus.Lie) {
 	return lies
 }
 
-// drawAudience returns a random set of honest nodes. An empty set means the usual audience of a lie.
+// drawAudience returns a random set of honest nodes. An empty set selects the default, see scenario.Action.
 func (s *Search) drawAudience(run *scenario.Script, liars consensus.NodeSet) (audience consensus.NodeSet) {
 	if s.oneIn(3) {
 		return audience
@@ -123,7 +123,7 @@ func (s *Search) drawAudience(run *scenario.Script, liars consensus.NodeSet) (au
 	return audience
 }
 
-// fewestNodes returns the smallest number of nodes to which a run may shrink. Among fewer nodes, the liars would be too
+// nodeCountMin returns the smallest number of nodes to which a run may shrink. Among fewer nodes, the liars would be too
 // many (f liars need 3f+1 nodes in a Byzantine algorithm, and 2f+1 to be a minority), so the run would prove nothing.
 func fewestNodes(run *scenario.Script) int {
 	liars := LiarsOf(run).Count

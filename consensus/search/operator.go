@@ -9,7 +9,7 @@ import (
 	"parley/consensus/scenario"
 )
 
-// addOperatorRequests is a fault: an operator makes up to four random requests, shortly after each other.
+// addOperatorRequests is a fault: an operator requests up to four random operations, such as adding a member.
 func addOperatorRequests(s *Search, at consensus.Time, run *scenario.Script) {
 	for range 1 + s.rand.Below(4) {
 		a := scenario.NewOperate(s.protocol, explore.DrawOperations(&s.rand, s.protocol, s.operationKinds, run.Setup.Nodes)...)
@@ -35,14 +35,14 @@ func isMechanism(p *consensus.Protocol, o *consensus.OptionInfo) bool {
 	return slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool { return r.Option == o.Name })
 }
 
-// mayDrawOption reports whether the search may choose the value of an option. It never changes an option that can break a
-// promise. If rules are off or nodes lie, it also leaves mechanisms alone, because they would distract from that defect.
+// mayDrawOption reports whether the search may choose the value of an option. It never changes an option that can break an
+// invariant. If rules are off or nodes lie, it does not change mechanisms either, so that a finding shows only that defect.
 func (s *Search) mayDrawOption(o *consensus.OptionInfo) bool {
 	hasKnownDefect := len(s.setup.RulesOff) > 0 || s.liars.Count != 0
 	return o.BreaksInvariant == "" && !(hasKnownDefect && isMechanism(s.protocol, o))
 }
 
-// addOperator lets an operator work on the cluster throughout a run. Sometimes it also shuts a node down for good.
+// addOperator lets an operator work on the cluster throughout a run. Sometimes it also shuts a node down permanently.
 func (s *Search) addOperator(run *scenario.Script) {
 	gapMax := int64(100*ms) << s.rand.Below(4)
 	for at := consensus.Time(0); at < run.Duration; at += consensus.Time(1 + s.rand.Below(gapMax)) {

@@ -10,7 +10,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Found is a run that breaks a promise, or that stalls.
+// Finding is a run that breaks a promise (an invariant of the algorithm), or that stalls.
 type Found struct {
 	Script          scenario.Script
 	Failure         string // ID of the invariant, or the reason of a stall, such as NoLeader
@@ -31,7 +31,7 @@ func (f *Found) Size() int {
 	return n
 }
 
-// newFound describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
+// newFinding describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
 // none of them protects the invariant, and the algorithm does not promise it.
 func newFound(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Found {
 	i := &p.Invariants[invariant]
@@ -45,10 +45,10 @@ func newFound(script scenario.Script, p *consensus.Protocol, invariant int, at c
 	return f
 }
 
-// rulePair is two rules that followed each other on a node.
+// rulePair is two rules that fired one directly after the other on the same node.
 type rulePair [2]consensus.RuleNumber
 
-// pairLog records which rules have followed each other on a node. The zero value is empty and ready.
+// pairLog records the rule pairs of a run. The zero value is empty and ready.
 type pairLog struct {
 	firstTimes map[rulePair]consensus.Time                  // when each pair first occurred
 	lastRule   [consensus.NodesMax + 1]consensus.RuleNumber // by node
@@ -70,8 +70,8 @@ func (l *pairLog) add(e *trace.Event) {
 type runResult struct {
 	found         *Found
 	eventCount    int
-	firedPairs    pairLog          // of the rules that fired
-	guidingPairs  pairLog          // of rules, losses and lies; they guide the search
+	firedPairs    pairLog          // only pairs of rules that fired
+	guidingPairs  pairLog          // also includes losses and lies; used to choose the next runs
 	nearMissTimes []consensus.Time // when a rule that is off would have made a difference
 	rulesOff      consensus.RuleSet
 }

@@ -4,7 +4,8 @@
 // the run that it finds, as long as the same promise breaks. Both do a little at a time, so they can run beside other
 // work. Both are deterministic for a given seed.
 //
-// A promise is an invariant of the algorithm. A way ([explore.Way]) is an order of events without times.
+// A promise is an invariant of the algorithm. A way ([explore.Way]) is an order of events without times, and the walker
+// ([explore.Walker]) tries random ways.
 //
 //	search.go    the search
 //	draw.go      which runs are tried
@@ -32,7 +33,7 @@ import (
 
 // Search looks for a run that breaks a promise.
 type Search struct {
-	// Runs and Events count what was tried so far.
+	// RunCount and EventCount are the totals of all runs so far.
 	Runs, Events int
 
 	setup          scenario.Setup
@@ -44,19 +45,19 @@ type Search struct {
 	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
 	// mutations of them.
 	novelRuns    []keptRun
-	seenPairs    map[rulePair]struct{}       // the guidingPairs of all runs
-	coveredPairs map[rulePair]consensus.Time // the firedPairs of all runs
+	seenPairs    map[rulePair]struct{}       // runResult.guidingPairs of all runs
+	coveredPairs map[rulePair]consensus.Time // runResult.firedPairs of all runs
 	// nearMisses are runs in which a rule that is off would have made a difference.
 	nearMisses  []keptRun
 	walker      *explore.Walker
-	usesWalker  bool // most runs come from the walker, which has neither time nor liars
+	usesWalker  bool // the walker may try runs; it simulates neither time nor liars
 	seeksStalls bool // see NewStallHunt
 	// needsClients is true if a rule is off, and only the answers to clients can show the effect.
 	needsClients bool
 }
 
-// keptRun is a run that is kept for later mutation, and the moments when something new happened in it. A fault at such a
-// moment often leads to something else that is new.
+// keptRun is a run that is kept for later mutation, with the times of its new rule pairs or near misses. A fault at such
+// a time often leads to new behaviour.
 type keptRun struct {
 	scenario.Script
 	moments []consensus.Time
@@ -117,7 +118,7 @@ func newSearch(setup scenario.Setup, seed uint64) (*Search, error) {
 	return s, nil
 }
 
-// CoveredPairs returns how many pairs of rules have followed each other on a node.
+// CoveredPairs returns how many different pairs of rules have fired one after the other on a node, in all runs so far.
 func (s *Search) CoveredPairs() int { return len(s.coveredPairs) }
 
 // Next tries another run. If a promise breaks in it, it returns the run, its order of events, or both.
@@ -145,7 +146,7 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 // keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.
 func (s *Search) keepForMutation(script scenario.Script, result *runResult) {
 	novel := keptRun{Script: script}
-	for pair, at := range result.guidingPairs.firstTimes { // any order: the moments are sorted
+	for pair, at := range result.guidingPairs.firstTimes { // any order: the times are sorted below
 		if _, ok := s.seenPairs[pair]; !ok {
 			s.seenPairs[pair] = struct{}{}
 			novel.moments = append(novel.moments, at)

@@ -11,7 +11,7 @@ import (
 // Shrinker makes a run shorter and simpler, as long as the same promise breaks. Make one with NewShrinker.
 type Shrinker struct {
 	Best   Found // the shortest run so far
-	Events int   // the number of events in all runs that it has tried
+	Events int   // of all runs that it has tried
 
 	protocol      *consensus.Protocol
 	tryScript     Try
@@ -24,7 +24,7 @@ type Shrinker struct {
 // shrinkStep changes a run a little. It returns false if there is nothing to change.
 type shrinkStep func(run *scenario.Script) bool
 
-// Try runs a script. It returns what went wrong, or nil, and the number of events.
+// RunFunc runs a script. It returns the failure, or nil, and the number of events.
 type Try func(scenario.Script) (found *Found, events int, err error)
 
 // NewShrinker returns a Shrinker for a run that a search has found.
@@ -36,8 +36,8 @@ func NewShrinker(f Found) *Shrinker {
 	})
 }
 
-// NewShrinkerWith returns a Shrinker for a run in which try has found a failure. It keeps only runs in which try finds
-// the same failure.
+// NewShrinkerWith returns a Shrinker for a run in which tryScript has found a failure. It keeps only runs in which
+// tryScript finds the same failure.
 func NewShrinkerWith(f Found, try Try) *Shrinker {
 	s := &Shrinker{Best: f, tryScript: try}
 	if a, err := registry.Algorithm(f.Script.Setup.Engine); err == nil { // otherwise there is no run to shrink
@@ -184,7 +184,7 @@ func halveGap(run *scenario.Script, i int) bool {
 	return gap/2 > ms
 }
 
-// dropOption gives option i of the setup its default value.
+// dropOption removes option i from the setup, so that it has its default value.
 func dropOption(run *scenario.Script, i int) bool {
 	if i >= len(run.Setup.Options) {
 		return false
@@ -193,7 +193,7 @@ func dropOption(run *scenario.Script, i int) bool {
 	return true
 }
 
-// resetDial gives a dial its default value. The dials of the clients stay, because the run needs their requests.
+// resetDial gives a dial its default value. Pace and Patience are never reset, because the run needs their requests.
 func resetDial(run *scenario.Script, d scenario.Dial) bool {
 	usual := scenario.DialTable[d].Default
 	if run.Setup.Dials[d] == usual || d == scenario.Pace || d == scenario.Patience {

@@ -11,7 +11,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// The reasons why a cluster makes no progress. Found.Failure has one of them instead of an invariant. The data is still
+// The reasons why a cluster makes no progress. Finding.Failure has one of them instead of an invariant. The data is still
 // correct, so they are warnings and not violations.
 const (
 	NoLeader   = "no leader"  // nodes start elections again and again, and none wins
@@ -50,7 +50,7 @@ type dialKey struct {
 	from, to consensus.NodeID
 }
 
-// observe takes the next event of the run.
+// observe processes the next event of the run.
 func (p *progressTracker) observe(e *trace.Event, roles []consensus.RoleInfo) {
 	p.trackFaults(e)
 	p.trackProgress(e, roles)
@@ -169,7 +169,7 @@ func newStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
 	faultsEnd := s.drawTime(consensus.Second)
 	run.Actions = run.Actions[:0]
-	run.Setup.Dials = scenario.Defaults().Dials // a fault ends by returning to these, and progressTracker expects them
+	run.Setup.Dials = scenario.Defaults().Dials // progressTracker counts any other value as a fault
 	if !s.oneIn(4) {
 		s.addFaultsBefore(run, faultsEnd)
 	}
@@ -212,7 +212,7 @@ func endOfActions(actions []scenario.Action) (end consensus.Time) {
 func (s *Search) drawStallSetup(setup *scenario.Setup) {
 	// The load is 20 to 160 commands a second.
 	setup.Dials[scenario.Pace] = 20_000 << s.rand.Below(4)
-	if s.oneIn(2) { // without jitter, nodes that compete stay in step
+	if s.oneIn(2) { // without jitter, competing nodes keep acting at the same time
 		setup.Dials[scenario.Jitter] = 0
 	}
 	setup.Clients = 1 + int(s.rand.Below(6))
@@ -223,7 +223,7 @@ func (s *Search) drawStallSetup(setup *scenario.Setup) {
 	}
 }
 
-// removeMinority removes up to a minority of the nodes for good. It does so in the middle of an election, which leaves
+// removeMinority removes up to a minority of the nodes permanently. It does so in the middle of an election, which leaves
 // the remaining nodes in different states. Only algorithms whose members can change get this fault, because the quorums
 // of other algorithms may need more than a majority.
 func (s *Search) removeMinority(run *scenario.Script, at consensus.Time) {

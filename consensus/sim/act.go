@@ -14,9 +14,9 @@ import (
 // performer carries out a prepared action. cause is the number of that action, from 1. Events store it in their ID.
 type performer func(cause uint32)
 
-// Act does an action now and records it. It ignores Action.At. First it does all remaining steps of this moment with
-// the World's Host, so a caller that uses NextWork must take those steps before. If the action is impossible, Act
-// returns the reason, and nothing changes.
+// Act does an action now and records it. It ignores Action.At. First it runs all remaining steps of this moment on the
+// World's Host. A caller that runs engines itself must finish those steps with NextWork before it calls Act. If the
+// action is impossible, Act returns the reason and does not record it.
 func (w *World) Act(a scenario.Action) error {
 	if w.workInProgress {
 		panic("sim: Act between Next and Complete")
@@ -35,7 +35,7 @@ func (w *World) Act(a scenario.Action) error {
 		return err
 	}
 	if w.actionsDone < len(w.plan) {
-		w.plan = slices.Clip(w.plan) // Clones share the plan, so Insert must copy it.
+		w.plan = slices.Clip(w.plan) // Clones share the slice, so Insert must copy it.
 	}
 	w.plan = slices.Insert(w.plan, w.actionsDone, a)
 	w.actionsDone++
@@ -67,7 +67,7 @@ func (w *World) Schedule(actions []scenario.Action) error {
 // dropFutureActions drops the actions that have not happened yet.
 func (w *World) dropFutureActions() {
 	if w.actionsDone < len(w.plan) {
-		w.plan = slices.Clip(w.plan[:w.actionsDone]) // Clones share the plan, so the next action must copy it.
+		w.plan = slices.Clip(w.plan[:w.actionsDone]) // Clones share the slice, so the next action must copy it.
 	}
 }
 
@@ -156,7 +156,7 @@ func (w *World) prepareTimeout(n *node, id consensus.TimerID) (performer, error)
 		return nil, phrase.Errorf("{1} is down", name)
 	case t.expiresAt == never:
 		return nil, phrase.Errorf("{1} is not running at {2}", timerName, formatTime(w.now))
-	case n.wakeKeySeq != 0:
+	case n.isPaused():
 		return nil, phrase.Errorf("{1} is paused", name)
 	case t.inInbox:
 		return nil, phrase.Errorf("{1} has already expired; {2} handles it when its disk is ready", timerName, name)
@@ -311,7 +311,7 @@ func (w *World) prepareMessageAction(a *scenario.Action) (performer, error) {
 	f := &w.flights[slot]
 	if f.arrived {
 		when := " reads it when its disk is ready"
-		if f.to.IsClient() || w.node(f.to).wakeKeySeq != 0 {
+		if f.to.IsClient() || w.node(f.to).isPaused() {
 			when = " reads it when it wakes up"
 		}
 		return nil, phrase.Errorf("{1} has already arrived; {2}{3}", name, f.to.String(), when)
@@ -397,7 +397,7 @@ func (w *World) setDial(a *scenario.Action, cause uint32) {
 		setOnLink(a.Node, a.Peer)
 	case a.Dial.Info().Scope == scenario.PerNode:
 		w.unshareDials(&w.node(a.Node).dialSetIndex)[a.Dial] = a.Value
-	default:
+	default: // a dial of links that is set for a node applies to both directions between it and each node
 		for i := range w.nodes {
 			setOnLink(a.Node, w.nodes[i].id)
 			setOnLink(w.nodes[i].id, a.Node)
@@ -411,8 +411,8 @@ func (w *World) setDial(a *scenario.Action, cause uint32) {
 	}
 }
 
-// setDialEverywhere sets a dial for all links and nodes, including those with a value of their own. Loss and copies
-// stay 0 on the links of clients, where only an action for that link can set them.
+// setDialEverywhere sets a dial for all links and nodes, including those with a value of their own. LossRate and Copies
+// are reset to 0 on the links of clients. Only an action for such a link can set them there.
 func (w *World) setDialEverywhere(d scenario.Dial, v int64) {
 	for i := range w.dialSets {
 		s := &w.dialSets[i]

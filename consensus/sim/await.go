@@ -60,7 +60,7 @@ func (w *World) doWaitingActions(f flight) {
 	}
 }
 
-// Waiting returns the actions that still wait for their messages to be sent.
+// WaitingActions returns the actions that still wait for their messages to be sent.
 func (w *World) Waiting() (actions []scenario.Action) {
 	for _, a := range w.waitingActions {
 		actions = append(actions, w.plan[a.actionNumber-1])

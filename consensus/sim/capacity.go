@@ -5,11 +5,11 @@ import (
 	"parley/consensus/scenario"
 )
 
-// headerSize is what a message needs on the wire besides its data, in bytes: about the headers of Ethernet, IP and TCP.
+// headerBytes is the overhead of a message on the wire: about the headers of Ethernet, IP and TCP.
 const headerSize = 66
 
-// useProcessor keeps a node busy for the number of messages that it has received and sent in a step. The messages that
-// it sends leave when that time is over.
+// useProcessor blocks a node for the time that it needs to process the messages that it has received and sent in a step.
+// The messages that it sends leave when that time is over.
 func (w *World) useProcessor(n *node, messages int) {
 	if perMessage := consensus.Duration(w.dialSets[n.dialSetIndex].dials[scenario.Processor]); perMessage > 0 {
 		doneAt := w.now + perMessage*consensus.Duration(messages)
@@ -18,8 +18,8 @@ func (w *World) useProcessor(n *node, messages int) {
 	}
 }
 
-// reserveBandwidth occupies the sender of a new message, and returns when the message has left it. A node sends one message
-// at a time, also to different receivers. Clients have no limit of bandwidth.
+// reserveBandwidth returns the time at which a new message has completely left its sender, and reserves the sender until
+// then. A node sends one message at a time, even to different receivers. The bandwidth of clients is unlimited.
 func (w *World) reserveBandwidth(f *flight) consensus.Time {
 	if !f.from.IsNode() {
 		return w.now

@@ -11,15 +11,15 @@ import (
 // pendingWrite is a write that is not durable yet. Its bytes are in node.unsynced.
 type pendingWrite struct {
 	durableAt         consensus.Time
-	keySeq            uint32 // the seq of its key in the queue
+	keySeq            uint32 // identifies its key in World.queue
 	size              int    // in bytes
-	replacesDisk      bool   // such a write is atomic
+	replacesDisk      bool   // it atomically replaces the contents of the disk
 	needsConfirmation bool   // the node gets an input when it is durable
 }
 
-// startWrite starts the write of the node's last step. It returns true if the node has to wait for it.
+// startWrite starts the write of the node's last step. It reports whether the node has to wait for it.
 // Writes become durable in the order in which they started.
-func (w *World) startWrite(n *node, fx *consensus.Effects) bool {
+func (w *World) startWrite(n *node, fx *consensus.Effects) (mustWait bool) {
 	durableAt := w.now + consensus.Duration(w.dialSets[n.dialSetIndex].dials[scenario.DiskTime])
 	if k := len(n.writes); k > 0 {
 		durableAt = max(durableAt, n.writes[k-1].durableAt)
@@ -70,7 +70,7 @@ func (w *World) finishWrite(n *node) {
 	w.heldBytes -= first.size
 	n.unsynced = slices.Delete(n.unsynced, 0, first.size)
 	n.writes = slices.Delete(n.writes, 0, 1)
-	if cap(n.unsynced) > max(2*len(n.unsynced), chunkBytesMax) { // HeldBytes counts only the length
+	if cap(n.unsynced) > max(2*len(n.unsynced), chunkBytesMax) { // Free the spare capacity, which HeldBytes does not count.
 		n.unsynced = append([]byte(nil), n.unsynced...)
 	}
 	w.unblockNode(n)
@@ -79,7 +79,7 @@ func (w *World) finishWrite(n *node) {
 // unblockNode lets a node continue, unless it is paused. If the node has waited for a write that is durable now,
 // it applies the effects of that step.
 func (w *World) unblockNode(n *node) {
-	if n.awaitsDisk && len(n.writes) == 0 && n.wakeKeySeq == 0 {
+	if n.awaitsDisk && len(n.writes) == 0 && !n.isPaused() {
 		n.awaitsDisk = false
 		w.heldBytes -= n.effectsSize
 		w.applyEffects(n, &n.effects)

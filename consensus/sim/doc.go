@@ -1,5 +1,5 @@
-// Package sim is the World: virtual time, a network, disks, clocks, clients and faults, with the
-// nodes of one cluster in the middle. It is a pure state machine: the same [Config] and the same
+// Package sim is the World: virtual time, a network, disks, clocks, clients and faults for the
+// nodes of one cluster. It is a pure state machine: the same [Config] and the same
 // actions give the same trace, byte for byte, on every computer and at any speed.
 //
 // # Time and order
@@ -14,29 +14,29 @@
 // The World does not know where an engine runs. It creates [Work], one input for one node, and
 // takes the effects back. The code in between is the [Host]. By default, the engines are in memory
 // and answer at once. In a live room they run in browser tabs: the relay takes work with
-// [World.NextWork] and returns the effects with [World.Complete]. Handing out work leaves no trace.
+// [World.NextWork] and returns the effects with [World.Complete]. Handing out work adds no event.
 // Everything that follows happens when the effects come back, in the order of the queue.
 //
 // Inputs of different nodes cannot depend on each other if they are closer together than the
 // shortest time that a message needs. [World.Lookahead] returns such inputs early. So several
 // nodes can work at once, and the trace stays the same.
 //
-// A node that writes to its disk is busy. Messages that arrive wait in its inbox. What the node
+// A node that writes to its disk is blocked. Messages that arrive wait in its inbox. What the node
 // sends leaves it when the write is durable. So everything that the trace shows about a node is
 // also on its disk, a crash during the write undoes the whole step, and no check has to consider
 // unwritten state. The exception is an engine that sets Effects.AsyncWrite: then the World does not wait.
 // A leader can do that safely if it lets the World confirm the write. Any other engine sets it only
 // when its rule to persist first is switched off, and a crash then shows why that rule is needed.
 //
-// A paused node is busy too. Its clock runs on, and its timers expire into its inbox.
+// A paused node is blocked too. Its clock keeps running, and expired timers wait in its inbox.
 //
 // # Randomness
 //
 // There is no common stream of random numbers. Each number is a hash of the seed, its purpose and
-// a count. The fate of the seventh message from N1 to N2 depends on nothing else. So changing one
-// dial does not change the rest of the run, and two algorithms can be compared on the same
-// network. All calculations use integers, because processors may round floating-point numbers
-// differently.
+// a count. The random numbers of the seventh message from N1 to N2 depend on nothing else.
+// So changing one dial does not shift the other random numbers, and two algorithms can be compared on
+// the same network. All calculations use integers, because processors may round floating-point
+// numbers differently.
 //
 // # Time travel
 //

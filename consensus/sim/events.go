@@ -83,7 +83,7 @@ func (b *eventBuffer) fork() eventBuffer {
 	return eventBuffer{firstNumber: b.len(), runningDigest: b.digest()}
 }
 
-// prepend takes over the undrained events of old that come before the first event of this buffer.
+// prepend takes over the undrained events of old that come before the first event of this buffer, which must be empty.
 func (b *eventBuffer) prepend(old *eventBuffer) {
 	b.muted = old.muted
 	if n := b.firstNumber - old.firstNumber; n > 0 && !old.muted {

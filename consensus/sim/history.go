@@ -23,17 +23,17 @@ const (
 )
 
 // History is a run with all its moments. It keeps clones of the World at checkpoints. For any
-// other moment it clones the checkpoint before it and runs on. The setup and the actions decide
-// everything, so this gives the same events again.
+// other moment it clones the checkpoint before it and runs the clone forward. The setup and the
+// actions determine the run, so this gives the same events again.
 type History struct {
 	head               *World
 	checkpoints        []*World       // in the order of time; the first is the World before the first event
 	checkpointBytes    int            // the sum of their World.HeldBytes
 	checkpointDistance int            // events between two checkpoints
 	stepStarts         bitset         // the events that begin a step
-	checks             []trace.Digest // see Checks
+	checks             []trace.Digest // see ActionDigests
 
-	// cursor is the World that Seek returned last, or nil. Running on from it makes it cheap to
+	// cursor is the World that Seek returned last, or nil. Continuing from it makes it cheap to
 	// look at one moment after the other.
 	cursor *World
 }
@@ -60,8 +60,8 @@ func (h *History) Head() *World { return h.head }
 // Actions returns all actions of the run, past and future. The slice must not be changed.
 func (h *History) Actions() []scenario.Action { return h.head.plan }
 
-// Checks returns a digest for each action that has happened: the digest of all events up to the end of
-// that action. The slice must not be changed, and is valid until the next action.
+// ActionDigests returns a digest for each action that has happened: the digest of all events up to the end
+// of that action. The slice must not be changed, and is valid until the next action.
 func (h *History) Checks() []trace.Digest { return h.checks }
 
 // RunUntil advances the head; see World.RunUntil.
@@ -174,9 +174,9 @@ func (h *History) rewindCursor(isEarlyEnough func(*World) bool) *World {
 
 // Act does an action at a.At and records it. It drops all later actions. If a.At is before the head, this is a fork,
 // which also drops all later events. If a.At is after the head, Act first runs to that time. That can take long, so
-// call RunUntil before to do it in pieces.
+// a caller that must not block should first get there with several calls of RunUntil.
 //
-// Act returns how many events stay, and whether it has dropped anything. The error can be shown to the user.
+// Act returns how many events it has kept, and whether it has dropped anything. The error can be shown to the user.
 // After an error the run is the same, except that the head may be further ahead.
 func (h *History) Act(a scenario.Action) (keptEvents int, forked bool, err error) {
 	base := h.head // the World in which the action happens
@@ -208,7 +208,7 @@ func tryOnClone(w *World, a scenario.Action) error {
 	return clone.Act(a)
 }
 
-// Insert runs on to a.At and does an action there. Unlike Act, it keeps the later actions, and it
+// Insert runs forward to a.At and does an action there. Unlike Act, it keeps the later actions, and it
 // does not fork. Errors are handled as in Act.
 func (h *History) Insert(a scenario.Action) error {
 	if a.At < h.head.now {

@@ -33,8 +33,8 @@ func (w *World) prepareLiar(a *scenario.Action) (performer, error) {
 	}, nil
 }
 
-// honestHalf returns the second half of the honest nodes, without the new liar. The result is empty only if there is no
-// honest node.
+// honestHalf returns the higher-numbered half of the honest nodes, without the new liar. The result is empty only if
+// there is no honest node.
 func (w *World) honestHalf(liar consensus.NodeID) consensus.NodeSet {
 	var honest []consensus.NodeID
 	for i := range w.nodes {
@@ -76,8 +76,8 @@ type receivedAnswer struct {
 	resultHash uint64
 }
 
-// countAnswer records an answer, and reports whether the client accepts it. If the algorithm tolerates liars, the
-// number of nodes with this answer must be larger than the number that can lie.
+// countAnswer records an answer, and reports whether the client accepts it. If the algorithm tolerates f liars, more
+// than f nodes must have given this answer.
 func (w *World) countAnswer(c *client, from consensus.NodeID, result []byte) bool {
 	if !w.protocol.IsByzantine() || from == consensus.Service {
 		return true
@@ -95,7 +95,7 @@ func (w *World) countAnswer(c *client, from consensus.NodeID, result []byte) boo
 	return equalAnswers > consensus.LiarsMax(len(w.nodes))
 }
 
-// prepareContraryAnswer prepares to turn an answer in flight into its opposite. The engine that sent it does not notice.
+// prepareInvertedReply prepares to turn the yes or no of a reply in flight into its opposite. The sender does not notice.
 func (w *World) prepareContraryAnswer(f *flight) (performer, error) {
 	m, ok := consensus.Message{}, false
 	if contrary := w.config.Algorithm.InvertReply; contrary != nil && f.from.IsNode() && f.to.IsNode() {

@@ -8,7 +8,7 @@ import (
 // load is the built-in load. It gives commands to idle clients at an even pace.
 type load struct {
 	nextCommandAt consensus.Time
-	keySeq        uint32 // the seq of its key in the queue; 0: there is no load, or it is overdue
+	keySeq        uint32 // identifies its key in World.queue; 0: there is no load, or it is overdue
 	overdue       bool   // a command is due, but all clients are busy
 	commandCount  uint32
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // Lookahead appends to list the work that NextWork will return later, up to time until. That is the next input of each
-// idle node, if the input is certain. So a node in a distant tab can begin early. NextWork will return the same Node, At,
+// idle node, if the input is certain. So an engine in a remote tab can begin early. NextWork will return the same Node, At,
 // Input and Config. The caller must not change the work, and its slices are valid until the World changes.
 //
 // The next input of a node is certain if all of this is true:
@@ -30,7 +30,7 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 	if w.actionsDone < len(w.plan) {
 		until = min(until, w.plan[w.actionsDone].At)
 	}
-	for _, id := range w.readyNodes { // these nodes come first
+	for _, id := range w.readyNodes { // NextWork takes inputs from inboxes before those from the queue.
 		if n := w.node(id); nextStepAt <= until && w.isIdle(n) && len(n.inbox) > 0 {
 			list = w.appendInboxWork(list, n)
 		}
@@ -116,7 +116,7 @@ func (w *World) NextStepTime() (consensus.Time, bool) {
 	return k.at, more
 }
 
-// InFlight returns the number of messages in flight, including those that will be lost.
+// InFlightCount returns the number of messages in flight, including those that will be lost.
 func (w *World) InFlight() (count int) {
 	for i := range w.flights {
 		if w.flights[i].isUnderWay() {
@@ -127,7 +127,7 @@ func (w *World) InFlight() (count int) {
 }
 
 // Backlog returns the number of keys in the queue plus the number of slots for messages, including stale keys and free
-// slots. The time that Lookahead and InFlight need grows with it.
+// slots. The time that Lookahead and InFlightCount need grows with it.
 func (w *World) Backlog() int { return len(w.queue.keys) + len(w.flights) }
 
 // isIdle reports whether the node can take an input: it is up, is not blocked, and has no work.
@@ -172,7 +172,7 @@ func (w *World) findFirstInputs(byNode []firstInput) {
 		switch earliest := &byNode[to-1]; {
 		case !earliest.found || k.at < earliest.at:
 			*earliest = firstInput{found: true, postponed: postponed, key: k}
-		case k.at > earliest.at:
+		case k.at > earliest.at: // k is not the first
 		case postponed || earliest.postponed:
 			earliest.tied = true
 		case oneIfBefore(&k, &earliest.key) == 1:

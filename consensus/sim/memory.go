@@ -36,8 +36,8 @@ const (
 // cache, effects that wait for a disk, and texts.
 func (w *World) HeldBytes() int { return w.heldBytes }
 
-// SpareBytes estimates the memory of the buffers that the World reuses. They keep the size that they had at a peak, which
-// HeldBytes leaves out. What is in use may count in both.
+// SpareBytes estimates the memory of the buffers that the World reuses. They keep their peak size, which HeldBytes does
+// not count. The parts that are in use may be counted by both methods.
 func (w *World) SpareBytes() int {
 	const keySize = 16
 	size := flightSize*len(w.freeSlots) + copiedDataMax*min(len(w.flights), bufferedSlotsMax)
@@ -50,7 +50,7 @@ func (w *World) SpareBytes() int {
 // HoldsTooMuch reports whether the run is full because the World holds too much.
 func (w *World) HoldsTooMuch() bool { return w.heldBytes > HeldMax }
 
-// countCache updates the count of the bytes that a node's engine caches. Call it after a step or a crash of the node.
+// recountCachedBytes counts the bytes that a node's engine caches. Call it after a step or a crash of the node.
 func (w *World) countCache(n *node) {
 	size := 0
 	if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {

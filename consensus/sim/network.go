@@ -17,7 +17,7 @@ type link struct {
 	cut                bool
 }
 
-// dialSet has the values of all dials for some links and nodes. A link or node with a value of its own has its own set.
+// dialSet has the values of all dials. Links and nodes share a set, until an action sets a dial for only one of them.
 type dialSet struct {
 	dials      scenario.Dials
 	forClients bool
@@ -29,10 +29,10 @@ const (
 	clientDialSet = 1 // links of clients
 )
 
-// flight is a message in flight. Its slot is its index in World.flights, which later messages use again.
+// flight is a message in flight. Its slot is its index in World.flights, which a later message reuses.
 type flight struct {
 	id        uint32 // send number; 0: the slot is free
-	keySeq    uint32 // the seq of its key in the queue
+	keySeq    uint32 // identifies its key in World.queue
 	sentAt    consensus.Time
 	dueAt     consensus.Time // when it arrives if nothing stops it
 	term      consensus.Term
@@ -217,7 +217,7 @@ func (w *World) addSendEvent(f *flight, hash uint32) {
 }
 
 // transitTime returns how long a message is in flight, and whether others may overtake it. jitter, reorder and delay
-// are the purposes of its three random numbers.
+// are the purposes of its three random numbers, see drawFor.
 func transitTime(dials *scenario.Dials, base, jitter, reorder, delay uint64) (consensus.Duration, bool) {
 	duration := dials[scenario.Latency]
 	if j := dials[scenario.Jitter]; j > 0 {
@@ -356,7 +356,7 @@ func (w *World) deliverToClient(slot uint32) {
 // deliverToNode gives a message to a node as its input.
 func (w *World) deliverToNode(n *node, slot uint32) {
 	f := &w.flights[slot]
-	f.fillInput(w.beginWork(n, f.inputKind(), slot, 0))
+	f.fillInput(w.beginWork(n, f.inputKind(), slot, noAction))
 }
 
 // inputKind returns the kind of input that the message is for its receiver.
@@ -397,7 +397,7 @@ func (w *World) loseFlight(slot uint32, cause trace.Cause) {
 	w.freeFlight(slot)
 }
 
-// observeMessage completes the event of a message and shows it to the watcher.
+// observeMessage completes the event of a message and passes it to the watcher.
 func (w *World) observeMessage(f *flight, e *trace.Event) {
 	e.ID, e.Sub, e.Flags, e.Term = f.id, uint8(f.kind), f.flags, f.term
 	w.observe(e)
@@ -414,7 +414,7 @@ func (w *World) freeFlight(slot uint32) {
 }
 
 // findFlight returns the slot of the message with that send number.
-func (w *World) findFlight(id uint32) (uint32, bool) {
+func (w *World) findFlight(id uint32) (slot uint32, ok bool) {
 	for i := range w.flights {
 		if id != 0 && w.flights[i].id == id {
 			return uint32(i), true

@@ -12,26 +12,26 @@ import (
 type node struct {
 	id           consensus.NodeID
 	up           bool
-	awaitsDisk   bool // its effects wait too
+	awaitsDisk   bool // the effects of its last step wait until its write is durable
 	inReadyList  bool
 	wiped        bool   // its disk was erased at some time
-	removed      bool   // the node is gone for good
-	wakeKeySeq   uint32 // the seq of the key that ends its pause; 0: it is not paused
+	removed      bool   // it is shut down permanently
+	wakeKeySeq   uint32 // identifies the key in World.queue that ends its pause; 0: it is not paused
 	dialSetIndex uint16 // in World.dialSets
 	clock        clock
 	timers       [consensus.TimersMax]timer
-	inbox        []inboxItem // inputs that wait while the node is busy, in order
+	inbox        []inboxItem // inputs that wait while the node is blocked, in order
 	bootCount    uint32
 	crashCount   uint32
 
 	lies *consensus.Lies // nil: it is honest
 
-	processorKeySeq uint32         // the seq of the key that frees its processor; 0: the processor is free
+	processorKeySeq uint32         // identifies the key that frees its processor; 0: the processor is free
 	sendingUntil    consensus.Time // when all messages that it has sent have left it
 
 	effects     consensus.Effects // the effects of its last step, while they wait for the disk
 	effectsSize int               // their size, see sizeOfEffects
-	cacheSize   int               // see countCache
+	cacheSize   int               // see recountCachedBytes
 
 	disk     storage        // the durable bytes
 	unsynced []byte         // the bytes of all unfinished writes
@@ -41,7 +41,7 @@ type node struct {
 // inboxItem is an input in an inbox.
 type inboxItem struct {
 	ref   uint32 // its kind in the upper four bits, and an index in the others
-	cause uint32 // the number of the action that caused it, or 0
+	cause uint32 // the number of the action that caused it, or noAction
 }
 
 func (i inboxItem) kind() uint32  { return i.ref &^ refMask }
@@ -58,14 +58,16 @@ const (
 )
 
 // isBlocked reports whether the node takes no input now, because it waits for its disk or its processor, or is paused.
-func (n *node) isBlocked() bool { return n.awaitsDisk || n.wakeKeySeq != 0 || n.processorKeySeq != 0 }
+func (n *node) isBlocked() bool { return n.awaitsDisk || n.isPaused() || n.processorKeySeq != 0 }
+
+func (n *node) isPaused() bool { return n.wakeKeySeq != 0 }
 
 // timer is a timer of an engine. When it is reset to a later time, its key stays in the queue. The
-// key then comes out too early and is pushed again.
+// key is then due too early, and nextKey pushes it again with the new time.
 type timer struct {
 	expiresAt consensus.Time // never: it does not run
 	keyTime   consensus.Time // time of its key in the queue; never: it has no key
-	keySeq    uint32         // the seq of that key
+	keySeq    uint32         // identifies that key
 	inInbox   bool           // it has expired, and the input waits in the inbox
 }
 
@@ -106,7 +108,7 @@ func (w *World) makeReady(n *node) {
 }
 
 // takeReadyInput gives the first ready node the first input of its inbox. This happens before the next key of
-// the queue. So when a key comes out of the queue, the inbox of every free node is empty.
+// the queue. So when a key is handled, only blocked nodes have inputs in their inboxes.
 func (w *World) takeReadyInput() {
 	n := w.node(w.readyNodes[0])
 	w.readyNodes = append(w.readyNodes[:0], w.readyNodes[1:]...)
@@ -121,7 +123,7 @@ func (w *World) takeReadyInput() {
 	case itemStart:
 		n.bootCount++
 		w.currentWork.Config = w.configOf(n, n.bootCount)
-		w.beginWork(n, consensus.InputStart, 0, next.cause).Disk = n.disk.bytes()
+		w.beginWork(n, consensus.InputStart, noSlot, next.cause).Disk = n.disk.bytes()
 	case itemMessage:
 		w.deliverToNode(n, index)
 	case itemTimer:
@@ -132,11 +134,11 @@ func (w *World) takeReadyInput() {
 		}
 		w.fireTimer(n, consensus.TimerID(index), next.cause)
 	case itemConfigure:
-		w.beginWork(n, consensus.InputConfigure, 0, next.cause).Settings = w.settings
+		w.beginWork(n, consensus.InputConfigure, noSlot, next.cause).Settings = w.settings
 	case itemDurable:
-		w.beginWork(n, consensus.InputDurable, 0, 0)
+		w.beginWork(n, consensus.InputDurable, noSlot, noAction)
 	case itemOperate:
-		w.beginWork(n, consensus.InputOperations, 0, next.cause).Operations = w.operationsOf(next.cause)
+		w.beginWork(n, consensus.InputOperations, noSlot, next.cause).Operations = w.operationsOf(next.cause)
 	}
 }
 
@@ -149,14 +151,14 @@ func (w *World) configOf(n *node, boot uint32) consensus.Config {
 	}
 }
 
-// handleTimerKey handles the key of a timer: the timer expires now, or when the node is free.
+// handleTimerKey handles the key of a timer: the timer expires now, or waits in the inbox of a blocked node.
 func (w *World) handleTimerKey(n *node, id consensus.TimerID) {
 	n.timers[id].keyTime = never
 	if n.isBlocked() {
-		w.queueTimer(n, id, 0)
+		w.queueTimer(n, id, noAction)
 		return
 	}
-	w.fireTimer(n, id, 0)
+	w.fireTimer(n, id, noAction)
 }
 
 // queueTimer puts an expired timer into the inbox.
@@ -169,13 +171,13 @@ func (w *World) queueTimer(n *node, id consensus.TimerID, cause uint32) {
 // fireTimer gives an expired timer to the node as its input.
 func (w *World) fireTimer(n *node, id consensus.TimerID, cause uint32) {
 	n.timers[id].expiresAt, n.timers[id].inInbox = never, false
-	w.beginWork(n, consensus.InputTimer, 0, cause).Timer = id
+	w.beginWork(n, consensus.InputTimer, noSlot, cause).Timer = id
 }
 
 // applyEffects carries out the effects of a step: notes, timers, messages and replies, in that order. Then
 // it resets them for the next step.
 func (w *World) applyEffects(n *node, fx *consensus.Effects) {
-	w.useProcessor(n, 1+len(fx.Messages)+len(fx.Replies))
+	w.useProcessor(n, 1+len(fx.Messages)+len(fx.Replies)) // The 1 is for the input.
 	for i := range fx.SelfProposed {
 		request := &fx.SelfProposed[i]
 		w.emit(trace.Event{Kind: trace.Invoke, Node: request.Client, Peer: n.id, B: request.Seq, D: w.addText(request.Command)})

@@ -16,7 +16,7 @@ func (w *World) prepareNodePause(a *scenario.Action) (performer, error) {
 	if !n.up {
 		return nil, phrase.Errorf("{1} is down", n.id.String())
 	}
-	if err := checkPause(a, n.wakeKeySeq != 0); err != nil {
+	if err := checkPause(a, n.isPaused()); err != nil {
 		return nil, err
 	}
 	if a.Kind == scenario.Wake {
@@ -65,7 +65,7 @@ func removedError(id consensus.NodeID) error {
 	return phrase.Errorf("the machine {1} is gone for good", id.String())
 }
 
-// addNode starts a new node with an empty disk. During a partition, the node belongs to the nodes that are in no
+// addNode starts a new node with an empty disk. During a partition, it can reach only the nodes that are in no
 // group.
 func (w *World) addNode(cause uint32) {
 	id := consensus.NodeID(len(w.nodes) + 1)
@@ -94,8 +94,8 @@ func (w *World) insertEndpoint(nodeIndex int) {
 	w.heldBytes += linkSize * (len(w.links) - len(oldLinks))
 }
 
-// prepareOperations prepares to give an operator's request to a node. An operator does not use the network, and
-// learns at once if the node refuses.
+// prepareOperations prepares to give an operator's request to a node. The request does not travel over the
+// network, so a refusal of the node is returned as an error.
 func (w *World) prepareOperations(a *scenario.Action) (performer, error) {
 	operations, _ := a.Operations(w.protocol) // prepareAction has checked them
 	namesUnknownNode := func(o consensus.Operation) bool { return o.Node != consensus.None && !w.isNode(o.Node) }

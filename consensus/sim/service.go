@@ -91,7 +91,7 @@ func (w *World) service() *consensus.ServiceInfo {
 	return &m.Service
 }
 
-// resourceIndex returns the index of the resource with that name, and adds it if it is new.
+// findOrAddResource returns the index of the resource with that name, and adds it if it is new.
 func (w *World) resourceIndex(name string) int {
 	for i := range w.resources {
 		if w.resources[i].name == name {

@@ -11,6 +11,11 @@ import (
 // never is the time of something that will not happen.
 const never consensus.Time = -1
 
+const (
+	noAction = 0 // the cause of an input or event that no action has caused
+	noSlot   = 0 // the flight slot of an input that is not a message
+)
+
 // Step runs the next step, and lets the Host run the engine. It returns false if the run is idle or full.
 func (w *World) Step() bool {
 	if w.StepUntil(scenario.RunMax) {
@@ -81,7 +86,7 @@ func (w *World) StepOnce(until consensus.Time) (work *Work, more bool) {
 	return nil, true
 }
 
-// Complete takes the effects of the work that NextWork returned. It returns an error if the
+// Complete applies the effects of the work that NextWork returned. It returns an error if the
 // effects are invalid, such as a message to a node that does not exist, an unknown timer or too many
 // bytes. Then nothing has changed, and Complete must be called again.
 func (w *World) Complete(work *Work, fx *consensus.Effects) error {
@@ -99,8 +104,8 @@ func (w *World) Complete(work *Work, fx *consensus.Effects) error {
 	return nil
 }
 
-// beginStep does the next step up to time until, except for the part of the engine: if the step
-// needs an engine, it calls beginWork. It returns false if there is no step.
+// beginStep does the next step up to time until, but does not run an engine. If the step needs one,
+// it calls beginWork, and the caller runs the engine. It returns false if there is no step.
 func (w *World) beginStep(until consensus.Time) bool {
 	if w.workInProgress || w.Full() {
 		return false
@@ -146,7 +151,7 @@ func (w *World) dispatchKey(k key) {
 	case refLoad:
 		w.handleLoadKey()
 	case refWake:
-		w.resumeNode(w.node(k.node()), 0)
+		w.resumeNode(w.node(k.node()), noAction)
 	case refProcessor:
 		n := w.node(k.node())
 		n.processorKeySeq = 0
@@ -214,8 +219,8 @@ func (w *World) nextKey() (key, bool) {
 }
 
 // beginWork prepares work for a node. The caller fills in the fields of the input that belong to its
-// kind. slot is that of the message, if the input is one. cause is the number of the action that caused the
-// input, or 0. Nothing else happens before that work is done.
+// kind. slot is the flight slot of a message, or noSlot. cause is the number of the action that caused the
+// input, or noAction. Nothing else happens before that work is done.
 func (w *World) beginWork(n *node, kind consensus.InputKind, slot, cause uint32) *consensus.Input {
 	work := &w.currentWork
 	work.Node, work.At, work.flightSlot, work.cause = n.id, w.now, slot, cause
@@ -224,7 +229,7 @@ func (w *World) beginWork(n *node, kind consensus.InputKind, slot, cause uint32)
 	return &work.Input
 }
 
-// finishWork takes the effects of the current work. fx must point to node.effects.
+// finishWork applies the effects of the current work. fx must point to node.effects.
 func (w *World) finishWork(fx *consensus.Effects) {
 	w.workInProgress = false
 	work := &w.currentWork
@@ -242,7 +247,7 @@ func (w *World) finishWork(fx *consensus.Effects) {
 		fx.Reset()
 		return
 	case consensus.Absent:
-		w.crashNode(n, 0)
+		w.crashNode(n, noAction)
 		fx.Reset()
 		return
 	}
@@ -274,7 +279,7 @@ func (w *World) recordInput(n *node, work *Work) {
 
 // stopTrappedNode crashes a node because of a mistake in its engine.
 func (w *World) stopTrappedNode(n *node, reason string) {
-	w.heldBytes += consensus.FailureTextMax // The real length of the text differs between programs.
+	w.heldBytes += consensus.FailureTextMax // Not the real length, which differs between hosts.
 	textID := w.texts.add([]byte(reason))
 	w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: textID})
 }

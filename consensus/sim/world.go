@@ -12,13 +12,13 @@ import (
 const (
 	// EventsMax is the number of events after which a run is full.
 	EventsMax = 4_000_000
-	// InboxMax is the largest number of messages that wait for a busy node. Further
+	// InboxMax is the largest number of messages that wait for a blocked node. Further
 	// messages are lost (trace.CauseFull).
 	InboxMax = 1024
 	// WritesMax is the largest number of writes that one node can have in the background
 	// (see Effects.AsyncWrite). After that it waits for its disk.
 	WritesMax = 256
-	// FlightMin is the shortest time that a message needs, even if the latency is 0. Without
+	// TransitTimeMin is the shortest time that a message needs, even if the latency is 0. Without
 	// it a run could stay at one moment for ever.
 	FlightMin = consensus.Microsecond
 )
@@ -30,8 +30,8 @@ type Config struct {
 	// Machine is the state machine of every node. Its Info provides the built-in load. Without an Info there is no
 	// load.
 	Machine consensus.MachineType
-	// Watch observes every event, if it is not nil. The World owns the watcher, and adds its reports to
-	// the trace directly after the event.
+	// Watch checks every event, if it is not nil. The World owns the watcher, and adds the violations that it
+	// reports to the trace directly after the event.
 	Watch trace.Watcher
 	// Host runs the engines. If it is nil, Algorithm.New creates them and they run in memory.
 	Host Host
@@ -48,7 +48,7 @@ type World struct {
 	now        consensus.Time
 	queue      queue
 	nodes      []node             // by NodeID-1
-	readyNodes []consensus.NodeID // nodes that are free and have an input in the inbox
+	readyNodes []consensus.NodeID // nodes that are not blocked and have an input in the inbox
 	settings   consensus.Settings // of all engines; Options is never changed in place
 
 	clients   []client // by number-1
@@ -64,9 +64,9 @@ type World struct {
 	partitionGroups []uint8  // by NodeID-1
 	partitioned     bool
 
-	plan           []scenario.Action // all actions; plan[:actionsDone] have happened
+	plan           []scenario.Action // past and future; actions[:actionsDone] have happened
 	actionsDone    int
-	waitingActions []waitingAction // actions of plan[:actionsDone] whose message has not been sent yet
+	waitingActions []waitingAction // actions that were due, but whose message has not been sent yet
 	currentWork    Work            // the input that an engine is working on, if workInProgress is set
 	workInProgress bool
 	heldBytes      int    // see HeldBytes
@@ -110,9 +110,8 @@ func New(config Config) (*World, error) {
 	return w, nil
 }
 
-// startFirstNodes creates the nodes of the setup with their disks, and starts them.
+// startInitialNodes creates the nodes of the setup with their disks, and starts them.
 func (w *World) startFirstNodes() {
-	const noAction = 0 // the number of the action that has caused the start
 	for i := range w.nodes {
 		id := consensus.NodeID(i + 1)
 		disk := w.config.Setup.Disks[id]
@@ -132,7 +131,7 @@ func (w *World) emitRulesOff() {
 }
 
 // Clone returns an independent World that continues in the same way. It has no events to drain.
-// Do not call it between Next and Complete.
+// Do not call it between NextWork and Complete.
 func (w *World) Clone() *World {
 	if w.workInProgress {
 		panic("sim: Clone between Next and Complete")
@@ -170,7 +169,7 @@ func (w *World) Clone() *World {
 	return &clone
 }
 
-// Reseed gives the World other random numbers from now on, and drops its future actions.
+// Reseed gives the World different random numbers from now on, and drops its future actions.
 func (w *World) Reseed(seed uint64) {
 	w.seeds = seedsOf(seed)
 	w.waitingActions = nil
@@ -210,7 +209,7 @@ func (w *World) Text(i uint32) string { return string(w.texts.at(i)) }
 // Setup returns the setup of the run.
 func (w *World) Setup() *scenario.Setup { return &w.config.Setup }
 
-// PresentSetup returns the setup with the nodes that were added so far. Actions are validated with it.
+// CurrentSetup returns the setup with the nodes that were added so far. Actions are validated with it.
 func (w *World) PresentSetup() *scenario.Setup {
 	s := w.config.Setup
 	s.Nodes = len(w.nodes)
@@ -254,7 +253,7 @@ func (w *World) Disk(id consensus.NodeID) []byte {
 // DiskSize returns the number of bytes that Disk returns, without copying them.
 func (w *World) DiskSize(id consensus.NodeID) int { return w.node(id).disk.size }
 
-// Message returns a message that is in flight or waits for a busy node, by its send number. Its
+// Message returns a message that is in flight or waits for a blocked node, by its send number. Its
 // data must not be changed and is valid until the World changes.
 func (w *World) Message(id uint32) (consensus.Message, bool) {
 	if i, ok := w.findFlight(id); ok {

@@ -75,7 +75,7 @@ func (p *plan) checkScriptSize() error {
 // expandLine applies one line of the sweep to the plan.
 func (p *plan) expandLine(line string, sourceLine int) (err error) {
 	keyword, rest, _ := strings.Cut(line, " ")
-	// Parse has read the shared lines. Only a measure is read again, because its window can differ between runs.
+	// Parse has read the lines that all runs share. Only a measure is read again, because its window can differ.
 	alreadyParsed := keyword != "measure" && slices.Contains(sharedKeywords, keyword)
 	switch {
 	case line == "" || line[0] == '#' || alreadyParsed:
@@ -108,7 +108,7 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 	return nil
 }
 
-// setVariable reads "timeout: 10 * rtt".
+// setVariable handles the rest of a "let" line, such as "timeout: 10 * rtt".
 func (p *plan) setVariable(text string) error {
 	name, _, expression, nameErr := parseNamed(text)
 	value, err := p.evaluate(expression)
@@ -116,7 +116,7 @@ func (p *plan) setVariable(text string) error {
 	return cmp.Or(nameErr, err)
 }
 
-// expandWhen reads "size is 3, 5: LINE".
+// expandWhen handles the rest of a "when" line: "size is 3, 5: LINE" applies LINE only if the axis size is 3 or 5.
 func (p *plan) expandWhen(text string, sourceLine int) error {
 	condition, line, _ := strings.Cut(text, ": ")
 	name, list, _ := strings.Cut(condition, " is ")
@@ -154,7 +154,7 @@ func (p *plan) substituteExpressions(text string) (string, error) {
 	return before + value + after, cmp.Or(partErr, err)
 }
 
-// addWindow reads "from 1s to 2s". Both parts can be missing.
+// addWindow adds the window of a "measure" line, such as "from 1s to 2s". Both parts are optional.
 func (p *plan) addWindow(words []string) (err error) {
 	var w window
 	for ; len(words) > 0 && err == nil; words = words[2:] {
@@ -171,7 +171,7 @@ func (p *plan) addWindow(words []string) (err error) {
 	return err
 }
 
-// addPaperValue reads "leaderless median 287ms".
+// addPaperValue adds a published result to compare with, from the words of a "paper" line: "leaderless median 287ms".
 func (p *plan) addPaperValue(words []string) error {
 	if len(words) != 3 || !slices.Contains(statistics, words[1]) {
 		return errors.New("write a measure, then median, mean or max, and a value: paper leaderless median 287ms")
@@ -182,8 +182,8 @@ func (p *plan) addPaperValue(words []string) error {
 	return cmp.Or(partErr, err)
 }
 
-// addRegions reads "3 latency 30ms". It assigns the nodes to the regions in turn, and gives the links between regions
-// that latency.
+// addRegions handles the rest of a "regions" line, such as "3 latency 30ms". It assigns the nodes to the regions in
+// turn, and gives the links between regions that latency.
 func (p *plan) addRegions(text string, sourceLine int) (err error) {
 	count, latency, found := strings.Cut(text, " latency ")
 	p.regionCount, err = strconv.Atoi(count)
@@ -204,7 +204,7 @@ func (p *plan) addRegions(text string, sourceLine int) (err error) {
 // for this long, before the remaining links are cut.
 const partialFaultLag = 80 * consensus.Millisecond
 
-// addPartialFault reads "1s partial chained", and adds the cuts of that fault around the leader.
+// addPartialFault adds the cuts around the leader for the rest of an "at" line, such as "1s partial chained".
 func (p *plan) addPartialFault(text string, sourceLine int) error {
 	moment, name, _ := strings.Cut(text, " partial ")
 	at, err := scenario.ParseSpan(moment)

@@ -81,6 +81,7 @@ func isSentBetweenNodes(e *trace.Event) bool {
 }
 
 // leaderlessTime adds up the periods in which no leader reaches a quorum. Point.At is the beginning of the longest period.
+// The value is Never if the window ends without such a leader.
 func (r *run) leaderlessTime(w window) Point {
 	quorum := r.decisionQuorum()
 	state := trace.NewState(r.script.Setup.Nodes, r.script.Setup.Clients)
@@ -163,7 +164,7 @@ func (r *run) electionCount(w window) Point {
 func (r *run) splitVotePercent(w window) Point {
 	p := Point{At: w.from}
 	var firstTerm consensus.Term
-	var terms [consensus.NodesMax + 1]consensus.Term
+	var terms [consensus.NodesMax + 1]consensus.Term // by node
 	for _, e := range r.eventsIn(w) {
 		if e.Kind == trace.Term {
 			terms[e.Node] = e.Term
@@ -263,12 +264,12 @@ func (r *run) progressPercent(w window) Point {
 	return Point{100 * One, p.At}
 }
 
-// answeredPercent compares the answers with the requests that the load should have made. It may have made fewer,
-// because it waits while all clients are busy.
+// answeredPercent returns the answers as a share of the requests that the load should have made. The load may have made
+// fewer, because it waits while all clients are busy.
 func (r *run) answeredPercent(w window) Point {
 	answers, _ := r.countEvents(w, isAnswer)
 	requestsMade, _ := r.countEvents(w, func(e *trace.Event) bool { return e.Kind == trace.Invoke && e.Node.IsClient() })
-	const pacePeriod = 1000 * int64(consensus.Second) // The setting Pace counts thousandths of a request per second.
+	const pacePeriod = 1000 * int64(consensus.Second) // The dial Pace counts thousandths of a request per second.
 	requestsDue := mulDiv(r.script.Setup.Dials[scenario.Pace], int64(w.to-w.from), pacePeriod)
 	percent := mulDiv(answers, 100*One, max(requestsMade, requestsDue, 1))
 	return Point{min(percent, 100*One), r.longestOutage(w).At}

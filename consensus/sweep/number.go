@@ -74,7 +74,7 @@ type calculation struct {
 	err         error
 }
 
-// operatorsByPrecedence begins with the operators that bind least.
+// operatorsByPrecedence begins with the operators that have the lowest precedence.
 var operatorsByPrecedence = [][]string{{"+", "-"}, {"*", "/"}, {"^"}}
 
 func (c *calculation) fail(err error) { c.err = cmp.Or(c.err, err) }

@@ -15,7 +15,7 @@ const Missing = -1
 // Results holds the values of a sweep's runs.
 type Results struct {
 	*Sweep
-	Values []int64 // for each run, a value for each measure
+	Values []int64 // by run, then by measure; in the unit of Point.Value, or Missing
 }
 
 // NewResults returns results in which all values are missing.
@@ -35,7 +35,8 @@ func (r Results) MeasureRun(run int) error {
 // Value returns the value of a measure in a run.
 func (r Results) Value(run, measure int) int64 { return r.Values[run*len(r.Measures)+measure] }
 
-// CSV returns a line with the names of the columns, and a line for each run that is done. Never is an empty field.
+// CSV returns a line with the names of the columns, and a line for each run that is done. The value Never is written as
+// an empty field.
 func (r Results) CSV() string {
 	var b strings.Builder
 	writeLine := func(settings [2]string, seed string, value func(measure int) string) {
@@ -83,7 +84,7 @@ func formatValue(v int64, neverText string) string {
 	return consensus.FormatDecimal(v, One)
 }
 
-// String returns the results in a short form, with a line for each seed. ReadResults reads it.
+// String returns the results in the short form that ReadResults parses, with a line for each seed.
 func (r Results) String() string {
 	var b strings.Builder
 	for seedValues := range slices.Chunk(r.Values, len(r.Cells)*len(r.Measures)) {

@@ -16,7 +16,7 @@ import (
 )
 
 // RunCount returns the number of runs. They are numbered from 0: first all cells with seed 1, then all with seed 2. So
-// all curves of a plot grow together.
+// all cells get results at the same rate while the sweep runs.
 func (s *Sweep) RunCount() int { return s.Seeds * len(s.Cells) }
 
 // RunNumber returns the number of the run of a cell with a seed.
@@ -128,7 +128,7 @@ func (p *plan) measureAll(r *run) ([]Point, error) {
 }
 
 // startRun returns the run with all its actions scheduled. If a line names the leader or a follower, startRun first runs
-// to the time of that line, because the leader is not known before.
+// to the time of the first such line, because the leader is not known before.
 func (p *plan) startRun() (*run, error) {
 	firstDependent := slices.IndexFunc(p.lines, scriptLine.dependsOnLeader)
 	if firstDependent < 0 {

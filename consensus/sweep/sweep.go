@@ -49,7 +49,7 @@ type Sweep struct {
 	Inputs   []Input
 	Plot     string // one of Plots
 	LogScale bool   // the axes of times and rates are logarithmic
-	Advice   string // the name of the rule that turns the results into an answer; may be empty
+	Advice   string // names the calculation that turns the results into a recommendation; may be empty
 
 	lines      []string
 	knownNames scenario.Catalog // the algorithms and machines that a script can name
@@ -129,7 +129,7 @@ func (s *Sweep) newCell(values [2]string) (Cell, error) {
 	return Cell{Values: values, Skipped: p.skipped, PaperValues: p.paperValues}, nil
 }
 
-// errorAt returns an error for the line with that number, from 1.
+// errorAt adds a line's number and text to err. Lines count from 1.
 func (s *Sweep) errorAt(line int, err error) error {
 	return &scenario.Error{Line: line, Text: s.lines[line-1], Why: phrase.Of(err)}
 }

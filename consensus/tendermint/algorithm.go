@@ -104,7 +104,7 @@ func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 }
 
 // prevoteOn prevotes for a proposed block if it is valid and the node's lock allows it, and for nil otherwise (lines
-// 23 to 27, and 29 to 33). unlocked means that the node has no lock, or that the proposal overrides it.
+// 23 to 27, and 29 to 33). isUnlocked means that the node has no lock, or that the proposal overrides it.
 func (t *Tendermint) prevoteOn(p *statement, unlocked bool, rule consensus.RuleNumber, out *consensus.Effects) {
 	v := p.value
 	switch {
@@ -274,13 +274,14 @@ func (t *Tendermint) scheduleTimeout(timer consensus.TimerID, initial consensus.
 	out.SetTimer(timer, timeout)
 }
 
-// proposer returns the proposer of a round. The nodes take turns, from round to round and from height to height.
+// proposer returns the proposer of a term, which is a height and a round. The nodes take turns, from round to round and
+// from height to height.
 func (t *Tendermint) proposer(term consensus.Term) consensus.NodeID {
 	return t.nodes[(heightOf(term)-1+roundOf(term))%len(t.nodes)]
 }
 
 // isQuorum reports whether a set has more than two thirds of the nodes: the paper's 2f+1 of 3f+1. Two such sets share
-// more than a third, and so an honest node. If the rule is off, a majority is enough.
+// more than a third, and so an honest node. If ruleTwoThirds is off, a majority is enough.
 func (t *Tendermint) isQuorum(set consensus.NodeSet) bool {
 	if t.rulesOff.Has(ruleTwoThirds) {
 		return set.Len() > len(t.nodes)/2
@@ -288,8 +289,8 @@ func (t *Tendermint) isQuorum(set consensus.NodeSet) bool {
 	return set.Len() >= consensus.TwoThirds(len(t.nodes))
 }
 
-// noteQuorum fires ruleTwoThirds if the node acts on a quorum that is only a majority. It returns the size of the quorum.
-func (t *Tendermint) noteQuorum(quorum consensus.NodeSet, out *consensus.Effects) (size uint32) {
+// noteWeakQuorum fires ruleTwoThirds if the node acts on a quorum that is only a majority.
+func (t *Tendermint) noteQuorum(quorum consensus.NodeSet, out *consensus.Effects) (quorumSize uint32) {
 	if quorum.Len() < consensus.TwoThirds(len(t.nodes)) {
 		t.fireRule(out, ruleTwoThirds, 0, nilValue, uint32(quorum.Len()))
 	}

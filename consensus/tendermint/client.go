@@ -23,8 +23,8 @@ func (t *Tendermint) broadcastCommand(e consensus.Entry, out *consensus.Effects)
 	t.addToPool(e, out)
 }
 
-// addToPool adds a command to the pool. The pool keeps only the latest command of each client. If the command was
-// executed before, the node repeats its answer.
+// addToPool adds a command to the pool. The pool keeps only the latest command of each client. If the command is
+// the last one that was executed for its client, the node repeats its answer. Older commands are ignored.
 func (t *Tendermint) addToPool(e consensus.Entry, out *consensus.Effects) {
 	if lastSeq := t.sessions.LastSeq(e.Client); e.Seq <= lastSeq {
 		if e.Seq == lastSeq {
@@ -65,7 +65,8 @@ func isValid(block []consensus.Entry) bool {
 	return len(block) <= BlockMax && !slices.ContainsFunc(block, func(e consensus.Entry) bool { return !isCommand(&e) })
 }
 
-// isCommand reports whether a client or the clock can have sent an entry.
+// isCommand reports whether an entry has a sequence number and a valid sender: a client, or consensus.Clock, which is
+// the sender of commands that report an expired deadline.
 func isCommand(e *consensus.Entry) bool {
 	return e.Client.SendsCommands() && e.Seq > 0
 }

@@ -8,14 +8,14 @@ import (
 )
 
 // The paper assumes gossip: if one honest node receives a statement, all honest nodes receive it (section II-A). Here a
-// node sends its own statements to all nodes once. It also regularly sends a summary of its statements to the next node
-// in turn, which replies with the missing ones. This repairs losses, and it exposes a liar that has sent different
-// statements to different nodes.
+// node sends its own statements to all nodes once. It also regularly sends a status, a summary of the statements that it
+// holds, to the next node in turn, which replies with the missing ones. This repairs losses, and it exposes a liar that
+// has sent different statements to different nodes.
 
 const (
-	// heightsKept is the number of decided heights of which a node still collects statements, for evidence.
+	// pastHeightsKept is the number of decided heights for which a node still collects statements, as evidence.
 	heightsKept = 4
-	// heightsAhead is the number of later heights of which a node keeps statements.
+	// futureHeightsKept is the number of later heights for which a node stores statements in advance.
 	heightsAhead = 16
 	// gossipBytesLimit is the size at which no further round is added to a gossip message.
 	gossipBytesLimit = 128 << 10
@@ -54,7 +54,7 @@ func (t *Tendermint) collectEvidence(s *statement, out *consensus.Effects) {
 	}
 }
 
-// summary is a checksum of the statements that a node holds of one round.
+// summary is a checksum of the statements that a node holds for one round.
 type summary struct {
 	term           consensus.Term
 	statementCount uint32
@@ -80,7 +80,7 @@ func (t *Tendermint) scheduleGossip(out *consensus.Effects) {
 	}
 }
 
-// sendStatus sends the next node in turn a summary of each round that this node holds.
+// sendStatus sends the next node in turn a summary of each stored round, up to the present height.
 func (t *Tendermint) sendStatus(out *consensus.Effects) {
 	if len(t.nodes) == 1 {
 		return
@@ -128,8 +128,8 @@ func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSum
 	}
 }
 
-// peerMayLack reports whether a peer has no summary of a round, or a different one. A peer with more statements of the
-// round does not count: this node gets those statements when it sends its own status.
+// peerMayLack reports whether a peer has no summary of a round, or a different one. It returns false if the peer has more
+// statements of the round: this node gets those statements when it sends its own status.
 func peerMayLack(own summary, peerSummaries []summary) bool {
 	compareTerm := func(s summary, term consensus.Term) int { return cmp.Compare(s.term, term) }
 	i, found := slices.BinarySearchFunc(peerSummaries, own.term, compareTerm)

@@ -15,7 +15,7 @@ import (
 type notedState struct {
 	term     consensus.Term
 	role     uint8
-	lockTerm consensus.Term // 0: none
+	lockTerm consensus.Term // the term in which the node took its lock; 0: no lock
 	tally    consensus.NodeSet
 	proposal *statement // of the undecided block; nil: none
 }
@@ -26,7 +26,7 @@ func (t *Tendermint) noteChanges(out *consensus.Effects) {
 	if role := t.role(); role != noted.role {
 		noted.role = role
 		if role == Validator {
-			noted.tally = consensus.NodeSet{} // This role comes before the first vote, and its note clears the tally.
+			noted.tally = consensus.NodeSet{} // The note of this role also clears the tally in the trace.
 		}
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: role})
 	}
@@ -124,7 +124,7 @@ func (t *Tendermint) Inspect() consensus.State {
 	}
 }
 
-// fields returns all variables in the paper's terms.
+// fields returns all variables, with the paper's names.
 func (t *Tendermint) fields() []consensus.Field {
 	f := consensus.FieldList{Group: "Algorithm 1"}
 	f.AddNumber("height", uint32(t.height))
@@ -149,7 +149,8 @@ func (t *Tendermint) fields() []consensus.Field {
 	return f.Fields
 }
 
-// String returns a value as people read it: "nil", "red", or the beginning of its hash.
+// String returns a value as people read it: "nil", "red", or the beginning of its hash. "red" is the block that
+// liars make up.
 func (v value) String() string {
 	switch {
 	case v == nilValue:
@@ -177,7 +178,7 @@ func addStatementFields(f *consensus.FieldList, statements []statement) {
 	}
 }
 
-// Describe returns the fields of a message in the paper's terms.
+// Describe returns the fields of a message, with the paper's names.
 func Describe(m consensus.Message) []consensus.Field {
 	var f consensus.FieldList
 	body, ok := decodeMessage(&m)

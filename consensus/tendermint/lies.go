@@ -36,7 +36,8 @@ func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consen
 	return replacements
 }
 
-// censorGossip returns the gossip message without the liar's own statements that the lie changes, or nil if it has none.
+// censorGossip removes from a gossip message the liar's true statements that would contradict its lie. It returns the
+// changed message, or nil if there is nothing to remove.
 func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) []consensus.Message {
 	countBefore := len(body.statements)
 	wasFalsified := func(s statement) bool { return s.signer == m.From && falsify(lieKind, s) != nil }
@@ -51,16 +52,16 @@ func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) 
 // falsify returns the statements that a liar makes instead of s, or nil if it tells the truth.
 func falsify(lieKind consensus.Lie, s statement) []statement {
 	red := s.withRedBlock()
-	isVote := s.kind != KindProposal
+	isVote, isRed := s.kind != KindProposal, s.value == red.value
 	switch {
-	case lieKind == consensus.TwoFaced && s.value != red.value,
-		lieKind == consensus.Forget && s.value != red.value && roundOf(s.term) > 0:
+	case lieKind == consensus.TwoFaced && !isRed,
+		lieKind == consensus.Forget && !isRed && roundOf(s.term) > 0:
 		return []statement{red}
 	case lieKind == consensus.VoteTwice && isVote:
 		return []statement{s, s.oppositeVote()}
 	case lieKind == consensus.VoteAll && s.kind == KindPrevote:
 		votes := []statement{red, red.withKind(KindPrecommit)}
-		if s.value != nilValue && s.value != red.value {
+		if s.value != nilValue && !isRed {
 			votes = append(votes, s, s.withKind(KindPrecommit))
 		}
 		return votes

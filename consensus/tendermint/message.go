@@ -19,7 +19,7 @@ const (
 const (
 	// BlockMax is the largest number of commands of a valid block.
 	BlockMax = 32
-	// heightMax is the last height. It leaves room for the heights ahead, so that no term overflows.
+	// heightMax is the last height. It leaves room for futureHeightsKept, so that no term overflows.
 	heightMax = 1<<32/consensus.RoundsPerHeight - 2*heightsAhead
 	// listLengthMax bounds each list of a message.
 	listLengthMax = 1 << 15

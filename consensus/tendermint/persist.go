@@ -10,10 +10,11 @@ import (
 // The paper has no restarts. A node that forgot its votes or its lock in a crash would act like a liar. So it writes
 // them to its disk before it sends anything.
 
-// recordMark is in the header of each record; see package record. Each payload is a list of statements.
-const (
-	recordMark record.Mark = 0x7e
+// recordMark is in the header of each record; see package record.
+const recordMark record.Mark = 0x7e
 
+// The kinds of records. Each payload is a list of statements.
+const (
 	recordSigned  = 5 // a statement of the node itself
 	recordValid   = 6 // the proposal of the node's valid value, and the prevotes for it
 	recordDecided = 7 // the proposal that the node has decided, and the precommits for it
@@ -27,11 +28,11 @@ func (t *Tendermint) writeRecord(kind byte, statements []statement, out *consens
 	out.Write = record.Close(out.Write, recordStart)
 }
 
-// start starts the node with the state on its disk. With an empty disk, it starts in round 0 of the first height (line
-// 10).
+// start starts the node with the state on its disk. With an empty disk, it starts in round 0 of the first height
+// (line 10 of Algorithm 1).
 func (t *Tendermint) start(disk []byte, out *consensus.Effects) {
 	// These notes clear the log and the vote that the node has reported before a crash.
-	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: 1})
+	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: 1}) // from index 1 on
 	out.Note(consensus.Note{Kind: consensus.NoteVote})
 	validBytes := t.replayDisk(disk, out)
 	if validBytes < len(disk) { // Cut off the damaged part, so that later records can be read.

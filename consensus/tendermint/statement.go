@@ -20,10 +20,10 @@ type statement struct {
 	validRound int
 }
 
-// value identifies a block; it is the paper's id(v). Besides the hash it names the first command, so that the sentence
-// of a rule can show which block a vote is for.
+// value identifies a block; it is the paper's id(v). client and seq name the block's first command, so that the page
+// can show which block a vote is for.
 type value struct {
-	hash   uint32 // never 0
+	hash   uint32 // never 0 for a block, so that it differs from nilValue
 	client consensus.NodeID
 	seq    uint32
 }
@@ -42,7 +42,7 @@ func (s *statement) equal(other *statement) bool {
 	return s.kind == other.kind && s.signer == other.signer && s.value == other.value && s.validRound == other.validRound
 }
 
-// holdOutcome returns the outcome of ruleSignatures that describes the statement.
+// signatureOutcome returns the outcome of ruleSignatures that describes the statement.
 func (s *statement) holdOutcome() consensus.Statement {
 	switch {
 	case s.kind == KindProposal:
@@ -57,7 +57,7 @@ func (s *statement) holdOutcome() consensus.Statement {
 	return consensus.Precommit
 }
 
-// round contains the statements of one round that a node holds. A liar can have several of the same kind among them. All of
+// round contains the statements of one round that a node holds. A liar may have signed several of the same kind. All of
 // them count, because another honest node may have acted on any of them.
 type round struct {
 	term       consensus.Term
@@ -110,7 +110,7 @@ func (r round) certificate(p *statement, kind consensus.MessageKind) []statement
 	return all
 }
 
-// rounds are the rounds of which a node holds statements, ascending by term.
+// rounds are the rounds for which a node holds statements, ascending by term.
 type rounds []round
 
 // find returns the position of a round, or the position at which to insert it.

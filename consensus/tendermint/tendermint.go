@@ -30,13 +30,13 @@ type Tendermint struct {
 	messageLogBytes int            // the size of the blocks in messageLog
 	evidence        [][2]statement // two statements that contradict each other, for each node that is known to lie
 	uncheckedTerms  termRange      // the rounds that the rules must check again; empty between steps
-	statusesSent    int            // chooses the receiver of the next status
+	statusesSent    int            // the number of status messages so far; selects the next gossip peer
 
 	pool       []consensus.Entry // commands that wait for a block, the oldest first
 	commandLog []consensus.Entry // the commands of all decided blocks; only grows
 	machine    consensus.Machine
 	sessions   consensus.Sessions
-	lessor     consensus.Lessor
+	lessor     consensus.Lessor // waits for the deadlines of the machine
 
 	lastNoted notedState
 }
@@ -67,7 +67,8 @@ const noRound = -1
 // onceFlags records which of the rules that apply once in a round have been applied.
 type onceFlags struct{ roundBegun, anyPrevotes, prevotesForBlock, anyPrecommits bool }
 
-// The roles, as positions in Protocol.Roles. The proposer keeps its role for the whole round. The others show their step.
+// The roles, as positions in Protocol.Roles. The proposer keeps its role for the whole round. The role of any other node
+// follows its step.
 const (
 	Validator uint8 = iota
 	Prevoted
@@ -114,8 +115,9 @@ func (t *Tendermint) Step(in *consensus.Input, out *consensus.Effects) {
 	t.watchDeadlines(in.Now, out)
 }
 
-// watchDeadlines sets the timer for the next deadline of the state machine. No node leads for long, so every node does
-// this, as a leader would. Each has a different delay, so that usually only one node reports a deadline.
+// watchDeadlines sets the timer for the next deadline of the state machine. Other algorithms leave this to the leader.
+// Here every node does it, because the proposer changes in each round. Each node has a different delay, so that
+// usually only one reports a deadline.
 func (t *Tendermint) watchDeadlines(now consensus.Time, out *consensus.Effects) {
 	const isLeader = true
 	delay := consensus.Duration(slices.Index(t.nodes, t.id)) * t.options.proposeTimeout
@@ -202,8 +204,8 @@ func (t *Tendermint) termOfRound(round int) uint32 { return uint32(termOf(t.heig
 // currentRound returns the statements of the present round.
 func (t *Tendermint) currentRound() round { return t.messageLog.ofTerm(t.term()) }
 
-// fireRule notes that a rule fired. outcome selects the rule's sentence, and is 0 if there is only one. In the sentence, v
-// fills {entry} and number fills {a}.
+// fireRule notes that a rule fired. outcome selects the rule's sentence, and is 0 if there is only one. In the
+// sentence, v fills the placeholder {entry}, and number fills {a}.
 func (t *Tendermint) fireRule(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, v value, number uint32) {
 	out.Fire(rule, outcome, v.client, t.term(), number, v.seq)
 }

@@ -7,8 +7,8 @@ import (
 	"parley/consensus"
 )
 
-// Apply changes the state by one event. An event that makes no sense (for an unknown node, or a
-// message that is not in flight) changes only T.
+// Apply changes the state by one event; event.go explains the fields of each kind. An event that makes no sense (for an
+// unknown node, or a message that is not in flight) changes only T.
 func (s *State) Apply(e *Event) {
 	s.T = e.T
 	switch e.Kind {
@@ -88,10 +88,11 @@ func (s *State) applySnapshot(n *Node, i consensus.Index) {
 	n.Applied = max(n.Applied, i)
 }
 
-// applyServed records a write that the service has accepted.
+// applyServed records a write that the service outside the cluster has accepted. e.ID numbers the resources from 1.
 func (s *State) applyServed(e *Event) {
 	i := int(e.ID) - 1
-	if e.Sub == ServedRefused || i < 0 || i > len(s.ServedWrites) || i >= ServedMax {
+	isKnownOrNextResource := i >= 0 && i <= len(s.ServedWrites)
+	if e.Sub == ServedRefused || !isKnownOrNextResource || i >= ServedMax {
 		return
 	}
 	if i == len(s.ServedWrites) {
@@ -131,7 +132,7 @@ func (s *State) applyNetwork(e *Event) {
 	}
 }
 
-// applyDuplicate adds a copy of a message. The copy starts at the present place of the original.
+// applyDuplicate adds a copy of a message. The copy starts at the present position of the original.
 func (s *State) applyDuplicate(e *Event) {
 	f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
 	if original := s.Flight(e.A); original != nil {
@@ -160,7 +161,7 @@ func (s *State) applyLoss(e *Event) {
 
 // findFlight returns the index in Messages of the message with that send number, or the index where it
 // belongs.
-func (s *State) findFlight(id uint32) (int, bool) {
+func (s *State) findFlight(id uint32) (index int, found bool) {
 	i := sort.Search(len(s.Messages), func(i int) bool { return s.Messages[i].ID >= id })
 	return i, i < len(s.Messages) && s.Messages[i].ID == id
 }
@@ -229,7 +230,8 @@ func (s *State) applyEnvironment(e *Event) {
 	}
 }
 
-// addSettingChange adds a change, and removes the earlier changes that it replaces.
+// addSettingChange adds a change, and removes the earlier changes that it replaces. If the list is still full, the
+// new change is dropped.
 func addSettingChange(changes []SettingChange, change SettingChange) []SettingChange {
 	changes = slices.DeleteFunc(changes, func(earlier SettingChange) bool {
 		return earlier.Setting == change.Setting && change.Covers(earlier.From, earlier.To)
@@ -296,7 +298,7 @@ func (n *Node) apply(e *Event, nodeCount int) {
 	}
 }
 
-// applyLog applies an event about index A of the log.
+// applyLog applies an event that refers to the log index e.A.
 func (n *Node) applyLog(e *Event) {
 	i := consensus.Index(e.A)
 	if i > LogMax {
@@ -316,7 +318,7 @@ func (n *Node) applyLog(e *Event) {
 			Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, HasEntry: true,
 			Chosen: old.Chosen, PromisedBallot: old.PromisedBallot,
 		}
-		if c != old { // A node that starts reports its whole log again. That must not copy a shared log.
+		if c != old { // Avoids copying a shared log when a restarted node reports all its entries again.
 			*n.writableCell(i) = c
 		}
 	case Term:
@@ -355,7 +357,7 @@ func (n *Node) writableCell(i consensus.Index) *Cell {
 	return &n.Log[i-1]
 }
 
-// clearVolatile clears what a crash loses.
+// clearVolatile clears the state that a node loses in a crash.
 func (n *Node) clearVolatile() {
 	n.Role, n.Leader, n.Tally = 0, consensus.None, consensus.NodeSet{}
 	n.Commit, n.Applied = 0, 0

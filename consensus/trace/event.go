@@ -25,14 +25,14 @@ import (
 )
 
 // Kind says what happened. The comment of each kind explains the fields that it uses, besides T,
-// Kind and Node (where it happened).
+// Kind and Node (where it happened). Wide(A,B) is a 64-bit number that is stored in two fields.
 type Kind uint8
 
 // Events of a run.
 const (
 	None Kind = iota
 
-	// The network. ID is the send number of the message, from 1; Node is where it
+	// The network. ID is the send number: messages are numbered from 1 as they are sent. Node is where the event
 	// happened, Peer the other end, Sub the MessageKind, Flags the MessageFlags,
 	// Term the term of the message.
 	//
@@ -73,7 +73,7 @@ const (
 	Invoke // the client has a new command, text D; if Node is consensus.Clock, node Peer proposes the command
 	Retry  // the client asks again, now Peer, after A attempts
 	Answer // Peer answered; text D is the result
-	Refuse // Peer refused with Status Sub and named A as the leader
+	Refuse // Peer refused the request with consensus.Status Sub, and named A as the leader
 	GiveUp // no answer after A attempts; the command may or may not have been carried out
 
 	// Faults and other actions. ID is the number of the action that caused the event, from 1,
@@ -204,17 +204,19 @@ func (e *Event) SentenceValues(p *consensus.Protocol) consensus.SentenceValues {
 
 // Sentence returns the English sentence of a Rule or a Violation, "" if the protocol has none.
 func (e *Event) Sentence(p *consensus.Protocol) string {
-	switch rule := int(e.Rule) - 1; {
+	rule := int(e.Rule) - 1
+	isKnownRule := rule >= 0 && rule < len(p.Rules)
+	switch {
 	case e.Kind == Violation && int(e.Sub) < len(p.Invariants):
 		return consensus.FillSentence(p.Invariants[e.Sub].Violation, e.SentenceValues(p))
-	case e.Kind == Rule && rule >= 0 && rule < len(p.Rules) && int(e.Sub) < len(p.Rules[rule].Sentences):
+	case e.Kind == Rule && isKnownRule && int(e.Sub) < len(p.Rules[rule].Sentences):
 		return consensus.FillSentence(p.Rules[rule].Sentences[e.Sub], e.SentenceValues(p))
 	}
 	return ""
 }
 
-// Digest is a running hash of the events of a run, in order. Violations are not included: what the
-// checks report is not part of the run.
+// Digest is a running hash of the events of a run, in order. Violations are not included, so the
+// digest is the same with and without checks.
 type Digest uint64
 
 // Add returns the digest with one more event.
@@ -241,7 +243,7 @@ func (d Digest) AddAll(events []Event) Digest {
 	return d
 }
 
-// weightedSum returns a number that changes when one word of the event changes, because each word has its
+// weightedSum hashes an event. The sum changes when one 64-bit word of the event changes, because each word has its
 // own odd factor. The processor can compute the products in parallel.
 func (e *Event) weightedSum() uint64 {
 	smallFields := uint64(e.Kind) | uint64(e.Node)<<8 | uint64(e.Peer)<<16 | uint64(e.Sub)<<24 |

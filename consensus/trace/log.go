@@ -13,7 +13,8 @@ type Log struct {
 	texts      []string
 }
 
-// chunkLen is the number of events of a chunk: 40 KiB. Each room of a server has at least one.
+// chunkLen is the number of events of a chunk, which then takes 40 KiB. It is small, because a server has a Log for
+// each live room.
 const chunkLen = 1024
 
 // Len returns the number of events.
@@ -30,7 +31,7 @@ func (l *Log) Append(events ...Event) {
 	}
 }
 
-// At returns event i, from 0. It must not be changed. It is valid until Truncate removes it.
+// At returns the event with index i. The caller must not change it. It is valid until Truncate removes it.
 func (l *Log) At(i int) *Event {
 	if uint(i) >= uint(l.eventCount) {
 		panic("trace: there is no event " + strconv.Itoa(i) + " of " + strconv.Itoa(l.eventCount))
@@ -55,7 +56,8 @@ func (l *Log) AddText(s string) uint32 {
 	return uint32(len(l.texts) - 1)
 }
 
-// Truncate shortens the log to the given numbers of events and texts, for a fork. It panics if the log has fewer.
+// Truncate shortens the log to the given numbers of events and texts, so that a run can continue differently from
+// that point. It panics if the log has fewer.
 func (l *Log) Truncate(eventCount, textCount int) {
 	if eventCount < 0 || eventCount > l.eventCount || textCount < 0 || textCount > len(l.texts) {
 		panic("trace: cannot keep " + strconv.Itoa(eventCount) + " events of " + strconv.Itoa(l.eventCount) +
@@ -69,7 +71,7 @@ func (l *Log) Truncate(eventCount, textCount int) {
 	l.texts = l.texts[:textCount]
 }
 
-// Events returns a copy of the events from number from up to, but not including, number to.
+// Events returns a copy of the events with the indexes in [from, to).
 func (l *Log) Events(from, to int) []Event {
 	events := make([]Event, to-from)
 	for i := range events {

@@ -16,7 +16,7 @@ var kindNames = [kindCount]string{
 	Members: "members", Wipe: "wipe", Added: "added", Removed: "removed", Operate: "operate", Liar: "liar", Remark: "remark",
 }
 
-// Kinds is the number of kinds, including the unused None. All kinds are below it.
+// KindCount is the number of kinds, including the unused None. All kinds are below it.
 const Kinds = int(kindCount)
 
 // String returns the name of the kind: lower-case words with hyphens.

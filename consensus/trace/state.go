@@ -61,8 +61,8 @@ type Node struct {
 	Timers        [consensus.TimersMax]Timer
 	Peers         []PeerProgress // a leader's next and match, by NodeID-1; empty for others
 	Writing       bool           // a write is not durable yet
-	DurableAt     consensus.Time
-	WriteBytes    uint32
+	DurableAt     consensus.Time // when the latest write becomes durable
+	WriteBytes    uint32         // the size of the latest write
 	UpOrDownSince consensus.Time
 	BootCount     int
 	ClockOffset   consensus.Time
@@ -92,17 +92,18 @@ func (n *Node) At(i consensus.Index) Cell {
 // Cell is one position in a log. It can be promised or chosen even if HasEntry is false.
 type Cell struct {
 	Term           consensus.Term
-	Hash           uint32
-	Seq            uint32
+	Hash           uint32         // of the entry's command
+	Seq            uint32         // the number of Client's request
 	PromisedBallot consensus.Term // the ballot promised for this slot alone (Synod); 0: none
 	Client         consensus.NodeID
 	HasEntry       bool
 	Chosen         bool
 }
 
-// Timer is a running timer.
+// Timer is the state of a timer. The zero value is a stopped timer.
 type Timer struct {
-	Due, Span consensus.Time // expires at Due, after Span; Due is 0 if it does not run
+	Due  consensus.Time     // when it expires; 0 if it does not run
+	Span consensus.Duration // the time from its start to Due
 }
 
 // Running reports whether the timer runs.
@@ -141,10 +142,11 @@ type ServedWrite struct {
 	IsStale bool   // another client held the lock already; see ServedStale
 }
 
-// Flight is a message in flight. It moves from StartPlace at time Start to its receiver at time
-// Due. A message that will be lost looks like any other until then.
+// Flight is a message in flight. It moves from StartPosition at time Start to its receiver at time
+// Due. Start differs from SentAt only if the message was delayed or is a copy.
+// A message that will be lost looks like any other until then.
 type Flight struct {
-	ID         uint32
+	ID         uint32 // the send number: messages are numbered from 1 as they are sent
 	From, To   consensus.NodeID
 	Kind       uint8 // a consensus.MessageKind
 	Flags      consensus.MessageFlags
@@ -157,7 +159,7 @@ type Flight struct {
 	CopyOf     uint32 // the send number of the original; 0: this is no copy
 }
 
-// Place returns where the message is at time t, from 0 at the sender to Whole at the receiver.
+// Position returns where the message is at time t, from 0 at the sender to Whole at the receiver.
 func (f *Flight) Place(t consensus.Time) uint16 {
 	switch {
 	case t >= f.Due:
@@ -169,7 +171,7 @@ func (f *Flight) Place(t consensus.Time) uint16 {
 	return f.StartPlace + uint16((remaining*uint32(fraction(t-f.Start, f.Due-f.Start))+Whole/2)/Whole)
 }
 
-// Whole represents 100% in the fixed-point results of Flight.Place and Timer.FractionLeft.
+// Whole represents 100% in the fixed-point results of Flight.Position and Timer.FractionLeft.
 const Whole = 65535
 
 // fraction returns part/total scaled to Whole, rounded. It requires 0 < part < total.
@@ -185,7 +187,7 @@ type LostFlight struct {
 	Flight
 	LostAt    consensus.Time
 	Cause     Cause
-	LostPlace uint16 // from 0 to Whole; see Flight.Place
+	LostPlace uint16 // from 0 to Whole; see Flight.Position
 }
 
 // SettingChange is a change of a dial or an option during the run. It applies to the link from From to To, to the
@@ -206,8 +208,8 @@ func (c SettingChange) Covers(from, to consensus.NodeID) bool {
 	return c.From == consensus.None || c.From == from && c.To == to
 }
 
-// NewState returns the state before the first event. All nodes are down and empty. Numbers that are
-// out of range are corrected.
+// NewState returns the state before the first event. All nodes are down and empty. The counts are
+// clamped to their valid ranges.
 func NewState(nodes, clients int) *State {
 	nodes = max(0, min(nodes, consensus.NodesMax))
 	clients = max(0, min(clients, consensus.ClientsMax))
@@ -293,7 +295,8 @@ func (s *State) ExtraBytes(earlier *State) int {
 	return size
 }
 
-// Restore makes s an independent copy of from. It reuses the memory of s.
+// Restore makes s an independent copy of from. It reuses the memory of s. It also writes to from, to mark its logs as
+// shared.
 func (s *State) Restore(from *State) {
 	if s == from {
 		return

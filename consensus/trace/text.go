@@ -17,9 +17,9 @@ type Printer struct {
 	Protocol *consensus.Protocol
 	Texts    []string
 	// Command returns the command of a client's request, or "" if it is not known. Without a command, a line has the
-	// number of the request. It may be nil.
+	// number of the request. The function may be nil.
 	Command func(client consensus.NodeID, seq uint32) string
-	// Dial returns the name and value of a dial: "loss", "20%". It may be nil.
+	// Dial returns the name and value of a dial: "loss", "20%". The function may be nil.
 	Dial func(dial uint8, value int64) (name, text string)
 }
 
@@ -64,8 +64,8 @@ func (p *Printer) describe(e *Event) string {
 	case WriteLost:
 		return itoa(e.A) + " bytes, of which " + itoa(e.B) + " survived"
 	case Invoke, Retry, Answer, Refuse, GiveUp:
-		// The sentences of rules name a request by its number. So the line of an Invoke has both the number and the
-		// command.
+		// An Invoke shows both the number and the command, because the sentences of rules name a request by its
+		// number. The other kinds show the command alone, if it is known.
 		if command := p.commandText(e.Node, e.B); command != "" && e.Kind != Invoke {
 			return strconv.Quote(command) + p.describeRequest(e)
 		}

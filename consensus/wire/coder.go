@@ -31,7 +31,7 @@ func (c *Coder) End() {
 	}
 }
 
-// Byte encodes or decodes a byte. All methods whose comments say "encodes" also decode if Reading is set.
+// Byte encodes a byte. Like all the functions below, it decodes instead if Reading is set.
 func (c *Coder) Byte(v *byte) {
 	switch {
 	case !c.Reading:
@@ -108,8 +108,8 @@ func (c *Coder) Fixed(v *uint64, byteCount int) {
 	}
 }
 
-// Length encodes the length n of a list or text, and returns the length that it wrote or read. The length is at most
-// maxLen, and each element has at least minElementBytes bytes. After an error it returns 0.
+// Length encodes the length n of a list or text, and returns the length that it wrote or read. It fails if the length
+// is above maxLen, or if the input is too short for that many elements of minElementBytes. After an error it returns 0.
 func (c *Coder) Length(n, maxLen, minElementBytes int) int {
 	length := uint64(n)
 	c.Uint64(&length)

@@ -10,8 +10,8 @@ import (
 // SelfCoder is a slice type with an encoding of its own, which Value uses instead of the usual one.
 type SelfCoder interface{ Code(*Coder) }
 
-// Value encodes or decodes everything that p points to, so a struct needs no code of its own. It is slower
-// than the other methods.
+// Value uses reflection to encode or decode everything that p points to, so a struct needs no code of its own. It is
+// slower than the other methods.
 //
 // A struct is encoded as its exported fields in order, and an array as its elements. A string, slice or
 // map begins with its length. The keys of a map are unsigned numbers, in ascending order. An empty slice or map is

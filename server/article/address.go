@@ -27,7 +27,8 @@ type Address struct {
 	Look url.Values // how the run is to be shown, see links.ParseLook
 }
 
-// codeLengthMin is less than the length of every encoded recording. A shorter fragment, such as #1, leads to a footnote.
+// codeLengthMin is less than the length of every encoded recording. A shorter fragment, such as #1, is an
+// ordinary anchor, for example of a footnote.
 const codeLengthMin = 24
 
 // codeVersion is the first character of an encoded recording.

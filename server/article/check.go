@@ -26,9 +26,9 @@ import (
 // is ready to use. It is not safe for concurrent use.
 type Checker struct {
 	DefaultSite string                                // used for pages that name no site
-	Captions    io.Writer                             // receives the caption that each Goto leads to; may be nil
+	Captions    io.Writer                             // receives the caption of the moment that each Goto names; may be nil
 	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
-	OnFigure    func(page, name string, f *Run) error // called for each figure of a page; may be nil
+	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
 
 	runCache map[string]*Run // by the code of the recording, or the name of the scenario
 }
@@ -104,7 +104,8 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 	return mistakes
 }
 
-// checkGoto returns an error unless a link leads to a moment of one of the figures. It prints the caption of that moment.
+// checkGoto returns an error unless a link leads to a moment of one of the figures. It writes the caption of that moment
+// to c.Captions.
 func (c *Checker) checkGoto(ctx context.Context, p *Page, link Goto, figures map[string]*Run) error {
 	run, ok := figures[link.Figure]
 	switch {
@@ -148,7 +149,7 @@ func (c *Checker) checkMention(ctx context.Context, p *Page, m *Mention) (*Run, 
 	return c.checkLink(ctx, link, look)
 }
 
-// errNotFigure means that an embedded page is not one of Parley's figures.
+// errNotFigure means that an embedded page is not one of Parley's figures. Its text follows the address of that page.
 var errNotFigure = errors.New("is neither the address of a run nor a page that parley export has made")
 
 // lessonPath is where a site has its lessons.
@@ -188,7 +189,7 @@ func checkSweepCode(code string) error {
 	return err
 }
 
-// checkExportedPage checks the run in a page that `parley export` has made. urlPath leads from p to that page.
+// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p.
 func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string) (*Run, error) {
 	content, err := Load(ctx, resolveName(p.Name, urlPath))
 	if err != nil {

@@ -39,7 +39,7 @@ func Load(ctx context.Context, name string) ([]byte, error) {
 	return readAtMost(f, name, pageBytesMax)
 }
 
-// resolveName returns the name of the file or address that a reference in a page leads to.
+// resolveReference returns the file name or web address that a relative reference in a page leads to.
 func resolveName(page, reference string) string {
 	if !isWebAddress(page) {
 		return filepath.Join(filepath.Dir(page), filepath.FromSlash(reference))

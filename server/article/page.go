@@ -19,7 +19,7 @@ type Page struct {
 	Gotos    []Goto
 
 	hrefs          []string // of all <a> elements
-	parleySite     string   // the site from which the page loads embed.js, and so its figures
+	parleySite     string   // the other site from which the page loads embed.js; its figures come from there too
 	isOnParleySite bool     // the page loads embed.js from its own site
 }
 
@@ -34,7 +34,7 @@ type Mention struct {
 	address Address    // RawAddress, parsed; empty if it is not the address of a run
 }
 
-// isFigure reports whether the element is one with which Parley itself shows a run.
+// isFigure reports whether Parley's own player shows the run, in an article or in an exported page.
 func (m *Mention) isFigure() bool { return m.Element == "parley-play" || m.Element == "meta" }
 
 // embedsPage reports whether the element embeds a page instead of naming a run. The page may be from `parley export`.
@@ -45,7 +45,7 @@ func (m *Mention) isRelativeLink() bool {
 	return m.address.Site == "" && !m.isFigure() && !m.embedsPage()
 }
 
-// Goto is a link that controls a figure: data-parley-goto="figure#moment".
+// Goto is a link that moves a figure to a moment of its run: data-parley-goto="figure#moment".
 type Goto struct {
 	Line           int
 	Figure, Moment string

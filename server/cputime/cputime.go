@@ -1,4 +1,5 @@
-// Package cputime measures the processor time that a goroutine uses. The limits for visitors charge it to them.
+// Package cputime measures the processor time that a goroutine uses. The server counts this time against the limit
+// of the visitor who caused the work.
 package cputime
 
 import (

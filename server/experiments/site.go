@@ -49,21 +49,24 @@ const (
 	articleWidth    = 720  // in an article
 )
 
-// experiment is a sweep with its finished picture.
+// experiment is a sweep with its rendered HTML, as the templates read it.
 type experiment struct {
-	Name, Text                         string
-	Form, Advice, Wide, Narrow, Tables template.HTML
-	Own                                bool // the page shows only this experiment, and its address holds the sweep
-	Embedded                           bool
+	Name                 string
+	Text                 string // the script of the sweep
+	Form, Advice, Tables template.HTML
+	Wide, Narrow         template.HTML // the plot as SVG, for large screens and for phones
+	Own                  bool          // the experiment has a page of its own, whose address holds the sweep
+	Embedded             bool          // an article shows it in an iframe
 }
 
 // pageData is the input of a template.
 type pageData struct {
-	Path, Title, About, Limits string
-	Embedded                   bool
-	Menu                       []string
-	Experiment                 experiment
-	Papers                     []paper
+	Path, Title   string
+	About, Limits string // the introduction, and the text about the limitations of the experiment
+	Embedded      bool
+	Menu          []string
+	Experiment    experiment
+	Papers        []paper
 }
 
 //go:embed pages.html
@@ -74,7 +77,7 @@ var pagesTemplate string
 //	papers/index.html, papers/zh.html                     the figures of papers
 //	experiments/index.html, experiments/zh.html           the first experiment
 //	experiments/NAME.html, experiments/zh/NAME.html       an experiment; NAME.svg is its picture for articles
-//	experiments/figure.html, experiments/zh/figure.html   what an article shows in its iframe
+//	experiments/figure.html, experiments/zh/figure.html   the page that an article shows in an iframe
 //	experiments.zh.txt                                    an asset: the texts that the page loads
 //
 // It changes the language of package texts while it works.

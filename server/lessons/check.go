@@ -20,11 +20,11 @@ import (
 	"parley/web/view"
 )
 
-// goalTimeout is how long after the last line of a solution its goal must be reached.
+// goalTimeout is the virtual time within which a solution must reach its goal, counted from its last action.
 const goalTimeout = 5 * consensus.Second
 
 // Check plays all lessons in all languages and returns their mistakes, in the order of files and lines.
-// It writes what a reader sees to transcript, if that is not nil.
+// If transcript is not nil, it receives the texts that a reader sees.
 func Check(ctx context.Context, lessons map[string]lesson.Files, transcript io.Writer) (mistakes []lesson.Mistake) {
 	languages := Languages(lessons)
 	for _, name := range Names(lessons) {
@@ -101,7 +101,7 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 		c.addMistake("lesson.txt", steps[0].Line, "the file "+file+" with the script of the run is missing")
 		return
 	}
-	script, ok := c.parseScript(file, c.files[file], 0)
+	script, ok := c.parseScript(file, c.files[file], lineOfError)
 	if !ok {
 		return
 	}
@@ -124,7 +124,8 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 	}
 }
 
-// checkFactsFit records a mistake for each fact of the steps that does not fit the run. It reports whether all fit.
+// checkFactsFit records a mistake for each fact (a condition in a step) that does not fit the run, for example because
+// it names an unknown node. It reports whether all facts fit.
 func (c *checker) checkFactsFit(steps []lesson.Step, run *poster.Run) bool {
 	allFit := true
 	for i := range steps {
@@ -149,10 +150,10 @@ func whyUnreached(step *lesson.Step, keyword string) string {
 	return "no node answers a request with yes or no after the step before it"
 }
 
-// The values of the last argument of lesson.ValuesAt.
+// The values for the parameter "answered" of lesson.ValuesAt.
 const beforeAnswer, afterAnswer = false, true
 
-// checkStep checks the waiting times, the answers and the texts of step i.
+// checkStep checks the waiting times, the answers and the texts of step i. places[i] locates that step in the run.
 func (c *checker) checkStep(l *lesson.Lesson, steps []lesson.Step, places []lesson.Place, i int, run *poster.Run) {
 	step, place := &steps[i], &places[i]
 	wait := c.checkWait(step, run, place.PreviousEnd, place.Start, "between the step before and this one")
@@ -202,7 +203,7 @@ func (c *checker) checkTexts(l *lesson.Lesson, step *lesson.Step, valuesBefore, 
 }
 
 // checkWait returns, as text, the real time that a reader waits while the run plays between two moments. It records a
-// mistake if that is too long. where describes the interval in the message.
+// mistake if too much happens to be shown within lesson.WaitMax. intervalName describes the interval in that mistake.
 func (c *checker) checkWait(s *lesson.Step, r *poster.Run, from, to consensus.Time, where string) string {
 	legs, ok := lesson.PlanLegs(&r.View, from, to)
 	if !ok {
@@ -281,8 +282,10 @@ func (c *checker) solutionScript(
 	return script, lastActionTime, true
 }
 
-// parseScript parses a script, and records its mistake if it has one. The mistake is reported at the given line of the
-// file. If line is 0, it is reported at its own line in the script.
+// lineOfError makes parseScript report a mistake at the line on which the parser found it.
+const lineOfError = 0
+
+// parseScript parses a script, and records its mistake if it has one. The mistake is reported at the given line of file.
 func (c *checker) parseScript(file, text string, line int) (scenario.Script, bool) {
 	script, err := scenario.ParseFor(text, registry.Known())
 	var problem *scenario.Error
@@ -294,7 +297,8 @@ func (c *checker) parseScript(file, text string, line int) (scenario.Script, boo
 	return script, err == nil
 }
 
-// Play runs a script to its end and checks the answers that clients got.
+// Play runs a script up to the time end. It checks whether the answers to clients are linearizable, and stores the
+// verdicts in the run's View.
 func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*poster.Run, error) {
 	r, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {

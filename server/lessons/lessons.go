@@ -1,4 +1,6 @@
-// Package lessons checks lessons and builds their pages. It plays their runs, and package web/lesson evaluates them.
+// Package lessons checks lessons and builds their pages. It simulates their runs, and uses package web/lesson to
+// locate the steps in them.
+//
 // This file reads the lessons of a folder, check.go checks them, and site.go makes their pages.
 package lessons
 

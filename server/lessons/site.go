@@ -28,7 +28,7 @@ import (
 //	learn/list.en.txt, list.zh.txt     a line for each lesson: its name, its part of the course and its title
 //	learn/index.html, learn/zh.html    the catalogue in each language
 //	learn/leader-crash.html            the page of a lesson, with its first step in all languages
-//	learn/leader-crash.zh.txt          what that page downloads
+//	learn/leader-crash.zh.txt          the texts and scripts that this page downloads
 //	learn/leader-crash.svg, .zh.svg    its picture in each language
 //	learn/leader-crash.png             its link preview; parley.png is the preview of all other pages
 //	learn/leader-crash.first.zh.svg    the cluster at the first step, also first-narrow for phones
@@ -144,7 +144,7 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 	isSimplified := l.Steps[step].Simplified
 	cursor := cursorAfter(r, places, 0)
 	if l.Steps[step].Kind == lesson.Do {
-		const delay = 4 * consensus.Millisecond // by then the messages have moved away from the nodes and do not hide them
+		const delay = 4 * consensus.Millisecond // by then the messages no longer hide the nodes in the picture
 		cursor = cursorAfter(r, places, delay)
 	}
 	for _, lang := range texts.Codes() {
@@ -161,7 +161,8 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 	return err
 }
 
-// cursorAfter returns the moment that is delay after the last place. Without places, it returns the beginning of the run.
+// cursorAfter returns the moment that is delay after the start of the last step in places. Without places, it returns the
+// beginning of the run.
 func cursorAfter(r *poster.Run, places []lesson.Place, delay consensus.Duration) view.Cursor {
 	if len(places) == 0 {
 		return view.Cursor{}
@@ -188,8 +189,8 @@ var firstStepSizes = []struct {
 }{{"", 960, 600}, {"-narrow", 390, 226}}
 
 // lessonPage returns index.html with the title and the first step of the lesson. The page has these
-// texts in all languages, and the style sheet shows only the reader's language. So the page is right before any script
-// runs.
+// texts in all languages, and the style sheet shows only the reader's language. So the page is in the right language
+// even before any JavaScript runs.
 func lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
 	var versions []firstStepText
 	titleByLanguage := map[string]string{}
@@ -303,8 +304,8 @@ func between(text, prefix, suffix string) string {
 	return inside
 }
 
-// coverStep returns the index of the step whose picture shows what the lesson is about: the first question, or else the
-// second step.
+// coverStep returns the index of the step whose picture shows what the lesson is about: the first question, but no
+// earlier than the second step, if there is one.
 func coverStep(l *lesson.Lesson) int {
 	step := slices.IndexFunc(l.Steps, func(s lesson.Step) bool { return s.Kind == lesson.Predict })
 	return max(step, min(1, len(l.Steps)-1), 0)
@@ -321,7 +322,7 @@ func newLessonRuns(l *lesson.Lesson, files lesson.Files) *lessonRuns {
 	return &lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
 }
 
-// locateUpTo returns the run of a step, and the places at which the steps of that run occur, up to and including this step.
+// locateUpTo returns the run of a step, and the places (times) of that run's steps, up to and including the given step.
 func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []lesson.Place, error) {
 	steps := lr.lesson.Steps
 	name := steps[step].Run
@@ -345,7 +346,8 @@ func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []
 	return r, places, nil
 }
 
-// Moments plays the runs of a lesson, and returns the content of its lesson.MomentsFile.
+// Moments plays the runs of a lesson, and returns the content of its lesson.MomentsFile: a line for each step, with the
+// name of its run, its start and its end.
 func Moments(ctx context.Context, l *lesson.Lesson, files lesson.Files) (moments string, err error) {
 	steps, runs := l.Steps, newLessonRuns(l, files)
 	for i, step := range steps {

@@ -2,7 +2,7 @@
 // handlers, the relay and the rooms all use it. It reads no clock: callers pass times as nanoseconds since a moment that
 // they choose, and these times must never decrease.
 //
-//	limit.go    rates: a Bucket for one person, a Table for visitors
+//	limit.go    rates: a Bucket for one user of a resource, and a Table with buckets for many visitors
 //	network.go  visitors, and the networks around them
 //	share.go    how much of a resource each visitor uses
 //	queue.go    which goroutine works next when processors are scarce
@@ -10,10 +10,10 @@ package limit
 
 import "maps"
 
-// Rate allows Burst tokens at once, and then one token every Every nanoseconds.
+// Rate allows Burst tokens at once, and then one token in each interval.
 type Rate struct {
 	Burst int
-	Every int64
+	Every int64 // the interval in nanoseconds
 }
 
 // PerSecond returns a rate of n tokens a second. n must be positive.
@@ -38,6 +38,7 @@ func (b *Bucket) Spend(now int64, r Rate, n int) (debt int64) {
 	return b.debt(now, r)
 }
 
+// debt returns how many nanoseconds it takes until the number of tokens is no longer negative.
 func (b Bucket) debt(now int64, r Rate) int64 { return max(int64(b)-now-int64(r.Burst)*r.Every, 0) }
 
 // Refund puts n tokens back.
@@ -60,8 +61,8 @@ type Table struct {
 	sizeAfterShrink int
 }
 
-// A Table shrinks whenever its size has doubled, within these bounds. So it is not much larger than the number of
-// visitors who have recently taken tokens.
+// A Table shrinks whenever its size has doubled and is at least bucketsMin. So it is not much larger than the number of
+// visitors who have recently taken tokens, and stays within about bucketsMax.
 const (
 	bucketsMin = 64
 	bucketsMax = 300_000
@@ -97,7 +98,7 @@ func (t *Table) Spend(now int64, v Visitor, r Rate, n int) (debt int64) {
 	return debt
 }
 
-// shrink drops the full buckets. If more than half of bucketsMax remain, it drops them too. Some visitors then get
+// shrink drops the full buckets. If more than half of bucketsMax remain, it drops all. Some visitors then get
 // tokens too early, but the table stays bounded.
 func (t *Table) shrink(now int64) {
 	maps.DeleteFunc(t.buckets, func(_ Network, b Bucket) bool { return int64(b) <= now })

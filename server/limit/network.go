@@ -16,12 +16,12 @@ type Visitor uint64
 // own a whole IPv6 /48 or /32 network, or a few hundred IPv4 addresses.
 var levels = [...]struct {
 	bits4, bits6 int // the length of the prefix in IPv4 and IPv6
-	shift        int // how many low bits of a Visitor do not belong to it
+	shift        int // the position of this level's hash in a Visitor, in bits
 	quotaFactor  int // the network's quota, as a multiple of one visitor's quota
 }{
-	{32, 56, 0, 1},
-	{24, 48, 32, 2},
-	{16, 32, 48, 8},
+	{bits4: 32, bits6: 56, shift: 0, quotaFactor: 1},
+	{bits4: 24, bits6: 48, shift: 32, quotaFactor: 2},
+	{bits4: 16, bits6: 32, shift: 48, quotaFactor: 8},
 }
 
 // Network is a visitor, or a network around one.
@@ -68,7 +68,7 @@ func networkNames(address string) (names [len(levels)]string) {
 	return names
 }
 
-// Anonymous returns the same value for all visitors of a network of 24 bits (IPv4) or 48 bits (IPv6).
+// Anonymized clears the visitor's own hash. The result is the same for all visitors of an IPv4 /24 or IPv6 /48 network.
 func (v Visitor) Anonymous() Visitor { return v >> levels[1].shift << levels[1].shift }
 
 // Networks returns the visitor as a network, and those around it, the widest last.

@@ -17,7 +17,7 @@ type Queue struct {
 // waiter is a goroutine that waits in Enter.
 type waiter struct {
 	usage    func() int64
-	rank     int64
+	rank     int64         // breaks ties between equal usages; the lowest goes first
 	admitted chan struct{} // closed when it can work
 }
 

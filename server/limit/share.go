@@ -23,8 +23,8 @@ func (s *Shares) Add(v Visitor, n int) {
 	}
 }
 
-// AmountOf returns how much a visitor has. If a network of the visitor has more after division by its QuotaFactor,
-// the result is that quotient, rounded up.
+// AmountOf returns how much a visitor has. For each network that contains the visitor, it divides the network's
+// amount by its QuotaFactor and rounds up. The result is the largest of these quotients.
 func (s *Shares) AmountOf(v Visitor) (n int) {
 	for _, network := range v.Networks() {
 		n = max(n, (s.amounts[network]+network.QuotaFactor()-1)/network.QuotaFactor())
@@ -35,8 +35,8 @@ func (s *Shares) AmountOf(v Visitor) (n int) {
 // HasMore reports whether a has more than b, see Compare.
 func (s *Shares) HasMore(a, b Visitor) bool { return s.Compare(a, b) > 0 }
 
-// Compare returns a positive number if a has more than b, a negative one if b has more, and otherwise 0. The widest networks
-// around them are compared first, so a person gains nothing by using many addresses.
+// Compare returns a positive number if a has more than b, a negative one if b has more, and otherwise 0. It compares
+// the widest networks that contain them first, so a person gains nothing by using many addresses.
 func (s *Shares) Compare(a, b Visitor) int {
 	networksA, networksB := a.Networks(), b.Networks()
 	for i := len(networksA) - 1; i >= 0; i-- {
@@ -51,8 +51,8 @@ func (s *Shares) Compare(a, b Visitor) int {
 // always in the sample.
 const victimSampleSize = 64
 
-// ChooseVictim returns the item that makes way for a newcomer: one of the visitor who has most, among a random sample of
-// owners. found is false if nobody in the sample has more than the newcomer.
+// ChooseVictim returns the item to evict for a newcomer. From a random sample of the items, it picks one whose owner
+// has the largest share. found is false if no owner in the sample has more than the newcomer.
 func ChooseVictim[Item comparable](shares *Shares, owners map[Item]Visitor, newcomer Visitor) (victim Item, found bool) {
 	largest, sampled := newcomer, 0
 	for item, owner := range owners { // in random order

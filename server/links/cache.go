@@ -18,7 +18,7 @@ type drawnPicture struct {
 type pictureCache struct {
 	mu         sync.Mutex
 	byAddress  map[string]drawnPicture
-	addresses  []string // the oldest first
+	addresses  []string // the keys of byAddress, the oldest first
 	totalBytes int      // of all addresses and pictures
 }
 
@@ -30,8 +30,8 @@ func (c *pictureCache) get(address string) (drawnPicture, bool) {
 	return picture, ok && (picture.expires.IsZero() || time.Now().Before(picture.expires))
 }
 
-// put adds a picture, and removes the oldest ones while the cache exceeds cacheBytesMax. It replaces only a
-// picture that expires.
+// put adds a picture, and removes the oldest ones while the cache exceeds cacheBytesMax. If the address is
+// already in the cache, its picture is replaced only if it has an expiry time.
 func (c *pictureCache) put(address string, picture drawnPicture) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

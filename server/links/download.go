@@ -45,8 +45,8 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 	})
 }
 
-// offlinePage returns the figure of a run as one HTML file, in two parts: before and after the place
-// where Handler.offlinePrograms belong.
+// offlinePage returns the figure of a run as one HTML file, without the script that all downloads share
+// (Handler.offlinePrograms). That script belongs between the two results.
 func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look, home string) (before, after []byte, err error) {
 	if run.OtherEpoch {
 		return nil, nil, errors.New("another version of the algorithm has recorded it, and the page would have this one")
@@ -58,8 +58,8 @@ func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look
 	return f.AroundPrograms(id + ".html")
 }
 
-// Figure returns the figure of a run that works without a server. home is the site that the figure links to, or "" for
-// no link.
+// Figure returns a figure that shows a run and needs no server. homeURL is the site that the figure links to, or ""
+// for no link.
 func Figure(
 	ctx context.Context, site offline.ReadFileFunc, run Run, look Look, home string, budget poster.Budget,
 ) (figure offline.Figure, err error) {

@@ -32,15 +32,15 @@ type Config struct {
 	DrawPoster func(ctx context.Context, run Run, look Look) ([]byte, error)
 	// DrawCard draws a moment of a run as PNG, for chats, which show no SVG.
 	DrawCard func(ctx context.Context, run Run, look Look) ([]byte, error)
-	// PlainPicture is a picture that shows no particular run.
+	// PlaceholderSVG is a picture that shows no particular run.
 	PlainPicture []byte
-	// Site returns the files of the site. Pages for download are made of them.
+	// ReadSiteFile returns the files of the site. Pages for download are made of them.
 	Site offline.ReadFileFunc
-	// Page is the playground, and Embed the page for iframes on other sites (see page.go).
+	// PlaygroundHTML is the main page, and EmbedHTML is the page for iframes on other sites (see page.go).
 	Page, Embed []byte
 	// Address gives the public address of the site.
 	Address visitor.Address
-	// Limit says how often a client may make a link; nil means no limit.
+	// CreateLimit limits how often a visitor may create a link; nil means no limit.
 	Limit visitor.Limiter
 	// LongWork is for pictures and files, which can take seconds. ShortWork is for reading a link and compressing a
 	// page. They have separate queues, so that a page never waits behind a picture.
@@ -60,7 +60,7 @@ type Handler struct {
 	embedTemplate      answer.Page
 	recordingPost      answer.Post
 	pictures           pictureCache
-	offlinePrograms    func() ([]byte, error) // the part that all downloads of figures share
+	offlinePrograms    func() ([]byte, error) // returns the script that all downloads of figures share
 
 	mu            sync.Mutex
 	bytesInFlight limit.Shares // of large answers that are being sent, see whileSending
@@ -200,8 +200,8 @@ func busyRefusal(wait time.Duration) error {
 	}
 }
 
-// Work calls f, which needs processor time, or returns how long the visitor has to wait before the next try. With a nil
-// Work, f is called at once.
+// Work is a queue for processor time. A call waits for the request's turn, calls f and returns 0. Or it refuses
+// the request, and returns how long the visitor has to wait before the next try. With a nil Work, f is called at once.
 type Work func(r *http.Request, f func()) (wait time.Duration)
 
 // do calls f, or returns an *answer.Refusal.
@@ -239,8 +239,8 @@ func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 // steps cost more than the budget poster.ServerBudget assumes.
 const workTimeMax = 5 * time.Second
 
-// workOnRun calls f with the run of a short link, in one turn of work. It parses the recording in the
-// same turn, because a parsed run can take megabytes, and many requests may be waiting in the queue.
+// workOnRun waits for a turn in the queue, and calls f with the run of a short link. It parses the recording only in
+// that turn, because a parsed run can take megabytes, and many requests may be waiting in the queue.
 // The error is an *answer.Refusal.
 func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(context.Context, Run)) error {
 	use := func(run Run) {

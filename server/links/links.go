@@ -29,7 +29,7 @@ import (
 
 // Bounds of what is kept.
 const (
-	// SizeMax is the largest size of a recording that is kept, in bytes. It bounds both the body
+	// RecordingBytesMax is the largest size of a recording that is kept. It bounds both the body
 	// of the request and the link that is made from it.
 	SizeMax = 64 << 10
 	// idLengthMin is the length of nearly all IDs. It holds 66 bits: among a million links, the chance that two share an ID is
@@ -42,8 +42,8 @@ const (
 // Store keeps bytes under IDs. It is safe for concurrent use.
 type Store interface {
 	// Put keeps content under an ID. When it returns nil, the content survives a crash as far as the store can do that.
-	// If the ID has other content, Put returns ErrIDTaken. A full store first evicts links that nobody has opened, and
-	// only then returns ErrFull. maker identifies the visitor, so that one visitor cannot evict the links of all others.
+	// If the ID has other content, Put returns ErrIDTaken. A full store may evict links, and returns ErrFull if it cannot
+	// make space. maker identifies the visitor, so that one visitor cannot evict the links of all others.
 	Put(ctx context.Context, id string, content []byte, maker string) error
 	// Get returns the content of an ID, or ErrNotFound. The link then counts as opened. The caller
 	// may change the bytes.
@@ -75,7 +75,7 @@ func isID(s string) bool {
 	return len(s) >= idLengthMin && len(s) <= idLengthMax && strings.Trim(s, base64URL) == ""
 }
 
-// MatchesID reports whether an ID belongs to this content. It is used for everything that a store
+// MatchesID reports whether an ID belongs to this content. The handler checks everything that a store
 // returns, so that a damaged store never shows another run.
 func MatchesID(id string, content []byte) bool {
 	return isID(id) && strings.HasPrefix(longestID(content), id)

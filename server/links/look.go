@@ -19,7 +19,7 @@ import (
 // Look holds the URL parameters that choose how a run is shown: those of a figure, and the width of its picture.
 type Look struct {
 	snippet.Look
-	Width string // 320 or 640: the picture shows a whole figure of that many pixels; "": it shows one part
+	Width string // "320" or "640" to draw the whole figure at that width in pixels; "" to draw one part of it
 }
 
 // allFields returns the fields of the look with the names of their parameters.
@@ -54,7 +54,7 @@ func ParseLook(q url.Values) (Look, error) {
 	return l, nil
 }
 
-// checkWords checks the length and the characters of the moments and the language.
+// checkMomentsAndLang checks only the length and the characters of these parameters.
 func (l *Look) checkWords() error {
 	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ"
 	for _, word := range []string{l.T, l.Until, l.Lang} {

@@ -41,7 +41,7 @@ func (r *Run) recordingTag() string {
 func (h *Handler) servePlayground(w http.ResponseWriter, r *http.Request, id string, run Run) error {
 	look, err := ParseLook(r.URL.Query())
 	if err != nil {
-		look = Look{} // the run is more important than how it looks
+		look = Look{} // show the run even if its parameters are wrong
 	}
 	run = run.translated(look.Lang) // chats show the title in the language of the link
 	head := "\n" + run.previewTags(h.config.Address.OriginOf(r), id, look)
@@ -81,7 +81,7 @@ func metaTag(name, content string) string {
 	return answer.Tag("meta", "name", name, "content", content)
 }
 
-// lessonStepPattern finds a lesson, or a step of it, in an address: leader-crash/3.
+// lessonStepPattern matches the name of a lesson with an optional step, such as leader-crash/3.
 var lessonStepPattern = regexp.MustCompile(`^([\w-]{1,60})(/[0-9]{1,3})?$`)
 
 // serveEmbed answers GET /embed: the page that other sites show in an iframe. With s=ID it shows that

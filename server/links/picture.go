@@ -52,7 +52,7 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 		case extension == "png":
 			picture.data, err = h.config.DrawCard(ctx, run, look)
 		case run.OtherEpoch:
-			picture.data = h.config.PlainPicture // this version might draw what did not happen
+			picture.data = h.config.PlainPicture // this version of the algorithm could give a different run
 		default:
 			picture.data, err = h.config.DrawPoster(ctx, run, look)
 		}
@@ -72,13 +72,13 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 	return picture, nil
 }
 
-// servePlainPicture answers GET /poster.svg: the placeholder for figures whose run the server does not know.
+// servePlaceholder answers GET /poster.svg: the placeholder for figures whose run the server does not know.
 func (h *Handler) servePlainPicture(w http.ResponseWriter, r *http.Request) error {
 	return h.sendPicture(w, r, "svg", drawnPicture{data: h.config.PlainPicture})
 }
 
-// sendPicture answers with a picture that all sites may show. Browsers do not keep it for ever, because later versions
-// draw better pictures.
+// sendPicture answers with a picture that all sites may show. Browsers cache it only for a limited time, because a
+// later version of Parley may draw it differently.
 func (h *Handler) sendPicture(w http.ResponseWriter, r *http.Request, extension string, picture drawnPicture) error {
 	answer.AllowAnyOrigin(w.Header())
 	// A picture that is opened by itself is a document. If a bug lets a script into it, this policy stops the script.

@@ -30,7 +30,7 @@ type Run struct {
 	Link        string        // the fragment of its full link, without #; a Store keeps this
 	JSON        func() []byte // returns the document of /s/ID.json
 	Script      scenario.Script
-	// OtherEpoch is true if the algorithm behaved differently when this was recorded. Then a picture
+	// HasOtherEpoch is true if the algorithm behaved differently when this was recorded. Then a picture
 	// that is drawn here could show what did not happen.
 	OtherEpoch bool
 }
@@ -78,11 +78,12 @@ func Read(text string) (Run, error) {
 	}, nil
 }
 
-// Named returns a scenario that comes with Parley, and whether there is one with this name.
+// FindScenario returns a scenario that comes with Parley, and whether there is one with this name.
 func Named(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
 	entry, _, ok := library.Find(name)
-	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name { // the library ignores the suffix of some names
+	// The library ignores the suffix of some names, so also check that the link gives back the same name.
+	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name {
 		return Run{}, false
 	}
 	script, _ := library.Script(name, registry.Known())
@@ -125,8 +126,8 @@ func readRecordingText(text string) (rec replay.Recording, link string, err erro
 	return rec, link, nil // an error only means that the link is too long to share in full; it can still be stored
 }
 
-// readRecordingLink reads a full link. It returns the code of that link and makes no new one, because making a link takes
-// a hundred times as long as reading it.
+// readRecordingLink reads a full link. It returns the encoded part of that link unchanged, because encoding a
+// recording again takes a hundred times as long as decoding it.
 func readRecordingLink(text string) (rec replay.Recording, link string, err error) {
 	a, err := replay.ParseAddress(text)
 	if err != nil {
@@ -219,7 +220,7 @@ func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
 	return raster.Card(moment, algorithm.Protocol.Title)
 }
 
-// findCardMoment returns the moment that a card shows. Its texts are English if no font has those of the look's language.
+// findCardMoment returns the moment that a card shows. Its texts are English if the fonts lack the look's language.
 func findCardMoment(ctx context.Context, run *Run, look Look) (*poster.Moment, error) {
 	if run.OtherEpoch || run.needsEngineFile() {
 		return run.placeholderMoment(), nil

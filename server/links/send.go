@@ -15,7 +15,7 @@ const (
 	smallAnswerMax        = 64 << 10 // answers up to this size are not counted
 	inFlightPerVisitorMax = 8 << 20
 	inFlightTotalMax      = 32 << 20
-	// inFlightGuaranteed is what a visitor gets even if others have used up inFlightTotalMax. It is enough
+	// guaranteedBytes is what a visitor gets even if others have used up totalBytesMax. It is enough
 	// for pages, pictures and downloads.
 	inFlightGuaranteed = 512 << 10
 )

@@ -12,16 +12,16 @@ import (
 )
 
 // The clients change to a new key when the current one reaches one of these bounds. That keeps the check for
-// linearizability short, whose time is exponential in the number of open requests.
+// linearizability short: its time is exponential in the number of open requests.
 const (
 	keyRequestsMax = 40 // requests that were not refused
-	keyOpenMax     = 8  // requests that wait for their answer, and changes that never got one
+	keyOpenMax     = 8  // requests that wait for their answer, and writes or cas that have an unknown outcome
 )
 
 // requestsMax bounds the requests of a run.
 const requestsMax = 100_000
 
-// workload has the clients and their requests.
+// workload is the state of the clients and of their requests.
 type workload struct {
 	History
 	random  *rand.Rand
@@ -32,7 +32,7 @@ type workload struct {
 	isDraining              bool // the time limit has passed; clients only wait for their last answers
 }
 
-// client always asks the same node, as in Maelstrom.
+// client is a simulated client. It sends all its requests to the same node, as in Maelstrom.
 type client struct {
 	name    string
 	node    *node
@@ -42,7 +42,7 @@ type client struct {
 // key is a key of the store.
 type key struct {
 	number                  int
-	value                   int // the value of the last confirmed change, or 0
+	value                   int // of the last write or cas that succeeded, or 0
 	requestCount, openCount int // see keyRequestsMax and keyOpenMax
 }
 
@@ -110,7 +110,7 @@ func (w *workload) nextOperation() *operation {
 	return o
 }
 
-// sendRequest lets a client that is not waiting send a request, and schedules the next request.
+// generateRequest makes a random idle client send a request, and schedules its own next call.
 func (r *run) sendRequest() {
 	w := &r.workload
 	if w.isDraining {

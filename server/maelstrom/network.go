@@ -20,7 +20,7 @@ var Distributions = map[string]func(*rand.Rand) float64{
 // inFlightBytesMax bounds the bytes of the messages that are on their way.
 const inFlightBytesMax = 64 << 20
 
-// network carries the messages of nodes. As in Maelstrom, those from and to clients have no delay, and no partition
+// network carries the messages of nodes. As in Maelstrom, messages from and to clients have no delay, and no partition
 // stops them. The services are on the larger side of a partition.
 type network struct {
 	random        *rand.Rand

@@ -70,11 +70,11 @@ func (r *run) startNode(n *node) {
 	r.awaitInit(n, p)
 }
 
-// awaitInit ends the run if a process does not answer init in time. A paused process gets more time.
+// scheduleInitTimeout ends the run if a process does not answer init in time. A paused process gets more time.
 func (r *run) awaitInit(n *node, p *process) {
 	r.schedule(r.InitTimeout, func() {
 		switch {
-		case n.process != p || n.isInitialized:
+		case n.process != p || n.isInitialized: // the process was killed, or has answered
 		case n.isPaused:
 			r.awaitInit(n, p)
 		default:
@@ -85,14 +85,15 @@ func (r *run) awaitInit(n *node, p *process) {
 	})
 }
 
-// handleInit handles the answer of a node to init.
+// handleInitReply handles the answer of a node to init.
 func (r *run) handleInit(n *node, m *message) {
 	if m.kind() != "init_ok" {
 		r.fail(n.name, `has answered init with %s. The type of the answer must be "init_ok"`, clip(toJSON(m.Body)))
 		return
 	}
 	n.isInitialized = true
-	if r.workload.IsEmpty() && !slices.ContainsFunc(r.nodes, func(n *node) bool { return !n.isInitialized }) {
+	allInitialized := !slices.ContainsFunc(r.nodes, func(n *node) bool { return !n.isInitialized })
+	if allInitialized && r.workload.IsEmpty() { // the workload is not empty when a killed node starts again
 		r.startWorkload()
 	}
 }
@@ -112,7 +113,7 @@ func (n *node) close() {
 	}
 }
 
-// handleOutput handles a line or the end of a process.
+// handleOutput handles a line that a process has written, or the error that ends its output.
 func (r *run) handleOutput(out processOutput) {
 	n := out.node
 	switch {

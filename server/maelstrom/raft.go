@@ -81,7 +81,7 @@ func clippedFields(body object) object {
 	return fields
 }
 
-// guessKind returns the kind of Raft's message that the type of a message names. Other types are returned as they are.
+// guessKind maps the type of a message to one of Raft's kinds of messages. Other types are returned as they are.
 func guessKind(m *message) string {
 	kind := clip(m.kind())
 	for prefix, kinds := range raftKinds {
@@ -116,7 +116,7 @@ type appendEntries struct {
 	commitIndex uint64
 }
 
-// noteReceived keeps an AppendEntries until the node replies. Its entries count only if the reply accepts them.
+// observeReceived keeps an AppendEntries until the node replies. Its entries count only if the reply accepts them.
 func (g *raftGuess) noteReceived(from string, m *message) {
 	if fieldValue(m.Body, "prevlogindex") == nil {
 		return
@@ -127,8 +127,8 @@ func (g *raftGuess) noteReceived(from string, m *message) {
 	g.unanswered[requestID{from, clip(toJSON(m.Body["msg_id"]))}] = g.readEntries(m)
 }
 
-// recordOfSent returns the record of a message that the node has sent, with the state that the message implies. It also
-// updates the guess to that state.
+// observeSent updates the guess to the state that a message from the node implies. It returns the trace record for the
+// message and that state.
 func (g *raftGuess) recordOfSent(node string, m *message) foreign.Record {
 	sent := traceMessage(m)
 	record := foreign.Record{Node: node, Sent: sent}
@@ -189,7 +189,7 @@ func (g *raftGuess) readEntries(m *message) *appendEntries {
 	return request
 }
 
-// hasEntry reports whether the trace has an entry in the node's log.
+// hasEntry reports whether the trace already shows this entry in the node's log. index must be at least 1.
 func (g *raftGuess) hasEntry(index, term uint64) bool {
 	return index <= uint64(len(g.logTerms)) && g.logTerms[index-1] == term
 }
@@ -213,8 +213,8 @@ func (g *raftGuess) applyAppendEntries(record *foreign.Record, request *appendEn
 	}
 }
 
-// findCommand returns the request of a client that an entry holds at most depth objects deep, as a command of the
-// machine kv. It returns "" if it finds none.
+// findCommand searches a log entry for a client's request, through at most depth levels of nested objects. It returns
+// the request as a command of the machine kv, or "" if it finds none.
 func findCommand(entry any, depth int) string {
 	fields, _ := entry.(object)
 	key := "k" + toJSON(fields["key"])

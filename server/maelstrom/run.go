@@ -55,7 +55,7 @@ type Config struct {
 	// Seed decides requests, delays and faults. The processes have their own randomness and timing.
 	Seed uint64
 
-	// Trace gets the records, a line with each Write.
+	// Trace receives the records. Each call of Write has one line.
 	Trace io.Writer
 	// OnProgress gets sentences about the run while it is in progress.
 	OnProgress func(sentence string)
@@ -87,8 +87,8 @@ type task struct {
 	do  func()
 }
 
-// Run runs a cluster until its time is over or ctx ends. An error says why it ended before that. The history has what
-// happened until the end, also with an error. No process is left when Run returns.
+// Run runs a cluster until its time is over or ctx ends. An error explains why the run ended earlier. The history is
+// valid even if there is an error. No process is left when Run returns.
 func Run(ctx context.Context, c Config) (*History, error) {
 	r := &run{Config: c, startTime: time.Now(), trace: json.NewEncoder(c.Trace), outputs: make(chan processOutput)}
 	r.ctx, r.stop = context.WithCancelCause(context.WithoutCancel(ctx))
@@ -108,7 +108,7 @@ func Run(ctx context.Context, c Config) (*History, error) {
 	return &r.workload.History, nil
 }
 
-// createMembers names the nodes and clients, and writes the first record.
+// createNodesAndClients also writes the first record of the trace, which lists their names.
 func (r *run) createMembers() {
 	firstNumber := 1
 	if r.FromZero {
@@ -186,7 +186,7 @@ func (r *run) schedule(delay time.Duration, do func()) {
 // wallTime returns the time of day. It never goes back, even if the machine's clock is set.
 func (r *run) wallTime() time.Time { return r.startTime.Add(r.elapsed()) }
 
-// record writes a record with the present time.
+// writeRecord adds a record with the current time to the trace.
 func (r *run) record(record foreign.Record) {
 	record.Time = r.wallTime()
 	if err := r.trace.Encode(record); err != nil {
@@ -219,5 +219,5 @@ func (r *run) randomStream(stream uint64) *rand.Rand { return rand.New(rand.NewP
 // formatClock returns a time as the page shows it.
 func formatClock(t time.Time) string { return t.Format("15:04:05.000") }
 
-// errRunOver is the cause of a run that ends as it should.
+// errRunOver is the cause that run.stop gets when a run ends normally.
 var errRunOver = errors.New("the run is over")

@@ -13,7 +13,7 @@ import (
 	"parley/consensus/machine/kv"
 )
 
-// History has the operations of the clients, in the order of their requests.
+// History holds the operations of the clients, in the order of their requests.
 type History struct{ operations []*operation }
 
 // IsEmpty reports whether the run has ended before its first request.
@@ -28,8 +28,8 @@ var (
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
 )
 
-// Check writes how the requests ended, and whether the answers are linearizable. It returns nil only if they are and
-// a write has succeeded, because a cluster that refuses everything is linearizable too.
+// Check writes a report to w: how the requests ended, and whether the answers are linearizable. It returns nil only if
+// they are and a write has succeeded, because a cluster that refuses everything is linearizable too.
 func (h *History) Check(w io.Writer) error {
 	var refused, unknown, written int
 	for _, o := range h.operations {
@@ -124,7 +124,7 @@ func (h *History) writeCounterexample(w io.Writer, key string) {
 	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(minimal))
 }
 
-// describeAnswer returns the outcome of the request, and its sender if that is not the node that was asked.
+// describeAnswer returns the outcome of the request. It names the sender of the answer if the request went to another node.
 func (o *operation) describeAnswer() string {
 	answer := o.answer.Result
 	switch {

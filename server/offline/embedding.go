@@ -11,7 +11,7 @@ import (
 )
 
 // coverTemplate is the HTML that the iframe shows until the reader starts the figure: a link to the figure's file. A script
-// unpacks the narrow and the wide picture into the link; gzip makes them ten times smaller. If the article forbids
+// decompresses the narrow and the wide picture into the link. gzip makes them ten times smaller. If the article forbids
 // scripts, the link shows the title instead.
 const coverTemplate = `<style>a{position:fixed;inset:0;font:14px system-ui}` +
 	`a>svg{position:absolute;inset:0;width:100%;height:100%}` +

@@ -1,5 +1,5 @@
 // Package offline makes pages of figures that need no server. A page holds the figure of the site
-// (embed.html) with its scripts and programs, the run, and a picture. It can be opened from a disk,
+// (embed.html) with its scripts and WebAssembly programs, the run, and a picture. It can be opened from a disk,
 // and any static file server can serve it. It loads nothing from anywhere else.
 //
 // Figures in one folder can share the programs, see [Figure.WithSharedScript].
@@ -33,7 +33,7 @@ type Figure struct {
 	Placeholder  []byte // the SVG that the page shows while its programs start
 	HomeURL      string // the address of a site with the playground, for the link to it; "" for no link
 
-	Narrow, Wide Picture // what an article shows until the reader starts the figure, on a phone and elsewhere
+	Narrow, Wide Picture // shown until the reader starts the figure: Narrow on phones, Wide on larger screens
 }
 
 // Picture is a picture of a whole figure.
@@ -66,7 +66,7 @@ const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-uns
 	"worker-src blob:; style-src 'unsafe-inline'; img-src data:"
 
 // SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
-// That HTML refers to the file by name.
+// That HTML refers to the file as fileName.
 func (f *Figure) SingleFile(name string) ([]byte, error) {
 	programs, err := f.Programs()
 	if err != nil {
@@ -76,7 +76,7 @@ func (f *Figure) SingleFile(name string) ([]byte, error) {
 	return slices.Concat(before, programs, after), err
 }
 
-// AroundPrograms returns the parts of [Figure.SingleFile] before and after [Figure.Programs].
+// SplitAtPrograms returns the parts of [Figure.SingleFile] before and after [Figure.Programs].
 func (f *Figure) AroundPrograms(name string) (before, after []byte, err error) {
 	licences, err := f.ReadSiteFile("licenses.txt")
 	if err != nil {
@@ -101,8 +101,8 @@ func (f *Figure) WithSharedScript() (page []byte, name string, shared []byte, er
 	return []byte(head + `<script src="` + name + `"></script>` + "\n" + rest), name, shared, err
 }
 
-// Programs returns a script with the files that the scripts of the page load. It has megabytes, and is the same
-// for all figures.
+// Programs returns one script that embeds all files that the page would load from the site, such as its WebAssembly
+// programs. The script takes several megabytes, and is the same for all figures.
 func (f *Figure) Programs() ([]byte, error) {
 	page, err := f.inlineAssets()
 	if err != nil {

@@ -38,10 +38,10 @@ const (
 
 // Options select what a poster shows.
 type Options struct {
-	Moment string // the moment, see view.ParseNamedMoment; "" for the one at which a figure begins
-	View   string // "logs" or "diagram"; all others are drawn as the ring
+	Moment string // see view.ParseNamedMoment; "" for the moment at which a figure begins
+	View   string // the parts to show, separated by commas; posters support "ring" (the default), "logs" and "diagram"
 	Theme  string // "light", "dark", or "" for both: the reader's system chooses
-	Lang   string // the language: "zh"; English if there is no such language
+	Lang   string // a language code, such as "zh"; English if there is no such language
 	// Width is the width in pixels of a figure in an article. If it is set, the whole figure is drawn with all its parts
 	// and the caption, see scene.FigureSVG. If it is 0, only one part is drawn.
 	Width       int
@@ -141,8 +141,8 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 	return scene.SVG(part, s, Width, Height, picture), nil
 }
 
-// Ring draws the cluster of a lesson at a moment, in a language and a size. If showNames is set, nodes show their
-// names instead of their terms. As in lessons, the dials of single links are not shown.
+// RingSVG draws the cluster at a moment, as lessons show it: without the settings of single network links. If showNames
+// is set, nodes show their names instead of their terms.
 func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
 	defer useLanguage(lang)()
 	s := r.Scene(at)
@@ -152,7 +152,8 @@ func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height fl
 }
 
 // AnimateBeginning returns an animated SVG of how a run begins on the page, at the default speed. The animation lasts for
-// view.PosterLoopDuration, and the run must have reached its end. boot.js puts it into the page, and lets visitors control it.
+// view.PosterLoopDuration, and the caller must have advanced the run that far. boot.js adds the SVG and its controls
+// to the page.
 func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
 	defer useLanguage(lang)()
 	at := r.View.Opening()
@@ -209,7 +210,7 @@ func (r *Run) checkDiagramBudget(start consensus.Time) error {
 
 // Scene returns the scene of a moment. In a diagram, the moment is at three quarters of the width.
 func (r *Run) Scene(at view.Cursor) view.Scene {
-	nothing := view.Pick{T: -1}
+	nothing := view.Pick{T: -1} // -1 means no time
 	return view.Scene{
 		Run: &r.View, Cursor: at, Frontier: at.T, Motionless: true,
 		Selected: nothing, Hover: nothing,
@@ -255,7 +256,7 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 	return m, err
 }
 
-// defaultElection returns a new cluster in the middle of its first election.
+// runDefaultElection returns a new cluster in the middle of its first election.
 func defaultElection() (*Run, view.Cursor) {
 	r, at, err := runToMoment(context.Background(), &scenario.Script{Setup: scenario.Defaults()}, Options{}, LocalBudget)
 	if err != nil {

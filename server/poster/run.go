@@ -13,8 +13,8 @@ import (
 	"parley/web/view"
 )
 
-// Budget bounds what it may cost to run a script. A link of a hundred characters can ask for any
-// amount.
+// Budget bounds what it may cost to run a script. Even a link of a hundred characters can describe an
+// endless run.
 type Budget struct {
 	Events        int // events of the run
 	Bytes         int // bytes that the nodes read and write in all; also the most that the World may hold
@@ -73,7 +73,7 @@ const (
 	timePerCheck   = 250 * consensus.Millisecond
 )
 
-// AdvanceUntil runs the World until isDone returns true, or until the World is full. The error is a sentence
+// AdvanceUntil runs the World until isDone returns true, or until the run reaches its maximum size. The error is a sentence
 // without a full stop. It wraps ErrBudget if the run costs too much, or goes beyond the deadline of ctx.
 func (r *Run) AdvanceUntil(ctx context.Context, isDone func() bool) error {
 	for !isDone() && !r.World.Full() && r.World.Now() < scenario.RunMax {
@@ -95,7 +95,8 @@ func (r *Run) advanceToNextCheck(ctx context.Context) {
 	eventLimit := r.World.EventCount() + eventsPerCheck
 	for ctx.Err() == nil && max(r.ioBytes, r.World.HeldBytes()) <= r.budget.Bytes && r.World.EventCount() < eventLimit {
 		if stepped := r.World.StepUntil(until); !stepped {
-			r.World.RunUntil(until, 0) // nothing more happens: this sets the clock
+			const noEventLimit = 0
+			r.World.RunUntil(until, noEventLimit) // nothing more happens before until, so this only sets the clock
 			return
 		}
 	}
@@ -138,7 +139,7 @@ func (r *Run) AdvanceTo(ctx context.Context, moment view.NamedMoment) error {
 	return &OptionsError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
 }
 
-// addEvents gives the view some events of the World, and all texts that it lacks. from is the number of the first event.
+// addEvents adds events of the World to r.View, together with all texts that r.View lacks.
 func (r *Run) addEvents(from int, events []trace.Event) error {
 	firstText := len(r.View.Trace().Texts())
 	var texts []string

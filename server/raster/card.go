@@ -19,7 +19,7 @@ const (
 	cardMargin = 56.
 	textWidth  = 500.
 	sceneLeft  = cardMargin + textWidth + 24
-	sceneZoom  = 1.3 // pixels for each pixel of the scene
+	sceneZoom  = 1.3 // pixels of the card for each pixel of the scene
 
 	textTop   = cardMargin - 8
 	blockGap  = 20 // between the title and the description

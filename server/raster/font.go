@@ -143,7 +143,7 @@ func fontOf(b *sfnt.Buffer, c rune, style typeface) *sfnt.Font {
 // unitsPerPixel converts between pixels and fixed.Int26_6.
 const unitsPerPixel = 64
 
-// writer draws texts. It is not safe for concurrent use.
+// textDrawer measures and draws texts. It is not safe for concurrent use.
 type writer struct {
 	buffer sfnt.Buffer
 	faces  map[faceKey]font.Face

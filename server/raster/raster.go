@@ -173,7 +173,7 @@ func (c *canvas) drawShapes(shapes []scene.Shape, x, y, scale float64) {
 const lineMargin = 16
 
 // clipSegment returns the part of the segment from a to b that lies between low and high, as fractions: 0 is a, and 1 is b.
-// If no part lies there, from is larger than to.
+// If no part lies there, from is larger than to. If a equals b, nothing is clipped.
 func clipSegment(a, b, low, high float64) (from, to float64) {
 	if a == b {
 		return 0, 1

@@ -9,12 +9,12 @@ import (
 // action of the run, and a system call for each of them would keep all processors busy.
 type batchingConn struct {
 	net.Conn
-	holdsBack atomic.Bool  // more messages follow at once
-	sends     atomic.Int64 // the number of writes to Conn
-	held      []byte       // the WebSocket library never calls Write concurrently
+	holdsBack atomic.Bool  // true while batch writes a message that others follow at once
+	sends     atomic.Int64 // calls of Write that have reached Conn
+	held      []byte       // needs no lock: the WebSocket library never calls Write concurrently
 }
 
-// heldBytesMax is how many bytes a batchingConn holds back at most.
+// bufferBytesMax is how many bytes a batchingConn holds back at most.
 const heldBytesMax = 4 << 10
 
 // batch calls write, which writes one message. If moreFollow is true, the message may be held back until the next write.

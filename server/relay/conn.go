@@ -24,23 +24,23 @@ type conn struct {
 	runner     *runner
 	peer       room.Peer // used by the runner only
 	wakeWriter chan struct{}
-	evicted    chan struct{} // closed when the relay has given its place to another connection
+	evicted    chan struct{} // closed when the relay drops this connection to admit another one
 
-	partialPieceBytes int // see throttle; used by the writer only
+	partialPieceBytes int // written, but not yet charged (see throttle); used by the writer only
 
 	mu               sync.Mutex
 	queue            []outgoingMessage
-	removedSinceCopy int           // see removeFirst
+	removedSinceCopy int           // messages removed since the array of queue was last copied
 	queuedBytes      int           // including the message that is being written
 	backlogSince     time.Time     // when queuedBytes was 0 for the last time
-	closure          *room.Closure // set once: the writer closes the socket when the queue is empty
+	closure          *room.Closure // the close code and reason; once set, the writer closes the socket after the queue
 }
 
 // outgoingMessage is a message in the queue of a connection.
 type outgoingMessage struct {
 	kind          websocket.MessageType
 	data          []byte
-	reportWritten bool // see room.Out.ReportDrained
+	reportWritten bool // send eventWritten to the room after the write (room.Out.ReportDrained)
 }
 
 // outgoingOverhead is how many bytes a queued message takes in addition to its data.
@@ -151,7 +151,7 @@ func (c *conn) isClosing() bool {
 	return c.closure != nil
 }
 
-// abortAfter returns a timer that aborts the connection. The room learns of that at once, while the client may still
+// abortAfter returns a timer that aborts the connection. The room gets eventBroken at once, while the client may still
 // take some time to read the reason.
 func (c *conn) abortAfter(delay time.Duration, closure *room.Closure) *time.Timer {
 	return time.AfterFunc(delay, func() {
@@ -225,7 +225,8 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 	}
 }
 
-// awaitCloseFrame gives the reader time to find a close frame. A write may fail only because the tab was closed.
+// awaitCloseFrame gives the reader time to receive a close frame after a failed write. The write may have failed
+// just because the user closed the tab.
 func (c *conn) awaitCloseFrame(readerDone <-chan struct{}) {
 	if !c.isClosing() {
 		_ = c.tcp.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
@@ -241,7 +242,7 @@ const (
 )
 
 // writeMessage writes a message that dequeue has returned, and then stops counting it as queued. If more messages wait,
-// a small one is sent together with them. The cost is for throttle.
+// a small one is sent together with them. cost is the number of bytes to pass to throttle.
 func (c *conn) writeMessage(o outgoingMessage) (cost int, err error) {
 	queuedBytes, _ := c.backlog()
 	moreWait := queuedBytes > o.size()
@@ -292,7 +293,8 @@ func (c *conn) readLoop() eventKind {
 		case code == websocket.StatusNormalClosure || code == websocket.StatusGoingAway:
 			return eventClosed
 		case errors.Is(err, websocket.ErrMessageTooBig):
-			c.abort(room.CloseLargeFrame) // the handshake reads the rest, since unread bytes would destroy the close frame
+			// The close handshake reads the rest. With unread bytes, TCP would reset the connection and lose the close frame.
+			c.abort(room.CloseLargeFrame)
 			return eventBroken
 		case err != nil || c.isClosing():
 			return eventBroken

@@ -1,11 +1,11 @@
 // Package relay connects the tabs of live rooms on one machine. It adds sockets, limits, a store and a clock to the
-// rules of package room. A visitor is a client's network address (limit.Visitor), and the maker of a room is the
-// visitor who has created it. Most limits apply to each visitor.
+// logic of package room ("the rules"). A visitor is a client's network address (limit.Visitor), and the maker of a room is
+// the visitor who has created it. Most limits apply to each visitor.
 //
 // # Goroutines
 //
 // Each room that is awake has one goroutine (runner), and only that goroutine calls the rules. It takes events from
-// its connections: one has opened, sent something, or ended. After a few events it stores the room if the rules ask
+// its connections: a connection has opened, sent something, or ended. After a few events it stores the room if the rules ask
 // for that, and only then sends frames. So a client never sees a state that is not yet stored.
 //
 // Each connection has one goroutine that reads and one that writes, with a queue between the room and the writer. A

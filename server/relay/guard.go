@@ -21,7 +21,7 @@ func (r *Relay) guardMemory() {
 	}
 }
 
-// collectGarbageIfLow runs the garbage collector while memory is low, so that memoryInUse is up to date. An idle
+// collectGarbageIfOverLimit runs the garbage collector, so that memoryInUse does not report an outdated excess. An idle
 // program would collect only every two minutes.
 func (r *Relay) collectGarbageIfLow() {
 	if memoryInUse() > r.memoryMax() {
@@ -32,8 +32,9 @@ func (r *Relay) collectGarbageIfLow() {
 // evictIfOverLimit evicts a room if the program uses more memory than it may. It returns a channel that is closed when the
 // room's memory is free, or nil.
 //
-// Something other than rooms may use the memory, and then evicting a small class does not help. So it stays until the
-// use is critical. The suspect (see findSuspect) goes first if the use is critical or if it is too large by itself.
+// Something other than rooms may use the memory, and then it does not help to evict the room of a small school class.
+// So such rooms stay until the use is critical. The suspect is the room that dominates recent allocations. It is
+// evicted first if the use is critical, or if the suspect is too large by itself.
 func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -56,14 +57,15 @@ func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
 	return victim.runner.ended
 }
 
-// A room counts as a class if it has at least classConnsMin connections. An ordinary class has at most classConnsMax.
+// A room counts as a school class if it has at least classConnsMin connections. An ordinary class has at most classConnsMax.
 const classConnsMin, classConnsMax = 4, 100
 
 // chooseByRealMemory returns the running room to evict, or nil. Unless the use is critical, it spares a class whose maker
 // takes little memory for rooms and their connections.
 //
-// The estimates do not explain all of usedBytes, and a stranger chooses runs whose estimates are too low. So each running
-// room also counts with a part of the rest, which is smaller if it looks like a class. The caller holds r.mu.
+// The estimates do not explain all of usedBytes, and an attacker can choose runs whose estimates are too low. So each
+// running room is also charged with a part of the unexplained bytes. The part is smaller for a room with several
+// connections, which is probably a class. The caller holds r.mu.
 func (r *Relay) chooseByRealMemory(usedBytes int, isCritical bool) *roomEntry {
 	var running []*roomEntry
 	var estimated, suspected limit.Shares

@@ -71,8 +71,8 @@ var effortRate = limit.PerSecond(20_000, 100_000)
 // than its rules have counted. This is rare, since an ordinary event takes about a microsecond.
 const timePerEffort = 5 * time.Microsecond
 
-// spendEffort charges the work of a room to its maker. Work that was done in a slot makes no debt, so the share is back
-// soon after the work ends.
+// spendEffort charges the work of a room to its maker. hadSlot is true if the room was throttled, and so computed in one of
+// the shared slots (turns.go). Such work is free once the maker's share is used up, so the share recovers soon afterwards.
 func (r *Relay) spendEffort(maker limit.Visitor, effort int, hadSlot bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,14 +86,15 @@ func (r *Relay) hasEffortLeft(maker limit.Visitor) bool {
 	return r.usage.effort.Take(int64(r.now()), maker, effortRate, 0) == 0
 }
 
-// writeRate is how many KiB of large records the rooms of one visitor may write. Slots share the processors, but one
-// slot is enough to keep a disk busy.
+// writeRate is how many KiB of large records the rooms of one visitor may write. effortRate does not protect the disk,
+// because even a throttled room can keep it busy.
 var writeRate = limit.PerSecond(8<<10, 64<<10)
 
-// smallRecordBytesMax is the size up to which a record does not count against writeRate. A lesson has such records.
+// smallRecordBytesMax is the size up to which a record does not count against writeRate. The records of a
+// typical lesson are smaller.
 const smallRecordBytesMax = 128 << 10
 
-// spendWrite counts a record that a room of a maker has written, and returns how long that room has to wait.
+// spendWrite charges a stored record to the maker of its room, and returns how long the room has to wait.
 func (r *Relay) spendWrite(maker limit.Visitor, recordBytes int) time.Duration {
 	if recordBytes <= smallRecordBytesMax {
 		return 0
@@ -103,7 +104,7 @@ func (r *Relay) spendWrite(maker limit.Visitor, recordBytes int) time.Duration {
 	return time.Duration(r.usage.writes.Spend(int64(r.now()), maker, writeRate, recordBytes>>10))
 }
 
-// spendPieces counts the pieces (room.PieceSize) that were sent to a visitor, and returns how long the next must wait.
+// spendPieces counts the pieces (room.PieceSize) that were sent to a visitor, and returns the wait before the next one.
 func (r *Relay) spendPieces(v limit.Visitor, pieces int) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()

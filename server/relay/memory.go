@@ -13,7 +13,7 @@ import (
 func (l *Limits) visitorMemoryMax() int { return l.RoomsMemoryBytes / 4 }
 
 // lightUsageBytesMax returns the memory use up to which a visitor may still create or wake rooms when memory is scarce.
-// It is enough for a typical class.
+// It is enough for a typical school class.
 func (l *Limits) lightUsageBytesMax() int { return l.RoomsMemoryBytes / 32 }
 
 // roomConfig returns the configuration of a room. It limits the run to three quarters of a visitor's memory. So a run that
@@ -26,7 +26,7 @@ func (r *Relay) roomConfig() room.Config {
 }
 
 // hasMemoryFor reports whether a room of a visitor may be created or woken. The last quarter of the memory is kept for
-// rooms that are awake, and for visitors who take little. The caller holds r.mu.
+// rooms that are awake, and for visitors with light usage. The caller holds r.mu.
 func (r *Relay) hasMemoryFor(visitor limit.Visitor) bool {
 	limits, used := &r.config.Limits, &r.usage.memory
 	return !r.lowOnMemory && (used.Total() <= limits.RoomsMemoryBytes/4*3 || used.AmountOf(visitor) <= limits.lightUsageBytesMax())
@@ -66,8 +66,8 @@ func (r *Relay) chooseVictim(shares *limit.Shares, isCandidate func(*roomEntry) 
 }
 
 // evict frees the memory of a room. A room that is too large by itself is ended. Any other room is put to sleep, and
-// its tabs wake it when there is memory again. A room that is already asleep takes memory only in the Memory store, so it
-// is removed. The caller holds r.mu.
+// its tabs wake it when there is memory again. A room that is already asleep takes memory only if its store is in memory,
+// so it is removed. The caller holds r.mu.
 func (r *Relay) evict(e *roomEntry, tooLarge bool) {
 	r.config.Log.Warn("a room is evicted, since memory runs out",
 		"room", shortID(e.id), "KiB", e.memoryBytes>>10, "ended", tooLarge)

@@ -47,13 +47,13 @@ type meteredConn struct {
 
 var (
 	overheadRate = limit.PerSecond(4<<10, 128<<10) // bytes that are not part of a message
-	controlRate  = limit.PerSecond(1, 20)         // pings and pongs; browsers send no pings, and proxies send few
+	controlRate  = limit.PerSecond(1, 20)          // pings and pongs; browsers send no pings, and proxies send few
 )
 
 // frameHeaderBytesMax is the size of the largest header of a WebSocket frame (RFC 6455, section 5.2).
 const frameHeaderBytesMax = 14
 
-// Read counts the bytes that it reads, and waits if there were too many.
+// Read counts the bytes that it reads, and waits if they exceed overheadRate.
 func (m *meteredConn) Read(p []byte) (int, error) {
 	n, err := m.Conn.Read(p)
 	m.mu.Lock()

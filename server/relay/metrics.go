@@ -11,7 +11,7 @@ type relayMetrics struct {
 	set *metrics.Set
 
 	roomsCreated, roomsRestored            *metrics.Counter
-	roomsEnded                             *metrics.Counter // rooms that ended for good while they were running
+	roomsEnded                             *metrics.Counter // rooms that ended permanently while they were awake
 	roomsExpired                           *metrics.Counter // sleeping rooms removed because their time was over
 	roomsFailed                            *metrics.Counter // panics while a room was created or running
 	roomsEvicted                           *metrics.Counter // rooms evicted because the relay was short of memory

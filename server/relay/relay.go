@@ -31,7 +31,7 @@ type Config struct {
 type Relay struct {
 	config    Config
 	startedAt time.Time
-	epoch     room.RealTime // the latest time in the store when the relay started
+	epoch     room.RealTime // the value of now at startedAt: the latest time in the store
 	metrics   *relayMetrics
 
 	// newRoom and restoreRoom are room.New and room.Restore, except in tests.
@@ -48,7 +48,7 @@ type Relay struct {
 	rooms       map[string]*roomEntry // by ID
 	conns       map[*conn]limit.Visitor
 	usage       usage
-	virtualTime int64 // of the fair queue in nanoseconds, see turns.go
+	virtualTime int64 // the virtual clock of the fair queue, in nanoseconds; see turns.go
 	lowOnMemory bool  // set by guardMemory
 }
 
@@ -57,12 +57,12 @@ type usage struct {
 	joins, effort, pieces, writes limit.Table  // rates: see joinRate, effortRate, room.PieceRate and writeRate
 	connections, rooms, memory    limit.Shares // amounts; memory is in bytes
 	unthrottledRooms              limit.Shares // rooms that are at work without a slot
-	slotTime                      limit.Table  // on the virtual clock, see turns.go
+	slotTime                      limit.Table  // how long their rooms have held slots, by fairQueueClock
 }
 
 const (
 	expiryCheckInterval = time.Minute
-	collectInterval     = 5 * time.Second // between garbage collections while memory is low
+	collectInterval     = 5 * time.Second // between forced garbage collections while memory is low
 )
 
 // New starts a relay. It fails if the stored rooms cannot be listed.

@@ -99,9 +99,9 @@ func (r *Relay) makeSpaceForRoom(visitor limit.Visitor) error {
 	return nil
 }
 
-// mayDisplace reports whether a room may be removed for a new room of a visitor. Its maker must have more rooms than that
-// visitor, and many rooms if somebody is in this one. A room that has been empty for an hour also goes for a visitor
-// who has made it, or who has few rooms.
+// mayDisplace reports whether a room may be removed for a new room of a visitor. There are two cases:
+//   - The room has slept for an hour, and the visitor is its maker or has few rooms.
+//   - Its maker has more rooms than the visitor. If the room has connections, the maker must also have many rooms.
 func (r *Relay) mayDisplace(e *roomEntry, visitor limit.Visitor) bool {
 	shares := &r.usage.rooms
 	hasMany := func(v limit.Visitor) bool { return shares.AmountOf(v) > r.config.Limits.RoomsPerVisitor/4 }

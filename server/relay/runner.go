@@ -55,7 +55,7 @@ type runner struct {
 	// For the runner's goroutine only.
 	rules            rules
 	connByPeer       map[room.Peer]*conn
-	lastPeer         room.Peer
+	lastPeer         room.Peer // the number that the newest connection got
 	emptySince       time.Time // when the last connection ended
 	wasEntered       bool      // a room that nobody has entered is not stored, so it costs no disk
 	wasStored        bool
@@ -64,7 +64,7 @@ type runner struct {
 	unchargedBytes   int           // written to or read from the store since the last charge
 	unchargedCPUTime time.Duration // used by the rules since the last charge
 	lastTurnEffort   int
-	restUntil        time.Time // after large writes, see writeRate
+	restUntil        time.Time // the room does nothing until then, after large writes; see writeRate
 	turn             *turn     // nil while the room waits for something to do
 }
 
@@ -120,7 +120,7 @@ func (r *runner) postEvent(e connEvent) {
 	}
 }
 
-// offerEvent is postEvent for an event that the room can do without. It gives up and returns false if the relay evicts
+// offerEvent is postEvent for an event that may be dropped. It gives up and returns false if the relay evicts
 // the connection.
 func (r *runner) offerEvent(e connEvent) bool {
 	select {
@@ -165,7 +165,7 @@ func (r *runner) run() {
 	}
 }
 
-// rest waits until the room may write again, or has to end.
+// awaitWritePermit waits until the room may write to the store again, or has to end.
 func (r *runner) rest() {
 	if wait := time.Until(r.restUntil); wait > 0 {
 		select {
@@ -189,7 +189,7 @@ func (r *runner) awaitWork(timer *time.Timer) *connEvent {
 	return nil
 }
 
-// charge charges the room's maker for the work since the last call. It is called at the end of a turn.
+// chargeMaker charges the room's maker for the work since the last call. totalEffort is the present rules.Effort.
 func (r *runner) charge(totalEffort int) {
 	computed := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
 	r.lastTurnEffort = computed + r.unchargedBytes/room.BytesPerEffort
@@ -239,7 +239,7 @@ const restoringBytesPerRecordByte = 4
 
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
-	// An evicted room is written without a rest. So it pays for that now.
+	// When a room is evicted, it does not wait after its last write. So that write is charged, and waited for, now.
 	r.restUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, r.entry.recordBytes))
 	r.rest()
 	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
@@ -356,7 +356,7 @@ func (r *runner) endEvicted() *room.Closure {
 	return r.evictionClosure
 }
 
-// end counts a room that has ended for good, and returns how to close its connections.
+// end counts and logs a room that has ended permanently, and returns how to close its connections.
 func (r *runner) end() *room.Closure {
 	r.relay.metrics.roomsEnded.Inc()
 	r.log(slog.LevelInfo, "room ended")
@@ -387,7 +387,7 @@ func (r *runner) hasSockets() bool {
 	return r.entry.connCount != 0
 }
 
-// runRules runs the rules for one time slice. It handles first, which may be nil, then pending events, then a due tick.
+// runRules runs the rules for one time slice. It handles firstEvent, if any, then pending events, then a due tick.
 func (r *runner) runRules(first *connEvent) {
 	stopMeasuring := r.startMeasuring()
 	defer stopMeasuring()

@@ -125,7 +125,7 @@ func (r *Relay) evictConnection(newcomer *conn) bool {
 	if !found {
 		return false
 	}
-	victim.abortNow(&room.Closure{}) // this drops its queue, which enforceQueueLimit would not find any more
+	victim.abortNow(&room.Closure{}) // frees its queue now, because enforceQueueLimit ignores removed connections
 	close(victim.evicted)
 	r.removeConn(victim)
 	return true

@@ -10,16 +10,17 @@ import (
 // A room needs a slot of Relay.throttledRooms if its maker has used up their share of the processors, if other rooms of
 // that maker are at work, or if it wakes up.
 //
-// Makers get the slots by start-time fair queueing (Goyal, Vin and Cheng, 1996). A virtual clock shows how much slot
-// time a maker who always waits has had. The maker who is least ahead of it goes next. So a class that has used little
-// waits for one turn of each stranger, however many rooms they have. A maker is never ahead by more than their last turns.
+// Makers get the slots by start-time fair queueing (Goyal, Vin and Cheng, 1996). Each maker has a lead: the slot time
+// that they have used beyond a virtual clock (Relay.fairQueueClock). The maker with the smallest lead goes next, and the
+// clock advances by that lead. So a maker who has used little waits for one turn of each other maker, however many
+// rooms those have. A lead comes only from the maker's latest turns.
 
 const (
 	// unthrottledRoomsMax is how many rooms of a maker may work at once without a slot. Work is charged afterwards, so
 	// all of them could otherwise begin a long step at the same moment.
 	unthrottledRoomsMax = 2
 	// delayPerEffort orders the rooms of one maker. A room counts as if it had begun to wait this much later for each
-	// unit of effort in its last turn. So a light room goes first, and a heavy one does not wait for ever.
+	// unit of effort in its last turn. So a light room goes first, and a heavy one does not starve.
 	delayPerEffort = room.Millisecond / 4
 )
 
@@ -34,7 +35,7 @@ type turn struct {
 	start       room.RealTime
 }
 
-// beginTurn waits until a room may work. effort is the cost of its last turn. If cancel is closed first, the turn has no
+// beginTurn waits until a room may work. lastEffort is the cost of its last turn. If cancel is closed first, the turn has no
 // slot, and the room should end soon. The caller has to call endTurn.
 func (r *Relay) beginTurn(maker limit.Visitor, effort int, isWaking bool, cancel <-chan struct{}) *turn {
 	t := &turn{maker: maker}

@@ -15,10 +15,9 @@ import (
 
 // This file has the limits for own engines. An engine that exceeds one of them crashes, and the other nodes continue.
 
-// The largest size of the effects of one step, and of a disk.
 const (
-	ownStepBytesMax = 256 << 10
-	ownDiskBytesMax = 1 << 20
+	ownStepBytesMax = 256 << 10 // the encoded effects of one step
+	ownDiskBytesMax = 1 << 20   // the disk of one node
 )
 
 // ownStepUsageMax is the most that one step may use of a run. A node's share is checked before its step, so a larger step
@@ -58,7 +57,7 @@ type usage struct {
 type allowance struct {
 	Used      usage
 	LastIndex uint32 // the last index of its log
-	Longest   uint32 // the highest index that its log has ever had
+	Longest   uint32 // the highest LastIndex so far
 
 	timerBucket, messageBucket limit.Bucket
 }
@@ -90,7 +89,8 @@ func (r *Room) checkOwnEffects(s *seat, encoded []byte) (*consensus.Effects, err
 func (r *Room) checkUsage(s *seat, fx *consensus.Effects) error {
 	spent := &s.ownEngine.Allowance
 	step := allowance{LastIndex: spent.LastIndex} // counts this step alone
-	step.charge(fx, 0)
+	const tapeBytes = 0                           // the step is not on the tape yet
+	step.charge(fx, tapeBytes)
 	switch {
 	case step.Used.Bytes > ownStepUsageMax.Bytes || step.Used.Events > ownStepUsageMax.Events:
 		return guest.ErrImpossible
@@ -132,8 +132,8 @@ func messageCost(in *consensus.Input, fx *consensus.Effects) (cost int) {
 	return cost
 }
 
-// hasShareLeft reports whether a node may take another step. It may if it has used less of the run than is left for all
-// nodes. So one node can take half of a run, and equally busy nodes share it evenly. While the World holds more than a
+// hasShareLeft reports whether a node may take another step. The node's usage must be less than what remains of the run's
+// limits. So one node can take half of a run, and equally busy nodes share it evenly. While the World holds more than a
 // quarter of the room's memory, only nodes that have used at most the average may continue.
 func (r *Room) hasShareLeft(used usage) bool {
 	totalBytes := 0

@@ -36,13 +36,14 @@ const (
 
 // code encodes or decodes the attachment, depending on the coder.
 func (a *attachment) code(coder *wire.Coder) {
+	const uint64Bytes = 8
 	coder.Byte((*byte)(&a.state))
-	coder.Fixed(&a.visitor, 8)
+	coder.Fixed(&a.visitor, uint64Bytes)
 	if a.state != attachedMember {
 		return
 	}
 	coder.Uint32(&a.memberNumber)
-	coder.Fixed(&a.workerInstance, 8)
+	coder.Fixed(&a.workerInstance, uint64Bytes)
 	coder.Int64((*int64)(&a.lastReceivedAt))
 	coder.Uint32(&a.runNumber)
 	coder.Flag(&a.hasNodeTrace)
@@ -124,7 +125,7 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 }
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
-// the connection with 1012, and the tab connects again.
+// the connection with CloseRestart, and the tab connects again.
 func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	r.emptySince = now // the room was not empty until now, even if this connection cannot continue
 	a := attachment{}
@@ -160,7 +161,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	return true
 }
 
-// noteArrival starts the clocks again if a member comes into an empty room.
+// resumeIfUnattended lets the room's time pass again if m is the only connected member.
 func (r *Room) noteArrival(now RealTime, m *member) {
 	if !r.unattended {
 		return

@@ -14,15 +14,15 @@ import (
 // is one visitor.
 type Visitor = limit.Visitor
 
-// ban is what a room remembers about a member whom an owner has removed. Their token is void. For a while, newcomers
-// from their network can only watch until an owner gives them a node. So a latecomer of a class that shares one address
-// can still enter. The network is wider than a visitor, since one person can have many addresses in it.
-// The fields are stored.
+// ban is what a room remembers about a member whom an owner has removed. Their token is no longer valid. For a while,
+// newcomers from their network can only watch until an owner gives them a node. They are not refused, because a whole
+// class may share the address. A ban covers a network, since one person can have many addresses in it.
+// The fields are stored under these names, see roomRecord.
 type ban struct {
-	Secret tokenHash // the hash of the void token
-	From   Visitor
-	Until  RealTime
-	Total  bool // the member could only watch already, so newcomers from the network cannot enter at all
+	Secret tokenHash // the hash of the member's token
+	From   Visitor   // the member's last address
+	Until  RealTime  // when the restriction for newcomers ends
+	Total  bool      // the member could only watch already, so newcomers from the network cannot enter at all
 }
 
 // bansMax is the largest number of bans that a room remembers.
@@ -86,7 +86,8 @@ func (r *Room) addBan(now RealTime, m *member) {
 // reason.
 func (r *Room) checkBan(now RealTime, visitor Visitor) (watchOnly bool, refusal string) {
 	for _, b := range r.bans {
-		if visitor == 0 || b.From.Anonymous() != visitor.Anonymous() || now >= b.Until {
+		sameNetwork := visitor != 0 && b.From.Anonymous() == visitor.Anonymous()
+		if !sameNetwork || now >= b.Until {
 			continue
 		}
 		watchOnly = true

@@ -16,7 +16,7 @@ const (
 	traceBytesAtOnce = 192 << 10
 	// latencyInterval is how often latencies are sent.
 	latencyInterval = 2 * Second
-	// frameCost is how many bytes a small frame counts for in traceBytesAtOnce, and in the effort of the room.
+	// frameCostBytesMin is the least size that a frame counts for in traceBytesAtOnce, and in the effort of the room.
 	frameCost = 512
 )
 
@@ -86,8 +86,8 @@ func (r *Room) refuse(c *conn, request uint32, err error) {
 // guestFlushRate limits how often the guests of a room together make it write to all tabs between two ticks.
 var guestFlushRate = limit.PerSecond(10, 100)
 
-// requestFlush makes the next flush send a change that a member has caused, or the relay if the member is nil. If
-// guests have caused too many changes, only that member gets it at once, and the others at the next tick.
+// requestFlush makes the next flush send a change. initiator has caused the change, and is nil for the relay. If
+// guests have caused too many changes, only the initiator gets it at once, and the others at the next tick.
 func (r *Room) requestFlush(cause *member) {
 	r.flushRequested = true
 	if !r.flushAtOnce {
@@ -101,7 +101,7 @@ func (r *Room) requestFlush(cause *member) {
 
 // flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
 func (r *Room) flush(now RealTime) {
-	toAll := r.flushAtOnce || now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now)
+	toAll := r.flushAtOnce || (now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now))
 	if !toAll && !r.flushRequested {
 		return
 	}
@@ -228,13 +228,13 @@ func (r *Room) roomState() *frame.Room {
 	return f
 }
 
-// isTracePrefix reports whether the present run has this number, and at least so many events, texts and actions.
+// isTracePrefix reports whether a tab's trace, given by its run number and its lengths, is a prefix of the present trace.
 func (r *Room) isTracePrefix(run uint32, events, texts, actions int) bool {
 	return run == r.number && events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
 }
 
 // resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible. In a game it
-// is not, because the Hello does not say which node's trace the tab has.
+// is not, because the Hello does not identify which node's trace the tab has.
 func (r *Room) resumeTrace(c *conn, h *hosting.Hello) bool {
 	events, texts, actions := int(h.EventCount), int(h.TextCount), int(h.ActionCount)
 	if texts == 0 || r.game.Stage != frame.NoGame || !r.isTracePrefix(h.RunNumber, events, texts, actions) {

@@ -31,7 +31,7 @@ type conn struct {
 	encodedAttachment string      // lastAttachment as bytes
 }
 
-// Receive takes one binary message from a connection. It keeps no reference to b.
+// Receive handles one binary message from a connection. It keeps no reference to b.
 func (r *Room) Receive(now RealTime, p Peer, b []byte) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
@@ -41,7 +41,7 @@ func (r *Room) Receive(now RealTime, p Peer, b []byte) {
 }
 
 // shortFrameBytesMax bounds the frames of a tab that are not hosting.MayBeLong. It is enough for the longest Hello.
-// Decoding a frame that is full of lists would take milliseconds, during which the class waits.
+// Decoding a frame that is full of lists would take milliseconds, during which the whole room waits.
 const shortFrameBytesMax = 2 << 10
 
 // handleMessage checks a message, and passes it to the handler for its type.
@@ -106,7 +106,8 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 // sends too much. It reports whether the message is accepted.
 func (r *Room) chargeMessage(now RealTime, c *conn, size int) bool {
 	limits := &r.config.Limits
-	if c.frameBucket.Take(int64(now), limits.frameRate(), 1) == 0 && c.byteBucket.Take(int64(now), limits.byteRate(), size) == 0 {
+	if c.frameBucket.Take(int64(now), limits.frameRate(), 1) == 0 &&
+		c.byteBucket.Take(int64(now), limits.byteRate(), size) == 0 {
 		return true
 	}
 	r.closeConn(c, hosting.CloseRateLimit, "too much was sent in too short a time")

@@ -2,7 +2,7 @@ package room
 
 import "parley/consensus/hosting"
 
-// Next returns when Tick has to be called. It returns false if nothing is due.
+// NextTickTime returns when Tick has to be called. It returns false if nothing is due.
 func (r *Room) Next() (RealTime, bool) {
 	if r.endedByOwner {
 		return 0, false
@@ -83,7 +83,7 @@ func (e *earliestTime) add(t RealTime) {
 	}
 }
 
-// passDeadlines closes the connections whose time is up, and marks the tabs whose effects are long overdue.
+// handleDeadlines closes the connections whose time is up, and marks the tabs whose effects are long overdue.
 func (r *Room) passDeadlines(now RealTime) {
 	r.expireHellos(now)
 	r.closeSilentConns(now)

@@ -29,7 +29,7 @@ func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
 	}
 }
 
-// disconnectMember marks a member as absent. After an orderly close their nodes crash, unless the room runs a lesson.
+// disconnectMember marks a member as absent. After an orderly close their nodes crash, except in a lesson or a game.
 // Otherwise the relay's engines continue, and the tab may catch up later.
 func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 	m.conn, m.disconnectedAt = nil, now
@@ -64,7 +64,7 @@ func (r *Room) crashWithTab(s *seat, m *member) {
 }
 
 // markEngineLost is called when the engine in a tab is lost. The relay's engine does the rest of the node's
-// work until the node has crashed. In a lesson the node does not crash.
+// work until the node has crashed. In a lesson or a game the node does not crash.
 func (r *Room) markEngineLost(s *seat, reason frame.Reason) {
 	s.workerInstance = 0
 	r.dirty = true

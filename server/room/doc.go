@@ -1,48 +1,48 @@
 // Package room holds the rules of a live room: its members, their rights, and one World at a time, whose nodes run in
 // the members' browser tabs. The package is pure: it has no clock, socket, goroutine or file. The relay passes in the
-// time and the frames of the connections, and carries out the results. So two relays can use the same rules, and a test
-// can play a lesson of an hour without waiting.
+// time and the frames of the connections, and carries out the results. So package relay and the Cloudflare Worker use
+// the same rules, and a test can play a lesson of an hour without waiting.
 //
 // # How a relay uses it
 //
 // New or Restore makes a Room. One goroutine calls it whenever something happens: Connect, Receive,
 // Pinged, Drained, Disconnect, Tick. After each call the relay does this, in this order:
 //
-//  1. It stores what Unsaved returns, unless that is nil.
-//  2. It carries out what Outs returns. It keeps the order of the frames of each peer, and does not
+//  1. It stores what UnsavedRecord returns, unless that is nil.
+//  2. It carries out what TakeOuts returns. It keeps the order of the frames of each peer, and does not
 //     change them, since peers share them.
-//  3. It sets a timer for the time that Next returns.
+//  3. It sets a timer for the time that NextTickTime returns.
 //
-// So a relay can be killed at any moment: whatever a visitor has seen is in the store, or follows from
-// it. When Over reports true, the relay closes the connections that are left with CloseNoRoom, and
-// removes the room from memory and store. It closes a peer with 1013 if too much waits for it.
+// So a relay can be killed at any moment: whatever a member has seen is in the store, or can be computed from
+// it. When IsOver reports true, the relay closes the connections that are left with CloseNoRoom, and
+// removes the room from memory and store. It closes a peer with CloseTooSlow if the peer's send queue is full.
 //
 // # The protocol
 //
-// The frames are those of packages hosting and frame. A tab says Hello first. The reply is Joined, Room, Opened if the
+// The frames are those of packages hosting and frame. A tab sends Hello first. The reply is Joined, Room, Opened if the
 // tab has nothing of this room's trace, then the part of the trace that the tab lacks (Events, with each Did before the
 // events that follow from it), and a Head. A tab that comes back first gets the inputs that it has missed, as Work with
-// NoReply. Then it gets its unfinished Work again. A tab that lacks the algorithm gets Wanted, and is closed with 1000.
+// NoReply. Then it gets its unfinished Work again. A tab that lacks the algorithm gets Wanted, and is disconnected.
 //
 // # Who runs a node
 //
 // Each node has an engine at the relay. If somebody holds the node's seat, their tab has an engine
 // too. The World hands out one input at a time; both engines take it, and the World waits for the
-// tab, but not for long (wait.go). It takes the effects that the tab has sent if the relay's engine has the same
-// ones (verifyEffects). So a tab cannot put anything into the run that its engine would not do. A tab that lies loses its node to
-// the relay by a crash and a restart (takeOver), which are in the recording. That is why a recording always
-// replays as the same run.
+// tab, but not for long (wait.go). The room accepts the tab's effects only if the relay's engine has the same ones
+// (verifyEffects). So a tab cannot put anything into the run that its engine would not do. If a tab sends other effects,
+// its node crashes and restarts at the relay (takeOver). The crash and the restart are in the recording, so a recording
+// always replays as the same run.
 //
 // When a tab is closed, its node crashes. When a phone sleeps or loses its network, the node does not crash: the
 // relay's engine continues, and the tab gets what it has missed when it is back (catchUp).
 //
-// While a lesson explains the run, no node crashes for these reasons (inLesson). The relay's engine continues, and the
-// next holder of the node gets all its inputs since its start (handOver).
+// In a lesson or a game, no node crashes for these reasons (inLessonOrGame). The relay's engine continues, and the
+// next holder of the node gets all inputs since the node's start (handOver).
 //
 // # Own engines
 //
-// With the script line "engine own tabs", each tab runs a file of its own, and the relay has no engines (ownengine.go). It takes
-// any effects that an own engine can have, within the node's share of the room (allowance.go), and stores them (tape.go).
+// With the script line "engine own tabs", each tab runs a file of its own, and the relay has no engines (ownengine.go).
+// It accepts any valid effects within the node's share of the room (allowance.go), and stores them (tape.go).
 // A node whose tab is gone, has no file or sends no effects in time crashes. Such a run has no lessons, no questions and no
 // recording.
 //

@@ -61,8 +61,8 @@ func (r *Room) handleLateEffects(now RealTime, c *conn, s *seat, t *task) {
 	}
 }
 
-// collectPart keeps a part of a tab's effects. It reports whether they are complete now. Effects do not count for the
-// limits of the connection, but the parts of long effects have a rate of their own.
+// collectPart keeps a part of a tab's effects. It reports whether they are complete now. Effects do not count against
+// the rates of the connection, but the parts of long effects have a rate of their own.
 func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameBytes int) bool {
 	if t.hasAllEffects {
 		return false
@@ -143,7 +143,8 @@ func (r *Room) updateLatency(now RealTime, s *seat, t *task) {
 	if t.sentAt == 0 {
 		return
 	}
-	microseconds := uint32(min(max(now-t.sentAt, 0), Minute) / 1000)
+	const microsecond = Millisecond / 1000
+	microseconds := uint32(min(max(now-t.sentAt, 0), Minute) / microsecond)
 	if s.latencyMicros == 0 {
 		s.latencyMicros = microseconds
 	} else {

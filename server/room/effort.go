@@ -32,7 +32,7 @@ const (
 // is not counted as effort does not delay other rooms. It needs Config.Clock.
 const SliceTime = 5 * Millisecond
 
-// workSlice is the work that a room does before it returns to its relay.
+// workSlice bounds the work that a room does before it returns to its relay.
 type workSlice struct {
 	effortEnd int
 	deadline  RealTime

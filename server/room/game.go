@@ -14,8 +14,8 @@ import (
 	"parley/consensus/trace"
 )
 
-// In the game "Who is it?" (frame.Game) the relay draws a traitor among the members who run a node. An owner leads
-// through the stages, and only the traitor acts on the run. Until the game is over, each tab gets a trace of its own,
+// In the game "Who is it?" (frame.Game) the relay draws a traitor among the members who run a node. An owner
+// advances the stages, and only the traitor acts on the run. Until the game is over, each tab gets a trace of its own,
 // with the events of its node. Members without a node get none, and that includes the owners.
 
 //go:embed game.txt
@@ -117,8 +117,8 @@ func (r *Room) eligiblePlayers() []*member {
 func (r *Room) freeOtherSeats(players []*member) (unseated []*member) {
 	unseated = slices.Clone(players)
 	for i := range r.seats {
-		if at := slices.Index(unseated, r.seats[i].holder); at >= 0 {
-			unseated = slices.Delete(unseated, at, at+1)
+		if index := slices.Index(unseated, r.seats[i].holder); index >= 0 {
+			unseated = slices.Delete(unseated, index, index+1)
 		} else {
 			r.setHolder(&r.seats[i], nil)
 		}

@@ -91,15 +91,15 @@ func (r *Room) admitNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwne
 	r.connectMember(now, c, m, hello)
 }
 
-// secondTab returns the connection that has come with the token of a connected member, or nil. It waits to see whether
-// the member's first tab still replies.
+// secondTab returns the connection that has come with the token of a connected member, or nil. That connection replaces
+// the member's first tab unless the first tab replies within Limits.ProbeTimeout.
 func (r *Room) secondTab(m *member) *conn {
 	return find(r.conns, func(c *conn) bool {
 		return c.waitingHello != nil && hashToken(c.waitingHello.Token) == m.tokenHash
 	})
 }
 
-// rejectSecondTab is called when a tab has sent something. It closes a second tab that waits to replace this one.
+// rejectSecondTab closes a second tab that waits to replace c. It is called when c has sent something, and so is alive.
 func (r *Room) rejectSecondTab(c *conn) {
 	if second := r.secondTab(c.member); second != nil {
 		r.closeConn(second, hosting.CloseDuplicateTab, "another tab sits here with the same token")

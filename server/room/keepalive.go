@@ -13,8 +13,8 @@ import (
 // closes a connection, it asks the relay when the last ping came (Out.QueryPing). Pings that the relay reports count
 // as frames (Limits.FramesPerSecond).
 //
-// A room in which nothing happens (paused, in its lobby, or over) does not wake up to look for
-// silent tabs, since nobody waits for them. It looks when something else wakes it.
+// A room in which nothing happens (paused, in its lobby, or over) does not wake up to check for
+// silent tabs, since nobody waits for them. It checks when something else wakes it.
 
 // pingQueryTimeout is how long a relay has to reply to Out.QueryPing.
 const pingQueryTimeout = Second
@@ -57,13 +57,14 @@ func (r *Room) closeSilentConns(now RealTime) {
 
 // addSilenceDeadlines adds the times at which closeSilentConns has to be called.
 func (r *Room) addSilenceDeadlines(next *earliestTime) {
-	active := r.state == frame.Playing && !r.runIsOver() && (r.currentWork != nil || !r.world.Idle())
+	hasWork := r.currentWork != nil || !r.world.Idle()
+	isAdvancing := r.state == frame.Playing && !r.runIsOver() && hasWork
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil:
 		case c.pingQueriedAt != 0:
 			next.add(c.pingQueriedAt + pingQueryTimeout)
-		case active:
+		case isAdvancing:
 			next.add(c.lastReceivedAt + r.config.Limits.SilenceTimeout)
 		}
 	}

@@ -8,12 +8,14 @@ import (
 	"parley/consensus/frame"
 )
 
-// The relay has no lessons. The page of an owner leads the class through one. It tells the relay when the next step is
-// due, and the World stops there. Then the page either asks the step's question, or shows its text. The World stands
-// still while the class answers or reads.
+// The relay does not know the content of lessons. An owner's page sends it the time of the lesson's next step, and the
+// World stops there. Then the page either asks the step's question, or shows its text. The World waits while the class
+// answers or reads.
 
-// The largest number of answers of a question in a lesson, and the largest number of a step.
-const lessonAnswersMax, lessonStepMax = 4, 99
+const (
+	lessonAnswersMax = 4  // the choices of one question
+	lessonStepMax    = 99 // steps are numbered from 1
+)
 
 var errNoSuchStep = errors.New("the room runs no lesson with this step")
 
@@ -76,7 +78,7 @@ func (r *Room) showLessonStep(step uint64, readingTime RealTime) error {
 
 func (r *Room) isReading() bool { return r.questions.readingUntil != 0 }
 
-// readingDeadline returns when the World goes on after a text, or 0. A paused room keeps its text until an owner goes on.
+// readingDeadline returns when the time for reading ends, or 0. A paused room shows its text until an owner plays or steps.
 func (r *Room) readingDeadline() RealTime {
 	if !r.isRunning() {
 		return 0
@@ -84,7 +86,7 @@ func (r *Room) readingDeadline() RealTime {
 	return r.questions.readingUntil
 }
 
-// endReading lets the World go on, if the class is reading.
+// endReading lets the World continue, if the class is reading.
 func (r *Room) endReading() {
 	if r.isReading() {
 		r.questions.readingUntil, r.questions.changed = 0, true

@@ -30,7 +30,7 @@ type Config struct {
 	// memory so far. It returns false to give up for lack of memory. It may be nil.
 	OnRestoreProgress func(effort, memory int) bool
 	// Clock returns the real time while the room works. It decides only where slices of work end, never what happens in
-	// a run. It is nil on Cloudflare, where the clock stands still during a call.
+	// a run. It is nil on Cloudflare, where the clock does not advance during a call.
 	Clock func() RealTime
 	// Limits bound a room. The zero value means DefaultLimits.
 	Limits Limits
@@ -73,8 +73,8 @@ type Limits struct {
 	BanDuration RealTime
 	// EmptyRetention is how long an empty room is kept. UnusedRetention is how long a new room is kept if nobody enters it.
 	EmptyRetention, UnusedRetention RealTime
-	// Lease is how far the stored horizon is ahead of the run, in real time at the present pace. So a room that plays is
-	// stored once in that time.
+	// HorizonLead is how far the stored horizon (run.horizon) is ahead of the run, in real time at the present pace. So a
+	// room that plays is stored once in that time.
 	Lease RealTime
 	// AllowOwnEngines is set if an owner may let the members run their own engines. OwnEffectsTimeout is how long the World
 	// waits for the effects of such an engine, at most. Then its node crashes.
@@ -85,10 +85,12 @@ type Limits struct {
 // connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
 func (l *Limits) connectionsMax() int { return 2 * l.Members }
 
-// frameRate and byteRate return the rates of one connection. Their bursts last for four and eight seconds.
+// frameRate returns the rate of frames of one connection. A burst is the amount of four seconds.
 func (l *Limits) frameRate() limit.Rate {
 	return limit.PerSecond(l.FramesPerSecond, 4*l.FramesPerSecond)
 }
+
+// byteRate returns the rate of bytes of one connection. A burst is the amount of eight seconds, or one largest frame.
 func (l *Limits) byteRate() limit.Rate {
 	return limit.PerSecond(l.BytesPerSecond, max(8*l.BytesPerSecond, hosting.SizeMax))
 }
@@ -106,7 +108,7 @@ func DefaultLimits() Limits {
 	}
 }
 
-// PieceSize is roughly how many bytes of a long run a connection gets before Out.ReportDrained.
+// PieceSize is the unit of PieceRate, in bytes. It is roughly what a connection gets before each Out.ReportDrained.
 const PieceSize = 256 << 10
 
 // PieceRate is how many pieces a relay sends to a visitor, in all its rooms. So nobody can saturate the network by

@@ -18,16 +18,16 @@ type earlierRun struct {
 	frame.Past
 }
 
-// earlierBytesMax is how many bytes the recordings of earlier runs may take together. The oldest are dropped.
+// earlierRunsBytesMax is how many bytes the recordings of earlier runs may take together. The oldest are dropped.
 const earlierBytesMax = 128 << 10
 
 // lessonNameLetters are the characters that the name of a lesson may have.
 const lessonNameLetters = "abcdefghijklmnopqrstuvwxyz0123456789-/"
 
-// The costs for a member's rate limit, in simple requests: to load a run, and to get the recording of an earlier one.
+// The costs of expensive requests, see chargeRequest.
 const (
-	loadCost   = 20
-	getRunCost = 10
+	loadCost   = 20 // frame.Load
+	getRunCost = 10 // frame.GetRun
 )
 
 // loadRun handles an owner's request to replace the present run with a new one, which waits in the lobby.
@@ -191,7 +191,7 @@ func (r *Room) sendEarlierRun(c *conn, request, number uint32) error {
 	return nil
 }
 
-// holders returns the holder of each node, N1 first, followed by the spareHolders.
+// holders returns the holder of each node, N1 first, followed by the spareHolders. Entries may be nil.
 func (r *Room) holders() []*member {
 	var holders []*member
 	for i := range r.seats {

@@ -26,7 +26,7 @@ type member struct {
 	isOwner        bool              // may do everything
 
 	watchOnly        bool // can only watch until the owner gives them a node, see ban
-	missedQuestions  int  // questions for which the World has waited for them in vain
+	missedQuestions  int  // how many questions they did not answer in time
 	probationAnswers int  // answers that they have to give before the World waits for them again, see setMisses
 
 	requestBucket limit.Bucket
@@ -36,7 +36,7 @@ type member struct {
 }
 
 // These rates limit the requests of members. A person who joins again without their token is a new member. So there are
-// also rates for all members from one address, which are enough for thirty pupils.
+// also rates for all members from one address (a visitor), which are enough for thirty pupils.
 var (
 	// Requests of a guest, of an owner, and of all guests from one address.
 	guestRequestRate   = limit.PerSecond(2, 100)
@@ -231,5 +231,5 @@ func cleanName(s string) string {
 	}, s)
 	s = strings.Join(strings.Fields(s), " ")
 	s = strings.ToValidUTF8(s[:min(len(s), frame.NameMax)], "")
-	return strings.Clone(cmp.Or(strings.TrimSpace(s), defaultName)) // a part would keep the whole text in memory
+	return strings.Clone(cmp.Or(strings.TrimSpace(s), defaultName)) // a substring would keep the whole text in memory
 }

@@ -33,7 +33,7 @@ const (
 	opCrash                        // the node crashes, since the engine in its tab is lost
 	opRestart                      // the node starts, since its tab is back
 	opMove                         // the seat gets another holder, and the node starts there
-	opLie                          // the reply of a node is inverted, as its member has answered
+	opLie                          // the reply of a node is inverted to match its holder's answer to a question
 	opGame                         // an action that belongs to the game
 )
 
@@ -55,7 +55,7 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 		err = r.checkAction(c.member, &a)
 	}
 	if err == nil {
-		a.Text = strings.Clone(a.Text) // a part would keep the whole line in memory, with any number of blanks
+		a.Text = strings.Clone(a.Text) // a substring would keep the whole line in memory, with any number of blanks
 		r.pendingOps = append(r.pendingOps, operation{
 			kind: opRequest, action: a, requestConn: c, requestNumber: request, initiator: c.member,
 		})
@@ -128,7 +128,7 @@ func (r *Room) checkRestart(s *seat) error {
 	return nil
 }
 
-// This part of a recording is reserved for the crashes of members who leave when nobody can act any more.
+// This part of a recording is closed to requests. It is reserved for the crashes of nodes whose tabs are closed later.
 const (
 	actionsReserved = 500
 	bytesReserved   = actionsReserved * 64 // 64 bytes for each line
@@ -149,7 +149,7 @@ func (r *Room) isRecordingNearlyFull() bool {
 	return len(r.world.Actions()) >= scenario.ActionsMax/4*3 || r.scriptSize >= scenario.TextMax/4*3
 }
 
-// performOperation must not be called while work is under way.
+// performOperation carries out an operation. It must not be called while work is under way.
 func (r *Room) performOperation(op operation) {
 	switch s := r.seat(op.node); op.kind {
 	case opRequest:
@@ -249,14 +249,14 @@ func (r *Room) restartNode(s *seat, initiator *member, reason frame.Reason) {
 }
 
 // moveSeat gives a seat to another holder. The node crashes at the old holder and starts from its disk at the new one.
-// In a lesson it does not crash.
+// In a lesson or a game it does not crash.
 func (r *Room) moveSeat(s *seat, op operation) {
 	if r.hasOwnEngines() {
 		r.moveOwnSeat(s, op)
 		return
 	}
 	byOwner := op.initiator != nil && op.initiator.isOwner
-	avoidsCrash := op.withoutCrash || r.isRecordingNearlyFull() && !byOwner
+	avoidsCrash := op.withoutCrash || (r.isRecordingNearlyFull() && !byOwner)
 	if r.inLesson() || avoidsCrash && !s.crashedWithTab {
 		r.handOver(s, op.newHolder)
 		return

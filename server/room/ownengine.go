@@ -23,7 +23,7 @@ type ownSeat struct {
 	Silent    bool   // the node has crashed because its tab did not send effects in time
 	Allowance allowance
 
-	waitCredit limit.Bucket // milliseconds for which the World has waited beyond ownFreeWait
+	waitCredit limit.Bucket // how much longer than ownFreeWait the World may wait for the tab, in milliseconds
 }
 
 // ownFreeWait is the part of each wait for an own engine that costs no credit. It is enough for a distant tab.
@@ -106,7 +106,7 @@ func (r *Room) queueLimitedRestart(s *seat, reason frame.Reason) {
 	}
 }
 
-// restartSilentNodes is called when a tab has sent Here. It restarts the nodes that crashed because the tab did not
+// restartSilentNodes is called when a tab has sent ProbeReply. It restarts the nodes that crashed because the tab did not
 // send effects in time.
 func (r *Room) restartSilentNodes(m *member) {
 	for i := range r.seats {
@@ -160,7 +160,7 @@ func (r *Room) resumeOwnSeat(now RealTime, s *seat, c *conn, tabPlace hosting.Pl
 	}
 }
 
-// ownDeadline returns until when the World waits for the own engine that has the present work, or 0 if it does not.
+// ownEngineDeadline returns until when the World waits for the effects of a seat's own engine, or 0 if it does not wait.
 func (r *Room) ownDeadline(s *seat) RealTime {
 	if !s.tabHasEngine() || s.currentTask == nil || s.currentTask.hasAllEffects {
 		return 0

@@ -12,9 +12,9 @@ const (
 	tickInterval = 50 * Millisecond
 	// lagMax is how far the World may lag behind its pace, in real time. So it does not rush after a long wait.
 	lagMax = 250 * Millisecond
-	// hurryTime is the real time in which a room with hurryEnabled skips most of a period without events.
+	// idleSkipTime is the real time in which a room with skipsIdle set skips most of a period without events.
 	hurryTime = 350 * Millisecond
-	// hurryTickMax is the most real time that one tick counts for during such a skip.
+	// idleSkipTickMax is the most real time that one tick counts for during such a skip.
 	hurryTickMax = 100 * Millisecond
 )
 
@@ -41,7 +41,7 @@ func (r *Room) updateTarget(now RealTime) {
 	r.extendHorizon(r.clampToQuestion(r.targetTime + r.virtualSpan(sendAheadTime)))
 }
 
-// targetAdvance returns how far the target moves in a span of real time. With hurryEnabled, it moves faster than the
+// targetAdvance returns how far the target moves in a span of real time. If skipsIdle is set, it moves faster than the
 // pace while no work and no message is under way.
 func (r *Room) targetAdvance(elapsed RealTime) consensus.Duration {
 	atPace := r.virtualSpan(elapsed)
@@ -60,7 +60,7 @@ func (r *Room) targetAdvance(elapsed RealTime) consensus.Duration {
 	return atPace
 }
 
-// resetTarget drops the time that the World is behind, so that it continues from its present moment.
+// resetTarget sets the target to the World's present time, so that the World does not try to make up for a delay.
 func (r *Room) resetTarget() { r.targetTime = r.world.Now() }
 
 // extendHorizon makes sure that the stored room is replayed at least up to t. So a restart never undoes what a member

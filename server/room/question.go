@@ -13,15 +13,15 @@ import (
 // A room can ask its members what happens next (frame.Questions). The events of the run raise the questions: a
 // node gets a request that it grants or refuses, an election begins, a leader crashes. The World stops
 // before the moment that shows the answer, until all awaited members have answered, but at most for frame.AnswerMillisMax
-// (wait.go). What the run shows later is the right answer.
+// (wait.go). Later events of the run determine the right answer.
 //
-// A node always replies as its engine does. If the room obeys its members (frame.AsksAndAppliesAnswers) and one of them has
-// answered otherwise, an action inverts the reply while it is on its way. So the lie is in the recording.
+// A node always replies as its engine does. In the mode frame.AsksAndAppliesAnswers, if the node's holder has given
+// another answer, an action inverts the reply while it is in flight. So the lie is in the recording.
 
 // questions is the state of the questions of a run.
 type questions struct {
 	list           []question
-	lastNumber     uint32          // of the latest question
+	lastNumber     uint32          // the number of the latest question
 	lessonStopTime consensus.Time  // the World waits at this moment for the next step of the lesson; 0: there is none
 	lessonStep     uint32          // the last step of the lesson that was shown
 	readingUntil   RealTime        // until then the members read the text of that step; 0: they do not
@@ -122,16 +122,16 @@ func (r *Room) revealAnswer(q *question, correct frame.Choice) {
 // onRequest is called when a node has sent a request. It asks who wins the election, and what the receiver replies.
 func (r *Room) onRequest(e *trace.Event) {
 	role := r.roleOf(e.Node)
-	isCandidate := role.CollectsVotes && !role.IsLeader // a proposer in phase 2 has its promises
+	isCandidate := role.CollectsVotes && !role.IsLeader // a Paxos proposer in phase 2 collects votes, but is already elected
 	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool {
 		return uint8(m.Kind) == e.Sub && m.ReplyKind != 0
 	})
 	mayAskAboutEntries := e.Flags&consensus.FlagPayload != 0 && r.now >= r.questions.quietUntil
-	if !hasReply || !isCandidate && !mayAskAboutEntries {
+	if !hasReply || (!isCandidate && !mayAskAboutEntries) {
 		return // heartbeats are not worth a question
 	}
 	arrival := consensus.Time(trace.Wide(e.A, e.B))
-	stopTime := arrival - 1
+	stopTime := arrival - 1            // the last moment before the request arrives
 	if isCandidate && r.lesson == "" { // a lesson asks everybody its own questions
 		r.askWhoWins(e, stopTime)
 	}
@@ -199,8 +199,8 @@ func (r *Room) hasEntry(id consensus.NodeID, q *question) bool {
 	return entry.Client == q.Client && entry.Seq == q.Seq
 }
 
-// onReply answers the question about a request when its receiver has replied. If the room obeys its members and they
-// answered otherwise, it inverts the reply.
+// onReply answers the question about a request when its receiver has replied. In the mode frame.AsksAndAppliesAnswers,
+// it inverts the reply if the member has given another answer.
 func (r *Room) onReply(e *trace.Event) {
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
@@ -324,8 +324,8 @@ func (r *Room) mayAnswer(q *question, m *member) bool {
 	return r.nodesOf(m) == consensus.NodeSet{}
 }
 
-// runToTarget runs the World towards its target. While the room asks questions, it stops after each moment, since that
-// may raise one.
+// runToTarget runs the World towards its target. While the room asks questions, it advances one moment at a time, since
+// each moment may raise a question. It reports whether the World has advanced.
 func (r *Room) runToTarget(now RealTime) bool {
 	until := r.clampToQuestion(r.targetTime)
 	if r.questionMode != frame.AsksNever && !r.hasOwnEngines() {
@@ -341,7 +341,9 @@ func (r *Room) runToTarget(now RealTime) bool {
 // questionsFor returns the questions as a member sees them. While a question is open, the answers of others are secret.
 func (r *Room) questionsFor(m *member) frame.Questions {
 	r.dirty = true // what members have seen must be stored
-	f := frame.Questions{Mode: r.questionMode, IsTraitor: r.isTraitor(m), LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait()}
+	f := frame.Questions{
+		Mode: r.questionMode, IsTraitor: r.isTraitor(m), LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait(),
+	}
 	if r.questions.deadline != 0 && f.LessonWait == frame.NoLessonWait {
 		f.MillisLeft = uint32(max(r.questions.deadline-r.now, 0) / Millisecond)
 	}

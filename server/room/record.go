@@ -29,9 +29,9 @@ type roomRecord struct {
 	State  frame.RoomState
 	Rights frame.Rights
 	Pace   uint64
-	Hurry  bool
+	Hurry  bool // Room.skipsIdle
 
-	Key        tokenHash
+	Key        tokenHash // Room.ownerKeyHash
 	NextMember uint32
 	Members    []memberRecord
 	Seats      []seatRecord
@@ -51,7 +51,7 @@ type roomRecord struct {
 type memberRecord struct {
 	Number         uint32
 	Name           string
-	Secret         tokenHash
+	Secret         tokenHash         // member.tokenHash
 	Held           consensus.NodeSet // member.everHeldNodes
 	Owner, Watches bool              // member.isOwner and watchOnly
 	File           frame.File
@@ -59,10 +59,12 @@ type memberRecord struct {
 
 // seatRecord is the stored part of a seat.
 type seatRecord struct {
-	Member             uint32
-	Gone, Lost, Fallen bool // seat.tabClosed, engineLost and crashedWithTab
-	Instance           uint64
-	Own                ownSeat
+	Member   uint32 // the number of the holder, 0 for nobody
+	Gone     bool   // seat.tabClosed
+	Lost     bool   // the holder's tab does not have the node's engine
+	Fallen   bool   // seat.crashedWithTab
+	Instance uint64 // seat.workerInstance
+	Own      ownSeat
 }
 
 func (rec *roomRecord) encode() []byte {
@@ -81,7 +83,7 @@ func decodeRecord(b []byte) (*roomRecord, error) {
 	return rec, nil
 }
 
-// Unsaved returns the record that has to be stored before the Outs are carried out, or nil if the last one is enough.
+// UnsavedRecord returns the record that has to be stored before the Outs are carried out, or nil if the last one is enough.
 func (r *Room) Unsaved() []byte {
 	if !r.dirty || r.endedByOwner {
 		return nil
@@ -124,7 +126,7 @@ func (r *Room) makeRecord() *roomRecord {
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
 	}
 	if r.isReading() {
-		rec.ReadingTime = max(q.readingUntil-r.now, 1)
+		rec.ReadingTime = max(q.readingUntil-r.now, 1) // 0 would mean that nobody reads
 	}
 	if r.hasOwnEngines() {
 		rec.Tape = r.tape.deflated.Bytes()

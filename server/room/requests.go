@@ -10,7 +10,7 @@ import (
 	"parley/consensus/phrase"
 )
 
-// handleConduct carries out a member's request to change the room. The error is the reason for a refusal.
+// handleConduct carries out a frame.Conduct: a member's request to change the room. The error is the reason for a refusal.
 func (r *Room) handleConduct(now RealTime, c *conn, request *frame.Conduct) error {
 	sender := c.member
 	if err := r.chargeRequest(now, sender, 1); err != nil {
@@ -233,7 +233,7 @@ func (r *Room) findFreeNode(now RealTime) consensus.NodeID {
 	return abandoned
 }
 
-// assignSeat gives a seat to a member, or to the relay (nil). While the run is under way, it queues the move.
+// assignSeat gives a seat to newHolder, or to the relay if that is nil. While the run is under way, it queues the move.
 func (r *Room) assignSeat(s *seat, by, to *member) {
 	if !r.hasBegun() || r.runIsOver() {
 		r.setHolder(s, to)

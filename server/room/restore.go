@@ -18,8 +18,8 @@ var ErrTooLarge = errors.New("the run of the room needs more memory than the ser
 var errDiverged = errors.New(
 	"the run of the room is no longer what its record says: it was made with another version of the engine")
 
-// Restore makes the room of a record, and replays its run as far as members may have seen it. If another version of the
-// engine has made the run and it does not replay, it begins again in the lobby.
+// Restore makes the room of a record, and replays its run as far as members may have seen it. If the run was made by another
+// version of the engine and cannot be replayed, the run begins again in the lobby.
 func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	rec, err := decodeRecord(encoded)
 	if err != nil {
@@ -174,7 +174,8 @@ func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 		}
 		slice = r.beginSlice()
 	}
-	r.world.RunUntil(rec.Horizon, 0)
+	const noEventLimit = 0
+	r.world.RunUntil(rec.Horizon, noEventLimit)
 	r.drainEvents()
 	r.host.onStep = nil
 	if !reachedRecord || len(r.actions) < len(rec.Actions) {
@@ -192,7 +193,7 @@ func (r *Room) appendReplayedAction(rec *roomRecord, actionIndexes []int) {
 }
 
 // isTooLargeToRestore reports whether restoring has to be given up. It allows a quarter more than the limits, since a run
-// ends a little beyond them.
+// ends a little beyond them. It also calls Config.OnRestoreProgress, which may wait, or ask to give up.
 func (r *Room) isTooLargeToRestore() bool {
 	c := &r.config
 	if r.memoryBytes() > c.Limits.MemoryBytes/4*5 || r.world.EventCount() > c.Limits.Events/4*5 {
@@ -230,7 +231,7 @@ func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 	isUp := r.hasBegun() && r.world.Up(s.node)
 	s.holder = r.memberByNumber(stored.Member)
 	s.ownEngine = stored.Own
-	if !isUp || s.holder == nil && !r.inLesson() {
+	if !isUp || (s.holder == nil && !r.inLesson()) {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
 	if s.holder == nil {

@@ -45,19 +45,19 @@ type Room struct {
 	*run                         // the current run
 	earlierRuns     []earlierRun // the oldest first
 	pastEffort      int          // the effort for received frames, for the backlog, and of earlier runs
-	sentBytes       int          // the size of all frames that were sent, see frameCost
+	sentBytes       int          // the size of all frames that were sent, see frameCostBytesMin
 	stats           Stats
 	pace            uint64 // virtual nanoseconds per second
 	hurryEnabled    bool   // the room skips periods in which nothing happens
 	targetUpdatedAt RealTime
 	throttledUntil  RealTime     // see Config.Throttle
-	waitCredit      limit.Bucket // milliseconds for which the World has waited for tabs, see tabDeadline
+	waitCredit      limit.Bucket // how long the World may still wait for slow tabs, in milliseconds; see tabDeadline
 	lookaheadBuffer []sim.Work   // for sendAhead
 
 	// The people.
 	members          []*member // in the order of their numbers
 	nextMemberNumber uint32
-	ownerKeyHash     tokenHash // a tab that sends it in its Hello becomes an owner
+	ownerKeyHash     tokenHash // a tab that sends the key in its Hello becomes an owner
 	rights           frame.Rights
 	questionMode     frame.QuestionMode
 	bans             []ban
@@ -84,7 +84,7 @@ type Room struct {
 	flushAtOnce      bool // do not wait for the next tick
 	guestFlushBucket limit.Bucket
 	lastFlush        RealTime
-	broadcastRate    limit.Bucket // limits how often frame.Room is sent, see roomStateDue
+	broadcastRate    limit.Bucket // for roomStateRate
 	lastBroadcast    RealTime     // when frame.Room was sent last
 
 	dirty bool // the room has to be stored
@@ -179,7 +179,7 @@ func (r *Room) Disconnect(now RealTime, p Peer, orderly bool) {
 	r.update(now)
 }
 
-// Tick lets time pass.
+// Tick does what is due now. The relay calls it at the time that NextTickTime returns.
 func (r *Room) Tick(now RealTime) { r.update(now) }
 
 // update ends each call of the relay: it handles deadlines, runs the World, and sends the changes to the members.
@@ -195,7 +195,7 @@ func (r *Room) update(now RealTime) {
 	r.broadcastQuestions(now)
 }
 
-// Outs returns the pending instructions to the relay, and clears them.
+// TakeOuts returns the pending instructions to the relay, and clears them.
 func (r *Room) Outs() []Out {
 	outs := r.outs
 	r.outs = nil
@@ -214,7 +214,7 @@ func (r *Room) Stats() Stats {
 	return s
 }
 
-// Over reports whether the room has ended or expired, and is to be dropped and removed
+// IsOver reports whether the room has ended or expired, and is to be dropped and removed
 // from the store.
 func (r *Room) Over(now RealTime) bool {
 	return r.endedByOwner || len(r.conns) == 0 && now >= r.emptySince+r.retentionTime()
@@ -242,10 +242,10 @@ func (r *Room) memoryBytes() int {
 	return size
 }
 
-// actionBytes is the memory of an action without its texts. The World has it, and so has the script or Room.actions.
+// actionBytes is the memory of an action without its texts. It covers the World's copy and the room's copy.
 const actionBytes = 256
 
-// emptyRoomBytes is the memory of a young room: its World, its engines and the first chunk of its trace.
+// emptyRoomBytes is the memory of a new room: its World, its engines and the first chunk of its trace.
 const emptyRoomBytes = 192 << 10
 
 // retentionTime returns how long the room is kept while it is empty. That is shorter if its run has not begun, and shorter

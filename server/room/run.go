@@ -25,12 +25,12 @@ type run struct {
 	tape         *tape     // nil unless each tab runs an own engine, see ownengine.go
 	log          trace.Log // the events; the World keeps their texts
 	actions      []doneAction
-	scriptSize   int  // bytes of its recording
-	sourceSize   int  // bytes of the script as it was loaded, of which script holds parts
+	scriptSize   int
+	sourceSize   int  // the size of the loaded text, which stays in memory because script holds substrings of it
 	endedEarly   bool // the room or the relay has ended the run
 	state        frame.RoomState
 	seats        []seat // by NodeID-1
-	earlierBoots uint32 // the last boot number of earlier runs; late effects of tabs may still carry it
+	earlierBoots uint32 // the highest boot number of earlier runs; effects with a number up to it are stale
 
 	questions  questions
 	game       game
@@ -59,7 +59,7 @@ type host struct {
 	onCrash func(consensus.NodeID)
 	ioBytes int // read and written by the engines
 
-	scriptSize    *int // points to run.scriptSize
+	scriptSize    *int // points to run.recordingBytes
 	commandEffort int  // the effort for the commands that state machines have applied
 }
 
@@ -147,9 +147,9 @@ func (r *run) seat(id consensus.NodeID) *seat {
 	return &r.seats[id-1]
 }
 
-// inLesson reports whether the run belongs to a lesson or a game. Such a run must follow its plan, wherever its nodes
-// run. If a tab is closed or sends wrong effects, the relay's engine continues without it. No node crashes when it moves
-// to another tab.
+// inLessonOrGame reports whether the run belongs to a lesson or a game. Such a run must follow its plan, wherever its
+// nodes run. If a tab is closed or sends wrong effects, the relay's engine continues without it. No node crashes when it
+// moves to another tab.
 func (r *run) inLesson() bool { return r.lesson != "" || r.game.Stage != frame.NoGame }
 
 // hasOwnEngines reports whether each tab runs its own WebAssembly file as the engine. Then the relay has no engines.

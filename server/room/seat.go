@@ -24,7 +24,7 @@ type seat struct {
 	crashedWithTab bool // the node has crashed because its engine was lost
 
 	// tabBehind is set if the relay's engine has continued without the tab, which is not connected or was too slow. The tab
-	// later replays catchUpInputs. In a lesson all inputs are kept, for a tab that takes the node later.
+	// later replays catchUpInputs. In a lesson or a game inputs are always kept, for a tab that takes the node later.
 	tabBehind     bool
 	catchUpInputs []catchUpInput
 	catchUpBytes  int   // the size of catchUpInputs
@@ -57,7 +57,7 @@ type task struct {
 	expectedHash  uint64   // hash of the effects of the relay's engine, if that continued without the tab
 }
 
-// waitEnd returns until when the tab has kept the World waiting. A throttled World takes the effects later than they came.
+// waitEnd returns until when the tab has kept the World waiting. That can be before now, if the World was throttled.
 func (t *task) waitEnd(now RealTime) RealTime {
 	if t.hasAllEffects {
 		return t.completedAt

@@ -26,7 +26,7 @@ const (
 	tapeBytesPerSecond = 4 << 20
 	// compressorSize is the memory of a flate.Writer, in bytes.
 	compressorSize = 1 << 20
-	// compressionLevel is low, because the default level takes ten times as long for bytes that a stranger has chosen.
+	// compressionLevel is low, because the default level takes ten times as long for bytes that an attacker has chosen.
 	compressionLevel = 4
 )
 

@@ -212,8 +212,7 @@ func (r *Room) closeQuestions() {
 	r.setAnswerDeadline(0)
 }
 
-// countMisses counts a miss for each member whose answer the World has waited for in vain, and one for each of their
-// addresses.
+// countMisses counts a miss for each awaited member who has not answered in time, and one for each of their addresses.
 func (r *Room) countMisses() {
 	var countedVisitors []Visitor
 	for _, m := range r.members {
@@ -222,7 +221,7 @@ func (r *Room) countMisses() {
 		switch {
 		case !r.isAwaited(m):
 		case m.conn == nil && !justExpired: // the member's absence has not delayed the others
-		case r.now < deadline: // an owner does not want to wait
+		case r.now < deadline: // an owner has ended the wait early
 			r.excuse(m)
 		default:
 			r.setMisses(m, m.missedQuestions+1)
@@ -237,7 +236,7 @@ func (r *Room) countMisses() {
 // missesMax bounds the memory of Room.missesByVisitor. A class does not miss that many questions.
 const missesMax = 1000
 
-// countMiss notes that a visitor has not answered a question in time. After missesMax, the room forgets all of them.
+// countVisitorMiss counts a question that a visitor has not answered in time. At missesMax, all counts are reset.
 func (r *Room) countMiss(v Visitor) {
 	if r.missesByVisitor.Total() >= missesMax {
 		r.missesByVisitor = limit.Shares{}

@@ -13,13 +13,13 @@ import (
 
 const (
 	// sendAheadTime is how early work is sent to a tab, in real time at the present pace. A tab that sends its effects within
-	// this time slows nobody down. An action skips at most this time.
+	// this time slows nobody down. An action makes the run jump ahead by at most this time.
 	sendAheadTime = 200 * Millisecond
 	// actionTimeUnit is the unit to which the times of actions are rounded up, so that links are short.
 	actionTimeUnit = 100 * consensus.Microsecond
 )
 
-// runWorld runs the World up to the present time, or until it has to wait for a tab.
+// runWorld runs the World up to its target time, or until it has to wait for a tab.
 func (r *Room) runWorld(now RealTime) {
 	r.updateTarget(now)
 	r.stoppedMidway = false
@@ -286,7 +286,7 @@ func (r *Room) completeWork(now RealTime) bool {
 	if expectsEffects && !hasEffects {
 		s.continueWithoutTab()
 	}
-	if r.inLesson() || s.tabBehind && !s.engineLost {
+	if r.inLesson() || (s.tabBehind && !s.engineLost) {
 		r.keepInput(s, r.currentWork)
 	}
 	fx, refused := r.verifyEffects(s, t, hasEffects)
@@ -311,11 +311,11 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 }
 
 // verifyEffects lets the relay's engine do the present work. It returns the tab's effects if they are the same, and
-// otherwise the relay's. The result refused is true if the tab has sent wrong effects.
+// otherwise the relay's. For an overdue task, it stores the hash that the tab's late effects must have.
 func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.Effects, refused bool) {
 	r.host.Step(r.currentWork, &r.effectsBuffer)
 	isOverdue := t != nil && t == s.overdueTask
-	if !s.tabHasEngine() || !hasEffects && !isOverdue {
+	if !s.tabHasEngine() || (!hasEffects && !isOverdue) {
 		return &r.effectsBuffer, false
 	}
 	expected := hosting.AppendEffects(nil, &r.effectsBuffer)

@@ -12,17 +12,18 @@ import (
 	"parley/server/visitor"
 )
 
-// wrongCodeCost is how many tries a wrong code counts for while all clients together try too many.
+// wrongCodeCost is how many tries a wrong code counts for while the total limit of LimitGuesses is exceeded.
 const wrongCodeCost = 10
 
 // LimitGuesses sets GuessLimit and OnWrongCode. perClient counts the tries of each client, and total counts the wrong
-// codes of all clients. total refuses nothing, because strangers could then keep a class out. It only makes wrong codes
-// more expensive.
+// codes of all clients. When total is exceeded, a wrong code costs its client more tries. Nobody is refused because of
+// total, since an attacker could then keep a class out.
 func (c *Config) LimitGuesses(perClient, total *visitor.Limit) {
 	c.GuessLimit = perClient
 	c.OnWrongCode = func(client string) {
-		if total.Take("") > 0 {
-			perClient.Spend(client, wrongCodeCost-1)
+		const allClients = ""
+		if wait := total.Take(allClients); wait > 0 {
+			perClient.Spend(client, wrongCodeCost-1) // serveJoin has counted one try already
 		}
 	}
 }

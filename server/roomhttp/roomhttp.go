@@ -181,6 +181,7 @@ func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	}
+	const description = "" // an empty text keeps the default of its slot
 	title := ""
 	if about.Title != "" {
 		title = html.EscapeString(about.Title) + " – Parley"
@@ -189,7 +190,7 @@ func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 	head := "\n" + answer.Tag("meta", "name", "robots", "content", "noindex") +
 		answer.Tag("meta", "name", "parley-room", "content", id,
 			"data-nodes", strconv.Itoa(about.Nodes), "data-kept", strconv.FormatBool(h.config.Persistent))
-	answer.Serve(w, r, answer.HTML, h.page.Fill(title, "", head), "no-cache")
+	answer.Serve(w, r, answer.HTML, h.page.Fill(title, description, head), "no-cache")
 	return nil
 }
 

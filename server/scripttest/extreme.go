@@ -105,7 +105,7 @@ type generator struct {
 	nodes    int
 }
 
-// pick returns a random one of its arguments, or the zero value if there are none.
+// pick returns a random one of the choices, or the zero value if there are none.
 func pick[T any](d generator, choices ...T) (zero T) {
 	if len(choices) == 0 {
 		return zero

@@ -67,7 +67,7 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case f.gzip != nil && answer.AcceptsEncoding(r, "gzip"):
 		h.Set("Content-Encoding", "gzip")
 		content = bytes.NewReader(f.gzip())
-	case f.brotli != nil: // the plain forms of all files would take 60 MB, and no browser asks for them
+	case f.brotli != nil: // decompress while sending: caching all plain files would take 60 MB, and browsers do not need them
 		r.Header.Del("Range")
 		content = newGunzipReader(f.gzip())
 	default:

@@ -27,8 +27,8 @@ import (
 //go:embed all:dist
 var dist embed.FS
 
-// embedded is the site that was built into this binary. With sync.OnceValues, the linker would keep the files even in
-// programs that never use them.
+// embedded is the site that was built into this binary. It does not use sync.OnceValues, because the linker would then
+// keep the files even in programs that never use them.
 var embedded struct {
 	once sync.Once
 	site *Site
@@ -131,10 +131,10 @@ func lazyGzip(content func() []byte) func() []byte {
 	})
 }
 
-// lazyGzipLock lets one file be compressed at a time. Otherwise requests for all files would take all processors.
+// lazyGzipMu lets one file be compressed at a time. Otherwise requests for all files would take all processors.
 var lazyGzipLock sync.Mutex
 
-// compressors are kept for the next call of Gzip, since each takes a megabyte.
+// gzipWriters are reused, because each takes a megabyte.
 var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 
 // Gzip returns content compressed with gzip.

@@ -9,14 +9,14 @@ import (
 	"parley/server/limit"
 )
 
-// Connections limits how many HTTP connections each client has open. A connection that becomes a
+// Connections limits how many HTTP connections each visitor has open. A connection that becomes a
 // WebSocket does not count any more.
 type Connections struct {
-	// PerClientMax is how many connections one client may have. The networks that contain its address have limits too.
-	// At that limit, a new connection replaces an idle one of the same client.
+	// PerVisitorMax is how many connections one visitor may have. The networks that contain its address have limits too.
+	// At that limit, a new connection replaces an idle one of the same visitor.
 	PerClientMax int
-	// TotalMax is how many connections all clients may have together. At that limit, a new connection replaces an
-	// idle one, or else one of a client who has more than the newcomer.
+	// TotalMax is how many connections all visitors may have together. At that limit, a new connection replaces an
+	// idle one, or else one of a visitor who has more than the newcomer.
 	TotalMax int
 
 	mu           sync.Mutex
@@ -67,8 +67,8 @@ func (c *Connections) removeIdle(conn io.Closer, from limit.Visitor) {
 	}
 }
 
-// closeIdle closes an idle connection of a client, and reports whether there was one. A browser keeps six connections
-// open, so fifty of them behind one router would otherwise keep the next one out.
+// closeIdle closes an idle connection of a visitor, and reports whether there was one. A browser keeps six connections
+// open, so fifty browsers behind one router would otherwise use up the limit.
 func (c *Connections) closeIdle(client limit.Visitor) bool {
 	for conn := range c.idleByClient[client] { // any of them
 		c.remove(conn)
@@ -78,7 +78,7 @@ func (c *Connections) closeIdle(client limit.Visitor) bool {
 	return false
 }
 
-// closeAnyIdle closes an idle connection of any client, and reports whether there was one.
+// closeAnyIdle closes an idle connection of any visitor, and reports whether there was one.
 func (c *Connections) closeAnyIdle() bool {
 	for client := range c.idleByClient {
 		return c.closeIdle(client)
@@ -86,7 +86,7 @@ func (c *Connections) closeAnyIdle() bool {
 	return false
 }
 
-// Enter counts a connection for a client, or returns false if the limits do not allow the connection.
+// Enter counts a connection for the visitor with this address, or returns false if the limits do not allow the connection.
 func (c *Connections) Enter(conn io.Closer, client string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -106,7 +106,7 @@ func (c *Connections) Enter(conn io.Closer, client string) bool {
 	return true
 }
 
-// evictFor closes a connection of a client who has more than a newcomer, and reports whether there was one.
+// evictFor closes a connection of a visitor who has more than the newcomer, and reports whether there was one.
 func (c *Connections) evictFor(newcomer limit.Visitor) bool {
 	victim, found := limit.ChooseVictim(&c.openCounts, c.clientByConn, newcomer)
 	if !found {
@@ -132,7 +132,7 @@ func (c *Connections) remove(conn io.Closer) {
 	}
 }
 
-// TooManyConnections is the message for a client whose connection is refused.
+// TooManyConnections is the message for a visitor whose connection is refused.
 const TooManyConnections = "Your address has too many connections to this server. Close some pages of it, or try again in a minute."
 
 // refuseConnection writes an error response without waiting for a request, and closes the connection.

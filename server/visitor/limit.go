@@ -1,4 +1,5 @@
-// Package visitor identifies who sends a request and limits how much each visitor may do.
+// Package visitor identifies who sends a request and limits how much each visitor may do. A client is the string
+// that identifies a visitor: an IPv4 address or an IPv6 network.
 package visitor
 
 import (
@@ -48,7 +49,7 @@ func (l *Limit) Take(client string) (wait time.Duration) {
 	return time.Duration(l.buckets.Take(l.nowNanos(), limit.VisitorOf(client), l.rate(), 1))
 }
 
-// Spend counts any number of uses. If the client has fewer left, the wait for the next one is longer.
+// Spend counts any number of uses, and never refuses. Uses beyond the limit make the client's next wait longer.
 func (l *Limit) Spend(client string, uses int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

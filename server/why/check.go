@@ -29,7 +29,7 @@ func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []le
 	return mistakes
 }
 
-// checkPage returns the mistakes of a page as a lesson. If it has none, it returns the unmet requirements for pages.
+// checkPage checks a page as a lesson. If that finds no mistakes, it also checks the additional requirements for pages.
 func (f *Folder) checkPage(ctx context.Context, p *Page, transcript io.Writer) []lesson.Mistake {
 	mistakes := slices.Clone(p.mistakes)
 	for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.files}, transcript) {

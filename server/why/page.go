@@ -22,13 +22,13 @@ type Folder struct {
 type Page struct {
 	Name         string   // the name of its file without .txt, which also ends its address
 	Kind         string   // one of pageKinds
-	Number       int      // its place among the questions, or among the failures
+	Number       int      // its position among the questions, or among the failures
 	ReaderGroups []string // the groups of the overview in which it appears
 	Sources      []Link
 	Explains     []string // IDs of rules, and names of options and operations
 	RelatedNames []string // names of related pages
 
-	// files are the parts of the page's file. Each begins with empty lines, so that its line numbers are those of the file.
+	// parts are the sections of the page's file. Each is padded with empty lines, to keep the line numbers of the file.
 	files           lesson.Files
 	firstLineByPart map[string]int
 	changesByPart   map[string][]string            // the lines with + and - of a variant
@@ -40,7 +40,7 @@ type Page struct {
 type Link struct{ Text, Address string }
 
 var (
-	// pageKinds begins with the question. The others are failures: an outage that has happened, or a warning by maintainers.
+	// pageKinds has "question" first. The others are failures: an outage that has happened, or a warning by maintainers.
 	pageKinds = []string{"question", "outage", "warning"}
 	// readerGroups are the groups of the overview, by what a reader is doing.
 	readerGroups = []string{"implementing", "operating", "learning"}

@@ -33,7 +33,7 @@ type run struct {
 	Changes     []string // the lines in which a variant differs from the first run
 	Figure      figure
 
-	outcome      timelineItem    // the prediction and its answer
+	outcome      timelineItem    // the title of the prediction, and the explanation of the right answer
 	markedScript scenario.Script // with a marker at each step
 }
 
@@ -55,7 +55,7 @@ type figure struct {
 	ID, Lang, Title, Code, From, Until, View string
 	Picture                                  string // the address of its pictures, without their width and extension
 	PictureTime                              string // the time of the run that these pictures show
-	Narrow, Wide                             int    // its heights in pixels, at the two widths
+	Narrow, Wide                             int    // its heights in pixels, at narrowWidth and wideWidth
 }
 
 // Style reserves the space of the figure, so nothing jumps when it starts.
@@ -72,7 +72,7 @@ const (
 	wideWidth   = 640
 )
 
-// playRun plays the steps of one run, and fills their texts with the numbers of the run.
+// playRun plays the steps of one run, and fills the placeholders in their texts with values from the run.
 func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesson.Step, lang string) (*run, error) {
 	part := steps[0].Run + ".txt"
 	r := &run{Name: steps[0].Run, Script: statements(p.files[part]), Changes: p.changesByPart[part]}
@@ -114,7 +114,7 @@ func (r *run) newFigure(lang, parts string, places []lesson.Place, end consensus
 	return f, err
 }
 
-// addStep adds the texts and the markers of a step. before and after are the values before and after its answer.
+// addStep adds the texts and the markers of a step. The values are those before and after the step is answered.
 func (r *run) addStep(step *lesson.Step, place *lesson.Place, before, after *lesson.Values) {
 	fill := func(v *lesson.Values, text string) string {
 		filled, _ := v.Fill(text) // Check reports unknown names
@@ -147,7 +147,7 @@ func (r *run) addMarker(at consensus.Time, caption string) {
 	r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: at, Caption: caption})
 }
 
-// viewOf returns figure.View for a page: the ring, and the diagram if the first step shows it, or else the logs.
+// viewOf returns figure.View for a page. Beside the ring, it has the diagram if the first step shows that, else the logs.
 func viewOf(l *lesson.Lesson) string {
 	if slices.Contains(l.Steps[0].VisibleParts, "diagram") {
 		return "ring,diagram"
@@ -155,13 +155,13 @@ func viewOf(l *lesson.Lesson) string {
 	return "ring,logs"
 }
 
-// encodeLink returns the full link of a run, without its #.
+// encodeLink returns the code of a run: the part of its link after the #.
 func encodeLink(script scenario.Script, end consensus.Time) (string, error) {
 	config, err := registry.Config(script.Setup)
 	if err != nil {
 		return "", err
 	}
-	recording, err := rerun.Record(script, config, end, 0) // 0: the default limit for events
+	recording, err := rerun.Record(script, config, end, 0 /* default event limit */)
 	if err != nil {
 		return "", err
 	}

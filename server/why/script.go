@@ -46,7 +46,7 @@ func (p *Page) applyChanges(part string, changes []string) string {
 	return strings.Join(script, "\n") + "\n"
 }
 
-// statements returns the lines of a script, without empty lines and comments.
+// statementsOf returns the lines of a script, without empty lines and comments.
 func statements(script string) []string {
 	return slices.DeleteFunc(strings.Split(script, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
 }

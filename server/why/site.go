@@ -57,7 +57,7 @@ type pageView struct {
 	Notes                      map[string][]string // the key is one of noteNames
 	Symptoms                   []timelineItem      // only on a page about a failure
 	FirstRun                   *run
-	Comparison                 []run // for a failure: the failing run and the fixed run, shown side by side
+	Comparison                 []run // for a failure: the failing run and the cure run, shown side by side
 	Variants                   []*run
 	PlaygroundLinks            []Link // the rules, options and operations in the playground
 	Related                    []Link
@@ -167,7 +167,7 @@ func (p *Page) title(lang string) string {
 }
 
 // addRun stores the first run in FirstRun and later ones in Variants, and draws their pictures. On a page about a
-// failure, the first run is also copied to Comparison, and the fixed run goes only there.
+// failure, the first run is also copied to Comparison, and the cure run (see cureRunName) goes only there.
 func (v *pageView) addRun(ctx context.Context, files map[string][]byte, r *run) error {
 	basePath := pageAddress(v.Lang, v.Name)[1:] + "." + r.Name
 	if v.IsFailure() && (v.FirstRun == nil || r.Name == cureRunName) {
@@ -187,7 +187,7 @@ func (v *pageView) addRun(ctx context.Context, files map[string][]byte, r *run) 
 	return r.drawPictures(ctx, files, basePath, r.Figure.From)
 }
 
-// addToComparison adds a copy of the failing run or of the fixed run to Comparison, with pictures of its end.
+// addToComparison adds a copy of the failing run or of the cure run to Comparison, with pictures of its end.
 func (v *pageView) addToComparison(ctx context.Context, files map[string][]byte, basePath string, r run) error {
 	r.Figure.ID += "-end"
 	if r.Choices != nil {

@@ -74,6 +74,6 @@ func reportPanic() {
 		// debug.Stack would need os and fmt, 50 kB more to download.
 		stack := make([]byte, frame.TextMax)
 		stack = stack[:runtime.Stack(stack, false /* all goroutines */)]
-		post(frame.Append(nil, 0, frame.Failed{Why: reason, Stack: string(stack)}))
+		post(frame.Append(nil, 0 /* no request */, frame.Failed{Why: reason, Stack: string(stack)}))
 	}
 }

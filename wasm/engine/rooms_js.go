@@ -17,7 +17,7 @@ type platform struct{ script js.Value }
 
 // loadRoomScript loads room.js. The script's callbacks go through the queue, so that they run one after another.
 func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
-	// queued makes a callback that copies its arguments at once and queues the work.
+	// newCallback returns a callback that calls prepare at once, to copy the arguments, and queues the returned function.
 	queued := func(prepare func(args []js.Value) func()) js.Func {
 		return js.FuncOf(func(_ js.Value, args []js.Value) any {
 			queue <- prepare(args)

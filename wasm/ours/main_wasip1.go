@@ -57,7 +57,8 @@ func onStart(self, nodeCount, seed, diskSize uint32) {
 	config := must(registry.Config(must(scenario.Parse(lines)).Setup))
 	nodeID = consensus.NodeID(self)
 	protocol = config.Algorithm.Protocol
-	kindOffset = 1
+	const firstRaftKind = 1
+	kindOffset = firstRaftKind
 	if protocol.HasSlots {
 		kindOffset = registry.FirstPaxosKind
 	}
@@ -153,7 +154,8 @@ func reportState(notes []consensus.Note) {
 		case consensus.NoteCommit:
 			commit = n.A
 		case consensus.NoteApply:
-			noteApply(n.A, uint32(n.Peer), n.B, uint32(n.Sub))
+			index, client, number, repeated := n.A, uint32(n.Peer), n.B, uint32(n.Sub)
+			noteApply(index, client, number, repeated)
 		case consensus.NoteEntry, consensus.NoteTruncate, consensus.NoteCompact:
 			if !protocol.HasSlots {
 				changeLog(n)
@@ -182,14 +184,14 @@ func roleOf(r consensus.RoleInfo) uint32 {
 // changeLog applies a note to the copy of the log that note_log gets.
 func changeLog(n consensus.Note) {
 	offsetOf := func(index uint32) int { return min(int(max(index, firstIndex)-firstIndex), len(log)) }
-	switch n.Kind {
+	switch index := n.A; n.Kind {
 	case consensus.NoteEntry:
-		log = append(log[:offsetOf(n.A)], logEntry{uint32(n.Term), uint32(n.Peer), n.B})
+		log = append(log[:offsetOf(index)], logEntry{term: uint32(n.Term), client: uint32(n.Peer), number: n.B})
 	case consensus.NoteTruncate:
-		log = log[:offsetOf(n.A)]
+		log = log[:offsetOf(index)]
 	case consensus.NoteCompact:
-		log = log[offsetOf(n.A+1):]
-		firstIndex = n.A + 1
+		log = log[offsetOf(index+1):]
+		firstIndex = index + 1
 	}
 }
 

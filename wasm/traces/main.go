@@ -33,13 +33,14 @@ func main() {
 	})
 	var encoded []byte
 	source, err := foreign.Read(reader, options, func(f frame.Frame) {
-		encoded = frame.Append(encoded[:0], 0, f)
+		encoded = frame.Append(encoded[:0], 0 /* no request */, f)
 		array := js.Global().Get("Uint8Array").New(len(encoded))
 		js.CopyBytesToJS(array, encoded)
 		script.Call("show", array)
 	})
 	if err != nil && !source.Done { // If the source is done, its last frame has already reported the error.
-		script.Call("refuse", phrase.Of(err), !errors.Is(err, foreign.ErrFormat))
+		isKnownFormat := !errors.Is(err, foreign.ErrFormat)
+		script.Call("refuse", phrase.Of(err), isKnownFormat)
 	}
 }
 

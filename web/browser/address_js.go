@@ -62,8 +62,8 @@ func (b *browser) listenFiles() {
 	}))
 }
 
-// currentAddress returns the address of the room, the lesson or the run that the address bar shows. A run follows
-// the #. For a short link, the server has put the run into a meta element.
+// currentAddress returns the address of the room, the lesson or the run that the address bar shows. The address of a
+// run follows the #. For a short link, the server has put the run into a meta element.
 func (b *browser) currentAddress() string {
 	location := js.Global().Get("location")
 	path := location.Get("pathname").String()
@@ -108,7 +108,7 @@ func (b *browser) onAddressChange() {
 	if hasSavedRun {
 		b.restoreSavedRun(address, state)
 	} else {
-		b.page.RestoreHistoryEntry(address, "" /* no script */, 0, 0)
+		b.page.RestoreHistoryEntry(address, "" /* no script */, 0 /* cursor */, 0 /* frontier */)
 	}
 	b.afterInput()
 }
@@ -145,7 +145,7 @@ func (b *browser) clearStaleAddress() {
 	}
 }
 
-// isAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
+// isRunAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
 func isAddress(fragment string) bool {
 	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
 	return strings.HasPrefix(fragment, "s=") || page.IsTraceAddress(fragment) || startsWithDigit

@@ -39,7 +39,7 @@ func articleSender(bridge js.Value) func(page.Message) {
 		object := make(map[string]any, len(message))
 		for name, value := range message {
 			if v, ok := value.(int64); ok {
-				value = float64(v) // exact: times have less than 53 bits
+				value = float64(v) // exact, because times fit in 53 bits
 			}
 			object[name] = value
 		}

@@ -38,12 +38,12 @@ type browser struct {
 	reportedAt     float64 // the time of the last report to the article, in ms
 
 	// The state at the last render. afterRender scrolls or moves the focus only when the page differs from it.
-	renderedFolds        string
+	renderedFolds        string // the parts of the page that are collapsed
 	renderedTab          string
 	renderedCardKey      string
 	renderedHighlights   string            // the highlighted lines of the pseudocode
 	renderedTopRules     consensus.RuleSet // the rules that are at the top of the list
-	renderedLinkedOption string            // the option that a link has named
+	renderedLinkedOption string            // the option that the link of the run names
 	renderedOpenRule     consensus.RuleNumber
 	renderedReplayRule   string      // the rule whose replay buttons are shown
 	feedCursor           view.Cursor // the moment whose lines of the feed were scrolled into view
@@ -55,7 +55,7 @@ type browser struct {
 	address        string   // the address of the run that the address bar showed last
 	initialPath    string   // the path with which the page was loaded
 	openDialogID   string   // "sharing", "rooming", "loader" or ""
-	loaderOpenerID string   // the element that had the focus when the dialog for own engines was opened
+	loaderOpenerID string   // the element that had the focus when "loader", the dialog for own engines, was opened
 	qrText         string   // the text of the QR code that was drawn last
 }
 
@@ -133,7 +133,8 @@ func (b *browser) openContent() {
 	}
 }
 
-// continuePlayback continues the run where the preview is: the animated picture shown while the program was loading.
+// continuePlayback continues the run at the position of the preview. The preview is the animated picture that is shown
+// while the program loads.
 func (b *browser) continuePlayback(previewPosition js.Value) {
 	secondsField := func(name string) consensus.Duration {
 		return consensus.Duration(previewPosition.Get(name).Float() * float64(consensus.Second))
@@ -158,6 +159,7 @@ func (b *browser) requestFrame() {
 }
 
 // onFrame advances the run, renders and paints. It requests the next animation frame while there is something to do.
+// now is the time of this animation frame, in ms.
 func (b *browser) onFrame(now float64) {
 	b.frameRequested = false
 	p := b.page.Player
@@ -254,7 +256,7 @@ func (b *browser) renderFirst() {
 	b.afterRender()
 }
 
-// applyFolds writes the folded parts to the root element, where the style sheets read them.
+// applyFolds writes the list of collapsed parts to the root element, where the style sheets read them.
 func (b *browser) applyFolds() {
 	if fold := b.page.Fold.String(); fold != b.renderedFolds {
 		b.renderedFolds = fold
@@ -278,7 +280,7 @@ func (b *browser) watchPreferences() {
 	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
 }
 
-// applyTheme writes the theme that the visitor has chosen to the root element. "" stands for the system's theme.
+// applyTheme writes the theme that the visitor has chosen to the root element. "" means the system's theme.
 func (b *browser) applyTheme(theme string) {
 	if theme == "" {
 		b.html.Get("dataset").Delete("theme")

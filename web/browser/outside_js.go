@@ -85,7 +85,8 @@ func (o *outside) ReadTrace(name string, from consensus.Time) {
 func (o *outside) StopTrace() { o.Call("stopTrace") }
 
 func (o *outside) ExportFile(frames [][]byte, order share.ExportRequest, done func(why string)) {
-	o.callAsync("make", func(args []js.Value) { done(texts.Sentence(args[0].String())) }, arraysOf(frames), map[string]any{
+	onResult := func(args []js.Value) { done(texts.Sentence(args[0].String())) }
+	o.callAsync("make", onResult, arraysOf(frames), map[string]any{
 		"kind": order.Format, "from": order.From, "until": order.Until, "at": int64(order.Scene.Cursor.T),
 		"events": order.Scene.Cursor.Events, "frontier": int64(order.Scene.Frontier), "dark": order.Scene.Dark,
 	}, order.FileName, order.MediaType, texts.Get("boot.load"))
@@ -142,7 +143,7 @@ func (o *outside) callAsync(name string, done func(args []js.Value), args ...any
 	o.Call(name, append(args, f)...)
 }
 
-// receiveTrace passes a frame from the worker of wasm/traces to the page.
+// receiveTrace passes to the page a frame from the worker that reads trace files (wasm/traces).
 func (b *browser) receiveTrace(array js.Value) {
 	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
 		b.page.ReportMalformed(err)

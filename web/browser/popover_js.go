@@ -75,7 +75,7 @@ func (b *browser) positionPopover(popover js.Value) {
 	}
 	left, top := x+offset, y-height/2
 	overflowsRight := left+width > ringW-popoverMargin
-	fitsOuterLeft := x < ringW/2 && x-offset-width > popoverMargin
+	fitsOuterLeft := x < ringW/2 && x-offset-width > popoverMargin // so the popover need not cover the middle of the ring
 	switch kind := b.page.Popover.Kind; {
 	case kind == page.PopoverBranches, kind == page.PopoverScenarios, kind == page.PopoverNewRun: // above their buttons
 		left, top = ringW-width-popoverIndent, ringH-height-popoverMargin
@@ -130,7 +130,7 @@ func px(v float64) string { return strconv.Itoa(int(v+.5)) + "px" }
 // button that opened it. It also draws the QR code, which the component leaves empty.
 func (b *browser) updateDialog() {
 	screen := b.screen
-	var dialog, qrElement, qrText string // the IDs of the open dialog and of the element for its QR code, and the code's text
+	var dialog, qrElement, qrText string
 	switch {
 	case screen.EngineDialog.Open:
 		dialog = "loader"

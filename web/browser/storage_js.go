@@ -7,8 +7,8 @@ import (
 	"parley/web/callback"
 )
 
-// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. It keeps nothing in
-// articles, or if the browser forbids it.
+// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. It keeps nothing if
+// the page is embedded in an article, or if the browser forbids storage.
 type storage struct{}
 
 func (storage) area(key string) js.Value {

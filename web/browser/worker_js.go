@@ -10,9 +10,9 @@ import (
 // worker is the player.Port to the Web Worker of a side, or to a Web Worker for searches. boot.js starts the first one.
 type worker struct {
 	browser     *browser
-	side        int
+	side        int      // in the list of workers of boot.js
 	handle      js.Value // the object of boot.js that controls the Web Worker
-	lastRequest uint32   // 0 is never used: it marks frames that answer no request
+	lastRequest uint32   // requests are numbered from 1, because 0 marks frames that answer no request
 }
 
 func newWorker(b *browser, side int) *worker {

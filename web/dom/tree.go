@@ -41,7 +41,7 @@ type node struct {
 	isReused     bool // set by matchNodes, and cleared by updateChildren
 }
 
-// wantedNode is a node that the components ask for.
+// wantedNode is a node that the new rendering must have.
 type wantedNode struct {
 	component any
 	vg        *vugu.VGNode
@@ -85,7 +85,7 @@ func (t *Tree) appendWanted(list []wantedNode, component any, vg *vugu.VGNode) [
 		for n := vg.FirstChild; n != nil; n = n.NextSibling {
 			list = t.appendWanted(list, nil, n)
 		}
-	case vg.Type == vugu.ElementNode || vg.Type == vugu.TextNode && !isIndentation(vg.Data):
+	case vg.Type == vugu.ElementNode, vg.Type == vugu.TextNode && !isIndentation(vg.Data):
 		list = append(list, wantedNode{component, vg})
 	}
 	return list
@@ -112,7 +112,7 @@ func (t *Tree) updateChildren(parent *node, want []wantedNode) {
 	previousID, maxOldIndex := 0, -1
 	for i, w := range want {
 		n := reusable[i]
-		isInPlace := n != nil && n.siblingIndex > maxOldIndex
+		isInPlace := n != nil && n.siblingIndex > maxOldIndex // it already follows all nodes that were handled before it
 		if n == nil {
 			n = t.createNode(w)
 		} else {
@@ -182,7 +182,7 @@ func attribute(vg *vugu.VGNode, namespace, key string) (string, bool) {
 	return "", false
 }
 
-// innerHTML returns the inner HTML of an element that has no children in its template.
+// innerHTML returns the inner HTML that the template sets for an element, or "" if it sets none.
 func innerHTML(vg *vugu.VGNode) string {
 	if vg.InnerHTML == nil {
 		return ""

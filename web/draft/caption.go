@@ -12,10 +12,10 @@ import (
 	"parley/web/view"
 )
 
-// momentsMax is how many moments of each kind are offered at most.
+// momentsMax is the largest number of moments of each kind that notableMoments returns.
 const momentsMax = 24
 
-// commitGap is the minimum time between an offered commit and the moment before it. It is about one message latency.
+// commitGap is the minimum time between a notable commit and the notable moment before it: about one message latency.
 const commitGap = 10 * consensus.Millisecond
 
 // notableMoments returns the moments that deserve a caption, in the order of time: elections, faults, repairs and
@@ -29,7 +29,8 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 		if mark.Kind == view.MarkCommit && (isTooClose || d.isBeforeAnyRequest(mark.FirstEvent)) {
 			continue
 		}
-		if (len(markers) == 0 || markers[len(markers)-1].At != at) && at <= d.original.End {
+		isDuplicate := len(markers) > 0 && markers[len(markers)-1].At == at
+		if !isDuplicate && at <= d.original.End {
 			markers = append(markers, scenario.Marker{At: at, Caption: d.run.Sentence(mark.FirstEvent)})
 		}
 	}
@@ -138,8 +139,8 @@ func (d *Draft) moveCaption(index int, later bool) error {
 	return nil
 }
 
-// adjacentStop returns the nearest moment after or before from at which a step through the run stops. It steps at the
-// level view.Synopsis. ok is false if there is no such moment.
+// adjacentStop returns the moment that is one step later or earlier than from. A step leads to the next event of the
+// synopsis, so it skips routine such as heartbeats. ok is false if there is no such moment.
 func (d *Draft) adjacentStop(from consensus.Time, later bool) (to consensus.Time, ok bool) {
 	position := d.run.Moment(from).Events
 	for {

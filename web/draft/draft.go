@@ -27,21 +27,21 @@ type Draft struct {
 	undoStack []figure // the state before each change, the latest last
 
 	phonePreview  bool   // the preview is as narrow as a phone
-	snippetForm   string // one of snippet.Forms, or scriptForm
-	copiedFieldID string // the field that was copied last; the next edit resets it to ""
+	snippetForm   string // one of snippet.Forms, or scriptFormat
+	copiedFieldID string // the field that was copied last; the next command resets it to ""
 	shortID       string // the ID of the short link, "" if there is none
 	shortenedCode string // the code of the full link for which shortID was made
 	savedHTML     string // the HTML that embeds the last saved file in an article
 	savedAddress  string // the address of that file
 	previewMoment string // the moment that the preview jumps to, written as in snippet.Look; "" for the beginning
-	focusFieldID  string // "" leaves the focus where it is
+	focusFieldID  string // the field that gets the focus; "" leaves the focus where it is
 	problem       string // why the last edit was refused
 }
 
 // figure is the part of a draft that Undo restores.
 type figure struct {
 	title    string
-	captions []scenario.Marker // in the order of time; a change makes a new list
+	captions []scenario.Marker // in the order of time; copied on change, because undoStack shares it
 	look     snippet.Look
 }
 
@@ -71,8 +71,8 @@ var editsByName = map[string]func(d *Draft, captionIndex int, value string) erro
 	"to":      func(d *Draft, _ int, value string) error { return d.setAttribute("until", momentAttribute(value)) },
 }
 
-// Do applies an edit of the form. edit is its name, which may be followed by a space and an argument. If the
-// edit is refused, the form shows why. draft.js also reports results through Do, with these names and values:
+// HandleCommand handles a command from the form: a name, optionally followed by a space and an argument. If an edit
+// is refused, the form shows why. draft.js also reports results as commands, with these names and values:
 //
 //	short         the ID of a short link
 //	refused       the reason why the server made no short link
@@ -159,7 +159,7 @@ func (d *Draft) setAttribute(name, value string) error {
 			*a.Value = value
 		}
 	}
-	if name != "t" && name != "until" {
+	if isRangeEnd := name == "t" || name == "until"; !isRangeEnd {
 		return nil
 	}
 	d.previewMoment = value
@@ -196,7 +196,8 @@ func roundUp(t consensus.Time) consensus.Time {
 
 // showsPart reports whether the figure has a part: one of scenario.Views.
 func (d *Draft) showsPart(part string) bool {
-	return slices.Contains(strings.Split(d.look.View, ","), part) || d.look.View == "" && part == scenario.Views[0]
+	isDefaultPart := d.look.View == "" && part == scenario.Views[0]
+	return isDefaultPart || slices.Contains(strings.Split(d.look.View, ","), part)
 }
 
 // setPart shows or hides a part. A figure without parts shows the first of scenario.Views.
@@ -209,7 +210,7 @@ func (d *Draft) setPart(part string, visible bool) {
 	}
 	d.look.View = cmp.Or(strings.Join(list, ","), scenario.Views[0])
 	if d.look.View == scenario.Views[0] && library.Parts(d.scenarioName) == "" {
-		d.look.View = ""
+		d.look.View = "" // this is the default, so the attribute is not needed
 	}
 }
 

@@ -26,7 +26,7 @@ func fillHTML(html string, args ...string) string {
 	})
 }
 
-// choice is an option of a list.
+// choice is an option of a drop-down list.
 type choice struct{ value, title string }
 
 // dropDown returns the HTML of a drop-down list. If the chosen value is not among the choices, it is added.
@@ -62,7 +62,7 @@ var lookChoices = [...]struct {
 
 // Form returns the form as HTML. draft.js puts the preview into #draft-preview, and reads these attributes:
 //
-//	data-do     the edit that draft.js passes to Do, with the value of the element
+//	data-do     the command that draft.js passes to HandleCommand, with the value of the element
 //	data-here   pass the moment of the preview as the value instead
 //	data-page   an action that draft.js handles itself: "close", "save", or "copy" and the ID of a field
 func (d *Draft) Form() string {

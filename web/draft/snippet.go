@@ -9,7 +9,7 @@ import (
 	"parley/web/texts"
 )
 
-// scriptForm is the form in which the author gets the recording as text. The other forms are in package snippet.
+// scriptFormat is the snippet format that is the recording as plain text. The HTML formats are in snippet.Forms.
 const scriptForm = "script"
 
 // recording returns the run with the title and the captions of the figure.
@@ -19,10 +19,10 @@ func (d *Draft) recording() replay.Recording {
 	return rec
 }
 
-// Code returns the link of the run with the title and the captions, without the address of the site.
+// LinkCode returns the link of the run with the title and the captions, without the address of the site.
 func (d *Draft) Code() string {
 	rec := d.recording()
-	code, _ := rec.Link() // Each change was checked. A link that is too long for a chat still works in an article.
+	code, _ := rec.Link() // Edits were validated, and an article can use a link that is too long for a chat.
 	return code
 }
 
@@ -38,8 +38,8 @@ func (d *Draft) address() (address, id string) {
 	return d.siteURL + "/#" + code, ""
 }
 
-// HasCompleteSnippet reports whether the snippet is complete. The HTML forms need a short link and a picture, so the server
-// must have the run.
+// HasCompleteSnippet reports whether the snippet is complete. The HTML formats need a short link and a picture, so the
+// server must have the run.
 func (d *Draft) HasCompleteSnippet() bool {
 	_, id := d.address()
 	return id != "" || d.snippetForm == scriptForm
@@ -54,8 +54,8 @@ func (d *Draft) OfflineAddress() string {
 	return "/s/" + id + ".html" + d.query("")
 }
 
-// query returns the attributes as the query of an address. firstParam is put before them, and may be "". The values
-// of attributes need no escaping.
+// query returns the attributes of the look as the query of a URL. firstParam is put before them, and may be "". The
+// values of attributes need no escaping.
 func (d *Draft) query(firstParam string) string {
 	params := firstParam
 	for _, a := range d.look.Attributes() {

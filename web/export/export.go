@@ -56,8 +56,8 @@ func describeEvent(run *view.Run, i int) string {
 	return texts.Get("list.aside", "before", run.Sentence(i), "aside", strings.Join(commands, ", "))
 }
 
-// commandsOf returns the last commandsMax commands that event i appends or commits, after "…" if there are more. The
-// trace has their entries right before the event.
+// commandsOf returns the last commandsMax commands that event i appends or commits. If there are more, the list begins
+// with "…". It reads the trace backwards, because the events of the entries come right before event i.
 func commandsOf(run *view.Run, i int) []string {
 	var commands []string
 	described := run.Event(i)

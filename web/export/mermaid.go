@@ -17,7 +17,7 @@ const MermaidMax = 400
 // Mermaid returns a time range of a run as a Mermaid sequence diagram. It has an arrow for each
 // message at the time when it was sent: dotted for a reply, with a cross at its end if it was
 // lost. Notes describe changes, and show the author's captions. After MermaidMax messages and notes
-// the diagram ends with a note that says so. See mermaid.js.org/syntax/sequenceDiagram.
+// the diagram ends with a note about the time range that is left out. See mermaid.js.org/syntax/sequenceDiagram.
 func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
 	first, end := r.eventRange(run)
 	title := run.Protocol.Title + ", " + r.String()
@@ -181,7 +181,7 @@ func participantName(id consensus.NodeID) string {
 func (m *mermaidWriter) writeNote(e *trace.Event, text string) {
 	over := m.allNodes
 	switch {
-	case e.Node == consensus.None:
+	case e.Node == consensus.None: // the event belongs to no node
 	case e.Kind == trace.Cut || e.Kind == trace.Heal:
 		over = e.Node.String() + "," + e.Peer.String()
 	default:

@@ -18,10 +18,13 @@ type Evaluator struct {
 	forksAtReset int            // if Run.Forks differs from this, the trace has changed
 
 	actors    []idSet          // by clause: the nodes and clients that had a matching event in this step
-	trueSince []consensus.Time // by clause: since when it has been true; -1: it is false
+	trueSince []consensus.Time // by clause: since when it has been true, or notTrue
 	// LastActor is the last node or client that made a clause true, or None.
 	LastActor consensus.NodeID
 }
+
+// notTrue is the value in Evaluator.trueSince for a clause that is false now.
+const notTrue consensus.Time = -1
 
 // idSet is a set of nodes and clients, with one bit for each NodeID.
 type idSet [4]uint64
@@ -43,9 +46,9 @@ func (ev *Evaluator) reset() {
 	ev.actors = make([]idSet, len(ev.fact.clauses))
 	ev.trueSince = make([]consensus.Time, len(ev.fact.clauses))
 	for i := range ev.trueSince {
-		ev.trueSince[i] = -1
+		ev.trueSince[i] = notTrue
 	}
-	if ev.stepStart == (view.Cursor{}) { // the nodes start at this moment
+	if ev.stepStart == (view.Cursor{}) { // the step begins with the run, so first let the nodes start
 		ev.readEventsUntil(0)
 	}
 	ev.updateClauses()
@@ -107,7 +110,7 @@ func (ev *Evaluator) readEventsUntil(t consensus.Time) {
 	}
 }
 
-// hasEventBy reports whether the next event is at t or before it.
+// hasUnreadEventBy reports whether the next unread event is at t or before it.
 func (ev *Evaluator) hasEventBy(t consensus.Time) bool {
 	return ev.nextEvent < ev.run.Len() && ev.run.Event(ev.nextEvent).T <= t
 }
@@ -119,7 +122,7 @@ func (ev *Evaluator) durationEnd(i int) (consensus.Time, bool) {
 	if c.verb == &verbPassed {
 		return ev.stepStart.T + c.minDuration, true
 	}
-	return ev.trueSince[i] + c.minDuration, ev.trueSince[i] >= 0 && c.minDuration > 0
+	return ev.trueSince[i] + c.minDuration, ev.trueSince[i] != notTrue && c.minDuration > 0
 }
 
 // updateClauses updates trueSince for the current moment.
@@ -133,14 +136,14 @@ func (ev *Evaluator) updateClauses() {
 			ev.actors[i] = idSet{}
 			ev.trueSince[i] = ev.now
 		case !isTrue:
-			ev.trueSince[i] = -1
-		case ev.trueSince[i] < 0:
+			ev.trueSince[i] = notTrue
+		case ev.trueSince[i] == notTrue:
 			ev.trueSince[i] = ev.now
 		}
 	}
 }
 
-// factHolds reports whether the whole fact is true now. "and" joins clauses to groups, and "or" separates the groups.
+// factHolds reports whether the whole fact is true now. "and" joins clauses into groups, and "or" separates the groups.
 func (ev *Evaluator) factHolds() bool {
 	earlierGroupHolds, groupHolds := false, true
 	for i := range ev.fact.clauses {
@@ -148,7 +151,7 @@ func (ev *Evaluator) factHolds() bool {
 			earlierGroupHolds, groupHolds = earlierGroupHolds || groupHolds, true
 		}
 		end, _ := ev.durationEnd(i)
-		groupHolds = groupHolds && ev.trueSince[i] >= 0 && ev.now >= end
+		groupHolds = groupHolds && ev.trueSince[i] != notTrue && ev.now >= end
 	}
 	return earlierGroupHolds || groupHolds
 }
@@ -206,8 +209,8 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 	return false
 }
 
-// followsBoot reports whether the next event belongs to the start of a node. Such events only repeat what is on
-// the disk of the node.
+// isReadingBootEvent reports whether the event at nextEvent belongs to the start of a node. Such events only repeat
+// what is on the disk of the node.
 func (ev *Evaluator) followsBoot() bool {
 	first, _ := ev.run.Block(ev.nextEvent)
 	return first > 0 && ev.run.Event(first-1).Kind == trace.Boot
@@ -270,7 +273,7 @@ func (ev *Evaluator) holdsForSubject(i int, st *trace.State) bool {
 	switch {
 	case c.subject.isNone:
 		return matchCount == 0
-	case c.subject.minCount == 0:
+	case c.subject.minCount == 0: // "all nodes" or "all clients"
 		return matchCount == total
 	}
 	return matchCount >= c.subject.minCount

@@ -35,7 +35,7 @@ type clause struct {
 	minDuration consensus.Duration // how long the clause must have been true
 }
 
-// subject says which nodes or clients a clause is about: "n2", "a client", "3 nodes", "all nodes", "no node".
+// subject selects the nodes or clients that a clause is about: "n2", "a client", "3 nodes", "all nodes", "no node".
 type subject struct {
 	id       consensus.NodeID // None: the subject is a number of nodes or clients
 	isClient bool             // false: the subject is one or more nodes
@@ -296,8 +296,8 @@ func parseNodeID(word string) consensus.NodeID {
 	return consensus.None
 }
 
-// Fits returns an error if the fact names a node, role, message, rule or invariant that the run does not have. The
-// error is a sentence without a full stop.
+// CheckNames returns an error if the fact names a node, role, message, rule or invariant that the run does not have.
+// The error is a sentence without a full stop.
 func (f *Fact) Fits(run *view.Run) error {
 	st := run.State(run.Len()) // nodes can be added during a run
 	for i := range f.clauses {

@@ -24,18 +24,18 @@ func (f Files) Languages() (codes []string) {
 	return codes
 }
 
-// NextFile is the file of a bundle that names the next lesson: its folder, and its title on the second
-// line. Authors do not write it.
+// NextFile is the file of a bundle (see Bundle) that names the next lesson. Its first line is the folder, and its second
+// line is the title. Authors do not write it.
 const NextFile = "next"
 
-// MomentsFile is the file of a bundle that holds the times of the steps, as long as the reader does not change the run.
+// MomentsFile is the file of a bundle that holds the times of the steps. They are valid until the reader changes the run.
 // Each line has the name of a run, and the Start and End of a step's Place. Authors do not write it.
 const MomentsFile = "moments"
 
 // Span is the Start and End of a Place.
 type Span struct{ Start, End consensus.Time }
 
-// Moments returns the spans of the steps of a run, as far as the unchanged run reaches them.
+// Moments returns the spans that MomentsFile lists for a run: one for each step that the unchanged run reaches.
 func (f Files) Moments(run string) (spans []Span) {
 	for line := range strings.Lines(f[MomentsFile]) {
 		if words := strings.Fields(line); len(words) == 3 && words[0] == run {

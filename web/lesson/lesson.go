@@ -61,13 +61,13 @@ func countChinese(text string) (count int) {
 	return count
 }
 
-// Challenges is the last of the Parts.
+// Challenges is the part of the course that holds the challenges. It is the last one.
 const Challenges = "challenges"
 
 // Parts are the parts of the course, in their order.
 var Parts = []string{"why", "raft", "paxos", "systems", "liars", Challenges}
 
-// Kind says what a step asks of the reader.
+// Kind is what the reader has to do in a step.
 type Kind string
 
 // The kinds of steps.
@@ -84,13 +84,13 @@ type Step struct {
 	Kind         Kind
 	Run          string   // the file of its run, without .txt
 	Simplified   bool     // nodes show their names instead of their terms, for lessons that do not explain terms
-	When         *Fact    // the step begins when this becomes true after the step before; nil: at the same moment
+	When         *Fact    // the step begins when this becomes true; nil: as soon as the step before ends
 	Until        *Fact    // Predict: the run plays until this is true; then the answer can be seen
 	Goal         *Fact    // Do: the task is solved when this is true
 	Answers      []Answer // Predict
 	Solution     []Line   // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
 	Buttons      []string // Do: the buttons below the cluster that the task needs; nil: all
-	VisibleParts []string // the parts of the page from this step on; nil: as in the step before
+	VisibleParts []string // the ShowablePanels that are visible from this step on; nil: as in the step before
 	Text         Section
 	Line         int // its first line in lesson.txt
 }
@@ -125,7 +125,7 @@ type Answer struct {
 	Line    int
 }
 
-// ShowableParts are the parts of the page that a step can show. The cluster is always visible.
+// ShowablePanels are the panels of the page that a step can show. The cluster is always visible.
 var ShowableParts = []string{"logs", "diagram", "clients", "rules", "code", "store"}
 
 // Buttons are the buttons below the cluster that a task can name, by their names in the page.

@@ -82,7 +82,7 @@ func (p *Place) findRequest(run *view.Run, end consensus.Time) bool {
 	return true
 }
 
-// findTrueAnswers finds the answers that are true.
+// findTrueAnswers sets TrueKeys and RightKey from the answers whose facts are true at End.
 func (p *Place) findTrueAnswers(s *Step, run *view.Run) {
 	for _, a := range s.Answers {
 		if a.Fact != nil && NewEvaluator(run, a.Fact, run.Moment(p.Start)).IsTrueAt(p.End) {

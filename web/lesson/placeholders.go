@@ -15,8 +15,8 @@ type Values struct {
 	Run             *view.Run
 	Since, Now      consensus.Time            // the period of {elapsed} and {messages}; other values are taken at Now
 	Node            consensus.NodeID          // the node that {node} names
-	ActionCount     int                       // of the reader's solution of a task
-	BestActionCount int                       // of the shortest known solution
+	ActionCount     int                       // the actions with which the reader has solved a task
+	BestActionCount int                       // the actions of the shortest known solution
 	StepStarts      map[string]consensus.Time // by Step.ID
 }
 
@@ -47,7 +47,7 @@ func (v *Values) Fill(text string) (filled string, unknown []string) {
 	return filled, unknown
 }
 
-// BlankPlaceholders replaces each placeholder in a text with an ellipsis. The page shows that until the run is loaded.
+// BlankPlaceholders replaces each placeholder in a text with an ellipsis. The page shows the result until the run is loaded.
 func BlankPlaceholders(text string) string {
 	return texts.Expand(text, func(string) string { return "…" })
 }

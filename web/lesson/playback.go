@@ -21,7 +21,7 @@ const (
 	lingerTime = 3 * consensus.Millisecond
 )
 
-// Leg is a stretch of a run that is played at the same speed.
+// Leg is a stretch of a run that is played at a constant speed.
 type Leg struct {
 	From, To consensus.Time
 	RealTime consensus.Duration // how long it takes on the screen
@@ -44,7 +44,7 @@ func PlayLegs(legs []Leg, t consensus.Time, realTime consensus.Duration) (consen
 	return t, nil
 }
 
-// busyLeg is the value of Leg.RealTime for a stretch in which something happens, until its real time is known.
+// busyLeg marks a leg in which something happens. It is the value of Leg.RealTime until PlanLegs computes the real one.
 const busyLeg = -1
 
 // PlanLegs returns how to play a run from one moment to another within WaitMax. Stretches without events, or with
@@ -109,8 +109,8 @@ func splitIntoLegs(run *view.Run, from, to consensus.Time) (legs []Leg) {
 	return legs
 }
 
-// shortenLegs scales the legs down to WaitMax. They can take longer even when messages move as fast as in
-// the run.
+// shortenLegs scales the legs down so that they take at most WaitMax together. A long run exceeds WaitMax even when
+// it is played without any slowdown.
 func shortenLegs(legs []Leg) {
 	total := consensus.Duration(0)
 	for _, l := range legs {

@@ -8,7 +8,7 @@ import (
 )
 
 // Request is a request from one node to another that was answered with yes or no. The reader
-// answers it in the place of the node, and the run says which answer is right.
+// answers it in the place of the node, and the run shows which answer is right.
 type Request struct {
 	Node, Peer consensus.NodeID // Peer asks Node
 	MessageID  uint32           // the send number of the request
@@ -55,8 +55,8 @@ func lastDeliveryTo(run *view.Run, node consensus.NodeID, first, end int) *trace
 	return nil
 }
 
-// RequestOf returns the request that was sent as a message, and whether the node has answered it. AnsweredAt and
-// Accepted are set only then.
+// RequestOf returns the request with a message ID, and whether the node has answered it. AnsweredAt and Accepted are
+// set only if it has.
 func RequestOf(run *view.Run, messageID uint32) (r Request, answered bool) {
 	sendIndex, endIndex := run.MessageEvents(messageID)
 	if sendIndex < 0 {

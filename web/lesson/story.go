@@ -13,7 +13,7 @@ import (
 
 // Bounds of a story.
 const (
-	storyStepsMax    = 9                          // steps before the end
+	storyStepsMax    = 9                          // steps between the introduction and the ending
 	stallStepsMax    = 5                          // steps of a run that gets stuck; later steps would only repeat them
 	feedLinesMax     = 500                        // lines of the feed from which the steps are chosen
 	stepSentencesMax = 4                          // sentences in a step
@@ -26,7 +26,7 @@ const (
 	omitAttempts    = false
 )
 
-// Outcome is the subject of a story: a run that a search found, and how it ends.
+// Outcome is what a story explains: a run that a search found, and how it ends.
 type Outcome struct {
 	Script      string
 	End         view.Cursor
@@ -153,7 +153,8 @@ func disabledRuleStep(rule *view.RuleView, otherRules []string, outcome *Outcome
 	return storyStep{title: texts.Get("story.off"), sentences: sentences}
 }
 
-// firstLie returns the title of the first lie that a node is set to tell, and a sentence about it. Both are "" if no node lies.
+// firstLie returns the title of the first kind of lie that was assigned to a node, and a sentence about it. Both are ""
+// if no node lies.
 func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	for i := range outcome.End.Events {
 		if e := run.Event(i); e.Kind == trace.Liar {

@@ -98,7 +98,7 @@ func writeOf(run *view.Run, event int) int {
 	return -1
 }
 
-// isInterrupted reports whether a crash interrupted a write before the end.
+// isWriteInterrupted reports whether a crash interrupted the disk write that began at an event.
 func isInterrupted(run *view.Run, outcome *Outcome, write int) bool {
 	w := run.Event(write)
 	writeEnd := consensus.Time(trace.Wide(w.B, w.C))
@@ -170,7 +170,7 @@ func explainVoteByLogs(run *view.Run, event int) string {
 		"own", run.TermText(voterTerm), "other", run.TermText(candidateTerm))
 }
 
-// isDeposed reports whether a node does not lead any more at a moment.
+// isDeposed reports whether a former leader no longer leads at a moment. It returns false for None.
 func isDeposed(run *view.Run, leader consensus.NodeID, at view.Cursor) bool {
 	n := run.State(at.Events).Node(leader)
 	return n != nil && !(n.Up && run.Role(n.Role).IsLeader)
@@ -188,11 +188,12 @@ func findAfterRule(run *view.Run, event int, kind trace.Kind) int {
 }
 
 // describeConflict names the commands that two nodes have where their logs contradict each other. It returns "" if
-// the commands are equal.
+// the breach is not about two different commands.
 func describeConflict(run *view.Run, outcome *Outcome) string {
 	index, st := outcome.Breach.Index, run.State(outcome.End.Events)
 	node, peer := st.Node(outcome.Breach.Nodes[0]), st.Node(outcome.Breach.Nodes[1])
-	if index == 0 || node == nil || peer == nil || !node.At(index).HasEntry || !peer.At(index).HasEntry {
+	hasEntry := func(n *trace.Node) bool { return n != nil && n.At(index).HasEntry }
+	if index == 0 || !hasEntry(node) || !hasEntry(peer) {
 		return ""
 	}
 	nodeCommand, peerCommand := run.CellText(node.At(index)), run.CellText(peer.At(index))
@@ -206,7 +207,7 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 type suspectRule struct {
 	view.RuleView
 	lastSkipEvent   int  // the last event at which its check was skipped; -1: none
-	protectsPromise bool // it protects the promise that breaks; if none breaks, it protects none
+	protectsPromise bool // the rule protects the promise that breaks; in a stall, it protects no promise
 }
 
 func (r suspectRule) wasSkipped() bool { return r.lastSkipEvent >= 0 }

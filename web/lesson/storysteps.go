@@ -61,7 +61,7 @@ func cursorAfterLine(run *view.Run, outcome *Outcome, line view.Line) view.Curso
 	return view.Cursor{T: line.T, Events: end}
 }
 
-// retitleRepeatedSkips changes the title of each step about a skipped check, except the first, to say that it happens again.
+// retitleRepeatedSkips gives each step about a skipped check, except the first, a title that marks it as a repetition.
 func retitleRepeatedSkips(steps []storyStep) {
 	isRepeat := false
 	for i := range steps {
@@ -80,7 +80,8 @@ func (s *storyStep) endsBefore(run *view.Run, at view.Cursor, weight int) bool {
 	if at.T-s.end.T > storyStepGap || len(s.sentences) == stepSentencesMax {
 		return true
 	}
-	return weight == weightCrash && s.titleWeight != weightCrash || isDeposed(run, s.leader, at)
+	isFirstCrash := weight == weightCrash && s.titleWeight != weightCrash
+	return isFirstCrash || isDeposed(run, s.leader, at)
 }
 
 // titledLine is a line of the feed, with the title that it proposes for its step.
@@ -97,7 +98,8 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 	relevantAnswers := selectAnswers(run, outcome, lines)
 	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
 	for _, line := range lines {
-		if line.T <= from || outcome.breaksPromise() && line.Event >= outcome.Breach.Event {
+		reachesBreach := outcome.breaksPromise() && line.Event >= outcome.Breach.Event
+		if line.T <= from || reachesBreach {
 			continue
 		}
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])

@@ -112,11 +112,13 @@ func minorTitle(run *view.Run, event int) string {
 func roleAfter(run *view.Run, event int) (role consensus.RoleInfo, term consensus.Term) {
 	e := run.Event(event)
 	for i := event + 1; i < run.Len() && run.Event(i).T == e.T; i++ {
-		switch next := run.Event(i); {
-		case next.Kind == trace.Rule || next.Kind == trace.Deliver || next.Kind == trace.TimerFire || next.Kind == trace.Write:
-			return role, 0 // the next rule, or the next step of a node
-		case next.Kind == trace.Role && next.Node == e.Node:
-			return run.Role(next.Sub), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
+		switch next := run.Event(i); next.Kind {
+		case trace.Rule, trace.Deliver, trace.TimerFire, trace.Write:
+			return role, 0 // the next rule or the next step of a node has begun
+		case trace.Role:
+			if next.Node == e.Node {
+				return run.Role(next.Sub), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
+			}
 		}
 	}
 	return role, 0

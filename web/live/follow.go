@@ -11,8 +11,8 @@ import (
 // The relay reports its time about twenty times a second. The cursor follows at the room's pace and stays
 // a little behind, so that messages move smoothly.
 const (
-	// followLag is how far behind the relay the cursor is kept, in real time: two of its
-	// reports may be late.
+	// followLag is how far behind the relay the cursor is kept, in real time. It is enough to hide
+	// two late reports.
 	followLag = 120 * consensus.Millisecond
 	// lagCorrectionTime is the real time in which the cursor corrects most of a difference from that lag.
 	lagCorrectionTime = 250 * consensus.Millisecond
@@ -105,7 +105,7 @@ func (r *Room) startShowingRun() {
 }
 
 // updateFollowing must be called after the viewer has moved the cursor. At the relay's time, the cursor follows the
-// relay again. At any earlier moment, the viewer looks back.
+// relay again. At any earlier moment, it stops following.
 func (r *Room) updateFollowing() {
 	if r.Phase != player.Running {
 		return
@@ -193,7 +193,7 @@ func (r *Room) Toggle() {
 	}
 }
 
-// SetSpeed sets the speed of the room. While the viewer looks back, it sets their own speed instead.
+// SetSpeed sets the speed of the room. While the viewer watches the past, it sets only their own speed.
 func (r *Room) SetSpeed(s view.Speed) {
 	if r.LooksBack {
 		r.Player.SetSpeed(s)
@@ -202,7 +202,7 @@ func (r *Room) SetSpeed(s view.Speed) {
 	}
 }
 
-// SetHurry sets whether the room skips quiet stretches, for everybody.
+// SetSkipQuietTime sets whether the room skips quiet stretches, for everybody.
 func (r *Room) SetHurry(on bool) {
 	if !r.Synced {
 		r.Player.SetHurry(on)

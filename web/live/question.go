@@ -60,14 +60,15 @@ func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
 	return 0
 }
 
-// hidesNodeQuestions reports whether the wall and the teacher prefer q to the questions for single nodes. A question for
-// the whole class is preferred, unless it is closed and the room waits for other answers.
+// hidesNodeQuestions reports whether the projector and the teacher show q instead of the questions for single nodes. A
+// question for the whole class is preferred, unless it is closed and the room waits for other answers.
 func (r *Room) hidesNodeQuestions(q frame.Question) bool {
 	return q.Kind != frame.QuestionWillAccept && (q.Open || r.Questions.MillisLeft == 0)
 }
 
 // ShownQuestion returns the question that this tab shows, or nil. A question that this member still has to answer
-// comes first, then the latest open one, then the latest one. The wall and the teacher prefer questions for the whole class.
+// comes first, then the latest open one, then the latest one. The projector and the teacher prefer questions for the
+// whole class.
 func (r *Room) ShownQuestion() *frame.Question {
 	var best *frame.Question
 	isAnswering := r.Role().AnswersQuestions()
@@ -89,7 +90,7 @@ func (r *Room) ShownQuestion() *frame.Question {
 	return best
 }
 
-// takesPrecedence orders questions: open ones before closed ones, and later ones before earlier ones.
+// takesPrecedence reports whether q is shown rather than other. Open questions come first, and then later ones.
 func takesPrecedence(q, other *frame.Question) bool {
 	if q.Open != other.Open {
 		return q.Open
@@ -97,7 +98,7 @@ func takesPrecedence(q, other *frame.Question) bool {
 	return q.Number > other.Number
 }
 
-// LastAskedStep returns the last step of the lesson whose question the room has asked, from 1, or 0 if there is none.
+// LastAskedStep returns the last lesson step whose question the room has asked, counted from 1, or 0 if there is none.
 func (r *Room) LastAskedStep() (step int) {
 	for i := range r.Questions.List {
 		if q := &r.Questions.List[i]; q.Kind == frame.QuestionFromLesson {
@@ -107,7 +108,7 @@ func (r *Room) LastAskedStep() (step int) {
 	return step
 }
 
-// WaitsForLesson reports whether the run stands still at a text of its lesson.
+// WaitsForLesson reports whether the run is paused so that the members can read a text of its lesson.
 func (r *Room) WaitsForLesson() bool { return r.Questions.LessonWait != frame.NoLessonWait }
 
 // AnswerQuestion answers the question that is shown.
@@ -117,18 +118,18 @@ func (r *Room) AnswerQuestion(c frame.Choice) {
 	}
 }
 
-// SetAsking sets how the room asks questions.
+// SetQuestionMode sets how the room asks questions.
 func (r *Room) SetAsking(a frame.QuestionMode) {
 	r.sendAsOwner(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(a)})
 }
 
-// Role is the function of a tab in a room that asks questions.
+// Role is the part that a tab plays in a room that asks questions.
 type Role string
 
 // The roles. An owner without a node is a teacher.
 const (
-	RoleNone    Role = ""     // the room asks nothing, or the owner has not begun the run
-	RoleWall    Role = "wall" // the view for the projector
+	RoleNone    Role = "" // the room asks nothing, or the owner has not begun the run
+	RoleWall    Role = "wall"
 	RoleTeacher Role = "lead"
 	RoleNode    Role = "node"
 	RolePupil   Role = "student" // without a node
@@ -175,7 +176,7 @@ func (r *Room) NextClient() consensus.NodeID {
 
 const (
 	millisPerSecond = 1000
-	// countdownMinMillis is where the countdown for answers stops, because only the relay closes a question.
+	// countdownMinMillis is the value at which the countdown for answers stops. Only the relay sets it to 0.
 	countdownMinMillis = 1
 )
 

@@ -78,12 +78,12 @@ func (r *Room) requestNode() {
 	r.requestFreeNode()
 }
 
-// requestFreeNode asks for the first free node, or shows a note that says why the visitor gets none.
+// requestFreeNode asks for the first free node, or shows a notice that explains why the visitor gets none.
 func (r *Room) requestFreeNode() {
 	hasFreeNode := slices.ContainsFunc(r.Status.Seats, func(s frame.Seat) bool { return s.Member == 0 })
 	switch {
 	case !hasFreeNode:
-		if r.Status.Lesson == "" { // in a lesson, members without a node take part too, and the note would cover its text
+		if r.Status.Lesson == "" { // in a lesson, members without a node take part too, and the notice would cover its text
 			r.showNote(texts.Get("room.all-taken"))
 		}
 	case r.CrashesWithTab() && !r.Status.OwnEngines: // with own engines, a free node is down already
@@ -93,7 +93,6 @@ func (r *Room) requestFreeNode() {
 	}
 }
 
-// showNote shows a notice that informs, as opposed to an error.
 func (r *Room) showNote(text string) {
 	r.Notify(player.Notice{Kind: player.NoticeInfo, Text: text})
 }

@@ -48,16 +48,17 @@ func (r *Room) WhyOwnersOnly() string {
 
 // WhyCannotPlay returns why this member may not play or pause the room, "" if they may.
 func (r *Room) WhyCannotPlay() string {
-	if !r.IsConnected() || !r.IsOwner() && r.Status.State == frame.Lobby {
+	if !r.IsConnected() || (!r.IsOwner() && r.Status.State == frame.Lobby) {
 		return r.StatusText()
 	}
 	return r.WhyOwnersOnly()
 }
 
 // WhyCannotAct returns why this member cannot act on the room's run at all now, or "" if they can. It also returns ""
-// while the viewer looks back, because an action then offers a fork and leaves the room's run alone.
+// while the viewer watches the past, because an action then offers a fork and leaves the room's run alone.
 func (r *Room) WhyCannotAct() string {
-	mayOnlyWatch := r.Status.Rights == frame.MayWatch || r.Status.Rights == frame.MayControlNode && r.MyNode() == consensus.None
+	lacksNodeToControl := r.Status.Rights == frame.MayControlNode && r.MyNode() == consensus.None
+	mayOnlyWatch := r.Status.Rights == frame.MayWatch || lacksNodeToControl
 	switch {
 	case r.Status.Game.IsSecret():
 		return texts.Get("game.no-acts")

@@ -12,8 +12,8 @@ import (
 	"parley/web/texts"
 )
 
-// WallName is the member name of a wall, which is a tab that shows the room on a projector. The name is the same in
-// every language, and each tab translates it.
+// ProjectorName is the member name of a tab that shows the room on a projector. The relay always has this English
+// name, and each tab translates it.
 const WallName = "Projector view"
 
 // Room is a live room that the page is in, or is about to enter.
@@ -21,7 +21,7 @@ type Room struct {
 	*player.Player // plays the room's run, which has one side
 
 	ID          string
-	Token       string           // lets this tab return to its place; "" until it is a member
+	Token       string           // lets this tab rejoin as the same member; "" until it is a member
 	OwnerKey    string           // makes the visitor an owner; "" if they have none
 	VisitorName string           // the visitor joins under this name
 	NodeCount   int              // how many nodes there are to choose from when joining; 0: not known
@@ -31,13 +31,13 @@ type Room struct {
 
 	Joining   bool // the visitor wants to be a member, and is not one yet
 	Synced    bool // the relay has sent the state of the room (Status)
-	LooksBack bool // the viewer looks back: the cursor does not follow the relay
+	LooksBack bool // the cursor does not follow the relay
 
 	MyNumber       uint32     // the member number of this tab
 	Status         frame.Room // the latest state that the relay has sent
 	Connection     frame.Line
 	Questions      frame.Questions
-	IsWall         bool   // see WallName
+	IsWall         bool   // this tab shows the room on a projector
 	LastActionText string // describes the latest action, and names its member
 
 	Results Results // the answers in all runs; only owners have them
@@ -68,7 +68,7 @@ func (r *Room) BorrowToken() {
 	}
 }
 
-// Join asks the relay for a place in the room. If the worker is not ready, Join only sets Joining, and the page
+// Join asks the relay to make this tab a member. If the worker is not ready, Join only sets IsJoining, and the page
 // calls Join again later.
 func (r *Room) Join(site string) {
 	side := r.Sides[0]
@@ -93,7 +93,7 @@ func (r *Room) Rejoin(site string) {
 	r.Join(site)
 }
 
-// JoinStage returns how far this tab has come in joining: "join" (it has not asked for a place), "wait", "lobby" (the run
+// JoinStage returns how far this tab has come in joining: "join" (it has not asked to join), "wait", "lobby" (the run
 // has not started), "room" or "closed".
 func (r *Room) JoinStage() string {
 	switch {
@@ -149,7 +149,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 	case frame.Head:
 		r.Sides[0].Head = f
 		r.handleHead()
-	case frame.Acted:
+	case frame.Acted: // an action has succeeded, so an earlier error is out of date
 		r.Drop(player.NoticeError)
 	case frame.Wanted: // this page has the algorithm, but another version of it
 		r.handleConnection(frame.Line{State: frame.Closed, CloseCode: hosting.CloseVersion})
@@ -163,13 +163,14 @@ func (r *Room) Receive(f frame.Frame) bool {
 func (r *Room) handleConnection(f frame.Line) {
 	r.Connection = f
 	r.NeedsRenderNow = true
-	if f.State == frame.Connected && f.Why != "" {
+	if f.State == frame.Connected && f.Why != "" { // the browser cannot store the disks of this tab's nodes
 		r.showNote(texts.Get("room.no-disk"))
 		return
 	}
 	if f.State == frame.Closed {
 		r.Joining = false
-		if r.tokenIsBorrowed && (f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken) {
+		isTokenRefused := f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken
+		if r.tokenIsBorrowed && isTokenRefused {
 			r.dropBorrowedToken(f)
 			return
 		}
@@ -262,7 +263,7 @@ func (r *Room) optOutOfQuestions() {
 	}
 }
 
-// cleanNames makes the names of members and files safe to show, and translates the name of the wall.
+// cleanNames makes the names of members and files safe to show, and translates ProjectorName.
 func (r *Room) cleanNames() {
 	for i := range r.Status.Members {
 		member := &r.Status.Members[i]
@@ -296,7 +297,7 @@ func (r *Room) MyNode() consensus.NodeID {
 	return consensus.None
 }
 
-// PresentCount returns how many members are connected, without owners and walls.
+// PresentCount returns how many members are connected, without owners and projectors.
 func (r *Room) PresentCount() (n int) {
 	for _, m := range r.Status.Members {
 		if m.Connected && !m.Owner && m.Name != texts.Get("room.wall") {
@@ -306,13 +307,13 @@ func (r *Room) PresentCount() (n int) {
 	return n
 }
 
-// CrashesWithTab reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not crash in
-// the lobby, or during a lesson or a game, whose run must follow its plan.
+// NodesCrashWithTab reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not
+// crash in the lobby, or during a lesson or a game, whose run must follow its plan.
 func (r *Room) CrashesWithTab() bool {
 	return r.Status.State != frame.Lobby && r.Status.Lesson == "" && r.Status.Game == frame.NoGame
 }
 
-// Leave gives up the tab's place in the room. In the lobby, its nodes become free again. After the start they may
+// Leave ends this tab's membership of the room. In the lobby, its nodes become free again. After the start they may
 // crash, because their tab is gone.
 func (r *Room) Leave() {
 	side := r.Sides[0]

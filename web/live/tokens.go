@@ -6,18 +6,18 @@ import (
 	"parley/web/player"
 )
 
-// The storage keys for tokens. A token lets a tab return to its place in a room. The two lists outlive the tab, and
-// have the form "ID TOKEN ID TOKEN", with the latest room first.
+// The storage keys for tokens. A token lets a tab rejoin a room as the same member. The two lists outlive the tab,
+// and have the form "ID TOKEN ID TOKEN", with the latest room first.
 const (
 	tabTokenPrefix  = "run.room." // followed by the ID of a room: the token of this tab
 	memberTokenList = "places"    // the tokens of all tabs of this browser
 	ownerKeyList    = "keys"      // the keys of the rooms that the visitor owns
 )
 
-// roomsMax is the number of rooms in each list.
+// roomsMax is the largest number of rooms in each list.
 const roomsMax = 20
 
-// StoreToken stores the token of this tab's place in a room, "" for none.
+// StoreToken stores this tab's token for a room, "" for none.
 func StoreToken(storage player.Storage, roomID, token string) {
 	storage.Store(tabTokenPrefix+roomID, token)
 	if token != "" && findToken(storage, memberTokenList, roomID) == "" { // only a room's first tab is listed
@@ -25,7 +25,7 @@ func StoreToken(storage player.Storage, roomID, token string) {
 	}
 }
 
-// StoreOwnerKey stores the key of a room that the visitor owns. If the key is new, the visitor's earlier place in that
+// StoreOwnerKey stores the key of a room that the visitor owns. If the key is new, the visitor's earlier token for that
 // room is forgotten.
 func StoreOwnerKey(storage player.Storage, roomID, ownerKey string) {
 	if findToken(storage, ownerKeyList, roomID) != ownerKey {

@@ -1,13 +1,17 @@
 package player
 
-import "parley/consensus/frame"
+import (
+	"slices"
 
-// The worker's program is as large as the rest of the page. The site therefore has a record of the worker's first
-// answers (wasm/engine/runner.Record), so that a visitor need not wait for it. The worker gets the same commands and
+	"parley/consensus/frame"
+)
+
+// The worker's program is as large as the rest of the page. So that a visitor need not wait for it to load, the site has
+// a record of the worker's first answers (wasm/engine/runner.Record). The worker gets the same commands and
 // takes over where the record ends. This works because the same script always gives the same run.
 
 // PlayPrerecorded plays a record of the worker's first answers, if it belongs to the run that the page is opening. It passes
-// the frames to receive as if they came from the worker, which is still loading.
+// the frames to the function receive, as if they came from the worker, which is still loading.
 func (s *Side) PlayPrerecorded(record []byte, receive func(f frame.Frame, number uint32)) error {
 	frames, err := frame.ReadList(record)
 	if err != nil {
@@ -47,10 +51,10 @@ func (s *Side) findOpenRequest(open frame.Open) uint32 {
 // IsLoading reports whether the worker is still being loaded, while the run plays from a record.
 func (s *Side) IsLoading() bool { return s.lastRecordedRequest != 0 }
 
-// RepeatsRecord reports whether a frame of the worker was already played from the record. After the last such
-// frame, the side is no longer loading.
+// SkipIfPrerecorded reports whether a frame of the worker was already played from the record, so that the caller
+// must skip it. After the last such frame, the side is no longer loading.
 func (s *Side) RepeatsRecord(f frame.Frame, number uint32) bool {
-	if _, failed := f.(frame.Failed); failed || number > s.lastRecordedRequest || s.lastRecordedRequest == 0 {
+	if _, failed := f.(frame.Failed); failed || !s.IsLoading() || number > s.lastRecordedRequest {
 		return false
 	}
 	if _, isHead := f.(frame.Head); isHead && number == s.lastRecordedRequest {
@@ -62,7 +66,7 @@ func (s *Side) RepeatsRecord(f frame.Frame, number uint32) bool {
 // WaitsForWorker reports whether the visitor has acted while the worker is still loading. Playing then stops until
 // the worker answers.
 func (p *Player) WaitsForWorker() bool {
-	return !p.allSides(func(s *Side) bool { return !s.IsLoading() || !s.HasPendingAction() })
+	return slices.ContainsFunc(p.Sides, func(s *Side) bool { return s.IsLoading() && s.HasPendingAction() })
 }
 
 // HasPendingAction reports whether an action waits for its answer.

@@ -16,9 +16,9 @@ const (
 	// lookaheadMin is the minimum virtual time by which the World is computed ahead. It is long enough to see the end of
 	// a quiet stretch.
 	lookaheadMin = 2 * consensus.Second
-	// lookaheadRealTime is the real time for which the computed part of the run must last.
+	// lookaheadRealTime is how long, in real time, playing must be able to go on without new events from the World.
 	lookaheadRealTime = consensus.Second / 2
-	// hurryTime is the real time in which most of a quiet stretch passes.
+	// quietSkipTime is the real time in which most of a quiet stretch passes.
 	hurryTime = 350 * consensus.Millisecond
 	// openingLookahead is how far a run is computed before it is shown.
 	openingLookahead = consensus.Second
@@ -71,8 +71,8 @@ func (p *Player) playSmoothly(elapsed consensus.Duration) {
 	}
 }
 
-// WaitsForStep lets real time pass, and reports whether it is too early for the next step. It is used when motion is
-// reduced.
+// DelayStep adds elapsed to the real time since the last step, and reports whether the next step must still wait. It
+// is used when motion is reduced.
 func (p *Player) WaitsForStep(elapsed consensus.Duration) bool {
 	p.timeSinceStep += elapsed
 	if p.timeSinceStep < stepInterval {
@@ -93,18 +93,18 @@ func (p *Player) computedUntil() (t consensus.Time, ended bool) {
 			continue
 		}
 		reachedLimit = reachedLimit || s.Head.State.IsFull()
-		if slowest < 0 || s.Head.Time < slowest {
+		if slowest == noTime || s.Head.Time < slowest {
 			slowest = s.Head.Time
 		}
 	}
-	if slowest < 0 {
+	if slowest == noTime {
 		return furthest, true
 	}
 	return slowest, reachedLimit
 }
 
-// VirtualSpan returns the virtual time that passes in a span of real time. While no message is in
-// flight, time passes quickly, and slows down before the next event.
+// VirtualSpan returns the virtual time that passes in a span of real time. If SkipsQuietTime is set and no
+// message is in flight, time passes quickly, and slows down before the next event.
 func (p *Player) VirtualSpan(elapsed consensus.Duration) consensus.Duration {
 	base := p.Speed.VirtualDuration(elapsed)
 	if !p.Hurry || !p.allSides(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
@@ -197,8 +197,8 @@ func (p *Player) AdjacentMarker(dir int) int {
 	return before
 }
 
-// pauseAtFirstStop pauses the run if a marker or a stop lies after from and not after to, and returns the moment of the
-// first one. Otherwise it returns to.
+// pauseAtFirstStop pauses the run if a marker or one of p.Stops lies in the interval (from, to]. It returns the moment
+// of the first one, or the end of the interval if there is none.
 func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
 	stop := to
 	pauseAt := func(at consensus.Time) {
@@ -258,7 +258,7 @@ func (p *Player) Toggle() {
 // SetSpeed sets how fast virtual time runs.
 func (p *Player) SetSpeed(s view.Speed) { p.Speed = max(0, min(s, view.SpeedMax)) }
 
-// SetHurry sets whether quiet stretches are skipped.
+// SetSkipQuietTime sets whether quiet stretches are skipped.
 func (p *Player) SetHurry(on bool) { p.Hurry = on }
 
 // DropMarkersAfter drops the markers after a moment, because an action there changes the run that they describe.

@@ -9,7 +9,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// A script keeps only this many of the latest entries and terms, because its log lines cannot hold more.
+// A continuation script keeps only the latest entries and terms, because the "log" lines of a script cannot hold more.
 const (
 	scriptEntriesMax = 40
 	scriptTermsMax   = 90_000
@@ -18,7 +18,8 @@ const (
 // CanContinue reports whether ContinuationScript can describe the state of the side's algorithm.
 func (s *Side) CanContinue() bool {
 	protocol := s.Run.Protocol
-	return !protocol.HasSlots && protocol.TermBase == 0 && !protocol.IsByzantine() && !s.Run.LacksRoles()
+	isRaftLike := !protocol.HasSlots && protocol.TermBase == 0 && !protocol.IsByzantine()
+	return isRaftLike && !s.Run.LacksRoles()
 }
 
 // ContinuationScript returns a script that begins with the terms, votes, logs and faults of the moment that is shown.

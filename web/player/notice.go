@@ -6,7 +6,7 @@ import (
 	"parley/consensus"
 )
 
-// NoticeKind says what a notice is about.
+// NoticeKind is what a notice is about.
 type NoticeKind uint8
 
 // The kinds of notices.
@@ -51,15 +51,15 @@ func (ns *Notices) Notify(n Notice) {
 	}
 }
 
-// Fail shows a notice that says why something could not be done.
+// Fail shows a notice that explains why something could not be done.
 func (ns *Notices) Fail(text string) { ns.Notify(Notice{Kind: NoticeError, Text: text}) }
 
-// Drop removes the notices of some kinds.
+// DropNotices removes the notices of some kinds.
 func (ns *Notices) Drop(kinds ...NoticeKind) {
 	ns.List = slices.DeleteFunc(ns.List, func(n Notice) bool { return slices.Contains(kinds, n.Kind) })
 }
 
-// AgeNotices lets real time pass for the notices, and removes those that were shown long enough.
+// AgeNotices adds elapsed real time to the age of the notices, and removes those that were shown long enough.
 func (p *Player) AgeNotices(elapsed consensus.Duration) {
 	countBefore := len(p.List)
 	p.List = slices.DeleteFunc(p.List, func(n Notice) bool { return n.age >= n.lifetime() })
@@ -79,7 +79,7 @@ func (n *Notice) lifetime() consensus.Duration {
 	return NoticeLifetime
 }
 
-// HasExpiring reports whether a notice will disappear by itself.
+// HasExpiringNotice reports whether a notice will disappear by itself.
 func (ns *Notices) HasExpiring() bool {
 	return slices.ContainsFunc(ns.List, func(n Notice) bool { return !n.IsHovered })
 }

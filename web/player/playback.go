@@ -7,10 +7,10 @@ import (
 
 // Playback moves the cursor of a run. A Player implements it for the visitor's own run, and a live room for the shared one.
 type Playback interface {
-	Tick(real consensus.Duration) // this span of real time has passed
-	IsAnimating() bool            // the next animation frame shows another moment
-	IsLive() bool                 // the moment that is shown is the latest
-	End() consensus.Time          // the end time for a shared link to the run
+	Tick(elapsed consensus.Duration) // this span of real time has passed
+	IsAnimating() bool               // the next animation frame shows another moment
+	IsLive() bool                    // the moment that is shown is the latest
+	End() consensus.Time             // the end time for a shared link to the run
 	GoLive()
 	JumpTo(t consensus.Time)
 	JumpToEvent(side, i int)
@@ -20,13 +20,13 @@ type Playback interface {
 	SetHurry(on bool)
 }
 
-// Show shows a moment.
+// Show moves the cursors of all sides to a moment.
 func (p *Player) Show(t consensus.Time) { p.ShowAt(p.Side(), p.Side().Run.Moment(t)) }
 
-// ShowAt moves the cursor of a side. The other side goes to the same time. When the cursor
-// goes back, the other one never moves forward.
+// ShowAt moves the cursor of a side. The other side goes to the same time. When this cursor moves back, the cursor of
+// the other side never moves forward.
 func (p *Player) ShowAt(s *Side, c view.Cursor) {
-	goesBack := c.T < s.Cursor.T || c.T == s.Cursor.T && c.Events < s.Cursor.Events
+	goesBack := c.T < s.Cursor.T || (c.T == s.Cursor.T && c.Events < s.Cursor.Events)
 	for _, other := range p.Sides {
 		if other == s {
 			continue
@@ -42,20 +42,19 @@ func (p *Player) ShowAt(s *Side, c view.Cursor) {
 	p.NeedsRender, p.NeedsPaint = true, true
 }
 
-// IsLive reports whether the latest moment that was seen is shown.
+// IsLive reports whether the cursor is at the frontier, which is the latest moment that the visitor has seen.
 func (p *Player) IsLive() bool { return p.T() >= p.Frontier }
 
-// End returns the latest moment that was seen.
+// End returns the frontier.
 func (p *Player) End() consensus.Time { return p.Frontier }
 
-// GoLive shows the latest moment that was seen, and plays on from it.
+// GoLive moves the cursor to the frontier, and plays on from there.
 func (p *Player) GoLive() {
 	p.FollowsCursor, p.Playing = true, true
 	p.Show(p.Frontier)
 }
 
-// JumpTo shows a moment; it goes no further than the latest moment that was seen. At a marker the run
-// pauses, so that the caption can be read.
+// JumpTo shows a moment, but none beyond the frontier. At a marker the run pauses, so that the caption can be read.
 func (p *Player) JumpTo(t consensus.Time) {
 	p.FollowsCursor = true
 	p.Show(max(0, min(t, p.Frontier)))
@@ -136,7 +135,7 @@ func (p *Player) stepOnce(dir int) bool {
 			c, ok = s.prevStepEnd(p.Level)
 		}
 		isComputed := dir < 0 || c.T <= end
-		isNearer := nearestSide == nil || dir > 0 && c.T < nearestCursor.T || dir < 0 && c.T > nearestCursor.T
+		isNearer := nearestSide == nil || (dir > 0 && c.T < nearestCursor.T) || (dir < 0 && c.T > nearestCursor.T)
 		if ok && isComputed && isNearer {
 			nearestSide, nearestCursor = s, c
 		}
@@ -147,7 +146,7 @@ func (p *Player) stepOnce(dir int) bool {
 	return nearestSide != nil
 }
 
-// showEnd shows the end of a run in which nothing is left to happen, after its last step.
+// showEnd moves the cursor to the end of the run and pauses there. It does nothing if the run has not ended.
 func (p *Player) showEnd() {
 	if end, ended := p.computedUntil(); ended {
 		p.Show(max(p.T(), end))
@@ -167,8 +166,8 @@ func (s *Side) nextStepEnd(level view.Level) (view.Cursor, bool) {
 	return s.Run.At(stop), stop > n
 }
 
-// prevStepEnd returns the end of the previous step. From between two steps, that is the end of the earlier one. Except at
-// the level view.Everything, it goes no further back than the moment when all nodes have started.
+// prevStepEnd returns the end of the previous step. If the cursor is between two steps, that is the earlier one.
+// Except at the level view.Everything, it goes no further back than the moment when all nodes have started.
 func (s *Side) prevStepEnd(level view.Level) (view.Cursor, bool) {
 	n, first := s.Cursor.Events, view.Cursor{}
 	if level != view.Everything {
@@ -197,7 +196,7 @@ func (p *Player) RoundCursor() {
 		for _, to := range [...]consensus.Time{down, down + unit} {
 			if p.isEmptyBetween(t, to) {
 				if p.Frontier == t {
-					p.Frontier = to // nothing was seen beyond, so nothing is lost
+					p.Frontier = to // the cursor was at the frontier, and must stay there
 				}
 				p.Show(to)
 				return

@@ -8,7 +8,7 @@ import (
 	"parley/web/view"
 )
 
-// Phase says whether the page has a run to show yet.
+// Phase is how far the page has come in opening a run.
 type Phase uint8
 
 // The phases.
@@ -46,13 +46,13 @@ type Player struct {
 	NeedsPaint     bool // the scene must be painted again
 	NeedsRender    bool // the components must be rendered again within a tenth of a second
 	NeedsRenderNow bool // the components must be rendered again at once
-	FollowsCursor  bool // the diagram's window moves with the cursor
+	FollowsCursor  bool // the time range of the diagram moves with the cursor
 
 	ports         []Port             // the ports of the workers of the sides
 	timeSinceStep consensus.Duration // real time since the last step, when motion is reduced
 }
 
-// Goal is the moment to show when a run has been opened again.
+// Goal is the state to which the player moves once a run has been opened.
 type Goal struct {
 	Cursor, Frontier consensus.Time
 	ComputeUntil     consensus.Time // the run is computed up to this time before it is shown
@@ -98,7 +98,7 @@ func (p *Player) WithSideTitle(s *Side, text string) string {
 	return text
 }
 
-// AddSecond opens the run of a script beside the first one.
+// AddSecondSide opens the run of a script beside the first one.
 func (p *Player) AddSecond(script string) {
 	s := newSide(p.ports[1], 1)
 	s.Script = script
@@ -106,8 +106,8 @@ func (p *Player) AddSecond(script string) {
 	p.restartWorker(s)
 }
 
-// DropSecond ends a comparison and keeps the first run. If that run was waiting for the second one to open, it stops
-// waiting.
+// DropSecondSide ends a comparison and keeps the first run. If that run was waiting for the second one to open, it
+// stops waiting.
 func (p *Player) DropSecond() {
 	p.FocusedIndex = 0
 	p.Sides[0].TitleKey = ""

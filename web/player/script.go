@@ -17,7 +17,7 @@ var algorithmWords = map[string]bool{
 }
 
 // isAlgorithmSpecific reports whether the words of a line, without its time, make sense for one algorithm only. An action
-// "lie" that names a message does. One that names a node works with every algorithm.
+// "lie" is specific if it names a message. If it names a node, it works with every algorithm.
 func isAlgorithmSpecific(words []string) bool {
 	isLyingNode := len(words) > 1 && words[0] == "lie" && nodeNumber(words[1]) > 0
 	return len(words) > 0 && algorithmWords[words[0]] && !isLyingNode
@@ -40,7 +40,7 @@ func parseLine(text string) scriptLine {
 	return line
 }
 
-// isFault reports whether the line is an action that does more than describe the run or change its rules.
+// isFault reports whether the line is an action other than a marker or the switch of a rule. Requests count too.
 func (l scriptLine) isFault() bool {
 	return l.isAction && !slices.Contains([]string{"mark", "off", "on"}, l.words[0])
 }
@@ -65,7 +65,7 @@ func nodeNumber(word string) int {
 	return 0
 }
 
-// WithNodes gives the cluster of a script another size, unless the script names a node that it would lose.
+// WithNodes gives the cluster of a script another size, unless the script names a node beyond that size.
 func WithNodes(script string, nodes int) string {
 	var b strings.Builder
 	for line := range strings.Lines(script) {
@@ -92,6 +92,7 @@ func WithAlgorithm(script, engine string) string {
 		case len(words) == 2 && words[0] == "add":
 			addedNodes[words[1]] = true
 		case slices.ContainsFunc(words, func(word string) bool { return addedNodes[strings.TrimSuffix(word, ":")] }):
+			// dropped
 		case len(words) == 2 && words[0] == "timeout":
 			b.WriteString(line)
 		case isAlgorithmSpecific(words): // dropped

@@ -209,7 +209,8 @@ func (s *Side) LiarLines() (lines string) {
 		n := st.Node(id)
 		for lie := consensus.Honest + 1; int(lie) < len(consensus.LieNames); lie++ {
 			audience := view.Audience(st, n, lie)
-			if audience.Len() > 0 || lie == consensus.Invent && n.Lies.To(consensus.None) == lie {
+			inventsForClients := lie == consensus.Invent && n.Lies.To(consensus.None) == lie
+			if audience.Len() > 0 || inventsForClients {
 				lines += scenario.NewLiar(id, lie, audience).String() + "\n"
 			}
 		}

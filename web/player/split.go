@@ -17,7 +17,7 @@ const (
 	SplitLeader // the leader alone
 )
 
-// Groups returns the groups of a split; nil when it makes no sense for the cluster. It divides the voters, and puts
+// Groups returns the groups of a split, or nil if the cluster has too few voters for it. It divides the voters, and puts
 // all other nodes into the last group.
 func (s *Side) Groups(split Split) []consensus.NodeSet {
 	members := s.Run.Members(s.State())
@@ -41,7 +41,7 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	}
 	groups := make([]consensus.NodeSet, groupCount)
 	for i := range voterCount {
-		id := voters[(leaderIndex+i)%voterCount] // in the order of the ring, so that groups are neighbours
+		id := voters[(leaderIndex+i)%voterCount] // in the order of the ring, so that a group's nodes are neighbours
 		switch {
 		case firstGroupSize == 0:
 			groups[i*groupCount/voterCount].Add(id)

@@ -20,7 +20,7 @@ type Port interface {
 	Stop()
 }
 
-// Request is a command that was sent, and what is done with the answer.
+// Request is a command that was sent, with the callbacks for its answer.
 type Request struct {
 	Command   frame.Frame
 	OnAnswer  func(answer frame.Frame) // nil: the page handles the answer
@@ -51,7 +51,7 @@ func (r Request) Dispatch(answer frame.Frame) bool {
 // Worker is a Web Worker behind a port, with the requests that it has not answered yet.
 type Worker struct {
 	port    Port
-	pending map[uint32]Request // by number
+	pending map[uint32]Request // by request number
 }
 
 // NewWorker returns the worker behind a port.
@@ -60,7 +60,7 @@ func NewWorker(port Port) *Worker { return &Worker{port, map[uint32]Request{}} }
 // Send sends a command whose answer the page handles.
 func (w *Worker) Send(f frame.Frame) uint32 { return w.Request(Request{Command: f}) }
 
-// Request sends a command and remembers what is done with the answer.
+// Request sends a command and stores its callbacks until the answer arrives. It returns the request number.
 func (w *Worker) Request(r Request) uint32 {
 	n := w.port.Send(r.Command)
 	w.pending[n] = r
@@ -107,6 +107,7 @@ func Ask[Answer frame.Frame](
 // RequestVerdict asks the worker to check the new answers to clients, and stores the verdict. Only one such request is
 // pending at a time.
 func (s *Side) RequestVerdict() {
+	// The answers in a real system's logs can be checked only if its state machine is known.
 	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		return
 	}
@@ -116,7 +117,7 @@ func (s *Side) RequestVerdict() {
 	}
 	forks := s.Run.Forks()
 	s.verdictRequest = Ask(s, command, func(f frame.AnswersChecked) {
-		if s.Run.Forks() == forks { // otherwise it is about events that a fork has dropped
+		if s.Run.Forks() == forks { // otherwise the verdict is about events that a fork has dropped
 			s.Run.StoreVerdict(f, progress)
 		}
 	}, IgnoreRefusal)
@@ -125,7 +126,7 @@ func (s *Side) RequestVerdict() {
 // IgnoreRefusal is a Request.OnRefusal for refusals that do not matter.
 func IgnoreRefusal(string) {}
 
-// DropRequests drops all requests. Their answers are about a run that is no longer open, or will
+// DropRequests forgets all pending requests. Their answers are about a run that is no longer open, or will
 // never come.
 func (s *Side) DropRequests() {
 	clear(s.pending)
@@ -145,7 +146,7 @@ func (s *Side) RequestDetail(node consensus.NodeID, message uint32) {
 	s.detailRequest = Ask(s, query, func(d frame.Detail) { s.Detail = d }, IgnoreRefusal)
 }
 
-// restartWorker replaces the worker of a side. The page opens its script when the worker is ready.
+// restartWorker replaces the worker of a side. The page opens the side's script again when the worker is ready.
 func (p *Player) restartWorker(s *Side) {
 	s.DropRequests()
 	s.WorkerReady, s.lastRecordedRequest = false, 0
@@ -161,7 +162,7 @@ func (p *Player) Restart() {
 	}
 }
 
-// HandleReady notes that a worker has started. It reads the worker's algorithms from the name of its build: "parley raft/1"
+// HandleReady records that a worker has started. It reads the worker's algorithms from the name of its build: "parley raft/1"
 // offers raft.
 func (p *Player) HandleReady(s *Side, f frame.Ready) {
 	if len(f.Machines) > 0 {

@@ -58,7 +58,7 @@ func (f findings) sample(firstIndex, secondIndex, measure int) sample {
 	return sampleOf(f.Results, firstIndex*len(f.Axes[1].Values)+secondIndex, measure)
 }
 
-// input returns the value of an input, or -1.
+// inputValue returns the value of an input, or -1 if the sweep has no such input.
 func (f findings) input(name string) float64 {
 	for _, in := range f.Inputs {
 		if in.Name == name {
@@ -107,7 +107,7 @@ func adviseTimeout(results findings) []string {
 	return []string{f.recommendation(best), f.justification(best), f.confidence(best)}
 }
 
-// bestTimeout returns -1 if no timeout is acceptable.
+// bestTimeout returns the acceptable timeout with the lowest leaderlessP95, or -1 if none is acceptable.
 func (f timeoutFindings) bestTimeout() int {
 	best := -1
 	for timeout := range f.Axes[0].Values {
@@ -119,7 +119,7 @@ func (f timeoutFindings) bestTimeout() int {
 }
 
 func (f timeoutFindings) milliseconds(timeout int) float64 {
-	n, _ := sweep.ParseNumber(f.Axes[0].Values[timeout]) // a word counts as 0, which is too short
+	n, _ := sweep.ParseNumber(f.Axes[0].Values[timeout]) // a value that is not a number counts as 0 ms
 	return inUnits(n.Value)
 }
 

@@ -55,7 +55,7 @@ const (
 	xTickSpacing   = 60 // the space that a tick of the horizontal axis needs
 	yTickSpacing   = 22
 	barWidthMax    = 48
-	endlessMarkGap = 9 // between the marks of two series
+	endlessMarkGap = 9 // between the crosses of two series (see drawEndlessMark)
 )
 
 // plotArea is the rectangle of a panel in which values are drawn.
@@ -103,7 +103,7 @@ func paperValues(r sweep.Results, cell, measure int) []sweep.PaperValue {
 	return slices.DeleteFunc(slices.Clone(r.Cells[cell].PaperValues), isOtherMeasure)
 }
 
-// describe returns "median: 287 ms".
+// describeStatistic returns a text such as "median: 287 ms".
 func describe(statistic string, v float64, unit string) string {
 	return say("{name}: {value}", "name", say(statistic), "value", formatValue(v, unit))
 }
@@ -151,7 +151,7 @@ func (p *picture) drawHorizontalAxis(area plotArea, horizontal scale, measure in
 	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, say(m.Label), centred)
 }
 
-// drawCurve draws the distribution of a cell. The curve stays below 100% if some runs never ended.
+// drawCurve draws the distribution of a cell. The curve stays below 100% if some values are infinite.
 func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) {
 	s, unit := sampleOf(p.Results, cell, measure), p.Measures[measure].Unit
 	var curve []float64
@@ -177,7 +177,7 @@ func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) 
 	p.drawLine(thickStroke, curve...)
 }
 
-// describePercentile returns "95% of the runs: at most 287 ms".
+// describePercentile returns a text such as "95% of the runs: at most 287 ms".
 func describePercentile(percent int, v float64, unit string) string {
 	if percent == 0 {
 		return describe("min", v, unit)
@@ -193,7 +193,7 @@ func (p *picture) drawPaperMarksOfCurve(area plotArea, horizontal scale, cell, m
 		switch {
 		case v.Statistic == "max":
 			height = 1
-		case v.Statistic == "mean" && len(s) > 0: // drawn at the height of our own mean
+		case v.Statistic == "mean" && len(s) > 0: // drawn at the height of the measured mean
 			height = float64(slices.Index(s, s.nearest(s.mean()))+1) / float64(len(s))
 		}
 		p.drawPaperMark(area.x(horizontal.fraction(inUnits(v.Value))), area.y(height), cell, v)
@@ -206,11 +206,11 @@ func (p *picture) drawEndlessMark(x, y float64, attributes string) {
 	p.drawText(x, y+5, "×", centred+` font-size="18" font-weight="700"`+attributes)
 }
 
-// drawCategoryArea draws a plot area with a column for each value of the first axis. It also returns the width of a column.
-func (p *picture) drawCategoryArea(pn panel, vertical scale) (plotArea, float64) {
+// drawCategoryArea draws a plot area with a column for each value of the first axis.
+func (p *picture) drawCategoryArea(pn panel, vertical scale) (area plotArea, columnWidth float64) {
 	m, axis := p.Measures[pn.measure], p.Axes[0]
-	area := p.drawPlotArea(pn, say(m.Label), vertical, m.Unit)
-	columnWidth := area.width / float64(len(axis.Values))
+	area = p.drawPlotArea(pn, say(m.Label), vertical, m.Unit)
+	columnWidth = area.width / float64(len(axis.Values))
 	columnsPerLabel := max(int(math.Ceil(widestLabelLine(axis, columnWidth)/columnWidth)), 1)
 	height := 0.0
 	for i := 0; i < len(axis.Values); i += columnsPerLabel {

@@ -20,9 +20,9 @@ import (
 	"parley/consensus/sweep"
 )
 
-// point is the value of one run.
+// runValue is the value of a measure in one run.
 type point struct {
-	value float64 // in the measure's unit; infinite for sweep.Never
+	value float64 // in the measure's unit; infinite if the measured event never happened (sweep.Never)
 	run   int
 }
 
@@ -53,8 +53,9 @@ func inUnits(v int64) float64 {
 // percentile returns the run at a percentile. It does not interpolate, so each point of a plot is a real run.
 func (s sample) percentile(percent int) point { return s[sweep.Rank(len(s), percent)] }
 
-// mean returns the arithmetic mean. It is infinite if a run never ended.
-func (s sample) mean() (sum float64) {
+// mean returns the arithmetic mean. It is infinite if any value is infinite.
+func (s sample) mean() float64 {
+	sum := 0.0
 	for _, p := range s {
 		sum += p.value
 	}
@@ -69,7 +70,7 @@ func (s sample) nearest(v float64) point {
 // z95 is the number of standard deviations that hold 95% of a normal distribution.
 const z95 = 1.96
 
-// meanInterval returns the 95% confidence interval of the mean.
+// meanInterval returns the 95% confidence interval of the mean. It uses Wilson's interval if each run is 0% or 100%.
 func (s sample) meanInterval(unit string) (low, high float64) {
 	n, mean := float64(len(s)), s.mean()
 	if unit == "%" && !slices.ContainsFunc(s, func(p point) bool { return p.value != 0 && p.value != 100 }) {
@@ -119,7 +120,7 @@ func (s sample) shareAboveZero() float64 {
 	return count / float64(len(s))
 }
 
-// lastFinite returns the largest value that is not infinite, or 0.
+// largestFinite returns the largest value that is not infinite, or 0.
 func (s sample) lastFinite() (v float64) {
 	for _, p := range s {
 		if !math.IsInf(p.value, 0) {

@@ -107,7 +107,7 @@ func formatSetting(value string) string {
 // say translates a text and fills in its placeholders.
 func say(english string, args ...string) string { return texts.Fill(texts.Say(english), args...) }
 
-// formatInterval returns "12 ms – 15 ms".
+// formatInterval returns a text such as "12 ms – 15 ms".
 func formatInterval(low, high float64, unit string) string {
 	return formatValue(low, unit) + " – " + formatValue(high, unit)
 }

@@ -47,7 +47,7 @@ type picture struct {
 	sweep.Results
 	width          float64
 	y              float64 // the top of the space that is still free
-	hasEndlessMark bool    // a mark for runs that never ended was drawn, so the caption must explain it
+	hasEndlessMark bool    // a cross for an infinite value was drawn, so the caption must explain it
 }
 
 // panel is one of the small plots of a picture.
@@ -59,8 +59,8 @@ type panel struct {
 
 // SVG returns the plot of the results so far, for a width in pixels. It follows the colour scheme of its reader.
 //
-// Each point has the attribute data-says with its value in words. If it is a run, it also has data-run with the numbers
-// of the run and the measure, as "RUN.MEASURE".
+// Each point has the attribute data-says with its value in words. If it shows one run, it also has data-run with the
+// numbers of the run and the measure, as "RUN.MEASURE".
 func SVG(r sweep.Results, width int) string {
 	p := &picture{Results: r, width: float64(max(width, pictureWidthMin)), y: margin}
 	kind := kinds[r.Plot]
@@ -101,7 +101,7 @@ func (p *picture) hasPaperValues() bool {
 	return slices.ContainsFunc(p.Cells, func(c sweep.Cell) bool { return len(c.PaperValues) > 0 })
 }
 
-// finishedSeeds returns how many seeds the last cell with runs has finished.
+// finishedRunsPerCell returns the number of finished runs of the last cell that is not skipped.
 func (p *picture) finishedSeeds() (n int) {
 	for c, cell := range p.Cells {
 		if !cell.Skipped {

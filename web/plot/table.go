@@ -7,7 +7,7 @@ import (
 	"parley/consensus/sweep"
 )
 
-// Field is a field of a table.
+// Field is the content of one row and column of a table. It is not called a cell, because a sweep has cells of its own.
 type Field struct {
 	Text string
 	Run  int // the run that has this value; -1: none

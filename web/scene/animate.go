@@ -53,7 +53,7 @@ func AnimateRing(s view.Scene, w, h float64, m MovingPicture) ([]byte, error) {
 	if m.Duration == 0 {
 		m.Duration = max(movingDurationMin, min(movingDurationMax, (m.Until-m.From)*movingSlowdown))
 	}
-	s.Selected, s.Hover = view.Pick{T: -1}, view.Pick{T: -1}
+	s.Selected, s.Hover = view.Pick{T: noTime}, view.Pick{T: noTime}
 	s.Frontier = m.Until
 	var err error
 	picture := renderThemes(w, h, m.Picture, func(out *svgPrinter, dark bool) {
@@ -90,7 +90,8 @@ func (a *animation) fractionAt(t consensus.Time) float64 {
 	return clamp(float64(t-a.options.From)/float64(a.options.Until-a.options.From), 0, 1)
 }
 
-// shapesAt returns the shapes of a part of the ring at a moment, without the arcs of timers.
+// shapesAt returns the shapes of a part of the ring at a moment, without timer arcs and accepted values
+// on the nodes, which are animated separately.
 func (a *animation) shapesAt(at view.Cursor, drawPart func(d *ringDrawing)) []Shape {
 	var l List
 	l.Begin()
@@ -132,14 +133,14 @@ func (a *animation) printMovingParts() error {
 	return nil
 }
 
-// printMovingGroup prints from back to front: links and walls, messages and losses, then nodes and clients.
+// printMovingGroup prints from back to front: links and partitions, messages and losses, then nodes and clients.
 func (a *animation) printMovingGroup(sprites []sprite, flights []*flightTrack, layout *Layout) {
 	a.text("<g class=\"live\"")
 	if a.options.PageControlled {
 		a.printTimeAttributes()
 	}
 	a.text(">\n")
-	a.printSprite(&sprites[0], layout)
+	a.printSprite(&sprites[0], layout) // the links and partitions
 	for _, f := range flights {
 		a.printFlight(f, layout)
 	}
@@ -197,7 +198,7 @@ func (a *animation) printRepeatAndClose() {
 	a.text(` dur="`).preciseNumber(float64(a.options.Duration) / float64(consensus.Second)).text(`s" repeatCount="indefinite"/>`)
 }
 
-// preciseNumber prints a number with five decimals.
+// preciseNumber prints a number with at most five decimals.
 func (a *animation) preciseNumber(v float64) *animation {
 	a.buf = strconv.AppendFloat(a.buf, math.Round(v*1e5)/1e5, 'f', -1, 64)
 	return a

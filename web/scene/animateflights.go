@@ -25,7 +25,8 @@ func (f *flightTrack) addKeyFrame(t consensus.Time, travelled float64) {
 	f.keyTimes, f.keyProgress = append(f.keyTimes, t), append(f.keyProgress, travelled)
 }
 
-// trackFlights returns a track for each message that is in flight between a time and the event with the index endEvent.
+// trackFlights returns a track for each message that is in flight at any moment from time from up to, but not
+// including, the event with the index endEvent.
 func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*flightTrack, err error) {
 	inFlightByID := map[uint32]*flightTrack{}
 	beginTrack := func(f trace.Flight, t consensus.Time) {

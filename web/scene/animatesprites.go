@@ -9,7 +9,7 @@ import (
 
 // sprite is a part of the ring that does not move. It is printed once for each of its appearances.
 type sprite struct {
-	owner       consensus.NodeID // the node, client or service that it shows; None for links and walls
+	owner       consensus.NodeID // the node, client or service that it shows; None for links and partitions
 	draw        func(d *ringDrawing)
 	hasTimerArc bool
 	needsRedraw bool
@@ -24,7 +24,7 @@ type appearance struct {
 	svg          string // the shapes as SVG, to compare appearances
 }
 
-// newSprites returns all sprites in the order of drawing. The first one has the links and walls.
+// newSprites returns all sprites in the order of drawing. The first one has the links and partitions.
 func newSprites(l *Layout) []sprite {
 	sprites := []sprite{{draw: func(d *ringDrawing) { d.drawLinks(); d.drawWalls(); d.drawJointQuorums() }}}
 	for i, p := range l.Nodes {
@@ -33,7 +33,7 @@ func newSprites(l *Layout) []sprite {
 			d.drawHaloAndTimer(&d.state.Nodes[i], p)
 			d.drawNode(&d.state.Nodes[i], p)
 		}}
-		chip := sprite{owner: id, draw: func(d *ringDrawing) {
+		chip := sprite{owner: id, draw: func(d *ringDrawing) { // the label with the accepted value
 			if d.state.Nodes[i].Up {
 				d.drawChip(&d.state.Nodes[i], p)
 			}
@@ -46,7 +46,7 @@ func newSprites(l *Layout) []sprite {
 	return append(sprites, sprite{owner: consensus.Service, draw: (*ringDrawing).drawService})
 }
 
-// affects reports whether an event may change the appearance of a sprite.
+// mayAffect reports whether an event may change the appearance of a sprite.
 func (a *animation) affects(e *trace.Event, s *sprite) bool {
 	switch e.Kind {
 	case trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie, trace.Rule:
@@ -70,7 +70,7 @@ func (a *animation) recordAppearances(sprites []sprite, first, end int) error {
 	run, changes := a.scene.Run, 0
 	cursor := run.Moment(a.options.From)
 	for i := first; ; i++ {
-		if i == end || run.Event(i).T > cursor.T { // everything of this moment has happened
+		if i == end || run.Event(i).T > cursor.T { // all events at the cursor's time have been read
 			for k := range sprites {
 				if s := &sprites[k]; s.needsRedraw || i == first {
 					changes += a.redrawSprite(s, cursor)

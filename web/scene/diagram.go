@@ -14,7 +14,7 @@ import (
 // (Lamport, "Time, clocks, and the ordering of events in a distributed system", 1978).
 type Diagram struct {
 	Title        string // in the corner; "" for none
-	HideTimeAxis bool   // set it when a diagram of the same time range is below this one
+	HideTimeAxis bool   // for a diagram that is above another one with the same time range
 	Milestones   []Milestone
 	Index        *Index // must not be nil; diagrams of the same run may share it
 
@@ -39,15 +39,15 @@ const (
 	lineBatchesMax = 64 // above it, the batches are not reused
 )
 
-// diagram is one drawing of a Diagram.
+// diagramDrawing is one drawing of a Diagram.
 type diagram struct {
 	drawing
 	*axes
 	*Diagram
 	latestSeen      consensus.Time // nothing later is shown
 	showsDetail     bool           // there is space for arrowheads and labels
-	isBundled       bool
-	lastCommitMarks []commitMark // by NodeID-1
+	isBundled       bool           // bars show the number of messages, in place of their lines
+	lastCommitMarks []commitMark   // by NodeID-1
 }
 
 // commitMark holds where the last commit tick on a lane is, and where the last commit label ends.
@@ -165,7 +165,7 @@ func (d *diagram) drawTicks() {
 	}
 }
 
-// drawNames writes the lanes' names in the gutter.
+// drawNames writes the lanes' names in the gutter, which is the column to their left.
 func (d *diagram) drawNames(st *trace.State) {
 	d.Line(Style{Stroke: d.Faint, Width: 1}, d.gutter-.5, 0, d.gutter-.5, d.h)
 	iconX := (d.gutter - d.extraNameWidth) * .26
@@ -235,7 +235,7 @@ func (d *diagram) upLaneStyle(change nodeChange) Style {
 	return Style{Stroke: fill, Width: 2}
 }
 
-// drawChangeMarks marks at p whether changes[i] is a new leadership, a new term or a restart. labelEnd is the right end
+// drawChangeMarks draws a mark at p if changes[i] is a new leadership, a new term or a restart. labelEnd is the right end
 // of the last term label on the lane, and the result is its new value.
 func (d *diagram) drawChangeMarks(changes []nodeChange, i int, p Point, labelEnd float64) float64 {
 	change := changes[i]
@@ -294,7 +294,7 @@ func (d *diagram) drawEvent(eventNumber int, e *trace.Event) {
 		return
 	}
 	d.eventMarks = append(d.eventMarks, eventMark{eventNumber, p})
-	if d.scene.Selected.Event == eventNumber+1 {
+	if d.scene.Selected.Event == eventNumber+1 { // Pick.Event counts from 1
 		d.Circle(Style{Stroke: d.Accent, Width: 2}, p, 8)
 	}
 }
@@ -346,7 +346,7 @@ func (d *diagram) drawCursor() {
 // Pick returns what is at a point: the node of a name, an event or a message within reach, or else the moment.
 func (d *Diagram) Pick(p Point, reach float64, s *view.Scene) view.Pick {
 	if p.X < d.axes.gutter {
-		return view.Pick{Node: d.axes.nodeAtY(p.Y), T: -1}
+		return view.Pick{Node: d.axes.nodeAtY(p.Y), T: noTime}
 	}
 	mark, markDistance := d.nearestMark(p, reach)
 	line, lineDistance := d.nearestLine(p, reach)
@@ -357,11 +357,11 @@ func (d *Diagram) Pick(p Point, reach float64, s *view.Scene) view.Pick {
 		return line.pickNearerEnd(p, s)
 	case mark != nil:
 		e := s.Run.Event(mark.event)
-		return view.Pick{Node: e.Node, Event: mark.event + 1, T: e.T}
+		return view.Pick{Node: e.Node, Event: mark.event + 1, T: e.T} // Pick.Event counts from 1
 	case p.Y <= d.axes.h:
 		return view.Pick{T: max(0, min(d.axes.timeAt(p.X), latestSeen(s)))}
 	}
-	return view.Pick{T: -1}
+	return view.Pick{T: noTime}
 }
 
 // nearestMark returns the mark that is nearest to p, or nil if none is within reach. In a tie the later event wins.
@@ -393,7 +393,7 @@ func (l *messageLine) pickNearerEnd(p Point, s *view.Scene) view.Pick {
 		event = endEvent
 	}
 	if event < 0 {
-		return view.Pick{Message: l.id, T: -1}
+		return view.Pick{Message: l.id, T: noTime}
 	}
 	return view.Pick{Message: l.id, Event: event + 1, T: s.Run.Event(event).T}
 }

@@ -17,7 +17,7 @@ type axes struct {
 	headerHeight   float64 // space above the lanes, for the title and the texts of milestones
 	timeAxisHeight float64
 	nodeLanes      int
-	clientLanes    int // 0 when there is not enough space
+	clientLanes    int // 0 if there are too many clients or not enough space
 	serviceLanes   int // 1 if the service outside the cluster has a lane, below those of the clients
 	laneHeight     float64
 }

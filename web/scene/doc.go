@@ -1,5 +1,5 @@
 // Package scene draws everything that moves: the ring of nodes, the logs, the space-time
-// diagram and the timeline. Each drawing is a function of a view.Scene and nothing else.
+// diagram and the timeline. Each drawing is a function of a view.Scene and the painter's own settings.
 //
 // A painter decides in plain Go what to draw and adds it to a display list ([List]):
 // lines, curves, circles and texts. Tests read the list, so they can check without a browser what is
@@ -13,7 +13,7 @@
 //	ringmessage.go  messages in flight, and lost ones
 //	ringslots.go    what nodes have accepted, when the log consists of slots
 //	service.go      the service outside the cluster; pause.go: pauses of clients and nodes
-//	wall.go         partitions
+//	wall.go         walls: the lines that show a partition
 //	layout.go       where nodes, clients and the service are
 //	ringpick.go     what a pointer selects on the ring
 //	legend.go       what the symbols mean; ringsymbols.go and logsymbols.go: where they are
@@ -36,6 +36,9 @@
 //	gesture.go      what a mouse or fingers do
 //	surface_js.go   the element on which a painter draws; ring_js.go, logs_js.go,
 //	                diagram_js.go and timeline_js.go: the painters in a page
+//
+// On the ring, a lane is the path of messages in one direction. In the diagram, it is the line of one node or client.
+// Ink is the colour of text on a filled shape, and paper is the colour of the background.
 //
 // # What a repaint costs
 //

@@ -9,6 +9,9 @@ import (
 // narrowWidth is the width in pixels below which a surface counts as narrow, as on a phone.
 const narrowWidth = 480
 
+// noTime is the view.Pick.T of a pick that selects no moment.
+const noTime = -1
+
 // latestSeen returns the latest moment that the visitor has seen. Painters show nothing after it.
 func latestSeen(s *view.Scene) consensus.Time { return max(s.Frontier, s.Cursor.T) }
 
@@ -20,7 +23,7 @@ type drawing struct {
 	run   *view.Run
 }
 
-// termColours returns the colour of a term, and that of the text on it.
+// termColours returns the colour of a term (fill), and that of the text on it (ink).
 func (d *drawing) termColours(term consensus.Term) (fill, ink RGBA) {
 	return d.coloursOfHue(d.run.TermSlot(term))
 }

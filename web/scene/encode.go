@@ -39,7 +39,7 @@ func (e *encoder) writeWord(w uint32) { e.buf = binary.LittleEndian.AppendUint32
 // writeShape encodes one instruction, after the definitions of its style and texts if they are new.
 func (e *encoder) writeShape(s *Shape) {
 	var styleNumber uint32
-	if s.Op >= OpLine && s.Op <= OpLabel {
+	if hasStyle := s.Op >= OpLine && s.Op <= OpLabel; hasStyle {
 		styleNumber = e.internStyle(&s.Style)
 	}
 	textNumbers := make([]uint32, 0, 32) // a constant capacity keeps the slice on the stack

@@ -14,9 +14,9 @@ import (
 // Figure describes what a figure in an article shows. Its height is computed from this description, so an article
 // can reserve the space before the figure runs. All heights are in CSS pixels.
 type Figure struct {
-	View     string   // the parts, with commas: ring, logs, diagram, feed, inspector, pseudocode; "" for the ring
-	Nodes    int      // the size of the cluster
-	Clients  int      // the number of clients
+	View     string // the parts, with commas: ring, logs, diagram, feed, inspector, pseudocode; "" for the ring
+	Nodes    int
+	Clients  int
 	HasSlots bool     // the log consists of slots (Protocol.HasSlots)
 	Captions []string // the captions of the markers, in the language of the reader
 	CanAct   bool     // the reader may act, so there is a row of buttons
@@ -34,14 +34,14 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 	return f
 }
 
-// Widths of figures. From FigureWide on, the ring is beside the other parts. In narrower figures, all parts are
-// stacked.
+// Widths of figures. In a figure of at least FigureWide pixels, the ring is beside the other parts. In a narrower one,
+// all parts are stacked.
 const (
 	FigureWidthMin = 280
 	FigureWide     = 560
 )
 
-// FigureSpeeds are the speeds that a figure offers, compared with the usual one.
+// FigureSpeeds are the playback speeds that a figure offers, as multiples of the usual speed.
 var FigureSpeeds = [...]string{"0.5", "1", "2", "5"}
 
 // Sizes of the parts of a figure. The style sheet embed.css repeats titleBarHeight, captionLineHeight
@@ -57,6 +57,8 @@ const (
 	wideTimelineHeight   = 45 // the timeline with its buttons
 	narrowTimelineHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
 	ringHeight           = 300
+	ringExtraPerNode     = 12 // for each node after the fifth
+	diagramAxisAndMargin = 28
 	figureLaneHeight     = 25 // one lane of the diagram
 	feedHeight           = 150
 	panelHeight          = 250 // the inspector or the pseudocode
@@ -71,12 +73,12 @@ type figureRow struct {
 	showsName bool
 }
 
-// rows returns the parts in their order.
+// rows returns the parts that the figure shows, from top to bottom. If it names no known part, it shows the ring.
 func (f *Figure) rows() (rows []figureRow) {
 	for _, r := range []figureRow{
-		{part: "ring", height: ringHeight + 12*max(0, f.Nodes-5)},
+		{part: "ring", height: ringHeight + ringExtraPerNode*max(0, f.Nodes-5)},
 		{part: "logs", height: int(logsHeight(f.Nodes, f.HasSlots))},
-		{part: "diagram", height: 28 + figureLaneHeight*(f.Nodes+f.Clients)},
+		{part: "diagram", height: diagramAxisAndMargin + figureLaneHeight*(f.Nodes+f.Clients)},
 		{part: "feed", height: feedHeight},
 		{part: "inspector", height: panelHeight},
 		{part: "pseudocode", height: panelHeight},

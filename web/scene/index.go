@@ -8,8 +8,8 @@ import (
 	"parley/web/view"
 )
 
-// Index holds what the diagram needs beyond a Run: when each node changed its role or term, and which messages were in
-// flight at a time. Follow reads each event once, and starts again after a fork.
+// EventIndex holds what the diagram needs beyond a Run: when each node changed its role or term, and which messages were in
+// flight at a time. CatchUp reads each event once, and starts again after a fork.
 type Index struct {
 	run            *view.Run
 	eventsRead     int
@@ -29,7 +29,7 @@ type nodeChange struct {
 	isUp  bool
 }
 
-// Follow reads the new events of a run.
+// CatchUp reads the new events of a run.
 func (x *Index) Follow(run *view.Run) {
 	if run != x.run || run.Forks() != x.forkCount {
 		*x = Index{run: run, forkCount: run.Forks()}
@@ -104,7 +104,7 @@ func (x *Index) addChange(e *trace.Event) {
 	x.nodeChanges[e.Node-1] = append(changes, c)
 }
 
-// changeAt returns the index of the last change of a node up to time t, or -1 if there is none yet.
+// changeIndexAt returns the index of the last change of a node up to time t, or -1 if there is none yet.
 func (x *Index) changeAt(node consensus.NodeID, t consensus.Time) int {
 	changes := x.nodeChanges[node-1]
 	return sort.Search(len(changes), func(i int) bool { return changes[i].since > t }) - 1
@@ -118,7 +118,7 @@ func (x *Index) termAt(node consensus.NodeID, t consensus.Time) consensus.Term {
 	return 0
 }
 
-// sendEvent returns the number of the event that sent a message, -1 when it is not in the trace.
+// sendEventNumber returns the number of the event that sent a message, -1 when it is not in the trace.
 func (x *Index) sendEvent(id uint32) int {
 	i, _ := x.run.MessageEvents(id)
 	return i
@@ -130,7 +130,7 @@ const lookBackMax = 4096
 // sendsBetween returns a half-open range of send numbers. It contains all messages that were in flight
 // between two moments, and may contain others.
 func (x *Index) sendsBetween(from, to consensus.Time) (first, end uint32) {
-	firstSentAfter := func(t consensus.Time) uint32 { // the first message sent after t
+	firstSentAfter := func(t consensus.Time) uint32 {
 		return 1 + uint32(sort.Search(int(x.lastSendNumber), func(i int) bool {
 			event := x.sendEvent(uint32(i + 1))
 			return event >= 0 && x.run.Event(event).T > t

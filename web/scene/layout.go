@@ -20,7 +20,7 @@ type Layout struct {
 	Service          Point // the service outside the cluster, if there is one
 	labels           labelling
 
-	wallStops          map[view.NetworkLink]float64 // a cache: where each lane meets a wall
+	wallStops          map[view.NetworkLink]float64 // a cache: where each lane meets a wall, the line of a partition
 	wallStopsPartition []consensus.NodeSet          // the partition for which wallStops is valid
 }
 
@@ -31,7 +31,7 @@ var FirstPictures = [...]struct {
 	W, H float64
 }{{"wide", 1104, 520}, {"low", 1066, 340}, {"narrow", 390, 240}}
 
-// serviceHalfSide is half the side of the service outside the cluster.
+// serviceHalfSide is half the side of the square that shows the service outside the cluster, in pixels.
 const serviceHalfSide = 10.
 
 // labelling is the way in which the names of the nodes are written. It depends on the space.
@@ -42,14 +42,14 @@ const (
 	labelsStacked                     // name and role, above or below
 	labelsNameOnly                    // only the name, to the left or right
 	labelsNameBelow                   // only the name, below: two rings are side by side on a phone
-	labelsWithPeople                  // the name and who runs the node, to the left or right
+	labelsWithPeople                  // the name and the person who runs the node, to the left or right
 )
 
 // Distances from the edge of a node's disc, in pixels.
 const (
 	arcGap   = 6.  // to its timer arc
-	ringGap  = 11. // to the ring of a leader or candidate
-	haloGap  = 17. // to the mark of the selected node
+	ringGap  = 11. // to the circle around a leader or candidate
+	haloGap  = 17. // to the halo of the selected node
 	labelGap = 22. // to its name
 	crownGap = 28. // to the top of a leader's crown
 )
@@ -58,7 +58,7 @@ const (
 // The clients form a row at the bottom. showPeople leaves space for the names of the people who run the nodes.
 func newLayout(w, h float64, nodes, clients int, showPeople bool) Layout {
 	l := Layout{W: w, H: h, labels: chooseLabelling(w, h, nodes, showPeople), NodeRadius: clamp(min(w, h)*.08, 13, 40)}
-	if nodes > 5 {
+	if nodes > 5 { // the discs shrink, so that their total area stays the same
 		l.NodeRadius = clamp(min(w, h)*.08*math.Sqrt(5/float64(nodes)), 9, 40)
 	}
 	clientsInCorner := h < 200 && w >= 340 && clients <= 2 // the ring needs the height, so the clients are beside it
@@ -126,7 +126,7 @@ func (l *Layout) placeNodes(nodes int, height float64) {
 	if nodes == 1 {
 		l.Nodes[0] = l.Centre
 	}
-	if nodes >= 3 { // leave space between neighbours, for a wall or for messages
+	if nodes >= 3 { // leave space between neighbours, for messages or the line of a partition
 		radius, halfStepAngle := min(l.RadiusX, l.RadiusY), math.Pi/float64(nodes)
 		l.NodeRadius = min(l.NodeRadius, radius*math.Sin(halfStepAngle)*.55, max(12, radius*(1-math.Cos(2*halfStepAngle))-12))
 	}

@@ -82,7 +82,7 @@ func (d *logsDrawing) drawRowNames() {
 	}
 }
 
-// drawRows draws the entries of the visible rows, with marks for what the leader knows of the other logs.
+// drawRows draws the entries of the visible rows, with marks for the leader's next and match indexes.
 func (d *logsDrawing) drawRows() {
 	_, leaderID := d.run.Leader(d.state)
 	leader := d.state.Node(leaderID)
@@ -248,7 +248,7 @@ func (d *logsDrawing) drawScrollbar() {
 // Pick returns what is at a point: an entry, or a node.
 func (l *Logs) Pick(p Point, s *view.Scene) view.Pick {
 	g := &l.grid
-	pick := view.Pick{T: -1}
+	pick := view.Pick{T: noTime}
 	st := s.Run.State(s.Cursor.Events)
 	row := int(math.Floor((p.Y - g.cellsTop + g.scrollY) / max(1, g.rowHeight)))
 	if p.Y < g.cellsTop || row < 0 || row >= len(st.Nodes) {

@@ -90,7 +90,7 @@ func (l *Logs) computeGrid(w, h float64, run *view.Run, st *trace.State, hasSlot
 	return &l.grid
 }
 
-// widestCell returns the width that a cell needs for the longest command. It returns 0 if the logs are too long for
+// widestCellWidth returns the width that a cell needs for the longest command. It returns 0 if the logs are too long for
 // such wide cells.
 func widestCell(run *view.Run, st *trace.State, lastIndex consensus.Index) (width float64) {
 	const wideCellsMax = 8

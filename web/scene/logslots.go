@@ -7,8 +7,8 @@ import (
 	"parley/consensus/trace"
 )
 
-// drawPromise writes a ballot below which a node accepts nothing. The label ends at right, and its middle
-// is at y.
+// drawPromise draws a label with a promised ballot: the node accepts no lower one. right is the x coordinate of the
+// label's right edge, and y is its vertical centre.
 func (d *logsDrawing) drawPromise(right, y float64, ballot consensus.Term, fill RGBA) {
 	text := "\u2265" + d.ballotText(ballot)
 	width := textWidth(text, 9, monoFont) + 6
@@ -40,7 +40,7 @@ func (d *logsDrawing) drawEmptySlot(i consensus.Index, c trace.Cell, top, height
 	d.Rect(Style{Stroke: d.Faint, Width: 1.25, DashOn: 1, DashOff: 4, RoundEnds: true}, x+.5, top+.5, w-1, height-1, 3)
 	if c.PromisedBallot > 0 {
 		width := textWidth("\u2265"+d.ballotText(c.PromisedBallot), 9, monoFont) + 6
-		fill, _ := d.termColours(c.PromisedBallot) // even if the node is down
+		fill, _ := d.termColours(c.PromisedBallot) // unlike promiseColour, it is not grey while the node is down
 		d.drawPromise(x+(w+width)/2, top+height/2, c.PromisedBallot, fill)
 	}
 }

@@ -46,8 +46,8 @@ func (d *logsDrawing) tallySymbols() (all []symbol) {
 	return all
 }
 
-// rowSymbols returns the symbols in the row of a node, whose top is at y. The numbers are pixels: they give each
-// symbol an area for the pointer that is a little larger than its drawing.
+// rowSymbols returns the symbols in the row of a node, whose top is at y. The area of each symbol is a little
+// larger than its drawing, so that a pointer hits it easily.
 func (d *logsDrawing) rowSymbols(node *trace.Node, y float64) (all []symbol) {
 	_, leaderID := d.run.Leader(d.state)
 	addSymbol := func(name string, centre, halfSize Point, term consensus.Term) {

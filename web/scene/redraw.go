@@ -5,9 +5,9 @@ import (
 	"parley/web/view"
 )
 
-// looksSame reports whether two scenes look the same: their times differ by less than a pixel, and all else is
-// equal. At a slow speed the diagram moves by only a few pixels a second, so most redraws can be skipped. A paused
-// run is always redrawn.
+// looksSame reports whether two scenes look the same: their times have advanced by less than a pixel, and all else
+// but the event count is equal. At a slow speed the diagram moves by only a few pixels a second, so most redraws can
+// be skipped. A paused run is always redrawn.
 func looksSame(drawn, current *view.Scene, timePerPixel consensus.Time) bool {
 	if current.Motionless {
 		return false

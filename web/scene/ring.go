@@ -10,7 +10,7 @@ import (
 	"parley/web/view"
 )
 
-// Layers of the ring. Everything that moves is on a canvas. The nodes are elements above it, so
+// Layers of the ring. Everything that moves is on a canvas. The nodes are SVG elements above it, so
 // that they can have the focus, a name for screen readers, and attributes for tests.
 const (
 	ringCanvas = iota
@@ -21,7 +21,7 @@ const (
 // partitions.
 type Ring struct {
 	Title        string           // in the corner; "" for none
-	Marks        []Mark           // the person who runs each node, N1 first; nil outside live rooms
+	Marks        []Mark           // one for each node, N1 first; nil outside live rooms
 	ForProjector bool             // the labels show the names of people instead of the roles
 	Focus        consensus.NodeID // the node that has the keyboard focus
 
@@ -47,11 +47,11 @@ type ringDrawing struct {
 	marks       []Mark
 	state       *trace.State
 	overrides   view.Overrides       // nodes and links with settings of their own
-	members     consensus.Membership // the configuration in force
+	members     consensus.Membership // the current configuration
 	shownSlot   consensus.Index      // the slot whose accepted values are shown on the nodes; 0: none
 	now         consensus.Time       // the moment that is shown
 	focusedNode consensus.NodeID
-	withoutArcs bool // leave out timer arcs and accepted values, because a moving picture prints them separately
+	withoutArcs bool // timer arcs and accepted values are left out: a moving picture prints them separately
 }
 
 // prepare returns a drawing of a scene, ready to add shapes to l.
@@ -100,10 +100,10 @@ func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 	d.drawService()
 }
 
-// noteHeight is the height of a line of notes.
+// noteHeight is the height of a note, in pixels. A note is a red label, such as a setting that differs for one node.
 const noteHeight = 12
 
-// drawNotes writes the special settings of a node or link, and keeps them inside the surface.
+// drawNotes writes the notes of a node or link, and keeps them inside the surface.
 func (rg *ringDrawing) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
 	for i, note := range notes {
 		width := textWidth(note, 10, sansFont)
@@ -209,7 +209,7 @@ func (rg *ringDrawing) drawCountdown(s Style, p Point, radius, fraction float64)
 // visibleArcMin is the smallest share of a circle that is still visible as an arc.
 const visibleArcMin = .002
 
-// Mark describes the person who runs a node in a live room. The trace does not record that.
+// SeatStatus describes the person and the tab that run a node in a live room. The trace does not record them.
 type Mark struct {
 	PersonName string // "" if the relay runs the node
 	IsLocal    bool   // this tab runs the node

@@ -44,7 +44,7 @@ func (r *RingPainter) listenKeyboard() {
 	selectTarget := func(e js.Value) {
 		if id := targetNode(e); id != consensus.None {
 			e.Call("preventDefault")
-			r.events.Pick(view.Pick{Node: id, T: -1})
+			r.events.Pick(view.Pick{Node: id, T: noTime})
 		}
 	}
 	r.listen("keydown", func(e js.Value) {
@@ -55,7 +55,7 @@ func (r *RingPainter) listenKeyboard() {
 			if id := targetNode(e); id != consensus.None && r.events.Menu != nil {
 				e.Call("preventDefault")
 				box := e.Get("target").Call("getBoundingClientRect")
-				r.events.Menu(view.Pick{Node: id, T: -1}, box.Get("right").Float(), box.Get("bottom").Float())
+				r.events.Menu(view.Pick{Node: id, T: noTime}, box.Get("right").Float(), box.Get("bottom").Float())
 			}
 		}
 	})

@@ -76,18 +76,19 @@ func fitName(name string, width float64, size uint8) string {
 	return shorten(name, width, float64(size), monoFont)
 }
 
-// appendPersonName adds the name of the person who runs a node to the node's name, as far as it fits into a width. When
-// space is short, it does so only for the node of this tab.
+// appendPersonName adds the name of the person who runs a node to the node's name, as far as it fits into a width.
+// Only labelsBeside has space for all people; other labellings name only the person at this tab.
 func (rg *ringDrawing) appendPersonName(name string, m *Mark, width float64, size uint8) string {
 	person := fitName(m.PersonName, min(width, 140)-textWidth(name+" · ", float64(size), sansFont), size)
-	if person == "" || rg.labels != labelsBeside && !m.IsLocal {
+	showsPerson := rg.labels == labelsBeside || m.IsLocal
+	if person == "" || !showsPerson {
 		return name
 	}
 	return name + " · " + person
 }
 
-// tallyText returns how many of the required answers a node has: "2/3". In a joint configuration, it
-// counts the old and the new voters.
+// tallyText returns how many of the required votes or acceptances a node has, such as "2/3". In a joint
+// configuration, it counts the old and the new voters separately.
 func (rg *ringDrawing) tallyText(n *trace.Node, role consensus.RoleInfo) string {
 	q := rg.run.QuorumsOf(rg.state, n.Members)
 	if q.IsJoint() {
@@ -194,7 +195,7 @@ func (rg *ringDrawing) drawSideLabels(l nodeLabels, p, outward Point) {
 	switch rg.labels {
 	case labelsNameOnly, labelsNameBelow:
 		l.nameStyle.FontSize = 12
-		if width := textWidth(l.name, 12, sansFont) * boldWidth; width > widthMax+4 { // a role is longer than a name
+		if width := textWidth(l.name, 12, sansFont) * boldWidth; width > widthMax+4 { // l.name may be a long role
 			at = Point{clamp(p.X, width/2+2, rg.W-width/2-2), p.Y + rg.NodeRadius + haloGap + 4}
 			l.nameStyle.Align, align = Middle, Middle
 		}

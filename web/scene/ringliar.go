@@ -9,7 +9,7 @@ import (
 	"parley/web/view"
 )
 
-// addLiarNotes adds a note to each node that lies, or that is proven to have lied.
+// addLiarNotes adds a red label to each node that lies, or that is proven to have lied.
 func (rg *ringDrawing) addLiarNotes() {
 	guilty := rg.run.ProvenLiars(rg.scene.Cursor)
 	for i := range rg.state.Nodes {

@@ -10,7 +10,7 @@ import (
 	"parley/web/view"
 )
 
-// isMember reports whether a node is a member of the configuration in force, and exists.
+// isMember reports whether a node is in the current configuration and has not been removed.
 func (rg *ringDrawing) isMember(id consensus.NodeID) bool {
 	return rg.members.Kind(id) != consensus.NonMember && !rg.state.Removed.Has(id)
 }

@@ -224,7 +224,7 @@ func (rg *ringDrawing) drawMessageLabel(m obstacle, l Lane, obstacles []obstacle
 }
 
 // drawLosses draws the messages that were lost a moment ago: a cross at the place of the loss, and a
-// ring that grows and fades with the time since.
+// circle that grows and fades with the time since.
 func (rg *ringDrawing) drawLosses() {
 	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
 	for i := range rg.state.LostMessages {
@@ -238,8 +238,9 @@ func (rg *ringDrawing) drawLosses() {
 		p := l.pointAt(rg.laneFractionOfLoss(rg.state, f))
 		fill, _ := rg.termColours(f.Term)
 		r := flightRadius(&f.Flight, scale)
-		if ageFraction < .6 {
-			rg.Alpha(.8 * (1 - ageFraction/.6))
+		const circleLifetime = .6 // as a share of the lifetime of the cross
+		if ageFraction < circleLifetime {
+			rg.Alpha(.8 * (1 - ageFraction/circleLifetime))
 			rg.Circle(Style{Stroke: fill, Width: 1.5}, p, r*(1+1.6*ageFraction))
 		}
 		rg.Alpha(1 - smoothstep(ageFraction, .5, 1))
@@ -253,8 +254,8 @@ func (rg *ringDrawing) drawLossCross(p Point, r, scale float64) {
 	rg.Cross(Style{Stroke: rg.Danger, Width: float32(clamp(2.2*scale, 1.4, 2.4)), RoundEnds: true}, p, r*.62)
 }
 
-// lossDuration returns how long the cross of a lost message stays: about as long as the message would
-// have needed for the rest of its path.
+// lossDuration returns how long the cross of a lost message stays: three quarters of the time that its
+// whole flight would have taken, but at least a millisecond.
 func lossDuration(f *trace.LostFlight) consensus.Time {
 	return max((f.Due-f.SentAt)*3/4, consensus.Millisecond)
 }

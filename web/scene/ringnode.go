@@ -19,7 +19,7 @@ func roleAttribute(n *trace.Node, role consensus.RoleInfo) string {
 	return role.Name
 }
 
-// nodeMark returns what a live room shows about the tab of a node. Outside live rooms it returns the zero Mark.
+// seatStatus returns what a live room shows about the tab of a node. Outside live rooms it returns the zero value.
 func (rg *ringDrawing) nodeMark(id consensus.NodeID) (m Mark) {
 	if i := int(id) - 1; i >= 0 && i < len(rg.marks) {
 		m = rg.marks[i]
@@ -61,8 +61,8 @@ func (rg *ringDrawing) drawCrown(p Point, fill RGBA) {
 	rg.Poly(Style{Fill: fill}, closedPoly, points...)
 }
 
-// drawTally draws a ring around a node that waits for answers, and marks the nodes that have answered. The ring is dashed
-// while the node asks for votes or promises, and solid while it asks for acceptances.
+// drawTally draws a circle around a node that waits for answers, and marks the nodes that have answered. The circle is
+// dashed while the node asks for votes or promises, and solid while it asks for acceptances.
 func (rg *ringDrawing) drawTally(p Point, fill, ink RGBA, solid bool, answeredBy consensus.NodeSet) {
 	s := Style{Stroke: fill, Width: 1.75, DashOn: 3, DashOff: 4}
 	if solid {
@@ -173,7 +173,8 @@ func (rg *ringDrawing) drawNode(n *trace.Node, p Point) {
 	ink := rg.drawUpNode(n, p, &mark)
 	rg.Ungroup()
 
-	// The numbers are hidden from assistive technology, so that voice control finds the node by its name alone.
+	// The text in the disc and the badges are hidden from assistive technology, so that voice control finds the
+	// node by its name alone.
 	rg.Group("aria-hidden", "true", "style", "pointer-events:none")
 	rg.drawDiscText(n, p, ink)
 	rg.drawBadges(n, p)
@@ -250,7 +251,7 @@ func (rg *ringDrawing) drawDiscText(n *trace.Node, p Point, ink RGBA) {
 
 // drawBadges draws the small symbols on the edge of a node that is up.
 func (rg *ringDrawing) drawBadges(n *trace.Node, p Point) {
-	if !rg.withoutArcs { // the chip lies on the arc
+	if !rg.withoutArcs { // a moving picture prints the accepted value separately, above the timer arc
 		rg.drawChip(n, p)
 	}
 	rg.drawJointHalfLabel(n.ID, p)

@@ -16,18 +16,18 @@ func (r *Ring) Pick(p Point, reach float64, w, h float64, s *view.Scene) view.Pi
 	message, messageDistance := layout.nearestMessage(p, st, s.Cursor.T)
 	const directHitPixels = 2
 	if messageDistance <= directHitPixels {
-		return view.Pick{Message: message, T: -1}
+		return view.Pick{Message: message, T: noTime}
 	}
 	if id := layout.nodeOrClientAt(p, reach, messageDistance); id != consensus.None {
-		return view.Pick{Node: id, T: -1}
+		return view.Pick{Node: id, T: noTime}
 	}
 	if exists, _ := s.Run.HasService(st); exists && layout.isOnService(p) {
-		return view.Pick{Node: consensus.Service, T: -1}
+		return view.Pick{Node: consensus.Service, T: noTime}
 	}
 	if messageDistance <= reach {
-		return view.Pick{Message: message, T: -1}
+		return view.Pick{Message: message, T: noTime}
 	}
-	return view.Pick{NetworkLink: layout.linkAt(p, reach), T: -1}
+	return view.Pick{NetworkLink: layout.linkAt(p, reach), T: noTime}
 }
 
 // nodeOrClientAt returns the first node or client that is within reach of p and nearer than distanceMax, or None.
@@ -54,7 +54,7 @@ func (l *Layout) isOnService(p Point) bool {
 	return math.Abs(p.Y-l.Service.Y) < serviceHalfHeight && p.X > l.Service.X-serviceLabelWidth
 }
 
-// linkAt returns the link at p, or the zero Link. The visible line between two nodes has priority over the lanes beside
+// linkAt returns the link at p, or the zero value. The visible line between two nodes has priority over the lanes beside
 // it, on which messages travel.
 func (l *Layout) linkAt(p Point, reach float64) view.NetworkLink {
 	const lineReachPixels = 3

@@ -56,7 +56,7 @@ func squareSymbol(name string, centre Point, halfSide float64, placeholders ...s
 	return symbol{name: name, placeholders: placeholders, centre: centre, halfSize: Point{halfSide, halfSide}}
 }
 
-// inFlightMessageSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
+// messageSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
 func (rg *ringDrawing) inFlightMessageSymbols() (all []symbol) {
 	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
 	for i := range rg.state.Messages {

@@ -28,7 +28,8 @@ func (rg *ringDrawing) drawService() {
 	rg.Ungroup()
 }
 
-// serviceContents lists the writes that the service stores, and reports whether one of them is stale.
+// serviceContents lists the writes that the service stores, and reports whether one of them is stale: it was
+// accepted although its client had lost the lock.
 func (rg *ringDrawing) serviceContents() (contents string, hasLostWrite bool) {
 	for _, w := range rg.state.ServedWrites {
 		write := consensus.ParseServiceWrite(rg.run.Text(w.TextID))

@@ -6,7 +6,7 @@ import (
 	"parley/web/view"
 )
 
-// Slots records which node has accepted which value in which ballot, in a run whose log consists of slots
+// AcceptanceIndex records which node has accepted which value in which ballot, in a run whose log consists of slots
 // (Protocol.HasSlots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
 // whether any node knows that, or what the acceptors accept later (Paxos Made Simple, section 2.2).
 type Slots struct {
@@ -30,7 +30,7 @@ type commandID struct {
 	client    consensus.NodeID
 }
 
-// Follow reads the new events of a run.
+// CatchUp reads the new events of a run.
 func (x *Slots) Follow(run *view.Run) {
 	if run != x.run || run.Forks() != x.forkCount {
 		*x = Slots{run: run, forkCount: run.Forks()}

@@ -24,9 +24,9 @@ type Events struct {
 type surface struct {
 	Gestures
 	element        js.Value // the element of the page that contains the surface
-	jsSurface      js.Value
+	jsSurface      js.Value // the object in JavaScript that owns the layers
 	root           js.Value // the element that holds the layers and receives the events
-	jsDrawList     js.Value
+	jsDrawList     js.Value // its function that draws an encoded list
 	list           List
 	lastEncoded    []byte  // the encoding of the list that was drawn last
 	bufferBytes    int     // the size of the buffer in JavaScript that receives the list
@@ -49,7 +49,7 @@ type surface struct {
 // newSurface puts layers ("canvas" or "svg") into an element. touchAction is the CSS property that
 // selects the touch gestures that the browser handles itself.
 func newSurface(element js.Value, touchAction string, events Events, layers ...any) *surface {
-	s := &surface{element: element, events: events, hovered: view.Pick{T: -1}}
+	s := &surface{element: element, events: events, hovered: view.Pick{T: noTime}}
 	s.jsSurface = js.Global().Get("parleyPainter").Call("surface", element, js.ValueOf(layers))
 	s.root, s.jsDrawList = s.jsSurface.Get("root"), s.jsSurface.Get("draw")
 	s.root.Get("style").Set("touchAction", touchAction)
@@ -155,7 +155,7 @@ func (s *surface) handlePointerLeave(e js.Value) {
 		const byTouch = false // has no effect on a cancelled press
 		s.End(pointerID(e), Point{}, byTouch, pressCancelled)
 	}
-	s.setHovered(view.Pick{T: -1})
+	s.setHovered(view.Pick{T: noTime})
 	if !isTouch(e) { // a tooltip that was opened by touch stays until the next touch
 		s.hideTooltip()
 	}
@@ -238,7 +238,7 @@ func (s *surface) cancelLongPress() {
 	}
 }
 
-// updateHover reports what is under a pointer that is not pressed.
+// updateHover passes to Events.Hover what is under a pointer that is not pressed.
 func (s *surface) updateHover(p Point, reach float64) {
 	if s.events.Hover != nil && s.hasScene {
 		s.setHovered(s.pick(p, reach))

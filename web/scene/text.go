@@ -8,7 +8,7 @@ const firstWideRune = 0x2e80
 // monoLetterWidth is the width of a letter of the monospaced font, as a share of the font's size.
 const monoLetterWidth = .61
 
-// boldWidth is the width of a bold text, as a multiple of textWidth.
+// boldWidthFactor is the width of a bold text, as a multiple of textWidth.
 const boldWidth = 1.15
 
 // The block of the Korean letters (Hangul Jamo), which are wide too.

@@ -4,8 +4,8 @@ import (
 	"parley/web/view"
 )
 
-// Theme holds the hues of terms, and the colours that identify no term: greys, one accent for the cursor and the
-// selection, and one for danger. base.css has the latter too.
+// Theme holds the hues of terms and the general colours: greys, an accent for the cursor and the selection, and a
+// colour for danger. base.css repeats the general colours.
 type Theme struct {
 	hues   *[view.HueCount + 1]hueColours
 	Paper  RGBA // background
@@ -54,7 +54,7 @@ type hueColours struct{ fill, ink RGBA }
 // The colours of text on a hue.
 const white, black RGBA = 0xffffffff, 0x000000ff
 
-// The hues of the light and the dark theme. Slot 0 is grey, for term 0. There is no red, because red means danger.
+// The hues of the light and the dark theme. Hue 0 is grey, for term 0. There is no red, because red means danger.
 // Tests check that each hue has a contrast of at least 3:1 with the background and 4.5:1 with its text, that neighbours
 // differ clearly, and that any two can be told apart. They check this for the three common colour vision deficiencies too.
 var (
@@ -84,7 +84,7 @@ var (
 	}
 )
 
-// coloursOfHue returns the fill colour and the text colour of a hue. The index is a result of view.Run.TermSlot.
+// coloursOfHue returns the fill colour and the text colour of a hue. The index is a result of view.Run.HueIndex.
 func (t *Theme) coloursOfHue(index int) (fill, ink RGBA) {
 	colours := t.hues[index]
 	return colours.fill, colours.ink

@@ -15,7 +15,8 @@ type Timeline struct {
 
 	Markers []scenario.Marker // drawn as circles on the strip
 
-	// RiskPoints are drawn as a curve over the strip: the share of futures in which a promise breaks.
+	// RiskPoints are drawn as a curve over the strip. Each gives the share of random continuations of the run from
+	// its moment that violate an invariant or linearizability.
 	RiskPoints []view.RiskPoint
 
 	model      view.Timeline // what the strip of the scene's run shows
@@ -66,7 +67,7 @@ func (tl *Timeline) Draw(l *List, w, h float64, s *view.Scene) {
 // Heights in pixels.
 const (
 	timesHeight       = 16 // the row of times below the strips
-	heightForTimesMin = 40 // a lower surface has no such row
+	heightForTimesMin = 40 // a surface of less height has no such row
 )
 
 // stripBox is the vertical position of the strip of one run, in pixels.

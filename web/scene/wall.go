@@ -20,7 +20,7 @@ type segment struct {
 	firstNode, nodeCount int // a segment may wrap around from the last node to the first
 }
 
-// Wall is the middle line of one wall, in pieces between its doors.
+// Wall is the centre line of one wall, in pieces between its doors.
 type Wall struct{ Pieces [][]Point }
 
 // Sizes of walls and doors, in pixels.
@@ -29,8 +29,8 @@ const (
 	doorHalfWidth = 13.
 )
 
-// groupsByNode returns the group of each node. Nodes that are in no group of the partition form one
-// more group.
+// groupsByNode returns the group of each node, as an index into st.Groups. Nodes that are in no group of the
+// partition form one more group, with the index -1.
 func groupsByNode(st *trace.State, nodeCount int) []int {
 	groupOf := make([]int, nodeCount)
 	for i := range groupOf {
@@ -103,7 +103,7 @@ func (l *Layout) Walls(st *trace.State) []Wall {
 	return walls
 }
 
-// wallAround returns the middle line of the wall around a segment.
+// wallAround returns the centre line of the wall around a segment.
 func (l *Layout) wallAround(seg segment) []Point {
 	n := float64(len(l.Nodes))
 	anglePerNode := 2 * math.Pi / n
@@ -112,9 +112,10 @@ func (l *Layout) wallAround(seg segment) []Point {
 	outerRadius := 1 + (l.NodeRadius+haloGap)/min(l.RadiusX, l.RadiusY)
 	a, b := l.pointOnRing(from, outerRadius), l.pointOnRing(to, outerRadius)
 	top := l.pointOnRing((from+to)/2, l.wallDepth((to-from)/2, anglePerNode))
-	bend := top.times(2).sub(lerp(a, b, .5)) // control point of a parabola through top
+	bend := top.times(2).sub(lerp(a, b, .5)) // control point of a parabola through the apex
 	curve := Lane{a, bend, b}
-	steps := int(a.distanceTo(b)/4) + 24
+	const pixelsPerStep, stepsMin = 4, 24
+	steps := int(a.distanceTo(b)/pixelsPerStep) + stepsMin
 	yMax := l.wallBottom()
 	line := make([]Point, 0, steps+1)
 	for i := range steps + 1 {
@@ -130,7 +131,8 @@ func (l *Layout) wallAround(seg segment) []Point {
 func (l *Layout) wallDepth(halfAngle, anglePerNode float64) float64 {
 	radius := min(l.RadiusX, l.RadiusY)
 	ownDepth, neighbourDepth := math.Cos(halfAngle-anglePerNode/2), math.Cos(halfAngle+anglePerNode/2)
-	depth := min((ownDepth+neighbourDepth)/2, ownDepth-(1.1*l.NodeRadius+20)/radius)
+	clearance := 1.1*l.NodeRadius + 20 // in pixels, from the centre of a node
+	depth := min((ownDepth+neighbourDepth)/2, ownDepth-clearance/radius)
 	return max(depth, neighbourDepth+(wallHalfWidth+1)/radius)
 }
 
@@ -195,7 +197,8 @@ func (l *Layout) laneFraction(st *trace.State, f *trace.Flight, travelled float6
 	return 1 - 2*(1-travelled)*(1-stop)
 }
 
-// wallStop is wallContactFraction for the lane between two nodes. It caches its results until the partition changes.
+// wallStop returns the fraction of the lane between two nodes at which a wall stops a message. It caches its results
+// until the partition changes.
 func (l *Layout) wallStop(st *trace.State, from, to consensus.NodeID) float64 {
 	if !slices.Equal(l.wallStopsPartition, st.Groups) {
 		l.wallStops = map[view.NetworkLink]float64{}

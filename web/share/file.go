@@ -26,7 +26,7 @@ type ExportRequest struct {
 }
 
 // Export offers the run as a file in the format with this name. Depending on the format, the file has the current moment,
-// the time range of the diagram, or everything that was seen so far.
+// the time range of the diagram, or the run as far as the visitor has seen it.
 func (s *Share) Export(name string, scene view.Scene) {
 	if s.Outside == nil || scene.Run.Protocol == nil {
 		return
@@ -54,9 +54,10 @@ func (s *Share) EncodeRun(side *player.Side) [][]byte {
 		Protocol: *side.Run.Protocol, Machine: *side.Run.Machine, Script: side.Script, Setup: side.Run.Setup,
 		Title: s.Title, Markers: s.player.Markers,
 	}
-	frames := [][]byte{frame.Append(nil, 0, opened)}
+	const noRequest = 0 // the frames answer no request
+	frames := [][]byte{frame.Append(nil, noRequest, opened)}
 	if side.IsTrace {
-		frames = append(frames, frame.Append(nil, 0, side.Run.Source))
+		frames = append(frames, frame.Append(nil, noRequest, side.Run.Source))
 	}
 	return append(frames, view.Frames(side.Run.Trace())...)
 }

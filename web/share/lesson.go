@@ -29,7 +29,7 @@ func (l *Lesson) figure(site string) snippet.Figure {
 	}
 }
 
-// OfferLesson opens the dialog for a step of a lesson.
+// OpenForLesson opens the dialog for a step of a lesson.
 func (s *Share) OfferLesson(l Lesson) {
 	s.IsOpen = true
 	s.Lesson = &l

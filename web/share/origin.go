@@ -25,12 +25,12 @@ type Origin struct {
 	IsFile              bool   // Address is the text of a recording
 	ChangedBeforeReload bool
 
-	Linked  frame.Linked
-	Script  string // the script of the unchanged run; "" until it is open
+	Linked  frame.Linked // what the worker has read from Address
+	Script  string       // the script of the unchanged run; "" until it is open
 	Title   string
 	Verdict frame.Verdict
 
-	fromAddressBar bool // the run is the visitor's own, and got its address when it was shared
+	fromAddressBar bool // the visitor made the run, and Address is the link that was created to share it
 	verifying      bool // a request to verify is pending
 }
 
@@ -68,8 +68,8 @@ func (s *Share) StoreOrigin() {
 	}
 }
 
-// OpenCommand returns the command that opens a script on the first side. An unchanged recording is opened
-// by its link, so that the worker verifies it again.
+// OpenCommand returns the command that opens a script as the player's first run. An unchanged recording is
+// opened by its link, so that the worker verifies it again.
 func (s *Share) OpenCommand(script string) frame.Frame {
 	if o := s.Origin; o != nil && script == o.Script && o.Linked.IsRecording {
 		o.Verdict, o.verifying = frame.Verdict{}, false

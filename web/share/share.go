@@ -14,7 +14,7 @@ import (
 
 // Outside is the dialog's access to the browser and the server. Slow operations call done when they have finished.
 type Outside interface {
-	// Site returns the origin of the site, such as "https://parley.example".
+	// Site returns the base URL of the site, such as "https://parley.example".
 	Site() string
 	// FetchSites asks the server for its addresses that other devices reach, the best one first.
 	FetchSites(done func(sites []string))
@@ -31,11 +31,11 @@ type Outside interface {
 	SaveFile(name, mediaType, text string)
 	// ExportFile makes a file of the run in the frames, and offers it for download. done gets the reason
 	// for a failure, or "".
-	ExportFile(frames [][]byte, order ExportRequest, done func(why string))
-	// OpenFigureEditor opens the editor of figures (package draft) with a run. example is the name of the run in
-	// the library of scenarios, or "". If the visitor owns the run (own), the page opens it with its new
-	// captions when the editor is closed. The figure's addresses begin with site.
-	OpenFigureEditor(frames [][]byte, site, code, example string, own bool)
+	ExportFile(frames [][]byte, request ExportRequest, done func(why string))
+	// OpenFigureEditor opens the editor of figures (package draft) with a run. scenarioName is "" unless the run is in
+	// the library of scenarios. If isOwnRun is true, the page opens the run with its new captions when the editor is
+	// closed. The figure's addresses begin with siteURL.
+	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun bool)
 }
 
 // Share is the dialog that offers the run to others. It also holds the origin of the run.
@@ -54,7 +54,7 @@ type Share struct {
 	Shortening     bool   // the server was asked for a short link
 	CopiedItem     string // the name of the Item that was copied last
 	CopyError      string // why nothing was copied
-	ExportStatus   string // says that a file is being made, or why that failed
+	ExportStatus   string // a text while a file is being made, or the reason why that failed
 
 	Sites      []string // the addresses of the server that other devices reach, the best one first; nil: not known yet
 	ChosenSite string   // one of them; "" for the first
@@ -62,7 +62,7 @@ type Share struct {
 	player          *player.Player
 	storage         player.Storage
 	storedOrigin    *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
-	renewing        bool       // the links still have the old title
+	renewing        bool       // the title has changed, and the links are being made again
 	copyWhenRenewed string     // the name of the item to copy when the links have the new title
 }
 
@@ -71,7 +71,7 @@ func New(p *player.Player, storage player.Storage) *Share { return &Share{player
 
 const titleBytesMax = 120
 
-// Offer opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
+// OpenForRun opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
 // bar shows the link.
 func (s *Share) Offer(until consensus.Time, isOwnRun bool) {
 	s.IsOpen = true
@@ -84,8 +84,8 @@ func (s *Share) Offer(until consensus.Time, isOwnRun bool) {
 // The values for the parameter isRenewal of makeLink.
 const firstLink, renewedLink = false, true
 
-// makeLink asks the worker for the link. In a renewal, the old link stays in the dialog until the new one is ready.
-// Otherwise a click on a button, which also ends the typing of a title, would remove that button.
+// makeLink asks the worker for the link. A renewal makes the link again after the title has changed, and keeps the old
+// link in the dialog meanwhile. A click on a button also submits the title, and that button must not disappear.
 func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 	s.CopiedItem, s.CopyError, s.copyWhenRenewed = "", "", ""
 	s.renewing = isRenewal && s.HasLink
@@ -176,7 +176,7 @@ func (s *Share) MakeShortLink() {
 		s.finishRenewal()
 	}
 	if name := s.ScenarioName(); name != "" {
-		done(name, "") // the name of an example is already the ID of a short link
+		done(name, "") // the name of a scenario is already the ID of a short link
 		return
 	}
 	s.Shortening, s.ShortLinkError = true, ""

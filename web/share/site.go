@@ -8,7 +8,7 @@ import (
 	"parley/web/texts"
 )
 
-// The author of a link may have opened the page as localhost. So every address for other people begins with one that
+// The author of a link may have opened the page as localhost. So links for other people begin with an address that
 // the server supplies: the value of its flag -url, or an address in the local network.
 
 // FindSites asks the server once for its addresses, and calls done when they are known.

@@ -18,7 +18,7 @@ import (
 	"parley/web/texts"
 )
 
-// ringPicture is a still picture of the cluster. A test of package scene writes it.
+// ringPicture is a static picture of the cluster. A test of package scene writes it.
 //
 //go:embed ring.html
 var ringPicture string
@@ -69,7 +69,7 @@ func keysToEnglish(s string) string {
 	return before + texts.Get(key, "part", "") + keysToEnglish(after)
 }
 
-// renderWithKeys renders the components in a language without texts, in which texts.Get returns the keys.
+// renderWithKeys renders the components with an empty table of texts, so that texts.Get returns each key as "‹key›".
 func renderWithKeys() (string, error) {
 	texts.Use("", "")
 	defer texts.Use(texts.English, texts.File(texts.English))

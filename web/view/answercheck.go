@@ -19,7 +19,7 @@ type answerCheck struct {
 // CheckProgress records how much of the clients' history the worker has been sent.
 type CheckProgress struct {
 	scannedEvents  int
-	lastAppliedSeq [consensus.ClientsMax]uint32 // by client
+	lastAppliedSeq [consensus.ClientsMax]uint32 // by client: the number of its last request that a node has applied
 }
 
 // checkEventsMax bounds the events in one CheckAnswers command, so that the worker is soon free for other commands.
@@ -123,8 +123,8 @@ func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
 	return texts.Get("seen.outdated", args...)
 }
 
-// CountWrongAnswers returns how many answers between two events are not linearizable, and how many of them show that
-// an acknowledged write is lost.
+// CountWrongAnswers returns how many answers among the events in [from, to) are not linearizable, and how many of them
+// show that an acknowledged write is lost.
 func (run *Run) CountWrongAnswers(from, to int) (wrong, lost int) {
 	for _, anomaly := range run.answerCheck.Anomalies {
 		if int(anomaly.AnswerEvent) >= from && int(anomaly.AnswerEvent) < to {

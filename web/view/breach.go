@@ -14,7 +14,7 @@ type Breach struct {
 	T     consensus.Time
 	Name  string // "Election Safety"
 	Text  string // what happened
-	Trap  Trap   // empty unless an own engine (one that a visitor supplies) has crashed
+	Trap  Trap   // the crash of an own engine (one that a visitor supplies); empty for other breaches
 
 	// Index and Nodes locate where two logs contradict each other. Index is 0 if the invariant is not about a position
 	// in the log.
@@ -56,8 +56,8 @@ func (run *Run) breachOfViolation(i int) Breach {
 
 // AlarmingBreach returns the last violation up to the cursor, and whether it deserves an alarm. A violation is harmless
 // if the algorithm never promised the invariant and no fault or request came before it. For example, two nodes may both
-// take over at the start. In a room with own engines, a trap no longer counts when its node is up again.
-func (run *Run) AlarmingBreach(at Cursor) (b Breach, ok bool) {
+// become the leader at the start. In a live room, the crash of an own engine is ignored once its node is up again.
+func (run *Run) AlarmingBreach(at Cursor) (b Breach, isAlarming bool) {
 	latest := run.Violations(at, 1)
 	for len(latest) > 0 && run.isRecoveredTrap(at, latest[0]) {
 		latest = run.Violations(run.At(latest[0].Event), 1)

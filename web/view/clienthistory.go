@@ -70,7 +70,8 @@ func (run *Run) historyVerdict(history *ClientHistory) string {
 	return texts.Get("seen.fine")
 }
 
-// clientLanes lays out operations as bars, in a time span that ends at the cursor.
+// clientLanes lays out operations as bars, in a time span that ends at the cursor. The keys of isWrong and isLost are
+// the events of answers.
 func (run *Run) clientLanes(at Cursor, span consensus.Duration, ops []Operation, isWrong, isLost map[int]bool) (lanes []Lane) {
 	begin := at.T - span
 	for i := range run.State(at.Events).Clients {

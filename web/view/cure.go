@@ -8,14 +8,14 @@ import (
 	"parley/web/texts"
 )
 
-// Cure is what solves a problem of a run: an option to switch on, or an unsafe operation as the last resort.
+// Cure is a suggested fix for a problem of a run: an option to switch on, or an unsafe operation as the last resort.
 type Cure struct {
 	Problem string // "disruption", "stuck-leader", "slow-disk", "stale-read" or "gone"
 	Text    string // what is wrong and what helps
 	Label   string // the text of the button
 
-	Option        int                   // the option to switch on
-	WouldHelpFrom func() consensus.Time // the moment from which the option would have helped; nil for an operation
+	Option        int                   // the index of the option to switch on
+	WouldHelpFrom func() consensus.Time // returns when the option should have been switched on; nil for an operation
 	Operation     consensus.Operation   // the operation to carry out, if WouldHelpFrom is nil
 }
 

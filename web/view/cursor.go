@@ -10,7 +10,7 @@ type Cursor struct {
 }
 
 // Pick is something that a visitor selects or points at. At most one of Node, Message and
-// Link is set. Entry is set only with Node. Event is set when the visitor points at a moment.
+// NetworkLink is set. Entry is set only with Node. Event is set when the visitor points at a moment.
 type Pick struct {
 	Node        consensus.NodeID
 	Message     uint32 // the message's send number, from 1; 0: none

@@ -18,7 +18,8 @@
 //	sentence.go       a sentence for each event; sentenceact.go: for faults, repairs and settings
 //	refusal.go        what a node refused last
 //	headline.go       the state of the cluster in a sentence or two; breach.go: broken promises
-//	liars.go          which nodes lie, what a lie says, and which lies are proven
+//	trap.go           crashes of engines that users supply
+//	liars.go          which nodes lie, what the lies are, and which lies are proven
 //	deposed.go        which node ended the term of a leader, and why
 //	reachability.go   which nodes can reach one another
 //	overrides.go      nodes and links with settings of their own
@@ -32,7 +33,7 @@
 //	metrics.go        numbers about a run; metricsindex.go: what they are computed from
 //	compare.go        the numbers of two runs next to each other
 //	outage.go         the time from a fault until clients are served; plot.go: the outages of many runs
-//	riskpoints.go     the moments that decide whether a promise breaks
+//	riskpoints.go     the moments that decide whether a promise is broken
 //	quiet.go          periods in which nothing happens
 //	glossary.go       what several algorithms call the same thing
 //	quorum.go         which quorums are in effect

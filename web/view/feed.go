@@ -27,8 +27,8 @@ type Line struct {
 	Class         Class
 	Rule          consensus.RuleNumber
 	RuleName      string // "One vote per term"; "" when no rule fired
-	Source        string // the place in the paper; "" when no rule fired
-	MergedLines   int    // how many equal lines this one stands for, at least 1
+	Source        string // the place of the rule or the violated invariant in the paper, or ""
+	MergedLines   int    // how many equal lines are merged into this one, at least 1
 	AfterCursor   bool
 	InCurrentStep bool // part of the step before the cursor
 }
@@ -97,7 +97,8 @@ func (run *Run) feedAll(at Cursor, q FeedQuery) []Line {
 	var lines []Line
 	end := min(run.Len(), cursor+q.LinesAfter)
 	for i := max(0, cursor-q.LinesBefore); i < end && (i < cursor || run.happensBy(i, q.Until)); i++ {
-		lines = append(lines, run.feedLine(i, run.eventClass(i), 1, currentStep))
+		const mergedLines = 1 // this level merges no lines
+		lines = append(lines, run.feedLine(i, run.eventClass(i), mergedLines, currentStep))
 	}
 	return lines
 }
@@ -136,7 +137,7 @@ func (run *Run) stepAt(at Cursor) shownStep {
 	return step
 }
 
-// feedLine returns the line of event i, which stands for count equal lines.
+// feedLine returns the line of event i, into which mergedLines equal lines are merged.
 func (run *Run) feedLine(i int, class Class, count int, currentStep shownStep) Line {
 	e := run.Event(i)
 	l := Line{
@@ -159,7 +160,7 @@ func (run *Run) feedLine(i int, class Class, count int, currentStep shownStep) L
 }
 
 // repeatedSentence returns one sentence for several merged lines that differ in more than their time. It returns ""
-// if the sentence of the last line fits them all.
+// if the sentence of e fits them all.
 func (run *Run) repeatedSentence(e *trace.Event, count int) string {
 	switch e.Kind {
 	case trace.Cut:
@@ -179,7 +180,7 @@ func (run *Run) InSynopsis(i int) bool { return run.eventClass(i) != ClassDetail
 // than a heartbeat.
 func (run *Run) NextChange(i int) (t consensus.Time, ok bool) {
 	for ; i < run.Len(); i++ {
-		if e := run.Event(i); e.Kind == trace.Send && !run.IsRoutine(e.ID) || run.InSynopsis(i) {
+		if e := run.Event(i); (e.Kind == trace.Send && !run.IsRoutine(e.ID)) || run.InSynopsis(i) {
 			return e.T, true
 		}
 	}

@@ -66,7 +66,8 @@ func ParamProblem(p *consensus.ParamInfo, text string) string {
 	}
 	switch p.Kind {
 	case consensus.ParamNumber:
-		if n, err := strconv.ParseUint(text, 10, 63); err != nil || p.Max > 0 && n > uint64(p.Max) {
+		const bits = 63 // the number fits an int64
+		if n, err := strconv.ParseUint(text, 10, bits); err != nil || p.Max > 0 && n > uint64(p.Max) {
 			return texts.Get("form.count-wrong", args...)
 		}
 		return ""

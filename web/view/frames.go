@@ -17,6 +17,7 @@ func (run *Run) Trace() *trace.Log { return &run.log }
 
 // Frames encodes a trace as Events frames. The texts come first.
 func Frames(log *trace.Log) (frames [][]byte) {
+	const noRequest = 0 // the frames answer no request
 	texts := log.Texts()
 	for first := 0; first < len(texts); {
 		textCount, textBytes := 0, 0
@@ -25,13 +26,13 @@ func Frames(log *trace.Log) (frames [][]byte) {
 			textCount++
 		}
 		f := frame.Events{FirstText: uint32(first), Texts: texts[first : first+textCount]}
-		frames = append(frames, frame.Append(nil, 0, f))
+		frames = append(frames, frame.Append(nil, noRequest, f))
 		first += textCount
 	}
 	for first := 0; first < log.Len(); first += frameEventsMax {
 		f := frame.Events{First: uint32(first), Events: log.Events(first, min(first+frameEventsMax, log.Len()))}
 		f.FirstText = uint32(len(texts))
-		frames = append(frames, frame.Append(nil, 0, f))
+		frames = append(frames, frame.Append(nil, noRequest, f))
 	}
 	return frames
 }

@@ -61,12 +61,12 @@ type clusterFacts struct {
 	quorumSize int            // the quorum to commit; without a leader, the quorum to elect one
 
 	voters, upNodes consensus.NodeSet
-	candidates      consensus.NodeSet // see Run.candidatesAndTerm
+	candidates      consensus.NodeSet // the nodes that try to become the leader
 	candidateTerm   consensus.Term
 	obstacle        string // why no candidate can win; "" if one can
 	highestCommit   consensus.Index
 
-	textArgs []string // the placeholders that most headlines have
+	textArgs []string // the names and values of the placeholders that most headlines have
 }
 
 func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {

@@ -52,8 +52,8 @@ func (run *Run) FormatTimeWithoutUnit(t consensus.Time) string {
 	return FormatTimeWithoutUnit(run.Source.From + t)
 }
 
-// OriginalIndex converts an index of an event to the index in the nodes' logs. The trace of a real system may shift its
-// indexes down, to keep them small.
+// OriginalIndex converts a log index in the trace to the index in the real nodes' logs. The trace of a real system may
+// shift its indexes down, to keep them small.
 func (run *Run) OriginalIndex(i consensus.Index) int64 {
 	if i == 0 {
 		return 0
@@ -69,8 +69,8 @@ func (run *Run) importedViolationText(e *trace.Event) (text string) {
 	return text
 }
 
-// classWithoutRules returns the class of an event of a real system or an own engine, and ClassDetail for routine. Such runs have
-// no Rule events that explain a step, so each important change gets a line of its own.
+// classWithoutRules returns the feed's class for an event of a real system or of a user's own engine, and ClassDetail for
+// a routine event. Such runs have no Rule events that explain a step, so each important change gets a line of its own.
 func (run *Run) classWithoutRules(e *trace.Event) Class {
 	switch {
 	case run.head.Node(e.Node) == nil: // not an event of a node

@@ -8,13 +8,13 @@ import (
 )
 
 // index holds what is computed once for each event, so that no part of the page has to search the whole trace. It is
-// built again after a fork.
+// built again after a fork, which replaces the end of the trace.
 type index struct {
 	synopsis       []synopsisLine
 	block          block                // the step whose events are being added
 	hasRoles       bool                 // a node has changed its role or term
 	restartRule    consensus.RuleNumber // the rule with which a node starts
-	synopsisRules  consensus.RuleSet    // the rules that hold back a decision or prove a lie; they always belong to the synopsis
+	synopsisRules  consensus.RuleSet    // the rules that delay a commit or prove a lie; they are always in the synopsis
 	mechanismRules consensus.RuleSet    // the rules of options and operations; in the synopsis unless they are routine
 
 	messages []messageRecord // by send number-1
@@ -74,7 +74,7 @@ func newIndex(s *Run) index {
 	return x
 }
 
-// add indexes event i. The head state already includes it.
+// add indexes event i. run.headState already includes the event.
 func (x *index) add(s *Run, i int, e *trace.Event) {
 	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
 	x.addToSynopsis(s, i, e)

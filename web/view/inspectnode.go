@@ -116,9 +116,9 @@ func (run *Run) nodeGroups(at Cursor, node *trace.Node, detail *frame.Detail) []
 	return append(groups, run.lastEntryRows(node))
 }
 
-// mergeGroups adds the fields that only the engine knows to those from the trace. If both have a field, the trace wins,
-// because it belongs to the moment that is shown. If the two lists have no heading in common, the algorithm has a
-// vocabulary of its own, and the result is only the engine's fields.
+// mergeGroups adds the fields that only the engine knows to those from the trace. If both have a field, it keeps the
+// trace's value, which belongs to the moment that is shown. If the two lists have no heading in common, the algorithm
+// has a vocabulary of its own, and the result is only the engine's fields.
 func mergeGroups(fromTrace, fromEngine []RowGroup) []RowGroup {
 	hasCommonGroup := false
 	for i := range fromTrace {
@@ -153,7 +153,7 @@ func (run *Run) nodeVariables(node *trace.Node) []RowGroup {
 func (run *Run) persistentRows(node *trace.Node) RowGroup {
 	disk := RowGroup{Title: run.groupTitle("persistent")}
 	disk.add(run.fieldName("term"), run.TermText(node.Term))
-	if run.Protocol.TermBase == 0 { // otherwise a ballot contains its owner's name, and nobody votes
+	if run.Protocol.TermBase == 0 { // an algorithm with ballots instead of plain terms stores no vote
 		disk.add(run.fieldName("vote"), run.Name(node.Vote))
 	}
 	disk.add(run.fieldName("log"), run.logSummary(node))

@@ -28,7 +28,7 @@ type Inspection struct {
 	Title       string   // "N3, leader"
 	Description string   // one sentence about the picked thing
 	Waits       []string // what the picked thing waits for; see Run.WaitsFor
-	TrapReport  string   // why a visitor's WebAssembly engine has trapped; may be empty
+	TrapReport  string   // why a visitor's WebAssembly engine has crashed; may be empty
 	Groups      []RowGroup
 }
 
@@ -63,12 +63,12 @@ func isDetailAbout(detail *frame.Detail, p Pick, at Cursor) bool {
 	return detail.Node == p.Node && detail.Message == p.Message && isCurrent
 }
 
-// fieldName returns the name of a field, in the vocabulary of the protocol if package texts has them.
+// fieldName returns the name of a field, in the protocol's own words if package texts has them.
 func (run *Run) fieldName(name string, args ...string) string {
 	return texts.Or("field."+run.Protocol.Name+"."+name, run.text("field."+name), args...)
 }
 
-// groupTitle returns the heading of a group of fields, in the vocabulary of the protocol if package texts has them.
+// groupTitle returns the heading of a group of fields, in the protocol's own words if package texts has them.
 func (run *Run) groupTitle(name string) string {
 	return texts.Or("group."+run.Protocol.Name+"."+name, run.text("group."+name))
 }

@@ -33,7 +33,7 @@ func Liars(st *trace.State) consensus.NodeSet {
 	return nodesWhere(st, func(n *trace.Node) bool { return n.Lies != nil })
 }
 
-// Audience returns the other nodes to which a node tells a lie.
+// LieAudience returns the other nodes to which a node tells a lie.
 func Audience(st *trace.State, liar *trace.Node, lie consensus.Lie) consensus.NodeSet {
 	return nodesWhere(st, func(n *trace.Node) bool { return n.ID != liar.ID && liar.Lies.To(n.ID) == lie })
 }
@@ -62,7 +62,7 @@ func (run *Run) blamesLiar(e *trace.Event) bool {
 	return int(e.Sub) < len(all) && all[e.Sub].IdentifiesLiar
 }
 
-// LieTitle returns what a lie is called, and what a liar then does in this algorithm.
+// DescribeLie returns the title of a lie, and what a liar then does in this algorithm.
 func (run *Run) LieTitle(lie consensus.Lie) (title, description string) {
 	if info := run.protocol().LieInfo(lie); info != nil {
 		return texts.Say(info.Title), texts.Say(info.Description)
@@ -91,7 +91,7 @@ func (run *Run) CellCommand(c trace.Cell) string {
 	return command
 }
 
-// CellText is EntryText for an entry that may be forged.
+// CellText describes the command of a log entry, also if the entry is forged or comes from a real system.
 func (run *Run) CellText(c trace.Cell) string {
 	if run.Source.FromLogs {
 		return run.importedEntryText(c)
@@ -135,8 +135,8 @@ func (run *Run) lyingMessageSentence(i int, e *trace.Event) string {
 	return text
 }
 
-// describeMissingVotes returns a sentence about how many more honest votes a two-faced proposer needs at event i to
-// get both of its blocks decided.
+// describeMissingVotes returns a sentence about how many more honest votes a liar needs at event i to get two
+// conflicting blocks decided, which it has proposed to different nodes.
 func (run *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
 	st := run.liarStateBefore(i)
 	honest := consensus.FirstNodes(len(st.Nodes)).Minus(Liars(st))
@@ -228,7 +228,7 @@ func (run *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
 	return joined
 }
 
-// collectStatedValues returns the values for ReceivedValues as lists without duplicates, the latest value first.
+// collectReceivedValues returns the values for ReceivedValues as lists without duplicates, the latest value first.
 func (run *Run) collectStatedValues(at Cursor, id consensus.NodeID) [][2][]string {
 	const proposalColumn, voteColumn = 0, 1
 	statementRule, _ := run.protocol().Rule(run.protocol().Byzantine.StatementRule)

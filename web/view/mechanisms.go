@@ -9,6 +9,8 @@ import (
 	"parley/web/texts"
 )
 
+// A mechanism is an optional part of an algorithm: an option such as PreVote, or an operation such as adding a member.
+
 // ruleSetSize is the highest rule number that a consensus.RuleSet can hold.
 const ruleSetSize = 64
 
@@ -37,7 +39,7 @@ type attempt struct {
 	term, peerTerm consensus.Term
 }
 
-// asAttempt returns the attempt that an event at the end of the trace records. ok is false if it records none.
+// asAttempt returns the attempt that an event of the latest step records. ok is false if it records none.
 func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
 	if r := run.rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
 		return attempt{}, false
@@ -54,7 +56,7 @@ func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
 	return a, true
 }
 
-// onlyRepeatsAttempts reports whether the current block only repeats attempts that are in the synopsis already.
+// onlyRepeatsAttempts reports whether the step that is being indexed only repeats attempts that are in the synopsis.
 func (x *index) onlyRepeatsAttempts(s *Run) bool {
 	b := &x.block
 	for _, i := range b.pendingEvents {
@@ -65,7 +67,7 @@ func (x *index) onlyRepeatsAttempts(s *Run) bool {
 	return len(b.pendingEvents) > 0 && b.class <= ClassElection
 }
 
-// recordAttempts records the attempts with which the current block begins.
+// recordAttempts records the attempts with which the step that is being indexed begins.
 func (x *index) recordAttempts(s *Run) {
 	for _, i := range x.block.pendingEvents {
 		a, ok := s.asAttempt(s.Event(int(i)))

@@ -14,7 +14,7 @@ import (
 type Metrics struct {
 	T consensus.Time // the moment
 
-	// Nodes is the size of the cluster. The other two count the nodes that may be down, and that may lie.
+	// Nodes is the size of the cluster. It keeps working with ToleratedCrashes nodes down, or ToleratedLiars lying.
 	Nodes, ToleratedCrashes, ToleratedLiars int
 
 	MessagesSent, MessagesLost int // lost messages include copies that the network made
@@ -61,7 +61,7 @@ type Metrics struct {
 // recentDecisionsMax bounds the number of decisions for Hops and CommitLatency.
 const recentDecisionsMax = 100
 
-// trafficBefore counts the messages in the first n events.
+// trafficBefore counts the messages in the first eventCount events.
 func (run *Run) trafficBefore(n int) traffic {
 	x := &run.index.metrics
 	if n >= run.Len() {
@@ -101,7 +101,7 @@ func (run *Run) Metrics(at Cursor) Metrics {
 	return metrics
 }
 
-// fillTolerance fills in the size of the cluster after n events, and how many crashes and liars it tolerates.
+// fillTolerance fills in the size of the cluster after eventCount events, and how many crashes and liars it tolerates.
 func (run *Run) fillTolerance(metrics *Metrics, n int) {
 	quorums := run.Quorums(run.State(n))
 	metrics.Nodes = quorums.Acceptors.Len()
@@ -112,7 +112,7 @@ func (run *Run) fillTolerance(metrics *Metrics, n int) {
 	}
 }
 
-// fillDecisions fills in the numbers about the decisions in the first n events.
+// fillDecisions fills in the numbers about the decisions in the first eventCount events.
 func (run *Run) fillDecisions(metrics *Metrics, n int) {
 	decisions := run.index.metrics.decisions
 	metrics.Decisions = sort.Search(len(decisions), func(i int) bool { return int(decisions[i].event) >= n })
@@ -152,9 +152,10 @@ func (run *Run) fillRequests(metrics *Metrics, at Cursor) {
 }
 
 // recentMedians returns the median hops and the median latency of the last commands that were decided.
-func recentMedians(decisions []decision) (int, consensus.Duration) {
+func recentMedians(decisions []decision) (medianHops int, medianLatency consensus.Duration) {
 	hops, latencies := make([]uint8, 0, recentDecisionsMax), make([]consensus.Duration, 0, recentDecisionsMax)
-	for _, d := range slices.Backward(decisions[max(0, len(decisions)-2*recentDecisionsMax):]) {
+	const lookback = 2 * recentDecisionsMax // some decisions are not commands of clients
+	for _, d := range slices.Backward(decisions[max(0, len(decisions)-lookback):]) {
 		if d.hops > 0 && len(hops) < recentDecisionsMax {
 			hops = append(hops, d.hops)
 		}
@@ -173,7 +174,7 @@ func recentMedians(decisions []decision) (int, consensus.Duration) {
 	return int(hops[len(hops)/2]), latencies[(len(latencies)-1)/2]
 }
 
-// leaderlessTime returns Metrics.LeaderlessTime up to event n and time t.
+// leaderlessTime returns Metrics.LeaderlessTime up to time t, after eventCount events.
 func (run *Run) leaderlessTime(n int, t consensus.Time) consensus.Duration {
 	changes := run.index.metrics.leadershipChanges
 	k := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) >= n }) - 1
@@ -190,7 +191,8 @@ func (run *Run) leaderlessTime(n int, t consensus.Time) consensus.Duration {
 // insertionsMax estimates how many single insertions or deletions cost as much as sorting n latencies again.
 func insertionsMax(n int) int { return 32 + n/256 }
 
-// sortLatencies returns the latencies of the answers before event n, in ascending order. The next call reuses the slice.
+// sortLatencies returns the latencies of the answers in the first eventCount events, in ascending order. The next call
+// reuses the slice.
 func (run *Run) sortLatencies(n int) []consensus.Duration {
 	x := &run.index.metrics
 	want := sort.Search(len(x.answers), func(i int) bool { return int(x.answers[i].event) >= n })
@@ -214,7 +216,7 @@ func (run *Run) sortLatencies(n int) []consensus.Duration {
 	return x.sortedLatencies
 }
 
-// fillSinceFault fills in the durations that begin with the last fault before event n.
+// fillSinceFault fills in the durations that begin with the last fault in the first eventCount events.
 func (run *Run) fillSinceFault(metrics *Metrics, n int) {
 	faults := run.index.eventsByMark[MarkFault]
 	count := countBefore(faults, n)
@@ -227,7 +229,7 @@ func (run *Run) fillSinceFault(metrics *Metrics, n int) {
 	run.fillRecovery(metrics, fault, n)
 }
 
-// fillElection fills in LeaderAfter and NoticedAfter from the events between a fault and event n.
+// fillElection fills in LeaderAfter and NoticedAfter from the events in (faultEvent, endEvent).
 func (run *Run) fillElection(metrics *Metrics, fault, n int) {
 	x := &run.index.metrics
 	if metrics.LeaderlessTime >= 0 {
@@ -241,7 +243,7 @@ func (run *Run) fillElection(metrics *Metrics, fault, n int) {
 	}
 }
 
-// timeUntilLeader returns the time from a fault until a leader reaches a quorum; -1 if none does before event n.
+// timeUntilLeader returns the time from a fault until a leader reaches a quorum; -1 if none does before endEvent.
 func (run *Run) timeUntilLeader(fault, n int) consensus.Duration {
 	changes := run.index.metrics.leadershipChanges
 	next := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) > fault })
@@ -259,7 +261,8 @@ func (run *Run) timeUntilLeader(fault, n int) consensus.Duration {
 	return -1
 }
 
-// nextCommandDecision returns the first event after a fault that decides a new command; n if none does before event n.
+// nextCommandDecision returns the first event after a fault that decides a new command, or endEvent if that
+// comes first.
 func (x *metricsIndex) nextCommandDecision(fault, n int) int {
 	i := sort.Search(len(x.decisions), func(i int) bool { return int(x.decisions[i].event) > fault })
 	var commandsBefore uint32
@@ -273,7 +276,7 @@ func (x *metricsIndex) nextCommandDecision(fault, n int) int {
 	return min(int(x.decisions[i].event), n)
 }
 
-// fillRecovery fills in DecisionAfter, ServedAfter and LastSentAfter from the events between a fault and event n.
+// fillRecovery fills in DecisionAfter, ServedAfter and LastSentAfter from the events in (faultEvent, endEvent).
 func (run *Run) fillRecovery(metrics *Metrics, fault, n int) {
 	x := &run.index.metrics
 	decisionEvent := x.nextCommandDecision(fault, n)
@@ -295,7 +298,7 @@ func (run *Run) fillRecovery(metrics *Metrics, fault, n int) {
 	}
 }
 
-// fillNoise fills in Jitter and ElectionNoise after n events. A timeout that is drawn from a range has two
+// fillNoise fills in Jitter and ElectionNoise after eventCount events. A timeout that is drawn from a range has two
 // options, NAME-timeout-min and NAME-timeout-max.
 func (run *Run) fillNoise(metrics *Metrics, n int) {
 	st := run.State(n)

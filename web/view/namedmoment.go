@@ -64,7 +64,7 @@ func (run *Run) Cursor(moment NamedMoment) Cursor {
 	return run.Moment(moment.T)
 }
 
-// CaptionAt returns the translated caption of the last marker at a moment that has one, or "".
+// CaptionAt returns the translated caption of the marker at time t, or "". Of several captions, it returns the last.
 func CaptionAt(markers []scenario.Marker, t consensus.Time) string {
 	for _, marker := range slices.Backward(markers) {
 		if marker.At == t && marker.Caption != "" {

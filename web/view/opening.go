@@ -17,7 +17,8 @@ func (run *Run) FigureStart(markers []scenario.Marker) Cursor {
 	return start
 }
 
-// firstMessageMidway returns the moment at which the first message between nodes is half-way, or else Opening.
+// firstMessageMidway returns the moment at which the first message between nodes is half-way. If there is no
+// such message, it returns the result of Opening.
 func (run *Run) firstMessageMidway() Cursor {
 	for i := range min(run.Len(), openingEventsMax) {
 		if e := run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
@@ -38,8 +39,8 @@ const openingEventsMax = 4096
 // PosterLoopDuration is how long the animated poster of the first run plays before it starts again.
 const PosterLoopDuration = 15 * consensus.Second
 
-// Opening returns the moment at which a new run starts to play: shortly before the first timer
-// with an arc expires. Nothing happens before that timeout.
+// Opening returns the moment at which a new run starts to play: shortly before the first election timeout, or
+// another timer that is drawn as an arc, expires. Nothing happens before that.
 func (run *Run) Opening() Cursor {
 	firstExpiry := run.firstArcExpiry()
 	for i := range min(run.Len(), openingEventsMax) {

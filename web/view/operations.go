@@ -130,7 +130,7 @@ const (
 	OpRefused OpState = "refused" // the command has certainly not taken effect
 )
 
-// Operation is a client's request, as a row of the list that the page shows.
+// Operation is a client's request together with its outcome, as a row of the list that the page shows.
 type Operation struct {
 	Client      consensus.NodeID
 	Command     string

@@ -133,7 +133,7 @@ func FormatDial(d scenario.Dial, v int64) string {
 	if info == nil {
 		return FormatInt(v)
 	}
-	const thousandths = 1000 // rates and speeds are stored in thousandths of the unit that is shown
+	const thousandths = 1000 // rates and bandwidths are stored in thousandths of the unit that is shown
 	switch info.Unit {
 	case scenario.UnitDuration:
 		return FormatDuration(consensus.Duration(v))

@@ -44,8 +44,8 @@ func (m *Metrics) LastOutage() Outage {
 	return OutageOf(m.NoticedAfter, m.LeaderAfter, m.LastSentAfter, m.ServedAfter)
 }
 
-// longestOutage returns the longest period before event n and time t in which clients waited and none of them got an
-// answer.
+// longestOutage returns the longest period in which clients waited and none of them got an answer. It looks at the
+// first eventCount events, and ends an open wait at time t.
 func (run *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration) {
 	requests, answers, giveUpEvents := run.index.requests, run.index.metrics.answers, run.index.giveUpEvents
 	afterLastAnswer := 0 // an event number

@@ -18,13 +18,13 @@ type Plot struct {
 	Dots                          []Dot              // by seed; Y is 0 for a run without a value
 	MedianDot                     Dot                // only X is set
 	LowTime, MedianTime, HighTime consensus.Duration // the 5th percentile, the median and the 95th percentile
-	UnservedRuns                  int
+	UnservedRuns                  int                // runs in which clients were never served again
 }
 
 // Dot is a position in a plot.
 type Dot struct{ X, Y int }
 
-// NewPlot returns the plot of the outages. Its axis goes from the shortest time to the longest.
+// NewPlot returns the plot of the outages. Its axis goes from shortest to longest. MedianTime is -1 if no outage has ended.
 func NewPlot(outages []Outage, shortest, longest consensus.Duration) Plot {
 	plot := Plot{Dots: make([]Dot, len(outages)), MedianTime: -1}
 	xOf := func(t consensus.Duration) int {

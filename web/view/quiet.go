@@ -106,7 +106,7 @@ func (s *Scale) Compress(t consensus.Time) CompressedTime {
 	return s.compressedStarts[i] + consensus.Time(float64(t-p.from)/float64(p.to-p.from)*float64(quietWidth))
 }
 
-// Moment returns the moment at a compressed time. It is the inverse of Compress.
+// Expand returns the moment at a compressed time. It is the inverse of Compress.
 func (s *Scale) Moment(compressed CompressedTime) consensus.Time {
 	i := sort.Search(len(s.compressedStarts), func(i int) bool { return s.compressedStarts[i] > compressed }) - 1
 	if i < 0 {

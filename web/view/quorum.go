@@ -63,7 +63,7 @@ func (run *Run) NewRunQuorums(st *trace.State) consensus.Quorums {
 	return run.quorumsWithOptions(st, st)
 }
 
-// quorumsWithOptions returns the quorums for the nodes and rules of st. It takes the options from the state settings.
+// quorumsWithOptions returns the quorums for the nodes and rules of st. It takes the options from optionState.
 func (run *Run) quorumsWithOptions(st, settings *trace.State) consensus.Quorums {
 	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(settings, i) }, st.RulesOff)
 }
@@ -101,7 +101,7 @@ func (run *Run) leaders(st *trace.State) consensus.NodeSet {
 }
 
 // Leader returns the leader of the highest term. Without a leader it returns the highest term of
-// a running node, and None.
+// a node that is up, and None.
 func (run *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]

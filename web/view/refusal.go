@@ -19,7 +19,7 @@ func (run *Run) LastRefusal(at Cursor, nodes consensus.NodeSet) (Line, bool) {
 		refusesClient := e.Kind == trace.Refuse && nodes.Has(e.Peer)
 		rejectsMessage := e.Kind == trace.Rule && nodes.Has(e.Node) && run.sendsNegativeReply(i)
 		if refusesClient || rejectsMessage {
-			const lineCount = 1 // equal lines are not folded into this one
+			const lineCount = 1 // equal lines are not merged into this one
 			return run.feedLine(i, synopsis[k].class, lineCount, run.stepAt(at)), true
 		}
 	}

@@ -18,7 +18,7 @@ type RiskPoint struct {
 // riskPointsMax bounds the number of moments that RiskPoints returns.
 const riskPointsMax = 24
 
-// decisiveMargin is the largest rise in broken futures, out of a hundred, that can be mere chance.
+// decisiveMargin is the largest rise in BrokenFutures, for 100 tried futures, that chance alone can explain.
 const decisiveMargin = 20
 
 // RiskPoints returns the moments at which something happened before an invariant was violated. It returns nil if the
@@ -31,7 +31,7 @@ func (run *Run) RiskPoints(breach Breach) (points []RiskPoint) {
 	for _, line := range run.Feed(Cursor{T: breach.T, Events: breach.Event}, FeedQuery{LinesBefore: feedLinesMax}) {
 		weight := slices.Index(classesByWeight[:], line.Class)
 		if run.State(line.Event).RulesOff.Has(line.Rule) {
-			weight = len(classesByWeight) // a rule that is off explains the most
+			weight = len(classesByWeight) // a rule that is switched off is the likeliest cause
 			if e := run.Event(line.Event); e.Kind == trace.Rule && run.rule(e.Rule).IsDecisive(e.Sub) {
 				weight++ // the rule would have prevented this step
 			}

@@ -30,13 +30,13 @@ type Run struct {
 	diskCommands map[requestID]string // the commands that were on a disk at the beginning
 
 	log   trace.Log
-	forks int // see Forks
+	forks int
 
 	head              *trace.State   // the state after all events
 	checkpoints       []*trace.State // checkpoints[i] is the state after i*checkpointSpacing events
 	checkpointSpacing int            // the number of events between two checkpoints
 	cachedState       *trace.State   // what State returned last
-	cachedEvents      int            // the number of events in cachedState; -1: cachedState is not valid
+	cachedEvents      int            // -1: cachedState is not valid
 
 	index       index
 	answerCheck answerCheck
@@ -70,7 +70,7 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 	}
 }
 
-// Add stores the contents of an Events frame. If firstEvent is below Len, the run forks: the new events replace those
+// AddEvents stores the contents of an Events frame. If firstEvent is below Len, the run forks: the new events replace those
 // from there on. After an error nothing has changed.
 func (run *Run) Add(firstEvent uint32, events []trace.Event, firstText uint32, texts []string) error {
 	if run.head == nil {
@@ -160,7 +160,7 @@ func (run *Run) NodesAfter(n int) int {
 	return run.Setup.Nodes + countBefore(run.index.addedNodeEvents, n)
 }
 
-// appendEvent appends an event, and updates the head state, the index and the checkpoints.
+// appendEvent appends an event, and updates headState, the index and the checkpoints.
 func (run *Run) appendEvent(e *trace.Event) {
 	run.log.Append(*e)
 	run.head.Apply(e)
@@ -170,7 +170,7 @@ func (run *Run) appendEvent(e *trace.Event) {
 	}
 }
 
-// addCheckpoint stores the head state. Then it drops every second checkpoint until they are within their bounds.
+// addCheckpoint stores a copy of headState. Then it drops every second checkpoint until they are within their bounds.
 func (run *Run) addCheckpoint() {
 	run.checkpoints = append(run.checkpoints, run.head.Clone())
 	for len(run.checkpoints) > checkpointsMax || run.checkpointBytes() > checkpointsBytesMax {
@@ -184,7 +184,7 @@ func (run *Run) addCheckpoint() {
 	}
 }
 
-// checkpointBytes estimates the memory of the checkpoints. The first one is empty.
+// checkpointBytes estimates the memory of the checkpoints. The first one is the empty state, and is not counted.
 func (run *Run) checkpointBytes() (bytes int) {
 	for i := 1; i < len(run.checkpoints); i++ {
 		bytes += run.checkpoints[i].ExtraBytes(run.checkpoints[i-1])
@@ -250,7 +250,7 @@ func (run *Run) State(n int) *trace.State {
 	return run.cachedState
 }
 
-// At returns the cursor after the first n events.
+// CursorAfter returns the cursor after the first n events.
 func (run *Run) At(n int) Cursor {
 	n = max(0, min(n, run.Len()))
 	if n == 0 {
@@ -259,7 +259,7 @@ func (run *Run) At(n int) Cursor {
 	return Cursor{Events: n, T: run.Event(n - 1).T}
 }
 
-// Moment returns the cursor at time t, which may be between two events.
+// CursorAt returns the cursor at time t, which may be between two events.
 func (run *Run) Moment(t consensus.Time) Cursor {
 	return Cursor{Events: run.CountEventsUntil(t), T: max(0, t)}
 }

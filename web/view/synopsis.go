@@ -10,7 +10,7 @@ type Class uint8
 
 // Classes of lines.
 const (
-	ClassDetail    Class = iota // routine
+	ClassDetail    Class = iota // routine events, such as heartbeats
 	ClassRule                   // a rule fired, and nothing changed that has a class of its own
 	ClassElection               // roles, terms, votes, leaders
 	ClassLog                    // entries
@@ -33,7 +33,7 @@ func (c Class) String() string {
 var classNames = [...]string{"detail", "rule", "election", "log", "commit", "client", "loss", "fault", "setting", "violation"}
 
 // synopsisLine is an event that belongs to the synopsis. The synopsis is all events that change something, without routine
-// such as heartbeats.
+// events such as heartbeats.
 type synopsisLine struct {
 	event       uint32
 	repeatCount uint16 // how many equal lines come right before it; the feed shows them all as one
@@ -44,7 +44,7 @@ type synopsisLine struct {
 // sent.
 type block struct {
 	followsBoot   bool     // this is the node's first step after a Boot
-	hasChanges    bool     // something changed, was refused, or carries commands
+	hasChanges    bool     // the state changed, or the step has a notable rule or message
 	class         Class    // the class of the most important change
 	pendingEvents []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
 	fallbackEvent uint32   // 1 + the index of the event that gets a line if no rule fired; 0: none
@@ -152,8 +152,8 @@ func (run *Run) isFirstAfterSetup(i int) bool {
 	return i == 0
 }
 
-// recordChange notes that the step changed something of a class. Commits count more than elections, and
-// elections more than logs.
+// recordChange records a change of class c in the block. The block keeps its most important class: ClassCommit, then
+// ClassElection, then ClassLog.
 func (b *block) recordChange(c Class) {
 	b.hasChanges = true
 	isFirstChange := b.class < ClassElection
@@ -222,7 +222,7 @@ func (run *Run) isRoutineRule(e *trace.Event) bool {
 	return r != nil && r.QuietOutcomes&(1<<e.Sub) != 0
 }
 
-// classOutsideBlock returns the class of an event outside blocks; ClassDetail for routine.
+// classOutsideBlock returns the class of an event outside blocks; ClassDetail for a routine event.
 func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 	switch e.Kind {
 	case trace.Loss:

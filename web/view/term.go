@@ -14,7 +14,7 @@ func (run *Run) ShortTermText(term consensus.Term) string { return run.protocol(
 // HueCount is the number of hues through which the terms cycle. The page uses these hues only for terms and ballots.
 const HueCount = 9
 
-// TermSlot returns the position of a term in the cycle of hues: 0 for term 0, 1 to HueCount for the others.
+// HueIndex returns the position of a term in the cycle of hues: 0 for term 0, 1 to HueCount for the others.
 //
 // Terms that are plain numbers take the hues in turn. Ballot numbers are far apart, so two competing ballots could
 // get the same hue that way. Therefore ballots take the hues in the order in which they first appear in the run. A

@@ -41,7 +41,7 @@ func (w *waitReasons) add(key string, args ...string) {
 	w.sentences = append(w.sentences, w.text("wait."+key, args...))
 }
 
-// addNode adds what a node waits for.
+// addNodeWaits adds what a node waits for.
 func (w *waitReasons) addNode(node *trace.Node) {
 	switch {
 	case w.state.Removed.Has(node.ID):
@@ -120,7 +120,7 @@ func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, ne
 }
 
 // nextToCommit returns the index of the entry that a leader should commit next, or 0. That is the first uncommitted
-// entry. If entries of earlier terms follow it and already have enough copies, it is the last of those.
+// entry. If entries of earlier terms follow that entry and already have enough copies, it returns the last of them.
 func (w *waitReasons) nextToCommit(leader *trace.Node, q consensus.Quorums) (next consensus.Index) {
 	for i := leader.Commit + 1; i <= leader.LastIndex(); i++ {
 		entry := leader.At(i)
@@ -137,7 +137,7 @@ func (w *waitReasons) nextToCommit(leader *trace.Node, q consensus.Quorums) (nex
 	return next
 }
 
-// addUncommitted adds why a leader has not decided an entry.
+// addUncommitted adds why a leader has not committed entry i.
 func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
 	quorums := w.QuorumsOf(w.state, leader.Members)
 	holders := NodesWithEntry(w.state, leader.At(i), i).Intersect(quorums.Voters())
@@ -155,7 +155,7 @@ func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
 	w.addBlockedCommit(leader, i, blockingRule)
 }
 
-// addMissingAcknowledgements adds that a quorum holds an entry, but the leader has not received their replies.
+// addMissingAcknowledgements adds that a quorum holds an entry, but the leader has not received enough replies.
 func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace.Cell, holders consensus.NodeSet) {
 	quorums := w.QuorumsOf(w.state, leader.Members)
 	canReply := nodesWhere(w.state, func(n *trace.Node) bool { return holders.Has(n.ID) && w.canSend(w.state, n.ID, leader.ID) })
@@ -251,7 +251,7 @@ func (w *waitReasons) hasMessageBetween(a, b consensus.NodeID) bool {
 	})
 }
 
-// addEntry adds why the node has not applied the entry at index i yet.
+// addEntryWaits adds why the node has not applied the entry at index i yet.
 func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
 	entry := node.At(i)
 	args := []string{

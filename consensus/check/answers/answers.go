@@ -27,7 +27,7 @@ type Checker struct {
 	latestByClient map[consensus.NodeID]*op
 	clockOpsBySeq  map[uint32]*op // the commands that a leader proposes at a deadline; their client is consensus.Clock
 	uncheckedSteps []step         // the steps since the last CheckPending
-	workSpent      int            // work for explanations that later steps have not earned back
+	workSpent      int            // the cost of explanations so far, minus the refunds; see workMax
 }
 
 // Anomaly is an answer that no single machine gives. Its fields hold the event numbers that the caller passed in.
@@ -92,8 +92,8 @@ const (
 	replayStepsMax = 2000
 	// anomaliesMax is the largest number of anomalies. After that, the Checker gives up.
 	anomaliesMax = 256
-	// workMax bounds the work for explanations, and each step earns a little of it back. Beyond the bound, anomalies
-	// get no explanation. The bound is needed in a live room, where a stranger's engine can give any answers and the
+	// workMax bounds the work for explanations. Each checked step refunds a little of it. Beyond the bound, anomalies
+	// get no explanation. The bound is needed in a live room, where another member's engine can give any answers and the
 	// Checker shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
 	workMax, workEarnedByStep = 1 << 26, 1 << 12
 )
@@ -179,8 +179,8 @@ func (c *Checker) Refuse(client consensus.NodeID, seq uint32, event uint32) {
 	}
 }
 
-// CheckPending checks the steps since its last call. It is quicker when it knows the answers to most requests, so call it
-// seldom.
+// CheckPending checks the steps since its last call. The check is faster if most requests already have their answers,
+// so call it seldom.
 func (c *Checker) CheckPending() {
 	for _, next := range c.uncheckedSteps {
 		p := next.op.part
@@ -229,12 +229,12 @@ func (p *part) compactLongHistory() {
 	}
 }
 
-// searchStep takes a step in the search, which keeps all possible states. It explains an answer that fits none.
+// searchStep passes a step to the search. If an answer fits none of the possible states, it reports an anomaly.
 func (c *Checker) searchStep(next step) {
 	p := next.op.part
 	p.steps = append(p.steps, next)
 	switch {
-	case next.op.assumedLost || next.kind == stepApply:
+	case next.op.assumedLost || next.kind == stepApply: // The search skips these steps.
 	case next.kind == stepBegin:
 		p.beginOp(next.op)
 	default:

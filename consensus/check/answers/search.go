@@ -35,10 +35,10 @@ type state struct {
 	machine      consensus.Machine
 	hash         uint64       // the hash of its contents
 	appliedSlots uint64       // the open commands that have taken effect in it, as a bit set
-	heldAnswers  []heldAnswer // the answers of those commands, if their clients still wait
+	heldAnswers  []heldAnswer // for those commands whose real answers are not known yet
 }
 
-// heldAnswer is the answer of the open command in a slot.
+// predictedAnswer is the result that the open command in a slot has in one state. It is compared with the real answer later.
 type heldAnswer struct {
 	slot   int
 	result string
@@ -65,7 +65,7 @@ func (s *search) isSettled() bool {
 	return len(s.possibleStates) == 1 && len(s.openSlots) == 0 && !s.gaveUp
 }
 
-// beginOp puts a command into a free slot.
+// beginOp puts a command into a free slot. A refused command gets none, because it must never take effect.
 func (s *search) beginOp(o *op) {
 	if o.wasRefused && !o.unconstrained {
 		return
@@ -90,7 +90,8 @@ func (s *search) freeSlot(i int) {
 	}
 }
 
-// endOp keeps only the states that explain how a command ended. If there is none, it returns false and keeps them all.
+// endOp keeps only the states that explain how a command ended. If there is none, it keeps them all and returns false,
+// unless states were pruned: then the search gives up.
 func (s *search) endOp(o *op) bool {
 	index := slices.IndexFunc(s.openSlots, func(open slot) bool { return open.op == o })
 	if s.gaveUp || index < 0 {
@@ -139,7 +140,7 @@ func (s *search) endWithoutAnswer(o *op, index int) {
 	s.possibleStates = s.withoutRedundant(s.possibleStates)
 }
 
-// statesBefore returns the states in which an open command has not taken effect.
+// statesWithoutCommand returns the states in which the command in the slot with this index has not taken effect.
 func (s *search) statesBefore(index int) (fitting []state) {
 	for _, st := range s.possibleStates {
 		if !st.hasApplied(index) {
@@ -258,8 +259,8 @@ type stateSet struct {
 	keys   []stateKey
 }
 
-// stateKey identifies a state. unconstrainedSlots is the bit set of the unconstrained commands that have taken effect.
-// hash covers everything else.
+// stateKey identifies a state. unconstrainedSlots is the bit set of the commands that have taken effect and may have any
+// result (see op.unconstrained). hash covers everything else.
 type stateKey struct{ hash, unconstrainedSlots uint64 }
 
 // add adds a state, unless the set has a state that allows the same futures. That is an equal state in which only a
@@ -277,7 +278,7 @@ func (set *stateSet) add(s *search, st state) {
 	set.states = append(set.states, st)
 }
 
-// applyFittingReads lets the open reads take effect whose answers fit the state. They gain nothing by taking effect later.
+// applyFittingReads applies each open read whose answer fits the state. Applying it later would explain no more answers.
 func (s *search) applyFittingReads(st *state) {
 	for i := range s.openSlots {
 		o := s.openSlots[i].op

@@ -25,7 +25,7 @@ const (
 // FailureText is the text of the failures of Traps and Halts.
 const FailureText = "panic: index out of range"
 
-// New makes the engine for the digest of a file, with the state machine kv. It is a function for tab.Algorithm.New.
+// New makes the engine for the digest of a file, with the state machine kv. It can be used as tab.Algorithm.New.
 func New(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error) {
 	algorithm, machine := raft.Algorithm(), kv.Type()
 	c.Settings.Options = algorithm.Protocol.Defaults()
@@ -96,7 +96,7 @@ func (e *engine) randomText() (b []byte) {
 // stepRandomly makes random effects. It leaves out most impossible ones, because a room would refuse the whole step.
 func (e *engine) stepRandomly(in *consensus.Input, out *consensus.Effects) {
 	const notesPerStep = 60
-	const impossibleOdds, replaceOdds, failureOdds = 20_000, 10, 200 // 10 means a chance of 1 in 10
+	const impossibleOdds, replaceOdds, failureOdds = 20_000, 10, 200 // each is a chance of 1 in that many
 	add := func(fx consensus.Effects) {
 		if e.isAdmitted(fx) || e.random.Below(impossibleOdds) == 0 {
 			out.Notes, out.Messages = append(out.Notes, fx.Notes...), append(out.Messages, fx.Messages...)

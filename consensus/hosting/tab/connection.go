@@ -18,18 +18,17 @@ const (
 	connLost // another attempt will follow at the next alarm
 )
 
-// Times in milliseconds.
 const (
-	// handshakeMax is how long a relay may need to accept a socket and to answer Hello.
+	// handshakeMillisMax is how long a relay may need to accept a socket and to answer Hello.
 	handshakeMax = 20_000
-	// steadyAge is the age at which a connection counts as steady. If a steady connection is lost, the tab connects
-	// again at once.
+	// steadyAgeMillis is the age at which a connection counts as steady. If a steady connection is lost, the tab
+	// connects again at once.
 	steadyAge = 10_000
-	// backoffMin is the wait before the second attempt. The first one is immediate.
+	// backoffMillisMin is the wait before the second attempt to reconnect. The first attempt is immediate.
 	backoffMin = 500
-	// backoffMax is the longest wait.
+	// backoffMillisMax is the longest wait.
 	backoffMax = 15_000
-	// silenceMax is how long a relay may be silent if the tab sends pings.
+	// silenceMillisMax is how long a relay may be silent if the tab sends pings.
 	silenceMax = 60_000
 )
 
@@ -45,10 +44,10 @@ func (t *Tab) connect() {
 	t.platform.Connect(t.socketNumber, t.join.Address)
 }
 
-// reportConnState tells the page the state of the connection.
+// reportConnState sends the state of the connection to the page.
 func (t *Tab) reportConnState(l frame.Line) { t.sendToPage(0, l) }
 
-// Opened is called by the platform when the socket is open.
+// SocketOpened is called by the platform when the socket is open.
 func (t *Tab) Opened(socket uint32) {
 	if socket != t.socketNumber || t.connState != connOpening {
 		return
@@ -65,8 +64,8 @@ func (t *Tab) Opened(socket uint32) {
 	t.platform.Send(hosting.Append(nil, h))
 }
 
-// Closed is called by the platform when the socket is closed or could not be opened. The close code and the reason come
-// from the relay or from the platform. 1006 means that there was none.
+// SocketClosed is called by the platform when the socket is closed or could not be opened. The close code and the reason
+// come from the relay or from the platform. The code 1006 means that the socket was closed without a code.
 func (t *Tab) Closed(socket uint32, code int, why string) {
 	if socket != t.socketNumber || t.connState == connOutOfRoom || t.connState == connLost {
 		return
@@ -115,7 +114,7 @@ func (t *Tab) reconnectLater() {
 	t.refusePending()
 	wait := 0
 	if t.connectAttempts > 0 {
-		const doublingsMax = 8 // enough to reach backoffMax, and too few to overflow
+		const doublingsMax = 8 // enough to reach backoffMillisMax, and too few to overflow
 		wait = min(backoffMin<<min(t.connectAttempts-1, doublingsMax), backoffMax)
 		wait = wait/2 + int(t.platform.RandomBits()%uint64(wait/2+1))
 	}
@@ -146,15 +145,15 @@ func (t *Tab) Wake() {
 	}
 }
 
-// pingTimer measures the time of a connection in milliseconds.
+// pingTimer schedules the pings of a connection, and measures its age and the silence of the relay.
 type pingTimer struct {
 	interval   int // the time between two pings; 0: no pings
-	alarmDelay int
+	alarmDelay int // the delay of the alarm that is set
 	connAge    int
 	silence    int // time since the last message of the relay
 }
 
-// nextDelay returns the time until the next alarm. The first alarm comes after steadyAge at the latest.
+// nextDelay returns the time until the next alarm. The first alarm comes after steadyAgeMillis at the latest.
 func (p *pingTimer) nextDelay() int {
 	p.alarmDelay = p.interval
 	if p.connAge == 0 && (p.interval == 0 || p.interval > steadyAge) {
@@ -184,7 +183,7 @@ func (t *Tab) handlePingAlarm() {
 	t.platform.SetAlarm(timer.nextDelay())
 }
 
-// Online is called by the platform when the network is back. A tab that waits to reconnect does so at once.
+// NetworkRestored is called by the platform when the network is back. A tab that waits to reconnect does so at once.
 func (t *Tab) Online() {
 	if t.connState == connLost {
 		t.connect()
@@ -217,7 +216,7 @@ func (t *Tab) ReceivedText(socket uint32, s string) {
 	}
 }
 
-// Received handles a binary message from the socket. Malformed ones are reported.
+// ReceivedBinary handles a binary message from the socket. Malformed ones are reported.
 func (t *Tab) Received(socket uint32, b []byte) {
 	if !t.acceptMessage(socket) {
 		return

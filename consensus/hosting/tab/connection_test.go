@@ -175,7 +175,7 @@ func TestCloseCodes(t *testing.T) {
 	}
 }
 
-// A tab answers Ask.
+// A tab answers Probe.
 func TestHere(t *testing.T) {
 	b := newBench(t)
 	b.enter()

@@ -24,7 +24,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 	case frame.Wanted:
 		t.deliverToPage(f, encoded)
 		t.platform.Close(codeLeft)
-		t.connState = connOutOfRoom // The page needs no frame.Line, because frame.Wanted has the reason.
+		t.connState = connOutOfRoom // The page needs no frame.ConnStatus, because frame.Wanted has the reason.
 		t.dropEngines()
 		return
 	case frame.Opened:
@@ -49,7 +49,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 	t.deliverToPage(f, encoded)
 }
 
-// handleJoined keeps the token, starts the pings, and tells the page that the tab is connected.
+// handleJoined keeps the token, starts the pings, and reports the connection to the page.
 func (t *Tab) handleJoined(f frame.Joined) {
 	t.connState = connJoined
 	t.join.Token = f.Token
@@ -58,8 +58,8 @@ func (t *Tab) handleJoined(f frame.Joined) {
 	t.reportConnState(frame.Line{State: frame.Connected})
 }
 
-// handleOpened handles the description of a run. The last frame.Room had the number of that run. The relay then sends
-// the trace from its beginning.
+// handleOpened handles the description of a run. The number of that run came in the last frame.Room. The relay
+// sends the trace from its beginning next.
 func (t *Tab) handleOpened(f frame.Opened, encoded []byte) {
 	t.position = tracePosition{runNumber: t.runNumber}
 	t.runAlgorithm, t.knowsRun = nil, true

@@ -52,8 +52,8 @@ import (
 // Platform is what a tab needs from its browser. Its methods must not call back into the
 // tab, except Load and Store, which may answer at once.
 type Platform interface {
-	// Connect opens a WebSocket to an address. The platform then calls Opened or Closed. The number
-	// identifies the socket. The socket before it is already closed.
+	// Connect opens a WebSocket to an address. The platform then calls SocketOpened or SocketClosed with
+	// the number of the socket. The previous socket is already closed.
 	Connect(socket uint32, address string)
 	// Send sends a binary message through the open socket. It must not change the bytes, which may
 	// be sent again.
@@ -70,10 +70,10 @@ type Platform interface {
 	// Report logs an error for developers.
 	Report(why string)
 
-	// Load reads a disk. The platform then calls Loaded with the ticket, which identifies the request.
+	// Load reads a disk. The platform then calls DiskLoaded with the ticket, which identifies the request.
 	Load(ticket uint32, d Disk)
 	// Store appends bytes to a disk. The offset is the end of the disk, or 0 to replace the disk.
-	// The platform calls Stored when the bytes are durable. It must keep the order of calls, and
+	// The platform calls DiskStored when the bytes are durable. It must keep the order of calls, and
 	// must not keep the bytes.
 	Store(ticket uint32, d Disk, offset int, b []byte)
 	// Discard removes all disks of a room.
@@ -90,7 +90,7 @@ type Disk struct {
 type Algorithm struct {
 	hosting.Algorithm
 	// New makes the engine of one node. file is the digest of the own engine (see package guest) that the page has
-	// brought. The error is a sentence for users.
+	// loaded. The error is a sentence for users.
 	New func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
 }
 
@@ -101,7 +101,7 @@ type Tab struct {
 	algorithms    []Algorithm
 	instance      uint64 // a random number that changes when the tab drops its engines
 	join          frame.Join
-	ownEngineFile frame.File // the own engine that the page has brought to this room
+	ownEngineFile frame.File // the own engine that the page has loaded for this room
 
 	connState         connState
 	socketNumber      uint32
@@ -109,7 +109,7 @@ type Tab struct {
 	pingTimer         pingTimer
 	pendingRequests   []uint32 // request numbers of the page that have no answer yet
 	suspended         bool     // between Suspend and Resume
-	reportedNoStorage bool     // the page knows that the storage does not work
+	reportedNoStorage bool     // the page has been informed that the storage does not work
 
 	knowsRun     bool       // frame.Opened has arrived
 	runAlgorithm *Algorithm // nil if this tab lacks the algorithm of the run
@@ -117,18 +117,18 @@ type Tab struct {
 	position     tracePosition
 	earlyWork    []*hosting.Work   // work that came before frame.Opened
 	nodes        []*node           // in the order of their first work
-	lastTicket   uint32            // numbers the requests to the storage
-	effects      consensus.Effects // of the current step; a field so that its memory is reused
+	lastTicket   uint32            // the number of the last request to the storage
+	effects      consensus.Effects // of the current step; kept here to reuse its memory
 }
 
-// New returns a tab that is in no room. It calls page with each frame for its page, and with
-// the encoding of that frame, which may be kept. It tells the relay which algorithms it has, at
+// New returns a tab that is in no room. The tab calls deliverToPage with each frame for its page, and with
+// the encoding of that frame, which may be kept. It announces its algorithms to the relay; there may be at
 // most hosting.AlgorithmsMax.
 func New(p Platform, page func(f frame.Frame, b []byte), algorithms []Algorithm) *Tab {
 	return &Tab{platform: p, deliverToPage: page, algorithms: algorithms, instance: p.RandomBits()}
 }
 
-// Join enters a room and leaves the last one. The page gets a Line whenever the connection changes,
+// Join leaves the current room and enters another. The page gets a ConnStatus whenever the connection changes,
 // and the frames of the relay.
 func (t *Tab) Join(j frame.Join) {
 	t.Leave()
@@ -182,13 +182,13 @@ func (t *Tab) closeWithBye() {
 // InRoom reports whether the tab is in a room or tries to connect to one.
 func (t *Tab) InRoom() bool { return t.connState != connOutOfRoom }
 
-// Joined reports whether the tab is connected to its room.
+// IsJoined reports whether the tab is connected to its room.
 func (t *Tab) Joined() bool { return t.connState == connJoined }
 
 // Events returns the number of events that the tab has, and their digest.
 func (t *Tab) Events() (int, trace.Digest) { return int(t.position.eventCount), t.position.digest }
 
-// Nodes returns the place of the last input of each running node.
+// LastPlaces returns the place of the last input of each running node.
 func (t *Tab) Nodes() []hosting.Place {
 	var list []hosting.Place
 	for _, n := range t.nodes {

@@ -75,7 +75,7 @@ func (t *Tab) handleWorkBeforeStart(n *node, w *hosting.Work) {
 	case int(w.Seq) > nextSeq:
 		t.restartInstance("the relay skipped work for " + w.Node.String())
 	case w.Seq > 1: // The work is already in the queue.
-	case w.Disk.HasBytes || n.loadTicket == 0:
+	case w.Disk.HasBytes || n.loadTicket == 0: // The start has come again, and no load has to be awaited.
 		n.loadTicket = 0
 		t.startNode(n, w)
 	}
@@ -107,7 +107,7 @@ func (t *Tab) startNode(n *node, w *hosting.Work) {
 		queue = nil
 	}
 	*n = node{id: n.id, pendingStart: w, queuedWork: queue}
-	const isStored = false // Only Loaded can find the disk in the storage.
+	const isStored = false // Only DiskLoaded can find the disk in the storage.
 	switch d := w.Disk; {
 	case d.HasBytes:
 		if !matchesDisk(w.Input.Disk, d) {
@@ -130,8 +130,8 @@ func matchesDisk(b []byte, d hosting.Disk) bool {
 	return len(b) == int(d.Size) && (len(b) == 0 || consensus.Hash(b) == d.Hash)
 }
 
-// Loaded answers Platform.Load with the bytes of a disk, which are empty if there is no such disk. The caller must not
-// change them afterwards. If ok is false, the storage could not read the disk.
+// DiskLoaded answers Platform.Load with the bytes of a disk, which are empty if there is no such disk. The caller must
+// not change them afterwards. If ok is false, the storage could not read the disk.
 func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 	for _, n := range t.nodes {
 		if n.loadTicket != ticket {
@@ -152,7 +152,7 @@ func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
 	}
 }
 
-// startEngine makes the engine and gives it the start and all later inputs. isStored means that the storage has
+// startEngine makes the engine and gives it the start and the queued work. isStored means that the storage has
 // exactly this disk.
 func (t *Tab) startEngine(n *node, disk []byte, isStored bool) {
 	w := n.pendingStart
@@ -218,8 +218,8 @@ func (t *Tab) storeBytes(n *node, offset int, b []byte) {
 	}
 }
 
-// Stored answers Platform.Store: the bytes are durable. If ok is false, writing has failed, and the tab stops writing
-// to that disk until the next start of the node.
+// DiskStored answers Platform.Store: the bytes are durable. If ok is false, writing has failed, and the tab stops
+// writing to that disk until the next start of the node.
 func (t *Tab) Stored(ticket uint32, ok bool) {
 	for _, n := range t.nodes {
 		i := slices.Index(n.writeTickets, ticket)
@@ -253,7 +253,7 @@ func (t *Tab) send(b []byte) {
 	}
 }
 
-// reportNoStorage tells the page once that the storage does not work.
+// reportNoStorage reports to the page, once, that the storage does not work.
 func (t *Tab) reportNoStorage() {
 	if !t.reportedNoStorage {
 		t.reportedNoStorage = true

@@ -36,7 +36,7 @@ type Report struct {
 	nextToShorten   int // index into Faults
 }
 
-// Trial is a trial with its results. It ends with its first run that has a fault.
+// Trial is a group of runs that test one subject, with their results. It ends with its first run that has a fault.
 type Trial struct {
 	frame.Trial
 	FaultNumber int // position in Report.Faults, from 1; 0 if there is no fault, or Report.Faults does not list it (yet)
@@ -47,8 +47,8 @@ type Trial struct {
 // New begins a report. engine is a script that names the engine. effort multiplies the number of runs.
 func New(engine string, effort uint32) *Report { return &Report{engineScript: engine, effort: effort} }
 
-// Tally counts the runs in order, until one has no result yet or has a fault. It returns their number, how many of them
-// reached the situation of the trial, and the last result.
+// Tally counts the finished runs in order. It stops before the first run without a result, or after the first fault.
+// reachedRuns is the number of counted runs that reached the situation that the trial tests.
 func (t *Trial) Tally() (runs, reached int, last frame.Examined) {
 	for _, result := range t.results {
 		if result == nil || last.Fault.Key != "" {
@@ -78,13 +78,12 @@ func (t *Trial) Verdict() (v Verdict, why string) {
 	return Holds, ""
 }
 
-// wantsRun reports whether another run is to be handed out.
 func (t *Trial) wantsRun() bool {
 	hasFault := slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Fault.Key != "" })
 	return len(t.results) < int(t.RunCount) && !hasFault
 }
 
-// nextOpenTrial returns the index of the first trial that needs another run, or -1.
+// nextTrialToRun returns the index of the first trial that needs another run, or -1.
 func (r *Report) nextOpenTrial() int {
 	return slices.IndexFunc(r.Trials, func(t Trial) bool { return t.wantsRun() })
 }
@@ -113,8 +112,8 @@ func (r *Report) Next() (task frame.Examine, ok bool) {
 	return task, true
 }
 
-// Record stores the result of a task that Next has handed out. The last result of the trials fills Faults, and
-// the last shortened run merges them.
+// Record stores the result of a task that Next has handed out. When all trials are over, it fills Faults. When all
+// faults are shortened, it merges those with the same cause.
 func (r *Report) Record(task frame.Examine, result frame.Examined) {
 	r.runningTasks--
 	switch task.Task {
@@ -183,7 +182,7 @@ func (r *Report) Done() bool {
 	return r.faultsCollected && r.runningTasks == 0 && r.nextToShorten == len(r.Faults)
 }
 
-// Progress returns how many runs are over or no longer needed, and how many there are.
+// Progress returns the number of runs that are over or no longer needed, and the number of all runs.
 func (r *Report) Progress() (done, total int) {
 	for i := range r.Trials {
 		t := &r.Trials[i]

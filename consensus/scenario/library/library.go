@@ -2,8 +2,8 @@
 // title, a summary, and markers that explain the run. The name of a scenario is also its address:
 // #s=raft-first-election.
 //
-// For each rule that a promise needs, the library also has the shortest run that breaks the promise without that rule,
-// such as raft-without-vote-once. For each lie, it has the shortest run in which that lie breaks a promise, such as
+// For each rule that protects a guarantee, the library also has the shortest run that breaks it when the rule is off,
+// such as raft-without-vote-once. For each lie, it has the shortest run in which that lie breaks a guarantee, such as
 // raft-lie-two-faced. The search finds these runs (go test ./consensus/search -run TestKnown -find 2000). [All] does not
 // list them. The page offers such a run when its rule is off.
 //
@@ -46,8 +46,8 @@ var displayOrder = [...]string{
 	"copying-files-two-leases", "raft-files-same-faults", "raft-chunk-primary",
 }
 
-// Parts returns the parts of the page that a figure of a scenario shows by default. The result is a value for the
-// parameter "view" of an address. "" means the cluster alone.
+// DefaultView returns the parts of the page that an embedded figure of the scenario shows by default. The result is a
+// value for the parameter "view" of a link. "" means the cluster alone.
 func Parts(name string) string {
 	switch name {
 	case "raft-liar", "raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "multipaxos-new-leader", "multipaxos-gap",
@@ -76,7 +76,7 @@ func Find(name string) (e Entry, script string, ok bool) {
 			return scenarios[i].Entry, scenarios[i].script, true
 		}
 	}
-	// The names of some runs end in a state machine. If that machine has no such run, use the run of the default machine.
+	// Some names end in the name of a state machine. If that machine has no such run, use that of the default machine.
 	suffixStart := strings.LastIndexByte(name, '-') + 1
 	defaultMachine := scenario.Defaults().Machine
 	if strings.Contains(name, "-without-") && name[suffixStart:] != defaultMachine {

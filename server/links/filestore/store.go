@@ -181,7 +181,7 @@ func (s *Store) nextToEvict() *link {
 	return heaviest[0]
 }
 
-// addToIndex adds a link to the index. Links are added in the order of their numbers.
+// addToIndex adds a link to the index. Links are added in the order of their sequence numbers.
 func (s *Store) addToIndex(l *link) {
 	s.byID[l.id] = l
 	s.byMaker[l.maker] = append(s.byMaker[l.maker], l)

@@ -1,5 +1,5 @@
-// Package kvstore keeps links in a key-value store like Cloudflare's Workers KV. Such a store answers reads near
-// the visitor, and a write reaches all places within a minute. That suits links, since the content
+// Package kvstore keeps links in a key-value store like Cloudflare's Workers KV. Such a store answers reads from a
+// replica near the visitor, and a write reaches all replicas within a minute. That suits links, since the content
 // of an ID never changes.
 package kvstore
 
@@ -31,8 +31,8 @@ const UnopenedLifetime = 90 * 24 * time.Hour
 // Store is a links.Store in a Namespace.
 type Store struct{ Namespace Namespace }
 
-// Put keeps content under an ID. If two contents get the same ID at the same moment in different
-// places, one of them is lost, though both calls return nil. IDs are parts of hashes, so this
+// Put keeps content under an ID. If two contents get the same ID at the same moment at different
+// replicas, one of them is lost, though both calls return nil. IDs are parts of hashes, so this
 // almost never happens, and the handler notices it (links.MatchesID).
 func (s Store) Put(_ context.Context, id string, content []byte, _ string) error {
 	// Read first: most links are submitted more than once, reads are cheap, and writes have a quota.
@@ -44,7 +44,7 @@ func (s Store) Put(_ context.Context, id string, content []byte, _ string) error
 		err = links.CheckSame([]byte(stored), content)
 	}
 	if err == nil && unopened {
-		// Its lifetime begins again. If that fails, the link is still there.
+		// Restart the link's lifetime. If that fails, the link is still there.
 		_ = s.Namespace.Put(unopenedPrefix+id, stored, UnopenedLifetime)
 	}
 	return err
@@ -55,7 +55,8 @@ func (s Store) Get(_ context.Context, id string) ([]byte, error) {
 	value, unopened, err := s.lookUp(id)
 	if unopened {
 		// If today's quota of writes is used up, the next Get tries again.
-		_ = s.Namespace.Put(openedPrefix+id, value, 0)
+		const unlimitedLifetime = 0
+		_ = s.Namespace.Put(openedPrefix+id, value, unlimitedLifetime)
 	}
 	return []byte(value), err
 }

@@ -1,5 +1,5 @@
-// Package bot is a tab without a browser: package tab on a socket of its own, with its
-// disks in memory. Bots play rooms in tests, and generate the load in benchmarks of a relay.
+// Package bot is a client for live rooms that needs no browser. A bot runs a tab.Tab with its own WebSocket, and keeps
+// its disks in memory. Bots take part in rooms in tests, and generate the load in benchmarks of a relay.
 package bot
 
 import (
@@ -48,7 +48,7 @@ type Config struct {
 // Bot is a tab in a room. Its methods are safe for concurrent use.
 type Bot struct {
 	config     Config
-	calls      chan func() // loop runs these functions
+	calls      chan func() // loop runs them in order
 	quit       chan struct{}
 	goroutines sync.WaitGroup
 	workCount  atomic.Uint64
@@ -56,7 +56,7 @@ type Bot struct {
 	// Only the goroutine of loop uses these fields.
 	tab          *tab.Tab
 	cancelDial   context.CancelFunc
-	ws           *websocket.Conn // nil: none is open
+	ws           *websocket.Conn // nil if no socket is open
 	socketNumber uint32          // the tab's number for the socket
 	alarm        *time.Timer
 	disks        *tab.Memory
@@ -65,7 +65,7 @@ type Bot struct {
 
 	mu      sync.Mutex
 	view    View
-	changed chan struct{} // closed at the next change
+	changed chan struct{} // closed at the next change of view
 }
 
 // View is what a bot has received from its room.
@@ -88,7 +88,7 @@ type View struct {
 	answerByRequest map[uint32]frame.Frame
 }
 
-// Join starts a bot, which enters a room.
+// Join starts a bot that enters a room.
 func Join(config Config) *Bot {
 	if config.Client == nil {
 		config.Client = http.DefaultClient
@@ -120,7 +120,7 @@ func Join(config Config) *Bot {
 	return b
 }
 
-// loop makes all calls of the tab, one at a time, until the bot ends.
+// loop makes all calls to the tab, one at a time, until the bot ends.
 func (b *Bot) loop() {
 	for {
 		select {
@@ -253,13 +253,13 @@ func (b *Bot) breakConnection() {
 // Ping sends a ping in addition to those that the relay asks for.
 func (b *Bot) Ping() { b.post((*platform)(b).Ping) }
 
-// Online signals that the network is back, so the bot connects at once.
+// ReportOnline signals that the network is back, so the bot connects at once.
 func (b *Bot) Online() { b.post(b.tab.Online) }
 
 // Leave leaves the room with a normal close, and ends the bot.
 func (b *Bot) Leave() { b.shutDown(b.tab.Leave) }
 
-// Die ends the bot as if its machine were switched off.
+// Kill ends the bot as if its machine were switched off.
 func (b *Bot) Die() { b.shutDown(func() {}) }
 
 // shutDown runs finalCall in the loop, breaks the connection, and waits for the goroutines of the bot.
@@ -383,7 +383,7 @@ func (p *platform) Close(code int) {
 	ws, cancelDial := p.ws, p.cancelDial
 	p.ws, p.socketNumber = nil, 0
 	if ws == nil {
-		cancelDial() // it is being opened
+		cancelDial() // the socket is still being opened
 		return
 	}
 	(*Bot)(p).goroutines.Go(func() {

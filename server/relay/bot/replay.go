@@ -52,7 +52,8 @@ func (v *View) Replay() (*sim.World, error) {
 	if err := w.Schedule(script.Actions); err != nil {
 		return nil, err
 	}
-	w.RunUntil(v.Head.Time, 0)
+	const noEventLimit = 0
+	w.RunUntil(v.Head.Time, noEventLimit)
 	return w, nil
 }
 
@@ -75,7 +76,7 @@ func (v *View) VerifyReplay() error {
 	return nil
 }
 
-// Script returns the recording of the run: its initial script, with the actions that the bot has received since then.
+// Script returns the script of the run: the initial one, with the actions that the bot has received since then.
 func (v *View) Script() (scenario.Script, error) {
 	script, err := scenario.ParseFor(v.Opened.Script, registry.Known())
 	if err != nil {

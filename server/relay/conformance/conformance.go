@@ -37,7 +37,7 @@ func Run(t *testing.T, r Relay) {
 	if r.Client == nil {
 		r.Client = http.DefaultClient
 	}
-	checkSilence := beginSilence(t, r) // it takes long, so it runs beside the other cases
+	checkSilence := beginSilence(t, r) // this case takes long, so it runs in parallel with the others
 	for _, test := range []struct {
 		name string
 		run  func(*testing.T, Relay)
@@ -65,7 +65,10 @@ func Run(t *testing.T, r Relay) {
 	}
 }
 
-// class is a room of bots, each with a node. The first bot owns the room. Methods name a bot by its index i.
+// ownerBot is the index of the bot that owns the room.
+const ownerBot = 0
+
+// classroom is a room of bots, each with a node. Methods name a bot by its index i.
 type class struct {
 	*testing.T
 	relay    Relay
@@ -75,7 +78,7 @@ type class struct {
 	hasEnded []bool // by the index of the bot
 }
 
-// openClass creates a room in which the given number of bots take a node each.
+// openClassroom creates a room in which the given number of bots take a node each.
 func (r Relay) openClass(t *testing.T, botCount int, script string) *class {
 	t.Helper()
 	created, err := bot.CreateRoom(r.Client, r.URL, script)
@@ -93,7 +96,7 @@ func (r Relay) openClass(t *testing.T, botCount int, script string) *class {
 	})
 	for i := range c.bots {
 		token := ""
-		if i == 0 {
+		if i == ownerBot {
 			token = created.Token
 		}
 		c.connectBot(i, token)
@@ -102,7 +105,7 @@ func (r Relay) openClass(t *testing.T, botCount int, script string) *class {
 	return c
 }
 
-// connectBot connects a bot. With the token of an earlier member it is that member again.
+// connectBot connects a bot. With the token of an earlier member, the bot returns as that member.
 func (c *class) connectBot(i int, token string) {
 	c.Helper()
 	if c.disks[i] == nil {
@@ -116,7 +119,7 @@ func (c *class) connectBot(i int, token string) {
 	c.waitUntil(i, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })
 }
 
-// addBot adds a bot without a node. With the key of the room as its token it is an owner.
+// addBot adds a bot without a node. If token is the room's key, the bot is an owner.
 func (c *class) addBot(token string) {
 	c.Helper()
 	c.bots, c.disks, c.hasEnded = append(c.bots, nil), append(c.disks, nil), append(c.hasEnded, false)
@@ -189,8 +192,8 @@ func (c *class) getReply(i int, f frame.Frame) frame.Frame {
 // play starts the run, at a pace in virtual time per second.
 func (c *class) play(pace consensus.Duration) {
 	c.Helper()
-	c.mustDo(0, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
-	c.mustDo(0, frame.Conduct{Verb: frame.Play})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
 }
 
 // awaitEvents waits until a bot has received the given number of further events.
@@ -204,9 +207,9 @@ func (c *class) awaitEvents(i int, events uint32) {
 // run.
 func (c *class) checkSameRun() {
 	c.Helper()
-	c.mustDo(0, frame.Conduct{Verb: frame.Pause})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
 	// Frames may still be on their way, so each bot waits until it has caught up with the owner.
-	owner := c.waitUntil(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
+	owner := c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.State == frame.Paused })
 	for i := range c.bots {
 		if c.hasEnded[i] {
 			continue

@@ -15,8 +15,8 @@ import (
 	"parley/server/relay/bot"
 )
 
-// testFairness checks that a guest can neither fill up the run by coming and going, nor see the answers of others. It also
-// checks that a latecomer gets into a long run.
+// testFairness checks that a guest can neither fill up the run by reconnecting, nor see the answers of others. It also
+// checks that a latecomer can join a long run.
 func testFairness(t *testing.T, r Relay) {
 	c := r.openClass(t, 3, defaultScript)
 	c.play(consensus.Second)
@@ -39,8 +39,8 @@ func checkCrashesAreLimited(t *testing.T, c *class) {
 		reconnected.token = guest.token
 		guest = reconnected.join()
 	}
-	c.mustDo(0, frame.ActLine{Text: "latency 10ms"}) // its answer comes after all earlier actions
-	crashes := slices.DeleteFunc(c.bots[0].View().Actions, func(d frame.Did) bool { return d.Why != frame.TabGone })
+	c.mustDo(ownerBot, frame.ActLine{Text: "latency 10ms"}) // its answer comes after all earlier actions
+	crashes := slices.DeleteFunc(c.bots[ownerBot].View().Actions, func(d frame.Did) bool { return d.Why != frame.TabGone })
 	crashesMax := 10 + int(time.Since(start)/(20*time.Second)) // ten at once, then one in 20 s
 	if n := len(crashes); n == 0 || n > crashesMax {
 		t.Errorf("a guest has crashed a node %d times", n)
@@ -81,10 +81,10 @@ func checkLatecomer(t *testing.T, c *class, actionCount int) {
 
 // checkSecretAnswers checks that the first three bots see each other's answers only after the question is closed.
 func checkSecretAnswers(t *testing.T, c *class) {
-	c.mustDo(0, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
-	c.mustDo(0, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
-	c.mustDo(0, frame.Conduct{Verb: frame.Play})
-	c.mustDo(0, frame.Conduct{Verb: frame.AskQuestion, Value: 1})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
+	c.mustDo(ownerBot, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: 1})
 	lessonQuestion := func(v *bot.View) *frame.Question {
 		for i := range v.Questions.List {
 			if q := &v.Questions.List[i]; q.Kind == frame.QuestionFromLesson {
@@ -94,28 +94,29 @@ func checkSecretAnswers(t *testing.T, c *class) {
 		return nil
 	}
 	v := c.waitUntil(1, func(v *bot.View) bool { return lessonQuestion(v) != nil })
-	c.mustDo(1, frame.Choose{Question: lessonQuestion(&v).Number, Choice: 2})
-	for i, want := range []frame.Choice{frame.Hidden, 2, frame.Hidden} {
+	const choice = 2
+	c.mustDo(1, frame.Choose{Question: lessonQuestion(&v).Number, Choice: choice})
+	for i, want := range []frame.Choice{frame.Hidden, choice, frame.Hidden} {
 		v := c.waitUntil(i, func(v *bot.View) bool { q := lessonQuestion(v); return q != nil && len(q.Given) == 1 })
 		if got := lessonQuestion(&v).Given[0].Choice; lessonQuestion(&v).Open && got != want {
 			t.Errorf("while the question is open, bot %d sees the answer %d, want %d", i+1, got, want)
 		}
 	}
-	c.mustDo(0, frame.Conduct{Verb: frame.Play}) // closes the question
-	c.waitUntil(2, func(v *bot.View) bool { q := lessonQuestion(v); return !q.Open && q.Given[0].Choice == 2 })
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // closes the question
+	c.waitUntil(2, func(v *bot.View) bool { q := lessonQuestion(v); return !q.Open && q.Given[0].Choice == choice })
 	c.checkSameRun()
 }
 
 // testOversizedRun checks that a run ends at its limit when a large message is copied again and again. The room stays open,
-// and the class in the next room notices nothing.
+// and the bots in another room notice nothing.
 func testOversizedRun(t *testing.T, r Relay) {
 	script := oversizedScript(t)
 	neighbor := r.openClass(t, 3, "nodes 3\n")
 	c := r.openClass(t, 1, script)
 	neighbor.play(consensus.Second)
-	c.mustDo(0, frame.Conduct{Verb: frame.Release, Node: 1})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Release, Node: 1})
 	c.play(2 * consensus.Second)
-	c.waitUntil(0, func(v *bot.View) bool { return v.Room.State == frame.Over && v.Head.State == frame.TooLarge })
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.State == frame.Over && v.Head.State == frame.TooLarge })
 	neighbor.awaitEvents(1, 100)
 	neighbor.checkUndisturbed()
 }

@@ -10,15 +10,15 @@ import (
 	"parley/server/relay/bot"
 )
 
-// openWithOwnEngines plays a room of five nodes, in which three bots have brought a Raft engine. A fourth bot has
-// a node and no file.
+// openWithOwnEngines starts a run of five nodes. Three bots supply a Raft engine, in two different files.
+// A fourth bot has a node and no file.
 func (r Relay) openWithOwnEngines(t *testing.T) *class {
 	c := r.openClass(t, 4, defaultScript+"engine own tabs\npace 20/s\n")
 	for i := range 3 {
 		c.mustDo(i, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Raft + uint64(i%2), Text: "raft.wasm"})
 	}
 	c.play(consensus.Second)
-	c.awaitClientAnswers(0)
+	c.awaitClientAnswers(ownerBot)
 	return c
 }
 
@@ -29,12 +29,12 @@ func (c *class) awaitClientAnswers(i int) {
 	c.waitUntil(i, func(v *bot.View) bool { return v.ClientAnswerCount >= answersBefore+5 })
 }
 
-// checkSameTrace pauses the run, and checks that each connected bot has got its trace once and without a fault. The bots
-// compare the digests.
+// checkSameTrace pauses the run, and checks that each connected bot has received the trace once and without errors.
+// A bot reports an error if its digest differs from the room's.
 func (c *class) checkSameTrace() {
 	c.Helper()
-	c.mustDo(0, frame.Conduct{Verb: frame.Pause})
-	events := c.bots[0].View().Head.EventCount
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
+	events := c.bots[ownerBot].View().Head.EventCount
 	for i := range c.bots {
 		if c.hasEnded[i] {
 			continue
@@ -51,25 +51,25 @@ func testOwnEngines(t *testing.T, r Relay) {
 	c := r.openWithOwnEngines(t)
 	failure := func(v *bot.View) string { return v.Room.Seats[3].Failure }
 	c.mustDo(3, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Halts, Text: "loop.wasm"})
-	c.waitUntil(0, func(v *bot.View) bool {
+	c.waitUntil(ownerBot, func(v *bot.View) bool {
 		return strings.Contains(failure(v), guesttest.FailureText) && v.Room.Seats[3].File.Name == "loop.wasm"
 	})
-	c.awaitClientAnswers(0)
+	c.awaitClientAnswers(ownerBot)
 
 	c.mustDo(3, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Raft, Text: "mended.wasm"})
-	c.waitUntil(0, func(v *bot.View) bool { return failure(v) == "" })
-	c.leaveRoom(1) // the majority needs N4 now
-	c.waitUntil(0, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatGone })
-	c.awaitClientAnswers(0)
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return failure(v) == "" })
+	c.leaveRoom(1) // now the majority needs node 4, whose engine was just replaced
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatGone })
+	c.awaitClientAnswers(ownerBot)
 
 	c.addBot("")
 	c.checkSameTrace()
 }
 
-// testRestartWithOwnEngines checks that a killed relay loses nothing of a run that it cannot compute.
+// testRestartWithOwnEngines checks that a killed relay loses nothing of a run whose engines exist only in the tabs.
 func testRestartWithOwnEngines(t *testing.T, r Relay) {
 	c := r.openWithOwnEngines(t)
 	c.restartRelay(reconnectAtOnce)
-	c.awaitClientAnswers(0)
+	c.awaitClientAnswers(ownerBot)
 	c.checkSameTrace()
 }

@@ -12,6 +12,8 @@ import (
 	"parley/server/relay/bot"
 )
 
+// Methods of classroom take the index of a bot as their first argument. The bot with index i begins with node i+1.
+
 // defaultScript is the script of most rooms.
 const defaultScript = "title Conformance\nnodes 5\nclients 2\nseed 7\n"
 
@@ -115,8 +117,8 @@ func testPings(t *testing.T, r Relay) {
 	for range 5 {
 		s.ping()
 	}
-	s.sendRequest(frame.Conduct{Verb: frame.Claim, Node: 2}) // it is still in the room
-	c.waitUntil(0, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
+	s.sendRequest(frame.Conduct{Verb: frame.Claim, Node: 2}) // the client must still be in the room
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
 }
 
 // testManyRuns checks that an owner can load other runs. The members keep their nodes, and the recordings of the earlier
@@ -130,8 +132,8 @@ func testManyRuns(t *testing.T, r Relay) {
 		runNumber := i + 2 // the first run has the number 1
 		c.play(consensus.Second)
 		c.waitUntil(1, func(v *bot.View) bool { return v.Head.EventCount > 20 }) // a run of Synod may be over by now
-		c.mustDo(0, frame.ActLine{Text: "crash n1"})
-		c.mustDo(0, frame.Load{Script: next})
+		c.mustDo(ownerBot, frame.ActLine{Text: "crash n1"})
+		c.mustDo(ownerBot, frame.Load{Script: next})
 		for n := range c.bots {
 			v := c.waitUntil(n, func(v *bot.View) bool {
 				return int(v.Room.RunNumber) == runNumber && v.OpenCount == runNumber && v.Head.Time == 0
@@ -166,7 +168,7 @@ func (c *class) checkEarlierRun(i int, runNumber uint32) {
 	}
 }
 
-// testOwnersAndSleep checks that the key of a room makes an owner on every device. It also checks that the relay runs
+// testOwnersAndSleep checks that any device with the room's key becomes an owner. It also checks that the relay runs
 // the node of a sleeping tab, without a crash.
 func testOwnersAndSleep(t *testing.T, r Relay) {
 	c := r.openClass(t, 2, defaultScript)
@@ -178,11 +180,11 @@ func testOwnersAndSleep(t *testing.T, r Relay) {
 	c.mustDo(2, frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayWatch)})
 	c.mustRefuse(1, frame.ActLine{Text: "crash n2"})
 	wake := c.bots[1].Sleep()
-	c.waitUntil(0, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatAway })
-	c.awaitEvents(0, 50)
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatAway })
+	c.awaitEvents(ownerBot, 50)
 	wake()
-	c.waitUntil(0, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
-	c.leaveRoom(0)
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
+	c.leaveRoom(ownerBot)
 	c.waitUntil(2, func(v *bot.View) bool { return len(v.Actions) > 0 })
 	c.awaitEvents(2, 50)
 	c.mustDo(2, frame.Conduct{Verb: frame.Pause})
@@ -199,12 +201,14 @@ func testRemovedMember(t *testing.T, r Relay) {
 	c.play(consensus.Second)
 	c.awaitEvents(1, 100)
 	v := c.waitUntil(1, func(v *bot.View) bool { return v.Joined.Member != 0 })
-	c.mustDo(0, frame.Conduct{Verb: frame.Remove, Member: v.Joined.Member})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Remove, Member: v.Joined.Member})
 	removed := c.waitUntil(1, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
 	if removed.Connection.CloseCode != hosting.CloseRemoved {
 		t.Errorf("the removed member was told %+v", removed.Connection)
 	}
-	c.waitUntil(0, func(v *bot.View) bool { return len(v.Room.Members) == 1 && v.Room.Seats[1].State == frame.SeatRelay })
+	c.waitUntil(ownerBot, func(v *bot.View) bool {
+		return len(v.Room.Members) == 1 && v.Room.Seats[1].State == frame.SeatRelay
+	})
 	s := r.dial(t, c.room.ID)
 	s.token = v.Joined.Token
 	s.sendHosting(s.hello())
@@ -212,19 +216,20 @@ func testRemovedMember(t *testing.T, r Relay) {
 	c.leaveRoom(1)
 	c.addBot("")
 	c.mustRefuse(2, frame.Conduct{Verb: frame.Claim, Node: 2})
-	c.awaitEvents(0, 100)
+	c.awaitEvents(ownerBot, 100)
 	c.checkSameRun()
 }
 
 // testFiveTabs plays a room in which each node is in a tab of its own: one connection breaks,
 // one tab is loaded again, one is closed, one joins late.
 func testFiveTabs(t *testing.T, r Relay) {
-	c := r.openClass(t, 5, defaultScript)
+	const tabCount = 5
+	c := r.openClass(t, tabCount, defaultScript)
 	c.play(consensus.Second)
 	c.awaitEvents(1, 500)
 	c.bots[1].BreakConnection()
 	c.awaitEvents(1, 500)
-	c.mustDo(0, frame.ActLine{Text: "cut n1 > n2"})
+	c.mustDo(ownerBot, frame.ActLine{Text: "cut n1 > n2"})
 	if v := c.waitUntil(1, func(v *bot.View) bool { return len(v.Actions) > 0 }); len(v.Actions) != 1 {
 		t.Errorf("a short loss of the connection caused actions: %+v", v.Actions)
 	}
@@ -235,12 +240,12 @@ func testFiveTabs(t *testing.T, r Relay) {
 	}
 	c.awaitEvents(2, 500)
 	c.leaveRoom(3) // closed: a crash
-	c.waitUntil(0, func(v *bot.View) bool { return len(v.Actions) == 4 && v.Actions[3].Why == frame.TabGone })
-	c.awaitEvents(0, 500)
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return len(v.Actions) == 4 && v.Actions[3].Why == frame.TabGone })
+	c.awaitEvents(ownerBot, 500)
 	c.addBot("")
 	c.checkSameRun()
 	for i, b := range c.bots {
-		if b.WorkCount() == 0 && i < 5 {
+		if b.WorkCount() == 0 && i < tabCount {
 			t.Errorf("bot %d had nothing to do", i+1)
 		}
 	}
@@ -252,7 +257,7 @@ func testEndingRoom(t *testing.T, r Relay) {
 	c.play(consensus.Second)
 	c.awaitEvents(1, 100)
 	c.mustRefuse(1, frame.Conduct{Verb: frame.End})
-	if _, err := c.tryRequest(0, frame.Conduct{Verb: frame.End}); err != nil {
+	if _, err := c.tryRequest(ownerBot, frame.Conduct{Verb: frame.End}); err != nil {
 		t.Fatal(err)
 	}
 	for i := range c.bots {
@@ -267,8 +272,8 @@ func testEndingRoom(t *testing.T, r Relay) {
 	}
 }
 
-// Restart kills the relay several times in the middle of a run. All bots must reconnect, and the room must continue from
-// what they saw last.
+// RunRestartTests kills the relay several times in the middle of a run. All bots must reconnect, and the room must
+// continue from the last state that they received.
 func Restart(t *testing.T, r Relay) {
 	if r.Restart == nil {
 		t.Skip("only a program of its own is killed: see TestConformance of package main")
@@ -286,26 +291,28 @@ func Restart(t *testing.T, r Relay) {
 
 // restartDuringRun kills the relay three times while the room plays. That must add no action to the run.
 func (c *class) restartDuringRun() {
-	for n := 1; n <= 3; n++ {
+	const relayRestarts = 3
+	for n := 1; n <= relayRestarts; n++ {
 		c.awaitEvents(1, 500)
-		c.mustDo(0, frame.ActLine{Text: "crash n5"})
+		c.mustDo(ownerBot, frame.ActLine{Text: "crash n5"})
 		c.awaitEvents(1, 100)
-		c.restartRelay(n > 1) // the first time, the bots connect again by their own timers
+		atOnce := n > 1 // the first time, the bots connect again by their own timers
+		c.restartRelay(atOnce)
 		c.awaitEvents(2, 500)
-		c.mustDo(0, frame.ActLine{Text: "restart n5"})
+		c.mustDo(ownerBot, frame.ActLine{Text: "restart n5"})
 	}
 	c.awaitEvents(1, 500)
 	c.checkSameRun()
-	if v := c.bots[1].View(); len(v.Actions) != 6 {
+	if v := c.bots[1].View(); len(v.Actions) != 2*relayRestarts { // a crash and a restart of n5 each time
 		c.Errorf("a restart of the relay was an action: %+v", v.Actions)
 	}
 }
 
 // restartInSecondRun loads a second run and kills the relay. That run and the recording of the first one must survive.
 func (c *class) restartInSecondRun() {
-	c.mustDo(0, frame.Load{Script: "engine synod\nnodes 5\n"})
+	c.mustDo(ownerBot, frame.Load{Script: "engine synod\nnodes 5\n"})
 	for i := range c.bots {
-		// The head follows the trace. A tab that has nothing of the trace yet would get the setup again.
+		// frame.Head comes after the trace. A bot without any events would get the setup again after the restart.
 		c.waitUntil(i, func(v *bot.View) bool { return v.Room.RunNumber == 2 && v.Head.Time == 0 })
 	}
 	c.restartRelay(reconnectAtOnce)
@@ -342,13 +349,13 @@ func (c *class) restartRelay(atOnce bool) {
 // restartInLesson kills the relay while the room waits for answers to a question of its lesson. It checks that all bots
 // get the question again, with the answers so far and no more time than before. No bot may get the run a second time.
 func (c *class) restartInLesson() {
-	c.mustDo(0, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
-	c.mustDo(0, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
+	c.mustDo(ownerBot, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
 	stopTime := 100 * consensus.Millisecond
-	c.mustDo(0, frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stopTime)})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stopTime)})
 	c.play(consensus.Second)
-	c.waitUntil(0, func(v *bot.View) bool { return v.Head.Time == stopTime })
-	c.mustDo(0, frame.Conduct{Verb: frame.AskQuestion, Value: 3})
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time == stopTime })
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: 3})
 	before := c.waitUntil(1, func(v *bot.View) bool { return len(v.Questions.List) == 1 })
 	q := before.Questions.List[0]
 	if _, ok := c.getReply(1, frame.Choose{Question: q.Number, Choice: 2}).(frame.Questions); !ok {
@@ -372,16 +379,16 @@ func (c *class) restartInLesson() {
 		}
 	}
 	c.getReply(2, frame.Choose{Question: q.Number, Choice: 1})
-	c.waitUntil(0, func(v *bot.View) bool { return v.Head.Time > stopTime })
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time > stopTime })
 	c.checkSameRun()
 }
 
 // testGame checks that a player of "Who is it?" gets the events of one node, and the owner none, until the game is over.
 func testGame(t *testing.T, r Relay) {
 	c := r.openClass(t, 3, defaultScript)
-	c.mustDo(0, frame.Conduct{Verb: frame.NewGame})
-	c.mustDo(0, frame.Conduct{Verb: frame.NextGameStage}) // the roles are dealt
-	c.mustDo(0, frame.Conduct{Verb: frame.NextGameStage}) // the first turn
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NewGame})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage}) // the roles are dealt
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage}) // the first turn
 	for i := range c.bots {
 		v := c.waitUntil(i, func(v *bot.View) bool { return v.Room.Game.Turn() == 1 && v.Head.Time >= 50*consensus.Millisecond })
 		var ownNodes consensus.NodeSet
@@ -391,7 +398,7 @@ func testGame(t *testing.T, r Relay) {
 			}
 		}
 		wantNodes := 1
-		if i == 0 {
+		if i == ownerBot {
 			wantNodes = 0 // the owner does not play
 		}
 		if v.SeenNodes != ownNodes || ownNodes.Len() != wantNodes || len(v.Actions) > 0 {
@@ -400,7 +407,7 @@ func testGame(t *testing.T, r Relay) {
 	}
 	const firstTurn = frame.GameTraitorChosen + 1
 	for range frame.GameOver - firstTurn {
-		c.mustDo(0, frame.Conduct{Verb: frame.NextGameStage})
+		c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage})
 	}
 	for i := range c.bots {
 		c.waitUntil(i, func(v *bot.View) bool { return v.SeenNodes.Len() == len(v.Room.Seats) })

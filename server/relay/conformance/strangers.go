@@ -29,7 +29,7 @@ const (
 	closeCustomMin     = 4000
 )
 
-// stranger is a client that sends whatever a test wants.
+// stranger is a raw WebSocket client. Unlike a bot, it can break the protocol.
 type stranger struct {
 	*testing.T
 	relay        Relay
@@ -43,7 +43,7 @@ func (r Relay) socketURL(roomID string) string {
 	return "ws" + strings.TrimPrefix(r.URL, "http") + "/rooms/" + roomID + "/socket"
 }
 
-// dial opens a socket of a room.
+// dial opens a socket of a room. It uses only the first of options, if there is one.
 func (r Relay) dial(t *testing.T, room string, options ...*websocket.DialOptions) *stranger {
 	t.Helper()
 	chosen := &websocket.DialOptions{HTTPClient: r.Client}
@@ -138,7 +138,9 @@ func (s *stranger) readUntilClosed() error {
 // checkCloseCode returns an error unless a connection ended with this close code. Parley's own codes also need a reason.
 func checkCloseCode(readErr error, code int) error {
 	var closeErr websocket.CloseError
-	if !errors.As(readErr, &closeErr) || int(closeErr.Code) != code || closeErr.Reason == "" && code >= closeCustomMin {
+	hasCode := errors.As(readErr, &closeErr) && int(closeErr.Code) == code
+	lacksReason := closeErr.Reason == "" && code >= closeCustomMin
+	if !hasCode || lacksReason {
 		return fmt.Errorf("the connection ended with %w, want code %d and a sentence", readErr, code)
 	}
 	return nil
@@ -183,7 +185,7 @@ var violations = []violation{
 	{"Hello twice", hosting.CloseBadHello, func(s *stranger, _ *class) { s.join().sendHosting(s.hello()) }},
 	{"old version", hosting.CloseVersion, func(s *stranger, _ *class) {
 		b := hosting.Append(nil, s.hello())
-		b[0]--
+		b[0]-- // the first byte is the version
 		s.sendBytes(b)
 	}},
 	{"no such engine", closeNormal, func(s *stranger, _ *class) {
@@ -269,7 +271,7 @@ func testFlooding(t *testing.T, r Relay) {
 	c.checkUndisturbed()
 }
 
-// takeSeat takes the seat of the fourth node, and returns the place of its first work.
+// takeSeat joins the room, claims the fourth node, and returns the hosting.Place that identifies the node's first input.
 func (s *stranger) takeSeat() (p hosting.Place) {
 	s.Helper()
 	s.join().sendRequest(frame.Conduct{Verb: frame.Claim, Node: 4})
@@ -283,16 +285,16 @@ func (s *stranger) takeSeat() (p hosting.Place) {
 	return p
 }
 
-// takeSeatBack lets the owner free the fourth node. That is refused while the node moves, so it may take several tries.
+// releaseSeat makes the owner release the fourth node. It retries, because the room refuses while the node moves.
 func (c *class) takeSeatBack() {
 	c.Helper()
 	for {
-		c.mustDo(0, frame.Conduct{Verb: frame.Rename, Text: "Bot 1"}) // the answer has the latest state of the room
-		if c.bots[0].View().Room.Seats[3].Member == 0 {
+		c.mustDo(ownerBot, frame.Conduct{Verb: frame.Rename, Text: "Bot 1"}) // the answer has the latest state of the room
+		if c.bots[ownerBot].View().Room.Seats[3].Member == 0 {
 			return
 		}
-		_, _ = c.tryRequest(0, frame.Conduct{Verb: frame.Release, Node: 4})
-		c.awaitEvents(0, 20)
+		_, _ = c.tryRequest(ownerBot, frame.Conduct{Verb: frame.Release, Node: 4})
+		c.awaitEvents(ownerBot, 20)
 	}
 }
 
@@ -321,7 +323,7 @@ func testMisbehaving(t *testing.T, r Relay) {
 	t.Run("not let in", func(t *testing.T) { testRefusedSockets(t, r, shared) })
 	t.Run("slow reader", func(t *testing.T) { testSlowReader(t, r) })
 	for _, c := range []*class{shared, neighbor} {
-		c.awaitEvents(0, 100)
+		c.awaitEvents(ownerBot, 100)
 		c.checkUndisturbed()
 	}
 }
@@ -340,7 +342,8 @@ func testLying(t *testing.T, r Relay) {
 			s.sendLie(random, firstWork)
 		}
 		_ = s.ws.CloseNow()
-		shared.waitUntil(0, func(v *bot.View) bool { return hasLeft(v, s.memberNumber) }) // the room has read all its frames
+		// Once the stranger has left, the room has read all its frames.
+		shared.waitUntil(ownerBot, func(v *bot.View) bool { return hasLeft(v, s.memberNumber) })
 		shared.takeSeatBack()
 		shared.awaitEvents(1, 100)
 	}
@@ -418,12 +421,12 @@ func testRefusedSockets(t *testing.T, r Relay, c *class) {
 	}
 }
 
-// silenceTries is how often the case about silence is tried. If the machine stalls for long, the members are really
-// silent, too, and lose their connections. A relay that ignores their pings fails each time.
+// silenceTries is how often the test of silent clients is tried. If the machine stalls for long, the honest bots are
+// silent too, and that try fails. A relay that ignores their pings fails in every try.
 const silenceTries = 4
 
-// beginSilence starts the first try of the case about silence. The returned function waits for the result, and tries
-// again after a failure.
+// startSilenceTest starts the first try of the test of silent clients. The returned function waits for the result, and
+// tries again after a failure.
 func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) {
 	verdict := startSilentStrangers(t, r)
 	return func(t *testing.T, r Relay) {
@@ -443,7 +446,7 @@ func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) 
 func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 	c := r.openClass(t, 1, defaultScript)
 	c.addBot("")
-	c.mustDo(0, frame.Conduct{Verb: frame.Play})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
 	results := make(chan error, len(silentViolations))
 	for _, breach := range silentViolations {
 		s := r.dial(t, c.room.ID, &websocket.DialOptions{
@@ -472,7 +475,7 @@ func startSilentStrangers(t *testing.T, r Relay) <-chan error {
 	return verdict
 }
 
-// overflowEvents is more events than all buffers between a relay and a client hold, at 40 bytes each. A
+// overflowEvents is enough events, at 40 bytes each, to overflow all buffers between a relay and a client. A
 // kernel may buffer 4 MB before a write blocks.
 const overflowEvents = 150_000
 
@@ -485,7 +488,7 @@ func testSlowReader(t *testing.T, r Relay) {
 	}
 	c.play(2 * consensus.Second)
 	c.waitUntil(1, func(v *bot.View) bool { return v.Head.EventCount > overflowEvents })
-	c.mustDo(0, frame.Conduct{Verb: frame.Pause})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
 	smallBuffer := &http.Transport{DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := new(net.Dialer).DialContext(ctx, network, address)
 		if tcp, ok := conn.(*net.TCPConn); ok {

@@ -88,7 +88,7 @@ func isText(name string) bool {
 // assetReference matches the address of an asset in a text.
 var assetReference = regexp.MustCompile(`/assets/([A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9])`)
 
-// link replaces the references to assets by their hashed paths. It returns the files of the site by their paths,
+// linkAssets replaces the references to assets by their hashed paths. It returns the files of the site by their paths,
 // including assets that nothing refers to.
 func (s *siteSource) link() (map[string][]byte, error) {
 	l := linker{source: s, linkedFiles: map[string][]byte{}, hashedPaths: map[string]string{}}

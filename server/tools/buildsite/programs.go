@@ -21,7 +21,7 @@ import (
 // (sweeps) and read traces. The tag texts_apart leaves out the texts, which visitors download for their language only.
 //
 // The flag -l switches inlining off, because inlined code would be an eighth of the page's program. Inlining stays on in
-// package scene, which draws each frame.
+// package scene, which runs in every animation frame.
 var programs = []struct {
 	name, pkg string
 	flags     []string
@@ -77,7 +77,7 @@ func readGoLoader() ([]byte, error) {
 }
 
 // firstRunAssets returns the assets that a new visitor sees while the programs load: the beginning of the default run,
-// as frames of the engine and as animated pictures.
+// as frames of the Web Worker and as animated pictures.
 func firstRunAssets() (map[string][]byte, error) {
 	const length = consensus.Second
 	script := scenario.Script{Setup: scenario.Defaults()}

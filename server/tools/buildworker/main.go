@@ -1,5 +1,5 @@
 // Command buildworker builds the program for Cloudflare Workers into one folder: the files of the
-// site and their headers, the HTTP API as js/wasm, the rules of rooms as a WebAssembly reactor,
+// site and their headers, the HTTP API as js/wasm, the logic of rooms as a WebAssembly reactor,
 // and scripts and settings. Build the site first (server/tools/buildsite).
 package main
 
@@ -36,7 +36,8 @@ const (
 
 // copiedFiles are copied unchanged from sourceFolder.
 var copiedFiles = []string{
-	"worker.mjs", "gate.mjs", "turns.mjs", "pictures.mjs", "room.mjs", "rules.mjs", "local.mjs", "wrangler.jsonc", "package.json", "package-lock.json",
+	"worker.mjs", "gate.mjs", "turns.mjs", "pictures.mjs", "room.mjs", "rules.mjs", "local.mjs",
+	"wrangler.jsonc", "package.json", "package-lock.json",
 }
 
 // templatePages are files of the site that the Worker imports, because the API fills in parts of them.
@@ -64,9 +65,9 @@ func build(out string, files *site.Site) error {
 	return buildPrograms(out)
 }
 
-// buildPrograms compiles the API and the rules of rooms into the folder out.
+// buildPrograms compiles the API and the logic of rooms into the folder out.
 func buildPrograms(out string) error {
-	// The library that the API is built with generates the scripts around it.
+	// The library syumai/workers generates the scripts that load the API.
 	generateScripts := exec.Command("go", "run", "github.com/syumai/workers/cmd/workers-assets-gen",
 		"-mode=go", "-o", filepath.Join(out, apiFolder))
 	generateScripts.Stdout, generateScripts.Stderr = os.Stderr, os.Stderr
@@ -81,7 +82,7 @@ func buildPrograms(out string) error {
 	if err != nil {
 		return err
 	}
-	// A reactor: a module whose functions are called, without a main that runs.
+	// A reactor is a module that only exports functions. Its main does not run.
 	reactor := wasm.Program{GOOS: "wasip1", Package: "./" + sourceFolder + "/room", Flags: []string{"-buildmode=c-shared"}}
 	room, err := reactor.Build(linkedFolder)
 	if err != nil {

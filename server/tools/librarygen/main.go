@@ -76,7 +76,7 @@ func setupValue(script, keyword string) string {
 	return line
 }
 
-// literal returns a text as a Go string literal, in backquotes if possible.
+// stringLiteral returns a text as a Go string literal, in backquotes if possible.
 func literal(text string) string {
 	if strconv.CanBackquote(strings.ReplaceAll(text, "\n", "")) {
 		return "`" + text + "`"

@@ -18,7 +18,7 @@ import (
 type Program struct {
 	GOOS    string   // js or wasip1
 	Package string   // relative to the top folder of the module
-	Flags   []string // of go build
+	Flags   []string // for go build
 }
 
 // Build compiles a program and returns the module. The output of go build stays in cacheFolder, so that an unchanged

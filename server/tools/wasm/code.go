@@ -133,8 +133,8 @@ func readCode(body []byte) (locals []byte, code []instruction, jumpTable []int, 
 				jumpTable = append(jumpTable, int(r.Unsigned()))
 			}
 		case op == opCallIndirect, isLoad(op), isStore(op):
-			r.Unsigned()
-			r.Unsigned()
+			r.Unsigned() // the type, or the alignment
+			r.Unsigned() // the table, or the offset
 		case op == opMemorySize, op == opMemoryGrow:
 			r.Byte()
 		case op == opF32Const:

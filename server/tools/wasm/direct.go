@@ -9,7 +9,7 @@ import (
 // fifth faster, and is a twentieth smaller when it is compressed.
 //
 // When a goroutine resumes, Go has to enter a function in its middle. So each function starts
-// with a table of its pieces:
+// with a jump table that leads to its pieces (basic blocks):
 //
 //	loop
 //	  block block block          one for each piece
@@ -44,13 +44,13 @@ func appendBytes(b, content []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(content))), content...)
 }
 
-// function is a function with a table of its pieces.
+// function is a function of the form shown at WithDirectJumps.
 type function struct {
 	code         []instruction
 	jumpTable    []int // the piece, from 0, for each value of local 0
 	brTableIndex int   // in code
 	pieceCount   int
-	loopDepth    int // how many blocks, loops and ifs are open after the loop's first instruction, including the loop
+	loopDepth    int // the nesting depth directly inside the loop, which counts too
 
 	openBlocks []int // while the code is written: for each open block, the piece after its end, or noPiece
 }
@@ -110,7 +110,7 @@ func readsLocal0(code []instruction) bool {
 // jumpLength is the number of instructions in a jump as Go writes it: i32.const, local.set and br.
 const jumpLength = 3
 
-// appendDirect appends the function's code to out, with each forward jump replaced by one instruction.
+// appendWithDirectJumps appends the function's code to out, with each forward jump replaced by one instruction.
 func (f *function) appendDirect(out []byte) []byte {
 	for n := 0; n < len(f.code); {
 		if jump, replacedCount := f.directJumpAt(n); replacedCount > 0 {
@@ -125,25 +125,26 @@ func (f *function) appendDirect(out []byte) []byte {
 	return out
 }
 
-// directJumpAt returns the br or br_if that replaces the forward jump at n, and how many instructions it replaces. That
-// count is 0 if no forward jump is at n.
+// directJumpAt returns the br or br_if that replaces the forward jump at index, and how many instructions it replaces.
+// That count is 0 if there is no forward jump.
 func (f *function) directJumpAt(n int) (jump instruction, replacedCount int) {
 	if n <= f.brTableIndex {
 		return jump, 0
 	}
+	const outsideIf, insideIf = 0, 1 // the extra depth of the jump
 	isVoidIf := f.code[n].op == opIf && f.code[n].arg == typeVoid
 	ifEnd := n + 1 + jumpLength
 	if isVoidIf && ifEnd < len(f.code) && f.code[ifEnd].op == opEnd {
-		if depth, ok := f.forwardDepth(n+1, 1); ok {
+		if depth, ok := f.forwardDepth(n+1, insideIf); ok {
 			return indexInstruction(opBrIf, int64(depth)), jumpLength + 2 // with the if and its end
 		}
-	} else if depth, ok := f.forwardDepth(n, 0); ok {
+	} else if depth, ok := f.forwardDepth(n, outsideIf); ok {
 		return indexInstruction(opBr, int64(depth)), jumpLength
 	}
 	return jump, 0
 }
 
-// updateOpenBlocks records the block that the instruction at n opens or closes.
+// updateOpenBlocks records the block that the instruction at index opens or closes.
 func (f *function) updateOpenBlocks(n int) {
 	switch f.code[n].op {
 	case opBlock, opLoop, opIf:
@@ -160,8 +161,8 @@ func (f *function) updateOpenBlocks(n int) {
 	}
 }
 
-// forwardDepth returns the depth of the block that ends at the target of the jump at n. It returns
-// false unless a forward jump is at n. extraDepth is the number of ifs around the jump that are not in f.openBlocks.
+// forwardDepth returns the depth of the block that ends at the target of the jump at index. It returns
+// false unless that is a forward jump. extraDepth is the number of ifs around the jump that are not in f.openBlocks.
 func (f *function) forwardDepth(n, extraDepth int) (depth int, ok bool) {
 	if n+jumpLength > len(f.code) {
 		return 0, false

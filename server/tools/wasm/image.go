@@ -61,7 +61,7 @@ func withImage(program, image []byte) []byte {
 // segmentGapMin is the number of consecutive zeros that ends a segment.
 const segmentGapMin = 64
 
-// encodeDataSection returns the content of the data section for an image. Memory is zero before the start, so the section
+// encodeDataSection returns the content of the data section for an image. Memory is initially zero, so the section
 // leaves out long sequences of zeros.
 func encodeDataSection(image []byte) []byte {
 	separator := make([]byte, segmentGapMin)

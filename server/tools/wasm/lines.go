@@ -90,8 +90,11 @@ type lineTables struct {
 // funcRecord is a _func with the lists that follow it.
 type funcRecord []byte
 
+// fieldSize is the size in bytes of the offsets and other uint32 fields in a funcRecord.
+const fieldSize = 4
+
 // tableField returns the rest of the record, beginning at the field with the offset of table i.
-func (f funcRecord) tableField(i int) []byte { return f[funcSize+4*i:] }
+func (f funcRecord) tableField(i int) []byte { return f[funcSize+fieldSize*i:] }
 
 // dataField returns the rest of the record, beginning at the field with the offset of data i.
 func (f funcRecord) dataField(i int) []byte { return f.tableField(f.tableCount() + i) }
@@ -102,7 +105,8 @@ func (f funcRecord) tableCount() int { return int(binary.LittleEndian.Uint32(f[f
 func readLineTables(b []byte) (t lineTables, err error) {
 	headerField := func(at int) uint64 { return binary.LittleEndian.Uint64(b[at:]) }
 	funcCount := headerField(headerFuncCount)
-	files, tables, entries := headerField(headerFiles), headerField(headerTables), headerField(headerEntries)
+	files, tables := headerField(headerFiles), headerField(headerTables)
+	entries := headerField(headerEntries)
 	isOrdered := headerSize <= files && files <= tables && tables <= entries
 	if !isOrdered || funcCount == 0 || funcCount > entries {
 		return t, errUnknownTables
@@ -117,7 +121,7 @@ func readLineTables(b []byte) (t lineTables, err error) {
 		}
 		previousAddress = address
 		f := funcRecord(b[entries+uint64(binary.LittleEndian.Uint32(entry[4:])):])
-		t.funcs = append(t.funcs, f[:funcSize+4*(f.tableCount()+int(f[funcDataCount]))])
+		t.funcs = append(t.funcs, f[:funcSize+fieldSize*(f.tableCount()+int(f[funcDataCount]))])
 	}
 	return t, nil
 }
@@ -125,7 +129,7 @@ func readLineTables(b []byte) (t lineTables, err error) {
 // pack removes the tables that a program does not need, and moves the others together. The
 // runtime needs the sizes of stack frames and the positions of pointers in them.
 func (t *lineTables) pack() {
-	packed := []byte{0} // there is no table at 0
+	packed := []byte{0} // offset 0 means "no table", so the first byte is unused
 	newOffsetByOld := map[uint32]uint32{0: 0}
 	keepTable := func(offsetField []byte) {
 		start := binary.LittleEndian.Uint32(offsetField)
@@ -150,10 +154,10 @@ func (t *lineTables) pack() {
 // clearUnusedFields removes the references to the function's files and lines, its unsafe points and its arguments.
 func (f funcRecord) clearUnusedFields() {
 	for _, field := range [...]int{funcFiles, funcLines, funcUnit, funcFirstLine} {
-		clear(f[field : field+4])
+		clear(f[field : field+fieldSize])
 	}
 	if f.tableCount() > tableUnsafePoints {
-		clear(f.tableField(tableUnsafePoints)[:4])
+		clear(f.tableField(tableUnsafePoints)[:fieldSize])
 	}
 	if f[funcDataCount] > dataArguments {
 		binary.LittleEndian.PutUint32(f.dataField(dataArguments), noData)
@@ -165,7 +169,7 @@ const noData = 1<<32 - 1
 
 // tableSize returns the size in bytes of the table at start. A table is a list of pairs: the
 // change of a value (zigzag), and the length of the code that has the new value. A 0 that is
-// not the first number ends it. There is no table at 0.
+// not the first number ends it. A start of 0 means "no table".
 func tableSize(tables []byte, start int) int {
 	if start == 0 {
 		return 0

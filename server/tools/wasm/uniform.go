@@ -15,7 +15,9 @@ import (
 func WithUniformCalls(module []byte) ([]byte, error) {
 	return rewriteFunctions(module, func(body []byte) []byte {
 		locals, code, _, ok := readCode(body)
-		if !ok || !bytes.HasPrefix(body[len(locals):], goPrologue) || !bytes.HasPrefix(locals[1:], goLocals) {
+		usesGoConvention := ok && bytes.HasPrefix(body[len(locals):], goPrologue) &&
+			bytes.HasPrefix(locals[1:], goLocals)
+		if !usesGoConvention {
 			return body
 		}
 		code = unwindByReturn(foldStackOffsets(removeRedundant(code)))
@@ -28,7 +30,7 @@ func WithUniformCalls(module []byte) ([]byte, error) {
 	})
 }
 
-// A function of Go has one parameter, which is local 0. It begins by copying the stack pointer to local 1.
+// A function of Go has one parameter, which is local 0. It begins by copying the stack pointer from global 0 to local 1.
 var (
 	goLocals   = []byte{1, typeI32}
 	goPrologue = []byte{opGlobalGet, 0, opLocalSet, localStackPointer}
@@ -119,7 +121,9 @@ func unwindByReturn(code []instruction) (out []instruction) {
 		return code
 	}
 	unwind := []instruction{
-		indexInstruction(opIf, typeVoid), constInstruction(opI32Const, 1), plainInstruction(opReturn), plainInstruction(opEnd),
+		indexInstruction(opIf, typeVoid),
+		constInstruction(opI32Const, 1), plainInstruction(opReturn),
+		plainInstruction(opEnd),
 	}
 	depth := int64(0)
 	for n, i := range code {
@@ -142,12 +146,13 @@ func unwindByReturn(code []instruction) (out []instruction) {
 }
 
 // shareFunctionAddress takes the number of the function out of its return addresses. Before each call, Go stores a
-// constant with that number in the high bits and the place in the function in the low 16 bits. After the rewrite,
-// the high bits are in a new local, and each call adds its place.
+// constant with that number in the high bits and the resume point in the low 16 bits. After the rewrite,
+// the high bits are in a new local, and each call adds its resume point.
 func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruction) {
 	const placeMask = 1<<16 - 1
 	isReturnAddress := func(n int) bool {
-		return n >= 2 && startsWith(code[n-2:], opGlobalSet, opLocalGet, opI64Const, opI64Store) && code[n].arg > placeMask
+		isStoredConstant := n >= 2 && startsWith(code[n-2:], opGlobalSet, opLocalGet, opI64Const, opI64Store)
+		return isStoredConstant && code[n].arg > placeMask
 	}
 	first := 0
 	for first < len(code) && !isReturnAddress(first) {
@@ -170,5 +175,6 @@ func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruct
 		}
 	}
 	// The locals are a count of groups, and for each group a count and a type. Go has few groups, so their count is one byte.
-	return slices.Concat([]byte{locals[0] + 1}, goLocals, []byte{1, typeI64}, locals[1+len(goLocals):]), out
+	groupCount, otherGroups := locals[0], locals[1+len(goLocals):]
+	return slices.Concat([]byte{groupCount + 1}, goLocals, []byte{1, typeI64}, otherGroups), out
 }

@@ -32,13 +32,13 @@ func BuildAlgorithm(t testing.TB, algorithm string, setup ...string) string {
 	return Build(t, "parley/wasm/ours", "-ldflags=-X main.algorithm="+algorithm+" -X main.setup="+lines)
 }
 
-// BuildFaulty builds an engine that misbehaves on a client's command. The folder faulty has the commands.
+// BuildFaulty builds an engine that misbehaves on a client's command. Package faulty lists the commands.
 func BuildFaulty(t testing.TB) string {
 	t.Helper()
 	return Build(t, "parley/server/wasmhost/enginetest/faulty")
 }
 
-// Load compiles an engine, adds it to the registry, and returns its digest. An engine written in Go takes some seconds.
+// Load compiles an engine, adds it to the registry, and returns its digest. For an engine in Go, that takes seconds.
 func Load(t testing.TB, path string) uint64 {
 	t.Helper()
 	binary, err := os.ReadFile(path)

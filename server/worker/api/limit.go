@@ -13,7 +13,7 @@ import (
 	"parley/server/visitor"
 )
 
-// rateLimit is a visitor.Limiter that uses a binding for rate limits. wrangler.jsonc has the numbers.
+// rateLimit is a visitor.Limiter that uses a rate-limit binding of Cloudflare. wrangler.jsonc has the numbers.
 // Cloudflare counts in the data centre near the visitor, so all instances in that data centre share the limit.
 type rateLimit struct{ binding string }
 
@@ -31,7 +31,8 @@ func (l rateLimit) Take(client string) (wait time.Duration) {
 	return wait
 }
 
-// runLimited is a links.Work. It counts requests, because a Worker cannot measure its own time.
+// runLimited calls f if the limit allows it; see links.Work. It counts requests, because a Worker cannot measure its
+// processor time.
 func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
 	if wait = l.Take(visitor.ClientByConnection(r)); wait == 0 {
 		f()

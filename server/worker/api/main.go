@@ -82,8 +82,8 @@ func siteAddress() visitor.Address {
 }
 
 // adaptToWorkers makes the requests of package workers look like those of net/http. Package workers splits the values of
-// headers at commas, and has the host only in the URL. The returned handler also covers two cases that the package
-// cannot: a response to HEAD that has a Content-Length, and a panic.
+// headers at commas, and has the host only in the URL. The returned handler also handles two cases that the
+// package does not: a response to HEAD that has a Content-Length, and a panic.
 func adaptToWorkers(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for name, parts := range r.Header {

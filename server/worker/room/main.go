@@ -6,10 +6,10 @@
 //
 // # Calls
 //
-// Only numbers can be passed. A room is named by its handle, and a connection by its number. Times are milliseconds
-// since 1970. JavaScript writes bytes to the address that input returns, one string after the other, and passes their
-// lengths. A function that "outputs" something writes it to the array output, whose address result returns. The output
-// is valid until the next call.
+// JavaScript calls each function by the name in its go:wasmexport line, and can pass only numbers. A room is identified
+// by its handle, and a connection by its peer number. Times are milliseconds since 1970. JavaScript writes strings to the
+// address that reserveInput returns, one after the other, and passes their lengths. A function that "outputs" something
+// writes it to the array output, see addressOfOutput. The output is valid until the next call.
 //
 // A panic ends the instance with all its rooms. They are restored from their records. A connection is restored from its
 // attachment: the bytes that Cloudflare stores with its socket.
@@ -40,7 +40,7 @@ func init() {
 // hostedRoom is a room with the state that this command keeps for it.
 type hostedRoom struct {
 	*room.Room               // nil while it is being restored
-	restoration *restoration // nil afterwards
+	restoration *restoration // nil unless it is being restored
 	maker       limit.Visitor
 	pendingOuts []room.Out // not yet passed to JavaScript
 	recordHash  uint64     // of the record that was output last
@@ -66,8 +66,8 @@ const (
 	outputAddress       = iota // the address of the bytes
 	outputLength               // their length
 	outputPeer                 // nextOut: the connection
-	outputReportDrained        // nextOut: 1 if drained is to be called when the bytes were written
-	outputQueryPing            // nextOut: 1 if pinged is to be called
+	outputReportDrained        // nextOut: 1 if JavaScript must call onDrained after it has written the bytes
+	outputQueryPing            // nextOut: 1 if JavaScript must call onPing
 	outputCloseCode            // nextOut: the close code, 0 to leave it open
 	outputReasonAddress        // nextOut: the address of the close reason
 	outputReasonLength         // its length
@@ -78,7 +78,7 @@ const (
 // is recognized.
 const inputBytesMin = hosting.SizeMax + 1
 
-// input makes the input buffer large enough for size bytes, and returns its address.
+// reserveInput makes the input buffer large enough for size bytes, and returns its address.
 //
 //go:wasmexport input
 func input(size int32) uint32 {
@@ -91,7 +91,7 @@ func input(size int32) uint32 {
 	return addressOf(inputBuffer)
 }
 
-// result returns the address of output.
+// addressOfOutput returns the address of the array output.
 //
 //go:wasmexport result
 func result() uint32 { return uint32(uintptr(unsafe.Pointer(&output))) }
@@ -125,7 +125,7 @@ func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
 	return lastHandle, roomByHandle[lastHandle]
 }
 
-// config returns the configuration of a room. The operator decides whether members may run their own engines.
+// config returns the configuration of a room.
 func (r *hostedRoom) config(ownEngines bool) room.Config {
 	c := room.Config{Limits: room.DefaultLimits()}
 	c.Limits.AllowOwnEngines = ownEngines
@@ -133,8 +133,8 @@ func (r *hostedRoom) config(ownEngines bool) room.Config {
 	return c
 }
 
-// create makes a room. The input is its ID, its maker's address, its script and its key. It returns the handle, or 0
-// with the error as the output.
+// createRoom makes a room. The input is its ID, its maker's address, its script and its owner's key. It returns the
+// handle, or 0 with the error as the output.
 //
 //go:wasmexport create
 func create(now float64, ownEngines bool, idSize, makerSize, scriptSize, keySize int32) int32 {
@@ -180,8 +180,8 @@ func rateLimitKeys(addressSize int32) {
 	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).CounterKeys(), "\n")))
 }
 
-// networks outputs the visitor of the address in the input and the networks around them, the widest last. Each line has a
-// name, a comma, and the limit.Network.QuotaFactor.
+// outputNetworks outputs the networks that contain the address in the input, the widest last. Each line has a name, a
+// comma, and the limit.Network.QuotaFactor.
 //
 //go:wasmexport networks
 func networks(addressSize int32) {
@@ -192,7 +192,7 @@ func networks(addressSize int32) {
 	setOutput([]byte(strings.Join(lines, "\n")))
 }
 
-// about outputs the engine of a room, its number of nodes and its title, one on each line.
+// describeRoom outputs the engine of a room, its number of nodes and its title, one on each line.
 //
 //go:wasmexport about
 func about(handle int32) {
@@ -215,7 +215,7 @@ func reattach(handle int32, now float64, peer uint32, size int32) bool {
 	return roomByHandle[handle].Reattach(toRealTime(now), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
 }
 
-// attachment outputs the attachment of a connection, and reports whether it has changed.
+// outputAttachment outputs the attachment of a connection, and reports whether it has changed.
 //
 //go:wasmexport attachment
 func attachment(handle int32, peer uint32) bool {
@@ -232,7 +232,7 @@ func receive(handle int32, now float64, peer uint32, size int32) {
 	roomByHandle[handle].receiveWithinRate(now, peer, inputBuffer[:size])
 }
 
-// pinged is called with the time of the last ping of a connection.
+// onPing is called with the time of the last ping of a connection.
 //
 //go:wasmexport pinged
 func pinged(handle int32, now float64, peer uint32, lastPing float64) {
@@ -289,7 +289,7 @@ func closeConn(r *hostedRoom, now float64, peer uint32, c *room.Closure) {
 // pieceLimits limits how fast each visitor downloads from the rooms of this isolate. A long run is sent in pieces.
 var pieceLimits limit.Table
 
-// drained is called when a piece was written to a connection. If the visitor has to wait for the next piece, drained
+// onDrained is called when a piece was written to a connection. If the visitor has to wait for the next piece, it
 // returns false and has to be called again.
 //
 //go:wasmexport drained
@@ -311,12 +311,12 @@ func disconnect(handle int32, now float64, peer uint32, code int32) {
 	roomByHandle[handle].Disconnect(toRealTime(now), room.Peer(peer), code == normal || code == goingAway)
 }
 
-// tick is called at the time that next has returned.
+// tick is called at the time that nextTickMs has returned.
 //
 //go:wasmexport tick
 func tick(handle int32, now float64) { roomByHandle[handle].Tick(toRealTime(now)) }
 
-// next returns when tick is to be called, or -1 if no tick is due.
+// nextTickMs returns when tick is to be called, or -1 if no tick is due.
 //
 //go:wasmexport next
 func next(handle int32) float64 {
@@ -327,8 +327,8 @@ func next(handle int32) float64 {
 	return float64((t + room.Millisecond - 1) / room.Millisecond)
 }
 
-// unsaved collects the room's outs for nextOut, and outputs the record that has to be stored before they are sent. It
-// returns false if there is no such record.
+// prepareSending queues the room's outgoing frames for nextOut, and outputs the room's record, which has to be stored
+// before they are sent. It returns false if there is nothing to store.
 //
 //go:wasmexport unsaved
 func unsaved(handle int32) bool {
@@ -367,13 +367,13 @@ func setOutputRecord(r *hostedRoom, record []byte) bool {
 //go:wasmexport isOver
 func isOver(handle int32, now float64) bool { return roomByHandle[handle].Over(toRealTime(now)) }
 
-// nextOut outputs the next room.Out of those that unsaved has collected. It returns false if there is none.
+// nextOut outputs the next room.Out of those that prepareSending has queued. It returns false if there is none.
 //
 //go:wasmexport nextOut
 func nextOut(handle int32) bool {
 	r := roomByHandle[handle]
 	if len(r.pendingOuts) == 0 {
-		r.pendingOuts = nil // its array still holds all frames
+		r.pendingOuts = nil // release the array, which still refers to all frames
 		return false
 	}
 	o := &r.pendingOuts[0]
@@ -408,7 +408,7 @@ var closures = [...]*room.Closure{
 	room.CloseNoMemory,
 }
 
-// closure outputs the code and the reason of one of the closures.
+// outputClosure outputs the code and the reason of one of the closures.
 //
 //go:wasmexport closure
 func closure(index int32) { setOutputClosure(closures[index]) }

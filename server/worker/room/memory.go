@@ -12,8 +12,8 @@ import (
 // restored when it is needed next. If it does not fit then, its connections are closed with room.CloseNoMemory.
 const allRoomsBytesMax = 64 << 20
 
-// idleKeepMs is how long an idle room stays in memory. The runtime evicts its object after about this time, and does not
-// report that.
+// idleKeepMs is how long an idle room stays in memory. Cloudflare evicts its Durable Object after about this time,
+// and does not report that.
 const idleKeepMs = 10_000
 
 // memoryByMaker has the sum of hostedRoom.memoryBytes for each maker.
@@ -60,13 +60,13 @@ func makeSpace(now float64) {
 	}
 }
 
-// compareForDrop returns a positive number if r is to be dropped before other. The rooms of the maker who takes most go
-// first, and among these the largest.
+// compareForDrop returns a positive number if r is to be dropped before other. The order is first by the memory of all
+// rooms of the maker, and then by the memory of the room, each with the largest first.
 func (r *hostedRoom) compareForDrop(other *hostedRoom) int {
 	return cmp.Or(memoryByMaker.Compare(r.maker, other.maker), r.memoryBytes-other.memoryBytes)
 }
 
-// forget drops a room, unless it is gone already.
+// dropRoom removes a room from memory, if it is there.
 //
 //go:wasmexport forget
 func forget(handle int32) {
@@ -81,7 +81,7 @@ func forget(handle int32) {
 	}
 }
 
-// has reports whether a room is still in memory.
+// hasRoom reports whether a room is still in memory.
 //
 //go:wasmexport has
 func has(handle int32) bool { return roomByHandle[handle] != nil }

@@ -30,12 +30,11 @@ type restoreProgress struct{ effort, memoryBytes int }
 // longest runs.
 var restoreRate = limit.PerSecond(50_000, 2_000_000)
 
-// restoreEfforts counts the effort of each maker against restoreRate.
 var restoreEfforts limit.Table
 
 // beginRestore returns the handle of a room that continueRestore then restores. The input is its ID, its maker and its
-// record. memoryBytes is what the room took when it was stored. If it does not fit, it is dropped before it has cost
-// any work. So two large rooms do not replace each other without end.
+// record. memoryBytes is what the room took when it was stored. A room that does not fit is dropped before any work is
+// done. Otherwise two large rooms could evict each other for ever.
 //
 //go:wasmexport beginRestore
 func beginRestore(now, storedAt float64, ownEngines bool, memoryBytes, idSize, makerSize, recordSize int32) int32 {
@@ -72,7 +71,8 @@ func continueRestore(handle int32, now float64) int32 {
 	}
 	state := r.restoration
 	if !state.hasBegun {
-		if r.lastUsedMs = now; isNetworkRestoring(r.maker, now) {
+		r.lastUsedMs = now
+		if isNetworkRestoring(r.maker, now) {
 			return restoreWaiting
 		}
 		if wait := restoreEfforts.Take(int64(toRealTime(now)), r.maker, restoreRate, state.recordEffort); wait > 0 {
@@ -82,7 +82,8 @@ func continueRestore(handle int32, now float64) int32 {
 		state.hasBegun = true
 	}
 	if progress, isUnfinished := state.nextSlice(); isUnfinished {
-		restoreEfforts.Spend(int64(toRealTime(now)), r.maker, restoreRate, max(progress.effort-state.chargedEffort, 0))
+		newEffort := max(progress.effort-state.chargedEffort, 0)
+		restoreEfforts.Spend(int64(toRealTime(now)), r.maker, restoreRate, newEffort)
 		state.chargedEffort = progress.effort
 		r.setMemory(max(r.memoryBytes, progress.memoryBytes), now)
 		return restoreUnfinished
@@ -99,8 +100,8 @@ func continueRestore(handle int32, now float64) int32 {
 	return restoreFailed
 }
 
-// isNetworkRestoring reports whether a room of a maker or of their near network is being restored. Many restorations at
-// once would leave other rooms only a small part of the thread.
+// isNetworkRestoring reports whether a room from the maker's network (IPv4 /24, IPv6 /48) is being restored. Many
+// restorations at once would leave other rooms only a small part of the thread.
 func isNetworkRestoring(maker limit.Visitor, now float64) bool {
 	for _, r := range roomByHandle {
 		isRestoring := r.restoration != nil && r.restoration.hasBegun && now-r.lastUsedMs <= idleKeepMs

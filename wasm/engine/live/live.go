@@ -28,7 +28,7 @@ func New(post func([]byte), loadPlatform func(*Worker) (tab.Platform, error)) *W
 	return &Worker{runner: runner.New(post), post: post, loadPlatform: loadPlatform}
 }
 
-// Ready tells the page that the worker has started.
+// Ready reports to the page that the worker has started.
 func (w *Worker) Ready() { w.runner.Ready() }
 
 // Tab returns the tab, to which the platform reports its events. It is nil before the first room.
@@ -117,7 +117,7 @@ func (w *Worker) leaveRoom() {
 	w.mirror = nil
 }
 
-// SetAway tells the room that the page is closed or hidden (true), or that it is shown again (false).
+// SetAway reports to the room that the page is closed or hidden (true), or that it is shown again (false).
 func (w *Worker) SetAway(away bool) {
 	switch {
 	case w.tab == nil:
@@ -154,7 +154,7 @@ func (w *Worker) updateMirror(f frame.Frame) {
 			w.mirror.AddAction(f.Line)
 		}
 	case frame.Head:
-		// A Head can come before its events. Then some actions are not known yet either.
+		// Skip a Head that arrives before its events, because some of its actions may be missing too.
 		if n, _ := w.tab.Events(); w.mirror != nil && n == int(f.EventCount) {
 			w.mirror.AddHead(f)
 		}

@@ -117,8 +117,9 @@ func (m *failoverMeter) observe(e *trace.Event) {
 			}
 		}
 	case trace.Apply:
-		if client := e.Peer - consensus.ClientFirst; e.Peer.IsClient() && e.B > m.lastApplied[client] {
-			m.lastApplied[client] = e.B
+		client, requestNumber := e.Peer-consensus.ClientFirst, e.B
+		if e.Peer.IsClient() && requestNumber > m.lastApplied[client] {
+			m.lastApplied[client] = requestNumber
 			m.appliedAfterCrash[client] = sinceCrash >= 0
 		}
 	case trace.Answer:

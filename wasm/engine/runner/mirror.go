@@ -137,7 +137,7 @@ func (m *Mirror) replayToHead(head frame.Head) {
 
 func (m *Mirror) replayedEvents() int { return m.run.history.Head().EventCount() }
 
-// hasActionBy reports whether an action is pending at or before time t.
+// hasActionDueBy reports whether an action is pending at or before time t.
 func (m *Mirror) hasActionBy(t consensus.Time) bool {
 	return len(m.pendingActions) > 0 && m.pendingActions[0].At <= t
 }
@@ -151,8 +151,8 @@ func (m *Mirror) compareDigest(head frame.Head) {
 	}
 }
 
-// finishMoment completes the moment of the last head. The actions at that moment are known, even if they have no
-// events yet.
+// finishMoment applies the remaining actions at the time of the last head, and runs the remaining events of that time.
+// The room has already reported these actions, even if they have caused no events yet.
 func (m *Mirror) finishMoment() {
 	for m.err == nil && m.hasActionBy(m.comparedUntil) {
 		m.applyNextAction()

@@ -12,13 +12,14 @@ func Record(script string, until consensus.Time) ([]byte, error) {
 	if _, err := newRun(script); err != nil {
 		return nil, err
 	}
+	const request = 0 // the number that pairs a command with its answers
 	var frames [][]byte
 	r := New(func(b []byte) { frames = append(frames, b) })
 	r.Ready()
 	open, advance := frame.Open{Script: script}, frame.Advance{Until: until, EventLimit: frame.EventsMax}
-	frames = append(frames, frame.Append(nil, 0, open), frame.Append(nil, 0, advance))
-	r.Do(0, open)
+	frames = append(frames, frame.Append(nil, request, open), frame.Append(nil, request, advance))
+	r.Do(request, open)
 	frames = frames[:len(frames)-1] // drop the Head of Open, because that of Advance follows
-	r.Do(0, advance)
+	r.Do(request, advance)
 	return frame.AppendList(nil, frames...), nil
 }

@@ -92,10 +92,10 @@ func (r *run) inspect(f frame.Inspect) (frame.Frame, error) {
 	return detail, nil
 }
 
-// link returns a recording of the run up to a moment that the run has reached.
+// makeLink returns a recording of the run up to a moment that the run has reached.
 func (r *run) link(f frame.GetLink) (frame.Frame, error) {
 	until := min(max(f.Until, 0), r.history.Head().Now())
-	r.history.RunUntil(until, noEventLimit) // complete that moment
+	r.history.RunUntil(until, noEventLimit) // run the remaining events of that time
 	w := r.history.SeekTime(until)
 	actionsDone := w.ActionsDone()
 	rec := replay.Recording{

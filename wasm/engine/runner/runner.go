@@ -48,7 +48,7 @@ type Runner struct {
 // New returns a Runner without a run. It sends frames with post.
 func New(post func([]byte)) *Runner { return &Runner{post: post} }
 
-// Ready tells the page that the worker has started, and which algorithms and machines it has.
+// Ready reports to the page that the worker has started, and which algorithms and machines it has.
 func (r *Runner) Ready() {
 	ready, known := frame.Ready{Build: "parley"}, registry.Known()
 	for _, p := range known.Protocols {
@@ -60,7 +60,7 @@ func (r *Runner) Ready() {
 	for _, m := range known.Machines {
 		ready.Machines = append(ready.Machines, *m)
 	}
-	r.send(0, ready)
+	r.send(0 /* no request */, ready)
 }
 
 // Receive handles a frame and answers it. If the bytes are not a frame, the answer is Refused.
@@ -130,9 +130,9 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 func (r *Runner) openScript(request uint32, f frame.Open) (frame.Frame, error) {
 	opened, err := newRun(f.Script)
 	if err != nil {
-		return refuseRun(err, f.Script, 0), nil
+		return refuseRun(err, f.Script, 0 /* until */), nil
 	}
-	return r.replaceRun(request, opened, nil), nil
+	return r.replaceRun(request, opened, nil /* not a recording */), nil
 }
 
 // refuseRun returns the answer for a script that cannot be opened. If only the file of its own engine is

@@ -13,8 +13,8 @@ import (
 // eventsPerAnswer is the number of events after which a hunt answers, so that the worker can handle other commands.
 const eventsPerAnswer = 20_000
 
-// hunt starts a search for a run that breaks a promise (a safety property) or stalls, if the command has a script.
-// Otherwise it continues the last search.
+// hunt searches for a run that violates an invariant or stalls. It begins a new hunt if the command has a script, and
+// otherwise continues the current one.
 func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 	if f.Script != "" {
 		if err := r.beginHunt(f); err != nil {
@@ -33,7 +33,8 @@ func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 	return huntProgress(h), nil
 }
 
-// beginHunt replaces the current hunt. The new one uses the liars of the script, and wipes disks if the script does.
+// beginHunt replaces the current hunt. The new one has the Byzantine nodes (liars) of the script, and wipes disks if
+// the script does.
 func (r *Runner) beginHunt(f frame.Hunt) error {
 	script, err := scenario.ParseFor(f.Script, registry.Known())
 	if err != nil {
@@ -63,7 +64,7 @@ func huntProgress(h *search.Hunt) frame.Hunted {
 		answer.Script = best.Script.String()
 		answer.Actions = uint32(len(best.Script.Actions))
 		answer.BrokenInvariant, answer.At = best.InvariantNumber, best.At
-		if best.InvariantNumber == 0 { // no promise is broken, so the run stalls
+		if best.InvariantNumber == 0 { // no invariant is violated, so the run stalls
 			answer.StallReason = best.Failure
 		}
 	}
@@ -73,7 +74,7 @@ func huntProgress(h *search.Hunt) frame.Hunted {
 // continuationCount is the number of random continuations that foresee tries.
 const continuationCount = 100
 
-// foresee continues a run from a moment in many random ways, and counts how many of them break a promise.
+// foresee continues a run from a moment in many random ways, and counts how many of them violate an invariant.
 func foresee(f frame.Foresee) (frame.Frame, error) {
 	script, err := scenario.ParseFor(f.Script, registry.Known())
 	if err != nil {

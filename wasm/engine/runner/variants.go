@@ -11,7 +11,7 @@ import (
 // The times and the load of the runs of variants.
 const (
 	variantFaultAt     = 500 * consensus.Millisecond
-	variantLag         = 80 * consensus.Millisecond // enough for a write, and too short for an election timeout
+	variantLag         = 80 * consensus.Millisecond // between two cuts: enough for a write, less than an election timeout
 	variantObservation = 6 * consensus.Second       // how long a run continues after the fault
 	variantPace        = 50_000                     // thousandths of commands per second
 	variantClients     = 2
@@ -32,7 +32,7 @@ var variants = [...]struct {
 	{multiPaxosIndex, nil},
 }
 
-// tryVariants runs all variants under a fault.
+// tryVariants runs all variants under the partial partition that the command names.
 func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 	answer := frame.VariantsTried{At: variantFaultAt}
 	for _, v := range variants {
@@ -52,8 +52,8 @@ func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 	return answer, nil
 }
 
-// partialFaultScript returns the script in which an engine meets a fault. As in the Omni-Paxos paper, the cluster has three
-// nodes for the chained fault, and five for the others.
+// partialFaultScript returns a script that runs an engine under a partial partition. As in the Omni-Paxos paper, the cluster
+// has three nodes for the chained fault, and five for the others.
 func partialFaultScript(engine string, f frame.TryVariants) scenario.Script {
 	s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantObservation}
 	s.Setup.Engine = engine
@@ -91,6 +91,7 @@ func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
 	}
 	run.Script = s.String()
 	run.Outage = max(run.Outage, s.Duration-lastAnswer)
-	run.StillServes = lastAnswer > s.Duration-variantObservation/3 // A client got an answer in the last third.
+	lastThirdStart := s.Duration - variantObservation/3
+	run.StillServes = lastAnswer > lastThirdStart
 	return nil
 }

@@ -37,7 +37,7 @@ func Make(frames [][]byte, order Order) ([]byte, error) {
 		return nil, err
 	}
 	timeRange := export.Range{From: max(0, order.From), Until: max(order.Until, order.From+consensus.Millisecond)}
-	noPick := view.Pick{T: -1}
+	noPick := view.Pick{T: -1} // nothing is selected or under the pointer
 	s := view.Scene{
 		Run: run, Cursor: view.Cursor{T: order.At, Events: min(max(order.Events, 0), run.Len())},
 		Selected: noPick, Hover: noPick, Dark: order.Dark, Motionless: true, Frontier: order.Frontier,

@@ -56,6 +56,8 @@ func readInput(size uint32) []byte {
 
 //go:wasmexport parley_request
 func request(client, number, size uint32) {
+	const mib = 1 << 20
+	const kind, term, flags = 1, 0, 0 // of the messages that are sent
 	requestCount++
 	result := []byte("ok")
 	switch command := readInput(size); string(command) {
@@ -67,25 +69,26 @@ func request(client, number, size uint32) {
 		for {
 		}
 	case "copy":
-		for a, b := make([]byte, 8<<20), make([]byte, 8<<20); ; {
+		for a, b := make([]byte, 8*mib), make([]byte, 8*mib); ; {
 			copy(a, b)
 		}
 	case "sleep":
 		time.Sleep(time.Hour)
 	case "grow":
 		for {
-			allocations = append(allocations, make([]byte, 4<<20))
+			allocations = append(allocations, make([]byte, 4*mib))
 		}
 	case "flood":
 		for {
-			setTimer(0, 1)
+			const timerID, microseconds = 0, 1
+			setTimer(timerID, microseconds)
 		}
 	case "stranger":
-		const unknownNode = 99
-		send(unknownNode, 1, 0, 0, 0, 0)
+		const unknownNode, address, dataSize = 99, 0, 0
+		send(unknownNode, kind, term, flags, address, dataSize)
 	case "outside":
-		const addressOutsideMemory = 1 << 31
-		send(2, 1, 0, 0, addressOutsideMemory, 8)
+		const receiver, addressOutsideMemory, dataSize = 2, 1 << 31, 8
+		send(receiver, kind, term, flags, addressOutsideMemory, dataSize)
 	case "observe":
 		_, err := os.Open("/etc/passwd")
 		println("observed", requestCount)
