@@ -53,7 +53,7 @@ var (
 // frameHeaderBytesMax is the size of the largest header of a WebSocket frame (RFC 6455, section 5.2).
 const frameHeaderBytesMax = 14
 
-// Read counts the bytes that it reads, and waits if there were too many.
+// Read counts the bytes that it reads, and waits if they exceed overheadRate.
 func (m *meteredConn) Read(p []byte) (int, error) {
 	n, err := m.Conn.Read(p)
 	m.mu.Lock()
