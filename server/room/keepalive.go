@@ -57,8 +57,8 @@ func (r *Room) closeSilentConns(now RealTime) {
 
 // addSilenceDeadlines adds the times at which closeSilentConns has to be called.
 func (r *Room) addSilenceDeadlines(next *earliestTime) {
-	hasWork := r.currentWork != nil || !r.world.Idle()
-	isAdvancing := r.state == frame.Playing && !r.runIsOver() && hasWork
+	isPlaying := r.state == frame.Playing && !r.runIsOver()
+	isAdvancing := isPlaying && (r.currentWork != nil || !r.world.Idle())
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil:
