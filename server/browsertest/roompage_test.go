@@ -35,6 +35,7 @@ func join(t *testing.T, s *Server, room, name, how string) *Page {
 	p := New(t, s)
 	p.Go(room)
 	p.Type("#room-name", name)
+	Eval[bool](p, `document.querySelector("#room-name").dispatchEvent(new Event("keydown", {bubbles: true}))`) // as Chrome's autofill does
 	how, node, _ := strings.Cut(how, " ")
 	if node != "" {
 		p.WaitFor("#room-seat")

@@ -47,6 +47,9 @@ func (b *browser) onKeyDown(event js.Value) {
 
 // keyName returns the name under which the page receives the key of an event, or "" for an unknown shortcut.
 func keyName(event js.Value) string {
+	if event.Get("key").Type() != js.TypeString { // Chrome sends such a keydown when it fills in a field
+		return ""
+	}
 	key := event.Get("key").String()
 	if !event.Get("ctrlKey").Bool() && !event.Get("metaKey").Bool() {
 		return key

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/texts"
+	"parley/web/view"
 )
 
 // Key is a key that was pressed while no field had the focus. The system's key combinations for undo and redo
@@ -38,10 +39,10 @@ var shortcuts = []shortcut{
 	{"", "⇧← ⇧→", "leap", nil},
 	{"End", "End", "live", func(p *Page, _ bool) { p.GoLive() }},
 	{"Home", "", "", func(p *Page, _ bool) { p.Player.Playing = false; p.JumpTo(0) }},
-	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.Player.JumpToMarker(1) }},
-	{"PageUp", "", "", func(p *Page, _ bool) { p.Player.JumpToMarker(-1) }},
-	{"+ =", "+ −", "speed", func(p *Page, _ bool) { p.SetSpeed(p.Player.Speed + 1) }},
-	{"- _", "", "", func(p *Page, _ bool) { p.SetSpeed(p.Player.Speed - 1) }},
+	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.jumpToMarker(1) }},
+	{"PageUp", "", "", func(p *Page, _ bool) { p.jumpToMarker(-1) }},
+	{"+ =", "+ −", "speed", func(p *Page, _ bool) { p.changeSpeed(1) }},
+	{"- _", "", "", func(p *Page, _ bool) { p.changeSpeed(-1) }},
 	{"", "1 … 9", "node", nil},
 	{"c C", "c", "crash", func(p *Page, _ bool) { p.CrashOrRestart(p.selectedNodeOrLeader()) }},
 	{"t T", "t", "timeout", func(p *Page, _ bool) { p.ExpireTimer(p.selectedNodeOrLeader()) }},
@@ -65,6 +66,22 @@ func arrowSteps(shift bool) int {
 		return shiftSteps
 	}
 	return 1
+}
+
+// jumpToMarker shows the next marker, or the previous one when dir is negative.
+func (p *Page) jumpToMarker(dir int) {
+	if i := p.Player.AdjacentMarker(dir); i >= 0 {
+		p.JumpTo(p.Player.Markers[i].At)
+	}
+}
+
+// changeSpeed changes the speed that the slider shows by a number of steps.
+func (p *Page) changeSpeed(steps view.Speed) {
+	speed := p.Player.Speed
+	if r := p.Room(); r != nil && r.Synced && r.IsLive() {
+		speed = view.SpeedOf(r.Status.Pace)
+	}
+	p.SetSpeed(speed + steps)
 }
 
 // KeyHelpRows returns the table of keys that the help shows.

@@ -78,8 +78,7 @@ func TestJumpsPauseOnlyAtMarkersAndEvents(t *testing.T) {
 	}{
 		"into the past":          {func(p *Player) { p.JumpTo(5) }, 5, true},
 		"into the future":        {func(p *Player) { p.JumpTo(99) }, 50, true},
-		"to a marker":            {func(p *Player) { p.JumpToMarker(-1) }, 20, false},
-		"to no marker":           {func(p *Player) { p.JumpToMarker(1) }, 50, true},
+		"to a marker":            {func(p *Player) { p.JumpTo(20) }, 20, false},
 		"to an event":            {func(p *Player) { p.JumpToEvent(0, 0) }, 10, false},
 		"to no event":            {func(p *Player) { p.JumpToEvent(0, 1) }, 50, true},
 		"to a side that is gone": {func(p *Player) { p.JumpToEvent(1, 0) }, 50, true},

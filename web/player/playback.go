@@ -63,13 +63,6 @@ func (p *Player) JumpTo(t consensus.Time) {
 	}
 }
 
-// JumpToMarker shows the next marker, or the previous one when dir is negative.
-func (p *Player) JumpToMarker(dir int) {
-	if i := p.AdjacentMarker(dir); i >= 0 {
-		p.JumpTo(p.Markers[i].At)
-	}
-}
-
 // JumpToEvent shows the moment after the node's step that contains event i of a side, and pauses there. At the level
 // view.Everything, it shows the moment just after the event.
 func (p *Player) JumpToEvent(side, i int) {
@@ -146,10 +139,12 @@ func (p *Player) stepOnce(dir int) bool {
 	return nearestSide != nil
 }
 
-// showEnd moves the cursor to the end of the run and pauses there. It does nothing if the run has not ended.
+// showEnd moves the cursor to the end of what is computed, so that the Worlds compute more. It pauses there if the run
+// has ended.
 func (p *Player) showEnd() {
-	if end, ended := p.computedUntil(); ended {
-		p.Show(max(p.T(), end))
+	end, ended := p.computedUntil()
+	p.Show(max(p.T(), end))
+	if ended {
 		p.pauseAtEnd()
 	}
 }

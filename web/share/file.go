@@ -64,7 +64,5 @@ func (s *Share) EncodeRun(side *player.Side) [][]byte {
 
 // SaveRecording offers the recording as a file.
 func (s *Share) SaveRecording() {
-	if s.Outside != nil && s.HasLink {
-		s.Outside.SaveFile("parley.txt", "text/plain", s.Link.Text)
-	}
+	s.whenRenewed(func() { s.Outside.SaveFile("parley.txt", "text/plain", s.Link.Text) })
 }

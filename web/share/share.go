@@ -59,11 +59,11 @@ type Share struct {
 	Sites      []string // the addresses of the server that other devices reach, the best one first; nil: not known yet
 	ChosenSite string   // one of them; "" for the first
 
-	player          *player.Player
-	storage         player.Storage
-	storedOrigin    *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
-	renewing        bool       // the title has changed, and the links are being made again
-	copyWhenRenewed string     // the name of the item to copy when the links have the new title
+	player       *player.Player
+	storage      player.Storage
+	storedOrigin *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
+	renewing     bool       // the title has changed, and the links are being made again
+	afterRenewal func()     // what the visitor has asked for meanwhile; nil: nothing
 }
 
 // New returns the dialog for the run of a player. It is closed at first.
@@ -87,7 +87,7 @@ const firstLink, renewedLink = false, true
 // makeLink asks the worker for the link. A renewal makes the link again after the title has changed, and keeps the old
 // link in the dialog meanwhile. A click on a button also submits the title, and that button must not disappear.
 func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
-	s.CopiedItem, s.CopyError, s.copyWhenRenewed = "", "", ""
+	s.CopiedItem, s.CopyError, s.afterRenewal = "", "", nil
 	s.renewing = isRenewal && s.HasLink
 	if !s.renewing {
 		s.clearLinks()
@@ -107,7 +107,7 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 			s.showLinkInAddressBar(isRenewal)
 		}
 		if s.renewing && s.ShortLink != "" {
-			s.MakeShortLink()
+			s.shorten()
 		} else {
 			s.finishRenewal()
 		}
@@ -129,16 +129,24 @@ func (s *Share) showLinkInAddressBar(replace bool) {
 	s.recordAddressBar(address[1:]) // without the #
 }
 
-// finishRenewal copies the item that waited for the new title. It is called when all links have that title.
+// finishRenewal does what has waited for the new title. It is called when all links have that title.
 func (s *Share) finishRenewal() {
-	s.renewing = false
-	items, best := s.Items()
-	for _, item := range append(items, Item{"qr", best}) {
-		if item.Name == s.copyWhenRenewed {
-			s.Copy(item.Name, item.Text)
-		}
+	waiting := s.afterRenewal
+	s.renewing, s.afterRenewal = false, nil
+	if waiting != nil {
+		waiting()
 	}
-	s.copyWhenRenewed = ""
+}
+
+// whenRenewed calls use as soon as the links have the title that was typed.
+func (s *Share) whenRenewed(use func()) {
+	switch {
+	case s.Outside == nil || !s.HasLink:
+	case s.renewing:
+		s.afterRenewal = use
+	default:
+		use()
+	}
 }
 
 // RequestLink asks the worker for a link of the first run up to a moment. onRefusal gets the reason for a refusal.
@@ -159,8 +167,10 @@ func (s *Share) SetTitle(text string, until consensus.Time, isOwnRun bool) {
 }
 
 // MakeShortLink asks the server for a short link.
-func (s *Share) MakeShortLink() {
-	if s.Outside == nil || !s.HasLink || s.Shortening {
+func (s *Share) MakeShortLink() { s.whenRenewed(s.shorten) }
+
+func (s *Share) shorten() {
+	if s.Shortening {
 		return
 	}
 	code := s.Link.Code
@@ -185,10 +195,10 @@ func (s *Share) MakeShortLink() {
 
 // OpenFigureEditor opens the editor of figures, and closes the dialog.
 func (s *Share) OpenFigureEditor(isOwnRun bool) {
-	if s.Outside != nil && s.HasLink {
+	s.whenRenewed(func() {
 		s.IsOpen = false
 		s.Outside.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code, s.ScenarioName(), isOwnRun)
-	}
+	})
 }
 
 // Copy copies an item of the dialog. If the title has just changed, it waits until the item has the new title.
@@ -197,7 +207,7 @@ func (s *Share) Copy(name, text string) {
 		return
 	}
 	if s.renewing {
-		s.copyWhenRenewed = name
+		s.afterRenewal = func() { s.copyItem(name) }
 		return
 	}
 	copyText := s.Outside.Copy
@@ -213,4 +223,14 @@ func (s *Share) Copy(name, text string) {
 			s.player.Announcement = ""
 		}
 	})
+}
+
+// copyItem copies the present text of the item with a name.
+func (s *Share) copyItem(name string) {
+	items, best := s.Items()
+	for _, item := range append(items, Item{"qr", best}) {
+		if item.Name == name {
+			s.Copy(item.Name, item.Text)
+		}
+	}
 }

@@ -559,3 +559,12 @@ func TestTheDiagramCoversAUsefulSpan(t *testing.T) {
 		t.Errorf("at the usual speed it covers %v, want %v", now, span)
 	}
 }
+
+func TestSteppingPassesALongQuietTime(t *testing.T) {
+	p := pausedAt(t, "nodes 1\nclients 0\nat 10ms crash n1\nat 20s restart n1\n", 20*ms)
+	for range 20 {
+		p.keys("ArrowRight")
+		p.play(second / 100)
+	}
+	expect(t, "the node has restarted", p.Player.T() >= 20*second, true)
+}

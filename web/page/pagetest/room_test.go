@@ -766,3 +766,14 @@ func TestWhetherTheOwnerRunsANodeIsRemembered(t *testing.T) {
 		expect(t, "after a reload", newVisitor(t, p.store).RoomDialog.CreatorRunsNode(), on)
 	}
 }
+
+func TestKeysChangeTheSpeedOfTheRoom(t *testing.T) {
+	r := newRelay()
+	r.room.Pace = uint64(second)
+	p, _ := inRoom(t, r)
+	r.owns()
+	p.keys("+")
+	if last := r.asked[len(r.asked)-1]; last.Verb != frame.SetPace || last.Value < r.room.Pace {
+		t.Errorf("the page asks for %+v", last)
+	}
+}

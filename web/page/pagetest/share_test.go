@@ -326,3 +326,14 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 		t.Errorf("others cannot open the link, but the dialog says %q and has the code %q", v.Description, v.QRAddress)
 	}
 }
+
+// A tap on a button also submits the title.
+func TestTheRecordingWaitsForItsTitle(t *testing.T) {
+	p, out := open(t, nil).connect()
+	p.acted(p.ToggleShare)
+	p.acted(func() {
+		p.SetRunTitle("Just typed")
+		p.Share.SaveRecording()
+	})
+	contains(t, "the file", out.saved, "Just typed")
+}
