@@ -53,7 +53,7 @@ func (l *Lesson) showEnd() {
 // openRunOfStep opens the unchanged run of the current step. When it is open, handleOpened calls GoTo again.
 func (l *Lesson) openRunOfStep() {
 	l.task = nil
-	l.locatedRun = ""
+	l.locatedRun, l.stepPlaces = "", nil // until then another run is shown, to which the places do not belong
 	script := l.files[l.Plan.Steps[l.StepIndex].Run+".txt"]
 	l.openScript(script, player.Goal{Frontier: lesson.ScriptLength(script)})
 }

@@ -81,7 +81,7 @@ func (mode *roomMode) switchLesson(name string) {
 		return
 	}
 	mode.page.fetchLessonRun(name, func(found lessonRun, _, _ string) {
-		if mode.lesson.name == name {
+		if mode.page.Room() == mode.room && mode.lesson.name == name {
 			mode.lesson = roomLesson{lessonRun: found}
 			mode.updateLesson(nil) // no frame arrives while the run is paused
 			mode.recordResults()

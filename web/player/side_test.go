@@ -53,7 +53,7 @@ func TestStepsVisitTheEventsOfBothSidesInOrder(t *testing.T) {
 }
 
 func TestAStepWaitsForTheSlowerWorld(t *testing.T) {
-	for head, want := range map[consensus.Time]consensus.Time{9: 0, 10: 10} {
+	for head, want := range map[consensus.Time]consensus.Time{9: 9, 10: 10} {
 		p, _ := playerOf(t, crashes(10), nil)
 		p.Sides[1].Head.Time = head
 		if p.Step(1); p.T() != want {

@@ -580,3 +580,10 @@ func TestAFigureIsSentBeyondTheEndOfItsRun(t *testing.T) {
 	f.do("seek", fmt.Sprint("e", last+1))
 	contains(t, "the error after it", fmt.Sprint(f.last("error", "text")), fmt.Sprint("This run has no event e", last+1))
 }
+
+func TestAFigureOfAFoundRunStaysAFigure(t *testing.T) {
+	f := frameOf(t, "s=raft-without-vote-once", snippet.Look{})
+	f.playTo()
+	f.play(second)
+	expect(t, "it is a figure", f.Figure() != nil, true)
+}

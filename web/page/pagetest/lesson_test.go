@@ -165,6 +165,17 @@ func TestThePlaygroundCanBeOpenedFromALesson(t *testing.T) {
 	}
 }
 
+// Until the worker has opened the lesson's run again, the page still shows a cluster without the nodes of the question.
+func TestTheWayBackToALessonShowsNoQuestionAboutAnotherRun(t *testing.T) {
+	p, _ := learn(t, "learn/leader-election/4", storage{})
+	p.acted(p.Lesson().OpenPlayground)
+	p.acted(func() { p.OpenText("nodes 2\n") })
+	p.BackToLesson()
+	expect(t, "the question while the run opens", p.Screen().Card.Question, "")
+	p.pump()
+	expect(t, "a question comes afterwards", p.Screen().Card.Question != "", true)
+}
+
 func TestKeysInALesson(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/2", storage{})
 	press := func(name string) { p.acted(func() { p.PressKey(page.Key{Name: name}) }) }
