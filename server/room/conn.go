@@ -89,9 +89,13 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	r.rejectSecondTab(c)
 	switch f := f.(type) {
 	case *hosting.Done:
-		r.handleDone(now, c, f, len(message))
+		partsBefore := r.stats.EffectParts
+		if r.handleDone(now, c, f, len(message)); r.stats.EffectParts == partsBefore {
+			r.chargeIdleMessage(c)
+		}
 	case hosting.WantDisk:
 		r.handleWantDisk(c, f)
+		r.chargeIdleMessage(c)
 	case hosting.Here:
 		r.restartSilentNodes(c.member)
 		r.chargeIdleMessage(c)
@@ -117,10 +121,16 @@ func (r *Room) chargeMessage(now RealTime, c *conn, size int) bool {
 
 const tooMuchSent = "too much was sent in too short a time"
 
-// chargeIdleMessage counts a message that is no accepted request against the limit of its address, and closes the
-// connection above that. Otherwise a guest with many connections could keep the room busy.
+// idleMessageCost is how many messages an idle one counts for when its address has sent too many.
+const idleMessageCost = 10
+
+// chargeIdleMessage counts a message that is neither an accepted request nor awaited effects. Otherwise a guest with many
+// connections could keep the room busy. Above the limit of the address, such messages use up the connection's own limit
+// sooner. So a pupil behind the same router can still send some.
 func (r *Room) chargeIdleMessage(c *conn) {
-	if !c.member.isOwner && c.visitor != 0 && r.idleMessageRates.Take(int64(r.now), c.visitor, visitorIdleMessageRate, 1) != 0 {
+	now := int64(r.now)
+	isAddressFlooding := c.visitor != 0 && r.idleMessageRates.Take(now, c.visitor, visitorIdleMessageRate, 1) != 0
+	if isAddressFlooding && c.frameBucket.Take(now, r.config.Limits.frameRate(), idleMessageCost-1) != 0 {
 		r.closeConn(c, hosting.CloseRateLimit, tooMuchSent)
 	}
 }

@@ -279,11 +279,16 @@ func TestExactLimits(t *testing.T) {
 	}
 }
 
-// Each connection keeps within its own limit, and together they would keep the room busy.
+// Each connection keeps within its own limit, and together they would keep the room busy. A pupil behind the same
+// router stays.
 func TestIdleMessagesOfAnAddressAreLimited(t *testing.T) {
-	for _, send := range []func(*tab){func(x *tab) { x.say(hosting.Here{}) }, func(x *tab) { x.conduct(frame.Play, 0, 0) }} {
+	for _, send := range []func(*tab){
+		func(x *tab) { x.say(hosting.Here{}) },
+		func(x *tab) { x.conduct(frame.Play, 0, 0) },
+		func(x *tab) { x.l.room.Pinged(x.l.now, x.peer, x.l.now) },
+	} {
 		l := newLab(t, classScript, 94)
-		pupil := l.enter("Pupil", "", "198.51.100.1")
+		pupil := l.enter("Pupil", "", "192.0.2.1")
 		var last *tab
 		for range 1 + visitorIdleMessageRate.Burst/100 {
 			last = l.enter("Eve", "", "192.0.2.1")

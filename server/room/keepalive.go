@@ -26,6 +26,7 @@ func (r *Room) Pinged(now RealTime, p Peer, pingedAt RealTime) {
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
 		if accepted := r.chargeMessage(now, c, len(hosting.Ping)); accepted {
 			c.noteAlive(min(pingedAt, now))
+			r.chargeIdleMessage(c)
 		}
 	}
 	r.update(now)

@@ -42,7 +42,7 @@ var (
 	guestRequestRate   = limit.PerSecond(2, 100)
 	ownerRequestRate   = limit.PerSecond(10, 500)
 	visitorRequestRate = limit.PerSecond(20, 1000)
-	// Refused requests and signs of life of all guests from one address.
+	// Refused requests, signs of life and outdated effects from one address.
 	visitorIdleMessageRate = limit.PerSecond(50, 2000)
 	// A node that crashes or starts because its tab closes or comes back. People reload pages, and may have several nodes.
 	memberCrashRate = limit.Rate{Burst: 10, Every: int64(20 * Second)}
