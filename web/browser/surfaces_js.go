@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"slices"
 	"syscall/js"
 
 	"parley/consensus"
@@ -107,7 +108,8 @@ func (b *browser) newRing(side int, surface js.Value) *scene.RingPainter {
 // painters may be missing.
 func (b *browser) paint() bool {
 	p := b.page
-	if phase := p.Player.Phase; !p.Side().HasRun() || phase == player.Opening || phase == player.Waiting {
+	lacksRun := slices.ContainsFunc(p.Player.Sides, func(s *player.Side) bool { return !s.HasRun() })
+	if phase := p.Player.Phase; lacksRun || phase == player.Opening || phase == player.Waiting {
 		return false
 	}
 	createdPainter := b.createNextPainter()

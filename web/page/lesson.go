@@ -175,6 +175,7 @@ func (l *Lesson) Traits() Traits { return Traits{OwnsRun: true} }
 
 // OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.
 func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
+	l.awaitsVerdict = false // the worker that was asked is gone
 	switch {
 	case why != "":
 		l.Failure = why

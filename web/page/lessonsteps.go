@@ -84,7 +84,7 @@ func (l *Lesson) showStep() {
 func (l *Lesson) openScript(script string, goal player.Goal) {
 	l.page.History.clear()
 	l.page.Share.Origin = nil
-	l.Goal = &goal
+	l.Goal, l.awaitsVerdict = &goal, false
 	l.page.openScript(l.Sides[0], script)
 }
 

@@ -49,6 +49,9 @@ func (p *Page) openPendingOrigin() {
 // handleRefusedLink reports why a link or file cannot be opened, and returns to the run that was open before.
 func (p *Page) handleRefusedLink(why string) {
 	s, origin := p.Player.Sides[0], p.pendingOrigin
+	if origin == nil { // the visitor has gone on to a lesson
+		return
+	}
 	p.pendingOrigin, p.Player.Goal = nil, nil
 	key := "link.refused"
 	if origin.IsFile {

@@ -53,6 +53,7 @@ func (a *Act) fail(p *Page, why string) {
 
 // enterMode changes the mode. playback moves the cursor in the new mode.
 func (p *Page) enterMode(mode Mode, playback player.Playback) {
+	p.Player.RestartIfLost()
 	p.Quiz.end()
 	p.Mode, p.Playback = mode, playback
 }

@@ -54,7 +54,7 @@ const showParameter = "&show="
 // showNamedByLink opens the panel with the rule or option that the link of the run names.
 func (p *Page) showNamedByLink() {
 	p.NamedByLink = ""
-	if origin := p.Share.Origin; origin != nil && !origin.IsFile && !p.Share.IsRunChanged() {
+	if origin := p.Share.Origin; origin != nil && !origin.IsFile && !p.Share.IsRunChanged() && p.Figure() == nil {
 		_, p.NamedByLink, _ = strings.Cut(origin.Address, showParameter)
 	}
 	run := &p.Side().Run

@@ -134,6 +134,7 @@ func (p *Player) Open(s *Side, script string, command frame.Frame, onRefusal fun
 
 // Reset makes a side forget its previous run.
 func (p *Player) Reset(s *Side) {
+	p.RestartIfLost()
 	s.DropRequests()
 	s.reachedGoal, s.IsTrace = false, false
 	s.Head = frame.Head{}

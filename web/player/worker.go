@@ -162,6 +162,14 @@ func (p *Player) Restart() {
 	}
 }
 
+// RestartIfLost replaces the workers if one was lost. It is called before another run is opened, which would otherwise wait
+// for a dead worker.
+func (p *Player) RestartIfLost() {
+	if p.Phase == Lost {
+		p.Restart()
+	}
+}
+
 // HandleReady records that a worker has started. It reads the worker's algorithms from the name of its build: "parley raft/1"
 // offers raft.
 func (p *Player) HandleReady(s *Side, f frame.Ready) {

@@ -176,6 +176,14 @@ func TestTheWayBackToALessonShowsNoQuestionAboutAnotherRun(t *testing.T) {
 	expect(t, "a question comes afterwards", p.Screen().Card.Question != "", true)
 }
 
+func TestALessonReplacesAWorkerThatWasLost(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.engines[0].Stop()
+	p.LoseSideWorker("stopped")
+	p.acted(func() { p.EnterLesson("learn/leader-crash") })
+	expect(t, "the phase", p.Player.Phase, player.Running)
+}
+
 func TestKeysInALesson(t *testing.T) {
 	p, _ := learn(t, "learn/leader-crash/2", storage{})
 	press := func(name string) { p.acted(func() { p.PressKey(page.Key{Name: name}) }) }
