@@ -106,7 +106,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.SetInnerHTML(T("trace.go-on"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.ContinueTrace() },
+						Func:      func(event vugu.DOMEvent) { c.Traces.Continue() },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 				}
@@ -127,11 +127,11 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				if c.IsTrace {
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "close-trace"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("disabled", !c.CanUndo())
+					vgn.AddAttrInterface("disabled", !c.History.CanUndo())
 					vgn.SetInnerHTML(T("trace.close"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.CloseTrace() },
+						Func:      func(event vugu.DOMEvent) { c.Traces.Close() },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 				}
@@ -144,7 +144,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.AddAttrInterface("title", c.RequestHint)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.SendWrite(0) },
+					Func:      func(event vugu.DOMEvent) { c.Requests.SendWrite(0) },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				{
@@ -253,13 +253,13 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "undo"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("disabled", !c.CanUndo())
+				vgn.AddAttrInterface("disabled", !c.History.CanUndo())
 				vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun || c.IsTrace)
 				vgn.AddAttrInterface("title", T("acts.undo.says"))
 				vgn.SetInnerHTML(T("acts.undo"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Undo() },
+					Func:      func(event vugu.DOMEvent) { c.History.Undo() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -267,11 +267,11 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-redo"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "redo"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("aria-label", T("acts.redo"))
-				vgn.AddAttrInterface("hidden", !c.CanRedo())
+				vgn.AddAttrInterface("hidden", !c.History.CanRedo())
 				vgn.AddAttrInterface("title", T("acts.redo.says"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.Redo() },
+					Func:      func(event vugu.DOMEvent) { c.History.Redo() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
@@ -279,7 +279,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "branches"}}}
 				vgparent.AppendChild(vgn)
 				vgn.AddAttrInterface("aria-expanded", ariaBool(c.OpenMenu == "branches"))
-				vgn.AddAttrInterface("hidden", !c.HasBranches())
+				vgn.AddAttrInterface("hidden", !c.History.HasBranches())
 				vgn.AddAttrInterface("title", T("acts.branches.says"))
 				vgn.SetInnerHTML(T("acts.branches"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -291,13 +291,13 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "quiz"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-pressed", ariaBool(c.Quiz() != nil))
+				vgn.AddAttrInterface("aria-pressed", ariaBool(c.Quiz.IsRunning))
 				vgn.AddAttrInterface("hidden", !c.CanQuiz)
 				vgn.AddAttrInterface("title", T("quiz.says"))
 				vgn.SetInnerHTML(T("quiz.button"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.ToggleQuiz() },
+					Func:      func(event vugu.DOMEvent) { c.Quiz.Toggle() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}

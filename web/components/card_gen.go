@@ -406,7 +406,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "help"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("hidden", c.CompareLabel == "")
+			vgn.AddAttrInterface("hidden", c.CompareLabel == "" && c.DecisiveMomentText == "")
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -425,6 +425,7 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "card-compare"}}}
 				vgparent.AppendChild(vgn)
+				vgn.AddAttrInterface("hidden", c.CompareLabel == "")
 				vgn.SetInnerHTML(c.CompareLabel)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",

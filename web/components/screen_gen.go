@@ -171,7 +171,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.SetInnerHTML(T("own.invite"))
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
-								Func:      func(event vugu.DOMEvent) { c.ToggleEngineDialog() },
+								Func:      func(event vugu.DOMEvent) { c.EngineDialog.Toggle() },
 								// TODO: implement capture, etc. mostly need to decide syntax
 							})
 						}

@@ -90,7 +90,7 @@ func (c *Trace) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(T("trace.part.next"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.ShowPart(c.Side().Run.Source.Until) },
+					Func:      func(event vugu.DOMEvent) { c.Traces.ShowPart(c.Side().Run.Source.Until) },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -144,7 +144,7 @@ func (c *Trace) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(T("notice.jump"))
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "click",
-							Func:      func(event vugu.DOMEvent) { c.ShowTraceAt(k.BrokenAt) },
+							Func:      func(event vugu.DOMEvent) { c.Traces.ShowAt(k.BrokenAt) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}

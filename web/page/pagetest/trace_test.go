@@ -31,7 +31,7 @@ func (p *visitor) readTrace(file string, from consensus.Time) {
 func (p *visitor) dropTrace(file string) {
 	p.t.Helper()
 	p.Traces.BeginReading()
-	p.Traces.read(file, 0)
+	p.readTrace(file, 0)
 }
 
 // exampleTrace returns the trace of etcd's raft that comes with the site. Its nodes are called srv-1 to srv-5.
@@ -100,7 +100,7 @@ func TestAViolationInAnotherPartIsShownWithItsVotes(t *testing.T) {
 		t.Fatalf("the panel says %+v", c)
 	}
 	p.Traces.ShowAt(c.Checks[0].BrokenAt)
-	p.Traces.read(twoLeaders, browser.from)
+	p.readTrace(twoLeaders, browser.from)
 	const votes = "bea voted for al at 12:03:07.100 and for cy at 14:03:07.200."
 	if now := p.Screen().Transport.TimeText; now != "14:03:07.218" || p.Player.Playing || !strings.Contains(p.notices(), votes) {
 		t.Errorf("at %s the page says %q", now, p.notices())
@@ -214,7 +214,7 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 			file += fmt.Sprintf(`{"time":%d.#,"node":"n#",%s,%s}`+"\n", i/20, parts[random.IntN(len(parts))], parts[random.IntN(len(parts))])
 		}
 		p.Traces.BeginReading()
-		p.Traces.read(strings.Map(func(r rune) rune {
+		p.readTrace(strings.Map(func(r rune) rune {
 			if r == '#' {
 				return '1' + random.Int32N(6)
 			}
@@ -243,7 +243,7 @@ func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p.Traces.Open("abc")
 	p.Traces.Receive(frame.Source{PercentRead: 40})
 	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.Traces.PercentRead, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
-	p.Traces.read(twoLeaders, 0)
+	p.readTrace(twoLeaders, 0)
 	_, script, _, _ := p.HistoryEntry()
 	expect(t, "the panel, and the script for Back", string(p.VisibleTab())+script, "trace")
 	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[trace inspect words]")
@@ -269,7 +269,7 @@ func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
 	}{{10 * ms, false, "12:03:07.110"}, {0, false, "12:03:07.100"}, {late, true, "14:03:07.200"}, {late + 18*ms, false, "14:03:07.218"}, {10 * ms, true, "12:03:07.110"}} {
 		p.Traces.ShowAt(c.at)
 		if expect(t, "another part is read for "+c.now, p.Traces.AwaitsPart, c.reads); p.Traces.AwaitsPart {
-			p.Traces.read(twoLeaders, out.from)
+			p.readTrace(twoLeaders, out.from)
 		}
 		expect(t, "the moment", fmt.Sprint(p.Screen().Transport.TimeText, " ", p.Player.Playing), c.now+" false")
 	}
