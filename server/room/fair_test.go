@@ -290,7 +290,7 @@ func TestIdleMessagesOfAnAddressAreLimited(t *testing.T) {
 		l := newLab(t, classScript, 94)
 		pupil := l.enter("Pupil", "", "192.0.2.1")
 		var last *tab
-		for range 1 + visitorIdleMessageRate.Burst/100 {
+		for range visitorIdleMessageRate.Burst / 50 { // entering takes a second, in which 50 come back
 			last = l.enter("Eve", "", "192.0.2.1")
 			for range 110 {
 				send(last)

@@ -327,9 +327,9 @@ func TestOwnEnginesCountAsEffort(t *testing.T) {
 		t.Errorf("a look at %d keys counts %d", timers, l.room.Effort()-before)
 	}
 	l.wantDown()
-	refused := func(fx *consensus.Effects) { fx.Write = make([]byte, ownStepBytesMax) }
+	refused := func(fx *consensus.Effects) { fx.Write, fx.Messages = make([]byte, size), []consensus.Message{{To: 99}} }
 	if got := effortOfStep(refused); got < size/tapeBytesPerEffort {
-		t.Errorf("to receive and refuse %d bytes counts %d", ownStepBytesMax, got)
+		t.Errorf("to receive and refuse %d bytes counts %d", size, got)
 	}
 }
 

@@ -76,7 +76,8 @@ func TestTheEmptyFeedOfAGameSaysThatEventsAreSecret(t *testing.T) {
 	r.room.Game = frame.GameTraitorChosen + 1
 	p, _ := inRoom(t, r)
 	r.owns()
-	p.FeedPagesBack = 1 // this relay keeps no secrets, so only an earlier page of the feed is empty
+	run := &p.Side().Run
+	r.say(frame.Opened{Protocol: *run.Protocol, Machine: *run.Machine, Setup: run.Setup}, frame.Head{}) // without any event
 	expect(t, "the feed", p.Screen().Why.Notice, "The events are secret until the game is over.")
 }
 

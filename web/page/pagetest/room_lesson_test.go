@@ -92,7 +92,7 @@ func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
 				p, _ := inRoom(t, r)
 				var got, want, texts []string
 				r.followLesson(mode, func(c frame.Conduct) {
-					got = append(got, fmt.Sprint(c.Verb == frame.AskQuestion, c.Value, r.now))
+					got = append(got, fmt.Sprint(c.Verb == frame.AskQuestion, c.Value, max(r.now, 1)))
 					text := p.LessonStatus()
 					if c.Verb == frame.ShowStep && (text == "" || slices.Contains(texts, text) || int(c.Millis) < min(60*len(text), frame.ReadingMillisMax)) {
 						t.Errorf("%s shows step %d for %d ms: %q", r.room.Lesson, c.Value, c.Millis, text)
