@@ -91,7 +91,6 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
 	var mentions, mistakes int
 	for _, p := range pages {
-		mentions += len(p.Mentions)
 		for _, m := range checker.Check(ctx, p) {
 			mistakes++
 			fmt.Fprintln(stdout, m.Error())
@@ -100,6 +99,7 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 				status = statusDiffers
 			}
 		}
+		mentions += len(p.Mentions)
 	}
 	printSummary(stdout, formatCount(mentions, "figure or link", "figures and links"), mistakes)
 	return status

@@ -312,3 +312,26 @@ func TestWhichNamesAreFolders(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherSitesHavePagesUnderSToo(t *testing.T) {
+	checker := Checker{DefaultSite: "https://given.example"}
+	for page, isForeign := range map[string]bool{
+		`<a href="https://lobste.rs/s/abcdef/title">`:                                 true,
+		`<img src="https://mp.weixin.qq.com/s/abcdefghijklmnopqrstuv">`:               true,
+		`<a href="https://blog.example/s/cut">`:                                       true,
+		`<a href="https://blog.example/s/cut"><script src="/embed.js">`:               false,
+		`<a href="/s/cut"><script src="/embed.js">`:                                   false,
+		`<a href="https://a.example/s/cut"><script src="https://a.example/embed.js">`: false,
+		`<a href="https://given.example/s/cut">`:                                      false,
+		`<a href="https://a.example/s/abcdefghijk">`:                                  false,
+		`<a href="https://a.example/s/raft-figure-8">`:                                false,
+		`<parley-play src="https://a.example/s/cut">`:                                 false,
+	} {
+		p := Parse("https://blog.example/post", []byte(page))
+		stopped, stop := context.WithCancel(t.Context())
+		stop() // so that no request is sent
+		if checker.Check(stopped, p); (len(p.Mentions) == 0) != isForeign {
+			t.Errorf("%s mentions %d runs", page, len(p.Mentions))
+		}
+	}
+}

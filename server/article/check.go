@@ -71,8 +71,9 @@ var ErrDiffers = errors.New("the run is not the one that was recorded")
 // mentionsMax is the largest number of Mentions and Gotos that are checked in one page.
 const mentionsMax = 1000
 
-// Check returns the mistakes of a page in the order of their lines.
+// Check returns the mistakes of a page in the order of their lines. It removes the mentions that turn out to be foreign.
 func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
+	p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool { return c.isForeign(p, &m) })
 	addMistake := func(line int, err error) {
 		if err != nil {
 			mistakes = append(mistakes, Mistake{p.Name, line, err})
@@ -102,6 +103,18 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 	}
 	slices.SortStableFunc(mistakes, func(a, b Mistake) int { return a.Line - b.Line })
 	return mistakes
+}
+
+// isForeign reports whether a mention only looks like a short link. Many other sites have pages under /s/ too.
+func (c *Checker) isForeign(p *Page, m *Mention) bool {
+	site, id := m.address.Site, m.address.ID
+	if m.isFigure() || id == "" || links.IsUsualID(id) {
+		return false
+	}
+	isOwnSite := site == "" || strings.HasPrefix(p.Name, site+"/")
+	isParleySite := p.isOnParleySite && isOwnSite || site == p.parleySite || site == c.DefaultSite
+	_, isScenario := links.Named(id)
+	return !isParleySite && !isScenario
 }
 
 // checkGoto returns an error unless a link leads to a moment of one of the figures. It writes the caption of that moment

@@ -75,6 +75,9 @@ func isID(s string) bool {
 	return len(s) >= idLengthMin && len(s) <= idLengthMax && strings.Trim(s, base64URL) == ""
 }
 
+// IsUsualID reports whether a string has the form and the length of nearly all IDs.
+func IsUsualID(s string) bool { return len(s) == idLengthMin && isID(s) }
+
 // MatchesID reports whether an ID belongs to this content. The handler checks everything that a store
 // returns, so that a damaged store never shows another run.
 func MatchesID(id string, content []byte) bool {
