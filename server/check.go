@@ -167,11 +167,11 @@ func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*articl
 		}
 	}
 	for _, name := range names {
-		content, err := article.Load(ctx, name)
+		page, err := article.Load(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, article.Parse(name, content))
+		all = append(all, page)
 	}
 	return all, nil
 }

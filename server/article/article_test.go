@@ -133,13 +133,12 @@ func TestCheck(t *testing.T) {
 		if err := os.WriteFile(file, []byte(c.page), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		page, err := Load(t.Context(), file)
+		parsed, err := Load(t.Context(), file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var told strings.Builder
 		checker := Checker{Captions: &told}
-		parsed := Parse(file, page)
 		mistakes := checker.Check(context.Background(), parsed)
 		var got []string
 		for _, m := range mistakes {
@@ -333,5 +332,22 @@ func TestOtherSitesHavePagesUnderSToo(t *testing.T) {
 		if checker.Check(stopped, p); (len(p.Mentions) == 0) != isForeign {
 			t.Errorf("%s mentions %d runs", page, len(p.Mentions))
 		}
+	}
+}
+
+// The figures of a page are beside its final address, and their attributes are checked.
+func TestExportedFiguresBehindARedirect(t *testing.T) {
+	site := httptest.NewServer(http.FileServerFS(fstest.MapFS{
+		"post/index.html": {Data: []byte(`<parley-play src="a.html" t="m1" theme="auto"></parley-play>
+			<parley-play src="a.html" t="m99"></parley-play>`)},
+		"post/a.html": {Data: []byte(`<meta name="parley-recording" content="s=raft-leader-crash">`)},
+	}))
+	defer site.Close()
+	page, err := Load(t.Context(), site.URL+"/post")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if m := new(Checker).Check(t.Context(), page); len(m) != 1 || !strings.Contains(m[0].Error(), ":2: the run has markers") {
+		t.Errorf("%v", m)
 	}
 }

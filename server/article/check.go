@@ -180,7 +180,7 @@ func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*
 	case strings.HasPrefix(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html":
 		return nil, checkSweepCode(u.Fragment)
 	case path.Ext(u.Path) == ".html" && u.Host == "":
-		return c.checkExportedPage(ctx, p, u.Path)
+		return c.checkExportedPage(ctx, p, u.Path, m.look)
 	}
 	return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
 }
@@ -202,14 +202,16 @@ func checkSweepCode(code string) error {
 	return err
 }
 
-// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p.
-func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string) (*Run, error) {
-	content, err := Load(ctx, resolveName(p.Name, urlPath))
+// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p. look has
+// the attributes of the figure that shows the page.
+func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string, look url.Values) (*Run, error) {
+	exported, err := Load(ctx, resolveName(p.Name, urlPath))
 	if err != nil {
 		return nil, fmt.Errorf("read the figure: %w", err)
 	}
-	for _, mention := range Parse(urlPath, content).Mentions {
+	for _, mention := range exported.Mentions {
 		if mention.Element == "meta" {
+			mention.look = look
 			return c.checkMention(ctx, p, &mention)
 		}
 	}

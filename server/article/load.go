@@ -22,21 +22,28 @@ func isWebAddress(name string) bool {
 	return strings.HasPrefix(name, "http://") || strings.HasPrefix(name, "https://")
 }
 
-// Load returns the page in a file or at a web address.
-func Load(ctx context.Context, name string) ([]byte, error) {
+// Load reads and parses the page in a file or at a web address. After a redirect, the page is named by its final address.
+func Load(ctx context.Context, name string) (*Page, error) {
 	if isWebAddress(name) {
 		got, err := fetch(ctx, &defaultClient, name, pageBytesMax)
-		if err == nil && got.status != http.StatusOK {
-			err = fmt.Errorf("%s answers %d (%s)", name, got.status, http.StatusText(got.status))
+		if err != nil {
+			return nil, err
 		}
-		return got.body, err
+		if got.status != http.StatusOK {
+			return nil, fmt.Errorf("%s answers %d (%s)", name, got.status, http.StatusText(got.status))
+		}
+		return Parse(got.finalURL.String(), got.body), nil
 	}
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
-	return readAtMost(f, name, pageBytesMax)
+	content, err := readAtMost(f, name, pageBytesMax)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(name, content), nil
 }
 
 // resolveReference returns the file name or web address that a relative reference in a page leads to.

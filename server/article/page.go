@@ -136,6 +136,9 @@ func lookOf(attributes map[string]string) url.Values {
 			look.Set(name, value)
 		}
 	}
+	if look.Get("theme") == "auto" { // the default, which only an attribute may name
+		look.Del("theme")
+	}
 	return look
 }
 
