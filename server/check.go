@@ -77,14 +77,21 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 	if o.verbose {
 		transcript = stdout
 	}
-	if folder, err := readLessons(arg); err == nil {
-		return &exitError{status: folder.check(ctx, stdout, transcript)}
+	status := statusOK
+	folder, err := readLessons(arg)
+	hasLessons := err == nil
+	if hasLessons {
+		status = folder.check(ctx, stdout, transcript)
 	}
-	pages, err := o.readPages(ctx, arg)
-	if err != nil {
+	switch pages, err := o.readPages(ctx, arg); {
+	case err != nil:
 		return err
+	case len(pages) > 0:
+		status = max(status, checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout))
+	case !hasLessons:
+		return fmt.Errorf("%s has no pages (.html, .md) and no lessons (lesson.txt)", arg)
 	}
-	return &exitError{status: checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout)}
+	return &exitError{status: status}
 }
 
 // checkPages prints the mistakes of the pages, and returns the exit status.
@@ -189,9 +196,6 @@ func pagesIn(dir string) (names []string, err error) {
 		}
 		return nil
 	})
-	if err == nil && len(names) == 0 {
-		err = fmt.Errorf("%s has no pages (.html, .md) and no lessons (lesson.txt)", dir)
-	}
 	return names, err
 }
 

@@ -104,6 +104,25 @@ func TestCheckFindsThePagesOfAFolder(t *testing.T) {
 	}
 }
 
+func TestCheckReadsTheLessonsAndThePagesOfAFolder(t *testing.T) {
+	dir := t.TempDir()
+	if r := parley("", "check", dir); r.status != statusFailed || !strings.Contains(r.stderr, "has no pages") {
+		t.Errorf("an empty folder: %+v", r)
+	}
+	if err := os.CopyFS(filepath.Join(dir, "mine"), os.DirFS("../lessons/leader-crash")); err != nil {
+		t.Fatal(err)
+	}
+	if r := parley("", "check", dir); r.status != statusOK || r.stdout != "1 lesson, no mistakes\n" {
+		t.Errorf("only a lesson: %+v", r)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "a.html"), []byte(`<parley-play src="#s=telepathy">`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if r := parley("", "check", dir); r.status != statusUsage || !strings.Contains(r.stdout, "1 lesson") || !strings.Contains(r.stdout, "a.html:1: ") {
+		t.Errorf("a lesson and a page: %+v", r)
+	}
+}
+
 func TestFileNames(t *testing.T) {
 	for title, want := range map[string]string{"Two leaders, ../one term?": "two-leaders-one-term", "a" + strings.Repeat("选", 20): "a" + strings.Repeat("选", 19)} {
 		if got := fileNameOf(title); got != want {
