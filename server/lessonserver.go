@@ -20,7 +20,8 @@ import (
 type lessonServer struct {
 	dir      string
 	baseSite *site.Site
-	stdout   io.Writer // for the mistakes of the lessons
+	stdout   io.Writer       // for the mistakes of the lessons
+	stopping <-chan struct{} // closed when the server stops
 
 	mu              sync.Mutex
 	siteWithLessons *site.Site
@@ -42,7 +43,7 @@ func (o *serveOptions) withLessons(ctx context.Context, pages *site.Site, stdout
 	if o.lessonsDir == "" {
 		return pages, nil
 	}
-	s := &lessonServer{dir: o.lessonsDir, baseSite: pages, siteWithLessons: pages, stdout: stdout}
+	s := &lessonServer{dir: o.lessonsDir, baseSite: pages, siteWithLessons: pages, stdout: stdout, stopping: ctx.Done()}
 	return s, s.reloadIfChanged(ctx)
 }
 
@@ -117,15 +118,21 @@ func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		files.ServeHTTP(w, r)
 		return
 	}
-	s.waitForChange(r.Context(), version)
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // an author may think for a long time
+	if !s.waitForChange(r.Context(), version) {
+		w.WriteHeader(http.StatusServiceUnavailable) // so that the page does not reload
+	}
 }
 
-// waitForChange polls and reloads the folder until it no longer has the given version, or until ctx ends.
-func (s *lessonServer) waitForChange(ctx context.Context, version string) {
+// waitForChange polls and reloads the folder until it no longer has the given version. It returns false if ctx
+// ends or the server stops first.
+func (s *lessonServer) waitForChange(ctx context.Context, version string) bool {
 	for {
 		select {
 		case <-ctx.Done():
-			return
+			return false
+		case <-s.stopping:
+			return false
 		case <-time.After(changePollInterval):
 		}
 		if err := s.reloadIfChanged(context.WithoutCancel(ctx)); err != nil {
@@ -135,7 +142,7 @@ func (s *lessonServer) waitForChange(ctx context.Context, version string) {
 		changed := s.version != version
 		s.mu.Unlock()
 		if changed {
-			return
+			return true
 		}
 	}
 }

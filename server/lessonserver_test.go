@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -58,5 +59,23 @@ func TestLessonsOfAnAuthor(t *testing.T) {
 	}
 	if !strings.Contains(told.String(), "1 lesson, no mistakes\n") {
 		t.Errorf("it printed %q", told.String())
+	}
+}
+
+// The poll outlasts the write timeout. It ends when the server stops, with a status that reloads no page.
+func TestThePollForChangesEndsWithTheServer(t *testing.T) {
+	ctx, stop := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer stop()
+	server := httptest.NewUnstartedServer(&lessonServer{dir: t.TempDir(), stopping: ctx.Done()})
+	server.Config.WriteTimeout = time.Nanosecond
+	server.Start()
+	defer server.Close()
+	response, err := (&http.Client{Timeout: 10 * time.Second}).Get(server.URL + "/learn/changes")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusServiceUnavailable {
+		t.Errorf("the status is %s", response.Status)
 	}
 }
