@@ -87,12 +87,16 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 
 // applyLinkDefaults takes an option from the link if no flag has set it.
 func (o *exportOptions) applyLinkDefaults(look links.Look) {
-	o.From, o.Until = cmp.Or(o.From, look.T), cmp.Or(o.Until, look.Until)
-	o.Theme = cmp.Or(o.Theme, look.Theme)
+	o.From, o.Theme, o.Lang = cmp.Or(o.From, look.T), cmp.Or(o.Theme, look.Theme), look.Lang
 	for v := range strings.SplitSeq(look.View, ",") {
 		if o.View == "" && slices.Contains(export.Views, v) {
 			o.View = v
 		}
+	}
+	isPicture := o.Format == "svg" || o.Format == "png"
+	canMove := o.Format == "svg" && o.From != ""
+	if !isPicture || canMove || o.View == "diagram" { // other pictures show only one moment
+		o.Until = cmp.Or(o.Until, look.Until)
 	}
 }
 

@@ -250,6 +250,22 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
+func TestAStillPictureIgnoresTheEndOfItsLink(t *testing.T) {
+	for format, link := range map[string]string{"svg": "#s=raft-minority", "png": "#s=raft-minority&t=80ms"} {
+		if r := parley("", "export", "-format", format, link+"&until=200ms"); r != parley("", "export", "-format", format, link) {
+			t.Errorf("%s: status %d, %s", format, r.status, r.stderr)
+		}
+	}
+}
+
+func TestAPictureHasTheLanguageOfItsLink(t *testing.T) {
+	for _, width := range []string{"0", "500"} {
+		if parley("", "export", "-width", width, "/s/raft-minority?lang=zh") == parley("", "export", "-width", width, "/s/raft-minority") {
+			t.Errorf("with -width %s the picture is English", width)
+		}
+	}
+}
+
 // TestExport writes a run in each form.
 func TestExport(t *testing.T) {
 	const link = "#s=raft-minority"

@@ -16,6 +16,7 @@ import (
 	"parley/server/raster"
 	web "parley/web/export"
 	"parley/web/scene"
+	"parley/web/texts"
 	"parley/web/view"
 )
 
@@ -35,6 +36,7 @@ type Options struct {
 	Until  string // the end of the time range
 	View   string // one of Views; "": ring
 	Theme  string // one of Themes; "": auto
+	Lang   string // of a picture, such as "zh"; "": English
 	Width  int    // of a picture, in pixels; 0: a size that suits the view
 	Height int    // like Width
 }
@@ -67,7 +69,8 @@ func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Op
 	isStillSVG := o.Format == "svg" && o.Until == ""
 	hasDefaultSize := o.Width == 0 && o.Height == 0
 	if isStillSVG && hasDefaultSize {
-		return poster.Draw(ctx, script, poster.Options{Moment: o.From, View: o.View, Theme: o.Theme}, poster.LocalBudget)
+		look := poster.Options{Moment: o.From, View: o.View, Theme: o.Theme, Lang: o.Lang}
+		return poster.Draw(ctx, script, look, poster.LocalBudget)
 	}
 	from, err := parseOptionalMoment(o.From, script.Markers)
 	if err != nil {
@@ -153,6 +156,7 @@ func (o *Options) encode(
 // drawPicture draws the run at a cursor. If hasUntil is set, the diagram shows the time range, and the ring is animated.
 func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool) ([]byte, error) {
 	run := &r.View
+	defer poster.UseLanguage(o.pictureLanguage(run, cursor))()
 	viewName := cmp.Or(o.View, "ring")
 	scheme := poster.Schemes[o.Theme]
 	picture := r.Scene(cursor)
@@ -179,6 +183,15 @@ func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.R
 		return raster.PNG(scene.Draw(viewName, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
 	}
 	return web.Picture(viewName, picture, size, scheme), nil
+}
+
+// pictureLanguage returns o.Lang, or English for a png if the fonts lack the letters of that language.
+func (o *Options) pictureLanguage(run *view.Run, cursor view.Cursor) string {
+	defer poster.UseLanguage(o.Lang)()
+	if o.Format == "png" && !raster.HasGlyphs(run.Headline(cursor)) {
+		return texts.English
+	}
+	return o.Lang
 }
 
 // The default size of the diagram, in pixels.

@@ -51,9 +51,9 @@ type Options struct {
 // languageLock is locked while a picture is drawn, because package texts has one language at a time.
 var languageLock sync.Mutex
 
-// useLanguage makes lang the language of package texts, or English if there is no such language. It holds languageLock
+// UseLanguage makes lang the language of package texts, or English if there is no such language. It holds languageLock
 // until the caller calls release.
-func useLanguage(lang string) (release func()) {
+func UseLanguage(lang string) (release func()) {
 	languageLock.Lock()
 	if !slices.Contains(texts.Codes(), lang) {
 		lang = texts.English
@@ -123,7 +123,7 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
 func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
-	defer useLanguage(options.Lang)()
+	defer UseLanguage(options.Lang)()
 	s := r.Scene(at)
 	part, err := r.choosePart(options, &s)
 	if err != nil {
@@ -144,7 +144,7 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 // RingSVG draws the cluster at a moment, as lessons show it: without the settings of single network links. If showNames
 // is set, nodes show their names instead of their terms.
 func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
-	defer useLanguage(lang)()
+	defer UseLanguage(lang)()
 	s := r.Scene(at)
 	s.Simplified = showNames
 	s.HidesOverrides = true
@@ -155,7 +155,7 @@ func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height fl
 // view.PosterLoopDuration, and the caller must have advanced the run that far. boot.js adds the SVG and its controls
 // to the page.
 func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
-	defer useLanguage(lang)()
+	defer UseLanguage(lang)()
 	at := r.View.Opening()
 	return scene.AnimateRing(r.Scene(at), width, height, scene.MovingPicture{
 		Picture: scene.Picture{Title: r.World.Protocol().Title, Scheme: Schemes[theme], Transparent: true},
@@ -230,7 +230,7 @@ type Moment struct {
 
 // Draw draws the moment on w by h pixels.
 func (m *Moment) Draw(w, h float64) scene.Drawing {
-	defer useLanguage(m.lang)()
+	defer UseLanguage(m.lang)()
 	return scene.Draw(m.Part, m.Scene, w, h)
 }
 
@@ -248,7 +248,7 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 	if err != nil {
 		return nil, err
 	}
-	defer useLanguage(options.Lang)()
+	defer UseLanguage(options.Lang)()
 	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: options.Lang}
 	m.Scene.Dark = options.Theme == "dark"
 	m.Description = cmp.Or(view.CaptionAt(script.Markers, at.T), m.Description)

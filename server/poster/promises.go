@@ -15,7 +15,7 @@ func LostPromises(w *sim.World, events []trace.Event) (lost []string, err error)
 	if err := r.addEvents(firstEventIndex, events); err != nil {
 		return nil, err
 	}
-	defer useLanguage(texts.English)()
+	defer UseLanguage(texts.English)()
 	for _, promise := range r.View.LostPromises(r.View.Moment(w.Now())) {
 		lost = append(lost, promise.Label+". "+promise.Why)
 	}
