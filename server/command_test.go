@@ -402,6 +402,19 @@ func TestRunReportsViolations(t *testing.T) {
 	}
 }
 
+// An action that is never done does not make a recording wrong, and does not hide a broken invariant.
+func TestTheStatusOfAnIncompleteRun(t *testing.T) {
+	const waits = "at 999ms drop next RequestVote n1 > n2\n"
+	link := parley("for 1s\n"+waits, "run", "-script", "-", "-format", "link").stdout
+	if r := parley(link, "replay", "-"); r.status != statusOK {
+		t.Errorf("replay: %+v", r)
+	}
+	r := parley("off raft.majority-wins\nfor 1s\nat 0s partition n1 n2 | n3 n4 n5\n"+waits, "run", "-script", "-")
+	if r.status != statusViolated || !strings.Contains(r.stderr, "was never done") {
+		t.Errorf("run: status %d, %q", r.status, r.stderr)
+	}
+}
+
 // TestNoActionVanishes runs scripts whose last action is after their end, or waits for a message that never comes.
 func TestNoActionVanishes(t *testing.T) {
 	for _, script := range []string{"nodes 1\nfor 1s\nat 2s crash n1\n", "nodes 1\nat 12s crash n1\n"} {

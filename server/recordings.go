@@ -55,8 +55,10 @@ func replayCommand(ctx context.Context, c *invocation) error {
 		return &exitError{status: statusUsage}
 	}
 	s.recording.Script.Duration = s.recording.End
-	// verifyRecording does not check the invariants, so run the script once more.
-	return runAndPrint(ctx, s.recording.Script, "text", io.Discard, c.stderr)
+	// verifyRecording does not check the invariants, so run the script once more. It may be incomplete, as it was when
+	// it was recorded.
+	_, err = runAndPrint(ctx, s.recording.Script, "text", io.Discard, c.stderr)
+	return err
 }
 
 // notRecordedError refuses a script where a recording is needed.

@@ -64,7 +64,8 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 		return err
 	}
 	if o.format != "link" {
-		return runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
+		incomplete, err := runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
+		return errors.Join(err, incomplete) // the first exit status counts
 	}
 	link, err := linkOf(script)
 	if err == nil {
@@ -139,11 +140,11 @@ func checkScript(s *scenario.Script) error {
 const eventsPerBatch = 4096
 
 // runAndPrint runs a script until s.Duration. It prints the trace as text or json, and then the runNotes. If the run
-// breaks an invariant, the error has statusViolated.
-func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) error {
+// breaks an invariant, err has statusViolated. incomplete is the result of checkComplete.
+func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
 	world, err := registry.Start(s)
 	if err != nil {
-		return wrongInput(err)
+		return nil, wrongInput(err)
 	}
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
@@ -151,7 +152,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	observer := runObserver{answerChecker: search.NewAnswerChecker(world)}
 	for done := false; !done; {
 		if ctx.Err() != nil {
-			return fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
+			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
 		}
 		done = world.RunUntil(s.Duration, eventsPerBatch) || world.Full()
 		firstEvent, events := world.Drain()
@@ -160,18 +161,18 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
 		}
 		if err := out.Flush(); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	violations, verdict := observer.verdict()
 	out.Write(p.footer(violations))
-	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr), checkComplete(world, s.Duration)); err != nil {
-		return err
+	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr)); err != nil {
+		return nil, err
 	}
 	if violations > 0 {
-		return &exitError{status: statusViolated, err: verdict}
+		err = &exitError{status: statusViolated, err: verdict}
 	}
-	return nil
+	return checkComplete(world, s.Duration), err
 }
 
 // runObserver collects from the events of a run what is reported at its end.
