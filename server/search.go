@@ -166,7 +166,7 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	if o.timeLimit == 0 {
 		return wrongUsage(errors.New("-for is more than 0"))
 	}
-	hunts, err := o.newHunts()
+	hunts, err := o.newHunts(givenFlags(c.flags))
 	if err != nil {
 		return wrongUsage(err)
 	}
@@ -208,7 +208,7 @@ func (o *searchOptions) summarizeHunts(hunts []*search.Hunt) (result searchResul
 }
 
 // newHunts returns a hunt (an independent search) for each processor, each with its own seed.
-func (o *searchOptions) newHunts() ([]*search.Hunt, error) {
+func (o *searchOptions) newHunts(given map[string]bool) ([]*search.Hunt, error) {
 	setup, err := o.setup()
 	if err != nil {
 		return nil, err
@@ -222,7 +222,9 @@ func (o *searchOptions) newHunts() ([]*search.Hunt, error) {
 		if hunts[i], err = newHunt(setup, o.seed+uint64(i)); err != nil {
 			return nil, err
 		}
-		if err := hunts[i].SetLiars(o.liars); err != nil {
+		if given["liars"] && o.liars.Count == 0 {
+			hunts[i].ForbidLiars()
+		} else if err := hunts[i].SetLiars(o.liars); err != nil {
 			return nil, err
 		}
 		if o.allowWipes {

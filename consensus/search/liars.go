@@ -52,6 +52,9 @@ func (s *Search) SetLiars(l Liars) error {
 	return nil
 }
 
+// ForbidLiars keeps all nodes honest, even if the algorithm tolerates liars. Call it instead of SetLiars.
+func (s *Search) ForbidLiars() { s.forbidsLiars = true }
+
 // drawNodeCount returns the number of nodes of a run. Small clusters show most bugs, and are easier to understand.
 func (s *Search) drawNodeCount() int {
 	switch small := s.oneIn(2); {
@@ -90,7 +93,7 @@ func (s *Search) addLiars(run *scenario.Script) {
 // drawLiars returns the nodes that lie in a run. The set may be empty.
 func (s *Search) drawLiars(run *scenario.Script) (liars consensus.NodeSet) {
 	count := s.liars.Count
-	if count == 0 && s.protocol.IsByzantine() && !s.oneIn(4) {
+	if count == 0 && !s.forbidsLiars && s.protocol.IsByzantine() && !s.oneIn(4) {
 		count = consensus.LiarsMax(run.Setup.Nodes)
 	}
 	for liars.Len() < count {

@@ -54,6 +54,19 @@ func TestEachRunHasTheLiarsThatWereAskedFor(t *testing.T) {
 	}
 }
 
+func TestForbiddenLiars(t *testing.T) {
+	s, err := New(parse(t, "engine tendermint\nnodes 4\n").Setup, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.ForbidLiars()
+	for range 30 {
+		if x := s.drawScript(); LiarsOf(&x).Count > 0 {
+			t.Fatalf("a run is\n%s", x.String())
+		}
+	}
+}
+
 func TestImpossibleLiars(t *testing.T) {
 	for _, c := range []struct {
 		liars Liars

@@ -42,6 +42,7 @@ type Search struct {
 	faults         []fault
 	operationKinds []uint8 // what an operator may ask for
 	liars          Liars
+	forbidsLiars   bool // see ForbidLiars
 	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
 	// mutations of them.
 	novelRuns    []keptRun
