@@ -67,16 +67,16 @@ var editsByName = map[string]func(d *Draft, captionIndex int, value string) erro
 	"delete":  (*Draft).deleteCaption,
 	"add":     (*Draft).addCaption,
 	"suggest": (*Draft).suggestCaptions,
-	"from":    func(d *Draft, _ int, value string) error { return d.setAttribute("t", momentAttribute(value)) },
-	"to":      func(d *Draft, _ int, value string) error { return d.setAttribute("until", momentAttribute(value)) },
+	"from":    func(d *Draft, _ int, value string) error { return d.setAttribute("t", d.momentAttribute(value)) },
+	"to":      func(d *Draft, _ int, value string) error { return d.setAttribute("until", d.momentAttribute(value)) },
 }
 
 // HandleCommand handles a command from the form: a name, optionally followed by a space and an argument. If an edit
 // is refused, the form shows why. draft.js also reports results as commands, with these names and values:
 //
-//	short         the ID of a short link
+//	short CODE    the ID of the short link that was made for the link with that code
 //	refused       the reason why the server made no short link
-//	saved         the HTML that embeds a saved file
+//	saved PATH    the HTML that embeds the file that was saved from that address
 //	copied        the ID of the field that was copied
 //	copy-failed   no value
 func (d *Draft) Do(edit, value string) {
@@ -95,9 +95,9 @@ func (d *Draft) Do(edit, value string) {
 	case "form":
 		d.snippetForm = value
 	case "short":
-		d.shortID, d.shortenedCode = value, d.Code()
+		d.shortID, d.shortenedCode = value, argument
 	case "saved":
-		d.savedHTML, d.savedAddress = value, d.OfflineAddress()
+		d.savedHTML, d.savedAddress = value, argument
 	case "copied":
 		d.copiedFieldID = value
 	case "refused":
@@ -183,9 +183,9 @@ func (d *Draft) timeRange() (from, until consensus.Time) {
 }
 
 // momentAttribute returns the attribute for a moment of the preview, which is given in nanoseconds.
-func momentAttribute(ns string) string {
+func (d *Draft) momentAttribute(ns string) string {
 	t, _ := strconv.ParseInt(ns, 10, 64)
-	return scenario.FormatSpan(roundUp(consensus.Time(t)))
+	return scenario.FormatSpan(min(roundUp(consensus.Time(t)), d.original.End))
 }
 
 // roundUp rounds a moment up to a multiple of 10 µs, which is easier to read.

@@ -92,7 +92,6 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		{"theme", "dark", `value="dark" selected`},
 		{"title", "Raft 09: a|z", "#raft-09-a-z"},
 		{"copy-failed", "", `role="alert"`},
-		{"short", "abc", "/s/abc.svg"},
 	} {
 		before := strings.Contains(d.Form(), c.sign)
 		if d.Do(c.what, c.value); before || !strings.Contains(d.Form(), c.sign) {
@@ -120,5 +119,34 @@ func TestARefusedEditChangesNothing(t *testing.T) {
 	d.Do("until", "50ms")
 	if d.Do("t", "60ms"); d.problem == "" || d.look.T != "" {
 		t.Errorf("the figure begins at %q, after its end; the form says %q", d.look.T, d.problem)
+	}
+}
+
+func TestAShortLinkBelongsToTheFigureThatWasSent(t *testing.T) {
+	d := newDraft(t)
+	sent := d.Code()
+	d.Do("title", "Edited meanwhile")
+	if d.Do("short "+sent, "abc"); strings.Contains(d.Form(), "/s/abc") {
+		t.Error("the edited figure has the short link")
+	}
+	if d.Do("undo", ""); !strings.Contains(d.Form(), "/s/abc.svg") {
+		t.Error("the figure that was sent lacks the short link")
+	}
+}
+
+func TestAFigureEndsWithinItsRun(t *testing.T) {
+	d := newDraft(t)
+	d.original.End = 99_999_000
+	if d.Do("to", "99999000"); d.look.Until != "99.999ms" {
+		t.Errorf("the figure ends at %s", d.look.Until)
+	}
+}
+
+func TestTheIDOfAFigure(t *testing.T) {
+	d := newDraft(t)
+	for title, want := range map[string]string{"Raft：选举": "raft-选举", "": "run-" + d.original.Digest.String()[:6]} {
+		if d.Do("title", title); d.elementID() != want {
+			t.Errorf("with the title %q the ID is %q", title, d.elementID())
+		}
 	}
 }

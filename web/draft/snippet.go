@@ -3,6 +3,7 @@ package draft
 import (
 	"strconv"
 	"strings"
+	"unicode"
 
 	"parley/consensus/replay"
 	"parley/web/snippet"
@@ -83,13 +84,14 @@ func (d *Draft) displayTitle() string {
 	return texts.Say(d.title)
 }
 
-// elementID returns the ID of the figure's element, which is made of the first ASCII words of the title.
+// elementID returns the ID of the figure's element, which is made of the first words of the title. Without a title, the
+// digest tells the figures of an article apart.
 func (d *Draft) elementID() string {
-	const wordsMax = 4
-	isSeparator := func(r rune) bool { return (r < 'a' || r > 'z') && (r < '0' || r > '9') }
+	const wordsMax, digestDigits = 4, 6
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && (r < '0' || r > '9') }
 	words := strings.FieldsFunc(strings.ToLower(d.title), isSeparator)
-	if words == nil {
-		return "run"
+	if len(words) == 0 {
+		return "run-" + d.original.Digest.String()[:digestDigits]
 	}
 	return strings.Join(words[:min(len(words), wordsMax)], "-")
 }

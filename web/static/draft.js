@@ -132,8 +132,9 @@ addEventListener("message", ({source, data}) => {
 
 // keep asks the server for a short link of the run. Then it also has a picture and a page of it.
 async function keep() {
-    const [id, why] = await new Promise((resolve) => outside.shorten(now.code, "", (...answer) => resolve(answer)));
-    await (id ? edit("short", id) : edit("refused", why));
+    const {code} = now; // the author may edit the figure while the server answers
+    const [id, why] = await new Promise((resolve) => outside.shorten(code, "", (...answer) => resolve(answer)));
+    await (id ? edit(`short ${code}`, id) : edit("refused", why));
 }
 
 // copy puts the text of a field on the clipboard. Articles get the short link of the run.
@@ -159,17 +160,18 @@ async function copy(id) {
 async function save() {
     await last;
     now.whole || await keep();
-    if (!now.whole) {
+    const address = now.whole; // the author may edit the figure while the server answers
+    if (!address) {
         return;
     }
-    const answer = await fetch(now.whole, {headers: {Accept: "application/json"}}).catch(() => new Response("{}", {status: 503}));
+    const answer = await fetch(address, {headers: {Accept: "application/json"}}).catch(() => new Response("{}", {status: 503}));
     if (!answer.ok) {
         edit("refused", (await answer.json()).error || "");
         return;
     }
     const file = await answer.text();
-    outside.save(/[\w-]+\.html/.exec(now.whole)[0], "text/html", file);
-    edit("saved", /<!--.*\n(.*)\n-->/.exec(file)[1]);
+    outside.save(/[\w-]+\.html/.exec(address)[0], "text/html", file);
+    edit(`saved ${address}`, /<!--.*\n(.*)\n-->/.exec(file)[1]);
 }
 
 function close() {

@@ -70,7 +70,7 @@ func TestAuthorMakesAFigure(t *testing.T) {
 	}
 
 	// The server gives it a short link, until it is changed.
-	d.Do("short", "abcdefghijk")
+	d.Do("short "+d.Code(), "abcdefghijk")
 	if s := d.Snippet(); !d.HasCompleteSnippet() || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk"`) || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk.svg?width=640&amp;view=ring,logs"`) {
 		t.Errorf("with a short link: %s", s)
 	}
@@ -150,7 +150,7 @@ func TestADraftOffersOnlyWhatMatchesItsFigure(t *testing.T) {
 		what, value, text string
 		shown             bool
 	}{
-		{"saved", "SAVED", "SAVED", true},
+		{"saved " + d.OfflineAddress(), "SAVED", "SAVED", true},
 		{"theme", "dark", "SAVED", false},
 		{"copied", "draft-snippet", ">Copied<", true},
 		{"form", "script", ">Copied<", false},
