@@ -77,21 +77,27 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 	if o.verbose {
 		transcript = stdout
 	}
-	if folder, err := readLessons(arg); err == nil {
-		return &exitError{status: folder.check(ctx, stdout, transcript)}
+	status := statusOK
+	folder, err := readLessons(arg)
+	hasLessons := err == nil
+	if hasLessons {
+		status = folder.check(ctx, stdout, transcript)
 	}
-	pages, err := o.readPages(ctx, arg)
-	if err != nil {
+	switch pages, err := o.readPages(ctx, arg); {
+	case err != nil:
 		return err
+	case len(pages) > 0:
+		status = max(status, checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout))
+	case !hasLessons:
+		return fmt.Errorf("%s has no pages (.html, .md) and no lessons (lesson.txt)", arg)
 	}
-	return &exitError{status: checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout)}
+	return &exitError{status: status}
 }
 
 // checkPages prints the mistakes of the pages, and returns the exit status.
 func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
 	var mentions, mistakes int
 	for _, p := range pages {
-		mentions += len(p.Mentions)
 		for _, m := range checker.Check(ctx, p) {
 			mistakes++
 			fmt.Fprintln(stdout, m.Error())
@@ -100,6 +106,7 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 				status = statusDiffers
 			}
 		}
+		mentions += len(p.Mentions)
 	}
 	printSummary(stdout, formatCount(mentions, "figure or link", "figures and links"), mistakes)
 	return status
@@ -167,11 +174,11 @@ func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*articl
 		}
 	}
 	for _, name := range names {
-		content, err := article.Load(ctx, name)
+		page, err := article.Load(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, article.Parse(name, content))
+		all = append(all, page)
 	}
 	return all, nil
 }
@@ -189,9 +196,6 @@ func pagesIn(dir string) (names []string, err error) {
 		}
 		return nil
 	})
-	if err == nil && len(names) == 0 {
-		err = fmt.Errorf("%s has no pages (.html, .md) and no lessons (lesson.txt)", dir)
-	}
 	return names, err
 }
 

@@ -133,13 +133,12 @@ func TestCheck(t *testing.T) {
 		if err := os.WriteFile(file, []byte(c.page), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		page, err := Load(t.Context(), file)
+		parsed, err := Load(t.Context(), file)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var told strings.Builder
 		checker := Checker{Captions: &told}
-		parsed := Parse(file, page)
 		mistakes := checker.Check(context.Background(), parsed)
 		var got []string
 		for _, m := range mistakes {
@@ -310,5 +309,45 @@ func TestWhichNamesAreFolders(t *testing.T) {
 		if IsWebFolder(name) != want {
 			t.Errorf("%s stands for all pages below it: %t", name, !want)
 		}
+	}
+}
+
+func TestOtherSitesHavePagesUnderSToo(t *testing.T) {
+	checker := Checker{DefaultSite: "https://given.example"}
+	for page, isForeign := range map[string]bool{
+		`<a href="https://lobste.rs/s/abcdef/title">`:                                 true,
+		`<img src="https://mp.weixin.qq.com/s/abcdefghijklmnopqrstuv">`:               true,
+		`<a href="https://blog.example/s/cut">`:                                       true,
+		`<a href="https://blog.example/s/cut"><script src="/embed.js">`:               false,
+		`<a href="/s/cut"><script src="/embed.js">`:                                   false,
+		`<a href="https://a.example/s/cut"><script src="https://a.example/embed.js">`: false,
+		`<a href="https://given.example/s/cut">`:                                      false,
+		`<a href="https://a.example/s/abcdefghijk">`:                                  false,
+		`<a href="https://a.example/s/raft-figure-8">`:                                false,
+		`<parley-play src="https://a.example/s/cut">`:                                 false,
+	} {
+		p := Parse("https://blog.example/post", []byte(page))
+		stopped, stop := context.WithCancel(t.Context())
+		stop() // so that no request is sent
+		if checker.Check(stopped, p); (len(p.Mentions) == 0) != isForeign {
+			t.Errorf("%s mentions %d runs", page, len(p.Mentions))
+		}
+	}
+}
+
+// The figures of a page are beside its final address, and their attributes are checked.
+func TestExportedFiguresBehindARedirect(t *testing.T) {
+	site := httptest.NewServer(http.FileServerFS(fstest.MapFS{
+		"post/index.html": {Data: []byte(`<parley-play src="a.html" t="m1" theme="auto"></parley-play>
+			<parley-play src="a.html" t="m99"></parley-play>`)},
+		"post/a.html": {Data: []byte(`<meta name="parley-recording" content="s=raft-leader-crash">`)},
+	}))
+	defer site.Close()
+	page, err := Load(t.Context(), site.URL+"/post")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if m := new(Checker).Check(t.Context(), page); len(m) != 1 || !strings.Contains(m[0].Error(), ":2: the run has markers") {
+		t.Errorf("%v", m)
 	}
 }

@@ -71,8 +71,9 @@ var ErrDiffers = errors.New("the run is not the one that was recorded")
 // mentionsMax is the largest number of Mentions and Gotos that are checked in one page.
 const mentionsMax = 1000
 
-// Check returns the mistakes of a page in the order of their lines.
+// Check returns the mistakes of a page in the order of their lines. It removes the mentions that turn out to be foreign.
 func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
+	p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool { return c.isForeign(p, &m) })
 	addMistake := func(line int, err error) {
 		if err != nil {
 			mistakes = append(mistakes, Mistake{p.Name, line, err})
@@ -102,6 +103,18 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
 	}
 	slices.SortStableFunc(mistakes, func(a, b Mistake) int { return a.Line - b.Line })
 	return mistakes
+}
+
+// isForeign reports whether a mention only looks like a short link. Many other sites have pages under /s/ too.
+func (c *Checker) isForeign(p *Page, m *Mention) bool {
+	site, id := m.address.Site, m.address.ID
+	if m.isFigure() || id == "" || links.IsUsualID(id) {
+		return false
+	}
+	isOwnSite := site == "" || strings.HasPrefix(p.Name, site+"/")
+	isParleySite := p.isOnParleySite && isOwnSite || site == p.parleySite || site == c.DefaultSite
+	_, isScenario := links.Named(id)
+	return !isParleySite && !isScenario
 }
 
 // checkGoto returns an error unless a link leads to a moment of one of the figures. It writes the caption of that moment
@@ -167,7 +180,7 @@ func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*
 	case strings.HasPrefix(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html":
 		return nil, checkSweepCode(u.Fragment)
 	case path.Ext(u.Path) == ".html" && u.Host == "":
-		return c.checkExportedPage(ctx, p, u.Path)
+		return c.checkExportedPage(ctx, p, u.Path, m.look)
 	}
 	return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
 }
@@ -189,14 +202,16 @@ func checkSweepCode(code string) error {
 	return err
 }
 
-// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p.
-func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string) (*Run, error) {
-	content, err := Load(ctx, resolveName(p.Name, urlPath))
+// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p. look has
+// the attributes of the figure that shows the page.
+func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string, look url.Values) (*Run, error) {
+	exported, err := Load(ctx, resolveName(p.Name, urlPath))
 	if err != nil {
 		return nil, fmt.Errorf("read the figure: %w", err)
 	}
-	for _, mention := range Parse(urlPath, content).Mentions {
+	for _, mention := range exported.Mentions {
 		if mention.Element == "meta" {
+			mention.look = look
 			return c.checkMention(ctx, p, &mention)
 		}
 	}
