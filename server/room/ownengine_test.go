@@ -327,6 +327,7 @@ func TestOwnEnginesCountAsEffort(t *testing.T) {
 		t.Errorf("a look at %d keys counts %d", timers, l.room.Effort()-before)
 	}
 	l.wantDown()
+	l, tabs = ownClass(t)
 	refused := func(fx *consensus.Effects) { fx.Write, fx.Messages = make([]byte, size), []consensus.Message{{To: 99}} }
 	if got := effortOfStep(refused); got < size/tapeBytesPerEffort {
 		t.Errorf("to receive and refuse %d bytes counts %d", size, got)

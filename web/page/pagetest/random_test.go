@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -108,7 +107,7 @@ func TestRandomVisitors(t *testing.T) {
 					p.acted(p.History.Redo)
 					expect(t, "the runs after Redo", p.version(), after)
 				}
-				if step%4 == 3 && p.Requests.WaitingCount() == 0 { // a reload drops requests that wait
+				if step%4 == 3 && !p.hasUnstoredState() {
 					p.checkReload()
 				}
 				if t.Failed() {
@@ -158,6 +157,16 @@ func (p *visitor) checkRuns() {
 	expect(p.t, "the moment has been seen", p.Player.T() <= p.Player.Frontier, true)
 }
 
+// hasUnstoredState reports whether a reload may forget something: requests that wait, or the faults for a replay.
+func (p *visitor) hasUnstoredState() bool {
+	for rule := range p.Side().Run.Protocol.Rules {
+		if p.Replay.CanStart(consensus.RuleNumber(rule + 1)) {
+			return true
+		}
+	}
+	return p.Requests.WaitingCount() > 0
+}
+
 // checkReload compares the panels with those of a page that is loaded from a copy of the storage.
 func (p *visitor) checkReload() {
 	p.t.Helper()
@@ -169,7 +178,7 @@ func (p *visitor) checkReload() {
 	for _, tab := range []page.Tab{page.TabInspect, page.TabStore, page.TabClients, page.TabRules, page.TabCode, page.TabCompare} {
 		shown, want := p.panels(tab), fresh.panels(tab)
 		for _, name := range slices.Sorted(maps.Keys(want)) {
-			if shown[name] != want[name] && !strings.Contains(name, "Replay") { // a reload forgets the faults that a switch has cut off
+			if shown[name] != want[name] {
 				p.t.Fatalf("%s is %s, and after a reload %s; at %v of\n%s", name, shown[name], want[name], p.Player.T(), p.version().scripts)
 			}
 		}
