@@ -25,14 +25,13 @@ type DiagramPainter struct {
 type diagramInputs struct {
 	title        string
 	hideTimeAxis bool
-	forkCount    int // Run.Forks
 }
 
 // Paint draws a scene. It keeps the last drawing when the difference would not be seen.
 func (d *DiagramPainter) Paint(s view.Scene) {
 	now := js.Global().Get("performance").Call("now").Float()
-	inputs := diagramInputs{d.Title, d.HideTimeAxis, s.Run.Forks()}
-	unchanged := d.hasScene && inputs == d.drawnInputs && slices.Equal(d.Milestones, d.drawnMilestones)
+	inputs := diagramInputs{d.Title, d.HideTimeAxis}
+	unchanged := d.isCurrent() && inputs == d.drawnInputs && slices.Equal(d.Milestones, d.drawnMilestones)
 	if unchanged && now-d.drawnAtMs < redrawIntervalMs && looksSame(&d.scene, &s, d.axes.timePerPixel(d.pixelRatio)) {
 		return
 	}

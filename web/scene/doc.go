@@ -25,7 +25,7 @@
 //	bundle.go       bars instead of lines, when the diagram has too many messages
 //	index.go        an index of the whole trace, for the diagram
 //	window.go       the time range of the diagram: zooming, moving, ticks
-//	redraw.go       when the last drawing of the diagram is still good enough
+//	redraw.go       when the last drawing is still valid, and good enough
 //	timeline.go     the strip on which a visitor chooses a moment
 //	theme.go        colours; drawing.go: what all painters share
 //	geometry.go     points and lanes; text.go: measuring, shortening and wrapping texts

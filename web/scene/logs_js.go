@@ -11,18 +11,17 @@ import (
 type LogsPainter struct {
 	*surface
 	Logs
-	drawnTitle     string
-	drawnForkCount int // Run.Forks at the last drawing
+	drawnTitle string
 }
 
 // Paint draws a scene, unless nothing has happened since the last drawing. Logs do not depend on
 // the time between events.
 func (l *LogsPainter) Paint(s view.Scene) {
-	unchanged := l.hasScene && hasSameLogs(l.surface.scene, s) && l.drawnTitle == l.Title && l.drawnForkCount == s.Run.Forks()
+	unchanged := l.isCurrent() && hasSameLogs(l.surface.scene, s) && l.drawnTitle == l.Title
 	if unchanged {
 		return
 	}
-	l.drawnTitle, l.drawnForkCount = l.Title, s.Run.Forks()
+	l.drawnTitle = l.Title
 	l.surface.Paint(s)
 }
 

@@ -5,6 +5,18 @@ import (
 	"parley/web/view"
 )
 
+// lastScene is the scene that a surface was last told to draw.
+type lastScene struct {
+	scene     view.Scene
+	forkCount int // Run.Forks at that time
+}
+
+func (l *lastScene) setScene(s view.Scene) { l.scene, l.forkCount = s, s.Run.Forks() }
+
+// isCurrent reports whether there is a scene, and its run has not forked or been replaced since. A run changes in
+// place, so an older scene and its drawing can name events that no longer exist.
+func (l *lastScene) isCurrent() bool { return l.scene.Run != nil && l.scene.Run.Forks() == l.forkCount }
+
 // looksSame reports whether two scenes look the same: their times have advanced by less than a pixel, and all else
 // but the event count is equal. At a slow speed the diagram moves by only a few pixels a second, so most redraws can
 // be skipped. A paused run is always redrawn.

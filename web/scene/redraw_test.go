@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/trace"
 	"parley/web/view"
 )
 
@@ -42,4 +43,22 @@ func TestDiagramIsRedrawnOnlyWhenNeeded(t *testing.T) {
 			t.Errorf("%s: it rests: %v, want %v", c.name, got, c.want)
 		}
 	}
+}
+
+// The marks of a drawing hold event numbers. So a surface picks only while the run still has those events.
+func TestASceneIsCurrentUntilItsRunLosesEvents(t *testing.T) {
+	var last lastScene
+	s, boot := reign(), []trace.Event{{T: 90 * ms, Kind: trace.Boot, Node: 2}}
+	check := func(name string, err error, want bool) {
+		if err != nil || last.isCurrent() != want {
+			t.Errorf("%s: current: %v, want %v; error: %v", name, last.isCurrent(), want, err)
+		}
+		last.setScene(s)
+	}
+	check("no scene", nil, false)
+	check("the run goes on", s.Run.Add(uint32(s.Run.Len()), boot, 0, nil), true)
+	check("it forks", s.Run.Add(1, boot, 0, nil), false)
+	check("it is drawn again", nil, true)
+	s.Run.Open(nil, nil, s.Run.Setup)
+	check("it is replaced", nil, false)
 }

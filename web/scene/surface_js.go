@@ -23,6 +23,7 @@ type Events struct {
 // one.
 type surface struct {
 	Gestures
+	lastScene
 	element        js.Value // the element of the page that contains the surface
 	jsSurface      js.Value // the object in JavaScript that owns the layers
 	root           js.Value // the element that holds the layers and receives the events
@@ -32,9 +33,7 @@ type surface struct {
 	bufferBytes    int     // the size of the buffer in JavaScript that receives the list
 	w, h           float64 // in CSS pixels
 	pixelRatio     float64 // screen pixels in a CSS pixel
-	scene          view.Scene
-	hasScene       bool
-	paint          func() // draws the scene to the list
+	paint          func()  // draws the scene to the list
 	pick           func(p Point, reach float64) view.Pick
 	explain        func(p Point) string // returns the meaning of the symbol at a point; may be nil
 	tooltipText    string
@@ -55,7 +54,7 @@ func newSurface(element js.Value, touchAction string, events Events, layers ...a
 	s.root.Get("style").Set("touchAction", touchAction)
 	s.bufferBytes = s.jsSurface.Get("bytes").Length()
 	s.Gestures.Tap = func(p Point, reach float64) {
-		if s.hasScene {
+		if s.isDrawn() {
 			s.events.Pick(s.pick(p, reach))
 		}
 	}
@@ -164,7 +163,7 @@ func (s *surface) handlePointerLeave(e js.Value) {
 }
 
 func (s *surface) handleContextMenu(e js.Value) {
-	if s.events.Menu == nil || !s.hasScene {
+	if s.events.Menu == nil || !s.isDrawn() {
 		return
 	}
 	e.Call("preventDefault")
@@ -176,7 +175,7 @@ func (s *surface) handleContextMenu(e js.Value) {
 
 // Tooltip returns what the symbol at a point means; "" when there is none.
 func (s *surface) Tooltip(p Point) string {
-	if s.explain == nil || !s.hasScene || s.scene.Run == nil {
+	if s.explain == nil || !s.isDrawn() {
 		return ""
 	}
 	return s.explain(p)
@@ -219,7 +218,7 @@ func (s *surface) awaitLongPress(x, y float64) {
 	s.onLongPress = callback.Func(func([]js.Value) {
 		s.cancelLongPress()
 		s.wasLongPress = true
-		if p, held := s.HeldPoint(); held && s.hasScene {
+		if p, held := s.HeldPoint(); held && s.isDrawn() {
 			s.CancelTap()
 			if pick := s.pick(p, reachTouch); s.events.Menu != nil && pick.Kind() != view.PickNothing {
 				s.events.Menu(pick, x, y)
@@ -242,7 +241,7 @@ func (s *surface) cancelLongPress() {
 
 // updateHover passes to Events.Hover what is under a pointer that is not pressed.
 func (s *surface) updateHover(p Point, reach float64) {
-	if s.events.Hover != nil && s.hasScene {
+	if s.events.Hover != nil && s.isDrawn() {
 		s.setHovered(s.pick(p, reach))
 	}
 }
@@ -274,13 +273,17 @@ func (s *surface) Resize() {
 
 // Paint draws a scene. It skips the drawing when the list is the same as the last one.
 func (s *surface) Paint(scene view.Scene) {
-	s.scene, s.hasScene = scene, true
+	s.setScene(scene)
 	s.repaint()
 }
 
+// isDrawn reports whether the surface shows its scene, and that scene is current. Only then may a painter use the scene,
+// or what it remembers of its last drawing.
+func (s *surface) isDrawn() bool { return s.isCurrent() && s.w >= 1 && s.h >= 1 }
+
 // repaint draws the last scene once more, after the painter itself changed.
 func (s *surface) repaint() {
-	if !s.hasScene || s.w < 1 || s.h < 1 || s.scene.Run == nil {
+	if !s.isDrawn() {
 		return
 	}
 	s.list.Begin()

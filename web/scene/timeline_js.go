@@ -26,7 +26,7 @@ func NewTimeline(element js.Value, events Events) *TimelinePainter {
 		t.updateSlider()
 	}
 	t.pick = func(p Point, reach float64) view.Pick { return t.Timeline.Pick(p, reach, &t.scene) }
-	t.Tap = func(p Point, reach float64) { t.events.Seek(t.Timeline.Pick(p, reach, &t.scene).T) }
+	t.events.Pick = func(p view.Pick) { t.events.Seek(p.T) }
 	t.Drag = func(_, to Point) { t.events.Seek(t.MomentAt(to.X, &t.scene)) }
 	for _, attribute := range [...][2]string{
 		{"tabindex", "0"}, {"role", "slider"}, {"aria-label", texts.Get("time.slider")},
