@@ -122,17 +122,18 @@ func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []W
 }
 
 // lostWrites finds the acknowledged writes that no leader has any more, and returns the events of their answers.
-// No write is lost while all invariants hold.
+// No write is lost while all invariants hold. A write does not count if the trace cannot tell: when no log has ever
+// named it, as in the trace of a real system, or when it may be in a snapshot.
 func (run *Run) lostWrites(at Cursor) map[int]bool {
 	state := run.State(at.Events)
 	if state.ViolationCount == 0 {
 		return nil
 	}
-	inSomeLog := run.requestsInLeaderLogs(state)
+	inSomeLog, hiddenUpTo := run.requestsInLeaderLogs(state)
 	lost := map[int]bool{}
 	for _, o := range run.index.requests {
 		answered := o.endsBefore(at.Events) && run.Event(int(o.endEvent)-1).Kind == trace.Answer
-		if !answered || inSomeLog[requestID{o.client, o.seq}] {
+		if !answered || consensus.Index(o.logIndex) <= hiddenUpTo || inSomeLog[requestID{o.client, o.seq}] {
 			continue
 		}
 		if c := run.Machine.Command(run.Text(run.Event(int(o.invokeEvent)).D)); c == nil || !c.ReadOnly {
@@ -142,16 +143,22 @@ func (run *Run) lostWrites(at Cursor) map[int]bool {
 	return lost
 }
 
-// requestsInLeaderLogs returns the requests in the log of any leader. Without a leader, it looks at all nodes that are up.
-func (run *Run) requestsInLeaderLogs(state *trace.State) map[requestID]bool {
-	leaders := run.leaders(state)
-	requests := map[requestID]bool{}
-	for i := range state.Nodes {
-		if n := &state.Nodes[i]; n.Up && (leaders.Len() == 0 || leaders.Has(n.ID)) {
-			for _, c := range n.Log {
-				requests[requestID{c.Client, c.Seq}] = true
+// requestsInLeaderLogs returns the requests in the log of any leader. Without a leader, it looks at all nodes that can
+// still run. hiddenUpTo is the highest index that one of them has only in a snapshot from another node, or 0.
+func (run *Run) requestsInLeaderLogs(state *trace.State) (requests map[requestID]bool, hiddenUpTo consensus.Index) {
+	holders := run.leaders(state)
+	if holders.Len() == 0 {
+		holders = consensus.FirstNodes(len(state.Nodes)).Minus(state.Removed)
+	}
+	requests = map[requestID]bool{}
+	for _, id := range holders.Members() {
+		n := state.Node(id)
+		for i, c := range n.Log {
+			requests[requestID{c.Client, c.Seq}] = true
+			if index := consensus.Index(i + 1); !c.HasEntry && index <= n.SnapshotIndex {
+				hiddenUpTo = max(hiddenUpTo, index)
 			}
 		}
 	}
-	return requests
+	return requests, hiddenUpTo
 }

@@ -8,21 +8,28 @@ import (
 	"parley/web/texts"
 )
 
-// requestRecord is a client's request and its answer. It has 16 bytes and no pointers.
+// requestRecord is a client's request and its answer. It has 20 bytes and no pointers.
 type requestRecord struct {
 	invokeEvent uint32
 	endEvent    uint32 // the number of its Answer or GiveUp event, plus 1; 0: still waiting
 	seq         uint32
+	logIndex    uint32 // the lowest index at which a log had it while its client waited; 0: none
 	client      consensus.NodeID
 }
 
 // endsBefore reports whether the request is answered or given up within the first n events.
 func (rec *requestRecord) endsBefore(n int) bool { return rec.endEvent != 0 && int(rec.endEvent) <= n }
 
-// trackRequest records when the requests of clients begin and end.
+// trackRequest records when the requests of clients begin and end, and where logs have them.
 func (x *index) trackRequest(i int, e *trace.Event) {
 	if e.Node == consensus.Clock && e.Kind == trace.Invoke {
 		x.clockRequests = append(x.clockRequests, uint32(i))
+	}
+	if e.Kind == trace.Entry {
+		r := x.lastRequest(e.Peer)
+		if r != nil && r.seq == e.B && r.endEvent == 0 && (r.logIndex == 0 || e.A < r.logIndex) {
+			r.logIndex = e.A
+		}
 	}
 	if !e.Node.IsClient() {
 		return
