@@ -206,8 +206,9 @@ const (
 
 // addMissingNodes adds why each voter that is not counted yet is missing from the node's quorum.
 func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSet, needsVotes bool) {
-	var down, paused, unreachable, cannotReply, votedOtherwise, inLaterTerm, inFlight, refused consensus.NodeSet
-	oneVotePerTerm := w.Protocol.TermBase == 0
+	var down, paused, unreachable, cannotReply, voteMissing, votedOtherwise, inLaterTerm, inFlight, refused consensus.NodeSet
+	// A pre-vote is about the next term, so the votes of this term do not explain it.
+	isElection := needsVotes && w.Protocol.TermBase == 0 && !w.Role(node.Role).IsPreVote
 	for _, id := range w.QuorumsOf(w.state, node.Members).Voters().Members() {
 		peer := w.state.Node(id)
 		switch {
@@ -224,7 +225,9 @@ func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSe
 			inFlight.Add(id)
 		case needsVotes && peer.Term > node.Term:
 			inLaterTerm.Add(id)
-		case needsVotes && oneVotePerTerm && peer.Term == node.Term && peer.Vote != consensus.None:
+		case isElection && peer.Term == node.Term && peer.Vote == node.ID:
+			voteMissing.Add(id)
+		case isElection && peer.Term == node.Term && peer.Vote != consensus.None:
 			votedOtherwise.Add(id)
 		case needsVotes:
 			refused.Add(id)
@@ -235,7 +238,7 @@ func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSe
 		set consensus.NodeSet
 	}{
 		{"are-down", down}, {"are-paused", paused}, {"are-away", unreachable}, {"are-unheard", cannotReply},
-		{"voted", votedOtherwise}, {"are-later", inLaterTerm}, {"coming", inFlight}, {"refused", refused},
+		{"vote-missing", voteMissing}, {"voted", votedOtherwise}, {"are-later", inLaterTerm}, {"coming", inFlight}, {"refused", refused},
 	} {
 		if reason.set.Len() > 0 {
 			w.sentences = append(w.sentences, texts.Count("wait."+reason.key, reason.set.Len(),
@@ -278,7 +281,7 @@ func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
 	switch {
 	case leader != nil && holders.Has(leaderID) && !w.Role(leader.Role).CollectsVotes:
 		w.addUncommitted(leader, i)
-	case leader != nil && !w.Protocol.HasSlots:
+	case leader != nil && leader.Term >= node.Term && !w.Protocol.HasSlots:
 		w.add("overruled", append(args, "leader", leaderID.String())...)
 	default:
 		w.add("undecided", append(args, "have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())),
