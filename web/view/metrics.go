@@ -41,7 +41,7 @@ type Metrics struct {
 
 	Answered, GivenUp           int                // client requests that were answered, and that a client gave up
 	MedianLatency, WorstLatency consensus.Duration // from a client's request to its answer
-	LongestOutage               consensus.Duration // the longest time in which a client waited and none got an answer
+	LongestOutage               consensus.Duration // the longest time in which clients asked and none got an answer
 	LostWrites                  int                // writes that were acknowledged, and that no leader has any more
 
 	// FaultAt is the time of the last fault: a crash, a cut, a partition or a dropped message. The next five durations

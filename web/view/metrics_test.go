@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/scenario"
 	"parley/consensus/trace"
 	"parley/web/texts"
 	"parley/web/view"
@@ -182,29 +183,33 @@ func (o slow) clients(v *view.Metrics) {
 	since := map[consensus.NodeID]consensus.Time{}
 	var took []consensus.Duration
 	waiting, unserved := 0, consensus.Time(-1) // since when nobody was answered
+	var asked, gaveUp consensus.Time           // since when clients ask without a break; when the last one gave up
 	o.each(func(_ int, e *trace.Event) {
 		switch e.Kind {
 		case trace.Invoke:
 			since[e.Node] = e.T
-			waiting++
 			if unserved < 0 {
-				unserved = e.T
+				unserved, asked = e.T, e.T
+			} else if waiting == 0 && e.T > gaveUp {
+				asked = e.T
 			}
+			waiting++
 		case trace.Answer:
 			v.Answered++
 			took = append(took, e.T-since[e.Node])
-			v.LongestOutage = max(v.LongestOutage, e.T-unserved)
+			v.LongestOutage = max(v.LongestOutage, e.T-asked)
 			waiting--
-			if unserved = e.T; waiting == 0 {
+			if unserved, asked = e.T, e.T; waiting == 0 {
 				unserved = -1
 			}
 		case trace.GiveUp:
 			v.GivenUp++
+			v.LongestOutage, asked, gaveUp = max(v.LongestOutage, e.T-unserved), unserved, e.T
 			waiting--
 		}
 	})
-	if unserved >= 0 {
-		v.LongestOutage = max(v.LongestOutage, v.T-unserved)
+	if waiting > 0 {
+		v.LongestOutage = max(v.LongestOutage, v.T-asked)
 	}
 	if n := len(took); n > 0 {
 		slices.Sort(took)
@@ -549,6 +554,21 @@ func TestPartsOfAnOutage(t *testing.T) {
 		o := view.OutageOf(c.noticed, c.leader, c.asked, c.served)
 		if o.Parts != c.parts || o.Served != (c.served >= 0) || o.Served && o.Total() != c.served {
 			t.Errorf("%+v: %+v", c, o)
+		}
+	}
+}
+
+func TestAnOutageEndsWhenNobodyAsks(t *testing.T) {
+	const begin = "nodes 1\nclients 1\npatience 40ms\nat 1ms crash n1\nat 10ms request c1: set x 1\n"
+	const attempts = scenario.AttemptsMax * 40 * ms
+	for rest, want := range map[string]consensus.Duration{
+		"": attempts,
+		"at 2s restart n1\nat 3s request c1: set x 2\n": attempts,
+		"at 3010ms request c1: set x 2\n":               3000*ms + attempts,
+	} {
+		r := newRun(t, begin+rest).until(9000 * ms)
+		if got := r.run.Metrics(r.run.Moment(9000 * ms)).LongestOutage; got != want {
+			t.Errorf("with %q the outage lasts %v, want %v", rest, got, want)
 		}
 	}
 }

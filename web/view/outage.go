@@ -44,30 +44,37 @@ func (m *Metrics) LastOutage() Outage {
 	return OutageOf(m.NoticedAfter, m.LeaderAfter, m.LastSentAfter, m.ServedAfter)
 }
 
-// longestOutage returns the longest period in which clients waited and none of them got an answer. It looks at the
-// first eventCount events, and ends an open wait at time t.
+// longestOutage returns the longest period in which clients asked and none of them got an answer. It looks at the
+// first n events, and ends an open wait at time t. The period ends when the last client gives up. It goes on if a
+// client asks again at once, or if a later request is given up too.
 func (run *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration) {
 	requests, answers, giveUpEvents := run.index.requests, run.index.metrics.answers, run.index.giveUpEvents
-	afterLastAnswer := 0 // an event number
-	// Each iteration measures the wait for one answer. invoked, answered and abandoned count the requests before that wait.
-	for answered, abandoned := 0, 0; ; answered++ {
-		invoked := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= afterLastAnswer })
-		for abandoned < len(giveUpEvents) && int(giveUpEvents[abandoned]) < afterLastAnswer {
-			abandoned++
-		}
-		var waitingSince consensus.Time
+	// nextWait returns the first moment after some events and answers at which a client waits, or else t.
+	nextWait := func(events, answered int) consensus.Time {
+		invoked := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= events })
 		switch {
-		case invoked > answered+abandoned: // a client is already waiting
-			waitingSince = run.Event(afterLastAnswer - 1).T
+		case invoked > answered+countBefore(giveUpEvents, events): // a client is already waiting
+			return run.Event(events - 1).T
 		case invoked < len(requests) && int(requests[invoked].invokeEvent) < n:
-			waitingSince = run.Event(int(requests[invoked].invokeEvent)).T
-		default:
-			return longest // no client waits any more
+			return run.Event(int(requests[invoked].invokeEvent)).T
 		}
-		if answered == len(answers) || int(answers[answered].event) >= n {
-			return max(longest, t-waitingSince)
-		}
-		afterLastAnswer = int(answers[answered].event) + 1
-		longest = max(longest, run.Event(afterLastAnswer-1).T-waitingSince)
+		return t
 	}
+	// Each iteration measures the events from first to end, which lie between two answers.
+	for answered, first := 0, 0; first <= n; answered++ {
+		end, endTime := n, t
+		if answered < len(answers) && int(answers[answered].event) < n {
+			end = int(answers[answered].event)
+			endTime = run.Event(end).T
+		}
+		since := nextWait(first, answered)
+		if k := countBefore(giveUpEvents, end); k > 0 && int(giveUpEvents[k-1]) >= first {
+			giveUp := int(giveUpEvents[k-1])
+			if gaveUpAt, askedAt := run.Event(giveUp).T, nextWait(giveUp+1, answered); askedAt > gaveUpAt {
+				longest, since = max(longest, gaveUpAt-since), askedAt
+			}
+		}
+		longest, first = max(longest, endTime-since), end+1
+	}
+	return longest
 }
