@@ -163,7 +163,7 @@ func TestClientWaitsAfterItsPatienceChanged(t *testing.T) {
 const byHand = "nodes 3\nclients 1\nlatency 10ms jitter 0s\noption election-timeout-min 10s\noption election-timeout-max 20s\n"
 
 func TestWhyAVoteIsMissing(t *testing.T) {
-	checkWaits(t, byHand+"at 1ms crash n3\nat 10ms timeout n1\nat 15ms drop next RequestVoteReply n2 > n1\n", []waits{
+	checkWaits(t, byHand+"at 1ms crash n3\nat 10ms timeout n1\nat 15ms drop next RequestVote-reply n2 > n1\n", []waits{
 		{50 * ms, node(1), "N1 cannot become the leader of term 1 yet: it has 1 of the 2 votes that it needs. N3 is down. N2 voted for N1, but the vote has not arrived."},
 	})
 	checkWaits(t, byHand+"option pre-vote on\nat 10ms timeout n1\nat 90ms crash n1\nat 150ms loss n2 > n3 100%\nat 200ms timeout n2\n", []waits{
@@ -173,6 +173,6 @@ func TestWhyAVoteIsMissing(t *testing.T) {
 
 func TestAStaleLeaderOverrulesNoEntry(t *testing.T) {
 	checkWaits(t, byHand+"at 10ms timeout n1\nat 90ms partition n1 | n2 n3\nat 100ms timeout n2\nat 135ms crash n2\n", []waits{
-		{140 * ms, entry(3, 2), "no-op is on 2 of 3 nodes, and 2 are needed. There is no leader that could commit it."},
+		{140 * ms, entry(3, 2), "a no-op is on 2 of 3 nodes, and 2 are needed. There is no leader that could commit it."},
 	})
 }
