@@ -166,7 +166,7 @@ func TestWhyAVoteIsMissing(t *testing.T) {
 	checkWaits(t, byHand+"at 1ms crash n3\nat 10ms timeout n1\nat 15ms drop next RequestVote-reply n2 > n1\n", []waits{
 		{50 * ms, node(1), "N1 cannot become the leader of term 1 yet: it has 1 of the 2 votes that it needs. N3 is down. N2 voted for N1, but the vote has not arrived."},
 	})
-	checkWaits(t, byHand+"option pre-vote on\nat 10ms timeout n1\nat 90ms crash n1\nat 150ms loss n2 > n3 100%\nat 200ms timeout n2\n", []waits{
+	checkWaits(t, byHand+"option pre-vote on\nat 10ms timeout n1\nat 90ms crash n1\nat 200ms timeout n2\nat 201ms drop next PreVote n2 > n3\n", []waits{
 		{250 * ms, node(2), "N2 cannot start an election yet: it has 1 of the 2 pre-votes that it needs. N1 is down. N3 has not agreed."},
 	})
 }
