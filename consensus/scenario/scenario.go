@@ -6,6 +6,7 @@
 //
 //	scenario.go  Setup, Action, and the bounds of both
 //	dial.go      the dials: parameters of the simulation, such as latency, that a user can change
+//	retries.go   when and where a client sends a command again
 //	text.go      scripts and their parser; docs/scripts.md describes them
 //	setup.go     the lines before the first action
 //	print.go     scripts in their canonical form
@@ -105,13 +106,6 @@ const (
 	PaceMax = 100_000_000
 	// BandwidthMax bounds the bandwidth: 100,000 Mbit/s, in kilobits per second.
 	BandwidthMax = 100_000_000
-)
-
-const (
-	// AttemptsMax is how often a client sends one command before it gives up.
-	AttemptsMax = 20
-	// BackoffDivisor sets how long a client waits after a refusal: the dial Patience divided by this number.
-	BackoffDivisor = 5
 )
 
 // Values of the dial Service.

@@ -131,7 +131,7 @@ func (w *World) prepareNodeAction(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	name := a.Node.String()
 	switch {
-	case n.removed:
+	case w.removedNodes.Has(n.id):
 		return nil, removedError(n.id)
 	case a.Kind == scenario.Restart && n.up:
 		return nil, phrase.Errorf("{1} is already up", name)

@@ -16,14 +16,10 @@ const PendingMax = 64
 type client struct {
 	id              consensus.NodeID
 	busy            bool
-	backingOff      bool             // it waits after a refusal that named no other leader
-	redirected      bool             // its last attempt went to the leader that a refusal named
-	lastTarget      consensus.NodeID // the receiver of its last request
-	roundRobinNode  consensus.NodeID // after a wait, it tries the next node after this one
 	leader          consensus.NodeID // the node that answered last
 	seq             uint32           // the number of the current or last command
 	commandTextID   uint32           // the text of that command, see World.Text
-	attempts        uint32           // how often it has sent that command
+	retries         scenario.Retries // the attempts to send that command
 	pendingCommands []pendingCommand
 	answers         []receivedAnswer // the answers to the current command, see countAnswer
 
@@ -61,16 +57,14 @@ func (w *World) giveCommand(c *client, next pendingCommand) {
 	}
 	c.busy = true
 	c.commandTextID = next.textID
-	c.attempts, c.answers = 0, nil
+	c.retries, c.answers = scenario.Retries{}, nil
 	c.seq++
 	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: next.cause, B: c.seq, D: next.textID}
 	if next.target == consensus.Service {
 		e.Peer = next.target
 	}
 	w.emit(e)
-	to := w.firstTarget(c, next.target)
-	c.roundRobinNode = to
-	w.sendCommand(c, to)
+	w.sendCommand(c, w.firstTarget(c, next.target))
 }
 
 // firstTarget returns where a client first sends its command: to the requested target, or else to the node that answered
@@ -88,70 +82,47 @@ func (w *World) firstTarget(c *client, requested consensus.NodeID) consensus.Nod
 
 // sendCommand sends the client's command to a node.
 func (w *World) sendCommand(c *client, to consensus.NodeID) {
-	if c.attempts > 0 {
-		w.emit(trace.Event{Kind: trace.Retry, Node: c.id, Peer: to, A: c.attempts, B: c.seq})
+	if c.retries.Attempts > 0 {
+		w.emit(trace.Event{Kind: trace.Retry, Node: c.id, Peer: to, A: c.retries.Attempts, B: c.seq})
 	}
-	c.attempts++
-	c.lastTarget = to
-	c.backingOff = false
-	w.setWaitEnd(c, w.now+w.patience())
+	c.retries.RecordAttempt(to)
+	w.waitForNextAttempt(c)
 	slot := w.newFlight(c.id, to, consensus.KindRequest, consensus.FlagPayload, 0)
 	f := &w.flights[slot]
 	f.data = appendRequest(f.data, c.seq, w.texts.at(c.commandTextID))
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 
-// patience returns how long a client waits for an answer.
-func (w *World) patience() consensus.Duration {
-	return consensus.Duration(w.dialSets[nodeDialSet].dials[scenario.Patience])
+// waitForNextAttempt lets a client wait after an attempt or a refusal.
+func (w *World) waitForNextAttempt(c *client) {
+	patience := consensus.Duration(w.dialSets[nodeDialSet].dials[scenario.Patience])
+	w.setWaitEnd(c, w.now+c.retries.Wait(patience))
 }
 
-// endClientWait ends the wait of a client. Either no answer came in time, or its wait after a refusal is over. The
-// client then asks the next node in round robin. It cannot rely on the leaders that refusals name, because the nodes of a
-// minority would send it back to their old leader for ever.
+// endClientWait ends the wait of a client. It has waited for an answer, after a refusal, or for the end of its pause.
 func (w *World) endClientWait(c *client) {
 	c.waitEnd, c.keyTime = never, never
 	if c.paused {
 		w.resumeClient(c, 0)
 		return
 	}
-	c.redirected = false
-	if c.lastTarget != consensus.Service {
-		c.roundRobinNode = w.nextRoundRobinNode(c.roundRobinNode)
-	}
-	w.retryCommand(c, c.roundRobinNode)
+	w.retryCommand(c)
 }
 
-// nextRoundRobinNode returns the node after id. It skips the nodes that were removed.
-func (w *World) nextRoundRobinNode(id consensus.NodeID) consensus.NodeID {
-	for range w.nodes {
-		if id = consensus.NodeID(int(id)%len(w.nodes) + 1); !w.node(id).removed {
-			break
-		}
-	}
-	return id
-}
-
-// nodeBefore returns the node before id. Before the first node comes the last.
-func (w *World) nodeBefore(id consensus.NodeID) consensus.NodeID {
-	index := int(id) - 1
-	return consensus.NodeID((index-1+len(w.nodes))%len(w.nodes) + 1)
-}
-
-// retryCommand sends the command again, or gives up after scenario.AttemptsMax attempts.
-func (w *World) retryCommand(c *client, to consensus.NodeID) {
-	if c.attempts < scenario.AttemptsMax {
+// retryCommand sends the command again, or gives up.
+func (w *World) retryCommand(c *client) {
+	if to := c.retries.NextTarget(len(w.nodes), w.removedNodes); to != consensus.None {
 		w.sendCommand(c, to)
 		return
 	}
-	w.emit(trace.Event{Kind: trace.GiveUp, Node: c.id, A: c.attempts, B: c.seq})
+	w.emit(trace.Event{Kind: trace.GiveUp, Node: c.id, A: c.retries.Attempts, B: c.seq})
 	c.leader = consensus.None
 	w.endCommand(c)
 }
 
 // endCommand ends the client's command and begins the next one.
 func (w *World) endCommand(c *client) {
-	c.busy, c.redirected = false, false
+	c.busy = false
 	w.setWaitEnd(c, never)
 	w.startNextCommand(c)
 }
@@ -184,7 +155,7 @@ func (w *World) handleReply(m consensus.Message) {
 	}
 	if status == consensus.StatusDone {
 		w.handleAnswer(c, m.From, result)
-	} else if m.From == c.lastTarget && !c.backingOff {
+	} else if m.From == c.retries.Target && !c.retries.BacksOff {
 		w.handleRefusal(c, status, leader)
 	}
 }
@@ -204,20 +175,13 @@ func (w *World) handleAnswer(c *client, from consensus.NodeID, result []byte) {
 
 // handleRefusal sends the command to the leader that a refusal names, or lets the client wait before its next attempt.
 func (w *World) handleRefusal(c *client, status consensus.Status, leader consensus.NodeID) {
-	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: c.lastTarget, Sub: uint8(status), A: uint32(leader), B: c.seq})
-	namesOtherLeader := status == consensus.StatusNotLeader && w.isNode(leader) && leader != c.lastTarget
-	if namesOtherLeader && !c.redirected {
-		c.redirected = true
-		w.retryCommand(c, leader)
-		return
+	w.emit(trace.Event{Kind: trace.Refuse, Node: c.id, Peer: c.retries.Target, Sub: uint8(status), A: uint32(leader), B: c.seq})
+	c.retries.RecordRefusal(status, leader, len(w.nodes))
+	if c.retries.IsRedirected() {
+		w.retryCommand(c)
+	} else {
+		w.waitForNextAttempt(c)
 	}
-	// No leader is known, or two nodes name one another: wait a little.
-	c.backingOff, c.redirected = true, false
-	if status == consensus.StatusBusy {
-		// Go back to the node before the busy one, so that the client asks the busy node again.
-		c.roundRobinNode = w.nodeBefore(c.lastTarget)
-	}
-	w.setWaitEnd(c, w.now+w.patience()/scenario.BackoffDivisor)
 }
 
 // addText adds a text to the table. The empty text is always text 0.

@@ -15,7 +15,6 @@ type node struct {
 	awaitsDisk   bool // the effects of its last step wait until its write is durable
 	inReadyList  bool
 	wiped        bool   // its disk was erased at some time
-	removed      bool   // it is shut down permanently
 	wakeKeySeq   uint32 // identifies the key in World.queue that ends its pause; 0: it is not paused
 	dialSetIndex uint16 // in World.dialSets
 	clock        clock

@@ -39,7 +39,7 @@ func (w *World) resumeNode(n *node, cause uint32) {
 // prepareWipeOrRemove prepares to wipe a node's disk or to remove the node.
 func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
-	if n.removed {
+	if w.removedNodes.Has(n.id) {
 		return nil, removedError(n.id)
 	}
 	return func(cause uint32) {
@@ -48,7 +48,7 @@ func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 			w.crashNode(n, cause)
 		}
 		if a.Kind == scenario.Remove {
-			n.removed = true
+			w.removedNodes.Add(n.id)
 			w.emit(trace.Event{Kind: trace.Removed, Node: n.id, ID: cause})
 			return
 		}

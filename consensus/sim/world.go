@@ -45,11 +45,12 @@ type World struct {
 	watcher    trace.Watcher
 	reportFunc func(trace.Event) // addReport, kept here so that no event allocates a closure
 
-	now        consensus.Time
-	queue      queue
-	nodes      []node             // by NodeID-1
-	readyNodes []consensus.NodeID // nodes that are not blocked and have an input in the inbox
-	settings   consensus.Settings // of all engines; Options is never changed in place
+	now          consensus.Time
+	queue        queue
+	nodes        []node             // by NodeID-1
+	readyNodes   []consensus.NodeID // nodes that are not blocked and have an input in the inbox
+	removedNodes consensus.NodeSet  // nodes that are shut down permanently
+	settings     consensus.Settings // of all engines; Options is never changed in place
 
 	clients   []client // by number-1
 	load      load

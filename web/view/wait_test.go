@@ -104,10 +104,6 @@ func TestNextAttemptIsWhatClientsDo(t *testing.T) {
 			if e.Kind != trace.Retry && e.Kind != trace.GiveUp {
 				continue
 			}
-			before := i - 1
-			if s.Event(before).Kind == trace.Refuse && s.Event(before).T == e.T {
-				continue // it was redirected
-			}
 			want := view.Attempt{At: e.T, Node: e.Peer}
 			if got, _, ok := s.NextAttempt(s.At(i), e.Node); !ok || got != want {
 				t.Fatalf("seed %d, event %d: got %v %v, want %v", seed, i, got, ok, want)
@@ -119,6 +115,17 @@ func TestNextAttemptIsWhatClientsDo(t *testing.T) {
 	}
 	if attempts < 50 || gaveUp == 0 {
 		t.Errorf("only %d attempts and %d clients that gave up were compared", attempts, gaveUp)
+	}
+}
+
+func TestAClientIsNotExpectedToAskARemovedNode(t *testing.T) {
+	r := newRun(t, "nodes 3\nclients 1\npatience 50ms\n"+
+		"at 1ms crash n1\nat 2ms request c1 via n1: set x 1\nat 3ms remove n2\n").until(60 * ms)
+	if got, _, _ := r.run.NextAttempt(r.run.Moment(10*ms), consensus.Client(1)); got != (view.Attempt{At: 52 * ms, Node: 3}) {
+		t.Errorf("the next attempt is %+v", got)
+	}
+	if asked := r.run.State(r.run.Moment(52 * ms).Events).Client(consensus.Client(1)).AskedNode; asked != 3 {
+		t.Errorf("the client asks %v", asked)
 	}
 }
 

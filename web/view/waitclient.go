@@ -13,72 +13,38 @@ type Attempt struct {
 	Node consensus.NodeID // the node that the client asks next; None: the client gives up
 }
 
-// NextAttempt returns what a client does next if no answer comes. It derives that from the trace: a client asks all
-// nodes round-robin, and a redirection does not advance that order. lastEvent is the client's last request or refusal.
-// ok is false if the client is not waiting.
+// NextAttempt returns what a client does next if no answer comes. lastEvent is the client's last request or refusal.
+// ok is false if the client is not waiting for the cluster.
 func (run *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, lastEvent int, ok bool) {
 	request := run.pendingRequest(at, client)
 	if request == nil {
 		return next, 0, false
 	}
-	retries := run.replayRetries(request, at)
-	wait := consensus.Duration(run.dialValueAfter(retries.lastEvent+1, at, scenario.Patience))
-	if retries.backsOff {
-		wait /= scenario.BackoffDivisor
-	}
-	next.At = run.Event(retries.lastEvent).T + wait
-	if retries.attempts < scenario.AttemptsMax {
-		next.Node = consensus.NodeID(int(retries.roundRobinNode)%run.NodesAfter(at.Events) + 1)
-	}
-	return next, retries.lastEvent, true
+	retries, lastEvent := run.replayRetries(request, at)
+	patience := consensus.Duration(run.dialValueAfter(lastEvent+1, at, scenario.Patience))
+	next.At = run.Event(lastEvent).T + retries.Wait(patience)
+	next.Node = retries.NextTarget(run.NodesAfter(at.Events), run.State(at.Events).Removed)
+	return next, lastEvent, true
 }
 
-// retryState is what a client remembers while it retries a request.
-type retryState struct {
-	lastEvent      int // the client's last Invoke, Retry or Refuse event
-	attempts       int
-	roundRobinNode consensus.NodeID // the round-robin order continues after this node
-	wasRedirected  bool             // the last attempt followed a hint about the leader
-	backsOff       bool             // the client was refused, and pauses before its next attempt
-}
-
-// replayRetries returns the state of a client at the cursor, from the retries and refusals of its pending request.
-func (run *Run) replayRetries(request *requestRecord, at Cursor) retryState {
-	invoked := int(request.invokeEvent)
-	r := retryState{lastEvent: invoked, attempts: 1, roundRobinNode: run.firstAskedNode(invoked)}
+// replayRetries returns the attempts of a pending request up to the cursor, and its last Invoke, Retry or Refuse event.
+func (run *Run) replayRetries(request *requestRecord, at Cursor) (retries scenario.Retries, lastEvent int) {
+	lastEvent = int(request.invokeEvent)
+	retries.RecordAttempt(run.firstAskedNode(lastEvent))
 	synopsis := run.index.synopsis
-	for k := run.synopsisCountBefore(invoked + 1); k < len(synopsis) && int(synopsis[k].event) < at.Events; k++ {
+	for k := run.synopsisCountBefore(lastEvent + 1); k < len(synopsis) && int(synopsis[k].event) < at.Events; k++ {
 		e := run.Event(int(synopsis[k].event))
 		if e.Node != request.client || e.Kind != trace.Retry && e.Kind != trace.Refuse {
 			continue
 		}
+		lastEvent = int(synopsis[k].event)
 		if e.Kind == trace.Retry {
-			r.applyRetry(run, e)
+			retries.RecordAttempt(e.Peer)
 		} else {
-			r.applyRefusal(run, e, run.NodesAfter(at.Events))
+			retries.RecordRefusal(consensus.Status(e.Sub), consensus.NodeID(e.A), run.NodesAfter(lastEvent))
 		}
-		r.lastEvent = int(synopsis[k].event)
 	}
-	return r
-}
-
-func (r *retryState) applyRetry(s *Run, e *trace.Event) {
-	r.attempts++
-	previous := s.Event(r.lastEvent)
-	r.wasRedirected = previous.Kind == trace.Refuse && previous.T == e.T && !r.backsOff
-	if !r.wasRedirected {
-		r.roundRobinNode = e.Peer
-	}
-	r.backsOff = false
-}
-
-func (r *retryState) applyRefusal(s *Run, e *trace.Event, nodeCount int) {
-	status, leaderHint := consensus.Status(e.Sub), consensus.NodeID(e.A)
-	namesOtherLeader := status == consensus.StatusNotLeader && s.head.Node(leaderHint) != nil && leaderHint != e.Peer
-	r.backsOff = !namesOtherLeader || r.wasRedirected
-	if status == consensus.StatusBusy { // the client asks the same node again, so go back to the node before it
-		r.roundRobinNode = consensus.NodeID((int(e.Peer)+nodeCount-2)%nodeCount + 1)
-	}
+	return retries, lastEvent
 }
 
 // pendingRequest returns the request for which a client waits at a moment; nil when there is none.
