@@ -4,7 +4,8 @@
 //	explore.go   visits all states of a small cluster
 //	judge.go     puts an engine through trials
 //
-// These use the workers of the runs that are shown:
+// These use the workers of the runs that are shown. Each asks a worker only while its last request is not pending, and drops
+// that request when it discards its results. So no answer is stale.
 //
 //	failovers.go measures how long clients wait after a crash, with other seeds
 //	variants.go  compares variants of the algorithms under partial connectivity

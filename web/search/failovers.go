@@ -21,9 +21,10 @@ const failoverPace = 50_000
 
 // Failovers measures both runs of a comparison with other seeds. In each run, the node that serves clients crashes.
 type Failovers struct {
-	player  *player.Player
-	results FailoverResults
-	scripts [2]string // by side, with seed 0
+	player       *player.Player
+	results      FailoverResults
+	scripts      [2]string // by side, with seed 0
+	lastRequests [2]uint32 // by side
 }
 
 // FailoverResults holds the runs of the seeds that have been tried.
@@ -61,9 +62,14 @@ func (fs *Failovers) currentScripts() [2]string {
 	return [2]string{fs.seedScript(0, 0), fs.seedScript(1, 0)}
 }
 
+// hasOtherSettings reports whether the results belong to other runs than those that are compared.
+func (fs *Failovers) hasOtherSettings() bool {
+	return !fs.player.IsComparing() || !fs.player.Sides[1].HasRun() || fs.scripts != fs.currentScripts()
+}
+
 // Results returns the results for the runs that are compared. They are empty if the settings have changed since.
 func (fs *Failovers) Results() *FailoverResults {
-	if !fs.player.IsComparing() || !fs.player.Sides[1].HasRun() || fs.scripts != fs.currentScripts() {
+	if fs.hasOtherSettings() {
 		return &FailoverResults{}
 	}
 	return &fs.results
@@ -74,14 +80,23 @@ func (fs *Failovers) Start() {
 	if fs.player.Phase != player.Running || !fs.player.IsComparing() {
 		return
 	}
-	fs.results = *fs.Results() // discards the results of other settings
+	if fs.hasOtherSettings() {
+		fs.discardResults()
+	}
 	if fs.results.SeedsDone() == SeedsMax {
 		return
 	}
 	fs.results.Running = true
-	fs.scripts = fs.currentScripts()
 	for side := range fs.scripts {
 		fs.measureNextSeed(side)
+	}
+}
+
+// discardResults discards the results and requests of other settings.
+func (fs *Failovers) discardResults() {
+	fs.results, fs.scripts = FailoverResults{}, fs.currentScripts()
+	for side, request := range fs.lastRequests {
+		fs.player.Sides[side].DropRequest(request)
 	}
 }
 
@@ -90,20 +105,17 @@ func (fs *Failovers) Stop() { fs.results.Running = false }
 
 // measureNextSeed asks the worker of a side for its next run. The worker can handle other commands between two runs.
 func (fs *Failovers) measureNextSeed(side int) {
-	settingsChanged := fs.Results() != &fs.results
-	if settingsChanged || fs.results.SeedsDone() == SeedsMax {
+	if fs.hasOtherSettings() || fs.results.SeedsDone() == SeedsMax {
 		fs.Stop()
 	}
-	seedsDone, scripts := len(fs.results.Runs[side]), fs.scripts
-	if seedsDone == SeedsMax || !fs.results.Running {
+	seedsDone := len(fs.results.Runs[side])
+	if seedsDone == SeedsMax || !fs.results.Running || fs.player.Sides[side].IsPending(fs.lastRequests[side]) {
 		return
 	}
 	command := frame.MeasureFailover{Script: fs.seedScript(side, seedsDone+1)}
-	player.Ask(fs.player.Sides[side], command, func(f frame.Failover) {
-		if fs.scripts == scripts && len(fs.results.Runs[side]) == seedsDone {
-			fs.results.Runs[side] = append(fs.results.Runs[side], f)
-			fs.measureNextSeed(side)
-		}
+	fs.lastRequests[side] = player.Ask(fs.player.Sides[side], command, func(f frame.Failover) {
+		fs.results.Runs[side] = append(fs.results.Runs[side], f)
+		fs.measureNextSeed(side)
 	}, func(why string) {
 		fs.Stop()
 		fs.player.Fail(why)

@@ -17,7 +17,7 @@ type Futures struct {
 	script        string           // the script of the run
 	moments       []view.RiskPoint // the moments whose futures are tried
 	momentsDone   int
-	lastRequest   uint32 // 0 if none was sent
+	lastRequest   uint32
 	workerRefused bool
 }
 
@@ -26,6 +26,7 @@ func NewFutures(p *player.Player) *Futures { return &Futures{player: p} }
 
 // Start discards all results, and sets the run and the moments to try.
 func (f *Futures) Start(script string, moments []view.RiskPoint) {
+	f.player.Sides[0].DropRequest(f.lastRequest)
 	*f = Futures{player: f.player, script: script, moments: moments}
 }
 
@@ -43,17 +44,14 @@ func (f *Futures) Tick() {
 	if f.workerRefused || f.momentsDone == len(f.moments) {
 		return
 	}
-	awaitsAnswer := f.lastRequest != 0 && s.IsPending(f.lastRequest)
-	if p.Phase != player.Running || s.Script != f.script || awaitsAnswer {
+	if p.Phase != player.Running || s.Script != f.script || s.IsPending(f.lastRequest) {
 		return
 	}
-	script, i := f.script, f.momentsDone
-	f.lastRequest = player.Ask(s, frame.Foresee{Script: script, At: f.moments[i].T}, func(a frame.Foreseen) {
-		if f.script == script && f.momentsDone == i {
-			f.moments[i].BrokenFutures, f.moments[i].TriedFutures = int(a.BrokenRuns), int(a.Runs)
-			f.momentsDone++
-			p.NeedsRender, p.NeedsPaint = true, true
-		}
+	moment := &f.moments[f.momentsDone]
+	f.lastRequest = player.Ask(s, frame.Foresee{Script: f.script, At: moment.T}, func(a frame.Foreseen) {
+		moment.BrokenFutures, moment.TriedFutures = int(a.BrokenRuns), int(a.Runs)
+		f.momentsDone++
+		p.NeedsRender, p.NeedsPaint = true, true
 	}, func(string) { f.workerRefused = true })
 }
 

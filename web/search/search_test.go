@@ -79,7 +79,14 @@ func (f *fixture) answer(worker int, answer frame.Frame) {
 	number := uint32(len(f.ports[worker].sent))
 	if worker >= FirstWorker {
 		f.workers.Receive(worker, answer, number)
-	} else if r, open := f.Sides[worker].MatchRequest(answer, number); open {
+	} else {
+		f.answerRequest(worker, number, answer)
+	}
+}
+
+// answerRequest answers a request to the worker of a side.
+func (f *fixture) answerRequest(side int, number uint32, answer frame.Frame) {
+	if r, open := f.Sides[side].MatchRequest(answer, number); open {
 		r.Dispatch(answer)
 	}
 }
@@ -381,6 +388,26 @@ func TestFuturesOfAnEarlierRunAreIgnored(t *testing.T) {
 	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.ports[0].sent)}, []int{1, 2})
 }
 
+func TestRefusalsAndAnswersForDiscardedResultsAreIgnored(t *testing.T) {
+	f := newFixture(t)
+	futures := NewFutures(f.Player)
+	futures.Start("first", []view.RiskPoint{{T: ms}})
+	futures.Tick()
+	futures.Start("first", []view.RiskPoint{{T: 2 * ms}})
+	f.answer(0, frame.Refused{Why: "no"})
+	futures.Tick()
+	expect[frame.Frame](t, "request for futures", f.last(0), frame.Foresee{Script: "first", At: 2 * ms})
+
+	f.open(t, 1, 1)
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	f.open(t, 1, 2)
+	failovers.Start()
+	f.answerRequest(1, 1, frame.Failover{Script: "earlier"})
+	f.answerRequest(1, 2, frame.Failover{Script: "current"})
+	expect(t, "failovers", failovers.Results().Runs[1], []frame.Failover{{Script: "current"}})
+}
+
 func TestFailoversEndWithTheLastSeedOrARefusal(t *testing.T) {
 	f := newFixture(t)
 	f.open(t, 1, 1)
@@ -389,13 +416,11 @@ func TestFailoversEndWithTheLastSeedOrARefusal(t *testing.T) {
 	expect(t, "clients have work", strings.Contains(f.last(0).(frame.MeasureFailover).Script, "pace 50/s"), true)
 	f.answer(0, frame.Refused{Why: "no"})
 	expect(t, "after a refusal", []any{failovers.Results().Running, len(f.List)}, []any{false, 1})
-	earlier := uint32(len(f.ports[1].sent))
 	failovers.Start()
+	expect(t, "requests to the side that has not answered", len(f.ports[1].sent), 1)
 	for range SeedsMax {
 		f.answer(0, frame.Failover{})
 		f.answer(1, frame.Failover{})
 	}
-	late, _ := f.Sides[1].MatchRequest(frame.Failover{}, earlier)
-	late.Dispatch(frame.Failover{})
 	expect(t, "in the end", []any{failovers.Results().Running, len(failovers.Results().Runs[0]), len(failovers.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
 }

@@ -16,20 +16,19 @@ const VariantSeeds = 10
 type Variants struct {
 	Fault scenario.PartialFault // the fault that is shown
 
-	runsByFault    [len(scenario.PartialFaultNames)][]frame.VariantsTried // one element for each seed
-	pendingRequest uint32
+	runsByFault [len(scenario.PartialFaultNames)][]frame.VariantsTried // one element for each seed
+	lastRequest uint32
 }
 
 // Show chooses a fault, and lets the worker of a side try the seeds that are missing, one after the other.
 func (v *Variants) Show(s *player.Side, fault scenario.PartialFault) {
 	v.Fault = fault
 	seedsDone := len(v.runsByFault[fault])
-	if seedsDone == VariantSeeds || s.IsPending(v.pendingRequest) {
+	if seedsDone == VariantSeeds || s.IsPending(v.lastRequest) {
 		return
 	}
-	v.pendingRequest = player.Ask(s, frame.TryVariants{Fault: fault, Seed: uint64(seedsDone + 1)}, func(f frame.VariantsTried) {
-		v.runsByFault[fault] = append(v.runsByFault[fault][:seedsDone], f)
-		v.pendingRequest = 0
+	v.lastRequest = player.Ask(s, frame.TryVariants{Fault: fault, Seed: uint64(seedsDone + 1)}, func(f frame.VariantsTried) {
+		v.runsByFault[fault] = append(v.runsByFault[fault], f)
 		v.Show(s, v.Fault)
 	}, nil)
 }
