@@ -33,13 +33,13 @@ func encodeDisk(d consensus.Disk) ([]byte, error) {
 	return b, nil
 }
 
-// replayRecord applies one record of the disk. It returns a description of the problem if the record is invalid.
-func (n *Node) replayRecord(kind byte, payload []byte) (problem string) {
+// replayRecord applies one record of the disk. It fails if the record is invalid.
+func (n *Node) replayRecord(kind byte, payload []byte) error {
 	switch {
 	case kind == recordEntry && len(payload) >= record.EntrySize:
 		i, e := record.DecodeEntry(payload)
 		if i != n.lastIndex()+1 || i > LogMax || !isWellFormed(&e) {
-			return "holds an entry that cannot follow the one before"
+			return errors.New("holds an entry that cannot follow the one before")
 		}
 		n.log = append(n.log, e)
 	case kind == recordTakeover && len(payload) == record.PairSize:
@@ -47,15 +47,15 @@ func (n *Node) replayRecord(kind byte, payload []byte) (problem string) {
 	case kind == recordRemove && len(payload) == record.PairSize:
 		i := consensus.Index(binary.LittleEndian.Uint32(payload))
 		if i == 0 || i > n.lastIndex() {
-			return "removes entries that are not there"
+			return errors.New("removes entries that are not there")
 		}
 		n.log, n.watermark = n.log[:i-1], min(n.watermark, i-1)
 	case kind == recordWatermark && len(payload) == record.PairSize:
 		n.watermark = min(consensus.Index(binary.LittleEndian.Uint32(payload)), n.lastIndex())
 	default:
-		return "is of no known kind"
+		return errors.New("is of no known kind")
 	}
-	return ""
+	return nil
 }
 
 // start starts the node as a backup with what its disk holds.

@@ -128,7 +128,7 @@ func encodeDisk(source consensus.Disk, promisePerSlot bool) ([]byte, error) {
 // the state before the damage, and an error with the position. More than gapMax empty slots in a row count as damage. A
 // torn write does not count as damage; see record.Mark.Read.
 func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
-	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, payload []byte) string {
+	validBytes, err = diskMark.Read("paxos disk", b, func(kind byte, payload []byte) error {
 		return d.applyRecord(kind, payload, gapMax)
 	})
 	return d, validBytes, err
@@ -138,52 +138,52 @@ func readDisk(b []byte, gapMax int) (d Disk, validBytes int, err error) {
 // memory for each empty slot, so a few bytes of such a disk can cost megabytes. IsSparse itself allocates no slots.
 func IsSparse(disk []byte) bool {
 	var records, highestSlot uint32
-	_, _ = diskMark.Read("paxos disk", disk, func(kind byte, payload []byte) string { // a node also stops at the first damage
+	_, _ = diskMark.Read("paxos disk", disk, func(kind byte, payload []byte) error { // a node also stops at the first damage
 		records++
 		if kind != recordQuorums && len(payload) >= record.PairSize {
 			highestSlot = max(highestSlot, binary.LittleEndian.Uint32(payload))
 		}
-		return ""
+		return nil
 	})
 	return highestSlot > records+AheadMax
 }
 
 // applyRecord applies one record to d, or returns what is wrong with the record.
-func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) (problem string) {
+func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) error {
 	le := binary.LittleEndian
 	if kind == recordQuorums && len(payload) == quorumsPayloadBytes {
 		return d.applyQuorums(payload)
 	}
 	if len(payload) < record.PairSize {
-		return "has an unknown kind"
+		return errors.New("has an unknown kind")
 	}
 	slot, ballot := consensus.Index(le.Uint32(payload)), consensus.Term(le.Uint32(payload[4:]))
 	if Round(ballot) == 0 || ballot >= BallotMax {
-		return "has an invalid ballot"
+		return errors.New("has an invalid ballot")
 	}
 	if kind == recordPromise && slot == allSlots && len(payload) == record.PairSize {
 		d.Promised = ballot
-		return ""
+		return nil
 	}
 	if slot == 0 || slot > SlotMax || int(slot) > len(d.Slots)+gapMax+1 {
-		return "has an invalid slot"
+		return errors.New("has an invalid slot")
 	}
 	return d.ensureSlot(slot).applyRecord(kind, ballot, payload)
 }
 
 // applyQuorums applies a record of the kind recordQuorums, or returns what is wrong with it.
-func (d *Disk) applyQuorums(payload []byte) (problem string) {
+func (d *Disk) applyQuorums(payload []byte) error {
 	acceptors := consensus.NodeSet{binary.LittleEndian.Uint64(payload), binary.LittleEndian.Uint64(payload[8:])}
 	q := quorums{acceptors: acceptors, phase1: int(payload[16]), phase2: int(payload[17])}
 	if !q.arePossible() {
-		return "has invalid quorums"
+		return errors.New("has invalid quorums")
 	}
 	d.Acceptors, d.Phase1, d.Phase2 = q.acceptors, q.phase1, q.phase2
-	return ""
+	return nil
 }
 
 // applyRecord applies a record about this slot, or returns what is wrong with it.
-func (s *Slot) applyRecord(kind byte, ballot consensus.Term, payload []byte) (problem string) {
+func (s *Slot) applyRecord(kind byte, ballot consensus.Term, payload []byte) error {
 	isPair := len(payload) == record.PairSize // only a slot and a ballot
 	switch {
 	case kind == recordPromise && isPair:
@@ -192,20 +192,20 @@ func (s *Slot) applyRecord(kind byte, ballot consensus.Term, payload []byte) (pr
 		s.LastTried = ballot
 	case kind == recordChosenBallot && isPair:
 		if s.Accepted.Term != ballot {
-			return "chooses a missing proposal"
+			return errors.New("chooses a missing proposal")
 		}
 		s.Chosen = true
 	case (kind == recordAccept || kind == recordChosenValue) && len(payload) >= record.EntrySize:
 		_, e := record.DecodeEntry(payload)
 		if !isWellFormed(e) {
-			return "has an invalid value"
+			return errors.New("has an invalid value")
 		}
 		s.Accepted = e
 		s.Chosen = s.Chosen || kind == recordChosenValue
 	default:
-		return "has an unknown kind"
+		return errors.New("has an unknown kind")
 	}
-	return ""
+	return nil
 }
 
 // ensureSlot returns slot i. It adds empty slots to Slots if necessary.

@@ -2,6 +2,7 @@ package paxos
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,18 +33,18 @@ func isSlotCommand(command []byte) bool {
 	return ok && (len(rest) == 0 || rest[0] == ' ')
 }
 
-// parseSlotCommand parses a command that asks for a slot. For an invalid command, problem is the answer to the client.
-func parseSlotCommand(command []byte) (slot consensus.Index, value, problem string) {
+// parseSlotCommand parses a command that asks for a slot. For an invalid command, the error is the answer to the client.
+func parseSlotCommand(command []byte) (slot consensus.Index, value string, err error) {
 	const digitsMax = 10
 	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotWord):]), " "), " ")
 	if value == "" || strings.Trim(number, "0123456789") != "" {
-		return 0, "", "propose takes a slot and a value: propose SLOT VALUE"
+		return 0, "", errors.New("propose takes a slot and a value: propose SLOT VALUE")
 	}
 	n, _ := strconv.ParseUint(number, 10, 64)
 	if len(number) > digitsMax || n == 0 || n > uint64(SlotMax) {
-		return 0, "", "there is no such slot: they are numbered from 1 to " + strconv.Itoa(int(SlotMax))
+		return 0, "", errors.New("there is no such slot: they are numbered from 1 to " + strconv.Itoa(int(SlotMax)))
 	}
-	return consensus.Index(n), strings.Trim(value, " "), ""
+	return consensus.Index(n), strings.Trim(value, " "), nil
 }
 
 // handleRequest handles a client's request.
@@ -100,15 +101,15 @@ func (s *synod) redirectTarget() consensus.NodeID {
 // handleSlotRequest handles a request for one slot. If the slot is decided, the answer is the
 // decision.
 func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) {
-	slot, _, problem := parseSlotCommand(request.Command)
-	if problem == "" && slot > s.commit+AheadMax {
-		problem = "slot " + strconv.Itoa(int(slot)) +
-			" is too far ahead: the first open one is " + strconv.Itoa(int(s.firstUnchosen()))
+	slot, _, err := parseSlotCommand(request.Command)
+	if err == nil && slot > s.commit+AheadMax {
+		err = errors.New("slot " + strconv.Itoa(int(slot)) +
+			" is too far ahead: the first open one is " + strconv.Itoa(int(s.firstUnchosen())))
 	}
 	switch {
-	case problem != "":
+	case err != nil:
 		s.fire(out, ruleSlotRequest, slotRequestRefused, request.Client, request.Seq)
-		s.reply(request.Client, request.Seq, consensus.StatusDone, s.id, []byte(problem), out)
+		s.reply(request.Client, request.Seq, consensus.StatusDone, s.id, []byte(err.Error()), out)
 	case s.isChosen(slot):
 		s.fire(out, ruleSlotRequest, slotRequestDecided, request.Client, uint32(slot), request.Seq)
 		s.replyDecided(request.Client, request.Seq, slot, out)
@@ -240,7 +241,7 @@ func valueText(e consensus.Entry) string {
 		return "no-op"
 	}
 	if isSlotCommand(e.Command) {
-		if _, v, problem := parseSlotCommand(e.Command); problem == "" {
+		if _, v, err := parseSlotCommand(e.Command); err == nil {
 			return v
 		}
 	}

@@ -84,7 +84,7 @@ func readDisk(b []byte) (d diskContents, validBytes int, err error) {
 }
 
 // applyRecord applies one record to d, or returns what is wrong with the record.
-func (d *diskContents) applyRecord(kind byte, payload []byte) (problem string) {
+func (d *diskContents) applyRecord(kind byte, payload []byte) error {
 	le := binary.LittleEndian
 	switch {
 	case kind == recordState && len(payload) == stateSize:
@@ -92,30 +92,30 @@ func (d *diskContents) applyRecord(kind byte, payload []byte) (problem string) {
 		validTerm := term >= d.Term && term <= TermMax
 		validVote := vote == consensus.None || vote.IsNode()
 		if !validTerm || !validVote {
-			return "has an invalid term or vote"
+			return errors.New("has an invalid term or vote")
 		}
 		d.Term, d.Vote = term, vote
 	case kind == recordEntry && len(payload) >= record.EntrySize:
 		i, e := record.DecodeEntry(payload)
 		if int(i) != int(d.baseIndex())+len(d.Log)+1 || i > LogMax {
-			return "has an entry with the wrong index"
+			return errors.New("has an entry with the wrong index")
 		}
 		if !isWellFormed(&e, d.Term) {
-			return "has an invalid entry"
+			return errors.New("has an invalid entry")
 		}
 		d.Log = append(d.Log, e)
 	case kind == recordTruncate && len(payload) == truncateSize:
 		i := int64(le.Uint32(payload)) - int64(d.baseIndex())
 		if i <= 0 || i > int64(len(d.Log)) {
-			return "removes missing entries"
+			return errors.New("removes missing entries")
 		}
 		d.Log = d.Log[:i-1]
 	case kind == recordSnapshot && len(d.Log) == 0:
 		d.snapshot = append(d.snapshot, payload...)
 	default:
-		return "has an unknown kind"
+		return errors.New("has an unknown kind")
 	}
-	return ""
+	return nil
 }
 
 // start starts the server with the state on its disk (section 5.5).

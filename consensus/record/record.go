@@ -82,21 +82,20 @@ func VisitEntries(disk []byte, visit func(e consensus.Entry)) {
 		return
 	}
 	m := markOf(disk)
-	_, _ = m.Read("disk", disk, func(kind byte, payload []byte) string { // the engine reports damage
+	_, _ = m.Read("disk", disk, func(kind byte, payload []byte) error { // the engine reports damage
 		if kind >= firstEntryKind && kind <= lastEntryKind && len(payload) >= EntrySize {
 			_, e := DecodeEntry(payload)
 			visit(e)
 		}
-		return ""
+		return nil
 	})
 }
 
 // Read passes each record in b to visit, which may keep the payload. It returns the number of bytes of valid records.
 // It ignores an incomplete last record: a crash interrupted that write before the node sent anything that depends on
-// it. Read stops at any other damage, or if visit returns a problem. The error then has diskName and the position.
-func (m Mark) Read(
-	diskName string, b []byte, visit func(kind byte, payload []byte) (problem string),
-) (validBytes int, err error) {
+// it. Read stops at any other damage, or if visit returns an error. Its own error then has diskName and the position.
+// The error of visit completes the sentence "the record ...".
+func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []byte) error) (validBytes int, err error) {
 	damaged := func(problem string) (int, error) {
 		return validBytes, errors.New(diskName + ": the record at byte " + strconv.Itoa(validBytes) + " " + problem)
 	}
@@ -119,8 +118,8 @@ func (m Mark) Read(
 			}
 			return damaged("does not match its checksum")
 		}
-		if problem := visit(rest[0], rest[HeadSize:payloadEnd:payloadEnd]); problem != "" {
-			return damaged(problem)
+		if err := visit(rest[0], rest[HeadSize:payloadEnd:payloadEnd]); err != nil {
+			return damaged(err.Error())
 		}
 		validBytes += payloadEnd + ChecksumSize
 	}

@@ -19,14 +19,14 @@ func TestReadIgnoresOnlyAnInterruptedWrite(t *testing.T) {
 	b = mark.AppendEntry(b, 2, 6, &e)
 
 	read := func(b []byte) (kinds []byte, good int, err error) {
-		good, err = mark.Read("test disk", b, func(kind byte, payload []byte) string {
+		good, err = mark.Read("test disk", b, func(kind byte, payload []byte) error {
 			kinds = append(kinds, kind)
 			if kind == 2 {
 				if i, got := record.DecodeEntry(payload); i != 6 || got.String() != e.String() || got.Term != e.Term {
 					t.Errorf("entry %d is %v", i, got)
 				}
 			}
-			return ""
+			return nil
 		})
 		return kinds, good, err
 	}

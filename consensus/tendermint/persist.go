@@ -49,14 +49,14 @@ func (t *Tendermint) start(disk []byte, out *consensus.Effects) {
 
 // replayDisk restores the state from the records of a disk, up to the first damaged one.
 func (t *Tendermint) replayDisk(disk []byte, out *consensus.Effects) (validBytes int) {
-	validBytes, _ = recordMark.Read("tendermint disk", disk, func(kind byte, payload []byte) (problem string) {
+	validBytes, _ = recordMark.Read("tendermint disk", disk, func(kind byte, payload []byte) error {
 		body, ok := decodeBody(payload)
 		if ok && len(body.statements) > 0 {
 			if replayed := t.replayRecord(kind, body.statements, out); replayed {
-				return ""
+				return nil
 			}
 		}
-		return "is invalid"
+		return errors.New("is invalid")
 	})
 	return validBytes
 }
