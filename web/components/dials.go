@@ -143,7 +143,7 @@ func newDial(p *page.Page, d scenario.Dial) Dial {
 	dial := Dial{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	if !field.Dirty {
 		dial.Text = formatForDisplay(scenario.FormatDial(d, value))
-	} else if typed, problem := view.ParseDial(d, field.Text); problem == "" {
+	} else if typed, err := view.ParseDial(d, field.Text); err == nil {
 		value = typed
 	}
 	stops := dialStops(d)

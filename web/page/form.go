@@ -34,11 +34,11 @@ func (f *Forms) reset(setup scenario.Setup, protocol *consensus.Protocol) {
 	}
 }
 
-// applyField handles a typed value. If problem is not empty, it shows that beside the field. Otherwise it applies
+// applyField handles a typed value. If it could not be parsed, it shows err beside the field. Otherwise it applies
 // the action, provided that the value has changed.
-func (p *Page) applyField(field *view.Field, text, problem string, changed bool, action scenario.Action) {
-	if problem != "" {
-		*field = view.Field{Text: text, Dirty: true, Problem: problem}
+func (p *Page) applyField(field *view.Field, text string, err error, changed bool, action scenario.Action) {
+	if err != nil {
+		*field = view.Field{Text: text, Dirty: true, Problem: err.Error()}
 		return
 	}
 	*field = view.Field{}
@@ -52,17 +52,17 @@ func showRefusalAt(f *view.Field) func(why string) { return func(why string) { f
 
 // TurnDial sets a dial to what was typed.
 func (p *Page) TurnDial(d scenario.Dial, text string) {
-	value, problem := view.ParseDial(d, text)
+	value, err := view.ParseDial(d, text)
 	action := scenario.Action{Kind: scenario.SetDial, Dial: d, Value: value}
-	p.applyField(&p.Forms.Dials[d], text, problem, value != p.Side().Dial(d), action)
+	p.applyField(&p.Forms.Dials[d], text, err, value != p.Side().Dial(d), action)
 }
 
 // SetOption sets an option of the algorithm to what was typed.
 func (p *Page) SetOption(i int, text string) {
 	s := p.Side()
-	value, problem := s.Run.ParseOption(i, text)
+	value, err := s.Run.ParseOption(i, text)
 	action := scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: value}
-	p.applyField(&p.Forms.Options[i], text, problem, value != s.Option(i), action)
+	p.applyField(&p.Forms.Options[i], text, err, value != s.Option(i), action)
 }
 
 // ChosenCommand returns the command whose form is shown, or nil if the command is typed as free text.

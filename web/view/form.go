@@ -1,6 +1,7 @@
 package view
 
 import (
+	"errors"
 	"strconv"
 	"strings"
 
@@ -13,46 +14,46 @@ import (
 var valueNormalizer = strings.NewReplacer(" ", "", "\u00a0", "", thinSpace, "", "µ", "u", "μ", "u", ",", ".")
 
 // ParseDial reads the text in the field of a dial, as scenario.ParseDial does. If the text is
-// wrong, it returns a sentence that says why, in the language of the page.
-func ParseDial(d scenario.Dial, text string) (v int64, problem string) {
+// wrong, the error is a sentence that says why, in the language of the page.
+func ParseDial(d scenario.Dial, text string) (int64, error) {
 	v, err := scenario.ParseDial(d, valueNormalizer.Replace(text))
 	if err == nil {
-		return v, ""
+		return v, nil
 	}
 	info := d.Info()
 	label, _ := DialLabel(d)
 	args := []string{"what", label, "min", FormatDial(d, info.Min), "max", FormatDial(d, info.Max)}
 	switch info.Unit {
 	case scenario.UnitShare:
-		return 0, texts.Get("form.share-wrong", args...)
+		return 0, errors.New(texts.Get("form.share-wrong", args...))
 	case scenario.UnitRate:
-		return 0, texts.Get("form.rate-wrong", args...)
+		return 0, errors.New(texts.Get("form.rate-wrong", args...))
 	case scenario.UnitBandwidth:
-		return 0, texts.Get("form.speed-wrong", args...)
+		return 0, errors.New(texts.Get("form.speed-wrong", args...))
 	case scenario.UnitChoice:
-		return 0, texts.Get("form.choice-wrong", args...)
+		return 0, errors.New(texts.Get("form.choice-wrong", args...))
 	}
-	return 0, texts.Get("form.span-wrong", args...)
+	return 0, errors.New(texts.Get("form.span-wrong", args...))
 }
 
 // ParseOption reads the text in the field of option number i of the protocol, as
-// scenario.ParseOption does. If the text is wrong, it returns a sentence that says why, in the
+// scenario.ParseOption does. If the text is wrong, the error is a sentence that says why, in the
 // language of the page.
-func (run *Run) ParseOption(i int, text string) (v int64, problem string) {
+func (run *Run) ParseOption(i int, text string) (int64, error) {
 	o := &run.Protocol.Options[i]
 	v, err := scenario.ParseOption(o, valueNormalizer.Replace(text))
 	if err == nil {
-		return v, ""
+		return v, nil
 	}
 	label, _ := run.OptionLabel(i)
 	args := []string{"what", label, "min", run.FormatOption(i, o.Min), "max", run.FormatOption(i, o.Max)}
 	switch o.Unit {
 	case "ms":
-		return 0, texts.Get("form.span-wrong", args...)
+		return 0, errors.New(texts.Get("form.span-wrong", args...))
 	case "on":
-		return 0, texts.Get("form.on-wrong", args...)
+		return 0, errors.New(texts.Get("form.on-wrong", args...))
 	}
-	return 0, texts.Get("form.number-wrong", args...)
+	return 0, errors.New(texts.Get("form.number-wrong", args...))
 }
 
 // ParamProblem returns what is wrong with a value for a parameter of a command, or "".

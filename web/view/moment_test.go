@@ -504,19 +504,19 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		{scenario.LossRate, "101%", 0, "Loss must be a percentage from 0 % to 100 %, for example 2.5 %."},
 		{scenario.Pace, "", 0, "Request rate can be at most "},
 	} {
-		v, wrong := view.ParseDial(c.d, c.text)
-		if v != c.value || !strings.HasPrefix(plain(wrong), c.wrong) || c.wrong == "" && wrong != "" {
-			t.Errorf("%q for %v gives %d, %q", c.text, c.d, v, plain(wrong))
+		v, err := view.ParseDial(c.d, c.text)
+		if v != c.value || (err == nil) != (c.wrong == "") || err != nil && !strings.HasPrefix(plain(err.Error()), c.wrong) {
+			t.Errorf("%q for %v gives %d, %v", c.text, c.d, v, err)
 		}
 	}
 	r := newRun(t, "nodes 3\n")
 	for i, o := range r.run.Protocol.Options {
-		if v, wrong := r.run.ParseOption(i, scenario.FormatOption(&o, o.Default)); v != o.Default || wrong != "" {
-			t.Errorf("the default of %s is refused: %s", o.Name, wrong)
+		if v, err := r.run.ParseOption(i, scenario.FormatOption(&o, o.Default)); v != o.Default || err != nil {
+			t.Errorf("the default of %s is refused: %v", o.Name, err)
 		}
 		label, says := r.run.OptionLabel(i)
-		if _, wrong := r.run.ParseOption(i, "nonsense"); !strings.HasPrefix(wrong, label) || label == "" || says == "" {
-			t.Errorf("nonsense for %s is answered with %q", o.Name, wrong)
+		if _, err := r.run.ParseOption(i, "nonsense"); err == nil || !strings.HasPrefix(err.Error(), label) || label == "" || says == "" {
+			t.Errorf("nonsense for %s is answered with %v", o.Name, err)
 		}
 		if r.run.FormatOption(i, o.Default) == "" {
 			t.Errorf("the default of %s is not written", o.Name)

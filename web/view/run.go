@@ -118,31 +118,31 @@ func (run *Run) checkEvents(firstEvent uint32, events []trace.Event) error {
 		if addsNextNode && nodeCount < scenario.GrownNodesMax {
 			nodeCount++
 		}
-		if problem := run.eventProblem(e, previousTime, nodeCount); problem != "" {
-			return phrase.Errorf("event {1} {2}", itoa(int64(firstEvent)+int64(i)), problem)
+		if err := run.checkEvent(e, previousTime, nodeCount); err != nil {
+			return phrase.Errorf("event {1} {2}", itoa(int64(firstEvent)+int64(i)), err)
 		}
 		previousTime = e.T
 	}
 	return nil
 }
 
-// eventProblem returns what is wrong with an event, as the end of a sentence. It returns "" if the event may be added.
+// checkEvent returns an error if an event may not be added. The error completes the sentence "event 7 ...".
 // The drawing code relies on these checks: all nodes and clients exist, and time does not run backwards.
-func (run *Run) eventProblem(e *trace.Event, previous consensus.Time, nodeCount int) string {
+func (run *Run) checkEvent(e *trace.Event, previous consensus.Time, nodeCount int) error {
 	exists := func(id consensus.NodeID) bool {
 		return int(id) <= nodeCount || id == consensus.Clock || id == consensus.Service || run.head.Client(id) != nil
 	}
 	switch {
 	case e.T < previous:
-		return "happens before the one in front of it"
+		return errors.New("happens before the one in front of it")
 	case e.T > scenario.RunMax:
-		return "happens after the end of all runs"
+		return errors.New("happens after the end of all runs")
 	case !exists(e.Node) || (hasTwoEnds(e.Kind) && !exists(e.Peer)):
-		return "names a node that the run does not have"
+		return errors.New("names a node that the run does not have")
 	case e.Kind == trace.Entry && consensus.Index(e.A) > trace.LogMax:
-		return phrase.Format("has an index beyond {1}", itoa(int64(trace.LogMax)))
+		return phrase.Errorf("has an index beyond {1}", itoa(int64(trace.LogMax)))
 	}
-	return ""
+	return nil
 }
 
 // hasTwoEnds reports whether events of a kind are drawn between their Node and their Peer, so that both must exist.
