@@ -84,6 +84,9 @@ func (w *World) doAction(number uint32) {
 
 // prepareAction returns the function that carries out an action, or an error if the action is impossible now. It changes
 // nothing.
+//
+// The parser of scripts validates actions too, so that it can name the wrong line before a run begins. That is not enough
+// here. Searches and the judge make actions without the parser, and only the World knows which nodes exist by now.
 func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	if err := a.Validate(w.PresentSetup()); err != nil {
 		return nil, err
