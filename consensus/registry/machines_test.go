@@ -145,54 +145,51 @@ func TestMachines(t *testing.T) {
 	}
 }
 
-// full returns a machine with 4096 keys, nil if it cannot hold that many.
+// full returns a machine to which 4096 members of a room have written.
 func full(t testing.TB, of consensus.MachineType) consensus.Machine {
-	add := map[string]string{"kv": "set k", "bank": "open k", "lock": "create k", "files": "create /k"}[of.Info.Name]
-	if add == "" {
-		return nil
-	}
 	m := of.New()
-	for n := range 4096 {
-		command := add + strconv.Itoa(n)
-		if of.Info.Name == "kv" || of.Info.Name == "lock" {
-			command += " 1"
+	for member := range 4096 {
+		for i := range of.Info.MemberWrites {
+			m.Apply([]byte(of.Info.MemberWrite(i+1, "k"+strconv.Itoa(member))))
 		}
-		if answer := string(m.Apply([]byte(command))); n < 4000 && answer != "ok" && answer != "k"+strconv.Itoa(n) {
-			t.Fatalf("%s: %q is answered %q", of.Info.Name, command, answer)
-		}
+	}
+	if slices.Equal(m.Inspect(), of.New().Inspect()) {
+		t.Fatalf("%s: its MemberWrites leave it empty", of.Info.Name)
 	}
 	return m
 }
 
-// TestACheckpointSharesTheState copies large machines. The copies share their memory.
+// bytesPerClone returns how much memory a copy of a machine takes.
+func bytesPerClone(m consensus.Machine) uint64 {
+	const clones = 100
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range clones {
+		m.Clone()
+	}
+	runtime.ReadMemStats(&after)
+	return (after.TotalAlloc - before.TotalAlloc) / clones
+}
+
+// TestACheckpointSharesTheState copies each machine. A copy of a full one takes hardly more than a copy of an empty one.
 func TestACheckpointSharesTheState(t *testing.T) {
+	const extraBytesMax = 256
 	for _, of := range machines(t) {
-		m := full(t, of)
-		if m == nil {
-			continue
-		}
-		var before, after runtime.MemStats
-		runtime.ReadMemStats(&before)
-		for range 100 {
-			m.Clone()
-		}
-		runtime.ReadMemStats(&after)
-		if each := (after.TotalAlloc - before.TotalAlloc) / 100; each > 1000 {
-			t.Errorf("%s: a copy takes %d bytes", of.Info.Name, each)
+		if ofEmpty, ofFull := bytesPerClone(of.New()), bytesPerClone(full(t, of)); ofFull > ofEmpty+extraBytesMax {
+			t.Errorf("%s: a copy takes %d bytes, and %d if it is empty; share the state, as machine.Table does", of.Info.Name, ofFull, ofEmpty)
 		}
 	}
 }
 
-// BenchmarkCheckpoint copies machines with 4096 keys.
+// BenchmarkCheckpoint copies full machines.
 func BenchmarkCheckpoint(b *testing.B) {
 	for _, of := range machines(b) {
-		if m := full(b, of); m != nil {
-			b.Run(of.Info.Name, func(b *testing.B) {
-				for range b.N {
-					m.Clone()
-				}
-			})
-		}
+		m := full(b, of)
+		b.Run(of.Info.Name, func(b *testing.B) {
+			for range b.N {
+				m.Clone()
+			}
+		})
 	}
 }
 
