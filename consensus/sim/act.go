@@ -84,6 +84,9 @@ func (w *World) doAction(number uint32) {
 
 // prepareAction returns the function that carries out an action, or an error if the action is impossible now. It changes
 // nothing.
+//
+// The parser of scripts validates actions too, so that it can name the wrong line before a run begins. That is not enough
+// here. Searches and the judge make actions without the parser, and only the World knows which nodes exist by now.
 func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	if err := a.Validate(w.PresentSetup()); err != nil {
 		return nil, err
@@ -131,7 +134,7 @@ func (w *World) prepareNodeAction(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	name := a.Node.String()
 	switch {
-	case n.removed:
+	case w.removedNodes.Has(n.id):
 		return nil, removedError(n.id)
 	case a.Kind == scenario.Restart && n.up:
 		return nil, phrase.Errorf("{1} is already up", name)
