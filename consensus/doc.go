@@ -38,6 +38,7 @@
 //	term.go        terms and ballots as people read them
 //	fields.go      the state of an engine or a machine, as names and values
 //	sentence.go    sentences with placeholders
+//	formats.go     the formats from which answers are written, and into which they are decoded
 //	words.go       concepts that algorithms have different names for
 //	rand.go        random numbers with a seed
 package consensus

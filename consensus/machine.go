@@ -55,6 +55,11 @@ type MachineInfo struct {
 	Description string // what it is for, in one or two sentences
 	Commands    []CommandInfo
 	Groups      []GroupInfo
+	// Answers has the formats of the answers that are sentences. The page translates these, and no other answers. It
+	// translates only two placeholders: {parameter} is the name of a parameter, and {commands…} lists the commands.
+	Answers TextFormats
+	// FieldValues is like Answers, for the values of the fields that Machine.Inspect returns.
+	FieldValues TextFormats
 	// Load holds the templates of the commands that clients send as built-in load. Each command is drawn at random, so
 	// a template that is listed twice is drawn twice as often. {a|b|c} is one of these words, {n} is the number of the
 	// command, and {client} is the client's name.

@@ -1,6 +1,9 @@
 package consensus
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // RuleNumber is the position of a rule in Protocol.Rules, counted from 1. 0 is no rule.
 type RuleNumber uint16
@@ -190,6 +193,14 @@ type Protocol struct {
 	ComparesClocks bool
 	Quorum         QuorumInfo
 
+	// Answers has the formats of the answers that the engine gives itself, without the state machine.
+	Answers TextFormats
+	// NoResultAnswer is the format in Answers that confirms a command without its result. It may be empty.
+	NoResultAnswer string
+	// SlotCommand is the first word of a command that asks for one slot, such as "propose 1 red". The state machine
+	// never gets such a command. SlotCommand is empty if the algorithm has none.
+	SlotCommand string
+
 	Byzantine ByzantineInfo
 	Lies      []LieInfo
 
@@ -214,6 +225,18 @@ func (p *Protocol) Rule(id string) (RuleNumber, bool) {
 		}
 	}
 	return 0, false
+}
+
+// CutSlotCommand reports whether a command asks for one slot, and returns its arguments: the slot and the value.
+func (p *Protocol) CutSlotCommand(command string) (arguments string, ok bool) {
+	name, arguments, _ := strings.Cut(command, " ")
+	return arguments, p.SlotCommand != "" && name == p.SlotCommand
+}
+
+// LacksResult reports whether an answer confirms a command without its result, so that it cannot be checked.
+func (p *Protocol) LacksResult(answer string) bool {
+	_, ok := decodeFormat(p.NoResultAnswer, answer)
+	return ok && p.NoResultAnswer != ""
 }
 
 // IsExplorable reports whether package explore can try every order of events. It cannot if nodes compare clocks. It

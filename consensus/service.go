@@ -16,6 +16,9 @@ type ServiceInfo struct {
 	HolderParam    string // the parameter of both commands that names the holder: "session"
 }
 
+// ServiceRefusal is the format of the answer to a write whose token is older than one that the service has seen.
+const ServiceRefusal = "refused: {1} is older than {2}"
+
 // ServiceWriteParts returns the two parts of the write that a client may send to the service after a command and its
 // answer. The prefix, such as "write printer c1", is empty if the command neither grants nor releases a right. The
 // token, such as "token 33", is empty if the client does not hold the right after the command.

@@ -130,6 +130,8 @@ func (b *builder) openedFrame() frame.Opened {
 	opened.Setup.Nodes, opened.Setup.Clients = b.part.initialMemberCount, len(b.clients.slots)
 	if b.clients.machine != nil && b.part.startTime == 0 { // the page checks the answers too, from an empty machine
 		opened.Machine = *b.clients.machine
+	} else if b.clients.machine != nil { // the page only translates them
+		opened.Machine.Answers = b.clients.machine.Answers
 	}
 	return opened
 }

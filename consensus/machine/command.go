@@ -3,7 +3,6 @@ package machine
 import (
 	"bytes"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -26,7 +25,7 @@ type Command struct {
 func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem string) {
 	name, rest := CutWord(command)
 	if len(name) == 0 {
-		return "the command is empty: say " + commandNames(info)
+		return consensus.FillFormat(emptyCommand, commandNames(info))
 	}
 	for i := range info.Commands {
 		if matchesName(name, info.Commands[i].Name) {
@@ -34,7 +33,7 @@ func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem st
 			return c.parseArguments(&info.Commands[i], rest)
 		}
 	}
-	return "there is no such command: say " + commandNames(info)
+	return consensus.FillFormat(noCommand, commandNames(info))
 }
 
 // parseArguments reads and checks the arguments of a command.
@@ -95,15 +94,22 @@ func (c *Command) parseOptional(params []consensus.ParamInfo, text []byte) bool 
 
 // parseValue reads argument i as a number or as text. It returns what is wrong with the argument, or "".
 func (c *Command) parseValue(i int, p *consensus.ParamInfo) (problem string) {
-	word := c.Words[i]
 	switch {
-	case word == nil || p.Max == 0: // left out, or without a limit
+	case c.Words[i] == nil || p.Max == 0: // left out, or without a limit
+		return ""
 	case p.Kind == consensus.ParamNumber:
 		return c.parseNumber(i, p)
-	case int64(len(word)) > p.Max:
-		return "the " + p.Name + " is too long: at most " + strconv.FormatInt(p.Max, 10) + " bytes"
-	case !utf8.Valid(word):
-		return "the " + p.Name + " is not valid UTF-8 text"
+	}
+	return WhyInvalidText(p, c.Words[i])
+}
+
+// WhyInvalidText returns why a text does not fit a parameter that has a limit, or "".
+func WhyInvalidText(p *consensus.ParamInfo, text []byte) (problem string) {
+	switch {
+	case int64(len(text)) > p.Max:
+		return consensus.FillFormat(textTooLong, p.Name, FormatNumber(p.Max))
+	case !utf8.Valid(text):
+		return consensus.FillFormat(invalidText, p.Name)
 	}
 	return ""
 }
@@ -112,15 +118,15 @@ func (c *Command) parseValue(i int, p *consensus.ParamInfo) (problem string) {
 func (c *Command) parseNumber(i int, p *consensus.ParamInfo) (problem string) {
 	word := c.Words[i]
 	if len(word) > 1 && word[0] == '-' {
-		return "the " + p.Name + " cannot be negative"
+		return consensus.FillFormat(negativeNumber, p.Name)
 	}
 	for _, digit := range word {
 		if digit < '0' || digit > '9' {
-			return "the " + p.Name + " is not a whole number"
+			return consensus.FillFormat(invalidNumber, p.Name)
 		}
 		c.Numbers[i] = c.Numbers[i]*10 + int64(digit-'0')
 		if c.Numbers[i] > p.Max {
-			return "the " + p.Name + " is too large: at most " + strconv.FormatInt(p.Max, 10)
+			return consensus.FillFormat(numberTooLarge, p.Name, FormatNumber(p.Max))
 		}
 	}
 	return ""
@@ -135,9 +141,9 @@ func usageSentence(c *consensus.CommandInfo) string {
 		}
 	}
 	if len(required) == 0 {
-		return c.Name + " stands alone: " + c.Usage()
+		return consensus.FillFormat(takesNothing, c.Name, c.Usage())
 	}
-	return c.Name + " takes " + joinWords(required, "and") + ": " + c.Usage()
+	return consensus.FillFormat(takesArguments, c.Name, joinWords(required, "and"), c.Usage())
 }
 
 // commandNames lists the commands of a machine: "set, get or delete".
@@ -192,36 +198,3 @@ func CutWord(b []byte) (word, rest []byte) {
 func isSeparator(r rune) bool { return r <= ' ' || r == asciiDelete }
 
 const asciiDelete = 0x7f
-
-// Answer is a buffer that a machine reuses for its answers. It also counts the work for them.
-type Answer struct {
-	buffer []byte
-	work   int
-}
-
-// AddWork counts work that grows with the state or the command, such as a loop over all rows. The unit is that of consensus.MachineWorkMax.
-func (a *Answer) AddWork(units int) { a.work += units }
-
-// TakeWork implements consensus.WorkCounter.
-func (a *Answer) TakeWork() (units int) {
-	units, a.work = a.work, 0
-	return units
-}
-
-// Reply joins the parts into an answer, which is valid until the next call. It is not inlined, because its many calls would
-// make the download larger.
-//
-//go:noinline
-func (a *Answer) Reply(parts ...string) []byte {
-	a.buffer = a.buffer[:0]
-	for _, s := range parts {
-		a.buffer = append(a.buffer, s...)
-	}
-	return a.buffer
-}
-
-// OK is the answer to a command that changed the state and has no other result.
-const OK = "ok"
-
-// FormatNumber returns a number as text.
-func FormatNumber(n int64) string { return strconv.FormatInt(n, 10) }

@@ -8,7 +8,9 @@
 //  1. Make a folder. Package bank is a good model.
 //  2. Describe the machine in a consensus.MachineInfo: its commands, a sample load (Load), what a
 //     student writes in a live room (MemberWrites), and the groups of fields that show its state
-//     (Groups). Forms, scripts and Command.Parse read this description.
+//     (Groups). Forms, scripts and Command.Parse read this description. Declare each sentence that
+//     it can answer with, and write it with Answer.Reply:
+//     noAccount = info.Answers.Declare("there is no account {1}").
 //  3. Implement consensus.Saver, which is a consensus.Machine that can save its state. Save and
 //     Load of this package do that for a state in exported fields; a method "Check() error" can
 //     refuse a loaded state that is impossible. If a part of the state can expire,
@@ -18,11 +20,12 @@
 //  4. Add its Type to the end of the list in registry/machines.go. The tests of package registry then run
 //     it under faults. Package machinetest helps to test its answers.
 //  5. Translate its sentences in web/texts/zh.txt. "go test ./web/texts" prints the lines
-//     to add. The key of an answer that has values begins with "answer: ", see texts.Answer.
+//     to add.
 //
 // The files:
 //
-//	command.go  parsing of commands, and answers
+//	command.go  parsing of commands
+//	answer.go   writing answers, and the answers that all machines have
 //	table.go    sorted rows that are cheap to copy
 //	save.go     saving a state, and loading it
 //	leases.go   deadlines

@@ -46,10 +46,10 @@ func (l *Leases) ExpireDeadline(word []byte) (expired consensus.Deadline, proble
 	separatorIndex := bytes.LastIndexByte(word, '@')
 	id, err := strconv.ParseUint(string(word[separatorIndex+1:]), 10, 32)
 	if separatorIndex < 0 || err != nil {
-		return expired, "a deadline is written NAME@NUMBER"
+		return expired, invalidDeadline
 	}
 	if !l.HasDeadline(uint32(id), string(word[:separatorIndex])) {
-		return expired, "there is no such deadline: it was renewed or has ended"
+		return expired, noDeadline
 	}
 	expired = l.Pending[l.searchID(uint32(id))]
 	l.CancelDeadline(expired.ID)

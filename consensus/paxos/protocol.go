@@ -47,6 +47,7 @@ var synodProtocol = consensus.Protocol{
 		ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", AcceptorsOption: "acceptors",
 		OverlapRule: "synod.quorums-meet",
 	},
+	Answers: synodAnswers, NoResultAnswer: chosenInSlot, SlotCommand: slotWord,
 	Rules:      synodRules,
 	Invariants: invariantTable,
 	Messages:   synodMessages,

@@ -20,8 +20,17 @@ import (
 //
 // proposes VALUE in that slot. The answer is the value that is chosen there, which may be
 // another one. Such a value is not executed: the slot is an independent decision.
-//
-// Do not change the texts of answers: they are a part of the digest of a run.
+
+// The formats of the answers. Do not change them: they are a part of the digest of a run.
+const (
+	chosenInSlot    = "chosen in slot {1}"
+	slotDecision    = "slot {1}: {2…}"
+	slotUsage       = "propose takes a slot and a value: propose SLOT VALUE"
+	noSuchSlot      = "there is no such slot: they are numbered from 1 to {1}"
+	slotTooFarAhead = "slot {1} is too far ahead: the first open one is {2}"
+)
+
+var synodAnswers = consensus.TextFormats{chosenInSlot, slotDecision, slotUsage, noSuchSlot, slotTooFarAhead}
 
 // slotWord starts a command that asks for a slot.
 const slotWord = "propose"
@@ -37,11 +46,11 @@ func parseSlotCommand(command []byte) (slot consensus.Index, value, problem stri
 	const digitsMax = 10
 	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotWord):]), " "), " ")
 	if value == "" || strings.Trim(number, "0123456789") != "" {
-		return 0, "", "propose takes a slot and a value: propose SLOT VALUE"
+		return 0, "", slotUsage
 	}
 	n, _ := strconv.ParseUint(number, 10, 64)
 	if len(number) > digitsMax || n == 0 || n > uint64(SlotMax) {
-		return 0, "", "there is no such slot: they are numbered from 1 to " + strconv.Itoa(int(SlotMax))
+		return 0, "", consensus.FillFormat(noSuchSlot, strconv.Itoa(int(SlotMax)))
 	}
 	return consensus.Index(n), strings.Trim(value, " "), ""
 }
@@ -102,8 +111,7 @@ func (s *synod) redirectTarget() consensus.NodeID {
 func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) {
 	slot, _, problem := parseSlotCommand(request.Command)
 	if problem == "" && slot > s.commit+AheadMax {
-		problem = "slot " + strconv.Itoa(int(slot)) +
-			" is too far ahead: the first open one is " + strconv.Itoa(int(s.firstUnchosen()))
+		problem = consensus.FillFormat(slotTooFarAhead, strconv.Itoa(int(slot)), strconv.Itoa(int(s.firstUnchosen())))
 	}
 	switch {
 	case problem != "":
@@ -220,7 +228,8 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 			w.lostSlots = min(w.lostSlots+1, lossesMax)
 		case !s.isLearner:
 			s.fire(out, ruleAnswer, answerChosen, w.client, uint32(slot), w.seq)
-			s.reply(w.client, w.seq, consensus.StatusDone, s.id, []byte("chosen in slot "+strconv.Itoa(int(slot))), out)
+			answer := consensus.FillFormat(chosenInSlot, strconv.Itoa(int(slot)))
+			s.reply(w.client, w.seq, consensus.StatusDone, s.id, []byte(answer), out)
 			s.dropWaiting(i)
 			continue
 		}
@@ -230,7 +239,7 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 
 // replyDecided answers with the value that is chosen in a slot.
 func (s *synod) replyDecided(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
-	answer := "slot " + strconv.Itoa(int(slot)) + ": " + valueText(s.log.entryAt(slot))
+	answer := consensus.FillFormat(slotDecision, strconv.Itoa(int(slot)), valueText(s.log.entryAt(slot)))
 	s.reply(client, seq, consensus.StatusDone, s.id, []byte(answer), out)
 }
 

@@ -1,6 +1,7 @@
 package registry_test
 
 import (
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -64,6 +65,28 @@ func TestMachinesDescribeThemselves(t *testing.T) {
 					t.Errorf("%s: parameter %s of %q lacks something, or stands at the wrong place", i.Name, p.Name, c.Name)
 				}
 				optional = p.Keyword != ""
+			}
+		}
+	}
+}
+
+// TestAnswersAreDecodedToTheirFormats finds a format that an earlier one hides, and a machine without the common formats.
+func TestAnswersAreDecodedToTheirFormats(t *testing.T) {
+	var lists []consensus.TextFormats
+	for _, p := range registry.Known().Protocols {
+		lists = append(lists, p.Answers)
+	}
+	for _, m := range machines(t) {
+		lists = append(lists, m.Info.Answers, m.Info.FieldValues)
+		if _, _, ok := m.Info.Answers.Decode(string(m.New().Apply(nil))); !ok {
+			t.Errorf("%s: its Answers do not begin with machine.CommonAnswers", m.Info.Name)
+		}
+	}
+	placeholder := regexp.MustCompile(`\{.*?\}`)
+	for _, formats := range lists {
+		for _, format := range formats {
+			if got, _, _ := formats.Decode(placeholder.ReplaceAllString(format, "x")); got != format {
+				t.Errorf("%q is decoded as %q", format, got)
 			}
 		}
 	}

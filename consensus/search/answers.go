@@ -41,14 +41,14 @@ func (c *AnswerChecker) Observe(e *trace.Event, number uint32) {
 	}
 	switch e.Kind {
 	case trace.Invoke:
-		// The state machine does not know the command "propose", which names a slot.
-		if command := c.world.Text(e.D); !c.world.Protocol().Leaderless || !strings.HasPrefix(command, "propose ") {
+		command := c.world.Text(e.D)
+		if _, asksForSlot := c.world.Protocol().CutSlotCommand(command); !asksForSlot {
 			c.Invoke(e.Node, e.B, command)
 		}
 	case trace.Answer:
 		result := c.world.Text(e.D)
-		if c.world.Protocol().Leaderless && strings.HasPrefix(result, "chosen in slot ") {
-			c.Abandon(e.Node, e.B) // This answer comes from a node without a state machine.
+		if c.world.Protocol().LacksResult(result) {
+			c.Abandon(e.Node, e.B)
 			return
 		}
 		c.answerTimes[number] = e.T

@@ -166,8 +166,8 @@ func (w *World) serveWrite(slot uint32) {
 	switch {
 	case isFenced && parsed.Token < target.highestWrittenToken:
 		e.Sub = trace.ServedRefused
-		answer = "refused: " + strconv.FormatUint(uint64(parsed.Token), 10) +
-			" is older than " + strconv.FormatUint(uint64(target.highestWrittenToken), 10)
+		answer = consensus.FillFormat(consensus.ServiceRefusal,
+			strconv.FormatUint(uint64(parsed.Token), 10), strconv.FormatUint(uint64(target.highestWrittenToken), 10))
 	case !holdsRight:
 		e.Sub = trace.ServedStale
 	}

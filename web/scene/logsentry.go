@@ -154,10 +154,9 @@ func entryLabel(run *view.Run, c trace.Cell) string {
 	return run.Name(c.Client) + "." + strconv.FormatUint(uint64(c.Seq), 10)
 }
 
-// proposedValue shortens a command for a specific slot, "propose 1 red", to its value. The column already shows the
-// slot. Only algorithms without leaders have such commands.
+// proposedValue shortens a command for a specific slot, "propose 1 red", to its value. The column already shows the slot.
 func proposedValue(run *view.Run, command string) string {
-	if rest, ok := strings.CutPrefix(command, "propose "); ok && run.Protocol.Leaderless {
+	if rest, ok := run.Protocol.CutSlotCommand(command); ok {
 		if _, value, ok := strings.Cut(rest, " "); ok {
 			return value
 		}

@@ -88,7 +88,7 @@ func Pack(translated, english string) string {
 				continue
 			}
 			hasKey[key] = true
-			if key[0] == '"' && !strings.HasPrefix(key, answerKeyPrefix) {
+			if key[0] == '"' {
 				key = shortKey(key[1:])
 			}
 			b.WriteString(key + separator(key) + text + "\n")

@@ -7,7 +7,6 @@ package texts
 
 import (
 	"bytes"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -18,9 +17,8 @@ const English = "en"
 
 // catalogue holds the texts of one language.
 type catalogue struct {
-	code          string
-	texts         map[string]string
-	answerFormats []string // sorted; see Answer
+	code  string
+	texts map[string]string
 }
 
 // current is the catalogue in use, English at first. In the browser it is empty until Use is called.
@@ -33,14 +31,7 @@ func Use(code, file string) { current = newCatalogue(code, file) }
 // newCatalogue returns the catalogue of a language. file is what File returns for it.
 func newCatalogue(code, file string) *catalogue {
 	texts, _ := parse(file)
-	c := &catalogue{code: code, texts: texts}
-	for key := range texts {
-		if format, ok := strings.CutPrefix(key, answerKeyPrefix); ok {
-			c.answerFormats = append(c.answerFormats, format)
-		}
-	}
-	slices.Sort(c.answerFormats)
-	return c
+	return &catalogue{code: code, texts: texts}
 }
 
 // Language returns the code of the current language: "en".

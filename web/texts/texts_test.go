@@ -117,25 +117,6 @@ func TestDeepPhrasesStayEnglish(t *testing.T) {
 	}
 }
 
-func TestAnswer(t *testing.T) {
-	speak(t, `"amount" = 金额
-"answer: there is no {1}" = 没有 {1}
-"answer: there is no account {1}" = 没有账户 {1}
-"answer: the {1} is above {2} units" = {1}超过 {2}
-`)
-	for english, want := range map[string]string{
-		"there is no account bob":     "没有账户 bob",
-		"there is no /a":              "没有 /a",
-		"the amount is above 9 units": "金额超过 9",
-		"the amount is above 9":       "the amount is above 9",
-		"amount":                      "金额",
-	} {
-		if got := Answer(english); got != want {
-			t.Errorf("%q is %q, want %q", english, got, want)
-		}
-	}
-}
-
 func TestTranslate(t *testing.T) {
 	for accepted, want := range map[string]string{
 		"zh-CN,zh;q=0.9,en;q=0.8": "zh", "en-US,en;q=0.9,zh;q=0.8": "en", "fr, zh": "zh", "": "en", "../en": "en", "*": "en",
@@ -181,7 +162,7 @@ func read(t *testing.T, code string) map[string]string {
 	return texts
 }
 
-var placeholder = regexp.MustCompile(`\{[a-z0-9:]+\}`)
+var placeholder = regexp.MustCompile(`\{[a-z0-9:…]+\}`)
 
 func placeholders(text string) string {
 	all := placeholder.FindAllString(text, -1)

@@ -81,7 +81,7 @@ func said(t *testing.T) (all []string) {
 		}
 	}
 	add(consensus.TooMuchWorkText)
-	add("{1} or {2}") // of the lists in answers
+	add(consensus.ServiceRefusal)
 	for _, status := range []int{400, 403, 404, 405, 413, 422, 426, 429, 500, 501, 503, 507} {
 		add(http.StatusText(status))
 	}
@@ -96,7 +96,7 @@ func said(t *testing.T) (all []string) {
 
 // identifiers are the fields of descriptions that need no translation.
 var identifiers = strings.Fields(`
-	Protocol.Name Protocol.Title Protocol.Quorum Protocol.Byzantine
+	Protocol.Name Protocol.Title Protocol.Quorum Protocol.Byzantine Protocol.SlotCommand
 	Rule.ID Rule.Protects Rule.Option Rule.Operation Invariant.ID
 	OptionInfo.BreaksInvariant OperationInfo.Name Preset.Name PresetValue.Option PresetValue.Source
 	RoleInfo.CommitDelayRule MessageInfo.Short OptionInfo.Name OptionInfo.Unit CodeLine.Rules Word.Concept
@@ -179,13 +179,11 @@ func spoken(t *testing.T, dir string, add func(string)) {
 			}
 			for _, s := range sentences(n, dir) {
 				switch {
-				case !strings.Contains(s, "{+}") || !prose(s):
+				case !prose(s):
+				case strings.Contains(name, "/machine/") && (strings.Contains(s, "{+}") || isAnswer(n)):
+					t.Errorf("%s: %q cannot be translated: declare it in the Answers or FieldValues of the machine", name, s)
+				case !strings.Contains(s, "{+}"):
 					add(s)
-				case strings.Contains(name, "/machine/") || strings.HasSuffix(name, "/synod_client.go"):
-					for n := 1; strings.Contains(s, "{+}"); n++ {
-						s = strings.Replace(s, "{+}", "{"+strconv.Itoa(n)+"}", 1)
-					}
-					add(answerKeyPrefix[1:] + s)
 				default:
 					t.Errorf("%s: %q cannot be translated: use phrase.Format or phrase.Errorf", name, s)
 				}
@@ -195,13 +193,20 @@ func spoken(t *testing.T, dir string, add func(string)) {
 	}
 }
 
+// isAnswer reports whether the texts in a statement or an expression of a machine become its answers.
+func isAnswer(n ast.Node) bool {
+	call, isCall := n.(*ast.CallExpr)
+	_, isReturn := n.(*ast.ReturnStmt)
+	return isReturn || isCall && nameOf(call.Fun) == "Reply"
+}
+
 // sentences returns the sentences that a statement or an expression has for visitors.
 func sentences(n ast.Node, dir string) []string {
 	switch n := n.(type) {
 	case *ast.ReturnStmt:
 		return several(n.Results)
 	case *ast.ValueSpec:
-		if strings.Contains(dir, "/machine/") || strings.HasSuffix(dir, "/room") || strings.HasSuffix(dir, "/scenario") { // some sentences are constants
+		if strings.HasSuffix(dir, "/room") || strings.HasSuffix(dir, "/scenario") { // some sentences are constants
 			return several(n.Values)
 		}
 	case *ast.AssignStmt:
@@ -216,7 +221,7 @@ func sentences(n ast.Node, dir string) []string {
 	case *ast.CallExpr:
 		switch name := nameOf(ast.Unparen(n.Fun)); {
 		case name == "Say" || name == "Reply":
-			return []string{sentence(n.Args...)}
+			return []string{sentence(n.Args[0])}
 		case tellers.MatchString(name):
 			var all []string
 			for _, a := range n.Args {

@@ -2,7 +2,6 @@ package view
 
 import (
 	"sort"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/frame"
@@ -69,6 +68,8 @@ func (run *Run) toClientEvent(i int) frame.ClientEvent {
 	switch {
 	case e.Kind == trace.Apply:
 		return frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.B}
+	case e.Kind == trace.Answer && run.Protocol.LacksResult(run.Text(e.D)):
+		return frame.ClientEvent{Kind: trace.GiveUp, Client: e.Node, Seq: e.B, Event: uint32(i)}
 	case isRefusal(e):
 		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.B, Event: uint32(i)}
 	}
@@ -82,7 +83,11 @@ func (run *Run) isSlotProposal(e *trace.Event) bool {
 	if e.Kind == trace.Apply {
 		client = e.Peer
 	}
-	return run.Protocol.Leaderless && client.IsClient() && strings.HasPrefix(run.Command(client, e.B), "propose ")
+	if run.Protocol.SlotCommand == "" || !client.IsClient() { // saves the search for the command
+		return false
+	}
+	_, asksForSlot := run.Protocol.CutSlotCommand(run.Command(client, e.B))
+	return asksForSlot
 }
 
 // AllAnswersChecked reports whether the worker has checked every answer that is in the trace so far.
@@ -110,7 +115,7 @@ func (run *Run) wrongAnswers(at Cursor) []frame.Anomaly {
 func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
 	answer := run.Event(int(anomaly.AnswerEvent))
 	args := []string{
-		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.B), "result", texts.Answer(run.Text(answer.D)),
+		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.B), "result", run.TranslateAnswer(run.Text(answer.D)),
 	}
 	if len(anomaly.Contradicted) == 0 {
 		return texts.Get("seen.unexplained", args...)

@@ -24,7 +24,7 @@ func (run *Run) Headline(at Cursor) string {
 	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
 		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
 		return texts.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.B),
-			"result", texts.Answer(run.Text(e.D)))
+			"result", run.TranslateAnswer(run.Text(e.D)))
 	}
 	if run.Source.FromLogs {
 		return run.importedHeadline(st)

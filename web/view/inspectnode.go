@@ -47,10 +47,7 @@ func (run *Run) MachineState(detail *frame.Detail) []RowGroup {
 			if fieldCount > machineRowsMax {
 				continue
 			}
-			if info.Name != "" { // the values of an unnamed group are what clients wrote
-				f.Value = texts.Answer(f.Value)
-			}
-			g.add(f.Name, f.Value)
+			g.add(f.Name, run.translateMachineValue(f.Value))
 		}
 		if fieldCount > machineRowsMax {
 			g.add("…", texts.Count("store.more", fieldCount-machineRowsMax))
@@ -108,7 +105,7 @@ func (run *Run) fillNodeHeading(inspection *Inspection, at Cursor, node *trace.N
 func (run *Run) nodeGroups(at Cursor, node *trace.Node, detail *frame.Detail) []RowGroup {
 	groups := run.nodeVariables(node)
 	if detail != nil && node.Up {
-		groups = mergeGroups(groups, run.groupFields(detail.Fields, run.groupTitle("volatile")))
+		groups = mergeGroups(groups, run.groupFields(detail, run.groupTitle("volatile")))
 	}
 	if !run.Source.FromLogs {
 		groups = append(groups, run.timerRows(node, at), run.hostRows(node, at))

@@ -73,15 +73,15 @@ func (run *Run) groupTitle(name string) string {
 	return texts.Or("group."+run.Protocol.Name+"."+name, run.text("group."+name))
 }
 
-// groupFields sorts the engine's fields into groups. Fields without a group are listed under defaultTitle.
-func (run *Run) groupFields(fields []consensus.Field, defaultTitle string) []RowGroup {
+// groupFields sorts the fields of a node or a message into groups. Fields without a group are listed under defaultTitle.
+func (run *Run) groupFields(detail *frame.Detail, defaultTitle string) []RowGroup {
 	var groups []RowGroup
-	for _, f := range fields {
-		title, translate := defaultTitle, texts.Sentence
-		if g := run.machineGroup(f.Group); g != nil {
-			title, translate = run.machineTitle(g), texts.Answer
+	for _, f := range detail.Fields {
+		title, name, value := defaultTitle, texts.Sentence(f.Name), texts.Sentence(f.Value)
+		if g := run.machineGroup(f.Group); g != nil && detail.Message == 0 {
+			title, name, value = run.machineTitle(g), f.Name, run.translateMachineValue(f.Value)
 		} else if f.Name == "result" {
-			translate = texts.Answer
+			value = run.TranslateAnswer(f.Value)
 		} else if f.Group != "" {
 			title = texts.Say(f.Group)
 		}
@@ -90,7 +90,7 @@ func (run *Run) groupFields(fields []consensus.Field, defaultTitle string) []Row
 			k = len(groups)
 			groups = append(groups, RowGroup{Title: title})
 		}
-		groups[k].add(translate(f.Name), translate(f.Value))
+		groups[k].add(name, value)
 	}
 	return groups
 }
@@ -120,7 +120,7 @@ func (run *Run) inspectMessage(inspection *Inspection, at Cursor, id uint32, det
 		inspection.Groups = append(inspection.Groups, run.importedMessageFields(send))
 	}
 	if detail != nil {
-		inspection.Groups = append(inspection.Groups, run.groupFields(detail.Fields, texts.Get("group.contents"))...)
+		inspection.Groups = append(inspection.Groups, run.groupFields(detail, texts.Get("group.contents"))...)
 	}
 }
 

@@ -169,7 +169,7 @@ func (run *Run) describeRequest(o requestRecord, at Cursor) Operation {
 		row.Duration = end.T - e.T
 		switch text := run.Text(end.D); {
 		case end.Kind == trace.Answer:
-			row.State, row.Outcome = OpDone, texts.Answer(text)
+			row.State, row.Outcome = OpDone, run.TranslateAnswer(text)
 		case !isRefusal(end):
 			row.State, row.Outcome = OpUnknown, texts.Get("op.unknown")
 		case text == "":

@@ -234,7 +234,7 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 		}
 		return texts.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", append(args, "result", quoteText(texts.Answer(run.Text(e.D))))...)
+		return texts.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.D))))...)
 	case trace.GiveUp:
 		return texts.Get("event.give-up", append(args, "attempts", itoa(int64(e.A)))...)
 	}

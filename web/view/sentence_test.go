@@ -152,18 +152,6 @@ func TestFortyRowsOfAMachineAreShown(t *testing.T) {
 	}
 }
 
-func TestStateOfAMachineIsTranslatedButNotTheDataOfClients(t *testing.T) {
-	texts.Use("zh", texts.File("zh"))
-	defer texts.Use(texts.English, texts.File(texts.English))
-	for machine, want := range map[string]string{"lock": "x: C1 以令牌 1 持有它", "kv": "x: C1 holds it with token 1"} {
-		r := newRun(t, "machine "+machine+"\n")
-		detail := frame.Detail{Fields: []consensus.Field{{Group: r.run.Machine.Groups[0].Name, Name: "x", Value: "C1 holds it with token 1"}}}
-		if got := rows(r.run.MachineState(&detail)...); got != want {
-			t.Errorf("%s: got %q, want %q", machine, got, want)
-		}
-	}
-}
-
 func TestTheWaitsOfAClientAreCutToAWindow(t *testing.T) {
 	r := newRun(t, everyAction).until(200 * ms)
 	answered := r.run.Event(r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Answer })).T

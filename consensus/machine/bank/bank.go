@@ -76,12 +76,26 @@ var info = consensus.MachineInfo{
 	Groups: []consensus.GroupInfo{
 		{Name: "accounts", Description: "what each account holds"}, {Name: "all", Description: "the sum of all accounts"},
 	},
+	Answers:      machine.CommonAnswers(),
 	MemberWrites: []string{"open {name}", "transfer alice {name} 1"},
 	Load: []string{
 		"transfer {alice|bob} {carol|dave} {1|5|10}", "transfer {carol|dave} {alice|bob} {1|5|10}",
 		"txn {alice|bob}-4 carol+3 dave+1 {alice|carol}?", "balance {alice|bob|carol|dave}", "total",
 	},
 }
+
+// The formats of the answers.
+var (
+	sameAccount   = info.Answers.Declare("the accounts must differ")
+	zeroAmount    = info.Answers.Declare("the amount must be at least 1")
+	accountExists = info.Answers.Declare("the account {1} exists already")
+	bankFull      = info.Answers.Declare("the bank is full: it has {1} accounts")
+	invalidStep   = info.Answers.Declare("a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not {1}")
+	invalidAmount = info.Answers.Declare("the amount is not a whole number up to {1}: {2}")
+	unbalanced    = info.Answers.Declare("the steps add up to {1}, not to 0")
+	overdraft     = info.Answers.Declare("{1} has only {2}")
+	noAccount     = info.Answers.Declare("there is no account {1}")
+)
 
 // Bank is the state of the database. Make one with New.
 type Bank struct {
@@ -117,7 +131,7 @@ func (b *Bank) Apply(command []byte) []byte {
 		if v := b.Balances.Get(c.Words[0]); v != nil {
 			return b.Reply(machine.FormatNumber(*v))
 		}
-		return b.refuseUnknownAccount(c.Words[0])
+		return b.Reply(noAccount, string(c.Words[0]))
 	case "open":
 		return b.open(c.Words[0])
 	}
@@ -127,10 +141,10 @@ func (b *Bank) Apply(command []byte) []byte {
 
 func (b *Bank) transfer(payer, payee []byte, amount int64) []byte {
 	if string(payer) == string(payee) {
-		return b.Reply("the accounts must differ")
+		return b.Reply(sameAccount)
 	}
 	if amount == 0 {
-		return b.Reply("the amount must be at least 1")
+		return b.Reply(zeroAmount)
 	}
 	return b.commit([]step{{account: payer, delta: -amount}, {account: payee, delta: amount}})
 }
@@ -138,10 +152,10 @@ func (b *Bank) transfer(payer, payee []byte, amount int64) []byte {
 // open adds an empty account.
 func (b *Bank) open(account []byte) []byte {
 	if b.Balances.Get(account) != nil {
-		return b.Reply("the account ", string(account), " exists already")
+		return b.Reply(accountExists, string(account))
 	}
 	if len(b.Balances.Rows) == AccountsMax {
-		return b.Reply("the bank is full: it has ", machine.FormatNumber(AccountsMax), " accounts")
+		return b.Reply(bankFull, machine.FormatNumber(AccountsMax))
 	}
 	machine.Edit(&b.Balances, account)
 	return b.Reply(machine.OK)
@@ -166,7 +180,7 @@ func parseSteps(text []byte) (steps []step, problem string) {
 		steps = append(steps, s)
 	}
 	if sum != 0 {
-		return nil, "the steps add up to " + machine.FormatNumber(sum) + ", not to 0"
+		return nil, consensus.FillFormat(unbalanced, machine.FormatNumber(sum))
 	}
 	return steps, ""
 }
@@ -175,7 +189,7 @@ func parseSteps(text []byte) (steps []step, problem string) {
 func parseStep(word []byte) (s step, problem string) {
 	operatorIndex := max(bytes.LastIndexByte(word, '+'), bytes.LastIndexByte(word, '-'), bytes.LastIndexByte(word, '?'))
 	if operatorIndex < 1 || word[operatorIndex] == '?' && operatorIndex < len(word)-1 {
-		return step{}, "a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not " + string(word)
+		return step{}, consensus.FillFormat(invalidStep, string(word))
 	}
 	account, operator := word[:operatorIndex], word[operatorIndex]
 	if operator == '?' {
@@ -183,7 +197,7 @@ func parseStep(word []byte) (s step, problem string) {
 	}
 	amount, err := strconv.ParseUint(string(word[operatorIndex+1:]), 10, 32)
 	if err != nil || int64(amount) > TotalBalance {
-		return step{}, "the amount is not a whole number up to " + machine.FormatNumber(TotalBalance) + ": " + string(word)
+		return step{}, consensus.FillFormat(invalidAmount, machine.FormatNumber(TotalBalance), string(word))
 	}
 	if operator == '-' {
 		return step{account: account, delta: -int64(amount)}, ""
@@ -197,10 +211,10 @@ func (b *Bank) commit(steps []step) []byte {
 	for i, s := range steps {
 		balance := b.Balances.Get(s.account)
 		if balance == nil {
-			return b.refuseUnknownAccount(s.account)
+			return b.Reply(noAccount, string(s.account))
 		}
 		if *balance+netChange(steps[:i+1], s.account) < 0 {
-			return b.Reply(string(s.account), " has only ", machine.FormatNumber(*balance))
+			return b.Reply(overdraft, string(s.account), machine.FormatNumber(*balance))
 		}
 	}
 	answer := machine.OK
@@ -222,10 +236,6 @@ func netChange(steps []step, account []byte) (delta int64) {
 		}
 	}
 	return delta
-}
-
-func (b *Bank) refuseUnknownAccount(name []byte) []byte {
-	return b.Reply("there is no account ", string(name))
 }
 
 func (b *Bank) sum() (sum int64) {

@@ -74,9 +74,17 @@ var info = consensus.MachineInfo{
 		{Name: "keys", Description: "each key with its value, the last one used first"},
 		{Name: "expiry", Description: "the keys that will expire, with their time to live"},
 	},
+	Answers:      machine.CommonAnswers(),
 	MemberWrites: []string{"SET {name} {n}"},
 	Load:         []string{"SET {a|b|c|d} {n} PX {500|1000}", "SET {a|b|c|d} {n}", "GET {a|b|c|d}", "INCR {hits|visits}"},
 }
+
+// The formats of the answers.
+var (
+	twoTimesToLive = info.Answers.Declare("say EX or PX, not both")
+	zeroTimeToLive = info.Answers.Declare("the time to live must be at least 1")
+	notANumber     = info.Answers.Declare("the value is not a whole number, or too large: {1}")
+)
 
 // Cache is the state of the cache. The zero value is empty.
 type Cache struct {
@@ -151,9 +159,9 @@ func (c *Cache) set(i int, parsed *machine.Command) []byte {
 	ttl := seconds*consensus.Second + milliseconds*consensus.Millisecond
 	switch {
 	case hasEX && hasPX:
-		return c.Reply("say EX or PX, not both")
+		return c.Reply(twoTimesToLive)
 	case (hasEX || hasPX) && ttl == 0:
-		return c.Reply("the time to live must be at least 1")
+		return c.Reply(zeroTimeToLive)
 	case hasNX && i >= 0:
 		return c.Reply(None)
 	}
@@ -176,7 +184,7 @@ func (c *Cache) increment(i int, key string) []byte {
 	}
 	n, err := strconv.ParseInt(entry.Value, 10, 32)
 	if err != nil {
-		return c.Reply("the value is not a whole number, or too large: ", entry.Value)
+		return c.Reply(notANumber, entry.Value)
 	}
 	entry.Value = machine.FormatNumber(n + 1)
 	c.putInFront(i, &entry)

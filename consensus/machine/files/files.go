@@ -85,6 +85,7 @@ var info = consensus.MachineInfo{
 		{Name: "chunks", Description: "the version of each chunk, and its primary"},
 		{Name: "expiry", Description: "the leases, with their time to live"},
 	},
+	Answers:      machine.CommonAnswers(),
 	MemberWrites: []string{"create /{name}", "append /{name}"},
 	Load: []string{
 		"create /{a|b|c|d}", "append /{a|b}", "rename /c /d", "delete /{c|d}", "list /", "list /{a|b}",
@@ -95,6 +96,30 @@ var info = consensus.MachineInfo{
 		Description: "The chunk server is outside the cluster and has the data. The primary of a chunk writes to it when it gets the lease, and when it wakes up and believes that it is still the primary. Each write carries the version of the chunk.",
 	},
 }
+
+// The formats of the answers.
+var (
+	invalidPath    = info.Answers.Declare("a path is written /folder/name")
+	noPath         = info.Answers.Declare("there is no {1}")
+	noFolder       = info.Answers.Declare("there is no folder {1}")
+	pathExists     = info.Answers.Declare("{1} exists already")
+	notEmpty       = info.Answers.Declare("{1} is not empty")
+	notAFile       = info.Answers.Declare("{1} is a folder")
+	fileFull       = info.Answers.Declare("{1} is full: it has {2} chunks")
+	tooManyFiles   = info.Answers.Declare("there are too many files: at most {1}")
+	moveIntoItself = info.Answers.Declare("a folder cannot move into itself")
+	pathTooLong    = info.Answers.Declare("a path would become too long: at most {1} bytes")
+	noChunk        = info.Answers.Declare("there is no chunk {1}")
+	leasedToOther  = info.Answers.Declare("{1} has the lease, with version {2}")
+	granted        = info.Answers.Declare("version {1}")
+)
+
+// The formats of the values that Inspect returns.
+var (
+	folderField      = info.FieldValues.Declare("folder")
+	chunkField       = info.FieldValues.Declare("version {1}")
+	leasedChunkField = info.FieldValues.Declare("version {1}, primary {2}")
+)
 
 // Files is the state of the master. The zero value is empty.
 type Files struct {
@@ -147,7 +172,7 @@ func (f *Files) applyToPath(c *machine.Command) []byte {
 	case c.Name == "mkdir" || c.Name == "create":
 		return f.create(path, c.Name == "mkdir")
 	case !found:
-		return f.Reply("there is no ", path)
+		return f.Reply(noPath, path)
 	case c.Name == "rename":
 		return f.rename(path, string(c.Words[1]))
 	case c.Name == "list" && f.Entries.Rows[rowIndex].Value.IsFolder:
@@ -164,7 +189,7 @@ func (f *Files) applyToPath(c *machine.Command) []byte {
 func (f *Files) delete(rowIndex int) []byte {
 	path := f.Entries.Rows[rowIndex].Key
 	if f.hasPathWithPrefix(path + "/") {
-		return f.Reply(path, " is not empty")
+		return f.Reply(notEmpty, path)
 	}
 	for _, name := range f.Entries.Rows[rowIndex].Value.Chunks {
 		i, _ := f.Chunks.Find([]byte(name))
@@ -181,7 +206,7 @@ func (f *Files) create(path string, isFolder bool) []byte {
 		return f.Reply(problem)
 	}
 	if len(f.Entries.Rows) == FilesMax {
-		return f.Reply("there are too many files: at most ", machine.FormatNumber(FilesMax))
+		return f.Reply(tooManyFiles, machine.FormatNumber(FilesMax))
 	}
 	machine.Edit(&f.Entries, []byte(path)).IsFolder = isFolder
 	return f.Reply(machine.OK)
@@ -192,9 +217,9 @@ func (f *Files) appendChunk(rowIndex int) []byte {
 	row := f.Entries.Rows[rowIndex]
 	switch {
 	case row.Value.IsFolder:
-		return f.Reply(row.Key, " is a folder")
+		return f.Reply(notAFile, row.Key)
 	case len(row.Value.Chunks) == ChunksMax:
-		return f.Reply(row.Key, " is full: it has ", machine.FormatNumber(ChunksMax), " chunks")
+		return f.Reply(fileFull, row.Key, machine.FormatNumber(ChunksMax))
 	}
 	f.LastChunkNumber++
 	name := "chunk-" + machine.FormatNumber(f.LastChunkNumber)
@@ -210,7 +235,7 @@ func (f *Files) rename(from, to string) []byte {
 		return f.Reply(problem)
 	}
 	if strings.HasPrefix(to, from+"/") {
-		return f.Reply("a folder cannot move into itself")
+		return f.Reply(moveIntoItself)
 	}
 	if problem := f.whyCannotCreate(to); problem != "" {
 		return f.Reply(problem)
@@ -222,7 +247,7 @@ func (f *Files) rename(from, to string) []byte {
 	for i := range inside {
 		inside[i].Key = to + inside[i].Key[len(from):]
 		if len(inside[i].Key) > PathMax {
-			return f.Reply("a path would become too long: at most ", machine.FormatNumber(PathMax), " bytes")
+			return f.Reply(pathTooLong, machine.FormatNumber(PathMax))
 		}
 	}
 	f.Entries.ReplaceRows(first, end, inside) // as one block: moving single rows takes milliseconds for a large folder
@@ -239,9 +264,9 @@ func (f *Files) grantLease(name []byte, server string) []byte {
 	state := f.Chunks.Get(name)
 	switch {
 	case state == nil:
-		return f.Reply("there is no chunk ", string(name))
+		return f.Reply(noChunk, string(name))
 	case state.DeadlineID != 0 && state.Primary != server:
-		return f.Reply(state.Primary, " has the lease, with version ", machine.FormatNumber(state.Version))
+		return f.Reply(leasedToOther, state.Primary, machine.FormatNumber(state.Version))
 	}
 	state = machine.Edit(&f.Chunks, name)
 	if state.DeadlineID == 0 {
@@ -250,7 +275,7 @@ func (f *Files) grantLease(name []byte, server string) []byte {
 	f.CancelDeadline(state.DeadlineID)
 	state.Primary = server
 	state.DeadlineID = f.AddDeadline(string(name), LeaseTime)
-	return f.Reply("version ", machine.FormatNumber(state.Version))
+	return f.Reply(granted, machine.FormatNumber(state.Version))
 }
 
 // expireLease ends the lease whose deadline the word names.
@@ -291,10 +316,10 @@ func (f *Files) hasPathWithPrefix(prefix string) bool {
 // whyCannotCreate returns why no file can be created at a path, or "".
 func (f *Files) whyCannotCreate(path string) string {
 	if f.Entries.Get([]byte(path)) != nil {
-		return path + " exists already"
+		return consensus.FillFormat(pathExists, path)
 	}
 	if folder, exists := f.folderOf(path); !exists {
-		return "there is no folder " + folder
+		return consensus.FillFormat(noFolder, folder)
 	}
 	return ""
 }
@@ -309,7 +334,7 @@ func (f *Files) folderOf(path string) (folder string, exists bool) {
 // whyInvalidPath returns why a path is malformed, or "".
 func whyInvalidPath(path string) string {
 	if !strings.HasPrefix(path, "/") || strings.HasSuffix(path, "/") || strings.Contains(path, "//") {
-		return "a path is written /folder/name"
+		return invalidPath
 	}
 	return ""
 }
@@ -363,16 +388,17 @@ func (f *Files) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "files"}
 	for _, row := range f.Entries.Rows {
 		if row.Value.IsFolder {
-			fields.AddText(row.Key+"/", "folder")
+			fields.AddText(row.Key+"/", folderField)
 		} else {
 			fields.AddText(row.Key, joinNames(row.Value.Chunks))
 		}
 	}
 	fields.Group = "chunks"
 	for _, row := range f.Chunks.Rows {
-		text := "version " + machine.FormatNumber(row.Value.Version)
+		version := machine.FormatNumber(row.Value.Version)
+		text := consensus.FillFormat(chunkField, version)
 		if row.Value.DeadlineID != 0 {
-			text += ", primary " + row.Value.Primary
+			text = consensus.FillFormat(leasedChunkField, version, row.Value.Primary)
 		}
 		fields.AddText(row.Key, text)
 	}

@@ -2,9 +2,6 @@
 package kv
 
 import (
-	"strconv"
-	"unicode/utf8"
-
 	"parley/consensus"
 	"parley/consensus/machine"
 )
@@ -19,12 +16,8 @@ const (
 	KeysMax = 4096
 )
 
-// Answers of the key-value store that are not a value. A value is one word, so
-// NoKey, which contains spaces, is never mistaken for one.
-const (
-	OK    = machine.OK
-	NoKey = "no such key"
-)
+// OK is the answer to a command that has changed the store.
+const OK = machine.OK
 
 // Type returns the key-value machine.
 func Type() consensus.MachineType {
@@ -67,9 +60,17 @@ var info = consensus.MachineInfo{
 		},
 	},
 	Groups:       []consensus.GroupInfo{{Description: "each key with its value"}},
+	Answers:      machine.CommonAnswers(),
 	MemberWrites: []string{"set {name} {n}"},
 	Load:         []string{"get {a|b|c|d}", "set {a|b|c|d} {n}", "set {a|b|c|d} {n}"},
 }
+
+// The formats of the answers. A value is one word, so it is never mistaken for one of these.
+var (
+	NoKey      = info.Answers.Declare("no such key")
+	storeFull  = info.Answers.Declare("the store is full: it holds {1} keys")
+	notSwapped = info.Answers.Declare("not swapped: the value is {1}")
+)
 
 // KV is a key-value machine. Keys and values are words: UTF-8 without spaces. The zero value is an
 // empty machine.
@@ -104,14 +105,14 @@ func (kv *KV) Apply(command []byte) []byte {
 
 func (kv *KV) set(key, value []byte) []byte {
 	if _, found := kv.Pairs.Find(key); !found && len(kv.Pairs.Rows) == KeysMax {
-		return kv.Reply("the store is full: it holds ", machine.FormatNumber(KeysMax), " keys")
+		return kv.Reply(storeFull, machine.FormatNumber(KeysMax))
 	}
 	kv.Pairs.Put(key, string(value))
 	return kv.Reply(OK)
 }
 
 func (kv *KV) compareAndSwap(key, expected, value []byte) []byte {
-	if problem := whyInvalidValue(value); problem != "" {
+	if problem := machine.WhyInvalidText(&valueParam, value); problem != "" {
 		return kv.Reply(problem)
 	}
 	i, found := kv.Pairs.Find(key)
@@ -119,7 +120,7 @@ func (kv *KV) compareAndSwap(key, expected, value []byte) []byte {
 		return kv.Reply(NoKey)
 	}
 	if old := kv.Pairs.Rows[i].Value; old != string(expected) {
-		return kv.Reply("not swapped: the value is ", old)
+		return kv.Reply(notSwapped, old)
 	}
 	kv.Pairs.Put(key, string(value))
 	return kv.Reply(OK)
@@ -141,15 +142,4 @@ func (kv *KV) Inspect() []consensus.Field {
 		fields[i] = consensus.Field{Name: pair.Key, Value: pair.Value}
 	}
 	return fields
-}
-
-// whyInvalidValue returns why a value cannot be stored, or "".
-func whyInvalidValue(value []byte) string {
-	if len(value) > ValueMax {
-		return "the value is too long: at most " + strconv.Itoa(ValueMax) + " bytes"
-	}
-	if !utf8.Valid(value) {
-		return "the value is not valid UTF-8 text"
-	}
-	return ""
 }

@@ -98,6 +98,7 @@ var info = consensus.MachineInfo{
 		{Name: "locks", Description: "who holds each lock, and its fencing token"},
 		{Name: "expiry", Description: "the sessions, with their time to live"},
 	},
+	Answers:      machine.CommonAnswers(),
 	MemberWrites: []string{"session {name} for 60000", "lock {name} {name}"},
 	Load: []string{
 		"session {client} for {500|2000}", "lock {printer|disk} {client}", "unlock {printer|disk} {client}",
@@ -109,6 +110,29 @@ var info = consensus.MachineInfo{
 		Description: "The storage is outside the cluster, and the lock protects it. A client writes to it when it gets the lock, and when it wakes up and believes that it still has the lock. Each write carries the fencing token.",
 	},
 }
+
+// The formats of the answers.
+var (
+	granted         = info.Answers.Declare("token {1}")
+	heldBy          = info.Answers.Declare("{1} holds it with token {2}")
+	notHolder       = info.Answers.Declare("{1} does not hold {2}")
+	wasFreed        = info.Answers.Declare("ok, {1} was freed")
+	noNode          = info.Answers.Declare("there is no {1}")
+	nodeExists      = info.Answers.Declare("{1} exists already")
+	notANode        = info.Answers.Declare("{1} is a lock: say unlock")
+	notALock        = info.Answers.Declare("{1} is a node, not a lock")
+	noSession       = info.Answers.Declare("there is no session {1}: it never started, or its time is over")
+	zeroTimeout     = info.Answers.Declare("a session must last for at least 1 ms")
+	tooManySessions = info.Answers.Declare("there are too many sessions: at most {1}")
+	tooManyWatches  = info.Answers.Declare("there are too many watches: at most {1}")
+	tooManyNodes    = info.Answers.Declare("there are too many nodes and locks: at most {1}")
+)
+
+// The formats of the values that Inspect returns.
+var (
+	ephemeralField = info.FieldValues.Declare("{1} (with {2})")
+	lockField      = info.FieldValues.Declare(heldBy)
+)
 
 // Lock is the state of the service. The zero value is empty.
 type Lock struct {
@@ -163,20 +187,20 @@ func (l *Lock) Apply(command []byte) []byte {
 func (l *Lock) applyToNode(c *machine.Command) []byte {
 	i, found := l.Nodes.Find(c.Words[0])
 	if !found {
-		return l.Reply("there is no ", string(c.Words[0]))
+		return l.Reply(noNode, string(c.Words[0]))
 	}
 	n := l.Nodes.Rows[i].Value
 	switch {
 	case c.Name == "watch":
 		return l.addWatch(c.Words[0], c.Words[1])
 	case c.Name == "get" && n.isLock():
-		return l.Reply(describeHolder(n))
+		return l.Reply(heldBy, n.Session, machine.FormatNumber(n.Token))
 	case c.Name == "get":
 		return l.Reply(n.Value)
 	case c.Name == "delete" && n.isLock():
-		return l.Reply(string(c.Words[0]), " is a lock: say unlock")
+		return l.Reply(notANode, string(c.Words[0]))
 	case c.Name == "unlock" && (n.Token == 0 || n.Session != string(c.Words[1])):
-		return l.Reply(string(c.Words[1]), " does not hold ", string(c.Words[0]))
+		return l.Reply(notHolder, string(c.Words[1]), string(c.Words[0]))
 	}
 	l.Nodes.DeleteRow(i) // The command is delete or unlock.
 	l.triggerWatches()
@@ -197,9 +221,9 @@ func (l *Lock) triggerWatches() {
 func (l *Lock) addWatch(name, session []byte) []byte {
 	switch {
 	case l.Sessions.Get(session) == nil:
-		return l.refuseUnknownSession(session)
+		return l.Reply(noSession, string(session))
 	case len(l.Watches.Rows) == NodesMax:
-		return l.Reply("there are too many watches: at most ", machine.FormatNumber(NodesMax))
+		return l.Reply(tooManyWatches, machine.FormatNumber(NodesMax))
 	}
 	*machine.Edit(&l.Watches, []byte(string(session)+" "+string(name))) = watchPending
 	return l.Reply(machine.OK)
@@ -208,25 +232,23 @@ func (l *Lock) addWatch(name, session []byte) []byte {
 // Values for the parameter all of removeWatches.
 const allWatches, onlyTriggered = true, false
 
-// removeWatches removes all watches of a session, or only the triggered ones. It returns a notice with the names of
-// their nodes: ", printer was freed".
-func (l *Lock) removeWatches(session string, all bool) string {
-	var notice []byte
+// removeWatches removes all watches of a session, or only the triggered ones. It returns the names of their nodes.
+func (l *Lock) removeWatches(session string, all bool) (names []string) {
 	var remaining []machine.Row[*uint32]
 	first, _ := l.Watches.Find([]byte(session + " "))
 	end, _ := l.Watches.Find([]byte(session + "!")) // '!' follows ' ' in ASCII, so this is the end of the session's rows
 	l.AddWork(end - first)
 	for _, row := range l.Watches.Rows[first:end] {
 		if all || *row.Value == watchTriggered {
-			notice = append(notice, ", "+row.Key[len(session)+1:]+" was freed"...)
+			names = append(names, row.Key[len(session)+1:])
 		} else {
 			remaining = append(remaining, row)
 		}
 	}
-	if notice != nil {
+	if names != nil {
 		l.Watches.ReplaceRows(first, end, remaining)
 	}
-	return string(notice)
+	return names
 }
 
 // renewSession starts a session, or gives it a new deadline. The answer names the watched nodes that were freed.
@@ -239,15 +261,17 @@ func (l *Lock) renewSession(c *machine.Command) []byte {
 	oldDeadline := l.Sessions.Get(session)
 	switch {
 	case timeout == 0:
-		return l.Reply("a session must last for at least 1 ms")
+		return l.Reply(zeroTimeout)
 	case oldDeadline == nil && len(l.Sessions.Rows) == SessionsMax:
-		return l.Reply("there are too many sessions: at most ", machine.FormatNumber(SessionsMax))
+		return l.Reply(tooManySessions, machine.FormatNumber(SessionsMax))
 	case oldDeadline != nil:
 		l.CancelDeadline(*oldDeadline)
 	}
 	*machine.Edit(&l.Sessions, session) = l.AddDeadline(string(session), timeout)
-	notice := l.removeWatches(string(session), onlyTriggered)
-	return l.Reply(machine.OK, notice)
+	if freed := l.removeWatches(string(session), onlyTriggered); freed != nil {
+		return l.Reply(wasFreed, strings.Join(freed, " was freed, ")) // with several names, the answer has no translation
+	}
+	return l.Reply(machine.OK)
 }
 
 // acquireLock gives a session a lock that is free, and answers with the fencing token.
@@ -255,19 +279,19 @@ func (l *Lock) acquireLock(name, session []byte) []byte {
 	n := l.Nodes.Get(name)
 	switch {
 	case l.Sessions.Get(session) == nil:
-		return l.refuseUnknownSession(session)
+		return l.Reply(noSession, string(session))
 	case n != nil && n.Token == 0:
-		return l.Reply(string(name), " is a node, not a lock")
+		return l.Reply(notALock, string(name))
 	case n != nil && n.Session == string(session):
-		return l.Reply("token ", machine.FormatNumber(n.Token))
+		return l.Reply(granted, machine.FormatNumber(n.Token))
 	case n != nil:
-		return l.Reply(describeHolder(n))
+		return l.Reply(heldBy, n.Session, machine.FormatNumber(n.Token))
 	case len(l.Nodes.Rows) == NodesMax:
-		return l.refuseFull()
+		return l.Reply(tooManyNodes, machine.FormatNumber(NodesMax))
 	}
 	l.LastToken++
 	*machine.Edit(&l.Nodes, name) = node{Session: string(session), Token: l.LastToken}
-	return l.Reply("token ", machine.FormatNumber(l.LastToken))
+	return l.Reply(granted, machine.FormatNumber(l.LastToken))
 }
 
 // create adds a node, and answers with its name.
@@ -281,11 +305,11 @@ func (l *Lock) create(c *machine.Command) []byte {
 	}
 	switch {
 	case session != nil && l.Sessions.Get(session) == nil:
-		return l.refuseUnknownSession(session)
+		return l.Reply(noSession, string(session))
 	case l.Nodes.Get(name) != nil:
-		return l.Reply(string(name), " exists already")
+		return l.Reply(nodeExists, string(name))
 	case len(l.Nodes.Rows) == NodesMax:
-		return l.refuseFull()
+		return l.Reply(tooManyNodes, machine.FormatNumber(NodesMax))
 	}
 	if sequential {
 		l.LastToken++
@@ -307,18 +331,6 @@ func (l *Lock) endSession(session string) {
 	}
 	l.triggerWatches()
 	l.removeWatches(session, allWatches)
-}
-
-func describeHolder(n *node) string {
-	return n.Session + " holds it with token " + machine.FormatNumber(n.Token)
-}
-
-func (l *Lock) refuseUnknownSession(name []byte) []byte {
-	return l.Reply("there is no session ", string(name), ": it never started, or its time is over")
-}
-
-func (l *Lock) refuseFull() []byte {
-	return l.Reply("there are too many nodes and locks: at most ", machine.FormatNumber(NodesMax))
 }
 
 // Check returns an error if an invariant is broken.
@@ -374,7 +386,7 @@ func (l *Lock) Inspect() []consensus.Field {
 		switch n := row.Value; {
 		case n.isLock(): // listed below
 		case n.Session != "":
-			f.AddText(row.Key, n.Value+" (with "+n.Session+")")
+			f.AddText(row.Key, consensus.FillFormat(ephemeralField, n.Value, n.Session))
 		default:
 			f.AddText(row.Key, n.Value)
 		}
@@ -382,7 +394,7 @@ func (l *Lock) Inspect() []consensus.Field {
 	f.Group = "locks"
 	for _, row := range l.Nodes.Rows {
 		if n := row.Value; n.isLock() {
-			f.AddText(row.Key, describeHolder(n))
+			f.AddText(row.Key, consensus.FillFormat(lockField, n.Session, machine.FormatNumber(n.Token)))
 		}
 	}
 	return l.AppendFields("expiry", f.Fields)

@@ -26,9 +26,6 @@ const (
 	AckTimeout = 2 * consensus.Second
 )
 
-// Empty is the answer to a group that has fetched all messages.
-const Empty = "no new message"
-
 // Type returns the queue as a kind of machine.
 func Type() consensus.MachineType {
 	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Queue) }}
@@ -77,9 +74,20 @@ var info = consensus.MachineInfo{
 		{Name: "groups", Description: "what each group works on, and the next message it gets"},
 		{Name: "expiry", Description: "the deliveries that wait for an acknowledgement"},
 	},
+	Answers:      machine.CommonAnswers(),
 	MemberWrites: []string{"produce {name} {n}"},
 	Load:         []string{"produce orders book-{n}", "fetch orders billing", "fetch orders billing", "ack orders billing"},
 }
+
+// The formats of the answers.
+var (
+	noNewMessage  = info.Answers.Declare("no new message")
+	noTopic       = info.Answers.Declare("there is no topic {1}")
+	tooManyTopics = info.Answers.Declare("there are too many topics: at most {1}")
+	tooManyGroups = info.Answers.Declare("the topic has too many groups: at most {1}")
+	topicFull     = info.Answers.Declare("the topic is full: {1} messages wait for an acknowledgement")
+	noDelivery    = info.Answers.Declare("{1} works on no such message")
+)
 
 // Queue is the state of the message queue. The zero value is empty.
 type Queue struct {
@@ -129,12 +137,12 @@ func (q *Queue) Apply(command []byte) []byte {
 	topicName, groupName := c.Words[0], string(c.Words[1])
 	t := q.Topics.Get(topicName)
 	if t == nil {
-		return q.Reply("there is no topic ", string(topicName))
+		return q.Reply(noTopic, string(topicName))
 	}
 	groupIndex := slices.IndexFunc(t.Groups, func(g group) bool { return g.Name == groupName })
 	if c.Name == "fetch" {
 		if groupIndex < 0 && len(t.Groups) == GroupsMax {
-			return q.Reply("the topic has too many groups: at most ", machine.FormatNumber(GroupsMax))
+			return q.Reply(tooManyGroups, machine.FormatNumber(GroupsMax))
 		}
 		return q.fetch(string(topicName), groupIndex, groupName)
 	}
@@ -147,16 +155,16 @@ func (q *Queue) Apply(command []byte) []byte {
 			}
 		}
 	}
-	return q.Reply(groupName, " works on no such message")
+	return q.Reply(noDelivery, groupName)
 }
 
 // produce appends a message to a topic, and answers with its number.
 func (q *Queue) produce(topicName []byte, message string) []byte {
 	switch t := q.Topics.Get(topicName); {
 	case t == nil && len(q.Topics.Rows) == TopicsMax:
-		return q.Reply("there are too many topics: at most ", machine.FormatNumber(TopicsMax))
+		return q.Reply(tooManyTopics, machine.FormatNumber(TopicsMax))
 	case t != nil && len(t.Messages) == MessagesMax:
-		return q.Reply("the topic is full: ", machine.FormatNumber(MessagesMax), " messages wait for an acknowledgement")
+		return q.Reply(topicFull, machine.FormatNumber(MessagesMax))
 	}
 	t := q.editTopic(topicName)
 	t.FirstNumber = max(t.FirstNumber, 1)
@@ -188,7 +196,7 @@ func (q *Queue) editTopic(name []byte) *topic {
 func (q *Queue) fetch(topicName string, groupIndex int, groupName string) []byte {
 	t := q.editTopic([]byte(topicName))
 	if groupIndex < 0 && len(t.Messages) == 0 {
-		return q.Reply(Empty)
+		return q.Reply(noNewMessage)
 	}
 	if groupIndex < 0 {
 		groupIndex = len(t.Groups)
@@ -196,10 +204,10 @@ func (q *Queue) fetch(topicName string, groupIndex int, groupName string) []byte
 	}
 	d := t.Groups[groupIndex].takeDelivery(t.nextNumber())
 	if d == nil {
-		return q.Reply(Empty)
+		return q.Reply(noNewMessage)
 	}
 	d.DeadlineID = q.AddDeadline(topicName+"/"+groupName, AckTimeout)
-	return q.Reply(machine.FormatNumber(int64(d.Number)), " ", t.Messages[d.Number-t.FirstNumber])
+	return q.Reply("{1} {2…}", machine.FormatNumber(int64(d.Number)), t.Messages[d.Number-t.FirstNumber])
 }
 
 // takeDelivery returns the oldest delivery whose deadline has expired. If there is none, it adds a delivery of the next
