@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"parley/consensus/phrase"
 	"parley/web/texts"
@@ -75,13 +74,6 @@ func ReadOnly(handle Handler) Handler {
 		w.Header().Set("Allow", "GET, HEAD")
 		return Refuse(http.StatusMethodNotAllowed, "This address can be read (GET, HEAD) and nothing else.")
 	}
-}
-
-// Sentence returns an error's text with a capital letter and a full stop.
-func Sentence(err error) string {
-	s := phrase.Of(err)
-	first, n := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(string(first)) + s[n:] + "."
 }
 
 // plainPage returns a minimal HTML page, and sets the Content-Type for it. The page has the title and the description

@@ -17,7 +17,7 @@ func FuzzParseLook(f *testing.F) {
 		q, _ := url.ParseQuery(query)
 		look, err := ParseLook(q)
 		if err != nil {
-			if look != (Look{}) || strings.HasSuffix(err.Error(), ".") {
+			if look != (Look{}) || !strings.HasSuffix(err.Error(), ".") {
 				t.Errorf("%q: %+v, %v", query, look, err)
 			}
 			return

@@ -122,7 +122,7 @@ func TestRefusals(t *testing.T) {
 		{&c, "GET", "/s/" + id + ".svg?mode=challenge", "", 400, "is reserved"},
 		{&c, "GET", "/s/" + id + ".svg?theme=pink", "", 400, "The theme is one of: light, dark"},
 		{&c, "GET", "/s/" + id + ".svg?t=<b>", "", 400, "A moment is written as"},
-		{&c, "GET", "/s/" + id + ".svg?t=m9", "", 400, "The run has no marker 9"},
+		{&c, "GET", "/s/" + id + ".svg?t=m9", "", 400, "There is no picture of this run: the run has no marker 9."},
 		{&c, "GET", "/s/" + id + ".svg?t=e9", "", 422, "There is no picture of this run: it breaks the painter."},
 		{&c, "GET", "/embed?mode=rule", "", 400, "The mode is one of"},
 		{&c, "GET", "/oembed?format=xml&url=x", "", 501, "is answered as JSON"},
@@ -155,6 +155,13 @@ func TestRefusals(t *testing.T) {
 	}
 	if told != 4 {
 		t.Errorf("the operator was told %d times that a disk is gone, not at each of 4 requests", told)
+	}
+}
+
+func TestAWrongLookIsRefusedInTheLanguageOfTheVisitor(t *testing.T) {
+	_, body := ask(mounted(t, testConfig()), "GET", "/embed?theme=pink", "", "Accept", "text/html", "Accept-Language", "zh")
+	if !strings.Contains(body, "只能是以下之一") {
+		t.Errorf("the page is %s", body)
 	}
 }
 

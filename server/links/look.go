@@ -2,7 +2,6 @@ package links
 
 import (
 	"cmp"
-	"errors"
 	"net/url"
 	"slices"
 	"strconv"
@@ -42,7 +41,7 @@ const (
 	viewBytesMax = 64
 )
 
-// ParseLook reads the parameters of an address and ignores unknown ones. The error is a sentence without a full stop.
+// ParseLook reads the parameters of an address and ignores unknown ones. The error is a whole sentence for a visitor.
 func ParseLook(q url.Values) (Look, error) {
 	var l Look
 	for _, f := range l.allFields() {
@@ -59,7 +58,7 @@ func (l *Look) checkWords() error {
 	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ"
 	for _, word := range []string{l.T, l.Until, l.Lang} {
 		if len(word) > wordBytesMax || strings.Trim(word, wordLetters) != "" {
-			return errors.New("a moment is written as 1.84s, e40 or m2, and a language as en")
+			return phrase.Errorf("A moment is written as 1.84s, e40 or m2, and a language as en.")
 		}
 	}
 	return nil
@@ -67,7 +66,7 @@ func (l *Look) checkWords() error {
 
 func (l *Look) checkModeNotReserved() error {
 	if l.Mode == "challenge" {
-		return errors.New("the mode challenge is reserved; there is watch or play")
+		return phrase.Errorf("The mode challenge is reserved; there is watch or play.")
 	}
 	return nil
 }
@@ -79,7 +78,7 @@ func (l *Look) checkView() error {
 	}
 	for part := range strings.SplitSeq(l.View, ",") {
 		if !slices.Contains(scenario.Views, part) || len(l.View) > viewBytesMax {
-			return phrase.Errorf("The view is one or more of: {1}", strings.Join(scenario.Views, ", "))
+			return phrase.Errorf("The view is one or more of: {1}.", strings.Join(scenario.Views, ", "))
 		}
 	}
 	return nil
@@ -95,7 +94,7 @@ func (l *Look) checkChoices() error {
 		{"loop", l.Loop, loops}, {"width", l.Width, widths},
 	} {
 		if param.value != "" && !slices.Contains(param.known, param.value) {
-			return phrase.Errorf("The {1} is one of: {2}", param.name, strings.Join(param.known, ", "))
+			return phrase.Errorf("The {1} is one of: {2}.", param.name, strings.Join(param.known, ", "))
 		}
 	}
 	return nil

@@ -59,7 +59,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	}
 	look, err := ParseLook(address.Query())
 	if err != nil {
-		return answer.Refuse(http.StatusNotFound, answer.Sentence(err))
+		return answer.Refuse(http.StatusNotFound, phrase.Of(err))
 	}
 	embedded, err := h.embeddingOf(r, address, look)
 	if err != nil {

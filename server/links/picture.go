@@ -23,7 +23,7 @@ const timedOutPictureLifetime = time.Minute
 func lookOf(r *http.Request) (Look, error) {
 	look, err := ParseLook(r.URL.Query())
 	if err != nil {
-		return look, answer.Refuse(http.StatusBadRequest, answer.Sentence(err))
+		return look, answer.Refuse(http.StatusBadRequest, phrase.Of(err))
 	}
 	return look, nil
 }
@@ -65,7 +65,7 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 	case refused != nil:
 		return picture, refused
 	case errors.As(err, &lookErr):
-		return picture, answer.Refuse(http.StatusBadRequest, answer.Sentence(err))
+		return picture, answer.Refuse(http.StatusBadRequest, phrase.Format("There is no picture of this run: {1}.", err))
 	case err != nil:
 		return picture, answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("There is no picture of this run: {1}.", err))
 	}

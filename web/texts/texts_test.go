@@ -68,8 +68,7 @@ func TestGetAndCount(t *testing.T) {
 }
 
 func TestSentence(t *testing.T) {
-	speak(t, `list.stop = 。
-"leader" = 领导者
+	speak(t, `"leader" = 领导者
 "{1} is down" = {1} 已停机
 "line {1}: {2}" = 第 {1} 行：{2}
 "the {1} of {2}" = {2} 的{1}
@@ -81,7 +80,6 @@ func TestSentence(t *testing.T) {
 		{"N3 is down", "N3 is down"}, // it is no phrase with a value
 		{phrase.Of(down), "N3 已停机"},
 		{phrase.Format("line {1}: {2}", 3, down), "第 3 行：N3 已停机"},
-		{phrase.Format("Line {1}: {2}.", 3, "leader"), "第 3 行：领导者。"},
 		{phrase.Format("the {1} of {2}", "leader", "{1} of N2"), "{1} of N2 的领导者"},
 		{phrase.Format("new: {1}", down), "new: N3 已停机"},
 		{"", ""},
@@ -121,8 +119,8 @@ func TestTranslate(t *testing.T) {
 	for accepted, want := range map[string]string{
 		"zh-CN,zh;q=0.9,en;q=0.8": "zh", "en-US,en;q=0.9,zh;q=0.8": "en", "fr, zh": "zh", "": "en", "../en": "en", "*": "en",
 	} {
-		sentence, code := Translate(accepted, "There is no such room.")
-		if code != want || (code == "en") != (sentence == "There is no such room.") {
+		sentence, code := Translate(accepted, "there is no such room")
+		if code != want || (code == "en") != (sentence == "there is no such room") {
 			t.Errorf("%q gets %q in %q, want %q", accepted, sentence, code, want)
 		}
 	}

@@ -2,7 +2,6 @@ package texts
 
 import (
 	"strconv"
-	"strings"
 
 	"parley/consensus/phrase"
 )
@@ -42,14 +41,7 @@ func (c *catalogue) translateNested(encodedPhrase string, depth int) string {
 	for i := range values {
 		values[i] = c.translateNested(values[i], depth+1)
 	}
-	translated := c.translateText(format)
-	// The server gives the message of an error a capital letter and a full stop. Its translation is stored without them.
-	if message, ok := strings.CutSuffix(format, "."); ok && translated == format && message != "" {
-		if t, ok := c.texts[shortKey(strings.ToLower(message[:1])+message[1:])]; ok {
-			translated = t + c.texts["list.stop"]
-		}
-	}
-	if filled := fillNumbered(translated, values); len(filled) <= growthFactorMax*len(encodedPhrase) {
+	if filled := fillNumbered(c.translateText(format), values); len(filled) <= growthFactorMax*len(encodedPhrase) {
 		return filled
 	}
 	return phrase.English(encodedPhrase)

@@ -9,7 +9,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/trace"
-	"parley/web/texts"
 	"parley/web/view"
 )
 
