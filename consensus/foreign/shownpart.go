@@ -132,6 +132,8 @@ func (b *builder) openedFrame() frame.Opened {
 	opened.Setup.Nodes, opened.Setup.Clients = b.part.initialMemberCount, len(b.clients.slots)
 	if b.clients.machine != nil && b.part.startTime == 0 { // The page checks answers only if it sees them from the start.
 		opened.Machine = *b.clients.machine
+	} else if b.clients.machine != nil { // the page only translates them
+		opened.Machine.Answers = b.clients.machine.Answers
 	}
 	return opened
 }

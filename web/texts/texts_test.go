@@ -68,8 +68,7 @@ func TestGetAndCount(t *testing.T) {
 }
 
 func TestSentence(t *testing.T) {
-	speak(t, `list.stop = 。
-"leader" = 领导者
+	speak(t, `"leader" = 领导者
 "{1} is down" = {1} 已停机
 "line {1}: {2}" = 第 {1} 行：{2}
 "the {1} of {2}" = {2} 的{1}
@@ -81,7 +80,6 @@ func TestSentence(t *testing.T) {
 		{"N3 is down", "N3 is down"}, // it is no phrase with a value
 		{phrase.Of(down), "N3 已停机"},
 		{phrase.Format("line {1}: {2}", 3, down), "第 3 行：N3 已停机"},
-		{phrase.Format("Line {1}: {2}.", 3, "leader"), "第 3 行：领导者。"},
 		{phrase.Format("the {1} of {2}", "leader", "{1} of N2"), "{1} of N2 的领导者"},
 		{phrase.Format("new: {1}", down), "new: N3 已停机"},
 		{"", ""},
@@ -117,31 +115,12 @@ func TestDeepPhrasesStayEnglish(t *testing.T) {
 	}
 }
 
-func TestAnswer(t *testing.T) {
-	speak(t, `"amount" = 金额
-"answer: there is no {1}" = 没有 {1}
-"answer: there is no account {1}" = 没有账户 {1}
-"answer: the {1} is above {2} units" = {1}超过 {2}
-`)
-	for english, want := range map[string]string{
-		"there is no account bob":     "没有账户 bob",
-		"there is no /a":              "没有 /a",
-		"the amount is above 9 units": "金额超过 9",
-		"the amount is above 9":       "the amount is above 9",
-		"amount":                      "金额",
-	} {
-		if got := Answer(english); got != want {
-			t.Errorf("%q is %q, want %q", english, got, want)
-		}
-	}
-}
-
 func TestTranslate(t *testing.T) {
 	for accepted, want := range map[string]string{
 		"zh-CN,zh;q=0.9,en;q=0.8": "zh", "en-US,en;q=0.9,zh;q=0.8": "en", "fr, zh": "zh", "": "en", "../en": "en", "*": "en",
 	} {
-		sentence, code := Translate(accepted, "There is no such room.")
-		if code != want || (code == "en") != (sentence == "There is no such room.") {
+		sentence, code := Translate(accepted, "there is no such room")
+		if code != want || (code == "en") != (sentence == "there is no such room") {
 			t.Errorf("%q gets %q in %q, want %q", accepted, sentence, code, want)
 		}
 	}
@@ -181,7 +160,7 @@ func read(t *testing.T, code string) map[string]string {
 	return texts
 }
 
-var placeholder = regexp.MustCompile(`\{[a-z0-9:]+\}`)
+var placeholder = regexp.MustCompile(`\{[a-z0-9:…]+\}`)
 
 func placeholders(text string) string {
 	all := placeholder.FindAllString(text, -1)
