@@ -38,10 +38,9 @@ func TestASolutionSurvivesItsLink(t *testing.T) {
 	}
 }
 
-func TestEachQuestionGetsItsOwnMoment(t *testing.T) {
-	files := Unbundle(Bundle(Files{MomentsFile: "run-b 1ns\nrun 2ns\nrun 3ns\n"}))
-	steps := []Step{{Run: "run", Kind: Tell}, {Run: "run", Kind: Predict}, {Run: "run", Kind: Predict}, {Run: "run-b", Kind: Predict}}
-	if got := fmt.Sprintf("%d", files.Moments(steps)); got != "[0 2 3 1]" {
+func TestEachRunGetsItsOwnMoments(t *testing.T) {
+	files := Unbundle(Bundle(Files{MomentsFile: "run-b 1ns 1ns\nrun 2ns 3ns\nrun 4ns 5ns\n"}))
+	if got := fmt.Sprintf("%d", files.Moments("run")); got != "[{2 3} {4 5}]" {
 		t.Errorf("the moments are %s", got)
 	}
 }
