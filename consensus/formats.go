@@ -21,9 +21,9 @@ func (f *TextFormats) Declare(format string) string {
 // appends any text unchanged.
 func AppendFormat(b []byte, format string, values ...string) []byte {
 	for _, value := range values {
-		before, _, after, _ := cutPlaceholder(format)
+		before, rest, _ := strings.Cut(format, "{") // faster than cutPlaceholder
 		b = append(append(b, before...), value...)
-		format = after
+		_, format, _ = strings.Cut(rest, "}")
 	}
 	return append(b, format...)
 }
