@@ -71,7 +71,7 @@ func (e *Effects) Reset() {
 	e.arena = e.arena[:0]
 	e.lastData = nil
 	e.sentBytes = 0
-	e.metered.work = 0
+	e.metered.workInStep = 0
 }
 
 // CapacityBytes estimates the memory of the effects, with the unused capacity of their lists. The result depends on
@@ -112,7 +112,7 @@ const SentBytesMax = 8 << 20
 func (e *Effects) OverBudget() bool { return e.sentBytes > SentBytesMax }
 
 // shouldDrop reports whether a message or an answer with this data is lost.
-func (e *Effects) drops(data []byte) bool { return len(data) > CommandMax && e.OverBudget() }
+func (e *Effects) shouldDrop(data []byte) bool { return len(data) > CommandMax && e.OverBudget() }
 
 // Bounds of the memory that Reset keeps.
 const (
@@ -127,25 +127,25 @@ const (
 //	b = append(b, …)
 //	out.Send(m, b)
 func (e *Effects) Buffer() []byte {
-	if cap(e.arena)-len(e.arena) < bufferMin {
+	if cap(e.arena)-len(e.arena) < bufferBytesMin {
 		e.growArena(0)
 	}
 	return e.arena[len(e.arena):]
 }
 
 // bufferBytesMin is the smallest capacity that Buffer returns, in bytes.
-const bufferMin = 64
+const bufferBytesMin = 64
 
 // growArena allocates a new arena with room for size bytes, at least twice as large as the old one. Soon one arena is
 // large enough for a whole step. Slices of the old arena stay valid.
 func (e *Effects) growArena(size int) {
-	e.arena = make([]byte, 0, max(2*cap(e.arena), 2*size, 16*bufferMin))
+	e.arena = make([]byte, 0, max(2*cap(e.arena), 2*size, 16*bufferBytesMin))
 }
 
 // Send adds message m with data that was appended to Buffer. See OverBudget for its limit.
 func (e *Effects) Send(m Message, data []byte) {
 	e.lastData = data
-	if !e.drops(data) {
+	if !e.shouldDrop(data) {
 		e.lastData = e.storeInArena(data)
 		e.addMessage(&m, e.lastData)
 	}
@@ -153,7 +153,7 @@ func (e *Effects) Send(m Message, data []byte) {
 
 // Resend adds message m with the data of the last Send, so that a broadcast is encoded once.
 func (e *Effects) Resend(m Message) {
-	if !e.drops(e.lastData) {
+	if !e.shouldDrop(e.lastData) {
 		e.addMessage(&m, e.lastData)
 	}
 }
@@ -174,7 +174,7 @@ func (e *Effects) addMessage(m *Message, data []byte) {
 
 // Answer adds a reply to a client. It copies result. See OverBudget for its limit.
 func (e *Effects) Answer(r Reply, result []byte) {
-	if !e.drops(result) {
+	if !e.shouldDrop(result) {
 		e.addReply(r, result)
 	}
 }

@@ -32,15 +32,15 @@ type Lessor struct {
 	Timer TimerID    // the timer that the engine reserves for the lessor
 	Rule  RuleNumber // the engine's TimeRule
 
-	isLeader     bool
-	newestID     uint32 // the newest deadline that was added to waits
-	waits        []wait // ascending by ID
-	timerRunning bool
-	timerExpiry  Time // on the node's clock
+	isLeader         bool
+	newestDeadlineID uint32         // the newest deadline that was added to waits
+	waits            []deadlineWait // ascending by ID
+	timerRunning     bool
+	timerExpiry      Time // on the node's clock
 }
 
 // deadlineWait is a deadline that the leader waits for. dueAt is on the node's clock.
-type wait struct {
+type deadlineWait struct {
 	deadlineID uint32
 	dueAt      Time
 }
@@ -84,14 +84,14 @@ func (l *Lessor) Update(m Machine, isLeader bool, term Term, now Time, delay Dur
 	if !ok {
 		return
 	}
-	added := timed.Deadlines(l.newestID)
+	added := timed.Deadlines(l.newestDeadlineID)
 	if len(added) > 0 && !l.isLeader {
 		out.Fire(l.Rule, outcomeTakenOver, None, term, uint32(len(added)))
 	}
 	l.isLeader = true
 	for i := range added {
-		l.waits = append(l.waits, wait{added[i].ID, now + added[i].TTL + delay})
-		l.newestID = added[i].ID
+		l.waits = append(l.waits, deadlineWait{added[i].ID, now + added[i].TTL + delay})
+		l.newestDeadlineID = added[i].ID
 	}
 	l.setTimer(len(added), now, out)
 	if len(added) > 0 {
@@ -144,8 +144,8 @@ func (l *Lessor) HandleTimer(m Machine, term Term, now Time, out *Effects) []Req
 	}
 	l.timerRunning = false
 	requests := l.removeWaits(timed, now, expireBatchMax)
-	for _, q := range requests {
-		out.Fire(l.Rule, outcomeExpired, None, term, q.Seq)
+	for _, request := range requests {
+		out.Fire(l.Rule, outcomeExpired, None, term, request.Seq)
 	}
 	out.SelfProposed = append(out.SelfProposed, requests...)
 	return requests
@@ -175,6 +175,6 @@ func (l *Lessor) removeWaits(m Timed, now Time, requestsMax int) (requests []Req
 // Clone returns an independent copy.
 func (l *Lessor) Clone() Lessor {
 	c := *l
-	c.waits = append([]wait(nil), l.waits...)
+	c.waits = append([]deadlineWait(nil), l.waits...)
 	return c
 }

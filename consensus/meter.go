@@ -25,8 +25,8 @@ type WorkCounter interface {
 // meteredMachine is a Machine that counts its work against the budget of a step.
 type meteredMachine struct {
 	Machine
-	out  *Effects
-	work int
+	out        *Effects
+	workInStep int
 }
 
 // Metered returns the Machine through which an engine applies commands to m in this step. Once the work exceeds
@@ -38,7 +38,7 @@ func (e *Effects) Metered(m Machine) Machine {
 
 // Apply implements Machine.
 func (m *meteredMachine) Apply(command []byte) []byte {
-	if m.work > MachineWorkMax {
+	if m.workInStep > MachineWorkMax {
 		m.out.Failure = Failure{Kind: Halted, Text: TooMuchWorkText}
 		return nil
 	}
@@ -47,6 +47,6 @@ func (m *meteredMachine) Apply(command []byte) []byte {
 	if counter, ok := m.Machine.(WorkCounter); ok {
 		work += counter.TakeWork()
 	}
-	m.work += max(work-freeWorkPerCommand, 0)
+	m.workInStep += max(work-freeWorkPerCommand, 0)
 	return result
 }

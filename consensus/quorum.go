@@ -60,7 +60,7 @@ func QuorumSizes(n, election, decision int) (electionSize, decisionSize int) {
 // Quorums returns the quorums of a cluster with the given number of nodes. The function option returns the value of
 // option i at the start of the cluster, and off is the set of rules that are off. Like the engines, Quorums falls back to
 // majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them.
-func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quorums {
+func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off RuleSet) Quorums {
 	optionByName := func(name string) int64 {
 		if i := p.OptionIndex(name); i >= 0 {
 			return min(max(option(i), p.Options[i].Min), p.Options[i].Max)
@@ -71,7 +71,7 @@ func (p *Protocol) Quorums(nodes int, option func(i int) int64, off RuleSet) Quo
 		rule, exists := p.Rule(id)
 		return exists && !off.Has(rule)
 	}
-	q := Quorums{Acceptors: FirstNodes(nodes).Masked(optionByName(p.Quorum.AcceptorsOption))}
+	q := Quorums{Acceptors: FirstNodes(nodeCount).Masked(optionByName(p.Quorum.AcceptorsOption))}
 	n := q.Acceptors.Len()
 	if isOn(p.Byzantine.QuorumRule) {
 		q.ElectionSize, q.DecisionSize = TwoThirds(n), TwoThirds(n)

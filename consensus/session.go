@@ -12,7 +12,7 @@ import (
 // stored. The zero value is empty.
 type Sessions struct {
 	byClient        []session // ascending by client
-	shared          bool      // byClient must be copied before a write
+	sharedWithClone bool      // byClient must be copied before a write
 	longAnswerBytes int       // see sizeIfLong
 }
 
@@ -57,16 +57,16 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 
 // unshare copies byClient before a write, if a clone uses it too.
 func (s *Sessions) unshare() {
-	if s.shared {
+	if s.sharedWithClone {
 		s.byClient = slices.Clone(s.byClient)
-		s.shared = false
+		s.sharedWithClone = false
 	}
 }
 
 // find returns the position of a client's session, or where to insert it, and whether it exists.
 func (s *Sessions) find(client NodeID) (i int, found bool) {
-	if usual := int(client - ClientFirst); usual < len(s.byClient) && s.byClient[usual].client == client {
-		return usual, true // All clients before it have a session too.
+	if directIndex := int(client - ClientFirst); directIndex < len(s.byClient) && s.byClient[directIndex].client == client {
+		return directIndex, true // All clients before it have a session too.
 	}
 	for i < len(s.byClient) && s.byClient[i].client < client {
 		i++
@@ -165,7 +165,7 @@ func (s *Sessions) LastSeq(client NodeID) uint32 {
 
 // Clone returns an independent copy.
 func (s *Sessions) Clone() Sessions {
-	s.shared = true
+	s.sharedWithClone = true
 	return *s
 }
 

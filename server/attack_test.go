@@ -289,7 +289,7 @@ func (h *honest) asks(t *testing.T) {
 	h.do(t, 0, frame.Conduct{Verb: frame.AskQuestion, Value: h.posed})
 	for i := range h.bots {
 		q := h.question(t, i, func(q *frame.Question) bool { return true })
-		h.do(t, i, frame.Choose{Question: q.Number, Choice: 1})
+		h.do(t, i, frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	}
 	q := h.question(t, 0, func(q *frame.Question) bool { return !q.Open })
 	if len(q.Given) < len(h.bots) {

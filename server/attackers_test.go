@@ -118,7 +118,7 @@ var attackers = [...]struct {
 			return
 		}
 		b := bot.Join(bot.Config{URL: s.url, Client: s.client, Room: made.ID, Token: made.Token, NewOwnEngine: guesttest.New})
-		defer b.Die()
+		defer b.Kill()
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
 		_, _ = b.WaitUntil(ctx, func(v *bot.View) bool { return len(v.Room.Seats) > 0 })
@@ -152,7 +152,7 @@ var attackers = [...]struct {
 	{"sends signs of life to the class", 10, func(ctx context.Context, s *stranger) {
 		s.joins(ctx, bot.Config{Room: s.class})
 		for range 250 {
-			s.tell(hosting.Here{})
+			s.tell(hosting.ProbeReply{})
 			s.rest(ctx, 20*time.Millisecond)
 		}
 		if s.ws != nil {

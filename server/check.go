@@ -96,19 +96,19 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 
 // checkPages prints the mistakes of the pages, and returns the exit status.
 func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
-	var mentions, mistakes int
+	var mentionCount, mistakeCount int
 	for _, p := range pages {
 		for _, m := range checker.Check(ctx, p) {
-			mistakes++
+			mistakeCount++
 			fmt.Fprintln(stdout, m.Error())
 			status = max(status, statusUsage)
 			if errors.Is(m.Err, article.ErrDiffers) {
 				status = statusDiffers
 			}
 		}
-		mentions += len(p.Mentions)
+		mentionCount += len(p.Mentions)
 	}
-	printSummary(stdout, formatCount(mentions, "figure or link", "figures and links"), mistakes)
+	printSummary(stdout, formatCount(mentionCount, "figure or link", "figures and links"), mistakeCount)
 	return status
 }
 
@@ -146,11 +146,11 @@ func (f lessonFolder) check(ctx context.Context, stdout, transcript io.Writer) (
 }
 
 // printSummary prints a line such as "3 lessons, 2 mistakes".
-func printSummary(stdout io.Writer, checked string, mistakes int) {
-	if mistakes == 0 {
+func printSummary(stdout io.Writer, checked string, mistakeCount int) {
+	if mistakeCount == 0 {
 		fmt.Fprintf(stdout, "%s, no mistakes\n", checked)
 	} else {
-		fmt.Fprintf(stdout, "%s, %s\n", checked, formatCount(mistakes, "mistake", "mistakes"))
+		fmt.Fprintf(stdout, "%s, %s\n", checked, formatCount(mistakeCount, "mistake", "mistakes"))
 	}
 }
 

@@ -86,7 +86,7 @@ func summarizeExploration(explorer *explore.Explorer) (result exploreResult, tex
 	case found != nil:
 		result.Broke = found.Invariant
 		sentence := fmt.Sprintf("%s can break after %d moves. No shorter way breaks a promise.", result.Broke, found.MoveCount)
-		text, err = result.recordRun(found.Script, sentence)
+		text, err = result.describeRun(found.Script, sentence)
 	case result.All:
 		text = fmt.Sprintf("All %d states are safe.", result.States)
 	default:

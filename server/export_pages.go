@@ -129,7 +129,7 @@ func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Fi
 // caller must have called checkReproducible.
 func (s *source) runForCurrentEngine() (links.Run, error) {
 	if s.address.Scenario != "" {
-		run, _ := links.Named(s.address.Scenario)
+		run, _ := links.FindScenario(s.address.Scenario)
 		return run, nil
 	}
 	config, err := registry.Config(s.recording.Script.Setup)

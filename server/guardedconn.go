@@ -24,17 +24,17 @@ var errHeadTooLarge = errors.New("the head of the request has too many parts")
 // guardConns wraps l, which must be a TCP listener, so that it accepts guardedConns. It also wraps the hooks ConnState
 // and ConnContext of the server.
 func guardConns(s *http.Server, l net.Listener) net.Listener {
-	nextState, nextContext := s.ConnState, s.ConnContext
+	originalConnState, originalConnContext := s.ConnState, s.ConnContext
 	s.ConnState = func(conn net.Conn, state http.ConnState) {
 		conn.(*guardedConn).setState(state)
-		if nextState != nil {
-			nextState(conn, state)
+		if originalConnState != nil {
+			originalConnState(conn, state)
 		}
 	}
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		ctx, conn.(*guardedConn).cancelRequests = context.WithCancel(ctx)
-		if nextContext != nil {
-			return nextContext(ctx, conn)
+		if originalConnContext != nil {
+			return originalConnContext(ctx, conn)
 		}
 		return ctx
 	}
@@ -67,7 +67,7 @@ func (c *guardedConn) setState(state http.ConnState) {
 	case http.StateNew, http.StateIdle:
 		c.expectsHead.Store(true)
 		// Keep only the count. After a pipelined request, the scanner may have taken a body for the start of a head.
-		c.head = headScanner{parts: c.head.parts}
+		c.head = headScanner{partCount: c.head.partCount}
 	case http.StateHijacked:
 		c.isWebSocket.Store(true)
 	}
@@ -85,7 +85,7 @@ func (c *guardedConn) Read(p []byte) (int, error) {
 	if c.isWebSocket.Load() {
 		return c.TCPConn.Read(p)
 	}
-	if c.head.parts > headPartsMax { // net/http may read again after an error
+	if c.head.partCount > headPartsMax { // net/http may read again after an error
 		return 0, errHeadTooLarge
 	}
 	n, err := c.TCPConn.Read(p[:min(len(p), readBytesMax)])
@@ -93,7 +93,7 @@ func (c *guardedConn) Read(p []byte) (int, error) {
 		return n, err
 	}
 	hasEnded := c.head.scan(p[:n])
-	if c.head.parts > headPartsMax {
+	if c.head.partCount > headPartsMax {
 		return 0, errHeadTooLarge
 	}
 	if hasEnded {
@@ -105,7 +105,7 @@ func (c *guardedConn) Read(p []byte) (int, error) {
 
 // headScanner counts the parts of one head, and finds its end.
 type headScanner struct {
-	parts       int
+	partCount   int
 	hasBegun    bool // a non-empty line was seen; empty lines before it do not end the head
 	atLineStart bool
 }
@@ -120,9 +120,9 @@ func (s *headScanner) scan(data []byte) (hasEnded bool) {
 			if s.atLineStart && s.hasBegun {
 				return true
 			}
-			s.parts++
+			s.partCount++
 		case ',', '&':
-			s.parts++
+			s.partCount++
 		}
 		s.atLineStart = b == '\n'
 		s.hasBegun = s.hasBegun || b != '\n'

@@ -148,14 +148,14 @@ func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showP
 	}
 	defer showProgress("")
 	outcomes := make(chan outcome, runtime.GOMAXPROCS(0))
-	running := 0
+	runningTasks := 0
 	for !r.Done() {
-		for running < cap(outcomes) {
+		for runningTasks < cap(outcomes) {
 			task, ok := r.Next()
 			if !ok {
 				break
 			}
-			running++
+			runningTasks++
 			go func() {
 				result, err := j.Do(task)
 				outcomes <- outcome{task, result, err}
@@ -165,7 +165,7 @@ func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showP
 		case <-ctx.Done():
 			return errors.New("stopped before the end")
 		case o := <-outcomes:
-			running--
+			runningTasks--
 			if o.err != nil {
 				return o.err
 			}

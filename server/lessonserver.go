@@ -112,10 +112,10 @@ func folderVersion(dir string) (version string, err error) {
 // ServeHTTP answers requests for files. A request for /learn/changes is a long poll, which ends when a file has changed.
 func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
-	files, version := s.siteWithLessons, s.version
+	currentSite, version := s.siteWithLessons, s.version
 	s.mu.Unlock()
 	if r.URL.Path != "/learn/changes" {
-		files.ServeHTTP(w, r)
+		currentSite.ServeHTTP(w, r)
 		return
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // an author may think for a long time

@@ -219,7 +219,7 @@ func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	aboutLogs := regexp.MustCompile(`(?m) mark .*\b(logs?|entry|entries|slots?)\b`)
 	for _, e := range library.All() {
 		_, script, _ := library.Find(e.Name)
-		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(library.Parts(e.Name), "logs") {
+		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(library.DefaultView(e.Name), "logs") {
 			t.Errorf("a figure of %s does not show the logs", e.Name)
 		}
 	}

@@ -25,7 +25,7 @@ const httpConnectionsMax = 5000
 // newPublicServer returns an HTTP server with the limits for each visitor.
 func (o *serveOptions) newPublicServer(h http.Handler, log *slog.Logger) *http.Server {
 	affordable := int(min(o.memoryBytes/8/httpConnectionBytes, httpConnectionsMax)) // within an eighth of the memory
-	connections := &visitor.Connections{PerClientMax: o.httpConnections, TotalMax: max(affordable, 2*o.httpConnections)}
+	connections := &visitor.Connections{PerVisitorMax: o.httpConnectionsMax, TotalMax: max(affordable, 2*o.httpConnectionsMax)}
 	if o.localOnly {
 		h = o.refuseOtherHosts(h)
 	}
@@ -78,7 +78,7 @@ func (o *serveOptions) limitProxiedConnections(s *http.Server, connections *visi
 	s.Handler = answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		conn := r.Context().Value(connKey{}).(net.Conn)
 		if !connections.Enter(conn, o.visitorOf(r)) {
-			hangUp(w)
+			closeAfterAnswer(w)
 			return &answer.Refusal{
 				Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute,
 			}
@@ -94,7 +94,7 @@ const (
 	// lecture hall behind one address can open the site together.
 	requestBurstTime = 150 * time.Second
 	// responseBytesPerRequest is how many bytes of a response count as one more request.
-	bytesPerRequest = 128 << 10
+	responseBytesPerRequest = 128 << 10
 	// bodyBytesPerRequest is the same for the body of a request, of which net/http reads at most readBodyBytesMax.
 	bodyBytesPerRequest, readBodyBytesMax = 16 << 10, 256 << 10
 	// refusalDelay is how long the server waits before it refuses a request. This slows down a flood of requests.
@@ -115,12 +115,12 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			case <-r.Context().Done():
 			}
 			if r.ContentLength != 0 {
-				hangUp(w)
+				closeAfterAnswer(w)
 			}
 			return answer.OverGeneralLimit(wait)
 		}
 		if r.ContentLength < 0 { // a body of tiny chunks costs as much as hundreds of requests, and no browser sends one
-			hangUp(w)
+			closeAfterAnswer(w)
 			http.Error(w, "Send the request again with a Content-Length.", http.StatusLengthRequired)
 			return nil
 		}
@@ -128,13 +128,13 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			r.Header.Del("Range") // thousands of ranges cost as much as hundreds of requests, and no browser asks for two
 		}
 		sentBytes := httpsnoop.CaptureMetrics(next, w, r).Written
-		rate.Spend(client, int(sentBytes/bytesPerRequest+min(r.ContentLength, readBodyBytesMax)/bodyBytesPerRequest))
+		rate.Spend(client, int(sentBytes/responseBytesPerRequest+min(r.ContentLength, readBodyBytesMax)/bodyBytesPerRequest))
 		return nil
 	})
 }
 
 // closeAfterAnswer makes the server close the connection after its answer. Otherwise it would read the body of the request.
-func hangUp(w http.ResponseWriter) {
+func closeAfterAnswer(w http.ResponseWriter) {
 	w.Header().Set("Connection", "close")
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now())
 }

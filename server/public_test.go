@@ -40,7 +40,7 @@ func fetchFrom(t *testing.T, url, visitor string, headers ...string) (*http.Resp
 // Behind a proxy, a visitor has no more unfinished requests than they could have connections.
 func TestConnectionsBehindAProxy(t *testing.T) {
 	o := defaults()
-	o.behindProxy, o.httpConnections = true, 2
+	o.behindProxy, o.httpConnectionsMax = true, 2
 	begun, end := make(chan bool), make(chan bool)
 	url := servePublic(t, o, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/slow" {
@@ -69,7 +69,7 @@ func TestConnectionsBehindAProxy(t *testing.T) {
 // A lecture hall behind one router opens the site at once. Nobody fetches without end, whether the answers are small or large.
 func TestRequestsAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // time stands still, unless a refusal waits
-		file := make([]byte, bytesPerRequest)
+		file := make([]byte, responseBytesPerRequest)
 		served := func(answerSize int) (n int) {
 			h := defaults().limitRequests(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 				for range answerSize / len(file) {

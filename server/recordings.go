@@ -64,7 +64,7 @@ func replayCommand(ctx context.Context, c *invocation) error {
 // notRecordedError refuses a script where a recording is needed.
 func notRecordedError(s *source) error {
 	return wrongInput(fmt.Errorf("%s is a script, which does not say what came of it: "+
-		"parley run -script FILE -format link records it", s.name))
+		"parley run -script FILE -format link records it", s.displayName))
 }
 
 // linkCommand converts a recording from a link to text, or from text to a link.

@@ -71,7 +71,7 @@ func TestRoomsAreRestored(t *testing.T) {
 		_ = p.cmd.Wait()
 		http.DefaultClient.CloseIdleConnections()
 	})
-	conformance.Restart(t, conformance.Relay{URL: "http://" + p.address, Restart: p.restart})
+	conformance.RunRestartTests(t, conformance.Relay{URL: "http://" + p.address, Restart: p.restart})
 	r, err := http.Get("http://" + p.address + "/figures")
 	if err != nil {
 		t.Fatal(err)

@@ -206,7 +206,7 @@ func (o *runObserver) verdict() (violations int, description error) {
 // checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
 // for the message that triggers it.
 func checkComplete(w *sim.World, end consensus.Time) error {
-	switch waiting := w.Waiting(); {
+	switch waiting := w.WaitingActions(); {
 	case w.HaltReason() != "":
 		return fmt.Errorf("the run ends at %s: %s", w.Now(), phrase.English(w.HaltReason()))
 	case w.HoldsTooMuch():

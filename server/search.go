@@ -65,9 +65,9 @@ func (o *clusterOptions) addFlags(f *flag.FlagSet) {
 
 // addEngineFlags adds the flags that choose the algorithm, its rules and options, and the format of the result.
 func (o *clusterOptions) addEngineFlags(f *flag.FlagSet) {
-	d := scenario.Defaults()
+	defaults := scenario.Defaults()
 	f.StringVar(&o.engine, "engine", "",
-		"`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+d.Engine+")")
+		"`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+defaults.Engine+")")
 	f.StringVar(&o.disabledRules, "off", "", "`RULES` that are switched off, with commas between them")
 	f.StringVar(&o.engineOptions, "options", "", "`VALUES` of options, with commas between them: pre-vote=on,heartbeat=20ms")
 	f.StringVar(&o.format, "format", "text", "text or json")
@@ -105,7 +105,7 @@ type finding struct {
 }
 
 // describeRun fills in f from the run that was found. It returns one text with the script, the sentence and the link.
-func (f *finding) recordRun(script scenario.Script, sentence string) (text string, err error) {
+func (f *finding) describeRun(script scenario.Script, sentence string) (text string, err error) {
 	f.Actions = len(script.Actions)
 	f.Link, err = linkOf(script)
 	return script.StringFor(registry.Known()) + sentence + "\n" + f.Link, err
@@ -182,10 +182,10 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 
 // summarizeHunts returns the totals of all hunts and the shortest run that they have found, for the formats json and text.
 func (o *searchOptions) summarizeHunts(hunts []*search.Hunt) (result searchResult, text string, err error) {
-	var best *search.Found
+	var best *search.Finding
 	for _, h := range hunts {
-		result.Runs += h.Runs
-		result.Events += h.Events
+		result.Runs += h.RunCount
+		result.Events += h.EventCount
 		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
 			best = h.Best
 		}
@@ -198,11 +198,11 @@ func (o *searchOptions) summarizeHunts(hunts []*search.Hunt) (result searchResul
 	case best.InvariantNumber == 0: // no invariant is broken, so the run has stalled
 		result.Stalled = best.Failure
 		const warning = "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "
-		text, err = result.recordRun(best.Script, warning+stallSentences[result.Stalled])
+		text, err = result.describeRun(best.Script, warning+stallSentences[result.Stalled])
 	default:
 		result.Broke = best.Failure
 		sentence := fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Failure, best.At, result.Runs)
-		text, err = result.recordRun(best.Script, sentence)
+		text, err = result.describeRun(best.Script, sentence)
 	}
 	return result, text, err
 }

@@ -22,11 +22,11 @@ import (
 	"parley/server/visitor"
 )
 
-func (o *serveOptions) run(ctx context.Context, c *invocation) error {
-	if err := setFromEnvironment(c.flags); err != nil {
+func (o *serveOptions) run(ctx context.Context, inv *invocation) error {
+	if err := setFromEnvironment(inv.flags); err != nil {
 		return wrongUsage(err)
 	}
-	return o.serve(ctx, newLog(c.stderr, o.logFormat, o.logLevel), c.stdout)
+	return o.serve(ctx, newLog(inv.stderr, o.logFormat, o.logLevel), inv.stdout)
 }
 
 // serve answers requests until ctx ends. It prints the address of the site to stdout when it is ready.
@@ -35,7 +35,7 @@ func (o *serveOptions) serve(ctx context.Context, log *slog.Logger, stdout io.Wr
 	if err != nil {
 		return err
 	}
-	pages = pages.WithOrigin(o.url)
+	pages = pages.WithOrigin(o.siteURL)
 	files, err := o.withLessons(ctx, pages, stdout)
 	if err != nil {
 		return err
@@ -92,8 +92,8 @@ func serveMetricsAt(address string, metrics http.Handler, log *slog.Logger) (net
 
 // printAddresses prints where this machine and other devices find the site.
 func (o *serveOptions) printAddresses(stdout io.Writer, listener net.Listener) {
-	if url := localURL(o.addr, listener); o.announce != nil {
-		o.announce(url)
+	if url := localURL(o.addr, listener); o.printURL != nil {
+		o.printURL(url)
 	} else {
 		fmt.Fprintf(stdout, "Parley is at %s/ (Ctrl-C stops it)\n", url)
 	}
@@ -118,46 +118,46 @@ func tuneRuntime(memoryBytes int64) (undo func()) {
 
 // openLinks returns the handler of short links. Without a data folder no links are stored.
 func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
-	work := newWorkLimiter(o.cpuTimePerMinute, o.visitorOf)
-	c := links.Config{
-		Page: pages.File("index.html"), Embed: pages.File("embed.html"), Site: site.Content, Gzip: site.Gzip,
-		Address: o.siteAddress(), ClientOf: o.visitorOf, Limit: &o.newLinkLimit,
-		LongWork: work.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), o.memoryBytes)), ShortWork: work.withSlots(1),
+	limiter := newWorkLimiter(o.cpuTimePerMinute, o.visitorOf)
+	config := links.Config{
+		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: site.Content, Gzip: site.Gzip,
+		Address: o.siteAddress(), ClientOf: o.visitorOf, CreateLimit: &o.newLinkLimit,
+		LongWork: limiter.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), o.memoryBytes)), ShortWork: limiter.withSlots(1),
 		OnError: func(err error) { log.Error("a request failed", "error", err) },
 	}
 	if o.dataDir != "" {
-		if c.Store, err = filestore.Open(o.dataDir, o.linkSpaceBytes, log); err != nil {
+		if config.Store, err = filestore.Open(o.dataDir, o.linkSpaceBytes, log); err != nil {
 			return nil, fmt.Errorf("open the short links: %w", err)
 		}
 	}
-	return links.New(c)
+	return links.New(config)
 }
 
 // openRooms starts the relay, and returns it with the handler of its pages. Without a data folder, rooms are in memory.
 func (o *serveOptions) openRooms(
 	pages *site.Site, siteURLs func() []string, log *slog.Logger,
 ) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
-	c := relay.Config{
+	relayConfig := relay.Config{
 		Store: new(relay.Memory), Limits: o.relayLimits, Origins: o.origins, ClientAddress: o.visitorOf, Log: log,
 	}
-	if o.url != "" { // behind a proxy, the host of a request may differ from the site's origin
-		c.Origins = append(c.Origins, o.url)
+	if o.siteURL != "" { // behind a proxy, the host of a request may differ from the site's origin
+		relayConfig.Origins = append(relayConfig.Origins, o.siteURL)
 	}
 	if o.dataDir == "" {
 		log.Warn("live rooms are only in memory and end with the server. Use -data to keep them")
-	} else if c.Store, err = datadir.Open(filepath.Join(o.dataDir, "rooms"), log); err != nil {
+	} else if relayConfig.Store, err = datadir.Open(filepath.Join(o.dataDir, "rooms"), log); err != nil {
 		return nil, nil, fmt.Errorf("open the rooms: %w", err)
 	}
-	if rooms, err = relay.New(c); err != nil {
+	if rooms, err = relay.New(relayConfig); err != nil {
 		return nil, nil, err
 	}
-	endpoints := roomhttp.Config{
-		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: c.Origins, Sites: siteURLs,
+	httpConfig := roomhttp.Config{
+		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
 		Address: o.siteAddress(), Client: o.visitorOf, CreateLimit: &o.newRoomLimit,
 	}
 	guessesPerVisitor := &visitor.Limit{Burst: 100, Every: 10 * time.Second} // of the short codes of rooms
 	wrongGuessesInTotal := &visitor.Limit{Burst: 2000, Every: time.Second}
-	endpoints.LimitGuesses(guessesPerVisitor, wrongGuessesInTotal)
-	h, err = roomhttp.New(endpoints)
+	httpConfig.LimitGuesses(guessesPerVisitor, wrongGuessesInTotal)
+	h, err = roomhttp.New(httpConfig)
 	return rooms, h, err
 }

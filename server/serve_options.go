@@ -34,15 +34,15 @@ PARLEY_ROOM_IDLE for -room-idle. If both are set, the flag counts. For -behind-p
 
 // serveOptions are the flags of parley serve.
 type serveOptions struct {
-	addr, url, metricsAddr string
-	dataDir, lessonsDir    string // folders, or ""
-	origins                []string
-	behindProxy            bool
-	logFormat              string
-	logLevel               slog.Level
+	addr, siteURL, metricsAddr string
+	dataDir, lessonsDir        string // folders, or ""
+	origins                    []string
+	behindProxy                bool
+	logFormat                  string
+	logLevel                   slog.Level
 
 	memoryBytes                int64         // GOMEMLIMIT
-	httpConnections            int           // per visitor
+	httpConnectionsMax         int           // per visitor
 	requestRate                int           // per visitor and second
 	cpuTimePerMinute           time.Duration // processor time for each visitor in a minute
 	linkSpaceBytes             int
@@ -52,7 +52,7 @@ type serveOptions struct {
 	// Other commands that serve the site set these.
 	extraParts []site.Part      // handlers for further URLs
 	localOnly  bool             // answer only requests for this machine, see refuseOtherHosts
-	announce   func(url string) // prints the site's URL; if nil, the default message is printed
+	printURL   func(url string) // prints the site's URL; if nil, the default message is printed
 }
 
 // newServeFlags sets the options to their defaults, and returns the flags that change them.
@@ -60,7 +60,7 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 	const kib, mib, million, day = 1 << 10, 1 << 20, 1_000_000, 24 * time.Hour
 	*o = serveOptions{
 		addr: "localhost:8080", logFormat: "text",
-		httpConnections: 300, requestRate: 200, cpuTimePerMinute: 5 * time.Second, linkSpaceBytes: 1024 * mib,
+		httpConnectionsMax: 300, requestRate: 200, cpuTimePerMinute: 5 * time.Second, linkSpaceBytes: 1024 * mib,
 		newLinkLimit: visitor.Limit{Burst: 20, Every: 30 * time.Second},
 		newRoomLimit: visitor.Limit{Burst: 40, Every: 30 * time.Second},
 		memoryBytes:  debug.SetMemoryLimit(-1), // -1 only reads the limit
@@ -75,7 +75,7 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 			"Without it there are no short links, and live rooms end with the server")
 	f.StringVar(&o.lessonsDir, "lessons", "",
 		"`DIR` with lessons that you are writing. The page shows them, and reloads when a file changes")
-	textFlag(f, &o.url, "url", checkOrigin,
+	textFlag(f, &o.siteURL, "url", checkOrigin,
 		"`URL` of the site for visitors, such as https://parley.example. Links to the site begin with it. "+
 			"Without it they begin with the address that the visitor asked for, and some chats show no pictures of lessons")
 	f.BoolVar(&o.behindProxy, "behind-proxy", false,
@@ -90,7 +90,7 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 	f.TextVar(&o.logLevel, "log-level", slog.LevelInfo,
 		"lowest `LEVEL` that is logged: debug, info, warn or error. With debug, each request is logged")
 
-	numberFlag(f, &o.httpConnections, "http-connections", 1, million,
+	numberFlag(f, &o.httpConnectionsMax, "http-connections", 1, million,
 		"largest `NUMBER` of connections of one visitor, without those to rooms. "+
 			"With -behind-proxy, only those with a request count")
 	numberFlag(f, &o.requestRate, "request-rate", 1, million,
@@ -169,7 +169,7 @@ func checkMetrics(s string) error {
 
 // siteAddress returns the origin under which visitors reach the site.
 func (o *serveOptions) siteAddress() visitor.Address {
-	return visitor.Address{Origin: o.url, TrustsProxy: o.behindProxy}
+	return visitor.Address{Origin: o.siteURL, TrustsProxy: o.behindProxy}
 }
 
 // visitorOf returns the address of the visitor who sent a request.

@@ -104,7 +104,7 @@ func TestEachFlagSetsItsOwnLimit(t *testing.T) {
 		field *int
 		unit  int
 	}{
-		"http-connections": {&o.httpConnections, 1}, "link-burst": {&o.newLinkLimit.Burst, 1}, "link-space": {&o.linkSpaceBytes, 1 << 20},
+		"http-connections": {&o.httpConnectionsMax, 1}, "link-burst": {&o.newLinkLimit.Burst, 1}, "link-space": {&o.linkSpaceBytes, 1 << 20},
 		"room-burst": {&o.newRoomLimit.Burst, 1}, "rooms": {&all.Rooms, 1}, "client-rooms": {&all.RoomsPerVisitor, 1}, "rooms-memory": {&all.RoomsMemoryBytes, 1 << 20},
 		"connections": {&all.Connections, 1}, "client-connections": {&all.ConnsPerVisitor, 1}, "room-members": {&room.Members, 1},
 		"room-client": {&room.ConnsPerVisitor, 1}, "room-memory": {&room.MemoryBytes, 1 << 20}, "frame-rate": {&room.FramesPerSecond, 1}, "byte-rate": {&room.BytesPerSecond, 1 << 10},
@@ -144,13 +144,13 @@ func TestTheFlagsReachTheRooms(t *testing.T) {
 	}
 	for _, data := range []string{"", t.TempDir()} {
 		o := defaults()
-		o.dataDir, o.url, o.origins, o.newRoomLimit.Burst, o.newRoomLimit.Every = data, "https://parley.example", []string{"https://friend.example"}, 2, time.Hour
+		o.dataDir, o.siteURL, o.origins, o.newRoomLimit.Burst, o.newRoomLimit.Every = data, "https://parley.example", []string{"https://friend.example"}, 2, time.Hour
 		rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
 		}
 		created := fmt.Sprintf(`"kept":%t`, data != "")
-		for _, c := range [][2]string{{"https://stranger.example", "not by another site"}, {o.url, created}, {"https://friend.example", o.url + "/r/"}, {o.url, "many rooms"}} {
+		for _, c := range [][2]string{{"https://stranger.example", "not by another site"}, {o.siteURL, created}, {"https://friend.example", o.siteURL + "/r/"}, {o.siteURL, "many rooms"}} {
 			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/rooms", strings.NewReader("nodes 1"))
 			r.Header.Set("Origin", c[0])
 			if site.Handler(pages, h).ServeHTTP(w, r); !strings.Contains(w.Body.String(), c[1]) {

@@ -23,12 +23,12 @@ import (
 
 // source is what a LINK|FILE on the command line holds: a recording or a script.
 type source struct {
-	name       string // for messages
-	recording  replay.Recording
-	isRecorded bool // false: recording holds only a script, and no digests
-	isLink     bool
-	address    replay.Address // only if isLink
-	look       links.Look     // the view, theme and moment that a link selects
+	displayName string // for messages
+	recording   replay.Recording
+	isRecorded  bool // false: recording holds only a script, and no digests
+	isLink      bool
+	address     replay.Address // only if isLink
+	look        links.Look     // the view, theme and moment that a link selects
 }
 
 // endTime returns the time until which the source runs.
@@ -84,32 +84,32 @@ func (inv *invocation) readOneSource(ctx context.Context) (*source, error) {
 
 // readSource reads a link, or a file with a link, a script, a recording or a journal. engineOverride is the
 // engine that the caller will use instead of the script's own, or "". readSource does not replace the engine itself.
-func (inv *invocation) readSource(ctx context.Context, arg, engine string) (*source, error) {
-	s := &source{name: "the link"}
+func (inv *invocation) readSource(ctx context.Context, arg, engineOverride string) (*source, error) {
+	s := &source{displayName: "the link"}
 	content := []byte(arg)
 	if !looksLikeLink(arg) {
 		var err error
-		if s.name, content, err = inv.readFile(arg); err != nil {
-			return nil, fmt.Errorf("cannot read %s: %w", s.name, withoutPath(err))
+		if s.displayName, content, err = inv.readFile(arg); err != nil {
+			return nil, fmt.Errorf("cannot read %s: %w", s.displayName, withoutPath(err))
 		}
 	}
-	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), engine); err != nil {
-		return nil, wrongInput(&scriptError{s.name, err})
+	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), engineOverride); err != nil {
+		return nil, wrongInput(&scriptError{s.displayName, err})
 	}
-	if engine == "" {
+	if engineOverride == "" {
 		registry.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
 	}
 	return s, nil
 }
 
 // parse fills in s from a journal, a link, a recording or a script. For engineOverride, see readSource.
-func (s *source) parse(ctx context.Context, text, engine string) (err error) {
+func (s *source) parse(ctx context.Context, text, engineOverride string) (err error) {
 	switch trimmed := strings.TrimSpace(text); {
 	case strings.HasPrefix(trimmed, "{"):
 		err = s.readJournal([]byte(text))
 	case looksLikeLink(trimmed):
 		err = s.readLink(ctx, trimmed)
-	case engine != "" && engine != scenario.EngineOf(text):
+	case engineOverride != "" && engineOverride != scenario.EngineOf(text):
 		s.recording, s.isRecorded, err = replay.ReadText(text)
 	default:
 		s.recording, s.isRecorded, err = replay.ReadTextFor(text, registry.Known())
@@ -231,7 +231,7 @@ func linkOf(script scenario.Script) (string, error) {
 // verifyRecording runs a recording again, for at most maxEvents events. It returns whether the run is the recorded
 // one, as a state and as a sentence.
 func verifyRecording(ctx context.Context, rec *replay.Recording, maxEvents int) (rerun.State, string, error) {
-	verdict, current, err := article.Replay(ctx, rec, maxEvents)
+	verdict, currentEpochs, err := article.Replay(ctx, rec, maxEvents)
 	if err != nil {
 		return 0, "", wrongInput(err)
 	}
@@ -239,8 +239,8 @@ func verifyRecording(ctx context.Context, rec *replay.Recording, maxEvents int) 
 		return 0, "", fmt.Errorf("stopped at %s of %s", verdict.At, rec.End)
 	}
 	text := verdict.Sentence()
-	if current != rec.Epochs {
-		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, current)
+	if currentEpochs != rec.Epochs {
+		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, currentEpochs)
 	}
 	return verdict.State, text, nil
 }

@@ -105,7 +105,7 @@ func (s *stranger) answer() hosting.Frame {
 	case 0:
 		return hosting.WantDisk{Place: at}
 	case 1:
-		return hosting.Here{}
+		return hosting.ProbeReply{}
 	case 2:
 		return hosting.Bye{}
 	}
@@ -120,7 +120,7 @@ func (s *stranger) command() frame.Frame {
 	case 1:
 		return frame.GetRun{Number: s.number()}
 	case 2:
-		return frame.Choose{Question: s.number(), Choice: frame.Choice(s.random.IntN(256))}
+		return frame.Choose{QuestionNumber: s.number(), Choice: frame.Choice(s.random.IntN(256))}
 	case 3:
 		return frame.NewActLine(scenario.Action{
 			At: consensus.Time(s.number()), Kind: scenario.ActionKind(1 + s.random.IntN(int(scenario.Operate)+2)), Node: s.node(), Peer: s.node(), Message: s.number(), Text: s.text(1000),

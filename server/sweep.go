@@ -29,7 +29,7 @@ Runs an experiment on all cores and prints a table for each measure:
 // sweepOptions are the flags of parley sweep.
 type sweepOptions struct {
 	csvFile, svgFile, resultsFile string
-	plotWidth, seeds              int
+	plotWidth, seedCount          int
 }
 
 func newSweepFlags(o *sweepOptions) *flag.FlagSet {
@@ -39,20 +39,20 @@ func newSweepFlags(o *sweepOptions) *flag.FlagSet {
 	f.StringVar(&o.resultsFile, "results", "",
 		"write all values to this `file`, in the form from which the site makes its finished pictures")
 	f.IntVar(&o.plotWidth, "width", 720, "width of the plot in pixels")
-	f.IntVar(&o.seeds, "seeds", 0, "number of seeds, if not that of the sweep")
+	f.IntVar(&o.seedCount, "seeds", 0, "number of seeds, if not that of the sweep")
 	return f
 }
 
-func (o *sweepOptions) run(ctx context.Context, c *invocation) error {
-	if c.flags.NArg() != 1 {
+func (o *sweepOptions) run(ctx context.Context, inv *invocation) error {
+	if inv.flags.NArg() != 1 {
 		return wrongUsage(errors.New("name one file or link, after the flags"))
 	}
-	name, text, err := c.readSweep(c.flags.Arg(0))
+	name, text, err := inv.readSweep(inv.flags.Arg(0))
 	if err != nil {
 		return wrongInput(err)
 	}
-	if o.seeds > 0 {
-		text += fmt.Sprintln("\nseeds", o.seeds)
+	if o.seedCount > 0 {
+		text += fmt.Sprintln("\nseeds", o.seedCount)
 	}
 	s, err := sweep.Parse(text)
 	if err != nil {
@@ -65,7 +65,7 @@ func (o *sweepOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return wrongInput(&scriptError{name, err})
 	}
-	printTables(terminalWriter{c.stdout}, results)
+	printTables(terminalWriter{inv.stdout}, results)
 	return o.writeFiles(results)
 }
 

@@ -30,13 +30,13 @@ func (v *viewer) addFlags(f *flag.FlagSet) {
 }
 
 // showFile shows the trace in a file, until ctx ends.
-func (v *viewer) showFile(ctx context.Context, c *invocation, name string) error {
-	return v.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, name) })
+func (v *viewer) showFile(ctx context.Context, inv *invocation, name string) error {
+	return v.show(ctx, inv, func(w http.ResponseWriter, r *http.Request) { http.ServeFile(w, r, name) })
 }
 
 // showStream shows a trace while it is written, and after that until ctx ends. It reads lines as fast as they come, whether
 // or not a page is open, and keeps them in a temporary file. So each page that is opened gets all of them.
-func (v *viewer) showStream(ctx context.Context, c *invocation, lines io.Reader) error {
+func (v *viewer) showStream(ctx context.Context, inv *invocation, lines io.Reader) error {
 	file, err := os.CreateTemp("", "parley-trace-")
 	if err != nil {
 		return err
@@ -48,11 +48,11 @@ func (v *viewer) showStream(ctx context.Context, c *invocation, lines io.Reader)
 		_, _ = io.Copy(s, lines) // an error ends the trace
 		s.markComplete()
 	}()
-	return v.show(ctx, c, func(w http.ResponseWriter, r *http.Request) { s.serveAndFollow(ctx, w, r) })
+	return v.show(ctx, inv, func(w http.ResponseWriter, r *http.Request) { s.serveAndFollow(ctx, w, r) })
 }
 
 // show serves the site, and a trace at an address that other users and other sites cannot guess.
-func (v *viewer) show(ctx context.Context, c *invocation, serveTrace http.HandlerFunc) error {
+func (v *viewer) show(ctx context.Context, inv *invocation, serveTrace http.HandlerFunc) error {
 	var o serveOptions
 	newServeFlags(&o) // sets the defaults
 	secretName := rand.Text()
@@ -60,14 +60,14 @@ func (v *viewer) show(ctx context.Context, c *invocation, serveTrace http.Handle
 	o.localOnly = true
 	o.requestRate = 1 << 20 // the bytes of a large trace count as many requests
 	o.extraParts = []site.Part{site.Route{Pattern: "GET /traces/" + secretName + ".txt", Handler: asTraceDownload(serveTrace)}}
-	o.announce = func(url string) {
+	o.printURL = func(url string) {
 		url += "/#trace=" + secretName
-		fmt.Fprintf(c.stdout, "The trace is at %s (Ctrl-C stops it)\n", url)
+		fmt.Fprintf(inv.stdout, "The trace is at %s (Ctrl-C stops it)\n", url)
 		if !v.noBrowser {
 			openBrowser(url)
 		}
 	}
-	return o.serve(ctx, newLog(c.stderr, "text", slog.LevelError), c.stdout)
+	return o.serve(ctx, newLog(inv.stderr, "text", slog.LevelError), inv.stdout)
 }
 
 // asTraceDownload returns a handler that sets the headers of a trace, removes the write deadline, and calls serveTrace.
@@ -96,12 +96,12 @@ func openBrowser(url string) {
 type spool struct {
 	file *os.File
 
-	mu    sync.Mutex
-	size  int64
-	grown chan struct{} // closed and replaced by each Write; nil after markComplete
+	mu          sync.Mutex
+	size        int64
+	sizeChanged chan struct{} // closed and replaced by each Write; nil after markComplete
 }
 
-func newSpool(file *os.File) *spool { return &spool{file: file, grown: make(chan struct{})} }
+func newSpool(file *os.File) *spool { return &spool{file: file, sizeChanged: make(chan struct{})} }
 
 // Write appends to the file, and wakes the readers. It must not be called after markComplete.
 func (s *spool) Write(p []byte) (int, error) {
@@ -109,8 +109,8 @@ func (s *spool) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.size += int64(n)
-	close(s.grown)
-	s.grown = make(chan struct{})
+	close(s.sizeChanged)
+	s.sizeChanged = make(chan struct{})
 	return n, err
 }
 
@@ -118,35 +118,35 @@ func (s *spool) Write(p []byte) (int, error) {
 func (s *spool) markComplete() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	close(s.grown)
-	s.grown = nil
+	close(s.sizeChanged)
+	s.sizeChanged = nil
 }
 
-func (s *spool) state() (size int64, grown chan struct{}) {
+func (s *spool) state() (size int64, sizeChanged chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.size, s.grown
+	return s.size, s.sizeChanged
 }
 
 // serveAndFollow answers a request with the whole file. If the file still grows, it also sends the new bytes as they come.
 func (s *spool) serveAndFollow(ctx context.Context, w http.ResponseWriter, r *http.Request) {
-	size, grown := s.state()
-	if grown == nil {
+	size, sizeChanged := s.state()
+	if sizeChanged == nil {
 		http.ServeContent(w, r, "", time.Time{}, io.NewSectionReader(s.file, 0, size))
 		return
 	}
 	w.Header().Set("Parley-Growing", "yes")
-	for sent := int64(0); ; size, grown = s.state() {
-		n, err := io.Copy(w, io.NewSectionReader(s.file, sent, size-sent))
-		sent += n
-		if err != nil || grown == nil {
+	for sentBytes := int64(0); ; size, sizeChanged = s.state() {
+		n, err := io.Copy(w, io.NewSectionReader(s.file, sentBytes, size-sentBytes))
+		sentBytes += n
+		if err != nil || sizeChanged == nil {
 			return
 		}
 		if err := http.NewResponseController(w).Flush(); err != nil {
 			return
 		}
 		select {
-		case <-grown:
+		case <-sizeChanged:
 		case <-r.Context().Done():
 			return
 		case <-ctx.Done():

@@ -35,15 +35,15 @@ type Blocks struct {
 	nodeCount                   int
 	statementRule, decisionRule consensus.RuleNumber // see consensus.ByzantineInfo
 
-	faulty       consensus.NodeSet // the nodes that have lied or have lost their disk
-	rulesEverOff consensus.RuleSet
-	decisions    vector[decision] // by height
-	votes        vector[vote]     // each vote that any node has received or signed
-	voteCount    uint32
-	lastRequest  [consensus.ClientsMax + 1]uint32 // the highest request numbers so far
+	faultyNodes     consensus.NodeSet // the nodes that have lied or have lost their disk
+	rulesEverOff    consensus.RuleSet
+	decisions       vector[decision] // by height
+	votes           vector[vote]     // each vote that any node has received or signed
+	voteCount       uint32
+	lastSeqByClient [consensus.ClientsMax + 1]uint32 // the highest request numbers so far
 
 	reportedAgreement, reportedValidity bool
-	owner                               *owner
+	vectorOwner                         *owner
 }
 
 // decision is the first block that an honest node has decided at a height.
@@ -61,8 +61,8 @@ type vote struct {
 }
 
 // NewBlocks returns a Blocks for a run of the protocol with the given number of nodes.
-func NewBlocks(p *consensus.Protocol, nodes int) *Blocks {
-	b := &Blocks{reporter: reporter{invariants: p.Invariants}, nodeCount: nodes, owner: new(owner)}
+func NewBlocks(p *consensus.Protocol, nodeCount int) *Blocks {
+	b := &Blocks{reporter: reporter{invariants: p.Invariants}, nodeCount: nodeCount, vectorOwner: new(owner)}
 	b.statementRule, _ = p.Rule(p.Byzantine.StatementRule)
 	b.decisionRule, _ = p.Rule(p.Byzantine.DecisionRule)
 	return b
@@ -72,15 +72,15 @@ func NewBlocks(p *consensus.Protocol, nodes int) *Blocks {
 func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 	switch {
 	case makesFaulty(e):
-		b.faulty.Add(e.Node)
+		b.faultyNodes.Add(e.Node)
 	case e.Kind == trace.Switch && e.Sub == trace.SwitchedOff:
 		b.rulesEverOff = b.rulesEverOff.With(e.Rule)
 	case e.Kind == trace.Invoke && e.Node.SendsCommands():
 		c := e.Node - consensus.ClientFirst
-		b.lastRequest[c] = max(b.lastRequest[c], e.B)
+		b.lastSeqByClient[c] = max(b.lastSeqByClient[c], e.B)
 	case e.Kind == trace.Rule && e.Rule == b.statementRule:
 		b.recordVote(e)
-	case b.faulty.Has(e.Node): // The remaining checks apply only to honest nodes.
+	case b.faultyNodes.Has(e.Node): // The remaining checks apply only to honest nodes.
 	case e.Kind == trace.Rule && e.Rule == b.decisionRule:
 		b.checkAgreement(e, out)
 	case e.Kind == trace.Apply && e.Peer != consensus.None && !b.reportedValidity:
@@ -96,7 +96,7 @@ func makesFaulty(e *trace.Event) bool {
 
 // checkValidity checks that a client has made the request that a node has applied.
 func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
-	if client, seq := e.Peer, e.B; !client.SendsCommands() || seq > b.lastRequest[client-consensus.ClientFirst] {
+	if client, seq := e.Peer, e.B; !client.SendsCommands() || seq > b.lastSeqByClient[client-consensus.ClientFirst] {
 		b.reportedValidity = true
 		b.report(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
 	}
@@ -106,11 +106,11 @@ func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
 // because the liar may have sent another vote.
 func (b *Blocks) recordVote(e *trace.Event) {
 	signer, value := consensus.NodeID(e.A), e.C
-	if e.Sub == consensus.Proposal || signer == e.Node && b.faulty.Has(signer) {
+	if e.Sub == consensus.Proposal || signer == e.Node && b.faultyNodes.Has(signer) {
 		return
 	}
 	isPrecommit := e.Sub == consensus.Precommit || e.Sub == consensus.PrecommitNil
-	*b.votes.writable(b.owner, b.voteCount) = vote{e.Term, value, signer, isPrecommit}
+	*b.votes.writable(b.vectorOwner, b.voteCount) = vote{e.Term, value, signer, isPrecommit}
 	b.voteCount++
 }
 
@@ -119,7 +119,7 @@ func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
 	height, value := uint32(e.Term/consensus.RoundsPerHeight), e.C
 	switch first := b.decisions.get(height); {
 	case first.node == consensus.None:
-		*b.decisions.writable(b.owner, height) = decision{value, e.Node}
+		*b.decisions.writable(b.vectorOwner, height) = decision{value, e.Node}
 	case first.value != value && !b.reportedAgreement:
 		b.reportedAgreement = true
 		b.report(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
@@ -204,6 +204,6 @@ func (b *Blocks) prevoteQuorumRounds(votes []vote) map[uint32][]consensus.Term {
 // Clone returns an independent copy for the same events so far. The two share their tables until one of them writes.
 func (b *Blocks) Clone() trace.Watcher {
 	clone := *b
-	b.owner, clone.owner = new(owner), new(owner)
+	b.vectorOwner, clone.vectorOwner = new(owner), new(owner)
 	return &clone
 }

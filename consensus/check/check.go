@@ -78,21 +78,21 @@ type Checker struct {
 	reporter
 	roles []consensus.RoleInfo
 
-	nodes          []node // by NodeID-1
-	leaders        consensus.NodeSet
-	leaderByTerm   map[consensus.Term]consensus.NodeID // the first leader of each term
-	heldEntries    vector[heldEntry]                   // by index: the group of one term
-	heldOtherTerms map[position]heldEntry              // the groups of all other terms
-	committed      vector[entry]                       // by index
-	commitSteps    []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
-	committedUpTo  uint32                              // entries up to here are in committedEntries
-	applied        vector[nodeEntry]                   // by index
-	entryNotes     uint32                              // of all nodes
-	entriesVisited int                                 // entries visited in loops so far; tests bound it
+	nodes            []node // by NodeID-1
+	leaders          consensus.NodeSet
+	leaderByTerm     map[consensus.Term]consensus.NodeID // the first leader of each term
+	replicaGroups    vector[replicaGroup]                // by index: the group of one term
+	otherTermGroups  map[position]replicaGroup           // the groups of all other terms
+	committedEntries vector[entry]                       // by index
+	commitSteps      []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
+	committedUpTo    uint32                              // entries up to here are in committedEntries
+	appliedEntries   vector[nodeEntry]                   // by index
+	entryNoteCount   uint32                              // of all nodes
+	entriesVisited   int                                 // entries visited in loops so far; tests bound it
 
 	restoringNode consensus.NodeID // the node that is noting its log after a Boot
-	shared        bool             // a clone also uses leaderByTerm, otherTermGroups and commitSteps
-	owner         *owner
+	isShared      bool             // a clone also uses leaderByTerm, otherTermGroups and commitSteps
+	vectorOwner   *owner
 }
 
 // node is the state of one node.
@@ -100,10 +100,10 @@ type node struct {
 	log                  vector[entry]
 	baseIndex, lastIndex uint32 // the log is known from baseIndex+1 to lastIndex
 	restoredUpTo         uint32 // during a restart: the log has been noted again up to here
-	committedUpTo        uint32 // up to here the log was checked to have all committed entries
+	completeUpTo         uint32 // up to here the log was checked to have all committed entries
 	term                 consensus.Term
 	isLeader             bool
-	starting             bool                 // it has booted and not noted its state yet, because it repairs its disk first
+	isStarting           bool                 // it has booted and not noted its state yet, because it repairs its disk first
 	members              consensus.Membership // zero: the configuration with which the cluster began
 	votes                consensus.NodeSet    // only kept while members is not zero
 }
@@ -126,7 +126,7 @@ type position struct {
 
 // replicaGroup counts the replicas of one entry in the logs of all nodes. It has the entry and the term of the previous
 // entry. If two logs agree on both at every position that they share, then by induction they are equal up to that position.
-type heldEntry struct {
+type replicaGroup struct {
 	entry
 	prevTerm      consensus.Term // 0: unknown or none
 	replicaCount  uint8          // the nodes with exactly this entry; inexact after a violation of Log Matching
@@ -149,14 +149,14 @@ type nodeEntry struct {
 }
 
 // New returns a Checker for a run of the protocol with the given number of nodes.
-func New(p *consensus.Protocol, nodes int) *Checker {
+func New(p *consensus.Protocol, nodeCount int) *Checker {
 	return &Checker{
-		reporter:       reporter{invariants: p.Invariants},
-		roles:          p.Roles,
-		nodes:          make([]node, max(0, min(nodes, consensus.NodesMax))),
-		leaderByTerm:   map[consensus.Term]consensus.NodeID{},
-		heldOtherTerms: map[position]heldEntry{},
-		owner:          new(owner),
+		reporter:        reporter{invariants: p.Invariants},
+		roles:           p.Roles,
+		nodes:           make([]node, max(0, min(nodeCount, consensus.NodesMax))),
+		leaderByTerm:    map[consensus.Term]consensus.NodeID{},
+		otherTermGroups: map[position]replicaGroup{},
+		vectorOwner:     new(owner),
 	}
 }
 
@@ -175,7 +175,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	n := &c.nodes[i]
 	switch e.Kind {
 	case trace.Entry:
-		c.entryNotes++
+		c.entryNoteCount++
 		c.setEntry(n, e, out)
 	case trace.Truncate:
 		c.truncate(n, e, out)
@@ -202,7 +202,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 		c.clearLeader(n, e.Node)
 		n.members = consensus.Membership{}
 		n.votes = consensus.NodeSet{}
-		n.starting = true
+		n.isStarting = true
 		c.beginRestore(n, e.Node)
 	case trace.Crash:
 		c.clearLeader(n, e.Node)
@@ -221,18 +221,18 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 func (c *Checker) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
-	c.owner, clone.owner = new(owner), new(owner)
-	c.shared, clone.shared = true, true
+	c.vectorOwner, clone.vectorOwner = new(owner), new(owner)
+	c.isShared, clone.isShared = true, true
 	return &clone
 }
 
 // unshare copies the small tables before a write, if a clone uses them too.
 func (c *Checker) unshare() {
-	if c.shared {
+	if c.isShared {
 		c.commitSteps = slices.Clone(c.commitSteps)
 		c.leaderByTerm = maps.Clone(c.leaderByTerm)
-		c.heldOtherTerms = maps.Clone(c.heldOtherTerms)
-		c.shared = false
+		c.otherTermGroups = maps.Clone(c.otherTermGroups)
+		c.isShared = false
 	}
 }
 
@@ -242,4 +242,4 @@ func roleLeads(roles []consensus.RoleInfo, role uint8) bool {
 }
 
 // indexLimit returns the highest index that is checked after a number of Entry notes, see AheadMax.
-func indexLimit(entryNotes uint32) uint32 { return min(entryNotes+AheadMax, IndexMax) }
+func indexLimit(entryNoteCount uint32) uint32 { return min(entryNoteCount+AheadMax, IndexMax) }

@@ -109,7 +109,7 @@ func anyStory(t *rapid.T) []trace.Event {
 				add(trace.Event{Kind: trace.Commit, Node: id, A: 9})
 			case 4:
 				add(trace.Event{
-					Kind: trace.Kind(rapid.IntRange(1, trace.Kinds-1).Draw(t, "kind")), Node: consensus.NodeID(rapid.Byte().Draw(t, "any node")),
+					Kind: trace.Kind(rapid.IntRange(1, trace.KindCount-1).Draw(t, "kind")), Node: consensus.NodeID(rapid.Byte().Draw(t, "any node")),
 					Sub: uint8(rapid.IntRange(0, 9).Draw(t, "sub")), A: rapid.SampledFrom([]uint32{0, 1, 5, check.IndexMax, check.IndexMax + 1, 1<<32 - 1}).Draw(t, "A"),
 				})
 			}

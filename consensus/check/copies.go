@@ -34,23 +34,23 @@ type Copies struct {
 	requestCount uint32
 	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers
 	// that are far apart. Each of them then needs its own leaf of the vector, so these cells are kept small.
-	requestIndex  [consensus.ClientsMax]vector[uint32]
-	atRisk        []request // acknowledged, not lost, and perhaps not in all logs
-	atRiskChecked int       // the length of the prefix of writesAtRisk that a primary is known to have
-	shared        bool      // a clone also uses writesAtRisk
-	entryNotes    uint32    // of all nodes
-	writesVisited int       // writes that reportLostWrites has looked at so far; tests bound it
-	owner         *owner
+	requestIndex      [consensus.ClientsMax]vector[uint32]
+	writesAtRisk      []request // acknowledged, not lost, and perhaps not in all logs
+	checkedWriteCount int       // the length of the prefix of writesAtRisk that a primary is known to have
+	isShared          bool      // a clone also uses writesAtRisk
+	entryNoteCount    uint32    // of all nodes
+	writesVisited     int       // writes that reportLostWrites has looked at so far; tests bound it
+	vectorOwner       *owner
 }
 
 // copyNode is the state of one node.
 type copyNode struct {
-	log              vector[request]
-	lastIndex        uint32
-	isPrimary        bool
-	lastPrimary      consensus.NodeID // the primary that it followed last
-	takeovers        int              // how often it has become a primary
-	primaryTakeovers int              // the takeoverCount of lastPrimary when this node began to follow it
+	log                  vector[request]
+	lastIndex            uint32
+	isPrimary            bool
+	lastPrimary          consensus.NodeID // the primary that it followed last
+	takeoverCount        int              // how often it has become a primary
+	primaryTakeoverCount int              // the takeoverCount of lastPrimary when this node began to follow it
 }
 
 // request identifies a request of a client.
@@ -61,17 +61,17 @@ type request struct {
 
 // requestState is what the nodes and the client have done with one request.
 type requestState struct {
-	loggedBy     consensus.NodeSet // the nodes that have it in their logs
-	appliedBy    consensus.NodeSet // the nodes that have carried it out
-	acknowledged bool              // the client has its answer
-	isTracked    bool              // it is in Copies.writesAtRisk, or was reported as lost
+	loggedBy       consensus.NodeSet // the nodes that have it in their logs
+	appliedBy      consensus.NodeSet // the nodes that have carried it out
+	isAcknowledged bool              // the client has its answer
+	isTracked      bool              // it is in Copies.writesAtRisk, or was reported as lost
 }
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
-func NewCopies(p *consensus.Protocol, nodes int) *Copies {
+func NewCopies(p *consensus.Protocol, nodeCount int) *Copies {
 	return &Copies{
 		reporter: reporter{invariants: p.Invariants}, roles: p.Roles,
-		nodes: make([]copyNode, max(0, min(nodes, consensus.NodesMax))), owner: new(owner),
+		nodes: make([]copyNode, max(0, min(nodeCount, consensus.NodesMax))), vectorOwner: new(owner),
 	}
 }
 
@@ -87,7 +87,7 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	n := &c.nodes[e.Node-1]
 	switch e.Kind {
 	case trace.Entry:
-		c.entryNotes++
+		c.entryNoteCount++
 		c.setEntry(n, e)
 	case trace.Truncate:
 		c.truncate(n, e)
@@ -99,11 +99,11 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 		c.setRole(n, e, out)
 	case trace.Crash, trace.Boot:
 		n.isPrimary = false
-		c.atRiskChecked = 0
+		c.checkedWriteCount = 0
 		if e.Kind == trace.Boot {
 			c.forgetApplied(n, e.Node)
 		}
-		c.reportLost(e, out)
+		c.reportLostWrites(e, out)
 	}
 }
 
@@ -111,21 +111,21 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 func (c *Copies) handleAnswer(e *trace.Event, out func(trace.Event)) {
 	r := request{e.B, e.Node}
 	state := c.stateOf(r)
-	if state == nil || state.loggedBy.Len() == 0 || state.acknowledged {
+	if state == nil || state.loggedBy.Len() == 0 || state.isAcknowledged {
 		return
 	}
-	state.acknowledged = true
+	state.isAcknowledged = true
 	c.markAtRisk(r, state)
-	c.reportLost(e, out)
+	c.reportLostWrites(e, out)
 }
 
 // setEntry stores request e.B of client e.Peer at index e.A of a node's log.
 func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
-	if e.A == 0 || e.A > indexLimit(c.entryNotes) {
+	if e.A == 0 || e.A > indexLimit(c.entryNoteCount) {
 		return
 	}
 	r := request{e.B, e.Peer}
-	*n.log.writable(c.owner, e.A) = r
+	*n.log.writable(c.vectorOwner, e.A) = r
 	n.lastIndex = max(n.lastIndex, e.A)
 	state := c.stateOf(r)
 	if state == nil {
@@ -133,13 +133,13 @@ func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
 	}
 	state.loggedBy.Add(e.Node)
 	if state.isTracked && state.loggedBy.Len() == len(c.nodes) {
-		c.atRiskChecked = 0 // The request is in all logs now, so reportLostWrites can remove it from writesAtRisk.
+		c.checkedWriteCount = 0 // The request is in all logs now, so reportLostWrites can remove it from writesAtRisk.
 	}
 }
 
 // truncate removes the entries from index e.A on from a node's log. The removed requests are at risk again.
 func (c *Copies) truncate(n *copyNode, e *trace.Event) {
-	c.atRiskChecked = 0
+	c.checkedWriteCount = 0
 	if e.A == 0 {
 		return
 	}
@@ -179,11 +179,11 @@ func (c *Copies) followPrimary(n *copyNode, e *trace.Event, out func(trace.Event
 	if e.Peer == consensus.None || e.Peer == e.Node || int(e.Peer) > len(c.nodes) {
 		return
 	}
-	takeovers := c.nodes[e.Peer-1].takeovers
-	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeovers == takeovers {
+	takeovers := c.nodes[e.Peer-1].takeoverCount
+	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeoverCount == takeovers {
 		c.report(NewestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
 	}
-	n.lastPrimary, n.primaryTakeovers = e.Peer, takeovers
+	n.lastPrimary, n.primaryTakeoverCount = e.Peer, takeovers
 }
 
 // setRole handles a new role of a node, and checks One Primary.
@@ -193,14 +193,14 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 		return
 	}
 	if isPrimary {
-		n.takeovers++
+		n.takeoverCount++
 		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.isPrimary }); other >= 0 {
 			c.report(OnePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}
 	}
 	n.isPrimary = isPrimary
-	c.atRiskChecked = 0
-	c.reportLost(e, out)
+	c.checkedWriteCount = 0
+	c.reportLostWrites(e, out)
 }
 
 // stateOf returns the state of a request, which the caller may change, or nil if no such request can exist.
@@ -212,25 +212,25 @@ func (c *Copies) stateOf(r request) *requestState {
 	index := &c.requestIndex[r.client-consensus.ClientFirst]
 	if index.get(r.seq) == 0 {
 		c.requestCount++
-		*index.writable(c.owner, r.seq) = c.requestCount
+		*index.writable(c.vectorOwner, r.seq) = c.requestCount
 	}
-	return c.requests.writable(c.owner, index.get(r.seq)-1)
+	return c.requests.writable(c.vectorOwner, index.get(r.seq)-1)
 }
 
 // markAtRisk adds a request to writesAtRisk if it is acknowledged and not listed yet.
 func (c *Copies) markAtRisk(r request, state *requestState) {
-	if state.acknowledged && !state.isTracked {
+	if state.isAcknowledged && !state.isTracked {
 		state.isTracked = true
 		c.unshare()
-		c.atRisk = append(c.atRisk, r)
+		c.writesAtRisk = append(c.writesAtRisk, r)
 	}
 }
 
 // reportLostWrites reports acknowledged writes that no primary has. It looks only at writes that are not
 // in all logs.
-func (c *Copies) reportLost(e *trace.Event, out func(trace.Event)) {
+func (c *Copies) reportLostWrites(e *trace.Event, out func(trace.Event)) {
 	primaries := c.primaries()
-	if primaries.Len() == 0 || len(c.atRisk) == 0 {
+	if primaries.Len() == 0 || len(c.writesAtRisk) == 0 {
 		return
 	}
 	lostCount, lastLost := c.pruneAtRisk(primaries)
@@ -257,8 +257,8 @@ func (c *Copies) primaries() (set consensus.NodeSet) {
 // primary has them.
 func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, lastLost request) {
 	c.unshare()
-	stillAtRisk := c.atRisk[:c.atRiskChecked]
-	for _, r := range c.atRisk[c.atRiskChecked:] {
+	stillAtRisk := c.writesAtRisk[:c.checkedWriteCount]
+	for _, r := range c.writesAtRisk[c.checkedWriteCount:] {
 		c.writesVisited++
 		state := c.stateOf(r)
 		switch {
@@ -271,14 +271,14 @@ func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, las
 			lastLost = r
 		}
 	}
-	c.atRisk, c.atRiskChecked = stillAtRisk, len(stillAtRisk)
+	c.writesAtRisk, c.checkedWriteCount = stillAtRisk, len(stillAtRisk)
 	return lostCount, lastLost
 }
 
 // unshare copies writesAtRisk before a write, if a clone uses it too.
 func (c *Copies) unshare() {
-	if c.shared {
-		c.atRisk, c.shared = slices.Clone(c.atRisk), false
+	if c.isShared {
+		c.writesAtRisk, c.isShared = slices.Clone(c.writesAtRisk), false
 	}
 }
 
@@ -286,7 +286,7 @@ func (c *Copies) unshare() {
 func (c *Copies) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
-	c.owner, clone.owner = new(owner), new(owner)
-	c.shared, clone.shared = true, true
+	c.vectorOwner, clone.vectorOwner = new(owner), new(owner)
+	c.isShared, clone.isShared = true, true
 	return &clone
 }

@@ -5,12 +5,12 @@ package check
 func Looked(w any) (looked, leaves int) {
 	switch c := w.(type) {
 	case *Checker:
-		looked, leaves = c.entriesVisited, c.heldEntries.leaves()+c.committed.leaves()+c.applied.leaves()
+		looked, leaves = c.entriesVisited, c.replicaGroups.leaves()+c.committedEntries.leaves()+c.appliedEntries.leaves()
 		for i := range c.nodes {
 			leaves += c.nodes[i].log.leaves()
 		}
 	case *Slots:
-		looked, leaves = c.slotsVisited, c.chosen.leaves()+c.firstBallots.leaves()
+		looked, leaves = c.slotsVisited, c.chosenValues.leaves()+c.firstBallots.leaves()
 		for i := range c.commandHashes {
 			leaves += c.commandHashes[i].leaves()
 		}

@@ -18,12 +18,12 @@ func (c *Checker) Sum() uint64 {
 	}
 	h = mix(h, leadersHash, uint64(c.committedUpTo))
 	for i := uint32(1); i <= c.committedUpTo; i++ {
-		h = c.committed.get(i).addToHash(h)
+		h = c.committedEntries.get(i).addToHash(h)
 	}
 	for _, s := range c.commitSteps {
 		h = mix(h, uint64(s.upTo), uint64(s.term))
 	}
-	return c.applied.addToHash(h, func(a nodeEntry) uint64 { return a.entry.addToHash(0) })
+	return c.appliedEntries.addToHash(h, func(a nodeEntry) uint64 { return a.entry.addToHash(0) })
 }
 
 // Sum returns a hash of the state, like Checker.Sum.
@@ -33,7 +33,7 @@ func (s *Slots) Sum() uint64 {
 	for i := range s.nodes {
 		h = s.nodes[i].addToHash(h)
 	}
-	h = s.chosen.addToHash(h, hashValue)
+	h = s.chosenValues.addToHash(h, hashValue)
 	ballotsHash := uint64(0) // It does not matter which of the two tables holds a ballot.
 	s.firstBallots.each(func(i uint32, a nodeEntry) { ballotsHash += mix(a.entry.addToHash(0), uint64(i)) })
 	for pos, a := range s.otherBallots { // any order: the hashes are added
@@ -41,8 +41,8 @@ func (s *Slots) Sum() uint64 {
 	}
 	h = mix(h, ballotsHash)
 	for i := range s.commandHashes {
-		if s.lastRequest[i] > 0 {
-			h = mix(h, uint64(i), uint64(s.lastRequest[i]))
+		if s.lastSeqByClient[i] > 0 {
+			h = mix(h, uint64(i), uint64(s.lastSeqByClient[i]))
 			h = s.commandHashes[i].addToHash(h, func(hash uint32) uint64 { return uint64(hash) })
 		}
 	}
@@ -50,7 +50,7 @@ func (s *Slots) Sum() uint64 {
 }
 
 func (n *node) addToHash(h uint64) uint64 {
-	h = mix(h, pack(n.baseIndex, n.lastIndex), uint64(n.term)<<2|packFlags(n.starting, n.isLeader))
+	h = mix(h, pack(n.baseIndex, n.lastIndex), uint64(n.term)<<2|packFlags(n.isStarting, n.isLeader))
 	for _, set := range n.members.Sets() {
 		h = mix(h, set[0], set[1])
 	}
@@ -62,7 +62,7 @@ func (n *node) addToHash(h uint64) uint64 {
 }
 
 func (n *slotNode) addToHash(h uint64) uint64 {
-	h = mix(h, uint64(n.globalPromise), pack(n.commitIndex, n.executedUpTo), packFlags(n.restoring, n.startCount > 1))
+	h = mix(h, uint64(n.globalPromise), pack(n.commitIndex, n.executedUpTo), packFlags(n.isRestoring, n.startCount > 1))
 	h = n.log.addToHash(h, func(e entry) uint64 { return e.addToHash(0) })
 	h = n.slotPromises.addToHash(h, func(t consensus.Term) uint64 { return uint64(t) })
 	return n.executedEarly.addToHash(h, boolToBit)

@@ -9,7 +9,7 @@ import (
 
 // setRole handles a new role of a node, and checks the election if the node becomes a leader.
 func (c *Checker) setRole(n *node, e *trace.Event, out func(trace.Event)) {
-	n.starting = false
+	n.isStarting = false
 	isLeader := roleLeads(c.roles, e.Sub)
 	elected := isLeader && !n.isLeader
 	if isLeader {
@@ -80,7 +80,7 @@ func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Ev
 func (c *Checker) replicasOf(i uint32, want entry) (nodes consensus.NodeSet) {
 	for k := range c.nodes {
 		n := &c.nodes[k]
-		mayHaveIt := n.starting || i <= n.baseIndex
+		mayHaveIt := n.isStarting || i <= n.baseIndex
 		if mayHaveIt || n.knowsIndex(i) && n.log.get(i) == want {
 			nodes.Add(consensus.NodeID(k + 1))
 		}
@@ -92,16 +92,16 @@ func (c *Checker) replicasOf(i uint32, want entry) (nodes consensus.NodeSet) {
 // earlier terms. It starts after n.completeUpTo, because the entries up to there were checked.
 func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.Time, out func(trace.Event)) {
 	upTo := c.committedBefore(n.term)
-	for n.committedUpTo < upTo {
+	for n.completeUpTo < upTo {
 		c.entriesVisited++
-		i := n.committedUpTo + 1
-		want := c.committed.get(i)
+		i := n.completeUpTo + 1
+		want := c.committedEntries.get(i)
 		if i > n.lastIndex || n.knowsIndex(i) && knownToDiffer(n.log.get(i), want) {
 			c.reportOnce(LeaderCompleteness, violationKey{node: id, term: n.term},
 				trace.Event{T: now, Node: id, Peer: c.committerOf(i), Term: n.term, A: i, B: uint32(want.term)}, out)
 			return
 		}
-		n.committedUpTo = i
+		n.completeUpTo = i
 	}
 }
 
@@ -140,7 +140,7 @@ func (c *Checker) handleCommit(n *node, e *trace.Event, out func(trace.Event)) {
 	}
 	for i := max(c.committedUpTo, n.baseIndex) + 1; i <= upTo; i++ {
 		c.entriesVisited++
-		*c.committed.writable(c.owner, i) = n.log.get(i)
+		*c.committedEntries.writable(c.vectorOwner, i) = n.log.get(i)
 	}
 	c.committedUpTo = max(c.committedUpTo, upTo)
 
@@ -187,15 +187,15 @@ func (c *Checker) checkApplied(e *trace.Event, out func(trace.Event)) {
 	if !c.isWithinLimit(e.A) {
 		return
 	}
-	first, current := c.applied.get(e.A), entryOf(e)
+	first, current := c.appliedEntries.get(e.A), entryOf(e)
 	switch {
 	case first.node == consensus.None:
-		*c.applied.writable(c.owner, e.A) = nodeEntry{current, e.Node}
+		*c.appliedEntries.writable(c.vectorOwner, e.A) = nodeEntry{current, e.Node}
 	case !sameRequest(first.entry, current) || knownToDiffer(first.entry, current):
 		c.reportOnce(StateMachineSafety, violationKey{index: e.A},
 			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: e.A, B: uint32(first.term)}, out)
 	case first.term == 0 && current.term != 0: // The first node did not report the term, because it notes no log.
-		*c.applied.writable(c.owner, e.A) = nodeEntry{current, e.Node}
+		*c.appliedEntries.writable(c.vectorOwner, e.A) = nodeEntry{current, e.Node}
 	}
 }
 
@@ -225,7 +225,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 		c.removeEntriesFrom(n, i)
 		replaced = true
 	}
-	*n.log.writable(c.owner, i) = newEntry
+	*n.log.writable(c.vectorOwner, i) = newEntry
 	n.lastIndex = i
 	c.addReplica(n, i, e, out)
 	if replaced {
@@ -234,7 +234,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 }
 
 // isWithinLimit reports whether a log can have reached index i by now; see AheadMax.
-func (c *Checker) isWithinLimit(i uint32) bool { return i > 0 && i <= indexLimit(c.entryNotes) }
+func (c *Checker) isWithinLimit(i uint32) bool { return i > 0 && i <= indexLimit(c.entryNoteCount) }
 
 // truncate removes the entries from index e.A on from a node's log.
 func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
@@ -295,14 +295,14 @@ func (c *Checker) removeEntriesFrom(n *node, i uint32) {
 	if i <= n.baseIndex {
 		n.baseIndex, n.lastIndex = i-1, i-1
 	}
-	n.committedUpTo = min(n.committedUpTo, n.lastIndex)
+	n.completeUpTo = min(n.completeUpTo, n.lastIndex)
 	n.restoredUpTo = min(n.restoredUpTo, n.lastIndex)
 }
 
 // resetLogAfter empties a node's log, and lets it continue after an index. The entries up to that index are unknown.
 func (c *Checker) resetLogAfter(n *node, baseIndex uint32) {
 	c.removeEntriesFrom(n, n.baseIndex+1)
-	n.baseIndex, n.lastIndex, n.committedUpTo = baseIndex, baseIndex, baseIndex
+	n.baseIndex, n.lastIndex, n.completeUpTo = baseIndex, baseIndex, baseIndex
 }
 
 // termBefore returns the term of the entry before index i, or 0 if it is unknown.
@@ -316,45 +316,45 @@ func (n *node) termBefore(i uint32) consensus.Term {
 // addReplica counts the replica of an entry that a node has appended at index i, and checks Log Matching.
 func (c *Checker) addReplica(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
 	added, prevTerm := n.log.get(i), n.termBefore(i)
-	h, inOtherTerms := c.findHeld(i, added.term)
+	group, inOtherTerms := c.findGroup(i, added.term)
 	switch {
-	case h.replicaCount == 0:
-		h = heldEntry{entry: added, hasOtherTerms: h.hasOtherTerms}
+	case group.replicaCount == 0:
+		group = replicaGroup{entry: added, hasOtherTerms: group.hasOtherTerms}
 		if inOtherTerms {
-			c.heldEntries.writable(c.owner, i).hasOtherTerms = true
+			c.replicaGroups.writable(c.vectorOwner, i).hasOtherTerms = true
 		}
-	case !h.matches(added, prevTerm):
+	case !group.matches(added, prevTerm):
 		c.reportMismatch(n, i, e, out)
 		return
 	}
-	h.replicaCount++
+	group.replicaCount++
 	if prevTerm != 0 {
-		h.prevTerm = prevTerm
-		h.prevTermCount++
+		group.prevTerm = prevTerm
+		group.prevTermCount++
 	}
-	c.storeHeld(i, h, inOtherTerms)
+	c.storeGroup(i, group, inOtherTerms)
 }
 
 // removeReplica is the reverse of addReplica.
 func (c *Checker) removeReplica(n *node, i uint32) {
 	removed, prevTerm := n.log.get(i), n.termBefore(i)
-	h, inOtherTerms := c.findHeld(i, removed.term)
-	if h.replicaCount == 0 || !h.matches(removed, prevTerm) {
+	group, inOtherTerms := c.findGroup(i, removed.term)
+	if group.replicaCount == 0 || !group.matches(removed, prevTerm) {
 		return // addReplica has not counted the entry, because it violated Log Matching.
 	}
-	h.replicaCount--
+	group.replicaCount--
 	if prevTerm != 0 {
-		h.prevTermCount--
-		if h.prevTermCount == 0 {
-			h.prevTerm = 0
+		group.prevTermCount--
+		if group.prevTermCount == 0 {
+			group.prevTerm = 0
 		}
 	}
-	c.storeHeld(i, h, inOtherTerms)
+	c.storeGroup(i, group, inOtherTerms)
 }
 
 // matches reports whether another entry equals that of the group, and the terms of their previous entries can be equal.
-func (h *heldEntry) matches(other entry, prevTerm consensus.Term) bool {
-	return h.entry == other && termsMatch(h.prevTerm, prevTerm)
+func (g *replicaGroup) matches(other entry, prevTerm consensus.Term) bool {
+	return g.entry == other && termsMatch(g.prevTerm, prevTerm)
 }
 
 // termsMatch reports whether two terms are equal, or one of them is unknown.
@@ -362,33 +362,33 @@ func termsMatch(a, b consensus.Term) bool { return a == b || a == 0 || b == 0 }
 
 // findGroup returns the group of a term at an index, and whether it belongs in otherTermGroups. Its
 // replicaCount is 0 if no node has such an entry.
-func (c *Checker) findHeld(i uint32, term consensus.Term) (h heldEntry, inOtherTerms bool) {
-	h = c.heldEntries.get(i)
-	if h.replicaCount > 0 && h.term == term {
-		return h, false
+func (c *Checker) findGroup(i uint32, term consensus.Term) (group replicaGroup, inOtherTerms bool) {
+	group = c.replicaGroups.get(i)
+	if group.replicaCount > 0 && group.term == term {
+		return group, false
 	}
-	if h.hasOtherTerms {
-		if other, ok := c.heldOtherTerms[position{i, term}]; ok {
+	if group.hasOtherTerms {
+		if other, ok := c.otherTermGroups[position{i, term}]; ok {
 			return other, true
 		}
 	}
-	if h.replicaCount > 0 {
-		return heldEntry{}, true
+	if group.replicaCount > 0 {
+		return replicaGroup{}, true
 	}
-	return h, false
+	return group, false
 }
 
 // storeGroup stores a group in the table that findGroup has selected.
-func (c *Checker) storeHeld(i uint32, h heldEntry, inOtherTerms bool) {
+func (c *Checker) storeGroup(i uint32, group replicaGroup, inOtherTerms bool) {
 	switch {
 	case !inOtherTerms:
-		*c.heldEntries.writable(c.owner, i) = h
-	case h.replicaCount == 0:
+		*c.replicaGroups.writable(c.vectorOwner, i) = group
+	case group.replicaCount == 0:
 		c.unshare()
-		delete(c.heldOtherTerms, position{i, h.term})
+		delete(c.otherTermGroups, position{i, group.term})
 	default:
 		c.unshare()
-		c.heldOtherTerms[position{i, h.term}] = h
+		c.otherTermGroups[position{i, group.term}] = group
 	}
 }
 

@@ -13,8 +13,8 @@ const ReportsMax = 1000
 // reporter reports violations of the invariants that a protocol lists, and ignores all others. Assigning it makes
 // an independent clone.
 type reporter struct {
-	invariants []consensus.Invariant
-	reported   []violationKey // clones share it, so it is never changed in place
+	invariants   []consensus.Invariant
+	reportedKeys []violationKey // clones share it, so it is never changed in place
 }
 
 // violationKey identifies a reported violation.
@@ -37,9 +37,9 @@ func (r *reporter) report(invariant string, v trace.Event, out func(trace.Event)
 // ReportsMax is reached.
 func (r *reporter) reportOnce(invariant string, key violationKey, v trace.Event, out func(trace.Event)) {
 	key.invariant = invariant
-	if len(r.reported) < ReportsMax && !slices.Contains(r.reported, key) {
+	if len(r.reportedKeys) < ReportsMax && !slices.Contains(r.reportedKeys, key) {
 		r.report(invariant, v, func(violation trace.Event) {
-			r.reported = append(slices.Clip(r.reported), key)
+			r.reportedKeys = append(slices.Clip(r.reportedKeys), key)
 			out(violation)
 		})
 	}

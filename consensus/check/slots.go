@@ -41,16 +41,16 @@ type Slots struct {
 	reporter
 	restartRule consensus.RuleNumber // the rule that a node notes at the end of its start
 
-	nodes         []slotNode                               // by NodeID-1
-	chosen        vector[nodeEntry]                        // by slot: the value that was learned first
-	firstBallots  vector[nodeEntry]                        // the value of the first ballot seen in each slot
-	otherBallots  map[position]nodeEntry                   // the values of all further ballots
-	commandHashes [consensus.ClientsMax + 1]vector[uint32] // by client and request number: the hash plus 1; 0: unknown
-	lastRequest   [consensus.ClientsMax + 1]uint32         // the highest request numbers so far
-	entryNotes    uint32                                   // of all nodes
-	slotsVisited  int                                      // slots visited in loops so far; tests bound it
-	shared        bool                                     // a clone also uses otherBallots
-	owner         *owner
+	nodes           []slotNode                               // by NodeID-1
+	chosenValues    vector[nodeEntry]                        // by slot: the value that was learned first
+	firstBallots    vector[nodeEntry]                        // the value of the first ballot seen in each slot
+	otherBallots    map[position]nodeEntry                   // the values of all further ballots
+	commandHashes   [consensus.ClientsMax + 1]vector[uint32] // by client and request number: the hash plus 1; 0: unknown
+	lastSeqByClient [consensus.ClientsMax + 1]uint32         // the highest request numbers so far
+	entryNoteCount  uint32                                   // of all nodes
+	slotsVisited    int                                      // slots visited in loops so far; tests bound it
+	isShared        bool                                     // a clone also uses otherBallots
+	vectorOwner     *owner
 }
 
 // slotNode is the state of one node. A Boot resets everything except the promises and startCount.
@@ -62,15 +62,15 @@ type slotNode struct {
 	executedUpTo  uint32
 	executedEarly vector[bool] // by slot: it was executed out of order
 	startCount    int
-	restoring     bool // it has started and is noting the state from its disk
+	isRestoring   bool // it has started and is noting the state from its disk
 }
 
 // NewSlots returns a Slots for a run of the protocol with the given number of nodes.
-func NewSlots(p *consensus.Protocol, nodes int) *Slots {
+func NewSlots(p *consensus.Protocol, nodeCount int) *Slots {
 	s := &Slots{
 		reporter:     reporter{invariants: p.Invariants},
-		nodes:        make([]slotNode, max(0, min(nodes, consensus.NodesMax))),
-		otherBallots: map[position]nodeEntry{}, owner: new(owner),
+		nodes:        make([]slotNode, max(0, min(nodeCount, consensus.NodesMax))),
+		otherBallots: map[position]nodeEntry{}, vectorOwner: new(owner),
 	}
 	s.restartRule, _ = p.Rule(p.Name + ".restart")
 	return s
@@ -92,7 +92,7 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 func (s *Slots) recordRequest(client consensus.NodeID, seq uint32) {
 	if client.SendsCommands() {
 		c := client - consensus.ClientFirst
-		s.lastRequest[c] = max(s.lastRequest[c], seq)
+		s.lastSeqByClient[c] = max(s.lastSeqByClient[c], seq)
 	}
 }
 
@@ -100,15 +100,15 @@ func (s *Slots) recordRequest(client consensus.NodeID, seq uint32) {
 func (s *Slots) observeNode(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Boot:
-		*n = slotNode{slotPromises: n.slotPromises, globalPromise: n.globalPromise, startCount: n.startCount + 1, restoring: true}
+		*n = slotNode{slotPromises: n.slotPromises, globalPromise: n.globalPromise, startCount: n.startCount + 1, isRestoring: true}
 	case trace.Rule:
 		if e.Rule == s.restartRule {
-			n.restoring = false
+			n.isRestoring = false
 		}
 	case trace.Commit:
 		s.handleCommit(n, e, out)
 	case trace.Entry:
-		s.entryNotes++
+		s.entryNoteCount++
 		s.observeSlot(n, e, out)
 	case trace.Term, trace.Chosen, trace.Apply:
 		s.observeSlot(n, e, out)
@@ -117,7 +117,7 @@ func (s *Slots) observeNode(n *slotNode, e *trace.Event, out func(trace.Event)) 
 
 // observeSlot handles a note about slot e.A, unless that slot is too far ahead.
 func (s *Slots) observeSlot(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	if e.A > indexLimit(s.entryNotes) {
+	if e.A > indexLimit(s.entryNoteCount) {
 		return
 	}
 	switch e.Kind {
@@ -151,7 +151,7 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 	promised := n.globalPromise
 	if e.A > 0 {
 		promised = n.slotPromises.get(e.A)
-		*n.slotPromises.writable(s.owner, e.A) = e.Term
+		*n.slotPromises.writable(s.vectorOwner, e.A) = e.Term
 	} else {
 		n.globalPromise = e.Term
 	}
@@ -163,12 +163,12 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 // setEntry stores a new value in slot e.A of a node, and checks Promise Monotonicity and One Value a Ballot.
 func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
-	*n.log.writable(s.owner, e.A) = v
+	*n.log.writable(s.vectorOwner, e.A) = v
 	isAcceptance := e.Sub == 0
 	if promised := max(n.globalPromise, n.slotPromises.get(e.A)); isAcceptance && e.Term < promised {
 		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
 	}
-	if n.restoring && n.startCount == 1 { // The value was on a disk when the run began.
+	if n.isRestoring && n.startCount == 1 { // The value was on a disk when the run began.
 		s.recordRequest(v.client, v.seq)
 	}
 	s.checkOneValue(v, e, out)
@@ -192,11 +192,11 @@ func (s *Slots) checkOneValue(v entry, e *trace.Event, out func(trace.Event)) {
 func (s *Slots) rememberBallot(e *trace.Event) {
 	a := nodeEntry{entryOf(e), e.Node}
 	if s.firstBallots.get(e.A).node == consensus.None {
-		*s.firstBallots.writable(s.owner, e.A) = a
+		*s.firstBallots.writable(s.vectorOwner, e.A) = a
 		return
 	}
-	if s.shared {
-		s.otherBallots, s.shared = maps.Clone(s.otherBallots), false
+	if s.isShared {
+		s.otherBallots, s.isShared = maps.Clone(s.otherBallots), false
 	}
 	s.otherBallots[position{e.A, e.Term}] = a
 }
@@ -217,23 +217,23 @@ func (s *Slots) validate(v entry) bool {
 		return v.term != 0 && v.seq == 0 && v.hash == emptyCommandHash
 	}
 	c := v.client - consensus.ClientFirst
-	if !v.client.SendsCommands() || v.seq == 0 || v.seq > s.lastRequest[c] {
+	if !v.client.SendsCommands() || v.seq == 0 || v.seq > s.lastSeqByClient[c] {
 		return false
 	}
-	if v.seq > indexLimit(s.entryNotes) { // Storing hashes for such high numbers would take too much memory.
+	if v.seq > indexLimit(s.entryNoteCount) { // Storing hashes for such high numbers would take too much memory.
 		return true
 	}
-	return s.claimRequest(v)
+	return s.matchFirstCommand(v)
 }
 
 // matchFirstCommand stores the hash of the first command that is seen for a request. It reports whether v has that command.
-func (s *Slots) claimRequest(v entry) bool {
+func (s *Slots) matchFirstCommand(v entry) bool {
 	hashes := &s.commandHashes[v.client-consensus.ClientFirst]
 	hashPlusOne := v.hash + 1 // 0 means unknown
 	if stored := hashes.get(v.seq); stored != 0 {
 		return stored == hashPlusOne
 	}
-	*hashes.writable(s.owner, v.seq) = hashPlusOne
+	*hashes.writable(s.vectorOwner, v.seq) = hashPlusOne
 	return true
 }
 
@@ -241,9 +241,9 @@ var emptyCommandHash = uint32(consensus.Hash(nil))
 
 // checkAgreement checks Agreement for a value that a node has learned or executed.
 func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out func(trace.Event)) {
-	first := s.chosen.get(slot)
+	first := s.chosenValues.get(slot)
 	if first.node == consensus.None {
-		*s.chosen.writable(s.owner, slot) = nodeEntry{v, id}
+		*s.chosenValues.writable(s.vectorOwner, slot) = nodeEntry{v, id}
 		return
 	}
 	if !sameRequest(first.entry, v) {
@@ -257,7 +257,7 @@ func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Even
 	if e.A != n.executedUpTo+1 {
 		s.reportViolation(NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executedUpTo + 1}, out)
 		if e.A > n.executedUpTo {
-			*n.executedEarly.writable(s.owner, e.A) = true
+			*n.executedEarly.writable(s.vectorOwner, e.A) = true
 		}
 		return
 	}
@@ -273,8 +273,8 @@ func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Even
 func (s *Slots) Clone() trace.Watcher {
 	clone := *s
 	clone.nodes = slices.Clone(s.nodes)
-	s.owner, clone.owner = new(owner), new(owner)
-	s.shared, clone.shared = true, true
+	s.vectorOwner, clone.vectorOwner = new(owner), new(owner)
+	s.isShared, clone.isShared = true, true
 	return &clone
 }
 

@@ -43,8 +43,8 @@ type Node struct {
 
 // progress is a primary's view of a backup.
 type progress struct {
-	next, match consensus.Index
-	lastContact consensus.Time // when the primary sent the last message that the backup has answered
+	next, match          consensus.Index
+	lastAnsweredSendTime consensus.Time // when the primary sent the last message that the backup has answered
 }
 
 // pendingRequest is a request in the log that waits for enough replicas.

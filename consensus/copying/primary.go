@@ -112,7 +112,7 @@ func (n *Node) handleReplicateReply(m *consensus.Message, body *messageBody, out
 	}
 	p := &n.progress[m.From]
 	if body.sentAt <= n.now {
-		p.lastContact = max(p.lastContact, body.sentAt)
+		p.lastAnsweredSendTime = max(p.lastAnsweredSendTime, body.sentAt)
 	}
 	next := p.next
 	if m.Flags&consensus.FlagNo != 0 {

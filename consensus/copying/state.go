@@ -9,7 +9,7 @@ import (
 // Each change of a variable adds a note, so that the notes of a run describe the whole state.
 
 // subRepeatedRequest is the Sub of a NoteApply whose request was applied before.
-const appliedBefore = 1
+const subRepeatedRequest = 1
 
 // fireRule records that a rule has fired with the given outcome.
 func (n *Node) fireRule(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
@@ -56,7 +56,7 @@ func (n *Node) rebuildMachine(out *consensus.Effects) {
 	if n.lastApplied > 0 {
 		note = n.log[n.lastApplied-1].Note(consensus.NoteApply, n.lastApplied)
 	}
-	note.Sub = appliedBefore
+	note.Sub = subRepeatedRequest
 	out.Note(note)
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(n.lastApplied)})
 }
@@ -85,7 +85,7 @@ func (n *Node) applyUpTo(i consensus.Index, out *consensus.Effects) {
 		case repeated && n.rulesOff.Has(ruleAtMostOnce):
 			n.fireRule(out, ruleAtMostOnce, duplicateRuleOff, note.Peer, note.B, note.A)
 		case repeated:
-			note.Sub = appliedBefore
+			note.Sub = subRepeatedRequest
 		}
 		out.Note(note)
 		if len(n.pendingRequests) > 0 && n.pendingRequests[0].index == n.lastApplied {

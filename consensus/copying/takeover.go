@@ -102,7 +102,7 @@ func (n *Node) handleAskReply(m *consensus.Message, body *messageBody, out *cons
 	votes := n.votes
 	votes.Add(m.From)
 	out.SetTally(&n.votes, votes)
-	n.progress[m.From].lastContact = body.sentAt
+	n.progress[m.From].lastAnsweredSendTime = body.sentAt
 	if votes.Len() >= n.opt.votesNeeded && n.hasQuorum() {
 		n.fireRule(out, ruleElection, electionWon, consensus.None, uint32(votes.Len()))
 		n.becomePrimary(out)
@@ -115,7 +115,7 @@ func (n *Node) hasQuorum() bool {
 	recentSpan := n.opt.takeoverTimeout - n.opt.heartbeatInterval
 	followers := 1
 	for _, peer := range n.peers {
-		if contact := n.progress[peer].lastContact; contact > 0 && n.now-contact < recentSpan {
+		if contact := n.progress[peer].lastAnsweredSendTime; contact > 0 && n.now-contact < recentSpan {
 			followers++
 		}
 	}

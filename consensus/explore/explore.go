@@ -147,7 +147,7 @@ func (x *Explorer) addState(s state, from origin) {
 	if 2*len(x.states) >= len(x.hashTable) {
 		x.growHashTable()
 	}
-	slot := x.tableIndex(&s)
+	slot := x.findHashSlot(&s)
 	if x.hashTable[slot] != 0 {
 		return
 	}
@@ -164,12 +164,12 @@ func (x *Explorer) addState(s state, from origin) {
 func (x *Explorer) growHashTable() {
 	x.hashTable = make([]uint32, 2*len(x.hashTable))
 	for i := range x.states {
-		x.hashTable[x.tableIndex(&x.states[i])] = uint32(i + 1)
+		x.hashTable[x.findHashSlot(&x.states[i])] = uint32(i + 1)
 	}
 }
 
 // findHashSlot returns the slot of a state in hashTable, or the free slot where it belongs.
-func (x *Explorer) tableIndex(s *state) int {
+func (x *Explorer) findHashSlot(s *state) int {
 	h := uint64(s.watcherIndex)<<32 | uint64(s.sentSetIndex)
 	for i := range s.nodeStates {
 		h = consensus.Mix(h + uint64(s.nodeStates[i]))
@@ -207,37 +207,37 @@ func (x *Explorer) expand(stateIndex uint32) {
 	const noBound, noCost, unitCost = 0, 0, 1
 	m, s := x.model, x.states[stateIndex]
 	for i := range m.config.Setup.Nodes {
-		nodeIndex := s.nodeStates[i]
-		current := &m.nodeStates.values[nodeIndex]
+		nodeStateIndex := s.nodeStates[i]
+		current := &m.nodeStates.values[nodeStateIndex]
 		id := current.id
 		if current.engine == nil {
-			x.tryMove(stateIndex, spentCrashes, noCost, compactMove{Restart, id, 0, m.inputStep(nodeIndex, input{kind: Restart})})
+			x.tryMove(stateIndex, spentCrashes, noCost, compactMove{Restart, id, 0, m.inputStep(nodeStateIndex, input{kind: Restart})})
 			continue
 		}
 		timers := current.runningTimers
 		for _, msg := range m.messageSets.values[s.sentSetIndex] {
 			if m.messages.values[msg].To == id {
-				x.tryMove(stateIndex, noBound, noCost, compactMove{Deliver, id, msg, m.deliverStep(nodeIndex, msg)})
+				x.tryMove(stateIndex, noBound, noCost, compactMove{Deliver, id, msg, m.deliverStep(nodeStateIndex, msg)})
 			}
 		}
 		if int(s.spentByBound[spentTimeouts]) < x.bounds.Timeouts {
 			for t := range uint8(consensus.TimersMax) {
 				if timers>>t&1 == 1 {
-					timeout := compactMove{Timeout, id, uint32(t), m.inputStep(nodeIndex, input{Timeout, t})}
+					timeout := compactMove{Timeout, id, uint32(t), m.inputStep(nodeStateIndex, input{Timeout, t})}
 					x.tryMove(stateIndex, spentTimeouts, unitCost, timeout)
 				}
 			}
 		}
 		if request := s.spentByBound[spentRequests]; int(request) < x.bounds.Requests {
-			arrival := compactMove{Request, id, uint32(request), m.inputStep(nodeIndex, input{Request, request})}
+			arrival := compactMove{Request, id, uint32(request), m.inputStep(nodeStateIndex, input{Request, request})}
 			x.tryMove(stateIndex, spentRequests, unitCost, arrival)
 		}
 		if int(s.spentByBound[spentCrashes]) < x.bounds.Crashes {
-			x.tryMove(stateIndex, spentCrashes, unitCost, compactMove{Crash, id, 0, m.inputStep(nodeIndex, input{kind: Crash})})
+			x.tryMove(stateIndex, spentCrashes, unitCost, compactMove{Crash, id, 0, m.inputStep(nodeStateIndex, input{kind: Crash})})
 		}
 		if int(s.spentByBound[spentOperations]) < x.bounds.Operations {
-			for _, o := range m.acceptedOperations(nodeIndex) {
-				operate := compactMove{Operate, id, uint32(o), m.inputStep(nodeIndex, input{Operate, o})}
+			for _, o := range m.acceptedOperations(nodeStateIndex) {
+				operate := compactMove{Operate, id, uint32(o), m.inputStep(nodeStateIndex, input{Operate, o})}
 				x.tryMove(stateIndex, spentOperations, unitCost, operate)
 			}
 		}
@@ -300,7 +300,7 @@ func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 		full.Kind, full.Node = compact.kind, compact.node
 		switch compact.kind {
 		case Deliver:
-			full.MessageIndex = leastDelivered(compact.argument, sent, deliveries)
+			full.MessageIndex = leastDeliveredCopy(compact.argument, sent, deliveries)
 			deliveries[full.MessageIndex]++
 		case Timeout:
 			full.Timer = consensus.TimerID(compact.argument)
@@ -314,11 +314,11 @@ func (x *Explorer) scriptOfWay(way []compactMove) (scenario.Script, error) {
 			full.Receivers = append(full.Receivers, m.messages.values[msg].To)
 		}
 	}
-	return scriptOf(m.config, moves, m.hasLooseWrites)
+	return scriptOf(m.config, moves, m.hasAsyncWrites)
 }
 
 // leastDeliveredCopy returns the position in sent of the copy of a message that has arrived least often.
-func leastDelivered(msg uint32, sent []uint32, deliveries []int) int {
+func leastDeliveredCopy(msg uint32, sent []uint32, deliveries []int) int {
 	best := -1
 	for i := range sent {
 		if sent[i] == msg && (best < 0 || deliveries[i] < deliveries[best]) {

@@ -2,5 +2,5 @@ package explore
 
 // BrokenInvariant returns the ID of the invariant that breaks.
 func (w *Way) BrokenInvariant() string {
-	return w.config.Algorithm.Protocol.Invariants[w.brokenNumber-1].ID
+	return w.config.Algorithm.Protocol.Invariants[w.brokenInvariant-1].ID
 }

@@ -102,13 +102,13 @@ func (m *model) startStep(id consensus.NodeID, disk []byte) uint32 {
 }
 
 // deliverStep returns the step in which a node receives a message.
-func (m *model) deliverStep(nodeIndex, msg uint32) uint32 {
-	from := &m.nodeStates.values[nodeIndex]
+func (m *model) deliverStep(nodeStateIndex, msg uint32) uint32 {
+	from := &m.nodeStates.values[nodeStateIndex]
 	if int(msg) < len(from.deliverSteps) && from.deliverSteps[msg] != 0 {
 		return from.deliverSteps[msg]
 	}
 	stepIndex := m.addStep(from.node, Move{Kind: Deliver}, m.messages.values[msg].Message)
-	from = &m.nodeStates.values[nodeIndex] // addStep may have moved it
+	from = &m.nodeStates.values[nodeStateIndex] // addStep may have moved it
 	if int(msg) >= len(from.deliverSteps) {
 		from.deliverSteps = append(from.deliverSteps, make([]uint32, len(m.messages.values)-len(from.deliverSteps))...)
 	}
@@ -117,8 +117,8 @@ func (m *model) deliverStep(nodeIndex, msg uint32) uint32 {
 }
 
 // inputStep returns the step for an input that is not a message.
-func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
-	from := &m.nodeStates.values[nodeIndex]
+func (m *model) inputStep(nodeStateIndex uint32, in input) uint32 {
+	from := &m.nodeStates.values[nodeStateIndex]
 	if stepIndex, ok := from.inputSteps[in]; ok {
 		return stepIndex
 	}
@@ -127,7 +127,7 @@ func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
 		move.Operations = m.operations[in.argument]
 	}
 	stepIndex := m.addStep(from.node, move, consensus.Message{})
-	from = &m.nodeStates.values[nodeIndex] // addStep may have moved it
+	from = &m.nodeStates.values[nodeStateIndex] // addStep may have moved it
 	if from.inputSteps == nil {
 		from.inputSteps = map[input]uint32{}
 	}
@@ -136,8 +136,8 @@ func (m *model) inputStep(nodeIndex uint32, in input) uint32 {
 }
 
 // acceptedOperations returns the indexes of the operations that a node would carry out.
-func (m *model) acceptedOperations(nodeIndex uint32) []uint8 {
-	current := &m.nodeStates.values[nodeIndex]
+func (m *model) acceptedOperations(nodeStateIndex uint32) []uint8 {
+	current := &m.nodeStates.values[nodeStateIndex]
 	if current.acceptedOperations == nil {
 		current.acceptedOperations = []uint8{}
 		for i, operations := range m.operations {

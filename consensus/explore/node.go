@@ -22,7 +22,7 @@ type node struct {
 type nodeRunner struct {
 	config         sim.Config
 	settings       consensus.Settings
-	hasLooseWrites bool    // a node has sent messages before its write was durable
+	hasAsyncWrites bool    // a node has sent messages before its write was durable
 	operationKinds []uint8 // see OperationKinds
 }
 
@@ -105,7 +105,7 @@ func (r *nodeRunner) applyWrite(n *node, effects *consensus.Effects) {
 	switch {
 	case effects.AsyncWrite && !effects.Confirm:
 		// The engine does not wait for the write. Assume the worst case: the disk is so slow that a crash loses it.
-		r.hasLooseWrites = true
+		r.hasAsyncWrites = true
 	case effects.Replace:
 		n.disk = slices.Clone(effects.Write)
 	default:

@@ -25,8 +25,8 @@ func WithNeededOptions(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 // out unsafe operations. If rules are off, it returns only the operations that make those rules fire.
 func OperationKinds(s *scenario.Setup, p *consensus.Protocol) (kinds []uint8) {
 	for kind, o := range p.Operations {
-		isOffAndNeedsIt := func(r consensus.Rule) bool { return r.Operation == o.Name && slices.Contains(s.RulesOff, r.ID) }
-		if !o.Unsafe && (len(s.RulesOff) == 0 || slices.ContainsFunc(p.Rules, isOffAndNeedsIt)) {
+		isOffAndNeedsOperation := func(r consensus.Rule) bool { return r.Operation == o.Name && slices.Contains(s.RulesOff, r.ID) }
+		if !o.Unsafe && (len(s.RulesOff) == 0 || slices.ContainsFunc(p.Rules, isOffAndNeedsOperation)) {
 			kinds = append(kinds, uint8(kind))
 		}
 	}

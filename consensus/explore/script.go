@@ -14,9 +14,9 @@ import (
 // The times in the script of a way (a sequence of moves). To lose a message, its link is cut one tick before it is sent.
 // A cut stops only messages that are less than halfway, and movePause ensures that earlier messages are further.
 const (
-	messageTime = 10 * consensus.Millisecond
-	movePause   = 6 * consensus.Millisecond // the time between two moves of a node
-	tick        = 1 * consensus.Millisecond // the smallest difference between two times
+	messageLatency = 10 * consensus.Millisecond
+	movePause      = 6 * consensus.Millisecond // the time between two moves of a node
+	tick           = 1 * consensus.Millisecond // the smallest difference between two times
 )
 
 // TimelessSetup returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
@@ -24,7 +24,7 @@ const (
 func TimelessSetup(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 	s.Dials = scenario.Defaults().Dials
 	d := &s.Dials
-	d[scenario.Latency] = int64(messageTime)
+	d[scenario.Latency] = int64(messageLatency)
 	d[scenario.Patience] = int64(scenario.PatienceMax)
 	d[scenario.Jitter], d[scenario.DiskTime], d[scenario.Pace] = 0, 0, 0
 	s.Options = slices.DeleteFunc(slices.Clone(s.Options), func(o scenario.Option) bool { return isTimeSpan(p, o.Name) })
@@ -72,9 +72,9 @@ func (m *sentMessage) halfwayTime() consensus.Time { return m.sentAt + (m.arrive
 
 // scriptOf returns a script that makes a World take these moves. Moves of different nodes happen at the same time if
 // neither depends on the other. If hasAsyncWrites is set, no write becomes durable during the run.
-func scriptOf(config sim.Config, moves []Move, hasLooseWrites bool) (scenario.Script, error) {
+func scriptOf(config sim.Config, moves []Move, hasAsyncWrites bool) (scenario.Script, error) {
 	script := scenario.Script{Setup: TimelessSetup(config.Setup, config.Algorithm.Protocol)}
-	if hasLooseWrites {
+	if hasAsyncWrites {
 		script.Setup.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
 	}
 	script.Setup.Clients = 0
@@ -95,11 +95,11 @@ func addMoveActions(script *scenario.Script, config sim.Config, moves []Move) (m
 	var lastMoveAt [NodesMax + 1]consensus.Time
 	for i := range moves {
 		move := &moves[i]
-		at := max(lastMoveAt[move.Node]+movePause, messageTime)
+		at := max(lastMoveAt[move.Node]+movePause, messageLatency)
 		switch move.Kind {
 		case Deliver:
 			m := messages[move.MessageIndex]
-			at = max(at, m.sentAt+messageTime)
+			at = max(at, m.sentAt+messageLatency)
 			m.arrivesAt = at
 		case Request:
 			if seenRequests[move.RequestIndex] {
@@ -108,7 +108,7 @@ func addMoveActions(script *scenario.Script, config sim.Config, moves []Move) (m
 			req := nthRequest(config.Machine.Info, len(seenRequests))
 			seenRequests[move.RequestIndex] = true
 			script.Actions = append(script.Actions, scenario.Action{
-				At:   at - messageTime, // The client sends it earlier, so that it arrives in time.
+				At:   at - messageLatency, // The client sends it earlier, so that it arrives in time.
 				Kind: scenario.Request, Node: req.Client, Peer: move.Node, Text: string(req.Command),
 			})
 			script.Setup.Clients = min(len(seenRequests), consensus.ClientsMax)
@@ -148,7 +148,7 @@ func (move *Move) nodeAction(p *consensus.Protocol) scenario.Action {
 func cutActions(messages []*sentMessage, end consensus.Time) (actions []scenario.Action) {
 	var links [NodesMax + 1][NodesMax + 1][]*sentMessage
 	for _, m := range messages {
-		if m.sentAt+messageTime <= end {
+		if m.sentAt+messageLatency <= end {
 			links[m.from][m.to] = append(links[m.from][m.to], m)
 		}
 	}
@@ -215,7 +215,7 @@ func addMessageActions(script *scenario.Script, config sim.Config, messages []*s
 			}
 			m := bySender[e.Node][0]
 			bySender[e.Node] = bySender[e.Node][1:]
-			switch normalArrival := m.sentAt + messageTime; {
+			switch normalArrival := m.sentAt + messageLatency; {
 			case m.arrivesAt == never && !m.stoppedByCut && normalArrival <= script.Duration:
 				actions = append(actions, scenario.Action{Kind: scenario.Drop, Message: e.ID})
 			case m.arrivesAt > normalArrival:

@@ -19,10 +19,10 @@ type Walker struct {
 
 // checkpoints are the states from which a Walker continues.
 type checkpoints struct {
-	withNewOutcomes []*cluster           // states with a new combination of rule outcomes
-	seenOutcomes    map[outcomeSets]bool // the combinations so far
-	afterOffRule    []*cluster           // states in which a disabled rule has just fired
-	afterOlderEntry []*cluster           // states in which a node has just replaced an entry by an older one
+	withNewOutcomes   []*cluster           // states with a new combination of rule outcomes
+	seenOutcomes      map[outcomeSets]bool // the combinations so far
+	afterDisabledRule []*cluster           // states in which a disabled rule has just fired
+	afterOlderEntry   []*cluster           // states in which a node has just replaced an entry by an older one
 }
 
 // Bounds of a walk. The probabilities in this file are heuristics: they affect only how soon a violation is found.
@@ -56,7 +56,7 @@ func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
 		w.extendWay(c)
 		movesMade += len(c.moves) - startLen
 		w.MoveCount += len(c.moves) - startLen
-		if c.brokenNumber != 0 {
+		if c.brokenInvariant != 0 {
 			return &Way{cluster: c}, nil
 		}
 	}
@@ -67,7 +67,7 @@ func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
 func (w *Walker) extendWay(c *cluster) {
 	endLen := len(c.moves) + extensionMovesMin<<w.rand.Below(3)
 	lossyQuarters := w.rand.Below(3) // none, a quarter or half of the episodes end with a loss of messages
-	for len(c.moves) < endLen && c.brokenNumber == 0 {
+	for len(c.moves) < endLen && c.brokenInvariant == 0 {
 		isLossy := w.rand.Below(4) < lossyQuarters
 		w.runEpisode(c, isLossy)
 	}
@@ -79,7 +79,7 @@ func (w *Walker) oneIn(n int64) bool { return w.rand.Below(n) == 0 }
 // drawStart returns the cluster at which a way starts: a copy of a checkpoint, or a new cluster.
 func (w *Walker) drawStart(setup scenario.Setup) (*cluster, error) {
 	// Each entry is equally likely. nil means a new cluster.
-	lists := [...][]*cluster{nil, w.withNewOutcomes, w.afterOffRule, w.afterOlderEntry, w.afterOlderEntry}
+	lists := [...][]*cluster{nil, w.withNewOutcomes, w.afterDisabledRule, w.afterOlderEntry, w.afterOlderEntry}
 	list := lists[w.rand.Below(int64(len(lists)))]
 	if len(list) == 0 {
 		return newCluster(setup)
@@ -124,14 +124,14 @@ func (w *Walker) runEpisode(c *cluster, lossy bool) {
 	ep.leader = members[w.rand.Below(int64(len(members)))]
 	w.drawRestrictions(c, &ep)
 	w.makeMove(c, w.firstMove(c, &ep))
-	for movesLeft := 1 + w.rand.Below(episodeMovesMax); movesLeft > 0 && c.brokenNumber == 0; movesLeft-- {
+	for movesLeft := 1 + w.rand.Below(episodeMovesMax); movesLeft > 0 && c.brokenInvariant == 0; movesLeft-- {
 		move, ok := w.nextMove(c, &ep, members[w.rand.Below(int64(len(members)))])
 		if ok {
 			w.makeMove(c, move)
 		} else if ep.deliveriesOnly {
 			break
 		}
-		if c.offRuleMattered && w.oneIn(2) {
+		if c.disabledRuleFired && w.oneIn(2) {
 			w.deliverOldMessages(c)
 		}
 	}
@@ -177,7 +177,7 @@ func (w *Walker) deliverOldMessages(c *cluster) {
 	for range c.inFlight { // Messages that are sent during this loop do not extend it.
 		i := c.oldestMessage(id)
 		foundOlder := i >= 0 && c.inFlight[i].Term < term
-		if !foundOlder || c.nodes[id-1].engine == nil || c.brokenNumber != 0 {
+		if !foundOlder || c.nodes[id-1].engine == nil || c.brokenInvariant != 0 {
 			return
 		}
 		w.makeMove(c, c.inFlight[i].deliveryMove())
@@ -267,11 +267,11 @@ func (w *Walker) drawOperation(c *cluster, ep *episode) (Move, bool) {
 
 // makeMove makes a move, and saves a checkpoint if the new state belongs in one of the lists.
 func (w *Walker) makeMove(c *cluster, move Move) {
-	if !c.tryMove(move) || c.brokenNumber != 0 {
+	if !c.tryMove(move) || c.brokenInvariant != 0 {
 		return
 	}
-	if c.offRuleMattered {
-		w.saveCheckpoint(&w.afterOffRule, c)
+	if c.disabledRuleFired {
+		w.saveCheckpoint(&w.afterDisabledRule, c)
 	}
 	if c.replacedByOlder {
 		w.saveCheckpoint(&w.afterOlderEntry, c)

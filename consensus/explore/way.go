@@ -23,7 +23,7 @@ type Way struct {
 func (w *Way) Len() int { return len(w.moves) }
 
 // Script returns a script that makes a World take this way.
-func (w *Way) Script() (scenario.Script, error) { return scriptOf(w.config, w.moves, w.hasLooseWrites) }
+func (w *Way) Script() (scenario.Script, error) { return scriptOf(w.config, w.moves, w.hasAsyncWrites) }
 
 // Shorten tries to leave out some moves, many at a time first, and keeps the shorter way if the same
 // invariant breaks. It returns false when no single move can be left out any more.
@@ -37,11 +37,11 @@ func (w *Way) Shorten() bool {
 	c := w.beforeChunk.clone()
 	for i, move := range w.moves[from:] {
 		leftOut := from+i < to && (w.chunkNode == consensus.None || w.chunkNode == move.Node)
-		if !leftOut && c.brokenNumber == 0 {
+		if !leftOut && c.brokenInvariant == 0 {
 			c.tryMove(move)
 		}
 	}
-	if c.brokenNumber == w.brokenNumber && len(c.moves) < len(w.moves) {
+	if c.brokenInvariant == w.brokenInvariant && len(c.moves) < len(w.moves) {
 		w.cluster, w.hasShrunk = c, true
 		w.chunkStart = len(w.beforeChunk.moves)
 		return true
@@ -90,21 +90,21 @@ func Follow(script scenario.Script) (*Way, error) {
 	if err != nil {
 		return nil, err
 	}
-	follower := runFollower{
+	repeater := runRepeater{
 		cluster: c, actions: script.Actions, protocol: world.Protocol(),
 		messagesBySendID: map[uint32]inFlightMessage{},
 	}
-	for c.brokenNumber == 0 {
+	for c.brokenInvariant == 0 {
 		world.RunUntil(script.Duration, eventBatchSize)
 		_, events := world.Drain()
 		if len(events) == 0 {
 			return nil, nil
 		}
 		for i := range events {
-			follower.trackMessages(&events[i])
-			move := follower.moveOf(&events[i])
-			if move.Kind != 0 && move.Node.IsNode() && c.brokenNumber == 0 {
-				follower.repeatMove(move)
+			repeater.trackMessages(&events[i])
+			move := repeater.moveOf(&events[i])
+			if move.Kind != 0 && move.Node.IsNode() && c.brokenInvariant == 0 {
+				repeater.repeatMove(move)
 			}
 		}
 	}
@@ -112,7 +112,7 @@ func Follow(script scenario.Script) (*Way, error) {
 }
 
 // runRepeater repeats the events of a World as moves of a cluster.
-type runFollower struct {
+type runRepeater struct {
 	cluster  *cluster
 	actions  []scenario.Action
 	protocol *consensus.Protocol
@@ -125,7 +125,7 @@ type runFollower struct {
 }
 
 // trackMessages records which request or which message of the cluster the World has sent.
-func (r *runFollower) trackMessages(e *trace.Event) {
+func (r *runRepeater) trackMessages(e *trace.Event) {
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node.IsClient() {
@@ -142,7 +142,7 @@ func (r *runFollower) trackMessages(e *trace.Event) {
 }
 
 // moveOf returns the move for an event. Its Kind is 0 if the event is not a move.
-func (r *runFollower) moveOf(e *trace.Event) Move {
+func (r *runRepeater) moveOf(e *trace.Event) Move {
 	switch e.Kind {
 	case trace.Deliver:
 		if e.Peer.IsClient() {
@@ -167,7 +167,7 @@ func (r *runFollower) moveOf(e *trace.Event) Move {
 }
 
 // repeatMove makes a move in the cluster, and adds the messages that it sends to unsentByNode.
-func (r *runFollower) repeatMove(move Move) {
+func (r *runRepeater) repeatMove(move Move) {
 	c := r.cluster
 	firstNew := len(c.inFlight)
 	if move.Kind == Deliver {
@@ -184,19 +184,19 @@ const eventBatchSize = 4096
 // cluster is the state of all nodes and messages after some moves.
 type cluster struct {
 	nodeRunner
-	nodes           []node // by NodeID-1
-	inFlight        []inFlightMessage
-	sentCount       int
-	requestCount    int
-	watcher         trace.Watcher
-	moves           []Move
-	brokenNumber    uint8 // its position in Protocol.Invariants, from 1; 0: none is broken
-	outcomes        outcomeSets
-	addedOutcome    bool // the last move has added an outcome
-	offRuleMattered bool // in the last move
-	lastMoveNode    consensus.NodeID
-	lastMessageTerm consensus.Term                   // the term of the message that the last move delivered
-	logPrefixes     [logPrefixLen][NodesMax]logEntry // by index-1 and NodeID-1: the first entries of each log
+	nodes             []node // by NodeID-1
+	inFlight          []inFlightMessage
+	sentCount         int
+	requestCount      int
+	watcher           trace.Watcher
+	moves             []Move
+	brokenInvariant   uint8 // its position in Protocol.Invariants, from 1; 0: none is broken
+	outcomes          outcomeSets
+	addedOutcome      bool // the last move has added an outcome
+	disabledRuleFired bool // in the last move
+	lastMoveNode      consensus.NodeID
+	lastMessageTerm   consensus.Term                   // the term of the message that the last move delivered
+	logPrefixes       [logPrefixLen][NodesMax]logEntry // by index-1 and NodeID-1: the first entries of each log
 	// replacedByOlder is set if the last move has replaced an entry by one of an older term.
 	replacedByOlder bool
 	leaders         consensus.NodeSet
@@ -215,8 +215,8 @@ type outcomeSets [2]outcomeSet
 
 // The indexes of outcomeSets.
 const (
-	sinceStart   = iota
-	sinceOffRule // since a disabled rule first fired
+	sinceStart        = iota
+	sinceDisabledRule // since a disabled rule first fired
 )
 
 // logEntry identifies an entry of a log.
@@ -268,7 +268,7 @@ func (c *cluster) clone() *cluster {
 // tryMove makes a move. It returns false if the move is impossible.
 func (c *cluster) tryMove(move Move) bool {
 	n := &c.nodes[move.Node-1]
-	c.addedOutcome, c.offRuleMattered, c.replacedByOlder = false, false, false
+	c.addedOutcome, c.disabledRuleFired, c.replacedByOlder = false, false, false
 	c.lastMoveNode, c.lastMessageTerm = move.Node, 0
 	isDown, isRestart := n.engine == nil, move.Kind == Restart
 	if isDown != isRestart { // A node that is down can only restart, and one that is up cannot.
@@ -353,8 +353,8 @@ func (c *cluster) observe(e trace.Event) {
 		c.observeRule(&e)
 	}
 	c.watcher.Observe(&e, func(violation trace.Event) {
-		if c.brokenNumber == 0 {
-			c.brokenNumber = violation.Sub + 1
+		if c.brokenInvariant == 0 {
+			c.brokenInvariant = violation.Sub + 1
 		}
 	})
 }
@@ -381,10 +381,10 @@ func (c *cluster) observeEntry(e *trace.Event) {
 
 func (c *cluster) observeRule(e *trace.Event) {
 	isOff := c.settings.Off.Has(e.Rule)
-	c.offRuleMattered = c.offRuleMattered || isOff
+	c.disabledRuleFired = c.disabledRuleFired || isOff
 	c.addOutcome(sinceStart, e)
-	if isOff || c.outcomes[sinceOffRule] != (outcomeSet{}) {
-		c.addOutcome(sinceOffRule, e)
+	if isOff || c.outcomes[sinceDisabledRule] != (outcomeSet{}) {
+		c.addOutcome(sinceDisabledRule, e)
 	}
 }
 

@@ -58,7 +58,7 @@ func newBuilder(o Options, show func(frame.Frame)) *builder {
 	b.merger = recordMerger{queuesByName: map[string]*queue{}, heldSends: map[messageKey][]*heldRecord{}}
 	b.network.flightsByKey = map[messageKey][]*flight{}
 	b.part = shownPart{showFrame: show, startTime: max(o.From, 0), textNumbers: map[string]uint32{}}
-	b.network.kinds = slices.Clone(traceProtocol().Messages)
+	b.network.messageKinds = slices.Clone(traceProtocol().Messages)
 	b.invariants.reset()
 	return b
 }
@@ -113,11 +113,11 @@ func (b *builder) addEnvelopes(held *heldRecord) {
 
 // checkRecord returns an error for numbers and names that are out of bounds.
 func checkRecord(r *Record) error {
-	term, index, nameBytes := valueOf(r.Term), max(valueOf(r.Commit), r.Snapshot), len(r.Node)
-	for _, e := range append(slices.Clip(r.Entries), valueOf(r.Last)) {
+	term, index, nameBytes := valueOrZero(r.Term), max(valueOrZero(r.Commit), r.Snapshot), len(r.Node)
+	for _, e := range append(slices.Clip(r.Entries), valueOrZero(r.Last)) {
 		term, index = max(term, e.Term), max(index, e.Index)
 	}
-	for _, m := range [...]Message{valueOf(r.Sent), valueOf(r.Received)} {
+	for _, m := range [...]Message{valueOrZero(r.Sent), valueOrZero(r.Received)} {
 		term, nameBytes = max(term, m.Term), max(nameBytes, len(m.To), len(m.From), len(m.ID), len(m.Kind))
 	}
 	switch {
@@ -129,7 +129,7 @@ func checkRecord(r *Record) error {
 	return nil
 }
 
-func valueOf[T any](p *T) (v T) {
+func valueOrZero[T any](p *T) (v T) {
 	if p != nil {
 		v = *p
 	}
@@ -216,10 +216,10 @@ const allRecords, dueRecords = true, false
 
 // applyHeldRecords applies held records in their order: all of them, or those that have waited long enough.
 func (b *builder) applyHeldRecords(all bool) {
-	for merger := &b.merger; merger.heldRecords > 0; {
+	for merger := &b.merger; merger.heldCount > 0; {
 		q := merger.nextQueue(b.network.isInFlight)
 		record := q.records[0]
-		isFull := merger.heldRecords > HeldMax || b.bytesRead-record.bytesRead > heldBytesMax
+		isFull := merger.heldCount > HeldMax || b.bytesRead-record.bytesRead > heldBytesMax
 		isDue := b.options.Growing && (!merger.hasTimestamps || merger.latestTimestamp-record.timestamp >= growingHoldTime)
 		if !all && !isFull && !isDue {
 			return

@@ -98,7 +98,7 @@ func readCCF(r io.Reader, add func(Record) error) error {
 		if err := decodeLine(line, &parsed); err != nil || parsed.Event.State.Node == "" {
 			return err
 		}
-		n, err := nodeState(nodes, parsed.Event.State.Node)
+		n, err := findOrAddState(nodes, parsed.Event.State.Node)
 		if err != nil {
 			return err
 		}

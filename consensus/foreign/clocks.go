@@ -87,7 +87,7 @@ func (batch *eventBatch) addEvent(name string, clock map[string]uint32, text str
 // registerHosts numbers the new hosts in a clock. It fails if there are too many hosts.
 func (batch *eventBatch) registerHosts(clock map[string]uint32) error {
 	for _, name := range slices.Sorted(maps.Keys(clock)) {
-		h, err := nodeState(batch.hostsByName, name)
+		h, err := findOrAddState(batch.hostsByName, name)
 		if err != nil {
 			return err
 		}

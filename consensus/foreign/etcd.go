@@ -99,17 +99,17 @@ type etcdReader struct {
 }
 
 type etcdNode struct {
-	previous etcdEvent
-	log      termLog
+	previousEvent etcdEvent
+	log           termLog
 	// unansweredMessage is the last received message. It is nil after the node has sent a message.
-	unanswered *etcdMessage
+	unansweredMessage *etcdMessage
 	// isStarting is true until the node has loaded its term and vote.
 	isStarting bool
 }
 
 // readEvent adds the records for one event.
 func (r *etcdReader) readEvent(timestamp time.Time, e *etcdEvent) error {
-	node, err := nodeState(r.nodes, e.Node)
+	node, err := findOrAddState(r.nodes, e.Node)
 	if err != nil {
 		return err
 	}
@@ -128,18 +128,18 @@ func (r *etcdReader) readEvent(timestamp time.Time, e *etcdEvent) error {
 			return err
 		}
 	}
-	stateDiffers := e.State != node.previous.State || e.Role != node.previous.Role || e.LastIndex != node.previous.LastIndex
+	stateDiffers := e.State != node.previousEvent.State || e.Role != node.previousEvent.Role || e.LastIndex != node.previousEvent.LastIndex
 	stateChanged := node.isStarting || truncated || stateDiffers
 	if stateChanged {
 		e.recordState(&record)
 	}
 	votersChanged := node.recordVoters(e, &record)
 	node.recordMessage(e, &record)
-	node.previous = *e
+	node.previousEvent = *e
 	node.isStarting = false
 	hasMessage := record.Sent != nil || record.Received != nil
-	hasNews := stateChanged || votersChanged || record.Entries != nil || hasMessage
-	if !hasNews {
+	isWorthRecording := stateChanged || votersChanged || record.Entries != nil || hasMessage
+	if !isWorthRecording {
 		return nil
 	}
 	return r.addRecord(record)
@@ -148,8 +148,8 @@ func (r *etcdReader) readEvent(timestamp time.Time, e *etcdEvent) error {
 // recordStart resets the node for an InitState event, and puts the start into a record.
 func (n *etcdNode) recordStart(e *etcdEvent, record *Record) {
 	n.log.resize(e.LastIndex)
-	n.previous = *e
-	n.unanswered = nil
+	n.previousEvent = *e
+	n.unansweredMessage = nil
 	n.isStarting = true
 	record.Start = true
 	record.Snapshot = e.State.Commit // In this event, the commit index is that of the snapshot on the disk.
@@ -172,9 +172,9 @@ func (e *etcdEvent) recordState(record *Record) {
 // configuration, so its Conf is replaced by that of the previous event.
 func (n *etcdNode) recordVoters(e *etcdEvent, record *Record) (changed bool) {
 	if e.Name == "ApplyConfChange" {
-		e.Conf = n.previous.Conf
+		e.Conf = n.previousEvent.Conf
 	}
-	if slices.Equal(e.Conf[0], n.previous.Conf[0]) {
+	if slices.Equal(e.Conf[0], n.previousEvent.Conf[0]) {
 		return false
 	}
 	record.Voters = e.Conf[0]
@@ -191,15 +191,15 @@ func (n *etcdNode) recordMessage(e *etcdEvent, record *Record) {
 	if raw.To == e.Node {
 		message.From = raw.From
 		record.Received = message
-		n.unanswered = raw
+		n.unansweredMessage = raw
 		return
 	}
-	if message.Kind == AppendEntriesReply && n.unanswered != nil && n.unanswered.Term == raw.Term {
+	if message.Kind == AppendEntriesReply && n.unansweredMessage != nil && n.unansweredMessage.Term == raw.Term {
 		record.Leader = new(raw.To)
 	}
 	message.To = raw.To
 	record.Sent = message
-	n.unanswered = nil
+	n.unansweredMessage = nil
 }
 
 // toMessage converts a message, without From and To.
@@ -232,13 +232,13 @@ func (raw *etcdMessage) toMessage() *Message {
 // and into n.log. If unknown entries have replaced the end of the log, truncated is true, and lastKept is the index of
 // the last entry that remains.
 func (r *etcdReader) inferLogChange(n *etcdNode, e *etcdEvent, record *Record) (lastKept uint64, truncated bool) {
-	request := n.unanswered
-	hasInitialLog := n.previous.State.Term == 1 && n.previous.LastIndex == 0
+	request := n.unansweredMessage
+	isNewCluster := n.previousEvent.State.Term == 1 && n.previousEvent.LastIndex == 0
 	switch {
-	case e.Role == "StateLeader" && n.previous.Role == "StateLeader" && e.State.Term == n.previous.State.Term:
+	case e.Role == "StateLeader" && n.previousEvent.Role == "StateLeader" && e.State.Term == n.previousEvent.State.Term:
 		record.Entries = entriesOfTerm(n.log.lastIndex, e.LastIndex, e.State.Term)
 
-	case hasInitialLog && e.Name == "ApplyConfChange" && request == nil:
+	case isNewCluster && e.Name == "ApplyConfChange" && request == nil:
 		record.Entries = entriesOfTerm(0, e.LastIndex, 1) // a new cluster begins with an entry for each member
 
 	case request == nil || request.Term != e.State.Term: // The node is not handling a message from its leader.
@@ -247,7 +247,7 @@ func (r *etcdReader) inferLogChange(n *etcdNode, e *etcdEvent, record *Record) (
 		record.Snapshot = request.Entries
 		n.log = termLog{}
 
-	case e.acceptsEntries(request) && request.Index >= n.previous.State.Commit:
+	case e.acceptsEntries(request) && request.Index >= n.previousEvent.State.Commit:
 		record.Entries = r.knownEntries(request)
 		lastKept = request.Index
 		truncated = n.log.lastIndex > lastKept && (len(record.Entries) == 0 || record.Entries[0].Index > lastKept+1)
@@ -276,7 +276,7 @@ func (r *etcdReader) knownEntries(m *etcdMessage) []Entry {
 		return entries
 	}
 	leader := r.nodes[m.From]
-	if leader == nil || leader.previous.State.Term != m.Term { // In a later term, the sender may have another log.
+	if leader == nil || leader.previousEvent.State.Term != m.Term { // In a later term, the sender may have another log.
 		return nil
 	}
 	for i := len(entries) - 1; i >= 0; i-- {

@@ -132,9 +132,9 @@ func TestCCFMessagesKeepTheirContents(t *testing.T) {
 	var got []string
 	for _, r := range recordsOf(t, "CCF", ccfSample) {
 		if m := r.Sent; m != nil {
-			got = append(got, fmt.Sprintf("%s to %s, %d entries, ok %t, leader %q, %v", m.Kind, m.To, m.Entries, valueOf(m.OK), valueOf(r.Leader), m.Fields))
+			got = append(got, fmt.Sprintf("%s to %s, %d entries, ok %t, leader %q, %v", m.Kind, m.To, m.Entries, valueOrZero(m.OK), valueOrZero(r.Leader), m.Fields))
 		} else if m := r.Received; m != nil && m.Kind == RequestVoteReply {
-			got = append(got, fmt.Sprintf("granted by %s: %t", m.From, valueOf(m.OK)))
+			got = append(got, fmt.Sprintf("granted by %s: %t", m.From, valueOrZero(m.OK)))
 		} else if r.Voters != nil {
 			got = append(got, fmt.Sprint("voters ", r.Voters))
 		} else if r.Commit != nil && len(got) == 3 && *r.Commit > 0 {
@@ -239,7 +239,7 @@ func TestEtcdMessagesKeepTheirContents(t *testing.T) {
 		records := recordsOf(t, "etcd", fmt.Sprintf(line, "2", message)+fmt.Sprintf(line, "1", message)) // The second is to itself.
 		m := records[0].Sent
 		delete(m.Fields, "type")
-		if got := fmt.Sprintf("%s %t %d %v", m.Kind, valueOf(m.OK), m.Entries, m.Fields); got != want || len(records) != 1 || len(records[0].Voters) != 2 {
+		if got := fmt.Sprintf("%s %t %d %v", m.Kind, valueOrZero(m.OK), m.Entries, m.Fields); got != want || len(records) != 1 || len(records[0].Voters) != 2 {
 			t.Errorf("%s is %q, want %q, in %+v", message, got, want, records)
 		}
 	}

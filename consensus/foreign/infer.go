@@ -15,7 +15,7 @@ const (
 )
 
 // findOrAddState returns a reader's state for a node, and adds the node if it is new. It fails if there are too many nodes.
-func nodeState[Node any](nodes map[string]*Node, name string) (*Node, error) {
+func findOrAddState[Node any](nodes map[string]*Node, name string) (*Node, error) {
 	if nodes[name] == nil {
 		if len(nodes) == consensus.NodesMax {
 			return nil, phrase.Errorf("the trace has more than {1} nodes", consensus.NodesMax)

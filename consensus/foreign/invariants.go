@@ -34,7 +34,7 @@ const (
 type invariantChecks struct {
 	electionChecker, logChecker checker
 	entriesChecked              uint64              // by the current logChecker
-	firstHashes                 map[entryKey]uint32 // the hash of the first data that was seen for each entry
+	firstHashByEntry            map[entryKey]uint32 // the hash of the first data that was seen for each entry
 	votes                       []vote
 	firstViolations             map[string]*violation // by the name of the invariant
 }
@@ -75,7 +75,7 @@ func (checks *invariantChecks) resetLogChecker(shift uint64) {
 	checks.logChecker = newChecker(leaderAppendOnly, logMatching, leaderCompleteness, stateMachineSafety)
 	checks.logChecker.indexShift = shift
 	checks.entriesChecked = 0
-	checks.firstHashes = map[entryKey]uint32{}
+	checks.firstHashByEntry = map[entryKey]uint32{}
 }
 
 // newChecker returns a checker of the invariants with these names.
@@ -187,9 +187,9 @@ func (checks *invariantChecks) emitApplies(n *node, observe func(trace.Event)) {
 // setHash sets e.C to the hash of the entry's data. e.C stays 0 for unknown data, and for the first data that was
 // seen with this index and term. So unknown data causes no violation by itself.
 func (checks *invariantChecks) setHash(e *trace.Event, entry *logEntry) {
-	if key := (entryKey{e.A, e.Term}); checks.firstHashes[key] == 0 && entry.hash != 0 {
-		checks.firstHashes[key] = entry.hash
-	} else if entry.hash != checks.firstHashes[key] {
+	if key := (entryKey{e.A, e.Term}); checks.firstHashByEntry[key] == 0 && entry.hash != 0 {
+		checks.firstHashByEntry[key] = entry.hash
+	} else if entry.hash != checks.firstHashByEntry[key] {
 		e.C = entry.hash
 	}
 }

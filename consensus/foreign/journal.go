@@ -52,7 +52,7 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 		source.Missing = []string{
 			phrase.Format("The journal has no digest that fits its events. So it was written or changed outside Parley."),
 		}
-		events = checkAgain(events, parsed.Setup.Nodes, config.Watch)
+		events = recomputeViolations(events, parsed.Setup.Nodes, config.Watch)
 	}
 	if len(events) > 0 {
 		source.Length = events[len(events)-1].T
@@ -87,7 +87,7 @@ func readJournalText(r io.Reader) ([]byte, error) {
 
 // recomputeViolations replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
 // event, it adds one for each node at the beginning.
-func checkAgain(events []trace.Event, nodeCount int, checks trace.Watcher) (checked []trace.Event) {
+func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watcher) (checked []trace.Event) {
 	if !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Boot }) {
 		for _, id := range consensus.FirstNodes(nodeCount).Members() {
 			checked = append(checked, trace.Event{Kind: trace.Boot, Node: id})

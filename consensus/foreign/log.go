@@ -9,7 +9,7 @@ import (
 
 const (
 	// keptEntryCount is the number of entries that remain in memory when a log has grown to twice this length.
-	entriesKept = 4096
+	keptEntryCount = 4096
 	// gapEntriesMax is the largest number of unknown entries that are drawn. A larger gap is drawn like a snapshot.
 	gapEntriesMax = 256
 	// dataCharsMax is the number of characters that are kept of an entry's data.
@@ -72,9 +72,9 @@ func (l *logTail) extend(lastIndex uint64, term consensus.Term) {
 	for l.lastIndex() < lastIndex {
 		l.entries = append(l.entries, logEntry{term: term})
 	}
-	if len(l.entries) >= 2*entriesKept {
-		l.offset += uint64(len(l.entries) - entriesKept)
-		l.entries = slices.Clone(l.entries[len(l.entries)-entriesKept:])
+	if len(l.entries) >= 2*keptEntryCount {
+		l.offset += uint64(len(l.entries) - keptEntryCount)
+		l.entries = slices.Clone(l.entries[len(l.entries)-keptEntryCount:])
 	}
 }
 
@@ -153,7 +153,7 @@ func (b *builder) putEntry(n *node, e Entry, staysLeader, isFromLast bool) {
 func (n *node) extendLog(index uint64, term consensus.Term, staysLeader, isFromLast bool) {
 	l := &n.log
 	var gapTerm consensus.Term
-	switch lastEntry := valueOf(l.entryAt(l.lastIndex())); {
+	switch lastEntry := valueOrZero(l.entryAt(l.lastIndex())); {
 	case staysLeader:
 		gapTerm = n.term
 	case term != 0 && lastEntry.term == term: // terms in a log do not decrease
@@ -194,9 +194,9 @@ func (e *logEntry) merge(other logEntry) bool {
 // fillUnknownEntries copies the entries that n lacks before index from a node whose entry at index has the same term.
 // By Log Matching, the two logs are equal up to there.
 func (b *builder) fillUnknownEntries(n *node, index uint64) {
-	anchor := valueOf(n.log.entryAt(index))
+	anchor := valueOrZero(n.log.entryAt(index))
 	for _, other := range b.nodes {
-		if other == n || anchor.term == 0 || valueOf(other.log.entryAt(index)).term != anchor.term {
+		if other == n || anchor.term == 0 || valueOrZero(other.log.entryAt(index)).term != anchor.term {
 			continue
 		}
 		for i := index - 1; ; i-- {

@@ -56,15 +56,15 @@ const outgoing, incoming = true, false
 
 // envelopeOf returns the envelope of a message that a node sends or receives. It returns nil if m is nil, or if the peer
 // is the node itself or is not a node. It registers a peer that is new.
-func (b *builder) envelopeOf(m *Message, node string, isOutgoing bool) *envelope {
+func (b *builder) envelopeOf(m *Message, nodeName string, isOutgoing bool) *envelope {
 	if m == nil {
 		return nil
 	}
-	key, peer := messageKey{from: m.From, to: node, id: m.ID}, m.From
+	key, peer := messageKey{from: m.From, to: nodeName, id: m.ID}, m.From
 	if isOutgoing {
-		key, peer = messageKey{from: node, to: m.To, id: m.ID}, m.To
+		key, peer = messageKey{from: nodeName, to: m.To, id: m.ID}, m.To
 	}
-	if peer == node || !b.admitNode(peer) {
+	if peer == nodeName || !b.admitNode(peer) {
 		return nil
 	}
 	e := &envelope{key: key, kind: m.Kind, term: consensus.Term(m.Term), flags: replyFlags(m), fields: formatFields(m)}
@@ -120,7 +120,7 @@ type network struct {
 	flightsByKey      map[messageKey][]*flight
 	flightsByAge      []*flight
 	averageLatency    consensus.Duration // a moving average
-	kinds             []consensus.MessageInfo
+	messageKinds      []consensus.MessageInfo
 	unmatchedArrivals int // the number of messages that were received and never sent
 }
 
@@ -166,16 +166,16 @@ func (net *network) takeArrival(key messageKey, now consensus.Time) *flight {
 // kindNumber returns the number of a kind of message, and adds the kind if it is new.
 func (net *network) kindNumber(name string) uint8 {
 	name = cmp.Or(clip(name, labelCharsMax), "message")
-	i := slices.IndexFunc(net.kinds, func(m consensus.MessageInfo) bool { return m.Name == name })
-	if i < 0 && len(net.kinds) < kindsMax {
-		kind := consensus.KindEngine + consensus.MessageKind(len(net.kinds))
-		i = len(net.kinds)
-		net.kinds = append(net.kinds, consensus.MessageInfo{Kind: kind, Name: name, Short: initials(name)})
+	i := slices.IndexFunc(net.messageKinds, func(m consensus.MessageInfo) bool { return m.Name == name })
+	if i < 0 && len(net.messageKinds) < kindsMax {
+		kind := consensus.KindEngine + consensus.MessageKind(len(net.messageKinds))
+		i = len(net.messageKinds)
+		net.messageKinds = append(net.messageKinds, consensus.MessageInfo{Kind: kind, Name: name, Short: initials(name)})
 	}
 	if i < 0 {
 		i = kindsMax - 1
 	}
-	return uint8(net.kinds[i].Kind)
+	return uint8(net.messageKinds[i].Kind)
 }
 
 // initials returns the first letters of the words of a name, at most three: "RV" for "request_vote".
@@ -258,7 +258,7 @@ func (b *builder) lossTimeout() consensus.Duration {
 func (b *builder) expireFlights(now consensus.Time) {
 	for net := &b.network; len(net.flightsByAge) > 0; net.flightsByAge = net.flightsByAge[1:] {
 		f := net.flightsByAge[0]
-		isOverLimit := len(net.flightsByAge) > flightsMax || len(b.part.pending) > pendingEventsMax
+		isOverLimit := len(net.flightsByAge) > flightsMax || len(b.part.pendingEvents) > pendingEventsMax
 		mayStillArrive := !b.source.Done && now-f.sentAt < b.lossTimeout()
 		if !f.hasArrived && !isOverLimit && mayStillArrive {
 			break

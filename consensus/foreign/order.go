@@ -41,8 +41,8 @@ type recordMerger struct {
 	queues          []*queue
 	queuesByName    map[string]*queue
 	heldSends       map[messageKey][]*heldRecord // the held records that send each message
-	totalRecords    int
-	heldRecords     int
+	totalCount      int
+	heldCount       int
 	latestTimestamp consensus.Time
 	hasTimestamps   bool
 	hasLogicalTimes bool // see Record.hasLogicalTime
@@ -56,9 +56,9 @@ func (m *recordMerger) hold(name string, h *heldRecord) {
 		m.hasTimestamps = true
 	}
 	m.hasLogicalTimes = m.hasLogicalTimes || h.hasLogicalTime
-	h.filePosition, h.timestamp = m.totalRecords, m.latestTimestamp
-	m.totalRecords++
-	m.heldRecords++
+	h.filePosition, h.timestamp = m.totalCount, m.latestTimestamp
+	m.totalCount++
+	m.heldCount++
 	q := m.queuesByName[name]
 	if q == nil {
 		q = new(queue)
@@ -121,7 +121,7 @@ func (q *queue) isBefore(other *queue) bool {
 func (m *recordMerger) takeFirst(q *queue) *heldRecord {
 	h := q.records[0]
 	q.records[0], q.records = nil, q.records[1:]
-	m.heldRecords--
+	m.heldCount--
 	if h.sentEnvelope != nil {
 		removeAt(m.heldSends, h.sentEnvelope.key, 0)
 	}

@@ -31,18 +31,18 @@ const pendingEventsMax = 200_000
 // shownPart is the part of the trace that the page gets. A Send contains the arrival time of its message. So events wait
 // until all earlier messages have arrived or count as lost.
 type shownPart struct {
-	showFrame          func(frame.Frame) // nil: nothing is shown
-	startTime, endTime consensus.Time
-	hasBegun, isCut    bool // isTruncated: the part has reached a bound before the end of the trace
-	initialMemberCount int
-	emitter            emitter
-	highestIndex       uint64
+	showFrame             func(frame.Frame) // nil: nothing is shown
+	startTime, endTime    consensus.Time
+	hasBegun, isTruncated bool // isTruncated: the part has reached a bound before the end of the trace
+	initialMemberCount    int
+	emitter               emitter
+	highestIndex          uint64
 
 	eventCount    int
 	lastMessageID uint32
-	pending       []*pendingEvent
+	pendingEvents []*pendingEvent
 	endEvents     []trace.Event // the Deliver or Loss of each expired message, by time
-	ready         []trace.Event // the events for the next flush
+	readyEvents   []trace.Event // the events for the next flush
 	sender        frameSender
 	lastReadyTime consensus.Time
 
@@ -73,7 +73,7 @@ func (p *pendingEvent) endEvent(kind trace.Kind) trace.Event {
 }
 
 // isOpen reports whether the current moment is in the part.
-func (p *shownPart) isOpen() bool { return p.hasBegun && !p.isCut }
+func (p *shownPart) isOpen() bool { return p.hasBegun && !p.isTruncated }
 
 // textNumber returns the number of a text, and adds the text if it is new. Unless the part is open, a new text gets 0.
 func (p *shownPart) textNumber(text string) uint32 {
@@ -99,7 +99,7 @@ func (b *builder) updatePartBounds(t consensus.Time) {
 		p.endTime = min(t, p.startTime+durationMax)
 		isFull := p.eventCount >= EventsMax || p.textBytes >= textBytesMax
 		isTooLong, isNewMoment := p.endTime < t, t > b.now
-		p.isCut = isTooLong || isNewMoment && isFull
+		p.isTruncated = isTooLong || isNewMoment && isFull
 	}
 }
 
@@ -148,7 +148,7 @@ func (b *builder) fitIndexes(n *node) bool {
 	case p.highestIndex == 0 && index > unshiftedIndexMax:
 		em.indexShift = (index - unshiftedIndexMax/2) / indexShiftUnit * indexShiftUnit
 	case index-em.indexShift > uint64(trace.LogMax) || n.log.offset > p.highestIndex+uint64(trace.GapMax):
-		p.isCut, p.endTime = true, max(b.now, p.startTime+1)
+		p.isTruncated, p.endTime = true, max(b.now, p.startTime+1)
 		return false
 	}
 	p.highestIndex = index
@@ -162,14 +162,14 @@ func (b *builder) emitPending(e *pendingEvent) *pendingEvent {
 	p := &b.part
 	// updatePartBounds ends the part only between two moments, so a single moment needs a bound too.
 	if p.isOpen() && (p.eventCount >= 2*EventsMax || p.textBytes >= 2*textBytesMax) {
-		p.isCut, p.endTime = true, b.now+1
+		p.isTruncated, p.endTime = true, b.now+1
 	}
 	if !p.isOpen() {
 		return nil
 	}
 	e.T = b.now - p.startTime
 	p.eventCount++
-	p.pending = append(p.pending, e)
+	p.pendingEvents = append(p.pendingEvents, e)
 	return e
 }
 
@@ -193,9 +193,9 @@ func (b *builder) emitDeliver(send *pendingEvent) {
 
 // drainPending moves events from pendingEvents to readyEvents, up to the first Send without a time of arrival.
 func (p *shownPart) drainPending() {
-	for ; len(p.pending) > 0 && !p.pending[0].lacksArrival; p.pending = p.pending[1:] {
-		e := p.pending[0]
-		p.pending[0] = nil
+	for ; len(p.pendingEvents) > 0 && !p.pendingEvents[0].lacksArrival; p.pendingEvents = p.pendingEvents[1:] {
+		e := p.pendingEvents[0]
+		p.pendingEvents[0] = nil
 		p.drainEndsBefore(e.T)
 		p.addReady(e.Event)
 		if e.endKind != trace.None {
@@ -205,7 +205,7 @@ func (p *shownPart) drainPending() {
 }
 
 func (p *shownPart) addReady(e trace.Event) {
-	p.ready = append(p.ready, e)
+	p.readyEvents = append(p.readyEvents, e)
 	p.lastReadyTime = e.T
 }
 
@@ -231,8 +231,8 @@ func (p *shownPart) drainEndsBefore(t consensus.Time) {
 // flush shows the events that are ready, and how far the trace was read.
 func (b *builder) flush() {
 	p := &b.part
-	hasNews := b.bytesRead != b.bytesAtLastFlush || len(p.ready) > 0 || b.source.Done
-	if p.showFrame == nil || !hasNews {
+	hasChanges := b.bytesRead != b.bytesAtLastFlush || len(p.readyEvents) > 0 || b.source.Done
+	if p.showFrame == nil || !hasChanges {
 		return
 	}
 	b.bytesAtLastFlush = b.bytesRead
@@ -242,15 +242,15 @@ func (b *builder) flush() {
 		p.drainPending()
 	}
 	head := frame.Head{State: frame.Running}
-	hasEnded := p.hasBegun && (p.isCut || b.source.Done)
-	if hasEnded && len(p.pending) == 0 {
+	hasEnded := p.hasBegun && (p.isTruncated || b.source.Done)
+	if hasEnded && len(p.pendingEvents) == 0 {
 		p.drainEndsBefore(scenario.RunMax)
 		head.State = frame.Idle
 	}
 	p.showFrame(b.describeSource())
 	if p.hasBegun {
-		p.sender.sendEvents(p.showFrame, p.ready, p.texts)
-		p.ready = nil
+		p.sender.sendEvents(p.showFrame, p.readyEvents, p.texts)
+		p.readyEvents = nil
 		head.Time, head.EventCount = p.lastReadyTime, uint32(p.sender.eventsSent)
 		p.showFrame(head)
 	}

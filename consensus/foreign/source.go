@@ -69,10 +69,10 @@ func (b *builder) describeSource() frame.Source {
 		s.Clients = append(s.Clients, shownName(name, "C"))
 	}
 	s.HasRoles = b.has.roles
-	s.Messages = slices.Clone(b.network.kinds)
+	s.Messages = slices.Clone(b.network.messageKinds)
 	s.Latency = b.network.averageLatency
 	s.From, s.Until = p.startTime, p.endTime
-	s.Truncated = p.isCut
+	s.Truncated = p.isTruncated
 	s.Length = b.now
 	s.IndexShift = int64(p.emitter.indexShift)
 	if b.options.Size > 0 {
@@ -97,12 +97,12 @@ func (b *builder) verdicts() (checks []frame.Check) {
 	noCommits := reasonUnless(b.has.commits, phrase.Format("the trace has no commit indexes"))
 	noEntryTerms := reasonUnless(b.has.entryTerms, phrase.Format("the trace has no terms of entries"))
 	noTerms = cmp.Or(noTerms, reasonUnless(!b.about.Guessed, phrase.Format("roles and logs are only guessed")))
-	table := &b.clients
+	clients := &b.clients
 	noAnswers := cmp.Or(
-		reasonUnless(table.requestCount > 0, phrase.Format("the trace has no requests of clients")),
-		reasonUnless(table.answerChecker != nil, phrase.Format("the trace names no state machine")),
-		reasonUnless(!table.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
-		reasonUnless(table.isChecking() && !table.answerChecker.GaveUp, phrase.Format("there are too many requests")))
+		reasonUnless(clients.requestCount > 0, phrase.Format("the trace has no requests of clients")),
+		reasonUnless(clients.answerChecker != nil, phrase.Format("the trace names no state machine")),
+		reasonUnless(!clients.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
+		reasonUnless(clients.isChecking() && !clients.answerChecker.GaveUp, phrase.Format("there are too many requests")))
 	for _, check := range []frame.Check{
 		{Name: electionSafety, SkipReason: cmp.Or(noRoles, noTerms)},
 		{Name: leaderAppendOnly, SkipReason: cmp.Or(noLogs, noRoles, noTerms)},
@@ -111,8 +111,8 @@ func (b *builder) verdicts() (checks []frame.Check) {
 		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
 		{Name: linearizability, SkipReason: noAnswers},
 	} {
-		if broken := b.invariants.firstViolations[check.Name]; broken != nil {
-			check.SkipReason, check.ViolatedAt, check.Violation = "", broken.brokenAt, broken.sentences
+		if firstViolation := b.invariants.firstViolations[check.Name]; firstViolation != nil {
+			check.SkipReason, check.ViolatedAt, check.Violation = "", firstViolation.brokenAt, firstViolation.sentences
 		}
 		checks = append(checks, check)
 	}

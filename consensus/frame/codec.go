@@ -20,7 +20,7 @@ var frameTypes = wire.Union{
 	// Answers.
 	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
 	Link{}, Library{}, AnswersChecked{}, Failover{}, Hunted{}, Foreseen{}, Explored{},
-	Joined{}, Room{}, Did{}, Line{}, Past{}, Questions{},
+	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{},
 	// Commands and answers that were added later.
 	TryVariants{}, VariantsTried{}, Source{}, LoadFile{}, Examine{}, Examined{},
 }

@@ -107,7 +107,7 @@ type (
 	Inspect struct {
 		AfterEvents uint32
 		Node        consensus.NodeID
-		Message     uint32
+		MessageID   uint32
 	}
 	// OpenLink starts the run of a link, or of the text of a recording.
 	OpenLink struct{ Link string }
@@ -211,7 +211,7 @@ type (
 	Detail struct {
 		AfterEvents uint32
 		Node        consensus.NodeID
-		Message     uint32
+		MessageID   uint32
 		Fields      []consensus.Field
 	}
 	// Failed reports that the worker has ended because of a bug. The page writes the details to the browser's console.
@@ -260,27 +260,27 @@ type (
 		Runs []VariantRun
 	}
 	// Foreseen answers Foresee with the number of runs that violate an invariant, and the number of all runs.
-	Foreseen struct{ BrokenRuns, Runs uint32 }
+	Foreseen struct{ BrokenRunCount, RunCount uint32 }
 	// Explored answers Explore.
 	Explored struct {
-		States    uint32         // the states that were visited
-		Depth     uint32         // the largest number of events on the way to a visited state
-		Done      bool           // the search has ended
-		Exhausted bool           // every reachable state was visited
-		Script    string         // a shortest run that violates an invariant; "": none was found
-		Moves     uint32         // the moves in that run
-		At        consensus.Time // when that run ends
+		StateCount uint32         // the states that were visited
+		Depth      uint32         // the largest number of events on the way to a visited state
+		Done       bool           // the search has ended
+		Exhausted  bool           // every reachable state was visited
+		Script     string         // a shortest run that violates an invariant; "": none was found
+		MoveCount  uint32         // the moves in that run
+		At         consensus.Time // when that run ends
 	}
 	// Hunted answers Hunt.
 	Hunted struct {
-		Runs, Events    uint64         // number of runs that were tried, and of their events
-		RulePairs       uint64         // number of pairs of rules that followed each other on a node
-		Done            bool           // the search has ended
-		Script          string         // the shortest run in which something goes wrong; "": none was found yet
-		BrokenInvariant uint8          // the invariant that this run violates, from 1; 0: none
-		StallReason     string         // why this run makes no progress
-		At              consensus.Time // when this run goes wrong
-		Actions         uint32         // number of actions in this run
+		RunCount, EventCount uint64         // number of runs that were tried, and of their events
+		RulePairCount        uint64         // number of pairs of rules that followed each other on a node
+		Done                 bool           // the search has ended
+		Script               string         // the shortest run in which something goes wrong; "": none was found yet
+		BrokenInvariant      uint8          // the invariant that this run violates, from 1; 0: none
+		StallReason          string         // why this run makes no progress
+		At                   consensus.Time // when this run goes wrong
+		ActionCount          uint32         // number of actions in this run
 	}
 	// Link is a recording, as the code of a link and as text. Unless FitsInLink is set, the page offers the text
 	// as a file. Code is empty if it is too long even to be stored behind a short link.
@@ -296,11 +296,11 @@ type (
 // ClientEvent is an event in the life of a command: trace.Invoke, Answer or GiveUp of a client, or Invoke and Apply
 // of consensus.Clock. trace.Refuse ends a command that certainly never happens.
 type ClientEvent struct {
-	Kind   trace.Kind
-	Client consensus.NodeID
-	Seq    uint32 // the number of the command
-	Event  uint32 // the position of the event in the trace
-	Text   string // the command or its answer
+	Kind       trace.Kind
+	Client     consensus.NodeID
+	Seq        uint32 // the number of the command
+	EventIndex uint32 // the position of the event in the trace
+	Text       string // the command or its answer
 }
 
 // Anomaly is an answer that no single machine could give. Contradicted has the acknowledged commands that it contradicts.

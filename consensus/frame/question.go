@@ -25,8 +25,8 @@ const (
 type (
 	// Choose answers a question. The relay answers with Questions or Refused.
 	Choose struct {
-		Question uint32
-		Choice   Choice
+		QuestionNumber uint32
+		Choice         Choice
 	}
 	// Questions are the questions that the room asks now, or has asked last. Every member gets them
 	// after each change. While a question is open, members see no answers but their own (Hidden).

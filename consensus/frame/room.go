@@ -117,8 +117,8 @@ type (
 		Line   string
 	}
 	// ConnStatus reports the state of the connection to the relay.
-	Line struct {
-		State       LineState
+	ConnStatus struct {
+		State       ConnState
 		CloseCode   uint32 // if Closed: see package hosting; 0: the socket was never opened
 		Why         string // if Closed: the reason from the relay; if Connected: a problem in this browser, or ""
 		RetryMillis uint32 // if Lost: the time until the next attempt
@@ -174,7 +174,7 @@ type SeatState uint8
 // The states of a seat.
 const (
 	SeatRelay SeatState = iota // the seat is empty: the relay runs the node
-	SeatHere                   // the tab of its member runs the node
+	SeatInTab                  // the tab of its member runs the node
 	SeatAway                   // the connection is lost or silent: the relay runs the node until the tab is back
 	SeatGone                   // the tab was closed, and the node is down until it comes back
 )
@@ -205,11 +205,11 @@ const (
 )
 
 // ConnState is the state of a connection.
-type LineState uint8
+type ConnState uint8
 
 // The states of a connection.
 const (
-	Connecting LineState = iota
+	Connecting ConnState = iota
 	Connected
 	Lost   // the tab will connect again
 	Closed // the tab will not connect again

@@ -60,8 +60,8 @@ var errDamaged = errors.New("the file of the engine is damaged: build it again")
 // layout is what Load learns about a module.
 type layout struct {
 	imports       []Import
-	functions     []*function // by the index of the import that they implement
-	hasInitialize bool        // the module exports exportInitialize
+	hostFunctions []*hostFunction // by the index of the import that they implement
+	hasInitialize bool            // the module exports exportInitialize
 }
 
 // signature is the type of a function. Each byte is the type of one value.
@@ -266,7 +266,7 @@ func (p *preparer) readImport(r *reader) error {
 	if module == "gojs" {
 		return errors.New("the engine was built for a page: build it with GOOS=wasip1 GOARCH=wasm go build -buildmode=c-shared")
 	}
-	f := findFunction(module, name)
+	f := findHostFunction(module, name)
 	if r.byte() != functionKind || f == nil {
 		return phrase.Errorf("the engine imports {1}, but it can only import functions of Parley and of WASI preview 1; see \"parley help engines\"",
 			quotedName)
@@ -281,7 +281,7 @@ func (p *preparer) readImport(r *reader) error {
 			quotedName, f.paramCount, f.resultCount)
 	}
 	p.signatures = append(p.signatures, s)
-	p.functions = append(p.functions, f)
+	p.hostFunctions = append(p.hostFunctions, f)
 	p.imports = append(p.imports, Import{Module: module, Name: name, Params: []byte(s.params), HasResult: s.results != ""})
 	return nil
 }

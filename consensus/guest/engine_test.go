@@ -55,7 +55,7 @@ func (p *puppet) read() []byte {
 func (p *puppet) call(line string) {
 	head, data, _ := strings.Cut(line, " | ")
 	name, numbers, _ := strings.Cut(head, " ")
-	i := slices.IndexFunc(puppetImports, func(f *function) bool { return f.name == name })
+	i := slices.IndexFunc(puppetImports, func(f *hostFunction) bool { return f.name == name })
 	f, args := puppetImports[i], parseNumbers(numbers)
 	switch p.memory = []byte(data); {
 	case data == "$":
@@ -98,7 +98,7 @@ func parseNumbers(text string) (numbers []uint32) {
 
 // newPuppet returns the first of three nodes.
 func newPuppet() *engine {
-	m, store := &Module{program: &puppet{}, layout: layout{functions: puppetImports}}, kv.Type()
+	m, store := &Module{program: &puppet{}, layout: layout{hostFunctions: puppetImports}}, kv.Type()
 	return m.New(consensus.Config{ID: 1, Nodes: consensus.FirstNodes(3), Seed: 7, Machine: store.New(), Info: store.Info}).(*engine)
 }
 

@@ -13,7 +13,7 @@ import (
 const KindsMax = 32
 
 // hostFunction is a function that an engine can import. It has either runOnNode or runOnProcess.
-type function struct {
+type hostFunction struct {
 	name                    string
 	paramCount, resultCount int
 	// If the last two parameters are the address and the length of a list, elementSize is the size of an element in bytes.
@@ -28,7 +28,7 @@ type function struct {
 
 // importCall is a call from the guest to a function that it imports, with the bytes that its parameters point to.
 type importCall struct {
-	function *function
+	function *hostFunction
 	args     [6]uint32
 	data     []byte
 }
@@ -37,7 +37,7 @@ type importCall struct {
 // Shared links replay runs with these functions, so you may add functions but must not change any.
 const parleyModule = "parley"
 
-var parleyFunctions = []*function{
+var parleyFunctions = []*hostFunction{
 	// read(address) copies the node's read buffer to address: the data of the input, or the result of the last call
 	// of apply, save or machine.
 	{name: "read", paramCount: 1, runOnProcess: func(p *process, args []uint32) uint32 {
@@ -91,7 +91,7 @@ var parleyFunctions = []*function{
 }
 
 // print(address, size) prints text. The inspector shows the last lines, and so does the report of a crash.
-var printFunction = &function{name: "print", paramCount: 2, elementSize: 1, runOnNode: func(n *nodeState, c *importCall) (uint32, error) {
+var printFunction = &hostFunction{name: "print", paramCount: 2, elementSize: 1, runOnNode: func(n *nodeState, c *importCall) (uint32, error) {
 	n.outputTail += string(c.data[max(0, len(c.data)-outputTailMax):])
 	n.outputTail = n.outputTail[max(0, len(n.outputTail)-outputTailMax):]
 	n.outputBytes += len(c.data)
@@ -102,8 +102,8 @@ var printFunction = &function{name: "print", paramCount: 2, elementSize: 1, runO
 const outputTailMax = 8 << 10
 
 // findHostFunction returns the function that implements an import, or nil.
-func findFunction(module, name string) *function {
-	hasName := func(f *function) bool { return f.name == name }
+func findHostFunction(module, name string) *hostFunction {
+	hasName := func(f *hostFunction) bool { return f.name == name }
 	if i := slices.IndexFunc(parleyFunctions, hasName); i >= 0 && module == parleyModule {
 		return parleyFunctions[i]
 	}
@@ -124,7 +124,7 @@ type nodeState struct {
 	machine     consensus.Machine
 	usesMachine bool
 	sessions    consensus.Sessions
-	notes       notes
+	notes       noteBuilder
 	outputTail  string // the end of what the engine has printed
 	outputBytes int    // the number of all bytes that the engine has printed
 

@@ -13,9 +13,9 @@ import (
 // Bounds of what the inspector shows.
 const (
 	outputLinesMax = 12  // the last lines that an engine has printed
-	membersMax     = 32  // members of a JSON object
-	nameMax        = 40  // bytes of a member's name
-	valueMax       = 400 // bytes of a value or a line
+	jsonMembersMax = 32  // members of a JSON object
+	nameBytesMax   = 40  // bytes of a member's name
+	valueBytesMax  = 400 // bytes of a value or a line
 )
 
 // Inspect returns the state that the engine has reported, and the last lines that it has printed.
@@ -28,7 +28,7 @@ func (e *engine) Inspect() consensus.State {
 	return state
 }
 
-func (ns *notes) reportedState() consensus.State {
+func (ns *noteBuilder) reportedState() consensus.State {
 	reported := consensus.State{
 		Role: ns.current.role, Term: ns.current.term, Vote: ns.current.vote, Leader: ns.current.leader,
 		Commit: consensus.Index(ns.current.commit), Applied: consensus.Index(ns.lastApplied),
@@ -54,7 +54,7 @@ func (n *nodeState) inspectorFields() []consensus.Field {
 	if printed := strings.TrimSpace(sanitize(n.outputTail)); printed != "" {
 		lines := strings.Split(printed, "\n")
 		for i, line := range lines[max(0, len(lines)-outputLinesMax):] {
-			fields.AddText(strconv.Itoa(i+1), phrase.Clip(line, valueMax))
+			fields.AddText(strconv.Itoa(i+1), phrase.Clip(line, valueBytesMax))
 		}
 	}
 	return fields.Fields
@@ -69,14 +69,14 @@ func Describe(m consensus.Message) []consensus.Field {
 	switch members := splitJSONObject(text); {
 	case text == "": // no data
 	case sanitize(text) != text: // binary data
-		fields.AddText("data", phrase.Clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueMax)]), valueMax))
+		fields.AddText("data", phrase.Clip(hex.EncodeToString(m.Data[:min(len(m.Data), valueBytesMax)]), valueBytesMax))
 	case members == nil:
-		fields.AddText("data", phrase.Clip(text, valueMax))
+		fields.AddText("data", phrase.Clip(text, valueBytesMax))
 	default:
-		for _, member := range members[:min(len(members), membersMax)] {
+		for _, member := range members[:min(len(members), jsonMembersMax)] {
 			name, value, _ := strings.Cut(member, ":")
 			if name = strings.Trim(name, "\" \n\t"); name != "" && !strings.EqualFold(name, "term") {
-				fields.AddText(phrase.Clip(name, nameMax), phrase.Clip(strings.TrimSpace(value), valueMax))
+				fields.AddText(phrase.Clip(name, nameBytesMax), phrase.Clip(strings.TrimSpace(value), valueBytesMax))
 			}
 		}
 	}

@@ -25,8 +25,8 @@ const indexLimit = 1 << 20
 // noteBuilder turns the states that an engine reports into values of consensus.Note. An engine reports whole states, in any
 // order. The invariant checks need changes, in a fixed order: a leader steps down before its term or its log changes.
 // So flush compares the states when a step is over.
-type notes struct {
-	current, previous        state // previous is the state at the last flush
+type noteBuilder struct {
+	current, previous        reportedVariables // previous is the state at the last flush
 	log, previousLog         log
 	hasState, hasLog         bool   // the engine has reported a state, or a log, since its start
 	stateFlushed, logFlushed bool   // flush has made the first notes of the state, or of the log
@@ -39,7 +39,7 @@ type notes struct {
 }
 
 // reportedVariables has the variables that an engine reports with the import "note".
-type state struct {
+type reportedVariables struct {
 	role         uint8
 	term         consensus.Term
 	vote, leader consensus.NodeID
@@ -73,7 +73,7 @@ func (l *log) entriesAfter(index uint32) []logEntry {
 	return l.entries[index-l.snapshotIndex:]
 }
 
-func (ns *notes) clone() notes {
+func (ns *noteBuilder) clone() noteBuilder {
 	c := *ns
 	c.log.entries, c.applyNotes = slices.Clip(c.log.entries), nil
 	return c
@@ -86,7 +86,7 @@ func (n *nodeState) noteState(c *importCall) (uint32, error) {
 	}
 	vote, voteErr := n.toNodeID(c.args[2])
 	leader, leaderErr := n.toNodeID(c.args[3])
-	n.notes.current, n.notes.hasState = state{uint8(role), term, vote, leader, commit}, true
+	n.notes.current, n.notes.hasState = reportedVariables{uint8(role), term, vote, leader, commit}, true
 	return 0, cmp.Or(voteErr, leaderErr)
 }
 
@@ -108,12 +108,12 @@ func (n *nodeState) trimKnownEntries(c *importCall) {
 
 // noteLog replaces the log. trimKnownEntries must have trimmed the call.
 func (n *nodeState) noteLog(c *importCall) (uint32, error) {
-	s := &n.notes
+	ns := &n.notes
 	firstIndex, knownCount, entryCount := c.args[0], c.args[1], c.args[2]
 	if firstIndex < 1 || uint64(firstIndex)+uint64(entryCount) > indexLimit {
 		return 0, indexError()
 	}
-	entries := s.log.entriesAfter(firstIndex - 1)
+	entries := ns.log.entriesAfter(firstIndex - 1)
 	if int(knownCount) < len(entries) {
 		entries = entries[:knownCount:knownCount]
 	}
@@ -124,15 +124,15 @@ func (n *nodeState) noteLog(c *importCall) (uint32, error) {
 		}
 		entries = append(entries, entry)
 	}
-	s.log, s.hasLog = log{firstIndex - 1, entries}, true
-	s.unchangedUpTo = min(s.unchangedUpTo, firstIndex-1+knownCount)
+	ns.log, ns.hasLog = log{firstIndex - 1, entries}, true
+	ns.unchangedUpTo = min(ns.unchangedUpTo, firstIndex-1+knownCount)
 	return 0, nil
 }
 
 func indexError() error { return phrase.Errorf("the indexes of a log are 1 to {1}", indexLimit-1) }
 
 // addApplied notes that an entry was applied.
-func (ns *notes) addApplied(index, client, seq uint32, repeated bool) error {
+func (ns *noteBuilder) addApplied(index, client, seq uint32, repeated bool) error {
 	if index < 1 || index >= indexLimit {
 		return indexError()
 	}
@@ -154,27 +154,27 @@ func (ns *notes) addApplied(index, client, seq uint32, repeated bool) error {
 
 // countVote counts a handled message if it grants a vote. The page draws the votes of a candidate, but engines do not
 // report them.
-func (ns *notes) countVote(m *consensus.Message) {
+func (ns *noteBuilder) countVote(m *consensus.Message) {
 	if ns.previous.role == Candidate && m.Term == ns.previous.term && m.Flags&consensus.FlagYes != 0 {
 		ns.votes.Add(m.From)
 	}
 }
 
 // flush adds the notes for what has changed in a step.
-func (ns *notes) flush(self consensus.NodeID, out *consensus.Effects) {
+func (ns *noteBuilder) flush(self consensus.NodeID, out *consensus.Effects) {
 	current, previous := ns.current, ns.previous
-	isFirst := ns.hasState && !ns.stateFlushed
+	isFirstState := ns.hasState && !ns.stateFlushed
 	termChanged := current.term != previous.term
 	stepsDown := previous.role == Leader && (current.role != Leader || termChanged)
 	voteChanged := current.vote != previous.vote || current.vote != consensus.None && termChanged
-	if isFirst || stepsDown {
+	if isFirstState || stepsDown {
 		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: Follower})
 		previous.role = Follower
 	}
-	if isFirst || termChanged {
+	if isFirstState || termChanged {
 		out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: current.term})
 	}
-	if isFirst || voteChanged {
+	if isFirstState || voteChanged {
 		out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: current.vote, Term: current.term})
 	}
 	if ns.hasLog {
@@ -195,7 +195,7 @@ func (ns *notes) flush(self consensus.NodeID, out *consensus.Effects) {
 }
 
 // flushVotes adds a note if the votes for this node have changed.
-func (ns *notes) flushVotes(self consensus.NodeID, out *consensus.Effects) {
+func (ns *noteBuilder) flushVotes(self consensus.NodeID, out *consensus.Effects) {
 	if ns.current.role == Follower || ns.current.term != ns.previous.term {
 		ns.votes, ns.previousVotes = consensus.NodeSet{}, consensus.NodeSet{}
 	}
@@ -206,7 +206,7 @@ func (ns *notes) flushVotes(self consensus.NodeID, out *consensus.Effects) {
 }
 
 // flushApplied adds the notes for the applied entries, with their terms if the log still has them.
-func (ns *notes) flushApplied(out *consensus.Effects) {
+func (ns *noteBuilder) flushApplied(out *consensus.Effects) {
 	for _, note := range ns.applyNotes {
 		if entries := ns.log.entriesAfter(note.A - 1); len(entries) > 0 {
 			note.Term = consensus.Term(entries[0].term)
@@ -217,7 +217,7 @@ func (ns *notes) flushApplied(out *consensus.Effects) {
 }
 
 // flushLog adds the notes for the changes of the log.
-func (ns *notes) flushLog(out *consensus.Effects) {
+func (ns *noteBuilder) flushLog(out *consensus.Effects) {
 	current, previous := &ns.log, &ns.previousLog
 	sameUpTo := ns.lastUnchangedIndex() // up to this index, the trace has the entries
 	committed := max(ns.previous.commit, previous.snapshotIndex)
@@ -247,7 +247,7 @@ func (ns *notes) flushLog(out *consensus.Effects) {
 }
 
 // lastUnchangedIndex returns the index up to which the log is in the snapshot, or is the same as at the last flush.
-func (ns *notes) lastUnchangedIndex() uint32 {
+func (ns *noteBuilder) lastUnchangedIndex() uint32 {
 	index := max(ns.unchangedUpTo, ns.log.snapshotIndex)
 	current, previous := ns.log.entriesAfter(index), ns.previousLog.entriesAfter(index)
 	for i := range min(len(current), len(previous)) {

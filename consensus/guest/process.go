@@ -16,12 +16,12 @@ type process struct {
 	sleptTime consensus.Duration // how far WASI's clock is ahead of the node's
 
 	// These belong to the step that is running.
-	nodeState *nodeState
-	now       consensus.Time
-	calls     []importCall
-	callCount int // the number of calls of imports
-	byteCount int // the number of bytes that imports have read or written
-	failure   consensus.Failure
+	nodeState     *nodeState
+	now           consensus.Time
+	recordedCalls []importCall
+	callCount     int // the number of calls of imports
+	byteCount     int // the number of bytes that imports have read or written
+	failure       consensus.Failure
 }
 
 func newProcess(t *tape) (p *process, err error) {
@@ -33,7 +33,7 @@ func newProcess(t *tape) (p *process, err error) {
 // runStep makes a call into the guest. It returns the calls of imports that have changed n or its effects.
 func (p *process) runStep(call *exportCall, n *nodeState) ([]importCall, consensus.Failure) {
 	p.nodeState, p.now = n, call.now
-	p.calls, p.callCount, p.byteCount = nil, 0, 0
+	p.recordedCalls, p.callCount, p.byteCount = nil, 0, 0
 	printedBefore := n.outputBytes
 	if trap := p.callExport(call); trap != nil && !p.hasFailed() {
 		p.failAfterTrap(trap, call.export)
@@ -43,7 +43,7 @@ func (p *process) runStep(call *exportCall, n *nodeState) ([]importCall, consens
 		p.failure.Text = describeTrap(printedInStep, p.failure.Text)
 	}
 	p.nodeState = nil
-	return p.calls, p.failure
+	return p.recordedCalls, p.failure
 }
 
 // callExport refills the fuel, and calls a function of the guest. The error is a trap.
@@ -103,7 +103,7 @@ func (p *process) handleImport(importIndex int, args []uint32) uint32 {
 	if p.hasFailed() {
 		return 0
 	}
-	f := p.tape.module.layout.functions[importIndex]
+	f := p.tape.module.layout.hostFunctions[importIndex]
 	if f.runOnProcess != nil {
 		return f.runOnProcess(p, args)
 	}
@@ -128,7 +128,7 @@ func (p *process) executeCall(c importCall) uint32 {
 	if err != nil {
 		p.fail(consensus.Trapped, phrase.Errorf("a wrong call of {1}: {2}", c.function.name, err))
 	}
-	p.calls = append(p.calls, c)
+	p.recordedCalls = append(p.recordedCalls, c)
 	return result
 }
 

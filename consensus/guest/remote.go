@@ -121,10 +121,10 @@ func sanitizePhrase(text string) string {
 	if plain := phrase.English(text); strings.Contains(text, "{") || len(text)-len(plain) > markBytesMax {
 		return sanitize(plain)
 	}
-	format, texts := phrase.Split(text)
-	values := make([]any, len(texts))
-	for i := range texts {
-		values[i] = sanitizePhrase(texts[i])
+	format, rawValues := phrase.Split(text)
+	values := make([]any, len(rawValues))
+	for i := range rawValues {
+		values[i] = sanitizePhrase(rawValues[i])
 	}
 	return phrase.Format(sanitize(format), values...)
 }

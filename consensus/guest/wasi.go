@@ -21,9 +21,9 @@ const (
 
 // wasiFallback implements the functions that wasiFunctions lacks. Most of them are about files. The runtime of a language
 // asks for open files until it gets this error.
-var wasiFallback = &function{runOnProcess: func(*process, []uint32) uint32 { return wasiBadFile }}
+var wasiFallback = &hostFunction{runOnProcess: func(*process, []uint32) uint32 { return wasiBadFile }}
 
-var wasiFunctions = []*function{
+var wasiFunctions = []*hostFunction{
 	{name: "args_get", runOnProcess: succeed},
 	{name: "environ_get", runOnProcess: succeed},
 	{name: "sched_yield", runOnProcess: succeed},

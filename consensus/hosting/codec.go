@@ -9,20 +9,20 @@ import (
 )
 
 // frameTypes lists the frames of this package. Their numbers begin at firstType.
-var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Ask{}, Here{}}
+var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Probe{}, ProbeReply{}}
 
 const (
-	firstType = 64
-	headSize  = 2 // version and type
+	firstType  = 64
+	headerSize = 2 // version and type
 )
 
 // IsPageFrame reports whether b is a frame of package frame, which is for the page.
-func IsPageFrame(b []byte) bool { return len(b) >= headSize && b[1] < firstType }
+func IsPageFrame(b []byte) bool { return len(b) >= headerSize && b[1] < firstType }
 
 // MayBeLong reports whether b has one of the types that carry the long texts and effects of a tab: Done, frame.ActLine
 // or frame.Load. These have no lists, so they are cheap to decode.
 func MayBeLong(b []byte) bool {
-	return len(b) >= headSize && (b[1] == firstType+frameTypes.TypeNumber(&Done{}) ||
+	return len(b) >= headerSize && (b[1] == firstType+frameTypes.TypeNumber(&Done{}) ||
 		b[1] == frame.TypeNumber(frame.ActLine{}) || b[1] == frame.TypeNumber(frame.Load{}))
 }
 
@@ -61,10 +61,10 @@ func usedFields(in *consensus.Input) consensus.Input {
 
 // Decode reads the frame in b. The result shares no memory with b. An error is a frame.Malformed.
 func Decode(b []byte) (Frame, error) {
-	if err := frame.CheckHeader(b, headSize); err != nil {
+	if err := frame.CheckHeader(b, headerSize); err != nil {
 		return nil, err
 	}
-	c := wire.Coder{In: b[headSize:], Reading: true}
+	c := wire.Coder{In: b[headerSize:], Reading: true}
 	if f := frameTypes.Decode(&c, b[1]-firstType); f != nil {
 		return f, nil
 	}
@@ -74,7 +74,7 @@ func Decode(b []byte) (Frame, error) {
 // InBounds reports whether the texts and lists are short enough.
 func (f *Hello) InBounds() bool {
 	return max(len(f.Room), len(f.Token)) <= frame.TokenMax && max(len(f.Name), len(f.File.Name)) <= frame.NameMax &&
-		len(f.Algorithms) <= AlgorithmsMax && len(f.Nodes) <= consensus.NodesMax &&
+		len(f.Algorithms) <= AlgorithmsMax && len(f.LastPlaces) <= consensus.NodesMax &&
 		!slices.ContainsFunc(f.Algorithms, func(a Algorithm) bool { return len(a.Name) > frame.TokenMax })
 }
 

@@ -27,7 +27,7 @@ func examples() []hosting.Frame {
 	return []hosting.Frame{
 		&hosting.Hello{
 			Room: "r", Token: "t", Name: "n", Instance: 1 << 63, Algorithms: []hosting.Algorithm{{Name: "raft", Epoch: 1, WorldEpoch: 2}},
-			RunNumber: 2, EventCount: 300, TextCount: 4, ActionCount: 5, Nodes: []hosting.Place{at},
+			RunNumber: 2, EventCount: 300, TextCount: 4, ActionCount: 5, LastPlaces: []hosting.Place{at},
 		},
 		start,
 		work(consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 1, To: 3, Kind: 16, Flags: 2, Term: 9, Data: []byte("m")}}),
@@ -38,8 +38,8 @@ func examples() []hosting.Frame {
 		hosting.WantDisk{Place: at},
 		hosting.Forget{Node: 3},
 		hosting.Bye{},
-		hosting.Ask{},
-		hosting.Here{},
+		hosting.Probe{},
+		hosting.ProbeReply{},
 	}
 }
 
@@ -240,7 +240,7 @@ func TestEachPartOfAFrameMayHaveItsLargestSizeButNoMore(t *testing.T) {
 		"file":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{File: frame.File{Name: text(n)}} }},
 		"engine":  {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Algorithms: []hosting.Algorithm{{Name: text(n)}}} }},
 		"engines": {hosting.AlgorithmsMax, func(n int) bounded { return &hosting.Hello{Algorithms: make([]hosting.Algorithm, n)} }},
-		"nodes":   {consensus.NodesMax, func(n int) bounded { return &hosting.Hello{Nodes: make([]hosting.Place, n)} }},
+		"nodes":   {consensus.NodesMax, func(n int) bounded { return &hosting.Hello{LastPlaces: make([]hosting.Place, n)} }},
 		"disk":    {hosting.DiskMax, func(n int) bounded { return work(consensus.Input{Disk: make([]byte, n)}) }},
 		"message": {consensus.MessageMax, func(n int) bounded { return work(consensus.Input{Message: consensus.Message{Data: make([]byte, n)}}) }},
 		"command": {consensus.CommandMax, func(n int) bounded {

@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	doneHeadMax = 64                    // bytes reserved for the fields of a Done before its effects
-	partMax     = SizeMax - doneHeadMax // bytes of effects in one Done
-	lengthMax   = 1 << 30               // for lists and bytes in effects, which have no bounds of their own
+	doneHeaderBytesMax = 64                           // bytes reserved for the fields of a Done before its effects
+	partBytesMax       = SizeMax - doneHeaderBytesMax // bytes of effects in one Done
+	lengthMax          = 1 << 30                      // for lists and bytes in effects, which have no bounds of their own
 )
 
 // EncodeDone returns the encoded Done frames that carry the effects of one step. If the effects are
@@ -23,8 +23,8 @@ func EncodeDone(place Place, fx *consensus.Effects) [][]byte {
 		encoded = nil
 	}
 	var frames [][]byte
-	for offset := 0; offset == 0 || offset < len(encoded); offset += partMax {
-		part := encoded[offset:min(len(encoded), offset+partMax)]
+	for offset := 0; offset == 0 || offset < len(encoded); offset += partBytesMax {
+		part := encoded[offset:min(len(encoded), offset+partBytesMax)]
 		frames = append(frames, Append(nil, &Done{Place: place, Size: size, Offset: uint32(offset), Effects: part}))
 	}
 	return frames

@@ -97,7 +97,7 @@ type (
 		EventCount        uint32 // the counts describe the part of that run that the tab has
 		TextCount         uint32
 		ActionCount       uint32     // one for each frame.Did
-		Nodes             []Place    // one for each node that runs in the tab
+		LastPlaces        []Place    // one for each node that runs in the tab
 		File              frame.File // the own engine that the tab has, see frame.UseOwnEngine
 	}
 	// Algorithm names an algorithm that a tab can run, with its behaviour epochs.
@@ -147,9 +147,9 @@ type (
 	// Bye announces that the tab closes, so that the room does not wait for it.
 	Bye struct{}
 	// Probe asks whether the tab is still there.
-	Ask struct{}
+	Probe struct{}
 	// ProbeReply answers Probe.
-	Here struct{}
+	ProbeReply struct{}
 )
 
 // Version is the version of the protocol, the same as that of package frame.

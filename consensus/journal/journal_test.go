@@ -275,7 +275,7 @@ func TestEveryKindIsDescribed(t *testing.T) {
 func TestAnyEventIsALineOfJSON(t *testing.T) {
 	for _, p := range []*consensus.Protocol{new(consensus.Protocol), known("raft"), known("synod")} {
 		w := journal.NewWriter(p, func(uint32) string { return "\x00\xff\"" })
-		for k := range trace.Kinds {
+		for k := range trace.KindCount {
 			for _, e := range []trace.Event{{}, {Sub: 255, Rule: 999, Node: 255, Peer: 99, A: 1 << 31, B: 1 << 31, C: 1 << 31, D: 1 << 31, ID: 1 << 31, Flags: 255}} {
 				e.Kind = trace.Kind(k)
 				if b := w.Event(nil, &e); !json.Valid(b) {

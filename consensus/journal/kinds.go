@@ -21,7 +21,7 @@ type FieldInfo struct{ Name, Description string }
 func Kinds() []KindInfo {
 	var all []KindInfo
 	formats := lineFormats(new(consensus.Protocol), nil)
-	for k := trace.None + 1; int(k) < trace.Kinds; k++ {
+	for k := trace.None + 1; int(k) < trace.KindCount; k++ {
 		info := KindInfo{Kind: k, Description: formats[k].description}
 		for _, f := range formats[k].fields {
 			info.Fields = append(info.Fields, FieldInfo{f.name, f.description})
@@ -58,7 +58,7 @@ var (
 
 // lineFormats describes the line of each kind of event, with the names of an algorithm. Only the writer needs
 // textByNumber. The reader passes nil, because it finds the texts in the lines (see reader.readText).
-func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[trace.Kinds]lineFormat {
+func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[trace.KindCount]lineFormat {
 	roles := newNameTable(len(p.Roles), func(n int) string { return p.Roles[n].Name })
 	options := newNameTable(len(p.Options), func(n int) string { return p.Options[n].Name })
 	invariants := newNameTable(len(p.Invariants), func(n int) string { return p.Invariants[n].ID })
@@ -82,7 +82,7 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			flag("payload", "the message has commands of clients", inFlags(consensus.FlagPayload)),
 		}, more...)
 	}
-	return &[trace.Kinds]lineFormat{
+	return &[trace.KindCount]lineFormat{
 		trace.Send: {"node sent a message to peer", messageFields(
 			number("arrives", "when it will arrive", wide(inA, inB)),
 			number("bytes", "its size", inC),

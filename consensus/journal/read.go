@@ -48,7 +48,7 @@ type reader struct {
 	nodeCount     int // including the nodes that were added so far
 	journal       *Journal
 	findProtocol  func(engine string) *consensus.Protocol
-	formats       *[trace.Kinds]lineFormat
+	formats       *[trace.KindCount]lineFormat
 	textsByNumber map[uint32]string
 }
 

@@ -11,7 +11,7 @@ import (
 // Writer writes a journal line by line.
 type Writer struct {
 	protocol   *consensus.Protocol
-	formats    *[trace.Kinds]lineFormat
+	formats    *[trace.KindCount]lineFormat
 	eventCount int
 }
 

@@ -285,11 +285,11 @@ func (s *nodeStep) checkFollower() *clue {
 // checkConsistency looks for a follower that appends or commits although one of its entries is not the leader's.
 // changedIndex is the result of firstChangedIndex.
 func (s *nodeStep) checkConsistency(changedIndex consensus.Index) *clue {
-	name, last := s.after.ID.String(), s.after.LastIndex()
-	for i := s.after.SnapshotIndex + 1; i <= last; i++ {
+	name, lastIndex := s.after.ID.String(), s.after.LastIndex()
+	for i := s.after.SnapshotIndex + 1; i <= lastIndex; i++ {
 		switch {
 		case hasEntryOf(s.leader, s.after, i):
-		case i < last && (changedIndex > i || last > s.before.LastIndex()):
+		case i < lastIndex && (changedIndex > i || lastIndex > s.before.LastIndex()):
 			return &clue{id: "unchecked",
 				text:   phrase.Format("{1} appends entries, although its entry at index {2} is not the leader's.", name, int(i)),
 				advice: phrase.Format("Check index and term of the entry before the new ones, and replace each entry that conflicts (Figure 2, AppendEntries 2 and 3).")}
@@ -309,17 +309,17 @@ func (s *nodeStep) checkCommit() *clue {
 	if !s.isLeader || index <= s.before.Commit || !isInLog {
 		return nil
 	}
-	holders := 0
+	copyCount := 0
 	for i := range s.cluster.Nodes {
 		if hasEntryOf(&s.cluster.Nodes[i], s.after, index) {
-			holders++
+			copyCount++
 		}
 	}
 	switch name, term := s.after.ID.String(), s.after.At(index).Term; {
-	case 2*holders <= len(s.cluster.Nodes):
+	case 2*copyCount <= len(s.cluster.Nodes):
 		return &clue{id: "too-few-copies",
 			text: phrase.Format("{1} commits index {2}, which only {3} of {4} nodes have.",
-				name, int(index), holders, len(s.cluster.Nodes)),
+				name, int(index), copyCount, len(s.cluster.Nodes)),
 			advice: phrase.Format("A reply can be late. Take matchIndex from what that reply confirms, not from the log as it is now, and ignore replies of older terms. Then check how you count a majority, and when a follower says yes (Figure 2, Leaders).")}
 	case term != s.after.Term:
 		return &clue{id: "old-entry-committed",
@@ -402,7 +402,7 @@ func (r *run) checkAnswer(eventIndex int, h *requestHistory) *clue {
 		return &clue{id: "answer-without-apply", eventIndex: eventIndex,
 			text:   phrase.Format("No node has applied \"{1}\", but {2} has answered it.", h.command, e.Peer.String()),
 			advice: phrase.Format("Answer when the entry is applied, and take client and number from that entry. After a change of leader, another request can be at the same index.")}
-	case isWrongAnswer && r.judge.notesLog:
+	case isWrongAnswer && r.judge.reportsLog:
 		return &clue{id: "local-read", eventIndex: eventIndex,
 			text:   phrase.Format("{1} has answered this read from its own state, without the log.", e.Peer.String()),
 			advice: phrase.Format("A node may be behind or deposed without knowing it. Put reads into the log, or commit an entry of the term and then confirm the lead with a majority for each read (section 8).")}

@@ -57,8 +57,8 @@ func (d *driver) choose(n int) int {
 // chooseClusterSize returns 3 or 5, depending on the variant.
 func (d *driver) chooseClusterSize() int { return 3 + 2*d.choose(2) }
 
-func (d *driver) start(nodes int) {
-	d.setup.Nodes = nodes
+func (d *driver) start(nodeCount int) {
+	d.setup.Nodes = nodeCount
 	if r, err := d.judge.newRun(scenario.Script{Setup: d.setup}); err != nil {
 		d.err = err
 	} else {
@@ -68,8 +68,8 @@ func (d *driver) start(nodes int) {
 }
 
 // startWithLeader starts the cluster with N1 as its leader. All nodes have the same log.
-func (d *driver) startWithLeader(nodes int) {
-	d.start(nodes)
+func (d *driver) startWithLeader(nodeCount int) {
+	d.start(nodeCount)
 	d.elect(n1)
 	d.wait(2 * hopTime)
 }
@@ -85,8 +85,8 @@ func (d *driver) require(succeeded bool, why string) {
 }
 
 // waitUntil waits until done returns true, and reports whether that happened in time.
-func (d *driver) waitUntil(limit consensus.Duration, done func() bool) bool {
-	return !d.isStopped() && d.advance(min(d.world.Now()+max(limit, 0), scenario.RunMax), done)
+func (d *driver) waitUntil(timeout consensus.Duration, done func() bool) bool {
+	return !d.isStopped() && d.advance(min(d.world.Now()+max(timeout, 0), scenario.RunMax), done)
 }
 
 func (d *driver) wait(span consensus.Duration) { d.waitUntil(span, nil) }
@@ -184,9 +184,9 @@ func (d *driver) now() consensus.Time {
 }
 
 // waitForEvent waits for an event, and reports whether it came in time.
-func (d *driver) waitForEvent(limit consensus.Duration, isWanted func(trace.Event) bool) bool {
+func (d *driver) waitForEvent(timeout consensus.Duration, isWanted func(trace.Event) bool) bool {
 	seen := len(d.events)
-	return d.waitUntil(limit, func() bool {
+	return d.waitUntil(timeout, func() bool {
 		newEvents := d.events[seen:]
 		seen = len(d.events)
 		return slices.ContainsFunc(newEvents, isWanted)
@@ -240,7 +240,7 @@ func (d *driver) campaign(n node, attempts int) bool {
 
 // isNewCandidate reports whether a node is known to be a candidate whose votes cannot have arrived yet.
 func (d *driver) isNewCandidate(n node) bool {
-	if !d.judge.notesRole {
+	if !d.judge.reportsRole {
 		return false
 	}
 	role := d.judge.protocol.Roles[d.state.Node(n).Role]
@@ -308,8 +308,8 @@ func (d *driver) awaitAnswer(client node) {
 func (d *driver) writeAndWait(via node) { d.awaitAnswer(d.submitWrite(via)) }
 
 // writeUntil keeps a client writing until done returns true, and reports whether that happened in time.
-func (d *driver) writeUntil(limit consensus.Duration, done func() bool) bool {
-	for end := d.now() + limit; !d.isStopped() && d.now() < end; {
+func (d *driver) writeUntil(timeout consensus.Duration, done func() bool) bool {
+	for end := d.now() + timeout; !d.isStopped() && d.now() < end; {
 		client := d.sendCommand(consensus.None, "set a 0")
 		isDoneOrAnswered := func() bool { return done() || client != consensus.None && d.isClientIdle(client) }
 		if d.waitUntil(end-d.now(), isDoneOrAnswered) && done() {
@@ -386,9 +386,9 @@ func (d *driver) finish() {
 func (d *driver) endDisturbances() {
 	d.heal()
 	d.restart(d.allNodes()...)
-	for _, t := range slices.Clone(d.state.Dials) {
-		if dial := scenario.Dial(t.Setting); d.isDisturbingDial(t) && dial != scenario.Patience {
-			d.setDial(dial, t.From, t.To, d.setup.Dials[dial])
+	for _, change := range slices.Clone(d.state.Dials) {
+		if dial := scenario.Dial(change.Setting); d.isDisturbingDial(change) && dial != scenario.Patience {
+			d.setDial(dial, change.From, change.To, d.setup.Dials[dial])
 		}
 	}
 }
@@ -408,7 +408,7 @@ func (d *driver) loadUntilSnapshot(n node) bool {
 	d.waitUntil(100*min(d.judge.electionTime, electionTimeMin), func() bool {
 		size := len(d.world.Disk(n))
 		largestSize = max(largestSize, size)
-		hasSnapshot = d.nodesWithSnapshot.Has(n) || !d.judge.notesLog && size < largestSize*3/4-shrinkMarginBytes
+		hasSnapshot = d.nodesWithSnapshot.Has(n) || !d.judge.reportsLog && size < largestSize*3/4-shrinkMarginBytes
 		return hasSnapshot || d.answerCount > answersBefore+snapshotRequests
 	})
 	d.setGlobalDial(scenario.Pace, 0)

@@ -50,8 +50,8 @@ type Judge struct {
 	// What the engine has shown in a run without disturbances.
 	electionTime    consensus.Duration // about how long an election takes
 	answersRequests bool
-	notesRole       bool // with a consensus.Note
-	notesLog        bool // with a consensus.Note
+	reportsRole     bool // with a consensus.Note
+	reportsLog      bool // with a consensus.Note
 	setsFlagYes     bool // on its positive replies
 	makesSnapshots  bool
 	countsTicks     bool  // its first timer is a periodic tick, from which it derives its timeouts
@@ -72,7 +72,7 @@ func New(s scenario.Setup) (*Judge, error) {
 	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool {
 		return i.ID == check.ElectionSafety
 	})
-	j.allowsEarlyTimeouts = !s.NeedsRightClocks(j.protocol)
+	j.allowsEarlyTimeouts = !s.NeedsAccurateClocks(j.protocol)
 	return j, j.measureEngine()
 }
 
@@ -128,9 +128,9 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 	for i := range events {
 		switch e := &events[i]; e.Kind {
 		case trace.Role:
-			j.notesRole = true
+			j.reportsRole = true
 		case trace.Entry:
-			j.notesLog = true
+			j.reportsLog = true
 		case trace.TimerFire:
 			firedNode = e.Node
 			if e.Sub == firstTimerID {
@@ -159,13 +159,13 @@ func (j *Judge) Do(task frame.Examine) (frame.Examined, error) {
 	case int(task.TrialIndex) >= len(trials):
 		return frame.Examined{}, errors.New("there is no such trial")
 	}
-	d := j.playRun(&trials[task.TrialIndex], int(task.RunIndex))
+	d := j.performRun(&trials[task.TrialIndex], int(task.RunIndex))
 	if d.err != nil {
 		return frame.Examined{}, d.err
 	}
 	result := frame.Examined{MissReason: d.missReason}
 	if d.fault != nil {
-		result.Fault = d.summary()
+		result.Fault = d.faultSummary()
 	}
 	return result, nil
 }
@@ -199,7 +199,7 @@ func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 // shrinkScript searches, within its budget, for the shortest script that has the same fault as a run. The script keeps all
 // of its optionCount options, because the engine would behave differently without one of them.
 func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Script {
-	shrinker := search.NewShrinkerWith(*faulty.asFound(), func(candidate scenario.Script) (*search.Found, int, error) {
+	shrinker := search.NewShrinkerWith(*faulty.faultForShrinker(), func(candidate scenario.Script) (*search.Finding, int, error) {
 		if len(candidate.Setup.Options) < optionCount {
 			return nil, 0, nil
 		}
@@ -207,13 +207,13 @@ func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Scri
 		if err != nil {
 			return nil, 0, err
 		}
-		return r.asFound(), len(r.events), nil
+		return r.faultForShrinker(), len(r.events), nil
 	})
 	runsLeft := shortenRunsMax * effort
 	if faulty.fault.id == faultNoLeader || faulty.fault.id == faultUnanswered { // Each such run is long.
 		runsLeft /= 5
 	}
-	for runsLeft > 0 && shrinker.Events < shortenEventsMax*effort && shrinker.Next() {
+	for runsLeft > 0 && shrinker.EventCount < shortenEventsMax*effort && shrinker.Next() {
 		runsLeft--
 	}
 	return shrinker.Best.Script

@@ -70,9 +70,9 @@ func TestNoFalseAlarm(t *testing.T) {
 					step = 30
 				}
 				for number := 0; number < int(info.RunCount); number += step {
-					d := j.playRun(&trials[i], number)
+					d := j.performRun(&trials[i], number)
 					if d.fault != nil {
-						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.fault.id, d.summary().Script)
+						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.fault.id, d.faultSummary().Script)
 					}
 					if d.missReason == "" {
 						reached += step
@@ -82,7 +82,7 @@ func TestNoFalseAlarm(t *testing.T) {
 						t.Errorf("%s, run %d: %s", info.ID, number, phrase.English(c.text))
 					}
 				}
-				if blind := !j.notesLog && strings.HasPrefix(info.ID, "figure"); blind && reached > 0 || !blind && j.allowsEarlyTimeouts && 3*reached < int(info.RunCount) {
+				if blind := !j.reportsLog && strings.HasPrefix(info.ID, "figure"); blind && reached > 0 || !blind && j.allowsEarlyTimeouts && 3*reached < int(info.RunCount) {
 					t.Errorf("%s: %d of %d runs reached their situation", info.ID, reached, info.RunCount)
 				}
 			}
@@ -281,7 +281,7 @@ func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
 		}
 	}
 	for number := range 6 {
-		j.playRun(&trial{plays: []play{{named(" a"), 2}, {named(" b"), 1}}}, number)
+		j.performRun(&trial{plays: []play{{named(" a"), 2}, {named(" b"), 1}}}, number)
 	}
 	if played != " a0 a1 b0 a0~ a1~ b0~" || len(seeds) != 6 {
 		t.Errorf("played%s, with %d seeds; ~ is jitter", played, len(seeds))
@@ -295,7 +295,7 @@ func TestOnlyTheTimerOfAnIdleLeaderSendsHeartbeats(t *testing.T) {
 		{Kind: trace.TimerFire, Node: 1, Sub: 1}, {Kind: trace.Send, Node: 1, Sub: 18}, {Kind: trace.Send, Node: 2, Sub: 20},
 		{Kind: trace.Deliver, Node: 1, Peer: 2}, {Kind: trace.Send, Node: 1, Sub: 21},
 	})
-	if expiries != 1 || j.heartbeatKind != 18 || j.setsFlagYes || j.notesLog || j.notesRole {
+	if expiries != 1 || j.heartbeatKind != 18 || j.setsFlagYes || j.reportsLog || j.reportsRole {
 		t.Errorf("%d expiries, %+v", expiries, j)
 	}
 }

@@ -44,7 +44,7 @@ func splitVote(d *driver) {
 // rivalCandidates lets N1 and then N3 ask N2 for its vote in the same term. In between, N2 restarts or
 // gets a message from N1.
 func rivalCandidates(d *driver) {
-	const hearsFromLeader, restarts = 1, 2
+	const getsMessage, restarts = 1, 2
 	interruption := d.choose(3)
 	if d.choose(2) == 0 || !d.judge.answersRequests {
 		d.start(3)
@@ -56,7 +56,7 @@ func rivalCandidates(d *driver) {
 		d.reboot(n1)
 	}
 	d.elect(n1, n2)
-	if interruption == hearsFromLeader {
+	if interruption == getsMessage {
 		d.waitForSend(n2, n1)
 	}
 	d.connectOnly(n2, n3)
@@ -134,7 +134,7 @@ func staleCandidate(d *driver) {
 	d.startWithLeader(3)
 	d.connectOnly(n1, n2)
 	d.writeAndWait(n1)
-	d.failOver(n3, n2, n3)
+	d.switchToMajority(n3, n2, n3)
 }
 
 // candidateWithLongLog lets N1 start an election although it lacks a committed entry. Its log is the longest.
@@ -147,14 +147,14 @@ func candidateWithLongLog(d *driver) {
 	d.elect(n2)
 	d.writeAndWait(n2)
 	d.reboot(n1)
-	d.failOver(n1, n1, n3)
+	d.switchToMajority(n1, n1, n3)
 }
 
 // switchToMajority connects only the given nodes, and lets one of them start an election. Then it reads all keys, to check
 // that no write was lost.
-func (d *driver) failOver(first node, majority ...node) {
+func (d *driver) switchToMajority(candidate node, majority ...node) {
 	d.connectOnly(majority...)
-	d.campaign(first, quickAttempts)
+	d.campaign(candidate, quickAttempts)
 	d.readAllKeys()
 }
 
@@ -168,7 +168,7 @@ func lateEntries(d *driver) {
 	arrival := d.delayNextMessage(n1, n2, d.judge.electionTime+hopTime)
 	d.writeAndWait(n1)
 	d.wait(arrival + ms - d.now())
-	d.failOver(n2, n2, n3)
+	d.switchToMajority(n2, n2, n3)
 }
 
 // lateReply lets a reply of N2 arrive after the leader has appended a newer entry, which N2 never gets.
@@ -183,7 +183,7 @@ func lateReply(d *driver) {
 	d.submitWrite(n1)
 	d.wait(arrival + hopTime - d.now())
 	d.heal()
-	d.failOver(n2, n2, n3)
+	d.switchToMajority(n2, n2, n3)
 }
 
 // replyOfOldTerm lets a reply of N2 arrive when N1 leads again, with other entries at the same indexes.
@@ -211,7 +211,7 @@ func replyOfOldTerm(d *driver) {
 	d.wait(lastArrival + hopTime - d.now())
 	d.setDial(scenario.Latency, n2, n1, d.setup.Dials[scenario.Latency])
 	d.restart(n2)
-	d.failOver(n4, n2, n4, n5)
+	d.switchToMajority(n4, n2, n4, n5)
 }
 
 // Persistence.
@@ -237,7 +237,7 @@ func forgetfulFollower(d *driver) {
 	d.writeAndWait(n1)
 	d.reboot(n2)
 	d.setDial(scenario.DiskTime, n2, consensus.None, d.setup.Dials[scenario.DiskTime])
-	d.failOver(n3, n2, n3)
+	d.switchToMajority(n3, n2, n3)
 }
 
 // tornWrite crashes N2 while it writes, so that a part of the bytes stays on its disk. Its later writes must
@@ -253,7 +253,7 @@ func tornWrite(d *driver) {
 	d.reboot(n2)
 	d.writeAndWait(n1)
 	d.reboot(n2)
-	d.failOver(n3, n2, n3)
+	d.switchToMajority(n3, n2, n3)
 }
 
 // Partitions.
@@ -285,7 +285,7 @@ func oldLeaderReturns(d *driver) {
 	d.submitWrite(n1)
 	d.wait(6 * hopTime)
 	d.heal()
-	d.failOver(n3, n1, n3)
+	d.switchToMajority(n3, n1, n3)
 }
 
 // oneWayLinks lets the leader only send, or only receive.
@@ -381,7 +381,7 @@ func figure8(d *driver) {
 	d.crash(n5)
 	d.restart(n1)
 	d.elect(n1) // (c)
-	if d.judge.notesLog {
+	if d.judge.reportsLog {
 		d.waitUntil(3*d.judge.electionTime, func() bool { return isSameRequest(d.state.Node(n3).At(index), entry) })
 	} else {
 		for range 1 + variant {
@@ -393,16 +393,16 @@ func figure8(d *driver) {
 	matchesFigure := !d.isStopped() && d.logsConflict(n1, n5) && isSameRequest(d.state.Node(n3).At(index), entry)
 	d.crash(n1)
 	d.restart(n3, n5)
-	d.failOver(n5, n3, n4, n5) // (d), or (e) if N3 has an entry of the last term of N1
+	d.switchToMajority(n5, n3, n4, n5) // (d), or (e) if N3 has an entry of the last term of N1
 	d.compareWithFigure(func() bool { return matchesFigure })
 }
 
 // leaveBehind crashes a node at the beginning of a run, and lets the other nodes commit about entryCount entries.
-func (d *driver) leaveBehind(n node, entries int) {
+func (d *driver) leaveBehind(n node, entryCount int) {
 	const pendingRequests = 8 // These are still answered after the load has ended.
 	d.crash(n)
 	d.setGlobalDial(scenario.Pace, fastPace)
-	d.waitUntil(10*d.judge.electionTime, func() bool { return d.answerCount >= entries-pendingRequests })
+	d.waitUntil(10*d.judge.electionTime, func() bool { return d.answerCount >= entryCount-pendingRequests })
 	d.setGlobalDial(scenario.Pace, 0)
 	d.wait(d.judge.electionTime / 2)
 }
@@ -426,7 +426,7 @@ func (d *driver) logsConflict(a, b node) bool {
 func (d *driver) compareWithFigure(asInFigure func() bool) {
 	switch {
 	case d.isStopped():
-	case !d.judge.notesLog:
+	case !d.judge.reportsLog:
 		d.doubtReason = phrase.Format("the engine notes no log, so nobody can see whether the logs were those of the figure")
 	case !asInFigure():
 		d.doubtReason = phrase.Format("the logs did not become those of the figure")
@@ -480,7 +480,7 @@ func repeatAfterSnapshot(d *driver) {
 	d.heal()
 	d.expectProgress()
 	d.act(scenario.Action{Kind: scenario.Wake, Node: client})
-	d.awaitRepeated(client)
+	d.awaitRetries(client)
 }
 
 // Linearizable answers.
@@ -526,7 +526,7 @@ func (d *driver) loseAnswer() (client node) {
 }
 
 // awaitRetries waits until a client that repeats its request gets an answer or gives up.
-func (d *driver) awaitRepeated(client node) {
+func (d *driver) awaitRetries(client node) {
 	d.waitUntil(scenario.AttemptsMax*d.judge.electionTime, func() bool { return d.isClientIdle(client) })
 }
 
@@ -542,7 +542,7 @@ func repeatedRequest(d *driver) {
 	case restartedCluster:
 		d.reboot(n1, n2, n3)
 	}
-	d.awaitRepeated(client)
+	d.awaitRetries(client)
 }
 
 // replacedRequest lets clients wait at a leader whose entries the next leader replaces. In one variant the old leader

@@ -53,14 +53,14 @@ type run struct {
 	terms             [consensus.NodesMax + 1]consensus.Term
 	nodesWithSnapshot consensus.NodeSet
 
-	answerCount     int
-	healthy         bool               // the result of isHealthy at the last disturbance
-	unansweredFor   consensus.Duration // how long clients have asked in vain since the last answer or disturbance
-	attemptCount    int                // requests and retries of clients
-	backlogAttempts int                // attemptCount at the last disturbance
-	lastAttemptAt   consensus.Time
-	lastLeaderAt    consensus.Time // the last moment with a leader or a disturbance
-	electionCount   int            // leaders elected since the last answer or disturbance
+	answerCount           int
+	healthy               bool               // the result of isHealthy at the last disturbance
+	unansweredFor         consensus.Duration // how long clients have asked in vain since the last answer or disturbance
+	attemptCount          int                // requests and retries of clients
+	attemptsAtDisturbance int                // attemptCount at the last disturbance
+	lastAttemptAt         consensus.Time
+	lastLeaderAt          consensus.Time // the last moment with a leader or a disturbance
+	electionCount         int            // leaders elected since the last answer or disturbance
 }
 
 func (j *Judge) newRun(script scenario.Script) (*run, error) {
@@ -86,7 +86,7 @@ func (r *run) advance(until consensus.Time, done func() bool) bool {
 		}
 		if !r.world.StepUntil(until) {
 			r.world.RunUntil(until, noEventLimit)
-			r.checkLeader(until)
+			r.checkMissingLeader(until)
 			break
 		}
 	}
@@ -97,7 +97,7 @@ func (r *run) observeEvents() {
 	_, events := r.world.Drain()
 	for i := range events {
 		e := &events[i]
-		r.checkLeader(e.T)
+		r.checkMissingLeader(e.T)
 		r.events = append(r.events, *e)
 		r.state.Apply(e)
 		r.answerChecker.Observe(e, uint32(len(r.events)-1))
@@ -141,7 +141,7 @@ func (r *run) trackLeaders(e *trace.Event) {
 		r.leaders.Add(e.Node)
 	case e.Kind == trace.Role:
 		r.leaders.Remove(e.Node)
-	case isSendBetweenNodes && !r.judge.notesRole:
+	case isSendBetweenNodes && !r.judge.reportsRole:
 		if e.Sub == r.judge.heartbeatKind && e.Flags&consensus.FlagReply == 0 {
 			r.leaders.Add(e.Node)
 		} else if e.Term != r.terms[e.Node] {
@@ -155,7 +155,7 @@ func (r *run) trackLeaders(e *trace.Event) {
 // disturbance: each may be a log entry, and a follower that catches up may get only one entry per heartbeat.
 func (r *run) stallLimit() consensus.Duration {
 	const heartbeatsPerTimeout = 4
-	return r.judge.electionTime * consensus.Duration(stallTimeouts+r.backlogAttempts/heartbeatsPerTimeout)
+	return r.judge.electionTime * consensus.Duration(stallTimeouts+r.attemptsAtDisturbance/heartbeatsPerTimeout)
 }
 
 // checkProgress counts answers, requests and elections, and looks for a healthy cluster that does not work.
@@ -185,7 +185,7 @@ func (r *run) checkProgress(e *trace.Event) {
 // recordDisturbance restarts all time limits after a crash, a partition or a similar action.
 func (r *run) recordDisturbance(now consensus.Time) {
 	r.healthy = r.isHealthy()
-	r.backlogAttempts = r.attemptCount
+	r.attemptsAtDisturbance = r.attemptCount
 	r.lastLeaderAt = now
 	r.resetProgressCounters(now)
 }
@@ -208,7 +208,7 @@ func (r *run) checkStall(now consensus.Time) {
 	if !r.healthy || r.unansweredFor < r.stallLimit() {
 		return
 	}
-	expectsLeader := r.judge.notesRole && !r.judge.protocol.Leaderless
+	expectsLeader := r.judge.reportsRole && !r.judge.protocol.Leaderless
 	if expectsLeader && now-r.lastLeaderAt > r.stallLimit()/2 {
 		r.recordFault(faultNoLeader, now)
 	} else {
@@ -229,7 +229,7 @@ func (r *run) checkStableLeader(e *trace.Event) {
 }
 
 // checkMissingLeader looks for a healthy cluster without a leader. It applies only to an engine that answers no request yet.
-func (r *run) checkLeader(now consensus.Time) {
+func (r *run) checkMissingLeader(now consensus.Time) {
 	if r.leaders.Len() > 0 || !r.healthy {
 		r.lastLeaderAt = now
 	}
@@ -262,12 +262,12 @@ func (r *run) isHealthy() bool {
 
 // isDisturbingDial reports whether a dial of the network or of a disk is not as it was at the beginning, or whether
 // clients are so impatient that they could overload the cluster.
-func (r *run) isDisturbingDial(t trace.SettingChange) bool {
-	dial := scenario.Dial(t.Setting)
+func (r *run) isDisturbingDial(change trace.SettingChange) bool {
+	dial := scenario.Dial(change.Setting)
 	if dial == scenario.Patience {
-		return t.Value < int64(r.judge.electionTime)
+		return change.Value < int64(r.judge.electionTime)
 	}
-	return dial != scenario.Pace && t.Value != r.world.Setup().Dials[dial]
+	return dial != scenario.Pace && change.Value != r.world.Setup().Dials[dial]
 }
 
 func (r *run) scriptUntilFault() scenario.Script {
@@ -276,11 +276,11 @@ func (r *run) scriptUntilFault() scenario.Script {
 }
 
 // faultForShrinker returns the fault for a search.Shrinker, or nil if there is none.
-func (r *run) asFound() *search.Found {
+func (r *run) faultForShrinker() *search.Finding {
 	if r.fault == nil {
 		return nil
 	}
-	return &search.Found{
-		Script: r.scriptUntilFault(), Failure: r.fault.id + r.panicKey(), At: r.fault.time, Events: r.fault.eventIndex,
+	return &search.Finding{
+		Script: r.scriptUntilFault(), Failure: r.fault.id + r.panicKey(), At: r.fault.time, EventCount: r.fault.eventIndex,
 	}
 }

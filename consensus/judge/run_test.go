@@ -73,7 +73,7 @@ func TestAnswersAndFaultsGiveAClusterNewTime(t *testing.T) {
 		for i, letter := range c[0] {
 			e := events[letter]
 			e.T = consensus.Time(i+1) * j.electionTime
-			r.checkLeader(e.T)
+			r.checkMissingLeader(e.T)
 			r.trackLeaders(&e)
 			r.checkProgress(&e)
 		}

@@ -57,8 +57,8 @@ func (r *run) panicKey() string {
 
 // faultSummary returns the fault without its story. All broken invariants without a clue have the same key, because one
 // mistake can break each of them.
-func (r *run) summary() frame.Fault {
-	found := r.asFound()
+func (r *run) faultSummary() frame.Fault {
+	found := r.faultForShrinker()
 	f := frame.Fault{Key: found.Failure, Kind: r.fault.id, Script: found.Script.String(), Size: uint32(found.Size())}
 	f.Title, _, _ = r.describeFault()
 	if c := r.findClue(); c != nil {
@@ -71,7 +71,7 @@ func (r *run) summary() frame.Fault {
 
 // faultWithStory returns the fault with its story.
 func (r *run) faultWithStory() frame.Fault {
-	result := r.summary()
+	result := r.faultSummary()
 	cause := r.findClue()
 	result.Story = abridge(append(r.narrate(cause), r.faultLine()))
 	result.Output = r.panicText()
@@ -88,11 +88,11 @@ func (r *run) narrate(cause *clue) (story []frame.StoryLine) {
 	if cause != nil {
 		lastIndex = max(lastIndex, cause.eventIndex)
 	}
-	t := narrator{run: r, state: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
+	storyNarrator := narrator{run: r, stateBefore: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
 	for i := range r.events[:lastIndex+1] {
 		e := &r.events[i]
-		text := t.sentence(e)
-		t.observe(e)
+		text := storyNarrator.sentence(e)
+		storyNarrator.observe(e)
 		isRepeated := len(story) > 0 && story[len(story)-1].Text == text
 		if text != "" && !isRepeated {
 			story = append(story, frame.StoryLine{At: e.T, Text: text})
@@ -152,17 +152,17 @@ func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
 
 // describeFault returns the name of the fault, the last sentence of its story, and advice about its usual cause.
 func (r *run) describeFault() (title, sentence, advice string) {
-	waited := r.stallLimit().String()
+	stallTime := r.stallLimit().String()
 	switch r.fault.id {
 	case faultNoLeader:
 		return phrase.Format("No leader"),
-			phrase.Format("A majority runs and is connected, but after {1} it still has no leader.", waited),
+			phrase.Format("A majority runs and is connected, but after {1} it still has no leader.", stallTime),
 			phrase.Format("Each node needs a running election timer, with a new random time whenever it is set. Restart it only for a message of the leader or a vote that is granted, and take over each newer term (section 5.2).")
 	case faultUnanswered:
 		title = phrase.Format("No answer")
-		sentence = phrase.Format("A majority runs and is connected, but clients have asked in vain for {1}.", waited)
+		sentence = phrase.Format("A majority runs and is connected, but clients have asked in vain for {1}.", stallTime)
 		if !r.judge.answersRequests {
-			return title, sentence, r.nextStepAdvice()
+			return title, sentence, r.unfinishedEngineAdvice()
 		}
 		return title, sentence, phrase.Format("Look at the end of the run. Does the leader send lost entries again, and go back when a follower rejects them? Does a new leader reset nextIndex? Does a node set its timers after a restart? Is a repeated request answered?")
 	case faultUnstableLeader:
@@ -185,14 +185,14 @@ func (r *run) describeFault() (title, sentence, advice string) {
 }
 
 // unfinishedEngineAdvice is the advice for an engine that has never answered.
-func (r *run) nextStepAdvice() string {
-	commits := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Commit && e.A > 0 })
+func (r *run) unfinishedEngineAdvice() string {
+	hasCommitted := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Commit && e.A > 0 })
 	switch {
-	case !r.judge.notesRole:
+	case !r.judge.reportsRole:
 		return phrase.Format("Begin with elections (section 5.2), and note the role of each node, so that the judge can try them.")
-	case !r.judge.notesLog:
+	case !r.judge.reportsLog:
 		return phrase.Format("Build the log next (section 5.3). The leader appends each request, and sends new entries with AppendEntries. When a majority has an entry, the leader commits it, applies it and answers the client. Other nodes refuse requests, and name the leader.")
-	case !commits:
+	case !hasCommitted:
 		return phrase.Format("The log grows, but nothing is committed. Let followers confirm entries, keep matchIndex for each, and commit what a majority has (Figure 2, Leaders).")
 	}
 	return phrase.Format("Entries are committed, but no client hears of it. Apply each committed entry, and let the leader answer with the client and the number of its request.")
@@ -205,7 +205,7 @@ func (r *run) usualCauseAdvice() string {
 		return r.brokenInvariant().Description
 	case r.fault.id == check.ElectionSafety:
 		return phrase.Format("Usually a node has voted twice in a term, perhaps after a restart, or a candidate has counted a vote twice or from an older term (section 5.2).")
-	case !r.judge.notesLog:
+	case !r.judge.reportsLog:
 		return phrase.Format("Usually something was not written before a reply, or a late reply was counted. If the engine notes its state and its log, the judge can find the step that went wrong.")
 	case r.events[r.fault.eventIndex].Kind == trace.Answer:
 		return phrase.Format("The logs agree, so look at how entries are applied and answered: in order, each once, and again after a restart or from a snapshot.")
@@ -216,8 +216,8 @@ func (r *run) usualCauseAdvice() string {
 // narrator turns events into the sentences of a story.
 type narrator struct {
 	*run
-	state             *trace.State      // the state before the event that is being described
-	restoring         consensus.NodeSet // the nodes that have had no input since their start
+	stateBefore       *trace.State      // the state before the event that is being described
+	restoringNodes    consensus.NodeSet // the nodes that have had no input since their start
 	delayedMessageIDs []uint32
 	lastInput         *trace.Event // the last input of any node
 }
@@ -229,18 +229,18 @@ func (nr *narrator) observe(e *trace.Event) {
 	}
 	switch e.Kind {
 	case trace.Boot:
-		nr.restoring.Add(e.Node)
+		nr.restoringNodes.Add(e.Node)
 	case trace.Deliver, trace.TimerFire:
-		nr.restoring.Remove(e.Node)
+		nr.restoringNodes.Remove(e.Node)
 	case trace.Delay:
 		nr.delayedMessageIDs = append(nr.delayedMessageIDs, e.ID)
 	}
-	nr.state.Apply(e)
+	nr.stateBefore.Apply(e)
 }
 
 // isIsolated reports whether a partition separates a node from all others.
 func (nr *narrator) isIsolated(id node) bool {
-	return !slices.ContainsFunc(nr.state.Nodes, func(n trace.Node) bool { return n.ID != id && !nr.state.Partitioned(id, n.ID) })
+	return !slices.ContainsFunc(nr.stateBefore.Nodes, func(n trace.Node) bool { return n.ID != id && !nr.stateBefore.Partitioned(id, n.ID) })
 }
 
 // sentence returns the line for an event, or "" if the story leaves the event out.
@@ -281,23 +281,23 @@ func (nr *narrator) sentence(e *trace.Event) string {
 		return nr.voteSentence(e)
 	case trace.Role:
 		if nr.judge.protocol.Roles[e.Sub].IsLeader {
-			return phrase.Format("{1} becomes the leader of term {2}.", name, int(nr.state.Node(e.Node).Term))
+			return phrase.Format("{1} becomes the leader of term {2}.", name, int(nr.stateBefore.Node(e.Node).Term))
 		}
 	case trace.TimerFire:
-		if isCausedByAction := e.ID != 0; isCausedByAction && !nr.judge.notesRole {
+		if isCausedByAction := e.ID != 0; isCausedByAction && !nr.judge.reportsRole {
 			return phrase.Format("The election timer of {1} expires.", name)
 		}
 	case trace.Commit:
-		if nr.judge.protocol.Roles[nr.state.Node(e.Node).Role].IsLeader {
+		if nr.judge.protocol.Roles[nr.stateBefore.Node(e.Node).Role].IsLeader {
 			return phrase.Format("{1} commits up to index {2}.", name, int(e.A))
 		}
 	case trace.Send:
-		if c := nr.state.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
+		if c := nr.stateBefore.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
 			return phrase.Format("{1} sends \"{2}\" to {3}.", name, nr.world.Text(c.CommandTextID), peer)
 		}
 	case trace.Answer:
 		return phrase.Format("{1} gets the answer \"{2}\" to \"{3}\" from {4}.",
-			name, nr.world.Text(e.D), nr.world.Text(nr.state.Client(e.Node).CommandTextID), peer)
+			name, nr.world.Text(e.D), nr.world.Text(nr.stateBefore.Client(e.Node).CommandTextID), peer)
 	}
 	return ""
 }
@@ -305,8 +305,8 @@ func (nr *narrator) sentence(e *trace.Event) string {
 // voteSentence describes a new vote. It returns "" if the story leaves the vote out.
 func (nr *narrator) voteSentence(e *trace.Event) string {
 	name, peer := e.Node.String(), e.Peer.String()
-	switch n := nr.state.Node(e.Node); {
-	case nr.restoring.Has(e.Node): // The node has read the vote from its disk.
+	switch n := nr.stateBefore.Node(e.Node); {
+	case nr.restoringNodes.Has(e.Node): // The node has read the vote from its disk.
 	case e.Peer == e.Node && nr.judge.protocol.Roles[n.Role].CollectsVotes && nr.isIsolated(e.Node):
 		// An isolated node campaigns again and again.
 	case e.Peer == e.Node:
@@ -333,7 +333,7 @@ func (nr *narrator) networkSentence(e *trace.Event) string {
 	switch {
 	case a.Kind == scenario.Partition:
 		var groups []string
-		rest := consensus.FirstNodes(len(nr.state.Nodes))
+		rest := consensus.FirstNodes(len(nr.stateBefore.Nodes))
 		for _, g := range a.Groups {
 			groups = append(groups, g.String())
 			rest = rest.Minus(g)

@@ -94,7 +94,7 @@ func (j *Judge) skipReason(t *trial) string {
 	switch {
 	case t.id == "replication":
 		return ""
-	case t.id == "elections" && (j.notesRole || j.answersRequests):
+	case t.id == "elections" && (j.reportsRole || j.answersRequests):
 		return ""
 	case t.id == "elections":
 		return phrase.Format("the engine notes no role and answers no request")
@@ -115,7 +115,7 @@ func (t *trial) runsPerRound() (n int) {
 
 // performRun does one run of a trial. A round has one run for each variant of each play. Each run has its own seed.
 // In the first round all messages take the same time, which makes runs easy to read and to shorten.
-func (j *Judge) playRun(t *trial, runNumber int) *driver {
+func (j *Judge) performRun(t *trial, runNumber int) *driver {
 	variant, plays := runNumber%t.runsPerRound(), t.plays
 	for ; variant >= plays[0].variantCount; plays = plays[1:] {
 		variant -= plays[0].variantCount

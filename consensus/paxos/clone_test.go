@@ -140,7 +140,7 @@ func TestSlotsAgainstAPlainList(t *testing.T) {
 		p := &all[draw.Below(int64(len(all)))]
 		switch i := consensus.Index(1 + draw.Below(300)); {
 		case draw.Below(50) == 0 && len(all) < 12:
-			c := pair{p.s.share(), map[consensus.Index]consensus.Entry{}}
+			c := pair{p.s.clone(), map[consensus.Index]consensus.Entry{}}
 			for k, v := range p.plain {
 				c.plain[k] = v
 			}

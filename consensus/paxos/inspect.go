@@ -10,7 +10,7 @@ import (
 // commonState returns the part of Inspect that is the same in both algorithms.
 func (r *replica) commonState() consensus.State {
 	return consensus.State{
-		Role: r.role, Term: r.term, Commit: r.commit, Applied: r.applied,
+		Role: r.role, Term: r.promisedBallot, Commit: r.commit, Applied: r.applied,
 		FirstIndex: 1, Entries: r.log.entries(), Chosen: append([]consensus.Index(nil), r.chosenAhead...),
 		Machine: r.machine.Inspect(),
 	}
@@ -32,9 +32,9 @@ func (s *synod) Inspect() consensus.State {
 	for i := range s.proposerStates {
 		fields.addProposerState(&s.proposerStates[i])
 	}
-	fields.AddNumber("requests waiting", uint32(len(s.waitingRequests)))
+	fields.AddNumber("requests waiting", uint32(len(s.pendingRequests)))
 	fields.addLearner(&s.replica)
-	if s.opt.tellLearners {
+	if s.opt.notifiesLearners {
 		fields.addKnownVotes(s)
 	}
 	state.Fields = fields.Fields
@@ -45,12 +45,12 @@ func (s *synod) Inspect() consensus.State {
 func (f *fieldList) addOpenSlots(s *synod) {
 	f.Group = "Acceptor, open slots"
 	for i := range min(len(s.openSlots), listedSlotsMax) {
-		slot, open := s.base+consensus.Index(i+1), &s.openSlots[i]
+		slot, open := s.baseSlot+consensus.Index(i+1), &s.openSlots[i]
 		if s.isChosen(slot) {
 			continue
 		}
 		name := phrase.Format("slot {1}", int(slot))
-		f.addBallot(phrase.Format("{1}: promised", name), open.promised)
+		f.addBallot(phrase.Format("{1}: promised", name), open.promisedBallot)
 		f.AddText(phrase.Format("{1}: accepted", name), proposalText(s.log.entryAt(slot)))
 	}
 }
@@ -80,7 +80,7 @@ func (f *fieldList) addProposerState(p *proposerState) {
 func (f *fieldList) addKnownVotes(s *synod) {
 	for i := range min(len(s.openSlots), listedSlotsMax) {
 		if open := &s.openSlots[i]; open.acceptedBy.Len() > 0 {
-			f.AddText(phrase.Format("slot {1}: known to be accepted", int(s.base)+i+1),
+			f.AddText(phrase.Format("slot {1}: known to be accepted", int(s.baseSlot)+i+1),
 				phrase.Format("{1} by {2}", proposalText(open.value), open.acceptedBy.String()))
 		}
 	}
@@ -94,7 +94,7 @@ func (m *multi) Inspect() consensus.State {
 	state := m.commonState()
 	state.Leader = m.leader
 	fields := fieldList{consensus.FieldList{Group: "Acceptor"}}
-	fields.addBallot("promised (ballot_num)", m.term)
+	fields.addBallot("promised (ballot_num)", m.promisedBallot)
 	fields.AddText("accepted", phrase.Format("up to slot {1}", int(m.log.lastSlot)))
 	fields.AddText("role", multiRoles[m.role].Name)
 	fields.addQuorums(m.quorums)
@@ -102,7 +102,7 @@ func (m *multi) Inspect() consensus.State {
 	fields.Group = "Failure detector"
 	fields.AddText("leader", m.leader.String())
 	fields.addBallot("ballot of the latest leader", m.leaderBallot)
-	fields.addBallot("highest ballot seen", m.highestSeen)
+	fields.addBallot("highest ballot seen", m.highestBallot)
 
 	if m.role == Proposer {
 		fields.addPhase1(m)
@@ -135,7 +135,7 @@ func (f *fieldList) addLeader(m *multi) {
 	f.AddNumber("next slot (slot_in)", uint32(m.nextSlot))
 	f.AddNumber("window", uint32(m.opt.windowSlots))
 	f.AddNumber("chosen under earlier leaders, up to", uint32(m.inheritedCommit))
-	f.AddNumber("requests waiting", uint32(len(m.waitingRequests)))
+	f.AddNumber("requests waiting", uint32(len(m.pendingRequests)))
 	for i := range min(len(m.openSlots), listedSlotsMax) {
 		open := &m.openSlots[i]
 		f.AddText(phrase.Format("slot {1}: accepted by", int(open.slot)), open.acceptedBy.String())

@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // invertReply implements Algorithm.InvertReply. A promise or an acceptance becomes a nack with a ballot of the
 // next round. A nack becomes an acceptance, or a promise that reports no accepted proposal.
-func oppositeReply(m consensus.Message) (consensus.Message, bool) {
+func invertReply(m consensus.Message) (consensus.Message, bool) {
 	body, ok := decode(m.Kind, m.Data)
 	if !ok {
 		return m, false
@@ -28,7 +28,7 @@ func positiveReplyFor(m consensus.Message, body *messageBody) consensus.Message 
 		m.Kind, m.Data = KindAccepted, appendAccepted(nil, body.slot)
 	}
 	m.Term = body.refusedBallot
-	m.Flags = oppositeFlags(m.Flags)
+	m.Flags = invertFlags(m.Flags)
 	return m
 }
 
@@ -40,12 +40,12 @@ func nackFor(m consensus.Message, slot consensus.Index, phase byte) (consensus.M
 	}
 	m.Kind, m.Data = KindNack, appendNack(nil, slot, m.Term, phase)
 	m.Term = higherBallot
-	m.Flags = oppositeFlags(m.Flags)
+	m.Flags = invertFlags(m.Flags)
 	return m, true
 }
 
 // invertFlags swaps FlagYes and FlagNo, and clears FlagPayload.
-func oppositeFlags(flags consensus.MessageFlags) consensus.MessageFlags {
+func invertFlags(flags consensus.MessageFlags) consensus.MessageFlags {
 	return (flags &^ consensus.FlagPayload) ^ (consensus.FlagYes | consensus.FlagNo)
 }
 
@@ -89,7 +89,7 @@ func applyLie(lie consensus.Lie, m consensus.Message) []consensus.Message {
 	case lie == consensus.TwoFaced && m.Kind == KindLearn && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendLearn(nil, body.commit), &m, body)
 	case m.Kind == KindNack && (lie == consensus.VoteAll || lie == consensus.VoteTwice && body.phase == phaseTwo):
-		m, _ = oppositeReply(m)
+		m, _ = invertReply(m)
 	case lie == consensus.ClaimTerm && m.Kind == KindAccept:
 		for range claimedExtraRounds {
 			m.Term = max(m.Term, nextBallot(m.Term, ProposerOf(m.Term), uniqueBallot))

@@ -37,7 +37,7 @@ func TestWhatEachLieChanges(t *testing.T) {
 	}
 	for i, want := range map[int]string{promiseWithVotes: "slot=3; refused ballot=2.N1; in phase=1", accepted: "slot=7; refused ballot=2.N1; in phase=2"} {
 		truths[i].Flags = consensus.FlagYes | consensus.FlagPayload
-		no, _ := oppositeReply(truths[i])
+		no, _ := invertReply(truths[i])
 		if got := fieldsText(DescribeMulti(no)); got != "ballot=3.N1; "+want || no.Flags != consensus.FlagNo {
 			t.Errorf("the contrary is %q with the flags %b, want %q", got, no.Flags, want)
 		}

@@ -45,7 +45,7 @@ func (s *slotLog) set(i consensus.Index, e consensus.Entry) {
 }
 
 // clone returns an independent copy. It shares all chunks with s until one of the two writes.
-func (s *slotLog) share() slotLog {
+func (s *slotLog) clone() slotLog {
 	clear(s.ownsChunk)
 	return slotLog{
 		chunks:    slices.Clone(s.chunks),

@@ -14,7 +14,7 @@ type multi struct {
 	replica // replica.promisedBallot is the acceptor's promise for all slots
 	opt     multiOptions
 
-	highestSeen     consensus.Term   // the highest one that the node has seen
+	highestBallot   consensus.Term   // the highest one that the node has seen
 	leaderBallot    consensus.Term   // highest ballot of a leader that has sent a message
 	leader          consensus.NodeID // the leader that the node follows, or None
 	awaitsDecisions bool             // an ask message has no reply yet
@@ -103,14 +103,14 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 // start starts the node as an acceptor, with the state on its disk.
 func (m *multi) start(disk []byte, out *consensus.Effects) {
 	d, validBytes, err := readDisk(disk, m.diskGapMax)
-	m.term = d.Promised
+	m.promisedBallot = d.Promised
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: m.role})
-	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: m.term})
+	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: m.promisedBallot})
 	out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: m.leader})
 	m.restore(&d, out)
-	m.highestSeen = m.term
+	m.highestBallot = m.promisedBallot
 	for i := m.firstUnchosen(); i <= m.log.lastSlot; i++ {
-		m.highestSeen = max(m.highestSeen, m.log.entryAt(i).Term)
+		m.highestBallot = max(m.highestBallot, m.log.entryAt(i).Term)
 	}
 	m.setQuorums(m.opt.quorums, out)
 	m.finishRestart(&d, len(disk), validBytes, err, out)
@@ -196,8 +196,8 @@ func (m *multi) Clone() consensus.Engine {
 
 // setPromisedBallot changes the acceptor's promise, and writes it to the disk.
 func (m *multi) setPromisedBallot(b consensus.Term, out *consensus.Effects) {
-	m.term = b
-	m.highestSeen = max(m.highestSeen, b)
+	m.promisedBallot = b
+	m.highestBallot = max(m.highestBallot, b)
 	out.Write = appendBallotRecord(out.Write, recordPromise, allSlots, b)
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: b})
 }

@@ -28,7 +28,7 @@ func (m *multi) admitRequest(request *consensus.Request, out *consensus.Effects)
 	}
 	m.dropOlderRequests(request)
 	pending := pendingRequest{client: request.Client, seq: request.Seq, command: slices.Clone(request.Command)}
-	m.waitingRequests = append(m.waitingRequests, pending)
+	m.pendingRequests = append(m.pendingRequests, pending)
 	if proposed := m.fillWindow(out); proposed == 0 {
 		m.fire(out, ruleWindow, onlyOutcome, request.Client, request.Seq, uint32(m.opt.windowSlots))
 	}

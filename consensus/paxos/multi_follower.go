@@ -14,7 +14,7 @@ func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) boo
 		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term)
 		return false
 	}
-	m.highestSeen = max(m.highestSeen, msg.Term)
+	m.highestBallot = max(m.highestBallot, msg.Term)
 	if m.role != Acceptor {
 		if msg.Term <= m.ballot {
 			return false
@@ -29,9 +29,9 @@ func (m *multi) followLeader(msg *consensus.Message, out *consensus.Effects) boo
 
 // handleHeartbeat handles a leader's heartbeat, which carries the leader's commit index.
 func (m *multi) handleHeartbeat(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if msg.Term < m.term {
-		out.Fire(ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, unusedNumber, uint32(m.term))
-		m.sendNack(msg, m.firstUnchosen(), m.term, phaseTwo, out)
+	if msg.Term < m.promisedBallot {
+		out.Fire(ruleKeepPromise, keepRefusedHeartbeat, msg.From, msg.Term, unusedNumber, uint32(m.promisedBallot))
+		m.sendNack(msg, m.firstUnchosen(), m.promisedBallot, phaseTwo, out)
 		return
 	}
 	if follows := m.followLeader(msg, out); !follows {
@@ -92,7 +92,7 @@ func (m *multi) handleLearn(msg *consensus.Message, body *messageBody, out *cons
 
 // handleAnnouncement handles the commit index that a leader has announced.
 func (m *multi) handleAnnouncement(msg *consensus.Message, commit consensus.Index, out *consensus.Effects) {
-	if !isBallotOf(msg.Term, msg.From) || msg.Term < m.term {
+	if !isBallotOf(msg.Term, msg.From) || msg.Term < m.promisedBallot {
 		return
 	}
 	if follows := m.followLeader(msg, out); follows {

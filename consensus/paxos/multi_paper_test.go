@@ -159,7 +159,7 @@ func TestComplex2_1_CommandIsPerformedInItsFirstSlotOnly(t *testing.T) {
 	h.run()
 	h.wantChosen(1, "a", 3)
 	h.wantChosen(2, "a", 3)
-	h.wantFired(3, ruleOnce, onceSkipped)
+	h.wantFired(3, ruleExecuteOnce, onceSkipped)
 	h.wantReply(1, consensus.StatusDone, "1")
 }
 
@@ -480,7 +480,7 @@ func TestAcceptorTakesNoPartTooFarAhead(t *testing.T) {
 		if _, answered := h.answer(acceptMsg(1, 3, b(1, 1), AheadMax+1, x)); answered {
 			t.Error("accepted in a slot that is too far ahead")
 		}
-		h.wantFired(3, ruleAhead, 0)
+		h.wantFired(3, ruleTooFarAhead, 0)
 		h.wantAnswer(acceptMsg(1, 3, b(1, 1), AheadMax, x), KindAccepted, b(1, 1))
 	}
 }

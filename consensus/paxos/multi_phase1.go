@@ -12,7 +12,7 @@ import (
 // Paxos Made Moderately Complex).
 func (m *multi) startPhase1(out *consensus.Effects) {
 	unique := !m.disabledRules.Has(ruleUniqueBallots)
-	ballot := nextBallot(max(m.term, m.highestSeen), m.id, unique)
+	ballot := nextBallot(max(m.promisedBallot, m.highestBallot), m.id, unique)
 	m.resetElectionTimer(out)
 	if ballot == 0 {
 		m.fire(out, ruleUniqueBallots, uniqueExhausted, consensus.None)
@@ -32,7 +32,7 @@ func (m *multi) startPhase1(out *consensus.Effects) {
 	}
 	m.broadcast(m.nodes, consensus.Message{Kind: KindPrepare, Term: ballot}, appendPrepare(out.Buffer(), m.preparedFrom), out)
 	m.countOwnPromise(out)
-	m.endPhase1(out)
+	m.tryEndPhase1(out)
 }
 
 // countOwnPromise counts the proposer's own promise, with the proposals that it has accepted.
@@ -59,14 +59,14 @@ func (m *multi) resendPrepare(out *consensus.Effects) {
 // index is enough to keep the proposer from proposing in those slots (Paxos Made Moderately Complex,
 // section 4.2).
 func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
-	m.highestSeen = max(m.highestSeen, msg.Term)
-	if msg.Term < m.term {
-		out.Fire(ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(body.slot), uint32(m.term))
-		m.sendNack(msg, body.slot, m.term, phaseOne, out)
+	m.highestBallot = max(m.highestBallot, msg.Term)
+	if msg.Term < m.promisedBallot {
+		out.Fire(ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(body.slot), uint32(m.promisedBallot))
+		m.sendNack(msg, body.slot, m.promisedBallot, phaseOne, out)
 		return
 	}
 	outcome := promiseAgain
-	if msg.Term > m.term {
+	if msg.Term > m.promisedBallot {
 		outcome = promiseGiven
 		if m.role != Acceptor {
 			m.preempt(msg.Term, msg.From, out)
@@ -126,7 +126,7 @@ func (m *multi) countPromise(msg *consensus.Message, body *messageBody, out *con
 	m.inheritedCommit = max(m.inheritedCommit, body.commit)
 	m.collectVotes(msg.From, body, out)
 	m.executeChosen(out)
-	m.endPhase1(out)
+	m.tryEndPhase1(out)
 }
 
 // collectVotes learns the chosen values that a promise reports, and considers its other proposals.
@@ -173,7 +173,7 @@ func (m *multi) ensureRecoveredVote(slot consensus.Index) *recoveredVote {
 
 // tryEndPhase1: the proposer becomes the leader once a quorum has promised. If the rule is
 // off, one promise is enough.
-func (m *multi) endPhase1(out *consensus.Effects) {
+func (m *multi) tryEndPhase1(out *consensus.Effects) {
 	promiseCount := m.quorums.countAcceptors(m.promisedBy)
 	outcome := quorumReached
 	if promiseCount < m.quorums.phase1 {
@@ -249,7 +249,7 @@ const stalledHeartbeatsMax = 20
 
 // handleNack handles the reply that an acceptor has promised a higher ballot.
 func (m *multi) handleNack(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
-	m.highestSeen = max(m.highestSeen, msg.Term)
+	m.highestBallot = max(m.highestBallot, msg.Term)
 	if m.role == Acceptor || body.refusedBallot != m.ballot || msg.Term <= m.ballot {
 		out.Fire(ruleStale, onlyOutcome, msg.From, msg.Term, uint32(body.slot))
 		return
@@ -288,10 +288,10 @@ func (m *multi) stepDown(out *consensus.Effects) {
 	out.SetLeader(&m.leader, consensus.None)
 	if wasLeader {
 		out.CancelTimer(HeartbeatTimer)
-		for _, w := range m.waitingRequests {
+		for _, w := range m.pendingRequests {
 			m.fire(out, ruleRedirect, redirectDeposed, w.client, w.seq)
 			m.reply(w.client, w.seq, consensus.StatusNotLeader, consensus.None, nil, out)
 		}
-		m.waitingRequests = nil
+		m.pendingRequests = nil
 	}
 }

@@ -29,7 +29,7 @@ func (m *multi) fillWindow(out *consensus.Effects) (proposed int) {
 			continue
 		}
 		m.nextSlot++
-		m.acceptSlot(slot, value, earlierAcks, out)
+		m.startPhase2(slot, value, earlierAcks, out)
 		proposed++
 	}
 	return proposed
@@ -53,7 +53,7 @@ func (m *multi) pickValue(
 			m.fire(out, ruleFillGaps, fillNoop, consensus.None, uint32(slot), uint32(recovered.slot))
 			return earlierAcks, noop, true
 		case !m.disabledRules.Has(ruleAdopt):
-			m.fire(out, ruleAdopt, adoptBound, e.Client, uint32(slot), uint32(e.Term), e.Seq)
+			m.fire(out, ruleAdopt, adoptRequired, e.Client, uint32(slot), uint32(e.Term), e.Seq)
 			if m.disabledRules.Has(ruleOneBallot) {
 				earlierAcks = recovered.acceptedBy
 			}
@@ -69,8 +69,8 @@ func (m *multi) pickValue(
 
 // assignRequest gives the slot to the oldest request that has none, and returns that request as a value.
 func (m *multi) assignRequest(slot consensus.Index, out *consensus.Effects) (value consensus.Entry, found bool) {
-	for i := range m.waitingRequests {
-		if w := &m.waitingRequests[i]; w.slot == 0 {
+	for i := range m.pendingRequests {
+		if w := &m.pendingRequests[i]; w.slot == 0 {
 			w.slot = slot
 			m.fire(out, ruleRequest, requestTaken, w.client, uint32(slot), w.seq)
 			return consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}, true
@@ -81,7 +81,7 @@ func (m *multi) assignRequest(slot consensus.Index, out *consensus.Effects) (val
 
 // startPhase2 is phase 2a for one slot: the leader accepts the value itself and asks all
 // others to accept it. The message also carries the leader's commit index.
-func (m *multi) acceptSlot(slot consensus.Index, v consensus.Entry, earlierAcks consensus.NodeSet, out *consensus.Effects) {
+func (m *multi) startPhase2(slot consensus.Index, v consensus.Entry, earlierAcks consensus.NodeSet, out *consensus.Effects) {
 	v.Term = m.ballot
 	m.storeAccepted(slot, v, out)
 	m.fire(out, ruleAccept, onlyOutcome, v.Client, uint32(slot), v.Seq, uint32(m.quorums.phase2))
@@ -90,7 +90,7 @@ func (m *multi) acceptSlot(slot consensus.Index, v consensus.Entry, earlierAcks 
 		m.fire(out, ruleOneBallot, oneBallotOffRecovered, v.Client, uint32(slot), uint32(earlierAcks.Len()))
 	}
 	m.openSlots = append(m.openSlots, openSlot{slot: slot, acceptedBy: earlierAcks.Union(consensus.SetOf(m.id))})
-	m.endPhase2(len(m.openSlots)-1, out)
+	m.tryEndPhase2(len(m.openSlots)-1, out)
 }
 
 // broadcastAccept sends an accept request to the other nodes of a set, and returns their number.
@@ -102,8 +102,8 @@ func (m *multi) broadcastAccept(to consensus.NodeSet, slot consensus.Index, v co
 // handleAccept handles an accept request, phase 2b: an acceptor accepts the value unless it has
 // promised a higher ballot (Paxos Made Simple, section 2.2, phase 2 (b)).
 func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
-	m.highestSeen = max(m.highestSeen, msg.Term)
-	if refused := m.refuseAccept(msg, body.slot, m.term, out); refused {
+	m.highestBallot = max(m.highestBallot, msg.Term)
+	if refused := m.refuseAccept(msg, body.slot, m.promisedBallot, out); refused {
 		return
 	}
 	m.followLeader(msg, out)
@@ -115,7 +115,7 @@ func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *con
 	case m.isChosen(body.slot):
 		out.Fire(ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(body.slot))
 	case body.slot > m.commit+AheadMax:
-		m.fire(out, ruleAhead, onlyOutcome, msg.From, uint32(body.slot), uint32(m.commit+AheadMax))
+		m.fire(out, ruleTooFarAhead, onlyOutcome, msg.From, uint32(body.slot), uint32(m.commit+AheadMax))
 		m.learnUpToCommit(msg, body.commit, out)
 		return
 	default:
@@ -143,7 +143,7 @@ func (m *multi) acceptValue(msg *consensus.Message, slot consensus.Index, v cons
 // Simple, section 2.2, P1a and P2b). In Paxos Made Moderately Complex, Figure 4, an
 // acceptor accepts only the ballot that it has promised.
 func (m *multi) raisePromise(msg *consensus.Message, slot consensus.Index, out *consensus.Effects) {
-	oldPromise := m.term
+	oldPromise := m.promisedBallot
 	if msg.Term <= oldPromise {
 		return
 	}
@@ -171,7 +171,7 @@ func (m *multi) countAccepted(msg *consensus.Message, body *messageBody, out *co
 	open.acceptedBy.Add(msg.From)
 	acceptorCount := m.quorums.countAcceptors(open.acceptedBy)
 	m.fire(out, ruleChosen, chosenCounted, msg.From, uint32(body.slot), uint32(acceptorCount), uint32(m.quorums.phase2))
-	if chosen := m.endPhase2(i, out); chosen {
+	if chosen := m.tryEndPhase2(i, out); chosen {
 		m.fillWindow(out)
 	}
 }
@@ -194,7 +194,7 @@ func (m *multi) findOpenSlot(slot consensus.Index) int {
 // tryEndPhase2: the value of openSlots[i] is chosen once a quorum has accepted it with the leader's ballot. The leader's
 // next message announces that to the others. If the rule is off, the leader's own acceptance is enough. The result
 // reports whether the value is chosen.
-func (m *multi) endPhase2(i int, out *consensus.Effects) bool {
+func (m *multi) tryEndPhase2(i int, out *consensus.Effects) bool {
 	open := m.openSlots[i]
 	acceptorCount := m.quorums.countAcceptors(open.acceptedBy)
 	outcome := chosenQuorum

@@ -7,7 +7,7 @@ func Synod() consensus.Algorithm {
 	const promisePerSlot = true
 	return consensus.Algorithm{
 		Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod,
-		InvertReply: oppositeReply, ApplyLie: applyLie,
+		InvertReply: invertReply, ApplyLie: applyLie,
 		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
 	}
 }
@@ -17,7 +17,7 @@ func MultiPaxos() consensus.Algorithm {
 	const promisePerSlot = false
 	return consensus.Algorithm{
 		Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti,
-		InvertReply: oppositeReply, ApplyLie: applyLie,
+		InvertReply: invertReply, ApplyLie: applyLie,
 		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
 	}
 }
@@ -47,7 +47,7 @@ var synodProtocol = consensus.Protocol{
 		ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", AcceptorsOption: "acceptors",
 		OverlapRule: "synod.quorums-meet",
 	},
-	Answers: synodAnswers, NoResultAnswer: chosenInSlot, SlotCommand: slotWord,
+	Answers: synodAnswers, NoResultAnswer: chosenInSlot, SlotCommand: slotCommandName,
 	Rules:      synodRules,
 	Invariants: invariantTable,
 	Messages:   synodMessages,

@@ -200,7 +200,7 @@ func TestOptionsAreBounded(t *testing.T) {
 	for _, nodes := range []consensus.NodeSet{nodes(1), nodes(5), nodes(100)} {
 		for _, given := range [][]int64{nil, low, high} {
 			s, m := readSynodOptions(given, nodes), readMultiOptions(given, nodes)
-			if s.window < 1 || s.window > 128 || s.pendingMax < 1 || s.retryInterval < ms || s.backOffMax < s.backOffMin || s.learnInterval < ms {
+			if s.windowSlots < 1 || s.windowSlots > 128 || s.pendingMax < 1 || s.retryInterval < ms || s.backOffMax < s.backOffMin || s.learnInterval < ms {
 				t.Errorf("Synod, %v: %+v", given, s)
 			}
 			if m.windowSlots < 1 || m.windowSlots > 128 || m.pendingMax < 1 || m.electionTimeoutMax < m.electionTimeoutMin || m.heartbeatInterval < ms {
@@ -278,17 +278,17 @@ func TestRequestsAreTakenUpOnce(t *testing.T) {
 		}
 		h.request(1, 1, 1, "a")
 		h.request(1, 1, 1, "a")
-		h.wantFired(1, ruleOnce, onceWaits)
+		h.wantFired(1, ruleExecuteOnce, onceWaits)
 		h.run()
 		h.wantReply(1, consensus.StatusDone, "1")
 		h.request(1, 1, 1, "a")
-		h.wantFired(1, ruleOnce, onceRemembered)
+		h.wantFired(1, ruleExecuteOnce, onceRemembered)
 		h.wantReply(1, consensus.StatusDone, "1")
 		h.request(1, 1, 2, "b")
 		h.run()
 		before := len(h.replies)
 		h.request(1, 1, 1, "a")
-		h.wantFired(1, ruleOnce, onceLate)
+		h.wantFired(1, ruleExecuteOnce, onceLate)
 		if len(h.replies) != before {
 			t.Errorf("%s: answered what nobody waits for: %v", alg.Protocol.Name, h.replies[before:])
 		}
@@ -356,7 +356,7 @@ func TestConfigureWhileRunning(t *testing.T) {
 		t.Errorf("the learn timer was set to %v", got)
 	}
 	s.configure("acceptors=1")
-	s.wantFired(1, ruleQuorumsMeet, meetFixed)
+	s.wantFired(1, ruleQuorumsOverlap, overlapKeepsInitial)
 	if q := quorumsOf(s.engines[1]); q.acceptors != nodes(3) {
 		t.Errorf("the acceptors are %v", q.acceptors)
 	}

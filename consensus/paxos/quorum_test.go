@@ -81,7 +81,7 @@ func TestFlexible3_SizesThatNeedNotMeetAreRefused(t *testing.T) {
 	for _, alg := range algorithms {
 		for _, c := range []struct{ one, two int64 }{{2, 3}, {1, 1}, {6, 1}, {1, 100}, {5, 100}} {
 			h := newHand(t, alg, 5, "phase1-quorum="+itoa(c.one), "phase2-quorum="+itoa(c.two))
-			h.wantFired(1, ruleQuorumsMeet, meetRefused)
+			h.wantFired(1, ruleQuorumsOverlap, overlapRefused)
 			if q := quorumsOf(h.engines[1]); q != majorities(nodes(5)) {
 				t.Errorf("%s, %d and %d: uses %+v", alg.Protocol.Name, c.one, c.two, q)
 			}
@@ -95,7 +95,7 @@ func TestFlexible3_SizesStayAsTheyWere(t *testing.T) {
 		want := quorums{nodes(5), 4, 2}
 		h.answer(acceptMsg(2, 1, b(1, 2), 1, x)) // so that something is on disk
 		h.configure("phase1-quorum=3", "phase2-quorum=3")
-		h.wantFired(1, ruleQuorumsMeet, meetFixed)
+		h.wantFired(1, ruleQuorumsOverlap, overlapKeepsInitial)
 		if q := quorumsOf(h.engines[1]); q != want {
 			t.Errorf("%s: uses %+v after a change while it ran", alg.Protocol.Name, q)
 		}
@@ -106,9 +106,9 @@ func TestFlexible3_SizesStayAsTheyWere(t *testing.T) {
 		}
 		// With the rule off they are taken as they are, and back again.
 		off := h.set.Off
-		h.set.Off = off.With(ruleQuorumsMeet)
+		h.set.Off = off.With(ruleQuorumsOverlap)
 		h.configure("phase1-quorum=1", "phase2-quorum=1")
-		h.wantFired(1, ruleQuorumsMeet, meetOff)
+		h.wantFired(1, ruleQuorumsOverlap, overlapOff)
 		if q := quorumsOf(h.engines[1]); q.phase1 != 1 || q.phase2 != 1 {
 			t.Errorf("%s: uses %+v with the rule off", alg.Protocol.Name, q)
 		}

@@ -200,18 +200,18 @@ func unlike(d Disk, e consensus.Engine) string {
 	}
 	switch e := e.(type) {
 	case *multi:
-		if d.Promised != e.term {
-			return fmt.Sprintf("it holds the promise %s, and the node's is %s", ballotText(d.Promised), ballotText(e.term))
+		if d.Promised != e.promisedBallot {
+			return fmt.Sprintf("it holds the promise %s, and the node's is %s", ballotText(d.Promised), ballotText(e.promisedBallot))
 		}
 	case *synod:
 		for i := range e.openSlots {
-			slot := int(e.base) + i + 1
+			slot := int(e.baseSlot) + i + 1
 			promised := consensus.Term(0)
 			if slot <= len(d.Slots) {
 				promised = d.Slots[slot-1].Promised
 			}
-			if promised != e.openSlots[i].promised {
-				return fmt.Sprintf("slot %d holds the promise %s, and the node's is %s", slot, ballotText(promised), ballotText(e.openSlots[i].promised))
+			if promised != e.openSlots[i].promisedBallot {
+				return fmt.Sprintf("slot %d holds the promise %s, and the node's is %s", slot, ballotText(promised), ballotText(e.openSlots[i].promisedBallot))
 			}
 		}
 	}

@@ -21,8 +21,8 @@ type replica struct {
 	initialQuorums    quorums // the quorums with which the node first ran; zero before its first start
 	quorumsSaved      bool    // initialQuorums are on disk or in a pending write
 
-	role uint8
-	term consensus.Term // of the latest promise; the trace shows it as the node's term
+	role           uint8
+	promisedBallot consensus.Term // of the latest promise; the trace shows it as the node's term
 
 	// The slots, as far as the node knows.
 	// Invariant, while all rules are on: applied <= commit <= log.lastSlot.
@@ -41,7 +41,7 @@ type replica struct {
 	machine         consensus.Machine
 	sessions        consensus.Sessions
 	lessor          consensus.Lessor // waits for the machine's deadlines
-	waitingRequests []pendingRequest
+	pendingRequests []pendingRequest
 }
 
 // unsavedBytesMax is the size at which unsavedRecords are written without waiting for another write.
@@ -59,13 +59,13 @@ func newReplica(c *consensus.Config) replica {
 // clone returns an independent copy.
 func (r *replica) clone() replica {
 	c := *r
-	c.log = r.log.share()
+	c.log = r.log.clone()
 	c.chosenAhead, c.appliedAhead = slices.Clone(r.chosenAhead), slices.Clone(r.appliedAhead)
 	c.unsavedRecords = slices.Clone(r.unsavedRecords)
 	c.machine = r.machine.Clone()
 	c.sessions = r.sessions.Clone()
 	c.lessor = r.lessor.Clone()
-	c.waitingRequests = slices.Clone(r.waitingRequests)
+	c.pendingRequests = slices.Clone(r.pendingRequests)
 	return c
 }
 
@@ -95,19 +95,19 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 	r.configuredQuorums = wanted
 	oldQuorums := r.quorums
 	switch {
-	case r.disabledRules.Has(ruleQuorumsMeet) && wanted.arePossible():
+	case r.disabledRules.Has(ruleQuorumsOverlap) && wanted.arePossible():
 		r.quorums = wanted
 		if !wanted.overlap() && oldQuorums != r.quorums {
-			r.noteQuorums(meetOff, wanted, out)
+			r.fireOverlapRule(overlapOff, wanted, out)
 		}
 	case r.initialQuorums.phase1 > 0: // the node has run before
 		r.quorums = r.initialQuorums
 		if wanted != r.initialQuorums && (changed || oldQuorums != r.quorums) {
-			r.noteQuorums(meetFixed, wanted, out)
+			r.fireOverlapRule(overlapKeepsInitial, wanted, out)
 		}
 	case !wanted.arePossible() || !wanted.overlap():
 		r.quorums = majorities(wanted.acceptors)
-		r.noteQuorums(meetRefused, wanted, out)
+		r.fireOverlapRule(overlapRefused, wanted, out)
 	default:
 		r.quorums = wanted
 	}
@@ -117,12 +117,12 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 }
 
 // fireOverlapRule fires ruleQuorumsOverlap. The meaning of {c} and {d} in its sentence depends on the outcome.
-func (r *replica) noteQuorums(outcome uint8, wanted quorums, out *consensus.Effects) {
+func (r *replica) fireOverlapRule(outcome uint8, wanted quorums, out *consensus.Effects) {
 	c, d := uint32(wanted.acceptors.Len()), uint32(r.quorums.phase1)
-	if outcome == meetFixed {
+	if outcome == overlapKeepsInitial {
 		c, d = uint32(r.quorums.phase1), uint32(r.quorums.phase2)
 	}
-	r.fire(out, ruleQuorumsMeet, outcome, consensus.None, uint32(wanted.phase1), uint32(wanted.phase2), c, d)
+	r.fire(out, ruleQuorumsOverlap, outcome, consensus.None, uint32(wanted.phase1), uint32(wanted.phase2), c, d)
 }
 
 // The disk.
@@ -134,7 +134,7 @@ func (r *replica) restore(d *Disk, out *consensus.Effects) {
 	r.quorumsSaved = d.Phase1 > 0
 	r.loadSlots(d.Slots)
 	r.noteRestoredSlots(out)
-	r.execute(out)
+	r.executeInOrder(out)
 }
 
 // loadSlots fills the log, and records which slots are chosen.
@@ -160,8 +160,8 @@ func (r *replica) noteRestoredSlots(out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(r.commit + 1)})
 	for i := consensus.Index(1); i <= r.log.lastSlot; i++ {
 		if r.log.entryAt(i).Term > 0 {
-			const accepted = false // the entry comes from the disk
-			r.noteEntry(i, accepted, out)
+			const justAccepted = false // the entry comes from the disk
+			r.noteEntry(i, justAccepted, out)
 		}
 	}
 	for _, i := range r.chosenAhead {
@@ -198,8 +198,8 @@ func (r *replica) persistBeforeReply(out *consensus.Effects) {
 func (r *replica) storeAccepted(slot consensus.Index, e consensus.Entry, out *consensus.Effects) {
 	r.log.set(slot, e)
 	out.Write = diskMark.AppendEntry(out.Write, recordAccept, slot, &e)
-	const accepted = true
-	r.noteEntry(slot, accepted, out)
+	const justAccepted = true
+	r.noteEntry(slot, justAccepted, out)
 }
 
 // finishRestart notes how the node started. If the end of the disk is broken, it writes the
@@ -306,13 +306,13 @@ const unusedNumber = 0
 // fire records in the trace that a rule was applied. The outcome selects one of its sentences, and the numbers fill
 // the placeholders {a}, {b} and so on. A rule that is about a ballot other than the node's own calls out.Fire itself.
 func (r *replica) fire(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
-	out.Fire(rule, outcome, peer, r.term, numbers...)
+	out.Fire(rule, outcome, peer, r.promisedBallot, numbers...)
 }
 
 // noteEntry notes the value of a slot. justAccepted is false if the node has learned the value or read it from its disk.
-func (r *replica) noteEntry(slot consensus.Index, accepted bool, out *consensus.Effects) {
+func (r *replica) noteEntry(slot consensus.Index, justAccepted bool, out *consensus.Effects) {
 	note := r.log.entryAt(slot).Note(consensus.NoteEntry, slot)
-	note.Sub = boolToByte(!accepted)
+	note.Sub = boolToByte(!justAccepted)
 	out.Note(note)
 }
 

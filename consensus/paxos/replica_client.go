@@ -11,39 +11,39 @@ type pendingRequest struct {
 	client consensus.NodeID
 	seq    uint32
 	// slot is where the command was proposed last, or 0 if it has no slot yet.
-	slot         consensus.Index
-	hasFixedSlot bool  // the client asked for exactly this slot (Synod)
-	lostSlots    uint8 // how often another value was chosen in the command's slot (Synod)
-	command      []byte
+	slot          consensus.Index
+	hasFixedSlot  bool  // the client asked for exactly this slot (Synod)
+	lostSlotCount uint8 // how often another value was chosen in the command's slot (Synod)
+	command       []byte
 }
 
 // queueExpiries queues a command for each deadline that has passed, like the request of a client.
 func (r *replica) queueExpiries(expiries []consensus.Request) {
 	for _, request := range expiries {
 		pending := pendingRequest{client: request.Client, seq: request.Seq, command: request.Command}
-		r.waitingRequests = append(r.waitingRequests, pending)
+		r.pendingRequests = append(r.pendingRequests, pending)
 	}
 }
 
 // handleDuplicate: if the request was executed before, the node repeats the stored answer. It ignores a request that is
 // already pending, or older than the client's last executed one. The result reports whether one of these cases applies.
 func (r *replica) handleDuplicate(request *consensus.Request, out *consensus.Effects) bool {
-	if r.disabledRules.Has(ruleOnce) {
+	if r.disabledRules.Has(ruleExecuteOnce) {
 		return false
 	}
 	switch lastSeq := r.sessions.LastSeq(request.Client); {
 	case request.Seq == lastSeq:
-		r.fire(out, ruleOnce, onceRemembered, request.Client, request.Seq)
+		r.fire(out, ruleExecuteOnce, onceRemembered, request.Client, request.Seq)
 		result, _ := r.sessions.Apply(r.machine, *request) // only looks up the stored answer
 		r.reply(request.Client, request.Seq, consensus.StatusDone, r.id, result, out)
 		return true
 	case request.Seq < lastSeq:
-		r.fire(out, ruleOnce, onceLate, request.Client, request.Seq)
+		r.fire(out, ruleExecuteOnce, onceLate, request.Client, request.Seq)
 		return true
 	}
-	for i := range r.waitingRequests {
-		if pending := &r.waitingRequests[i]; pending.client == request.Client && pending.seq == request.Seq {
-			r.fire(out, ruleOnce, onceWaits, request.Client, request.Seq, uint32(pending.slot))
+	for i := range r.pendingRequests {
+		if pending := &r.pendingRequests[i]; pending.client == request.Client && pending.seq == request.Seq {
+			r.fire(out, ruleExecuteOnce, onceWaits, request.Client, request.Seq, uint32(pending.slot))
 			return true
 		}
 	}
@@ -54,8 +54,8 @@ func (r *replica) handleDuplicate(request *consensus.Request, out *consensus.Eff
 func (r *replica) answerExecutedRequest(
 	client consensus.NodeID, seq uint32, slot consensus.Index, result []byte, out *consensus.Effects,
 ) {
-	for i := 0; i < len(r.waitingRequests); {
-		pending := &r.waitingRequests[i]
+	for i := 0; i < len(r.pendingRequests); {
+		pending := &r.pendingRequests[i]
 		isSuperseded := pending.seq < seq && client != consensus.Clock // an expiry does not replace earlier ones
 		isFinished := pending.client == client && (pending.seq == seq || isSuperseded)
 		if pending.hasFixedSlot || !isFinished {
@@ -66,11 +66,13 @@ func (r *replica) answerExecutedRequest(
 			r.fire(out, ruleAnswer, answerExecuted, client, uint32(slot), seq)
 			r.reply(client, seq, consensus.StatusDone, r.id, result, out)
 		}
-		r.dropWaiting(i)
+		r.dropPendingRequest(i)
 	}
 }
 
-func (r *replica) dropWaiting(i int) { r.waitingRequests = slices.Delete(r.waitingRequests, i, i+1) }
+func (r *replica) dropPendingRequest(i int) {
+	r.pendingRequests = slices.Delete(r.pendingRequests, i, i+1)
+}
 
 func (r *replica) reply(
 	client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects,
@@ -80,17 +82,17 @@ func (r *replica) reply(
 
 // refuseIfBusy refuses a request if too many are pending or the log is full, and reports whether it did.
 func (r *replica) refuseIfBusy(request *consensus.Request, pendingMax int, out *consensus.Effects) bool {
-	if len(r.waitingRequests) < pendingMax && r.log.lastSlot < SlotMax {
+	if len(r.pendingRequests) < pendingMax && r.log.lastSlot < SlotMax {
 		return false
 	}
-	r.fire(out, ruleBusy, onlyOutcome, request.Client, request.Seq, uint32(len(r.waitingRequests)))
+	r.fire(out, ruleBusy, onlyOutcome, request.Client, request.Seq, uint32(len(r.pendingRequests)))
 	r.reply(request.Client, request.Seq, consensus.StatusBusy, r.id, nil, out)
 	return true
 }
 
 // dropOlderRequests drops the client's older pending requests. Those that were proposed may still be chosen.
 func (r *replica) dropOlderRequests(request *consensus.Request) {
-	r.waitingRequests = slices.DeleteFunc(r.waitingRequests, func(pending pendingRequest) bool {
+	r.pendingRequests = slices.DeleteFunc(r.pendingRequests, func(pending pendingRequest) bool {
 		return pending.client == request.Client && pending.seq < request.Seq
 	})
 }
@@ -98,8 +100,8 @@ func (r *replica) dropOlderRequests(request *consensus.Request) {
 // CachedBytes implements consensus.Caching.
 func (r *replica) CachedBytes() int {
 	size := r.sessions.Bytes()
-	for i := range r.waitingRequests {
-		size += pendingRequestSize + len(r.waitingRequests[i].command)
+	for i := range r.pendingRequests {
+		size += pendingRequestSize + len(r.pendingRequests[i].command)
 	}
 	return size
 }

@@ -48,7 +48,7 @@ func (r *replica) storeChosenValue(slot consensus.Index, e consensus.Entry, out 
 // executeChosen notes the new commit index and executes the chosen slots.
 func (r *replica) executeChosen(out *consensus.Effects) {
 	r.noteCommit(out)
-	r.execute(out)
+	r.executeInOrder(out)
 }
 
 // Executing.
@@ -56,7 +56,7 @@ func (r *replica) executeChosen(out *consensus.Effects) {
 // executeInOrder: a learner executes the chosen commands in the order of their slots, up to the
 // first open one (Paxos Made Simple, section 3; Paxos Made Moderately Complex, section 2.1,
 // R2 and R3).
-func (r *replica) execute(out *consensus.Effects) {
+func (r *replica) executeInOrder(out *consensus.Effects) {
 	if !r.isLearner {
 		return
 	}
@@ -67,7 +67,7 @@ func (r *replica) execute(out *consensus.Effects) {
 	for r.applied < r.commit {
 		r.applied++
 		if !r.appliedAhead.removeIfFirst(r.applied) {
-			r.perform(r.applied, out)
+			r.executeSlot(r.applied, out)
 		}
 	}
 	if r.applied >= first {
@@ -85,19 +85,19 @@ func (r *replica) executeOutOfOrder(out *consensus.Effects) {
 		if !r.appliedAhead.has(slot) {
 			r.appliedAhead.add(slot)
 			r.fire(out, ruleInOrder, orderOff, consensus.None, uint32(slot), uint32(r.firstUnchosen()))
-			r.perform(slot, out)
+			r.executeSlot(slot, out)
 		}
 	}
 }
 
 // executeSlot executes the command of one slot and answers its client.
-func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
+func (r *replica) executeSlot(slot consensus.Index, out *consensus.Effects) {
 	e := r.log.entryAt(slot)
 	if isNoop(e) || r.allowsSlotRequests && isSlotCommand(e.Command) {
 		out.NoteEntry(consensus.NoteApply, slot, &e)
 		return
 	}
-	result, repeated := r.performOnce(slot, e, out)
+	result, repeated := r.executeOnce(slot, e, out)
 	out.NoteEntry(consensus.NoteApply, slot, &e).Sub = boolToByte(repeated)
 	r.answerExecutedRequest(e.Client, e.Seq, slot, result, out)
 }
@@ -105,14 +105,14 @@ func (r *replica) perform(slot consensus.Index, out *consensus.Effects) {
 // executeOnce: a command can be chosen in two slots if its client sent it twice. It is
 // executed only once (Paxos Made Moderately Complex, section 2.1: a replica performs a
 // command for the first slot and skips it in others).
-func (r *replica) performOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
-	if r.disabledRules.Has(ruleOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
-		r.fire(out, ruleOnce, onceOff, e.Client, uint32(slot), e.Seq)
+func (r *replica) executeOnce(slot consensus.Index, e consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
+	if r.disabledRules.Has(ruleExecuteOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
+		r.fire(out, ruleExecuteOnce, onceOff, e.Client, uint32(slot), e.Seq)
 		return out.Metered(r.machine).Apply(e.Command), false
 	}
 	result, repeated = r.sessions.Apply(out.Metered(r.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 	if repeated {
-		r.fire(out, ruleOnce, onceSkipped, e.Client, uint32(slot), e.Seq)
+		r.fire(out, ruleExecuteOnce, onceSkipped, e.Client, uint32(slot), e.Seq)
 	}
 	return result, repeated
 }
@@ -127,7 +127,7 @@ func (r *replica) askForChosen(peer consensus.NodeID, highestSeenSlot consensus.
 			knownMask |= 1 << offset
 		}
 	}
-	out.Send(consensus.Message{From: r.id, To: peer, Kind: KindAsk, Term: r.term},
+	out.Send(consensus.Message{From: r.id, To: peer, Kind: KindAsk, Term: r.promisedBallot},
 		appendAsk(out.Buffer(), r.firstUnchosen(), highestSeenSlot, knownMask))
 }
 
@@ -135,14 +135,14 @@ func (r *replica) askForChosen(peer consensus.NodeID, highestSeenSlot consensus.
 // message. It returns their number.
 func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *consensus.Effects) int {
 	b := appendLearn(out.Buffer(), r.commit)
-	count, size := 0, 0
+	valueCount, commandBytes := 0, 0
 	lastChosen := r.commit
 	if n := len(r.chosenAhead); n > 0 {
 		lastChosen = r.chosenAhead[n-1]
 	}
 	for slot := body.slot; slot <= lastChosen; slot++ {
 		offset := slot - body.slot
-		isFull := count >= learnValuesMax || size >= learnBytesMax
+		isFull := valueCount >= learnValuesMax || commandBytes >= learnBytesMax
 		if isFull || offset >= AheadMax {
 			break
 		}
@@ -152,14 +152,14 @@ func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *cons
 		}
 		e := r.log.entryAt(slot)
 		b = appendVote(b, vote{slot: slot, entry: e, chosen: true})
-		count++
-		size += len(e.Command)
+		valueCount++
+		commandBytes += len(e.Command)
 	}
-	if count > 0 {
+	if valueCount > 0 {
 		out.Send(consensus.Message{
-			From: r.id, To: peer, Kind: KindLearn, Term: r.term,
+			From: r.id, To: peer, Kind: KindLearn, Term: r.promisedBallot,
 			Flags: consensus.FlagReply | consensus.FlagYes | consensus.FlagPayload,
-		}, setVoteCount(b, KindLearn, count))
+		}, setVoteCount(b, KindLearn, valueCount))
 	}
-	return count
+	return valueCount
 }

@@ -12,7 +12,7 @@ import (
 const (
 	ruleRestart consensus.RuleNumber = iota + 1
 	rulePersist
-	ruleQuorumsMeet
+	ruleQuorumsOverlap
 	ruleUniqueBallots
 	rulePrepare
 	rulePromise
@@ -30,7 +30,7 @@ const (
 	ruleLearn
 	ruleAsk
 	ruleInOrder
-	ruleOnce
+	ruleExecuteOnce
 	ruleAnswer
 	ruleRequest
 	ruleRedirect
@@ -38,7 +38,7 @@ const (
 	ruleFillGaps
 	ruleRetransmit
 	ruleStale
-	ruleAhead
+	ruleTooFarAhead
 	ruleMalformed
 	lastSharedRule = ruleMalformed
 )
@@ -56,9 +56,9 @@ const ( // of rulePersist
 	persistOff
 )
 const ( // of ruleQuorumsOverlap
-	meetRefused uint8 = iota
-	meetFixed
-	meetOff
+	overlapRefused uint8 = iota
+	overlapKeepsInitial
+	overlapOff
 )
 const ( // of ruleUniqueBallots
 	uniqueOff uint8 = iota
@@ -80,7 +80,7 @@ const ( // of rulePhase1Quorum
 	quorumOff
 )
 const ( // of ruleAdopt
-	adoptBound uint8 = iota
+	adoptRequired uint8 = iota
 	adoptOff
 )
 const ( // of ruleAdoptHighest
@@ -159,14 +159,14 @@ const (
 // front of each ID, and adds moreSentences to the shared rules. livenessRule is a shared rule without which
 // this algorithm can get stuck.
 func ruleTable(
-	name string, neededForProgress consensus.RuleNumber, moreSentences map[consensus.RuleNumber][]string, ownRules ...consensus.Rule,
+	name string, livenessRule consensus.RuleNumber, moreSentences map[consensus.RuleNumber][]string, ownRules ...consensus.Rule,
 ) []consensus.Rule {
 	rules := slices.Concat(sharedRules[:], ownRules)
 	for i := range rules {
 		r := &rules[i]
 		r.ID = name + "." + r.ID
 		r.Sentences = append(slices.Clip(r.Sentences), moreSentences[consensus.RuleNumber(i+1)]...)
-		r.NeededForLiveness = r.NeededForLiveness || consensus.RuleNumber(i+1) == neededForProgress
+		r.NeededForLiveness = r.NeededForLiveness || consensus.RuleNumber(i+1) == livenessRule
 	}
 	return rules
 }
@@ -194,17 +194,17 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		QuietOutcomes:    1 << persistDone,
 		DecisiveOutcomes: 1 << persistOff,
 	},
-	ruleQuorumsMeet - 1: {
+	ruleQuorumsOverlap - 1: {
 		ID: "quorums-meet", Title: "Quorums overlap", Source: paperFlexible + "sections 3 and 4, simple quorums",
 		Description: "Every phase 1 quorum has an acceptor in common with every phase 2 quorum. Two quorums of the same phase need no common acceptor.",
 		Protects:    agreement, Switchable: true,
 		WhenOff: "The quorum sizes are used as they are set. A proposer may not hear of a chosen value, and a second value is chosen in the same slot.",
 		Sentences: []string{
-			meetRefused: "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors they may have no acceptor in common. It uses majorities instead, {d} for both.",
-			meetFixed:   "{node} keeps its quorums of {c} for phase 1 and {d} for phase 2, because values may have been chosen with them. To use {a} and {b}, start a new cluster.",
-			meetOff:     "{node} uses quorums of {a} for phase 1 and {b} for phase 2, although with {c} acceptors they may have no acceptor in common: the rule against this is off.",
+			overlapRefused:      "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors they may have no acceptor in common. It uses majorities instead, {d} for both.",
+			overlapKeepsInitial: "{node} keeps its quorums of {c} for phase 1 and {d} for phase 2, because values may have been chosen with them. To use {a} and {b}, start a new cluster.",
+			overlapOff:          "{node} uses quorums of {a} for phase 1 and {b} for phase 2, although with {c} acceptors they may have no acceptor in common: the rule against this is off.",
 		},
-		DecisiveOutcomes: 1 << meetOff,
+		DecisiveOutcomes: 1 << overlapOff,
 	},
 	ruleUniqueBallots - 1: {
 		ID: "unique-ballots", Title: "One proposer per ballot", Source: paperSimple + "sections 2.2 and 2.5; " + paperModerate + "section 2.2",
@@ -255,8 +255,8 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Protects:    agreement, Switchable: true,
 		WhenOff: "A proposer always proposes its own value, even if another value has already been chosen.",
 		Sentences: []string{
-			adoptBound: "{node} must propose the value of ballot {b:term} again in slot {a}: it may have been chosen.",
-			adoptOff:   "{node} does not propose the value of ballot {b:term} again in slot {a}: adopting values is off.",
+			adoptRequired: "{node} must propose the value of ballot {b:term} again in slot {a}: it may have been chosen.",
+			adoptOff:      "{node} does not propose the value of ballot {b:term} again in slot {a}: adopting values is off.",
 		},
 		DecisiveOutcomes: 1 << adoptOff,
 	},
@@ -360,7 +360,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		QuietOutcomes:    1<<orderOne | 1<<orderMany,
 		DecisiveOutcomes: 1 << orderOff,
 	},
-	ruleOnce - 1: {
+	ruleExecuteOnce - 1: {
 		ID: "execute-once", Title: "Execute each command once", Source: paperModerate + "section 2.1 and Figure 1, perform",
 		Description: "A command can be chosen in several slots if its client sent it again. It is executed only once, and the client gets the same answer each time.",
 		Protects:    linearizability, Switchable: true,
@@ -415,7 +415,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Description: "A node ignores messages that arrive too late to matter.",
 		Sentences:   []string{"{node} ignores a late message from {peer} about ballot {term}."},
 	},
-	ruleAhead - 1: {
+	ruleTooFarAhead - 1: {
 		ID: "bounded-slots", Title: "Limit how far ahead slots are", Source: "Parley: every log is bounded; " + paperSimple + "section 3, the window α",
 		Description: "A node ignores slots too far beyond the first one that it does not know to be chosen. It has to catch up first.",
 		Sentences:   []string{"{node} ignores {peer}'s request for slot {a}: it accepts slots up to {b} and has to catch up first."},

@@ -483,7 +483,7 @@ func TestStormsReachTheRareRules(t *testing.T) {
 		if ops < 150 || slots < 150 || starts < 120 {
 			t.Errorf("%s: too little happened", alg.Protocol.Name)
 		}
-		for _, r := range []consensus.RuleNumber{ruleNack, rulePreempted, ruleAdopt, ruleKeepPromise, ruleLearn, ruleAsk, ruleOnce, ruleRetransmit} {
+		for _, r := range []consensus.RuleNumber{ruleNack, rulePreempted, ruleAdopt, ruleKeepPromise, ruleLearn, ruleAsk, ruleExecuteOnce, ruleRetransmit} {
 			if rules[r] == 0 {
 				t.Errorf("%s: %s never fired", alg.Protocol.Name, alg.Protocol.Rules[r-1].ID)
 			}

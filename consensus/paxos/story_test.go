@@ -33,7 +33,7 @@ func TestStory_ChosenButNotYetKnown(t *testing.T) {
 	h.run()
 	h.wantChosen(1, "propose 1 x", 2, 3, 4, 5)
 	h.wantReply(2, consensus.StatusDone, "slot 1: x")
-	h.wantFired(5, ruleAdopt, adoptBound)
+	h.wantFired(5, ruleAdopt, adoptRequired)
 }
 
 // The same happens without another request: the nodes find the value by themselves.

@@ -15,7 +15,7 @@ type synod struct {
 
 	// The state of the acceptor and the learner in undecided slots: openSlots[i] belongs to slot
 	// baseSlot+1+i. All slots up to baseSlot are decided.
-	base      consensus.Index
+	baseSlot  consensus.Index
 	openSlots []instance
 
 	// The proposer has at most one state for a slot, ascending by slot.
@@ -29,9 +29,9 @@ type synod struct {
 type instance struct {
 	// promisedBallot is the acceptor's highest promise. Invariant, while all rules are on:
 	// promisedBallot >= ballot of the accepted proposal.
-	promised consensus.Term
+	promisedBallot consensus.Term
 	// highestBallot is the highest one that the node has seen in this slot.
-	highestSeen consensus.Term
+	highestBallot consensus.Term
 	// acceptedBy is the set of acceptors that accepted value with its ballot, as far as this
 	// learner knows.
 	acceptedBy   consensus.NodeSet
@@ -60,7 +60,7 @@ const (
 func newSynod(c consensus.Config) consensus.Engine {
 	s := &synod{replica: newReplica(&c)}
 	s.allowsSlotRequests = true
-	s.lessor = consensus.Lessor{Timer: SynodDeadlineTimer, Rule: ruleSynodTime}
+	s.lessor = consensus.Lessor{Timer: SynodDeadlineTimer, Rule: ruleSynodDeadline}
 	s.opt = readSynodOptions(c.Settings.Options, c.Nodes)
 	s.isLearner = s.opt.learners.Has(s.id)
 	return s
@@ -83,7 +83,7 @@ func (s *synod) Step(in *consensus.Input, out *consensus.Effects) {
 	s.noteRole(out)
 	s.persistBeforeReply(out)
 	s.retry.update(in.Now, s.proposerStates, out)
-	s.lessor.Update(s.machine, s.isProposer() && s.isLearner, s.term, in.Now, s.deadlineDelay(), out)
+	s.lessor.Update(s.machine, s.isProposer() && s.isLearner, s.promisedBallot, in.Now, s.deadlineDelay(), out)
 }
 
 // deadlineDelay returns how long this node waits before it proposes the command for a passed deadline of the state
@@ -98,7 +98,7 @@ func (s *synod) start(disk []byte, out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: s.role})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm})
 	s.restore(&state, out)
-	s.base = s.commit
+	s.baseSlot = s.commit
 	s.restoreBallots(&state, out)
 	s.setQuorums(s.opt.quorums, out)
 	s.finishRestart(&state, len(disk), validBytes, err, out)
@@ -110,13 +110,13 @@ func (s *synod) restoreBallots(state *Disk, out *consensus.Effects) {
 	for i := range state.Slots {
 		slot, stored := consensus.Index(i+1), &state.Slots[i]
 		if slot > s.commit {
-			inst := s.instance(slot)
-			inst.promised = stored.Promised
-			inst.highestSeen = max(inst.promised, stored.LastTried, stored.Accepted.Term)
+			inst := s.ensureInstance(slot)
+			inst.promisedBallot = stored.Promised
+			inst.highestBallot = max(inst.promisedBallot, stored.LastTried, stored.Accepted.Term)
 		}
 		isLastSlot := i == len(state.Slots)-1
 		if stored.Promised > 0 && (slot > s.commit || isLastSlot) {
-			s.setTerm(stored.Promised, slot, out)
+			s.setPromisedBallot(stored.Promised, slot, out)
 		}
 	}
 }
@@ -155,7 +155,7 @@ func (s *synod) handleTimer(t consensus.TimerID, now consensus.Time, out *consen
 		s.findMissedDecisions(out)
 		s.startLearnTimer(out)
 	case SynodDeadlineTimer:
-		s.queueExpiries(s.lessor.HandleTimer(s.machine, s.term, now, out))
+		s.queueExpiries(s.lessor.HandleTimer(s.machine, s.promisedBallot, now, out))
 		s.executeAndPropose(out)
 	}
 }
@@ -191,11 +191,11 @@ func (s *synod) isAcceptor() bool { return s.quorums.acceptors.Has(s.id) }
 
 // ensureInstance returns the state of a slot, and creates it if necessary. The slot must be 1 to AheadMax slots beyond
 // the commit index.
-func (s *synod) instance(slot consensus.Index) *instance {
-	for len(s.openSlots) < int(slot-s.base) {
+func (s *synod) ensureInstance(slot consensus.Index) *instance {
+	for len(s.openSlots) < int(slot-s.baseSlot) {
 		s.openSlots = append(s.openSlots, instance{})
 	}
-	return &s.openSlots[slot-s.base-1]
+	return &s.openSlots[slot-s.baseSlot-1]
 }
 
 // isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires ruleTooFarAhead.
@@ -203,13 +203,13 @@ func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *cons
 	if slot <= s.commit+AheadMax {
 		return true
 	}
-	s.fire(out, ruleAhead, onlyOutcome, from, uint32(slot), uint32(s.commit+AheadMax))
+	s.fire(out, ruleTooFarAhead, onlyOutcome, from, uint32(slot), uint32(s.commit+AheadMax))
 	return false
 }
 
 // setPromisedBallot makes a ballot the node's latest promise.
-func (s *synod) setTerm(ballot consensus.Term, slot consensus.Index, out *consensus.Effects) {
-	s.term = ballot
+func (s *synod) setPromisedBallot(ballot consensus.Term, slot consensus.Index, out *consensus.Effects) {
+	s.promisedBallot = ballot
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: ballot, A: uint32(slot)})
 }
 

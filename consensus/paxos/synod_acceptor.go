@@ -6,30 +6,30 @@ import "parley/consensus"
 // and reports the proposal that it has accepted, if any. It rejects the request if it has
 // promised a higher ballot (section 2.2, phase 1 (b)).
 func (s *synod) handlePrepare(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if s.answerDecided(m.From, body.slot, out) || !s.isAcceptor() || !s.isInReach(body.slot, m.From, out) {
+	if s.replyIfDecided(m.From, body.slot, out) || !s.isAcceptor() || !s.isInReach(body.slot, m.From, out) {
 		return
 	}
 	s.observeBallot(body.slot, m.Term)
-	inst := s.instance(body.slot)
-	if m.Term < inst.promised {
-		out.Fire(ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(inst.promised))
-		s.sendNack(m, body.slot, inst.promised, phaseOne, out)
+	inst := s.ensureInstance(body.slot)
+	if m.Term < inst.promisedBallot {
+		out.Fire(ruleKeepPromise, keepRefusedPrepare, m.From, m.Term, uint32(body.slot), uint32(inst.promisedBallot))
+		s.sendNack(m, body.slot, inst.promisedBallot, phaseOne, out)
 		return
 	}
 	accepted := s.log.entryAt(body.slot)
 	outcome := promiseGiven
 	switch {
-	case m.Term == inst.promised:
+	case m.Term == inst.promisedBallot:
 		outcome = promiseAgain
 	case accepted.Term > 0:
 		outcome = promiseWithVotes
 	}
-	if m.Term > inst.promised {
+	if m.Term > inst.promisedBallot {
 		s.storePromise(body.slot, m.Term, out)
 	}
 	out.Fire(rulePromise, outcome, m.From, m.Term, uint32(body.slot), uint32(accepted.Term))
 	s.sendPromise(m, body.slot, accepted, out)
-	s.giveWay(body.slot, m.Term, out)
+	s.preemptOwnProposal(body.slot, m.Term, out)
 }
 
 // sendPromise replies to a prepare request. The reply reports the accepted proposal, if there is one.
@@ -47,33 +47,33 @@ func (s *synod) sendPromise(m *consensus.Message, slot consensus.Index, accepted
 }
 
 func (s *synod) storePromise(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
-	s.instance(slot).promised = ballot
+	s.ensureInstance(slot).promisedBallot = ballot
 	out.Write = appendBallotRecord(out.Write, recordPromise, slot, ballot)
-	s.setTerm(ballot, slot, out)
+	s.setPromisedBallot(ballot, slot, out)
 }
 
 // handleAccept handles an accept request, phase 2b: an acceptor accepts the proposal unless it
 // has promised a higher ballot (section 2.2, phase 2 (b) and P1a).
 func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	if s.answerDecided(m.From, body.slot, out) || !s.isAcceptor() || !s.isInReach(body.slot, m.From, out) {
+	if s.replyIfDecided(m.From, body.slot, out) || !s.isAcceptor() || !s.isInReach(body.slot, m.From, out) {
 		return
 	}
 	s.observeValue(body.slot, m.Term)
-	inst := s.instance(body.slot)
-	if refused := s.refuseAccept(m, body.slot, inst.promised, out); refused {
+	inst := s.ensureInstance(body.slot)
+	if refused := s.refuseAccept(m, body.slot, inst.promisedBallot, out); refused {
 		return
 	}
 	value := withBallot(withCopiedCommand(body.value), m.Term)
 	outcome := acceptedAgain
 	if stored := s.log.entryAt(body.slot); stored.Term != m.Term || !sameValue(stored, value) {
 		outcome = acceptedNew
-		s.raisePromise(body.slot, m, inst.promised, out)
+		s.raisePromise(body.slot, m, inst.promisedBallot, out)
 		s.storeAccepted(body.slot, value, out)
 	}
 	out.Fire(ruleAccepted, outcome, m.From, m.Term, uint32(body.slot))
-	s.giveWay(body.slot, m.Term, out)
+	s.preemptOwnProposal(body.slot, m.Term, out)
 	s.sendAccepted(m, body.slot, value, out)
-	if s.opt.tellLearners {
+	if s.opt.notifiesLearners {
 		s.notifyLearners(body.slot, value, m.From, out)
 		s.executeAndPropose(out)
 	}
@@ -83,7 +83,7 @@ func (s *synod) handleAccept(m *consensus.Message, body *messageBody, out *conse
 func (s *synod) sendAccepted(m *consensus.Message, slot consensus.Index, value consensus.Entry, out *consensus.Effects) {
 	reply := consensus.Message{From: s.id, To: m.From, Kind: KindAccepted, Term: m.Term}
 	reply.Flags = consensus.FlagReply | consensus.FlagYes
-	if !s.opt.tellLearners {
+	if !s.opt.notifiesLearners {
 		out.Send(reply, appendAccepted(out.Buffer(), slot))
 		return
 	}
@@ -119,7 +119,7 @@ func (s *synod) notifyLearners(slot consensus.Index, v consensus.Entry, skippedN
 }
 
 // preemptOwnProposal: if the node is also a proposer in this slot, it abandons a ballot that is lower than the given one.
-func (s *synod) giveWay(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
+func (s *synod) preemptOwnProposal(slot consensus.Index, ballot consensus.Term, out *consensus.Effects) {
 	if p := s.proposerStateAt(slot); p != nil && p.phase != phaseBackOff && ballot > p.ballot {
 		s.preempt(p, ballot, out)
 	}
@@ -127,8 +127,8 @@ func (s *synod) giveWay(slot consensus.Index, ballot consensus.Term, out *consen
 
 // observeBallot stores the highest ballot that the node has seen in a slot.
 func (s *synod) observeBallot(slot consensus.Index, ballot consensus.Term) {
-	inst := s.instance(slot)
-	inst.highestSeen = max(inst.highestSeen, ballot)
+	inst := s.ensureInstance(slot)
+	inst.highestBallot = max(inst.highestBallot, ballot)
 	inst.idleTicks = 0
 }
 
@@ -136,12 +136,12 @@ func (s *synod) observeBallot(slot consensus.Index, ballot consensus.Term) {
 // the slot again soon.
 func (s *synod) observeValue(slot consensus.Index, ballot consensus.Term) {
 	s.observeBallot(slot, ballot)
-	s.instance(slot).emptyProbes = 0
+	s.ensureInstance(slot).emptyProbes = 0
 }
 
 // replyIfDecided: the reply to any request about a decided slot is the decision, because no
 // other value can be chosen there (section 2.3). The result reports whether the slot is decided.
-func (s *synod) answerDecided(peer consensus.NodeID, slot consensus.Index, out *consensus.Effects) bool {
+func (s *synod) replyIfDecided(peer consensus.NodeID, slot consensus.Index, out *consensus.Effects) bool {
 	if !s.isChosen(slot) {
 		return false
 	}

@@ -34,18 +34,18 @@ const (
 var synodAnswers = consensus.TextFormats{chosenInSlot, slotDecision, slotUsage, noSuchSlot, slotTooFarAhead}
 
 // slotCommandName is the first word of a command that asks for a slot.
-const slotWord = "propose"
+const slotCommandName = "propose"
 
 // isSlotCommand reports whether a command asks for a slot.
 func isSlotCommand(command []byte) bool {
-	rest, ok := bytes.CutPrefix(command, []byte(slotWord))
+	rest, ok := bytes.CutPrefix(command, []byte(slotCommandName))
 	return ok && (len(rest) == 0 || rest[0] == ' ')
 }
 
 // parseSlotCommand parses a command that asks for a slot. For an invalid command, the error is the answer to the client.
 func parseSlotCommand(command []byte) (slot consensus.Index, value string, err error) {
 	const digitsMax = 10
-	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotWord):]), " "), " ")
+	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotCommandName):]), " "), " ")
 	if value == "" || strings.Trim(number, "0123456789") != "" {
 		return 0, "", errors.New(slotUsage)
 	}
@@ -66,19 +66,19 @@ func (s *synod) handleRequest(request *consensus.Request, out *consensus.Effects
 	case !s.isProposer() || needsLearner && s.redirectTarget() != consensus.None:
 		s.redirect(request, out)
 	case asksForSlot:
-		s.requestSlot(request, out)
+		s.handleSlotRequest(request, out)
 	default:
-		s.requestExecution(request, out)
+		s.handleMachineRequest(request, out)
 	}
 }
 
 // handleMachineRequest handles a request for a command of the state machine, which may be chosen in any slot.
-func (s *synod) requestExecution(request *consensus.Request, out *consensus.Effects) {
+func (s *synod) handleMachineRequest(request *consensus.Request, out *consensus.Effects) {
 	if s.handleDuplicate(request, out) || s.refuseIfBusy(request, s.opt.pendingMax, out) {
 		return
 	}
 	s.dropOlderRequests(request)
-	s.waitingRequests = append(s.waitingRequests, pendingRequest{
+	s.pendingRequests = append(s.pendingRequests, pendingRequest{
 		client: request.Client, seq: request.Seq, command: slices.Clone(request.Command),
 	})
 	s.executeAndPropose(out)
@@ -109,7 +109,7 @@ func (s *synod) redirectTarget() consensus.NodeID {
 
 // handleSlotRequest handles a request for one slot. If the slot is decided, the answer is the
 // decision.
-func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) {
+func (s *synod) handleSlotRequest(request *consensus.Request, out *consensus.Effects) {
 	slot, _, err := parseSlotCommand(request.Command)
 	if err == nil && slot > s.commit+AheadMax {
 		err = errors.New(consensus.FillFormat(slotTooFarAhead, strconv.Itoa(int(slot)), strconv.Itoa(int(s.firstUnchosen()))))
@@ -120,47 +120,47 @@ func (s *synod) requestSlot(request *consensus.Request, out *consensus.Effects) 
 		s.reply(request.Client, request.Seq, consensus.StatusDone, s.id, []byte(err.Error()), out)
 	case s.isChosen(slot):
 		s.fire(out, ruleSlotRequest, slotRequestDecided, request.Client, uint32(slot), request.Seq)
-		s.replyDecided(request.Client, request.Seq, slot, out)
-	case s.isWaiting(request):
-		s.fire(out, ruleOnce, onceWaits, request.Client, request.Seq, uint32(slot))
+		s.answerWithDecision(request.Client, request.Seq, slot, out)
+	case s.isPending(request):
+		s.fire(out, ruleExecuteOnce, onceWaits, request.Client, request.Seq, uint32(slot))
 	default:
 		if s.refuseIfBusy(request, s.opt.pendingMax, out) {
 			return
 		}
 		s.dropOlderRequests(request)
 		s.fire(out, ruleSlotRequest, slotRequestTaken, request.Client, uint32(slot), request.Seq)
-		s.waitingRequests = append(s.waitingRequests, pendingRequest{
+		s.pendingRequests = append(s.pendingRequests, pendingRequest{
 			client: request.Client, seq: request.Seq, slot: slot, hasFixedSlot: true, command: slices.Clone(request.Command),
 		})
-		s.proposeRequest(len(s.waitingRequests)-1, slot, out)
+		s.proposeRequest(len(s.pendingRequests)-1, slot, out)
 		s.executeAndPropose(out)
 	}
 }
 
-func (s *synod) isWaiting(request *consensus.Request) bool {
-	return slices.ContainsFunc(s.waitingRequests, func(w pendingRequest) bool {
+func (s *synod) isPending(request *consensus.Request) bool {
+	return slices.ContainsFunc(s.pendingRequests, func(w pendingRequest) bool {
 		return w.client == request.Client && w.seq == request.Seq
 	})
 }
 
 // proposePendingRequests proposes each pending command that has no slot yet, in the first undecided slot in
 // which this node proposes nothing else.
-func (s *synod) proposeWaiting(out *consensus.Effects) {
-	for i := 0; i < len(s.waitingRequests); i++ {
-		if s.waitingRequests[i].slot != 0 {
+func (s *synod) proposePendingRequests(out *consensus.Effects) {
+	for i := 0; i < len(s.pendingRequests); i++ {
+		if s.pendingRequests[i].slot != 0 {
 			continue
 		}
-		w := &s.waitingRequests[i]
-		slot, ok := s.freeSlot(w.lostSlots)
+		pending := &s.pendingRequests[i]
+		slot, ok := s.findFreeSlot(pending.lostSlotCount)
 		if !ok {
 			return
 		}
-		w.slot = slot
+		pending.slot = slot
 		outcome := requestTaken
-		if w.lostSlots > lossesBeforeSkip {
+		if pending.lostSlotCount > lossesBeforeSkip {
 			outcome = requestSkipsSlots
 		}
-		s.fire(out, ruleRequest, outcome, w.client, uint32(slot), w.seq, uint32(w.lostSlots))
+		s.fire(out, ruleRequest, outcome, pending.client, uint32(slot), pending.seq, uint32(pending.lostSlotCount))
 		if s.proposeRequest(i, slot, out) {
 			i = -1 // start again: the slot is decided, so pendingRequests has changed
 		}
@@ -176,7 +176,7 @@ const lossesMax = 100
 
 // findFreeSlot returns the first slot in which a command may be proposed. It returns false if there is none, or if the
 // window is full. It skips one slot for each loss beyond lossesBeforeSkip.
-func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
+func (s *synod) findFreeSlot(losses uint8) (consensus.Index, bool) {
 	first := s.firstUnchosen()
 	if losses > lossesBeforeSkip {
 		first += consensus.Index(losses - lossesBeforeSkip)
@@ -187,7 +187,7 @@ func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
 		}
 		p := s.proposerStateAt(slot)
 		if p == nil {
-			return slot, len(s.proposerStates) < s.opt.window
+			return slot, len(s.proposerStates) < s.opt.windowSlots
 		}
 		if !p.hasOwnValue && p.phase != phaseTwo {
 			return slot, true
@@ -200,7 +200,7 @@ func (s *synod) freeSlot(losses uint8) (consensus.Index, bool) {
 // slot at once. If the node already proposes another value there, the command waits for the
 // outcome.
 func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effects) (decided bool) {
-	w := &s.waitingRequests[i]
+	w := &s.pendingRequests[i]
 	ownValue := consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}
 	if p := s.proposerStateAt(slot); p != nil {
 		if !p.hasOwnValue && p.phase != phaseTwo {
@@ -214,24 +214,24 @@ func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effec
 
 // updateRequestsForSlot handles the decision of a slot. A request for this slot gets the decision. A command that lost
 // the slot waits for another one. A command that won it waits to be executed, or is answered if the node is no learner.
-func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
-	for i := 0; i < len(s.waitingRequests); {
-		w := &s.waitingRequests[i]
+func (s *synod) updateRequestsForSlot(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
+	for i := 0; i < len(s.pendingRequests); {
+		pending := &s.pendingRequests[i]
 		switch {
-		case w.slot != slot: // it waits for another slot
-		case w.hasFixedSlot:
-			s.fire(out, ruleSlotRequest, slotRequestDecided, w.client, uint32(slot), w.seq)
-			s.replyDecided(w.client, w.seq, slot, out)
-			s.dropWaiting(i)
+		case pending.slot != slot: // it waits for another slot
+		case pending.hasFixedSlot:
+			s.fire(out, ruleSlotRequest, slotRequestDecided, pending.client, uint32(slot), pending.seq)
+			s.answerWithDecision(pending.client, pending.seq, slot, out)
+			s.dropPendingRequest(i)
 			continue
-		case w.client != v.Client || w.seq != v.Seq:
-			w.slot = 0 // proposePendingRequests will choose another one
-			w.lostSlots = min(w.lostSlots+1, lossesMax)
+		case pending.client != v.Client || pending.seq != v.Seq:
+			pending.slot = 0 // proposePendingRequests will choose another one
+			pending.lostSlotCount = min(pending.lostSlotCount+1, lossesMax)
 		case !s.isLearner:
-			s.fire(out, ruleAnswer, answerChosen, w.client, uint32(slot), w.seq)
+			s.fire(out, ruleAnswer, answerChosen, pending.client, uint32(slot), pending.seq)
 			answer := consensus.FillFormat(chosenInSlot, strconv.Itoa(int(slot)))
-			s.reply(w.client, w.seq, consensus.StatusDone, s.id, []byte(answer), out)
-			s.dropWaiting(i)
+			s.reply(pending.client, pending.seq, consensus.StatusDone, s.id, []byte(answer), out)
+			s.dropPendingRequest(i)
 			continue
 		}
 		i++
@@ -239,7 +239,7 @@ func (s *synod) updateWaiting(slot consensus.Index, v consensus.Entry, out *cons
 }
 
 // answerWithDecision answers with the value that is chosen in a slot.
-func (s *synod) replyDecided(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
+func (s *synod) answerWithDecision(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
 	answer := consensus.FillFormat(slotDecision, strconv.Itoa(int(slot)), valueText(s.log.entryAt(slot)))
 	s.reply(client, seq, consensus.StatusDone, s.id, []byte(answer), out)
 }

@@ -10,7 +10,7 @@ import (
 // itself that a quorum has accepted the same proposal (section 2.3). If ruleOneBallot
 // is off, it counts acceptors of all ballots.
 func (s *synod) countForLearner(slot consensus.Index, acceptor consensus.NodeID, v consensus.Entry, out *consensus.Effects) {
-	inst := s.instance(slot)
+	inst := s.ensureInstance(slot)
 	countsAllBallots := s.disabledRules.Has(ruleOneBallot)
 	if v.Term > inst.value.Term {
 		inst.value = withCopiedCommand(v)
@@ -61,7 +61,7 @@ func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consen
 	s.executeAndPropose(out)
 	if learned > 0 && body.commit > s.commit { // the sender knows more decisions
 		s.fire(out, ruleAsk, askSent, m.From, uint32(s.firstUnchosen()))
-		s.askForChosen(m.From, s.highestSlot(), out)
+		s.askForChosen(m.From, s.highestSeenSlot(), out)
 	}
 }
 
@@ -72,7 +72,7 @@ func (s *synod) decide(slot consensus.Index, v consensus.Entry, out *consensus.E
 		return
 	}
 	s.dropProposal(slot)
-	s.updateWaiting(slot, s.log.entryAt(slot), out)
+	s.updateRequestsForSlot(slot, s.log.entryAt(slot), out)
 }
 
 // executeAndPropose follows every step that may have decided a slot. It executes decisions,
@@ -80,22 +80,22 @@ func (s *synod) decide(slot consensus.Index, v consensus.Entry, out *consensus.E
 func (s *synod) executeAndPropose(out *consensus.Effects) {
 	s.executeChosen(out)
 	s.forgetDecided(out)
-	s.proposeWaiting(out)
+	s.proposePendingRequests(out)
 }
 
 // forgetDecided: a node deletes its promises and accepted proposals in decided slots, because it
 // replies to requests there with the decision (Paxos Made Moderately Complex, section 4.2).
 func (s *synod) forgetDecided(out *consensus.Effects) {
-	decidedCount := int(s.commit - s.base)
+	decidedCount := int(s.commit - s.baseSlot)
 	if decidedCount == 0 {
 		return
 	}
 	storedCount := min(decidedCount, len(s.openSlots))
-	hadPromises := slices.ContainsFunc(s.openSlots[:storedCount], func(inst instance) bool { return inst.promised > 0 })
+	hadPromises := slices.ContainsFunc(s.openSlots[:storedCount], func(inst instance) bool { return inst.promisedBallot > 0 })
 	s.openSlots = slices.Delete(s.openSlots, 0, storedCount)
-	s.base = s.commit
+	s.baseSlot = s.commit
 	if hadPromises {
-		s.fire(out, ruleForget, onlyOutcome, consensus.None, uint32(s.base)-uint32(decidedCount)+1, uint32(s.base))
+		s.fire(out, ruleForget, onlyOutcome, consensus.None, uint32(s.baseSlot)-uint32(decidedCount)+1, uint32(s.baseSlot))
 	}
 }
 
@@ -126,9 +126,9 @@ const emptyProbesMax = 5
 // have been chosen (section 2.3, last paragraph).
 func (s *synod) findMissedDecisions(out *consensus.Effects) {
 	s.askNextPeer(out)
-	lastBlocking := s.blockingSlot()
+	lastBlocking := s.lastBlockingSlot()
 	for i := 0; i < len(s.openSlots); i++ {
-		slot := s.base + consensus.Index(i+1)
+		slot := s.baseSlot + consensus.Index(i+1)
 		s.probeIfIdle(slot, slot <= lastBlocking, out)
 	}
 	s.executeAndPropose(out)
@@ -141,22 +141,22 @@ func (s *synod) askNextPeer(out *consensus.Effects) {
 	peer := s.peers[s.nextPeerToAsk%len(s.peers)]
 	s.nextPeerToAsk = (s.nextPeerToAsk + 1) % len(s.peers)
 	s.fire(out, ruleAsk, askSent, peer, uint32(s.firstUnchosen()))
-	s.askForChosen(peer, s.highestSlot(), out)
+	s.askForChosen(peer, s.highestSeenSlot(), out)
 }
 
 // probeIfIdle counts a tick of the learn timer for an open slot. If the slot has been idle for long, a proposer starts
 // a proposal there. fillsGap means that a later command waits for the slot, so the proposal may be a no-op.
 func (s *synod) probeIfIdle(slot consensus.Index, fillsGap bool, out *consensus.Effects) {
-	inst := s.instance(slot)
+	inst := s.ensureInstance(slot)
 	inst.idleTicks++
-	mayHaveValue := inst.highestSeen > 0 || inst.mayBeDecided
+	mayHaveValue := inst.highestBallot > 0 || inst.mayBeDecided
 	isIdle := inst.idleTicks >= 2<<inst.emptyProbes // see emptyProbesMax
 	switch {
 	case s.isChosen(slot) || s.proposerStateAt(slot) != nil:
 		return
 	case !mayHaveValue && !fillsGap:
 		return
-	case !s.isProposer() || len(s.proposerStates) >= s.opt.window || !isIdle:
+	case !s.isProposer() || len(s.proposerStates) >= s.opt.windowSlots || !isIdle:
 		return
 	case s.rand.Uint64()&1 == 0: // so that two nodes rarely try at the same time
 		return
@@ -186,12 +186,12 @@ func (s *synod) probeSlot(slot consensus.Index, fillsGap, mayHaveValue bool, out
 
 // lastBlockingSlot returns the slot before the last chosen command that waits for execution, or 0.
 // That command can be executed only after all slots up to the result are decided.
-func (s *synod) blockingSlot() (last consensus.Index) {
+func (s *synod) lastBlockingSlot() (last consensus.Index) {
 	if !s.isLearner {
 		return 0
 	}
-	for i := range s.waitingRequests {
-		if w := &s.waitingRequests[i]; !w.hasFixedSlot && w.slot > s.commit && s.isChosen(w.slot) {
+	for i := range s.pendingRequests {
+		if w := &s.pendingRequests[i]; !w.hasFixedSlot && w.slot > s.commit && s.isChosen(w.slot) {
 			last = max(last, w.slot-1)
 		}
 	}
@@ -199,10 +199,10 @@ func (s *synod) blockingSlot() (last consensus.Index) {
 }
 
 // highestSeenSlot returns the highest slot in which this node has seen a ballot, or at least the commit index.
-func (s *synod) highestSlot() consensus.Index {
+func (s *synod) highestSeenSlot() consensus.Index {
 	for i := len(s.openSlots) - 1; i >= 0; i-- {
-		slot := s.base + consensus.Index(i+1)
-		if s.openSlots[i].highestSeen > 0 || s.isChosen(slot) {
+		slot := s.baseSlot + consensus.Index(i+1)
+		if s.openSlots[i].highestBallot > 0 || s.isChosen(slot) {
 			return slot
 		}
 	}
@@ -213,7 +213,7 @@ func (s *synod) highestSlot() consensus.Index {
 // seen.
 func (s *synod) answerAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	for slot := s.firstUnchosen(); slot <= min(body.highestSlot, s.commit+AheadMax); slot++ {
-		s.instance(slot).mayBeDecided = true
+		s.ensureInstance(slot).mayBeDecided = true
 	}
 	if n := s.sendChosen(m.From, body, out); n > 0 {
 		s.fire(out, ruleAsk, askAnswered, m.From, uint32(body.slot), uint32(n))

@@ -83,26 +83,26 @@ var synodOptionTable = [optSynodCount]consensus.OptionInfo{
 type synodOptions struct {
 	quorums                      quorums
 	proposers, learners          consensus.NodeSet
-	tellLearners                 bool
+	notifiesLearners             bool
 	retryInterval, learnInterval consensus.Duration
 	backOffMin, backOffMax       consensus.Duration
-	window, pendingMax           int
+	windowSlots, pendingMax      int
 }
 
 func readSynodOptions(given []int64, nodes consensus.NodeSet) synodOptions {
 	value := func(i int) int64 { return consensus.OptionValue(synodOptionTable[:], given, i) }
 	acceptors := nodes.Masked(value(optSynodAcceptors))
 	o := synodOptions{
-		quorums:       quorumsOfSizes(acceptors, int(value(optSynodPhase1)), int(value(optSynodPhase2))),
-		proposers:     nodes.Masked(value(optSynodProposers)),
-		learners:      nodes.Masked(value(optSynodLearners)),
-		tellLearners:  value(optSynodTellLearners) == 1,
-		retryInterval: consensus.Duration(value(optSynodRetry)),
-		learnInterval: consensus.Duration(value(optSynodLearn)),
-		backOffMin:    consensus.Duration(value(optSynodBackOffMin)),
-		backOffMax:    consensus.Duration(value(optSynodBackOffMax)),
-		window:        int(value(optSynodWindow)),
-		pendingMax:    int(value(optSynodPendingMax)),
+		quorums:          quorumsOfSizes(acceptors, int(value(optSynodPhase1)), int(value(optSynodPhase2))),
+		proposers:        nodes.Masked(value(optSynodProposers)),
+		learners:         nodes.Masked(value(optSynodLearners)),
+		notifiesLearners: value(optSynodTellLearners) == 1,
+		retryInterval:    consensus.Duration(value(optSynodRetry)),
+		learnInterval:    consensus.Duration(value(optSynodLearn)),
+		backOffMin:       consensus.Duration(value(optSynodBackOffMin)),
+		backOffMax:       consensus.Duration(value(optSynodBackOffMax)),
+		windowSlots:      int(value(optSynodWindow)),
+		pendingMax:       int(value(optSynodPendingMax)),
 	}
 	o.backOffMax = max(o.backOffMax, o.backOffMin)
 	return o

@@ -552,7 +552,7 @@ func TestSimple3_OpenSlotThatBlocksAClientGetsANoop(t *testing.T) {
 		// C1 goes on and takes its command back, as far as N1 is concerned.
 		e := h.engines[1].(*synod)
 		e.dropProposal(1)
-		e.dropWaiting(0)
+		e.dropPendingRequest(0)
 		for range 60 {
 			h.expire(1, LearnTimer)
 			h.run()

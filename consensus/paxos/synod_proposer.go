@@ -29,7 +29,7 @@ type proposerState struct {
 	acceptedBy  consensus.NodeSet // the acceptors that accepted value with ballot
 
 	preemptions   uint8              // how often a higher ballot interrupted the proposer here
-	wait          consensus.Duration // until the proposer retries
+	remainingWait consensus.Duration // until the proposer retries
 	waitStartsNow bool               // the wait was set in this step, so no time of it has passed
 }
 
@@ -49,7 +49,7 @@ func (s *synod) proposerStateAt(slot consensus.Index) *proposerState {
 func (s *synod) dropProposal(slot consensus.Index) {
 	if s.proposerStateAt(slot) != nil {
 		s.proposerStates = slices.DeleteFunc(s.proposerStates, func(p proposerState) bool { return p.slot == slot })
-		s.retry.dirty = true
+		s.retry.waitsChanged = true
 	}
 }
 
@@ -60,17 +60,17 @@ func (s *synod) propose(p proposerState, out *consensus.Effects) {
 		i--
 	}
 	s.proposerStates = slices.Insert(s.proposerStates, i, p)
-	s.prepareSlot(&s.proposerStates[i], out)
+	s.startPhase1(&s.proposerStates[i], out)
 }
 
 // startPhase1 is phase 1a: the proposer chooses an unused ballot and asks the acceptors to
 // promise it (section 2.2, phase 1 (a)). It writes the ballot to disk, so that it never
 // uses it again (section 2.5).
-func (s *synod) prepareSlot(p *proposerState, out *consensus.Effects) {
-	inst := s.instance(p.slot)
+func (s *synod) startPhase1(p *proposerState, out *consensus.Effects) {
+	inst := s.ensureInstance(p.slot)
 	inst.idleTicks = 0
 	unique := !s.disabledRules.Has(ruleUniqueBallots)
-	ballot := nextBallot(max(inst.highestSeen, inst.promised, p.ballot), s.id, unique)
+	ballot := nextBallot(max(inst.highestBallot, inst.promisedBallot, p.ballot), s.id, unique)
 	if ballot == 0 {
 		s.fire(out, ruleUniqueBallots, uniqueExhausted, consensus.None, uint32(p.slot))
 		s.dropProposal(p.slot)
@@ -83,7 +83,7 @@ func (s *synod) prepareSlot(p *proposerState, out *consensus.Effects) {
 	if !s.disabledRules.Has(ruleOneBallot) {
 		p.acceptedBy, p.hasProposed = consensus.NodeSet{}, false
 	}
-	inst.highestSeen = ballot
+	inst.highestBallot = ballot
 	s.setWait(p, s.opt.retryInterval)
 	out.Fire(rulePrepare, onlyOutcome, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
 	if !unique {
@@ -96,7 +96,7 @@ func (s *synod) prepareSlot(p *proposerState, out *consensus.Effects) {
 		return
 	}
 	s.promiseOwnBallot(p, out)
-	s.endPhase1(p, out)
+	s.tryEndPhase1(p, out)
 }
 
 // promiseOwnBallot is phase 1b of a proposer that is also an acceptor. It needs no message.
@@ -127,7 +127,7 @@ func (s *synod) countPromise(m *consensus.Message, body *messageBody, out *conse
 	if body.voteCount == 1 {
 		s.considerVote(p, m.From, body.nextVote().entry, out)
 	}
-	s.endPhase1(p, out)
+	s.tryEndPhase1(p, out)
 }
 
 // isCurrentPromise: only promises for the proposer's current ballot count (section 2.2, phase 2 (a)). If the rule
@@ -149,20 +149,20 @@ func (s *synod) considerVote(p *proposerState, from consensus.NodeID, e consensu
 
 // tryEndPhase1 starts phase 2 once a quorum has promised. If the rule is off, one promise is
 // enough.
-func (s *synod) endPhase1(p *proposerState, out *consensus.Effects) {
-	count := s.quorums.countAcceptors(p.promisedBy)
+func (s *synod) tryEndPhase1(p *proposerState, out *consensus.Effects) {
+	promiseCount := s.quorums.countAcceptors(p.promisedBy)
 	switch {
-	case count >= s.quorums.phase1:
+	case promiseCount >= s.quorums.phase1:
 		out.Fire(rulePhase1Quorum, quorumReached, consensus.None, p.ballot,
-			uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
-	case s.disabledRules.Has(rulePhase1Quorum) && count > 0:
+			uint32(p.slot), uint32(promiseCount), uint32(s.quorums.phase1))
+	case s.disabledRules.Has(rulePhase1Quorum) && promiseCount > 0:
 		out.Fire(rulePhase1Quorum, quorumOff, consensus.None, p.ballot,
-			uint32(p.slot), uint32(count), uint32(s.quorums.phase1))
+			uint32(p.slot), uint32(promiseCount), uint32(s.quorums.phase1))
 	default:
 		return
 	}
 	if v, ok := s.pickValue(p, out); ok {
-		s.acceptSlot(p, v, out)
+		s.startPhase2(p, v, out)
 	} else {
 		s.endEmptyProbe(p, out)
 	}
@@ -176,7 +176,7 @@ func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.E
 	ignoresReports := s.disabledRules.Has(ruleAdopt) && (p.hasOwnValue || p.fillsGap)
 	switch {
 	case reported && !ignoresReports:
-		out.Fire(ruleAdopt, adoptBound, p.highestVote.Client, p.ballot,
+		out.Fire(ruleAdopt, adoptRequired, p.highestVote.Client, p.ballot,
 			uint32(p.slot), uint32(p.highestVote.Term), p.highestVote.Seq)
 		return p.highestVote, true
 	case reported:
@@ -197,7 +197,7 @@ func (s *synod) pickValue(p *proposerState, out *consensus.Effects) (consensus.E
 
 // endEmptyProbe ends a proposal that has found no value to propose.
 func (s *synod) endEmptyProbe(p *proposerState, out *consensus.Effects) {
-	inst := s.instance(p.slot)
+	inst := s.ensureInstance(p.slot)
 	inst.emptyProbes = min(inst.emptyProbes+1, emptyProbesMax)
 	out.Fire(ruleFindOut, findOutNothing, consensus.None, p.ballot, uint32(p.slot))
 	s.dropProposal(p.slot)
@@ -205,7 +205,7 @@ func (s *synod) endEmptyProbe(p *proposerState, out *consensus.Effects) {
 
 // startPhase2 is phase 2a: the proposer asks the acceptors to accept the value with its
 // ballot (section 2.2, phase 2 (a)).
-func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.Effects) {
+func (s *synod) startPhase2(p *proposerState, v consensus.Entry, out *consensus.Effects) {
 	v.Term = p.ballot
 	p.phase = phaseTwo
 	p.value, p.hasProposed = v, true
@@ -223,10 +223,10 @@ func (s *synod) acceptSlot(p *proposerState, v consensus.Entry, out *consensus.E
 	}
 	out.NoteTally(p.acceptedBy)
 	slot := p.slot
-	if s.isAcceptor() && s.opt.tellLearners { // this may decide the slot and remove p
+	if s.isAcceptor() && s.opt.notifiesLearners { // this may decide the slot and remove p
 		s.notifyLearners(slot, v, consensus.None, out)
 	}
-	s.endPhase2(slot, out)
+	s.tryEndPhase2(slot, out)
 }
 
 // countAccepted handles the reply that an acceptor has accepted a proposal. A
@@ -247,7 +247,7 @@ func (s *synod) countAccepted(m *consensus.Message, body *messageBody, out *cons
 		out.NoteTally(p.acceptedBy)
 		out.Fire(ruleChosen, chosenCounted, m.From, p.ballot,
 			uint32(p.slot), uint32(s.quorums.countAcceptors(p.acceptedBy)), uint32(s.quorums.phase2))
-		s.endPhase2(body.slot, out)
+		s.tryEndPhase2(body.slot, out)
 	case !body.hasValue:
 		out.Fire(ruleStale, onlyOutcome, m.From, m.Term, uint32(body.slot))
 	}
@@ -273,24 +273,24 @@ func (s *synod) mayCountAccepted(p *proposerState, m *consensus.Message, out *co
 
 // tryEndPhase2: the value is chosen once a quorum has accepted it, and the proposer announces
 // it (section 2.3). If the rule is off, one acceptor is enough.
-func (s *synod) endPhase2(slot consensus.Index, out *consensus.Effects) {
+func (s *synod) tryEndPhase2(slot consensus.Index, out *consensus.Effects) {
 	p := s.proposerStateAt(slot)
 	if p == nil { // the learner of this node has detected the decision
 		s.executeAndPropose(out)
 		return
 	}
-	count := s.quorums.countAcceptors(p.acceptedBy)
+	acceptorCount := s.quorums.countAcceptors(p.acceptedBy)
 	outcome := chosenQuorum
-	if count < s.quorums.phase2 {
-		if !s.disabledRules.Has(ruleChosen) || count == 0 {
+	if acceptorCount < s.quorums.phase2 {
+		if !s.disabledRules.Has(ruleChosen) || acceptorCount == 0 {
 			return
 		}
 		outcome = chosenOff
 	}
 	v := p.value
-	out.Fire(ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(count), uint32(s.quorums.phase2), v.Seq)
+	out.Fire(ruleChosen, outcome, v.Client, p.ballot, uint32(slot), uint32(acceptorCount), uint32(s.quorums.phase2), v.Seq)
 	to := s.nodes
-	if s.opt.tellLearners { // learners detect the decision themselves
+	if s.opt.notifiesLearners { // learners detect the decision themselves
 		to = to.Minus(s.opt.learners)
 	}
 	s.announce(slot, v, to, passOnDecided, out)
@@ -351,18 +351,18 @@ func (s *synod) retryProposals(out *consensus.Effects) {
 	for p := s.dueProposerState(); p != nil; p = s.dueProposerState() {
 		switch p.phase {
 		case phaseBackOff:
-			s.prepareSlot(p, out)
+			s.startPhase1(p, out)
 		case phaseOne:
 			s.setWait(p, s.opt.retryInterval)
 			m := consensus.Message{Kind: KindPrepare, Term: p.ballot}
-			n := s.broadcast(s.quorums.acceptors.Minus(p.promisedBy), m, appendPrepare(out.Buffer(), p.slot), out)
-			out.Fire(ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(n))
+			receivers := s.broadcast(s.quorums.acceptors.Minus(p.promisedBy), m, appendPrepare(out.Buffer(), p.slot), out)
+			out.Fire(ruleRetransmit, retransmitPrepare, consensus.None, p.ballot, uint32(p.slot), uint32(receivers))
 		case phaseTwo:
 			s.setWait(p, s.opt.retryInterval)
 			m := consensus.Message{Kind: KindAccept, Term: p.ballot, Flags: payloadFlag(p.value)}
 			data := appendAccept(out.Buffer(), p.slot, noCommit, p.value)
-			n := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), m, data, out)
-			out.Fire(ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(n))
+			receivers := s.broadcast(s.quorums.acceptors.Minus(p.acceptedBy), m, data, out)
+			out.Fire(ruleRetransmit, retransmitAccept, consensus.None, p.ballot, uint32(p.slot), uint32(receivers))
 		}
 	}
 	s.executeAndPropose(out)

@@ -10,7 +10,7 @@ const (
 	ruleFindOut
 	ruleForget
 	ruleSlotRequest
-	ruleSynodTime
+	ruleSynodDeadline
 	ruleCurrentPromises
 )
 

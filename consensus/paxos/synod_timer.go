@@ -5,7 +5,7 @@ import "parley/consensus"
 // dueProposerState returns the first proposerState whose wait is over, or nil.
 func (s *synod) dueProposerState() *proposerState {
 	for i := range s.proposerStates {
-		if p := &s.proposerStates[i]; p.wait <= 0 {
+		if p := &s.proposerStates[i]; p.remainingWait <= 0 {
 			return p
 		}
 	}
@@ -14,34 +14,34 @@ func (s *synod) dueProposerState() *proposerState {
 
 // setWait makes the proposal p retry after the duration d.
 func (s *synod) setWait(p *proposerState, d consensus.Duration) {
-	p.wait, p.waitStartsNow = max(d, 1), true
-	s.retry.dirty = true
+	p.remainingWait, p.waitStartsNow = max(d, 1), true
+	s.retry.waitsChanged = true
 }
 
 // retryTimer is the single timer for the waits of all proposals. When it expires, it subtracts its own duration from
 // the waits and does not read the clock. So a change of the clock affects at most one wait.
 type retryTimer struct {
-	running   bool
-	dirty     bool           // since the timer was set
-	startedAt consensus.Time // when the timer was set
-	duration  consensus.Duration
+	running      bool
+	waitsChanged bool           // since the timer was set
+	startedAt    consensus.Time // when the timer was set
+	duration     consensus.Duration
 }
 
 // expire subtracts the duration of the timer from all waits.
 func (t *retryTimer) expire(states []proposerState) {
 	for i := range states {
-		states[i].wait = max(states[i].wait-t.duration, 0)
+		states[i].remainingWait = max(states[i].remainingWait-t.duration, 0)
 	}
-	t.running, t.dirty = false, true
+	t.running, t.waitsChanged = false, true
 }
 
 // update starts the timer with the shortest wait, or stops it if there is no wait. It does nothing if no wait has
 // changed.
 func (t *retryTimer) update(now consensus.Time, states []proposerState, out *consensus.Effects) {
-	if !t.dirty {
+	if !t.waitsChanged {
 		return
 	}
-	t.dirty = false
+	t.waitsChanged = false
 	elapsed := consensus.Duration(0)
 	if t.running {
 		elapsed = min(max(now-t.startedAt, 0), t.duration)
@@ -64,11 +64,11 @@ func shortenWaits(states []proposerState, elapsed consensus.Duration) (shortest 
 	for i := range states {
 		p := &states[i]
 		if !p.waitStartsNow {
-			p.wait = max(p.wait-elapsed, 1)
+			p.remainingWait = max(p.remainingWait-elapsed, 1)
 		}
 		p.waitStartsNow = false
-		if i == 0 || p.wait < shortest {
-			shortest = p.wait
+		if i == 0 || p.remainingWait < shortest {
+			shortest = p.remainingWait
 		}
 	}
 	return shortest

@@ -14,7 +14,7 @@ func TestTimeEntersThroughTheLog(t *testing.T) {
 		alg   consensus.Algorithm
 		timer consensus.TimerID
 		rule  consensus.RuleNumber
-	}{{MultiPaxos(), DeadlineTimer, ruleMultiDeadline}, {Synod(), SynodDeadlineTimer, ruleSynodTime}} {
+	}{{MultiPaxos(), DeadlineTimer, ruleMultiDeadline}, {Synod(), SynodDeadlineTimer, ruleSynodDeadline}} {
 		h := prepareHand(t, c.alg, 3)
 		h.make = func() consensus.Machine { return new(cache.Cache) }
 		for id := consensus.NodeID(1); id <= 3; id++ {

@@ -35,7 +35,7 @@ var multiWords = []consensus.Word{
 	word(consensus.ConceptQuorum, "phase 1 and phase 2 quorums", "Every phase 1 quorum overlaps every phase 2 quorum. Their sizes may differ."),
 	word(consensus.ConceptPersist, "promise and accepted values", "Written to disk before the acceptor replies."),
 	word(consensus.ConceptRoundTrips, "one round trip per slot", "Phase 2 only. Phase 1 happens once for all slots."),
-	missingWord,
+	missingFeaturesWord,
 }
 
 // synodWords are Synod's names for concepts that other algorithms have too.
@@ -66,7 +66,7 @@ var synodWords = []consensus.Word{
 	word(consensus.ConceptQuorum, "phase 1 and phase 2 quorums", "Every phase 1 quorum overlaps every phase 2 quorum. Their sizes may differ."),
 	word(consensus.ConceptPersist, "promise and accepted value of each slot", "Written to disk before the acceptor replies."),
 	word(consensus.ConceptRoundTrips, "two round trips per slot", "Phase 1 and phase 2 for each slot."),
-	missingWord,
+	missingFeaturesWord,
 }
 
 var multiHeadlines = consensus.Headlines{
@@ -88,7 +88,7 @@ var synodHeadlines = consensus.Headlines{
 }
 
 // missingFeaturesWord lists the parts of Paxos that Parley does not have.
-var missingWord = consensus.Word{
+var missingFeaturesWord = consensus.Word{
 	Concept: consensus.ConceptMissing, Name: "not in Parley",
 	Description: "Changes of membership, snapshots, leases and reads without the log exist here only for Raft. Fast Paxos and EPaxos are missing too.",
 }

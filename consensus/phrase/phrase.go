@@ -82,11 +82,11 @@ func IsControl(r rune) bool {
 }
 
 // Clip returns at most bytesMax bytes of a text. A text that is cut ends with an ellipsis, so bytesMax must be at least 3.
-func Clip(text string, size int) string {
-	if len(text) <= size {
+func Clip(text string, bytesMax int) string {
+	if len(text) <= bytesMax {
 		return text
 	}
-	return strings.ToValidUTF8(text[:size-len("…")], "") + "…"
+	return strings.ToValidUTF8(text[:bytesMax-len("…")], "") + "…"
 }
 
 // Error is a phrase as an error.

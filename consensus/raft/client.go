@@ -28,14 +28,14 @@ func (r *Raft) handleRequest(request *consensus.Request, out *consensus.Effects)
 		r.redirect(request.Client, request.Seq, out)
 		return
 	}
-	if r.answerRepeated(request, out) {
+	if r.handleRepeatedRequest(request, out) {
 		return
 	}
 	switch {
 	case r.transferee != consensus.None:
 		r.fire(out, ruleTransfer, transferBusy, request.Client, request.Seq, uint32(r.transferee))
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
-	case len(r.pendingRequests) >= r.opt.pendingMax || r.log.last() >= LogMax:
+	case len(r.pendingRequests) >= r.opt.pendingMax || r.log.lastIndex() >= LogMax:
 		r.fire(out, ruleBusy, onlyOutcome, request.Client, request.Seq, uint32(len(r.pendingRequests)))
 		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	default:
@@ -55,7 +55,7 @@ func (r *Raft) redirect(client consensus.NodeID, seq uint32, out *consensus.Effe
 
 // handleRepeatedRequest: if the request was applied before, the server repeats the stored answer. It ignores a request
 // that is pending, or older than the client's last applied one (§8). The result reports whether one of these cases applies.
-func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects) bool {
+func (r *Raft) handleRepeatedRequest(request *consensus.Request, out *consensus.Effects) bool {
 	if r.rulesOff.Has(ruleApplyOnce) {
 		return false
 	}
@@ -83,7 +83,7 @@ func (r *Raft) answerRepeated(request *consensus.Request, out *consensus.Effects
 // when the entry is applied (§5.3).
 func (r *Raft) propose(request *consensus.Request, out *consensus.Effects) {
 	r.appendAsLeader(out, &consensus.Entry{Term: r.term, Client: request.Client, Seq: request.Seq, Command: request.Command})
-	i := r.log.last()
+	i := r.log.lastIndex()
 	r.pendingRequests = append(r.pendingRequests, pendingRequest{i, request.Seq, request.Client})
 	r.fire(out, ruleLeaderAppendOnly, appendOnlyAdded, request.Client, uint32(i), request.Seq)
 	r.replicateAll(out)

@@ -249,7 +249,7 @@ func TestOptionsAreBounded(t *testing.T) {
 	got := readOptions([]int64{-5, 1 << 62, 0, 0, 1 << 40, 99})
 	want := readOptions(nil)
 	want.electionMin, want.electionMax, want.heartbeat = consensus.Millisecond, 60*consensus.Second, consensus.Millisecond
-	want.entriesMax, want.bytesMax, want.inflight = 1, 512<<10, inflightMax
+	want.entriesMax, want.bytesMax, want.inflightLimit = 1, 512<<10, inflightMax
 	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -273,15 +273,15 @@ func TestAFullLogTakesNoMoreEntries(t *testing.T) {
 		status    consensus.Status
 	}{{"voters: N1; learners: N2", consensus.StatusDone}, {"N1 cannot do this", consensus.StatusDone}, {"N1 cannot do this", consensus.StatusBusy}} {
 		if got := outcomeOf(r, opAddLearner, 2); got != want.operation {
-			t.Errorf("with room for %d entries: %q, want %q", LogMax-r.log.last(), got, want.operation)
+			t.Errorf("with room for %d entries: %q, want %q", LogMax-r.log.lastIndex(), got, want.operation)
 		}
 		r.Step(&consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: consensus.Client(1), Seq: uint32(i + 1), Command: []byte("get x")}}, &out)
 		if got := out.Replies[i].Status; got != want.status {
 			t.Errorf("request %d: %v, want %v", i+1, got, want.status)
 		}
 	}
-	if r = lead(); r.role != Leader || r.log.last() != LogMax {
-		t.Errorf("after a restart and an election, the log ends at index %d", r.log.last())
+	if r = lead(); r.role != Leader || r.log.lastIndex() != LogMax {
+		t.Errorf("after a restart and an election, the log ends at index %d", r.log.lastIndex())
 	}
 }
 

@@ -10,10 +10,10 @@ import (
 // entries before it are committed too (§5.3, §5.4.2; Figure 2, leaders).
 func (r *Raft) advanceCommit(out *consensus.Effects) {
 	c := r.config()
-	if r.countCopies(c.voters, r.commit+1) < majority(c.voters) && !r.rulesOff.Has(ruleCommitMajority) {
+	if r.countCopies(c.voterList, r.commit+1) < majority(c.voterList) && !r.rulesOff.Has(ruleCommitMajority) {
 		return // No majority has the next entry. This usual case avoids the sorting below.
 	}
-	newCommit := r.log.last() // if the rule is off, the leader's own copy is enough
+	newCommit := r.log.lastIndex() // if the rule is off, the leader's own copy is enough
 	if !r.rulesOff.Has(ruleCommitMajority) {
 		newCommit = consensus.Index(r.reachedByQuorum(func(p *progress) uint32 { return uint32(p.match) }))
 	}
@@ -28,13 +28,13 @@ func (r *Raft) advanceCommit(out *consensus.Effects) {
 // fireCommitted fires the rule by which the leader has committed index i, with the number of its copies.
 func (r *Raft) fireCommitted(i consensus.Index, out *consensus.Effects) {
 	c := r.config()
-	switch copies := r.countCopies(c.voters, i); {
-	case copies < majority(c.voters):
-		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(copies), uint32(len(c.voters)))
+	switch copies := r.countCopies(c.voterList, i); {
+	case copies < majority(c.voterList):
+		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(copies), uint32(len(c.voterList)))
 	case c.IsJoint():
-		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.countCopies(c.outgoing, i)), uint32(copies))
+		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.countCopies(c.outgoingList, i)), uint32(copies))
 	default:
-		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(i), uint32(copies), uint32(len(c.voters)))
+		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(i), uint32(copies), uint32(len(c.voterList)))
 	}
 }
 
@@ -44,9 +44,9 @@ func majority(voters []consensus.NodeID) int { return len(voters)/2 + 1 }
 // reachedByQuorum returns the highest value that a quorum of the configuration has reached.
 func (r *Raft) reachedByQuorum(value func(*progress) uint32) uint32 {
 	c := r.config()
-	reached := r.reachedByMajority(c.voters, value)
+	reached := r.reachedByMajority(c.voterList, value)
 	if c.IsJoint() {
-		return min(reached, r.reachedByMajority(c.outgoing, value))
+		return min(reached, r.reachedByMajority(c.outgoingList, value))
 	}
 	return reached
 }
@@ -94,8 +94,8 @@ func (r *Raft) mayCountCopies(i consensus.Index, out *consensus.Effects) bool {
 
 // followCommit: a follower advances its commitIndex to the leader's, but not past the last
 // entry known to match the leader's log (§5.3; Figure 2, receiver 5).
-func (r *Raft) followCommit(leader consensus.NodeID, commit, lastNew consensus.Index, out *consensus.Effects) {
-	i := min(commit, lastNew)
+func (r *Raft) followCommit(leader consensus.NodeID, leaderCommit, lastNew consensus.Index, out *consensus.Effects) {
+	i := min(leaderCommit, lastNew)
 	if i <= r.commit {
 		return
 	}
@@ -127,13 +127,13 @@ func (r *Raft) apply(out *consensus.Effects) {
 // applyEntry applies the entry at index i, and answers its client if the request is pending.
 func (r *Raft) applyEntry(i consensus.Index, out *consensus.Effects) {
 	var e consensus.Entry
-	r.log.read(i, &e)
+	r.log.readEntry(i, &e)
 	if e.Client == consensus.None { // a no-op or a configuration
 		out.NoteEntry(consensus.NoteApply, i, &e)
 		return
 	}
 	result, repeated := r.applyOnce(i, &e, out)
-	out.NoteEntry(consensus.NoteApply, i, &e).Sub = flag(repeated)
+	out.NoteEntry(consensus.NoteApply, i, &e).Sub = boolToByte(repeated)
 	r.answerClient(i, result, out)
 }
 

@@ -50,12 +50,12 @@ func TestSection5_3_MajorityCommits(t *testing.T) {
 func TestFigure2_FollowerCommitsNothingBeyondTheLastNewEntry(t *testing.T) {
 	c := newCluster(t, 3).with(2, Disk{Term: 2, Log: logOf(1, 1, 2, 2)})
 	c.start(2)
-	q := appendRequest{prevIndex: 1, prevTerm: 1, commit: 4, count: 1}
+	q := appendRequest{prevIndex: 1, prevTerm: 1, commit: 4, entryCount: 1}
 	entry := logOf(1, 1)[1]
-	c.message(consensus.Message{From: 1, To: 2, Kind: KindAppendEntries, Term: 3, Data: appendEntry(q.appendHead(nil), &entry)})
+	c.message(consensus.Message{From: 1, To: 2, Kind: KindAppendEntries, Term: 3, Data: encodeEntry(q.encodeHead(nil), &entry)})
 	c.wantFired(2, ruleFollowerCommit, 0)
-	if r := c.raft(2); r.commit != 2 || r.applied != 2 || r.log.last() != 4 {
-		t.Errorf("commitIndex is %d, the log ends at %d", r.commit, r.log.last())
+	if r := c.raft(2); r.commit != 2 || r.applied != 2 || r.log.lastIndex() != 4 {
+		t.Errorf("commitIndex is %d, the log ends at %d", r.commit, r.log.lastIndex())
 	}
 }
 
@@ -175,7 +175,7 @@ func TestSection8_NoopAtTheStartOfATerm(t *testing.T) {
 	c.start(1, 2, 3)
 	c.elect(1)
 	c.wantTerms(1, 1, 2, 3)
-	if e := c.raft(1).log.at(3); e.Client != consensus.None || len(e.Command) != 0 {
+	if e := c.raft(1).log.entryAt(3); e.Client != consensus.None || len(e.Command) != 0 {
 		t.Errorf("the entry at index 3 is %+v", e)
 	}
 	if got := c.raft(1).commit; got != 3 {
@@ -209,7 +209,7 @@ func TestQuorum(t *testing.T) {
 	for n, want := range map[int]int{1: 1, 2: 2, 3: 2, 4: 3, 5: 3, 6: 4, 7: 4, 9: 5, 100: 51} {
 		c := newCluster(t, n)
 		c.start(1)
-		if got := majority(c.raft(1).config().voters); got != want {
+		if got := majority(c.raft(1).config().voterList); got != want {
 			t.Errorf("a majority of %d is %d, want %d", n, got, want)
 		}
 	}

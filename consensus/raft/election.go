@@ -44,12 +44,12 @@ func (r *Raft) endLeadership(out *consensus.Effects) {
 func (r *Raft) stepDown(out *consensus.Effects) {
 	r.becomeFollower(out)
 	out.SetLeader(&r.leader, consensus.None)
-	r.keepVote(out)
+	r.forgetVoteIfRuleOff(out)
 }
 
 // forgetVoteIfRuleOff: a vote lasts until the term grows (§5.2). If this rule is off, the server forgets its vote whenever
 // it steps down or follows a leader, as if a new term began.
-func (r *Raft) keepVote(out *consensus.Effects) {
+func (r *Raft) forgetVoteIfRuleOff(out *consensus.Effects) {
 	if r.rulesOff.Has(ruleKeepVote) && r.vote != consensus.None {
 		r.fire(out, ruleKeepVote, onlyOutcome, r.vote)
 		r.setVote(out, consensus.None)
@@ -77,7 +77,7 @@ func (r *Raft) handleElectionTimeout(out *consensus.Effects) {
 	r.leaderContact.isRecent = false
 	switch {
 	case r.term >= TermMax: // there is no later term
-	case !r.mayLead(out):
+	case !r.mayStartElection(out):
 		out.SetLeader(&r.leader, consensus.None)
 	case r.opt.preVote:
 		r.startPreVote(out)
@@ -112,8 +112,8 @@ func (r *Raft) startElection(reason uint8, out *consensus.Effects) {
 }
 
 // askVoters sends a RequestVote or a PreVote for a term to all other voters.
-func (r *Raft) askVoters(kind consensus.MessageKind, term consensus.Term, transfer bool, out *consensus.Effects) {
-	request := voteRequest{lastIndex: r.log.last(), lastTerm: r.log.lastTerm(), transfer: transfer}
+func (r *Raft) askVoters(kind consensus.MessageKind, term consensus.Term, isTransfer bool, out *consensus.Effects) {
+	request := voteRequest{lastIndex: r.log.lastIndex(), lastTerm: r.log.lastTerm(), isTransfer: isTransfer}
 	for _, peer := range r.config().peers {
 		if r.config().HasVote(peer) {
 			out.Send(consensus.Message{From: r.id, To: peer, Kind: kind, Term: term}, request.append(out.Buffer()))
@@ -157,7 +157,7 @@ func (r *Raft) voteIsFree(candidate consensus.NodeID, out *consensus.Effects) bo
 // its own. The log with the later last term is more up-to-date; with equal last terms, the
 // longer log is (§5.4.1).
 func (r *Raft) logIsUpToDate(candidate consensus.NodeID, request voteRequest, out *consensus.Effects) bool {
-	index, term := r.log.last(), r.log.lastTerm()
+	index, term := r.log.lastIndex(), r.log.lastTerm()
 	if request.isUpToDate(index, term) {
 		return true
 	}
@@ -209,7 +209,7 @@ func (r *Raft) countVote(m *consensus.Message, reply voteReply, out *consensus.E
 		r.fireJoint(out, jointCounted, m.From, votes)
 	} else {
 		voteCount := votes.Intersect(c.Voters).Len()
-		r.fire(out, ruleMajorityWins, majorityCounted, m.From, uint32(voteCount), uint32(majority(c.voters)))
+		r.fire(out, ruleMajorityWins, majorityCounted, m.From, uint32(voteCount), uint32(majority(c.voterList)))
 	}
 }
 
@@ -226,10 +226,10 @@ func (r *Raft) ignoreStale(m *consensus.Message, out *consensus.Effects) bool {
 // less is enough. The result reports whether the candidate has won.
 func (r *Raft) winIfElected(out *consensus.Effects) bool {
 	c := r.config()
-	votes := r.votes.Intersect(c.Voters).Len()
+	voteCount := r.votes.Intersect(c.Voters).Len()
 	outcome := majorityWon
 	if !c.IsQuorum(r.votes) {
-		if !r.rulesOff.Has(ruleMajorityWins) || votes < majority(c.voters)-1 {
+		if !r.rulesOff.Has(ruleMajorityWins) || voteCount < majority(c.voterList)-1 {
 			return false
 		}
 		outcome = majorityOff
@@ -237,7 +237,7 @@ func (r *Raft) winIfElected(out *consensus.Effects) bool {
 	if c.IsJoint() && outcome == majorityWon {
 		r.fireJoint(out, jointWon, consensus.None, r.votes)
 	} else {
-		r.fire(out, ruleMajorityWins, outcome, consensus.None, uint32(votes), uint32(len(c.voters)))
+		r.fire(out, ruleMajorityWins, outcome, consensus.None, uint32(voteCount), uint32(len(c.voterList)))
 	}
 	r.becomeLeader(out)
 	return true
@@ -253,17 +253,17 @@ func (r *Raft) becomeLeader(out *consensus.Effects) {
 	r.pendingRequests = r.pendingRequests[:0]
 	r.leaderContact.isRecent = false
 	r.progress = make([]progress, r.id+1)
-	r.progress[r.id].match = r.log.last()
-	r.trackPeers(r.log.last(), out)
+	r.progress[r.id].match = r.log.lastIndex()
+	r.trackPeers(r.log.lastIndex(), out)
 	r.beginQuorumCheck(out)
 	r.renewLease(out)
-	if r.rulesOff.Has(ruleNoop) || r.log.last() >= LogMax {
+	if r.rulesOff.Has(ruleNoop) || r.log.lastIndex() >= LogMax {
 		r.fire(out, ruleNoop, noopOff, consensus.None)
 		r.broadcastHeartbeat(out)
 		return
 	}
 	r.appendAsLeader(out, &consensus.Entry{Term: r.term})
-	r.fire(out, ruleNoop, noopAdded, consensus.None, uint32(r.log.last()))
+	r.fire(out, ruleNoop, noopAdded, consensus.None, uint32(r.log.lastIndex()))
 	r.replicateAll(out)
 	r.advanceCommit(out)
 }
@@ -275,7 +275,7 @@ func (r *Raft) followLeader(m *consensus.Message, out *consensus.Effects) {
 		r.fire(out, ruleCandidateStepDown, onlyOutcome, m.From)
 		r.stepDown(out)
 	}
-	r.keepVote(out)
+	r.forgetVoteIfRuleOff(out)
 	r.recordLeaderContact()
 	if r.leader != m.From {
 		out.SetLeader(&r.leader, m.From)

@@ -4,13 +4,13 @@ import "parley/consensus"
 
 // handleAppendEntries replies to an AppendEntries (Figure 2, receiver implementation).
 func (r *Raft) handleAppendEntries(m *consensus.Message, request *appendRequest, out *consensus.Effects) {
-	if r.rejectStale(m, request, out) || !r.acceptLeader(m, out) || !r.isConsistent(m.From, request, out) {
+	if r.rejectStale(m, request, out) || !r.acceptLeader(m, out) || !r.checkConsistency(m.From, request, out) {
 		return
 	}
 	lastNew := r.storeEntries(m.From, request, out)
-	r.keepLaterEntries(m.From, lastNew, out)
+	r.truncateIfRuleOff(m.From, lastNew, out)
 	r.followCommit(m.From, request.commit, lastNew, out)
-	match := request.prevIndex + consensus.Index(request.count)
+	match := request.prevIndex + consensus.Index(request.entryCount)
 	r.sendAppendReply(m.From, &appendReply{success: true, prevIndex: request.prevIndex, match: match, round: request.round}, out)
 }
 
@@ -37,13 +37,13 @@ func (r *Raft) rejectStale(m *consensus.Message, request *appendRequest, out *co
 	}
 	r.fire(out, ruleTermStale, staleAppend, m.From, uint32(m.Term))
 	// A rejection with prevIndex 0 would be an invalid message.
-	r.sendAppendReply(m.From, &appendReply{prevIndex: max(request.prevIndex, 1), conflictIndex: r.log.last() + 1}, out)
+	r.sendAppendReply(m.From, &appendReply{prevIndex: max(request.prevIndex, 1), conflictIndex: r.log.lastIndex() + 1}, out)
 	return true
 }
 
 // checkConsistency: a follower accepts entries only if its log matches the leader's just before them. Otherwise it
 // replies with a rejection (§5.3; Figure 2, receiver 2). The result reports whether the entries are accepted.
-func (r *Raft) isConsistent(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) bool {
+func (r *Raft) checkConsistency(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) bool {
 	ownTerm := r.log.term(request.prevIndex)
 	if ownTerm == request.prevTerm || request.prevIndex < r.snapshot.index { // a snapshot has committed entries only
 		return true
@@ -59,22 +59,22 @@ func (r *Raft) isConsistent(leader consensus.NodeID, request *appendRequest, out
 // rejectEntries replies with the place where the logs differ. ownTerm is the term of the follower's entry at
 // prevIndex, or 0 if it has none.
 func (r *Raft) rejectEntries(leader consensus.NodeID, request *appendRequest, ownTerm consensus.Term, out *consensus.Effects) {
-	refusal := appendReply{
-		prevIndex: request.prevIndex, conflictTerm: ownTerm, conflictIndex: r.log.last() + 1,
-		wiped: r.wiped, round: request.round,
+	rejection := appendReply{
+		prevIndex: request.prevIndex, conflictTerm: ownTerm, conflictIndex: r.log.lastIndex() + 1,
+		wiped: r.diskWiped, round: request.round,
 	}
 	if ownTerm == 0 {
-		r.fire(out, ruleConsistency, consistencyShortLog, leader, uint32(request.prevIndex), uint32(r.log.last()))
+		r.fire(out, ruleConsistency, consistencyShortLog, leader, uint32(request.prevIndex), uint32(r.log.lastIndex()))
 	} else {
-		refusal.conflictIndex = r.firstOfTerm(request.prevIndex)
+		rejection.conflictIndex = r.firstIndexOfTerm(request.prevIndex)
 		r.fire(out, ruleConsistency, consistencyWrongTerm, leader,
 			uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
 	}
-	r.sendAppendReply(leader, &refusal, out)
+	r.sendAppendReply(leader, &rejection, out)
 }
 
 // firstIndexOfTerm returns the first index with the same term as entry i.
-func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
+func (r *Raft) firstIndexOfTerm(i consensus.Index) consensus.Index {
 	for i > r.log.base+1 && r.log.term(i-1) == r.log.term(i) {
 		i--
 	}
@@ -84,10 +84,10 @@ func (r *Raft) firstOfTerm(i consensus.Index) consensus.Index {
 // storeEntries appends the entries that the log lacks (Figure 2, receiver 3 and 4). It returns the index of the
 // request's last entry, which the paper calls the last new entry.
 func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) (lastNew consensus.Index) {
-	i := min(request.prevIndex, r.log.last()) // prevIndex, unless the consistency check is off
+	i := min(request.prevIndex, r.log.lastIndex()) // prevIndex, unless the consistency check is off
 	rest := request.entries
 	firstAppended := consensus.Index(0)
-	for range request.count {
+	for range request.entryCount {
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
 		i++
@@ -96,16 +96,16 @@ func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out
 		}
 		r.addEntry(out, &e)
 		if firstAppended == 0 {
-			firstAppended = r.log.last()
+			firstAppended = r.log.lastIndex()
 		}
 	}
 	switch {
-	case firstAppended == r.log.last() && firstAppended > 0:
+	case firstAppended == r.log.lastIndex() && firstAppended > 0:
 		r.fire(out, ruleAppendNew, appendNewOne, leader, uint32(firstAppended))
 	case firstAppended > 0:
-		r.fire(out, ruleAppendNew, appendNewMany, leader, uint32(firstAppended), uint32(r.log.last()))
-	case request.count > 0:
-		r.fire(out, ruleAppendNew, appendNewDuplicate, leader, uint32(request.count), uint32(i))
+		r.fire(out, ruleAppendNew, appendNewMany, leader, uint32(firstAppended), uint32(r.log.lastIndex()))
+	case request.entryCount > 0:
+		r.fire(out, ruleAppendNew, appendNewDuplicate, leader, uint32(request.entryCount), uint32(i))
 	default:
 		r.fire(out, ruleHeartbeat, heartbeatReceived, leader)
 	}
@@ -114,9 +114,9 @@ func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out
 
 // truncateIfRuleOff: a follower keeps its entries after lastNew. The AppendEntries may be old, and the follower may have
 // confirmed those entries already (§5.5: a repeated AppendEntries does no harm). If this rule is off, it removes them.
-func (r *Raft) keepLaterEntries(leader consensus.NodeID, lastNew consensus.Index, out *consensus.Effects) {
-	if first := max(lastNew, r.snapshot.index) + 1; r.rulesOff.Has(ruleAppendNew) && first <= r.log.last() {
-		r.fire(out, ruleAppendNew, appendNewOff, leader, uint32(first), uint32(r.log.last()))
+func (r *Raft) truncateIfRuleOff(leader consensus.NodeID, lastNew consensus.Index, out *consensus.Effects) {
+	if first := max(lastNew, r.snapshot.index) + 1; r.rulesOff.Has(ruleAppendNew) && first <= r.log.lastIndex() {
+		r.fire(out, ruleAppendNew, appendNewOff, leader, uint32(first), uint32(r.log.lastIndex()))
 		r.truncateLog(out, first)
 	}
 }
@@ -128,7 +128,7 @@ func (r *Raft) keepLaterEntries(leader consensus.NodeID, lastNew consensus.Index
 func (r *Raft) resolveConflict(
 	leader consensus.NodeID, i consensus.Index, term consensus.Term, out *consensus.Effects,
 ) (mustAppend bool) {
-	if i > r.log.last() {
+	if i > r.log.lastIndex() {
 		return true
 	}
 	ownTerm := r.log.term(i)
@@ -140,10 +140,10 @@ func (r *Raft) resolveConflict(
 		return false
 	}
 	outcome := truncateOne
-	if i < r.log.last() {
+	if i < r.log.lastIndex() {
 		outcome = truncateMany
 	}
-	r.fire(out, ruleTruncate, outcome, leader, uint32(i), uint32(ownTerm), uint32(term), uint32(r.log.last()))
+	r.fire(out, ruleTruncate, outcome, leader, uint32(i), uint32(ownTerm), uint32(term), uint32(r.log.lastIndex()))
 	r.truncateLog(out, i)
 	return true
 }

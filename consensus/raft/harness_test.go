@@ -309,7 +309,7 @@ func memoryOf(e consensus.Engine) (numbers []uint64) {
 		case v.CanUint():
 			numbers = append(numbers, v.Uint())
 		case kind == reflect.Bool:
-			numbers = append(numbers, uint64(flag(v.Bool())))
+			numbers = append(numbers, uint64(boolToByte(v.Bool())))
 		case kind == reflect.Pointer:
 			walk(v.Elem())
 		case kind == reflect.Struct:
@@ -340,7 +340,7 @@ func (c *cluster) checkRole(n *node) {
 		!leads && timers[DeadlineTimer]+timers[QuorumTimer]+timers[TransferTimer]+timers[LeaseTimer] > 0 {
 		c.t.Fatalf("%v is a %s with the timers %v", n.id, roleTable[r.role].Name, *timers)
 	}
-	if !leads && (len(r.progress)+len(r.pendingRequests)+len(r.lease.pendingRounds) > 0 || r.transferee != consensus.None || r.lease.held || r.lease.forfeited) {
+	if !leads && (len(r.progress)+len(r.pendingRequests)+len(r.lease.pendingRounds) > 0 || r.transferee != consensus.None || r.lease.isHeld || r.lease.isForfeited) {
 		c.t.Fatalf("%v has the state of a leader, and does not lead", n.id)
 	}
 	if r.role == Follower && r.votes.Len() > 0 {

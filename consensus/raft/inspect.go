@@ -30,7 +30,7 @@ func (r *Raft) fields() []consensus.Field {
 	f := fieldList{consensus.FieldList{Group: "Persistent state"}}
 	f.AddNumber("currentTerm", uint32(r.term))
 	f.AddText("votedFor", r.vote.String())
-	f.AddText("log", logSummary(r.log.last(), r.log.lastTerm()))
+	f.AddText("log", logSummary(r.log.lastIndex(), r.log.lastTerm()))
 	if r.snapshot.index > 0 {
 		f.AddText("snapshot", logSummary(r.snapshot.index, r.snapshot.term))
 	}
@@ -84,7 +84,7 @@ func Describe(m consensus.Message) []consensus.Field {
 			f.AddText("candidateId", m.From.String())
 			f.AddNumber("lastLogIndex", uint32(body.lastIndex))
 			f.AddNumber("lastLogTerm", uint32(body.lastTerm))
-			if body.transfer {
+			if body.isTransfer {
 				f.addBool("leadershipTransfer", true)
 			}
 		}
@@ -170,13 +170,13 @@ const listedEntriesMax = 64
 
 // addEntries adds the entries of an AppendEntries.
 func (f *fieldList) addEntries(request *appendRequest) {
-	if request.count == 0 {
+	if request.entryCount == 0 {
 		f.AddText("entries[]", "none: a heartbeat")
 		return
 	}
-	f.AddText("entries[]", strconv.Itoa(request.count))
+	f.AddText("entries[]", strconv.Itoa(request.entryCount))
 	rest := request.entries
-	for i := range min(request.count, listedEntriesMax) {
+	for i := range min(request.entryCount, listedEntriesMax) {
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
 		text := e.String()

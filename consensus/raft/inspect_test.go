@@ -65,7 +65,7 @@ func TestInspectShowsTheVariablesOfEachRole(t *testing.T) {
 func TestDescribeKnowsTheMessagesOfTheMechanisms(t *testing.T) {
 	command := consensus.Entry{Term: 2, Client: consensus.Client(1), Seq: seqStub, Command: []byte("get x")}
 	stub := stubOf(command)
-	entries := appendEntry(appendEntry((&appendRequest{count: 2}).appendHead(nil), &command), &stub)
+	entries := encodeEntry(encodeEntry((&appendRequest{entryCount: 2}).encodeHead(nil), &command), &stub)
 	for _, test := range []struct {
 		kind consensus.MessageKind
 		data []byte
@@ -74,7 +74,7 @@ func TestDescribeKnowsTheMessagesOfTheMechanisms(t *testing.T) {
 		{KindRequestVote, voteRequest{7, 2, true}.append(nil), "candidateId=N1; lastLogIndex=7; lastLogTerm=2; leadershipTransfer=true; "},
 		{KindPreVote, voteRequest{7, 2, false}.append(nil), "candidateId=N1; lastLogIndex=7; lastLogTerm=2; "},
 		{KindPreVoteReply, voteReply{}.append(nil), "voteGranted=false; "},
-		{KindAppendEntries, appendRound(entries, 9), "leaderId=N1; prevLogIndex=0; prevLogTerm=0; leaderCommit=0; round=9; entries[]=2; " +
+		{KindAppendEntries, encodeRound(entries, 9), "leaderId=N1; prevLogIndex=0; prevLogTerm=0; leaderCommit=0; round=9; entries[]=2; " +
 			"entries[0]=index 1, term 2: get x (C1, request 3); entries[1]=index 2, term 2: without its command; "},
 		{KindAppendEntriesReply, (&appendReply{success: true, prevIndex: 1, match: 2, round: 9}).append(nil), "success=true; prevLogIndex=1; matchIndex=2; round=9; "},
 		{KindInstallSnapshot, (&installRequest{position{7, 2}, 16, 20, 0, []byte("abc")}).append(nil), "leaderId=N1; lastIncludedIndex=7; lastIncludedTerm=2; offset=16; data=3 of 20 bytes; done=false; "},

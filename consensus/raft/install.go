@@ -6,7 +6,7 @@ import "parley/consensus"
 
 // probeAfterCompaction: a leader puts the followers that may need the removed entries into the probe
 // state. So only a follower that answers a probe gets a snapshot.
-func (r *Raft) probeCompacted(out *consensus.Effects) {
+func (r *Raft) probeAfterCompaction(out *consensus.Effects) {
 	if r.role != Leader {
 		return
 	}
@@ -56,7 +56,7 @@ func (r *Raft) handleInstallReply(peer consensus.NodeID, reply *installReply, ou
 	p := &r.progress[peer]
 	isCurrentSnapshot := p.snapshot != nil && reply.index == p.snapshot.index
 	switch {
-	case reply.index > r.log.last():
+	case reply.index > r.log.lastIndex():
 		r.fire(out, ruleMalformed, onlyOutcome, peer)
 	case reply.receivedBytes == receivedAll:
 		r.advanceMatch(peer, reply.index, out)
@@ -134,7 +134,7 @@ func (r *Raft) installSnapshot(leader consensus.NodeID, out *consensus.Effects) 
 	r.incomingSnapshot = incomingSnapshot{}
 	firstUncommitted := r.commit + 1
 	oldConfig := r.config()
-	if s.index != index || s.term > r.term || !r.restore(s) {
+	if s.index != index || s.term > r.term || !r.restoreSnapshot(s) {
 		return false
 	}
 	r.rewriteDisk(out)

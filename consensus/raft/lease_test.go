@@ -7,7 +7,7 @@ import (
 )
 
 // leased returns a cluster whose leader has a lease from time 0 on. It lasts 150 ms * 80 % / 120 % = 100 ms.
-func leased(t tester, n int) *cluster { return led(t, n, values{optLeases: 1, optLeaseDrift: 20}) }
+func leased(t tester, n int) *cluster { return led(t, n, values{optLeaseReads: 1, optLeaseDrift: 20}) }
 
 // wantLease expects that N1 answers a read at once, or that it does not. The messages that the read causes are lost.
 func (c *cluster) wantLease(want bool) {
@@ -55,15 +55,15 @@ func TestALeaseCountsFromTheLastHeartbeatsThatAMajorityAnswered(t *testing.T) {
 func TestAReplyAfterManyUnansweredRoundsGivesNoLongerLease(t *testing.T) {
 	c := leased(t, 2)
 	c.comparesMemory = false
-	for range 2 * roundsMax {
+	for range 2 * pendingRoundsMax {
 		c.now += millisecond
 		c.heartbeat(1)
 	}
-	c.net = c.net[roundsMax+9:]
+	c.net = c.net[pendingRoundsMax+9:]
 	c.exchange(1, 2)
-	c.now = (roundsMax + 10 + 100) * millisecond
+	c.now = (pendingRoundsMax + 10 + 100) * millisecond
 	c.wantLease(false)
-	if n := len(c.raft(1).lease.pendingRounds); n > roundsMax {
+	if n := len(c.raft(1).lease.pendingRounds); n > pendingRoundsMax {
 		t.Errorf("the leader remembers %d rounds", n)
 	}
 }
@@ -77,7 +77,7 @@ func TestWhatEndsALease(t *testing.T) {
 		{"another option", func(c *cluster) { c.change(values{optInflight: 1}) }, true, true},
 		{"its timer, although the clock has not moved", func(c *cluster) { c.expire(1, LeaseTimer) }, false, true},
 		{"another drift", func(c *cluster) { c.change(values{optLeaseDrift: 30}) }, false, true},
-		{"leases are switched off", func(c *cluster) { c.change(values{optLeases: 0, optReadIndex: 1}) }, false, false},
+		{"leases are switched off", func(c *cluster) { c.change(values{optLeaseReads: 0, optReadIndex: 1}) }, false, false},
 		{"another configuration", func(c *cluster) { c.operate(1, opRemove, 3) }, false, true},
 		{"a handover that was given up", func(c *cluster) {
 			c.operate(1, opTransfer, 2)
@@ -128,11 +128,11 @@ func TestHowLongAFollowerStaysWithItsLeader(t *testing.T) {
 		{"with a clock that was set back", optStickiness, func(c *cluster) { c.now = 0 }, 3, "it heard the leader 0 ms ago"},
 		{"in the leader's term", optStickiness, func(*cluster) {}, 1, "N2 ignores the vote request of N3"},
 		{"in a newer term", optStickiness, newerTerm, 3, "N2 votes for N3"},
-		{"in a newer term, with leases", optLeases, newerTerm, 3, "it may have confirmed a leader's lease"},
-		{"asked for an older term", optLeases, newerTerm, 1, "the request is from term 1"},
-		{"after its own timeout", optLeases, func(c *cluster) { c.timeout(2) }, 3, "N2 votes for N3"},
+		{"in a newer term, with leases", optLeaseReads, newerTerm, 3, "it may have confirmed a leader's lease"},
+		{"asked for an older term", optLeaseReads, newerTerm, 1, "the request is from term 1"},
+		{"after its own timeout", optLeaseReads, func(c *cluster) { c.timeout(2) }, 3, "N2 votes for N3"},
 		{"after a restart", optStickiness, func(c *cluster) { c.restart(2) }, 3, "N2 votes for N3"},
-		{"after a restart, with leases", optLeases, func(c *cluster) { c.now += timeout; c.restart(2) }, 3, "lease 0 ms ago"},
+		{"after a restart, with leases", optLeaseReads, func(c *cluster) { c.now += timeout; c.restart(2) }, 3, "lease 0 ms ago"},
 		{"with PreVote only", optPreVote, func(*cluster) {}, 3, "N2 votes for N3"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 // invertReply turns a grant into a refusal, and the reverse. It returns false for other messages. A forged success
 // claims that the logs match up to the request's prevIndex, so the leader counts the server for those entries.
-func contrary(m consensus.Message) (consensus.Message, bool) {
+func invertReply(m consensus.Message) (consensus.Message, bool) {
 	switch m.Kind {
 	case KindRequestVoteReply:
 		body, ok := decodeVoteReply(m.Data)
@@ -47,7 +47,7 @@ var lieTable = []consensus.LieInfo{
 const claimedTermJump = 10
 
 // applyLie returns the messages that a liar sends instead of m, or nil if the lie does not change m.
-func lie(kind consensus.Lie, m consensus.Message) []consensus.Message {
+func applyLie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 	honestData := m.Data
 	refuses := m.Flags&consensus.FlagNo != 0
 	hasEntries := m.Kind == KindAppendEntries && m.Flags&consensus.FlagPayload != 0
@@ -60,7 +60,7 @@ func lie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 			}
 		})
 	case kind == consensus.VoteTwice && refusesVote, kind == consensus.VoteAll && refuses:
-		m, _ = contrary(m)
+		m, _ = invertReply(m)
 	case kind == consensus.ClaimTerm && hasEntries:
 		m.Term = min(m.Term+claimedTermJump, TermMax)
 		m.Data = rewriteEntries(&m, func(e *consensus.Entry) { e.Term = m.Term })
@@ -79,12 +79,12 @@ func rewriteEntries(m *consensus.Message, change func(*consensus.Entry)) []byte 
 	if !ok {
 		return m.Data
 	}
-	data := body.appendHead(nil)
+	data := body.encodeHead(nil)
 	for rest := body.entries; len(rest) > 0; {
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
 		change(&e)
-		data = appendEntry(data, &e)
+		data = encodeEntry(data, &e)
 	}
 	return data
 }

@@ -10,14 +10,14 @@ import (
 
 // Each lie changes the messages that its description names, and no others.
 func TestWhatEachLieChanges(t *testing.T) {
-	entries := (&appendRequest{count: 2}).appendHead(nil)
-	entries = appendEntry(appendEntry(entries, &consensus.Entry{Term: 1}), &logOf(1)[0])
+	entries := (&appendRequest{entryCount: 2}).encodeHead(nil)
+	entries = encodeEntry(encodeEntry(entries, &consensus.Entry{Term: 1}), &logOf(1)[0])
 	truths := map[string]consensus.Message{
 		"request":   {Kind: KindRequestVote, Data: voteRequest{1, 1, false}.append(nil)},
 		"vote":      {Kind: KindRequestVoteReply, Flags: replyFlags(true), Data: voteReply{true}.append(nil)},
 		"no vote":   {Kind: KindRequestVoteReply, Flags: replyFlags(false), Data: voteReply{}.append(nil)},
 		"entries":   {Kind: KindAppendEntries, Flags: consensus.FlagPayload, Data: entries},
-		"heartbeat": {Kind: KindAppendEntries, Data: appendRound((&appendRequest{}).appendHead(nil), 1)},
+		"heartbeat": {Kind: KindAppendEntries, Data: encodeRound((&appendRequest{}).encodeHead(nil), 1)},
 		"success":   {Kind: KindAppendEntriesReply, Flags: replyFlags(true), Data: (&appendReply{success: true, prevIndex: 3, match: 4}).append(nil)},
 		"rejection": {Kind: KindAppendEntriesReply, Flags: replyFlags(false), Data: (&appendReply{prevIndex: 3, conflictIndex: 1}).append(nil)},
 		"piece":     {Kind: KindInstallSnapshot, Flags: consensus.FlagPayload, Data: (&installRequest{lastIncluded: position{1, 1}, totalSize: 1, data: []byte{0}}).append(nil)},
@@ -33,7 +33,7 @@ func TestWhatEachLieChanges(t *testing.T) {
 		got := map[string]string{}
 		for name, m := range truths {
 			m.From, m.Term = 1, 2
-			for _, told := range lie(how, m) {
+			for _, told := range applyLie(how, m) {
 				got[name] = fieldsText(Describe(told))
 				if strings.Contains(got[name], "=true") && told.Flags != replyFlags(true) {
 					t.Errorf("%v: the false yes instead of %q is not drawn as a yes", how, name)
@@ -44,7 +44,7 @@ func TestWhatEachLieChanges(t *testing.T) {
 			t.Errorf("%v tells %q, want %q", how, got, want)
 		}
 	}
-	no, _ := contrary(truths["success"])
+	no, _ := invertReply(truths["success"])
 	if got := fieldsText(Describe(no)); got != "term=0; success=false; prevLogIndex=3; conflictTerm=0; conflictIndex=3; " || no.Flags != replyFlags(false) {
 		t.Errorf("the contrary of a success is %q with the flags %b", got, no.Flags)
 	}

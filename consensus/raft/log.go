@@ -16,9 +16,9 @@ type log struct {
 	fullSegments []segment // each has exactly segmentSize entries
 	tail         segment   // has fewer than segmentSize entries
 
-	offset   consensus.Index // the index before the first entry of the segments; at most base
-	base     consensus.Index // the entries up to here were compacted (§7)
-	baseTerm consensus.Term  // the term of the entry at base
+	segmentsBase consensus.Index // the index before the first entry of the segments; at most base
+	base         consensus.Index // the entries up to here were compacted (§7)
+	baseTerm     consensus.Term  // the term of the entry at base
 }
 
 // segmentSize is the number of entries of a segment. An append to a copy copies at most this
@@ -41,60 +41,60 @@ type storedEntry struct {
 }
 
 // commandStart returns where the command of entry n begins.
-func (c *segment) commandStart(n int) uint32 {
+func (seg *segment) commandStart(n int) uint32 {
 	if n == 0 {
 		return 0
 	}
-	return c.entries[n-1].commandEnd
+	return seg.entries[n-1].commandEnd
 }
 
-func (c *segment) add(e *consensus.Entry) {
-	c.commands = append(c.commands, e.Command...)
-	c.entries = append(c.entries, storedEntry{e.Term, e.Seq, uint32(len(c.commands)), e.Client})
+func (seg *segment) add(e *consensus.Entry) {
+	seg.commands = append(seg.commands, e.Command...)
+	seg.entries = append(seg.entries, storedEntry{e.Term, e.Seq, uint32(len(seg.commands)), e.Client})
 }
 
 // prefix returns the first n entries. It has no spare capacity, so an append to it cannot overwrite the original.
-func (c *segment) prefix(n int) segment {
-	end := c.commandStart(n)
-	return segment{c.entries[:n:n], c.commands[:end:end]}
+func (seg *segment) prefix(n int) segment {
+	end := seg.commandStart(n)
+	return segment{seg.entries[:n:n], seg.commands[:end:end]}
 }
 
 // find returns the segment that holds index i, and the position in it. The index must be in
 // the log.
 func (l *log) find(i consensus.Index) (*segment, int) {
-	n := int(i - 1 - l.offset)
-	if c := n / segmentSize; c < len(l.fullSegments) {
-		return &l.fullSegments[c], n % segmentSize
+	n := int(i - 1 - l.segmentsBase)
+	if segmentIndex := n / segmentSize; segmentIndex < len(l.fullSegments) {
+		return &l.fullSegments[segmentIndex], n % segmentSize
 	}
 	return &l.tail, n - len(l.fullSegments)*segmentSize
 }
 
 // lastIndex returns the index of the last entry, 0 when the log is empty.
-func (l *log) last() consensus.Index {
-	return l.offset + consensus.Index(len(l.fullSegments)*segmentSize+len(l.tail.entries))
+func (l *log) lastIndex() consensus.Index {
+	return l.segmentsBase + consensus.Index(len(l.fullSegments)*segmentSize+len(l.tail.entries))
 }
 
 // entryAt returns the entry at index i, which must be in the log. Its command is shared and must
 // not be changed.
-func (l *log) at(i consensus.Index) (e consensus.Entry) {
-	l.read(i, &e)
+func (l *log) entryAt(i consensus.Index) (e consensus.Entry) {
+	l.readEntry(i, &e)
 	return e
 }
 
 // readEntry is like entryAt, but fills in e. Loops over many entries use it, because it saves a slow copy.
-func (l *log) read(i consensus.Index, e *consensus.Entry) {
-	c, n := l.find(i)
-	s := &c.entries[n]
-	e.Term, e.Client, e.Seq, e.Command = s.term, s.client, s.seq, nil
-	if start := c.commandStart(n); start < s.commandEnd {
-		e.Command = c.commands[start:s.commandEnd:s.commandEnd]
+func (l *log) readEntry(i consensus.Index, e *consensus.Entry) {
+	seg, n := l.find(i)
+	stored := &seg.entries[n]
+	e.Term, e.Client, e.Seq, e.Command = stored.term, stored.client, stored.seq, nil
+	if start := seg.commandStart(n); start < stored.commandEnd {
+		e.Command = seg.commands[start:stored.commandEnd:stored.commandEnd]
 	}
 }
 
 // commandSize returns the number of bytes of the command at index i.
 func (l *log) commandSize(i consensus.Index) int {
-	c, n := l.find(i)
-	return int(c.entries[n].commandEnd - c.commandStart(n))
+	seg, n := l.find(i)
+	return int(seg.entries[n].commandEnd - seg.commandStart(n))
 }
 
 // term returns the term of the entry at index i; 0 for index 0, before base and beyond the end.
@@ -102,15 +102,15 @@ func (l *log) term(i consensus.Index) consensus.Term {
 	if i == l.base {
 		return l.baseTerm
 	}
-	if i < l.base || i > l.last() {
+	if i < l.base || i > l.lastIndex() {
 		return 0
 	}
-	c, n := l.find(i)
-	return c.entries[n].term
+	seg, n := l.find(i)
+	return seg.entries[n].term
 }
 
 // lastTerm returns the term of the last entry, 0 when the log is empty.
-func (l *log) lastTerm() consensus.Term { return l.term(l.last()) }
+func (l *log) lastTerm() consensus.Term { return l.term(l.lastIndex()) }
 
 // add appends an entry. Its command is copied.
 func (l *log) add(e *consensus.Entry) {
@@ -131,9 +131,9 @@ func (l *log) add(e *consensus.Entry) {
 
 // truncate removes the entries from index i on, which must be after base.
 func (l *log) truncate(i consensus.Index) {
-	c, n := l.find(i)
-	l.tail = c.prefix(n)
-	if keptSegments := int(i-1-l.offset) / segmentSize; keptSegments < len(l.fullSegments) {
+	seg, n := l.find(i)
+	l.tail = seg.prefix(n)
+	if keptSegments := int(i-1-l.segmentsBase) / segmentSize; keptSegments < len(l.fullSegments) {
 		l.fullSegments = l.fullSegments[:keptSegments:keptSegments]
 	}
 }
@@ -141,25 +141,25 @@ func (l *log) truncate(i consensus.Index) {
 // compact removes the entries up to index i, which must be in the log.
 func (l *log) compact(i consensus.Index) {
 	l.base, l.baseTerm = i, l.term(i)
-	if removedSegments := int(i-l.offset) / segmentSize; removedSegments > 0 {
+	if removedSegments := int(i-l.segmentsBase) / segmentSize; removedSegments > 0 {
 		l.fullSegments = slices.Clone(l.fullSegments[removedSegments:])
-		l.offset += consensus.Index(removedSegments * segmentSize)
+		l.segmentsBase += consensus.Index(removedSegments * segmentSize)
 	}
 }
 
 // bytesUpTo returns the size of the commands in the full segments up to index i, which must be in the log.
 func (l *log) bytesUpTo(i consensus.Index) (bytes int) {
-	for c := range int(i-l.offset) / segmentSize {
-		bytes += len(l.fullSegments[c].commands)
+	for k := range int(i-l.segmentsBase) / segmentSize {
+		bytes += len(l.fullSegments[k].commands)
 	}
 	return bytes
 }
 
 // logAfter returns an empty log that follows a snapshot.
-func logAfter(s *snapshot) log { return log{offset: s.index, base: s.index, baseTerm: s.term} }
+func logAfter(s *snapshot) log { return log{segmentsBase: s.index, base: s.index, baseTerm: s.term} }
 
 // sharedCopy returns a copy that shares the memory of the entries. Neither log overwrites that memory.
-func (l *log) share() log {
+func (l *log) sharedCopy() log {
 	c := *l
 	c.fullSegments = slices.Clip(l.fullSegments)
 	c.tail = l.tail.prefix(len(l.tail.entries))
@@ -168,9 +168,9 @@ func (l *log) share() log {
 
 // entriesAfter returns the entries after index i in one slice.
 func (l *log) entriesAfter(i consensus.Index) []consensus.Entry {
-	all := make([]consensus.Entry, 0, l.last()-i)
-	for i++; i <= l.last(); i++ {
-		all = append(all, l.at(i))
+	all := make([]consensus.Entry, 0, l.lastIndex()-i)
+	for i++; i <= l.lastIndex(); i++ {
+		all = append(all, l.entryAt(i))
 	}
 	return all
 }

@@ -31,7 +31,7 @@ func TestLogCopiesAreIndependent(t *testing.T) {
 				logs[i].truncate(consensus.Index(n + 1))
 				plain[i] = plain[i][:n]
 			case 2:
-				copied := logs[i].share()
+				copied := logs[i].sharedCopy()
 				logs, plain = append(logs, &copied), append(plain, slices.Clone(plain[i]))
 			}
 			for j := range logs {
@@ -44,10 +44,10 @@ func TestLogCopiesAreIndependent(t *testing.T) {
 // Two copies that both grow by a segment.
 func TestLogCopiesShareNoRoom(t *testing.T) {
 	var a log
-	for a.last() < 3*segmentSize+5 {
+	for a.lastIndex() < 3*segmentSize+5 {
 		a.add(&consensus.Entry{Term: 1})
 	}
-	b := a.share()
+	b := a.sharedCopy()
 	for range segmentSize {
 		a.add(&consensus.Entry{Term: 2})
 		b.add(&consensus.Entry{Term: 3})
@@ -55,7 +55,7 @@ func TestLogCopiesShareNoRoom(t *testing.T) {
 	if a.lastTerm() != 2 || b.lastTerm() != 3 || a.term(4*segmentSize) != 2 || b.term(4*segmentSize) != 3 {
 		t.Error("one copy wrote into the other")
 	}
-	c := a.share()
+	c := a.sharedCopy()
 	c.truncate(segmentSize + 2)
 	for range segmentSize {
 		c.add(&consensus.Entry{Term: 4})
@@ -70,15 +70,15 @@ func checkLog(t *rapid.T, l *log, want []consensus.Entry) {
 	if !slices.EqualFunc(l.entriesAfter(l.base), want, same) {
 		t.Fatalf("the log is %v, want %v", l.entriesAfter(l.base), want)
 	}
-	if int(l.last()) != len(want) {
-		t.Fatalf("the log ends at %d, want %d", l.last(), len(want))
+	if int(l.lastIndex()) != len(want) {
+		t.Fatalf("the log ends at %d, want %d", l.lastIndex(), len(want))
 	}
 	for i := range want {
 		if l.term(consensus.Index(i+1)) != want[i].Term {
 			t.Fatalf("the term at index %d is %d, want %d", i+1, l.term(consensus.Index(i+1)), want[i].Term)
 		}
 	}
-	if l.term(0) != 0 || l.term(l.last()+1) != 0 {
+	if l.term(0) != 0 || l.term(l.lastIndex()+1) != 0 {
 		t.Fatal("there are terms where no entries are")
 	}
 }
@@ -151,11 +151,11 @@ func drive(e consensus.Engine, seed uint64, n int) string {
 			m := consensus.Message{From: 3, To: r.id, Kind: KindRequestVoteReply, Term: r.term, Data: []byte{1}}
 			e.Step(&consensus.Input{Kind: consensus.InputMessage, Message: m}, &out)
 		case 4: // another leader replaces the end of the log
-			prev := consensus.Index(random.Below(int64(r.log.last()-r.commit)+1)) + r.commit
-			q := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: 2}
-			b := q.appendHead(nil)
+			prev := consensus.Index(random.Below(int64(r.log.lastIndex()-r.commit)+1)) + r.commit
+			q := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, entryCount: 2}
+			b := q.encodeHead(nil)
 			for range 2 {
-				b = appendEntry(b, &consensus.Entry{Term: r.term + 1, Client: consensus.Client(3), Seq: uint32(random.Below(1000) + 1), Command: []byte("set z 1")})
+				b = encodeEntry(b, &consensus.Entry{Term: r.term + 1, Client: consensus.Client(3), Seq: uint32(random.Below(1000) + 1), Command: []byte("set z 1")})
 			}
 			m := consensus.Message{From: 3, To: r.id, Kind: KindAppendEntries, Term: r.term + 1, Data: b}
 			e.Step(&consensus.Input{Kind: consensus.InputMessage, Message: m}, &out)

@@ -21,7 +21,7 @@ const (
 	ruleLostLog
 	ruleForce
 	ruleCompact
-	ruleSnapshotMembers
+	ruleSnapshotConfig
 	ruleSnapshotSessions
 	ruleInstall
 	ruleReadIndex
@@ -35,9 +35,9 @@ const (
 
 // The outcomes of these rules, as positions in Rule.Sentences. ruleStickiness shares the first three of rulePreVote.
 const ( // of rulePreVote
-	heardLeader uint8 = iota
-	heardItself
-	heardLease
+	liveLeaderContact uint8 = iota
+	liveLeaderSelf
+	liveLeaderLease
 	preVoteAsks
 	preVoteGranted
 	preVoteBehind
@@ -126,14 +126,14 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.pre-vote", Title: "Ask before starting an election", Source: thesis + "section 9.6", Option: "pre-vote",
 		Description: "A server starts an election only if a majority says that it would vote for it. A server says no while it hears from a leader, or if its own log is more up-to-date.",
 		Sentences: []string{
-			heardLeader:    "{node} gives {peer} no pre-vote: it heard the leader {a} ms ago.",
-			heardItself:    "{node} gives {peer} no pre-vote: it is the leader itself.",
-			heardLease:     "{node} gives {peer} no pre-vote: it may have confirmed a leader's lease {a} ms ago.",
-			preVoteAsks:    "{node} heard from no leader during its election timeout. It stays in term {term} and asks whether it could win term {a}.",
-			preVoteGranted: "{node} would vote for {peer} in term {a}.",
-			preVoteBehind:  "{node} gives {peer} no pre-vote: its own log is more up-to-date.",
-			preVoteCounted: "{node} counts the pre-vote of {peer}.",
-			preVoteRefused: "{node} does not get the pre-vote of {peer}.",
+			liveLeaderContact: "{node} gives {peer} no pre-vote: it heard the leader {a} ms ago.",
+			liveLeaderSelf:    "{node} gives {peer} no pre-vote: it is the leader itself.",
+			liveLeaderLease:   "{node} gives {peer} no pre-vote: it may have confirmed a leader's lease {a} ms ago.",
+			preVoteAsks:       "{node} heard from no leader during its election timeout. It stays in term {term} and asks whether it could win term {a}.",
+			preVoteGranted:    "{node} would vote for {peer} in term {a}.",
+			preVoteBehind:     "{node} gives {peer} no pre-vote: its own log is more up-to-date.",
+			preVoteCounted:    "{node} counts the pre-vote of {peer}.",
+			preVoteRefused:    "{node} does not get the pre-vote of {peer}.",
 		},
 		QuietOutcomes: 1 << preVoteRefused,
 	},
@@ -152,9 +152,9 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.leader-stickiness", Title: "Stay with a leader that is heard", Source: thesis + "section 4.2.3", Option: "leader-stickiness",
 		Description: "A server ignores a RequestVote, and its term, if it has heard from a leader within the shortest election timeout.",
 		Sentences: []string{
-			heardLeader: "{node} ignores the vote request of {peer}: it heard the leader {a} ms ago.",
-			heardItself: "{node} ignores the vote request of {peer}: it is the leader itself.",
-			heardLease:  "{node} ignores the vote request of {peer}: it may have confirmed a leader's lease {a} ms ago.",
+			liveLeaderContact: "{node} ignores the vote request of {peer}: it heard the leader {a} ms ago.",
+			liveLeaderSelf:    "{node} ignores the vote request of {peer}: it is the leader itself.",
+			liveLeaderLease:   "{node} ignores the vote request of {peer}: it may have confirmed a leader's lease {a} ms ago.",
 		},
 	},
 	ruleCheckQuorum - basicRulesEnd: {
@@ -251,7 +251,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "Each server saves its state by itself, and removes the entries that led to this state from its log.",
 		Sentences:   []string{"{node} takes a snapshot of {b} bytes. It replaces the log up to index {a}."},
 	},
-	ruleSnapshotMembers - basicRulesEnd: {
+	ruleSnapshotConfig - basicRulesEnd: {
 		ID: "raft.snapshot-configuration", Title: "A snapshot has the configuration", Source: paper + "section 7", Option: "snapshot-every", Operation: "remove",
 		Description: "A snapshot contains the configuration, because the entry that held it is gone.",
 		Protects:    leaderCompleteness, Switchable: true,

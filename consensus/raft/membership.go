@@ -9,16 +9,16 @@ import (
 // configuration is a Membership, with sets and lists that are derived from it. It never changes.
 type configuration struct {
 	consensus.Membership
-	index            consensus.Index    // the index of the entry or snapshot that holds it; 0 for the first configuration
-	members          consensus.NodeSet  // the old and the new voters, and the learners
-	voters, outgoing []consensus.NodeID // ascending
-	peers            []consensus.NodeID // all members but this server, ascending
+	index                   consensus.Index    // the index of the entry or snapshot that holds it; 0 for the first configuration
+	members                 consensus.NodeSet  // the old and the new voters, and the learners
+	voterList, outgoingList []consensus.NodeID // ascending
+	peers                   []consensus.NodeID // all members but this server, ascending
 }
 
 // newConfig returns the configuration of the entry or snapshot at index i.
 func (r *Raft) newConfig(m consensus.Membership, i consensus.Index) configuration {
 	return configuration{
-		Membership: m, index: i, members: m.All(), voters: m.Voters.Members(), outgoing: m.Outgoing.Members(),
+		Membership: m, index: i, members: m.All(), voterList: m.Voters.Members(), outgoingList: m.Outgoing.Members(),
 		peers: m.All().Minus(consensus.SetOf(r.id)).Members(),
 	}
 }
@@ -52,10 +52,10 @@ func (r *Raft) noteConfig(out *consensus.Effects) {
 // revertConfig: when entries from index i on are removed, the configuration before them is in force again (thesis 4.1).
 func (r *Raft) revertConfig(i consensus.Index, out *consensus.Effects) {
 	if n := r.countConfigsUpTo(i - 1); n < len(r.configs) {
-		removed := r.config().index
+		removedIndex := r.config().index
 		r.configs = slices.Clip(r.configs[:n]) // a clone may use the rest
 		out.NoteMembers(&r.config().Membership, r.config().index)
-		r.fire(out, ruleConfig, configReverted, consensus.None, uint32(removed))
+		r.fire(out, ruleConfig, configReverted, consensus.None, uint32(removedIndex))
 	}
 }
 
@@ -70,7 +70,7 @@ func configSeq(m *consensus.Membership) uint32 {
 // appendConfig: the leader appends a configuration like any other entry, and uses it at once. It sends nothing
 // more to a server that the configuration leaves out (§6; thesis 4.1).
 func (r *Raft) appendConfig(m consensus.Membership, out *consensus.Effects) {
-	previousLast := r.log.last()
+	previousLast := r.log.lastIndex()
 	r.appendAsLeader(out, &consensus.Entry{Term: r.term, Seq: configSeq(&m), Command: m.Append(nil)})
 	r.trackPeers(previousLast, out)
 	r.dropLease(out) // the quorum that confirmed the lease may no longer be one
@@ -110,9 +110,9 @@ func (r *Raft) beginChange(next consensus.Membership, out *consensus.Effects) {
 		r.fire(out, ruleChangeAfterCommit, onlyOutcome, consensus.None)
 	}
 	oldVoters := r.config().Voters
-	index := uint32(r.log.last() + 1)
-	changes := oldVoters.Minus(next.Voters).Len() + next.Voters.Minus(oldVoters).Len()
-	if changes > 1 || changes == 1 && r.opt.alwaysJoint {
+	index := uint32(r.log.lastIndex() + 1)
+	changedVoterCount := oldVoters.Minus(next.Voters).Len() + next.Voters.Minus(oldVoters).Len()
+	if changedVoterCount > 1 || changedVoterCount == 1 && r.opt.alwaysJoint {
 		next.Outgoing = oldVoters
 		r.fire(out, ruleJoint, jointEntered, consensus.None, index, uint32(oldVoters.Len()), uint32(next.Voters.Len()))
 	} else {
@@ -131,7 +131,7 @@ func (r *Raft) finishChange(out *consensus.Effects) {
 // no server can be elected by the old voters alone (§6).
 func (r *Raft) leaveJointIfDue(out *consensus.Effects) {
 	switch c := r.config(); {
-	case !c.IsJoint() || !r.opt.autoLeave || r.log.last() >= LogMax:
+	case !c.IsJoint() || !r.opt.autoLeave || r.log.lastIndex() >= LogMax:
 		return
 	case r.commit >= c.index && r.hasCommittedInTerm():
 		r.leaveJoint(jointLeft, out)
@@ -144,7 +144,7 @@ func (r *Raft) leaveJointIfDue(out *consensus.Effects) {
 func (r *Raft) leaveJoint(outcome uint8, out *consensus.Effects) {
 	next := r.config().Membership
 	next.Outgoing = consensus.NodeSet{}
-	r.fire(out, ruleJointCommitted, outcome, consensus.None, uint32(r.log.last()+1), uint32(r.config().index))
+	r.fire(out, ruleJointCommitted, outcome, consensus.None, uint32(r.log.lastIndex()+1), uint32(r.config().index))
 	r.appendConfig(next, out)
 }
 
@@ -160,7 +160,7 @@ func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
 
 // mayStartElection: only a voter that is not a witness starts an election. A former voter may also start one until it
 // knows that its removal is committed, because it can be the only server with the latest entries (thesis 4.2.2).
-func (r *Raft) mayLead(out *consensus.Effects) bool {
+func (r *Raft) mayStartElection(out *consensus.Effects) bool {
 	c, n := r.config(), len(r.configs)
 	isLosingVote := n > 1 && c.index > r.commit && r.configs[n-2].HasVote(r.id)
 	outcome := votersOnlyNonMember
@@ -180,8 +180,8 @@ func (r *Raft) mayLead(out *consensus.Effects) bool {
 func (r *Raft) fireJoint(out *consensus.Effects, outcome uint8, peer consensus.NodeID, votes consensus.NodeSet) {
 	c := r.config()
 	r.fire(out, ruleJoint, outcome, peer,
-		uint32(votes.Intersect(c.Outgoing).Len()), uint32(len(c.outgoing)),
-		uint32(votes.Intersect(c.Voters).Len()), uint32(len(c.voters)))
+		uint32(votes.Intersect(c.Outgoing).Len()), uint32(len(c.outgoingList)),
+		uint32(votes.Intersect(c.Voters).Len()), uint32(len(c.voterList)))
 }
 
 // forceNewCluster makes this server the only voter and the leader, without asking anybody. This is not Raft. It is what
@@ -189,7 +189,7 @@ func (r *Raft) fireJoint(out *consensus.Effects, outcome uint8, peer consensus.N
 func (r *Raft) forceNewCluster(out *consensus.Effects) {
 	r.becomeFollower(out)
 	r.setTerm(out, r.term+1)
-	r.fire(out, ruleForce, onlyOutcome, consensus.None, uint32(r.log.last()))
+	r.fire(out, ruleForce, onlyOutcome, consensus.None, uint32(r.log.lastIndex()))
 	r.setVote(out, r.id)
 	alone := consensus.Membership{Voters: consensus.SetOf(r.id), Witnesses: r.config().Witnesses}
 	out.SetRole(&r.role, Candidate)

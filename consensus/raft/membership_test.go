@@ -192,7 +192,7 @@ func TestAServerWithStubsStaysAWitness(t *testing.T) {
 	c.start(1)
 	c.timeout(1)
 	c.wantSaid(1, "it is a witness")
-	c.message(consensus.Message{From: 2, To: 1, Kind: KindAppendEntries, Term: 1, Data: (&appendRequest{prevIndex: 1, prevTerm: 1, commit: 1}).appendHead(nil)})
+	c.message(consensus.Message{From: 2, To: 1, Kind: KindAppendEntries, Term: 1, Data: (&appendRequest{prevIndex: 1, prevTerm: 1, commit: 1}).encodeHead(nil)})
 	c.wantSaid(1, "up to index 1 is committed", "not applies")
 	c.operate(1, opSnapshot, 1)
 	c.restart(1)

@@ -32,9 +32,9 @@ const (
 
 // voteRequest is the body of a RequestVote or a PreVote: where the candidate's log ends.
 type voteRequest struct {
-	lastIndex consensus.Index
-	lastTerm  consensus.Term
-	transfer  bool // the leader has asked the candidate to start this election
+	lastIndex  consensus.Index
+	lastTerm   consensus.Term
+	isTransfer bool // the leader has asked the candidate to start this election
 }
 
 // voteRequestSize is the size of a voteRequest in bytes. A transfer adds one byte.
@@ -42,15 +42,15 @@ const voteRequestSize = 8
 
 func (q voteRequest) append(b []byte) []byte {
 	b = appendNumbers(b, uint32(q.lastIndex), uint32(q.lastTerm))
-	if q.transfer {
+	if q.isTransfer {
 		b = append(b, 1)
 	}
 	return b
 }
 
 func decodeVoteRequest(b []byte) (request voteRequest, ok bool) {
-	request.transfer = len(b) == voteRequestSize+1 && b[voteRequestSize] == 1
-	if len(b) != voteRequestSize && !request.transfer {
+	request.isTransfer = len(b) == voteRequestSize+1 && b[voteRequestSize] == 1
+	if len(b) != voteRequestSize && !request.isTransfer {
 		return request, false
 	}
 	request.lastIndex = consensus.Index(binary.LittleEndian.Uint32(b))
@@ -61,7 +61,7 @@ func decodeVoteRequest(b []byte) (request voteRequest, ok bool) {
 // voteReply is the body of a RequestVote's answer.
 type voteReply struct{ granted bool }
 
-func (q voteReply) append(b []byte) []byte { return append(b, flag(q.granted)) }
+func (q voteReply) append(b []byte) []byte { return append(b, boolToByte(q.granted)) }
 
 func decodeVoteReply(b []byte) (reply voteReply, ok bool) {
 	if len(b) != 1 || b[0] > 1 {
@@ -72,12 +72,12 @@ func decodeVoteReply(b []byte) (reply voteReply, ok bool) {
 
 // appendRequest is the body of an AppendEntries.
 type appendRequest struct {
-	prevIndex consensus.Index // the index just before the entries
-	prevTerm  consensus.Term  // the term of the leader's entry there
-	commit    consensus.Index // the leader's commitIndex
-	count     int
-	entries   []byte // see encodeEntry
-	round     uint32 // the leader's round of heartbeats, or 0; see read.go
+	prevIndex  consensus.Index // the index just before the entries
+	prevTerm   consensus.Term  // the term of the leader's entry there
+	commit     consensus.Index // the leader's commitIndex
+	entryCount int
+	entries    []byte // see encodeEntry
+	round      uint32 // the leader's round of heartbeats, or 0; see read.go
 }
 
 // Sizes and offsets in bytes.
@@ -88,13 +88,13 @@ const (
 )
 
 // encodeHead writes the body up to the entries. Add them with encodeEntry.
-func (q *appendRequest) appendHead(b []byte) []byte {
+func (q *appendRequest) encodeHead(b []byte) []byte {
 	b = appendNumbers(b, uint32(q.prevIndex), uint32(q.prevTerm), uint32(q.commit))
-	return binary.LittleEndian.AppendUint16(b, uint16(q.count))
+	return binary.LittleEndian.AppendUint16(b, uint16(q.entryCount))
 }
 
 // encodeRound ends a body with the number of a round of heartbeats. It writes nothing for round 0.
-func appendRound(b []byte, round uint32) []byte {
+func encodeRound(b []byte, round uint32) []byte {
 	if round == 0 {
 		return b
 	}
@@ -110,7 +110,7 @@ func decodeRound(b []byte) (round uint32, ok bool) {
 }
 
 // encodeEntry writes an entry: term, client, sequence number, length of the command, command.
-func appendEntry(b []byte, e *consensus.Entry) []byte {
+func encodeEntry(b []byte, e *consensus.Entry) []byte {
 	b = binary.LittleEndian.AppendUint32(b, uint32(e.Term))
 	b = append(b, byte(e.Client))
 	b = binary.LittleEndian.AppendUint32(b, e.Seq)
@@ -127,15 +127,15 @@ func decodeAppendRequest(b []byte, term consensus.Term) (body appendRequest, ok 
 	le := binary.LittleEndian
 	body = appendRequest{
 		prevIndex: consensus.Index(le.Uint32(b)), prevTerm: consensus.Term(le.Uint32(b[4:])),
-		commit: consensus.Index(le.Uint32(b[8:])), count: int(le.Uint16(b[12:])), entries: b[appendRequestSize:],
+		commit: consensus.Index(le.Uint32(b[8:])), entryCount: int(le.Uint16(b[12:])), entries: b[appendRequestSize:],
 	}
-	fitsInLog := body.prevIndex <= LogMax-consensus.Index(body.count) && body.commit <= LogMax
+	fitsInLog := body.prevIndex <= LogMax-consensus.Index(body.entryCount) && body.commit <= LogMax
 	validPrev := (body.prevIndex == 0) == (body.prevTerm == 0)
 	if !fitsInLog || !validPrev {
 		return body, false
 	}
 	rest := body.entries
-	for range body.count {
+	for range body.entryCount {
 		if len(rest) < entrySize || len(rest) < entrySize+int(le.Uint16(rest[commandSizeOffset:])) {
 			return body, false
 		}
@@ -209,9 +209,9 @@ func (q *appendReply) append(b []byte) []byte {
 	if q.success {
 		index, term = q.match, 0
 	}
-	b = append(b, flag(q.success)*replySuccessBit|flag(q.wiped)*replyWipedBit)
+	b = append(b, boolToByte(q.success)*replySuccessBit|boolToByte(q.wiped)*replyWipedBit)
 	b = appendNumbers(b, uint32(q.prevIndex), uint32(index), uint32(term))
-	return appendRound(b, q.round)
+	return encodeRound(b, q.round)
 }
 
 func decodeAppendReply(b []byte) (reply appendReply, ok bool) {
@@ -234,7 +234,7 @@ func decodeAppendReply(b []byte) (reply appendReply, ok bool) {
 	return reply, reply.conflictIndex >= 1 && reply.prevIndex >= 1
 }
 
-func flag(yes bool) byte {
+func boolToByte(yes bool) byte {
 	if yes {
 		return 1
 	}

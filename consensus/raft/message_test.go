@@ -26,20 +26,20 @@ func TestMessagesEncodeAndDecode(t *testing.T) {
 			t.Errorf("%+v became %+v, %v", q, got, ok)
 		}
 	}
-	if _, ok := decodeAppendRequest((&appendRequest{prevIndex: LogMax, prevTerm: 1, commit: LogMax}).appendHead(nil), 1); !ok {
+	if _, ok := decodeAppendRequest((&appendRequest{prevIndex: LogMax, prevTerm: 1, commit: LogMax}).encodeHead(nil), 1); !ok {
 		t.Error("a heartbeat after the last index is refused")
 	}
 	if _, ok := decodeInstallRequest((&installRequest{lastIncluded: position{LogMax, 1}, totalSize: 1, data: []byte{0}}).append(nil), 1); !ok {
 		t.Error("a snapshot up to the last index is refused")
 	}
 	for _, log := range [][]consensus.Entry{nil, {{Term: 3}}, logOf(1, 2, 3), {{Term: 2, Client: consensus.Client(32), Seq: 1<<32 - 1, Command: make([]byte, consensus.CommandMax)}}} {
-		q := appendRequest{prevIndex: 12, prevTerm: 2, commit: 11, count: len(log)}
-		b := q.appendHead(nil)
+		q := appendRequest{prevIndex: 12, prevTerm: 2, commit: 11, entryCount: len(log)}
+		b := q.encodeHead(nil)
 		for i := range log {
-			b = appendEntry(b, &log[i])
+			b = encodeEntry(b, &log[i])
 		}
 		got, ok := decodeAppendRequest(b, 3)
-		if !ok || got.prevIndex != 12 || got.prevTerm != 2 || got.commit != 11 || got.count != len(log) {
+		if !ok || got.prevIndex != 12 || got.prevTerm != 2 || got.commit != 11 || got.entryCount != len(log) {
 			t.Fatalf("it became %+v, %v", got, ok)
 		}
 		rest := got.entries
@@ -56,10 +56,10 @@ func TestMessagesEncodeAndDecode(t *testing.T) {
 // Invalid bytes are detected.
 func TestMalformedMessagesAreRefused(t *testing.T) {
 	entry := func(e consensus.Entry) []byte {
-		q := appendRequest{count: 1}
-		return appendEntry(q.appendHead(nil), &e)
+		q := appendRequest{entryCount: 1}
+		return encodeEntry(q.encodeHead(nil), &e)
 	}
-	head := func(q appendRequest) []byte { return q.appendHead(nil) }
+	head := func(q appendRequest) []byte { return q.encodeHead(nil) }
 	piece := func(index consensus.Index, term consensus.Term, offset uint32, data string) []byte {
 		return (&installRequest{lastIncluded: position{index, term}, offset: offset, totalSize: 4, data: []byte(data)}).append(nil)
 	}
@@ -75,7 +75,7 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		"prev index without a term":    {Kind: KindAppendEntries, Data: head(appendRequest{prevIndex: 4})},
 		"prev index beyond the end":    {Kind: KindAppendEntries, Data: head(appendRequest{prevIndex: 1<<32 - 1, prevTerm: 1})},
 		"commit beyond the end":        {Kind: KindAppendEntries, Data: head(appendRequest{commit: LogMax + 1})},
-		"entries that are not there":   {Kind: KindAppendEntries, Data: head(appendRequest{count: 3})},
+		"entries that are not there":   {Kind: KindAppendEntries, Data: head(appendRequest{entryCount: 3})},
 		"bytes left over":              {Kind: KindAppendEntries, Data: append(head(appendRequest{}), 0)},
 		"cut entry":                    {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Client: client, Seq: 1, Command: []byte("x")})[:25]},
 		"entry without a term":         {Kind: KindAppendEntries, Data: entry(consensus.Entry{Client: client, Seq: 1})},
@@ -185,10 +185,10 @@ func TestDescribeSpeaksThePapersTerms(t *testing.T) {
 // FuzzMessage gives arbitrary bytes to a follower, a candidate and a leader, as a remote
 // tab may. The harness checks that their state stays consistent.
 func FuzzMessage(f *testing.F) {
-	q := appendRequest{prevIndex: 1, prevTerm: 1, commit: 1, count: 1}
+	q := appendRequest{prevIndex: 1, prevTerm: 1, commit: 1, entryCount: 1}
 	f.Add(uint8(KindRequestVote), uint32(2), voteRequest{lastIndex: 3, lastTerm: 1}.append(nil))
 	f.Add(uint8(KindRequestVoteReply), uint32(1), voteReply{true}.append(nil))
-	f.Add(uint8(KindAppendEntries), uint32(2), appendEntry(q.appendHead(nil), &consensus.Entry{Term: 1, Client: consensus.Client(1), Seq: 7, Command: []byte("set y 2")}))
+	f.Add(uint8(KindAppendEntries), uint32(2), encodeEntry(q.encodeHead(nil), &consensus.Entry{Term: 1, Client: consensus.Client(1), Seq: 7, Command: []byte("set y 2")}))
 	f.Add(uint8(KindAppendEntriesReply), uint32(1), (&appendReply{success: true, prevIndex: 1, match: 2}).append(nil))
 	f.Add(uint8(KindAppendEntriesReply), uint32(1), (&appendReply{prevIndex: 2, conflictTerm: 1, conflictIndex: 1}).append(nil))
 	f.Fuzz(func(t *testing.T, kind uint8, term uint32, data []byte) {
@@ -202,8 +202,8 @@ func FuzzMessage(f *testing.F) {
 			c.message(m)
 			Describe(m)
 			c.message(m)
-			if r := c.raft(id); r.commit > r.log.last() || r.log.last() > LogMax {
-				t.Fatalf("%v: commit %d, last %d", id, r.commit, r.log.last())
+			if r := c.raft(id); r.commit > r.log.lastIndex() || r.log.lastIndex() > LogMax {
+				t.Fatalf("%v: commit %d, last %d", id, r.commit, r.log.lastIndex())
 			}
 		}
 		for id := consensus.NodeID(1); id <= 3; id++ {

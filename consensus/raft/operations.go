@@ -112,7 +112,7 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 		return errors.New("only changes of members can be combined")
 	}
 	first, name := operations[0], r.id.String()
-	isAtLimit := r.term >= TermMax || r.log.last() >= LogMax-1 // an operation can need a new term and two entries
+	isAtLimit := r.term >= TermMax || r.log.lastIndex() >= LogMax-1 // an operation can need a new term and two entries
 	switch {
 	case int(first.Kind) >= len(operationTable) || isAtLimit:
 		return phrase.Errorf("{1} cannot do this", name)

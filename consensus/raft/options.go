@@ -16,14 +16,14 @@ const (
 	optPreVote
 	optStickiness
 	optCheckQuorum
-	optPreferred
+	optPreferredLeader
 	optJoint
 	optAutoLeave
 	optSnapshotEvery
-	optSnapshotKeeps
+	optTrailingEntries
 	optPieceSize
 	optReadIndex
-	optLeases
+	optLeaseReads
 	optLeaseDrift
 	optFollowerReads
 	optLocalReads
@@ -110,7 +110,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Tradeoff:    "Cures: a leader that can commit nothing prevents elections. Costs: a leader also steps down when the answers are only slow.",
 		Purpose:     consensus.PurposeCheckQuorum,
 	},
-	optPreferred: {
+	optPreferredLeader: {
 		Name: "preferred-leader", Label: "Highest priority", Unit: "node", Max: consensus.NodesMax, Group: groupElections,
 		Source:      "MongoDB and NuRaft have priorities; the paper has none",
 		Description: "This server has the highest priority, and the next numbers follow. A higher priority gives a shorter election timeout, and a leader hands over to a server with a higher one.",
@@ -132,7 +132,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Description: "A server takes a snapshot and compacts its log when it has applied this many entries. 0 means never.",
 		Tradeoff:    "Cures: a log that grows for ever. Costs: a follower that is too far behind needs the whole state.",
 	},
-	optSnapshotKeeps: {
+	optTrailingEntries: {
 		Name: "snapshot-keeps", Label: "Entries kept after a snapshot", Max: int64(LogMax), Group: groupSnapshots, Source: thesis + "section 5.1",
 		Description: "A server keeps this many entries in memory, although its snapshot contains them.",
 		Tradeoff:    "Cures: a follower that is only a little behind needs a snapshot. Costs: memory.",
@@ -149,7 +149,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Tradeoff:    "Cures: each read is written to all disks. Costs: still one round trip for each read.",
 		Purpose:     consensus.PurposeReadMode,
 	},
-	optLeases: {
+	optLeaseReads: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4.1",
 		Description:     "After a majority has answered its heartbeats, the leader answers reads alone for almost an election timeout. This includes ReadIndex and staying with the leader.",
 		Tradeoff:        "Cures: the round trip of ReadIndex. Costs: a read can be stale if a clock is wrong.",
@@ -185,18 +185,18 @@ var optionTable = [optCount]consensus.OptionInfo{
 
 // options holds the current value of each option; see optionTable.
 type options struct {
-	electionMin, electionMax, heartbeat        consensus.Duration
-	entriesMax, bytesMax, inflight, pendingMax int
+	electionMin, electionMax, heartbeat             consensus.Duration
+	entriesMax, bytesMax, inflightLimit, pendingMax int
 
 	preVote, leaderStickiness, checkQuorum bool
 	preferredLeader                        consensus.NodeID
 	alwaysJoint, autoLeave                 bool
 
-	snapshotEvery, snapshotKeeps, pieceSize int
+	snapshotEvery, trailingEntries, pieceSize int
 
-	readIndex, leases, followerReads, localReads bool
-	leaseDriftPercent                            int
-	parallelWrite                                bool
+	readIndex, leaseReads, followerReads, localReads bool
+	leaseDriftPercent                                int
+	parallelWrite                                    bool
 }
 
 // readOptions returns the options with the given values. It also turns on implied options, such as ReadIndex for leases.
@@ -204,25 +204,25 @@ func readOptions(given []int64) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], given, i) }
 	on := func(i int) bool { return value(i) != 0 }
 	o := options{
-		electionMin: consensus.Duration(value(optElectionMin)),
-		electionMax: consensus.Duration(value(optElectionMax)),
-		heartbeat:   consensus.Duration(value(optHeartbeat)),
-		entriesMax:  int(value(optEntriesMax)),
-		bytesMax:    int(value(optBytesMax)),
-		inflight:    int(value(optInflight)),
-		pendingMax:  int(value(optPendingMax)),
+		electionMin:   consensus.Duration(value(optElectionMin)),
+		electionMax:   consensus.Duration(value(optElectionMax)),
+		heartbeat:     consensus.Duration(value(optHeartbeat)),
+		entriesMax:    int(value(optEntriesMax)),
+		bytesMax:      int(value(optBytesMax)),
+		inflightLimit: int(value(optInflight)),
+		pendingMax:    int(value(optPendingMax)),
 
 		preVote:           on(optPreVote),
-		leaderStickiness:  on(optStickiness) || on(optLeases),
+		leaderStickiness:  on(optStickiness) || on(optLeaseReads),
 		checkQuorum:       on(optCheckQuorum),
-		preferredLeader:   consensus.NodeID(value(optPreferred)),
+		preferredLeader:   consensus.NodeID(value(optPreferredLeader)),
 		alwaysJoint:       on(optJoint),
 		autoLeave:         on(optAutoLeave),
 		snapshotEvery:     int(value(optSnapshotEvery)),
-		snapshotKeeps:     int(value(optSnapshotKeeps)),
+		trailingEntries:   int(value(optTrailingEntries)),
 		pieceSize:         int(value(optPieceSize)),
-		readIndex:         on(optReadIndex) || on(optLeases) || on(optFollowerReads),
-		leases:            on(optLeases),
+		readIndex:         on(optReadIndex) || on(optLeaseReads) || on(optFollowerReads),
+		leaseReads:        on(optLeaseReads),
 		leaseDriftPercent: int(value(optLeaseDrift)),
 		followerReads:     on(optFollowerReads),
 		localReads:        on(optLocalReads),

@@ -14,11 +14,11 @@ func (r *Raft) writesInParallel() bool {
 // startParallelWrite: a leader may send an entry before it is on its own disk, but must not count its own copy until
 // then. A majority of followers can even commit the entry without the leader (thesis 10.2.1). The result reports whether
 // the messages of this step leave at once. If the term changed, they wait until the term and the vote are durable.
-func (r *Raft) writeInParallel(newTerm bool, out *consensus.Effects) bool {
-	r.unsyncedWrites = append(r.unsyncedWrites, position{r.log.last(), r.term})
-	out.Confirm, out.AsyncWrite = true, !newTerm
+func (r *Raft) startParallelWrite(termChanged bool, out *consensus.Effects) bool {
+	r.unsyncedWrites = append(r.unsyncedWrites, position{r.log.lastIndex(), r.term})
+	out.Confirm, out.AsyncWrite = true, !termChanged
 	if out.AsyncWrite {
-		r.fire(out, ruleParallelWrite, parallelSent, consensus.None, uint32(r.log.last()))
+		r.fire(out, ruleParallelWrite, parallelSent, consensus.None, uint32(r.log.lastIndex()))
 	}
 	return out.AsyncWrite
 }

@@ -50,7 +50,7 @@ type diskContents struct {
 func (d *diskContents) baseIndex() consensus.Index { return snapshotOf(d.snapshot).index }
 
 func (d *diskContents) append(b []byte) []byte {
-	b = appendState(b, d.Term, d.Vote)
+	b = appendStateRecord(b, d.Term, d.Vote)
 	for piece := range slices.Chunk(d.snapshot, snapshotRecordBytesMax) {
 		b = record.Close(append(diskMark.Open(b, recordSnapshot, len(piece)), piece...), len(b))
 	}
@@ -60,7 +60,7 @@ func (d *diskContents) append(b []byte) []byte {
 	return b
 }
 
-func appendState(b []byte, term consensus.Term, vote consensus.NodeID) []byte {
+func appendStateRecord(b []byte, term consensus.Term, vote consensus.NodeID) []byte {
 	start := len(b)
 	b = diskMark.Open(b, recordState, stateSize)
 	b = binary.LittleEndian.AppendUint32(b, uint32(term))
@@ -68,7 +68,7 @@ func appendState(b []byte, term consensus.Term, vote consensus.NodeID) []byte {
 	return record.Close(b, start)
 }
 
-func appendTruncate(b []byte, i consensus.Index) []byte {
+func appendTruncateRecord(b []byte, i consensus.Index) []byte {
 	start := len(b)
 	b = diskMark.Open(b, recordTruncate, truncateSize)
 	b = binary.LittleEndian.AppendUint32(b, uint32(i))
@@ -126,7 +126,7 @@ func (r *Raft) start(disk []byte, out *consensus.Effects) {
 	if validBytes < len(disk) { // nothing can be appended after a broken record
 		r.rewriteDisk(out)
 	}
-	if r.opt.leases && len(disk) > 0 { // the server may have confirmed a lease just before its crash
+	if r.opt.leaseReads && len(disk) > 0 { // the server may have confirmed a lease just before its crash
 		r.recordLeaderContact()
 	}
 	r.resetElectionTimer(out)
@@ -138,14 +138,14 @@ func (r *Raft) loadDisk(disk []byte) (validBytes int, err error) {
 	contents, validBytes, err := readDisk(disk)
 	r.term, r.vote = contents.Term, contents.Vote
 	if len(contents.snapshot) > 0 {
-		if s := snapshotOf(contents.snapshot); s.term > contents.Term || !r.restore(s) {
+		if s := snapshotOf(contents.snapshot); s.term > contents.Term || !r.restoreSnapshot(s) {
 			return 0, errors.New("raft disk: the snapshot is invalid")
 		}
 	}
 	for _, e := range contents.Log {
 		r.log.add(&e)
 		if e.Client == consensus.None {
-			r.trackEntry(&e, r.log.last())
+			r.trackEntry(&e, r.log.lastIndex())
 		}
 	}
 	return validBytes, err
@@ -153,7 +153,7 @@ func (r *Raft) loadDisk(disk []byte) (validBytes int, err error) {
 
 // fireRestart fires ruleRestart, with the condition of the disk as the outcome.
 func (r *Raft) fireRestart(diskBytes, validBytes int, damage error, out *consensus.Effects) {
-	lastIndex := uint32(r.log.last())
+	lastIndex := uint32(r.log.lastIndex())
 	lostBytes := uint32(diskBytes - validBytes)
 	switch {
 	case damage != nil:
@@ -180,7 +180,7 @@ func (r *Raft) rewriteDisk(out *consensus.Effects) {
 // step, so that no entry on the disk ever has a later term than the saved term.
 func (r *Raft) saveTermAndVote(out *consensus.Effects) {
 	if r.termOrVoteDirty {
-		out.Write = appendState(out.Write, r.term, r.vote)
+		out.Write = appendStateRecord(out.Write, r.term, r.vote)
 		r.termOrVoteDirty = false
 	}
 }
@@ -197,7 +197,7 @@ func (r *Raft) persistBeforeReply(termChanged bool, out *consensus.Effects) {
 		r.fire(out, rulePersist, persistOff, consensus.None, uint32(len(out.Write)))
 		return
 	}
-	if r.writesInParallel() && r.writeInParallel(termChanged, out) {
+	if r.writesInParallel() && r.startParallelWrite(termChanged, out) {
 		return
 	}
 	r.fire(out, rulePersist, persistDone, consensus.None, uint32(len(out.Write)))

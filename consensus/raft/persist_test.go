@@ -134,8 +134,8 @@ func TestDiskEncodesAndDecodes(t *testing.T) {
 // reported, and the server can write again.
 func TestTornTailIsIgnored(t *testing.T) {
 	before := Disk{Term: 4, Vote: 1, Log: logOf(1, 2, 3)}.Encode()
-	write := appendState(nil, 5, 2)
-	write = appendTruncate(write, 3)
+	write := appendStateRecord(nil, 5, 2)
+	write = appendTruncateRecord(write, 3)
 	entry := logOf(1, 2, 5)[2]
 	write = diskMark.AppendEntry(write, recordEntry, 3, &entry)
 	for cut := range len(write) {
@@ -202,14 +202,14 @@ func TestDamagedMiddleIsReported(t *testing.T) {
 func TestSenselessRecordsAreReported(t *testing.T) {
 	entry := logOf(1)[0]
 	for name, b := range map[string][]byte{
-		"term goes back":       appendState(appendState(nil, 5, 1), 4, 1),
-		"vote for a client":    appendState(nil, 5, consensus.ClientFirst),
-		"term beyond the end":  appendState(nil, TermMax+1, 0),
-		"entry at index 0":     diskMark.AppendEntry(appendState(nil, 1, 0), recordEntry, 0, &entry),
-		"gap":                  diskMark.AppendEntry(appendState(nil, 1, 0), recordEntry, 2, &entry),
+		"term goes back":       appendStateRecord(appendStateRecord(nil, 5, 1), 4, 1),
+		"vote for a client":    appendStateRecord(nil, 5, consensus.ClientFirst),
+		"term beyond the end":  appendStateRecord(nil, TermMax+1, 0),
+		"entry at index 0":     diskMark.AppendEntry(appendStateRecord(nil, 1, 0), recordEntry, 0, &entry),
+		"gap":                  diskMark.AppendEntry(appendStateRecord(nil, 1, 0), recordEntry, 2, &entry),
 		"entry without a term": diskMark.AppendEntry(nil, recordEntry, 1, &entry),
-		"truncate too much":    appendTruncate(appendState(nil, 1, 0), 1),
-		"truncate at 0":        appendTruncate(diskMark.AppendEntry(appendState(nil, 1, 0), recordEntry, 1, &entry), 0),
+		"truncate too much":    appendTruncateRecord(appendStateRecord(nil, 1, 0), 1),
+		"truncate at 0":        appendTruncateRecord(diskMark.AppendEntry(appendStateRecord(nil, 1, 0), recordEntry, 1, &entry), 0),
 		"entry too short":      record.Close(append(diskMark.Open(nil, recordEntry, 4), 1, 0, 0, 0), 0),
 		"truncate too short":   record.Close(append(diskMark.Open(nil, recordTruncate, 1), 1), 0),
 		"snapshot after a log": append(Disk{Term: 1, Log: logOf(1)}.Encode(), record.Close(append(diskMark.Open(nil, recordSnapshot, 1), 0), 0)...),
@@ -227,7 +227,7 @@ func FuzzDecodeDisk(f *testing.F) {
 		f.Add(d.Encode())
 	}
 	b := Disk{Term: 4, Log: logOf(1, 2, 3)}.Encode()
-	f.Add(appendTruncate(b, 2))
+	f.Add(appendTruncateRecord(b, 2))
 	f.Add(b[:len(b)-3])
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d, good, _ := readDisk(b)

@@ -17,14 +17,14 @@ func (r *Raft) recordLeaderContact() {
 // If so, it also fires the given rule, with the reason as the outcome.
 func (r *Raft) hasLiveLeader(rule consensus.RuleNumber, candidate consensus.NodeID, out *consensus.Effects) bool {
 	sinceContact := r.now - r.leaderContact.receivedAt
-	outcome := heardLeader
+	outcome := liveLeaderContact
 	switch {
 	case r.role == Leader:
-		outcome = heardItself
+		outcome = liveLeaderSelf
 	case !r.leaderContact.isRecent || sinceContact >= r.opt.electionMin:
 		return false
 	case r.leader == consensus.None: // after a restart or a new term, the old leader may still hold a lease
-		outcome = heardLease
+		outcome = liveLeaderLease
 	}
 	r.fire(out, rule, outcome, candidate, milliseconds(sinceContact))
 	return true
@@ -33,7 +33,7 @@ func (r *Raft) hasLiveLeader(rule consensus.RuleNumber, candidate consensus.Node
 // staysWithLeader: a server that has a live leader ignores a RequestVote and does not adopt its term. The exception is
 // an election that the leader itself has asked for (§6; thesis 4.2.3).
 func (r *Raft) staysWithLeader(m *consensus.Message, request voteRequest, out *consensus.Effects) bool {
-	ruleApplies := r.opt.leaderStickiness && m.Term >= r.term && !request.transfer
+	ruleApplies := r.opt.leaderStickiness && m.Term >= r.term && !request.isTransfer
 	return ruleApplies && r.hasLiveLeader(ruleStickiness, m.From, out)
 }
 
@@ -65,7 +65,7 @@ func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *con
 			return
 		}
 	case r.hasLiveLeader(rulePreVote, m.From, out): // refused
-	case !request.isUpToDate(r.log.last(), r.log.lastTerm()) && !r.rulesOff.Has(ruleUpToDate):
+	case !request.isUpToDate(r.log.lastIndex(), r.log.lastTerm()) && !r.rulesOff.Has(ruleUpToDate):
 		r.fire(out, rulePreVote, preVoteBehind, m.From)
 	default:
 		r.fire(out, rulePreVote, preVoteGranted, m.From, uint32(m.Term))
@@ -94,7 +94,7 @@ func (r *Raft) countPreVote(m *consensus.Message, reply voteReply, out *consensu
 	}
 	switch {
 	case r.role != PreCandidate || reply.granted && m.Term != r.term+1:
-		r.fire(out, ruleStaleReply, stalePreVote, m.From)
+		r.fire(out, ruleStaleReply, stalePreVoteReply, m.From)
 	case !reply.granted:
 		r.fire(out, rulePreVote, preVoteRefused, m.From)
 	default:

@@ -22,7 +22,7 @@ type progress struct {
 	// Replicate, and does not include heartbeats.
 	inflightEnds  [inflightMax]consensus.Index
 	inflightCount uint8 // how many of inflightEnds are in use
-	probing       bool
+	isProbing     bool
 	awaitsReply   bool // a probe is in flight
 
 	snapshot       *snapshot // the snapshot that is being sent; nil in the other states
@@ -37,7 +37,7 @@ func (p *progress) stateName() string {
 	switch {
 	case p.snapshot != nil:
 		return phrase.Format("snapshot")
-	case p.probing:
+	case p.isProbing:
 		return phrase.Format("probe")
 	}
 	return phrase.Format("replicate")
@@ -46,12 +46,12 @@ func (p *progress) stateName() string {
 // newProgress returns the progress at the start of a leader's term, when its log ends at
 // lastIndex (Figure 2, volatile state on leaders).
 func newProgress(lastIndex consensus.Index) progress {
-	return progress{next: lastIndex + 1, probing: true}
+	return progress{next: lastIndex + 1, isProbing: true}
 }
 
 // maySend reports whether the leader may send another AppendEntries with entries.
 func (p *progress) maySend(inflightLimit int) bool {
-	if p.probing {
+	if p.isProbing {
 		return !p.awaitsReply
 	}
 	return int(p.inflightCount) < inflightLimit
@@ -59,7 +59,7 @@ func (p *progress) maySend(inflightLimit int) bool {
 
 // recordSent records that the leader sent entries up to index end.
 func (p *progress) recordSent(end consensus.Index) {
-	if p.probing {
+	if p.isProbing {
 		p.awaitsReply = true
 		return
 	}
@@ -78,7 +78,7 @@ func (p *progress) recordMatch(match consensus.Index) {
 	p.inflightCount -= ackedCount
 	p.match = max(p.match, match)
 	p.next = max(p.next, p.match+1)
-	p.probing, p.awaitsReply = false, false
+	p.isProbing, p.awaitsReply = false, false
 	if p.snapshot != nil && p.match >= p.snapshot.index {
 		p.snapshot = nil
 	}
@@ -89,7 +89,7 @@ func (p *progress) isStaleRejection(prevIndex consensus.Index) bool {
 	if p.snapshot != nil {
 		return true
 	}
-	if p.probing {
+	if p.isProbing {
 		return prevIndex != p.next-1
 	}
 	return prevIndex <= p.match || prevIndex >= p.next
@@ -98,7 +98,7 @@ func (p *progress) isStaleRejection(prevIndex consensus.Index) bool {
 // becomeProbe enters the state Probe and forgets the messages in flight. The leader tries again from next.
 func (p *progress) becomeProbe(next consensus.Index) {
 	p.next = max(next, p.match+1)
-	p.probing, p.awaitsReply = true, false
+	p.isProbing, p.awaitsReply = true, false
 	p.inflightEnds, p.inflightCount = [inflightMax]consensus.Index{}, 0
 	p.snapshot, p.snapshotOffset = nil, 0
 }

@@ -4,7 +4,7 @@ import "parley/consensus"
 
 // Algorithm returns the description of Raft and the functions that a host needs to run it.
 func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: contrary, ApplyLie: lie,
+	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: invertReply, ApplyLie: applyLie,
 		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return Disk(d).Encode(), nil }}
 }
 
@@ -20,7 +20,7 @@ var protocol = consensus.Protocol{
 	Presets:    presets,
 	Operations: operationTable[:],
 	Lies:       lieTable,
-	Pseudocode: code,
+	Pseudocode: pseudocode,
 	Glossary:   words,
 	Headlines:  headlines,
 }

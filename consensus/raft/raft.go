@@ -10,7 +10,7 @@ import (
 type Raft struct {
 	id            consensus.NodeID
 	initialVoters consensus.NodeSet
-	wiped         bool // the disk was erased at some time
+	diskWiped     bool // the disk was erased at some time
 	opt           options
 	rulesOff      consensus.RuleSet
 	rand          consensus.Rand // draws the election timeouts
@@ -80,9 +80,9 @@ const (
 // New returns a server that waits for InputStart.
 func New(c consensus.Config) consensus.Engine {
 	r := &Raft{
-		id: c.ID, initialVoters: c.Nodes, wiped: c.Wiped, rand: consensus.Rand(c.Seed),
+		id: c.ID, initialVoters: c.Nodes, diskWiped: c.Wiped, rand: consensus.Rand(c.Seed),
 		opt: readOptions(c.Settings.Options), rulesOff: c.Settings.Off,
-		machine: c.Machine, machineInfo: c.Info, lessor: consensus.Lessor{Timer: DeadlineTimer, Rule: ruleTime},
+		machine: c.Machine, machineInfo: c.Info, lessor: consensus.Lessor{Timer: DeadlineTimer, Rule: ruleTimeThroughLog},
 	}
 	r.configs = []configuration{r.firstConfig()}
 	return r
@@ -247,7 +247,7 @@ func (r *Raft) configure(s *consensus.Settings, out *consensus.Effects) {
 	if r.opt.checkQuorum != old.checkQuorum {
 		r.beginQuorumCheck(out)
 	}
-	if r.opt.leaseSpan() != old.leaseSpan() {
+	if r.opt.leaseDuration() != old.leaseDuration() {
 		r.dropLease(out)
 	}
 }
@@ -256,7 +256,7 @@ func (r *Raft) configure(s *consensus.Settings, out *consensus.Effects) {
 // configuration never change.
 func (r *Raft) Clone() consensus.Engine {
 	c := *r
-	c.log = r.log.share()
+	c.log = r.log.sharedCopy()
 	c.machine = r.machine.Clone()
 	c.sessions = r.sessions.Clone()
 	c.lessor = r.lessor.Clone()

@@ -173,7 +173,7 @@ func TestWhichServersAnswerAReadWithoutTheLog(t *testing.T) {
 	const done, refused = "C1 #1 done v2", "C1 #1 not leader"
 	for option, wants := range map[int][3]string{ // of the leader, a follower and a witness
 		optReadIndex:     {done, refused, refused},
-		optLeases:        {done, refused, refused},
+		optLeaseReads:    {done, refused, refused},
 		optFollowerReads: {done, done, refused},
 		optLocalReads:    {done, done, refused},
 	} {

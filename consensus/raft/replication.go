@@ -7,7 +7,7 @@ import "parley/consensus"
 func (r *Raft) appendAsLeader(out *consensus.Effects, e *consensus.Entry) {
 	r.addEntry(out, e)
 	if !r.writesInParallel() {
-		r.progress[r.id].match = r.log.last()
+		r.progress[r.id].match = r.log.lastIndex()
 	}
 }
 
@@ -35,7 +35,7 @@ func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consens
 	}
 	p.snapshot = nil // a late reply can show that the follower needs no snapshot
 	// One step may send only a limited number of bytes. The remaining entries are sent after the follower's next reply.
-	for p.next <= r.log.last() && p.maySend(r.opt.inflight) && !out.OverBudget() {
+	for p.next <= r.log.lastIndex() && p.maySend(r.opt.inflightLimit) && !out.OverBudget() {
 		entryCount := r.batchSize(p.next)
 		b := batch{firstIndex: p.next, entryCount: entryCount, asStubs: r.config().Witnesses.Has(peer)}
 		r.sendAppend(peer, b, lastEncoded, out)
@@ -53,7 +53,7 @@ func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consens
 // one.
 func (r *Raft) batchSize(i consensus.Index) int {
 	n, bytes := 0, 0
-	for ; i <= r.log.last() && n < r.opt.entriesMax; i++ {
+	for ; i <= r.log.lastIndex() && n < r.opt.entriesMax; i++ {
 		bytes += entrySize + r.log.commandSize(i)
 		if n > 0 && bytes > r.opt.bytesMax {
 			break
@@ -75,17 +75,17 @@ func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastEncoded *batch, ou
 	}
 	*lastEncoded = b
 	prev := b.firstIndex - 1
-	request := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, count: b.entryCount, round: r.round}
-	data := request.appendHead(out.Buffer())
+	request := appendRequest{prevIndex: prev, prevTerm: r.log.term(prev), commit: r.commit, entryCount: b.entryCount, round: r.round}
+	data := request.encodeHead(out.Buffer())
 	for i := b.firstIndex; i < b.firstIndex+consensus.Index(b.entryCount); i++ {
 		var e consensus.Entry
-		r.log.read(i, &e)
+		r.log.readEntry(i, &e)
 		if b.asStubs {
 			e = stubOf(e)
 		}
-		data = appendEntry(data, &e)
+		data = encodeEntry(data, &e)
 	}
-	out.Send(m, appendRound(data, request.round))
+	out.Send(m, encodeRound(data, request.round))
 }
 
 // sendHeartbeats: a leader sends heartbeats often enough to prevent elections (§5.2; Figure
@@ -146,7 +146,7 @@ func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out 
 	p := &r.progress[peer]
 	var lastEncoded batch
 	switch {
-	case reply.match > r.log.last(): // the follower claims more entries than the leader has
+	case reply.match > r.log.lastIndex(): // the follower claims more entries than the leader has
 		r.fire(out, ruleMalformed, onlyOutcome, peer)
 	case reply.success:
 		r.advanceMatch(peer, reply.match, out)
@@ -220,7 +220,7 @@ func (r *Raft) backtrack(peer consensus.NodeID, reply *appendReply, out *consens
 // lastIndexOfTerm returns the last index up to i with an entry of the given term, or 0. Terms
 // never decrease along a log, so an older term ends the search.
 func (r *Raft) lastIndexOfTerm(term consensus.Term, i consensus.Index) consensus.Index {
-	for i = min(i, r.log.last()); i > 0 && r.log.term(i) >= term; i-- {
+	for i = min(i, r.log.lastIndex()); i > 0 && r.log.term(i) >= term; i-- {
 		if r.log.term(i) == term {
 			return i
 		}

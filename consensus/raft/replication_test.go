@@ -17,7 +17,7 @@ func TestSection5_3_CommandGoesToAllOthers(t *testing.T) {
 	c.wantTerms(1, 1, 1) // a no-op and the command
 	for id := consensus.NodeID(2); id <= 5; id++ {
 		q := c.appendsSent(1, id)
-		if len(q) != 1 || q[0].prevIndex != 1 || q[0].prevTerm != 1 || q[0].count != 1 {
+		if len(q) != 1 || q[0].prevIndex != 1 || q[0].prevTerm != 1 || q[0].entryCount != 1 {
 			t.Fatalf("%v was sent %+v", id, q)
 		}
 		var e consensus.Entry
@@ -73,9 +73,9 @@ func TestSection5_3_ConsistencyCheck(t *testing.T) {
 			c := newCluster(t, 3).with(2, Disk{Term: 3, Log: logOf(test.log...)})
 			c.start(2)
 			before := c.terms(2)
-			q := appendRequest{prevIndex: consensus.Index(test.prevIndex), prevTerm: consensus.Term(test.prevTerm), count: 1}
+			q := appendRequest{prevIndex: consensus.Index(test.prevIndex), prevTerm: consensus.Term(test.prevTerm), entryCount: 1}
 			c.message(consensus.Message{From: 1, To: 2, Kind: KindAppendEntries, Term: 3,
-				Data: appendEntry(q.appendHead(nil), &consensus.Entry{Term: 3})})
+				Data: encodeEntry(q.encodeHead(nil), &consensus.Entry{Term: 3})})
 			m := c.sent(2, 1)
 			if len(m) != 1 {
 				t.Fatalf("it answered %v", m)
@@ -258,9 +258,9 @@ func TestSection5_3_LeaderAppendOnly(t *testing.T) {
 	before := c.terms(1)
 	// A rival of the same term cannot be; should somebody pretend to be one, the
 	// leader's log stays.
-	q := appendRequest{count: 1}
+	q := appendRequest{entryCount: 1}
 	c.message(consensus.Message{From: 2, To: 1, Kind: KindAppendEntries, Term: 8,
-		Data: appendEntry(q.appendHead(nil), &consensus.Entry{Term: 3})})
+		Data: encodeEntry(q.encodeHead(nil), &consensus.Entry{Term: 3})})
 	c.wantFired(1, ruleLeaderAppendOnly, appendOnlyRival)
 	if !slices.Equal(before, c.terms(1)) {
 		t.Error("a rival changed the leader's log")
@@ -292,7 +292,7 @@ func TestSection5_3_HeartbeatRepairsALoss(t *testing.T) {
 			if p := c.raft(1).progress[2]; p.match != 21 || p.next != 22 || p.inflightCount != 0 {
 				t.Errorf("after the heartbeat the leader knows %+v of N2", p)
 			}
-			if got := c.raft(2).log.last(); got != 21 {
+			if got := c.raft(2).log.lastIndex(); got != 21 {
 				t.Errorf("N2's log ends at %d", got)
 			}
 			c.sound()
@@ -313,7 +313,7 @@ func TestSection5_3_GapInAStream(t *testing.T) {
 		return m.To == 2 && gone <= 2
 	})
 	c.flush()
-	if got := c.raft(2).log.last(); got != 4 {
+	if got := c.raft(2).log.lastIndex(); got != 4 {
 		t.Errorf("N2's log ends at %d", got)
 	}
 	c.sound()
@@ -328,7 +328,7 @@ func TestSection5_5_ReorderedStream(t *testing.T) {
 	}
 	slices.Reverse(c.net)
 	c.flush()
-	if got := c.raft(2).log.last(); got != 5 {
+	if got := c.raft(2).log.lastIndex(); got != 5 {
 		t.Errorf("N2's log ends at %d", got)
 	}
 	if p := c.raft(1).progress[2]; p.match != 5 {
@@ -443,7 +443,7 @@ func TestStreamIsBounded(t *testing.T) {
 				t.Fatalf("%d messages are under way", len(q))
 			}
 			for i := range q {
-				most = max(most, q[i].count)
+				most = max(most, q[i].entryCount)
 			}
 		}
 		c.deliver(c.net[0].From, c.net[0].To)
@@ -451,7 +451,7 @@ func TestStreamIsBounded(t *testing.T) {
 	if most != 5 {
 		t.Errorf("a message held up to %d entries, want 5", most)
 	}
-	if c.raft(2).log.last() != 41 || c.raft(3).log.last() != 41 {
+	if c.raft(2).log.lastIndex() != 41 || c.raft(3).log.lastIndex() != 41 {
 		t.Error("not everything arrived")
 	}
 	c.sound()
@@ -478,8 +478,8 @@ func TestBatchBytesAreBounded(t *testing.T) {
 		}
 		c.deliver(m.From, m.To)
 	}
-	if c.raft(2).log.last() != 10 {
-		t.Errorf("N2's log ends at %d", c.raft(2).log.last())
+	if c.raft(2).log.lastIndex() != 10 {
+		t.Errorf("N2's log ends at %d", c.raft(2).log.lastIndex())
 	}
 
 	r := c.raft(1)
@@ -502,7 +502,7 @@ func TestProbingSendsOneAtATime(t *testing.T) {
 		t.Errorf("%d messages with entries are under way", len(got))
 	}
 	c.flush()
-	if got := c.raft(2).log.last(); got != 6 {
+	if got := c.raft(2).log.lastIndex(); got != 6 {
 		t.Errorf("N2's log ends at %d", got)
 	}
 }
@@ -549,7 +549,7 @@ func TestSection5_3_NextIndexStartsBehindTheLog(t *testing.T) {
 			t.Errorf("it begins with %+v", p)
 		}
 	}
-	if q := c.appendsSent(1, 3); len(q) != 1 || q[0].count != 0 || q[0].prevIndex != 3 || q[0].prevTerm != 2 {
+	if q := c.appendsSent(1, 3); len(q) != 1 || q[0].entryCount != 0 || q[0].prevIndex != 3 || q[0].prevTerm != 2 {
 		t.Errorf("the first heartbeat is %+v", q)
 	}
 }

@@ -38,7 +38,7 @@ const (
 	ruleRedirect
 	ruleBusy
 	ruleMalformed
-	ruleTime
+	ruleTimeThroughLog
 	basicRulesEnd
 )
 
@@ -66,7 +66,7 @@ const ( // of ruleStaleReply
 	staleRejection
 	staleDeposed
 	staleNonMember
-	stalePreVote
+	stalePreVoteReply
 	stalePiece
 )
 const ( // of ruleElectionTimeout
@@ -223,13 +223,13 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.stale-answer-ignored", Title: "Ignore late replies", Source: paper + "sections 5.1 and 5.5",
 		Description: "A server ignores replies that arrive too late to matter.",
 		Sentences: []string{
-			staleTerm:      "{node} ignores a reply from {peer}: it is from term {a}, and the current term is {term}.",
-			staleElection:  "{node} ignores {peer}'s reply to its vote request: its election in term {term} is over.",
-			staleRejection: "{node} ignores a late rejection from {peer} about index {a}: a newer reply has arrived since.",
-			staleDeposed:   "{node} ignores a reply from {peer}: {node} is no longer the leader.",
-			staleNonMember: "{node} ignores a reply from {peer}, which is no longer a member.",
-			stalePreVote:   "{node} ignores a late reply from {peer} to its PreVote.",
-			stalePiece:     "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
+			staleTerm:         "{node} ignores a reply from {peer}: it is from term {a}, and the current term is {term}.",
+			staleElection:     "{node} ignores {peer}'s reply to its vote request: its election in term {term} is over.",
+			staleRejection:    "{node} ignores a late rejection from {peer} about index {a}: a newer reply has arrived since.",
+			staleDeposed:      "{node} ignores a reply from {peer}: {node} is no longer the leader.",
+			staleNonMember:    "{node} ignores a reply from {peer}, which is no longer a member.",
+			stalePreVoteReply: "{node} ignores a late reply from {peer} to its PreVote.",
+			stalePiece:        "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
 		},
 	},
 	ruleElectionTimeout - 1: {
@@ -478,5 +478,5 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Description: "A server ignores invalid messages and requests.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 	},
-	ruleTime - 1: consensus.TimeRule("raft.time-through-log"),
+	ruleTimeThroughLog - 1: consensus.TimeRule("raft.time-through-log"),
 }

@@ -66,7 +66,7 @@ func TestCoreRulesCanBeSwitchedOff(t *testing.T) {
 
 func TestPseudocodeNamesTheRules(t *testing.T) {
 	lit := map[string]bool{}
-	for _, line := range code {
+	for _, line := range pseudocode {
 		for _, id := range line.Rules {
 			if _, ok := protocol.Rule(id); !ok {
 				t.Errorf("%q is lit by %q, which is no rule", line.Text, id)

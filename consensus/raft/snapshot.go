@@ -23,14 +23,14 @@ func snapshotOf(data []byte) snapshot {
 }
 
 // split returns the encodings of the configuration and of the state. ok is false if the header is invalid.
-func (s *snapshot) split() (members, state []byte, ok bool) {
-	var skipped, membersSize uint32
-	rest, ok := decodeNumbers(s.data, &skipped, &skipped, &membersSize)
+func (s *snapshot) split() (config, state []byte, ok bool) {
+	var skipped, configSize uint32
+	rest, ok := decodeNumbers(s.data, &skipped, &skipped, &configSize)
 	validPosition := s.index > 0 && s.index <= LogMax && s.term > 0
-	if !ok || uint64(membersSize) > uint64(len(rest)) || !validPosition {
+	if !ok || uint64(configSize) > uint64(len(rest)) || !validPosition {
 		return nil, nil, false
 	}
-	return rest[:membersSize], rest[membersSize:], true
+	return rest[:configSize], rest[configSize:], true
 }
 
 // withoutState returns the snapshot for a witness, which has no sessions and no state machine.
@@ -62,7 +62,7 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 		return
 	}
 	removable := int(r.compactableIndex() - r.snapshot.index)
-	remaining := int(r.log.last() - r.compactableIndex())
+	remaining := int(r.log.lastIndex() - r.compactableIndex())
 	const rewrittenPerRemoved = 4 // a compaction rewrites about this many entries at most for each one that it removes
 	snapshotSizeInEntries := len(r.snapshot.data) / consensus.CommandMax
 	if removable >= max(r.opt.snapshotEvery, snapshotSizeInEntries, remaining/rewrittenPerRemoved) {
@@ -80,19 +80,19 @@ func (r *Raft) compact(out *consensus.Effects) {
 	r.snapshot = snapshotOf(data)
 	r.rewriteDisk(out)
 	r.fire(out, ruleCompact, onlyOutcome, consensus.None, uint32(lastIncluded), uint32(len(data)))
-	if base := int(lastIncluded) - r.opt.snapshotKeeps; base > int(r.log.base) {
+	if base := int(lastIncluded) - r.opt.trailingEntries; base > int(r.log.base) {
 		r.log.compact(consensus.Index(base))
 		r.noteCompacted(out)
-		r.probeCompacted(out)
+		r.probeAfterCompaction(out)
 	}
 	r.trailingLogBytes = r.log.bytesUpTo(lastIncluded)
 }
 
 // encodeSnapshot returns snapshot.data for the present state, which includes the entries up to lastIncluded.
 func (r *Raft) encodeSnapshot(lastIncluded consensus.Index, out *consensus.Effects) []byte {
-	members := r.membersToSave(out)
-	data := appendNumbers(nil, uint32(lastIncluded), uint32(r.log.term(lastIncluded)), uint32(len(members)))
-	data = append(data, members...)
+	config := r.configToSave(out)
+	data := appendNumbers(nil, uint32(lastIncluded), uint32(r.log.term(lastIncluded)), uint32(len(config)))
+	data = append(data, config...)
 	if r.isWitness() {
 		return data
 	}
@@ -134,13 +134,13 @@ func (r *Raft) noteCompacted(out *consensus.Effects) {
 }
 
 // configToSave: a snapshot has the configuration at its index, because the entries that held it are gone (§7).
-func (r *Raft) membersToSave(out *consensus.Effects) []byte {
+func (r *Raft) configToSave(out *consensus.Effects) []byte {
 	c := &r.configs[0]
 	if c.index == 0 {
 		return nil
 	}
-	if r.rulesOff.Has(ruleSnapshotMembers) {
-		r.fire(out, ruleSnapshotMembers, onlyOutcome, consensus.None)
+	if r.rulesOff.Has(ruleSnapshotConfig) {
+		r.fire(out, ruleSnapshotConfig, onlyOutcome, consensus.None)
 		return nil
 	}
 	return c.Append(nil)
@@ -156,12 +156,12 @@ func (r *Raft) sessionsToSave(out *consensus.Effects) *consensus.Sessions {
 }
 
 // restoreSnapshot replaces the log and the state by s. If s is invalid, it returns false and changes nothing.
-func (r *Raft) restore(s snapshot) bool {
-	members, state, ok := s.split()
+func (r *Raft) restoreSnapshot(s snapshot) bool {
+	encodedConfig, state, ok := s.split()
 	config := r.firstConfig()
-	if len(members) > 0 {
+	if len(encodedConfig) > 0 {
 		var m consensus.Membership
-		m, ok = consensus.DecodeMembership(members)
+		m, ok = consensus.DecodeMembership(encodedConfig)
 		config = r.newConfig(m, s.index)
 	}
 	if !ok || len(state) > 0 && !r.loadState(state) {

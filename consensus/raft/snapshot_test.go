@@ -15,7 +15,7 @@ func snapshotData(index consensus.Index, term consensus.Term, members ...byte) [
 }
 
 func TestWhenSnapshotsAreTakenAndWhatStaysOfTheLog(t *testing.T) {
-	c := led(t, 1, values{optSnapshotEvery: 3, optSnapshotKeeps: 4})
+	c := led(t, 1, values{optSnapshotEvery: 3, optTrailingEntries: 4})
 	var snapshots, firsts []consensus.Index
 	for range 8 { // the entries 2 to 9
 		c.write(1)
@@ -78,7 +78,7 @@ func TestAMachineThatCannotBeSavedGetsNoSnapshots(t *testing.T) {
 	c.start(1)
 	c.elect(1)
 	c.wantTerms(1, 1)
-	if c.raft(1).restore(snapshotOf(snapshotData(1, 1))) {
+	if c.raft(1).restoreSnapshot(snapshotOf(snapshotData(1, 1))) {
 		t.Error("it has loaded a snapshot")
 	}
 }
@@ -130,9 +130,9 @@ func TestEntriesThatASnapshotCoversAreSkipped(t *testing.T) {
 	c := running(t, 3)
 	c.sendSnapshot(1, position{3, 1}, snapshotData(3, 1))
 	send := func(term consensus.Term, prev position, entries []consensus.Entry) {
-		data := (&appendRequest{prevIndex: prev.index, prevTerm: prev.term, count: len(entries)}).appendHead(nil)
+		data := (&appendRequest{prevIndex: prev.index, prevTerm: prev.term, entryCount: len(entries)}).encodeHead(nil)
 		for i := range entries {
-			data = appendEntry(data, &entries[i])
+			data = encodeEntry(data, &entries[i])
 		}
 		c.drop(nil)
 		c.message(consensus.Message{From: 2, To: 1, Kind: KindAppendEntries, Term: term, Data: data})

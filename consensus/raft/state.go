@@ -18,7 +18,7 @@ func (r *Raft) setTerm(out *consensus.Effects, term consensus.Term) {
 	r.setVote(out, consensus.None)
 	out.SetLeader(&r.leader, consensus.None)
 	r.rejectReads(out)
-	r.leaderContact.isRecent = r.leaderContact.isRecent && r.opt.leases // a lease does not end with its term
+	r.leaderContact.isRecent = r.leaderContact.isRecent && r.opt.leaseReads // a lease does not end with its term
 }
 
 func (r *Raft) setVote(out *consensus.Effects, candidate consensus.NodeID) {
@@ -39,7 +39,7 @@ func (r *Raft) setCommit(out *consensus.Effects, i consensus.Index) {
 func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
 	r.saveTermAndVote(out)
 	r.log.add(e)
-	i := r.log.last()
+	i := r.log.lastIndex()
 	out.Write = diskMark.AppendEntry(out.Write, recordEntry, i, e)
 	noteEntry(out, e, i)
 	if e.Client != consensus.None || e.Seq == consensus.SeqNoOp {
@@ -68,7 +68,7 @@ func (r *Raft) trackEntry(e *consensus.Entry, i consensus.Index) bool {
 func (r *Raft) truncateLog(out *consensus.Effects, i consensus.Index) {
 	r.saveTermAndVote(out)
 	r.log.truncate(i)
-	out.Write = appendTruncate(out.Write, i)
+	out.Write = appendTruncateRecord(out.Write, i)
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(i)})
 	// Committed entries never conflict with a leader's (sections 5.3, 5.4), unless a rule
 	// is off.
@@ -82,13 +82,13 @@ func (r *Raft) noteState(out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: r.term})
 	out.Note(consensus.Note{Kind: consensus.NoteVote, Peer: r.vote, Term: r.term})
 	out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: r.leader})
-	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(r.log.last()) + 1})
+	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(r.log.lastIndex()) + 1})
 	if r.snapshot.index > 0 {
 		out.Note(consensus.Note{Kind: consensus.NoteCompact, A: uint32(r.snapshot.index)})
 		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(r.commit)})
 	}
-	for i := r.log.base + 1; i <= r.log.last(); i++ {
-		e := r.log.at(i)
+	for i := r.log.base + 1; i <= r.log.lastIndex(); i++ {
+		e := r.log.entryAt(i)
 		noteEntry(out, &e, i)
 	}
 	if c := r.config(); c.index > 0 {

@@ -47,7 +47,7 @@ func (c *cluster) settle(leader consensus.NodeID) {
 func (c *cluster) write(n int) {
 	c.t.Helper()
 	for range n {
-		i := c.raft(1).log.last() + 1
+		i := c.raft(1).log.lastIndex() + 1
 		c.request(1, 9, uint32(i), fmt.Sprintf("set k%d v%d", i, i))
 		c.flush()
 	}

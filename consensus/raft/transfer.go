@@ -8,14 +8,14 @@ func (r *Raft) beginTransfer(successor consensus.NodeID, out *consensus.Effects)
 	r.transferee = successor
 	out.SetTimer(TransferTimer, r.opt.electionMax)
 	if !r.handOverIfCaughtUp(out) {
-		r.fire(out, ruleTransfer, transferWaits, successor, uint32(r.progress[successor].match), uint32(r.log.last()))
+		r.fire(out, ruleTransfer, transferWaits, successor, uint32(r.progress[successor].match), uint32(r.log.lastIndex()))
 	}
 }
 
 // handOverIfCaughtUp: when the successor has the whole log, the leader tells it to start an election at once. If the
 // message is lost, the leader repeats it after the next reply of the successor. The result reports whether it was sent.
 func (r *Raft) handOverIfCaughtUp(out *consensus.Effects) bool {
-	if r.progress[r.transferee].match < r.log.last() {
+	if r.progress[r.transferee].match < r.log.lastIndex() {
 		return false
 	}
 	r.fire(out, ruleTransfer, transferSent, r.transferee)
@@ -36,7 +36,7 @@ func (r *Raft) abortTransfer(out *consensus.Effects) {
 func (r *Raft) handleTimeoutNow(m *consensus.Message, out *consensus.Effects) {
 	if m.Term < r.term || r.role == Leader || r.term >= TermMax {
 		r.fire(out, ruleTransfer, transferLate, m.From, uint32(m.Term))
-	} else if r.mayLead(out) {
+	} else if r.mayStartElection(out) {
 		r.startElection(electionTransfer, out)
 	}
 }
@@ -44,7 +44,7 @@ func (r *Raft) handleTimeoutNow(m *consensus.Message, out *consensus.Effects) {
 // priorityRank returns how many voters have a higher priority than server id. The preferred server comes first. The
 // servers with higher IDs follow in order, and then those with lower IDs.
 func (r *Raft) priorityRank(id consensus.NodeID) (higher int) {
-	for _, other := range r.config().voters {
+	for _, other := range r.config().voterList {
 		if other-r.opt.preferredLeader < id-r.opt.preferredLeader { // the subtraction wraps around for lower IDs
 			higher++
 		}
@@ -58,7 +58,7 @@ func (r *Raft) spreadByPriority(randomPart consensus.Duration) consensus.Duratio
 	if r.opt.preferredLeader == consensus.None {
 		return randomPart
 	}
-	voterCount := len(r.config().voters)
+	voterCount := len(r.config().voterList)
 	rank := min(r.priorityRank(r.id), voterCount-1)
 	return (consensus.Duration(rank)*(r.opt.electionMax-r.opt.electionMin) + randomPart) / consensus.Duration(voterCount)
 }
@@ -69,7 +69,7 @@ func (r *Raft) yieldToPriority(out *consensus.Effects) {
 		return
 	}
 	best := r.id
-	for _, id := range r.config().voters {
+	for _, id := range r.config().voterList {
 		p := &r.progress[id]
 		canTakeOver := p.repliedSinceHeartbeat && p.match >= r.commit && !r.config().Witnesses.Has(id)
 		if canTakeOver && r.priorityRank(id) < r.priorityRank(best) {

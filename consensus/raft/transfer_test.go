@@ -13,7 +13,7 @@ func TestALeaderYieldsOnlyToAServerThatStillAnswers(t *testing.T) {
 		"is cut off":  func(c *cluster) { c.apart(consensus.SetOf(1, 2)) },
 	} {
 		c := newCluster(t, 3)
-		c.set(optPreferred, 3)
+		c.set(optPreferredLeader, 3)
 		c.start(1, 2, 3)
 		c.elect(1)
 		yields := func() bool {
@@ -89,7 +89,7 @@ func TestWhoStartsAnElectionAfterTimeoutNow(t *testing.T) {
 // Each voter has an equal share of the range of timeouts: the preferred one the first, and then the next numbers.
 func TestAHigherPriorityGivesAShorterTimeout(t *testing.T) {
 	c := running(t, 3)
-	c.change(values{optPreferred: 2})
+	c.change(values{optPreferredLeader: 2})
 	for range 20 {
 		for id, from := range map[consensus.NodeID]consensus.Duration{2: 150 * millisecond, 3: 200 * millisecond, 1: 250 * millisecond} {
 			c.timeout(id)
@@ -116,7 +116,7 @@ func TestALeaderYieldsToTheBestServerThatCanTakeOver(t *testing.T) {
 		{"the best lacks an entry that is not committed", func(c *cluster) { c.request(1, 1, 1, "set x 1") }, "N1 yields to N3"},
 		{"the best is a learner", func(c *cluster) { c.operate(1, opDemote, 3); c.flush() }, "N1 yields to N4"},
 		{"the best is a witness", func(c *cluster) {
-			c.change(values{optPreferred: 5})
+			c.change(values{optPreferredLeader: 5})
 			c.operate(1, opAddWitness, c.addMachine())
 			c.flush()
 		}, "not yields"},
@@ -124,7 +124,7 @@ func TestALeaderYieldsToTheBestServerThatCanTakeOver(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			c := led(t, 4, nil)
-			c.change(values{optPreferred: 3})
+			c.change(values{optPreferredLeader: 3})
 			c.settle(1)
 			test.do(c)
 			c.heartbeat(1)
@@ -134,7 +134,7 @@ func TestALeaderYieldsToTheBestServerThatCanTakeOver(t *testing.T) {
 }
 
 func TestALeaderYieldsOnlyAfterACommitOfItsTerm(t *testing.T) {
-	c := led(t, 3, values{optPreferred: 3}, "raft.noop-at-start")
+	c := led(t, 3, values{optPreferredLeader: 3}, "raft.noop-at-start")
 	c.heartbeat(1)
 	c.wantSaid(1, "N1 sends heartbeats", "not yields")
 	c.write(1)

@@ -30,7 +30,7 @@ func stubOf(e consensus.Entry) consensus.Entry {
 func noteEntry(out *consensus.Effects, e *consensus.Entry, i consensus.Index) {
 	note := out.NoteEntry(consensus.NoteEntry, i, e)
 	if e.Client == consensus.None && e.Seq == seqStub {
-		client, _ := decodeNumbers(e.Command, &note.B, &note.C) // B is the number of the request, C the hash of the command
-		note.Peer = consensus.NodeID(client[0])
+		rest, _ := decodeNumbers(e.Command, &note.B, &note.C) // B is the number of the request, C the hash of the command
+		note.Peer = consensus.NodeID(rest[0])
 	}
 }

@@ -104,7 +104,7 @@ func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 var ErrFilesInTabs = errors.New("the engines of this run are files in the tabs of a live room, so it cannot be repeated")
 
 // errOwnEngineDisk means that a setup gives a stored disk to an own engine.
-var errOwnDisk = errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
+var errOwnEngineDisk = errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
 
 // ConfigWithoutFile is like Config, but needs no file for own engines. Such a World has no engines, so the caller
 // must supply the effects of each input.
@@ -114,7 +114,7 @@ func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	}
 	m, err := Machine(setup.Machine)
 	if err == nil && len(setup.Disks) > 0 {
-		err = errOwnDisk
+		err = errOwnEngineDisk
 	}
 	c := sim.Config{Setup: setup, Algorithm: OwnAlgorithm(), Machine: m, Watch: ownRow.Watch(ownProtocol(), setup.Nodes)}
 	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
@@ -128,7 +128,7 @@ var ownRow = Row{OwnAlgorithm, WatchLogs}
 func OwnAlgorithm() consensus.Algorithm {
 	return consensus.Algorithm{
 		Protocol: ownProtocol(), Describe: guest.Describe,
-		EncodeDisk: func(consensus.Disk) ([]byte, error) { return nil, errOwnDisk },
+		EncodeDisk: func(consensus.Disk) ([]byte, error) { return nil, errOwnEngineDisk },
 	}
 }
 

@@ -84,17 +84,17 @@ func findRow(name string) (Row, error) {
 
 // Known returns the catalog of the algorithms and state machines that a script may use.
 func Known() scenario.Catalog {
-	known := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
+	catalog := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
 	for _, m := range machines {
-		known.Machines = append(known.Machines, m().Info)
+		catalog.Machines = append(catalog.Machines, m().Info)
 	}
 	for _, a := range Algorithms() {
-		known.Protocols = append(known.Protocols, a.Protocol)
+		catalog.Protocols = append(catalog.Protocols, a.Protocol)
 	}
 	for _, r := range Earlier {
-		known.EarlierProtocols = append(known.EarlierProtocols, r.Algorithm().Protocol)
+		catalog.EarlierProtocols = append(catalog.EarlierProtocols, r.Algorithm().Protocol)
 	}
-	return known
+	return catalog
 }
 
 func encodeDisk(engine string, d consensus.Disk) ([]byte, error) {

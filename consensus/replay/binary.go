@@ -53,8 +53,8 @@ const bodyBytesMax = 2 << 20
 const twoDigitActionsMax = 128
 
 // digitsPerCheck returns the largest number of digits of each check in a link with that many actions.
-func digitsPerCheck(actions int) int {
-	if actions > twoDigitActionsMax {
+func digitsPerCheck(actionCount int) int {
+	if actionCount > twoDigitActionsMax {
 		return 1
 	}
 	return 2
@@ -67,9 +67,9 @@ const (
 	fieldNodes
 	fieldClients
 	fieldSeed
-	fieldFor
+	fieldDuration
 	fieldOptions
-	fieldOff
+	fieldRulesOff
 	fieldDisks
 	fieldDials // the bit of dial 1; the other dials follow
 )
@@ -272,7 +272,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	if has(fieldSeed) {
 		c.Uint64(&setup.Seed)
 	}
-	if has(fieldFor) {
+	if has(fieldDuration) {
 		codeMoment(c, &r.Script.Duration)
 	}
 	if has(fieldOptions) {
@@ -281,7 +281,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 			codeValue(c, &o.Value)
 		})
 	}
-	if has(fieldOff) {
+	if has(fieldRulesOff) {
 		wire.List(c, &setup.RulesOff, scenario.RulesOffMax, func(c *wire.Coder, v *string) { c.Text(v, scenario.NameMax) })
 	}
 	if has(fieldDisks) {

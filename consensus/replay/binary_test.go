@@ -45,7 +45,7 @@ func TestAMalformedBodyIsRefusedWithItsReason(t *testing.T) {
 		{bodyOf(0, 3601*10+9, 0, 0, 2), digestSize, "a time is too late"},
 		{bodyOf(0, 0, 0, 0, 2), digestSize - 1, "it ends too early"},
 		{bodyOf(0, 0, 0, 0, 2), digestSize + 1, "not in its canonical form"},
-		{bodyOf(fieldFor, 0, 0, 0, 0, 2), digestSize, "not in its canonical form"},
+		{bodyOf(fieldDuration, 0, 0, 0, 0, 2), digestSize, "not in its canonical form"},
 		{bodyOf(0, 0, 0, 0, DigestDigits), digestSize, "not in its canonical form"},
 		{bodyOf(0, 0, 0, 0, DigestDigits+1), digestSize, "digits of the checks is out of range"},
 		{bodyOf(0, 0, 0, 0, 0), digestSize, "digits of the checks is out of range"},

@@ -101,11 +101,11 @@ func encodeCode(packed []byte) string {
 
 // decodeVersion1 decodes the characters after the version, and checks the length and the checksum.
 func decodeVersion1(code string) ([]byte, error) {
-	complete := code
+	decodable := code
 	if len(code)%4 == 1 { // a single character at the end has no whole byte: the code was cut there
-		complete = code[:len(code)-1]
+		decodable = code[:len(code)-1]
 	}
-	b, err := base64.RawURLEncoding.DecodeString(complete)
+	b, err := base64.RawURLEncoding.DecodeString(decodable)
 	if err != nil || strings.ContainsAny(code, "\r\n") { // DecodeString ignores line ends
 		return nil, &Error{Altered, ""}
 	}

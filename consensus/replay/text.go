@@ -26,8 +26,8 @@ func (r *Recording) Text() string { return r.formatText(scenario.Script.String) 
 
 // TextFor returns the text form for people: it describes the disks in words; see
 // scenario.Script.StringFor. Only ReadTextFor reads it.
-func (r *Recording) TextFor(known scenario.Catalog) string {
-	return r.formatText(func(s scenario.Script) string { return s.StringFor(known) })
+func (r *Recording) TextFor(catalog scenario.Catalog) string {
+	return r.formatText(func(s scenario.Script) string { return s.StringFor(catalog) })
 }
 
 // formatText returns the text form. formatScript returns the lines of a script without actions and markers.
@@ -63,11 +63,11 @@ func ReadText(text string) (r Recording, isRecording bool, err error) { return r
 
 // ReadTextFor reads a text like ReadText. It also returns an error if the script uses an engine,
 // machine, option, rule or timer that does not exist.
-func ReadTextFor(text string, known scenario.Catalog) (r Recording, isRecording bool, err error) {
-	return readText(text, &known)
+func ReadTextFor(text string, catalog scenario.Catalog) (r Recording, isRecording bool, err error) {
+	return readText(text, &catalog)
 }
 
-func readText(text string, known *scenario.Catalog) (r Recording, isRecording bool, err error) {
+func readText(text string, catalog *scenario.Catalog) (r Recording, isRecording bool, err error) {
 	if len(text) > TextMax {
 		return r, false, &scenario.Error{
 			Why: "the text has " + strconv.Itoa(len(text)) + " bytes, at most " + strconv.Itoa(TextMax) + " are allowed",
@@ -78,8 +78,8 @@ func readText(text string, known *scenario.Catalog) (r Recording, isRecording bo
 	if err != nil {
 		return Recording{}, true, err
 	}
-	if known != nil {
-		reader.recording.Script, err = scenario.ParseFor(script, *known)
+	if catalog != nil {
+		reader.recording.Script, err = scenario.ParseFor(script, *catalog)
 	} else {
 		reader.recording.Script, err = scenario.Parse(script)
 	}

@@ -53,7 +53,7 @@ type Option struct {
 
 // NeedsAccurateClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and
 // timers are accurate.
-func (s *Setup) NeedsRightClocks(p *consensus.Protocol) bool {
+func (s *Setup) NeedsAccurateClocks(p *consensus.Protocol) bool {
 	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool {
 		return o.AssumesBoundedClockDrift && s.OptionValue(p, o.Name) != 0
 	})

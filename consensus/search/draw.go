@@ -62,7 +62,7 @@ func (s *Search) drawScript() (run scenario.Script) {
 	} else {
 		run = s.drawNewScript()
 	}
-	if s.setup.NeedsRightClocks(s.protocol) {
+	if s.setup.NeedsAccurateClocks(s.protocol) {
 		run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool {
 			return a.Kind == scenario.SetClock || a.Kind == scenario.Timeout
 		})
@@ -116,7 +116,7 @@ func (s *Search) drawSetup(setup *scenario.Setup) {
 	setup.Clients = 1 + int(s.rand.Below(4))
 	setup.Dials[scenario.Pace] = 5_000 + s.rand.Below(100_000) // 5 to 105 commands a second
 	setup.Dials[scenario.Patience] = int64(5*ms + s.drawSpan(400*ms))
-	for i := range swarmDials {
+	for i := range variedDials {
 		if s.oneIn(3) {
 			s.drawDial(&setup.Dials, i)
 		}
@@ -261,7 +261,7 @@ func (s *Search) drawOptions(setup *scenario.Setup) {
 	p := s.protocol
 	varyOthers, varyQuorums := s.oneIn(2), s.oneIn(2)
 	overlapRuleOff := slices.Contains(setup.RulesOff, p.Quorum.OverlapRule)
-	leadQuorum := 1 + s.rand.Below(1+s.rand.Below(int64(setup.Nodes)))
+	electionQuorum := 1 + s.rand.Below(1+s.rand.Below(int64(setup.Nodes)))
 	setup.Options = slices.Clone(setup.Options)
 	for _, option := range p.Options {
 		isQuorumSize := option.Name == p.Quorum.ElectionOption || option.Name == p.Quorum.DecisionOption
@@ -279,9 +279,9 @@ func (s *Search) drawOptions(setup *scenario.Setup) {
 		case isQuorumSize && overlapRuleOff:
 			value = 1 + s.rand.Below(int64(setup.Nodes))
 		case option.Name == p.Quorum.ElectionOption:
-			value = leadQuorum
+			value = electionQuorum
 		case isQuorumSize: // these quorums overlap in one node
-			value = int64(setup.Nodes) + 1 - leadQuorum
+			value = int64(setup.Nodes) + 1 - electionQuorum
 		}
 		setup.Options = append(setup.Options, scenario.Option{Name: option.Name, Value: value})
 	}
@@ -299,7 +299,7 @@ func (s *Search) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) b
 }
 
 // variedDials are the dials that some runs change, each with its largest value.
-var swarmDials = [...]struct {
+var variedDials = [...]struct {
 	dial     scenario.Dial
 	maxValue int64
 }{
@@ -309,10 +309,10 @@ var swarmDials = [...]struct {
 
 // drawDial gives the dial variedDials[i] a random value.
 func (s *Search) drawDial(dials *scenario.Dials, i int) {
-	swarm := &swarmDials[i]
-	dials[swarm.dial] = s.rand.Below(swarm.maxValue >> s.rand.Below(4))
-	if swarm.dial == scenario.Reorder && s.oneIn(2) {
-		dials[swarm.dial] = swarm.maxValue // Then any message can be late without delaying others.
+	varied := &variedDials[i]
+	dials[varied.dial] = s.rand.Below(varied.maxValue >> s.rand.Below(4))
+	if varied.dial == scenario.Reorder && s.oneIn(2) {
+		dials[varied.dial] = varied.maxValue // Then any message can be late without delaying others.
 	}
 }
 
@@ -325,23 +325,23 @@ func (s *Search) mutate(original keptRun) scenario.Script {
 		run.Setup.Seed = s.drawSeed()
 	}
 	if s.oneIn(3) {
-		s.drawDial(&run.Setup.Dials, int(s.rand.Below(int64(len(swarmDials)))))
+		s.drawDial(&run.Setup.Dials, int(s.rand.Below(int64(len(variedDials)))))
 	}
 	for range 1 + s.rand.Below(3) {
-		s.mutateActions(&run, original.moments)
+		s.mutateActions(&run, original.notableTimes)
 	}
 	run.Setup.Nodes = original.Setup.Nodes
 	return run
 }
 
 // mutateActions makes one change: it adds a fault, usually near one of the given times, or deletes or moves an action.
-func (s *Search) mutateActions(run *scenario.Script, moments []consensus.Time) {
+func (s *Search) mutateActions(run *scenario.Script, times []consensus.Time) {
 	i := int(s.rand.Below(int64(len(run.Actions))))
 	switch {
 	case len(run.Actions) == 0 || s.oneIn(3):
 		at := s.drawTime(run.Duration)
 		if !s.oneIn(4) {
-			at = max(0, drawElement(s, moments)+s.drawSpan(80*ms)-s.drawSpan(40*ms))
+			at = max(0, drawElement(s, times)+s.drawSpan(80*ms)-s.drawSpan(40*ms))
 		}
 		addFault := drawElement(s, s.faults)
 		addFault(s, at, run)

@@ -17,7 +17,7 @@ const (
 // CountFailingFutures runs a script up to time at. Then it tries several futures from there, each with different faults
 // and random numbers. It returns the number of these futures in which an invariant breaks. It does not check the answers
 // of clients. If an invariant is already broken at that time, all futures count.
-func Futures(run scenario.Script, at consensus.Time, tries int) (broken int, err error) {
+func CountFailingFutures(run scenario.Script, at consensus.Time, tries int) (broken int, err error) {
 	present, err := registry.Start(run)
 	if err != nil {
 		return 0, err
@@ -30,7 +30,7 @@ func Futures(run scenario.Script, at consensus.Time, tries int) (broken int, err
 	for range tries {
 		world := present.Clone()
 		world.Reseed(s.rand.Uint64())
-		if err := world.Schedule(s.drawFuture(present.PresentSetup(), at)); err != nil {
+		if err := world.Schedule(s.drawFuture(present.CurrentSetup(), at)); err != nil {
 			return 0, err
 		}
 		world.RunUntil(at+futureSpanMax, futureEventsMax)
@@ -56,7 +56,7 @@ func (s *Search) drawFuture(setup *scenario.Setup, start consensus.Time) []scena
 func drainViolation(w *sim.World, run *scenario.Script) bool {
 	_, events := w.Drain()
 	for i := range events {
-		if e := &events[i]; e.Kind == trace.Violation && newFound(*run, w.Protocol(), int(e.Sub), e.T, i) != nil {
+		if e := &events[i]; e.Kind == trace.Violation && newFinding(*run, w.Protocol(), int(e.Sub), e.T, i) != nil {
 			return true
 		}
 	}

@@ -9,20 +9,20 @@ const (
 	// shortEnoughSize is the Finding.Size up to which a shortened run ends the hunt.
 	shortEnoughSize = 700
 	// findingsMax is the number of runs that a hunt finds and shortens at most.
-	findsMax = 4
+	findingsMax = 4
 )
 
 // Hunt searches for failing runs, shortens each of them, and keeps the shortest.
 type Hunt struct {
 	Search
-	Best           *Found // nil: nothing was found yet
+	Best           *Finding // nil: nothing was found yet
 	ShrinkAttempts int
 	Done           bool
 
-	lastFound *Found       // the last run that was found, before it is shortened
-	way       *explore.Way // the order of its events; it is shortened first, because that needs no simulation
-	shrinker  *Shrinker    // shortens the run after eventOrder has been shortened
-	findCount int          // the number of runs that were found and shortened
+	lastFinding  *Finding     // the last run that was found, before it is shortened
+	eventOrder   *explore.Way // the order of its events; it is shortened first, because that needs no simulation
+	shrinker     *Shrinker    // shortens the run after eventOrder has been shortened
+	findingCount int          // the number of runs that were found and shortened
 }
 
 // NewHunt begins a hunt. Its parameters and errors are those of New.
@@ -39,18 +39,18 @@ func NewHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 func (h *Hunt) Next() (err error) {
 	switch {
 	case h.Done:
-	case h.way != nil:
+	case h.eventOrder != nil:
 		h.ShrinkAttempts++
-		h.Events += h.way.Len()
-		if !h.way.Shorten() {
+		h.EventCount += h.eventOrder.Len()
+		if !h.eventOrder.Shorten() {
 			err = h.beginShrinking()
 		}
 	case h.shrinker != nil:
 		h.shrinkOnce()
 	default:
-		h.lastFound, h.way, err = h.Search.Next()
-		if h.lastFound != nil && h.way == nil {
-			h.shrinker = NewShrinker(*h.lastFound)
+		h.lastFinding, h.eventOrder, err = h.Search.Next()
+		if h.lastFinding != nil && h.eventOrder == nil {
+			h.shrinker = NewShrinker(*h.lastFinding)
 		}
 	}
 	return err
@@ -59,36 +59,36 @@ func (h *Hunt) Next() (err error) {
 // beginShrinking turns the shortened eventOrder into a run, and gives it to a Shrinker. If that run does not fail (the
 // failure may depend on timing) or is not smaller than lastFinding, the Shrinker gets lastFinding instead.
 func (h *Hunt) beginShrinking() error {
-	script, err := h.way.Script()
-	h.way = nil
+	script, err := h.eventOrder.Script()
+	h.eventOrder = nil
 	if err == nil {
 		var result runResult
 		if result, err = runScript(script, seekViolations); err != nil {
 			return err
 		}
-		if result.found != nil && (h.lastFound == nil || result.found.Size() < h.lastFound.Size()) {
-			h.lastFound = result.found
+		if result.finding != nil && (h.lastFinding == nil || result.finding.Size() < h.lastFinding.Size()) {
+			h.lastFinding = result.finding
 		}
 	}
-	if h.lastFound != nil {
-		h.shrinker = NewShrinker(*h.lastFound)
+	if h.lastFinding != nil {
+		h.shrinker = NewShrinker(*h.lastFinding)
 	}
 	return nil
 }
 
 // shrinkOnce lets the Shrinker try one run, and keeps the best run so far.
 func (h *Hunt) shrinkOnce() {
-	eventsBefore := h.shrinker.Events
+	eventsBefore := h.shrinker.EventCount
 	more := h.shrinker.Next()
 	h.ShrinkAttempts++
-	h.Events += h.shrinker.Events - eventsBefore
+	h.EventCount += h.shrinker.EventCount - eventsBefore
 	best := &h.shrinker.Best
 	if h.Best == nil || best.Size() < h.Best.Size() {
 		h.Best = best
 	}
 	if !more {
 		h.shrinker = nil
-		h.findCount++
-		h.Done = h.seeksStalls || h.Best.Size() <= shortEnoughSize || h.findCount == findsMax
+		h.findingCount++
+		h.Done = h.seeksStalls || h.Best.Size() <= shortEnoughSize || h.findingCount == findingsMax
 	}
 }

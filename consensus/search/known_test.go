@@ -56,8 +56,8 @@ func TestKnown(t *testing.T) {
 			t.Parallel()
 			x := shortest(t, name, setup, Liars{})
 			x.Setup.RulesOff = nil
-			if with, err := runScript(x, false); err != nil || with.found != nil {
-				t.Errorf("with the rule: %+v, %v", with.found, err)
+			if with, err := runScript(x, false); err != nil || with.finding != nil {
+				t.Errorf("with the rule: %+v, %v", with.finding, err)
 			}
 		})
 	}
@@ -84,8 +84,8 @@ func TestKnownLies(t *testing.T) {
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
 				tolerant.Duration += consensus.Second
 				for _, other := range []scenario.Script{honest, tolerant} {
-					if r, err := runScript(other, false); err != nil || r.found != nil {
-						t.Errorf("%+v, %v", r.found, err)
+					if r, err := runScript(other, false); err != nil || r.finding != nil {
+						t.Errorf("%+v, %v", r.finding, err)
 					}
 				}
 			})
@@ -99,29 +99,29 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 	file := known + name + ".txt"
 	text, _ := os.ReadFile(file)
 	x, err := scenario.ParseFor(string(text), registry.Known())
-	var best *Found
+	var best *Finding
 	if err == nil {
 		if r, err := runScript(x, false); err == nil {
-			best = r.found
+			best = r.finding
 		}
 	}
-	for s := NewShrinker(*cmp.Or(best, &Found{})); *find > 0 && best != nil && s.Next(); best = &s.Best {
+	for s := NewShrinker(*cmp.Or(best, &Finding{})); *find > 0 && best != nil && s.Next(); best = &s.Best {
 	}
 	for seed, runs := uint64(1), 0; runs < *find && seed <= *seeds; seed++ {
 		h, err := NewHunt(setup, seed)
 		if err == nil {
 			err = h.SetLiars(liars)
 		}
-		for err == nil && (!h.Done && runs+h.Runs < *find || h.IsShortening()) {
+		for err == nil && (!h.Done && runs+h.RunCount < *find || h.IsShortening()) {
 			err = h.Next()
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		runs += h.Runs
+		runs += h.RunCount
 		if h.Best != nil && (best == nil || h.Best.Size() < best.Size()) {
 			best = h.Best
-			t.Logf("%s with %d actions after %d events, in %d runs", best.Failure, len(best.Script.Actions), best.Events, runs)
+			t.Logf("%s with %d actions after %d events, in %d runs", best.Failure, len(best.Script.Actions), best.EventCount, runs)
 			if err := os.WriteFile(file, written(best.Script, liars), 0o644); err != nil {
 				t.Error(err)
 			}

@@ -128,7 +128,7 @@ func (s *Search) drawAudience(run *scenario.Script, liars consensus.NodeSet) (au
 
 // nodeCountMin returns the smallest number of nodes to which a run may shrink. Among fewer nodes, the liars would be too
 // many (f liars need 3f+1 nodes in a Byzantine algorithm, and 2f+1 to be a minority), so the run would prove nothing.
-func fewestNodes(run *scenario.Script) int {
+func nodeCountMin(run *scenario.Script) int {
 	liars := LiarsOf(run).Count
 	if a, err := registry.Algorithm(run.Setup.Engine); err == nil && a.Protocol.IsByzantine() {
 		return max(4, min(run.Setup.Nodes, 3*liars+1))

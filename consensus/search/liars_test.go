@@ -30,8 +30,8 @@ func TestHowFarARunWithLiarsShrinks(t *testing.T) {
 			x.Actions = append(x.Actions, scenario.NewLiar(id+1, consensus.TwoFaced, consensus.SetOf(4)), scenario.NewLiar(id+1, consensus.TwoFaced, consensus.SetOf(5)))
 		}
 		x.Actions = append(x.Actions, scenario.NewLiar(3, consensus.Honest, consensus.NodeSet{}))
-		if l := LiarsOf(&x); l.Count != c.liars || len(l.Lies) != min(c.liars, 1) || fewestNodes(&x) != c.least {
-			t.Errorf("%+v: the liars are %+v, and %d nodes remain", c, l, fewestNodes(&x))
+		if l := LiarsOf(&x); l.Count != c.liars || len(l.Lies) != min(c.liars, 1) || nodeCountMin(&x) != c.least {
+			t.Errorf("%+v: the liars are %+v, and %d nodes remain", c, l, nodeCountMin(&x))
 		}
 	}
 }

@@ -60,13 +60,13 @@ func (s *Search) startNodesLate(run *scenario.Script) {
 	if needsAllAtStart || s.oneIn(2) {
 		return
 	}
-	initialNodes := 1 + int(s.rand.Below(int64(run.Setup.Nodes)))
+	initialNodeCount := 1 + int(s.rand.Below(int64(run.Setup.Nodes)))
 	at := consensus.Time(0)
-	for id := initialNodes + 1; id <= run.Setup.Nodes; id++ {
+	for id := initialNodeCount + 1; id <= run.Setup.Nodes; id++ {
 		at += s.drawSpan(400 * ms)
 		run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Add, Node: consensus.NodeID(id)})
 	}
-	run.Setup.Nodes = initialNodes
+	run.Setup.Nodes = initialNodeCount
 }
 
 // normalizeActions sorts the actions by time. It leaves out those that name a node which does not exist at their time.

@@ -74,16 +74,16 @@ func TestWipesBreakPromises(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.AllowWipes()
-		var found *Found
+		var found *Finding
 		for found == nil {
-			if found, _, err = s.Next(); err != nil || s.Runs > 1000 {
-				t.Fatalf("%s: after %d runs: %v", engine, s.Runs, err)
+			if found, _, err = s.Next(); err != nil || s.RunCount > 1000 {
+				t.Fatalf("%s: after %d runs: %v", engine, s.RunCount, err)
 			}
 		}
 		x := found.Script
 		x.Actions = slices.DeleteFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe })
-		if without, err := runScript(x, false); err != nil || without.found != nil {
-			t.Errorf("%s: without wipes: %+v, %v", engine, without.found, err)
+		if without, err := runScript(x, false); err != nil || without.finding != nil {
+			t.Errorf("%s: without wipes: %+v, %v", engine, without.finding, err)
 		}
 	}
 }
@@ -104,10 +104,10 @@ at 110ms operator: add-learner n4, add-voter n5, remove n2, remove n3
 		t.Fatal(err)
 	}
 	run, err := runScript(x, false)
-	if err != nil || run.found == nil {
+	if err != nil || run.finding == nil {
 		t.Fatalf("%+v, %v", run, err)
 	}
-	s := NewShrinker(*run.found)
+	s := NewShrinker(*run.finding)
 	for s.Next() {
 	}
 	best := &s.Best.Script
@@ -145,8 +145,8 @@ at 700ms restart n4
 	if err != nil {
 		t.Fatal(err)
 	}
-	if run, err := runScript(x, false); err != nil || run.found != nil {
-		t.Errorf("%+v, %v", run.found, err)
+	if run, err := runScript(x, false); err != nil || run.finding != nil {
+		t.Errorf("%+v, %v", run.finding, err)
 	}
 }
 
@@ -164,7 +164,7 @@ func TestAllOfRaft(t *testing.T) {
 		all.Go(func() {
 			for seen.Load() < int64(*events) && !t.Failed() {
 				s := searchAllOfRaft(t, int(searches.Add(1)))
-				t.Logf("%d runs with %d events so far", runs.Add(int64(s.Runs)), seen.Add(int64(s.Events)))
+				t.Logf("%d runs with %d events so far", runs.Add(int64(s.RunCount)), seen.Add(int64(s.EventCount)))
 			}
 		})
 	}
@@ -187,7 +187,7 @@ func searchAllOfRaft(t *testing.T, n int) *Search {
 	if h.usesWalker = h.usesWalker && n%9 == 0; h.usesWalker {
 		runs = 200
 	}
-	for err == nil && (h.Runs < runs && h.Best == nil || h.IsShortening()) {
+	for err == nil && (h.RunCount < runs && h.Best == nil || h.IsShortening()) {
 		err = h.Next()
 	}
 	if err != nil || h.Best != nil {

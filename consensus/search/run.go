@@ -11,31 +11,31 @@ import (
 )
 
 // Finding is a run that breaks a promise (an invariant of the algorithm), or that stalls.
-type Found struct {
+type Finding struct {
 	Script          scenario.Script
 	Failure         string // ID of the invariant, or the reason of a stall, such as NoLeader
 	InvariantNumber uint8  // in the protocol's list, from 1; 0 for a stall
 	At              consensus.Time
-	Events          int // the number of events before the failure
+	EventCount      int // the number of events before the failure
 	// UnrelatedPromise is true if none of the rules that are off protects the broken promise.
 	UnrelatedPromise bool
 }
 
 // Size estimates how hard the run is to understand, in events. A smaller run is easier.
-func (f *Found) Size() int {
-	const actionSize, otherPromiseSize = 20, 500
-	n := f.Events + actionSize*len(f.Script.Actions)
+func (f *Finding) Size() int {
+	const actionSize, unrelatedPromiseSize = 20, 500
+	n := f.EventCount + actionSize*len(f.Script.Actions)
 	if f.UnrelatedPromise {
-		n += otherPromiseSize
+		n += unrelatedPromiseSize
 	}
 	return n
 }
 
 // newFinding describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
 // none of them protects the invariant, and the algorithm does not promise it.
-func newFound(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Found {
+func newFinding(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Finding {
 	i := &p.Invariants[invariant]
-	f := &Found{Script: script, Failure: i.ID, InvariantNumber: uint8(invariant + 1), At: at, Events: events}
+	f := &Finding{Script: script, Failure: i.ID, InvariantNumber: uint8(invariant + 1), At: at, EventCount: events}
 	f.UnrelatedPromise = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
 		return r.Protects == f.Failure && slices.Contains(script.Setup.RulesOff, r.ID)
 	})
@@ -68,7 +68,7 @@ func (l *pairLog) add(e *trace.Event) {
 
 // runResult is the result of one run.
 type runResult struct {
-	found         *Found
+	finding       *Finding
 	eventCount    int
 	firedPairs    pairLog          // only pairs of rules that fired
 	guidingPairs  pairLog          // also includes losses and lies; used to choose the next runs
@@ -117,16 +117,16 @@ func runScript(script scenario.Script, seeksStalls bool) (result runResult, err 
 		}
 	}
 	if seeksStalls {
-		result.found = result.findStall(world, script)
+		result.finding = result.findStall(world, script)
 	} else {
-		result.found = result.findViolation(world, script)
+		result.finding = result.findViolation(world, script)
 	}
 	return result, nil
 }
 
 // findViolation runs the World until an invariant breaks or a client gets a wrong answer. It returns nil if no promise
 // is broken.
-func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Found {
+func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Finding {
 	checker := NewAnswerChecker(world)
 	for {
 		first, events, isLast := r.runBatch(world, script.Duration)
@@ -134,7 +134,7 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fou
 			e := &events[i]
 			if e.Kind != trace.Violation {
 				r.observeRule(e)
-			} else if found := newFound(script, world.Protocol(), int(e.Sub), e.T, first+i); found != nil {
+			} else if found := newFinding(script, world.Protocol(), int(e.Sub), e.T, first+i); found != nil {
 				r.eventCount = first + i + 1
 				return found
 			}
@@ -153,18 +153,18 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fou
 }
 
 // firstWrongAnswer describes the first anomaly of a checker. It returns nil if the algorithm promises nothing about answers.
-func firstWrongAnswer(checker *AnswerChecker, script scenario.Script) *Found {
+func firstWrongAnswer(checker *AnswerChecker, script scenario.Script) *Finding {
 	protocol := checker.world.Protocol()
 	invariant := linearizabilityIndex(protocol)
 	if invariant < 0 {
 		return nil
 	}
 	event := checker.Anomalies[0].AnswerEvent
-	return newFound(script, protocol, invariant, checker.answerTimes[event], int(event))
+	return newFinding(script, protocol, invariant, checker.answerTimes[event], int(event))
 }
 
 // findStall runs the World to the end of the script. It returns nil if the cluster makes progress after the last fault.
-func (r *runResult) findStall(world *sim.World, script scenario.Script) *Found {
+func (r *runResult) findStall(world *sim.World, script scenario.Script) *Finding {
 	protocol := world.Protocol()
 	progress := progressTracker{
 		initialNodeCount: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialKey]bool{},
@@ -186,7 +186,7 @@ func (r *runResult) findStall(world *sim.World, script scenario.Script) *Found {
 	if world.Now() < script.Duration || reason == "" {
 		return nil
 	}
-	return &Found{Script: script, Failure: reason, At: world.Now(), Events: r.eventCount}
+	return &Finding{Script: script, Failure: reason, At: world.Now(), EventCount: r.eventCount}
 }
 
 // runBatch runs the World for about eventsPerCheck events, but not past time end. It returns the new events, the number

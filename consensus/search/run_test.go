@@ -33,7 +33,7 @@ func TestWhatARunFinds(t *testing.T) {
 		"it is not about the rule": {known("copying-two-primaries", "copying.once"), "", false},
 	} {
 		run, err := runScript(c.script, false)
-		f := run.found
+		f := run.finding
 		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedPromise != c.other) {
 			t.Errorf("%s: %+v, %v", name, f, err)
 		} else if f != nil {
@@ -53,7 +53,7 @@ func TestLossesAndLiesAreNoFiredRules(t *testing.T) {
 }
 
 // wantFoundAt plays a run that was found, and checks that its promise breaks at the event and the time that it tells.
-func wantFoundAt(t *testing.T, f *Found) {
+func wantFoundAt(t *testing.T, f *Finding) {
 	t.Helper()
 	w, err := registry.Start(f.Script)
 	if err != nil {
@@ -65,12 +65,12 @@ func wantFoundAt(t *testing.T, f *Found) {
 	for i := range events {
 		j.Observe(&events[i], uint32(i))
 	}
-	e := events[f.Events]
+	e := events[f.EventCount]
 	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
 	if promise, event, at := j.BrokenPromise(); isAboutAnswers(f.Failure) {
-		shown = promise != nil && promise.ID == f.Failure && int(event) == f.Events && at == f.At
+		shown = promise != nil && promise.ID == f.Failure && int(event) == f.EventCount && at == f.At
 	}
 	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {
-		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.Events, e)
+		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.EventCount, e)
 	}
 }

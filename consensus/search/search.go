@@ -34,7 +34,7 @@ import (
 // Search looks for a run that breaks a promise.
 type Search struct {
 	// RunCount and EventCount are the totals of all runs so far.
-	Runs, Events int
+	RunCount, EventCount int
 
 	setup          scenario.Setup
 	protocol       *consensus.Protocol
@@ -61,7 +61,7 @@ type Search struct {
 // a time often leads to new behaviour.
 type keptRun struct {
 	scenario.Script
-	moments []consensus.Time
+	notableTimes []consensus.Time
 }
 
 // keptRunsMax bounds novelRuns and nearMisses.
@@ -74,7 +74,7 @@ func New(setup scenario.Setup, seed uint64) (*Search, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.usesWalker = s.protocol.IsExplorable() && !s.setup.NeedsRightClocks(s.protocol)
+	s.usesWalker = s.protocol.IsExplorable() && !s.setup.NeedsAccurateClocks(s.protocol)
 	canBreakPromise := len(setup.RulesOff) == 0
 	canStall := false
 	for _, id := range setup.RulesOff {
@@ -123,7 +123,7 @@ func newSearch(setup scenario.Setup, seed uint64) (*Search, error) {
 func (s *Search) CoveredPairs() int { return len(s.coveredPairs) }
 
 // Next tries another run. If a promise breaks in it, it returns the run, its order of events, or both.
-func (s *Search) Next() (*Found, *explore.Way, error) {
+func (s *Search) Next() (*Finding, *explore.Way, error) {
 	if s.usesWalker && !s.needsClients && !s.oneIn(4) { // a way has no clients that wait for answers
 		way, err := s.tryWalk()
 		return nil, way, err
@@ -133,15 +133,15 @@ func (s *Search) Next() (*Found, *explore.Way, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	s.Runs++
-	s.Events += result.eventCount
+	s.RunCount++
+	s.EventCount += result.eventCount
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
-	if result.found == nil || !s.usesWalker {
-		return result.found, nil, nil
+	if result.finding == nil || !s.usesWalker {
+		return result.finding, nil, nil
 	}
-	way, err := explore.Follow(result.found.Script)
-	return result.found, way, err
+	way, err := explore.Follow(result.finding.Script)
+	return result.finding, way, err
 }
 
 // keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.
@@ -150,11 +150,11 @@ func (s *Search) keepForMutation(script scenario.Script, result *runResult) {
 	for pair, at := range result.guidingPairs.firstTimes { // any order: the times are sorted below
 		if _, ok := s.seenPairs[pair]; !ok {
 			s.seenPairs[pair] = struct{}{}
-			novel.moments = append(novel.moments, at)
+			novel.notableTimes = append(novel.notableTimes, at)
 		}
 	}
-	slices.Sort(novel.moments)
-	if novel.moments != nil {
+	slices.Sort(novel.notableTimes)
+	if novel.notableTimes != nil {
 		s.keepRun(&s.novelRuns, novel)
 	}
 	if result.nearMissTimes != nil {
@@ -169,8 +169,8 @@ func (s *Search) tryWalk() (*explore.Way, error) {
 	s.drawOptions(&setup)
 	movesBefore := s.walker.MoveCount
 	way, err := s.walker.Next(setup)
-	s.Runs++
-	s.Events += s.walker.MoveCount - movesBefore
+	s.RunCount++
+	s.EventCount += s.walker.MoveCount - movesBefore
 	return way, err
 }
 

@@ -32,22 +32,22 @@ func TestEachRuleIsNeeded(t *testing.T) {
 			// A run that is short enough will do. The algorithm copying breaks promises with all its rules, too:
 			// only its shortest run breaks none with the rule.
 			shortest := setup.Engine == "copying"
-			for h.Runs < runs && (h.Best == nil || shortest && h.IsShortening() || len(h.Best.Script.Actions) > actionsMax) {
+			for h.RunCount < runs && (h.Best == nil || shortest && h.IsShortening() || len(h.Best.Script.Actions) > actionsMax) {
 				if err := h.Next(); err != nil {
 					t.Fatal(err)
 				}
 			}
 			if h.Best == nil {
-				t.Fatalf("nothing was found in %d runs with %d events", h.Runs, h.Events)
+				t.Fatalf("nothing was found in %d runs with %d events", h.RunCount, h.EventCount)
 			}
-			t.Logf("%d runs, %d to shorten: %s with %d actions after %d events", h.Runs, h.ShrinkAttempts, h.Best.Failure, len(h.Best.Script.Actions), h.Best.Events)
+			t.Logf("%d runs, %d to shorten: %s with %d actions after %d events", h.RunCount, h.ShrinkAttempts, h.Best.Failure, len(h.Best.Script.Actions), h.Best.EventCount)
 			if n := len(h.Best.Script.Actions); n > actionsMax {
 				t.Errorf("the shortest run has %d actions", n)
 			}
 			with := h.Best.Script
 			with.Setup.RulesOff = nil
-			if held, err := runScript(with, false); err != nil || held.found != nil {
-				t.Errorf("with the rule: %+v, %v", held.found, err)
+			if held, err := runScript(with, false); err != nil || held.finding != nil {
+				t.Errorf("with the rule: %+v, %v", held.finding, err)
 			}
 		})
 	}
@@ -68,7 +68,7 @@ func TestRulesSuffice(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for h.Runs < runs && !h.Done {
+			for h.RunCount < runs && !h.Done {
 				if err := h.Next(); err != nil {
 					t.Fatal(err)
 				}
@@ -79,7 +79,7 @@ func TestRulesSuffice(t *testing.T) {
 			if h.CoveredPairs() < 100 {
 				t.Errorf("only %d pairs of rules followed each other", h.CoveredPairs())
 			}
-			t.Logf("%d runs with %d events, %d pairs of rules", h.Runs, h.Events, h.CoveredPairs())
+			t.Logf("%d runs with %d events, %d pairs of rules", h.RunCount, h.EventCount, h.CoveredPairs())
 		})
 	}
 }
@@ -104,11 +104,11 @@ func TestHopelessSearches(t *testing.T) {
 func TestAHuntEndsWithItsShortestRun(t *testing.T) {
 	hunt := func(rule string) *Hunt {
 		h, err := NewHunt(parse(t, "nodes 3\noff "+rule+"\n").Setup, 1)
-		for size := math.MaxInt; err == nil && !h.Done && h.Runs < 1000; {
-			runs, tries, events, shortening := h.Runs, h.ShrinkAttempts, h.Events, h.IsShortening()
+		for size := math.MaxInt; err == nil && !h.Done && h.RunCount < 1000; {
+			runs, tries, events, shortening := h.RunCount, h.ShrinkAttempts, h.EventCount, h.IsShortening()
 			err = h.Next()
-			if h.Runs+h.ShrinkAttempts != runs+tries+1 || (h.ShrinkAttempts > tries) != shortening || h.Events < events || h.Best != nil && h.Best.Size() > size {
-				t.Fatalf("after %d runs, %d tries and %d events: %d, %d and %d; the best is %+v", runs, tries, events, h.Runs, h.ShrinkAttempts, h.Events, h.Best)
+			if h.RunCount+h.ShrinkAttempts != runs+tries+1 || (h.ShrinkAttempts > tries) != shortening || h.EventCount < events || h.Best != nil && h.Best.Size() > size {
+				t.Fatalf("after %d runs, %d tries and %d events: %d, %d and %d; the best is %+v", runs, tries, events, h.RunCount, h.ShrinkAttempts, h.EventCount, h.Best)
 			}
 			if h.Best != nil {
 				size = h.Best.Size()
@@ -122,15 +122,15 @@ func TestAHuntEndsWithItsShortestRun(t *testing.T) {
 	for _, rule := range []string{"raft.majority-wins", "raft.vote-once"} {
 		h := hunt(rule)
 		wantFoundAt(t, h.Best)
-		if h.Best.Failure != "raft.election-safety" || len(h.Best.Script.Actions) > 3 || h.findCount != 1 {
-			t.Errorf("%s: after %d finds, %s breaks in\n%s", rule, h.findCount, h.Best.Failure, h.Best.Script.String())
+		if h.Best.Failure != "raft.election-safety" || len(h.Best.Script.Actions) > 3 || h.findingCount != 1 {
+			t.Errorf("%s: after %d finds, %s breaks in\n%s", rule, h.findingCount, h.Best.Failure, h.Best.Script.String())
 		}
 		again := hunt(rule)
-		if err := again.Next(); err != nil || again.Best.Script.String() != h.Best.Script.String() || again.Events != h.Events {
+		if err := again.Next(); err != nil || again.Best.Script.String() != h.Best.Script.String() || again.EventCount != h.EventCount {
 			t.Errorf("%s: the same seed gives another hunt, or it goes on after its end: %v", rule, err)
 		}
 	}
 }
 
 // IsShortening reports whether a run was found and is being shortened.
-func (h *Hunt) IsShortening() bool { return h.way != nil || h.shrinker != nil }
+func (h *Hunt) IsShortening() bool { return h.eventOrder != nil || h.shrinker != nil }

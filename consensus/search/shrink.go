@@ -10,11 +10,11 @@ import (
 
 // Shrinker makes a run shorter and simpler, as long as the same promise breaks. Make one with NewShrinker.
 type Shrinker struct {
-	Best   Found // the shortest run so far
-	Events int   // of all runs that it has tried
+	Best       Finding // the shortest run so far
+	EventCount int     // of all runs that it has tried
 
 	protocol      *consensus.Protocol
-	tryScript     Try
+	tryScript     RunFunc
 	steps         []shrinkStep
 	nextStep      int  // an index in steps
 	roundImproved bool // a step of this round has shortened the run
@@ -25,21 +25,21 @@ type Shrinker struct {
 type shrinkStep func(run *scenario.Script) bool
 
 // RunFunc runs a script. It returns the failure, or nil, and the number of events.
-type Try func(scenario.Script) (found *Found, events int, err error)
+type RunFunc func(scenario.Script) (found *Finding, events int, err error)
 
 // NewShrinker returns a Shrinker for a run that a search has found.
-func NewShrinker(f Found) *Shrinker {
-	return NewShrinkerWith(f, func(run scenario.Script) (*Found, int, error) {
+func NewShrinker(f Finding) *Shrinker {
+	return NewShrinkerWith(f, func(run scenario.Script) (*Finding, int, error) {
 		isStall := f.InvariantNumber == 0
 		result, err := runScript(run, isStall)
-		return result.found, result.eventCount, err
+		return result.finding, result.eventCount, err
 	})
 }
 
 // NewShrinkerWith returns a Shrinker for a run in which tryScript has found a failure. It keeps only runs in which
 // tryScript finds the same failure.
-func NewShrinkerWith(f Found, try Try) *Shrinker {
-	s := &Shrinker{Best: f, tryScript: try}
+func NewShrinkerWith(f Finding, tryScript RunFunc) *Shrinker {
+	s := &Shrinker{Best: f, tryScript: tryScript}
 	if a, err := registry.Algorithm(f.Script.Setup.Engine); err == nil { // otherwise there is no run to shrink
 		s.protocol = a.Protocol
 		s.planRound()
@@ -59,7 +59,7 @@ func (s *Shrinker) Next() bool {
 		}
 		normalizeActions(&run)
 		found, events, err := s.tryScript(run)
-		s.Events += events
+		s.EventCount += events
 		if err != nil {
 			continue // such a run is not possible
 		}
@@ -126,7 +126,7 @@ func (s *Shrinker) planFewerNodes() {
 func (s *Shrinker) dropNodeIfAllowed(run *scenario.Script, number int) bool {
 	grown := run.Setup
 	grown.IncludeAddedNodes(run.Actions)
-	if number > grown.Nodes || grown.Nodes <= fewestNodes(run) {
+	if number > grown.Nodes || grown.Nodes <= nodeCountMin(run) {
 		return false
 	}
 	dropNode(run, s.protocol, consensus.NodeID(number))
@@ -195,11 +195,11 @@ func dropOption(run *scenario.Script, i int) bool {
 
 // resetDial gives a dial its default value. Pace and Patience are never reset, because the run needs their requests.
 func resetDial(run *scenario.Script, d scenario.Dial) bool {
-	usual := scenario.DialTable[d].Default
-	if run.Setup.Dials[d] == usual || d == scenario.Pace || d == scenario.Patience {
+	defaultValue := scenario.DialTable[d].Default
+	if run.Setup.Dials[d] == defaultValue || d == scenario.Pace || d == scenario.Patience {
 		return false
 	}
-	run.Setup.Dials[d] = usual
+	run.Setup.Dials[d] = defaultValue
 	return true
 }
 

@@ -22,8 +22,8 @@ func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 	}
 	for shortened := 0; shortened < 6; {
 		found, _, err := s.Next()
-		if err != nil || s.Runs > 1000 {
-			t.Fatalf("after %d runs: %v", s.Runs, err)
+		if err != nil || s.RunCount > 1000 {
+			t.Fatalf("after %d runs: %v", s.RunCount, err)
 		}
 		if found == nil {
 			continue
@@ -33,8 +33,8 @@ func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 		for tries := 0; tries < 100 && shrinker.Next(); tries++ {
 		}
 		again, err := runScript(shrinker.Best.Script, false)
-		if err != nil || again.found == nil || again.found.Failure != found.Failure || again.found.Size() >= found.Size() {
-			t.Errorf("a run of size %d broke %s, and the shortened one gives %+v, %v", found.Size(), found.Failure, again.found, err)
+		if err != nil || again.finding == nil || again.finding.Failure != found.Failure || again.finding.Size() >= found.Size() {
+			t.Errorf("a run of size %d broke %s, and the shortened one gives %+v, %v", found.Size(), found.Failure, again.finding, err)
 		}
 	}
 }
@@ -42,17 +42,17 @@ func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
 // The fault of these runs is made up: N2 crashes at 100 ms or later, with an option and some losses. The shrinker
 // removes everything else.
 func TestAShrinkerKeepsOnlyWhatTheFaultNeeds(t *testing.T) {
-	try := func(x scenario.Script) (*Found, int, error) {
+	try := func(x scenario.Script) (*Finding, int, error) {
 		i := slices.IndexFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Crash && a.Node == 2 && a.At >= 100*ms })
 		switch {
 		case x.Validate() != nil:
 			return nil, 0, x.Validate()
 		case i < 0:
-			return &Found{Script: x, Failure: "another promise"}, 1, nil
+			return &Finding{Script: x, Failure: "another promise"}, 1, nil
 		case !hasOption(&x.Setup, "pre-vote") || x.Setup.Dials[scenario.LossRate] == 0:
 			return nil, 1, nil
 		}
-		return &Found{Script: x, Failure: "made up", At: x.Actions[i].At, Events: 1}, 1, nil
+		return &Finding{Script: x, Failure: "made up", At: x.Actions[i].At, EventCount: 1}, 1, nil
 	}
 	const long = `nodes 5
 clients 3
@@ -109,7 +109,7 @@ func TestFutures(t *testing.T) {
 		at     consensus.Time
 		broken int
 	}{{"", 50 * ms, 0}, {"off raft.majority-wins\n", 50 * ms, 4}, {"off raft.majority-wins\n", 0, 4}} {
-		if broken, err := Futures(parse(t, c.off+run), c.at, 4); err != nil || broken != c.broken {
+		if broken, err := CountFailingFutures(parse(t, c.off+run), c.at, 4); err != nil || broken != c.broken {
 			t.Errorf("%+v: %d futures break a promise, %v", c, broken, err)
 		}
 	}
@@ -119,7 +119,7 @@ func TestFutures(t *testing.T) {
 		liar.Actions[i].At += ms
 	}
 	for at, want := range map[consensus.Time]int{0: 0, liar.Duration + ms: 4} {
-		if broken, err := Futures(liar, at, 4); err != nil || broken != want {
+		if broken, err := CountFailingFutures(liar, at, 4); err != nil || broken != want {
 			t.Errorf("at %d, %d futures of a run with a liar break a promise, %v", at, broken, err)
 		}
 	}

@@ -77,10 +77,10 @@ func (p *progressTracker) trackFaults(e *trace.Event) {
 		p.partitioned = e.Sub > 0 || e.NodeSet().Len() > 0
 	case trace.Dial:
 		defaults := scenario.Defaults().Dials
-		if place := (dialKey{scenario.Dial(e.Sub), e.Node, e.Peer}); trace.Wide(e.A, e.B) == defaults[e.Sub] {
-			delete(p.changedDials, place)
+		if key := (dialKey{scenario.Dial(e.Sub), e.Node, e.Peer}); trace.Wide(e.A, e.B) == defaults[e.Sub] {
+			delete(p.changedDials, key)
 		} else {
-			p.changedDials[place] = true
+			p.changedDials[key] = true
 		}
 	}
 }

@@ -48,7 +48,7 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	if why != "" {
 		runs = 5000
 	}
-	for h.Runs < runs && (h.Best == nil || h.IsShortening() && !testing.Short()) {
+	for h.RunCount < runs && (h.Best == nil || h.IsShortening() && !testing.Short()) {
 		if err := h.Next(); err != nil {
 			t.Fatal(err)
 		}
@@ -57,15 +57,15 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	case h.Best == nil && why == "":
 		return
 	case h.Best == nil:
-		t.Fatalf("nothing in %d runs", h.Runs)
+		t.Fatalf("nothing in %d runs", h.RunCount)
 	case h.Best.Failure != why:
 		t.Errorf("%s:\n%s", h.Best.Failure, h.Best.Script.String())
 	}
-	t.Logf("%s after %d runs, with %d actions", h.Best.Failure, h.Runs, len(h.Best.Script.Actions))
+	t.Logf("%s after %d runs, with %d actions", h.Best.Failure, h.RunCount, len(h.Best.Script.Actions))
 	with := h.Best.Script
 	with.Setup.RulesOff = nil
-	if held, err := runScript(with, true); err != nil || held.found != nil {
-		t.Errorf("with the rule: %+v, %v", held.found, err)
+	if held, err := runScript(with, true); err != nil || held.finding != nil {
+		t.Errorf("with the rule: %+v, %v", held.finding, err)
 	}
 }
 

@@ -26,7 +26,7 @@ func (w *World) Act(a scenario.Action) error {
 	switch {
 	case w.Full():
 		return errors.New("this run is full: nothing more can happen in it")
-	case len(w.plan) >= scenario.ActionsMax:
+	case len(w.actions) >= scenario.ActionsMax:
 		return phrase.Errorf("a run has at most {1} actions", scenario.ActionsMax)
 	}
 	a.At = w.now
@@ -34,10 +34,10 @@ func (w *World) Act(a scenario.Action) error {
 	if err != nil {
 		return err
 	}
-	if w.actionsDone < len(w.plan) {
-		w.plan = slices.Clip(w.plan) // Clones share the slice, so Insert must copy it.
+	if w.actionsDone < len(w.actions) {
+		w.actions = slices.Clip(w.actions) // Clones share the slice, so Insert must copy it.
 	}
-	w.plan = slices.Insert(w.plan, w.actionsDone, a)
+	w.actions = slices.Insert(w.actions, w.actionsDone, a)
 	w.actionsDone++
 	perform(uint32(w.actionsDone))
 	return nil
@@ -47,33 +47,33 @@ func (w *World) Act(a scenario.Action) error {
 // Now or than the last recorded action. If an action is impossible when its time comes, the trace
 // gets a Refused event.
 func (w *World) Schedule(actions []scenario.Action) error {
-	if len(w.plan)+len(actions) > scenario.ActionsMax {
+	if len(w.actions)+len(actions) > scenario.ActionsMax {
 		return phrase.Errorf("a run has at most {1} actions", scenario.ActionsMax)
 	}
 	previousAt := w.now
-	if len(w.plan) > w.actionsDone {
-		previousAt = w.plan[len(w.plan)-1].At
+	if len(w.actions) > w.actionsDone {
+		previousAt = w.actions[len(w.actions)-1].At
 	}
 	for i := range actions {
 		if actions[i].At < previousAt {
-			return phrase.Errorf("action {1} at {2} comes after a later one", len(w.plan)+i+1, formatTime(actions[i].At))
+			return phrase.Errorf("action {1} at {2} comes after a later one", len(w.actions)+i+1, formatTime(actions[i].At))
 		}
 		previousAt = actions[i].At
 	}
-	w.plan = append(slices.Clip(w.plan), actions...)
+	w.actions = append(slices.Clip(w.actions), actions...)
 	return nil
 }
 
 // dropFutureActions drops the actions that have not happened yet.
 func (w *World) dropFutureActions() {
-	if w.actionsDone < len(w.plan) {
-		w.plan = slices.Clip(w.plan[:w.actionsDone]) // Clones share the slice, so the next action must copy it.
+	if w.actionsDone < len(w.actions) {
+		w.actions = slices.Clip(w.actions[:w.actionsDone]) // Clones share the slice, so the next action must copy it.
 	}
 }
 
 // doAction does the recorded action with that number, from 1. If it is impossible, it adds a Refused event.
 func (w *World) doAction(number uint32) {
-	a := &w.plan[number-1]
+	a := &w.actions[number-1]
 	perform, err := w.prepareAction(a)
 	if err != nil {
 		w.emit(trace.Event{Kind: trace.Refused, Node: a.Node, Peer: a.Peer, ID: number, D: w.addText([]byte(phrase.Of(err)))})
@@ -88,7 +88,7 @@ func (w *World) doAction(number uint32) {
 // The parser of scripts validates actions too, so that it can name the wrong line before a run begins. That is not enough
 // here. Searches and the judge make actions without the parser, and only the World knows which nodes exist by now.
 func (w *World) prepareAction(a *scenario.Action) (performer, error) {
-	if err := a.Validate(w.PresentSetup()); err != nil {
+	if err := a.Validate(w.CurrentSetup()); err != nil {
 		return nil, err
 	}
 	if err := a.ValidateFor(w.protocol); err != nil {
@@ -109,7 +109,7 @@ func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	case scenario.Wipe, scenario.Remove:
 		return w.prepareWipeOrRemove(a)
 	case scenario.Add:
-		return w.addNode, w.PresentSetup().CheckNewNode(a.Node)
+		return w.addNode, w.CurrentSetup().CheckNewNode(a.Node)
 	case scenario.Operate:
 		return w.prepareOperations(a)
 	case scenario.Cut, scenario.Heal:
@@ -180,7 +180,7 @@ func (w *World) stopNode(n *node, crash trace.Event) {
 	n.sendingUntil = 0
 	n.crashCount++
 	w.host.Crash(n.id)
-	w.countCache(n)
+	w.recountCachedBytes(n)
 	w.emit(crash)
 	w.loseWrites(n)
 	for _, waiting := range n.inbox {
@@ -320,7 +320,7 @@ func (w *World) prepareMessageAction(a *scenario.Action) (performer, error) {
 		return nil, phrase.Errorf("{1} has already arrived; {2}{3}", name, f.to.String(), when)
 	}
 	if a.Kind == scenario.Lie {
-		return w.prepareContraryAnswer(f)
+		return w.prepareInvertedReply(f)
 	}
 	return func(cause uint32) {
 		switch a.Kind {

@@ -207,7 +207,7 @@ func (a *audit) message(e *trace.Event) error {
 			}
 			f.due, f.loose = consensus.Time(trace.Wide(e.B, e.C)), true
 		}
-		if f.due < e.T+sim.FlightMin {
+		if f.due < e.T+sim.TransitTimeMin {
 			return fmt.Errorf("arrives at %d", f.due)
 		}
 		f.barred = a.between(f.from, f.to)

@@ -61,9 +61,9 @@ func (w *World) doWaitingActions(f flight) {
 }
 
 // WaitingActions returns the actions that still wait for their messages to be sent.
-func (w *World) Waiting() (actions []scenario.Action) {
+func (w *World) WaitingActions() (actions []scenario.Action) {
 	for _, a := range w.waitingActions {
-		actions = append(actions, w.plan[a.actionNumber-1])
+		actions = append(actions, w.actions[a.actionNumber-1])
 	}
 	return actions
 }

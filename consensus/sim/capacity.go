@@ -6,13 +6,13 @@ import (
 )
 
 // headerBytes is the overhead of a message on the wire: about the headers of Ethernet, IP and TCP.
-const headerSize = 66
+const headerBytes = 66
 
 // useProcessor blocks a node for the time that it needs to process the messages that it has received and sent in a step.
 // The messages that it sends leave when that time is over.
-func (w *World) useProcessor(n *node, messages int) {
+func (w *World) useProcessor(n *node, messageCount int) {
 	if perMessage := consensus.Duration(w.dialSets[n.dialSetIndex].dials[scenario.Processor]); perMessage > 0 {
-		doneAt := w.now + perMessage*consensus.Duration(messages)
+		doneAt := w.now + perMessage*consensus.Duration(messageCount)
 		n.processorKeySeq = w.queue.push(doneAt, refProcessor|uint32(n.id))
 		n.sendingUntil = max(n.sendingUntil, doneAt)
 	}
@@ -27,7 +27,7 @@ func (w *World) reserveBandwidth(f *flight) consensus.Time {
 	n := w.node(f.from)
 	n.sendingUntil = max(n.sendingUntil, w.now)
 	if kilobitsPerSecond := w.dialSets[n.dialSetIndex].dials[scenario.Bandwidth]; kilobitsPerSecond > 0 {
-		bits := int64(8 * (headerSize + len(f.data)))
+		bits := int64(8 * (headerBytes + len(f.data)))
 		n.sendingUntil += consensus.Duration(bits * int64(consensus.Millisecond) / kilobitsPerSecond)
 	}
 	return n.sendingUntil

@@ -48,7 +48,7 @@ func disturb(t *testing.T, w *sim.World, r *consensus.Rand) {
 		node := r.Below(4)
 		line := strings.NewReplacer("N", fmt.Sprint("n", 1+node), "M", fmt.Sprint("n", 1+(node+1)%4), "C", fmt.Sprint("c", 1+r.Below(3))).
 			Replace(mischief[r.Below(int64(len(mischief)))])
-		a, err := scenario.ParseAction("at 0s "+line, w.PresentSetup())
+		a, err := scenario.ParseAction("at 0s "+line, w.CurrentSetup())
 		if err == nil {
 			_ = w.Act(a) // Many actions are impossible at this moment.
 		} else if !strings.HasSuffix(line, "n5") {
@@ -98,7 +98,7 @@ func difference(a, b *sim.World) string {
 	if a.Digest() != b.Digest() || a.EventCount() != b.EventCount() {
 		return "events"
 	}
-	if a.HeldBytes() != b.HeldBytes() || !reflect.DeepEqual(a.Waiting(), b.Waiting()) {
+	if a.HeldBytes() != b.HeldBytes() || !reflect.DeepEqual(a.WaitingActions(), b.WaitingActions()) {
 		return "bytes or waiting actions"
 	}
 	for i := range uint32(a.TextCount()) {
@@ -106,7 +106,7 @@ func difference(a, b *sim.World) string {
 			return "texts"
 		}
 	}
-	for id := consensus.NodeID(1); int(id) <= a.PresentSetup().Nodes; id++ {
+	for id := consensus.NodeID(1); int(id) <= a.CurrentSetup().Nodes; id++ {
 		if !bytes.Equal(a.Disk(id), b.Disk(id)) {
 			return "disks"
 		}
@@ -127,8 +127,8 @@ func TestTheTraceTellsWhatTheWorldHas(t *testing.T) {
 				state.Apply(&e)
 				seen[e.Kind] = true
 			}
-			if w.HeldBytes() != w.Recount() || w.InFlight() > len(state.Messages) {
-				t.Fatalf("seed %d at %d: it holds %d bytes and counts %d; %d of %d messages are in flight", seed, w.Now(), w.Recount(), w.HeldBytes(), w.InFlight(), len(state.Messages))
+			if w.HeldBytes() != w.Recount() || w.InFlightCount() > len(state.Messages) {
+				t.Fatalf("seed %d at %d: it holds %d bytes and counts %d; %d of %d messages are in flight", seed, w.Now(), w.Recount(), w.HeldBytes(), w.InFlightCount(), len(state.Messages))
 			}
 			for _, f := range state.Messages {
 				if m, ok := w.Message(f.ID); !ok || m.From != f.From || m.To != f.To || m.Term != f.Term || len(m.Data) != int(f.Size) {
@@ -157,14 +157,14 @@ func TestReseed(t *testing.T) {
 	w := newWorld(t, raftConfig(s, nil), []scenario.Action{{At: 500 * ms, Kind: scenario.Crash, Node: 1}})
 	w.RunUntil(0, 0)
 	hold, err := scenario.ParseAction("at 0s hold next request c1 > n1 5ms", &s)
-	if err != nil || w.Act(hold) != nil || len(w.Waiting()) != 1 {
+	if err != nil || w.Act(hold) != nil || len(w.WaitingActions()) != 1 {
 		t.Fatalf("no action waits: %v", err)
 	}
 	future := func(seed uint64) trace.Digest {
 		c := w.Clone()
 		c.Reseed(seed)
-		if c.RunUntil(consensus.Second, 0); !c.Up(1) || len(c.Waiting()) > 0 {
-			t.Errorf("N1 is up: %v; these actions wait: %v", c.Up(1), c.Waiting())
+		if c.RunUntil(consensus.Second, 0); !c.Up(1) || len(c.WaitingActions()) > 0 {
+			t.Errorf("N1 is up: %v; these actions wait: %v", c.Up(1), c.WaitingActions())
 		}
 		return c.Digest()
 	}

@@ -92,7 +92,7 @@ func (h *hand) schedule(lines ...string) {
 // parse returns the action of a line of a script.
 func (h *hand) parse(line string) scenario.Action {
 	h.t.Helper()
-	a, err := scenario.ParseAction(line, h.w.PresentSetup())
+	a, err := scenario.ParseAction(line, h.w.CurrentSetup())
 	if err != nil {
 		h.t.Fatalf("%s: %v", line, err)
 	}

@@ -31,7 +31,7 @@ type History struct {
 	checkpointBytes    int            // the sum of their World.HeldBytes
 	checkpointDistance int            // events between two checkpoints
 	stepStarts         bitset         // the events that begin a step
-	checks             []trace.Digest // see ActionDigests
+	actionDigests      []trace.Digest // see ActionDigests
 
 	// cursor is the World that Seek returned last, or nil. Continuing from it makes it cheap to
 	// look at one moment after the other.
@@ -58,11 +58,11 @@ func NewHistory(c Config, actions []scenario.Action) (*History, error) {
 func (h *History) Head() *World { return h.head }
 
 // Actions returns all actions of the run, past and future. The slice must not be changed.
-func (h *History) Actions() []scenario.Action { return h.head.plan }
+func (h *History) Actions() []scenario.Action { return h.head.actions }
 
 // ActionDigests returns a digest for each action that has happened: the digest of all events up to the end
 // of that action. The slice must not be changed, and is valid until the next action.
-func (h *History) Checks() []trace.Digest { return h.checks }
+func (h *History) ActionDigests() []trace.Digest { return h.actionDigests }
 
 // RunUntil advances the head; see World.RunUntil.
 func (h *History) RunUntil(until consensus.Time, maxEvents int) bool {
@@ -80,8 +80,8 @@ func (h *History) RunUntil(until consensus.Time, maxEvents int) bool {
 
 // recordStep records a step of the head. eventsBefore is the number of events when the step began.
 func (h *History) recordStep(eventsBefore int) {
-	if h.head.actionsDone > len(h.checks) {
-		h.checks = append(h.checks, h.head.Digest())
+	if h.head.actionsDone > len(h.actionDigests) {
+		h.actionDigests = append(h.actionDigests, h.head.Digest())
 	}
 	if h.head.EventCount() > eventsBefore {
 		h.stepStarts.set(eventsBefore)
@@ -168,7 +168,7 @@ func (h *History) rewindCursor(isEarlyEnough func(*World) bool) *World {
 		h.cursor = checkpoint.Clone()
 		h.cursor.Mute()
 	}
-	h.cursor.plan = h.head.plan // a checkpoint has only the actions that were known when it was made
+	h.cursor.actions = h.head.actions // a checkpoint has only the actions that were known when it was made
 	return h.cursor
 }
 
@@ -186,7 +186,7 @@ func (h *History) Act(a scenario.Action) (keptEvents int, forked bool, err error
 		base = h.SeekTime(max(a.At, 0)).Clone()
 	}
 	keptEvents = base.EventCount()
-	forked = keptEvents < h.head.EventCount() || base.actionsDone < len(h.head.plan)
+	forked = keptEvents < h.head.EventCount() || base.actionsDone < len(h.head.actions)
 	if err := tryOnClone(base, a); err != nil {
 		return 0, false, err
 	}
@@ -228,7 +228,7 @@ func (h *History) replaceHead(past *World) {
 	past.events.clear()
 	past.events.prepend(&h.head.events) // keep the events that were not drained yet
 	h.head, h.cursor = past, nil
-	h.checks = h.checks[:past.actionsDone]
+	h.actionDigests = h.actionDigests[:past.actionsDone]
 	h.stepStarts.removeFrom(past.EventCount())
 	for k := len(h.checkpoints) - 1; h.checkpoints[k].EventCount() > past.EventCount(); k-- {
 		h.checkpointBytes -= h.checkpoints[k].heldBytes

@@ -52,7 +52,7 @@ func TestChecksAreThoseOfARerun(t *testing.T) {
 			}
 			done := h.Head().ActionsDone()
 			want := slowChecks(t, c, h.Actions()[:done], h.Head().Now())
-			if got := h.Checks(); !slices.Equal(got, want[:min(done, len(want))]) || len(got) != done {
+			if got := h.ActionDigests(); !slices.Equal(got, want[:min(done, len(want))]) || len(got) != done {
 				t.Fatalf("%d done, checks are %v, want %v", done, got, want)
 			}
 		}

@@ -318,7 +318,7 @@ func TestInsertKeepsLaterActions(t *testing.T) {
 	}
 	h.RunUntil(100*ms, 0)
 	want(t, only(drained(h.Head()), trace.Crash), "crash N1 50ms", "crash N2 50ms", "crash N3 90ms")
-	if checks := slowChecks(t, config, h.Actions(), 100*ms); !slices.Equal(h.Checks(), checks) {
-		t.Errorf("the checks are %v, want %v", h.Checks(), checks)
+	if checks := slowChecks(t, config, h.Actions(), 100*ms); !slices.Equal(h.ActionDigests(), checks) {
+		t.Errorf("the checks are %v, want %v", h.ActionDigests(), checks)
 	}
 }

@@ -96,10 +96,10 @@ func (w *World) countAnswer(c *client, from consensus.NodeID, result []byte) boo
 }
 
 // prepareInvertedReply prepares to turn the yes or no of a reply in flight into its opposite. The sender does not notice.
-func (w *World) prepareContraryAnswer(f *flight) (performer, error) {
+func (w *World) prepareInvertedReply(f *flight) (performer, error) {
 	m, ok := consensus.Message{}, false
-	if contrary := w.config.Algorithm.InvertReply; contrary != nil && f.from.IsNode() && f.to.IsNode() {
-		m, ok = contrary(f.message())
+	if invert := w.config.Algorithm.InvertReply; invert != nil && f.from.IsNode() && f.to.IsNode() {
+		m, ok = invert(f.message())
 	}
 	if !ok {
 		return nil, phrase.Errorf("message {1} does not say yes or no", strconv.FormatUint(uint64(f.id), 10))

@@ -27,8 +27,8 @@ func (w *World) Lookahead(list []Work, until consensus.Time) []Work {
 		return list
 	}
 	until = min(until, scenario.RunMax-1)
-	if w.actionsDone < len(w.plan) {
-		until = min(until, w.plan[w.actionsDone].At)
+	if w.actionsDone < len(w.actions) {
+		until = min(until, w.actions[w.actionsDone].At)
 	}
 	for _, id := range w.readyNodes { // NextWork takes inputs from inboxes before those from the queue.
 		if n := w.node(id); nextStepAt <= until && w.isIdle(n) && len(n.inbox) > 0 {
@@ -108,8 +108,8 @@ func (w *World) NextStepTime() (consensus.Time, bool) {
 		return w.now, true
 	}
 	k, more := w.nextKey()
-	if w.actionsDone < len(w.plan) {
-		if at := max(w.plan[w.actionsDone].At, w.now); !more || at < k.at {
+	if w.actionsDone < len(w.actions) {
+		if at := max(w.actions[w.actionsDone].At, w.now); !more || at < k.at {
 			return at, true
 		}
 	}
@@ -117,7 +117,7 @@ func (w *World) NextStepTime() (consensus.Time, bool) {
 }
 
 // InFlightCount returns the number of messages in flight, including those that will be lost.
-func (w *World) InFlight() (count int) {
+func (w *World) InFlightCount() (count int) {
 	for i := range w.flights {
 		if w.flights[i].isUnderWay() {
 			count++
@@ -190,5 +190,5 @@ func (w *World) shortestLatency(nodeIndex int) consensus.Duration {
 			least = min(least, consensus.Duration(w.dialSets[l.dialSetIndex].dials[scenario.Latency]))
 		}
 	}
-	return max(least, FlightMin)
+	return max(least, TransitTimeMin)
 }

@@ -51,7 +51,7 @@ func (w *World) SpareBytes() int {
 func (w *World) HoldsTooMuch() bool { return w.heldBytes > HeldMax }
 
 // recountCachedBytes counts the bytes that a node's engine caches. Call it after a step or a crash of the node.
-func (w *World) countCache(n *node) {
+func (w *World) recountCachedBytes(n *node) {
 	size := 0
 	if e, ok := w.host.Engine(n.id).(consensus.Caching); ok {
 		size = e.CachedBytes()

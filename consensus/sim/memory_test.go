@@ -186,7 +186,7 @@ func TestCopiesEndTheRun(t *testing.T) {
 		err = h.w.Act(scenario.Action{Kind: scenario.Copy, Message: 1})
 		clones = append(clones, h.w.Clone())
 	}
-	if n := h.w.InFlight(); !h.w.Full() || !h.w.HoldsTooMuch() || n != sim.HeldMax/consensus.MessageMax {
+	if n := h.w.InFlightCount(); !h.w.Full() || !h.w.HoldsTooMuch() || n != sim.HeldMax/consensus.MessageMax {
 		t.Errorf("%d messages of a MiB are in flight, and the run is full: %v", n, h.w.Full())
 	}
 	if used := heap() - before; used > 8e6 {
@@ -240,12 +240,12 @@ func TestArrivedMessagesTakeNoMemory(t *testing.T) {
 		}
 	})
 	h.w.RunUntil(consensus.Second, 0)
-	if n := h.w.InFlight(); n != 50_000 || h.w.Full() {
+	if n := h.w.InFlightCount(); n != 50_000 || h.w.Full() {
 		t.Fatalf("%d messages are in flight, and the run is full: %v", n, h.w.Full())
 	}
 	h.w.RunUntil(2*scenario.LatencyMax, 0)
-	if used := heap() - before; h.w.InFlight() > 0 || used > 20e6 {
-		t.Errorf("%d messages are in flight, and the run takes %d MB", h.w.InFlight(), used/1e6)
+	if used := heap() - before; h.w.InFlightCount() > 0 || used > 20e6 {
+		t.Errorf("%d messages are in flight, and the run takes %d MB", h.w.InFlightCount(), used/1e6)
 	}
 	runtime.KeepAlive(h)
 }

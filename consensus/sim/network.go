@@ -227,7 +227,7 @@ func transitTime(dials *scenario.Dials, base, jitter, reorder, delay uint64) (co
 	if reordered {
 		duration += 1 + scaleBelow(drawFor(base, delay), reorderDelayFactor*(dials[scenario.Latency]+dials[scenario.Jitter])+1)
 	}
-	return max(consensus.Duration(duration), FlightMin), reordered
+	return max(consensus.Duration(duration), TransitTimeMin), reordered
 }
 
 // reorderDelayFactor bounds the additional delay of a message that may be overtaken, as a multiple of the
@@ -389,10 +389,10 @@ func (w *World) addDeliverEvent(slot uint32) {
 }
 
 // loseFlight adds the Loss event of a message and frees its slot.
-func (w *World) loseFlight(slot uint32, cause trace.Cause) {
+func (w *World) loseFlight(slot uint32, lossCause trace.Cause) {
 	f := &w.flights[slot]
 	e := w.events.add(w.now, trace.Loss)
-	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleNumber(cause)
+	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleNumber(lossCause)
 	w.observeMessage(f, e)
 	w.freeFlight(slot)
 }

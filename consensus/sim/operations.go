@@ -149,6 +149,6 @@ func (w *World) newestLeader() (leader consensus.NodeID) {
 
 // operationsOf returns the operations of the action with that number, which has happened.
 func (w *World) operationsOf(action uint32) []consensus.Operation {
-	operations, _ := w.plan[action-1].Operations(w.protocol)
+	operations, _ := w.actions[action-1].Operations(w.protocol)
 	return operations
 }

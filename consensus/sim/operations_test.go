@@ -37,7 +37,7 @@ func TestAPausedNodeCatchesUpInOrder(t *testing.T) {
 	want(t, then("at 30ms clock n1 offset 0s drift 1000ppm"), "clock N1 30ms", "wake N1 50ms", "deliver N1 50ms", "timer-fire N1 50ms")
 
 	h := paused()
-	if n := h.w.InFlight(); n != 0 {
+	if n := h.w.InFlightCount(); n != 0 {
 		t.Errorf("%d messages are in flight, although the only one has arrived", n)
 	}
 	h.refuse(h.parse("at 0s drop 1"), "message 1 has already arrived; N1 reads it when it wakes up")

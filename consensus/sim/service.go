@@ -92,7 +92,7 @@ func (w *World) service() *consensus.ServiceInfo {
 }
 
 // findOrAddResource returns the index of the resource with that name, and adds it if it is new.
-func (w *World) resourceIndex(name string) int {
+func (w *World) findOrAddResource(name string) int {
 	for i := range w.resources {
 		if w.resources[i].name == name {
 			return i
@@ -136,7 +136,7 @@ func (w *World) revokeRights(c *client, prefix string) {
 func (w *World) grantRight(c *client, text string) {
 	c.writeRights = append(c.writeRights, writeRight{textID: w.addText([]byte(text)), sendWhenFree: true})
 	granted := consensus.ParseServiceWrite(text)
-	i := w.resourceIndex(granted.Resource)
+	i := w.findOrAddResource(granted.Resource)
 	if target := &w.resources[i]; granted.Token > target.highestGrantedToken {
 		target.highestGrantedToken, target.holder = granted.Token, granted.Holder
 	}
@@ -153,7 +153,7 @@ func (w *World) serveWrite(slot uint32) {
 	client := f.from
 	seq, write := decodeRequest(f.data)
 	parsed := consensus.ParseServiceWrite(string(write))
-	i := w.resourceIndex(parsed.Resource)
+	i := w.findOrAddResource(parsed.Resource)
 	target := &w.resources[i]
 	e := trace.Event{
 		Kind: trace.Served, Node: consensus.Service, Peer: client, ID: uint32(i + 1),

@@ -113,7 +113,7 @@ func TestWritesToTheService(t *testing.T) {
 			}
 			wantStory(t, writes, c.writes...)
 			want(t, only(h.events, trace.Refused))
-			if n := h.w.InFlight(); n > 0 {
+			if n := h.w.InFlightCount(); n > 0 {
 				t.Errorf("%d messages are still in flight", n)
 			}
 		})

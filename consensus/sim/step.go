@@ -116,8 +116,8 @@ func (w *World) beginStep(until consensus.Time) bool {
 		return true
 	}
 	k, more := w.nextKey()
-	if w.actionsDone < len(w.plan) {
-		if a := &w.plan[w.actionsDone]; !more || a.At < k.at {
+	if w.actionsDone < len(w.actions) {
+		if a := &w.actions[w.actionsDone]; !more || a.At < k.at {
 			if a.At > until {
 				return false
 			}
@@ -234,7 +234,7 @@ func (w *World) finishWork(fx *consensus.Effects) {
 	w.workInProgress = false
 	work := &w.currentWork
 	n := w.node(work.Node)
-	w.countCache(n)
+	w.recountCachedBytes(n)
 	if fx.Failure.Kind == consensus.Halted {
 		w.haltReason = cmp.Or(fx.Failure.Text, "an engine has stopped the run")
 		fx.Reset()

@@ -20,7 +20,7 @@ const (
 	WritesMax = 256
 	// TransitTimeMin is the shortest time that a message needs, even if the latency is 0. Without
 	// it a run could stay at one moment for ever.
-	FlightMin = consensus.Microsecond
+	TransitTimeMin = consensus.Microsecond
 )
 
 // Config describes a new World.
@@ -65,7 +65,7 @@ type World struct {
 	partitionGroups []uint8  // by NodeID-1
 	partitioned     bool
 
-	plan           []scenario.Action // past and future; actions[:actionsDone] have happened
+	actions        []scenario.Action // past and future; actions[:actionsDone] have happened
 	actionsDone    int
 	waitingActions []waitingAction // actions that were due, but whose message has not been sent yet
 	currentWork    Work            // the input that an engine is working on, if workInProgress is set
@@ -102,7 +102,7 @@ func New(config Config) (*World, error) {
 	w.reportFunc = w.addReport
 	w.texts.add(nil) // text 0 is the empty one
 	w.initNetwork(setup.Dials)
-	w.startFirstNodes()
+	w.startInitialNodes()
 	for i := range w.clients {
 		w.clients[i] = client{id: consensus.Client(i + 1), waitEnd: never, keyTime: never}
 	}
@@ -112,7 +112,7 @@ func New(config Config) (*World, error) {
 }
 
 // startInitialNodes creates the nodes of the setup with their disks, and starts them.
-func (w *World) startFirstNodes() {
+func (w *World) startInitialNodes() {
 	for i := range w.nodes {
 		id := consensus.NodeID(i + 1)
 		disk := w.config.Setup.Disks[id]
@@ -162,7 +162,7 @@ func (w *World) Clone() *World {
 	clone.flights = cloneFlights(w.flights)
 	clone.freeSlots = slices.Clone(w.freeSlots)
 	clone.partitionGroups = slices.Clone(w.partitionGroups)
-	clone.plan = slices.Clip(w.plan)
+	clone.actions = slices.Clip(w.actions)
 	clone.waitingActions = slices.Clone(w.waitingActions)
 	clone.currentWork, clone.pendingReports, clone.commandBuffer = Work{}, nil, nil
 	clone.events = w.events.fork()
@@ -211,7 +211,7 @@ func (w *World) Text(i uint32) string { return string(w.texts.at(i)) }
 func (w *World) Setup() *scenario.Setup { return &w.config.Setup }
 
 // CurrentSetup returns the setup with the nodes that were added so far. Actions are validated with it.
-func (w *World) PresentSetup() *scenario.Setup {
+func (w *World) CurrentSetup() *scenario.Setup {
 	s := w.config.Setup
 	s.Nodes = len(w.nodes)
 	return &s
@@ -227,7 +227,7 @@ func (w *World) Machine() *consensus.MachineInfo { return w.config.Machine.Info 
 func (w *World) MachineType() consensus.MachineType { return w.config.Machine }
 
 // Actions returns all actions, past and future. The slice must not be changed.
-func (w *World) Actions() []scenario.Action { return w.plan }
+func (w *World) Actions() []scenario.Action { return w.actions }
 
 // ActionsDone returns how many of the actions have happened.
 func (w *World) ActionsDone() int { return w.actionsDone }
@@ -273,7 +273,7 @@ func (w *World) HaltReason() string { return w.haltReason }
 
 // Idle reports whether nothing will happen without another action.
 func (w *World) Idle() bool {
-	if w.workInProgress || len(w.readyNodes) > 0 || w.actionsDone < len(w.plan) {
+	if w.workInProgress || len(w.readyNodes) > 0 || w.actionsDone < len(w.actions) {
 		return false
 	}
 	_, more := w.nextKey()

@@ -146,12 +146,12 @@ func (p *plan) substituteExpressions(text string) (string, error) {
 	if !closed {
 		return "", errors.New("a closing bracket is missing")
 	}
-	value, partErr := p.evaluate(expression)
+	value, evalErr := p.evaluate(expression)
 	after, err := p.substituteExpressions(after)
 	if len(after) > textBytesMax {
 		return "", errors.New("the line is too long")
 	}
-	return before + value + after, cmp.Or(partErr, err)
+	return before + value + after, cmp.Or(evalErr, err)
 }
 
 // addWindow adds the window of a "measure" line, such as "from 1s to 2s". Both parts are optional.
@@ -176,10 +176,10 @@ func (p *plan) addPaperValue(words []string) error {
 	if len(words) != 3 || !slices.Contains(statistics, words[1]) {
 		return errors.New("write a measure, then median, mean or max, and a value: paper leaderless median 287ms")
 	}
-	m, partErr := findMeasure(words[0])
+	m, measureErr := findMeasure(words[0])
 	n, err := ParseNumber(words[2])
 	p.paperValues = append(p.paperValues, PaperValue{m, words[1], n.Value})
-	return cmp.Or(partErr, err)
+	return cmp.Or(measureErr, err)
 }
 
 // addRegions handles the rest of a "regions" line, such as "3 latency 30ms". It assigns the nodes to the regions in

@@ -36,15 +36,15 @@ type run struct {
 }
 
 // Run executes one run and returns a point for each measure. It returns none for a skipped cell.
-func (s *Sweep) Run(number int) ([]Point, error) {
-	_, points, err := s.execute(number)
+func (s *Sweep) Run(runNumber int) ([]Point, error) {
+	_, points, err := s.execute(runNumber)
 	return points, err
 }
 
 // Link returns the address of a run in the playground, beginning with #. It opens at the moment that explains the value
 // of a measure.
-func (s *Sweep) Link(number, measure int) (string, error) {
-	script, points, err := s.execute(number)
+func (s *Sweep) Link(runNumber, measure int) (string, error) {
+	script, points, err := s.execute(runNumber)
 	if err != nil || measure < 0 || measure >= len(points) {
 		return "", cmp.Or(err, errNoRun)
 	}
@@ -66,11 +66,11 @@ func (s *Sweep) Link(number, measure int) (string, error) {
 var errNoRun = errors.New("the sweep has no such run")
 
 // execute simulates and measures one run. In the returned script, Duration is the time at which the run ended.
-func (s *Sweep) execute(number int) (scenario.Script, []Point, error) {
-	if number < 0 || number >= s.RunCount() {
+func (s *Sweep) execute(runNumber int) (scenario.Script, []Point, error) {
+	if runNumber < 0 || runNumber >= s.RunCount() {
 		return scenario.Script{}, nil, errNoRun
 	}
-	cell, seed := number%len(s.Cells), number/len(s.Cells)+1 // the inverse of RunNumber
+	cell, seed := runNumber%len(s.Cells), runNumber/len(s.Cells)+1 // the inverse of RunNumber
 	runPlan, err := s.expand(s.Cells[cell].Values, seed)
 	if err != nil || runPlan.skipped {
 		return scenario.Script{}, nil, err
@@ -142,15 +142,15 @@ func (p *plan) startRun() (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	independentActions := len(r.script.Actions) - 1
-	if err := r.world.Schedule(r.script.Actions[:independentActions]); err != nil {
+	independentCount := len(r.script.Actions) - 1
+	if err := r.world.Schedule(r.script.Actions[:independentCount]); err != nil {
 		return nil, err
 	}
-	r.runUntil(r.script.Actions[independentActions].At)
+	r.runUntil(r.script.Actions[independentCount].At)
 	if r.script, err = p.parseScript(len(p.lines), r.lastLeader()); err != nil {
 		return nil, err
 	}
-	return r, r.world.Schedule(r.script.Actions[independentActions:])
+	return r, r.world.Schedule(r.script.Actions[independentCount:])
 }
 
 // dependsOnLeader reports whether two different leaders give the line different texts.

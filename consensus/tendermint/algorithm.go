@@ -105,13 +105,13 @@ func (t *Tendermint) uponRepeatedProposal(out *consensus.Effects) bool {
 
 // prevoteOn prevotes for a proposed block if it is valid and the node's lock allows it, and for nil otherwise (lines
 // 23 to 27, and 29 to 33). isUnlocked means that the node has no lock, or that the proposal overrides it.
-func (t *Tendermint) prevoteOn(p *statement, unlocked bool, rule consensus.RuleNumber, out *consensus.Effects) {
+func (t *Tendermint) prevoteOn(p *statement, isUnlocked bool, rule consensus.RuleNumber, out *consensus.Effects) {
 	v := p.value
 	switch {
 	case !isValid(p.block):
 		t.fireRule(out, ruleValidBlock, 0, nilValue, uint32(p.signer))
 		v = nilValue
-	case unlocked || t.lockedValue == v:
+	case isUnlocked || t.lockedValue == v:
 		t.fireRule(out, rule, 0, v, uint32(p.signer))
 	case t.rulesOff.Has(ruleLock):
 		t.fireRule(out, ruleLock, lockIgnored, v, t.termOfRound(t.lockedRound))
@@ -149,7 +149,7 @@ func (t *Tendermint) uponPrevotesForBlock(out *consensus.Effects) bool {
 	t.writeRecord(recordValid, r.certificate(p, KindPrevote), out)
 	if t.step == prevote {
 		t.lockedValue, t.lockedRound = p.value, t.round
-		votes := t.noteQuorum(r.votersFor(KindPrevote, p.value), out)
+		votes := t.noteWeakQuorum(r.votersFor(KindPrevote, p.value), out)
 		t.fireRule(out, rulePrecommit, 0, p.value, votes)
 		t.castVote(KindPrecommit, p.value, out)
 	}
@@ -189,7 +189,7 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 			continue
 		}
 		v := p.value
-		votes := t.noteQuorum(r.votersFor(KindPrecommit, v), out)
+		votes := t.noteWeakQuorum(r.votersFor(KindPrecommit, v), out)
 		out.Fire(ruleDecide, 0, v.client, r.term, uint32(len(t.commandLog)+1), v.seq, v.hash, votes)
 		certificate := r.certificate(p, KindPrecommit)
 		t.writeRecord(recordDecided, certificate, out)
@@ -209,7 +209,7 @@ func (t *Tendermint) decide(certificate []statement, answerClients bool, out *co
 	t.uncheckedTerms = allTerms
 	t.lockedValue, t.lockedRound = nilValue, noRound
 	t.validValue, t.validRound = nil, noRound
-	droppedBytes := t.messageLog.dropBefore(t.height - heightsKept)
+	droppedBytes := t.messageLog.dropBefore(t.height - pastHeightsKept)
 	t.messageLogBytes -= droppedBytes
 	t.startRound(0, out)
 }
@@ -290,7 +290,7 @@ func (t *Tendermint) isQuorum(set consensus.NodeSet) bool {
 }
 
 // noteWeakQuorum fires ruleTwoThirds if the node acts on a quorum that is only a majority.
-func (t *Tendermint) noteQuorum(quorum consensus.NodeSet, out *consensus.Effects) (quorumSize uint32) {
+func (t *Tendermint) noteWeakQuorum(quorum consensus.NodeSet, out *consensus.Effects) (quorumSize uint32) {
 	if quorum.Len() < consensus.TwoThirds(len(t.nodes)) {
 		t.fireRule(out, ruleTwoThirds, 0, nilValue, uint32(quorum.Len()))
 	}

@@ -14,9 +14,9 @@ import (
 
 const (
 	// pastHeightsKept is the number of decided heights for which a node still collects statements, as evidence.
-	heightsKept = 4
+	pastHeightsKept = 4
 	// futureHeightsKept is the number of later heights for which a node stores statements in advance.
-	heightsAhead = 16
+	futureHeightsKept = 16
 	// gossipBytesLimit is the size at which no further round is added to a gossip message.
 	gossipBytesLimit = 128 << 10
 )
@@ -25,7 +25,7 @@ const (
 // has signed it.
 func (t *Tendermint) acceptStatement(s statement, out *consensus.Effects) {
 	height := heightOf(s.term)
-	if height < t.height-heightsKept || height > t.height+heightsAhead {
+	if height < t.height-pastHeightsKept || height > t.height+futureHeightsKept {
 		return
 	}
 	if !slices.Contains(t.nodes, s.signer) || s.kind == KindProposal && s.signer != t.proposer(s.term) {
@@ -34,7 +34,7 @@ func (t *Tendermint) acceptStatement(s statement, out *consensus.Effects) {
 	}
 	if t.addToMessageLog(s) {
 		t.uncheckedTerms = t.uncheckedTerms.extendedTo(s.term)
-		out.Fire(ruleSignatures, s.holdOutcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
+		out.Fire(ruleSignatures, s.signatureOutcome(), s.value.client, s.term, uint32(s.signer), s.value.seq, s.value.hash)
 		t.collectEvidence(&s, out)
 	}
 }
@@ -114,10 +114,10 @@ func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSum
 			bodyBytes += len((&messageBody{statements: statements}).encode())
 		}
 	}
-	for h := peerHeight; h < min(t.height, peerHeight+heightsAhead); h++ {
+	for h := peerHeight; h < min(t.height, peerHeight+futureHeightsKept); h++ {
 		add(t.decision[h-1])
 	}
-	for _, r := range t.messageLog.ofHeights(peerHeight-heightsKept, peerHeight) {
+	for _, r := range t.messageLog.ofHeights(peerHeight-pastHeightsKept, peerHeight) {
 		if peerMayLack(r.summary(), peerSummaries) {
 			add(r.statements)
 		}
@@ -130,13 +130,13 @@ func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSum
 
 // peerMayLack reports whether a peer has no summary of a round, or a different one. It returns false if the peer has more
 // statements of the round: this node gets those statements when it sends its own status.
-func peerMayLack(own summary, peerSummaries []summary) bool {
+func peerMayLack(ownSummary summary, peerSummaries []summary) bool {
 	compareTerm := func(s summary, term consensus.Term) int { return cmp.Compare(s.term, term) }
-	i, found := slices.BinarySearchFunc(peerSummaries, own.term, compareTerm)
+	i, found := slices.BinarySearchFunc(peerSummaries, ownSummary.term, compareTerm)
 	if !found {
 		return true
 	}
-	return peerSummaries[i] != own && peerSummaries[i].statementCount <= own.statementCount
+	return peerSummaries[i] != ownSummary && peerSummaries[i].statementCount <= ownSummary.statementCount
 }
 
 // addToMessageLog adds a statement without checking it, and reports whether it is new.

@@ -60,12 +60,12 @@ func TestANodeThatIsBehindGetsDecisionsWithTheirPrecommitsOnly(t *testing.T) {
 	n, peer := newNode(t, 3), newNode(t, 4)
 	peer.votes(KindPrevote, 0, "blue", 1)
 	peer.votes(KindPrecommit, 0, "nil", 1)
-	for range heightsAhead + 2 {
+	for range futureHeightsKept + 2 {
 		peer.learns(blocks["blue"])
 	}
 	passed := n.asks(peer)
 	want := []string{"proposal 1.0 blue -1", "precommit 1.0 blue", "precommit 1.0 blue", "precommit 1.0 blue", "proposal 2.0 blue -1"}
-	if !slices.Equal(passed[:len(want)], want) || n.height != 1+heightsAhead {
+	if !slices.Equal(passed[:len(want)], want) || n.height != 1+futureHeightsKept {
 		t.Fatalf("it gets %q, and reaches height %d", passed, n.height)
 	}
 	n.asks(peer)
@@ -88,10 +88,10 @@ func TestTheLargestBlocksArePassedOnInPartsAndSurviveARestart(t *testing.T) {
 
 func TestStatementsAreKeptOnlyForNearbyHeights(t *testing.T) {
 	n := newNode(t, 4)
-	for range heightsKept + 1 {
+	for range pastHeightsKept + 1 {
 		n.learns(blocks["blue"])
 	}
-	for distance, want := range map[int]bool{-heightsKept - 1: false, -heightsKept: true, heightsAhead: true, heightsAhead + 1: false} {
+	for distance, want := range map[int]bool{-pastHeightsKept - 1: false, -pastHeightsKept: true, futureHeightsKept: true, futureHeightsKept + 1: false} {
 		term := termOf(n.height+distance, 0)
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})
 		if kept := len(n.messageLog.ofTerm(term).statements) > 0; kept != want || n.fired(ruleSignatures, uint8(consensus.PrevoteNil)) != want {

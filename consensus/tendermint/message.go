@@ -20,7 +20,7 @@ const (
 	// BlockMax is the largest number of commands of a valid block.
 	BlockMax = 32
 	// heightMax is the last height. It leaves room for futureHeightsKept, so that no term overflows.
-	heightMax = 1<<32/consensus.RoundsPerHeight - 2*heightsAhead
+	heightMax = 1<<32/consensus.RoundsPerHeight - 2*futureHeightsKept
 	// listLengthMax bounds each list of a message.
 	listLengthMax = 1 << 15
 )

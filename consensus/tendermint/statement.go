@@ -43,7 +43,7 @@ func (s *statement) equal(other *statement) bool {
 }
 
 // signatureOutcome returns the outcome of ruleSignatures that describes the statement.
-func (s *statement) holdOutcome() consensus.Statement {
+func (s *statement) signatureOutcome() consensus.Statement {
 	switch {
 	case s.kind == KindProposal:
 		return consensus.Proposal

@@ -61,11 +61,11 @@ func (s *State) applyNodeLifecycle(n *Node, e *Event) {
 		n.Up, n.UpOrDownSince = true, e.T
 		n.BootCount++
 		n.SnapshotIndex = 0
-		n.Members, n.MembersIndex = consensus.Membership{Voters: s.Founders}, 0
+		n.Members, n.MembersIndex = consensus.Membership{Voters: s.InitialNodes}, 0
 	case Wipe:
 		n.Term, n.PromisedSlot, n.Vote = 0, 0, consensus.None
 		n.Log, n.SnapshotIndex, n.HighestChosen = nil, 0, 0
-		n.Members, n.MembersIndex = consensus.Membership{Voters: s.Founders}, 0
+		n.Members, n.MembersIndex = consensus.Membership{Voters: s.InitialNodes}, 0
 		s.Wiped.Add(n.ID)
 	case Removed:
 		s.Removed.Add(n.ID)
@@ -116,7 +116,7 @@ func (s *State) applyNetwork(e *Event) {
 		s.applyDuplicate(e)
 	case Delay:
 		if f := s.Flight(e.ID); f != nil {
-			f.StartPlace = f.Place(e.T)
+			f.StartPosition = f.Position(e.T)
 			f.Start, f.Due = e.T, consensus.Time(Wide(e.A, e.B))
 		}
 	case Lie:
@@ -137,7 +137,7 @@ func (s *State) applyDuplicate(e *Event) {
 	f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
 	if original := s.Flight(e.A); original != nil {
 		f = *original
-		f.StartPlace = original.Place(e.T)
+		f.StartPosition = original.Position(e.T)
 	}
 	f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.A
 	f.Start, f.Due = e.T, consensus.Time(Wide(e.B, e.C))
@@ -151,7 +151,7 @@ func (s *State) applyLoss(e *Event) {
 		return
 	}
 	lost := LostFlight{Flight: s.Messages[i], LostAt: e.T, Cause: Cause(e.Rule)}
-	lost.LostPlace = lost.Place(e.T)
+	lost.LostPosition = lost.Position(e.T)
 	s.Messages = slices.Delete(s.Messages, i, i+1)
 	if len(s.LostMessages) == LostMax {
 		s.LostMessages = slices.Delete(s.LostMessages, 0, 1)

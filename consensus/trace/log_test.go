@@ -19,7 +19,7 @@ func anyEvent() *rapid.Generator[trace.Event] {
 			T:    consensus.Time(rapid.Int64Min(0).Draw(t, "T")),
 			Term: consensus.Term(word.Draw(t, "Term")), ID: word.Draw(t, "ID"),
 			A: word.Draw(t, "A"), B: word.Draw(t, "B"), C: word.Draw(t, "C"), D: word.Draw(t, "D"),
-			Kind: trace.Kind(rapid.IntRange(1, trace.Kinds-1).Draw(t, "Kind")),
+			Kind: trace.Kind(rapid.IntRange(1, trace.KindCount-1).Draw(t, "Kind")),
 			Node: consensus.NodeID(rapid.Byte().Draw(t, "Node")), Peer: consensus.NodeID(rapid.Byte().Draw(t, "Peer")),
 			Sub:  rapid.Byte().Draw(t, "Sub"),
 			Rule: consensus.RuleNumber(rapid.Uint16().Draw(t, "Rule")), Flags: consensus.MessageFlags(rapid.Byte().Draw(t, "Flags")),
@@ -129,7 +129,7 @@ func TestEventsReadBack(t *testing.T) {
 				t.Fatalf("%d bytes were taken", n)
 			}
 		}
-		for _, damage := range [][2]int{{32, int(trace.None)}, {32, trace.Kinds}, {7, 0x80}, {39, 1}} { // kind, time and the spare byte
+		for _, damage := range [][2]int{{32, int(trace.None)}, {32, trace.KindCount}, {7, 0x80}, {39, 1}} { // kind, time and the spare byte
 			bad := slices.Clone(b)
 			if bad[damage[0]] = byte(damage[1]); got.Decode(bad) == nil {
 				t.Fatalf("%x was taken", bad)
@@ -185,7 +185,7 @@ func TestWideAndNodeSet(t *testing.T) {
 
 func TestNamesAreUnique(t *testing.T) {
 	seen := map[string]bool{}
-	for k := range trace.Kinds {
+	for k := range trace.KindCount {
 		name := trace.Kind(k).String()
 		if name == "" || seen[name] {
 			t.Errorf("kind %d is called %q", k, name)

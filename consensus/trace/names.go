@@ -17,7 +17,7 @@ var kindNames = [kindCount]string{
 }
 
 // KindCount is the number of kinds, including the unused None. All kinds are below it.
-const Kinds = int(kindCount)
+const KindCount = int(kindCount)
 
 // String returns the name of the kind: lower-case words with hyphens.
 func (k Kind) String() string {

@@ -36,7 +36,7 @@ type State struct {
 	Options        []SettingChange // changed options; Setting is the index into Protocol.Options
 	ServedWrites   []ServedWrite   // the last write to each resource of the service outside the cluster
 	ViolationCount int
-	Founders       consensus.NodeSet // the nodes with which the cluster began
+	InitialNodes   consensus.NodeSet // the nodes with which the cluster began
 	Wiped          consensus.NodeSet // the nodes whose disks were erased at some time
 	Removed        consensus.NodeSet // the nodes that were removed permanently
 }
@@ -146,29 +146,29 @@ type ServedWrite struct {
 // Due. Start differs from SentAt only if the message was delayed or is a copy.
 // A message that will be lost looks like any other until then.
 type Flight struct {
-	ID         uint32 // the send number: messages are numbered from 1 as they are sent
-	From, To   consensus.NodeID
-	Kind       uint8 // a consensus.MessageKind
-	Flags      consensus.MessageFlags
-	Lie        consensus.Lie // the lie that produced the message, or Honest
-	Term       consensus.Term
-	SentAt     consensus.Time
-	Start, Due consensus.Time
-	StartPlace uint16 // from 0 to Whole
-	Size       uint32 // the size of its data in bytes
-	CopyOf     uint32 // the send number of the original; 0: this is no copy
+	ID            uint32 // the send number: messages are numbered from 1 as they are sent
+	From, To      consensus.NodeID
+	Kind          uint8 // a consensus.MessageKind
+	Flags         consensus.MessageFlags
+	Lie           consensus.Lie // the lie that produced the message, or Honest
+	Term          consensus.Term
+	SentAt        consensus.Time
+	Start, Due    consensus.Time
+	StartPosition uint16 // from 0 to Whole
+	Size          uint32 // the size of its data in bytes
+	CopyOf        uint32 // the send number of the original; 0: this is no copy
 }
 
 // Position returns where the message is at time t, from 0 at the sender to Whole at the receiver.
-func (f *Flight) Place(t consensus.Time) uint16 {
+func (f *Flight) Position(t consensus.Time) uint16 {
 	switch {
 	case t >= f.Due:
 		return Whole
 	case t <= f.Start:
-		return f.StartPlace
+		return f.StartPosition
 	}
-	remaining := uint32(Whole - f.StartPlace)
-	return f.StartPlace + uint16((remaining*uint32(fraction(t-f.Start, f.Due-f.Start))+Whole/2)/Whole)
+	remaining := uint32(Whole - f.StartPosition)
+	return f.StartPosition + uint16((remaining*uint32(fraction(t-f.Start, f.Due-f.Start))+Whole/2)/Whole)
 }
 
 // Whole represents 100% in the fixed-point results of Flight.Position and Timer.FractionLeft.
@@ -185,9 +185,9 @@ func fraction(part, total consensus.Duration) uint16 {
 // LostFlight is a message that was lost.
 type LostFlight struct {
 	Flight
-	LostAt    consensus.Time
-	Cause     Cause
-	LostPlace uint16 // from 0 to Whole; see Flight.Position
+	LostAt       consensus.Time
+	Cause        Cause
+	LostPosition uint16 // from 0 to Whole; see Flight.Position
 }
 
 // SettingChange is a change of a dial or an option during the run. It applies to the link from From to To, to the
@@ -210,11 +210,11 @@ func (c SettingChange) Covers(from, to consensus.NodeID) bool {
 
 // NewState returns the state before the first event. All nodes are down and empty. The counts are
 // clamped to their valid ranges.
-func NewState(nodes, clients int) *State {
-	nodes = max(0, min(nodes, consensus.NodesMax))
-	clients = max(0, min(clients, consensus.ClientsMax))
-	s := &State{Nodes: make([]Node, 0, nodes), Clients: make([]ClientState, clients), Founders: consensus.FirstNodes(nodes)}
-	for range nodes {
+func NewState(nodeCount, clientCount int) *State {
+	nodeCount = max(0, min(nodeCount, consensus.NodesMax))
+	clientCount = max(0, min(clientCount, consensus.ClientsMax))
+	s := &State{Nodes: make([]Node, 0, nodeCount), Clients: make([]ClientState, clientCount), InitialNodes: consensus.FirstNodes(nodeCount)}
+	for range nodeCount {
 		s.addNode()
 	}
 	return s
@@ -222,7 +222,7 @@ func NewState(nodes, clients int) *State {
 
 // addNode adds the next node, which is down and empty.
 func (s *State) addNode() {
-	s.Nodes = append(s.Nodes, Node{ID: consensus.NodeID(len(s.Nodes) + 1), Members: consensus.Membership{Voters: s.Founders}})
+	s.Nodes = append(s.Nodes, Node{ID: consensus.NodeID(len(s.Nodes) + 1), Members: consensus.Membership{Voters: s.InitialNodes}})
 }
 
 // Node returns the node with that ID, or nil.
@@ -302,7 +302,7 @@ func (s *State) Restore(from *State) {
 		return
 	}
 	s.T, s.Cuts, s.RulesOff, s.ViolationCount = from.T, from.Cuts, from.RulesOff, from.ViolationCount
-	s.Founders, s.Wiped, s.Removed = from.Founders, from.Wiped, from.Removed
+	s.InitialNodes, s.Wiped, s.Removed = from.InitialNodes, from.Wiped, from.Removed
 	s.Clients = append(s.Clients[:0], from.Clients...)
 	s.Messages = append(s.Messages[:0], from.Messages...)
 	s.LostMessages = append(s.LostMessages[:0], from.LostMessages...)

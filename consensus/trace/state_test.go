@@ -103,7 +103,7 @@ func (o slow) messages() map[uint32]Flight {
 		case Duplicate:
 			f, ok := m[e.A]
 			if ok {
-				f.StartPlace = f.Place(e.T)
+				f.StartPosition = f.Position(e.T)
 			} else {
 				f = Flight{Kind: e.Sub, Flags: e.Flags, Term: e.Term, SentAt: e.T}
 			}
@@ -111,7 +111,7 @@ func (o slow) messages() map[uint32]Flight {
 			m[e.ID] = f
 		case Delay:
 			if f, ok := m[e.ID]; ok {
-				f.StartPlace, f.Start, f.Due = f.Place(e.T), e.T, consensus.Time(Wide(e.A, e.B))
+				f.StartPosition, f.Start, f.Due = f.Position(e.T), e.T, consensus.Time(Wide(e.A, e.B))
 				m[e.ID] = f
 			}
 		case Lie:
@@ -321,7 +321,7 @@ func TestPlaceOfAMessage(t *testing.T) {
 		ms   int64
 		want uint16
 	}{{0, 0}, {10, 0}, {15, Whole/4 + 1}, {20, Whole/2 + 1}, {30, Whole}, {99, Whole}} {
-		if got := f.Place(at(c.ms)); got != c.want {
+		if got := f.Position(at(c.ms)); got != c.want {
 			t.Errorf("at %d ms it is at %v, want %v", c.ms, got, c.want)
 		}
 	}
@@ -333,17 +333,17 @@ func TestDelayedMessageContinuesFromItsPlace(t *testing.T) {
 	s.Apply(&e)
 	d := Event{T: at(10), Kind: Delay, ID: 1, Node: 1, Peer: 2}
 	d.A, d.B = Halves(int64(at(50)))
-	before := s.Flight(1).Place(at(10))
+	before := s.Flight(1).Position(at(10))
 	s.Apply(&d)
 	f := s.Flight(1)
-	if got := f.Place(at(10)); got != before {
+	if got := f.Position(at(10)); got != before {
 		t.Errorf("it jumps from %v to %v", before, got)
 	}
-	if got := f.Place(at(30)); got < Whole/4*3 || got > Whole/4*3+3 {
+	if got := f.Position(at(30)); got < Whole/4*3 || got > Whole/4*3+3 {
 		t.Errorf("half of the rest is %v, want three quarters", got)
 	}
-	if f.Place(at(50)) != Whole || f.SentAt != 0 {
-		t.Errorf("it ends at %v, sent at %v", f.Place(at(50)), f.SentAt)
+	if f.Position(at(50)) != Whole || f.SentAt != 0 {
+		t.Errorf("it ends at %v, sent at %v", f.Position(at(50)), f.SentAt)
 	}
 }
 
@@ -361,7 +361,7 @@ func TestLostMessageStopsWhereItIs(t *testing.T) {
 		t.Fatalf("%d in flight, %d remembered", len(s.Messages), len(s.LostMessages))
 	}
 	d := s.LostFlight(LostMax + 5)
-	if d == nil || d.Cause != CauseCut || d.LostAt != at(10) || d.LostPlace != 32768 {
+	if d == nil || d.Cause != CauseCut || d.LostAt != at(10) || d.LostPosition != 32768 {
 		t.Errorf("death of the last is %+v", d)
 	}
 	if s.LostFlight(5) != nil || s.LostFlight(6) == nil {
@@ -597,13 +597,13 @@ func TestPlaceGoesForward(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		start := rapid.Int64Range(0, 1<<50).Draw(t, "start")
 		long := rapid.Int64Range(1, 1<<62).Draw(t, "long")
-		f := Flight{Start: consensus.Time(start), Due: consensus.Time(start + long), StartPlace: uint16(rapid.IntRange(0, Whole).Draw(t, "from"))}
+		f := Flight{Start: consensus.Time(start), Due: consensus.Time(start + long), StartPosition: uint16(rapid.IntRange(0, Whole).Draw(t, "from"))}
 		a, b := rapid.Int64Range(0, long).Draw(t, "a"), rapid.Int64Range(0, long).Draw(t, "b")
-		p, q := f.Place(f.Start+consensus.Time(min(a, b))), f.Place(f.Start+consensus.Time(max(a, b)))
-		if p > q || p < f.StartPlace {
+		p, q := f.Position(f.Start+consensus.Time(min(a, b))), f.Position(f.Start+consensus.Time(max(a, b)))
+		if p > q || p < f.StartPosition {
 			t.Fatalf("it goes from %d back to %d", p, q)
 		}
-		exact := float64(f.StartPlace) + float64(Whole-f.StartPlace)*float64(min(a, b))/float64(long)
+		exact := float64(f.StartPosition) + float64(Whole-f.StartPosition)*float64(min(a, b))/float64(long)
 		if d := float64(p) - exact; d > 1.5 || d < -1.5 {
 			t.Fatalf("it is at %d, want %f", p, exact)
 		}

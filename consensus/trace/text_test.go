@@ -131,8 +131,8 @@ func TestLinesOfEveryKind(t *testing.T) {
 	for _, e := range oneOfEach() {
 		b = append(append(b, trace.Print(&e, nil, nil)...), '\n')
 	}
-	if len(seen) != trace.Kinds-1 {
-		t.Errorf("%d kinds of %d have a line here", len(seen), trace.Kinds-1)
+	if len(seen) != trace.KindCount-1 {
+		t.Errorf("%d kinds of %d have a line here", len(seen), trace.KindCount-1)
 	}
 	const file = "testdata/lines.txt"
 	if *update {

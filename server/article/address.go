@@ -87,7 +87,7 @@ func (a *Address) Resolve(ctx context.Context) (string, error) {
 	if a.Link != "" {
 		return a.Link, nil
 	}
-	if run, ok := links.Named(a.ID); ok {
+	if run, ok := links.FindScenario(a.ID); ok {
 		return "#" + run.Link, nil
 	}
 	if a.Site == "" {

@@ -221,7 +221,7 @@ func TestAFigureIsFoundWhereABrowserLooksForIt(t *testing.T) {
 		{"https://blog.example/raft/post?page=2", "/figures/a.html", "https://blog.example/figures/a.html"},
 		{"posts/raft.md", "../figures/a.html", filepath.FromSlash("figures/a.html")},
 	} {
-		if got := resolveName(c[0], c[1]); got != c[2] {
+		if got := resolveReference(c[0], c[1]); got != c[2] {
 			t.Errorf("%s in %s leads to %s", c[1], c[0], got)
 		}
 	}

@@ -113,7 +113,7 @@ func (c *Checker) isForeign(p *Page, m *Mention) bool {
 	}
 	isOwnSite := site == "" || strings.HasPrefix(p.Name, site+"/")
 	isParleySite := p.isOnParleySite && isOwnSite || site == p.parleySite || site == c.DefaultSite
-	_, isScenario := links.Named(id)
+	_, isScenario := links.FindScenario(id)
 	return !isParleySite && !isScenario
 }
 
@@ -205,7 +205,7 @@ func checkSweepCode(code string) error {
 // checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p. look has
 // the attributes of the figure that shows the page.
 func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string, look url.Values) (*Run, error) {
-	exported, err := Load(ctx, resolveName(p.Name, urlPath))
+	exported, err := Load(ctx, resolveReference(p.Name, urlPath))
 	if err != nil {
 		return nil, fmt.Errorf("read the figure: %w", err)
 	}
@@ -259,7 +259,7 @@ func (c *Checker) openOnce(ctx context.Context, address *replay.Address) *Run {
 func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 	if a.Scenario != "" {
 		var ok bool
-		if r.Run, ok = links.Named(a.Scenario); !ok {
+		if r.Run, ok = links.FindScenario(a.Scenario); !ok {
 			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", a.Scenario)
 		}
 		r.end = r.Script.Duration

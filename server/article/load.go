@@ -47,7 +47,7 @@ func Load(ctx context.Context, name string) (*Page, error) {
 }
 
 // resolveReference returns the file name or web address that a relative reference in a page leads to.
-func resolveName(page, reference string) string {
+func resolveReference(page, reference string) string {
 	if !isWebAddress(page) {
 		return filepath.Join(filepath.Dir(page), filepath.FromSlash(reference))
 	}

@@ -191,11 +191,11 @@ func withoutCode(text []byte) []byte {
 		text = code.ReplaceAllFunc(text, func(b []byte) []byte { return notLineEnd.ReplaceAll(b, []byte(" ")) })
 	}
 	lines := bytes.SplitAfter(text, []byte("\n"))
-	inCode := true
+	mayBeCode := true
 	for i, line := range lines {
 		isEmpty := len(bytes.TrimSpace(line)) == 0
-		inCode = isEmpty || inCode && indentedCode.Match(line)
-		if inCode && !isEmpty {
+		mayBeCode = isEmpty || mayBeCode && indentedCode.Match(line)
+		if mayBeCode && !isEmpty {
 			lines[i] = notLineEnd.ReplaceAll(line, []byte(" "))
 		}
 	}

@@ -18,7 +18,7 @@ func answers(c *class, bots []*bot.Bot) {
 			if q.Kind == frame.QuestionWhoLeads {
 				choice = 2
 			}
-			if _, err := b.Do(c.t.Context(), frame.Choose{Question: q.Number, Choice: choice}); err != nil {
+			if _, err := b.Do(c.t.Context(), frame.Choose{QuestionNumber: q.Number, Choice: choice}); err != nil {
 				c.t.Fatal(err)
 			}
 		}

@@ -109,7 +109,7 @@ func (c *class) sit(p *seat, name string) {
 	p.Type("#room-name", name)
 	p.Click(`#rooming [data-act="join"]`)
 	n := len(c.tabs)
-	c.until(name+" sits", func(v *bot.View) bool { return v.Room.Seats[n].State == frame.SeatHere })
+	c.until(name+" sits", func(v *bot.View) bool { return v.Room.Seats[n].State == frame.SeatInTab })
 	p.WaitText("#room-mine", "You are N"+strconv.Itoa(n+1))
 	c.tabs = append(c.tabs, p)
 }
@@ -245,7 +245,7 @@ func fiveTabs(t *testing.T, c *class) {
 	c.tabs[4].wire.cut(true)
 	c.until("tab 5 is missed", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatAway })
 	c.tabs[4].wire.mend()
-	c.until("tab 5 is back", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatHere })
+	c.until("tab 5 is back", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatInTab })
 	c.on(100 * consensus.Millisecond)
 	n = c.done(n)
 
@@ -275,8 +275,8 @@ func fiveTabs(t *testing.T, c *class) {
 	}
 	c.wire.lead(c.server)
 	c.until("all are back", func(v *bot.View) bool {
-		return v.Connection.State == frame.Connected && v.Room.Seats[0].State == frame.SeatHere && v.Room.Seats[1].State == frame.SeatHere &&
-			v.Room.Seats[2].State == frame.SeatHere && v.Room.Seats[4].State == frame.SeatHere && v.Head.EventCount >= before.Head.EventCount
+		return v.Connection.State == frame.Connected && v.Room.Seats[0].State == frame.SeatInTab && v.Room.Seats[1].State == frame.SeatInTab &&
+			v.Room.Seats[2].State == frame.SeatInTab && v.Room.Seats[4].State == frame.SeatInTab && v.Head.EventCount >= before.Head.EventCount
 	})
 	c.on(300 * consensus.Millisecond)
 	c.done(n)
@@ -362,7 +362,7 @@ func TestRoomInOneTab(t *testing.T) {
 	c.sit(s, "Ada")
 	s.Click("#room")
 	s.Click(`#rooming [data-seat="N2"] [data-act="take"]`)
-	c.until("Ada has two", func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
+	c.until("Ada has two", func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatInTab })
 	s.Click("#room-close")
 	c.do(frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
 	c.do(frame.Conduct{Verb: frame.Play})

@@ -43,7 +43,7 @@ var papers = []paper{
 
 // The widths of the pictures that the build draws, in pixels.
 const (
-	wideWidth       = 1118 // the whole width of a page
+	fullWidth       = 1118 // the whole width of a page
 	besideFormWidth = 798  // beside a form with several inputs
 	narrowWidth     = 364  // on a phone
 	articleWidth    = 720  // in an article
@@ -219,7 +219,7 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 
 // renderExperiment makes the HTML of a sweep and its results. Package plot escapes all texts.
 func renderExperiment(name, script string, results sweep.Results) experiment {
-	width := wideWidth
+	width := fullWidth
 	if len(results.Inputs) > 1 {
 		width = besideFormWidth
 	}

@@ -171,7 +171,7 @@ func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.R
 		picture.DiagramStart = timeRange.From
 		picture.DiagramSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
 		// With the cursor at its end, the whole range is drawn as past.
-		picture.Cursor, picture.Frontier = run.Moment(timeRange.Until), timeRange.Until
+		picture.Cursor, picture.Frontier = run.CursorAt(timeRange.Until), timeRange.Until
 	case o.Format == "png":
 		return nil, errors.New("only an svg can move: leave out -until for a png")
 	case !hasFrom:

@@ -130,7 +130,7 @@ func (c *checker) checkFactsFit(steps []lesson.Step, run *poster.Run) bool {
 	allFit := true
 	for i := range steps {
 		for fact, line := range steps[i].FactLines() {
-			if err := fact.Fits(&run.View); err != nil {
+			if err := fact.CheckNames(&run.View); err != nil {
 				c.addMistake("lesson.txt", line, err.Error())
 				allFit = false
 			}
@@ -204,10 +204,10 @@ func (c *checker) checkTexts(l *lesson.Lesson, step *lesson.Step, valuesBefore, 
 
 // checkWait returns, as text, the real time that a reader waits while the run plays between two moments. It records a
 // mistake if too much happens to be shown within lesson.WaitMax. intervalName describes the interval in that mistake.
-func (c *checker) checkWait(s *lesson.Step, r *poster.Run, from, to consensus.Time, where string) string {
+func (c *checker) checkWait(s *lesson.Step, r *poster.Run, from, to consensus.Time, intervalName string) string {
 	legs, ok := lesson.PlanLegs(&r.View, from, to)
 	if !ok {
-		c.addMistake("lesson.txt", s.Line, "too much happens "+where+" for 6 seconds; put a step between them")
+		c.addMistake("lesson.txt", s.Line, "too much happens "+intervalName+" for 6 seconds; put a step between them")
 	}
 	var wait consensus.Duration
 	for _, leg := range legs {
@@ -241,7 +241,7 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 		c.addMistake("lesson.txt", step.Line, err.Error())
 		return
 	}
-	evaluator := lesson.NewEvaluator(&run.View, step.Goal, run.View.Moment(place.Start))
+	evaluator := lesson.NewEvaluator(&run.View, step.Goal, run.View.CursorAt(place.Start))
 	goalTime, ok := evaluator.FirstTrueTime(lastActionTime + goalTimeout)
 	switch {
 	case !ok:
@@ -309,14 +309,14 @@ func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	}
 	var j jury.Jury
 	for {
-		unchecked, events, ok := r.View.NextAnswerCheck()
+		command, progress, ok := r.View.NextAnswerCheck()
 		if !ok {
 			return r, nil
 		}
-		verdicts, err := j.CheckAnswers(unchecked)
+		verdicts, err := j.CheckAnswers(command)
 		if err != nil {
 			return nil, err
 		}
-		r.View.StoreVerdict(verdicts, events)
+		r.View.StoreVerdict(verdicts, progress)
 	}
 }

@@ -90,7 +90,7 @@ func TestWhenFactsBecomeTrue(t *testing.T) {
 	} {
 		f, err := lesson.ParseFact(c.fact)
 		if err == nil {
-			err = f.Fits(&r.View)
+			err = f.CheckNames(&r.View)
 		}
 		if err != nil {
 			t.Errorf("%s: %v", c.fact, err)

@@ -126,7 +126,7 @@ func addPages(ctx context.Context, site map[string][]byte, runs *lessonRuns, ind
 	for _, lang := range texts.Codes() {
 		for _, size := range firstStepSizes {
 			file := basePath + ".first" + size.name + "." + lang + ".svg"
-			site[file] = r.Ring(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
+			site[file] = r.RingSVG(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
 		}
 	}
 	site[basePath+".html"], err = lessonPage(l, indexHTML, runs.files, r, places)
@@ -152,7 +152,7 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 		if lang == texts.English {
 			file = basePath + ".svg"
 		}
-		site[file] = r.Ring(cursor, lang, isSimplified, poster.Width, poster.Height)
+		site[file] = r.RingSVG(cursor, lang, isSimplified, poster.Width, poster.Height)
 	}
 	preview := r.Moment(cursor, l.Text.Title, l.Text.About)
 	preview.Scene.Simplified = isSimplified
@@ -167,7 +167,7 @@ func cursorAfter(r *poster.Run, places []lesson.Place, delay consensus.Duration)
 	if len(places) == 0 {
 		return view.Cursor{}
 	}
-	return r.View.Moment(places[len(places)-1].Start + delay)
+	return r.View.CursorAt(places[len(places)-1].Start + delay)
 }
 
 // Bold converts a text to HTML, in which the words between ** and ** are bold.

@@ -46,8 +46,8 @@ func (b *Bucket) Refund(r Rate, n int) { *b -= Bucket(int64(n) * r.Every) }
 
 // TokensLeft returns how many tokens are left; it is negative after too much was spent.
 func (b *Bucket) TokensLeft(now int64, r Rate) int {
-	used := max(int64(*b)-now, 0)
-	return r.Burst - int((used+r.Every-1)/r.Every)
+	timeUntilFull := max(int64(*b)-now, 0)
+	return r.Burst - int((timeUntilFull+r.Every-1)/r.Every)
 }
 
 // afterTaking returns the bucket after n tokens were taken.

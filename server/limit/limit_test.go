@@ -185,7 +185,7 @@ func TestNeighboursAreAnonymous(t *testing.T) {
 	for pair, same := range map[[2]string]bool{
 		{"192.0.2.1", "192.0.2.200"}: true, {"192.0.2.1", "192.0.3.1"}: false, {"2001:db8:1:100::1", "2001:db8:1:200::1"}: true, {"2001:db8:1::1", "2001:db8:2::1"}: false,
 	} {
-		if a, b := VisitorOf(pair[0]), VisitorOf(pair[1]); a == b || (a.Anonymous() == b.Anonymous()) != same {
+		if a, b := VisitorOf(pair[0]), VisitorOf(pair[1]); a == b || (a.Anonymized() == b.Anonymized()) != same {
 			t.Errorf("%v are %x and %x", pair, a, b)
 		}
 	}

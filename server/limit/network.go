@@ -42,8 +42,8 @@ func VisitorOf(address string) Visitor {
 		_, _ = h.Write([]byte(name))
 		hashes[i] = h.Sum64() ^ h.Sum64()>>32 // mixes the high bits into the low ones, which are kept
 	}
-	own, nearNetwork, wideNetwork := hashes[0]&0xffffffff, hashes[1]&0xffff, hashes[2]&0xffff
-	return Visitor(wideNetwork<<levels[2].shift | nearNetwork<<levels[1].shift | own)
+	visitorHash, nearNetwork, wideNetwork := hashes[0]&0xffffffff, hashes[1]&0xffff, hashes[2]&0xffff
+	return Visitor(wideNetwork<<levels[2].shift | nearNetwork<<levels[1].shift | visitorHash)
 }
 
 // networkNames returns the prefix of an address for each of the levels. If the text is no address, each name is that text.
@@ -69,7 +69,7 @@ func networkNames(address string) (names [len(levels)]string) {
 }
 
 // Anonymized clears the visitor's own hash. The result is the same for all visitors of an IPv4 /24 or IPv6 /48 network.
-func (v Visitor) Anonymous() Visitor { return v >> levels[1].shift << levels[1].shift }
+func (v Visitor) Anonymized() Visitor { return v >> levels[1].shift << levels[1].shift }
 
 // Networks returns the visitor as a network, and those around it, the widest last.
 func (v Visitor) Networks() (all [len(levels)]Network) {

@@ -60,11 +60,11 @@ func (q *Queue) Leave() {
 		q.freeSlots++
 		return
 	}
-	next, least := 0, int64(0)
+	next, leastUsage := 0, int64(0)
 	for i, w := range q.waiters {
 		usage := w.usage()
-		if i == 0 || cmp.Or(cmp.Compare(usage, least), cmp.Compare(w.rank, q.waiters[next].rank)) < 0 {
-			next, least = i, usage
+		if i == 0 || cmp.Or(cmp.Compare(usage, leastUsage), cmp.Compare(w.rank, q.waiters[next].rank)) < 0 {
+			next, leastUsage = i, usage
 		}
 	}
 	close(q.waiters[next].admitted)

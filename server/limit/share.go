@@ -53,11 +53,11 @@ const victimSampleSize = 64
 
 // ChooseVictim returns the item to evict for a newcomer. From a random sample of the items, it picks one whose owner
 // has the largest share. found is false if no owner in the sample has more than the newcomer.
-func ChooseVictim[Item comparable](shares *Shares, owners map[Item]Visitor, newcomer Visitor) (victim Item, found bool) {
-	largest, sampled := newcomer, 0
-	for item, owner := range owners { // in random order
-		if shares.HasMore(owner, largest) {
-			victim, largest, found = item, owner, true
+func ChooseVictim[Item comparable](shares *Shares, ownerByItem map[Item]Visitor, newcomer Visitor) (victim Item, found bool) {
+	largestOwner, sampled := newcomer, 0
+	for item, owner := range ownerByItem { // in random order
+		if shares.HasMore(owner, largestOwner) {
+			victim, largestOwner, found = item, owner, true
 		}
 		if sampled++; sampled == victimSampleSize {
 			break

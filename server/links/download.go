@@ -24,14 +24,14 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 		return err
 	}
 	var before, programs, after []byte
-	refused := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
+	refusal := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
 		before, after, err = h.offlinePage(ctx, id, run, look, h.config.Address.OriginOf(r))
 		if err == nil {
 			programs, err = h.offlinePrograms()
 		}
 	})
-	if refused != nil {
-		return refused
+	if refusal != nil {
+		return refusal
 	}
 	if err != nil {
 		return answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("This run cannot be a page of its own: {1}.", err))
@@ -47,29 +47,29 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 
 // offlinePage returns the figure of a run as one HTML file, without the script that all downloads share
 // (Handler.offlinePrograms). That script belongs between the two results.
-func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look, home string) (before, after []byte, err error) {
-	if run.OtherEpoch {
+func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look, homeURL string) (before, after []byte, err error) {
+	if run.HasOtherEpoch {
 		return nil, nil, errors.New("another version of the algorithm has recorded it, and the page would have this one")
 	}
-	f, err := Figure(ctx, h.config.Site, run, look, home, poster.ServerBudget)
+	f, err := Figure(ctx, h.config.ReadSiteFile, run, look, homeURL, poster.ServerBudget)
 	if err != nil {
 		return nil, nil, err
 	}
-	return f.AroundPrograms(id + ".html")
+	return f.SplitAtPrograms(id + ".html")
 }
 
 // Figure returns a figure that shows a run and needs no server. homeURL is the site that the figure links to, or ""
 // for no link.
 func Figure(
-	ctx context.Context, site offline.ReadFileFunc, run Run, look Look, home string, budget poster.Budget,
+	ctx context.Context, readSiteFile offline.ReadFileFunc, run Run, look Look, homeURL string, budget poster.Budget,
 ) (figure offline.Figure, err error) {
 	if run.needsEngineFile() {
 		return figure, errNoFigure
 	}
 	look = look.WithScenarioView(&run)
 	run = run.translated(look.Lang)
-	figure = offline.Figure{ReadSiteFile: site, HomeURL: home, Title: run.Title}
-	embed, err := site("embed.html")
+	figure = offline.Figure{ReadSiteFile: readSiteFile, HomeURL: homeURL, Title: run.Title}
+	embed, err := readSiteFile("embed.html")
 	if err != nil {
 		return figure, err
 	}

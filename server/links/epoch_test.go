@@ -18,7 +18,7 @@ func TestThePictureOfAnEarlierEpoch(t *testing.T) {
 			t.Fatal(err)
 		}
 		run, err := Read(code)
-		if err != nil || run.OtherEpoch {
+		if err != nil || run.HasOtherEpoch {
 			t.Fatalf("the server does not have the engine of %s: %v", rec.Epochs, err)
 		}
 		png, err := drawCard(t.Context(), run, Look{})

@@ -33,15 +33,15 @@ type Config struct {
 	// DrawCard draws a moment of a run as PNG, for chats, which show no SVG.
 	DrawCard func(ctx context.Context, run Run, look Look) ([]byte, error)
 	// PlaceholderSVG is a picture that shows no particular run.
-	PlainPicture []byte
+	PlaceholderSVG []byte
 	// ReadSiteFile returns the files of the site. Pages for download are made of them.
-	Site offline.ReadFileFunc
+	ReadSiteFile offline.ReadFileFunc
 	// PlaygroundHTML is the main page, and EmbedHTML is the page for iframes on other sites (see page.go).
-	Page, Embed []byte
+	PlaygroundHTML, EmbedHTML []byte
 	// Address gives the public address of the site.
 	Address visitor.Address
 	// CreateLimit limits how often a visitor may create a link; nil means no limit.
-	Limit visitor.Limiter
+	CreateLimit visitor.Limiter
 	// LongWork is for pictures and files, which can take seconds. ShortWork is for reading a link and compressing a
 	// page. They have separate queues, so that a page never waits behind a picture.
 	LongWork, ShortWork Work
@@ -72,11 +72,11 @@ func New(c Config) (*Handler, error) {
 		c.ClientOf = visitor.ClientByConnection
 	}
 	h := &Handler{config: c, recordingPost: answer.Post{
-		BytesMax: SizeMax, Throttle: visitor.ForRequests(c.Limit, c.ClientOf),
+		BytesMax: RecordingBytesMax, Throttle: visitor.ForRequests(c.CreateLimit, c.ClientOf),
 		WrongMethod:   "A recording is sent to this address (POST) to get a short link.",
 		ForeignOrigin: "Short links are made from the playground's own pages, not by another site in a visitor's name.",
 		TooLarge: phrase.Format(
-			"A recording that gets a short link has at most {1} bytes; keep this one as a file.", SizeMax),
+			"A recording that gets a short link has at most {1} bytes; keep this one as a file.", RecordingBytesMax),
 		IncompleteBody: "The recording did not arrive whole.",
 		NotUTF8:        "A recording is text (UTF-8), and this is not.",
 		EmptyBody:      "There is no recording in the request: send its text, or its link.",
@@ -84,17 +84,17 @@ func New(c Config) (*Handler, error) {
 	}}
 	if c.Read == nil {
 		h.config.Read = Read
-		h.config.FindScenario = Named
+		h.config.FindScenario = FindScenario
 		h.config.DrawPoster = drawPoster
 		h.config.DrawCard = drawCard
-		h.config.PlainPicture = poster.PlaceholderSVG()
+		h.config.PlaceholderSVG = poster.PlaceholderSVG()
 	}
-	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.Site, Page: c.Embed}).Programs)
+	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.ReadSiteFile, Page: c.EmbedHTML}).Programs)
 	var err error
-	if h.playgroundTemplate, err = answer.ParsePage("the playground", c.Page, pageSlots...); err != nil {
+	if h.playgroundTemplate, err = answer.ParsePage("the playground", c.PlaygroundHTML, pageSlots...); err != nil {
 		return nil, err
 	}
-	h.embedTemplate, err = answer.ParsePage("the page for iframes", c.Embed, embedSlots...)
+	h.embedTemplate, err = answer.ParsePage("the page for iframes", c.EmbedHTML, embedSlots...)
 	return h, err
 }
 
@@ -102,7 +102,7 @@ func New(c Config) (*Handler, error) {
 func (h *Handler) Mount(mux *http.ServeMux) {
 	for pattern, handle := range map[string]answer.Handler{
 		"/s": h.createLink, "/s/{name}": answer.ReadOnly(h.serveLink), "/embed": answer.ReadOnly(h.serveEmbed),
-		"/oembed": answer.ReadOnly(h.serveOEmbed), "/poster.svg": answer.ReadOnly(h.servePlainPicture),
+		"/oembed": answer.ReadOnly(h.serveOEmbed), "/poster.svg": answer.ReadOnly(h.servePlaceholder),
 	} {
 		mux.Handle(pattern, handle)
 	}
@@ -123,10 +123,10 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if len(run.Link) > SizeMax {
+	if len(run.Link) > RecordingBytesMax {
 		return answer.Refuse(http.StatusRequestEntityTooLarge, phrase.Format(
 			"As a link, this recording has {1} characters; a short one takes at most {2}. Keep it as a file.",
-			len(run.Link), SizeMax))
+			len(run.Link), RecordingBytesMax))
 	}
 	id, err := Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
 	switch {
@@ -217,8 +217,8 @@ func (w Work) do(r *http.Request, f func()) error {
 // readRun reads a recording. The error is an *answer.Refusal; for an invalid recording, it has the given status,
 // and its text is format with the cause as {1}.
 func (h *Handler) readRun(r *http.Request, text string, status int, format string) (run Run, err error) {
-	if refused := h.config.ShortWork.do(r, func() { run, err = h.config.Read(text) }); refused != nil {
-		return Run{}, refused
+	if refusal := h.config.ShortWork.do(r, func() { run, err = h.config.Read(text) }); refusal != nil {
+		return Run{}, refusal
 	}
 	if err != nil {
 		return Run{}, answer.Refuse(status, phrase.Format(format, err))
@@ -243,28 +243,28 @@ const workTimeMax = 5 * time.Second
 // that turn, because a parsed run can take megabytes, and many requests may be waiting in the queue.
 // The error is an *answer.Refusal.
 func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(context.Context, Run)) error {
-	use := func(run Run) {
+	callWithTimeout := func(run Run) {
 		ctx, cancel := context.WithTimeout(r.Context(), workTimeMax)
 		defer cancel()
 		f(ctx, run)
 	}
 	if run, ok := h.config.FindScenario(id); ok {
-		return work.do(r, func() { use(run) })
+		return work.do(r, func() { callWithTimeout(run) })
 	}
 	content, err := h.loadRecording(r, id)
 	if err != nil {
 		return err
 	}
-	refused := work.do(r, func() {
+	refusal := work.do(r, func() {
 		run, readErr := h.config.Read(string(content))
 		if readErr != nil {
 			err = answer.Refuse(http.StatusInternalServerError,
 				phrase.Format("This version of Parley cannot read the recording of this link: {1}.", readErr))
 			return
 		}
-		use(run)
+		callWithTimeout(run)
 	})
-	return cmp.Or(refused, err)
+	return cmp.Or(refusal, err)
 }
 
 // loadRecording returns what is stored for a short link. The error is an *answer.Refusal.

@@ -97,8 +97,8 @@ func TestRefusals(t *testing.T) {
 		{&c, "POST", "/s", " \n", 400, "There is no recording in the request"},
 		{&c, "POST", "/s", "run \xff", 400, "and this is not"},
 		{&c, "POST", "/s", "walk", 422, `This is not a recording: it does not begin with "run".`},
-		{&c, "POST", "/s", "run " + strings.Repeat("x", SizeMax), 413, "keep this one as a file"},
-		{&c, "POST", "/s", strings.Repeat("w", SizeMax), 422, `This is not a recording: it does not begin with "run".`}, // not too large
+		{&c, "POST", "/s", "run " + strings.Repeat("x", RecordingBytesMax), 413, "keep this one as a file"},
+		{&c, "POST", "/s", strings.Repeat("w", RecordingBytesMax), 422, `This is not a recording: it does not begin with "run".`}, // not too large
 		{&none, "POST", "/s", "run one", 503, "it was started without a folder for them"},
 		{&full, "POST", "/s", "run one", 507, "no room for more short links"},
 		{&broken, "POST", "/s", "run one", 500, "could not keep the link"},
@@ -183,7 +183,7 @@ func TestLimit(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	c := testConfig()
 	limit := &visitor.Limit{Burst: 3, Every: 10 * time.Second, Now: func() time.Time { return now }}
-	c.Limit = limit
+	c.CreateLimit = limit
 	c.ClientOf = visitor.ClientByForwardedFor
 	h := mounted(t, c)
 	n := 0
@@ -271,7 +271,7 @@ func TestOrigin(t *testing.T) {
 
 func TestTheLongestLinkThatIsKept(t *testing.T) {
 	h := mounted(t, testConfig())
-	for length, status := range map[int]int{SizeMax: 201, SizeMax + 1: 413} {
+	for length, status := range map[int]int{RecordingBytesMax: 201, RecordingBytesMax + 1: 413} {
 		text := "run !!!" + strings.Repeat("a", length-len("x%21%21%21")) // it is shorter than its link
 		if r, _ := ask(h, "POST", "/s", text); r.StatusCode != status {
 			t.Errorf("a link of %d characters gets %d", length, r.StatusCode)

@@ -67,8 +67,8 @@ func readTest(text string) (Run, error) {
 		return Run{}, errors.New(`it does not begin with "run"`)
 	}
 	return Run{
-		OtherEpoch: title == "of old",
-		Title:      title, Description: "Says " + title, Link: "x" + url.QueryEscape(title),
+		HasOtherEpoch: title == "of old",
+		Title:         title, Description: "Says " + title, Link: "x" + url.QueryEscape(title),
 		JSON: func() []byte { return answer.MustJSON(map[string]string{"title": title}) },
 	}, nil
 }
@@ -86,7 +86,7 @@ const (
 
 func testConfig() Config {
 	return Config{
-		Store: new(memory), Read: readTest, FindScenario: namedTest, PlainPicture: []byte("<svg>plain</svg>"), Page: []byte(testPage), Embed: []byte(testEmbed),
+		Store: new(memory), Read: readTest, FindScenario: namedTest, PlaceholderSVG: []byte("<svg>plain</svg>"), PlaygroundHTML: []byte(testPage), EmbedHTML: []byte(testEmbed),
 		DrawPoster: func(_ context.Context, run Run, l Look) ([]byte, error) {
 			switch l.T {
 			case "m9":
@@ -96,9 +96,9 @@ func testConfig() Config {
 			}
 			return []byte("<svg>" + l.T + l.View + "</svg>"), nil
 		},
-		DrawCard: func(_ context.Context, run Run, l Look) ([]byte, error) { return []byte("PNG " + run.Title + l.T), nil },
-		Site:     func(name string) ([]byte, error) { return nil, errors.New("there is no " + name) },
-		Address:  visitor.Address{Origin: "https://parley.example"},
+		DrawCard:     func(_ context.Context, run Run, l Look) ([]byte, error) { return []byte("PNG " + run.Title + l.T), nil },
+		ReadSiteFile: func(name string) ([]byte, error) { return nil, errors.New("there is no " + name) },
+		Address:      visitor.Address{Origin: "https://parley.example"},
 	}
 }
 

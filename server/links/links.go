@@ -31,7 +31,7 @@ import (
 const (
 	// RecordingBytesMax is the largest size of a recording that is kept. It bounds both the body
 	// of the request and the link that is made from it.
-	SizeMax = 64 << 10
+	RecordingBytesMax = 64 << 10
 	// idLengthMin is the length of nearly all IDs. It holds 66 bits: among a million links, the chance that two share an ID is
 	// 1 in 100 million.
 	idLengthMin = 11

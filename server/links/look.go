@@ -47,14 +47,14 @@ func ParseLook(q url.Values) (Look, error) {
 	for _, f := range l.allFields() {
 		*f.Value = q.Get(f.Name)
 	}
-	if err := cmp.Or(l.checkWords(), l.checkModeNotReserved(), l.checkView(), l.checkChoices()); err != nil {
+	if err := cmp.Or(l.checkMomentsAndLang(), l.checkModeNotReserved(), l.checkView(), l.checkChoices()); err != nil {
 		return Look{}, err
 	}
 	return l, nil
 }
 
 // checkMomentsAndLang checks only the length and the characters of these parameters.
-func (l *Look) checkWords() error {
+func (l *Look) checkMomentsAndLang() error {
 	const wordLetters = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-µ"
 	for _, word := range []string{l.T, l.Until, l.Lang} {
 		if len(word) > wordBytesMax || strings.Trim(word, wordLetters) != "" {
@@ -118,7 +118,7 @@ func (l Look) WithLinkDefaults(a replay.Address) Look {
 
 // WithScenarioView returns the look with an empty View set to the parts that the run's scenario needs.
 func (l Look) WithScenarioView(run *Run) Look {
-	l.View = cmp.Or(l.View, library.Parts(run.scenarioName()))
+	l.View = cmp.Or(l.View, library.DefaultView(run.scenarioName()))
 	return l
 }
 

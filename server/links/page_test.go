@@ -72,9 +72,9 @@ func TestHostileTitle(t *testing.T) {
 // TestPagesWithoutSlots checks that a page that cannot be filled is noticed at the start.
 func TestPagesWithoutSlots(t *testing.T) {
 	for _, change := range []func(*Config){
-		func(c *Config) { c.Page = []byte("<html>") },
-		func(c *Config) { c.Embed = []byte(testPage) },
-		func(c *Config) { c.Embed = nil },
+		func(c *Config) { c.PlaygroundHTML = []byte("<html>") },
+		func(c *Config) { c.EmbedHTML = []byte(testPage) },
+		func(c *Config) { c.EmbedHTML = nil },
 	} {
 		c := testConfig()
 		change(&c)
@@ -114,9 +114,9 @@ func TestTheFigureOfAScenario(t *testing.T) {
 	c := testConfig()
 	c.Read = nil
 	h := mounted(t, c)
-	run, _ := Named(name)
+	run, _ := FindScenario(name)
 	chinese, _ := texts.Translate("zh", run.Description)
-	look := `name="parley-look" content="` + url.Values{"view": {library.Parts(name)}}.Encode()
+	look := `name="parley-look" content="` + url.Values{"view": {library.DefaultView(name)}}.Encode()
 	if _, page := ask(h, "GET", "/embed?lang=zh&s="+name, ""); chinese == run.Description || !strings.Contains(page, html.EscapeString(chinese)) || !strings.Contains(page, look) {
 		t.Errorf("the figure is %s", page)
 	}

@@ -47,12 +47,12 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 
 // drawPicture returns the picture of a run; the error is an *answer.Refusal.
 func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) (picture drawnPicture, err error) {
-	refused := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
+	refusal := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
 		switch {
 		case extension == "png":
 			picture.data, err = h.config.DrawCard(ctx, run, look)
-		case run.OtherEpoch:
-			picture.data = h.config.PlainPicture // this version of the algorithm could give a different run
+		case run.HasOtherEpoch:
+			picture.data = h.config.PlaceholderSVG // this version of the algorithm could give a different run
 		default:
 			picture.data, err = h.config.DrawPoster(ctx, run, look)
 		}
@@ -62,8 +62,8 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 	})
 	var lookErr *poster.OptionsError
 	switch {
-	case refused != nil:
-		return picture, refused
+	case refusal != nil:
+		return picture, refusal
 	case errors.As(err, &lookErr):
 		return picture, answer.Refuse(http.StatusBadRequest, phrase.Format("There is no picture of this run: {1}.", err))
 	case err != nil:
@@ -73,8 +73,8 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 }
 
 // servePlaceholder answers GET /poster.svg: the placeholder for figures whose run the server does not know.
-func (h *Handler) servePlainPicture(w http.ResponseWriter, r *http.Request) error {
-	return h.sendPicture(w, r, "svg", drawnPicture{data: h.config.PlainPicture})
+func (h *Handler) servePlaceholder(w http.ResponseWriter, r *http.Request) error {
+	return h.sendPicture(w, r, "svg", drawnPicture{data: h.config.PlaceholderSVG})
 }
 
 // sendPicture answers with a picture that all sites may show. Browsers cache it only for a limited time, because a

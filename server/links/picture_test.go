@@ -55,7 +55,7 @@ func TestASlowPictureIsGivenUp(t *testing.T) {
 		c := testConfig()
 		c.DrawPoster = func(ctx context.Context, _ Run, l Look) ([]byte, error) {
 			<-ctx.Done()
-			run, _ := Named("raft-leader-crash")
+			run, _ := FindScenario("raft-leader-crash")
 			run.Title = "Slow"
 			return drawPoster(ctx, run, l)
 		}
@@ -91,12 +91,12 @@ func TestALatePictureIsKeptForAMinute(t *testing.T) {
 
 // The card of a run that this engine would play differently shows no moment of it.
 func TestTheCardOfAnotherEpoch(t *testing.T) {
-	run, _ := Named("raft-leader-crash")
-	for _, run.OtherEpoch = range []bool{false, true} {
+	run, _ := FindScenario("raft-leader-crash")
+	for _, run.HasOtherEpoch = range []bool{false, true} {
 		first, _ := drawCard(t.Context(), run, Look{Look: snippet.Look{T: "0s"}})
 		later, err := drawCard(t.Context(), run, Look{Look: snippet.Look{T: "m3"}})
-		if err != nil || bytes.Equal(first, later) != run.OtherEpoch {
-			t.Errorf("another epoch: %t; two moments look the same: %t, %v", run.OtherEpoch, bytes.Equal(first, later), err)
+		if err != nil || bytes.Equal(first, later) != run.HasOtherEpoch {
+			t.Errorf("another epoch: %t; two moments look the same: %t, %v", run.HasOtherEpoch, bytes.Equal(first, later), err)
 		}
 	}
 }

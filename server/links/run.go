@@ -32,7 +32,7 @@ type Run struct {
 	Script      scenario.Script
 	// HasOtherEpoch is true if the algorithm behaved differently when this was recorded. Then a picture
 	// that is drawn here could show what did not happen.
-	OtherEpoch bool
+	HasOtherEpoch bool
 }
 
 // scenarioName returns the name of a scenario that comes with Parley, and "" for all other runs.
@@ -69,17 +69,17 @@ func Read(text string) (Run, error) {
 	if err != nil {
 		return Run{}, err
 	}
-	hasEngine := registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	hasSameEpoch := registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
 	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, algorithm.Protocol))
 	return Run{
 		Title: title, Description: describeRun(&rec, algorithm.Protocol), Engine: algorithm.Protocol.Name, Link: link,
 		JSON:   func() []byte { return recordingJSON(&rec, phrase.English(title), link) },
-		Script: rec.Script, OtherEpoch: !hasEngine,
+		Script: rec.Script, HasOtherEpoch: !hasSameEpoch,
 	}, nil
 }
 
 // FindScenario returns a scenario that comes with Parley, and whether there is one with this name.
-func Named(name string) (Run, bool) {
+func FindScenario(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
 	entry, _, ok := library.Find(name)
 	// The library ignores the suffix of some names, so also check that the link gives back the same name.
@@ -222,7 +222,7 @@ func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
 
 // findCardMoment returns the moment that a card shows. Its texts are English if the fonts lack the look's language.
 func findCardMoment(ctx context.Context, run *Run, look Look) (*poster.Moment, error) {
-	if run.OtherEpoch || run.needsEngineFile() {
+	if run.HasOtherEpoch || run.needsEngineFile() {
 		return run.placeholderMoment(), nil
 	}
 	options := look.PosterOptions()

@@ -110,11 +110,11 @@ func TestRead(t *testing.T) {
 	}
 	other := rec
 	other.Epochs.Engine++
-	if fromText.OtherEpoch {
+	if fromText.HasOtherEpoch {
 		t.Error("a run of the present is said to be of another epoch")
 	}
-	if run, err := Read(other.Text()); err != nil || !run.OtherEpoch {
-		t.Errorf("a run of another epoch: %t, %v", run.OtherEpoch, err)
+	if run, err := Read(other.Text()); err != nil || !run.HasOtherEpoch {
+		t.Errorf("a run of another epoch: %t, %v", run.HasOtherEpoch, err)
 	}
 	if strings.Contains(string(fromText.JSON()), "<falls>") {
 		t.Error("the JSON has a < in it that a careless page could take for markup")
@@ -191,12 +191,12 @@ func TestReadRefuses(t *testing.T) {
 // Each scenario that comes with Parley has an address and a moment for its picture.
 func TestNamed(t *testing.T) {
 	for _, e := range library.All() {
-		run, ok := Named(e.Name)
+		run, ok := FindScenario(e.Name)
 		if !ok || run.Title != e.Title || run.Description != e.Summary || run.Engine != e.Engine || run.Link != "s="+e.Name || !json.Valid(run.JSON()) {
 			t.Errorf("%s: %+v, %t", e.Name, run, ok)
 		}
 	}
-	if _, ok := Named("raft-telepathy"); ok {
+	if _, ok := FindScenario("raft-telepathy"); ok {
 		t.Error("there is a scenario raft-telepathy")
 	}
 }
@@ -264,7 +264,7 @@ func TestARunThatIsTooLargeGetsAPictureOfItsTitle(t *testing.T) {
 // The library accepts any ending behind the names of some scenarios. A name becomes a part of headers and pages.
 func TestANameIsOneWord(t *testing.T) {
 	for ending, want := range map[string]bool{"cache": true, `"; x="`: false, "kv&x": false} {
-		if _, ok := Named("raft-without-apply-once-" + ending); ok != want {
+		if _, ok := FindScenario("raft-without-apply-once-" + ending); ok != want {
 			t.Errorf("the ending %s is accepted: %t", ending, ok)
 		}
 	}

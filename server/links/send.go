@@ -12,12 +12,12 @@ import (
 // An answer stays in memory until its visitor has read it, which may take minutes. So the bytes of large answers that
 // are being sent are limited.
 const (
-	smallAnswerMax        = 64 << 10 // answers up to this size are not counted
-	inFlightPerVisitorMax = 8 << 20
-	inFlightTotalMax      = 32 << 20
+	smallAnswerBytesMax = 64 << 10 // answers up to this size are not counted
+	visitorBytesMax     = 8 << 20
+	totalBytesMax       = 32 << 20
 	// guaranteedBytes is what a visitor gets even if others have used up totalBytesMax. It is enough
 	// for pages, pictures and downloads.
-	inFlightGuaranteed = 512 << 10
+	guaranteedBytes = 512 << 10
 )
 
 // compressedTypes are the media types that are sent with gzip.
@@ -49,7 +49,7 @@ func (h *Handler) compressIfAccepted(w http.ResponseWriter, r *http.Request, med
 		body = h.config.Gzip(body)
 		w.Header().Set("Content-Encoding", "gzip")
 	}
-	if len(body) <= smallAnswerMax {
+	if len(body) <= smallAnswerBytesMax {
 		_ = h.config.ShortWork.do(r, compress) // after a refusal, the body is sent as it is
 		return body, nil
 	}
@@ -60,7 +60,7 @@ func (h *Handler) compressIfAccepted(w http.ResponseWriter, r *http.Request, med
 // whileSending calls send, which holds size bytes until the visitor has read them. It returns a refusal
 // instead if too many bytes are in flight.
 func (h *Handler) whileSending(r *http.Request, size int, send func() error) error {
-	if size > smallAnswerMax {
+	if size > smallAnswerBytesMax {
 		receiver := limit.VisitorOf(h.config.ClientOf(r))
 		defer h.addInFlight(receiver, -size)
 		if !h.addInFlight(receiver, size) {
@@ -76,8 +76,8 @@ func (h *Handler) addInFlight(receiver limit.Visitor, bytes int) bool {
 	defer h.mu.Unlock()
 	h.bytesInFlight.Add(receiver, bytes)
 	visitorBytes := h.bytesInFlight.AmountOf(receiver)
-	if visitorBytes <= inFlightGuaranteed {
+	if visitorBytes <= guaranteedBytes {
 		return true
 	}
-	return visitorBytes <= inFlightPerVisitorMax && h.bytesInFlight.Total() <= inFlightTotalMax
+	return visitorBytes <= visitorBytesMax && h.bytesInFlight.Total() <= totalBytesMax
 }

@@ -29,7 +29,7 @@ func (s stalled) WriteHeader(status int) {
 // Visitors who ask for large answers and do not read them hold a bounded amount of memory.
 func TestUnreadAnswersAreBounded(t *testing.T) {
 	c := testConfig()
-	c.PlainPicture, c.ClientOf = make([]byte, inFlightPerVisitorMax/2), visitor.ClientByForwardedFor
+	c.PlaceholderSVG, c.ClientOf = make([]byte, visitorBytesMax/2), visitor.ClientByForwardedFor
 	h, begun, end := mounted(t, c), make(chan int), make(chan struct{})
 	var requests sync.WaitGroup
 	var got []int
@@ -55,8 +55,8 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 // Strangers who read nothing keep no page and no picture from others.
 func TestSmallSharesAreAlwaysSent(t *testing.T) {
 	var h Handler
-	h.addInFlight(1, inFlightTotalMax)
-	if pupil := limit.VisitorOf("192.0.2.1"); !h.addInFlight(pupil, inFlightGuaranteed) || h.addInFlight(pupil, 1) {
+	h.addInFlight(1, totalBytesMax)
+	if pupil := limit.VisitorOf("192.0.2.1"); !h.addInFlight(pupil, guaranteedBytes) || h.addInFlight(pupil, 1) {
 		t.Error("when all is used up, a visitor does not get exactly their small share")
 	}
 }
@@ -65,7 +65,7 @@ func TestSmallSharesAreAlwaysSent(t *testing.T) {
 func TestDownloadsShareTheirPrograms(t *testing.T) {
 	embed := []byte(`<meta charset="utf-8">` + testEmbed + "/assets/ui.wasm")
 	files := fstest.MapFS{"embed.html": {Data: embed}, "licenses.txt": {}, "assets/ui.wasm.gz": {Data: make([]byte, 4<<20)}}
-	h := mounted(t, Config{Site: files.ReadFile, Page: []byte(testPage), Embed: embed})
+	h := mounted(t, Config{ReadSiteFile: files.ReadFile, PlaygroundHTML: []byte(testPage), EmbedHTML: embed})
 	begun, end := make(chan int), make(chan struct{})
 	var requests sync.WaitGroup
 	defer requests.Wait()
@@ -85,9 +85,9 @@ func TestDownloadsShareTheirPrograms(t *testing.T) {
 
 // A request for the head of a picture in the cache counts as one request, so it must not cost a hash of megabytes.
 func TestLargeAnswersAreNotHashed(t *testing.T) {
-	for size, tagged := range map[int]bool{smallAnswerMax: true, 1 << 20: false} {
+	for size, tagged := range map[int]bool{smallAnswerBytesMax: true, 1 << 20: false} {
 		c := testConfig()
-		c.PlainPicture = make([]byte, size)
+		c.PlaceholderSVG = make([]byte, size)
 		if r, _ := ask(mounted(t, c), "HEAD", "/poster.svg", ""); (r.Header.Get("ETag") != "") != tagged {
 			t.Errorf("%d bytes have the header %v", size, r.Header)
 		}
@@ -102,13 +102,13 @@ func TestWhatIsCompressed(t *testing.T) {
 		compressed    bool
 		turns         int
 	}{
-		{"/poster.svg", "gzip", smallAnswerMax, true, 0},
-		{"/poster.svg", "gzip", smallAnswerMax + 1, true, 1},
-		{"/poster.svg", "br", smallAnswerMax + 1, false, 0},
+		{"/poster.svg", "gzip", smallAnswerBytesMax, true, 0},
+		{"/poster.svg", "gzip", smallAnswerBytesMax + 1, true, 1},
+		{"/poster.svg", "br", smallAnswerBytesMax + 1, false, 0},
 		{"/s/a-story.png", "gzip", 0, false, 1}, // this turn draws it
 	} {
 		c, turns := testConfig(), 0
-		c.PlainPicture, c.Gzip = make([]byte, d.size), func([]byte) []byte { return []byte("small") }
+		c.PlaceholderSVG, c.Gzip = make([]byte, d.size), func([]byte) []byte { return []byte("small") }
 		c.LongWork = func(_ *http.Request, f func()) time.Duration { turns++; f(); return 0 }
 		r, body := ask(mounted(t, c), "GET", d.path, "", "Accept-Encoding", d.accepts)
 		if (body == "small") != d.compressed || (r.Header.Get("Content-Encoding") == "gzip") != d.compressed || turns != d.turns ||

@@ -34,15 +34,15 @@ type workload struct {
 
 // client is a simulated client. It sends all its requests to the same node, as in Maelstrom.
 type client struct {
-	name    string
-	node    *node
-	pending *operation // nil while the client is idle
+	name      string
+	node      *node
+	pendingOp *operation // nil while the client is idle
 }
 
 // key is a key of the store.
 type key struct {
 	number                  int
-	value                   int // of the last write or cas that succeeded, or 0
+	confirmedValue          int // of the last write or cas that succeeded, or 0
 	requestCount, openCount int // see keyRequestsMax and keyOpenMax
 }
 
@@ -54,7 +54,7 @@ type operation struct {
 	key           *key
 	expectedValue int // only for cas
 
-	client, node           string
+	clientName, nodeName   string
 	answer                 foreign.Answer
 	requestTime, endTime   time.Time
 	requestEvent, endEvent int // workload.eventCount at these two times
@@ -100,8 +100,8 @@ func (w *workload) nextOperation() *operation {
 	}
 	o := &operation{number: len(w.operations) + 1, kind: "read", key: w.currentKey}
 	switch choice := w.random.IntN(10); {
-	case choice < 2 && w.currentKey.value != 0:
-		o.kind, o.expectedValue = "cas", w.currentKey.value
+	case choice < 2 && w.currentKey.confirmedValue != 0:
+		o.kind, o.expectedValue = "cas", w.currentKey.confirmedValue
 	case choice < 5:
 		o.kind = "write"
 	case choice == 5 && w.previousKey != nil && w.previousKey.openCount <= keyOpenMax:
@@ -111,7 +111,7 @@ func (w *workload) nextOperation() *operation {
 }
 
 // generateRequest makes a random idle client send a request, and schedules its own next call.
-func (r *run) sendRequest() {
+func (r *run) generateRequest() {
 	w := &r.workload
 	if w.isDraining {
 		return
@@ -122,8 +122,8 @@ func (r *run) sendRequest() {
 		return
 	}
 	gapSeconds := 2 * w.random.Float64() / r.Rate // uniform, with the mean 1/Rate
-	r.schedule(time.Duration(gapSeconds*float64(time.Second)), r.sendRequest)
-	idle := slices.DeleteFunc(slices.Clone(w.clients), func(c *client) bool { return c.pending != nil })
+	r.schedule(time.Duration(gapSeconds*float64(time.Second)), r.generateRequest)
+	idle := slices.DeleteFunc(slices.Clone(w.clients), func(c *client) bool { return c.pendingOp != nil })
 	if len(idle) == 0 {
 		return
 	}
@@ -135,17 +135,17 @@ func (r *run) sendRequest() {
 func (r *run) beginRequest(c *client, op *operation) {
 	w := &r.workload
 	w.eventCount++
-	op.client, op.node = c.name, c.node.name
+	op.clientName, op.nodeName = c.name, c.node.name
 	op.requestTime, op.requestEvent = r.wallTime(), w.eventCount
 	op.answer.Unknown = true
 	op.key.requestCount++
 	op.key.openCount++
-	c.pending = op
+	c.pendingOp = op
 	w.operations = append(w.operations, op)
-	r.record(foreign.Record{Node: c.name, Request: &foreign.Request{To: op.node, Command: op.command()}})
-	r.tryEnqueue(c.node, newMessage(c.name, op.node, op.body()).line)
+	r.writeRecord(foreign.Record{Node: c.name, Request: &foreign.Request{To: op.nodeName, Command: op.command()}})
+	r.tryEnqueue(c.node, newMessage(c.name, op.nodeName, op.body()).line)
 	r.schedule(r.Timeout, func() {
-		if c.pending == op {
+		if c.pendingOp == op {
 			r.endRequest(c, foreign.Answer{Unknown: true})
 		}
 	})
@@ -158,7 +158,7 @@ func (r *run) handleAnswer(c *client, from string, m *message) {
 		r.fail(from, `has sent %s the answer %s. Put the msg_id of the request into "in_reply_to"`, c.name, clip(toJSON(m.Body)))
 		return
 	}
-	op := c.pending
+	op := c.pendingOp
 	if op == nil || id != uint64(op.number) {
 		return
 	}
@@ -179,7 +179,7 @@ func (r *run) handleAnswer(c *client, from string, m *message) {
 		answer.Result = readResult(m.Body["value"])
 	default:
 		answer.Result = kv.OK
-		op.key.value = op.number
+		op.key.confirmedValue = op.number
 	}
 	r.endRequest(c, answer)
 }
@@ -197,8 +197,8 @@ func readResult(value any) string {
 
 // endRequest records the outcome of a client's pending request, and makes the client idle.
 func (r *run) endRequest(c *client, answer foreign.Answer) {
-	o := c.pending
-	c.pending = nil
+	o := c.pendingOp
+	c.pendingOp = nil
 	r.workload.eventCount++
 	o.answer = answer
 	o.endTime, o.endEvent = r.wallTime(), r.workload.eventCount
@@ -208,13 +208,13 @@ func (r *run) endRequest(c *client, answer foreign.Answer) {
 	if answer.Refused {
 		o.key.requestCount--
 	}
-	r.record(foreign.Record{Node: c.name, Answer: &answer})
+	r.writeRecord(foreign.Record{Node: c.name, Answer: &answer})
 	r.stopIfDrained()
 }
 
 // stopIfDrained ends the run if its time is over and no client waits.
 func (r *run) stopIfDrained() {
-	if r.workload.isDraining && !slices.ContainsFunc(r.workload.clients, func(c *client) bool { return c.pending != nil }) {
+	if r.workload.isDraining && !slices.ContainsFunc(r.workload.clients, func(c *client) bool { return c.pendingOp != nil }) {
 		r.stop(errRunOver)
 	}
 }

@@ -20,10 +20,10 @@ func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
 	} {
 		r, counted := idleRun(t, 1), 0
 		for range 2 * keyRequestsMax {
-			if r.sendRequest(); r.workload.currentKey.number > 1 {
+			if r.generateRequest(); r.workload.currentKey.number > 1 {
 				break
 			}
-			if c.counts(r.workload.clients[0].pending) {
+			if c.counts(r.workload.clients[0].pendingOp) {
 				counted++
 			}
 			r.endRequest(r.workload.clients[0], c.answer)
@@ -38,8 +38,8 @@ func TestACasExpectsTheLastConfirmedValue(t *testing.T) {
 	r := idleRun(t, 1)
 	c, confirmed, swaps, lateReads := r.workload.clients[0], map[*key]int{}, 0, 0
 	for i := range 300 {
-		r.sendRequest()
-		o := c.pending
+		r.generateRequest()
+		o := c.pendingOp
 		if o.kind == "cas" {
 			if swaps++; o.expectedValue == 0 || o.expectedValue != confirmed[o.key] {
 				t.Fatalf("%s, but the value is %d", o.command(), confirmed[o.key])
@@ -66,18 +66,18 @@ func TestACasExpectsTheLastConfirmedValue(t *testing.T) {
 func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
 	r := idleRun(t, 1)
 	c := r.workload.clients[0]
-	r.sendRequest()
+	r.generateRequest()
 	r.endRequest(c, foreign.Answer{})
 	firstTasks := r.tasks
 	r.tasks = nil
-	r.sendRequest()
+	r.generateRequest()
 	secondTasks := r.tasks
 	r.tasks, r.workload.isDraining = firstTasks, true
-	if r.doTasks(); c.pending == nil {
+	if r.doTasks(); c.pendingOp == nil {
 		t.Fatal("the timeout of the first request has ended the second")
 	}
 	r.tasks = secondTasks
-	if r.doTasks(); c.pending != nil || !r.workload.operations[1].answer.Unknown {
+	if r.doTasks(); c.pendingOp != nil || !r.workload.operations[1].answer.Unknown {
 		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].answer)
 	}
 }
@@ -85,7 +85,7 @@ func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
 func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
 	r := idleRun(t, 2)
 	for range 3 {
-		r.sendRequest()
+		r.generateRequest()
 	}
 	if n := len(r.workload.operations); n != 2 || r.nodes[0].takeInbox() == "" || r.nodes[1].takeInbox() == "" {
 		t.Fatalf("two clients have sent %d requests, or not each to its own node", n)
@@ -93,7 +93,7 @@ func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
 	r.workload.isDraining = true
 	for i, want := range []error{nil, errRunOver} {
 		r.endRequest(r.workload.clients[i], foreign.Answer{})
-		if r.sendRequest(); context.Cause(r.ctx) != want {
+		if r.generateRequest(); context.Cause(r.ctx) != want {
 			t.Errorf("after answer %d: %v", i+1, context.Cause(r.ctx))
 		}
 	}

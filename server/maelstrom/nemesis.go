@@ -46,12 +46,12 @@ func (r *run) chooseVictims(random *rand.Rand) []*node {
 
 func (r *run) partitionNodes(victims []*node) (end func()) {
 	others := slices.DeleteFunc(slices.Clone(r.nodes), func(n *node) bool { return slices.Contains(victims, n) })
-	r.network.isolated = victims
-	r.record(foreign.Record{Partition: &[][]string{nodeNames(victims)}}) // unlisted nodes and the services form the other side
+	r.network.isolatedNodes = victims
+	r.writeRecord(foreign.Record{Partition: &[][]string{nodeNames(victims)}}) // unlisted nodes and the services form the other side
 	r.announce("partition: %s | %s", joinNames(victims), joinNames(others))
 	return func() {
-		r.network.isolated = nil
-		r.record(foreign.Record{Partition: &[][]string{}})
+		r.network.isolatedNodes = nil
+		r.writeRecord(foreign.Record{Partition: &[][]string{}})
 		r.announce("the partition ends")
 	}
 }
@@ -60,7 +60,7 @@ func (r *run) killNodes(victims []*node) (end func()) {
 	for _, n := range victims {
 		n.kill()
 		n.raft = raftGuess{}
-		r.record(foreign.Record{Node: n.name, Crash: true})
+		r.writeRecord(foreign.Record{Node: n.name, Crash: true})
 	}
 	r.announce("kill: %s", joinNames(victims))
 	return func() {
@@ -77,7 +77,7 @@ func (r *run) pauseNodes(victims []*node) (end func()) {
 			n.isPaused = paused
 			_ = pauseGroup(n.process.pid, paused) // It fails only if the process has ended, which handleOutput reports.
 			record.Node = n.name
-			r.record(record)
+			r.writeRecord(record)
 		}
 	}
 	setPaused(true, foreign.Record{Pause: r.FaultInterval.Seconds()})

@@ -26,7 +26,7 @@ type network struct {
 	random        *rand.Rand
 	sentCount     int
 	inFlightBytes int
-	isolated      []*node // one side of the partition; empty if there is none
+	isolatedNodes []*node // one side of the partition; empty if there is none
 }
 
 // route forwards a message from a node to its destination.
@@ -35,14 +35,14 @@ func (r *run) route(from *node, m *message) {
 	case c != nil:
 		r.handleAnswer(c, from.name, m)
 	case m.Dest == initClient:
-		r.handleInit(from, m)
+		r.handleInitReply(from, m)
 	case r.nodeNamed(m.Dest) != nil || m.Dest == linKV || m.Dest == linTSO:
 		if r.network.inFlightBytes > inFlightBytesMax {
 			r.fail(from.name, "has sent a message while more than %d MiB were on their way. Send fewer or smaller messages",
 				inFlightBytesMax>>20)
 			return
 		}
-		r.send(from.raft.recordOfSent(from.name, m), m)
+		r.send(from.raft.observeSent(from.name, m), m)
 	case m.Dest == "n0":
 		r.fail(from.name, "has sent a message to n0, but the first node is n1. Use the node_ids of init, or choose -from-zero")
 	default:
@@ -56,7 +56,7 @@ func (r *run) route(from *node, m *message) {
 func (r *run) send(record foreign.Record, m *message) {
 	r.network.sentCount++
 	record.Sent.ID = strconv.Itoa(r.network.sentCount)
-	r.record(record)
+	r.writeRecord(record)
 	received := &foreign.Message{From: record.Node, ID: record.Sent.ID, Kind: record.Sent.Kind, Term: record.Sent.Term}
 	line := m.line // A body takes much more memory than its line, so only the line is kept during the delay.
 	r.network.inFlightBytes += len(line)
@@ -72,17 +72,17 @@ func (r *run) send(record foreign.Record, m *message) {
 // deliver hands a message to a node or a service, unless it is lost.
 func (r *run) deliver(received *foreign.Message, m *message) {
 	from, to := r.nodeNamed(received.From), r.nodeNamed(m.Dest)
-	isPartitioned := slices.Contains(r.network.isolated, from) != slices.Contains(r.network.isolated, to)
+	isPartitioned := slices.Contains(r.network.isolatedNodes, from) != slices.Contains(r.network.isolatedNodes, to)
 	if isPartitioned {
 		return
 	}
 	if to == nil { // It goes to a service.
-		r.record(foreign.Record{Node: m.Dest, Received: received})
+		r.writeRecord(foreign.Record{Node: m.Dest, Received: received})
 		r.handleServiceRequest(m)
 		return
 	}
 	if enqueued := r.tryEnqueue(to, m.line); enqueued {
-		r.record(foreign.Record{Node: to.name, Received: received})
-		to.raft.noteReceived(received.From, m)
+		r.writeRecord(foreign.Record{Node: to.name, Received: received})
+		to.raft.observeReceived(received.From, m)
 	}
 }

@@ -15,7 +15,7 @@ func idleRun(t *testing.T, clients int) *run {
 	r := &run{Config: c, startTime: time.Now(), trace: json.NewEncoder(io.Discard)}
 	r.ctx, r.stop = context.WithCancelCause(t.Context())
 	r.network.random, r.workload.random = r.randomStream(networkStream), r.randomStream(workloadStream)
-	r.createMembers()
+	r.createNodesAndClients()
 	for _, n := range r.nodes {
 		n.process = &process{inbox: make(chan []byte, inboxLinesMax)}
 	}
@@ -89,8 +89,8 @@ func TestFaultsHitAMinorityAndOftenTheLeader(t *testing.T) {
 	random, sizes, leaderHits := r.randomStream(faultStream), map[int]int{}, 0
 	for range 400 {
 		r.beginFault(random)
-		sizes[len(r.network.isolated)]++
-		if slices.Contains(r.network.isolated, r.nodes[3]) {
+		sizes[len(r.network.isolatedNodes)]++
+		if slices.Contains(r.network.isolatedNodes, r.nodes[3]) {
 			leaderHits++
 		}
 	}
@@ -99,7 +99,7 @@ func TestFaultsHitAMinorityAndOftenTheLeader(t *testing.T) {
 		t.Errorf("the numbers of victims are %v, and the leader is hit %d times", sizes, leaderHits)
 	}
 	r.workload.isDraining = true
-	if r.doTasks(); len(r.network.isolated) > 0 {
+	if r.doTasks(); len(r.network.isolatedNodes) > 0 {
 		t.Error("a fault remains after the end")
 	}
 }

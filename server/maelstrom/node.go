@@ -64,19 +64,19 @@ func (r *run) startNode(n *node) {
 	n.process = p
 	n.isInitialized = false
 	n.raft = raftGuess{}
-	r.record(foreign.Record{Node: n.name, Start: true})
+	r.writeRecord(foreign.Record{Node: n.name, Start: true})
 	body := object{"type": "init", "msg_id": 1, "node_id": n.name, "node_ids": nodeNames(r.nodes)}
 	p.tryEnqueue(newMessage(initClient, n.name, body).line)
-	r.awaitInit(n, p)
+	r.scheduleInitTimeout(n, p)
 }
 
 // scheduleInitTimeout ends the run if a process does not answer init in time. A paused process gets more time.
-func (r *run) awaitInit(n *node, p *process) {
+func (r *run) scheduleInitTimeout(n *node, p *process) {
 	r.schedule(r.InitTimeout, func() {
 		switch {
 		case n.process != p || n.isInitialized: // the process was killed, or has answered
 		case n.isPaused:
-			r.awaitInit(n, p)
+			r.scheduleInitTimeout(n, p)
 		default:
 			r.fail(n.name, `has not answered init in %s. It must read a line from standard input, `+
 				`write a reply of the type "init_ok" and a line break to standard output, and flush. `+
@@ -86,7 +86,7 @@ func (r *run) awaitInit(n *node, p *process) {
 }
 
 // handleInitReply handles the answer of a node to init.
-func (r *run) handleInit(n *node, m *message) {
+func (r *run) handleInitReply(n *node, m *message) {
 	if m.kind() != "init_ok" {
 		r.fail(n.name, `has answered init with %s. The type of the answer must be "init_ok"`, clip(toJSON(m.Body)))
 		return
@@ -123,7 +123,7 @@ func (r *run) handleOutput(out processOutput) {
 	case out.err != nil:
 		r.fail(n.name, "has ended by itself (%v). A node must go on reading its standard input. Its standard error is in %s",
 			out.err, n.log.file.Name())
-		r.record(foreign.Record{Node: n.name, Crash: true})
+		r.writeRecord(foreign.Record{Node: n.name, Crash: true})
 	case r.outputLineCount == outputLinesMax:
 		busiest := slices.MaxFunc(r.nodes, func(a, b *node) int { return a.outputLineCount - b.outputLineCount })
 		r.fail(busiest.name, "has written %d lines, and all nodes together %d, which is the limit. "+

@@ -36,8 +36,8 @@ func normalize(name string) string {
 // fieldValue returns the value of the field with a normalized name, or nil.
 func fieldValue(body any, name string) any {
 	fields, _ := body.(object)
-	for other, value := range fields {
-		if normalize(other) == name {
+	for fieldName, value := range fields {
+		if normalize(fieldName) == name {
 			return value
 		}
 	}
@@ -104,7 +104,7 @@ type raftGuess struct {
 	term, commitIndex uint64
 	isLeader          bool
 	logTerms          []uint64 // the terms of the entries in the trace, from index 1; 0 is unknown
-	unanswered        map[requestID]*appendEntries
+	unansweredAppends map[requestID]*appendEntries
 }
 
 // requestID names a request by its sender and the JSON of its msg_id.
@@ -117,19 +117,19 @@ type appendEntries struct {
 }
 
 // observeReceived keeps an AppendEntries until the node replies. Its entries count only if the reply accepts them.
-func (g *raftGuess) noteReceived(from string, m *message) {
+func (g *raftGuess) observeReceived(from string, m *message) {
 	if fieldValue(m.Body, "prevlogindex") == nil {
 		return
 	}
-	if g.unanswered == nil || len(g.unanswered) == unansweredMax {
-		g.unanswered = map[requestID]*appendEntries{}
+	if g.unansweredAppends == nil || len(g.unansweredAppends) == unansweredMax {
+		g.unansweredAppends = map[requestID]*appendEntries{}
 	}
-	g.unanswered[requestID{from, clip(toJSON(m.Body["msg_id"]))}] = g.readEntries(m)
+	g.unansweredAppends[requestID{from, clip(toJSON(m.Body["msg_id"]))}] = g.readEntries(m)
 }
 
 // observeSent updates the guess to the state that a message from the node implies. It returns the trace record for the
 // message and that state.
-func (g *raftGuess) recordOfSent(node string, m *message) foreign.Record {
+func (g *raftGuess) observeSent(node string, m *message) foreign.Record {
 	sent := traceMessage(m)
 	record := foreign.Record{Node: node, Sent: sent}
 	accepts := sent.OK != nil && *sent.OK
@@ -146,8 +146,8 @@ func (g *raftGuess) recordOfSent(node string, m *message) foreign.Record {
 	case sent.Kind == foreign.AppendEntriesReply && accepts:
 		record.Role, record.Leader = foreign.Follower, &sent.To
 		request := requestID{m.Dest, clip(toJSON(m.Body["in_reply_to"]))}
-		g.applyAppendEntries(&record, g.unanswered[request])
-		delete(g.unanswered, request)
+		g.applyAppendEntries(&record, g.unansweredAppends[request])
+		delete(g.unansweredAppends, request)
 	case sent.Term > g.term && (sent.Kind == foreign.RequestVoteReply || sent.Kind == foreign.AppendEntriesReply):
 		record.Role = foreign.Follower
 	default:

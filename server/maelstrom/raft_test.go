@@ -43,10 +43,10 @@ func TestRaftGuess(t *testing.T) {
 	} {
 		direction, body, _ := strings.Cut(c[0], " ")
 		if direction == "<" {
-			g.noteReceived("n2", parse(t, "n2", "n1", body))
+			g.observeReceived("n2", parse(t, "n2", "n1", body))
 			continue
 		}
-		r := g.recordOfSent("n1", parse(t, "n1", "n2", body))
+		r := g.observeSent("n1", parse(t, "n1", "n2", body))
 		r.Node, r.Sent = "", nil
 		if got := toJSON(r); got != c[1] {
 			t.Errorf("%s\ngot  %s\nwant %s", c[0], got, c[1])

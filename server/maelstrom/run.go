@@ -94,7 +94,7 @@ func Run(ctx context.Context, c Config) (*History, error) {
 	r.ctx, r.stop = context.WithCancelCause(context.WithoutCancel(ctx))
 	defer context.AfterFunc(ctx, func() { r.stop(errRunOver) })()
 	r.network.random, r.workload.random = r.randomStream(networkStream), r.randomStream(workloadStream)
-	r.createMembers()
+	r.createNodesAndClients()
 	for _, n := range r.nodes {
 		r.startNode(n)
 	}
@@ -109,7 +109,7 @@ func Run(ctx context.Context, c Config) (*History, error) {
 }
 
 // createNodesAndClients also writes the first record of the trace, which lists their names.
-func (r *run) createMembers() {
+func (r *run) createNodesAndClients() {
 	firstNumber := 1
 	if r.FromZero {
 		firstNumber = 0
@@ -126,7 +126,7 @@ func (r *run) createMembers() {
 		r.workload.clients = append(r.workload.clients, c)
 		about.Clients = append(about.Clients, c.name)
 	}
-	r.record(foreign.Record{About: &about})
+	r.writeRecord(foreign.Record{About: &about})
 }
 
 // loop does the tasks at their times and handles the output of the processes, until the run is stopped.
@@ -163,7 +163,7 @@ func (r *run) doDueTasks() {
 func (r *run) startWorkload() {
 	r.announce("all nodes have answered init; the clients begin")
 	r.OnReady()
-	r.sendRequest()
+	r.generateRequest()
 	if len(r.Faults) > 0 {
 		random := r.randomStream(faultStream)
 		r.schedule(r.FaultInterval, func() { r.beginFault(random) })
@@ -187,7 +187,7 @@ func (r *run) schedule(delay time.Duration, do func()) {
 func (r *run) wallTime() time.Time { return r.startTime.Add(r.elapsed()) }
 
 // writeRecord adds a record with the current time to the trace.
-func (r *run) record(record foreign.Record) {
+func (r *run) writeRecord(record foreign.Record) {
 	record.Time = r.wallTime()
 	if err := r.trace.Encode(record); err != nil {
 		r.stop(fmt.Errorf("record the run: %w", err))
@@ -202,7 +202,7 @@ func (r *run) announce(format string, values ...any) {
 // fail ends the run because of a mistake of the named node, and adds the error to the trace.
 func (r *run) fail(name string, format string, values ...any) {
 	err := fmt.Errorf("%s %s", name, fmt.Sprintf(format, values...))
-	r.record(foreign.Record{Node: name, Note: err.Error()})
+	r.writeRecord(foreign.Record{Node: name, Note: err.Error()})
 	r.stop(err)
 }
 

@@ -118,7 +118,7 @@ func (h *History) writeCounterexample(w io.Writer, key string) {
 			ended = ""
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n",
-			formatClock(o.requestTime), ended, o.client, o.node, o.describe(), o.describeAnswer())
+			formatClock(o.requestTime), ended, o.clientName, o.nodeName, o.describe(), o.describeAnswer())
 	}
 	table.Flush()
 	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(minimal))
@@ -133,7 +133,7 @@ func (o *operation) describeAnswer() string {
 	case o.answer.Refused:
 		answer = "error: " + answer
 	}
-	if o.answer.From != "" && o.answer.From != o.node {
+	if o.answer.From != "" && o.answer.From != o.nodeName {
 		answer += " (from " + o.answer.From + ")"
 	}
 	return answer
@@ -155,16 +155,16 @@ func explainViolation(minimal []*operation) string {
 	first, last := minimal[0], minimal[len(minimal)-1]
 	switch {
 	case len(minimal) == 1:
-		return fmt.Sprintf("%s has read %s, but no client has written that to this key.", last.client, last.answer.Result)
+		return fmt.Sprintf("%s has read %s, but no client has written that to this key.", last.clientName, last.answer.Result)
 	case len(minimal) == 2 && first.answer.Refused:
 		return fmt.Sprintf("%s has read %s, although the request that writes it was refused. "+
-			"A node that cannot be sure must answer with the error 0 or 13, or not at all.", last.client, last.answer.Result)
+			"A node that cannot be sure must answer with the error 0 or 13, or not at all.", last.clientName, last.answer.Result)
 	case len(minimal) == 2 && last.answer.Result == kv.NoKey && first.precedes(last):
 		return fmt.Sprintf("%s has found no value, although %s had been told before that its write was done.",
-			last.client, first.client)
+			last.clientName, first.clientName)
 	case len(minimal) == 3 && isStaleRead(first, minimal[1], last):
 		return fmt.Sprintf("%s has found the old value %d, although %s had been told before that %d had replaced it.",
-			last.client, first.number, minimal[1].client, minimal[1].number)
+			last.clientName, first.number, minimal[1].clientName, minimal[1].number)
 	}
 	return "Each request must take effect at one moment between its two times, and must find the value of the last change before it."
 }

@@ -27,7 +27,7 @@ func historyOf(t *testing.T, steps ...string) *History {
 	for i, step := range steps {
 		kind, fields, _ := strings.Cut(step, " ")
 		r.workload.eventCount++
-		o := &operation{number: i + 1, kind: kind, key: k, client: "c1", node: "n1", requestEvent: r.workload.eventCount, answer: foreign.Answer{Unknown: true}}
+		o := &operation{number: i + 1, kind: kind, key: k, clientName: "c1", nodeName: "n1", requestEvent: r.workload.eventCount, answer: foreign.Answer{Unknown: true}}
 		if kind == "cas" {
 			o.expectedValue = 1
 		}
@@ -35,7 +35,7 @@ func historyOf(t *testing.T, steps ...string) *History {
 		if !strings.Contains(fields, "in_reply_to") {
 			fields += `, "in_reply_to": ` + toJSON(o.number)
 		}
-		r.handleAnswer(&client{pending: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
+		r.handleAnswer(&client{pendingOp: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
 		o.requestTime, o.endTime = time.Unix(int64(i), 0).UTC(), time.Unix(int64(i), 1e6).UTC()
 	}
 	return &r.workload.History

@@ -47,12 +47,12 @@ var serveScript []byte
 
 // These patterns find references to assets, and the elements of embed.html that are replaced.
 var (
-	assetReference = regexp.MustCompile(`/assets/[A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9]`)
-	styleSheet     = regexp.MustCompile(`<link rel="stylesheet" href="(/assets/[^"]+)">`)
-	scriptTag      = regexp.MustCompile(`<script src="(/assets/[^"]+)"></script>`)
-	iconLink       = regexp.MustCompile(`(<link rel="icon" href=")(/assets/[^"]+)"`)
-	stillImage     = regexp.MustCompile(`(id="still" src=")[^"]*"`)
-	openLink       = regexp.MustCompile(`<a id="open" `)
+	assetReference   = regexp.MustCompile(`/assets/[A-Za-z0-9][A-Za-z0-9_./-]*[A-Za-z0-9]`)
+	styleSheet       = regexp.MustCompile(`<link rel="stylesheet" href="(/assets/[^"]+)">`)
+	scriptTag        = regexp.MustCompile(`<script src="(/assets/[^"]+)"></script>`)
+	iconLink         = regexp.MustCompile(`(<link rel="icon" href=")(/assets/[^"]+)"`)
+	placeholderImage = regexp.MustCompile(`(id="still" src=")[^"]*"`)
+	openLink         = regexp.MustCompile(`<a id="open" `)
 )
 
 // unusedAsset matches the assets that a figure never loads: those for exporting files, QR codes, drafts of figures,
@@ -67,24 +67,24 @@ const securityPolicy = "default-src 'none'; script-src 'unsafe-inline' 'wasm-uns
 
 // SingleFile returns the page as one file. The file begins with a comment that holds the HTML to paste into an article.
 // That HTML refers to the file as fileName.
-func (f *Figure) SingleFile(name string) ([]byte, error) {
+func (f *Figure) SingleFile(fileName string) ([]byte, error) {
 	programs, err := f.Programs()
 	if err != nil {
 		return nil, err
 	}
-	before, after, err := f.AroundPrograms(name)
+	before, after, err := f.SplitAtPrograms(fileName)
 	return slices.Concat(before, programs, after), err
 }
 
 // SplitAtPrograms returns the parts of [Figure.SingleFile] before and after [Figure.Programs].
-func (f *Figure) AroundPrograms(name string) (before, after []byte, err error) {
+func (f *Figure) SplitAtPrograms(fileName string) (before, after []byte, err error) {
 	licences, err := f.ReadSiteFile("licenses.txt")
 	if err != nil {
 		return nil, nil, err
 	}
 	head, rest, err := f.splitAtScripts("")
 	advice := "<!-- To show this figure in an article, put this file beside the article, and the next line into it.\n" +
-		f.embedHTML(name) + "\n-->\n"
+		f.embedHTML(fileName) + "\n-->\n"
 	notice := "<!--\n" + strings.ReplaceAll(string(licences), "-->", "-- >") + "-->\n"
 	return []byte(head + advice + "<script>"), []byte("</script>\n" + rest + notice), err
 }
@@ -194,7 +194,7 @@ func (f *Figure) inlineAssets() (string, error) {
 		replace func(match []string) string
 	}{
 		{iconLink, func(m []string) string { return m[1] + dataURL(read(m[2])) + `"` }},
-		{stillImage, func(m []string) string { return m[1] + dataURL(f.Placeholder) + `"` }},
+		{placeholderImage, func(m []string) string { return m[1] + dataURL(f.Placeholder) + `"` }},
 		{styleSheet, func(m []string) string { return "<style>\n" + string(read(m[1])) + "</style>" }},
 		{scriptTag, func(m []string) string { return "<script>" + escapeScript(read(m[1])) + "</script>" }},
 	} {

@@ -143,7 +143,7 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 
 // RingSVG draws the cluster at a moment, as lessons show it: without the settings of single network links. If showNames
 // is set, nodes show their names instead of their terms.
-func (r *Run) Ring(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
+func (r *Run) RingSVG(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
 	defer UseLanguage(lang)()
 	s := r.Scene(at)
 	s.Simplified = showNames
@@ -175,7 +175,7 @@ func FigureHeight(script *scenario.Script, parts string, interactive bool, width
 	f := scene.FigureOf(&run, script.Markers, parts, interactive)
 	for _, a := range script.Actions {
 		if a.Kind == scenario.Add {
-			f.Nodes++
+			f.NodeCount++
 		}
 	}
 	return f.Height(width)
@@ -257,7 +257,7 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 }
 
 // runDefaultElection returns a new cluster in the middle of its first election.
-func defaultElection() (*Run, view.Cursor) {
+func runDefaultElection() (*Run, view.Cursor) {
 	r, at, err := runToMoment(context.Background(), &scenario.Script{Setup: scenario.Defaults()}, Options{}, LocalBudget)
 	if err != nil {
 		panic(err) // the default setup always runs
@@ -267,7 +267,7 @@ func defaultElection() (*Run, view.Cursor) {
 
 // PlaceholderMoment returns a moment that shows no particular run, for a run that cannot be drawn.
 func PlaceholderMoment(title, description string) *Moment {
-	r, at := defaultElection()
+	r, at := runDefaultElection()
 	return r.Moment(at, title, description)
 }
 
@@ -276,9 +276,9 @@ var Schemes = map[string]scene.Scheme{"": scene.Both, "auto": scene.Both, "light
 
 // PlaceholderSVG returns a picture that shows no particular run.
 func PlaceholderSVG() []byte {
-	r, at := defaultElection()
+	r, at := runDefaultElection()
 	const showNames = false
-	return r.Ring(at, texts.English, showNames, Width, Height)
+	return r.RingSVG(at, texts.English, showNames, Width, Height)
 }
 
 // TitleSVG returns a picture with a title and nothing else, for a run that costs too much.

@@ -203,7 +203,7 @@ func TestPostersOfFigures(t *testing.T) {
 				t.Fatalf("%+v: %v", look, err)
 			}
 			wellFormed(t, svg)
-			f := scene.Figure{View: look.View, Nodes: 5, Clients: script.Setup.Clients, Captions: []string{"The author explains it."}}
+			f := scene.Figure{View: look.View, NodeCount: 5, ClientCount: script.Setup.Clients, Captions: []string{"The author explains it."}}
 			size := fmt.Sprintf(` width="%d" height="%d" `, width, f.Height(width))
 			for _, want := range []string{size, "The beginning<", "The author explains it.<"} {
 				if !strings.Contains(string(svg), want) {

@@ -16,7 +16,7 @@ func LostPromises(w *sim.World, events []trace.Event) (lost []string, err error)
 		return nil, err
 	}
 	defer UseLanguage(texts.English)()
-	for _, promise := range r.View.LostPromises(r.View.Moment(w.Now())) {
+	for _, promise := range r.View.LostPromises(r.View.CursorAt(w.Now())) {
 		lost = append(lost, promise.Label+". "+promise.Why)
 	}
 	return lost, nil

@@ -115,7 +115,7 @@ func (r *Run) checkBudget(ctx context.Context) error {
 		return fmt.Errorf("%w: its nodes read and write more than %d MiB", ErrBudget, b.Bytes>>20)
 	case r.World.HeldBytes() > b.Bytes:
 		return fmt.Errorf("%w: its messages and disks take more than %d MiB", ErrBudget, b.Bytes>>20)
-	case r.World.InFlight() > b.InFlight:
+	case r.World.InFlightCount() > b.InFlight:
 		return fmt.Errorf("%w: more than %d messages are under way at the same time", ErrBudget, b.InFlight)
 	}
 	return nil
@@ -140,11 +140,11 @@ func (r *Run) AdvanceTo(ctx context.Context, moment view.NamedMoment) error {
 }
 
 // addEvents adds events of the World to r.View, together with all texts that r.View lacks.
-func (r *Run) addEvents(from int, events []trace.Event) error {
+func (r *Run) addEvents(firstEventIndex int, events []trace.Event) error {
 	firstText := len(r.View.Trace().Texts())
 	var texts []string
 	for i := firstText; i < r.World.TextCount(); i++ {
 		texts = append(texts, r.World.Text(uint32(i)))
 	}
-	return r.View.Add(uint32(from), events, uint32(firstText), texts)
+	return r.View.AddEvents(uint32(firstEventIndex), events, uint32(firstText), texts)
 }

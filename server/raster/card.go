@@ -77,7 +77,7 @@ func (c *canvas) drawCardTexts(title, description string, drawing scene.Drawing)
 
 // fitText wraps a text at the first of sizes at which it has at most linesMax lines. If the text is too long even at the
 // last size, it is cut off.
-func (w *writer) fitText(text string, sizes []float64, style typeface, linesMax int) (lines []string, size float64) {
+func (w *textDrawer) fitText(text string, sizes []float64, style typeface, linesMax int) (lines []string, size float64) {
 	for _, size = range sizes {
 		if lines = w.wrap(text, size, style, textWidth); len(lines) <= linesMax {
 			return lines, size
@@ -94,7 +94,7 @@ const (
 )
 
 // wrap breaks a text into lines. Chinese has no spaces, so a line can end after each Chinese character.
-func (w *writer) wrap(text string, size float64, style typeface, widthMax float64) (lines []string) {
+func (w *textDrawer) wrap(text string, size float64, style typeface, widthMax float64) (lines []string) {
 	line, word := "", ""
 	appendWord := func() {
 		if line != "" && w.measureText(line+word, size, style) > widthMax {

@@ -144,7 +144,7 @@ func fontOf(b *sfnt.Buffer, c rune, style typeface) *sfnt.Font {
 const unitsPerPixel = 64
 
 // textDrawer measures and draws texts. It is not safe for concurrent use.
-type writer struct {
+type textDrawer struct {
 	buffer sfnt.Buffer
 	faces  map[faceKey]font.Face
 }
@@ -156,7 +156,7 @@ type faceKey struct {
 }
 
 // eachGlyph calls visit with each character and its face. It skips characters that no font has.
-func (w *writer) eachGlyph(text string, size float64, style typeface, visit func(font.Face, rune)) {
+func (w *textDrawer) eachGlyph(text string, size float64, style typeface, visit func(font.Face, rune)) {
 	for _, c := range text {
 		glyphFont := fontOf(&w.buffer, c, style)
 		if glyphFont == nil {
@@ -178,7 +178,7 @@ func (w *writer) eachGlyph(text string, size float64, style typeface, visit func
 }
 
 // measureText returns the width of a text in pixels.
-func (w *writer) measureText(text string, size float64, style typeface) float64 {
+func (w *textDrawer) measureText(text string, size float64, style typeface) float64 {
 	var total fixed.Int26_6
 	w.eachGlyph(text, size, style, func(face font.Face, c rune) {
 		advance, _ := face.GlyphAdvance(c)
@@ -188,7 +188,7 @@ func (w *writer) measureText(text string, size float64, style typeface) float64 
 }
 
 // drawText draws a text that begins at x, with its baseline at y.
-func (w *writer) drawText(dst draw.Image, text string, x, y, size float64, style typeface, colour color.Color) {
+func (w *textDrawer) drawText(dst draw.Image, text string, x, y, size float64, style typeface, colour color.Color) {
 	dot := fixed.Point26_6{X: fixed.Int26_6(x * unitsPerPixel), Y: fixed.Int26_6(y * unitsPerPixel)}
 	w.eachGlyph(text, size, style, func(face font.Face, c rune) {
 		bounds, mask, maskOrigin, advance, ok := face.Glyph(dot, c)

@@ -22,7 +22,7 @@ import (
 type canvas struct {
 	*gg.Context
 	image *image.RGBA
-	writer
+	textDrawer
 }
 
 func newCanvas(w, h int, background scene.RGBA) *canvas {

@@ -95,7 +95,7 @@ func TestCard(t *testing.T) {
 }
 
 func TestWrap(t *testing.T) {
-	var w writer
+	var w textDrawer
 	most := w.measureText("one two t", 20, typeface{})
 	for text, want := range map[string]string{"one two three": "one two|three", "": "", "one": "one"} {
 		if got := strings.Join(w.wrap(text, 20, typeface{}, most), "|"); got != want {

@@ -31,7 +31,7 @@ func TestSmallMessagesShareSystemCalls(t *testing.T) {
 			cost, _ := c.writeMessage(message)
 			sum += cost
 		}
-		written <- totals{int(c.tcp.sends.Load()), sum}
+		written <- totals{int(c.tcp.sendCount.Load()), sum}
 	}))
 	defer s.Close()
 	client, _, err := websocket.Dial(t.Context(), s.URL, nil)

@@ -255,7 +255,7 @@ func (f *fan) Receive(_ room.RealTime, _ room.Peer, b []byte) {
 	}
 }
 
-func (f *fan) Outs() []room.Out {
+func (f *fan) TakeOuts() []room.Out {
 	outs := f.outs
 	f.outs = nil
 	return outs

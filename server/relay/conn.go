@@ -16,15 +16,15 @@ import (
 
 // conn is one socket. One goroutine reads it and another one writes it.
 type conn struct {
-	relay      *Relay
-	ws         *websocket.Conn
-	tcp        *meteredConn // the TCP connection below ws
-	address    string
-	visitor    limit.Visitor
-	runner     *runner
-	peer       room.Peer // used by the runner only
-	wakeWriter chan struct{}
-	evicted    chan struct{} // closed when the relay drops this connection to admit another one
+	relay         *Relay
+	ws            *websocket.Conn
+	tcp           *meteredConn // the TCP connection below ws
+	clientAddress string
+	visitor       limit.Visitor
+	runner        *runner
+	peer          room.Peer // used by the runner only
+	wakeWriter    chan struct{}
+	evicted       chan struct{} // closed when the relay drops this connection to admit another one
 
 	partialPieceBytes int // written, but not yet charged (see throttle); used by the writer only
 
@@ -52,7 +52,7 @@ func (o *outgoingMessage) size() int { return len(o.data) + outgoingOverhead }
 func newConn(r *Relay, ws *websocket.Conn, tcp *meteredConn, address string) *conn {
 	ws.SetReadLimit(hosting.SizeMax)
 	return &conn{
-		relay: r, ws: ws, tcp: tcp, address: address, visitor: limit.VisitorOf(address),
+		relay: r, ws: ws, tcp: tcp, clientAddress: address, visitor: limit.VisitorOf(address),
 		wakeWriter: make(chan struct{}, 1), evicted: make(chan struct{}),
 	}
 }
@@ -245,8 +245,8 @@ const (
 // a small one is sent together with them. cost is the number of bytes to pass to throttle.
 func (c *conn) writeMessage(o outgoingMessage) (cost int, err error) {
 	queuedBytes, _ := c.backlog()
-	moreWait := queuedBytes > o.size()
-	sent, err := c.tcp.batch(moreWait, func() error { return c.ws.Write(context.Background(), o.kind, o.data) })
+	moreFollow := queuedBytes > o.size()
+	sent, err := c.tcp.batch(moreFollow, func() error { return c.ws.Write(context.Background(), o.kind, o.data) })
 	if err == nil {
 		c.relay.metrics.framesOut.Inc()
 		c.relay.metrics.bytesOut.Add(len(o.data))

@@ -100,19 +100,19 @@ func (e *echo) Tick(now room.RealTime) {
 
 func (e *echo) Effort() int          { return e.effort }
 func (e *echo) EndRun(room.RealTime) { e.all([]byte("full")) }
-func (e *echo) Next() (room.RealTime, bool) {
+func (e *echo) NextTickTime() (room.RealTime, bool) {
 	return cmp.Or(e.enter, e.due), cmp.Or(e.enter, e.due) != 0
 }
 func (e *echo) Stop(room.RealTime) []byte { return append([]byte{}, e.record...) }
 func (e *echo) Stats() room.Stats {
 	return room.Stats{Events: len(e.record), MemoryBytes: 1 + len(e.record) + e.size, Retention: 24 * room.Hour}
 }
-func (e *echo) Over(now room.RealTime) bool { return e.over || e.enter != 0 && now >= e.enter }
+func (e *echo) IsOver(now room.RealTime) bool { return e.over || e.enter != 0 && now >= e.enter }
 func (e *echo) About() room.About {
 	return room.About{Engine: "raft", Title: cmp.Or(e.title, "Echo"), Nodes: 3}
 }
 
-func (e *echo) Unsaved() []byte {
+func (e *echo) UnsavedRecord() []byte {
 	if !e.dirty {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (e *echo) Unsaved() []byte {
 	return append([]byte(nil), e.record...)
 }
 
-func (e *echo) Outs() []room.Out {
+func (e *echo) TakeOuts() []room.Out {
 	outs := e.outs
 	e.outs = nil
 	return outs

@@ -23,7 +23,7 @@ func (r *Relay) guardMemory() {
 
 // collectGarbageIfOverLimit runs the garbage collector, so that memoryInUse does not report an outdated excess. An idle
 // program would collect only every two minutes.
-func (r *Relay) collectGarbageIfLow() {
+func (r *Relay) collectGarbageIfOverLimit() {
 	if memoryInUse() > r.memoryMax() {
 		runtime.GC()
 	}
@@ -35,18 +35,18 @@ func (r *Relay) collectGarbageIfLow() {
 // Something other than rooms may use the memory, and then it does not help to evict the room of a small school class.
 // So such rooms stay until the use is critical. The suspect is the room that dominates recent allocations. It is
 // evicted first if the use is critical, or if the suspect is too large by itself.
-func (r *Relay) evictIfOverLimit(used, allowed int) <-chan struct{} {
+func (r *Relay) evictIfOverLimit(usedBytes, allowedBytes int) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.updateRecentAllocations()
 	suspect := r.findSuspect()
-	r.lowOnMemory = used > allowed
+	r.lowOnMemory = usedBytes > allowedBytes
 	if !r.lowOnMemory {
 		return nil
 	}
-	isCritical := used > allowed/6*7 // a sixth above the limit
-	isSuspectTooLarge := suspect != nil && suspect.runner.recentAllocBytes > allowed/4
-	victim := r.chooseByRealMemory(used, isCritical)
+	isCritical := usedBytes > allowedBytes/6*7 // a sixth above the limit
+	isSuspectTooLarge := suspect != nil && suspect.runner.recentAllocBytes > allowedBytes/4
+	victim := r.chooseByRealMemory(usedBytes, isCritical)
 	if isSuspectTooLarge || isCritical && suspect != nil {
 		victim = suspect
 	}
@@ -68,7 +68,7 @@ const classConnsMin, classConnsMax = 4, 100
 // connections, which is probably a class. The caller holds r.mu.
 func (r *Relay) chooseByRealMemory(usedBytes int, isCritical bool) *roomEntry {
 	var running []*roomEntry
-	var estimated, suspected limit.Shares
+	var estimated, charged limit.Shares
 	for _, e := range r.rooms {
 		if e.isRunning() {
 			running = append(running, e)
@@ -78,10 +78,10 @@ func (r *Relay) chooseByRealMemory(usedBytes int, isCritical bool) *roomEntry {
 	unexplained := max(usedBytes-estimated.Total(), 0)
 	for _, e := range running {
 		part := unexplained / len(running) / (1 + min(e.connCount, 2*classConnsMin))
-		suspected.Add(e.Maker, e.bytesWithConns()+part)
+		charged.Add(e.Maker, e.bytesWithConns()+part)
 	}
 	smallClassBytes := r.config.Limits.lightUsageBytesMax() + classConnsMax*connectionBytesMax
-	return r.chooseVictim(&suspected, func(e *roomEntry) bool {
+	return r.chooseVictim(&charged, func(e *roomEntry) bool {
 		isSmallClass := e.connCount >= classConnsMin && estimated.AmountOf(e.Maker) <= smallClassBytes
 		return e.isRunning() && (isCritical || !isSmallClass)
 	})

@@ -29,10 +29,10 @@ type Config struct {
 
 // Relay runs rooms until it is stopped. It is safe for concurrent use.
 type Relay struct {
-	config    Config
-	startedAt time.Time
-	epoch     room.RealTime // the value of now at startedAt: the latest time in the store
-	metrics   *relayMetrics
+	config     Config
+	startedAt  time.Time
+	clockStart room.RealTime // the value of now at startedAt: the latest time in the store
+	metrics    *relayMetrics
 
 	// newRoom and restoreRoom are room.New and room.Restore, except in tests.
 	newRoom     func(c room.Config, id, script, key string, now room.RealTime) (rules, error)
@@ -44,12 +44,12 @@ type Relay struct {
 	stopping        chan struct{} // closed by Stop, with mu held
 	goroutines      sync.WaitGroup
 
-	mu          sync.Mutex
-	rooms       map[string]*roomEntry // by ID
-	conns       map[*conn]limit.Visitor
-	usage       usage
-	virtualTime int64 // the virtual clock of the fair queue, in nanoseconds; see turns.go
-	lowOnMemory bool  // set by guardMemory
+	mu             sync.Mutex
+	rooms          map[string]*roomEntry // by ID
+	conns          map[*conn]limit.Visitor
+	usage          usage
+	fairQueueClock int64 // the virtual clock of the fair queue, in nanoseconds; see turns.go
+	lowOnMemory    bool  // set by guardMemory
 }
 
 // usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
@@ -62,7 +62,7 @@ type usage struct {
 
 const (
 	expiryCheckInterval = time.Minute
-	collectInterval     = 5 * time.Second // between forced garbage collections while memory is low
+	gcInterval          = 5 * time.Second // between forced garbage collections while memory is low
 )
 
 // New starts a relay. It fails if the stored rooms cannot be listed.
@@ -85,13 +85,13 @@ func New(config Config) (*Relay, error) {
 	r.metrics = newRelayMetrics(r)
 	r.runPeriodically(expiryCheckInterval, r.removeExpired)
 	r.runPeriodically(memoryCheckInterval, r.guardMemory)
-	r.runPeriodically(collectInterval, r.collectGarbageIfLow)
+	r.runPeriodically(gcInterval, r.collectGarbageIfOverLimit)
 	return r, nil
 }
 
 // now returns the time of the relay. It passes only while the server runs. So no room expires because the server was
 // off, or because the clock of the machine has jumped.
-func (r *Relay) now() room.RealTime { return r.epoch + room.RealTime(time.Since(r.startedAt)) }
+func (r *Relay) now() room.RealTime { return r.clockStart + room.RealTime(time.Since(r.startedAt)) }
 
 // runPeriodically starts a goroutine that calls f at each interval until the relay stops.
 func (r *Relay) runPeriodically(interval time.Duration, f func()) {

@@ -107,7 +107,7 @@ func TestEffortIsShared(t *testing.T) {
 
 // awaitTurnAfter charges a room's effort so far, and waits for its next turn.
 func (r *runner) awaitTurnAfter(totalEffort int) {
-	r.charge(totalEffort)
+	r.chargeMaker(totalEffort)
 	r.awaitTurn()
 }
 

@@ -169,7 +169,7 @@ func TestWhichRoomsMayBeDisplaced(t *testing.T) {
 			"in use, we have as many": {roomEntry{connCount: 1}, 0, many, many, false},
 		} {
 			r, we := newAwakeRooms(1000), limit.VisitorOf("198.51.100.1")
-			r.startedAt, r.epoch, c.room.Maker = time.Now(), c.age, limit.VisitorOf("192.0.2.1")
+			r.startedAt, r.clockStart, c.room.Maker = time.Now(), c.age, limit.VisitorOf("192.0.2.1")
 			r.usage.rooms.Add(c.room.Maker, c.its)
 			r.usage.rooms.Add(we, c.ours)
 			if r.mayDisplace(&c.room, we) != c.may {

@@ -26,13 +26,13 @@ type rules interface {
 	Disconnect(now room.RealTime, p room.Peer, orderly bool)
 	Tick(now room.RealTime)
 	EndRun(now room.RealTime)
-	Next() (room.RealTime, bool)
-	Unsaved() []byte
+	NextTickTime() (room.RealTime, bool)
+	UnsavedRecord() []byte
 	Stop(now room.RealTime) []byte
-	Outs() []room.Out
+	TakeOuts() []room.Out
 	Stats() room.Stats
 	Effort() int
-	Over(now room.RealTime) bool
+	IsOver(now room.RealTime) bool
 	About() room.About
 }
 
@@ -53,19 +53,19 @@ type runner struct {
 	recentAllocBytes int           // a decaying sum of newAllocBytes; guarded by Relay.mu
 
 	// For the runner's goroutine only.
-	rules            rules
-	connByPeer       map[room.Peer]*conn
-	lastPeer         room.Peer // the number that the newest connection got
-	emptySince       time.Time // when the last connection ended
-	wasEntered       bool      // a room that nobody has entered is not stored, so it costs no disk
-	wasStored        bool
-	memoryStoreBytes int           // the size of this room's record, if the store is a *Memory
-	chargedEffort    int           // rules.Effort at the last charge
-	unchargedBytes   int           // written to or read from the store since the last charge
-	unchargedCPUTime time.Duration // used by the rules since the last charge
-	lastTurnEffort   int
-	restUntil        time.Time // the room does nothing until then, after large writes; see writeRate
-	turn             *turn     // nil while the room waits for something to do
+	rules             rules
+	connByPeer        map[room.Peer]*conn
+	lastPeer          room.Peer // the number that the newest connection got
+	emptySince        time.Time // when the last connection ended
+	wasEntered        bool      // a room that nobody has entered is not stored, so it costs no disk
+	wasStored         bool
+	memoryStoreBytes  int           // the size of this room's record, if the store is a *Memory
+	chargedEffort     int           // rules.Effort at the last charge
+	unchargedBytes    int           // written to or read from the store since the last charge
+	unchargedCPUTime  time.Duration // used by the rules since the last charge
+	lastTurnEffort    int
+	writeBlockedUntil time.Time // the room does nothing until then, after large writes; see writeRate
+	turn              *turn     // nil while the room waits for something to do
 }
 
 // connEvent is something that has happened to a connection.
@@ -150,24 +150,24 @@ func (r *runner) run() {
 	}()
 	if r.rules == nil {
 		r.closure = r.restore()
-		r.charge(r.chargedEffort)
+		r.chargeMaker(r.chargedEffort)
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for r.closure == nil {
 		r.endTurn()
-		r.rest()
-		first := r.awaitWork(timer)
+		r.awaitWritePermit()
+		firstEvent := r.awaitWork(timer)
 		r.awaitTurn()
-		r.closure = r.step(first)
-		r.charge(r.rules.Effort())
+		r.closure = r.step(firstEvent)
+		r.chargeMaker(r.rules.Effort())
 		timer.Reset(r.untilNextStep())
 	}
 }
 
 // awaitWritePermit waits until the room may write to the store again, or has to end.
-func (r *runner) rest() {
-	if wait := time.Until(r.restUntil); wait > 0 {
+func (r *runner) awaitWritePermit() {
+	if wait := time.Until(r.writeBlockedUntil); wait > 0 {
 		select {
 		case <-time.After(wait):
 		case <-r.evicted:
@@ -190,9 +190,9 @@ func (r *runner) awaitWork(timer *time.Timer) *connEvent {
 }
 
 // chargeMaker charges the room's maker for the work since the last call. totalEffort is the present rules.Effort.
-func (r *runner) charge(totalEffort int) {
-	computed := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
-	r.lastTurnEffort = computed + r.unchargedBytes/room.BytesPerEffort
+func (r *runner) chargeMaker(totalEffort int) {
+	computeEffort := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
+	r.lastTurnEffort = computeEffort + r.unchargedBytes/room.BytesPerEffort
 	r.chargedEffort = totalEffort
 	r.unchargedBytes, r.unchargedCPUTime = 0, 0
 	r.relay.spendEffort(r.entry.Maker, r.lastTurnEffort, r.turn != nil && r.turn.hasSlot)
@@ -240,8 +240,8 @@ const restoringBytesPerRecordByte = 4
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
 	// When a room is evicted, it does not wait after its last write. So that write is charged, and waited for, now.
-	r.restUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, r.entry.recordBytes))
-	r.rest()
+	r.writeBlockedUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, r.entry.recordBytes))
+	r.awaitWritePermit()
 	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
 	r.unchargedBytes = r.entry.recordBytes
 	const isWaking = true
@@ -276,7 +276,7 @@ func (r *runner) replayRecord(record []byte) (err error) {
 	config.OnRestoreProgress = func(effort, memory int) bool {
 		stopMeasuring()
 		r.reportMemory(max(memory, recordMemory))
-		r.charge(effort)
+		r.chargeMaker(effort)
 		r.endTurn()
 		r.awaitTurn()
 		stopMeasuring = r.startMeasuring()
@@ -313,7 +313,7 @@ func (r *runner) isAbandoned() bool { return r.wasEntered && len(r.connByPeer) =
 // untilNextStep returns how long the room can wait for the next event.
 func (r *runner) untilNextStep() time.Duration {
 	wait := time.Hour
-	if at, ok := r.rules.Next(); ok {
+	if at, ok := r.rules.NextTickTime(); ok {
 		wait = time.Duration(at - r.relay.now())
 	}
 	if r.isAbandoned() {
@@ -324,9 +324,9 @@ func (r *runner) untilNextStep() time.Duration {
 
 // step passes the waiting events to the rules, stores the room and sends its frames. It returns nil if the room
 // stays awake, and otherwise how to close its connections.
-func (r *runner) step(first *connEvent) *room.Closure {
+func (r *runner) step(firstEvent *connEvent) *room.Closure {
 	if !isClosed(r.evicted) { // an evicted room has not waited for its turn
-		r.runRules(first)
+		r.runRules(firstEvent)
 		r.reportMemory(r.rules.Stats().MemoryBytes)
 	}
 	if isClosed(r.evicted) {
@@ -349,7 +349,7 @@ func (r *runner) endEvicted() *room.Closure {
 	if closure := r.saveAndSend(); closure != nil {
 		return closure
 	}
-	if r.rules.Over(r.relay.now()) {
+	if r.rules.IsOver(r.relay.now()) {
 		return r.end()
 	}
 	r.saveBeforeSleep()
@@ -366,7 +366,7 @@ func (r *runner) end() *room.Closure {
 // endOrSleepIfDue decides whether the room ends or goes to sleep, and stores it before it sleeps. Its result is that of step.
 func (r *runner) endOrSleepIfDue() *room.Closure {
 	switch {
-	case r.rules.Over(r.relay.now()):
+	case r.rules.IsOver(r.relay.now()):
 		return r.end()
 	case isClosed(r.relay.stopping):
 		r.saveBeforeSleep()
@@ -388,12 +388,12 @@ func (r *runner) hasSockets() bool {
 }
 
 // runRules runs the rules for one time slice. It handles firstEvent, if any, then pending events, then a due tick.
-func (r *runner) runRules(first *connEvent) {
+func (r *runner) runRules(firstEvent *connEvent) {
 	stopMeasuring := r.startMeasuring()
 	defer stopMeasuring()
 	effortLimit, deadline := r.rules.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
-	if first != nil {
-		r.handleEvent(*first)
+	if firstEvent != nil {
+		r.handleEvent(*firstEvent)
 	}
 	for range batchEventsMax - 1 {
 		if r.rules.Effort() >= effortLimit || r.relay.now() >= deadline {
@@ -403,7 +403,7 @@ func (r *runner) runRules(first *connEvent) {
 			break
 		}
 	}
-	if at, ok := r.rules.Next(); ok && at <= r.relay.now() {
+	if at, ok := r.rules.NextTickTime(); ok && at <= r.relay.now() {
 		r.rules.Tick(r.relay.now())
 	}
 }
@@ -458,10 +458,10 @@ func (r *runner) saveAndSend() *room.Closure {
 		return nil
 	}
 	for { // delivering can disconnect a client, for which the rules make more frames
-		if err := r.save(r.rules.Unsaved()); err != nil {
+		if err := r.save(r.rules.UnsavedRecord()); err != nil {
 			return r.handleSaveError(err)
 		}
-		outs := r.rules.Outs()
+		outs := r.rules.TakeOuts()
 		if len(outs) == 0 {
 			return nil
 		}
@@ -487,7 +487,7 @@ func (r *runner) handleSaveError(err error) *room.Closure {
 		c.close(closure)
 		r.disconnect(c, notOrderly)
 	}
-	r.rules.Outs() // discards the frames
+	r.rules.TakeOuts() // discards the frames
 	return nil
 }
 
@@ -526,7 +526,7 @@ func (r *runner) save(record []byte) error {
 	}
 	r.wasStored = true
 	r.unchargedBytes += len(record) + writeOverheadBytes
-	r.restUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, len(record)))
+	r.writeBlockedUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, len(record)))
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
 		r.memoryStoreBytes = len(record)
 	}

@@ -145,6 +145,6 @@ func (r *Relay) removeConn(c *conn) {
 func (r *Relay) recordClosure(c *conn, closure *room.Closure) {
 	r.metrics.set.GetOrCreateCounter(`parley_connections_closed_total{code="` + strconv.Itoa(closure.Code) + `"}`).Inc()
 	if closure.Code != int(websocket.StatusNormalClosure) && closure != room.CloseRestart {
-		r.config.Log.Info("connection ended", "client", c.address, "code", closure.Code, "why", closure.Reason)
+		r.config.Log.Info("connection ended", "client", c.clientAddress, "code", closure.Code, "why", closure.Reason)
 	}
 }

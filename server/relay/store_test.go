@@ -243,7 +243,7 @@ func TestLargeWritesHaveARate(t *testing.T) {
 			awake, begun := r.open("192.0.2.1", 1, 1), time.Now()
 			for awake.rules = new(echo); writes > 0; writes-- {
 				_ = awake.save(make([]byte, recordBytes))
-				awake.rest()
+				awake.awaitWritePermit()
 			}
 			return time.Since(begun).Round(time.Second)
 		}

@@ -37,7 +37,7 @@ type turn struct {
 
 // beginTurn waits until a room may work. lastEffort is the cost of its last turn. If cancel is closed first, the turn has no
 // slot, and the room should end soon. The caller has to call endTurn.
-func (r *Relay) beginTurn(maker limit.Visitor, effort int, isWaking bool, cancel <-chan struct{}) *turn {
+func (r *Relay) beginTurn(maker limit.Visitor, lastEffort int, isWaking bool, cancel <-chan struct{}) *turn {
 	t := &turn{maker: maker}
 	r.mu.Lock()
 	t.unthrottled = !isWaking && r.hasEffortLeft(maker) && r.usage.unthrottledRooms.AmountOf(maker) < unthrottledRoomsMax
@@ -47,26 +47,26 @@ func (r *Relay) beginTurn(maker limit.Visitor, effort int, isWaking bool, cancel
 	r.mu.Unlock()
 
 	if !t.unthrottled {
-		t.hasSlot = r.awaitSlot(maker, effort, cancel)
+		t.hasSlot = r.awaitSlot(maker, lastEffort, cancel)
 	}
 	t.start = r.now()
 	return t
 }
 
 // awaitSlot waits for a slot of throttledRooms, and returns false if cancel is closed first.
-func (r *Relay) awaitSlot(maker limit.Visitor, effort int, cancel <-chan struct{}) bool {
+func (r *Relay) awaitSlot(maker limit.Visitor, lastEffort int, cancel <-chan struct{}) bool {
 	lead := func() int64 {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		return r.usage.slotTime.TimeUntilFull(r.virtualTime, maker)
+		return r.usage.slotTime.TimeUntilFull(r.fairQueueClock, maker)
 	}
-	rank := r.now() + room.RealTime(effort)*delayPerEffort
+	rank := r.now() + room.RealTime(lastEffort)*delayPerEffort
 	if !r.throttledRooms.Enter(lead, int64(rank), cancel) {
 		return false
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.virtualTime += r.usage.slotTime.TimeUntilFull(r.virtualTime, maker)
+	r.fairQueueClock += r.usage.slotTime.TimeUntilFull(r.fairQueueClock, maker)
 	return true
 }
 
@@ -77,7 +77,7 @@ func (r *Relay) endTurn(t *turn) {
 		r.usage.unthrottledRooms.Add(t.maker, -1)
 	}
 	if t.hasSlot {
-		r.usage.slotTime.Spend(r.virtualTime, t.maker, slotTimeRate, int(time.Duration(r.now()-t.start).Microseconds()))
+		r.usage.slotTime.Spend(r.fairQueueClock, t.maker, slotTimeRate, int(time.Duration(r.now()-t.start).Microseconds()))
 	}
 	r.mu.Unlock()
 	if t.hasSlot {

@@ -22,12 +22,12 @@ const (
 
 // ownStepUsageMax is the most that one step may use of a run. A node's share is checked before its step, so a larger step
 // could take the shares of the others.
-var ownStepUsageMax = usage{Bytes: ownBytesMax / 16, Events: 1 << 15}
+var ownStepUsageMax = usage{Bytes: ownRunBytesMax / 16, Events: 1 << 15}
 
 // The bytes that all nodes of a run may use together, see usage. Limits.Events bounds their events.
 const (
-	tapeBytesMax = 2 << 20
-	ownBytesMax  = 64 << 20
+	tapeBytesMax   = 2 << 20
+	ownRunBytesMax = 64 << 20
 )
 
 const (
@@ -145,7 +145,7 @@ func (r *Room) hasShareLeft(used usage) bool {
 	}
 	remaining := usage{
 		Tape:   tapeBytesMax - r.tape.deflated.Len(),
-		Bytes:  ownBytesMax - totalBytes,
+		Bytes:  ownRunBytesMax - totalBytes,
 		Events: r.config.Limits.Events - r.world.EventCount(),
 	}
 	remaining.Events = min(remaining.Events, (r.config.Limits.MemoryBytes-r.memoryBytes())/trace.EventSize)
@@ -175,7 +175,7 @@ func (a *allowance) charge(fx *consensus.Effects, tapeBytes int) {
 // ownEngineMemory estimates the additional bytes that a run of own engines takes: the tape with its copy in a record,
 // and the logs that the checks keep.
 func (r *Room) ownEngineMemory() int {
-	size := compressorSize + 2*r.tape.deflated.Cap()
+	size := compressorBytes + 2*r.tape.deflated.Cap()
 	for i := range r.seats {
 		size += 2 * bytesPerLogIndex * int(r.seats[i].ownEngine.Allowance.Longest)
 	}

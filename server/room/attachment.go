@@ -153,16 +153,16 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	}
 	r.connByPeer[p] = c
 	r.conns = append(r.conns, c)
-	r.noteArrival(now, m)
+	r.resumeIfUnattended(now, m)
 	m.conn, m.visitor = c, c.visitor
 	r.stateChanged = true
-	r.resumeSeats(now, c, &hosting.Hello{Instance: a.workerInstance, Nodes: a.places})
+	r.resumeSeats(now, c, &hosting.Hello{Instance: a.workerInstance, LastPlaces: a.places})
 	r.now = now
 	return true
 }
 
 // resumeIfUnattended lets the room's time pass again if m is the only connected member.
-func (r *Room) noteArrival(now RealTime, m *member) {
+func (r *Room) resumeIfUnattended(now RealTime, m *member) {
 	if !r.unattended {
 		return
 	}

@@ -114,7 +114,7 @@ func TestReattachRefuses(t *testing.T) {
 	if late.asks != 0 || tabs[0].asks != 1 {
 		t.Errorf("they were asked %d and %d times", late.asks, tabs[0].asks)
 	}
-	if b := hosting.Append(nil, hosting.Here{}); true { // a sign of life sends the other one away
+	if b := hosting.Append(nil, hosting.ProbeReply{}); true { // a sign of life sends the other one away
 		l.room.Receive(l.now, tabs[0].peer, b)
 		l.pump()
 	}
@@ -223,7 +223,7 @@ func TestARefusedConnectionKeepsItsRoom(t *testing.T) {
 		t.Fatal(err)
 	}
 	later := l.now + 2*l.c.Limits.EmptyRetention
-	if r.Reattach(later, 1, nil) || r.Over(later) {
-		t.Errorf("the room has %d connections, and is over: %t", len(r.conns), r.Over(later))
+	if r.Reattach(later, 1, nil) || r.IsOver(later) {
+		t.Errorf("the room has %d connections, and is over: %t", len(r.conns), r.IsOver(later))
 	}
 }

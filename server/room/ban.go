@@ -86,7 +86,7 @@ func (r *Room) addBan(now RealTime, m *member) {
 // reason.
 func (r *Room) checkBan(now RealTime, visitor Visitor) (watchOnly bool, refusal string) {
 	for _, b := range r.bans {
-		sameNetwork := visitor != 0 && b.From.Anonymous() == visitor.Anonymous()
+		sameNetwork := visitor != 0 && b.From.Anonymized() == visitor.Anonymized()
 		if !sameNetwork || now >= b.Until {
 			continue
 		}

@@ -17,7 +17,7 @@ const (
 	// latencyInterval is how often latencies are sent.
 	latencyInterval = 2 * Second
 	// frameCostBytesMin is the least size that a frame counts for in traceBytesAtOnce, and in the effort of the room.
-	frameCost = 512
+	frameCostBytesMin = 512
 )
 
 // roomStateRate limits how often frame.Room is sent to everybody. The reply to a request is sent at once.
@@ -45,13 +45,13 @@ type head struct {
 // appendAction adds a done action to the list that the tabs receive, and to the size of the recording.
 func (r *Room) appendAction(d frame.Did, eventsBefore int) {
 	r.actions = append(r.actions, doneAction{d, eventsBefore})
-	r.scriptSize += len(d.Line) + 1
+	r.recordingBytes += len(d.Line) + 1
 }
 
 // sendFrame asks the relay to send a frame, and counts its bytes as effort.
 func (r *Room) sendFrame(c *conn, b []byte) {
 	r.outs = append(r.outs, Out{Peer: c.peer, Frame: b})
-	r.sentBytes += max(len(b), frameCost)
+	r.sentBytes += max(len(b), frameCostBytesMin)
 }
 
 // sendClose asks the relay to close a connection that the room has removed already.
@@ -88,14 +88,14 @@ var guestFlushRate = limit.PerSecond(10, 100)
 
 // requestFlush makes the next flush send a change. initiator has caused the change, and is nil for the relay. If
 // guests have caused too many changes, only the initiator gets it at once, and the others at the next tick.
-func (r *Room) requestFlush(cause *member) {
+func (r *Room) requestFlush(initiator *member) {
 	r.flushRequested = true
 	if !r.flushAtOnce {
-		byOwner := cause != nil && cause.isOwner
+		byOwner := initiator != nil && initiator.isOwner
 		r.flushAtOnce = byOwner || r.guestFlushBucket.Take(int64(r.now), guestFlushRate, 1) == 0
 	}
-	if cause != nil && cause.conn != nil {
-		cause.conn.flushAtOnce = true
+	if initiator != nil && initiator.conn != nil {
+		initiator.conn.flushAtOnce = true
 	}
 }
 
@@ -127,7 +127,7 @@ func (r *Room) broadcastRoomIfDue(now RealTime) {
 	if !r.roomStateDue(now) {
 		return
 	}
-	r.broadcastRate.Spend(int64(now), roomStateRate, 1)
+	r.roomStateBucket.Spend(int64(now), roomStateRate, 1)
 	r.broadcastRoom()
 	r.stateChanged, r.latenciesChanged = false, false
 	r.lastBroadcast = now
@@ -152,7 +152,7 @@ func (r *Room) isHeadStale() bool {
 
 // roomStateDue reports whether frame.Room is to be sent to everybody.
 func (r *Room) roomStateDue(now RealTime) bool {
-	stateDue := r.stateChanged && r.broadcastRate.TokensLeft(int64(now), roomStateRate) > 0
+	stateDue := r.stateChanged && r.roomStateBucket.TokensLeft(int64(now), roomStateRate) > 0
 	latenciesDue := r.latenciesChanged && now >= r.lastBroadcast+latencyInterval
 	return stateDue || latenciesDue
 }
@@ -205,7 +205,7 @@ func (r *Room) broadcastRoom() {
 func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
 		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage, OwnEngines: r.hasOwnEngines(),
-		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.hurryEnabled,
+		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle,
 	}
 	for _, m := range r.members {
 		f.Members = append(f.Members, frame.Member{
@@ -229,8 +229,8 @@ func (r *Room) roomState() *frame.Room {
 }
 
 // isTracePrefix reports whether a tab's trace, given by its run number and its lengths, is a prefix of the present trace.
-func (r *Room) isTracePrefix(run uint32, events, texts, actions int) bool {
-	return run == r.number && events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
+func (r *Room) isTracePrefix(runNumber uint32, events, texts, actions int) bool {
+	return runNumber == r.number && events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
 }
 
 // resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible. In a game it
@@ -273,7 +273,7 @@ func (r *Room) sendTrace(c *conn) {
 			break
 		}
 		r.sendFrame(c, f)
-		bytesLeft -= max(len(f), frameCost)
+		bytesLeft -= max(len(f), frameCostBytesMin)
 		if bytesLeft < 0 {
 			r.outs[len(r.outs)-1].ReportDrained = true
 			c.awaitsDrain = true

@@ -389,9 +389,9 @@ func (s *school) answers(p *pupil) {
 			if q.Kind == frame.QuestionWillAccept || q.Kind == frame.QuestionWillSurvive {
 				choice = frame.Yes + choice%2
 			}
-			p.ask(frame.Choose{Question: q.Number, Choice: choice})
+			p.ask(frame.Choose{QuestionNumber: q.Number, Choice: choice})
 		} else if p.habit == 2 && n < 20 {
-			p.ask(frame.Choose{Question: uint32(s.draw.Below(9)), Choice: frame.Choice(s.draw.Below(256))})
+			p.ask(frame.Choose{QuestionNumber: uint32(s.draw.Below(9)), Choice: frame.Choice(s.draw.Below(256))})
 		}
 	}
 }

@@ -96,7 +96,7 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	case hosting.WantDisk:
 		r.handleWantDisk(c, f)
 		r.chargeIdleMessage(c)
-	case hosting.Here:
+	case hosting.ProbeReply:
 		r.restartSilentNodes(c.member)
 		r.chargeIdleMessage(c)
 	case hosting.Bye:

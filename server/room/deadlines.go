@@ -3,7 +3,7 @@ package room
 import "parley/consensus/hosting"
 
 // NextTickTime returns when Tick has to be called. It returns false if nothing is due.
-func (r *Room) Next() (RealTime, bool) {
+func (r *Room) NextTickTime() (RealTime, bool) {
 	if r.endedByOwner {
 		return 0, false
 	}
@@ -84,7 +84,7 @@ func (e *earliestTime) add(t RealTime) {
 }
 
 // handleDeadlines closes the connections whose time is up, and marks the tabs whose effects are long overdue.
-func (r *Room) passDeadlines(now RealTime) {
+func (r *Room) handleDeadlines(now RealTime) {
 	r.expireHellos(now)
 	r.closeSilentConns(now)
 	for i := range r.seats {

@@ -40,7 +40,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 			continue
 		}
 		s.clearOverdue()
-		if orderly && !r.inLesson() {
+		if orderly && !r.inLessonOrGame() {
 			r.crashWithTab(s, m)
 		}
 	}
@@ -69,7 +69,7 @@ func (r *Room) markEngineLost(s *seat, reason frame.Reason) {
 	s.workerInstance = 0
 	r.dirty = true
 	isUp := r.hasBegun() && r.world.Up(s.node)
-	if r.inLesson() || !s.tabHasEngine() || !isUp {
+	if r.inLessonOrGame() || !s.tabHasEngine() || !isUp {
 		return
 	}
 	s.engineLost = true
@@ -123,7 +123,7 @@ func (r *Room) resumeSeat(now RealTime, s *seat, c *conn, hello *hosting.Hello) 
 		return
 	}
 	tabPlace := hosting.Place{}
-	for _, p := range hello.Nodes {
+	for _, p := range hello.LastPlaces {
 		if p.Node == s.node && hello.Instance == s.workerInstance {
 			tabPlace = p
 		}
@@ -162,7 +162,7 @@ func (r *Room) restartInTab(s *seat) {
 		return
 	}
 	op := operation{kind: opMove, node: s.node, newHolder: s.holder}
-	if op.newHolder != nil && !r.inLesson() && !r.allowCrash(op.newHolder) {
+	if op.newHolder != nil && !r.inLessonOrGame() && !r.allowCrash(op.newHolder) {
 		op.newHolder, op.withoutCrash = nil, true
 	}
 	r.queueForNode(op)

@@ -22,8 +22,8 @@ func TestASeatShowsTheLatestWayOfLeaving(t *testing.T) {
 		do   func()
 		want frame.SeatState
 	}{
-		{ben.shut, frame.SeatGone}, {ben.connect, frame.SeatHere},
-		{ben.lose, frame.SeatAway}, {ben.connect, frame.SeatHere},
+		{ben.shut, frame.SeatGone}, {ben.connect, frame.SeatInTab},
+		{ben.lose, frame.SeatAway}, {ben.connect, frame.SeatInTab},
 		{ben.shut, frame.SeatGone},
 	} {
 		step.do()

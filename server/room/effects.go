@@ -96,7 +96,7 @@ func (r *Room) allowPart(m *member, part *hosting.Done) bool {
 	if len(part.Effects) >= int(part.Size) {
 		return true // the effects have only this part
 	}
-	return r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partRates, visitorPartRate, 1)
+	return r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partBuckets, visitorPartRate, 1)
 }
 
 // isContinuedBy reports whether a part has the next bytes of the task's effects.

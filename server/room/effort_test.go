@@ -105,7 +105,7 @@ func TestASliceEndsOnTime(t *testing.T) {
 	for now := Second; now < 10*Second; now += Second {
 		before := r.Effort()
 		r.Tick(now)
-		if next, _ := r.Next(); r.Effort()-before > SliceEffort/4 || now > Second && next > now {
+		if next, _ := r.NextTickTime(); r.Effort()-before > SliceEffort/4 || now > Second && next > now {
 			t.Fatalf("a slow room has spent %d effort in one call, and wants the next call after %d ns", r.Effort()-before, next-now)
 		}
 	}
@@ -193,7 +193,7 @@ func TestPaddingIsNotKept(t *testing.T) {
 			for _, f := range frames {
 				l.now += 3 * Second
 				l.room.Receive(l.now, owner.peer, frame.Append(nil, 1, f))
-				l.room.Outs()
+				l.room.TakeOuts()
 			}
 		}
 		estimate, isConnected, withRoom := l.room.Stats().MemoryBytes, len(l.room.conns) == 1, heapInUse()

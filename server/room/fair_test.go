@@ -84,7 +84,7 @@ func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
 			meanwhile(mallory)
 			for _, x := range tabs[1:] {
 				if q := x.openQuestion(frame.QuestionFromLesson, 0); !x.has(q) {
-					x.ask(frame.Choose{Question: q.Number, Choice: 1})
+					x.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
 				}
 			}
 		}
@@ -113,7 +113,7 @@ func TestReplacedMembersLeaveNoAnswers(t *testing.T) {
 	ada.conduct(frame.AskQuestion, 0, 1)
 	for range 5 {
 		mallory := l.enter("Mallory", "", "")
-		mallory.ask(frame.Choose{Question: mallory.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 1})
+		mallory.ask(frame.Choose{QuestionNumber: mallory.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 1})
 		l.pump()
 		mallory.shut()
 	}
@@ -143,17 +143,17 @@ func TestLongListsAreNotDecoded(t *testing.T) {
 	longest := &hosting.Hello{
 		Room: token, Token: token, Name: name, File: frame.File{Name: name},
 		Algorithms: slices.Repeat([]hosting.Algorithm{{Name: "a-long-name", Epoch: 1000, WorldEpoch: 1000}}, hosting.AlgorithmsMax),
-		Nodes:      slices.Repeat([]hosting.Place{{Node: 1, Boot: 1 << 31, Seq: 1 << 31}}, NodesMax),
+		LastPlaces: slices.Repeat([]hosting.Place{{Node: 1, Boot: 1 << 31, Seq: 1 << 31}}, NodesMax),
 	}
 	if size := len(hosting.Append(nil, longest)); size > shortFrameBytesMax {
 		t.Errorf("a Hello can have %d bytes", size)
 	}
-	l, flood := newLab(t, "nodes 3\n", 1), hosting.Append(nil, &hosting.Hello{Nodes: make([]hosting.Place, 10_000)})
+	l, flood := newLab(t, "nodes 3\n", 1), hosting.Append(nil, &hosting.Hello{LastPlaces: make([]hosting.Place, 10_000)})
 	allocations := testing.AllocsPerRun(1, func() {
 		l.room.Connect(l.now, 99, 0)
 		l.room.Receive(l.now, 99, flood)
 	})
-	if outs := l.room.Outs(); allocations > 20 || len(outs) == 0 || outs[0].Close != hosting.CloseMalformed {
+	if outs := l.room.TakeOuts(); allocations > 20 || len(outs) == 0 || outs[0].Close != hosting.CloseMalformed {
 		t.Errorf("after %.0f allocations the room answers %+v", allocations, outs)
 	}
 }
@@ -174,7 +174,7 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	ada.conduct(frame.AskQuestion, 0, 1)
 	l.until(Second)
 	answer := func(x *tab, c frame.Choice) {
-		x.ask(frame.Choose{Question: x.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: c})
+		x.ask(frame.Choose{QuestionNumber: x.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: c})
 		l.until(Second)
 	}
 	sees := func(x *tab, want ...frame.Choice) {
@@ -196,7 +196,7 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 	sees(ben, 2, frame.Hidden)
 	sees(cleo, frame.Hidden, 3)
 	sees(late, frame.Hidden, frame.Hidden)
-	l.refuses(late, frame.Choose{Question: late.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: frame.Hidden}, "this is no answer to the question")
+	l.refuses(late, frame.Choose{QuestionNumber: late.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: frame.Hidden}, "this is no answer to the question")
 	l.kill()
 	for _, x := range []*tab{ada, ben, cleo, late} {
 		x.connect()
@@ -209,7 +209,7 @@ func TestAnswersAreSecretUntilTheEnd(t *testing.T) {
 		sees(x, 2, 3)
 	}
 	for _, x := range []*tab{ben, late} { // who has answered, and who has not
-		l.refuses(x, frame.Choose{Question: x.asked.List[0].Number, Choice: 1}, "this question is closed: the run has gone on")
+		l.refuses(x, frame.Choose{QuestionNumber: x.asked.List[0].Number, Choice: 1}, "this question is closed: the run has gone on")
 	}
 	l.until(Second)
 	sees(ada, 2, 3)
@@ -229,9 +229,9 @@ func TestLateComersGetPieces(t *testing.T) {
 	l.room.Receive(l.now, late.peer, late.send[0].frame)
 	late.send = nil
 	for pieces := 0; ; pieces++ {
-		l.room.Unsaved()
+		l.room.UnsavedRecord()
 		frames, more := 0, false
-		for _, o := range l.room.Outs() {
+		for _, o := range l.room.TakeOuts() {
 			if o.Peer == late.peer {
 				frames++
 				more = more || o.ReportDrained
@@ -267,13 +267,13 @@ func TestExactLimits(t *testing.T) {
 		tabs = append(tabs, x)
 	}
 	for range 4*l.c.Limits.FramesPerSecond - 1 { // Hello was the first
-		tabs[0].say(hosting.Here{})
+		tabs[0].say(hosting.ProbeReply{})
 	}
 	tabs[1].sends(make([]byte, hosting.SizeMax))
 	if l.pump(); !tabs[0].open || tabs[1].code == closeTooBig {
 		t.Errorf("at the limits, connections are closed with %d and %d", tabs[0].code, tabs[1].code)
 	}
-	tabs[0].say(hosting.Here{})
+	tabs[0].say(hosting.ProbeReply{})
 	if l.pump(); tabs[0].code != hosting.CloseRateLimit {
 		t.Errorf("after one frame too many, the connection is closed with %d", tabs[0].code)
 	}
@@ -283,7 +283,7 @@ func TestExactLimits(t *testing.T) {
 // router stays.
 func TestIdleMessagesOfAnAddressAreLimited(t *testing.T) {
 	for _, send := range []func(*tab){
-		func(x *tab) { x.say(hosting.Here{}) },
+		func(x *tab) { x.say(hosting.ProbeReply{}) },
 		func(x *tab) { x.conduct(frame.Play, 0, 0) },
 		func(x *tab) { x.l.room.Pinged(x.l.now, x.peer, x.l.now) },
 	} {

@@ -99,7 +99,7 @@ func (r *Room) beginGame() error {
 	seats := r.seatPlayers(players)
 	r.drawTraitor(seats)
 	r.pace = gamePace
-	r.hurryEnabled = true
+	r.skipsIdle = true
 	return nil
 }
 
@@ -163,12 +163,12 @@ func (r *Room) revealTraitor(owner *member) {
 }
 
 // queueGameAction queues the action of a script line. The line must be valid.
-func (r *Room) queueGameAction(by *member, line string) {
-	a, err := frame.ActLine{Text: line}.Action(r.world.PresentSetup())
+func (r *Room) queueGameAction(initiator *member, line string) {
+	a, err := frame.ActLine{Text: line}.Action(r.world.CurrentSetup())
 	if err != nil {
 		panic("room: " + err.Error())
 	}
-	r.pendingOps = append(r.pendingOps, operation{kind: opGame, action: a, initiator: by})
+	r.pendingOps = append(r.pendingOps, operation{kind: opGame, action: a, initiator: initiator})
 }
 
 // isTraitor reports whether a member is the traitor.

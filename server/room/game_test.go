@@ -71,7 +71,7 @@ func TestGame(t *testing.T) {
 	owner.conduct(frame.NextGameStage, 0, 0)
 	l.until(Second)
 	for _, x := range others {
-		x.ask(frame.Choose{Question: x.asked.List[0].Number, Choice: 2})
+		x.ask(frame.Choose{QuestionNumber: x.asked.List[0].Number, Choice: 2})
 	}
 	l.until(30 * Second) // longer than a room waits for other answers
 	if q := owner.asked.List[0]; !q.Open || q.Right != 0 || len(q.Given) != 4 || q.Given[0].Choice != frame.Hidden {

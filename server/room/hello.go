@@ -15,9 +15,9 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 		r.closeConn(c, hosting.CloseNoRoom, "there is no such room here")
 		return
 	}
-	want := hosting.Algorithm{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
-	if !slices.Contains(hello.Algorithms, want) {
-		reply := frame.Wanted{Engine: want.Name, EngineEpoch: want.Epoch, WorldEpoch: want.WorldEpoch}
+	algorithm := hosting.Algorithm{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
+	if !slices.Contains(hello.Algorithms, algorithm) {
+		reply := frame.Wanted{Engine: algorithm.Name, EngineEpoch: algorithm.Epoch, WorldEpoch: algorithm.WorldEpoch}
 		r.sendFrame(c, frame.Append(nil, 0, reply))
 		r.closeConn(c, closeNormal, "the room needs another engine")
 		return
@@ -50,7 +50,7 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 	default: // another tab uses the token; it keeps its place if it replies in time
 		c.waitingHello = hello
 		c.deadline = now + r.config.Limits.ProbeTimeout
-		r.sendFrame(m.conn, hosting.Append(nil, hosting.Ask{}))
+		r.sendFrame(m.conn, hosting.Append(nil, hosting.Probe{}))
 	}
 }
 
@@ -64,7 +64,7 @@ func (r *Room) admitNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwne
 		r.closeConn(c, hosting.CloseRemoved, refusal)
 		return
 	}
-	wait := r.joinRates.Take(int64(now), c.visitor, visitorJoinRate, 1)
+	wait := r.joinBuckets.Take(int64(now), c.visitor, visitorJoinRate, 1)
 	if wait > 0 && c.visitor != 0 && !isOwner {
 		seconds := int(RealTime(wait)/Second) + 1
 		r.closeConn(c, closeTryAgainLater,
@@ -121,7 +121,7 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 	if r.unattended && r.isReading() {
 		r.questions.readingUntil += now - r.unattendedSince
 	}
-	r.noteArrival(now, m)
+	r.resumeIfUnattended(now, m)
 	r.setFile(m, hello.File)
 	r.stateChanged, r.dirty = true, true
 	r.requestFlush(m)

@@ -270,7 +270,7 @@ func TestASecondTab(t *testing.T) {
 	if l.pump(); !second.open {
 		t.Errorf("a ping was taken for the answer: the second tab was closed with %d", second.code)
 	}
-	ben.say(hosting.Here{})
+	ben.say(hosting.ProbeReply{})
 	l.pump()
 	if second.code != 4009 || !ben.open {
 		t.Errorf("the second tab was closed with %d", second.code)

@@ -65,13 +65,13 @@ func TestASilentTabIsWaitedFor(t *testing.T) {
 	for _, c := range []struct {
 		after RealTime
 		state frame.SeatState
-	}{{silence - 3*Second, frame.SeatHere}, {5 * Second, frame.SeatAway}} {
+	}{{silence - 3*Second, frame.SeatInTab}, {5 * Second, frame.SeatAway}} {
 		if l.until(c.after); ada.room.Seats[4].State != c.state {
 			t.Errorf("the seat's state is %d, want %d", ada.room.Seats[4].State, c.state)
 		}
 	}
 	eve.connect()
-	if l.until(Second); ada.room.Seats[4].State != frame.SeatHere {
+	if l.until(Second); ada.room.Seats[4].State != frame.SeatInTab {
 		t.Errorf("she is back, and her seat's state is %d", ada.room.Seats[4].State)
 	}
 	l.rest(ada)

@@ -75,7 +75,7 @@ type Limits struct {
 	EmptyRetention, UnusedRetention RealTime
 	// HorizonLead is how far the stored horizon (run.horizon) is ahead of the run, in real time at the present pace. So a
 	// room that plays is stored once in that time.
-	Lease RealTime
+	HorizonLead RealTime
 	// AllowOwnEngines is set if an owner may let the members run their own engines. OwnEffectsTimeout is how long the World
 	// waits for the effects of such an engine, at most. Then its node crashes.
 	AllowOwnEngines   bool
@@ -103,7 +103,7 @@ func DefaultLimits() Limits {
 		EffectsTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
 		SeatReservation: Minute, BanDuration: 10 * Minute,
-		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, Lease: Second,
+		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, HorizonLead: Second,
 		AllowOwnEngines: true, OwnEffectsTimeout: 5 * Second,
 	}
 }

@@ -19,7 +19,7 @@ type earlierRun struct {
 }
 
 // earlierRunsBytesMax is how many bytes the recordings of earlier runs may take together. The oldest are dropped.
-const earlierBytesMax = 128 << 10
+const earlierRunsBytesMax = 128 << 10
 
 // lessonNameLetters are the characters that the name of a lesson may have.
 const lessonNameLetters = "abcdefghijklmnopqrstuvwxyz0123456789-/"
@@ -171,7 +171,7 @@ func (r *Room) trimEarlierRuns() {
 	totalBytes := 0
 	for i := len(r.earlierRuns) - 1; i >= 0; i-- {
 		totalBytes += len(r.earlierRuns[i].Script)
-		if totalBytes > earlierBytesMax || len(r.earlierRuns)-i > frame.RunsMax {
+		if totalBytes > earlierRunsBytesMax || len(r.earlierRuns)-i > frame.RunsMax {
 			r.earlierRuns = slices.Delete(r.earlierRuns, 0, i+1)
 			return
 		}

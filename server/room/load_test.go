@@ -137,7 +137,7 @@ func TestEarlierRunsAreBounded(t *testing.T) {
 	for i := range l.room.earlierRuns {
 		size += len(l.room.earlierRuns[i].Script)
 	}
-	if size > earlierBytesMax || len(l.room.earlierRuns) < 3 {
+	if size > earlierRunsBytesMax || len(l.room.earlierRuns) < 3 {
 		t.Errorf("%d earlier runs take %d bytes", len(l.room.earlierRuns), size)
 	}
 	for range 30 {

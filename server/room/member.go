@@ -74,7 +74,7 @@ func (r *Room) chargeRequest(now RealTime, m *member, cost int) error {
 	if m.isOwner {
 		allowed = m.requestBucket.Take(int64(now), ownerRequestRate, cost) == 0
 	} else {
-		allowed = r.takeTokens(now, m, &m.requestBucket, guestRequestRate, &r.requestRates, visitorRequestRate, cost)
+		allowed = r.takeTokens(now, m, &m.requestBucket, guestRequestRate, &r.requestBuckets, visitorRequestRate, cost)
 	}
 	if !allowed {
 		return errors.New("you have asked for much in a short time: wait a few seconds")
@@ -85,13 +85,13 @@ func (r *Room) chargeRequest(now RealTime, m *member, cost int) error {
 // takeTokens takes cost from a member's own bucket and from that of their address. It takes nothing and returns
 // false unless both have enough.
 func (r *Room) takeTokens(
-	now RealTime, m *member, own *limit.Bucket, ownRate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int,
+	now RealTime, m *member, bucket *limit.Bucket, rate limit.Rate, shared *limit.Table, sharedRate limit.Rate, cost int,
 ) bool {
-	if own.Take(int64(now), ownRate, cost) != 0 {
+	if bucket.Take(int64(now), rate, cost) != 0 {
 		return false
 	}
 	if m.visitor != 0 && shared.Take(int64(now), m.visitor, sharedRate, cost) != 0 {
-		own.Refund(ownRate, cost)
+		bucket.Refund(rate, cost)
 		return false
 	}
 	return true
@@ -113,7 +113,7 @@ func (m *member) isExcused() bool { return m.probationAnswers > 0 || m.watchOnly
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
 func (r *Room) allowVisibleChange(now RealTime, m *member) bool {
-	return r.takeTokens(now, m, &m.changeBucket, memberChangeRate, &r.changeRates, visitorChangeRate, 1)
+	return r.takeTokens(now, m, &m.changeBucket, memberChangeRate, &r.changeBuckets, visitorChangeRate, 1)
 }
 
 // allowCrash counts a crash and a start of a node that a member causes by closing the tab or by coming back, and reports
@@ -125,7 +125,7 @@ func (r *Room) allowCrash(m *member) bool {
 	if r.isRecordingNearlyFull() {
 		return false
 	}
-	return r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeRates, visitorChangeRate, 1)
+	return r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeBuckets, visitorChangeRate, 1)
 }
 
 // makeSpaceForMember reports whether a newcomer can become a member. If the room is full, it removes an absent member.

@@ -145,7 +145,7 @@ func TestAMemberGetsTheEarlierRunThatTheyAskFor(t *testing.T) {
 	}
 	for i, title := range []string{"title One\n", "title Two\n"} {
 		l.room.Receive(l.now, ada.peer, frame.Append(nil, 7, frame.GetRun{Number: uint32(i + 1)}))
-		request, answer, _ := frame.Decode(l.room.Outs()[0].Frame)
+		request, answer, _ := frame.Decode(l.room.TakeOuts()[0].Frame)
 		if past, _ := answer.(frame.Past); request != 7 || !strings.Contains(past.Script, title) {
 			t.Errorf("run %d is %+v", i+1, answer)
 		}
@@ -192,7 +192,7 @@ func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
 		who    *tab
 		choice frame.Choice
 	}{{fay, 1}, {fay, 2}, {gil, 3}, {fay, 4}} { // Gil's answer closes the question
-		c.who.ask(frame.Choose{Question: question, Choice: c.choice})
+		c.who.ask(frame.Choose{QuestionNumber: question, Choice: c.choice})
 		l.until(Second)
 	}
 	if got, want := fmt.Sprint(ada.asked.List[0].Given), fmt.Sprint([]frame.MemberAnswer{{Member: fay.joined.Member, Choice: 2}, {Member: gil.joined.Member, Choice: 3}}); got != want {
@@ -206,7 +206,7 @@ func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
 func TestAMemberWhoOnlyWatchesCannotAnswer(t *testing.T) {
 	l, ada, fay, _ := lessonRoom(t)
 	l.room.memberByNumber(fay.joined.Member).watchOnly, l.room.dirty = true, true
-	l.refuses(fay, frame.Choose{Question: l.pose(ada, 1), Choice: 1}, errWatchOnly.Error())
+	l.refuses(fay, frame.Choose{QuestionNumber: l.pose(ada, 1), Choice: 1}, errWatchOnly.Error())
 	if given := ada.asked.List[0].Given; len(given) > 0 {
 		t.Errorf("the answers are %v", given)
 	}
@@ -218,11 +218,11 @@ func TestMissedQuestionsExcuseAMemberForLonger(t *testing.T) {
 	for step, c := range []struct{ answers, excused bool }{{false, true}, {true, false}, {false, true}, {true, true}, {true, false}} {
 		question := l.pose(ada, uint64(step+1))
 		if c.answers {
-			fay.ask(frame.Choose{Question: question, Choice: 1})
-			fay.ask(frame.Choose{Question: question, Choice: 2}) // this is not a second answer
+			fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
+			fay.ask(frame.Choose{QuestionNumber: question, Choice: 2}) // this is not a second answer
 			l.pump()
 		}
-		gil.ask(frame.Choose{Question: question, Choice: 1})
+		gil.ask(frame.Choose{QuestionNumber: question, Choice: 1})
 		l.until(frame.AnswerMillisMax * Millisecond)
 		if members := ada.room.Members; members[1].Excused != c.excused || members[2].Excused {
 			t.Errorf("after question %d the members are %+v", step+1, members)

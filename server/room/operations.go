@@ -50,7 +50,7 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 		return err
 	}
 	f.At = 0 // The action happens when its turn comes.
-	a, err := f.Action(r.world.PresentSetup())
+	a, err := f.Action(r.world.CurrentSetup())
 	if err == nil {
 		err = r.checkAction(c.member, &a)
 	}
@@ -137,7 +137,7 @@ const (
 // checkRecordingSize refuses an action if the recording would become too large.
 func (r *Room) checkRecordingSize(a scenario.Action) error {
 	if len(r.world.Actions()) >= scenario.ActionsMax-actionsReserved ||
-		r.scriptSize+len(a.String()) >= scenario.TextMax-bytesReserved {
+		r.recordingBytes+len(a.String()) >= scenario.TextMax-bytesReserved {
 		return errors.New("this run has as many actions as its recording can hold: nothing more can be done in it")
 	}
 	return nil
@@ -146,7 +146,7 @@ func (r *Room) checkRecordingSize(a scenario.Action) error {
 // isRecordingNearlyFull reports whether three quarters of the recording are used. The rest is reserved for owners, so
 // nothing that a guest does makes a node crash any more.
 func (r *Room) isRecordingNearlyFull() bool {
-	return len(r.world.Actions()) >= scenario.ActionsMax/4*3 || r.scriptSize >= scenario.TextMax/4*3
+	return len(r.world.Actions()) >= scenario.ActionsMax/4*3 || r.recordingBytes >= scenario.TextMax/4*3
 }
 
 // performOperation carries out an operation. It must not be called while work is under way.
@@ -257,7 +257,7 @@ func (r *Room) moveSeat(s *seat, op operation) {
 	}
 	byOwner := op.initiator != nil && op.initiator.isOwner
 	avoidsCrash := op.withoutCrash || (r.isRecordingNearlyFull() && !byOwner)
-	if r.inLesson() || avoidsCrash && !s.crashedWithTab {
+	if r.inLessonOrGame() || avoidsCrash && !s.crashedWithTab {
 		r.handOver(s, op.newHolder)
 		return
 	}

@@ -27,7 +27,7 @@ type durable struct {
 func durableOf(r *Room) durable {
 	d := durable{
 		run: r.number, nextMember: r.nextMemberNumber, lesson: r.lesson, game: r.game, state: r.state, rights: r.rights, asking: r.questionMode,
-		pace: r.pace, hurry: r.hurryEnabled, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), bans: len(r.bans),
+		pace: r.pace, hurry: r.skipsIdle, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), bans: len(r.bans),
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
 		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner, Watches: m.watchOnly}
@@ -44,7 +44,7 @@ func durableOf(r *Room) durable {
 // save stores the record of the room if the room asks for that.
 func (l *lab) save() {
 	now := durableOf(l.room)
-	if b := l.room.Unsaved(); b != nil {
+	if b := l.room.UnsavedRecord(); b != nil {
 		l.store, l.stored = b, now
 	} else if now != l.stored {
 		l.t.Fatalf("the room has changed from\n%+v to\n%+v, and is not stored", l.stored, now)

@@ -161,7 +161,7 @@ func (r *Room) resumeOwnSeat(now RealTime, s *seat, c *conn, tabPlace hosting.Pl
 }
 
 // ownEngineDeadline returns until when the World waits for the effects of a seat's own engine, or 0 if it does not wait.
-func (r *Room) ownDeadline(s *seat) RealTime {
+func (r *Room) ownEngineDeadline(s *seat) RealTime {
 	if !s.tabHasEngine() || s.currentTask == nil || s.currentTask.hasAllEffects {
 		return 0
 	}
@@ -175,7 +175,7 @@ func (r *Room) completeOwnWork(now RealTime, s *seat) bool {
 	if s.currentTask == nil && s.tabHasEngine() { // the tab is away, and gets the work when it is back
 		r.sendWork(now, s, r.currentWork, workDue)
 	}
-	deadline := r.ownDeadline(s)
+	deadline := r.ownEngineDeadline(s)
 	lacksEffects := deadline != 0
 	if lacksEffects && (r.unattended || now < deadline) {
 		return false
@@ -194,7 +194,7 @@ func (r *Room) completeOwnWork(now RealTime, s *seat) bool {
 	}
 	r.applyOwnEffects(s, fx)
 	if s.ownEngine.Silent && tab != nil {
-		r.sendFrame(tab, hosting.Append(nil, hosting.Ask{}))
+		r.sendFrame(tab, hosting.Append(nil, hosting.Probe{}))
 	}
 	return true
 }

@@ -380,7 +380,7 @@ func TestWhatMakesAnOwnEngineRestart(t *testing.T) {
 		{"another worker", func() { ben.lose(); ben.instance++; ben.connect() }, "Ada Ben Cleo Dan Eve", "crash n2, restart n2"},
 		{"the seat is given", func() { ada.ask(give(2, cleo)) }, "Ada Cleo Cleo Dan Eve", "crash n2, restart n2"},
 		{"a file that fails", func() { dan.bring(guesttest.Traps) }, "Ada Cleo Cleo down Eve", "crash n4, restart n4"},
-		{"its tab says that it is there", func() { dan.say(hosting.Here{}) }, "Ada Cleo Cleo down Eve", ""},
+		{"its tab says that it is there", func() { dan.say(hosting.ProbeReply{}) }, "Ada Cleo Cleo down Eve", ""},
 		{"its tab connects again", func() { dan.lose(); dan.connect() }, "Ada Cleo Cleo down Eve", ""},
 		{"another member brings a file", func() { ben.bring(guesttest.Raft) }, "Ada Cleo Cleo down Eve", ""},
 		{"the failed node is given", func() { ada.ask(give(4, ben)) }, "Ada Cleo Cleo Ben Eve", "restart n4"},
@@ -542,7 +542,7 @@ func TestTheShareOfAnOwnEngine(t *testing.T) {
 	r := newLab(t, ownScript, 1).room
 	r.seats[0].ownEngine.Allowance.Used.Bytes = 1000
 	r.tape.deflated.WriteString("abc")
-	left := usage{Tape: tapeBytesMax - 3, Bytes: ownBytesMax - 1000, Events: r.config.Limits.Events - r.world.EventCount()}
+	left := usage{Tape: tapeBytesMax - 3, Bytes: ownRunBytesMax - 1000, Events: r.config.Limits.Events - r.world.EventCount()}
 	for used, want := range map[usage]bool{
 		{left.Tape - 1, left.Bytes - 1, left.Events - 1}: true, {Tape: left.Tape}: false, {Bytes: left.Bytes}: false, {Events: left.Events}: false,
 	} {
@@ -559,7 +559,7 @@ func TestOnlyItsOwnTabRevivesASilentNode(t *testing.T) {
 	ada.conduct(frame.SetPace, 0, uint64(consensus.Second/10))
 	ben.mute = true
 	l.until(l.c.Limits.OwnEffectsTimeout + Second)
-	ada.say(hosting.Here{})
+	ada.say(hosting.ProbeReply{})
 	l.until(Second)
 	if l.wantDown(2); ada.room.Seats[1].Failure != errTabTimeout.Error() {
 		t.Errorf("the others read %q", ada.room.Seats[1].Failure)

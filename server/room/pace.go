@@ -13,9 +13,9 @@ const (
 	// lagMax is how far the World may lag behind its pace, in real time. So it does not rush after a long wait.
 	lagMax = 250 * Millisecond
 	// idleSkipTime is the real time in which a room with skipsIdle set skips most of a period without events.
-	hurryTime = 350 * Millisecond
+	idleSkipTime = 350 * Millisecond
 	// idleSkipTickMax is the most real time that one tick counts for during such a skip.
-	hurryTickMax = 100 * Millisecond
+	idleSkipTickMax = 100 * Millisecond
 )
 
 // isRunning reports whether virtual time passes: the room plays, and a member is connected.
@@ -45,15 +45,15 @@ func (r *Room) updateTarget(now RealTime) {
 // pace while no work and no message is under way.
 func (r *Room) targetAdvance(elapsed RealTime) consensus.Duration {
 	atPace := r.virtualSpan(elapsed)
-	mayHurry := r.hurryEnabled && r.currentWork == nil && r.world.InFlight() == 0
-	if !mayHurry {
+	maySkip := r.skipsIdle && r.currentWork == nil && r.world.InFlightCount() == 0
+	if !maySkip {
 		return atPace
 	}
 	next, more := r.world.NextStepTime()
 	switch {
 	case more:
-		tickMillis := consensus.Duration(min(elapsed, hurryTickMax) / Millisecond)
-		return max(atPace, (next-r.targetTime)*tickMillis/consensus.Duration(hurryTime/Millisecond))
+		tickMillis := consensus.Duration(min(elapsed, idleSkipTickMax) / Millisecond)
+		return max(atPace, (next-r.targetTime)*tickMillis/consensus.Duration(idleSkipTime/Millisecond))
 	case len(r.pendingOps) == 0:
 		return 0 // nothing is left to happen
 	}
@@ -67,7 +67,7 @@ func (r *Room) resetTarget() { r.targetTime = r.world.Now() }
 // has seen.
 func (r *Room) extendHorizon(t consensus.Time) {
 	if t > r.horizon {
-		r.horizon = t + r.virtualSpan(r.config.Limits.Lease)
+		r.horizon = t + r.virtualSpan(r.config.Limits.HorizonLead)
 		r.dirty = true
 	}
 }

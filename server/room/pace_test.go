@@ -37,7 +37,7 @@ func TestPace(t *testing.T) {
 	l.pump()
 	stood := l.room.world.Now()
 	l.until(10 * Second)
-	if at, ok := l.room.Next(); l.room.world.Now() != stood || ok {
+	if at, ok := l.room.NextTickTime(); l.room.world.Now() != stood || ok {
 		t.Errorf("while paused the World went from %v to %v, and ticks on (%v) at %v", stood, l.room.world.Now(), ok, at)
 	}
 	ada.conduct(frame.Play, 0, 0)
@@ -68,9 +68,9 @@ func TestHurry(t *testing.T) {
 	from, flights := l.room.world.Now(), 0
 	for range 400 {
 		before := l.room.world.Now()
-		flying := l.room.world.InFlight() > 0
+		flying := l.room.world.InFlightCount() > 0
 		l.until(50 * Millisecond)
-		if flying && l.room.world.InFlight() > 0 {
+		if flying && l.room.world.InFlightCount() > 0 {
 			flights++
 			if passed := l.room.world.Now() - before; passed > 10*consensus.Millisecond {
 				t.Fatalf("while messages flew %v passed in 50 ms", passed)
@@ -115,7 +115,7 @@ func TestQuiet(t *testing.T) {
 	if ada.head.State != frame.Idle || ada.room.State != frame.Playing {
 		t.Fatalf("%+v, %+v", ada.head, ada.room)
 	}
-	if at, ok := l.room.Next(); ok {
+	if at, ok := l.room.NextTickTime(); ok {
 		t.Errorf("it ticks on at %v", at-l.now)
 	}
 	ada.act("restart n1")
@@ -146,7 +146,7 @@ func TestASlowTab(t *testing.T) {
 		t.Errorf("with a slow tab %v passed in five seconds; its seat is %+v", got, ada.room.Seats[1])
 	}
 	ben.lag = 0
-	if l.until(8 * Second); ada.room.Seats[1].State != frame.SeatHere {
+	if l.until(8 * Second); ada.room.Seats[1].State != frame.SeatInTab {
 		t.Errorf("it has answered, and its seat is %+v", ada.room.Seats[1])
 	}
 	ben.lose()
@@ -181,11 +181,11 @@ func TestUpdatesAndWritesAreRateLimited(t *testing.T) {
 	told, stored, last := 0, 0, l.now
 	for end := l.now + 10*Second; l.now < end; l.now += 5 * Millisecond {
 		l.room.Tick(l.now)
-		if b := l.room.Unsaved(); b != nil {
+		if b := l.room.UnsavedRecord(); b != nil {
 			l.store = b
 			stored++
 		}
-		if outs := l.room.Outs(); len(outs) > 0 {
+		if outs := l.room.TakeOuts(); len(outs) > 0 {
 			for _, o := range outs {
 				l.carry(o)
 			}

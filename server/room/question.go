@@ -286,7 +286,7 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 		r.excuse(m)
 		return nil
 	}
-	i := slices.IndexFunc(r.questions.list, func(q question) bool { return q.Number == f.Question && q.Open })
+	i := slices.IndexFunc(r.questions.list, func(q question) bool { return q.Number == f.QuestionNumber && q.Open })
 	if i < 0 {
 		return errors.New("this question is closed: the run has gone on")
 	}

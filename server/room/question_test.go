@@ -26,15 +26,15 @@ func (x *tab) openQuestion(kind frame.QuestionKind, node consensus.NodeID) (q fr
 func (l *lab) answer(tabs []*tab, c frame.Choice, viewers []*tab, leader frame.Choice) {
 	for i, x := range tabs {
 		if q := x.openQuestion(frame.QuestionWillAccept, consensus.NodeID(i+1)); q.Number != 0 {
-			x.ask(frame.Choose{Question: q.Number, Choice: c})
+			x.ask(frame.Choose{QuestionNumber: q.Number, Choice: c})
 		}
 	}
 	for _, x := range viewers {
 		if q := x.openQuestion(frame.QuestionWhoLeads, 0); q.Number != 0 {
-			x.ask(frame.Choose{Question: q.Number, Choice: leader})
+			x.ask(frame.Choose{QuestionNumber: q.Number, Choice: leader})
 		}
 		if q := x.openQuestion(frame.QuestionWillSurvive, 0); q.Number != 0 {
-			x.ask(frame.Choose{Question: q.Number, Choice: frame.No})
+			x.ask(frame.Choose{QuestionNumber: q.Number, Choice: frame.No})
 		}
 	}
 	l.pump()
@@ -87,10 +87,10 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 		}
 	}
 	who := fay.openQuestion(frame.QuestionWhoLeads, 0).Number
-	l.refuses(fay, frame.Choose{Question: who, Choice: frame.Yes}, "this is no answer to the question")
-	l.refuses(fay, frame.Choose{Question: who, Choice: 6}, "this is no answer to the question")
-	l.refuses(tabs[1], frame.Choose{Question: who, Choice: 1}, "this question is for somebody else")
-	l.refuses(fay, frame.Choose{Question: 99, Choice: 1}, "this question is closed: the run has gone on")
+	l.refuses(fay, frame.Choose{QuestionNumber: who, Choice: frame.Yes}, "this is no answer to the question")
+	l.refuses(fay, frame.Choose{QuestionNumber: who, Choice: 6}, "this is no answer to the question")
+	l.refuses(tabs[1], frame.Choose{QuestionNumber: who, Choice: 1}, "this question is for somebody else")
+	l.refuses(fay, frame.Choose{QuestionNumber: 99, Choice: 1}, "this question is closed: the run has gone on")
 
 	l.answer(tabs, frame.No, []*tab{fay}, 1)
 	if l.until(Second); l.room.world.Now() != at {
@@ -256,14 +256,14 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 	if len(fay.asked.List) != 1 || q.Index != 3 || fay.asked.MillisLeft == 0 {
 		t.Fatalf("the room asks %+v", fay.asked)
 	}
-	l.refuses(fay, frame.Choose{Question: q.Number, Choice: 5}, "this is no answer to the question")
+	l.refuses(fay, frame.Choose{QuestionNumber: q.Number, Choice: 5}, "this is no answer to the question")
 	at := l.room.world.Now()
-	fay.ask(frame.Choose{Question: q.Number, Choice: 4})
+	fay.ask(frame.Choose{QuestionNumber: q.Number, Choice: 4})
 	for _, x := range tabs[1:] { // who run nodes
 		if l.until(Second); l.room.world.Now() != at {
 			t.Fatalf("the World has not waited for %s", x.name)
 		}
-		x.ask(frame.Choose{Question: q.Number, Choice: 1})
+		x.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	}
 	if l.until(Second); l.room.world.Now() <= at || fay.asked.List[0].Open || len(fay.asked.List[0].Given) != 5 {
 		t.Errorf("after the answer the room asks %+v", fay.asked)
@@ -304,7 +304,7 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	q := fay.openQuestion(frame.QuestionFromLesson, 0)
 	due += consensus.Second
 	ada.conduct(frame.ExpectStep, 0, uint64(due))
-	fay.ask(frame.Choose{Question: q.Number, Choice: 1})
+	fay.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	stands(15 * Second)
 	if l.until(10 * Second); l.room.world.Now() == due {
 		t.Error("the World waits for a question that nobody asks")
@@ -419,7 +419,7 @@ func TestOnlyWrongAnswersAreObeyed(t *testing.T) {
 		}
 		for i, choice := range []frame.Choice{frame.Yes, frame.No, frame.Yes, frame.Yes} {
 			x := tabs[i+1]
-			x.ask(frame.Choose{Question: x.openQuestion(frame.QuestionWillAccept, x.node()).Number, Choice: choice})
+			x.ask(frame.Choose{QuestionNumber: x.openQuestion(frame.QuestionWillAccept, x.node()).Number, Choice: choice})
 			l.pump()
 			x.answeredOnce()
 		}

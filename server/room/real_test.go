@@ -47,7 +47,7 @@ func (p *page) Connect(socket uint32, _ string) {
 			p.all.peers++
 			p.peer, p.open, p.dead, p.send = p.all.peers, true, false, nil
 			p.all.lab.room.Connect(p.all.now, p.peer, 0)
-			p.tab.Opened(socket)
+			p.tab.SocketOpened(socket)
 		}
 	})
 }
@@ -90,20 +90,20 @@ func (p *page) shown(f frame.Frame, _ []byte) {
 		if n, digest := p.tab.Events(); int(f.EventCount) != n || n != p.log.Len() || f.Digest != uint64(digest) {
 			p.all.t.Fatalf("a page has %d events, the head says %+v", p.log.Len(), f)
 		}
-	case frame.Line:
+	case frame.ConnStatus:
 		p.code = f.CloseCode
 	}
 }
 
 func (p *page) Load(ticket uint32, d browser.Disk) {
-	p.later(func() { p.tab.Loaded(ticket, p.disks.Load(d), true) })
+	p.later(func() { p.tab.DiskLoaded(ticket, p.disks.Load(d), true) })
 }
 
 func (p *page) Store(ticket uint32, d browser.Disk, offset int, b []byte) {
 	b = bytes.Clone(b)
 	p.later(func() {
 		p.disks.Store(d, offset, b)
-		p.tab.Stored(ticket, true)
+		p.tab.DiskStored(ticket, true)
 	})
 }
 
@@ -134,7 +134,7 @@ func (p *page) gone(orderly bool) {
 func (p *page) lose() {
 	if p.open {
 		p.gone(false)
-		p.tab.Closed(p.socket, 1006, "")
+		p.tab.SocketClosed(p.socket, 1006, "")
 	}
 }
 
@@ -160,16 +160,16 @@ func (p *page) start() {
 // pump delivers all frames, in random order.
 func (a *pages) pump() {
 	for {
-		if b := a.lab.room.Unsaved(); b != nil {
+		if b := a.lab.room.UnsavedRecord(); b != nil {
 			a.store = b
 		}
-		for _, o := range a.lab.room.Outs() {
+		for _, o := range a.lab.room.TakeOuts() {
 			for _, p := range a.list {
 				if p.peer != o.Peer || !p.open || p.dead {
 					continue
 				}
 				if o.Frame != nil {
-					p.tab.Received(p.socket, bytes.Clone(o.Frame))
+					p.tab.ReceivedBinary(p.socket, bytes.Clone(o.Frame))
 				}
 				if o.ReportDrained {
 					peer := p.peer
@@ -177,7 +177,7 @@ func (a *pages) pump() {
 				}
 				if o.Close != 0 && p.open && p.peer == o.Peer {
 					p.open, p.send = false, nil
-					p.tab.Closed(p.socket, o.Close, o.CloseReason)
+					p.tab.SocketClosed(p.socket, o.Close, o.CloseReason)
 				}
 			}
 		}
@@ -207,7 +207,7 @@ func (a *pages) until(real RealTime) {
 	a.pump()
 	for end := a.now + real; a.now < end; {
 		next := end
-		if at, ok := a.lab.room.Next(); ok {
+		if at, ok := a.lab.room.NextTickTime(); ok {
 			next = min(next, max(at, a.now))
 		}
 		for _, p := range a.list {
@@ -238,7 +238,7 @@ func (a *pages) restart(b []byte) {
 	}
 	a.lab.room = r
 	for _, p := range a.list {
-		p.tab.Closed(p.socket, 1006, "")
+		p.tab.SocketClosed(p.socket, 1006, "")
 	}
 }
 
@@ -335,7 +335,7 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 	}
 	ada.tab.SendCommand(1, frame.Conduct{Verb: frame.Play})
 	peer := vic.peer
-	if a.until(5 * Minute); vic.peer != peer || ada.peer != 1 || !vic.tab.Joined() {
+	if a.until(5 * Minute); vic.peer != peer || ada.peer != 1 || !vic.tab.IsJoined() {
 		t.Errorf("the connections are %d and %d, they were 1 and %d", ada.peer, vic.peer, peer)
 	}
 	vic.dead = true
@@ -351,7 +351,7 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 	if here() && vic.peer == peer {
 		t.Error("it is not missed after more than a minute")
 	}
-	if a.until(Minute); vic.peer == peer || !here() || !vic.tab.Joined() {
+	if a.until(Minute); vic.peer == peer || !here() || !vic.tab.IsJoined() {
 		t.Errorf("it does not come back: it has connection %d, as before %d", vic.peer, peer)
 	}
 	ada.tab.SendCommand(2, frame.Conduct{Verb: frame.Pause})

@@ -84,7 +84,7 @@ func decodeRecord(b []byte) (*roomRecord, error) {
 }
 
 // UnsavedRecord returns the record that has to be stored before the Outs are carried out, or nil if the last one is enough.
-func (r *Room) Unsaved() []byte {
+func (r *Room) UnsavedRecord() []byte {
 	if !r.dirty || r.endedByOwner {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (r *Room) makeRecord() *roomRecord {
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
 		Script: r.script.String(), Lesson: r.lesson, Actions: r.actions, Earlier: r.earlierRuns, Game: r.game,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
-		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.hurryEnabled,
+		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.skipsIdle,
 		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,
 		Asking: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,

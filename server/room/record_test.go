@@ -106,7 +106,7 @@ func TestALobbyIsStored(t *testing.T) {
 	}
 	l.until(Second)
 	for i, s := range ben.room.Seats {
-		if s.Member != tabs[i].joined.Member || s.State != frame.SeatHere {
+		if s.Member != tabs[i].joined.Member || s.State != frame.SeatInTab {
 			t.Errorf("N%d: %+v", i+1, s)
 		}
 	}
@@ -333,7 +333,7 @@ func TestAnAddedMachineHasASeat(t *testing.T) {
 		x.connect()
 	}
 	l.until(10 * Second)
-	if seats := ada.room.Seats; len(seats) != 6 || seats[5].Member != fay.joined.Member || seats[5].State != frame.SeatHere {
+	if seats := ada.room.Seats; len(seats) != 6 || seats[5].Member != fay.joined.Member || seats[5].State != frame.SeatInTab {
 		t.Fatalf("the seats are %+v", seats)
 	}
 	l.rest(ada)
@@ -382,7 +382,7 @@ func TestWhatStopStores(t *testing.T) {
 	ada.connect()
 	ada.conduct(frame.End, 0, 0)
 	l.pump()
-	if _, due := l.room.Next(); due || l.room.Stop(l.now) != nil || l.room.Reattach(l.now, 99, ada.kept) {
+	if _, due := l.room.NextTickTime(); due || l.room.Stop(l.now) != nil || l.room.Reattach(l.now, 99, ada.kept) {
 		t.Error("a room that has ended goes on")
 	}
 }

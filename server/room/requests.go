@@ -53,7 +53,7 @@ func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.C
 		r.pace = request.Value
 		r.resetTarget()
 	case frame.SetSkipIdle:
-		r.hurryEnabled = request.Value != 0
+		r.skipsIdle = request.Value != 0
 	case frame.SetRights:
 		if request.Value > uint64(frame.MayAct) {
 			return errors.New("there are no such rights")
@@ -234,12 +234,12 @@ func (r *Room) findFreeNode(now RealTime) consensus.NodeID {
 }
 
 // assignSeat gives a seat to newHolder, or to the relay if that is nil. While the run is under way, it queues the move.
-func (r *Room) assignSeat(s *seat, by, to *member) {
+func (r *Room) assignSeat(s *seat, initiator, newHolder *member) {
 	if !r.hasBegun() || r.runIsOver() {
-		r.setHolder(s, to)
+		r.setHolder(s, newHolder)
 		return
 	}
-	r.queueForNode(operation{kind: opMove, node: s.node, initiator: by, newHolder: to})
+	r.queueForNode(operation{kind: opMove, node: s.node, initiator: initiator, newHolder: newHolder})
 }
 
 // hasPendingMove reports whether a seat is about to get another holder.

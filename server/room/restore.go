@@ -68,7 +68,7 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 	r.state = rec.State
 	r.endedEarly = rec.State == frame.Over
 	r.rights = rec.Rights
-	r.pace, r.hurryEnabled = rec.Pace, rec.Hurry
+	r.pace, r.skipsIdle = rec.Pace, rec.Hurry
 	r.restoreMembers(rec)
 	if err := r.replayRun(rec); err != nil {
 		return err
@@ -231,7 +231,7 @@ func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 	isUp := r.hasBegun() && r.world.Up(s.node)
 	s.holder = r.memberByNumber(stored.Member)
 	s.ownEngine = stored.Own
-	if !isUp || (s.holder == nil && !r.inLesson()) {
+	if !isUp || (s.holder == nil && !r.inLessonOrGame()) {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
 	if s.holder == nil {

@@ -48,7 +48,7 @@ type Room struct {
 	sentBytes       int          // the size of all frames that were sent, see frameCostBytesMin
 	stats           Stats
 	pace            uint64 // virtual nanoseconds per second
-	hurryEnabled    bool   // the room skips periods in which nothing happens
+	skipsIdle       bool   // the room skips periods in which nothing happens
 	targetUpdatedAt RealTime
 	throttledUntil  RealTime     // see Config.Throttle
 	waitCredit      limit.Bucket // how long the World may still wait for slow tabs, in milliseconds; see tabDeadline
@@ -66,8 +66,8 @@ type Room struct {
 	connByPeer       map[Peer]*conn
 
 	// Rate limits and counts for all members from one address.
-	requestRates, idleMessageRates, changeRates, joinRates, partRates limit.Table
-	missesByVisitor                                                   limit.Shares // questions that they did not answer in time
+	requestBuckets, idleMessageRates, changeBuckets, joinBuckets, partBuckets limit.Table
+	missesByVisitor                                                           limit.Shares // questions that they did not answer in time
 
 	unattended      bool     // no member is connected
 	attendedSince   RealTime // when a member came into the empty room
@@ -84,7 +84,7 @@ type Room struct {
 	flushAtOnce      bool // do not wait for the next tick
 	guestFlushBucket limit.Bucket
 	lastFlush        RealTime
-	broadcastRate    limit.Bucket // for roomStateRate
+	roomStateBucket  limit.Bucket // for roomStateRate
 	lastBroadcast    RealTime     // when frame.Room was sent last
 
 	dirty bool // the room has to be stored
@@ -113,7 +113,7 @@ func newEmptyRoom(c Config, id string, now RealTime) *Room {
 		c.Limits = DefaultLimits()
 	}
 	return &Room{
-		config: c, id: id, pace: PaceDefault, hurryEnabled: true,
+		config: c, id: id, pace: PaceDefault, skipsIdle: true,
 		rights: frame.MayRequest, nextMemberNumber: 1, connByPeer: map[Peer]*conn{},
 		unattended: true, now: now, unattendedSince: now, emptySince: now, targetUpdatedAt: now,
 	}
@@ -189,14 +189,14 @@ func (r *Room) update(now RealTime) {
 		r.closeAll()
 		return
 	}
-	r.passDeadlines(now)
+	r.handleDeadlines(now)
 	r.runWorld(now)
 	r.flush(now)
 	r.broadcastQuestions(now)
 }
 
 // TakeOuts returns the pending instructions to the relay, and clears them.
-func (r *Room) Outs() []Out {
+func (r *Room) TakeOuts() []Out {
 	outs := r.outs
 	r.outs = nil
 	return outs
@@ -216,7 +216,7 @@ func (r *Room) Stats() Stats {
 
 // IsOver reports whether the room has ended or expired, and is to be dropped and removed
 // from the store.
-func (r *Room) Over(now RealTime) bool {
+func (r *Room) IsOver(now RealTime) bool {
 	return r.endedByOwner || len(r.conns) == 0 && now >= r.emptySince+r.retentionTime()
 }
 
@@ -229,7 +229,7 @@ func (r *Room) EndRun(now RealTime) {
 // memoryBytes estimates how many bytes the room takes: the trace, and what the World holds.
 func (r *Room) memoryBytes() int {
 	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + r.world.SpareBytes()
-	size += len(r.openedFrame) + r.sourceSize + 2*r.scriptSize + actionBytes*len(r.world.Actions())
+	size += len(r.openedFrame) + r.sourceBytes + 2*r.recordingBytes + actionBytes*len(r.world.Actions())
 	if r.hasOwnEngines() {
 		size += r.ownEngineMemory()
 	}

@@ -176,7 +176,7 @@ func TestAFullRun(t *testing.T) {
 	l.refuses(ada, line("crash n1"), full)
 	l.refuses(ada, frame.Conduct{Verb: frame.Play}, full)
 	l.refuses(ada, frame.Conduct{Verb: frame.Step}, full)
-	if at, ok := l.room.Next(); ok && at <= l.now+Second {
+	if at, ok := l.room.NextTickTime(); ok && at <= l.now+Second {
 		t.Error("it ticks on")
 	}
 	l.kill()
@@ -216,7 +216,7 @@ func TestTheOwner(t *testing.T) {
 			t.Errorf("%s was closed with %d", x.name, x.code)
 		}
 	}
-	if !l.room.Over(l.now) || l.room.Unsaved() != nil {
+	if !l.room.IsOver(l.now) || l.room.UnsavedRecord() != nil {
 		t.Error("the room is not over")
 	}
 }
@@ -225,32 +225,32 @@ func TestTheOwner(t *testing.T) {
 // few minutes if nobody has ever come in.
 func TestExpiry(t *testing.T) {
 	l := newLab(t, classScript, 4)
-	if l.room.Over(l.now+5*Minute-1) || !l.room.Over(l.now+5*Minute) {
+	if l.room.IsOver(l.now+5*Minute-1) || !l.room.IsOver(l.now+5*Minute) {
 		t.Error("a room that nobody has entered is not kept for five minutes")
 	}
 	ada := l.newTab("Ada", l.owner)
 	ada.connect()
 	l.pump()
 	ada.shut()
-	if l.room.Over(l.now+Hour-1) || !l.room.Over(l.now+Hour) {
+	if l.room.IsOver(l.now+Hour-1) || !l.room.IsOver(l.now+Hour) {
 		t.Error("a room whose run never began is not kept for an hour")
 	}
 	ada.connect()
 	ada.conduct(frame.Play, 0, 0)
 	l.until(25 * Hour)
-	if !ada.open || l.room.Over(l.now) {
+	if !ada.open || l.room.IsOver(l.now) {
 		t.Fatal("a room in which somebody is has expired")
 	}
 	ada.shut()
 	l.until(24*Hour - Second)
-	if l.room.Over(l.now) {
+	if l.room.IsOver(l.now) {
 		t.Error("it expired before its time")
 	}
-	if at, ok := l.room.Next(); !ok || at != l.now+Second {
+	if at, ok := l.room.NextTickTime(); !ok || at != l.now+Second {
 		t.Error("it does not say when it expires")
 	}
 	l.until(Second)
-	if !l.room.Over(l.now) {
+	if !l.room.IsOver(l.now) {
 		t.Error("it does not expire")
 	}
 }
@@ -503,10 +503,10 @@ func TestNamesChangeSeldom(t *testing.T) {
 			x.send = nil
 		}
 		l.room.Tick(l.now)
-		if b := l.room.Unsaved(); b != nil {
+		if b := l.room.UnsavedRecord(); b != nil {
 			stored += len(b)
 		}
-		for _, o := range l.room.Outs() {
+		for _, o := range l.room.TakeOuts() {
 			if o.Peer == tabs[0].peer {
 				told += len(o.Frame)
 			}
@@ -568,7 +568,7 @@ func TestGuestsCauseFewFlushes(t *testing.T) {
 			t.Errorf("%s still waits for %d replies", c.member.name, len(c.roomRequests))
 		}
 	}
-	if next, _ := l.room.Next(); next > l.now+tickInterval {
+	if next, _ := l.room.NextTickTime(); next > l.now+tickInterval {
 		t.Errorf("the other tabs wait %d ns", next-l.now)
 	}
 	if !flushesAfterRename(tabs[0]) {
@@ -583,11 +583,11 @@ func TestTheBytesOfARecording(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	ada.act("latency 20ms")
 	l.rest(ada)
-	if size := len(l.room.recording()); l.room.scriptSize != size {
-		t.Fatalf("the recording has %d bytes, and counts as %d", size, l.room.scriptSize)
+	if size := len(l.room.recording()); l.room.recordingBytes != size {
+		t.Fatalf("the recording has %d bytes, and counts as %d", size, l.room.recordingBytes)
 	}
 	const action = "request c1: set x 1"
-	l.room.scriptSize = scenario.TextMax/4*3 - 1
+	l.room.recordingBytes = scenario.TextMax/4*3 - 1
 	ben.act(action)
 	l.until(Second)
 	l.refuses(ben, line(action), "the members have done as much as the recording of this run can hold for them: only the owner can act now")
@@ -596,7 +596,7 @@ func TestTheBytesOfARecording(t *testing.T) {
 	if l.until(Second); l.didSince(1) != action+", crash n1, restart n1" || l.whereNodesRun() != "- - Cleo Dan Eve" {
 		t.Errorf("after %q the nodes run at %q", l.didSince(1), l.whereNodesRun())
 	}
-	l.room.scriptSize = scenario.TextMax - bytesReserved - len(ben.acted[0])
+	l.room.recordingBytes = scenario.TextMax - bytesReserved - len(ben.acted[0])
 	l.refuses(ada, line(action), "this run has as many actions as its recording can hold: nothing more can be done in it")
 }
 

@@ -15,22 +15,22 @@ import (
 // run is the current run of a room: one World, its trace, and where its nodes run. An owner can load
 // another one (loadRun).
 type run struct {
-	number       uint32 // from 1
-	script       scenario.Script
-	lesson       string // the name of the lesson that explains it, "" if there is none
-	protocol     *consensus.Protocol
-	machine      *consensus.MachineInfo
-	world        *sim.World
-	host         *host
-	tape         *tape     // nil unless each tab runs an own engine, see ownengine.go
-	log          trace.Log // the events; the World keeps their texts
-	actions      []doneAction
-	scriptSize   int
-	sourceSize   int  // the size of the loaded text, which stays in memory because script holds substrings of it
-	endedEarly   bool // the room or the relay has ended the run
-	state        frame.RoomState
-	seats        []seat // by NodeID-1
-	earlierBoots uint32 // the highest boot number of earlier runs; effects with a number up to it are stale
+	number         uint32 // from 1
+	script         scenario.Script
+	lesson         string // the name of the lesson that explains it, "" if there is none
+	protocol       *consensus.Protocol
+	machine        *consensus.MachineInfo
+	world          *sim.World
+	host           *host
+	tape           *tape     // nil unless each tab runs an own engine, see ownengine.go
+	log            trace.Log // the events; the World keeps their texts
+	actions        []doneAction
+	recordingBytes int
+	sourceBytes    int  // the size of the loaded text, which stays in memory because script holds substrings of it
+	endedEarly     bool // the room or the relay has ended the run
+	state          frame.RoomState
+	seats          []seat // by NodeID-1
+	earlierBoots   uint32 // the highest boot number of earlier runs; effects with a number up to it are stale
 
 	questions  questions
 	game       game
@@ -59,8 +59,8 @@ type host struct {
 	onCrash func(consensus.NodeID)
 	ioBytes int // read and written by the engines
 
-	scriptSize    *int // points to run.recordingBytes
-	commandEffort int  // the effort for the commands that state machines have applied
+	recordingBytes *int // points to run.recordingBytes
+	commandEffort  int  // the effort for the commands that state machines have applied
 }
 
 func (h *host) Step(w *sim.Work, out *consensus.Effects) {
@@ -71,7 +71,7 @@ func (h *host) Step(w *sim.Work, out *consensus.Effects) {
 	h.ioBytes += sim.BytesOfStep(&w.Input, out)
 	for i := range out.Notes {
 		if out.Notes[i].Kind == consensus.NoteApply {
-			h.commandEffort += min(*h.scriptSize/stateBytesPerEffort, commandEffortMax)
+			h.commandEffort += min(*h.recordingBytes/stateBytesPerEffort, commandEffortMax)
 		}
 	}
 }
@@ -99,12 +99,12 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	created := &run{
 		number: number, script: parsed, protocol: config.Algorithm.Protocol, machine: config.Machine.Info,
 		host:  &host{Host: sim.NewHost(&config), onCrash: r.onCrash},
-		seats: newSeats(parsed.Setup.Nodes), scriptSize: len(parsed.String()), sourceSize: len(script),
+		seats: newSeats(parsed.Setup.Nodes), recordingBytes: len(parsed.String()), sourceBytes: len(script),
 	}
 	if parsed.Setup.File == scenario.FilesInTabs {
 		created.tape = new(tape)
 	}
-	created.host.scriptSize = &created.scriptSize
+	created.host.recordingBytes = &created.recordingBytes
 	config.Host = created.host
 	created.world, err = sim.New(config)
 	return created, err
@@ -138,7 +138,7 @@ func (r *run) title() string {
 // seat returns the seat of a node, nil if there is no such node. It creates the seats of nodes that were added
 // during the run.
 func (r *run) seat(id consensus.NodeID) *seat {
-	for len(r.seats) < int(id) && len(r.seats) < r.world.PresentSetup().Nodes {
+	for len(r.seats) < int(id) && len(r.seats) < r.world.CurrentSetup().Nodes {
 		r.seats = append(r.seats, seat{node: consensus.NodeID(len(r.seats) + 1), boot: r.earlierBoots})
 	}
 	if id < 1 || int(id) > len(r.seats) {
@@ -150,7 +150,7 @@ func (r *run) seat(id consensus.NodeID) *seat {
 // inLessonOrGame reports whether the run belongs to a lesson or a game. Such a run must follow its plan, wherever its
 // nodes run. If a tab is closed or sends wrong effects, the relay's engine continues without it. No node crashes when it
 // moves to another tab.
-func (r *run) inLesson() bool { return r.lesson != "" || r.game.Stage != frame.NoGame }
+func (r *run) inLessonOrGame() bool { return r.lesson != "" || r.game.Stage != frame.NoGame }
 
 // hasOwnEngines reports whether each tab runs its own WebAssembly file as the engine. Then the relay has no engines.
 func (r *run) hasOwnEngines() bool { return r.tape != nil }

@@ -71,7 +71,7 @@ func (s *seat) state() frame.SeatState {
 	case s.holder == nil:
 		return frame.SeatRelay
 	case s.holder.conn != nil && !s.shownAsAway:
-		return frame.SeatHere
+		return frame.SeatInTab
 	case s.tabClosed:
 		return frame.SeatGone
 	}

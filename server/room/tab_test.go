@@ -161,7 +161,7 @@ func (x *tab) connect() {
 	}
 	for id := consensus.NodeID(1); id <= NodesMax; id++ {
 		if e := x.engines[id]; e != nil {
-			h.Nodes = append(h.Nodes, hosting.Place{Node: id, Boot: e.boot, Seq: e.seq})
+			h.LastPlaces = append(h.LastPlaces, hosting.Place{Node: id, Boot: e.boot, Seq: e.seq})
 		}
 	}
 	x.say(&h)
@@ -213,7 +213,7 @@ func (x *tab) receive(b []byte) {
 		if err != nil {
 			x.l.t.Fatal(err)
 		}
-		_, asks := f.(hosting.Ask)
+		_, asks := f.(hosting.Probe)
 		if x.mute && (!asks || x.room.OwnEngines) {
 			x.missed = append(x.missed, b)
 			return
@@ -223,9 +223,9 @@ func (x *tab) receive(b []byte) {
 			x.work(f)
 		case hosting.Forget:
 			delete(x.engines, f.Node)
-		case hosting.Ask:
+		case hosting.Probe:
 			if x.asks++; x.room.OwnEngines {
-				x.say(hosting.Here{})
+				x.say(hosting.ProbeReply{})
 			}
 		default:
 			x.l.t.Fatalf("the room said %T", f)
@@ -367,7 +367,7 @@ func (x *tab) newEngine(w *hosting.Work) consensus.Engine {
 func (l *lab) pump() {
 	for {
 		l.save()
-		for _, o := range l.room.Outs() {
+		for _, o := range l.room.TakeOuts() {
 			l.carry(o)
 		}
 		var ready []*tab
@@ -423,7 +423,7 @@ func (l *lab) until(real RealTime) {
 	end := l.now + real
 	for l.now < end {
 		next := end
-		if at, ok := l.room.Next(); ok {
+		if at, ok := l.room.NextTickTime(); ok {
 			next = min(next, max(at, l.now))
 		}
 		for _, x := range l.tabs {
@@ -438,7 +438,7 @@ func (l *lab) until(real RealTime) {
 		for _, x := range l.tabs {
 			x.ping()
 		}
-		if at, ok := l.room.Next(); ok && at <= l.now || !l.hibernates {
+		if at, ok := l.room.NextTickTime(); ok && at <= l.now || !l.hibernates {
 			l.room.Tick(l.now)
 			l.ticks++
 		}

@@ -42,7 +42,7 @@ func TestCatchingUp(t *testing.T) {
 			l.room.Receive(l.now, late.peer, b)
 		}
 		size := 0
-		for _, o := range l.room.Outs() {
+		for _, o := range l.room.TakeOuts() {
 			if o.Peer == late.peer {
 				size += len(o.Frame)
 			}
@@ -53,7 +53,7 @@ func TestCatchingUp(t *testing.T) {
 		}
 		l.now += 100 * Millisecond
 		l.room.Tick(l.now)
-		if outs := l.room.Outs(); late.drained && len(outs) > 0 {
+		if outs := l.room.TakeOuts(); late.drained && len(outs) > 0 {
 			t.Fatal("more was sent before the piece was written")
 		}
 		if late.drained {
@@ -99,7 +99,7 @@ func TestDidPrecedesItsEvents(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	var kinds []string
 	see := func(x *tab) {
-		for _, o := range l.room.Outs() {
+		for _, o := range l.room.TakeOuts() {
 			if o.Peer != x.peer || o.Frame == nil {
 				continue
 			}

@@ -35,7 +35,7 @@ const probationDoublingsMax = 10
 // waitDeadline returns until when the World waits if nothing arrives, or 0 if it does not wait.
 func (r *Room) waitDeadline() RealTime {
 	if r.currentWork != nil && r.hasOwnEngines() {
-		return r.ownDeadline(r.seat(r.currentWork.Node))
+		return r.ownEngineDeadline(r.seat(r.currentWork.Node))
 	}
 	if r.currentWork != nil {
 		if s := r.seat(r.currentWork.Node); s.hasTabInSync() && s.currentTask != nil && !s.currentTask.hasAllEffects {
@@ -229,7 +229,7 @@ func (r *Room) countMisses() {
 			r.setMisses(m, m.missedQuestions+1)
 			if m.visitor != 0 && !slices.Contains(countedVisitors, m.visitor) {
 				countedVisitors = append(countedVisitors, m.visitor)
-				r.countMiss(m.visitor)
+				r.countVisitorMiss(m.visitor)
 			}
 		}
 	}
@@ -239,7 +239,7 @@ func (r *Room) countMisses() {
 const missesMax = 1000
 
 // countVisitorMiss counts a question that a visitor has not answered in time. At missesMax, all counts are reset.
-func (r *Room) countMiss(v Visitor) {
+func (r *Room) countVisitorMiss(v Visitor) {
 	if r.missesByVisitor.Total() >= missesMax {
 		r.missesByVisitor = limit.Shares{}
 	}

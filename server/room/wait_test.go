@@ -42,7 +42,7 @@ func TestALessonSurvivesItsTabs(t *testing.T) {
 		t.Errorf("the seat of a closed tab is %+v", ada.room.Seats[1])
 	}
 	ben.connect()
-	if l.until(2 * Second); ada.room.Seats[1].State != frame.SeatHere || ben.engines[2] == nil {
+	if l.until(2 * Second); ada.room.Seats[1].State != frame.SeatInTab || ben.engines[2] == nil {
 		t.Errorf("the tab is back, and its seat is %+v", ada.room.Seats[1])
 	}
 	works := ben.works
@@ -92,7 +92,7 @@ func TestAQuestionSurvivesARestart(t *testing.T) {
 		}
 	}
 	back()
-	ben.ask(frame.Choose{Question: ben.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 2})
+	ben.ask(frame.Choose{QuestionNumber: ben.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 2})
 	l.until(100 * Millisecond)
 	back()
 	if l.until(11 * Second); l.room.world.Now() <= due || ada.asked.List[0].Open || len(ada.asked.List[0].Given) != 1 {
@@ -150,7 +150,7 @@ func TestADiskIsWantedLate(t *testing.T) {
 		t.Error("the tab has not asked for a disk")
 	}
 	l.lag = 0
-	if l.until(10 * Second); ada.room.Seats[1].State != frame.SeatHere {
+	if l.until(10 * Second); ada.room.Seats[1].State != frame.SeatInTab {
 		t.Errorf("the seat is %+v", ada.room.Seats[1])
 	}
 	l.rest(ada)
@@ -189,7 +189,7 @@ func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
 			c.before(l, ada, fay)
 		}
 		asked := l.now
-		gil.ask(frame.Choose{Question: l.pose(ada, 1), Choice: 1})
+		gil.ask(frame.Choose{QuestionNumber: l.pose(ada, 1), Choice: 1})
 		if c.then != nil {
 			c.then(l, ada, fay)
 		}
@@ -255,7 +255,7 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		l.until(Second / 2)
 		for _, x := range []*tab{fay, gil} {
-			x.ask(frame.Choose{Question: 1, Choice: 1})
+			x.ask(frame.Choose{QuestionNumber: 1, Choice: 1})
 		}
 		if l.until(3 * Second); (ada.head.Time == due) != c.stops {
 			t.Errorf("%s: the World is at %v", name, ada.head.Time)

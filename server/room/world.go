@@ -286,12 +286,12 @@ func (r *Room) completeWork(now RealTime) bool {
 	if expectsEffects && !hasEffects {
 		s.continueWithoutTab()
 	}
-	if r.inLesson() || (s.tabBehind && !s.engineLost) {
+	if r.inLessonOrGame() || (s.tabBehind && !s.engineLost) {
 		r.keepInput(s, r.currentWork)
 	}
-	fx, refused := r.verifyEffects(s, t, hasEffects)
+	fx, tabIsWrong := r.verifyEffects(s, t, hasEffects)
 	r.applyEffects(s, fx)
-	if refused {
+	if tabIsWrong {
 		r.rejectTab(now, s)
 	}
 	return true
@@ -312,7 +312,7 @@ func (r *Room) applyEffects(s *seat, fx *consensus.Effects) {
 
 // verifyEffects lets the relay's engine do the present work. It returns the tab's effects if they are the same, and
 // otherwise the relay's. For an overdue task, it stores the hash that the tab's late effects must have.
-func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.Effects, refused bool) {
+func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.Effects, tabIsWrong bool) {
 	r.host.Step(r.currentWork, &r.effectsBuffer)
 	isOverdue := t != nil && t == s.overdueTask
 	if !s.tabHasEngine() || (!hasEffects && !isOverdue) {

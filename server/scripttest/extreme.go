@@ -44,16 +44,16 @@ type builder struct {
 func newBuilder(seed uint64) *builder {
 	const stream = 24 // arbitrary
 	catalog := registry.Known()
-	d := generator{Rand: rand.New(rand.NewPCG(seed, stream))}
-	d.protocol = pick(d, catalog.Protocols...)
-	d.nodes = 1 + d.IntN(nodesMax)
-	if d.IntN(3) == 0 {
-		d.protocol = catalog.Protocols[0] // prefer Raft, which has the most kinds of actions
+	g := generator{Rand: rand.New(rand.NewPCG(seed, stream))}
+	g.protocol = pick(g, catalog.Protocols...)
+	g.nodes = 1 + g.IntN(nodesMax)
+	if g.IntN(3) == 0 {
+		g.protocol = catalog.Protocols[0] // prefer Raft, which has the most kinds of actions
 	}
-	d.machine = pick(d, catalog.Machines...).Name
+	g.machine = pick(g, catalog.Machines...).Name
 	setup := fmt.Sprintf("engine %s\nmachine %s\nnodes %d\nclients 2\nseed %d\npace 30/s\n",
-		d.protocol.Name, d.machine, d.nodes, seed)
-	return &builder{generator: d, catalog: catalog, script: setup}
+		g.protocol.Name, g.machine, g.nodes, seed)
+	return &builder{generator: g, catalog: catalog, script: setup}
 }
 
 // addIfValid adds a line if the script stays valid with it, and reports whether it did.
@@ -106,11 +106,11 @@ type generator struct {
 }
 
 // pick returns a random one of the choices, or the zero value if there are none.
-func pick[T any](d generator, choices ...T) (zero T) {
+func pick[T any](g generator, choices ...T) (zero T) {
 	if len(choices) == 0 {
 		return zero
 	}
-	return choices[d.IntN(len(choices))]
+	return choices[g.IntN(len(choices))]
 }
 
 func (g generator) node() string { return fmt.Sprint("n", 1+g.IntN(g.nodes)) }

@@ -125,23 +125,23 @@ func (s *Site) addBrotli(name string, compressed []byte) {
 // lazyGzip returns a function that compresses content the first time that it is called.
 func lazyGzip(content func() []byte) func() []byte {
 	return sync.OnceValue(func() []byte {
-		lazyGzipLock.Lock()
-		defer lazyGzipLock.Unlock()
+		lazyGzipMu.Lock()
+		defer lazyGzipMu.Unlock()
 		return bytes.Clone(Gzip(content())) // the copy has no spare capacity
 	})
 }
 
 // lazyGzipMu lets one file be compressed at a time. Otherwise requests for all files would take all processors.
-var lazyGzipLock sync.Mutex
+var lazyGzipMu sync.Mutex
 
 // gzipWriters are reused, because each takes a megabyte.
-var compressors = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 
 // Gzip returns content compressed with gzip.
 func Gzip(content []byte) []byte {
 	var b bytes.Buffer
-	w := compressors.Get().(*gzip.Writer)
-	defer compressors.Put(w)
+	w := gzipWriters.Get().(*gzip.Writer)
+	defer gzipWriters.Put(w)
 	w.Reset(&b)
 	_, _ = w.Write(content) // writing to a buffer cannot fail
 	_ = w.Close()

@@ -14,15 +14,15 @@ import (
 type Connections struct {
 	// PerVisitorMax is how many connections one visitor may have. The networks that contain its address have limits too.
 	// At that limit, a new connection replaces an idle one of the same visitor.
-	PerClientMax int
+	PerVisitorMax int
 	// TotalMax is how many connections all visitors may have together. At that limit, a new connection replaces an
 	// idle one, or else one of a visitor who has more than the newcomer.
 	TotalMax int
 
-	mu           sync.Mutex
-	clientByConn map[io.Closer]limit.Visitor
-	idleByClient map[limit.Visitor]map[io.Closer]struct{} // the connections that wait for their next request
-	openCounts   limit.Shares
+	mu            sync.Mutex
+	visitorByConn map[io.Closer]limit.Visitor
+	idleByVisitor map[limit.Visitor]map[io.Closer]struct{} // the connections that wait for their next request
+	openCounts    limit.Shares
 }
 
 // TrackState counts the connections of an http.Server. Use it as the server's ConnState.
@@ -44,33 +44,33 @@ func (c *Connections) TrackState(conn net.Conn, state http.ConnState) {
 func (c *Connections) markIdle(conn io.Closer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	from, counted := c.clientByConn[conn]
-	if !counted {
+	visitor, isCounted := c.visitorByConn[conn]
+	if !isCounted {
 		return
 	}
-	if c.idleByClient[from] == nil {
-		c.idleByClient[from] = map[io.Closer]struct{}{}
+	if c.idleByVisitor[visitor] == nil {
+		c.idleByVisitor[visitor] = map[io.Closer]struct{}{}
 	}
-	c.idleByClient[from][conn] = struct{}{}
+	c.idleByVisitor[visitor][conn] = struct{}{}
 }
 
 func (c *Connections) markActive(conn io.Closer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.removeIdle(conn, c.clientByConn[conn])
+	c.removeIdle(conn, c.visitorByConn[conn])
 }
 
-func (c *Connections) removeIdle(conn io.Closer, from limit.Visitor) {
-	delete(c.idleByClient[from], conn)
-	if len(c.idleByClient[from]) == 0 {
-		delete(c.idleByClient, from)
+func (c *Connections) removeIdle(conn io.Closer, visitor limit.Visitor) {
+	delete(c.idleByVisitor[visitor], conn)
+	if len(c.idleByVisitor[visitor]) == 0 {
+		delete(c.idleByVisitor, visitor)
 	}
 }
 
 // closeIdle closes an idle connection of a visitor, and reports whether there was one. A browser keeps six connections
 // open, so fifty browsers behind one router would otherwise use up the limit.
-func (c *Connections) closeIdle(client limit.Visitor) bool {
-	for conn := range c.idleByClient[client] { // any of them
+func (c *Connections) closeIdle(visitor limit.Visitor) bool {
+	for conn := range c.idleByVisitor[visitor] { // any of them
 		c.remove(conn)
 		_ = conn.Close()
 		return true
@@ -80,35 +80,35 @@ func (c *Connections) closeIdle(client limit.Visitor) bool {
 
 // closeAnyIdle closes an idle connection of any visitor, and reports whether there was one.
 func (c *Connections) closeAnyIdle() bool {
-	for client := range c.idleByClient {
-		return c.closeIdle(client)
+	for visitor := range c.idleByVisitor {
+		return c.closeIdle(visitor)
 	}
 	return false
 }
 
 // Enter counts a connection for the visitor with this address, or returns false if the limits do not allow the connection.
-func (c *Connections) Enter(conn io.Closer, client string) bool {
+func (c *Connections) Enter(conn io.Closer, address string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	from := limit.VisitorOf(client)
-	if c.openCounts.AmountOf(from) >= c.PerClientMax && !c.closeIdle(from) {
+	visitor := limit.VisitorOf(address)
+	if c.openCounts.AmountOf(visitor) >= c.PerVisitorMax && !c.closeIdle(visitor) {
 		return false
 	}
-	if len(c.clientByConn) >= c.TotalMax && !c.closeAnyIdle() && !c.evictFor(from) {
+	if len(c.visitorByConn) >= c.TotalMax && !c.closeAnyIdle() && !c.evictFor(visitor) {
 		return false
 	}
-	if c.clientByConn == nil {
-		c.clientByConn = map[io.Closer]limit.Visitor{}
-		c.idleByClient = map[limit.Visitor]map[io.Closer]struct{}{}
+	if c.visitorByConn == nil {
+		c.visitorByConn = map[io.Closer]limit.Visitor{}
+		c.idleByVisitor = map[limit.Visitor]map[io.Closer]struct{}{}
 	}
-	c.clientByConn[conn] = from
-	c.openCounts.Add(from, 1)
+	c.visitorByConn[conn] = visitor
+	c.openCounts.Add(visitor, 1)
 	return true
 }
 
 // evictFor closes a connection of a visitor who has more than the newcomer, and reports whether there was one.
 func (c *Connections) evictFor(newcomer limit.Visitor) bool {
-	victim, found := limit.ChooseVictim(&c.openCounts, c.clientByConn, newcomer)
+	victim, found := limit.ChooseVictim(&c.openCounts, c.visitorByConn, newcomer)
 	if !found {
 		return false
 	}
@@ -125,10 +125,10 @@ func (c *Connections) Leave(conn io.Closer) {
 }
 
 func (c *Connections) remove(conn io.Closer) {
-	if from, counted := c.clientByConn[conn]; counted {
-		delete(c.clientByConn, conn)
-		c.removeIdle(conn, from)
-		c.openCounts.Add(from, -1)
+	if visitor, isCounted := c.visitorByConn[conn]; isCounted {
+		delete(c.visitorByConn, conn)
+		c.removeIdle(conn, visitor)
+		c.openCounts.Add(visitor, -1)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 // TestConnections opens more connections than one address may have: the others are refused with a
 // sentence, and there is room again when one is closed.
 func TestConnections(t *testing.T) {
-	c := &Connections{PerClientMax: 2, TotalMax: 10}
+	c := &Connections{PerVisitorMax: 2, TotalMax: 10}
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
 	seen := make(chan http.ConnState, 100)
 	s.Config.ConnState = func(conn net.Conn, state http.ConnState) {
@@ -63,7 +63,7 @@ func (c *connection) Close() error {
 
 // When strangers have taken all connections, a class still gets as many as each of them. Then nobody takes them away.
 func TestManyConnections(t *testing.T) {
-	c := Connections{PerClientMax: 30, TotalMax: 60}
+	c := Connections{PerVisitorMax: 30, TotalMax: 60}
 	fill := func(client string) (open []*connection) {
 		for conn := new(connection); c.Enter(conn, client); conn = new(connection) {
 			open = append(open, conn)
@@ -74,7 +74,7 @@ func TestManyConnections(t *testing.T) {
 	class := fill("198.51.100.1")
 	isClosed := func(c *connection) bool { return c.closed }
 	if len(class) != 20 || slices.ContainsFunc(class, isClosed) || len(slices.DeleteFunc(strangers, isClosed)) != 40 {
-		t.Errorf("the class has got %d connections, and all have %d", len(class), len(c.clientByConn))
+		t.Errorf("the class has got %d connections, and all have %d", len(class), len(c.visitorByConn))
 	}
 	if n := len(fill("192.0.2.1")); n > 0 {
 		t.Errorf("a stranger has taken %d connections back", n)
@@ -83,7 +83,7 @@ func TestManyConnections(t *testing.T) {
 
 // One person with many networks of 56 bits is not many clients.
 func TestConnectionsOfANetwork(t *testing.T) {
-	c, allowed := Connections{PerClientMax: 100, TotalMax: 1000}, 0
+	c, allowed := Connections{PerVisitorMax: 100, TotalMax: 1000}, 0
 	for n := range 256 {
 		if c.Enter(new(connection), fmt.Sprintf("2001:db8:0:%x00::/56", n)) {
 			allowed++
@@ -96,7 +96,7 @@ func TestConnectionsOfANetwork(t *testing.T) {
 
 // A class behind one address can open more WebSockets than it may have HTTP connections.
 func TestAWebSocketDoesNotCount(t *testing.T) {
-	c := Connections{PerClientMax: 1, TotalMax: 10}
+	c := Connections{PerVisitorMax: 1, TotalMax: 10}
 	for n := 1; n <= 3; n++ {
 		server, client := net.Pipe()
 		go func() {
@@ -112,7 +112,7 @@ func TestAWebSocketDoesNotCount(t *testing.T) {
 
 // The server reports the end of connections that were refused or evicted, too. That frees no place.
 func TestAConnectionLeavesOnce(t *testing.T) {
-	c, first := Connections{PerClientMax: 1, TotalMax: 10}, new(connection)
+	c, first := Connections{PerVisitorMax: 1, TotalMax: 10}, new(connection)
 	c.Enter(first, "192.0.2.1")
 	c.Leave(first)
 	c.Leave(first)
@@ -123,7 +123,7 @@ func TestAConnectionLeavesOnce(t *testing.T) {
 
 // The browsers of a lecture hall keep their connections open. The next browser gets the place of an idle one.
 func TestIdleConnectionsMakeWay(t *testing.T) {
-	c, idle, busy := Connections{PerClientMax: 2, TotalMax: 10}, new(connection), new(connection)
+	c, idle, busy := Connections{PerVisitorMax: 2, TotalMax: 10}, new(connection), new(connection)
 	for _, conn := range []*connection{idle, busy} {
 		c.Enter(conn, "192.0.2.1")
 		c.markIdle(conn)
@@ -132,14 +132,14 @@ func TestIdleConnectionsMakeWay(t *testing.T) {
 	if !c.Enter(new(connection), "192.0.2.1") || !idle.closed {
 		t.Error("the idle connection has kept its place")
 	}
-	if c.Enter(new(connection), "192.0.2.1") || busy.closed || len(c.idleByClient) > 0 {
-		t.Errorf("a busy connection has lost its place, or these are still idle: %v", c.idleByClient)
+	if c.Enter(new(connection), "192.0.2.1") || busy.closed || len(c.idleByVisitor) > 0 {
+		t.Errorf("a busy connection has lost its place, or these are still idle: %v", c.idleByVisitor)
 	}
 }
 
 // Many strangers keep a few idle connections each. A class gets all their places, although it then has more than they do.
 func TestIdleStrangersKeepNoClassOut(t *testing.T) {
-	c := Connections{PerClientMax: 30, TotalMax: 30}
+	c := Connections{PerVisitorMax: 30, TotalMax: 30}
 	for n := range 30 {
 		conn := new(connection)
 		c.Enter(conn, fmt.Sprintf("%d.0.0.1", 1+n))

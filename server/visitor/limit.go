@@ -58,11 +58,11 @@ func (l *Limit) Spend(client string, uses int) {
 
 // RefillTimeFunc returns a function that reports how many nanoseconds it takes until a client has their whole burst again.
 func (l *Limit) RefillTimeFunc(client string) func() int64 {
-	from := limit.VisitorOf(client)
+	visitor := limit.VisitorOf(client)
 	return func() int64 {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.buckets.TimeUntilFull(l.nowNanos(), from)
+		return l.buckets.TimeUntilFull(l.nowNanos(), visitor)
 	}
 }
 
@@ -85,8 +85,8 @@ func ClientByForwardedFor(r *http.Request) string {
 	if len(headers) == 0 {
 		return ClientByConnection(r)
 	}
-	last := headers[len(headers)-1]
-	return clientOf(last[strings.LastIndexAny(last, ", ")+1:])
+	lastHeader := headers[len(headers)-1]
+	return clientOf(lastHeader[strings.LastIndexAny(lastHeader, ", ")+1:])
 }
 
 // householdPrefixBits is the longest IPv6 prefix that providers give to a household. It contains 256 networks of size /64.

@@ -32,7 +32,7 @@ func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []le
 // checkPage checks a page as a lesson. If that finds no mistakes, it also checks the additional requirements for pages.
 func (f *Folder) checkPage(ctx context.Context, p *Page, transcript io.Writer) []lesson.Mistake {
 	mistakes := slices.Clone(p.mistakes)
-	for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.files}, transcript) {
+	for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.parts}, transcript) {
 		// The script of a variant is derived from another part, so its line numbers are not those of the file.
 		if part := path.Base(m.File); m.Line == 0 || p.changesByPart[part] != nil {
 			m.Line = p.firstLineByPart[part]
@@ -96,7 +96,7 @@ func (p *Page) checkNotes(require requireFunc) {
 
 // checkRuns checks the number of runs, and the kinds of their steps.
 func (p *Page) checkRuns(require requireFunc) {
-	l, _ := lesson.Parse(p.Name, p.files, texts.English)
+	l, _ := lesson.Parse(p.Name, p.parts, texts.English)
 	runs := lessons.StepsByRun(l)
 	variantCount := 0
 	for i, steps := range runs {
@@ -118,7 +118,7 @@ func (p *Page) checkRuns(require requireFunc) {
 
 // protocol returns the algorithm of the first run. If the script names no known algorithm, the result is empty.
 func (p *Page) protocol() *consensus.Protocol {
-	script, _ := scenario.ParseFor(p.files[firstScriptPart], registry.Known())
+	script, _ := scenario.ParseFor(p.parts[firstScriptPart], registry.Known())
 	if algorithm, err := registry.Algorithm(script.Setup.Engine); err == nil {
 		return algorithm.Protocol
 	}

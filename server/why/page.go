@@ -29,7 +29,7 @@ type Page struct {
 	RelatedNames []string // names of related pages
 
 	// parts are the sections of the page's file. Each is padded with empty lines, to keep the line numbers of the file.
-	files           lesson.Files
+	parts           lesson.Files
 	firstLineByPart map[string]int
 	changesByPart   map[string][]string            // the lines with + and - of a variant
 	notesByLanguage map[string]map[string][]string // the inner key is one of noteNames
@@ -97,7 +97,7 @@ func (p *Page) addMistake(line int, message string) {
 // parsePage splits the file of a page into the files of a lesson, and reads the lines that a lesson does not have.
 func parsePage(name, text string) *Page {
 	p := &Page{
-		Name: name, files: lesson.Files{}, firstLineByPart: map[string]int{},
+		Name: name, parts: lesson.Files{}, firstLineByPart: map[string]int{},
 		changesByPart: map[string][]string{}, notesByLanguage: map[string]map[string][]string{},
 	}
 	part := ""
@@ -107,7 +107,7 @@ func parsePage(name, text string) *Page {
 		switch nextPart, beginsPart := strings.CutPrefix(line, partPrefix); {
 		case beginsPart:
 			part = nextPart
-			p.files[part] = strings.Repeat("\n", lineNumber)
+			p.parts[part] = strings.Repeat("\n", lineNumber)
 			p.firstLineByPart[part] = lineNumber
 		case part == "":
 			p.readHeaderLine(lineNumber, line)
@@ -150,7 +150,7 @@ func (p *Page) readPartLine(part, line string) {
 		p.addNote(part, name, text)
 		line = ""
 	}
-	p.files[part] += line + "\n"
+	p.parts[part] += line + "\n"
 }
 
 func (p *Page) addNote(part, name, text string) {

@@ -33,7 +33,7 @@ type run struct {
 	Changes     []string // the lines in which a variant differs from the first run
 	Figure      figure
 
-	outcome      timelineItem    // the title of the prediction, and the explanation of the right answer
+	answerItem   timelineItem    // the title of the prediction, and the explanation of the right answer
 	markedScript scenario.Script // with a marker at each step
 }
 
@@ -75,12 +75,12 @@ const (
 // playRun plays the steps of one run, and fills the placeholders in their texts with values from the run.
 func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesson.Step, lang string) (*run, error) {
 	part := steps[0].Run + ".txt"
-	r := &run{Name: steps[0].Run, Script: statements(p.files[part]), Changes: p.changesByPart[part]}
+	r := &run{Name: steps[0].Run, Script: statementsOf(p.parts[part]), Changes: p.changesByPart[part]}
 	var err error
-	if r.markedScript, err = scenario.ParseFor(p.files[part], registry.Known()); err != nil {
+	if r.markedScript, err = scenario.ParseFor(p.parts[part], registry.Known()); err != nil {
 		return nil, err
 	}
-	end := lesson.ScriptLength(p.files[part])
+	end := lesson.ScriptLength(p.parts[part])
 	playback, err := lessons.Play(ctx, r.markedScript, end)
 	if err != nil {
 		return nil, err
@@ -102,42 +102,42 @@ func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesso
 }
 
 // newFigure returns the figure of a run whose steps have been added. It shows the time from the first step to the last.
-func (r *run) newFigure(lang, parts string, places []lesson.Place, end consensus.Time) (f figure, err error) {
+func (r *run) newFigure(lang, view string, places []lesson.Place, end consensus.Time) (f figure, err error) {
 	const interactive = false
 	f = figure{
-		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: parts,
+		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: view,
 		From: scenario.FormatSpan(places[0].Start), Until: scenario.FormatSpan(places[len(places)-1].End),
 	}
-	f.Narrow = poster.FigureHeight(&r.markedScript, parts, interactive, narrowWidth)
-	f.Wide = poster.FigureHeight(&r.markedScript, parts, interactive, wideWidth)
+	f.Narrow = poster.FigureHeight(&r.markedScript, view, interactive, narrowWidth)
+	f.Wide = poster.FigureHeight(&r.markedScript, view, interactive, wideWidth)
 	f.Code, err = encodeLink(r.markedScript, end)
 	return f, err
 }
 
 // addStep adds the texts and the markers of a step. The values are those before and after the step is answered.
-func (r *run) addStep(step *lesson.Step, place *lesson.Place, before, after *lesson.Values) {
+func (r *run) addStep(step *lesson.Step, place *lesson.Place, valuesBefore, valuesAfter *lesson.Values) {
 	fill := func(v *lesson.Values, text string) string {
 		filled, _ := v.Fill(text) // Check reports unknown names
 		return filled
 	}
-	title := fill(before, step.Text.Title)
+	title := fill(valuesBefore, step.Text.Title)
 	r.addMarker(place.Start, title)
 	if step.Kind == lesson.Tell {
-		text := lessons.Bold(fill(before, strings.Join(step.Text.Paragraphs, " ")))
+		text := lessons.Bold(fill(valuesBefore, strings.Join(step.Text.Paragraphs, " ")))
 		r.Timeline = append(r.Timeline, timelineItem{scenario.FormatSpan(place.Start), title, text})
 		return
 	}
 	r.Title = title
-	r.Question = fill(before, step.Text.Question)
+	r.Question = fill(valuesBefore, step.Text.Question)
 	r.Answered = place.End
 	for _, paragraph := range step.Text.Paragraphs {
-		r.Situation = append(r.Situation, lessons.Bold(fill(before, paragraph)))
+		r.Situation = append(r.Situation, lessons.Bold(fill(valuesBefore, paragraph)))
 	}
 	for _, a := range step.Text.Answers {
-		c := choice{fill(before, a.Text), lessons.Bold(fill(after, a.Why)), a.Key == place.RightKey}
+		c := choice{fill(valuesBefore, a.Text), lessons.Bold(fill(valuesAfter, a.Why)), a.Key == place.RightKey}
 		r.Choices = append(r.Choices, c)
 		if c.Right {
-			r.outcome = timelineItem{scenario.FormatSpan(place.End), title, c.Why}
+			r.answerItem = timelineItem{scenario.FormatSpan(place.End), title, c.Why}
 			r.addMarker(place.End, r.Question+" → "+c.Text)
 		}
 	}
@@ -149,7 +149,7 @@ func (r *run) addMarker(at consensus.Time, caption string) {
 
 // viewOf returns figure.View for a page. Beside the ring, it has the diagram if the first step shows that, else the logs.
 func viewOf(l *lesson.Lesson) string {
-	if slices.Contains(l.Steps[0].VisibleParts, "diagram") {
+	if slices.Contains(l.Steps[0].VisiblePanels, "diagram") {
 		return "ring,diagram"
 	}
 	return "ring,logs"

@@ -16,20 +16,20 @@ const firstScriptPart = "run.txt"
 // deriveVariants replaces each part that lists changes by the first script with these changes. "- LINE" removes a
 // line, and "+ LINE" adds one. So a variant has the same faults as the first run, except for the listed changes.
 func (p *Page) deriveVariants() {
-	for _, part := range slices.Sorted(maps.Keys(p.files)) {
-		changes := statements(p.files[part])
+	for _, part := range slices.Sorted(maps.Keys(p.parts)) {
+		changes := statementsOf(p.parts[part])
 		isVariant := len(changes) > 0 && (strings.HasPrefix(changes[0], "+ ") || strings.HasPrefix(changes[0], "- "))
 		if !isVariant {
 			continue
 		}
-		p.files[part] = p.applyChanges(part, changes)
+		p.parts[part] = p.applyChanges(part, changes)
 		p.changesByPart[part] = changes
 	}
 }
 
 // applyChanges returns the first script with the changes that a part lists. It records invalid changes as mistakes.
 func (p *Page) applyChanges(part string, changes []string) string {
-	script := statements(p.files[firstScriptPart])
+	script := statementsOf(p.parts[firstScriptPart])
 	for _, change := range changes {
 		sign, line, _ := strings.Cut(change, " ")
 		switch i := slices.Index(script, line); {
@@ -47,7 +47,7 @@ func (p *Page) applyChanges(part string, changes []string) string {
 }
 
 // statementsOf returns the lines of a script, without empty lines and comments.
-func statements(script string) []string {
+func statementsOf(script string) []string {
 	return slices.DeleteFunc(strings.Split(script, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
 }
 

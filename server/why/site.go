@@ -93,7 +93,7 @@ func (f *Folder) BuildSite(ctx context.Context) (map[string][]byte, error) {
 
 // addPage adds a page and its pictures.
 func (f *Folder) addPage(ctx context.Context, files map[string][]byte, page *Page, lang string) (*pageView, error) {
-	parsed, mistakes := lesson.Parse(page.Name, page.files, lang)
+	parsed, mistakes := lesson.Parse(page.Name, page.parts, lang)
 	if len(mistakes) > 0 {
 		return nil, mistakes[0]
 	}
@@ -162,7 +162,7 @@ func (v *pageView) drawPreview(ctx context.Context) ([]byte, error) {
 
 // title returns the title of a page in a language.
 func (p *Page) title(lang string) string {
-	l, _ := lesson.Parse(p.Name, p.files, lang)
+	l, _ := lesson.Parse(p.Name, p.parts, lang)
 	return l.Text.Title
 }
 
@@ -191,7 +191,7 @@ func (v *pageView) addRun(ctx context.Context, files map[string][]byte, r *run) 
 func (v *pageView) addToComparison(ctx context.Context, files map[string][]byte, basePath string, r run) error {
 	r.Figure.ID += "-end"
 	if r.Choices != nil {
-		r.Timeline = append([]timelineItem{r.outcome}, r.Timeline...)
+		r.Timeline = append([]timelineItem{r.answerItem}, r.Timeline...)
 	}
 	if err := r.drawPictures(ctx, files, basePath, r.Figure.Until); err != nil {
 		return err

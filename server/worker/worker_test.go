@@ -110,7 +110,7 @@ func native(t *testing.T) *httptest.Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	short, err := links.New(links.Config{Store: store, Site: site.Content, Page: pages.File("index.html"), Embed: pages.File("embed.html")})
+	short, err := links.New(links.Config{Store: store, ReadSiteFile: site.Content, PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,7 +159,7 @@ func TestSameAnswers(t *testing.T) {
 		{"GET", "/s/raft-leader-crash.svg?view=cinema", "", ""}, {"GET", "/s/raft-leader-crash.png", "", ""}, {"GET", "/s/synod-duelling.html?t=1s", "", ""}, {"GET", "/s/raft-leader-crash.gif", "", ""},
 		{"GET", "/s/AAAAAAAAAAA", "", ""}, {"GET", "/s/AAAAAAAAAAA", "", "application/json, text/html;q=0.9"}, {"GET", "/s/short", "", ""},
 		{"GET", "/s", "", ""}, {"POST", "/s", "", ""}, {"POST", "/s", "walk", ""}, {"POST", "/s", recording, ""}, {"POST", "/s", "run \xff", ""},
-		{"POST", "/s", "run " + strings.Repeat("x", links.SizeMax), ""},
+		{"POST", "/s", "run " + strings.Repeat("x", links.RecordingBytesMax), ""},
 		{"GET", "/learn", "", ""}, {"GET", "/learn/", "", ""}, {"GET", "/learn/zh", "", ""}, {"HEAD", "/learn/zh", "", ""}, {"POST", "/learn", "x", ""},
 		{"GET", "/learn/leader-crash", "", ""}, {"GET", "/learn/leader-crash/3", "", ""}, {"GET", "/learn/leader-crash.zh.txt", "", ""},
 		{"GET", "/learn/leader-crash.zh.svg", "", ""}, {"GET", "/learn/nothing", "", "text/html"}, {"GET", "/learn/nothing.svg", "", ""},

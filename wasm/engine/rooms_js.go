@@ -18,7 +18,7 @@ type platform struct{ script js.Value }
 // loadRoomScript loads room.js. The script's callbacks go through the queue, so that they run one after another.
 func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 	// newCallback returns a callback that calls prepare at once, to copy the arguments, and queues the returned function.
-	queued := func(prepare func(args []js.Value) func()) js.Func {
+	newCallback := func(prepare func(args []js.Value) func()) js.Func {
 		return js.FuncOf(func(_ js.Value, args []js.Value) any {
 			queue <- prepare(args)
 			return nil
@@ -26,39 +26,39 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 	}
 	uint32Of := func(v js.Value) uint32 { return uint32(v.Int()) }
 	script := js.Global().Call("parleyRoom", map[string]any{
-		"opened": queued(func(args []js.Value) func() {
+		"opened": newCallback(func(args []js.Value) func() {
 			socket := uint32Of(args[0])
-			return func() { w.Tab().Opened(socket) }
+			return func() { w.Tab().SocketOpened(socket) }
 		}),
-		"closed": queued(func(args []js.Value) func() {
+		"closed": newCallback(func(args []js.Value) func() {
 			socket, code, why := uint32Of(args[0]), args[1].Int(), args[2].String()
-			return func() { w.Tab().Closed(socket, code, why) }
+			return func() { w.Tab().SocketClosed(socket, code, why) }
 		}),
-		"received": queued(func(args []js.Value) func() {
+		"received": newCallback(func(args []js.Value) func() {
 			socket, b := uint32Of(args[0]), bytesOf(args[1])
-			return func() { w.Tab().Received(socket, b) }
+			return func() { w.Tab().ReceivedBinary(socket, b) }
 		}),
-		"said": queued(func(args []js.Value) func() {
+		"said": newCallback(func(args []js.Value) func() {
 			socket, text := uint32Of(args[0]), args[1].String()
 			return func() { w.Tab().ReceivedText(socket, text) }
 		}),
-		"wake":   queued(func([]js.Value) func() { return w.Tab().Wake }),
-		"online": queued(func([]js.Value) func() { return w.Tab().Online }),
-		"away": queued(func(args []js.Value) func() {
+		"wake":   newCallback(func([]js.Value) func() { return w.Tab().Wake }),
+		"online": newCallback(func([]js.Value) func() { return w.Tab().NetworkRestored }),
+		"away": newCallback(func(args []js.Value) func() {
 			away := args[0].Bool()
 			return func() { w.SetAway(away) }
 		}),
-		"loaded": queued(func(args []js.Value) func() {
+		"loaded": newCallback(func(args []js.Value) func() {
 			ticket, ok := uint32Of(args[0]), !args[1].IsNull()
 			var b []byte
 			if ok {
 				b = bytesOf(args[1])
 			}
-			return func() { w.Tab().Loaded(ticket, b, ok) }
+			return func() { w.Tab().DiskLoaded(ticket, b, ok) }
 		}),
-		"stored": queued(func(args []js.Value) func() {
+		"stored": newCallback(func(args []js.Value) func() {
 			ticket, ok := uint32Of(args[0]), args[1].Bool()
-			return func() { w.Tab().Stored(ticket, ok) }
+			return func() { w.Tab().DiskStored(ticket, ok) }
 		}),
 	})
 	if script.IsNull() {

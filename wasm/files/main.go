@@ -59,10 +59,10 @@ func useTexts(args []js.Value) any {
 }
 
 func openEditor(args []js.Value) any {
-	site, code, example := args[1].String(), args[2].String(), args[3].String()
+	siteURL, linkCode, scenarioName := args[1].String(), args[2].String(), args[3].String()
 	run, err := maker.DecodeRun(framesOf(args[0]))
 	if err == nil {
-		editedFigure, err = draft.New(site, code, example, run)
+		editedFigure, err = draft.New(siteURL, linkCode, scenarioName, run)
 	}
 	if err != nil {
 		return texts.Get("link.refused", "why", texts.Error(err))
@@ -71,7 +71,7 @@ func openEditor(args []js.Value) any {
 }
 
 func editFigure(args []js.Value) any {
-	editedFigure.Do(args[0].String(), args[1].String())
+	editedFigure.HandleCommand(args[0].String(), args[1].String())
 	return editorState(editedFigure)
 }
 
@@ -79,7 +79,7 @@ func editFigure(args []js.Value) any {
 func editorState(d *draft.Draft) any {
 	return map[string]any{
 		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
-		"known": d.HasCompleteSnippet(), "code": d.Code(), "whole": d.OfflineAddress(),
+		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
 	}
 }
 

@@ -34,9 +34,9 @@ var (
 	kindOffset uint32 // the number of the engine's first message kind in docs/engines.md
 	effects    consensus.Effects
 
-	role, term, vote, leader, commit uint32
-	firstIndex                       uint32 = 1 // the index of log[0]
-	log                              []logEntry
+	role, term, votedFor, leader, commitIndex uint32
+	firstIndex                                uint32 = 1 // the index of log[0]
+	log                                       []logEntry
 )
 
 // logEntry has the memory layout that note_log expects.
@@ -148,11 +148,11 @@ func reportState(notes []consensus.Note) {
 		case consensus.NoteTerm:
 			term = uint32(n.Term)
 		case consensus.NoteVote:
-			vote = uint32(n.Peer)
+			votedFor = uint32(n.Peer)
 		case consensus.NoteLeader:
 			leader = uint32(n.Peer)
 		case consensus.NoteCommit:
-			commit = n.A
+			commitIndex = n.A
 		case consensus.NoteApply:
 			index, client, number, repeated := n.A, uint32(n.Peer), n.B, uint32(n.Sub)
 			noteApply(index, client, number, repeated)
@@ -166,7 +166,7 @@ func reportState(notes []consensus.Note) {
 	if logChanged {
 		noteLog(firstIndex, unsafe.Pointer(unsafe.SliceData(log)), uint32(len(log)))
 	}
-	noteState(role, term, vote, leader, commit)
+	noteState(role, term, votedFor, leader, commitIndex)
 }
 
 func roleOf(r consensus.RoleInfo) uint32 {

@@ -15,10 +15,10 @@ import (
 func (b *browser) openInitialAddress() {
 	b.connectOutside()
 	b.initialPath = js.Global().Get("location").Get("pathname").String()
-	b.address = b.currentAddress()
+	b.shownAddress = b.currentAddress()
 	b.readRoomSize()
 	b.takeOwnerKey()
-	b.page.StartWith(b.address)
+	b.page.StartWith(b.shownAddress)
 }
 
 // readRoomSize passes to the page the size of the room, which the server has put into a meta element.
@@ -31,7 +31,7 @@ func (b *browser) readRoomSize() {
 
 // takeOwnerKey moves the key of a room's owner from the address bar to the page, if the address has such a key.
 func (b *browser) takeOwnerKey() {
-	fullAddress := b.address + js.Global().Get("location").Get("hash").String()
+	fullAddress := b.shownAddress + js.Global().Get("location").Get("hash").String()
 	if withoutKey := b.page.TakeOwnerKey(fullAddress); withoutKey != fullAddress {
 		b.outside.ShowAddress(withoutKey, true /* replace */)
 	}
@@ -73,7 +73,7 @@ func (b *browser) currentAddress() string {
 	case len(path) > 1 && page.IsLesson(path[1:]):
 		return path[1:] + location.Get("hash").String() // the fragment may hold the solution of a task
 	}
-	if hash := location.Get("hash").String(); len(hash) > 1 && isAddress(hash[1:]) {
+	if hash := location.Get("hash").String(); len(hash) > 1 && isRunAddress(hash[1:]) {
 		return hash[1:]
 	}
 	meta := b.document.Call("querySelector", "meta[name=parley-recording]")
@@ -99,10 +99,10 @@ func (b *browser) onAddressChange() {
 	address := b.currentAddress()
 	state := js.Global().Get("history").Get("state")
 	hasSavedRun := state.Truthy() && state.Get("script").Truthy()
-	if address == b.address && !hasSavedRun {
+	if address == b.shownAddress && !hasSavedRun {
 		return
 	}
-	b.address = address
+	b.shownAddress = address
 	if hasSavedRun {
 		b.restoreSavedRun(address, state)
 	} else {
@@ -137,13 +137,13 @@ func (b *browser) saveHistoryEntry() {
 
 // clearStaleAddress removes the address of a run from the address bar when the page shows another run.
 func (b *browser) clearStaleAddress() {
-	if b.embedded == nil && b.address != "" && b.page.HasNoAddress() {
+	if b.embedded == nil && b.shownAddress != "" && b.page.HasNoAddress() {
 		b.outside.ShowAddress("", true /* replace */)
 	}
 }
 
 // isRunAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
-func isAddress(fragment string) bool {
+func isRunAddress(fragment string) bool {
 	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
 	return strings.HasPrefix(fragment, "s=") || page.IsTraceAddress(fragment) || startsWithDigit
 }

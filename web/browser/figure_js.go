@@ -105,10 +105,10 @@ const reportIntervalMs = 100
 
 // reportToArticle sends the changes to the article. now is the time of the animation frame, in ms.
 func (b *browser) reportToArticle(now float64) {
-	if b.embedded == nil || b.page.Player.Playing && now-b.reportedAt < reportIntervalMs {
+	if b.embedded == nil || b.page.Player.Playing && now-b.reportedAtMs < reportIntervalMs {
 		return
 	}
-	b.reportedAt = now
+	b.reportedAtMs = now
 	if b.figure != nil {
 		b.updateFigureStyle()
 	}

@@ -32,10 +32,10 @@ type browser struct {
 
 	frameCallback  js.Func // for requestAnimationFrame
 	frameRequested bool
-	lastFrameAt    float64 // the time of the last animation frame, in ms; 0 after an idle period
-	renderedAt     float64 // the time of the last render, in ms
+	lastFrameAtMs  float64 // the time of the last animation frame, in ms; 0 after an idle period
+	renderedAtMs   float64 // the time of the last render, in ms
 	paintSkipped   bool    // the last animation frame rendered, and left painting to the next one
-	reportedAt     float64 // the time of the last report to the article, in ms
+	reportedAtMs   float64 // the time of the last report to the article, in ms
 
 	// The state at the last render. afterRender scrolls or moves the focus only when the page differs from it.
 	renderedFolds        string // the parts of the page that are collapsed
@@ -52,11 +52,11 @@ type browser struct {
 	popoverOpener  js.Value // the element that had the focus when the popover was opened
 	handledKey     string   // the last key that the page handled
 	usesPointer    bool     // the pointer was used more recently than the Tab key
-	address        string   // the address of the run that the address bar showed last
+	shownAddress   string   // the address of the run that the address bar showed last
 	initialPath    string   // the path with which the page was loaded
 	openDialogID   string   // "sharing", "rooming", "loader" or ""
 	loaderOpenerID string   // the element that had the focus when "loader", the dialog for own engines, was opened
-	qrText         string   // the text of the QR code that was drawn last
+	drawnQRText    string   // the text of the QR code that was drawn last
 }
 
 // Run starts the page and does not return.
@@ -181,29 +181,29 @@ func (b *browser) onFrame(now float64) {
 	if needsNextFrame {
 		b.requestFrame()
 	} else {
-		b.lastFrameAt = 0
+		b.lastFrameAtMs = 0
 	}
 }
 
 // advanceTime passes to the page the time since the last animation frame.
 func (b *browser) advanceTime(now float64) {
-	elapsed := consensus.Duration((now - b.lastFrameAt) * float64(consensus.Millisecond))
-	if b.lastFrameAt == 0 {
+	elapsed := consensus.Duration((now - b.lastFrameAtMs) * float64(consensus.Millisecond))
+	if b.lastFrameAtMs == 0 {
 		elapsed = 0
 	}
-	b.lastFrameAt = now
+	b.lastFrameAtMs = now
 	b.page.Tick(elapsed)
 }
 
 // renderIfDue renders if a render is due, and reports whether it did.
 func (b *browser) renderIfDue(now float64) bool {
 	p := b.page.Player
-	isDue := p.NeedsRenderNow || p.NeedsRender && now-b.renderedAt >= renderIntervalMs
+	isDue := p.NeedsRenderNow || p.NeedsRender && now-b.renderedAtMs >= renderIntervalMs
 	if !isDue {
 		return false
 	}
 	p.NeedsRender, p.NeedsRenderNow = false, false
-	b.renderedAt = now
+	b.renderedAtMs = now
 	b.render()
 	return true
 }

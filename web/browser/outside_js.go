@@ -38,7 +38,7 @@ func (o *outside) ShowAddress(address string, replace bool) {
 		o.browser.saveHistoryEntry()
 		history.Call("pushState", js.Null(), "", "/"+address)
 	}
-	o.browser.address = o.browser.currentAddress()
+	o.browser.shownAddress = o.browser.currentAddress()
 }
 
 func (o *outside) Copy(text string, done func(ok bool)) {
@@ -72,11 +72,11 @@ func (o *outside) FetchLesson(name string, done func(files, why string)) {
 	o.callAsync("lesson", onResult, name, texts.Language(), texts.Get("learn.none"))
 }
 
-func (o *outside) OpenTab(address string) bool      { return o.Call("open", "/"+address).Bool() }
-func (o *outside) SetKeepAwake(on bool)             { o.Call("awake", on) }
-func (o *outside) ToggleFullScreen()                { o.Call("enlarge") }
-func (o *outside) Reload()                          { js.Global().Get("location").Call("reload") }
-func (o *outside) SaveFile(name, kind, text string) { o.Call("save", name, kind, text) }
+func (o *outside) OpenTab(address string) bool           { return o.Call("open", "/"+address).Bool() }
+func (o *outside) SetKeepAwake(on bool)                  { o.Call("awake", on) }
+func (o *outside) ToggleFullScreen()                     { o.Call("enlarge") }
+func (o *outside) Reload()                               { js.Global().Get("location").Call("reload") }
+func (o *outside) SaveFile(name, mediaType, text string) { o.Call("save", name, mediaType, text) }
 
 func (o *outside) ChooseFile() { o.Call("chooseFile") }
 func (o *outside) ReadTrace(name string, from consensus.Time) {
@@ -84,16 +84,16 @@ func (o *outside) ReadTrace(name string, from consensus.Time) {
 }
 func (o *outside) StopTrace() { o.Call("stopTrace") }
 
-func (o *outside) ExportFile(frames [][]byte, order share.ExportRequest, done func(why string)) {
+func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done func(why string)) {
 	onResult := func(args []js.Value) { done(texts.Sentence(args[0].String())) }
 	o.callAsync("make", onResult, arraysOf(frames), map[string]any{
-		"kind": order.Format, "from": order.From, "until": order.Until, "at": int64(order.Scene.Cursor.T),
-		"events": order.Scene.Cursor.Events, "frontier": int64(order.Scene.Frontier), "dark": order.Scene.Dark,
-	}, order.FileName, order.MediaType, texts.Get("boot.load"))
+		"kind": request.Format, "from": request.From, "until": request.Until, "at": int64(request.Scene.Cursor.T),
+		"events": request.Scene.Cursor.Events, "frontier": int64(request.Scene.Frontier), "dark": request.Scene.Dark,
+	}, request.FileName, request.MediaType, texts.Get("boot.load"))
 }
 
-func (o *outside) OpenFigureEditor(frames [][]byte, site, code, example string, own bool) {
-	o.Call("draft", arraysOf(frames), site, code, example, own, map[string]any{
+func (o *outside) OpenFigureEditor(frames [][]byte, site, linkCode, scenarioName string, isOwnRun bool) {
+	o.Call("draft", arraysOf(frames), site, linkCode, scenarioName, isOwnRun, map[string]any{
 		"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close"),
 	})
 }

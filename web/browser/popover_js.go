@@ -69,9 +69,9 @@ func (b *browser) positionPopover(popover js.Value) {
 	ringW, ringH := box.Get("width").Float(), box.Get("height").Float()
 	zoom := ringW / max(surface.Get("clientWidth").Float(), 1)
 	offset := pointerGap // the distance from the centre of the object
-	if nx, ny, r := b.popoverNodeCircle(); r > 0 {
-		x, y = nx*zoom, ny*zoom
-		offset = r*zoom + nodeGap
+	if nodeX, nodeY, radius := b.popoverNodeCircle(); radius > 0 {
+		x, y = nodeX*zoom, nodeY*zoom
+		offset = radius*zoom + nodeGap
 	}
 	left, top := x+offset, y-height/2
 	overflowsRight := left+width > ringW-popoverMargin
@@ -130,22 +130,22 @@ func px(v float64) string { return strconv.Itoa(int(v+.5)) + "px" }
 // button that opened it. It also draws the QR code, which the component leaves empty.
 func (b *browser) updateDialog() {
 	screen := b.screen
-	var dialog, qrElement, qrText string
+	var dialogID, qrElementID, qrText string
 	switch {
 	case screen.EngineDialog.Open:
-		dialog = "loader"
+		dialogID = "loader"
 	case screen.Share.IsOpen:
-		dialog, qrElement, qrText = "sharing", "qr", screen.Sharing.QRAddress
+		dialogID, qrElementID, qrText = "sharing", "qr", screen.Sharing.QRAddress
 	case screen.RoomDialog.Open:
-		dialog, qrElement, qrText = "rooming", "room-qr", screen.Room.QRAddress
+		dialogID, qrElementID, qrText = "rooming", "room-qr", screen.Room.QRAddress
 	case screen.Card.Open:
-		qrElement, qrText = "card-qr", screen.Card.RoomURL
+		qrElementID, qrText = "card-qr", screen.Card.RoomURL
 	}
-	if dialog != b.openDialogID {
-		b.switchDialog(dialog)
+	if dialogID != b.openDialogID {
+		b.switchDialog(dialogID)
 	}
-	if qrText != b.qrText {
-		b.drawQRCode(qrElement, qrText)
+	if qrText != b.drawnQRText {
+		b.drawQRCode(qrElementID, qrText)
 	}
 }
 
@@ -153,7 +153,7 @@ func (b *browser) updateDialog() {
 func (b *browser) switchDialog(dialog string) {
 	focusID := b.dialogFocusID(dialog)
 	b.openDialogID = dialog
-	b.qrText = ""
+	b.drawnQRText = ""
 	if active := b.document.Get("activeElement"); dialog == "loader" && active.Truthy() {
 		b.loaderOpenerID = active.Get("id").String()
 	}
@@ -176,7 +176,7 @@ func (b *browser) dialogFocusID(dialog string) string {
 }
 
 func (b *browser) drawQRCode(elementID, text string) {
-	b.qrText = text
+	b.drawnQRText = text
 	if e := b.document.Call("getElementById", elementID); e.Truthy() {
 		b.outside.Call("draw", e, text)
 	}

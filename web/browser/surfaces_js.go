@@ -118,9 +118,9 @@ func (b *browser) paint() bool {
 		s, title := p.Scene(side), p.Player.SideTitle(side)
 		sidePainter := &b.painters.sides[i]
 		if ring := sidePainter.ring; ring != nil {
-			ring.ForProjector = p.Room() != nil && p.Room().IsWall
+			ring.ForProjector = p.Room() != nil && p.Room().IsProjector
 			ring.Title = title
-			ring.Marks = components.Marks(p)
+			ring.Seats = components.SeatStatuses(p)
 			ring.Paint(s)
 		}
 		if logs := sidePainter.logs; logs != nil && p.IsPanelVisible(page.TabLogs) {

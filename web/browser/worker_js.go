@@ -10,14 +10,14 @@ import (
 // worker is the player.Port to the Web Worker of a side, or to a Web Worker for searches. boot.js starts the first one.
 type worker struct {
 	browser     *browser
-	side        int      // in the list of workers of boot.js
+	index       int      // in the list of workers of boot.js
 	handle      js.Value // the object of boot.js that controls the Web Worker
 	lastRequest uint32   // requests are numbered from 1, because 0 marks frames that answer no request
 }
 
-func newWorker(b *browser, side int) *worker {
-	handle := js.Global().Get("parley").Get("engines").Index(side)
-	return &worker{browser: b, side: side, handle: handle}
+func newWorker(b *browser, index int) *worker {
+	handle := js.Global().Get("parley").Get("engines").Index(index)
+	return &worker{browser: b, index: index, handle: handle}
 }
 
 func (w *worker) Send(f frame.Frame) uint32 {
@@ -43,12 +43,12 @@ func (w *worker) listen() {
 			if err != nil {
 				w.browser.page.ReportMalformed(err)
 			} else {
-				w.browser.page.Receive(w.side, f, request)
+				w.browser.page.Receive(w.index, f, request)
 			}
 			w.browser.requestFrame()
 		}),
 		"failed": callback.Func(func(args []js.Value) {
-			w.browser.page.LoseWorker(w.side, args[0].String())
+			w.browser.page.LoseWorker(w.index, args[0].String())
 			js.Global().Get("console").Call("warn", "parley: the engine is gone: "+args[0].String()+": "+args[1].String())
 			w.browser.requestFrame()
 		}),

@@ -30,7 +30,7 @@ type Bar struct {
 // adaptToRoom adapts the screen to a live room, and adds the strip.
 func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	c.Top.CanOpenRoom, c.Top.RoomHint = true, texts.Get("room.button.inside")
-	if r.Synced && r.Status.State == frame.Lobby && p.Side().HasRun() {
+	if r.HasStatus && r.Status.State == frame.Lobby && p.Side().HasRun() {
 		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
 	}
 	c.restrictActions(p, r)
@@ -38,7 +38,7 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
 	}
 	c.Transport.adaptToRoom(r)
-	if r.Synced {
+	if r.HasStatus {
 		c.Bar = newBar(p, r)
 	}
 }
@@ -55,9 +55,9 @@ func lobbyHeadline(p *page.Page, r *live.Room, runTitle string) string {
 func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 	switch why := r.WhyCannotAct(); {
 	case r.Phase != player.Running: // there is nothing to act on
-	case r.LooksBack && r.Status.OwnEngines:
+	case r.ShowsPast && r.Status.OwnEngines:
 		c.Acts.Caption = texts.Get("room.no-fork")
-	case r.LooksBack:
+	case r.ShowsPast:
 		c.Acts.Caption = texts.Get("room.fork-hint")
 	case why != "":
 		c.Acts = Acts{Page: p, CannotAct: true, Caption: why, CrashLabel: c.Acts.CrashLabel, CrashHint: why, SplitHint: why}
@@ -80,7 +80,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(ownNodes))
 		c.fillRefusal(p.Side(), ownNodes)
 	}
-	if r.WhyCannotPlay() == "" && !r.LooksBack {
+	if r.WhyCannotPlay() == "" && !r.ShowsPast {
 		c.Buttons = playButtons(r)
 	}
 	if id := r.MyNode(); r.Status.OwnEngines && id != consensus.None && r.Status.Seats[id-1].File.Digest == 0 {
@@ -96,7 +96,7 @@ func barState(r *live.Room) string {
 		return "closed"
 	case r.Connection.State != frame.Connected:
 		return "lost"
-	case r.Status.State != frame.Playing || r.LooksBack:
+	case r.Status.State != frame.Playing || r.ShowsPast:
 		return "wait"
 	}
 	return "live"
@@ -118,24 +118,24 @@ func (c *Bar) fillRefusal(s *player.Side, nodes consensus.NodeSet) {
 
 // Marks returns the labels of the nodes in a live room: who runs each node, and whether their tab is connected. It
 // returns nil outside a room.
-func Marks(p *page.Page) []scene.Mark {
+func SeatStatuses(p *page.Page) []scene.SeatStatus {
 	r := p.Room()
-	if r == nil || !r.Synced {
+	if r == nil || !r.HasStatus {
 		return nil
 	}
-	marks := make([]scene.Mark, len(r.Status.Seats))
+	marks := make([]scene.SeatStatus, len(r.Status.Seats))
 	for i, s := range r.Status.Seats {
 		mark := &marks[i]
 		mark.IsLocal = s.Member == r.MyNumber
 		if s.Member != 0 {
 			mark.PersonName = r.NameOrYou(s.Member)
 		}
-		if !r.LooksBack && s.State == frame.SeatAway {
+		if !r.ShowsPast && s.State == frame.SeatAway {
 			mark.AwayLabel = texts.Get("room.mark-away")
 		}
-		if !r.LooksBack && s.State == frame.SeatGone {
+		if !r.ShowsPast && s.State == frame.SeatGone {
 			mark.GoneLabel = texts.Get("room.mark-gone")
-		} else if !r.LooksBack && r.Status.OwnEngines && s.File.Digest == 0 {
+		} else if !r.ShowsPast && r.Status.OwnEngines && s.File.Digest == 0 {
 			mark.GoneLabel = texts.Get("room.mark-no-file")
 		} else if r.Status.Game.IsSecret() { // without its events, the node looks as if it were down
 			mark.GoneLabel = texts.Get("game.secret")

@@ -46,7 +46,7 @@ func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 	card := &c.Card
 	switch r.Role() {
-	case live.RoleWall:
+	case live.RoleProjector:
 		c.WallShowsLogs = p.ShowsLogs()
 		card.Title = c.Top.Headline
 		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
@@ -69,7 +69,7 @@ func (c *Card) fillClass(p *page.Page, r *live.Room) {
 		c.fillRoomQuestion(p, r, q)
 	} else if status := p.LessonStatus(); status != "" {
 		c.addParagraph(status)
-	} else if !r.IsWall {
+	} else if !r.IsProjector {
 		c.addParagraph(texts.Get("play.nothing." + string(role)))
 	}
 	if !role.AnswersQuestions() {

@@ -102,7 +102,7 @@ func opBar(run *view.Run, b *view.Bar) OpBar {
 		X: formatPercent(b.From), Width: formatPercent(max(b.To-b.From, minWidth)),
 		Event: b.LastEvent, State: string(b.State),
 		Description: texts.Get("seen.bar", "client", run.Name(b.Client), "command", b.Command,
-			"result", b.Outcome, "latency", b.Latency),
+			"result", b.Outcome, "latency", b.DurationText),
 	}
 	switch {
 	case b.Incorrect:
@@ -122,7 +122,7 @@ func formatPercent(fraction float64) string {
 func lastOperations(p *page.Page, limit int) (list []Operation) {
 	s := p.Side()
 	for _, o := range slices.Backward(s.Run.Operations(s.Cursor, limit)) {
-		list = append(list, Operation{o, texts.Clauses(s.Run.Name(o.Client), o.Latency)})
+		list = append(list, Operation{o, texts.Clauses(s.Run.Name(o.Client), o.DurationText)})
 	}
 	return list
 }

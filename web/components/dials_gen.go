@@ -292,7 +292,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("title", T("dials.hurry.says"))
 			{
-				b, err := vjson.Marshal(c.Player.Hurry)
+				b, err := vjson.Marshal(c.Player.SkipsQuietTime)
 				if err != nil {
 					panic(err)
 				}
@@ -300,7 +300,7 @@ func (c *Dials) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			}
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "change",
-				Func:      func(event vugu.DOMEvent) { c.SetHurry(event.PropBool("target", "checked")) },
+				Func:      func(event vugu.DOMEvent) { c.SetSkipQuietTime(event.PropBool("target", "checked")) },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}

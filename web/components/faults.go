@@ -246,8 +246,8 @@ func lieSection(p *page.Page, id consensus.NodeID) Section {
 	n := s.Node(id)
 	lies := Section{Heading: texts.Get("pop.lie.which")}
 	addLieButton := func(lie consensus.Lie) {
-		title, description := s.Run.LieTitle(lie)
-		isActive := lie != consensus.Honest && (view.Audience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
+		title, description := s.Run.DescribeLie(lie)
+		isActive := lie != consensus.Honest && (view.LieAudience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
 		lies.Buttons = append(lies.Buttons, Button{
 			Name: lie.String(), Label: title, SecondaryText: description, Pressed: isActive, Do: func() { p.StartLying(lie) },
 		})

@@ -61,7 +61,7 @@ func gameText(r *live.Room, key string, extraArgs ...string) string {
 // fillGameButtons offers the playback once the run is no longer secret, and lets the teacher begin the next stage.
 func (c *Card) fillGameButtons(r *live.Room) {
 	game := r.Status.Game
-	if !r.IsWall {
+	if !r.IsProjector {
 		c.CanGoBack, c.BackLabel = !game.IsSecret(), texts.Get("game.play-back")
 	}
 	if r.Role() == live.RoleTeacher {
@@ -75,7 +75,7 @@ func (c *Card) fillGameButtons(r *live.Room) {
 // fillGameStage fills in what this member has to know or to do at the current stage.
 func (c *Card) fillGameStage(p *page.Page, r *live.Room) {
 	switch game := r.Status.Game; {
-	case game == frame.GameLobby && r.IsWall:
+	case game == frame.GameLobby && r.IsProjector:
 		c.addJoinAddress(p, r)
 	case game == frame.GameLobby:
 		c.addParagraph(gameText(r, "rules"))

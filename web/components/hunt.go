@@ -76,21 +76,21 @@ func (c *Hunt) offerSearches(p *page.Page) {
 
 // fillProgress replaces the status with the progress or the result of a search that has begun.
 func (c *Hunt) fillProgress(p *page.Page, h *search.Hunt) {
-	runs := strconv.FormatUint(h.Runs, 10)
-	if h.Runs > 0 {
+	runs := strconv.FormatUint(h.RunCount, 10)
+	if h.RunCount > 0 {
 		kind := "breaks"
 		if h.SeeksStall {
 			kind = "stalls"
 		}
-		c.Status = texts.Get("hunt.nothing."+kind, "runs", runs, "events", strconv.FormatUint(h.Events, 10))
-		if h.RulePairs > 0 && !h.SeeksStall && !p.Side().HasOwnEngine() { // an own engine names no rules
-			c.Status = texts.Join(c.Status, texts.Get("hunt.pairs", "pairs", strconv.FormatUint(h.RulePairs, 10)))
+		c.Status = texts.Get("hunt.nothing."+kind, "runs", runs, "events", strconv.FormatUint(h.EventCount, 10))
+		if h.RulePairCount > 0 && !h.SeeksStall && !p.Side().HasOwnEngine() { // an own engine names no rules
+			c.Status = texts.Join(c.Status, texts.Get("hunt.pairs", "pairs", strconv.FormatUint(h.RulePairCount, 10)))
 		}
 	}
 	switch {
 	case h.BrokenInvariant > 0:
 		c.Status = texts.Get("hunt.found", "name", p.Side().Run.InvariantName(h.BrokenInvariant-1),
-			"runs", runs, "actions", strconv.Itoa(int(h.Actions)))
+			"runs", runs, "actions", strconv.Itoa(int(h.ActionCount)))
 	case h.StallReason != "":
 		reason := texts.Get("stall." + strings.ReplaceAll(h.StallReason, " ", "-"))
 		c.Status = texts.Join(texts.Get("hunt.stalled", "runs", runs), reason)
@@ -100,12 +100,12 @@ func (c *Hunt) fillProgress(p *page.Page, h *search.Hunt) {
 // fillExploration fills in the progress or the result of the exhaustive search, which tries every order of events.
 func (c *Hunt) fillExploration(e *search.Exploration) {
 	c.AriaBusy = strconv.FormatBool(e.Running)
-	states := view.FormatInt(int64(e.States))
+	states := view.FormatInt(int64(e.StateCount))
 	switch {
-	case e.States == 0:
+	case e.StateCount == 0:
 		c.ExploreStatus = texts.Get("every.says")
 	case e.Script != "":
-		c.ExploreStatus = texts.Get("every.broken", "events", strconv.Itoa(int(e.Moves)))
+		c.ExploreStatus = texts.Get("every.broken", "events", strconv.Itoa(int(e.MoveCount)))
 	case e.Exhausted:
 		c.ExploreStatus = texts.Get("every.all", "states", states)
 	default:
@@ -123,7 +123,7 @@ func (c *Hunt) fillExploreButton(e *search.Exploration) {
 		c.ExploreLabel, c.OnExplore = texts.Get("trials.stop"), c.Explorer.Stop
 	case e.Script != "":
 		c.ExploreLabel, c.OnExplore = texts.Get("hunt.open"), c.Explorer.Open
-	case e.States == 0:
+	case e.StateCount == 0:
 		c.ExploreLabel, c.OnExplore = texts.Get("every.start"), c.Explorer.Start
 	case !e.Done:
 		c.ExploreLabel, c.OnExplore = texts.Get("every.go-on"), c.Explorer.Start

@@ -42,7 +42,7 @@ func seatRow(r *live.Room, i int) SeatRow {
 		row.MemberName = r.NameOrYou(seat.Member)
 	}
 	switch {
-	case seat.State == frame.SeatHere && seat.LatencyMicros > 0:
+	case seat.State == frame.SeatInTab && seat.LatencyMicros > 0:
 		row.Aside = formatLatency(seat.LatencyMicros)
 	case seat.State == frame.SeatAway:
 		row.Aside = texts.Get("room.mark-away")
@@ -64,7 +64,7 @@ func (row *SeatRow) adaptToOwnEngines(s frame.Seat) {
 	switch {
 	case s.State == frame.SeatRelay:
 		row.StateText = texts.Get("room.seat.no-engine")
-	case s.State != frame.SeatHere:
+	case s.State != frame.SeatInTab:
 		row.StateText = row.Aside
 	case s.File.Digest == 0:
 		row.State, row.StateText, row.Aside = "gone", texts.Get("room.seat.no-engine"), texts.Get("room.mark-no-file")
@@ -88,7 +88,7 @@ func (row *SeatRow) addButtons(r *live.Room, s frame.Seat) {
 	add := func(name string, verb frame.Verb) {
 		button := roomButton(name, "", func() { r.SendRequest(frame.Conduct{Verb: verb, Node: row.Node}) })
 		button.Description = ""
-		if r.CrashesWithTab() && !r.Status.OwnEngines {
+		if r.NodesCrashWithTab() && !r.Status.OwnEngines {
 			button.Description = texts.Get("room.moves", "node", row.Name)
 		}
 		row.Buttons = append(row.Buttons, button)

@@ -192,7 +192,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	c.Buttons = append(c.Buttons, roomButton("wall", "", p.ShowWall))
 	leave := confirmingButton(p, "leave", "leave", p.LeaveRoom)
 	isConfirming := p.RoomDialog.ConfirmKey == "leave"
-	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.CrashesWithTab() {
+	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.NodesCrashWithTab() {
 		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(ownNodes))
 	}
 	if r.Status.OwnEngines && !isConfirming {

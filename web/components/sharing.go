@@ -103,7 +103,7 @@ func shortLinkLabel(s *share.Share) string {
 	switch {
 	case s.ShortLink != "" || s.Link.Code == "": // there is nothing to shorten
 		return ""
-	case s.Shortening:
+	case s.IsShortening:
 		return texts.Get("share.asking")
 	}
 	return texts.Get("share.make-short")

@@ -58,10 +58,10 @@ func newTransport(p *page.Page) Transport {
 // adaptToRoom adapts the bar to a live room. While a member follows the room, play and speed apply to everybody. While they
 // look at the past, play and speed apply to them alone.
 func (c *Transport) adaptToRoom(r *live.Room) {
-	c.AtEnd = !r.LooksBack && r.Phase == player.Running
+	c.AtEnd = !r.ShowsPast && r.Phase == player.Running
 	c.ToEndHint = texts.Get("room.live-says")
 	c.PlayHint = roomPlayHint(r)
-	if r.LooksBack || !r.Synced {
+	if r.ShowsPast || !r.HasStatus {
 		return
 	}
 	c.Speed, c.SpeedHint = view.SpeedOf(r.Status.Pace), texts.Get("room.speed-all")
@@ -74,9 +74,9 @@ func (c *Transport) adaptToRoom(r *live.Room) {
 func roomPlayHint(r *live.Room) string {
 	why := r.WhyCannotPlay()
 	switch playing := r.Status.State == frame.Playing; {
-	case r.LooksBack && r.Playing:
+	case r.ShowsPast && r.Playing:
 		return texts.Get("room.pause-own")
-	case r.LooksBack:
+	case r.ShowsPast:
 		return texts.Get("room.play-own")
 	case why == "" && playing:
 		return texts.Get("room.pause-all")

@@ -128,7 +128,7 @@ func mergedFeed(p *page.Page, q view.FeedQuery) []sideLine {
 
 func newFeedRow(p *page.Page, l *sideLine) FeedRow {
 	line := FeedRow{
-		Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.Time, Text: l.Text,
+		Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.TimeText, Text: l.Text,
 		RuleName: l.RuleName, SideTitle: p.Player.SideTitle(l.side),
 	}
 	switch {

@@ -79,7 +79,7 @@ func (d *Draft) takeCaption(index int) scenario.Marker {
 func (d *Draft) addCaption(_ int, ns string) error {
 	t, _ := strconv.ParseInt(ns, 10, 64)
 	caption := scenario.Marker{At: min(max(0, roundUp(consensus.Time(t))), d.original.End)}
-	caption.Caption = d.run.LastSentence(d.run.Moment(caption.At))
+	caption.Caption = d.run.LastSentence(d.run.CursorAt(caption.At))
 	d.focusFieldID = captionID(d.insertCaption(caption))
 	return d.validate()
 }
@@ -142,13 +142,13 @@ func (d *Draft) moveCaption(index int, later bool) error {
 // adjacentStop returns the moment that is one step later or earlier than from. A step leads to the next event of the
 // synopsis, so it skips routine such as heartbeats. ok is false if there is no such moment.
 func (d *Draft) adjacentStop(from consensus.Time, later bool) (to consensus.Time, ok bool) {
-	position := d.run.Moment(from).Events
+	position := d.run.CursorAt(from).Events
 	for {
 		next := d.run.PrevStop(position, view.Synopsis)
 		if later {
 			next = d.run.NextStop(position, view.Synopsis)
 		}
-		to = roundUp(d.run.At(next).T)
+		to = roundUp(d.run.CursorAfter(next).T)
 		if next == position || to > d.original.End {
 			return 0, false
 		}

@@ -27,7 +27,7 @@ type Draft struct {
 	undoStack []figure // the state before each change, the latest last
 
 	phonePreview  bool   // the preview is as narrow as a phone
-	snippetForm   string // one of snippet.Forms, or scriptFormat
+	snippetFormat string // one of snippet.Forms, or scriptFormat
 	copiedFieldID string // the field that was copied last; the next command resets it to ""
 	shortID       string // the ID of the short link, "" if there is none
 	shortenedCode string // the code of the full link for which shortID was made
@@ -53,8 +53,8 @@ func New(siteURL, linkCode, scenarioName string, run *view.Run) (*Draft, error) 
 		return nil, err
 	}
 	return &Draft{
-		siteURL: siteURL, scenarioName: scenarioName, run: run, original: rec, snippetForm: snippet.Forms[0],
-		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: library.Parts(scenarioName)}},
+		siteURL: siteURL, scenarioName: scenarioName, run: run, original: rec, snippetFormat: snippet.Forms[0],
+		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: library.DefaultView(scenarioName)}},
 	}, nil
 }
 
@@ -79,8 +79,8 @@ var editsByName = map[string]func(d *Draft, captionIndex int, value string) erro
 //	saved PATH    the HTML that embeds the file that was saved from that address
 //	copied        the ID of the field that was copied
 //	copy-failed   no value
-func (d *Draft) Do(edit, value string) {
-	name, argument, _ := strings.Cut(edit, " ")
+func (d *Draft) HandleCommand(command, value string) {
+	name, argument, _ := strings.Cut(command, " ")
 	d.focusFieldID, d.copiedFieldID = "", ""
 	if name != "copied" {
 		d.problem = ""
@@ -93,7 +93,7 @@ func (d *Draft) Do(edit, value string) {
 	case "phone":
 		d.phonePreview = value != ""
 	case "form":
-		d.snippetForm = value
+		d.snippetFormat = value
 	case "short":
 		d.shortID, d.shortenedCode = value, argument
 	case "saved":
@@ -209,7 +209,7 @@ func (d *Draft) setPart(part string, visible bool) {
 		}
 	}
 	d.look.View = cmp.Or(strings.Join(list, ","), scenario.Views[0])
-	if d.look.View == scenario.Views[0] && library.Parts(d.scenarioName) == "" {
+	if d.look.View == scenario.Views[0] && library.DefaultView(d.scenarioName) == "" {
 		d.look.View = "" // this is the default, so the attribute is not needed
 	}
 }

@@ -31,7 +31,7 @@ func newDraft(t *testing.T) *Draft {
 	_, events := w.Drain()
 	run := new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), script.Setup)
-	must(run.Add(0, events, 0, nil))
+	must(run.AddEvents(0, events, 0, nil))
 	recording, err := rerun.Record(script, config, 100*consensus.Millisecond, 10_000)
 	must(err)
 	code, _ := recording.Link()
@@ -42,9 +42,9 @@ func newDraft(t *testing.T) *Draft {
 
 func TestAnEditedCaptionKeepsItsPlace(t *testing.T) {
 	d := newDraft(t)
-	d.Do("add", "50000000")
-	d.Do("add", "50000000")
-	if d.Do("caption 0", "first"); d.captions[0].Caption != "first" {
+	d.HandleCommand("add", "50000000")
+	d.HandleCommand("add", "50000000")
+	if d.HandleCommand("caption 0", "first"); d.captions[0].Caption != "first" {
 		t.Errorf("the captions are %+v", d.captions)
 	}
 }
@@ -65,7 +65,7 @@ func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 		{"show 2", "", "11ms 100ms"},
 		{"add", "999000000", "11ms 100ms 100ms"},
 	} {
-		d.Do(c.what, c.value)
+		d.HandleCommand(c.what, c.value)
 		var moments []string
 		for _, caption := range d.captions {
 			moments = append(moments, scenario.FormatSpan(caption.At))
@@ -77,7 +77,7 @@ func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 	if text := d.captions[2].Caption; d.FocusFieldID() != captionID(2) || !strings.HasPrefix(text, "N1 crashes") {
 		t.Errorf("the new caption says %q, and %s has the focus", text, d.FocusFieldID())
 	}
-	if d.Do("show 0", ""); d.PreviewMoment() != "11ms" {
+	if d.HandleCommand("show 0", ""); d.PreviewMoment() != "11ms" {
 		t.Errorf("the preview shows %s", d.PreviewMoment())
 	}
 }
@@ -94,7 +94,7 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		{"copy-failed", "", `role="alert"`},
 	} {
 		before := strings.Contains(d.Form(), c.sign)
-		if d.Do(c.what, c.value); before || !strings.Contains(d.Form(), c.sign) {
+		if d.HandleCommand(c.what, c.value); before || !strings.Contains(d.Form(), c.sign) {
 			t.Errorf("%s: %q was there before (%t), or is missing", c.what, c.sign, before)
 		}
 	}
@@ -103,12 +103,12 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 func TestUndoTakesBackEachKindOfEdit(t *testing.T) {
 	for _, edit := range [][2]string{{"title", "Mine"}, {"add", "50000000"}, {"t", "50ms"}, {"until", "90ms"}, {"theme", "dark"}, {"part logs", "on"}} {
 		d := newDraft(t)
-		d.Do("title", "Before")
+		d.HandleCommand("title", "Before")
 		before := d.figure
-		if d.Do(edit[0], edit[1]); reflect.DeepEqual(d.figure, before) {
+		if d.HandleCommand(edit[0], edit[1]); reflect.DeepEqual(d.figure, before) {
 			t.Errorf("%q changes nothing", edit)
 		}
-		if d.Do("undo", ""); !reflect.DeepEqual(d.figure, before) {
+		if d.HandleCommand("undo", ""); !reflect.DeepEqual(d.figure, before) {
 			t.Errorf("%q is undone to %+v, want %+v", edit, d.figure, before)
 		}
 	}
@@ -116,20 +116,20 @@ func TestUndoTakesBackEachKindOfEdit(t *testing.T) {
 
 func TestARefusedEditChangesNothing(t *testing.T) {
 	d := newDraft(t)
-	d.Do("until", "50ms")
-	if d.Do("t", "60ms"); d.problem == "" || d.look.T != "" {
+	d.HandleCommand("until", "50ms")
+	if d.HandleCommand("t", "60ms"); d.problem == "" || d.look.T != "" {
 		t.Errorf("the figure begins at %q, after its end; the form says %q", d.look.T, d.problem)
 	}
 }
 
 func TestAShortLinkBelongsToTheFigureThatWasSent(t *testing.T) {
 	d := newDraft(t)
-	sent := d.Code()
-	d.Do("title", "Edited meanwhile")
-	if d.Do("short "+sent, "abc"); strings.Contains(d.Form(), "/s/abc") {
+	sent := d.LinkCode()
+	d.HandleCommand("title", "Edited meanwhile")
+	if d.HandleCommand("short "+sent, "abc"); strings.Contains(d.Form(), "/s/abc") {
 		t.Error("the edited figure has the short link")
 	}
-	if d.Do("undo", ""); !strings.Contains(d.Form(), "/s/abc.svg") {
+	if d.HandleCommand("undo", ""); !strings.Contains(d.Form(), "/s/abc.svg") {
 		t.Error("the figure that was sent lacks the short link")
 	}
 }
@@ -137,7 +137,7 @@ func TestAShortLinkBelongsToTheFigureThatWasSent(t *testing.T) {
 func TestAFigureEndsWithinItsRun(t *testing.T) {
 	d := newDraft(t)
 	d.original.End = 99_999_000
-	if d.Do("to", "99999000"); d.look.Until != "99.999ms" {
+	if d.HandleCommand("to", "99999000"); d.look.Until != "99.999ms" {
 		t.Errorf("the figure ends at %s", d.look.Until)
 	}
 }
@@ -145,7 +145,7 @@ func TestAFigureEndsWithinItsRun(t *testing.T) {
 func TestTheIDOfAFigure(t *testing.T) {
 	d := newDraft(t)
 	for title, want := range map[string]string{"Raft：选举": "raft-选举", "": "run-" + d.original.Digest.String()[:6]} {
-		if d.Do("title", title); d.elementID() != want {
+		if d.HandleCommand("title", title); d.elementID() != want {
 			t.Errorf("with the title %q the ID is %q", title, d.elementID())
 		}
 	}

@@ -176,9 +176,9 @@ func (d *Draft) lookSection() string {
 // exportSection returns the snippets that the author can copy, and the button that saves the figure.
 func (d *Draft) exportSection() string {
 	html := fillHTML(`<section><h3>{draft.copy}</h3><div class="forms" role="group" aria-label="{draft.form}">`)
-	for _, f := range append(snippet.Forms[:], scriptForm) {
+	for _, f := range append(snippet.Forms[:], scriptFormat) {
 		html += fillHTML(`<button type="button" data-do="form" value="{form}" aria-pressed="{on}">{title}</button>`,
-			"form", f, "on", strconv.FormatBool(f == d.snippetForm), "title", texts.Get("share."+f))
+			"form", f, "on", strconv.FormatBool(f == d.snippetFormat), "title", texts.Get("share."+f))
 	}
 	html += fillHTML(`</div>`+
 		`<textarea id="draft-snippet" readonly rows="6" spellcheck="false" aria-label="{draft.copy}">{snippet}</textarea>

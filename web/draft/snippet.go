@@ -11,7 +11,7 @@ import (
 )
 
 // scriptFormat is the snippet format that is the recording as plain text. The HTML formats are in snippet.Forms.
-const scriptForm = "script"
+const scriptFormat = "script"
 
 // recording returns the run with the title and the captions of the figure.
 func (d *Draft) recording() replay.Recording {
@@ -21,7 +21,7 @@ func (d *Draft) recording() replay.Recording {
 }
 
 // LinkCode returns the link of the run with the title and the captions, without the address of the site.
-func (d *Draft) Code() string {
+func (d *Draft) LinkCode() string {
 	rec := d.recording()
 	code, _ := rec.Link() // Edits were validated, and an article can use a link that is too long for a chat.
 	return code
@@ -29,7 +29,7 @@ func (d *Draft) Code() string {
 
 // address returns the address of the run, and its ID if the server has the run.
 func (d *Draft) address() (address, id string) {
-	code := d.Code()
+	code := d.LinkCode()
 	switch {
 	case d.scenarioName != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
 		return d.siteURL + "/s/" + d.scenarioName, d.scenarioName
@@ -43,7 +43,7 @@ func (d *Draft) address() (address, id string) {
 // server must have the run.
 func (d *Draft) HasCompleteSnippet() bool {
 	_, id := d.address()
-	return id != "" || d.snippetForm == scriptForm
+	return id != "" || d.snippetFormat == scriptFormat
 }
 
 // OfflineAddress returns the address of the figure as a page that needs no server, "" if this server does not have the run.
@@ -73,7 +73,7 @@ func (d *Draft) PreviewAddress() string {
 	if _, id := d.address(); id != "" {
 		return "/embed" + d.query("s="+id)
 	}
-	return "/embed" + d.query("") + "#" + d.Code()
+	return "/embed" + d.query("") + "#" + d.LinkCode()
 }
 
 // displayTitle returns the title in the author's language, or a default if the figure has none.
@@ -98,7 +98,7 @@ func (d *Draft) elementID() string {
 
 // Snippet returns what the author puts into the article.
 func (d *Draft) Snippet() string {
-	if d.snippetForm == scriptForm {
+	if d.snippetFormat == scriptFormat {
 		rec := d.recording()
 		return rec.Text()
 	}
@@ -110,7 +110,7 @@ func (d *Draft) Snippet() string {
 	if id != "" {
 		f.Picture = page + ".svg" + d.query("width=640")
 	}
-	return f.Snippet(d.snippetForm)
+	return f.Snippet(d.snippetFormat)
 }
 
 // CaptionLinks returns links for the text around the figure: one for each caption within its time range.

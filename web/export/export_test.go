@@ -372,7 +372,7 @@ func TestNothingBreaksALine(t *testing.T) {
 func load(p *consensus.Protocol, m *consensus.MachineInfo, setup scenario.Setup, log *trace.Log) (*view.Run, error) {
 	s := new(view.Run)
 	s.Open(p, m, setup)
-	if err := s.Add(0, log.Events(0, log.Len()), 0, log.Texts()); err != nil {
+	if err := s.AddEvents(0, log.Events(0, log.Len()), 0, log.Texts()); err != nil {
 		return nil, err
 	}
 	return s, nil

@@ -46,7 +46,7 @@ func TestPicturesStandAlone(t *testing.T) {
 	for _, engine := range []string{"raft", "synod", "multipaxos"} {
 		run, _, _, _ := run(t, "engine "+engine+"\nnodes 5\nclients 1\nat 5ms request c1: set <script>alert(1)</script> \"]]>&\"\nat 400ms crash n2\n", 600*ms)
 		for _, moment := range []consensus.Time{0, 30, 300, 450, 600} {
-			at := run.Moment(moment * ms)
+			at := run.CursorAt(moment * ms)
 			s := view.Scene{Run: run, Cursor: at, Frontier: at.T, DiagramSpan: at.T + ms, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 			pictures := map[string][]byte{
 				"ring": export.Picture("ring", s, export.Size{640, 480}, scene.Both), "logs": export.Picture("logs", s, export.Size{W: 640}, scene.Dark),

@@ -79,7 +79,7 @@ func (ev *Evaluator) advanceTo(t consensus.Time, stopWhenTrue bool) (consensus.T
 	}
 	for {
 		isTrue := ev.factHolds()
-		reachedEnd := ev.now >= t && !ev.hasEventBy(t)
+		reachedEnd := ev.now >= t && !ev.hasUnreadEventBy(t)
 		if (stopWhenTrue && isTrue) || reachedEnd {
 			return ev.now, isTrue
 		}
@@ -105,13 +105,13 @@ func (ev *Evaluator) nextChangeTime(limit consensus.Time) consensus.Time {
 }
 
 func (ev *Evaluator) readEventsUntil(t consensus.Time) {
-	for ; ev.hasEventBy(t); ev.nextEvent++ {
+	for ; ev.hasUnreadEventBy(t); ev.nextEvent++ {
 		ev.recordActor(ev.run.Event(ev.nextEvent))
 	}
 }
 
 // hasUnreadEventBy reports whether the next unread event is at t or before it.
-func (ev *Evaluator) hasEventBy(t consensus.Time) bool {
+func (ev *Evaluator) hasUnreadEventBy(t consensus.Time) bool {
 	return ev.nextEvent < ev.run.Len() && ev.run.Event(ev.nextEvent).T <= t
 }
 
@@ -176,7 +176,7 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 	case "restarted":
 		return e.Kind == trace.Boot && e.T > 0
 	case "voted":
-		return e.Kind == trace.Vote && e.Peer != consensus.None && !ev.followsBoot()
+		return e.Kind == trace.Vote && e.Peer != consensus.None && !ev.isReadingBootEvent()
 	case "accepted":
 		return e.Kind == trace.Send && e.Flags&consensus.FlagYes != 0
 	case "refused":
@@ -211,7 +211,7 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 
 // isReadingBootEvent reports whether the event at nextEvent belongs to the start of a node. Such events only repeat
 // what is on the disk of the node.
-func (ev *Evaluator) followsBoot() bool {
+func (ev *Evaluator) isReadingBootEvent() bool {
 	first, _ := ev.run.Block(ev.nextEvent)
 	return first > 0 && ev.run.Event(first-1).Kind == trace.Boot
 }

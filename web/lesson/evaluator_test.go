@@ -22,7 +22,7 @@ func TestAJudgeFollowsAFork(t *testing.T) {
 	}
 	judge := NewEvaluator(&run, fact, view.Cursor{})
 	for _, crash := range []trace.Event{{T: 5, Kind: trace.Crash, Node: 1}, {T: 5, Kind: trace.Crash, Node: 2}, {T: 7, Kind: trace.Crash, Node: 1}} {
-		if err := run.Add(0, []trace.Event{crash}, 0, nil); err != nil {
+		if err := run.AddEvents(0, []trace.Event{crash}, 0, nil); err != nil {
 			t.Fatal(err)
 		}
 		if got := judge.IsTrueAt(10); got != (crash.Node == 1) {
@@ -35,7 +35,7 @@ func judgeOf(t *testing.T, run *view.Run, text string, from view.Cursor) *Evalua
 	t.Helper()
 	fact, err := ParseFact(text)
 	must(t, err)
-	must(t, fact.Fits(run))
+	must(t, fact.CheckNames(run))
 	return NewEvaluator(run, fact, from)
 }
 
@@ -46,7 +46,7 @@ func checkPeriods(t *testing.T, script string, begin consensus.Time, periods map
 	run, end := play(t, script)
 	from := view.Cursor{}
 	if begin > 0 {
-		from = run.Moment(begin)
+		from = run.CursorAt(begin)
 	}
 	for text, want := range periods {
 		judge, got, wasTrue := judgeOf(t, run, text, from), "", false

@@ -298,7 +298,7 @@ func parseNodeID(word string) consensus.NodeID {
 
 // CheckNames returns an error if the fact names a node, role, message, rule or invariant that the run does not have.
 // The error is a sentence without a full stop.
-func (f *Fact) Fits(run *view.Run) error {
+func (f *Fact) CheckNames(run *view.Run) error {
 	st := run.State(run.Len()) // nodes can be added during a run
 	for i := range f.clauses {
 		c := &f.clauses[i]

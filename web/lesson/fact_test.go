@@ -52,7 +52,7 @@ func TestAFactMayNameOnlyWhatItsRunHas(t *testing.T) {
 	} {
 		fact, err := ParseFact(text)
 		must(t, err)
-		if err := fact.Fits(run); (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
+		if err := fact.CheckNames(run); (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}

@@ -80,19 +80,19 @@ const (
 
 // Step is a step of a lesson.
 type Step struct {
-	ID           string // its section in the texts
-	Kind         Kind
-	Run          string   // the file of its run, without .txt
-	Simplified   bool     // nodes show their names instead of their terms, for lessons that do not explain terms
-	When         *Fact    // the step begins when this becomes true; nil: as soon as the step before ends
-	Until        *Fact    // Predict: the run plays until this is true; then the answer can be seen
-	Goal         *Fact    // Do: the task is solved when this is true
-	Answers      []Answer // Predict
-	Solution     []Line   // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
-	Buttons      []string // Do: the buttons below the cluster that the task needs; nil: all
-	VisibleParts []string // the ShowablePanels that are visible from this step on; nil: as in the step before
-	Text         Section
-	Line         int // its first line in lesson.txt
+	ID            string // its section in the texts
+	Kind          Kind
+	Run           string   // the file of its run, without .txt
+	Simplified    bool     // nodes show their names instead of their terms, for lessons that do not explain terms
+	When          *Fact    // the step begins when this becomes true; nil: as soon as the step before ends
+	Until         *Fact    // Predict: the run plays until this is true; then the answer can be seen
+	Goal          *Fact    // Do: the task is solved when this is true
+	Answers       []Answer // Predict
+	Solution      []Line   // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
+	Buttons       []string // Do: the buttons below the cluster that the task needs; nil: all
+	VisiblePanels []string // the ShowablePanels that are visible from this step on; nil: as in the step before
+	Text          Section
+	Line          int // its first line in lesson.txt
 }
 
 // FactLines returns the facts of the step, each with its line in lesson.txt.
@@ -126,7 +126,7 @@ type Answer struct {
 }
 
 // ShowablePanels are the panels of the page that a step can show. The cluster is always visible.
-var ShowableParts = []string{"logs", "diagram", "clients", "rules", "code", "store"}
+var ShowablePanels = []string{"logs", "diagram", "clients", "rules", "code", "store"}
 
 // Buttons are the buttons below the cluster that a task can name, by their names in the page.
 var Buttons = []string{"request", "duel", "crash-leader", "minority", "partition", "heal", "restart-all"}

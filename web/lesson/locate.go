@@ -25,7 +25,7 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 	for i := range steps {
 		step := &steps[i]
 		place := Place{PreviousEnd: previousEnd, Start: previousEnd}
-		begin := run.Moment(previousEnd)
+		begin := run.CursorAt(previousEnd)
 		if i == 0 {
 			begin = view.Cursor{}
 		}
@@ -41,7 +41,7 @@ func Locate(steps []Step, run *view.Run, end consensus.Time) (places []Place, un
 		place.End = place.Start
 		switch step.Kind {
 		case Predict:
-			if place.End, place.nodeAfterAnswer, found = findFact(run, step.Until, run.Moment(place.Start), end); !found {
+			if place.End, place.nodeAfterAnswer, found = findFact(run, step.Until, run.CursorAt(place.Start), end); !found {
 				return places, "until"
 			}
 			place.findTrueAnswers(step, run)
@@ -85,7 +85,7 @@ func (p *Place) findRequest(run *view.Run, end consensus.Time) bool {
 // findTrueAnswers sets TrueKeys and RightKey from the answers whose facts are true at End.
 func (p *Place) findTrueAnswers(s *Step, run *view.Run) {
 	for _, a := range s.Answers {
-		if a.Fact != nil && NewEvaluator(run, a.Fact, run.Moment(p.Start)).IsTrueAt(p.End) {
+		if a.Fact != nil && NewEvaluator(run, a.Fact, run.CursorAt(p.Start)).IsTrueAt(p.End) {
 			p.TrueKeys = append(p.TrueKeys, a.Key)
 		}
 	}

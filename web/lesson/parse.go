@@ -27,20 +27,20 @@ const stepsFile = "lesson.txt"
 // Parse reads a lesson in a language, or in English if the lesson does not have that language. It returns as much of
 // the lesson as it could read, and all mistakes.
 func Parse(name string, files Files, lang string) (*Lesson, []Mistake) {
-	r := parser{lesson: &Lesson{Name: name}, runName: "run", fileName: stepsFile}
+	p := parser{lesson: &Lesson{Name: name}, runName: "run", fileName: stepsFile}
 	for line := range strings.Lines(files[stepsFile]) {
-		r.lineNumber++
+		p.lineNumber++
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			r.readLine(line)
+			p.readLine(line)
 		}
 	}
-	r.checkLastStep()
+	p.checkLastStep()
 	file := lang + ".txt"
 	if files[file] == "" {
 		file = "en.txt"
 	}
-	r.lesson.Text = r.readTexts(file, files[file])
-	return r.lesson, r.mistakes
+	p.lesson.Text = p.readTexts(file, files[file])
+	return p.lesson, p.mistakes
 }
 
 // parser reads the files of a lesson.
@@ -122,10 +122,10 @@ func (p *parser) readStepLine(step *Step, word, rest string) {
 	case word == "when":
 		step.When = p.readFact(rest)
 	case word == "show":
-		step.VisibleParts = strings.Fields(rest)
-		for _, part := range step.VisibleParts {
-			if !slices.Contains(ShowableParts, part) && part != "nothing" {
-				p.reportMistake("a step can show " + strings.Join(ShowableParts, ", ") + " or nothing, not " + part)
+		step.VisiblePanels = strings.Fields(rest)
+		for _, panel := range step.VisiblePanels {
+			if !slices.Contains(ShowablePanels, panel) && panel != "nothing" {
+				p.reportMistake("a step can show " + strings.Join(ShowablePanels, ", ") + " or nothing, not " + panel)
 			}
 		}
 	case word == "until" && step.Kind == Predict:

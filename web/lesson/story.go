@@ -158,7 +158,7 @@ func disabledRuleStep(rule *view.RuleView, otherRules []string, outcome *Outcome
 func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	for i := range outcome.End.Events {
 		if e := run.Event(i); e.Kind == trace.Liar {
-			title, _ = run.LieTitle(consensus.Lie(e.Sub))
+			title, _ = run.DescribeLie(consensus.Lie(e.Sub))
 			return title, run.Sentence(i)
 		}
 	}

@@ -38,14 +38,14 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	}
 	run = new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), script.Setup)
-	must(t, run.Add(0, events, 0, texts))
+	must(t, run.AddEvents(0, events, 0, texts))
 	var j jury.Jury
 	for question, progress, more := run.NextAnswerCheck(); more; question, progress, more = run.NextAnswerCheck() {
 		verdict, err := j.CheckAnswers(question)
 		must(t, err)
 		run.StoreVerdict(verdict, progress)
 	}
-	return run, run.Moment(script.End())
+	return run, run.CursorAt(script.End())
 }
 
 // outline returns the title of the story of a script, and the time and the title of each step. A dot stands for each
@@ -54,7 +54,7 @@ func outline(t *testing.T, script string) string {
 	run, end := play(t, script)
 	outcome := Outcome{Script: script, End: end, StallReason: "no-leader"}
 	if broken, ok := run.FirstBreach(); ok {
-		outcome = Outcome{Script: script, End: run.At(broken.Event + 1), Breach: broken}
+		outcome = Outcome{Script: script, End: run.CursorAfter(broken.Event + 1), Breach: broken}
 	}
 	files, cursors := Story(run, outcome)
 	l, _ := Parse("", files, "en")

@@ -50,7 +50,7 @@ func isHarmless(run *view.Run, outcome *Outcome, event int) bool {
 		return true
 	}
 	if write := writeOf(run, event); write >= 0 {
-		return !isInterrupted(run, outcome, write)
+		return !isWriteInterrupted(run, outcome, write)
 	}
 	return commitsOnlyOtherIndexes(run, outcome, event)
 }
@@ -99,10 +99,10 @@ func writeOf(run *view.Run, event int) int {
 }
 
 // isWriteInterrupted reports whether a crash interrupted the disk write that began at an event.
-func isInterrupted(run *view.Run, outcome *Outcome, write int) bool {
-	w := run.Event(write)
+func isWriteInterrupted(run *view.Run, outcome *Outcome, writeEvent int) bool {
+	w := run.Event(writeEvent)
 	writeEnd := consensus.Time(trace.Wide(w.B, w.C))
-	for i := write + 1; i < outcome.End.Events && run.Event(i).T <= writeEnd; i++ {
+	for i := writeEvent + 1; i < outcome.End.Events && run.Event(i).T <= writeEnd; i++ {
 		if e := run.Event(i); e.Kind == trace.WriteLost && e.Node == w.Node {
 			return true
 		}

@@ -161,5 +161,5 @@ func storyRange(run *view.Run, outcome *Outcome) (from consensus.Time, end view.
 			from = e.T
 		}
 	}
-	return from, run.Moment(min(outcome.End.T, from+consensus.Second))
+	return from, run.CursorAt(min(outcome.End.T, from+consensus.Second))
 }

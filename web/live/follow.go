@@ -28,7 +28,7 @@ func (r *Room) Tick(elapsed consensus.Duration) {
 	}
 	r.tickQuestions(elapsed)
 	r.Frontier = max(r.Frontier, r.T())
-	if r.LooksBack {
+	if r.ShowsPast {
 		r.Frontier = max(r.Frontier, r.relayTime())
 		if r.Playing {
 			r.playPast(elapsed)
@@ -51,7 +51,7 @@ func (r *Room) followRelay(elapsed consensus.Duration) {
 		move := pace*float64(elapsed) + excessLag*float64(elapsed)/float64(lagCorrectionTime)
 		r.Show(r.T() + min(gap, max(consensus.Time(move), 1)))
 	default:
-		if !r.WaitsForStep(elapsed) {
+		if !r.DelayStep(elapsed) {
 			r.Show(r.T() + gap)
 		}
 	}
@@ -69,7 +69,7 @@ func (r *Room) playPast(elapsed consensus.Duration) {
 // handleHead updates the cursor after the relay has reported a new time. The first report starts the run on the page.
 func (r *Room) handleHead() {
 	switch {
-	case r.Phase == player.Running && r.LooksBack:
+	case r.Phase == player.Running && r.ShowsPast:
 		r.Frontier = max(r.Frontier, r.relayTime())
 	case r.Phase == player.Running:
 		if r.T() >= r.relayTime() { // actions add events even while the run is paused
@@ -93,7 +93,7 @@ func (r *Room) showNewEvents() {
 // startShowingRun shows a newly received run at the relay's time. A game that has just ended plays from its start.
 func (r *Room) startShowingRun() {
 	r.Phase = player.Running
-	r.LooksBack = false
+	r.ShowsPast = false
 	r.LastActionText = ""
 	r.Playing = r.Status.State == frame.Playing
 	r.Show(r.relayTime())
@@ -112,9 +112,9 @@ func (r *Room) updateFollowing() {
 	}
 	s := r.Sides[0]
 	if r.T() >= r.relayTime() && s.Cursor.Events >= int(s.Head.EventCount) {
-		r.LooksBack = false
+		r.ShowsPast = false
 		r.Playing = r.Status.State == frame.Playing
-	} else if !r.LooksBack {
+	} else if !r.ShowsPast {
 		r.stopFollowing()
 	}
 	r.Frontier = max(r.Frontier, r.relayTime())
@@ -122,12 +122,12 @@ func (r *Room) updateFollowing() {
 
 // stopFollowing leaves the cursor where it is while the room's run goes on.
 func (r *Room) stopFollowing() {
-	r.LooksBack, r.Playing = true, false
+	r.ShowsPast, r.Playing = true, false
 	r.Announcement = texts.Get("room.looks-back")
 }
 
 // IsLive reports whether the cursor follows the relay.
-func (r *Room) IsLive() bool { return !r.LooksBack }
+func (r *Room) IsLive() bool { return !r.ShowsPast }
 
 // IsAnimating reports whether the next animation frame changes the picture, because the cursor moves or the time for
 // answers runs down.
@@ -136,8 +136,8 @@ func (r *Room) IsAnimating() bool {
 		return false
 	}
 	countsDown := r.Questions.MillisLeft > countdownMinMillis
-	playsPast := r.LooksBack && r.Playing
-	catchesUp := !r.LooksBack && r.T() < r.relayTime()
+	playsPast := r.ShowsPast && r.Playing
+	catchesUp := !r.ShowsPast && r.T() < r.relayTime()
 	return countsDown || playsPast || catchesUp
 }
 
@@ -166,7 +166,7 @@ func (r *Room) JumpToEvent(side, i int) {
 // Step advances the room to its next interesting event. A step back, or a step in the past, moves only this
 // viewer.
 func (r *Room) Step(steps int) {
-	if r.LooksBack || steps < 0 {
+	if r.ShowsPast || steps < 0 {
 		r.TryStep(steps)
 		r.updateFollowing()
 	} else if why := r.WhyCannotPlay(); why != "" {
@@ -182,7 +182,7 @@ func (r *Room) Toggle() {
 	why, playing := r.WhyCannotPlay(), r.Status.State == frame.Playing
 	switch {
 	case r.Phase != player.Running:
-	case r.LooksBack:
+	case r.ShowsPast:
 		r.Playing = !r.Playing
 	case why == "":
 		r.SetPlaying(!playing)
@@ -195,7 +195,7 @@ func (r *Room) Toggle() {
 
 // SetSpeed sets the speed of the room. While the viewer watches the past, it sets only their own speed.
 func (r *Room) SetSpeed(s view.Speed) {
-	if r.LooksBack {
+	if r.ShowsPast {
 		r.Player.SetSpeed(s)
 	} else {
 		r.SetPace(s)
@@ -203,9 +203,9 @@ func (r *Room) SetSpeed(s view.Speed) {
 }
 
 // SetSkipQuietTime sets whether the room skips quiet stretches, for everybody.
-func (r *Room) SetHurry(on bool) {
-	if !r.Synced {
-		r.Player.SetHurry(on)
+func (r *Room) SetSkipQuietTime(on bool) {
+	if !r.HasStatus {
+		r.Player.SetSkipQuietTime(on)
 		return
 	}
 	request := frame.Conduct{Verb: frame.SetSkipIdle}

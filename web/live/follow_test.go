@@ -26,7 +26,7 @@ func open(t *testing.T, r *Room) {
 	s := r.Sides[0]
 	r.Phase = player.Opening
 	s.HandleOpened(frame.Opened{Script: "script", Setup: scenario.Setup{Nodes: 3, Clients: 2}})
-	if err := s.Run.Add(0, []trace.Event{{T: 10, Kind: trace.Crash, Node: 1}, {T: 20, Kind: trace.Invoke, Node: consensus.Client(1), B: 1}}, 0, nil); err != nil {
+	if err := s.Run.AddEvents(0, []trace.Event{{T: 10, Kind: trace.Crash, Node: 1}, {T: 20, Kind: trace.Invoke, Node: consensus.Client(1), B: 1}}, 0, nil); err != nil {
 		t.Fatal(err)
 	}
 	r.Receive(frame.Head{Time: 30, EventCount: 2})
@@ -89,7 +89,7 @@ func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
 	r.Receive(frame.Head{Time: 30, EventCount: 2})
 	expect(t, "spoken without an action", r.Announcement, "")
 	s := r.Sides[0]
-	_ = s.Run.Add(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
+	_ = s.Run.AddEvents(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
 	r.Receive(frame.Head{Time: 30, EventCount: 3})
 	expect(t, "spoken", r.Announcement, s.Run.Sentence(2))
 }
@@ -126,7 +126,7 @@ func TestOnlyTheCreatorSwitchesQuestionsOnAndOnlyOnce(t *testing.T) {
 		r, port := joined(anna, storage{})
 		r.JustCreated = created
 		for range 2 {
-			r.Synced = false // as after a lost connection
+			r.HasStatus = false // as after a lost connection
 			r.Receive(class())
 		}
 		expect(t, "requests", len(port.sent), want)
@@ -147,12 +147,12 @@ func TestNamesLoseInvisibleCharacters(t *testing.T) {
 func TestALostConnectionAllowsNothing(t *testing.T) {
 	r, port := joined(cleo, storage{})
 	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{{Number: 1, Kind: frame.QuestionWhoLeads, Open: true}}})
-	r.Joining = true
-	r.Receive(frame.Line{State: frame.Lost, RetryMillis: 1000})
+	r.IsJoining = true
+	r.Receive(frame.ConnStatus{State: frame.Lost, RetryMillis: 1000})
 	r.AnswerQuestion(1)
 	r.RequestRunLink(1, nil)
 	lost := texts.Count("room.lost", 1)
-	expect(t, "the state", []any{len(port.sent), r.Joining, r.Announcement, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
+	expect(t, "the state", []any{len(port.sent), r.IsJoining, r.Announcement, r.WhyCannotPlay(), r.WhyCannotAct()}, []any{0, true, lost, lost, lost})
 }
 
 func TestTheCursorSettlesALittleBehindTheRelay(t *testing.T) {
@@ -194,7 +194,7 @@ func TestAGuestPausesOnlyForThemselves(t *testing.T) {
 func TestAnEarlierEventOfTheLatestMomentIsThePast(t *testing.T) {
 	r, _ := joined(cleo, storage{})
 	open(t, r)
-	_ = r.Sides[0].Run.Add(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 2}, {T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
+	_ = r.Sides[0].Run.AddEvents(2, []trace.Event{{T: 30, Kind: trace.Crash, Node: 2}, {T: 30, Kind: trace.Crash, Node: 3}}, 0, nil)
 	r.Receive(frame.Head{Time: 30, EventCount: 4})
 	for event, live := range []bool{false, false, false, true} {
 		r.JumpToEvent(0, event)
@@ -209,7 +209,7 @@ func TestOnlyARunThatHasArrivedIsShown(t *testing.T) {
 	r.Tick(consensus.Second)
 	r.Toggle()
 	expect(t, "before the run", []any{r.Phase, r.T(), r.IsAnimating(), len(port.sent)}, []any{player.Opening, consensus.Time(0), false, 0})
-	r.LastActionText, r.LooksBack, r.FollowsCursor = "about the run before", true, false
+	r.LastActionText, r.ShowsPast, r.FollowsCursor = "about the run before", true, false
 	open(t, r)
 	expect(t, "with the run", []any{r.Phase, r.LastActionText, r.IsLive(), r.FollowsCursor}, []any{player.Running, "", true, true})
 	r.Phase = player.Lost

@@ -121,13 +121,13 @@ func (r *Room) EndReading() {
 // AnswerQuestion answers the question that is shown.
 func (r *Room) AnswerQuestion(c frame.Choice) {
 	if q := r.ShownQuestion(); q != nil && q.Open && r.IsConnected() {
-		r.Sides[0].Send(frame.Choose{Question: q.Number, Choice: c})
+		r.Sides[0].Send(frame.Choose{QuestionNumber: q.Number, Choice: c})
 	}
 }
 
 // SetQuestionMode sets how the room asks questions.
-func (r *Room) SetAsking(a frame.QuestionMode) {
-	r.sendAsOwner(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(a)})
+func (r *Room) SetQuestionMode(mode frame.QuestionMode) {
+	r.sendAsOwner(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(mode)})
 }
 
 // Role is the part that a tab plays in a room that asks questions.
@@ -135,11 +135,11 @@ type Role string
 
 // The roles. An owner without a node is a teacher.
 const (
-	RoleNone    Role = "" // the room asks nothing, or the owner has not begun the run
-	RoleWall    Role = "wall"
-	RoleTeacher Role = "lead"
-	RoleNode    Role = "node"
-	RolePupil   Role = "student" // without a node
+	RoleNone      Role = "" // the room asks nothing, or the owner has not begun the run
+	RoleProjector Role = "wall"
+	RoleTeacher   Role = "lead"
+	RoleNode      Role = "node"
+	RolePupil     Role = "student" // without a node
 )
 
 // AnswersQuestions reports whether the member answers questions.
@@ -149,11 +149,11 @@ func (r Role) AnswersQuestions() bool { return r == RoleNode || r == RolePupil }
 func (r *Room) Role() Role {
 	asksNothing := r.Questions.Mode == frame.AsksNever && r.Status.Game == frame.NoGame
 	switch {
-	case r.IsWall:
-		return RoleWall
+	case r.IsProjector:
+		return RoleProjector
 	case r.Status.Game != frame.NoGame && r.IsOwner():
 		return RoleTeacher
-	case !r.Synced || r.Status.OwnEngines || asksNothing:
+	case !r.HasStatus || r.Status.OwnEngines || asksNothing:
 		return RoleNone
 	case r.MyNode() != consensus.None:
 		return RoleNode

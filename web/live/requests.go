@@ -12,7 +12,7 @@ import (
 )
 
 // IsConnected reports whether this tab is connected to the relay and has the state of the room.
-func (r *Room) IsConnected() bool { return r.Synced && r.Connection.State == frame.Connected }
+func (r *Room) IsConnected() bool { return r.HasStatus && r.Connection.State == frame.Connected }
 
 // SendRequest sends a request to the relay. Without a connection it shows a notice instead.
 func (r *Room) SendRequest(request frame.Frame) {
@@ -70,8 +70,8 @@ func (r *Room) requestNode() {
 			r.SendRequest(frame.Conduct{Verb: frame.Claim, Node: r.WantedNode})
 			return
 		}
-		r.showNote(texts.Get("room.seat-taken", "node", r.WantedNode.String(), "who", r.NameOf(holder)))
-		if r.CrashesWithTab() {
+		r.showInfoNotice(texts.Get("room.seat-taken", "node", r.WantedNode.String(), "who", r.NameOf(holder)))
+		if r.NodesCrashWithTab() {
 			return // A second notice would hide this one.
 		}
 	}
@@ -84,15 +84,15 @@ func (r *Room) requestFreeNode() {
 	switch {
 	case !hasFreeNode:
 		if r.Status.Lesson == "" { // in a lesson, members without a node take part too, and the notice would cover its text
-			r.showNote(texts.Get("room.all-taken"))
+			r.showInfoNotice(texts.Get("room.all-taken"))
 		}
-	case r.CrashesWithTab() && !r.Status.OwnEngines: // with own engines, a free node is down already
-		r.showNote(texts.Get("room.late"))
+	case r.NodesCrashWithTab() && !r.Status.OwnEngines: // with own engines, a free node is down already
+		r.showInfoNotice(texts.Get("room.late"))
 	default:
 		r.SendRequest(frame.Conduct{Verb: frame.Claim})
 	}
 }
 
-func (r *Room) showNote(text string) {
+func (r *Room) showInfoNotice(text string) {
 	r.Notify(player.Notice{Kind: player.NoticeInfo, Text: text})
 }

@@ -22,7 +22,7 @@ func (r *Room) findMember(number uint32) *frame.Member {
 // IsOwner reports whether this tab's member is an owner.
 func (r *Room) IsOwner() bool {
 	m := r.findMember(r.MyNumber)
-	return r.Synced && m != nil && m.Owner
+	return r.HasStatus && m != nil && m.Owner
 }
 
 // OwnerNumber returns the member number of the owner whose name appears in notices. It prefers a connected owner.
@@ -62,7 +62,7 @@ func (r *Room) WhyCannotAct() string {
 	switch {
 	case r.Status.Game.IsSecret():
 		return texts.Get("game.no-acts")
-	case r.LooksBack:
+	case r.ShowsPast:
 		return ""
 	case !r.IsConnected():
 		return r.StatusText()

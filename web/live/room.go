@@ -14,7 +14,7 @@ import (
 
 // ProjectorName is the member name of a tab that shows the room on a projector. The relay always has this English
 // name, and each tab translates it.
-const WallName = "Projector view"
+const ProjectorName = "Projector view"
 
 // Room is a live room that the page is in, or is about to enter.
 type Room struct {
@@ -29,15 +29,15 @@ type Room struct {
 	WantsNode   bool             // the visitor wants to run a node
 	JustCreated bool             // the visitor has just made the room, so this tab switches its questions on
 
-	Joining   bool // the visitor wants to be a member, and is not one yet
-	Synced    bool // the relay has sent the state of the room (Status)
-	LooksBack bool // the cursor does not follow the relay
+	IsJoining bool // the visitor wants to be a member, and is not one yet
+	HasStatus bool // the relay has sent the state of the room (Status)
+	ShowsPast bool // the cursor does not follow the relay
 
 	MyNumber       uint32     // the member number of this tab
 	Status         frame.Room // the latest state that the relay has sent
-	Connection     frame.Line
+	Connection     frame.ConnStatus
 	Questions      frame.Questions
-	IsWall         bool   // this tab shows the room on a projector
+	IsProjector    bool   // this tab shows the room on a projector
 	LastActionText string // describes the latest action, and names its member
 
 	Results Results // the answers in all runs; only owners have them
@@ -72,8 +72,8 @@ func (r *Room) BorrowToken() {
 // calls Join again later.
 func (r *Room) Join(site string) {
 	side := r.Sides[0]
-	r.Joining = true
-	r.Connection = frame.Line{}
+	r.IsJoining = true
+	r.Connection = frame.ConnStatus{}
 	if !side.WorkerReady || site == "" {
 		r.Phase = player.Waiting
 		return
@@ -89,7 +89,7 @@ func (r *Room) Join(site string) {
 
 // Rejoin joins again after the connection was closed.
 func (r *Room) Rejoin(site string) {
-	r.Synced = false
+	r.HasStatus = false
 	r.Join(site)
 }
 
@@ -99,11 +99,11 @@ func (r *Room) JoinStage() string {
 	switch {
 	case r.Connection.State == frame.Closed:
 		return "closed"
-	case r.Synced && r.Status.State == frame.Lobby:
+	case r.HasStatus && r.Status.State == frame.Lobby:
 		return "lobby"
-	case r.Synced:
+	case r.HasStatus:
 		return "room"
-	case r.Joining:
+	case r.IsJoining:
 		return "wait"
 	}
 	return "join"
@@ -129,12 +129,12 @@ func (r *Room) AcceptsFrame(request uint32) bool {
 // has handled the frame.
 func (r *Room) Receive(f frame.Frame) bool {
 	switch f := f.(type) {
-	case frame.Line:
+	case frame.ConnStatus:
 		r.handleConnection(f)
 	case frame.Joined:
 		r.MyNumber, r.Token = f.Member, f.Token
-		r.Joining, r.tokenIsBorrowed = false, false
-		r.Connection = frame.Line{State: frame.Connected}
+		r.IsJoining, r.tokenIsBorrowed = false, false
+		r.Connection = frame.ConnStatus{State: frame.Connected}
 		StoreToken(r.storage, r.ID, f.Token)
 	case frame.Room:
 		r.handleRoom(f)
@@ -150,9 +150,9 @@ func (r *Room) Receive(f frame.Frame) bool {
 		r.Sides[0].Head = f
 		r.handleHead()
 	case frame.Acted: // an action has succeeded, so an earlier error is out of date
-		r.Drop(player.NoticeError)
+		r.DropNotices(player.NoticeError)
 	case frame.Wanted: // this page has the algorithm, but another version of it
-		r.handleConnection(frame.Line{State: frame.Closed, CloseCode: hosting.CloseVersion})
+		r.handleConnection(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseVersion})
 	default:
 		return false
 	}
@@ -160,15 +160,15 @@ func (r *Room) Receive(f frame.Frame) bool {
 }
 
 // handleConnection records the new state of the connection, and forgets tokens that the relay has refused.
-func (r *Room) handleConnection(f frame.Line) {
+func (r *Room) handleConnection(f frame.ConnStatus) {
 	r.Connection = f
 	r.NeedsRenderNow = true
 	if f.State == frame.Connected && f.Why != "" { // the browser cannot store the disks of this tab's nodes
-		r.showNote(texts.Get("room.no-disk"))
+		r.showInfoNotice(texts.Get("room.no-disk"))
 		return
 	}
 	if f.State == frame.Closed {
-		r.Joining = false
+		r.IsJoining = false
 		isTokenRefused := f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken
 		if r.tokenIsBorrowed && isTokenRefused {
 			r.dropBorrowedToken(f)
@@ -180,16 +180,16 @@ func (r *Room) handleConnection(f frame.Line) {
 }
 
 // dropBorrowedToken returns to the state before joining, so that the visitor is asked for a name.
-func (r *Room) dropBorrowedToken(closed frame.Line) {
+func (r *Room) dropBorrowedToken(closed frame.ConnStatus) {
 	if closed.CloseCode == hosting.CloseUnknownToken {
 		removeToken(r.storage, memberTokenList, r.ID, r.Token)
 	}
 	r.Token, r.tokenIsBorrowed = "", false
-	r.Connection = frame.Line{}
+	r.Connection = frame.ConnStatus{}
 }
 
 // forgetInvalidTokens forgets the token and the owner's key if the close code shows that they are no longer valid.
-func (r *Room) forgetInvalidTokens(closed frame.Line) {
+func (r *Room) forgetInvalidTokens(closed frame.ConnStatus) {
 	switch closed.CloseCode {
 	case hosting.CloseRemoved:
 		r.forgetOwnerKey()
@@ -215,8 +215,8 @@ func (r *Room) forgetOwnerKey() {
 
 // handleRoom stores the new state of the room, and reacts to what has changed.
 func (r *Room) handleRoom(f frame.Room) {
-	before, isFirstState := r.Status, !r.Synced
-	r.Status, r.Synced = f, true
+	before, isFirstState := r.Status, !r.HasStatus
+	r.Status, r.HasStatus = f, true
 	if !isFirstState && f.RunNumber != before.RunNumber {
 		r.Questions = frame.Questions{Mode: r.Questions.Mode} // the rest belongs to the previous run
 	}
@@ -228,14 +228,14 @@ func (r *Room) handleRoom(f frame.Room) {
 	if isFirstState {
 		r.sendFirstRequests()
 	}
-	if r.IsWall {
+	if r.IsProjector {
 		r.optOutOfQuestions()
 	}
 	if f.State != before.State {
 		r.Announcement = r.StatusText()
 		r.NeedsRenderNow = true
 	}
-	if !r.LooksBack {
+	if !r.ShowsPast {
 		r.Playing = f.State == frame.Playing
 	}
 }
@@ -251,7 +251,7 @@ func (r *Room) sendFirstRequests() {
 		r.requestNode()
 	}
 	if r.JustCreated {
-		r.SetAsking(frame.AsksAndWaits)
+		r.SetQuestionMode(frame.AsksAndWaits)
 	}
 	r.WantsNode, r.JustCreated = false, false
 }
@@ -268,7 +268,7 @@ func (r *Room) cleanNames() {
 	for i := range r.Status.Members {
 		member := &r.Status.Members[i]
 		member.Name = cleanName(member.Name)
-		if member.Name == WallName {
+		if member.Name == ProjectorName {
 			member.Name = texts.Get("room.wall")
 		}
 	}
@@ -309,7 +309,7 @@ func (r *Room) PresentCount() (n int) {
 
 // NodesCrashWithTab reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not
 // crash in the lobby, or during a lesson or a game, whose run must follow its plan.
-func (r *Room) CrashesWithTab() bool {
+func (r *Room) NodesCrashWithTab() bool {
 	return r.Status.State != frame.Lobby && r.Status.Lesson == "" && r.Status.Game == frame.NoGame
 }
 

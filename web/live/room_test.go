@@ -95,14 +95,14 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 	}{
 		"give":             {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.GiveSeat, Node: 1, Member: cleo}},
 		"give to nobody":   {anna, func(r *Room) { r.AssignNode(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
-		"hurry":            {anna, func(r *Room) { r.SetHurry(true) }, frame.Conduct{Verb: frame.SetSkipIdle, Value: 1}},
-		"no hurry":         {anna, func(r *Room) { r.SetHurry(false) }, frame.Conduct{Verb: frame.SetSkipIdle}},
+		"hurry":            {anna, func(r *Room) { r.SetSkipQuietTime(true) }, frame.Conduct{Verb: frame.SetSkipIdle, Value: 1}},
+		"no hurry":         {anna, func(r *Room) { r.SetSkipQuietTime(false) }, frame.Conduct{Verb: frame.SetSkipIdle}},
 		"speed":            {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
 		"pause":            {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
 		"play":             {anna, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
 		"a guest plays":    {ben, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, nil},
 		"a guest's speed":  {ben, func(r *Room) { r.SetSpeed(1) }, nil},
-		"a guest's quiz":   {ben, func(r *Room) { r.SetAsking(frame.AsksWithoutWaiting) }, nil},
+		"a guest's quiz":   {ben, func(r *Room) { r.SetQuestionMode(frame.AsksWithoutWaiting) }, nil},
 		"load offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
 		"give offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.AssignNode(1, "3") }, nil},
 		"a step":           {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
@@ -224,9 +224,9 @@ func TestWhenTheKeyOfARoomIsForgotten(t *testing.T) {
 	}{
 		"a guest is removed":  {without(ben), "key", "token"},
 		"an owner is removed": {without(anna), "", "token"},
-		"this tab is removed": {frame.Line{State: frame.Closed, CloseCode: hosting.CloseRemoved}, "", ""},
-		"the token is stale":  {frame.Line{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}, "key", ""},
-		"a second tab":        {frame.Line{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}, "key", "token"},
+		"this tab is removed": {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseRemoved}, "", ""},
+		"the token is stale":  {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}, "key", ""},
+		"a second tab":        {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}, "key", "token"},
 	} {
 		kept := storage{ownerKeyList: "xyz other abc key"}
 		r, _ := joined(cleo, kept)
@@ -261,21 +261,21 @@ func TestFramesOfAnEarlierRunAreNotAccepted(t *testing.T) {
 func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
 		"Too busy.": func(r *Room) {
-			r.Connection = frame.Line{State: frame.Closed, CloseCode: closeTryLater, Why: "Too busy."}
+			r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: closeTryLater, Why: "Too busy."}
 		},
-		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, RetryMillis: 1000} },
-		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.Line{State: frame.Lost, RetryMillis: 1001} },
-		texts.Get("room.closed.1006"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, CloseCode: 1006, Why: "EOF"} },
-		texts.Get("room.closed.1013"):          func(r *Room) { r.Connection = frame.Line{State: frame.Closed, CloseCode: closeTryLater} },
+		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, RetryMillis: 1000} },
+		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, RetryMillis: 1001} },
+		texts.Get("room.closed.1006"):          func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: 1006, Why: "EOF"} },
+		texts.Get("room.closed.1013"):          func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: closeTryLater} },
 		texts.Get("room.closed.4002"):          func(r *Room) { r.Receive(frame.Wanted{}) },
-		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.Line{State: frame.Closed, CloseCode: 77} },
-		texts.Get("room.connecting"):           func(r *Room) { r.Synced = false },
+		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: 77} },
+		texts.Get("room.connecting"):           func(r *Room) { r.HasStatus = false },
 		texts.Get("room.lobby", "who", "Anna"): func(r *Room) { r.Status.State = frame.Lobby },
 		texts.Get("room.lobby-owner"):          func(r *Room) { r.MyNumber, r.Status.State = anna, frame.Lobby },
 		texts.Get("room.paused"):               func(r *Room) { r.MyNumber, r.Status.State = anna, frame.Paused },
 		texts.Get("room.over"):                 func(r *Room) { r.Status.State = frame.Over },
 		texts.Get("room.waits"):                func(r *Room) { r.Questions.MillisLeft = 1 },
-		texts.Get("room.looks-back"):           func(r *Room) { r.Status.State, r.LooksBack = frame.Paused, true },
+		texts.Get("room.looks-back"):           func(r *Room) { r.Status.State, r.ShowsPast = frame.Paused, true },
 	} {
 		r, _ := joined(cleo, storage{})
 		if change(r); r.StatusText() != want {
@@ -355,11 +355,11 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 
 // A tab that has borrowed the token of another one asks for a name if the token is in use or stale. It forgets only a stale one.
 func TestABorrowedToken(t *testing.T) {
-	for line, listed := range map[frame.Line]string{{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: ""} {
+	for line, listed := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: ""} {
 		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
 		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
 		r.BorrowToken()
-		r.Joining = true
+		r.IsJoining = true
 		r.Receive(line)
 		if r.JoinStage() != "join" || r.Token != "" || r.OwnerKey != "key" || findToken(kept, memberTokenList, "abc") != listed {
 			t.Errorf("after the code %d the stage is %s, and the browser keeps %v", line.CloseCode, r.JoinStage(), kept)
@@ -407,7 +407,7 @@ func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
 		texts.Use(language, texts.File(language))
 		r, _ := joined(anna, storage{})
 		state := class()
-		state.Members = append(state.Members, frame.Member{Number: 4, Name: WallName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
+		state.Members = append(state.Members, frame.Member{Number: 4, Name: ProjectorName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
 		if r.Receive(state); r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
 			t.Errorf("%s: %d people are there, and the wall is called %q", language, r.PresentCount(), r.NameOf(4))
 		}
@@ -432,7 +432,7 @@ func TestTheStagesOfJoining(t *testing.T) {
 		{"it is a member", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}) }, "join"},
 		{"the lobby", func() { r.Receive(lobby) }, "lobby, connected, owner"},
 		{"the run", func() { r.Receive(class()); open(t, r) }, "room, connected, owner"},
-		{"the end", func() { r.Receive(frame.Line{State: frame.Closed, CloseCode: 1006}) }, "closed, owner"},
+		{"the end", func() { r.Receive(frame.ConnStatus{State: frame.Closed, CloseCode: 1006}) }, "closed, owner"},
 		{"it asks again", func() { r.Rejoin(site) }, "wait"},
 		{"it is back", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}); r.Receive(class()) }, "room, connected, owner"},
 	} {
@@ -481,7 +481,7 @@ func TestAWallExcusesItselfFromAnswering(t *testing.T) {
 	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, nil}, {anna, true, false, nil}, {cleo, false, false, nil}} {
 		r, port := joined(c.me, storage{})
 		state := class()
-		r.IsWall, state.Members[c.me-1].Excused = c.wall, c.excused
+		r.IsProjector, state.Members[c.me-1].Excused = c.wall, c.excused
 		r.Receive(state)
 		expect(t, fmt.Sprintf("%+v", c), port.sent, c.want)
 	}
@@ -497,7 +497,7 @@ func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) 
 	expect(t, "the question after their own", r.ShownQuestion().Number, 5)
 	r.Questions.List[0].Open = false
 	r.AnswerQuestion(1)
-	expect(t, "the answers", port.sent, []frame.Frame{frame.Choose{Question: 3, Choice: 2}})
+	expect(t, "the answers", port.sent, []frame.Frame{frame.Choose{QuestionNumber: 3, Choice: 2}})
 }
 
 func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
@@ -506,9 +506,9 @@ func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
 		change func(*Room)
 		want   Role
 	}{
-		{ben, func(r *Room) { r.IsWall = true }, RoleWall},
+		{ben, func(r *Room) { r.IsProjector = true }, RoleProjector},
 		{ben, func(r *Room) { r.Status.OwnEngines = true }, RoleNone},
-		{ben, func(r *Room) { r.Synced = false }, RoleNone},
+		{ben, func(r *Room) { r.HasStatus = false }, RoleNone},
 		{ben, func(r *Room) { r.Status.Game, r.Questions.Mode = frame.GameTraitorChosen, frame.AsksNever }, RoleNode},
 		{anna, func(r *Room) { r.Status.Game, r.Status.Seats[0].Member = frame.GameTraitorChosen, anna }, RoleTeacher},
 		{anna, func(r *Room) { r.Status.Seats[0].Member = anna }, RoleNode},
@@ -521,7 +521,7 @@ func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
 }
 
 func TestAKeyThatIsRefusedIsNotTriedAgain(t *testing.T) {
-	for code, want := range map[frame.Line]string{{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
+	for code, want := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
 		kept := storage{ownerKeyList: "abc key"}
 		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
 		r.Receive(code)
@@ -534,7 +534,7 @@ func TestAnAcceptedActionEndsTheNoticeAboutARefusedOne(t *testing.T) {
 	r.Fail("No.")
 	r.Receive(frame.Acted{})
 	expect(t, "notices", len(r.List), 0)
-	r.Receive(frame.Line{State: frame.Connected, Why: "no storage"})
+	r.Receive(frame.ConnStatus{State: frame.Connected, Why: "no storage"})
 	if len(r.List) != 1 || r.List[0].Text != texts.Get("room.no-disk") || !r.IsConnected() {
 		t.Errorf("without a disk the notices are %v", r.List)
 	}

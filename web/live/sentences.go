@@ -114,13 +114,13 @@ func (r *Room) StatusText() string {
 		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.CloseCode)), texts.Get("room.closed"))
 	case r.Connection.State == frame.Lost:
 		return texts.Count("room.lost", secondsRoundedUp(r.Connection.RetryMillis))
-	case !r.Synced || r.Connection.State == frame.Connecting:
+	case !r.HasStatus || r.Connection.State == frame.Connecting:
 		return texts.Get("room.connecting")
 	case r.Status.State == frame.Lobby && r.IsOwner():
 		return texts.Get("room.lobby-owner")
 	case r.Status.State == frame.Lobby:
 		return texts.Get("room.lobby", "who", r.NameOf(r.OwnerNumber()))
-	case r.LooksBack && r.Phase == player.Running:
+	case r.ShowsPast && r.Phase == player.Running:
 		return texts.Get("room.looks-back")
 	case r.Status.State == frame.Paused:
 		return texts.Get("room.paused")

@@ -105,7 +105,7 @@ func (p *Page) sendAct(a Act) {
 
 // handleActed adds a confirmed action to the script. If the action has changed the past, a notice offers to undo it.
 func (p *Page) handleActed(s *player.Side, at consensus.Time, acted frame.Acted) {
-	p.Player.Drop(player.NoticeError, player.NoticeInfo)
+	p.Player.DropNotices(player.NoticeError, player.NoticeInfo)
 	p.Player.DropMarkersAfter(at)
 	if at < p.Quiz.Request.AnsweredAt { // the request may now get another answer, or not be sent
 		p.Quiz.dropQuestion()

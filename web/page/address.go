@@ -189,7 +189,7 @@ func (p *Page) HistoryEntry() (origin, script string, cursor, frontier consensus
 // ToggleShare opens the dialog for sharing the run, or closes it.
 func (p *Page) ToggleShare() {
 	if l := p.Lesson(); l != nil && !p.Share.IsOpen && l.Plan != nil && l.Name != "" {
-		p.Share.OfferLesson(share.Lesson{Address: l.address(), Title: l.Plan.Text.Title})
+		p.Share.OpenForLesson(share.Lesson{Address: l.address(), Title: l.Plan.Text.Title})
 		return
 	}
 	if p.Share.IsOpen || p.Player.Phase != player.Running || !p.Traits().HasShareButton {
@@ -201,7 +201,7 @@ func (p *Page) ToggleShare() {
 	p.Popover = Popover{}
 	p.RoomDialog.Open = false
 	p.EngineDialog.close()
-	p.Share.Offer(p.End(), p.Traits().OwnsRun)
+	p.Share.OpenForRun(p.End(), p.Traits().OwnsRun)
 }
 
 // SetRunTitle sets the title that was typed, and makes the link again.

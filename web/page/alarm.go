@@ -58,5 +58,5 @@ func (a *alarm) isFading() bool {
 
 // HasFadingNotices reports whether a notice will disappear by itself.
 func (p *Page) HasFadingNotices() bool {
-	return p.Player.HasExpiring() || p.alarms[0].isFading() || p.alarms[1].isFading()
+	return p.Player.HasExpiringNotice() || p.alarms[0].isFading() || p.alarms[1].isFading()
 }

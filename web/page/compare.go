@@ -9,7 +9,7 @@ import (
 // compareWith opens the run of a script beside the first one.
 func (p *Page) compareWith(script string) {
 	p.Replay.cancel() // it has one script for each side
-	p.Player.AddSecond(script)
+	p.Player.AddSecondSide(script)
 	p.enterMode(comparison{playground{p}}, p.Player)
 }
 
@@ -54,7 +54,7 @@ func (p *Page) endComparison() {
 		p.FocusSide(0)
 		p.Failovers.Stop()
 		p.cancelStoryAndReplay() // they may be about the second side
-		p.Player.DropSecond()
+		p.Player.DropSecondSide()
 		p.Side().VariantOptions = nil
 		p.enterMode(playground{p}, p.Player)
 		p.storeScripts()
@@ -101,7 +101,7 @@ func (p *Page) ToggleCompare() {
 		return
 	}
 	if other := p.SecondAlgorithm(); other != "" {
-		p.Player.Drop(player.NoticeFork, player.NoticeInfo) // they would cover the titles of the rings
+		p.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // they would cover the titles of the rings
 		p.openSecondRun(other)
 		if p.Narrow || !p.Fold.Panels {
 			p.ShowTab(TabCompare)

@@ -155,7 +155,7 @@ func (f *Figure) handleOpened(s *player.Side) {
 	origin := f.page.Share.Origin
 	if origin != nil && !f.editedByReader && f.player.Goal == nil {
 		// The author's whole run is computed at once, so that the reader can drag the timeline.
-		f.player.Goal = &player.Goal{Frontier: origin.Linked.End, Playing: true, AtOpening: true}
+		f.player.Goal = &player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true}
 	}
 	if f.authorScript != "" {
 		return
@@ -170,18 +170,18 @@ func (f *Figure) handleOpened(s *player.Side) {
 // takeDefaultsFrom takes the start, the stop and the parts from the author's link, where the figure's own address
 // leaves them out.
 func (f *Figure) takeDefaultsFrom(origin *share.Origin) {
-	if f.Look.T == "" && origin.Linked.HasAt {
-		f.startMoment = momentAtTime(origin.Linked.At)
+	if f.Look.T == "" && origin.LinkInfo.HasAt {
+		f.startMoment = momentAtTime(origin.LinkInfo.At)
 	}
 	switch {
 	case f.Look.Until != "":
-	case origin.Linked.Until > 0:
-		f.stopMoment = momentAtTime(origin.Linked.Until)
+	case origin.LinkInfo.Until > 0:
+		f.stopMoment = momentAtTime(origin.LinkInfo.Until)
 	case !f.readerMayAct(): // the reader has nothing to do after the end of the run
-		f.stopMoment = momentAtTime(origin.Linked.End)
+		f.stopMoment = momentAtTime(origin.LinkInfo.End)
 	}
 	if f.Look.View == "" {
-		f.Look.View = strings.Join(origin.Linked.View, ",")
+		f.Look.View = strings.Join(origin.LinkInfo.View, ",")
 	}
 	f.page.showFigureParts(f.Look.View)
 }
@@ -296,7 +296,7 @@ func (f *Figure) RestoreAuthorRun() {
 		return
 	}
 	f.editedByReader = false
-	f.player.Drop(player.NoticeFork)
+	f.player.DropNotices(player.NoticeFork)
 	if f.OnEdit != nil {
 		f.OnEdit(f.authorLink)
 	}

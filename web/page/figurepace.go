@@ -101,7 +101,7 @@ func (p *pacer) Tick(elapsed consensus.Duration) {
 func (p *pacer) playTowards(stop consensus.Time, elapsed consensus.Duration) {
 	if p.ReducedMotion {
 		p.sinceFrame += elapsed
-		if p.WaitsForStep(elapsed) {
+		if p.DelayStep(elapsed) {
 			return
 		}
 		elapsed = p.sinceFrame

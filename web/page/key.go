@@ -78,7 +78,7 @@ func (p *Page) jumpToMarker(dir int) {
 // changeSpeed changes the speed that the slider shows by a number of steps.
 func (p *Page) changeSpeed(steps view.Speed) {
 	speed := p.Player.Speed
-	if r := p.Room(); r != nil && r.Synced && r.IsLive() {
+	if r := p.Room(); r != nil && r.HasStatus && r.IsLive() {
 		speed = view.SpeedOf(r.Status.Pace)
 	}
 	p.SetSpeed(speed + steps)

@@ -148,7 +148,7 @@ func (l *Lesson) resetPage() {
 	p.pausedLesson = nil
 	p.Fold = lessonFolds
 	l.SetSpeed(view.SpeedDefault)
-	l.Hurry, l.NeedsRenderNow = true, true
+	l.SkipsQuietTime, l.NeedsRenderNow = true, true
 }
 
 // handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.

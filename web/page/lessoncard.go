@@ -15,7 +15,7 @@ func (l *Lesson) requestedParts() (parts []string) {
 	p := l.page
 	for i := range l.Plan.Steps[:min(l.StepIndex+1, len(l.Plan.Steps))] {
 		// A narrow screen has little space, so it does not keep the parts of earlier steps.
-		if requested := l.Plan.Steps[i].VisibleParts; requested != nil || p.Narrow && !l.isStory() {
+		if requested := l.Plan.Steps[i].VisiblePanels; requested != nil || p.Narrow && !l.isStory() {
 			parts = requested
 		}
 	}

@@ -76,13 +76,13 @@ func (p *Page) handleLinked(linked frame.Linked) {
 	origin := p.pendingOrigin
 	if origin == nil {
 		if p.Share.Origin != nil {
-			p.Share.Origin.Linked = linked
+			p.Share.Origin.LinkInfo = linked
 		}
 		return
 	}
 	p.Share.Origin = origin
 	p.pendingOrigin, p.Traces.previous = nil, nil
-	origin.Linked = linked
+	origin.LinkInfo = linked
 	p.Player.OpeningEventsMax = linkEventsMax
 	if p.Player.Goal == nil {
 		p.Player.Goal = &player.Goal{
@@ -97,7 +97,7 @@ func (p *Page) handleLinked(linked frame.Linked) {
 
 // showPartsOf shows the parts of the page that a link asks for.
 func (p *Page) showPartsOf(origin *share.Origin) {
-	parts := origin.Linked.View
+	parts := origin.LinkInfo.View
 	if len(parts) > 0 {
 		p.showFigureParts(strings.Join(parts, ","))
 	}

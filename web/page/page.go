@@ -173,7 +173,7 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 		return
 	}
 	s := p.Player.Sides[worker]
-	if s.RepeatsRecord(f, requestNumber) {
+	if s.SkipIfPrerecorded(f, requestNumber) {
 		return
 	}
 	p.Player.NeedsRender, p.Player.NeedsPaint = true, true
@@ -229,7 +229,7 @@ func (p *Page) handleRunFrame(s *player.Side, f frame.Frame, request player.Requ
 	case frame.Opened:
 		p.handleOpened(s, f)
 	case frame.Events:
-		if err := s.Run.Add(f.First, f.Events, f.FirstText, f.Texts); err != nil {
+		if err := s.Run.AddEvents(f.First, f.Events, f.FirstText, f.Texts); err != nil {
 			p.ReportMalformed(err)
 		}
 	case frame.Head:

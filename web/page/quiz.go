@@ -146,8 +146,8 @@ func (p *Page) PressCardBack() {
 		l.GoBack()
 	case r == nil:
 		p.Quiz.end()
-	case r.IsWall:
-		r.IsWall = false
+	case r.IsProjector:
+		r.IsProjector = false
 		p.SeesCluster = false
 	case r.Status.Game == frame.GameOver:
 		r.PlayFromStart()

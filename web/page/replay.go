@@ -119,7 +119,7 @@ func (r *Replay) trackOutcome() {
 	case state.outcomeAnnounced && !state.violationReached && isAtViolation:
 		state.violationReached = true
 		runPlayer.NeedsRender = true
-		runPlayer.Drop(player.NoticeInfo) // removes the notice about the outcome
+		runPlayer.DropNotices(player.NoticeInfo) // removes the notice about the outcome
 	}
 }
 

@@ -42,8 +42,8 @@ func (mode *roomMode) Traits() Traits {
 // OpenFirstRun joins the room, if the visitor wants to be in it.
 func (mode *roomMode) OpenFirstRun(*player.Side, string) {
 	r := mode.room
-	if r.Joining || r.Synced {
-		r.Synced = false
+	if r.IsJoining || r.HasStatus {
+		r.HasStatus = false
 		r.Join(mode.page.Site())
 	}
 }
@@ -86,7 +86,7 @@ func (mode *roomMode) dispatchFrame(s *player.Side, f frame.Frame, requestNumber
 type roomStage struct{ isClosed, isSynced, inLobby bool }
 
 func stageOf(r *live.Room) roomStage {
-	return roomStage{isClosed: r.Connection.State == frame.Closed, isSynced: r.Synced, inLobby: r.Status.State == frame.Lobby}
+	return roomStage{isClosed: r.Connection.State == frame.Closed, isSynced: r.HasStatus, inLobby: r.Status.State == frame.Lobby}
 }
 
 // updateDialog opens or closes the room's dialog when the connection is closed, the tab has joined, or the run starts.
@@ -96,7 +96,7 @@ func (mode *roomMode) updateDialog(before roomStage) {
 	case !before.isClosed && now.isClosed:
 		p.RoomDialog.show()
 	case !before.isSynced && now.isSynced:
-		p.RoomDialog.Open = !room.IsWall && now.inLobby && room.IsOwner()
+		p.RoomDialog.Open = !room.IsProjector && now.inLobby && room.IsOwner()
 		p.RoomDialog.Name = view.Field{Text: room.NameOf(room.MyNumber)}
 	case before.inLobby && !now.inLobby:
 		p.RoomDialog.Open = false
@@ -137,11 +137,11 @@ func (mode *roomMode) ApplyAct(a Act) {
 		return
 	case why != "":
 		a.fail(mode.page, why)
-	case !r.LooksBack && mode.whyForbidden(a) != "":
+	case !r.ShowsPast && mode.whyForbidden(a) != "":
 		a.fail(mode.page, mode.whyForbidden(a))
-	case r.LooksBack && r.Status.OwnEngines:
+	case r.ShowsPast && r.Status.OwnEngines:
 		a.fail(mode.page, texts.Get("room.no-fork"))
-	case r.LooksBack:
+	case r.ShowsPast:
 		r.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("room.fork", "time", view.FormatTime(r.T())),
 			Label: texts.Get("room.fork-do"), OnClick: mode.openPrivateFork,
@@ -175,7 +175,7 @@ func (mode *roomMode) openPrivateFork() {
 
 // openInNewTab opens an address in another tab. If the browser blocks that, a notice offers to try again.
 func (p *Page) openInNewTab(address string) {
-	p.Player.Drop(player.NoticeFork)
+	p.Player.DropNotices(player.NoticeFork)
 	if !p.outside.OpenTab(address) {
 		p.Player.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("room.fork-blocked"), Label: texts.Get("room.again"),
@@ -216,8 +216,8 @@ func (p *Page) EnterRoom(id string) {
 		live.StoreToken(p.storage, id, "")
 	}
 	r := live.New(p.Player, p.storage, id)
-	r.IsWall = p.opensAsWall
-	if !r.IsWall { // the wall (the projector's view) joins as a separate member
+	r.IsProjector = p.opensAsWall
+	if !r.IsProjector { // the wall (the projector's view) joins as a separate member
 		r.BorrowToken()
 	}
 	p.switchToRoom(r)
@@ -235,11 +235,11 @@ func (p *Page) switchToRoom(r *live.Room) {
 	p.RoomDialog.show()
 	r.NodeCount = p.roomSizes[r.ID]
 	r.VisitorName = p.RoomDialog.Name.Text
-	if r.IsWall {
-		r.VisitorName = live.WallName
+	if r.IsProjector {
+		r.VisitorName = live.ProjectorName
 	}
 	isMember, isNamedOwner := r.Token != "", r.OwnerKey != "" && r.VisitorName != ""
-	if isMember || isNamedOwner || r.IsWall {
+	if isMember || isNamedOwner || r.IsProjector {
 		r.Join(p.Site())
 	}
 }

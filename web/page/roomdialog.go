@@ -37,7 +37,7 @@ func (d *RoomDialog) show() {
 	p := d.page
 	d.roomDialogState = roomDialogState{Open: true, OwnEngines: p.Side().HasOwnEngine()}
 	d.Name.Text = p.storage.Load(storageKeyName)
-	if r := p.Room(); r != nil && r.Synced {
+	if r := p.Room(); r != nil && r.HasStatus {
 		d.Name.Text = r.NameOf(r.MyNumber)
 	}
 	if p.Room() != nil {
@@ -56,7 +56,7 @@ func (d *RoomDialog) Toggle() {
 		p.Popover = Popover{}
 		p.EngineDialog.close()
 		d.show()
-	case r != nil && !r.Synced:
+	case r != nil && !r.HasStatus:
 		p.leaveRoomAndOpen("")
 	default:
 		d.Open = false
@@ -67,7 +67,7 @@ func (d *RoomDialog) Toggle() {
 func (d *RoomDialog) RenameMember(text string) {
 	d.Name.Edit(text)
 	r := d.page.Room()
-	if r == nil || !r.Synced {
+	if r == nil || !r.HasStatus {
 		return
 	}
 	if isValid := d.checkName(); isValid && d.Name.Text != r.NameOf(r.MyNumber) {
@@ -161,7 +161,7 @@ func (d *RoomDialog) Submit() {
 
 // JoinRoom enters the room under the name that was typed, to run a node or to watch.
 func (d *RoomDialog) JoinRoom(wantsNode bool) {
-	if r := d.page.Room(); !r.Joining && d.checkName() {
+	if r := d.page.Room(); !r.IsJoining && d.checkName() {
 		r.WantsNode, r.VisitorName = wantsNode, d.Name.Text
 		r.Join(d.page.Site())
 	}

@@ -57,7 +57,7 @@ func (mode *roomMode) checkEngine() {
 		p.Player.Notify(player.Notice{
 			Kind: player.NoticeError, Text: texts.Get("room.engine-failed", "node", r.MyNode().String()),
 			Label: texts.Get("room.engine-why"), OnClick: func() {
-				p.Player.Drop(player.NoticeError)
+				p.Player.DropNotices(player.NoticeError)
 				p.ShowTab(TabEngine)
 			},
 		})

@@ -103,7 +103,7 @@ func (l *roomLesson) findSteps(r *live.Room) {
 	}
 	l.shownStep, l.stepText = step, l.textToRead(r, step)
 	for i := range step {
-		if parts := l.steps[i].VisibleParts; parts != nil {
+		if parts := l.steps[i].VisiblePanels; parts != nil {
 			l.showsLogs = slices.Contains(parts, "logs")
 		}
 	}
@@ -285,7 +285,7 @@ func (p *Page) IsLessonRunning() bool {
 // lesson until its answer, it returns the story of that question.
 func (p *Page) LessonStatus() string {
 	mode, ok := p.Mode.(*roomMode)
-	if !ok || mode.room.LooksBack {
+	if !ok || mode.room.ShowsPast {
 		return ""
 	}
 	if step := mode.room.LastAskedStep(); step > mode.lesson.shownStep {

@@ -94,7 +94,7 @@ func (p *Page) ShowWall() {
 func (p *Page) SetAsking(value string) {
 	if n, err := strconv.Atoi(value); err == nil {
 		r := p.Room()
-		r.SetAsking(frame.QuestionMode(n))
+		r.SetQuestionMode(frame.QuestionMode(n))
 		if r.Status.Rights < frame.MayRequest && n > 0 && r.IsOwner() { // members without a node take part as clients
 			r.SendRequest(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayRequest)})
 		}

@@ -13,7 +13,7 @@ import (
 // recordResults adds the closed questions of the room to its results, on the page of an owner.
 func (mode *roomMode) recordResults() {
 	room := mode.room
-	if !room.IsOwner() || room.IsWall || room.Phase != player.Running {
+	if !room.IsOwner() || room.IsProjector || room.Phase != player.Running {
 		return
 	}
 	for i := range room.Questions.List {

@@ -72,7 +72,7 @@ func (l *Lesson) Solve() {
 
 // newEvaluator returns an evaluator that checks whether the run of a side reaches the goal of the task.
 func (l *Lesson) newEvaluator(s *player.Side) *lesson.Evaluator {
-	return lesson.NewEvaluator(&s.Run, l.Plan.Steps[l.StepIndex].Goal, s.Run.Moment(l.placeOfStep(l.StepIndex).Start))
+	return lesson.NewEvaluator(&s.Run, l.Plan.Steps[l.StepIndex].Goal, s.Run.CursorAt(l.placeOfStep(l.StepIndex).Start))
 }
 
 // playSolution plays a solution up to the goal, at the pace that is used between two steps. If the computed part of the

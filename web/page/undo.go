@@ -171,7 +171,7 @@ func (h *History) popAndOpen(from, to *[]version) {
 // openVersion opens the runs of a version at its moment.
 func (h *History) openVersion(v version) {
 	p := h.page
-	p.Player.Drop(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
+	p.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
 	p.Player.Goal = v.goal
 	if isOtherLink := v.origin != nil && v.origin != p.Share.Origin && !v.origin.IsFile; isOtherLink && p.outside != nil {
 		p.outside.ShowAddress("#"+v.origin.Address, true /* replace */) // HasNoAddress clears it if the run was changed

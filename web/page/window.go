@@ -21,14 +21,14 @@ func (p *Page) spanForSpeed() consensus.Time {
 }
 
 // resetWindow moves the diagram's window so that the cursor of a newly opened run is at a quarter of its width.
-func (p *Page) resetWindow() { p.window.Left = p.Player.T() - p.window.Span/4 }
+func (p *Page) resetWindow() { p.window.Start = p.Player.T() - p.window.Span/4 }
 
 // Window returns the time range that the diagram shows, after adjusting it to the speed and the cursor.
 func (p *Page) Window() scene.Window {
 	if span := p.spanForSpeed(); span != p.lastWantedSpan {
 		if p.lastWantedSpan > 0 || span != spanDefault { // the visitor's zoom stays until the speed needs another range
 			// The cursor is at three quarters of the width. A zoom by the factor 1 only applies the limits of a window.
-			p.window = scene.Window{Left: p.Player.T() - span*3/4, Span: span}.Zoom(0, 1)
+			p.window = scene.Window{Start: p.Player.T() - span*3/4, Span: span}.Zoom(0, 1)
 		}
 		p.lastWantedSpan = span
 	}
@@ -41,14 +41,14 @@ func (p *Page) Window() scene.Window {
 // ZoomDiagram zooms the diagram around the cursor. A factor above 1 zooms in.
 func (p *Page) ZoomDiagram(factor float64) {
 	window := p.Window()
-	cursorFraction := min(max(float64(p.Player.T()-window.Left)/float64(window.Span), 0), 1)
+	cursorFraction := min(max(float64(p.Player.T()-window.Start)/float64(window.Span), 0), 1)
 	window = window.Zoom(cursorFraction, factor)
-	p.ShowWindow(window.Left, window.Span)
+	p.ShowWindow(window.Start, window.Span)
 }
 
 // ShowWindow stores the window to which the visitor moved or zoomed the diagram.
 func (p *Page) ShowWindow(left, span consensus.Time) {
-	p.window = scene.Window{Left: left, Span: max(span, scene.SpanMin)}
+	p.window = scene.Window{Start: left, Span: max(span, scene.SpanMin)}
 	t := p.Player.T()
 	p.Player.FollowsCursor = t >= left && t <= left+p.window.Span
 	p.Player.NeedsPaint = true
@@ -63,6 +63,6 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 		HidesOverrides: inScriptedStep || p.IsLessonRunning(),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.Playing, Frontier: p.Player.Frontier,
-		DiagramSpan: window.Span, DiagramStart: window.Left,
+		DiagramSpan: window.Span, DiagramStart: window.Start,
 	}
 }

@@ -53,11 +53,11 @@ func (s *Side) IsLoading() bool { return s.lastRecordedRequest != 0 }
 
 // SkipIfPrerecorded reports whether a frame of the worker was already played from the record, so that the caller
 // must skip it. After the last such frame, the side is no longer loading.
-func (s *Side) RepeatsRecord(f frame.Frame, number uint32) bool {
-	if _, failed := f.(frame.Failed); failed || !s.IsLoading() || number > s.lastRecordedRequest {
+func (s *Side) SkipIfPrerecorded(f frame.Frame, request uint32) bool {
+	if _, failed := f.(frame.Failed); failed || !s.IsLoading() || request > s.lastRecordedRequest {
 		return false
 	}
-	if _, isHead := f.(frame.Head); isHead && number == s.lastRecordedRequest {
+	if _, isHead := f.(frame.Head); isHead && request == s.lastRecordedRequest {
 		s.lastRecordedRequest = 0
 	}
 	return true

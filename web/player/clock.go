@@ -19,7 +19,7 @@ const (
 	// lookaheadRealTime is how long, in real time, playing must be able to go on without new events from the World.
 	lookaheadRealTime = consensus.Second / 2
 	// quietSkipTime is the real time in which most of a quiet stretch passes.
-	hurryTime = 350 * consensus.Millisecond
+	quietSkipTime = 350 * consensus.Millisecond
 	// openingLookahead is how far a run is computed before it is shown.
 	openingLookahead = consensus.Second
 	// stepInterval is the real time between two steps when motion is reduced.
@@ -44,7 +44,7 @@ func (p *Player) Tick(elapsed consensus.Duration) {
 
 // playInSteps takes one step in each stepInterval.
 func (p *Player) playInSteps(elapsed consensus.Duration) {
-	if p.WaitsForStep(elapsed) {
+	if p.DelayStep(elapsed) {
 		return
 	}
 	from := p.T()
@@ -73,7 +73,7 @@ func (p *Player) playSmoothly(elapsed consensus.Duration) {
 
 // DelayStep adds elapsed to the real time since the last step, and reports whether the next step must still wait. It
 // is used when motion is reduced.
-func (p *Player) WaitsForStep(elapsed consensus.Duration) bool {
+func (p *Player) DelayStep(elapsed consensus.Duration) bool {
 	p.timeSinceStep += elapsed
 	if p.timeSinceStep < stepInterval {
 		return true
@@ -107,7 +107,7 @@ func (p *Player) computedUntil() (t consensus.Time, ended bool) {
 // message is in flight, time passes quickly, and slows down before the next event.
 func (p *Player) VirtualSpan(elapsed consensus.Duration) consensus.Duration {
 	base := p.Speed.VirtualDuration(elapsed)
-	if !p.Hurry || !p.allSides(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
+	if !p.SkipsQuietTime || !p.allSides(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
 		return base
 	}
 	next, _ := p.computedUntil()
@@ -116,12 +116,12 @@ func (p *Player) VirtualSpan(elapsed consensus.Duration) consensus.Duration {
 			next = min(next, s.Run.Event(i).T)
 		}
 	}
-	return max(base, (next-p.T())*elapsed/hurryTime)
+	return max(base, (next-p.T())*elapsed/quietSkipTime)
 }
 
 // IsSkipping reports whether a quiet stretch is passing quickly.
 func (p *Player) IsSkipping() bool {
-	if !p.IsAnimating() || !p.Hurry || p.ReducedMotion {
+	if !p.IsAnimating() || !p.SkipsQuietTime || p.ReducedMotion {
 		return false
 	}
 	return p.allSides(func(s *Side) bool {
@@ -259,7 +259,7 @@ func (p *Player) Toggle() {
 func (p *Player) SetSpeed(s view.Speed) { p.Speed = max(0, min(s, view.SpeedMax)) }
 
 // SetSkipQuietTime sets whether quiet stretches are skipped.
-func (p *Player) SetHurry(on bool) { p.Hurry = on }
+func (p *Player) SetSkipQuietTime(on bool) { p.SkipsQuietTime = on }
 
 // DropMarkersAfter drops the markers after a moment, because an action there changes the run that they describe.
 func (p *Player) DropMarkersAfter(after consensus.Time) {

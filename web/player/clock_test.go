@@ -18,15 +18,15 @@ func TestOnlyTimeWithoutMessagesIsSkipped(t *testing.T) {
 		hurry bool
 		other []trace.Event
 		want  consensus.Time
-	}{{true, nil, second / 10}, {false, nil, hurryTime / 1000}, {true, send, hurryTime / 1000}} {
+	}{{true, nil, second / 10}, {false, nil, quietSkipTime / 1000}, {true, send, quietSkipTime / 1000}} {
 		p, _ := playerOf(t, crashes(second), c.other)
 		p.Speed = view.SpeedDefault
-		p.SetHurry(c.hurry)
+		p.SetSkipQuietTime(c.hurry)
 		p.Show(0)
 		p.Tick(second)
 		expect(t, "while it is paused", []any{p.T(), p.IsAnimating()}, []any{consensus.Time(0), false})
 		p.Toggle()
-		p.Tick(hurryTime / 10)
+		p.Tick(quietSkipTime / 10)
 		expect(t, "the moment", []any{p.T(), p.Frontier, p.IsAnimating(), p.IsLive()}, []any{c.want, c.want, true, true})
 	}
 }

@@ -43,7 +43,7 @@ type Notices struct {
 
 // Notify shows a notice in place of the one of the same kind.
 func (ns *Notices) Notify(n Notice) {
-	ns.Drop(n.Kind)
+	ns.DropNotices(n.Kind)
 	ns.List = append(ns.List, n)
 	ns.Announcement = n.Text
 	if n.Kind == NoticeError && ns.OnFail != nil {
@@ -55,7 +55,7 @@ func (ns *Notices) Notify(n Notice) {
 func (ns *Notices) Fail(text string) { ns.Notify(Notice{Kind: NoticeError, Text: text}) }
 
 // DropNotices removes the notices of some kinds.
-func (ns *Notices) Drop(kinds ...NoticeKind) {
+func (ns *Notices) DropNotices(kinds ...NoticeKind) {
 	ns.List = slices.DeleteFunc(ns.List, func(n Notice) bool { return slices.Contains(kinds, n.Kind) })
 }
 
@@ -80,7 +80,7 @@ func (n *Notice) lifetime() consensus.Duration {
 }
 
 // HasExpiringNotice reports whether a notice will disappear by itself.
-func (ns *Notices) HasExpiring() bool {
+func (ns *Notices) HasExpiringNotice() bool {
 	return slices.ContainsFunc(ns.List, func(n Notice) bool { return !n.IsHovered })
 }
 

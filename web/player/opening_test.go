@@ -64,7 +64,7 @@ func TestARunWaitsForAllWorkers(t *testing.T) {
 		expect(t, "the phase and the requests", []any{p.Phase, len(port.sent)}, []any{Waiting, 1})
 	}
 	p.FocusedIndex, p.Sides[0].TitleKey = 1, "left"
-	p.DropSecond()
+	p.DropSecondSide()
 	expect(t, "without the second run", []any{p.Side().Number, p.Side().TitleKey, len(port.sent), p.WithSideTitle(p.Side(), "text")}, []any{0, "", 0, "text"})
 }
 
@@ -89,7 +89,7 @@ func TestTheWorkerTakesOverWhereTheRecordEnds(t *testing.T) {
 		{frame.Head{}, 1, true, true}, {frame.Failed{}, 1, false, true}, {frame.Events{}, 2, true, true}, {frame.Head{}, 3, false, true},
 		{frame.Head{}, 2, true, false}, {frame.Head{}, 0, false, false},
 	} {
-		expect(t, fmt.Sprint("frame ", i), [2]bool{s.RepeatsRecord(c.frame, c.request), s.IsLoading()}, [2]bool{c.repeats, c.loading})
+		expect(t, fmt.Sprint("frame ", i), [2]bool{s.SkipIfPrerecorded(c.frame, c.request), s.IsLoading()}, [2]bool{c.repeats, c.loading})
 	}
 	s.Send(frame.ActLine{})
 	expect(t, "an action stops time after the worker has loaded", p.WaitsForWorker(), false)
@@ -101,12 +101,12 @@ func TestAPausedRunShowsTheConsequencesOfAnAction(t *testing.T) {
 		p, port := playerOf(t, nil)
 		s := p.Side()
 		p.Show(10)
-		_ = s.Run.Add(0, crashes(10), 0, nil)
+		_ = s.Run.AddEvents(0, crashes(10), 0, nil)
 		p.ReceiveHead(s, frame.Head{Time: 10}, frame.ActLine{})
 		expect(t, "after the action", []any{s.Cursor.Events, p.Announcement, len(port.sent)}, []any{1, s.Run.Sentence(0), 1})
 		p.ReceiveHead(s, frame.Head{Time: 10}, frame.Advance{})
 		meanwhile(p)
-		_ = s.Run.Add(1, []trace.Event{{T: 10, Kind: trace.Boot, Node: 1}}, 0, nil)
+		_ = s.Run.AddEvents(1, []trace.Event{{T: 10, Kind: trace.Boot, Node: 1}}, 0, nil)
 		p.ReceiveHead(s, frame.Head{Time: second}, frame.Advance{})
 		expect(t, "the events that are shown", s.Cursor.Events, want)
 	}
@@ -120,7 +120,7 @@ func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 		s.RequestVerdict()
 		s.RequestVerdict()
 		if forks {
-			_ = s.Run.Add(1, request[1:], 0, nil)
+			_ = s.Run.AddEvents(1, request[1:], 0, nil)
 		}
 		r, _ := s.MatchRequest(frame.AnswersChecked{}, uint32(i+1))
 		r.Dispatch(frame.AnswersChecked{})
@@ -135,7 +135,7 @@ func TestTheSetupOfAMomentHasItsSettingsAndLiars(t *testing.T) {
 	s := p.Side()
 	protocol := consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a"}, {Name: "b"}}, Rules: []consensus.Rule{{ID: "one"}, {ID: "two"}}}
 	s.HandleOpened(frame.Opened{Protocol: protocol, Setup: scenario.Setup{Nodes: 3, Options: []scenario.Option{{Name: "a", Value: 1}}, RulesOff: []string{"one"}}})
-	_ = s.Run.Add(0, []trace.Event{
+	_ = s.Run.AddEvents(0, []trace.Event{
 		{Kind: trace.Dial, Sub: uint8(scenario.Latency), A: 7}, {Kind: trace.Option}, {Kind: trace.Option, Sub: 1, A: 2},
 		{Kind: trace.Switch, Rule: 1}, {Kind: trace.Switch, Rule: 2, Sub: 1}, {Kind: trace.Liar, Node: 2, Sub: uint8(consensus.Invent)},
 	}, 0, nil)

@@ -17,11 +17,11 @@ type Playback interface {
 	Step(n int) // moves by n steps, back when n is negative
 	Toggle()    // play or pause
 	SetSpeed(s view.Speed)
-	SetHurry(on bool)
+	SetSkipQuietTime(on bool)
 }
 
 // Show moves the cursors of all sides to a moment.
-func (p *Player) Show(t consensus.Time) { p.ShowAt(p.Side(), p.Side().Run.Moment(t)) }
+func (p *Player) Show(t consensus.Time) { p.ShowAt(p.Side(), p.Side().Run.CursorAt(t)) }
 
 // ShowAt moves the cursor of a side. The other side goes to the same time. When this cursor moves back, the cursor of
 // the other side never moves forward.
@@ -31,7 +31,7 @@ func (p *Player) ShowAt(s *Side, c view.Cursor) {
 		if other == s {
 			continue
 		}
-		at := other.Run.Moment(c.T)
+		at := other.Run.CursorAt(c.T)
 		if goesBack && at.T == other.Cursor.T {
 			at.Events = min(at.Events, other.Cursor.Events)
 		}
@@ -158,7 +158,7 @@ func (s *Side) nextStepEnd(level view.Level) (view.Cursor, bool) {
 			_, stop = s.Run.Block(i)
 		}
 	}
-	return s.Run.At(stop), stop > n
+	return s.Run.CursorAfter(stop), stop > n
 }
 
 // prevStepEnd returns the end of the previous step. If the cursor is between two steps, that is the earlier one.
@@ -166,13 +166,13 @@ func (s *Side) nextStepEnd(level view.Level) (view.Cursor, bool) {
 func (s *Side) prevStepEnd(level view.Level) (view.Cursor, bool) {
 	n, first := s.Cursor.Events, view.Cursor{}
 	if level != view.Everything {
-		first = s.Run.Moment(0)
+		first = s.Run.CursorAt(0)
 	}
 	stop := s.Run.PrevStop(n+1, level)
-	if s.Run.At(stop).T == s.Cursor.T {
+	if s.Run.CursorAfter(stop).T == s.Cursor.T {
 		stop = s.Run.PrevStop(n, level)
 	}
-	return s.Run.At(max(stop, first.Events)), n > first.Events || s.Cursor.T > 0
+	return s.Run.CursorAfter(max(stop, first.Events)), n > first.Events || s.Cursor.T > 0
 }
 
 // roundingUnits are the units to which the moment of an action is rounded, the coarsest first. Nanoseconds would make a

@@ -35,7 +35,7 @@ type Player struct {
 	Frontier         consensus.Time // the latest moment that was shown; the World is computed ahead of it
 	Playing          bool
 	Speed            view.Speed
-	Hurry            bool              // stretches in which nothing happens pass quickly
+	SkipsQuietTime   bool              // stretches in which nothing happens pass quickly
 	ReducedMotion    bool              // the visitor prefers reduced motion
 	Level            view.Level        // the events that a step counts
 	Markers          []scenario.Marker // the markers of the first run; playing stops at each
@@ -64,7 +64,7 @@ type Goal struct {
 func New(ports []Port) *Player {
 	return &Player{
 		ports: ports, fileNameByDigest: map[uint64]string{}, Sides: []*Side{newSide(ports[0], 0)},
-		Speed: view.SpeedDefault, Hurry: true, Playing: true, FollowsCursor: true,
+		Speed: view.SpeedDefault, SkipsQuietTime: true, Playing: true, FollowsCursor: true,
 	}
 }
 
@@ -99,7 +99,7 @@ func (p *Player) WithSideTitle(s *Side, text string) string {
 }
 
 // AddSecondSide opens the run of a script beside the first one.
-func (p *Player) AddSecond(script string) {
+func (p *Player) AddSecondSide(script string) {
 	s := newSide(p.ports[1], 1)
 	s.Script = script
 	p.Sides = append(p.Sides, s)
@@ -108,7 +108,7 @@ func (p *Player) AddSecond(script string) {
 
 // DropSecondSide ends a comparison and keeps the first run. If that run was waiting for the second one to open, it
 // stops waiting.
-func (p *Player) DropSecond() {
+func (p *Player) DropSecondSide() {
 	p.FocusedIndex = 0
 	p.Sides[0].TitleKey = ""
 	p.Sides[1].Stop()

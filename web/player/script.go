@@ -66,14 +66,14 @@ func nodeNumber(word string) int {
 }
 
 // WithNodes gives the cluster of a script another size, unless the script names a node beyond that size.
-func WithNodes(script string, nodes int) string {
+func WithNodes(script string, nodeCount int) string {
 	var b strings.Builder
 	for line := range strings.Lines(script) {
-		if slices.ContainsFunc(strings.Fields(line), func(word string) bool { return nodeNumber(word) > nodes }) {
+		if slices.ContainsFunc(strings.Fields(line), func(word string) bool { return nodeNumber(word) > nodeCount }) {
 			return script
 		}
 		if strings.HasPrefix(line, "nodes ") {
-			line = "nodes " + strconv.Itoa(nodes) + "\n"
+			line = "nodes " + strconv.Itoa(nodeCount) + "\n"
 		}
 		b.WriteString(line)
 	}
@@ -128,9 +128,9 @@ func HasFaults(script string) bool { return linesWhere(script, scriptLine.isFaul
 
 // WithRules changes a script so that exactly these rules are off, from the beginning to the end.
 // It removes the markers, because they describe another run.
-func WithRules(script string, off []string) string {
+func WithRules(script string, rulesOff []string) string {
 	setup := linesWhere(script, func(l scriptLine) bool { return !l.isAction && len(l.words) > 0 && l.words[0] != "off" })
-	for _, rule := range off {
+	for _, rule := range rulesOff {
 		setup += "off " + rule + "\n"
 	}
 	return setup + linesWhere(script, scriptLine.isFault)

@@ -208,7 +208,7 @@ func (s *Side) LiarLines() (lines string) {
 	for _, id := range view.Liars(st).Members() {
 		n := st.Node(id)
 		for lie := consensus.Honest + 1; int(lie) < len(consensus.LieNames); lie++ {
-			audience := view.Audience(st, n, lie)
+			audience := view.LieAudience(st, n, lie)
 			inventsForClients := lie == consensus.Invent && n.Lies.To(consensus.None) == lie
 			if audience.Len() > 0 || inventsForClients {
 				lines += scenario.NewLiar(id, lie, audience).String() + "\n"

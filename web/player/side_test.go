@@ -23,7 +23,7 @@ func playerOf(t *testing.T, runs ...[]trace.Event) (*Player, *recordingLink) {
 	for i, events := range runs {
 		s := newSide(port, i)
 		s.HandleOpened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}, Setup: scenario.Setup{Nodes: 5, Clients: 2}})
-		if err := s.Run.Add(0, events, 0, nil); err != nil {
+		if err := s.Run.AddEvents(0, events, 0, nil); err != nil {
 			t.Fatal(err)
 		}
 		s.Head = frame.Head{Time: 10 * consensus.Second, State: frame.Running}
@@ -115,7 +115,7 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	examine(0, 7)
 	s.HandleOpened(frame.Opened{Setup: scenario.Setup{Nodes: 5}})
 	examine(0, 7)
-	want := []frame.Frame{frame.Inspect{Node: 1}, frame.Inspect{Node: 2}, frame.Inspect{AfterEvents: 1, Node: 2}, frame.Inspect{Message: 7}, frame.Inspect{Message: 7}}
+	want := []frame.Frame{frame.Inspect{Node: 1}, frame.Inspect{Node: 2}, frame.Inspect{AfterEvents: 1, Node: 2}, frame.Inspect{MessageID: 7}, frame.Inspect{MessageID: 7}}
 	if !slices.Equal(port.sent, want) {
 		t.Errorf("the worker got %+v", port.sent)
 	}
@@ -131,7 +131,7 @@ func TestAHeldNoticeStaysWhileOthersFade(t *testing.T) {
 	}{{true, "b"}, {false, ""}} {
 		p.SetHovered(len(p.List)-1, c.held)
 		p.AgeNotices(NoticeLifetimeLong)
-		if p.AgeNotices(0); noticeTexts(p) != c.left || p.HasExpiring() {
+		if p.AgeNotices(0); noticeTexts(p) != c.left || p.HasExpiringNotice() {
 			t.Errorf("the notices are %q, want %q", noticeTexts(p), c.left)
 		}
 	}
@@ -171,7 +171,7 @@ func TestTheShownNodeIsTheSelectedOneOrTheLeaderOrTheFirstThatIsUp(t *testing.T)
 		{trace.Event{Kind: trace.Crash, Node: 3}, 2},
 		{trace.Event{Kind: trace.Crash, Node: 2}, consensus.None},
 	} {
-		expect(t, "the error", s.Run.Add(uint32(i), []trace.Event{c.event}, 0, nil), nil)
+		expect(t, "the error", s.Run.AddEvents(uint32(i), []trace.Event{c.event}, 0, nil), nil)
 		p.Show(0)
 		expect(t, fmt.Sprint("the node after event ", i), s.ShownNode(), c.want)
 	}
@@ -207,6 +207,6 @@ func TestOnlyComparedRunsHaveTitles(t *testing.T) {
 	first.VariantOptions, second.FileName, p.FocusedIndex = []string{"Quick"}, "mine.wasm", 1
 	expect(t, "the titles", []string{p.SideTitle(first), p.SideTitle(second)}, []string{"toy + Quick", "mine.wasm"})
 	expect(t, "a sentence", p.WithSideTitle(second, "Done."), texts.Get("compare.headline", "side", "mine.wasm", "headline", "Done."))
-	p.DropSecond()
+	p.DropSecondSide()
 	expect(t, "a sentence about the only run", p.WithSideTitle(p.Side(), "Done."), "Done.")
 }

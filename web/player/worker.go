@@ -114,13 +114,13 @@ func (s *Side) RequestVerdict() {
 	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		return
 	}
-	command, progress, more := s.Run.NextAnswerCheck()
-	if !more {
+	command, progress, hasNewAnswers := s.Run.NextAnswerCheck()
+	if !hasNewAnswers {
 		return
 	}
-	forks := s.Run.Forks()
+	forkCount := s.Run.Forks()
 	s.verdictRequest = Ask(s, command, func(f frame.AnswersChecked) {
-		if s.Run.Forks() == forks { // otherwise the verdict is about events that a fork has dropped
+		if s.Run.Forks() == forkCount { // otherwise the verdict is about events that a fork has dropped
 			s.Run.StoreVerdict(f, progress)
 		}
 	}, IgnoreRefusal)
@@ -139,7 +139,7 @@ func (s *Side) DropRequests() {
 // RequestDetail asks the worker for every field of a node or a message, unless it was asked for this
 // moment already. Only one such request is pending at a time.
 func (s *Side) RequestDetail(node consensus.NodeID, message uint32) {
-	query := frame.Inspect{AfterEvents: uint32(s.Cursor.Events), Node: node, Message: message}
+	query := frame.Inspect{AfterEvents: uint32(s.Cursor.Events), Node: node, MessageID: message}
 	isNewQuery := (node.IsNode() || message != 0) && query != s.detailQuery
 	if s.IsPending(s.detailRequest) || s.IsTrace || !isNewQuery {
 		return

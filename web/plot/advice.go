@@ -47,7 +47,7 @@ func (a *adviser) fits(f findings) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(a.inputs, func(name string) bool { return f.input(name) < 0 })
+	return !slices.ContainsFunc(a.inputs, func(name string) bool { return f.inputValue(name) < 0 })
 }
 
 // findings wraps the results of a sweep with the accessors that advisers need.
@@ -59,7 +59,7 @@ func (f findings) sample(firstIndex, secondIndex, measure int) sample {
 }
 
 // inputValue returns the value of an input, or -1 if the sweep has no such input.
-func (f findings) input(name string) float64 {
+func (f findings) inputValue(name string) float64 {
 	for _, in := range f.Inputs {
 		if in.Name == name {
 			return inUnits(in.Value.Value)
@@ -69,8 +69,8 @@ func (f findings) input(name string) float64 {
 }
 
 // valueLabel returns a value of an axis in words.
-func (f findings) valueLabel(axis, value int) string {
-	return formatSetting(f.Axes[axis].Values[value])
+func (f findings) valueLabel(axis, valueIndex int) string {
+	return formatSetting(f.Axes[axis].Values[valueIndex])
 }
 
 // medianText returns the median of a sample of durations as text.
@@ -118,14 +118,14 @@ func (f timeoutFindings) bestTimeout() int {
 	return best
 }
 
-func (f timeoutFindings) milliseconds(timeout int) float64 {
+func (f timeoutFindings) timeoutMs(timeout int) float64 {
 	n, _ := sweep.ParseNumber(f.Axes[0].Values[timeout]) // a value that is not a number counts as 0 ms
 	return inUnits(n.Value)
 }
 
 // electionsPerDay returns how many needless elections hanging disks would cause.
 func (f timeoutFindings) electionsPerDay(timeout int) float64 {
-	return f.input("hangs") * f.sample(timeout, caseHang, measureElections).shareAboveZero()
+	return f.inputValue("hangs") * f.sample(timeout, caseHang, measureElections).shareAboveZero()
 }
 
 // leaderlessP95 returns the 95th percentile of the time without a leader after a crash, in ms.
@@ -142,10 +142,10 @@ func (f timeoutFindings) objection(timeout int) string {
 	case f.sample(timeout, caseCalm, measureElections).shareAboveZero() > 0,
 		f.sample(timeout, caseCalm, measureLeaderless).shareAboveZero() > 0:
 		return say("With {timeout}, the network alone makes followers depose a healthy leader.", "timeout", name)
-	case f.electionsPerDay(timeout) > f.input("allowed"):
+	case f.electionsPerDay(timeout) > f.inputValue("allowed"):
 		return say("With {timeout}, hanging disks would cause about {n} needless elections a day.",
 			"timeout", name, "n", formatValue(f.electionsPerDay(timeout), ""))
-	case f.milliseconds(timeout) < roundTripsMin*f.input("rtt"):
+	case f.timeoutMs(timeout) < roundTripsMin*f.inputValue("rtt"):
 		return say("{timeout} is less than five round trips. It works in these runs, but leaves no margin for a real network; Ongaro's dissertation advises five to ten.",
 			"timeout", name)
 	}
@@ -154,7 +154,7 @@ func (f timeoutFindings) objection(timeout int) string {
 
 // recommendation returns the paragraph that names the settings to use.
 func (f timeoutFindings) recommendation(timeout int) string {
-	timeoutMs := f.milliseconds(timeout)
+	timeoutMs := f.timeoutMs(timeout)
 	return say("Use an election timeout of {timeout} to {twice}, and a heartbeat every {tenth}.",
 		"timeout", f.valueLabel(0, timeout), "twice", formatValue(2*timeoutMs, "ms"), "tenth", formatValue(timeoutMs/10, "ms"))
 }
@@ -185,7 +185,7 @@ func (f timeoutFindings) confidence(timeout int) string {
 	_, hangShareMax := shareInterval(hangs.shareAboveZero(), float64(len(hangs)))
 	return say("How sure: each case had {runs} runs. With 95% confidence, that median is {interval}, and hanging disks cause at most {most} needless elections a day (measured: {n}).",
 		"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(low, high, "ms"),
-		"most", formatValue(hangShareMax*f.input("hangs"), ""), "n", formatValue(f.electionsPerDay(timeout), ""))
+		"most", formatValue(hangShareMax*f.inputValue("hangs"), ""), "n", formatValue(f.electionsPerDay(timeout), ""))
 }
 
 // adviseRegions reports which clusters survive the loss of a region. The first axis has the number of nodes, and the
@@ -194,15 +194,15 @@ func adviseRegions(f findings) []string {
 	const commit, progress = 0, 1 // the measures
 	paragraphs := []string{say("None of these clusters survives the loss of its largest region.")}
 	foundSurvivor := false
-	for regions := range f.Axes[1].Values {
+	for regionsIndex := range f.Axes[1].Values {
 		paragraph := ""
-		for nodes := range f.Axes[0].Values {
-			commits := f.sample(nodes, regions, commit)
+		for nodesIndex := range f.Axes[0].Values {
+			commits := f.sample(nodesIndex, regionsIndex, commit)
 			args := []string{
-				"nodes", f.valueLabel(0, nodes), "regions", f.valueLabel(1, regions),
+				"nodes", f.valueLabel(0, nodesIndex), "regions", f.valueLabel(1, regionsIndex),
 				"median", commits.medianText(), "slowest", formatValue(commits.percentile(95).value, "ms"),
 			}
-			stops := f.sample(nodes, regions, progress).shareAboveZero() < 1
+			stops := f.sample(nodesIndex, regionsIndex, progress).shareAboveZero() < 1
 			sentence := "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), and survive that loss."
 			if stops {
 				sentence = "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), but stop when the largest region is lost."
@@ -226,27 +226,27 @@ func adviseRegions(f findings) []string {
 // (its last value), under each fault of the second axis.
 func adviseMechanisms(f findings) []string {
 	const outageMeasure = 0
-	last := len(f.Axes[0].Values) - 1
+	bothIndex := len(f.Axes[0].Values) - 1
 	paragraphs := []string{""} // the summary is filled in at the end
-	var better, worse int
+	var betterCount, worseCount int
 	for fault := range f.Axes[1].Values {
-		without, with := f.sample(0, fault, outageMeasure), f.sample(last, fault, outageMeasure)
+		without, with := f.sample(0, fault, outageMeasure), f.sample(bothIndex, fault, outageMeasure)
 		withoutLow, withoutHigh := without.medianInterval()
 		withLow, withHigh := with.medianInterval()
 		verdict := "These runs show no clear difference."
 		switch {
 		case withHigh < withoutLow:
 			verdict = "They help."
-			better++
+			betterCount++
 		case withLow > withoutHigh:
 			verdict = "They do harm."
-			worse++
+			worseCount++
 		}
 		paragraphs = append(paragraphs, texts.Join(say("{fault}. With neither, {without}. With both, {with}.",
 			"fault", f.valueLabel(1, fault), "without", describeOutage(without), "with", describeOutage(with)), say(verdict)))
 	}
 	paragraphs[0] = say("In your network, PreVote and CheckQuorum together shorten the outage in {better} of {n} cases, and lengthen it in {worse}.",
-		"better", strconv.Itoa(better), "worse", strconv.Itoa(worse), "n", strconv.Itoa(len(f.Axes[1].Values)))
+		"better", strconv.Itoa(betterCount), "worse", strconv.Itoa(worseCount), "n", strconv.Itoa(len(f.Axes[1].Values)))
 	return append(paragraphs, say("How sure: each case had {runs} runs. A difference counts if the 95% confidence intervals of the medians do not overlap.",
 		"runs", strconv.Itoa(len(f.sample(0, 0, outageMeasure)))))
 }

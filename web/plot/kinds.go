@@ -69,8 +69,8 @@ func (a plotArea) y(fraction float64) float64 { return a.top + (1-fraction)*a.he
 func (p *picture) drawPlotArea(pn panel, heading string, vertical scale, unit string) plotArea {
 	p.y += p.drawParagraph(pn.left, p.y, pn.width, heading, "")
 	area := plotArea{
-		left: pn.left + tickWidth, top: p.y + areaPadding,
-		width: pn.width - tickWidth - areaPadding, height: min(max(0.45*pn.width, areaHeightMin), areaHeightMax),
+		left: pn.left + tickLabelWidth, top: p.y + areaPadding,
+		width: pn.width - tickLabelWidth - areaPadding, height: min(max(0.45*pn.width, areaHeightMin), areaHeightMax),
 	}
 	for _, tick := range vertical.ticksFor(area.height / yTickSpacing) {
 		y := area.y(vertical.fraction(tick))
@@ -104,13 +104,13 @@ func paperValues(r sweep.Results, cell, measure int) []sweep.PaperValue {
 }
 
 // describeStatistic returns a text such as "median: 287 ms".
-func describe(statistic string, v float64, unit string) string {
+func describeStatistic(statistic string, v float64, unit string) string {
 	return say("{name}: {value}", "name", say(statistic), "value", formatValue(v, unit))
 }
 
 // drawPaperMark draws a diamond for a value that the paper reports.
 func (p *picture) drawPaperMark(x, y float64, cell int, v sweep.PaperValue) {
-	tooltip := cellName(p.Results, cell) + say("In the paper") + " – " + describe(v.Statistic, inUnits(v.Value), v.Measure.Unit)
+	tooltip := cellName(p.Results, cell) + say("In the paper") + " – " + describeStatistic(v.Statistic, inUnits(v.Value), v.Measure.Unit)
 	const radius = 6
 	outline := `fill="none" stroke="currentColor" stroke-width="1.8" data-says="` + escape(tooltip) + `"`
 	p.fillPolygon(outline, x-radius, y, x, y-radius, x+radius, y, x, y+radius)
@@ -123,7 +123,7 @@ func (p *picture) drawDistribution(pn panel) {
 		heading = say("{name}: {value}", "name", say(secondAxis.Label), "value", formatSetting(secondAxis.Values[pn.secondIndex]))
 	}
 	area := p.drawPlotArea(pn, heading, linearScale(0, 25, 50, 75, 100), "%")
-	horizontal := p.scaleOf(pn.measure, func(s sample) []float64 { return []float64{s[0].value, s.lastFinite()} })
+	horizontal := p.scaleOf(pn.measure, func(s sample) []float64 { return []float64{s[0].value, s.largestFinite()} })
 	p.drawHorizontalAxis(area, horizontal, pn.measure)
 	for series := range p.Axes[0].Values {
 		cell := series*len(p.Axes[1].Values) + pn.secondIndex
@@ -180,7 +180,7 @@ func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) 
 // describePercentile returns a text such as "95% of the runs: at most 287 ms".
 func describePercentile(percent int, v float64, unit string) string {
 	if percent == 0 {
-		return describe("min", v, unit)
+		return describeStatistic("min", v, unit)
 	}
 	return say("{share}% of the runs: at most {value}", "share", strconv.Itoa(percent), "value", formatValue(v, unit))
 }
@@ -189,14 +189,14 @@ func describePercentile(percent int, v float64, unit string) string {
 func (p *picture) drawPaperMarksOfCurve(area plotArea, horizontal scale, cell, measure int) {
 	s := sampleOf(p.Results, cell, measure)
 	for _, v := range paperValues(p.Results, cell, measure) {
-		height := 0.5
+		heightFraction := 0.5
 		switch {
 		case v.Statistic == "max":
-			height = 1
+			heightFraction = 1
 		case v.Statistic == "mean" && len(s) > 0: // drawn at the height of the measured mean
-			height = float64(slices.Index(s, s.nearest(s.mean()))+1) / float64(len(s))
+			heightFraction = float64(slices.Index(s, s.nearest(s.mean()))+1) / float64(len(s))
 		}
-		p.drawPaperMark(area.x(horizontal.fraction(inUnits(v.Value))), area.y(height), cell, v)
+		p.drawPaperMark(area.x(horizontal.fraction(inUnits(v.Value))), area.y(heightFraction), cell, v)
 	}
 }
 
@@ -250,7 +250,7 @@ func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth 
 	unit, seriesCount := p.Measures[measure].Unit, len(p.Axes[1].Values)
 	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
 	var medians, band []float64
-	endLine := func() {
+	flushLine := func() {
 		p.fillPolygon(`opacity=".14"`, band...)
 		p.drawLine(thickStroke, medians...)
 		medians, band = nil, nil
@@ -265,14 +265,14 @@ func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth 
 		if len(s) == 0 {
 			continue
 		}
-		attributes := func(statistic string, at point) string {
-			return pointAttributes(cellName(p.Results, cell)+describe(statistic, at.value, unit), at.run, measure)
+		attributes := func(statistic string, at runValue) string {
+			return pointAttributes(cellName(p.Results, cell)+describeStatistic(statistic, at.value, unit), at.run, measure)
 		}
 		low, median, high := s.percentile(5), s.percentile(50), s.percentile(95)
 		if math.IsInf(median.value, 0) {
 			offset := endlessMarkGap * (float64(series) - float64(seriesCount-1)/2)
 			p.drawEndlessMark(x+offset, area.y(1)-6, attributes("median", median))
-			endLine()
+			flushLine()
 			continue
 		}
 		medians = append(medians, x, y(median.value))
@@ -281,7 +281,7 @@ func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth 
 		p.drawDot(x, y(low.value), 1.5, attributes("5th percentile", low))
 		p.drawDot(x, y(high.value), 1.5, attributes("95th percentile", high))
 	}
-	endLine()
+	flushLine()
 }
 
 // drawBars draws means with their confidence intervals. A click on a bar opens the run that is nearest to its mean. For a
@@ -296,16 +296,16 @@ func (p *picture) drawBars(pn panel) {
 	barWidth := min(0.8*columnWidth/float64(seriesCount), barWidthMax)
 	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
 	for cell := range p.Cells {
-		column, bar := cell/seriesCount, cell%seriesCount
-		x := area.left + (float64(column)+0.5)*columnWidth + (float64(bar)-float64(seriesCount-1)/2)*barWidth
+		column, series := cell/seriesCount, cell%seriesCount
+		x := area.left + (float64(column)+0.5)*columnWidth + (float64(series)-float64(seriesCount-1)/2)*barWidth
 		if s := sampleOf(p.Results, cell, pn.measure); len(s) > 0 {
 			mean, linkedPoint := s.mean(), s.percentile(100)
 			low, high := s.meanInterval(unit)
 			if unit != "%" && !math.IsInf(mean, 0) {
 				linkedPoint = s.nearest(mean)
 			}
-			tooltip := cellName(p.Results, cell) + describe("mean", mean, unit) + " (" + formatInterval(low, high, unit) + ")"
-			attributes := seriesColour(bar).attributes() + pointAttributes(tooltip, linkedPoint.run, pn.measure)
+			tooltip := cellName(p.Results, cell) + describeStatistic("mean", mean, unit) + " (" + formatInterval(low, high, unit) + ")"
+			attributes := seriesColour(series).attributes() + pointAttributes(tooltip, linkedPoint.run, pn.measure)
 			if math.IsInf(mean, 0) {
 				p.drawEndlessMark(x, area.y(1)-6, attributes)
 			} else {
@@ -322,12 +322,12 @@ func (p *picture) drawBars(pn panel) {
 // drawTable draws a row for each value of the first axis, and a column for each of the second.
 func (p *picture) drawTable(pn panel) {
 	p.y += p.drawParagraph(pn.left, p.y, pn.width, say(p.Measures[pn.measure].Label), `font-weight="600"`)
-	columns, headWidth := p.Axes[1].Values, 0.27*pn.width
-	columnWidth := (pn.width - headWidth) / float64(len(columns))
-	columnCentre := func(column int) float64 { return pn.left + headWidth + (float64(column)+0.5)*columnWidth }
-	columnsTitleX := pn.left + (pn.width+headWidth)/2
-	p.y += p.drawParagraph(columnsTitleX, p.y, pn.width-headWidth, say(p.Axes[1].Label), centred+mutedColour.attributes())
-	headingHeight := p.drawParagraph(pn.left, p.y, headWidth, say(p.Axes[0].Label), mutedColour.attributes())
+	columns, rowLabelWidth := p.Axes[1].Values, 0.27*pn.width
+	columnWidth := (pn.width - rowLabelWidth) / float64(len(columns))
+	columnCentre := func(column int) float64 { return pn.left + rowLabelWidth + (float64(column)+0.5)*columnWidth }
+	columnsTitleX := pn.left + (pn.width+rowLabelWidth)/2
+	p.y += p.drawParagraph(columnsTitleX, p.y, pn.width-rowLabelWidth, say(p.Axes[1].Label), centred+mutedColour.attributes())
+	headingHeight := p.drawParagraph(pn.left, p.y, rowLabelWidth, say(p.Axes[0].Label), mutedColour.attributes())
 	for i, value := range columns {
 		height := p.drawParagraph(columnCentre(i), p.y, columnWidth, formatSetting(value), centred+smallFont)
 		headingHeight = max(headingHeight, height)
@@ -341,8 +341,8 @@ func (p *picture) drawTable(pn panel) {
 	for row, value := range p.Axes[0].Values {
 		p.drawLine(gridColour.attributes(), pn.left, p.y, pn.left+pn.width, p.y)
 		name := formatSetting(value)
-		height := max(float64(len(wrap(name, headWidth))), linesPerField)*lineHeight + 10
-		p.drawParagraph(pn.left, p.y+5, headWidth, name, "")
+		height := max(float64(len(wrap(name, rowLabelWidth))), linesPerField)*lineHeight + 10
+		p.drawParagraph(pn.left, p.y+5, rowLabelWidth, name, "")
 		for i := range columns {
 			box := plotArea{left: columnCentre(i) - columnWidth/2 + 2, top: p.y + 3, width: columnWidth - 4, height: height - 6}
 			p.drawField(box, row*len(columns)+i, pn.measure)
@@ -359,7 +359,7 @@ func (p *picture) drawField(area plotArea, cell, measure int) {
 		if unit == "ms" {
 			statistic, v = "median", s.percentile(50).value
 		}
-		tooltip := cellName(p.Results, cell) + describe(statistic, v, unit)
+		tooltip := cellName(p.Results, cell) + describeStatistic(statistic, v, unit)
 		attributes := fieldColour(v, unit).attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
 		p.drawRectangle(area.left, area.top, area.width, area.height, `rx="4" opacity=".16"`+attributes)
 		p.drawText(area.x(0.5), area.top+16, formatValue(v, unit), centred)

@@ -21,24 +21,24 @@ import (
 )
 
 // runValue is the value of a measure in one run.
-type point struct {
+type runValue struct {
 	value float64 // in the measure's unit; infinite if the measured event never happened (sweep.Never)
 	run   int
 }
 
 // sample holds the values of one measure in the finished runs of a cell, in ascending order. A cell is one combination
 // of the settings that a sweep varies.
-type sample []point
+type sample []runValue
 
 // sampleOf returns the sample of a measure in a cell. It is empty if no run of the cell has finished.
 func sampleOf(r sweep.Results, cell, measure int) (s sample) {
 	for seed := 1; seed <= r.Seeds; seed++ {
 		run := r.RunNumber(cell, seed)
 		if v := r.Value(run, measure); v != sweep.Missing {
-			s = append(s, point{inUnits(v), run})
+			s = append(s, runValue{inUnits(v), run})
 		}
 	}
-	slices.SortFunc(s, func(a, b point) int { return cmp.Or(cmp.Compare(a.value, b.value), a.run-b.run) })
+	slices.SortFunc(s, func(a, b runValue) int { return cmp.Or(cmp.Compare(a.value, b.value), a.run-b.run) })
 	return s
 }
 
@@ -51,7 +51,7 @@ func inUnits(v int64) float64 {
 }
 
 // percentile returns the run at a percentile. It does not interpolate, so each point of a plot is a real run.
-func (s sample) percentile(percent int) point { return s[sweep.Rank(len(s), percent)] }
+func (s sample) percentile(percent int) runValue { return s[sweep.Rank(len(s), percent)] }
 
 // mean returns the arithmetic mean. It is infinite if any value is infinite.
 func (s sample) mean() float64 {
@@ -63,8 +63,8 @@ func (s sample) mean() float64 {
 }
 
 // nearest returns the run whose value is nearest to v.
-func (s sample) nearest(v float64) point {
-	return slices.MinFunc(s, func(a, b point) int { return cmp.Compare(math.Abs(a.value-v), math.Abs(b.value-v)) })
+func (s sample) nearest(v float64) runValue {
+	return slices.MinFunc(s, func(a, b runValue) int { return cmp.Compare(math.Abs(a.value-v), math.Abs(b.value-v)) })
 }
 
 // z95 is the number of standard deviations that hold 95% of a normal distribution.
@@ -73,7 +73,7 @@ const z95 = 1.96
 // meanInterval returns the 95% confidence interval of the mean. It uses Wilson's interval if each run is 0% or 100%.
 func (s sample) meanInterval(unit string) (low, high float64) {
 	n, mean := float64(len(s)), s.mean()
-	if unit == "%" && !slices.ContainsFunc(s, func(p point) bool { return p.value != 0 && p.value != 100 }) {
+	if unit == "%" && !slices.ContainsFunc(s, func(p runValue) bool { return p.value != 0 && p.value != 100 }) {
 		low, high = shareInterval(mean/100, n)
 		return 100 * low, 100 * high
 	}
@@ -121,7 +121,7 @@ func (s sample) shareAboveZero() float64 {
 }
 
 // largestFinite returns the largest value that is not infinite, or 0.
-func (s sample) lastFinite() (v float64) {
+func (s sample) largestFinite() (v float64) {
 	for _, p := range s {
 		if !math.IsInf(p.value, 0) {
 			v = p.value

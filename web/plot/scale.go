@@ -17,7 +17,7 @@ type scale struct {
 }
 
 // newScale returns a scale with round ends that holds all finite values. A linear one begins at 0.
-func newScale(values []float64, log bool) scale {
+func newScale(values []float64, isLog bool) scale {
 	low, high := math.Inf(1), 0.0
 	for _, v := range values {
 		if v > 0 && !math.IsInf(v, 0) {
@@ -27,7 +27,7 @@ func newScale(values []float64, log bool) scale {
 	if high == 0 {
 		return linearScale(0, 1)
 	}
-	if log {
+	if isLog {
 		return newLogScale(low, high)
 	}
 	const stepsMax, roundingError = 5, 1e-9

@@ -33,10 +33,10 @@ func (c colour) attributes() string {
 
 // Sizes in pixels.
 const (
-	margin     = 12
-	fontSize   = 13
-	lineHeight = 18
-	tickWidth  = 54 // the space for the values left of a plot; in an article, the start button is there too
+	margin         = 12
+	fontSize       = 13
+	lineHeight     = 18
+	tickLabelWidth = 54 // the space for the values left of a plot; in an article, the start button is there too
 
 	pictureWidthMin = 280
 )
@@ -70,13 +70,13 @@ func SVG(r sweep.Results, width int) string {
 	}
 	p.drawPanels(kind)
 	caption := p.captionText(kind)
-	p.y += p.drawParagraph(margin+tickWidth, p.y, p.width-2*margin-tickWidth, caption, mutedColour.attributes()) + margin
-	return p.document(say(r.Title) + " – " + caption)
+	p.y += p.drawParagraph(margin+tickLabelWidth, p.y, p.width-2*margin-tickLabelWidth, caption, mutedColour.attributes()) + margin
+	return p.svgDocument(say(r.Title) + " – " + caption)
 }
 
 // captionText explains how to read the plot, and the marks in the panels that were drawn.
 func (p *picture) captionText(k kind) string {
-	caption := say(k.caption, "n", strconv.Itoa(p.finishedSeeds()))
+	caption := say(k.caption, "n", strconv.Itoa(p.finishedRunsPerCell()))
 	if k.legendAxis != noAxis && p.hasPaperValues() {
 		caption = texts.Join(caption, say("◇ is the paper's value."))
 	}
@@ -87,7 +87,7 @@ func (p *picture) captionText(k kind) string {
 }
 
 // document returns an svg element with everything that was drawn. description is for screen readers.
-func (p *picture) document(description string) string {
+func (p *picture) svgDocument(description string) string {
 	w, h := pixels(p.width), pixels(float64(int(p.y)))
 	return `<svg xmlns="http://www.w3.org/2000/svg" class="plot" width="` + w + `" height="` + h +
 		`" viewBox="0 0 ` + w + " " + h + `" role="img" aria-label="` + escape(description) +
@@ -102,7 +102,7 @@ func (p *picture) hasPaperValues() bool {
 }
 
 // finishedRunsPerCell returns the number of finished runs of the last cell that is not skipped.
-func (p *picture) finishedSeeds() (n int) {
+func (p *picture) finishedRunsPerCell() (n int) {
 	for c, cell := range p.Cells {
 		if !cell.Skipped {
 			n = len(sampleOf(p.Results, c, 0))

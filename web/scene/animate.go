@@ -98,7 +98,7 @@ func (a *animation) shapesAt(at view.Cursor, drawPart func(d *ringDrawing)) []Sh
 	s := a.scene
 	s.Cursor = at
 	d := a.ring.prepare(&l, a.w, a.h, &s)
-	d.withoutArcs = true
+	d.isAnimated = true
 	drawPart(d)
 	return l.Shapes()
 }
@@ -123,7 +123,7 @@ func (a *animation) printMovingParts() error {
 	if err != nil {
 		return err
 	}
-	a.ring.nodesMin = run.NodesAfter(end)
+	a.ring.nodeCountMin = run.NodesAfter(end)
 	layout := a.ring.Layout(a.w, a.h, run.State(end))
 	sprites := newSprites(layout)
 	if err := a.recordAppearances(sprites, first, end); err != nil {
@@ -164,7 +164,7 @@ func (a *animation) printTimeAttributes() {
 // printStillPicture prints the ring at the end of the time range, for readers who prefer reduced motion.
 func (a *animation) printStillPicture() {
 	a.text(reducedMotionStyle + "<g class=\"still\">\n")
-	end := a.scene.Run.Moment(a.options.Until)
+	end := a.scene.Run.CursorAt(a.options.Until)
 	a.printShapes(a.shapesAt(end, func(d *ringDrawing) { a.ring.Draw(d.List, a.w, a.h, d.scene) }))
 	a.text("</g>\n")
 }

@@ -188,7 +188,7 @@ func (a onItsWay) near(b onItsWay) bool {
 
 // said returns the texts at the nodes and clients at a moment.
 func said(t *testing.T, ring *scene.Ring, run *view.Run, moment consensus.Time, w, h float64) (words []string) {
-	s := view.Scene{Run: run, Cursor: run.Moment(moment), Frontier: moment, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+	s := view.Scene{Run: run, Cursor: run.CursorAt(moment), Frontier: moment, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 	var l scene.List
 	l.Begin()
 	ring.Draw(&l, w, h, &s)
@@ -240,7 +240,7 @@ func TestMovingPicturesAreBounded(t *testing.T) {
 func TestStandalonePictures(t *testing.T) {
 	run := real(t, troubled, 1250*consensus.Millisecond)
 	moment := 1230 * consensus.Millisecond
-	s := view.Scene{Run: run, Cursor: run.Moment(moment), Frontier: moment, DiagramStart: moment - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
+	s := view.Scene{Run: run, Cursor: run.CursorAt(moment), Frontier: moment, DiagramStart: moment - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
 		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 	for _, name := range []string{"ring", "logs", "diagram"} {
 		for _, scheme := range []scene.Scheme{scene.Both, scene.Light, scene.Dark} {

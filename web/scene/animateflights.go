@@ -73,7 +73,7 @@ func (a *animation) printFlight(f *flightTrack, layout *Layout) {
 	}
 	lastFrame := len(f.keyTimes) - 1
 	if f.isLost { // if a partition has dropped it, it stops at the line that shows the partition
-		st := a.scene.Run.State(a.scene.Run.Moment(f.keyTimes[lastFrame]).Events)
+		st := a.scene.Run.State(a.scene.Run.CursorAt(f.keyTimes[lastFrame]).Events)
 		for i, travelled := range f.keyProgress {
 			f.keyProgress[i] = layout.laneFraction(st, &f.Flight, travelled)
 		}
@@ -84,7 +84,7 @@ func (a *animation) printFlight(f *flightTrack, layout *Layout) {
 	a.printVisibility(a.fractionAt(f.keyTimes[0]), a.fractionAt(f.keyTimes[lastFrame]))
 	a.printMotion(f, lane)
 	const withDetail = true
-	start := a.scene.Run.Moment(a.options.From)
+	start := a.scene.Run.CursorAt(a.options.From)
 	a.printShapes(a.shapesAt(start, func(d *ringDrawing) { d.drawMessage(&f.Flight, Point{}, scale, withDetail) }))
 	a.text("</g>\n")
 	if f.isLost {
@@ -116,6 +116,6 @@ func (a *animation) printLossCross(f *flightTrack, p Point, scale float64) {
 	a.printList("keyTimes", 0, from, from, from+(until-from)/2, until, 1)
 	a.printList("values", 0, 0, 1, 1, 0, 0).printRepeatAndClose()
 	radius := flightRadius(&f.Flight, scale)
-	a.printShapes(a.shapesAt(a.scene.Run.Moment(a.options.From), func(d *ringDrawing) { d.drawLossCross(p, radius, scale) }))
+	a.printShapes(a.shapesAt(a.scene.Run.CursorAt(a.options.From), func(d *ringDrawing) { d.drawLossCross(p, radius, scale) }))
 	a.text("</g>\n")
 }

@@ -47,7 +47,7 @@ func newSprites(l *Layout) []sprite {
 }
 
 // mayAffect reports whether an event may change the appearance of a sprite.
-func (a *animation) affects(e *trace.Event, s *sprite) bool {
+func (a *animation) mayAffect(e *trace.Event, s *sprite) bool {
 	switch e.Kind {
 	case trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie, trace.Rule:
 		return false
@@ -66,29 +66,29 @@ func (a *animation) affects(e *trace.Event, s *sprite) bool {
 }
 
 // recordAppearances collects the appearances of the sprites between two events.
-func (a *animation) recordAppearances(sprites []sprite, first, end int) error {
-	run, changes := a.scene.Run, 0
-	cursor := run.Moment(a.options.From)
-	for i := first; ; i++ {
-		if i == end || run.Event(i).T > cursor.T { // all events at the cursor's time have been read
+func (a *animation) recordAppearances(sprites []sprite, firstEvent, endEvent int) error {
+	run, changeCount := a.scene.Run, 0
+	cursor := run.CursorAt(a.options.From)
+	for i := firstEvent; ; i++ {
+		if i == endEvent || run.Event(i).T > cursor.T { // all events at the cursor's time have been read
 			for k := range sprites {
-				if s := &sprites[k]; s.needsRedraw || i == first {
-					changes += a.redrawSprite(s, cursor)
+				if s := &sprites[k]; s.needsRedraw || i == firstEvent {
+					changeCount += a.redrawSprite(s, cursor)
 				}
 			}
 		}
-		if changes > MovingChangesMax {
+		if changeCount > MovingChangesMax {
 			return phrase.Errorf(
 				"more than {1} things change in this stretch: a moving picture has no room for them; choose a shorter one",
 				MovingChangesMax)
 		}
-		if i == end {
+		if i == endEvent {
 			return nil
 		}
 		for k := range sprites {
-			sprites[k].needsRedraw = sprites[k].needsRedraw || a.affects(run.Event(i), &sprites[k])
+			sprites[k].needsRedraw = sprites[k].needsRedraw || a.mayAffect(run.Event(i), &sprites[k])
 		}
-		cursor = run.At(i + 1)
+		cursor = run.CursorAfter(i + 1)
 	}
 }
 

@@ -18,20 +18,20 @@ const (
 )
 
 // countReceived returns how many messages a node received between two events.
-func (x *Index) countReceived(node consensus.NodeID, fromEvent, toEvent int) int {
+func (x *EventIndex) countReceived(node consensus.NodeID, fromEvent, toEvent int) int {
 	first, _ := slices.BinarySearch(x.deliveries[node-1], uint32(fromEvent))
 	end, _ := slices.BinarySearch(x.deliveries[node-1], uint32(toEvent))
 	return end - first
 }
 
 // drawBundles draws the bars. They begin at round times, so that they do not flicker while the window moves.
-func (d *diagram) drawBundles() {
+func (d *diagramDrawing) drawBundles() {
 	step := tickStep(d.Span, d.w-d.gutter, barWidthMin)
-	firstBarTime := max(0, d.Left) / step * step
+	firstBarTime := max(0, d.Start) / step * step
 	counts, fullScale := d.countBarMessages(firstBarTime, step)
-	barsPerLane := len(counts) / max(1, d.nodeLanes)
+	barsPerLane := len(counts) / max(1, d.nodeLaneCount)
 	width := d.x(firstBarTime+step) - d.x(firstBarTime) - 1
-	for node := range d.nodeLanes {
+	for node := range d.nodeLaneCount {
 		id := consensus.NodeID(node + 1)
 		y, _ := d.y(id)
 		for i, count := range counts[node*barsPerLane : (node+1)*barsPerLane] {
@@ -39,7 +39,7 @@ func (d *diagram) drawBundles() {
 				continue
 			}
 			t := firstBarTime + consensus.Time(i)*step
-			fill, _ := d.termColours(d.Index.termAt(id, t+step))
+			fill, _ := d.termColours(d.EventIndex.termAt(id, t+step))
 			// The square root keeps the bars of followers visible beside that of the leader.
 			height := max(2, d.laneHeight*.9*math.Sqrt(float64(count)/float64(fullScale)))
 			d.Rect(Style{Fill: fill.withAlpha(.38)}, d.x(t), y-height/2, width, height, 0)
@@ -50,17 +50,17 @@ func (d *diagram) drawBundles() {
 
 // countBarMessages returns the number of messages of each bar, one lane after another. fullScale is the number for
 // which a bar has its full height.
-func (d *diagram) countBarMessages(firstBarTime, step consensus.Time) (counts []int, fullScale int) {
+func (d *diagramDrawing) countBarMessages(firstBarTime, step consensus.Time) (counts []int, fullScale int) {
 	right := d.rightEdgeTime()
 	var eventsBefore []int // the number of events before each bar, and after the last one
 	for t := firstBarTime; t < right+step; t += step {
 		eventsBefore = append(eventsBefore, d.run.CountEventsUntil(min(t, right)))
 	}
-	counts = make([]int, 0, d.nodeLanes*len(eventsBefore))
+	counts = make([]int, 0, d.nodeLaneCount*len(eventsBefore))
 	fullScale = 1
-	for node := range d.nodeLanes {
+	for node := range d.nodeLaneCount {
 		for i := range len(eventsBefore) - 1 {
-			count := d.Index.countReceived(consensus.NodeID(node+1), eventsBefore[i], eventsBefore[i+1])
+			count := d.EventIndex.countReceived(consensus.NodeID(node+1), eventsBefore[i], eventsBefore[i+1])
 			counts = append(counts, count)
 			for fullScale < count {
 				fullScale *= 2 // it grows in steps, so that the bars keep their height for a while

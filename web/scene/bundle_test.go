@@ -17,7 +17,7 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 	draw := func(p interface {
 		Draw(*scene.List, float64, float64, *view.Scene)
 	}, w, h float64, span consensus.Time) []scene.Shape {
-		s := view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, DiagramStart: end - span, DiagramSpan: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+		s := view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, DiagramStart: end - span, DiagramSpan: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 		var list scene.List
 		list.Begin()
 		p.Draw(&list, w, h, &s)
@@ -37,7 +37,7 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 
 	count := func(span consensus.Time) (lines int, bars map[float64]int) {
 		bars = map[float64]int{}
-		for _, shape := range draw(&scene.Diagram{Index: new(scene.Index)}, 620, 124, span) {
+		for _, shape := range draw(&scene.Diagram{EventIndex: new(scene.EventIndex)}, 620, 124, span) {
 			switch shape.Op {
 			case scene.OpLine:
 				lines++

@@ -44,8 +44,8 @@ func TestMilestonesStandInBothDiagrams(t *testing.T) {
 	s := sceneOf(t, "work")
 	at := s.DiagramStart + s.DiagramSpan/2
 	late := s.Frontier + 1
-	ours := Diagram{Index: new(Index), Title: "Raft", HideTimeAxis: true, Milestones: []Milestone{{T: at, Text: "leader"}, {T: late, Text: "later"}}}
-	theirs := Diagram{Index: new(Index), Title: "Multi-Paxos", Milestones: []Milestone{{T: at, Text: "leader", InOtherRun: true}}}
+	ours := Diagram{EventIndex: new(EventIndex), Title: "Raft", HideTimeAxis: true, Milestones: []Milestone{{T: at, Text: "leader"}, {T: late, Text: "later"}}}
+	theirs := Diagram{EventIndex: new(EventIndex), Title: "Multi-Paxos", Milestones: []Milestone{{T: at, Text: "leader", InOtherRun: true}}}
 	upper, lower := shapes(t, &ours, 900, 200, s), shapes(t, &theirs, 900, 200, s)
 	up, low := labelsOf(upper), labelsOf(lower)
 	if _, ok := up["ms"]; ok {

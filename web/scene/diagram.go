@@ -16,7 +16,7 @@ type Diagram struct {
 	Title        string // in the corner; "" for none
 	HideTimeAxis bool   // for a diagram that is above another one with the same time range
 	Milestones   []Milestone
-	Index        *Index // must not be nil; diagrams of the same run may share it
+	EventIndex   *EventIndex // must not be nil; diagrams of the same run may share it
 
 	axes        axes
 	lines       []messageLine // messages that can be pointed at
@@ -26,8 +26,8 @@ type Diagram struct {
 
 // eventMark is an event with its position.
 type eventMark struct {
-	event    int
-	position Point
+	eventNumber int
+	position    Point
 }
 
 // Bounds of one drawing, so that it costs the same however much happened. Above drawnLinesMax only
@@ -40,7 +40,7 @@ const (
 )
 
 // diagramDrawing is one drawing of a Diagram.
-type diagram struct {
+type diagramDrawing struct {
 	drawing
 	*axes
 	*Diagram
@@ -55,11 +55,11 @@ type commitMark struct{ tickX, labelEndX float64 }
 
 // Draw adds the diagram to a list that was begun.
 func (d *Diagram) Draw(l *List, w, h float64, s *view.Scene) {
-	d.Index.Follow(s.Run)
+	d.EventIndex.CatchUp(s.Run)
 	st := s.Run.State(s.Cursor.Events)
 	d.axes = d.newAxes(w, h, s, st)
 	d.clearLastDrawing()
-	painter := diagram{
+	painter := diagramDrawing{
 		drawing: drawing{l, panelTheme(s.Dark), s, s.Run}, axes: &d.axes, Diagram: d,
 		latestSeen: latestSeen(s),
 	}
@@ -96,21 +96,21 @@ func (d *Diagram) clearLastDrawing() {
 	}
 }
 
-func (d *diagram) drawLanes() {
-	for i := range d.nodeLanes {
+func (d *diagramDrawing) drawLanes() {
+	for i := range d.nodeLaneCount {
 		d.drawNodeLane(consensus.NodeID(i + 1))
 	}
-	for i := range d.clientLanes {
+	for i := range d.clientLaneCount {
 		d.drawClientLane(consensus.Client(i + 1))
 	}
 	if y, ok := d.y(consensus.Service); ok {
-		d.Line(Style{Stroke: d.Faint, Width: 4}, d.x(max(0, d.Left)), y, d.x(d.rightEdgeTime()), y)
+		d.Line(Style{Stroke: d.Faint, Width: 4}, d.x(max(0, d.Start)), y, d.x(d.rightEdgeTime()), y)
 	}
 }
 
 // drawEvents draws the marks of the events in the window, unless there are too many.
-func (d *diagram) drawEvents() {
-	first, end := d.run.CountEventsUntil(d.Left-1), d.run.CountEventsUntil(d.rightEdgeTime())
+func (d *diagramDrawing) drawEvents() {
+	first, end := d.run.CountEventsUntil(d.Start-1), d.run.CountEventsUntil(d.rightEdgeTime())
 	if end-first > drawnEventsMax {
 		return
 	}
@@ -120,13 +120,13 @@ func (d *diagram) drawEvents() {
 }
 
 // rightEdgeTime returns the latest moment that is drawn.
-func (d *diagram) rightEdgeTime() consensus.Time { return min(d.latestSeen, d.Left+d.Span) }
+func (d *diagramDrawing) rightEdgeTime() consensus.Time { return min(d.latestSeen, d.Start+d.Span) }
 
 // drawClientLane draws the lane of a client. The lane is thick while the client waits for an answer.
-func (d *diagram) drawClientLane(id consensus.NodeID) {
+func (d *diagramDrawing) drawClientLane(id consensus.NodeID) {
 	y, _ := d.y(id)
-	d.Line(Style{Stroke: d.Faint, Width: 1.5}, d.x(max(0, d.Left)), y, d.x(d.rightEdgeTime()), y)
-	for _, wait := range d.run.Waits(id, d.Left, d.rightEdgeTime()) {
+	d.Line(Style{Stroke: d.Faint, Width: 1.5}, d.x(max(0, d.Start)), y, d.x(d.rightEdgeTime()), y)
+	for _, wait := range d.run.Waits(id, d.Start, d.rightEdgeTime()) {
 		colour := d.Faint
 		if wait.Incorrect {
 			colour = d.Danger
@@ -136,15 +136,15 @@ func (d *diagram) drawClientLane(id consensus.NodeID) {
 }
 
 // drawTicks draws the time axis.
-func (d *diagram) drawTicks() {
+func (d *diagramDrawing) drawTicks() {
 	const tickDistanceMin = 84 // in pixels
 	step := tickStep(d.Span, d.w-d.gutter, tickDistanceMin)
 	gridLine := Style{Stroke: d.Faint.withAlpha(.6), Width: 1}
 	label := Style{Fill: d.Dim, FontSize: 10, Mono: true, Align: Middle}
 	axisY := d.h - d.timeAxisHeight
-	for t := firstTickFrom(d.run, max(0, d.Left), step); t <= d.Left+d.Span; t += step {
+	for t := firstTickFrom(d.run, max(0, d.Start), step); t <= d.Start+d.Span; t += step {
 		x := math.Round(d.x(t)) + .5
-		if t < d.Left || x < d.gutter {
+		if t < d.Start || x < d.gutter {
 			continue
 		}
 		d.Line(gridLine, x, 0, x, axisY+4)
@@ -166,7 +166,7 @@ func (d *diagram) drawTicks() {
 }
 
 // drawNames writes the lanes' names in the gutter, which is the column to their left.
-func (d *diagram) drawNames(st *trace.State) {
+func (d *diagramDrawing) drawNames(st *trace.State) {
 	d.Line(Style{Stroke: d.Faint, Width: 1}, d.gutter-.5, 0, d.gutter-.5, d.h)
 	iconX := (d.gutter - d.extraNameWidth) * .26
 	for i := range st.Nodes {
@@ -174,7 +174,7 @@ func (d *diagram) drawNames(st *trace.State) {
 		y, _ := d.y(n.ID)
 		d.drawRowName(n, Point{iconX, y}, d.laneHeight, d.w)
 	}
-	for i := range d.clientLanes {
+	for i := range d.clientLaneCount {
 		id := consensus.Client(i + 1)
 		y, _ := d.y(id)
 		d.Rect(Style{Stroke: d.Dim, Width: 1.25}, iconX-3.5, y-3.5, 7, 7, 1)
@@ -193,19 +193,19 @@ func (d *diagram) drawNames(st *trace.State) {
 
 // drawNodeLane draws a node's lane in the colour of its term: thick while the node leads, dashed while it
 // asks for votes, with a gap while it is down.
-func (d *diagram) drawNodeLane(id consensus.NodeID) {
+func (d *diagramDrawing) drawNodeLane(id consensus.NodeID) {
 	y, _ := d.y(id)
-	changes := d.Index.nodeChanges[id-1]
+	changes := d.EventIndex.nodeChanges[id-1]
 	right := d.rightEdgeTime()
 	labelEnd := math.Inf(-1) // the right end of the last label
-	for i := max(0, d.Index.changeAt(id, d.Left)); i < len(changes) && changes[i].since <= right; i++ {
+	for i := max(0, d.EventIndex.changeIndexAt(id, d.Start)); i < len(changes) && changes[i].since <= right; i++ {
 		change := changes[i]
 		until := right
 		if i+1 < len(changes) {
 			until = min(until, changes[i+1].since)
 		}
-		start := Point{d.x(max(change.since, d.Left)), y}
-		beginsInWindow := change.since >= d.Left
+		start := Point{d.x(max(change.since, d.Start)), y}
+		beginsInWindow := change.since >= d.Start
 		if !change.isUp {
 			if isCrash := i > 0 && changes[i-1].isUp; isCrash && beginsInWindow {
 				d.Cross(Style{Stroke: d.Danger, Width: 1.75, RoundEnds: true}, start, 4)
@@ -224,7 +224,7 @@ func (d *diagram) drawNodeLane(id consensus.NodeID) {
 }
 
 // upLaneStyle returns the style of the lane of a node that is up.
-func (d *diagram) upLaneStyle(change nodeChange) Style {
+func (d *diagramDrawing) upLaneStyle(change nodeChange) Style {
 	fill, _ := d.termColours(change.term)
 	switch role := d.run.Role(change.role); {
 	case role.IsLeader:
@@ -237,7 +237,7 @@ func (d *diagram) upLaneStyle(change nodeChange) Style {
 
 // drawChangeMarks draws a mark at p if changes[i] is a new leadership, a new term or a restart. labelEnd is the right end
 // of the last term label on the lane, and the result is its new value.
-func (d *diagram) drawChangeMarks(changes []nodeChange, i int, p Point, labelEnd float64) float64 {
+func (d *diagramDrawing) drawChangeMarks(changes []nodeChange, i int, p Point, labelEnd float64) float64 {
 	change := changes[i]
 	fill, _ := d.termColours(change.term)
 	ledBefore := i > 0 && changes[i-1].isUp && d.run.Role(changes[i-1].role).IsLeader
@@ -258,7 +258,7 @@ func (d *diagram) drawChangeMarks(changes []nodeChange, i int, p Point, labelEnd
 }
 
 // drawEvent draws the mark of an event, if that kind of event has one.
-func (d *diagram) drawEvent(eventNumber int, e *trace.Event) {
+func (d *diagramDrawing) drawEvent(eventNumber int, e *trace.Event) {
 	y, ok := d.y(e.Node)
 	if !ok || d.isBundled && e.Kind != trace.Violation {
 		return
@@ -301,7 +301,7 @@ func (d *diagram) drawEvent(eventNumber int, e *trace.Event) {
 
 // drawCommit draws the mark of a commit, with its index if there is space. It draws nothing and
 // returns false when the mark would cover the one before.
-func (d *diagram) drawCommit(e *trace.Event, p Point, size float64) bool {
+func (d *diagramDrawing) drawCommit(e *trace.Event, p Point, size float64) bool {
 	if !e.Node.IsNode() {
 		return false
 	}
@@ -327,7 +327,7 @@ func (d *diagram) drawCommit(e *trace.Event, p Point, size float64) bool {
 }
 
 // drawCursor draws the current moment, and fades what comes after it.
-func (d *diagram) drawCursor() {
+func (d *diagramDrawing) drawCursor() {
 	x := d.x(d.scene.Cursor.T)
 	if x < d.w && d.latestSeen > d.scene.Cursor.T {
 		from := max(x, d.gutter)
@@ -356,8 +356,8 @@ func (d *Diagram) Pick(p Point, reach float64, s *view.Scene) view.Pick {
 	case line != nil && prefersLine:
 		return line.pickNearerEnd(p, s)
 	case mark != nil:
-		e := s.Run.Event(mark.event)
-		return view.Pick{Node: e.Node, Event: mark.event + 1, T: e.T} // Pick.Event counts from 1
+		e := s.Run.Event(mark.eventNumber)
+		return view.Pick{Node: e.Node, Event: mark.eventNumber + 1, T: e.T} // Pick.Event counts from 1
 	case p.Y <= d.axes.h:
 		return view.Pick{T: max(0, min(d.axes.timeAt(p.X), latestSeen(s)))}
 	}

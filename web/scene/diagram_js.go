@@ -44,10 +44,10 @@ func (d *DiagramPainter) Paint(s view.Scene) {
 // NewDiagram makes a space-time diagram on a surface of the page. It calls Events.Window when a
 // visitor moves or zooms it; the page sets Scene.DiagramStart and Scene.DiagramSpan accordingly.
 func NewDiagram(element js.Value, events Events) *DiagramPainter {
-	d := &DiagramPainter{surface: newSurface(element, "pan-y", events, "canvas"), Diagram: Diagram{Index: new(Index)}}
-	d.paint = func() { d.Diagram.Draw(&d.list, d.w, d.h, &d.scene) }
-	d.pick = func(p Point, reach float64) view.Pick { return d.Diagram.Pick(p, reach, &d.scene) }
-	d.explain = func(p Point) string { // the sentence of the event at p
+	d := &DiagramPainter{surface: newSurface(element, "pan-y", events, "canvas"), Diagram: Diagram{EventIndex: new(EventIndex)}}
+	d.drawScene = func() { d.Diagram.Draw(&d.list, d.w, d.h, &d.scene) }
+	d.pickAt = func(p Point, reach float64) view.Pick { return d.Diagram.Pick(p, reach, &d.scene) }
+	d.explainAt = func(p Point) string { // the sentence of the event at p
 		if e := d.Diagram.Pick(p, reachMouse, &d.scene).Event; e > 0 {
 			return d.scene.Run.Sentence(e - 1)
 		}
@@ -107,8 +107,8 @@ func (d *DiagramPainter) fractionAt(p Point) float64 {
 
 // setWindow shows another time range, and reports it to the page.
 func (d *DiagramPainter) setWindow(window Window) {
-	d.scene.DiagramStart, d.scene.DiagramSpan = window.Left, window.Span
-	d.events.Window(window.Left, window.Span)
+	d.scene.DiagramStart, d.scene.DiagramSpan = window.Start, window.Span
+	d.events.Window(window.Start, window.Span)
 	d.repaint()
 }
 

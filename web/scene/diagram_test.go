@@ -20,7 +20,7 @@ type drawnDiagram struct {
 
 // drawDiagram draws a run that was seen up to a moment. adjust may change the scene first.
 func drawDiagram(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*view.Scene)) *drawnDiagram {
-	d := &drawnDiagram{Diagram: Diagram{Index: new(Index)}, scene: sceneAt(run, seen)}
+	d := &drawnDiagram{Diagram: Diagram{EventIndex: new(EventIndex)}, scene: sceneAt(run, seen)}
 	d.scene.DiagramStart, d.scene.DiagramSpan = 0, 100*ms
 	if adjust != nil {
 		adjust(&d.scene)
@@ -34,8 +34,8 @@ func (d *drawnDiagram) place(x, y float64) string {
 	a := &d.axes
 	lane := int((y - a.topMargin()) / a.laneHeight)
 	name := fmt.Sprint("N", lane+1)
-	if lane >= a.nodeLanes {
-		name = fmt.Sprint("C", lane-a.nodeLanes+1)
+	if lane >= a.nodeLaneCount {
+		name = fmt.Sprint("C", lane-a.nodeLaneCount+1)
 	}
 	return fmt.Sprintf("%s@%.0f", name, float64(a.timeAt(x))/float64(ms))
 }
@@ -183,7 +183,7 @@ func TestMessagesShowTheirKindAndWhatIsSelected(t *testing.T) {
 	r.Send(50*ms, 3, consensus.Client(1), consensus.KindReply, 0, 1, 10*ms, 0)
 	d := drawDiagram(t, r.View(), 60*ms, func(s *view.Scene) { s.Selected.Message, s.Hover.Message = 3, 4 })
 	theme := panelTheme(false)
-	term, _ := theme.coloursOfHue(d.scene.Run.TermSlot(1))
+	term, _ := theme.coloursOfHue(d.scene.Run.HueIndex(1))
 	in := func(c RGBA) func(Style) bool { return func(s Style) bool { return s.Stroke == c } }
 	expect(t, "requests", d.where(OpLine, in(term.withAlpha(.85))), "N1@10-N2@20, N1@10-N2@20")
 	expect(t, "replies", d.where(OpLine, in(term.withAlpha(.6))), "N2@20-N1@30")
@@ -216,7 +216,7 @@ func TestClientsHaveLanesOnlyIfAllOfThemFit(t *testing.T) {
 		r := newSample(3, c.clients)
 		r.Send(10*ms, consensus.Client(1), 1, consensus.KindRequest, 0, 0, ms, 0)
 		r.Send(20*ms, 1, consensus.Client(1), consensus.KindReply, 0, 0, ms, 0)
-		g := Diagram{Index: new(Index)}
+		g := Diagram{EventIndex: new(EventIndex)}
 		list := shapes(t, &g, 800, c.height, sceneAt(r.View(), 30*ms))
 		named := slices.ContainsFunc(list, func(s Shape) bool { return s.Text == "C1" })
 		if named != c.lanes || (len(g.lines) == 2) != c.lanes || len(g.lines) == 1 {
@@ -233,7 +233,7 @@ func TestTheAxisAndTheCursorTellTheTime(t *testing.T) {
 		at           consensus.Time
 		cursor, veil string // the veil is given by its middle
 	}{{20 * ms, "", "N2@85"}, {55 * ms, "N1@55-C1@55", "N2@95"}, {140 * ms, "", ""}} {
-		d := drawDiagram(t, run, 200*ms, func(s *view.Scene) { s.DiagramStart, s.Cursor = 35*ms, run.Moment(c.at) })
+		d := drawDiagram(t, run, 200*ms, func(s *view.Scene) { s.DiagramStart, s.Cursor = 35*ms, run.CursorAt(c.at) })
 		expect(t, "cursor", d.where(OpLine, cursor), c.cursor)
 		expect(t, "veil over the future", d.where(OpRect, veil), c.veil)
 	}
@@ -263,9 +263,9 @@ func TestAPauseEndsWhenItsOwnerWakesOrCrashes(t *testing.T) {
 
 func TestADiagramOfAnotherRunKeepsNothingOfTheFirst(t *testing.T) {
 	for _, first := range []string{"work", "faults"} {
-		used, s := &Diagram{Index: new(Index)}, sceneOf(t, "partition")
+		used, s := &Diagram{EventIndex: new(EventIndex)}, sceneOf(t, "partition")
 		printed(used, sceneOf(t, first))
-		got, want := strings.Split(printed(used, s), "\n"), strings.Split(printed(&Diagram{Index: new(Index)}, s), "\n")
+		got, want := strings.Split(printed(used, s), "\n"), strings.Split(printed(&Diagram{EventIndex: new(EventIndex)}, s), "\n")
 		slices.Sort(got) // the order of the styles may differ
 		slices.Sort(want)
 		if !slices.Equal(got, want) {

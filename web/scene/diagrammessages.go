@@ -24,8 +24,8 @@ const opaqueLinesMax = 300
 
 // drawMessages draws the messages of the window, as lines or as bundles. Their number also decides showsDetail and
 // isBundled for the rest of the drawing.
-func (d *diagram) drawMessages() {
-	first, end := d.Index.sendsBetween(d.Left, d.rightEdgeTime())
+func (d *diagramDrawing) drawMessages() {
+	first, end := d.EventIndex.sendsBetween(d.Start, d.rightEdgeTime())
 	stride := uint32(1) // only messages whose send number is a multiple of it are drawn
 	for (end-first)/stride > drawnLinesMax {
 		stride *= 2
@@ -49,7 +49,7 @@ func (d *diagram) drawMessages() {
 }
 
 // drawBatches draws the collected lines. The higher lineCount is, the more transparent they are.
-func (d *diagram) drawBatches(lineCount uint32) {
+func (d *diagramDrawing) drawBatches(lineCount uint32) {
 	for i := range d.lineBatches {
 		batch := &d.lineBatches[i]
 		if len(batch.lines) == 0 {
@@ -67,7 +67,7 @@ func (d *diagram) drawBatches(lineCount uint32) {
 
 // lineOf returns the line of a message, the event that sent it and the event that ended it (nil
 // while the message is in flight). It returns false for a message that is not in the window.
-func (d *diagram) lineOf(id uint32) (line messageLine, send, ending *trace.Event, ok bool) {
+func (d *diagramDrawing) lineOf(id uint32) (line messageLine, send, ending *trace.Event, ok bool) {
 	sendIndex, endIndex := d.run.MessageEvents(id)
 	if sendIndex < 0 {
 		return line, nil, nil, false
@@ -86,7 +86,7 @@ func (d *diagram) lineOf(id uint32) (line messageLine, send, ending *trace.Event
 			arrival = drawnUntil
 		}
 	}
-	if drawnUntil < d.Left {
+	if drawnUntil < d.Start {
 		return line, nil, nil, false
 	}
 	line.id = id
@@ -101,7 +101,7 @@ func (d *diagram) lineOf(id uint32) (line messageLine, send, ending *trace.Event
 }
 
 // addMessage adds the line of a message to its batch, with a cross if it was lost or an arrowhead if it arrived.
-func (d *diagram) addMessage(id uint32) {
+func (d *diagramDrawing) addMessage(id uint32) {
 	line, send, ending, ok := d.lineOf(id)
 	if !ok {
 		return
@@ -121,7 +121,7 @@ func (d *diagram) addMessage(id uint32) {
 }
 
 // messageLineStyle returns the style of a line: thin for a reply, thick with a payload, grey for a client's message.
-func (d *diagram) messageLineStyle(send *trace.Event) Style {
+func (d *diagramDrawing) messageLineStyle(send *trace.Event) Style {
 	fill, _ := d.termColours(send.Term)
 	style := Style{Stroke: fill.withAlpha(.85), Width: 1.25}
 	if send.Flags&consensus.FlagReply != 0 {
@@ -137,7 +137,7 @@ func (d *diagram) messageLineStyle(send *trace.Event) Style {
 }
 
 // addLossCross adds the two lines of a cross at p to their batch.
-func (d *diagram) addLossCross(p Point) {
+func (d *diagramDrawing) addLossCross(p Point) {
 	r := 3.5
 	if !d.showsDetail {
 		r = 2.5
@@ -148,7 +148,7 @@ func (d *diagram) addLossCross(p Point) {
 }
 
 // addToBatch adds a line to those of the same style.
-func (d *diagram) addToBatch(s Style, l messageLine) {
+func (d *diagramDrawing) addToBatch(s Style, l messageLine) {
 	for i := range d.lineBatches {
 		if d.lineBatches[i].style == s {
 			d.lineBatches[i].lines = append(d.lineBatches[i].lines, l)
@@ -159,7 +159,7 @@ func (d *diagram) addToBatch(s Style, l messageLine) {
 }
 
 // drawLabels writes the kinds of messages where there is space.
-func (d *diagram) drawLabels() {
+func (d *diagramDrawing) drawLabels() {
 	const labelsMax = 40
 	const laneHeightMin, lineLengthMin, labelWidth, labelHeight = 18, 40, 22, 11 // in pixels
 	if d.laneHeight < laneHeightMin || len(d.lines) > labelsMax {
@@ -183,7 +183,7 @@ func (d *diagram) drawLabels() {
 }
 
 // drawHighlight draws one message again, above the others.
-func (d *diagram) drawHighlight(id uint32, c RGBA) {
+func (d *diagramDrawing) drawHighlight(id uint32, c RGBA) {
 	if l, _, _, ok := d.lineOf(id); id != 0 && ok {
 		d.Line(Style{Stroke: c, Width: 2.5}, l.from.X, l.from.Y, l.to.X, l.to.Y)
 		d.Arrowhead(c, l.to, l.to.sub(l.from).unit())

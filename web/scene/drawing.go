@@ -25,7 +25,7 @@ type drawing struct {
 
 // termColours returns the colour of a term (fill), and that of the text on it (ink).
 func (d *drawing) termColours(term consensus.Term) (fill, ink RGBA) {
-	return d.coloursOfHue(d.run.TermSlot(term))
+	return d.coloursOfHue(d.run.HueIndex(term))
 }
 
 // drawRowName writes a node's name at the beginning of its row or lane, beside a disc in the colour of its term.

@@ -14,18 +14,18 @@ import (
 // Figure describes what a figure in an article shows. Its height is computed from this description, so an article
 // can reserve the space before the figure runs. All heights are in CSS pixels.
 type Figure struct {
-	View     string // the parts, with commas: ring, logs, diagram, feed, inspector, pseudocode; "" for the ring
-	Nodes    int
-	Clients  int
-	HasSlots bool     // the log consists of slots (Protocol.HasSlots)
-	Captions []string // the captions of the markers, in the language of the reader
-	CanAct   bool     // the reader may act, so there is a row of buttons
+	View        string // the parts, with commas: ring, logs, diagram, feed, inspector, pseudocode; "" for the ring
+	NodeCount   int
+	ClientCount int
+	HasSlots    bool     // the log consists of slots (Protocol.HasSlots)
+	Captions    []string // the captions of the markers, in the language of the reader
+	CanAct      bool     // the reader may act, so there is a row of buttons
 }
 
 // FigureOf returns the description of a figure of a run. parts is a list with commas, as in Figure.View.
 func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct bool) Figure {
 	f := Figure{
-		View: parts, Nodes: run.NodesAfter(run.Len()), Clients: run.Setup.Clients,
+		View: parts, NodeCount: run.NodesAfter(run.Len()), ClientCount: run.Setup.Clients,
 		HasSlots: run.Protocol.HasSlots, CanAct: canAct,
 	}
 	for _, marker := range markers {
@@ -76,9 +76,9 @@ type figureRow struct {
 // rows returns the parts that the figure shows, from top to bottom. If it names no known part, it shows the ring.
 func (f *Figure) rows() (rows []figureRow) {
 	for _, r := range []figureRow{
-		{part: "ring", height: ringHeight + ringExtraPerNode*max(0, f.Nodes-5)},
-		{part: "logs", height: int(logsHeight(f.Nodes, f.HasSlots))},
-		{part: "diagram", height: diagramAxisAndMargin + figureLaneHeight*(f.Nodes+f.Clients)},
+		{part: "ring", height: ringHeight + ringExtraPerNode*max(0, f.NodeCount-5)},
+		{part: "logs", height: int(logsHeight(f.NodeCount, f.HasSlots))},
+		{part: "diagram", height: diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount)},
 		{part: "feed", height: feedHeight},
 		{part: "inspector", height: panelHeight},
 		{part: "pseudocode", height: panelHeight},
@@ -88,7 +88,7 @@ func (f *Figure) rows() (rows []figureRow) {
 		}
 	}
 	if rows == nil {
-		return (&Figure{View: "ring", Nodes: f.Nodes}).rows()
+		return (&Figure{View: "ring", NodeCount: f.NodeCount}).rows()
 	}
 	if len(rows) > 1 {
 		for i := range rows {

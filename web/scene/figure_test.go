@@ -8,8 +8,8 @@ import (
 // TestFigureHeights compares figures that differ in one thing.
 func TestFigureHeights(t *testing.T) {
 	height := func(f Figure, width int) int {
-		if f.Nodes == 0 {
-			f.Nodes = 5
+		if f.NodeCount == 0 {
+			f.NodeCount = 5
 		}
 		return f.Height(width)
 	}
@@ -23,10 +23,10 @@ func TestFigureHeights(t *testing.T) {
 		{"a Chinese caption", height(Figure{Captions: []string{strings.Repeat("a", 100)}}, 320), height(Figure{Captions: []string{strings.Repeat("字", 100)}}, 320)},
 		{"another part", height(Figure{View: "logs"}, 640), height(Figure{View: "logs,feed"}, 640)},
 		{"parts below one another", height(Figure{View: "ring,logs"}, FigureWide), height(Figure{View: "ring,logs"}, FigureWide-1)},
-		{"more nodes", height(Figure{View: "logs", Nodes: 3}, 640), height(Figure{View: "logs", Nodes: 9}, 640)},
-		{"more nodes in a ring", height(Figure{}, 640), height(Figure{Nodes: 9}, 640)},
+		{"more nodes", height(Figure{View: "logs", NodeCount: 3}, 640), height(Figure{View: "logs", NodeCount: 9}, 640)},
+		{"more nodes in a ring", height(Figure{}, 640), height(Figure{NodeCount: 9}, 640)},
 		{"slots", height(Figure{View: "logs"}, 640), height(Figure{View: "logs", HasSlots: true}, 640)},
-		{"clients", height(Figure{View: "diagram"}, 640), height(Figure{View: "diagram", Clients: 2}, 640)},
+		{"clients", height(Figure{View: "diagram"}, 640), height(Figure{View: "diagram", ClientCount: 2}, 640)},
 		{"buttons", height(Figure{}, 640), height(Figure{CanAct: true}, 640)},
 	} {
 		if c.large <= c.small {
@@ -50,7 +50,7 @@ func TestFigureGrid(t *testing.T) {
 		{"", 2, 2}, {"ring", 2, 2}, {"logs", 2, 2}, {"ring,logs", 3, 2}, {"diagram,feed", 3, 3},
 		{"ring,logs,diagram,feed,inspector,pseudocode", 7, 6}, {"cinema", 2, 2},
 	} {
-		f := Figure{View: c.view, Nodes: 5}
+		f := Figure{View: c.view, NodeCount: 5}
 		for wide, want := range map[bool]int{false: c.narrow, true: c.wide} {
 			if rows := len(strings.Fields(f.Grid(wide))); rows != want {
 				t.Errorf("%q has %d rows, want %d: %s", c.view, rows, want, f.Grid(wide))

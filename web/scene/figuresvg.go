@@ -49,13 +49,13 @@ func (f *Figure) sections(width int) []section {
 		timelineHeight = wideTimelineHeight
 	}
 	captionTop := bottom - timelineHeight - float64(f.captionHeight(wide))
-	frame := []section{
+	fixedSections := []section{
 		{part: "head", w: w, h: titleBarHeight},
 		{part: "caption", y: captionTop, w: w, h: float64(f.captionHeight(wide))},
 		{part: "time", y: bottom - timelineHeight, w: w, h: timelineHeight},
 		{part: "bar", x: startButtonWidth, y: bottom - wideTimelineHeight/2 - 20, w: w - startButtonWidth, h: 40},
 	}
-	return append(frame, f.partSections(w, captionTop, wide)...)
+	return append(fixedSections, f.partSections(w, captionTop, wide)...)
 }
 
 // partSections divides the space between the title bar and the caption among the parts of Figure.View.
@@ -156,7 +156,7 @@ func (w *textWriter) writeCaption(s *view.Scene, markers []scenario.Marker) {
 // writeFeed writes the last lines of the feed, the latest first.
 func (w *textWriter) writeFeed(s *view.Scene) {
 	for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 12})) {
-		w.list.Label(Style{Fill: w.theme.Dim, FontSize: 11, Mono: true, Align: End}, 64, w.y+18, line.Time)
+		w.list.Label(Style{Fill: w.theme.Dim, FontSize: 11, Mono: true, Align: End}, 64, w.y+18, line.TimeText)
 		w.writeWrapped(line.Text, 74, Style{Fill: w.theme.Text, FontSize: captionFontSize})
 	}
 }

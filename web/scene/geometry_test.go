@@ -88,7 +88,7 @@ func TestRingFitsItsSurface(t *testing.T) {
 						t.Errorf("%d nodes in %v: node %d at %v with radius %.1f leaves the surface", n, size, i+1, p, l.NodeRadius)
 					}
 					for j, q := range l.Nodes[:i] {
-						if p.distanceTo(q) < 2*(l.NodeRadius+ringGap) {
+						if p.distanceTo(q) < 2*(l.NodeRadius+outlineGap) {
 							t.Errorf("%d nodes in %v: nodes %d and %d overlap", n, size, j+1, i+1)
 						}
 					}

@@ -10,7 +10,7 @@ import (
 
 // EventIndex holds what the diagram needs beyond a Run: when each node changed its role or term, and which messages were in
 // flight at a time. CatchUp reads each event once, and starts again after a fork.
-type Index struct {
+type EventIndex struct {
 	run            *view.Run
 	eventsRead     int
 	forkCount      int // the value of Run.Forks when the events were read
@@ -30,9 +30,9 @@ type nodeChange struct {
 }
 
 // CatchUp reads the new events of a run.
-func (x *Index) Follow(run *view.Run) {
+func (x *EventIndex) CatchUp(run *view.Run) {
 	if run != x.run || run.Forks() != x.forkCount {
-		*x = Index{run: run, forkCount: run.Forks()}
+		*x = EventIndex{run: run, forkCount: run.Forks()}
 	}
 	for n := run.Len(); x.eventsRead < n; x.eventsRead++ {
 		x.addEvent(run.Event(x.eventsRead), x.eventsRead)
@@ -40,7 +40,7 @@ func (x *Index) Follow(run *view.Run) {
 }
 
 // addEvent indexes e, which is event number i of the run.
-func (x *Index) addEvent(e *trace.Event, i int) {
+func (x *EventIndex) addEvent(e *trace.Event, i int) {
 	switch e.Kind {
 	case trace.Send, trace.Duplicate, trace.Delay:
 		if e.Kind != trace.Delay && e.ID == x.lastSendNumber+1 {
@@ -64,7 +64,7 @@ func (x *Index) addEvent(e *trace.Event, i int) {
 }
 
 // endPauses cuts off the pauses of a node or client at time t.
-func (x *Index) endPauses(id consensus.NodeID, t consensus.Time) {
+func (x *EventIndex) endPauses(id consensus.NodeID, t consensus.Time) {
 	for i := range x.pauses {
 		if p := &x.pauses[i]; p.node == id {
 			p.to = min(p.to, t)
@@ -81,7 +81,7 @@ func arrivalTime(e *trace.Event) consensus.Time {
 }
 
 // addChange records the state of a node after a start, a crash, or a change of its role or term.
-func (x *Index) addChange(e *trace.Event) {
+func (x *EventIndex) addChange(e *trace.Event) {
 	if !e.Node.IsNode() {
 		return
 	}
@@ -105,21 +105,21 @@ func (x *Index) addChange(e *trace.Event) {
 }
 
 // changeIndexAt returns the index of the last change of a node up to time t, or -1 if there is none yet.
-func (x *Index) changeAt(node consensus.NodeID, t consensus.Time) int {
+func (x *EventIndex) changeIndexAt(node consensus.NodeID, t consensus.Time) int {
 	changes := x.nodeChanges[node-1]
 	return sort.Search(len(changes), func(i int) bool { return changes[i].since > t }) - 1
 }
 
 // termAt returns the term of a node at time t, or 0 before its first change.
-func (x *Index) termAt(node consensus.NodeID, t consensus.Time) consensus.Term {
-	if i := x.changeAt(node, t); i >= 0 {
+func (x *EventIndex) termAt(node consensus.NodeID, t consensus.Time) consensus.Term {
+	if i := x.changeIndexAt(node, t); i >= 0 {
 		return x.nodeChanges[node-1][i].term
 	}
 	return 0
 }
 
 // sendEventNumber returns the number of the event that sent a message, -1 when it is not in the trace.
-func (x *Index) sendEvent(id uint32) int {
+func (x *EventIndex) sendEventNumber(id uint32) int {
 	i, _ := x.run.MessageEvents(id)
 	return i
 }
@@ -129,16 +129,16 @@ const lookBackMax = 4096
 
 // sendsBetween returns a half-open range of send numbers. It contains all messages that were in flight
 // between two moments, and may contain others.
-func (x *Index) sendsBetween(from, to consensus.Time) (first, end uint32) {
+func (x *EventIndex) sendsBetween(from, to consensus.Time) (first, end uint32) {
 	firstSentAfter := func(t consensus.Time) uint32 {
 		return 1 + uint32(sort.Search(int(x.lastSendNumber), func(i int) bool {
-			event := x.sendEvent(uint32(i + 1))
+			event := x.sendEventNumber(uint32(i + 1))
 			return event >= 0 && x.run.Event(event).T > t
 		}))
 	}
 	first, end = firstSentAfter(from-1), firstSentAfter(to)
-	for back := 0; back < lookBackMax && first > 1; back++ {
-		if event := x.sendEvent(first - 1); event >= 0 && x.run.Event(event).T < from-x.longestFlight {
+	for stepsBack := 0; stepsBack < lookBackMax && first > 1; stepsBack++ {
+		if event := x.sendEventNumber(first - 1); event >= 0 && x.run.Event(event).T < from-x.longestFlight {
 			break
 		}
 		first--

@@ -18,7 +18,7 @@ type Layout struct {
 	Clients          []Point // by number-1
 	ClientHalfSide   float64
 	Service          Point // the service outside the cluster, if there is one
-	labels           labelling
+	labelling        labelling
 
 	wallStops          map[view.NetworkLink]float64 // a cache: where each lane meets a wall, the line of a partition
 	wallStopsPartition []consensus.NodeSet          // the partition for which wallStops is valid
@@ -47,34 +47,34 @@ const (
 
 // Distances from the edge of a node's disc, in pixels.
 const (
-	arcGap   = 6.  // to its timer arc
-	ringGap  = 11. // to the circle around a leader or candidate
-	haloGap  = 17. // to the halo of the selected node
-	labelGap = 22. // to its name
-	crownGap = 28. // to the top of a leader's crown
+	arcGap     = 6.  // to its timer arc
+	outlineGap = 11. // to the circle around a leader or candidate
+	haloGap    = 17. // to the halo of the selected node
+	labelGap   = 22. // to its name
+	crownGap   = 28. // to the top of a leader's crown
 )
 
 // newLayout places nodes and clients on a surface of w by h pixels. N1 is at the top and the others follow clockwise.
 // The clients form a row at the bottom. showPeople leaves space for the names of the people who run the nodes.
-func newLayout(w, h float64, nodes, clients int, showPeople bool) Layout {
-	l := Layout{W: w, H: h, labels: chooseLabelling(w, h, nodes, showPeople), NodeRadius: clamp(min(w, h)*.08, 13, 40)}
-	if nodes > 5 { // the discs shrink, so that their total area stays the same
-		l.NodeRadius = clamp(min(w, h)*.08*math.Sqrt(5/float64(nodes)), 9, 40)
+func newLayout(w, h float64, nodeCount, clientCount int, showPeople bool) Layout {
+	l := Layout{W: w, H: h, labelling: chooseLabelling(w, h, nodeCount, showPeople), NodeRadius: clamp(min(w, h)*.08, 13, 40)}
+	if nodeCount > 5 { // the discs shrink, so that their total area stays the same
+		l.NodeRadius = clamp(min(w, h)*.08*math.Sqrt(5/float64(nodeCount)), 9, 40)
 	}
-	clientsInCorner := h < 200 && w >= 340 && clients <= 2 // the ring needs the height, so the clients are beside it
+	clientsInCorner := h < 200 && w >= 340 && clientCount <= 2 // the ring needs the height, so the clients are beside it
 	clientRowHeight := 0.
-	if clients > 0 && !clientsInCorner {
+	if clientCount > 0 && !clientsInCorner {
 		clientRowHeight = 30
 	}
-	l.placeNodes(nodes, h-clientRowHeight)
+	l.placeNodes(nodeCount, h-clientRowHeight)
 	l.Service = Point{w - 28, h - max(clientRowHeight/2+8, 16)}
-	l.placeClients(clients, clientRowHeight, clientsInCorner)
+	l.placeClients(clientCount, clientRowHeight, clientsInCorner)
 	return l
 }
 
 // chooseLabelling returns the most detailed labelling that fits on a surface.
-func chooseLabelling(w, h float64, nodes int, showPeople bool) labelling {
-	hasFewNodes := nodes <= 5
+func chooseLabelling(w, h float64, nodeCount int, showPeople bool) labelling {
+	hasFewNodes := nodeCount <= 5
 	isTallEnoughBeside := h >= 420 || h >= 240 && hasFewNodes
 	isTallEnoughStacked := h >= 340 || h >= 260 && w < 360 // a low and wide surface has no height for the roles
 	switch {
@@ -91,18 +91,18 @@ func chooseLabelling(w, h float64, nodes int, showPeople bool) labelling {
 }
 
 // margins returns the space that discs and labels need outside the ring.
-func (l *Layout) margins(nodes int) (sides, top, bottom float64) {
+func (l *Layout) margins(nodeCount int) (sides, top, bottom float64) {
 	sides, top, bottom = l.NodeRadius+haloGap+26, l.NodeRadius+crownGap+2, l.NodeRadius+haloGap+2
-	if nodes%2 == 0 && nodes > 2 { // a name is below the lowest node
+	if nodeCount%2 == 0 && nodeCount > 2 { // a name is below the lowest node
 		bottom += 14
 	}
-	switch l.labels {
+	switch l.labelling {
 	case labelsBeside:
 		sides = l.NodeRadius + labelGap + 92
 	case labelsWithPeople:
 		sides = l.NodeRadius + haloGap + 84
 	case labelsNameBelow:
-		return l.NodeRadius + ringGap + 4, l.NodeRadius + crownGap - 4, l.NodeRadius + haloGap + 2
+		return l.NodeRadius + outlineGap + 4, l.NodeRadius + crownGap - 4, l.NodeRadius + haloGap + 2
 	case labelsStacked:
 		return max(l.NodeRadius+haloGap, 42) + 4, l.NodeRadius + crownGap + 30, l.NodeRadius + haloGap + 28
 	}
@@ -110,36 +110,36 @@ func (l *Layout) margins(nodes int) (sides, top, bottom float64) {
 }
 
 // placeNodes fits the ring into the given height, and places the nodes on it. It shrinks their discs if they are too close.
-func (l *Layout) placeNodes(nodes int, height float64) {
-	sides, top, bottom := l.margins(nodes)
+func (l *Layout) placeNodes(nodeCount int, height float64) {
+	sides, top, bottom := l.margins(nodeCount)
 	depth := 1. // the distance from the centre to the lowest nodes, as a share of the radius
-	if nodes >= 3 && nodes%2 == 1 {
-		depth = math.Cos(math.Pi / float64(nodes))
+	if nodeCount >= 3 && nodeCount%2 == 1 {
+		depth = math.Cos(math.Pi / float64(nodeCount))
 	}
 	freeHeight := height - top - bottom
 	l.RadiusX, l.RadiusY = max(l.W/2-sides, 12), max(freeHeight/(1+depth), 12)
 	l.RadiusX, l.RadiusY = min(l.RadiusX, l.RadiusY*1.5), min(l.RadiusY, l.RadiusX*1.2) // the ring stays nearly round
 	l.Centre = Point{l.W / 2, top + freeHeight/2 + l.RadiusY*(1-depth)/2}
-	for i := range nodes {
-		l.Nodes = append(l.Nodes, l.pointOnRing(l.nodeAngle(i, nodes), 1))
+	for i := range nodeCount {
+		l.Nodes = append(l.Nodes, l.pointOnRing(l.nodeAngle(i, nodeCount), 1))
 	}
-	if nodes == 1 {
+	if nodeCount == 1 {
 		l.Nodes[0] = l.Centre
 	}
-	if nodes >= 3 { // leave space between neighbours, for messages or the line of a partition
-		radius, halfStepAngle := min(l.RadiusX, l.RadiusY), math.Pi/float64(nodes)
+	if nodeCount >= 3 { // leave space between neighbours, for messages or the line of a partition
+		radius, halfStepAngle := min(l.RadiusX, l.RadiusY), math.Pi/float64(nodeCount)
 		l.NodeRadius = min(l.NodeRadius, radius*math.Sin(halfStepAngle)*.55, max(12, radius*(1-math.Cos(2*halfStepAngle))-12))
 	}
 }
 
 // placeClients places the clients in a row at the bottom, or above one another in the lower left corner.
-func (l *Layout) placeClients(clients int, rowHeight float64, inCorner bool) {
-	gap := min(64, (l.W-32)/max(float64(clients), 1))
+func (l *Layout) placeClients(clientCount int, rowHeight float64, inCorner bool) {
+	gap := min(64, (l.W-32)/max(float64(clientCount), 1))
 	l.ClientHalfSide = clamp(gap/2-2, 2, 7)
-	for i := range clients {
-		position := Point{l.W/2 + (float64(i)-float64(clients-1)/2)*gap, l.H - rowHeight/2 - 4}
+	for i := range clientCount {
+		position := Point{l.W/2 + (float64(i)-float64(clientCount-1)/2)*gap, l.H - rowHeight/2 - 4}
 		if inCorner {
-			position = Point{20, l.H - 14 - 24*float64(clients-1-i)}
+			position = Point{20, l.H - 14 - 24*float64(clientCount-1-i)}
 		}
 		l.Clients = append(l.Clients, position)
 	}
@@ -191,7 +191,7 @@ func (l *Layout) Lane(from, to consensus.NodeID) (Lane, bool) {
 
 // flightProgress returns how far a message has travelled at time t: 0 at the sender, 1 at the receiver.
 func flightProgress(f *trace.Flight, t consensus.Time) float64 {
-	return float64(f.Place(t)) / trace.Whole
+	return float64(f.Position(t)) / trace.Whole
 }
 
 // remainingFraction returns how much of a timer's span is left at time t, from 1 down to 0.

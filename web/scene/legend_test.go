@@ -30,7 +30,7 @@ func TestLegend(t *testing.T) {
 	} {
 		run := real(t, c.script, consensus.Second)
 		var names []string
-		for _, row := range scene.Legend(&view.Scene{Run: run, Cursor: run.Moment(c.at)}, c.logs) {
+		for _, row := range scene.Legend(&view.Scene{Run: run, Cursor: run.CursorAt(c.at)}, c.logs) {
 			if slices.Contains(names, row.Name) || strings.ContainsAny(row.Label+row.Description, "{‹") {
 				t.Errorf("at %v the row %+v is there twice, or lacks a text", c.at, row)
 			}

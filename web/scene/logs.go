@@ -23,18 +23,18 @@ type Logs struct {
 	ScrollX        float64 // the distance in pixels from the left end; it counts only if IsScrolledBack is set
 	ScrollY        float64 // distance scrolled from the top, when the rows do not fit
 
-	grid    grid
-	choices Slots
+	grid        grid
+	acceptances AcceptanceIndex
 }
 
 // logsDrawing is one drawing of Logs.
 type logsDrawing struct {
 	drawing
 	*grid
-	state      *trace.State
-	hasSlots   bool
-	choices    *Slots
-	violations []view.Breach // the latest violations of invariants
+	state       *trace.State
+	hasSlots    bool
+	acceptances *AcceptanceIndex
+	violations  []view.Breach // the latest violations of invariants
 }
 
 // prepare returns a drawing of a scene, ready to add shapes to list.
@@ -44,10 +44,10 @@ func (l *Logs) prepare(list *List, w, h float64, s *view.Scene) *logsDrawing {
 	hasSlots := s.Run.Protocol.HasSlots
 	d := &logsDrawing{
 		drawing: drawing{list, panelTheme(s.Dark), s, s.Run}, grid: l.computeGrid(w, h, s.Run, st, hasSlots),
-		state: st, hasSlots: hasSlots, choices: &l.choices, violations: s.Run.Violations(s.Cursor, violationsMax),
+		state: st, hasSlots: hasSlots, acceptances: &l.acceptances, violations: s.Run.Violations(s.Cursor, violationsMax),
 	}
 	if hasSlots {
-		l.choices.Follow(s.Run)
+		l.acceptances.CatchUp(s.Run)
 	}
 	return d
 }
@@ -58,7 +58,7 @@ func (l *Logs) Draw(list *List, w, h float64, s *view.Scene) {
 	list.Layer(0)
 	d.drawHeader(l.Title)
 	if d.hasSlots {
-		d.drawQuorums(d.choices)
+		d.drawQuorums(d.acceptances)
 	}
 	list.Clip(0, d.cellsTop, w, h-d.cellsTop)
 	d.drawRowNames()
@@ -190,11 +190,11 @@ func (d *logsDrawing) drawEntries(n *trace.Node, y float64) {
 }
 
 // drawSnapshot draws one block in place of the entries up to an index. The remaining entries follow it.
-func (d *logsDrawing) drawSnapshot(base consensus.Index, top, height float64) {
-	left, right := max(d.x(1)+1, d.gutter-8), d.x(base+1)-3
+func (d *logsDrawing) drawSnapshot(snapshotIndex consensus.Index, top, height float64) {
+	left, right := max(d.x(1)+1, d.gutter-8), d.x(snapshotIndex+1)-3
 	d.Rect(Style{Fill: d.Faint, Stroke: d.Dim, Width: 1}, left, top, right-left, height, 3)
 	if height >= 9 {
-		text := texts.Get("scene.snapshot", "index", indexLabel(d.run, base))
+		text := texts.Get("scene.snapshot", "index", indexLabel(d.run, snapshotIndex))
 		text = shorten(text, right-max(left, d.gutter)-8, 11, sansFont)
 		d.Label(Style{Fill: d.Text, FontSize: 11, Align: End}, right-6, top+height/2+4, text)
 	}

@@ -37,9 +37,9 @@ func hasSameLogs(drawn, current view.Scene) bool {
 // NewLogs makes the logs on a surface of the page.
 func NewLogs(element js.Value, events Events) *LogsPainter {
 	l := &LogsPainter{surface: newSurface(element, "none", events, "canvas")}
-	l.paint = func() { l.Logs.Draw(&l.list, l.w, l.h, &l.surface.scene) }
-	l.pick = func(p Point, _ float64) view.Pick { return l.Logs.Pick(p, &l.surface.scene) }
-	l.explain = func(p Point) string { return l.Logs.TooltipAt(p, l.w, l.h, &l.surface.scene) }
+	l.drawScene = func() { l.Logs.Draw(&l.list, l.w, l.h, &l.surface.scene) }
+	l.pickAt = func(p Point, _ float64) view.Pick { return l.Logs.Pick(p, &l.surface.scene) }
+	l.explainAt = func(p Point) string { return l.Logs.TooltipAt(p, l.w, l.h, &l.surface.scene) }
 	l.Drag = func(from, to Point) { l.scrollAndRepaint(from.X-to.X, from.Y-to.Y) }
 	l.listen("wheel", l.handleWheel)
 	l.makeFocusable("img", texts.Get("logs.says"), l.keyActions())

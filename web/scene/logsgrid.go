@@ -32,8 +32,8 @@ func LogsHeight(run *view.Run) float64 {
 }
 
 // logsHeight is LogsHeight for a number of nodes.
-func logsHeight(nodes int, hasSlots bool) float64 {
-	h := logsHeaderHeight + 36*float64(nodes) + 4
+func logsHeight(nodeCount int, hasSlots bool) float64 {
+	h := logsHeaderHeight + 36*float64(nodeCount) + 4
 	if hasSlots {
 		h += quorumRowHeight
 	}
@@ -74,7 +74,7 @@ func (l *Logs) computeGrid(w, h float64, run *view.Run, st *trace.State, hasSlot
 	for i := range st.Nodes {
 		g.lastIndex = max(g.lastIndex, st.Nodes[i].LastIndex())
 	}
-	widest := max(cellWidthMax, widestCell(run, st, g.lastIndex))
+	widest := max(cellWidthMax, widestCellWidth(run, st, g.lastIndex))
 	if hasSlots {
 		widest += 40 // for promises
 	}
@@ -92,7 +92,7 @@ func (l *Logs) computeGrid(w, h float64, run *view.Run, st *trace.State, hasSlot
 
 // widestCellWidth returns the width that a cell needs for the longest command. It returns 0 if the logs are too long for
 // such wide cells.
-func widestCell(run *view.Run, st *trace.State, lastIndex consensus.Index) (width float64) {
+func widestCellWidth(run *view.Run, st *trace.State, lastIndex consensus.Index) (width float64) {
 	const wideCellsMax = 8
 	if lastIndex > wideCellsMax {
 		return 0
@@ -112,11 +112,11 @@ func widestCell(run *view.Run, st *trace.State, lastIndex consensus.Index) (widt
 // they follow new entries again.
 func (l *Logs) Scroll(dx, dy float64) bool {
 	g := &l.grid
-	left, top := g.scrollX, g.scrollY
+	oldX, oldY := g.scrollX, g.scrollY
 	scrollMax := max(0, g.fullWidth()-g.visibleWidth())
 	l.ScrollX = clamp(g.scrollX+dx, 0, scrollMax)
 	l.IsScrolledBack = l.ScrollX < scrollMax-1
 	l.ScrollY = clamp(g.scrollY+dy, 0, max(0, g.fullHeight()-g.visibleHeight()))
 	g.scrollX, g.scrollY = l.ScrollX, l.ScrollY
-	return g.scrollX != left || g.scrollY != top
+	return g.scrollX != oldX || g.scrollY != oldY
 }

@@ -50,7 +50,7 @@ const acceptorDotsMax = 9
 
 // drawQuorums draws the row that shows for each slot how many nodes have accepted a value in one
 // ballot: in a dashed border while they are too few, and solid once the value is chosen.
-func (d *logsDrawing) drawQuorums(slots *Slots) {
+func (d *logsDrawing) drawQuorums(acceptances *AcceptanceIndex) {
 	quorums := d.run.Quorums(d.state)
 	y := logsHeaderHeight + quorumRowHeight/2 - 1
 	acceptorCount := quorums.Acceptors.Len()
@@ -59,7 +59,7 @@ func (d *logsDrawing) drawQuorums(slots *Slots) {
 	first, last := d.visibleIndexes()
 	d.Clip(d.gutter-2, logsHeaderHeight, d.w-d.gutter+2, quorumRowHeight)
 	for i := first; i <= min(last, d.lastIndex); i++ {
-		if c := slots.Choice(i, d.scene.Cursor.Events, quorums); c.Ballot > 0 {
+		if c := acceptances.Choice(i, d.scene.Cursor.Events, quorums); c.Ballot > 0 {
 			d.drawAcceptorDots(d.x(i)+1, y, d.cellWidth-4, c, quorums.Acceptors)
 		}
 	}

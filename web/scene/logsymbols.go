@@ -32,7 +32,7 @@ func (d *logsDrawing) tallySymbols() (all []symbol) {
 	quorums := d.run.Quorums(d.state)
 	first, lastVisible := d.visibleIndexes()
 	for i := first; i <= min(lastVisible, d.lastIndex); i++ {
-		if choice := d.choices.Choice(i, d.scene.Cursor.Events, quorums); choice.Ballot > 0 {
+		if choice := d.acceptances.Choice(i, d.scene.Cursor.Events, quorums); choice.Ballot > 0 {
 			all = append(all, symbol{
 				name: "tally", centre: Point{d.x(i) + d.cellWidth/2, logsHeaderHeight + quorumRowHeight/2},
 				halfSize: Point{d.cellWidth / 2, quorumRowHeight / 2},
@@ -97,10 +97,10 @@ func (d *logsDrawing) addCellSymbols(addSymbol symbolAdder, node *trace.Node, y 
 	for i := max(first, node.SnapshotIndex+1); i <= min(last, node.LastIndex()); i++ {
 		cell := node.At(i)
 		centre := Point{d.x(i) + d.cellWidth/2, middle}
-		state := "open"
+		symbolName := "open"
 		switch {
 		case i <= node.Commit || cell.Chosen:
-			state = "committed"
+			symbolName = "committed"
 		case cell.PromisedBallot > cell.Term && cell.HasEntry: // the promise is to the right of the value
 			addSymbol("promise", Point{d.x(i+1) - 20, middle}, Point{20, 7}, cell.PromisedBallot)
 		case cell.PromisedBallot > cell.Term:
@@ -110,7 +110,7 @@ func (d *logsDrawing) addCellSymbols(addSymbol symbolAdder, node *trace.Node, y 
 			addSymbol("applied", Point{d.x(i+1) - 8, y + d.cellMargin() + 4}, Point{6, 5}, 0)
 		}
 		if cell.HasEntry {
-			addSymbol(state, centre, Point{d.cellWidth / 2, d.rowHeight / 2}, cell.Term)
+			addSymbol(symbolName, centre, Point{d.cellWidth / 2, d.rowHeight / 2}, cell.Term)
 		}
 	}
 }

@@ -123,7 +123,7 @@ func TestScrolledLogsCountTheHiddenEntries(t *testing.T) {
 }
 
 func TestMovingTheWindow(t *testing.T) {
-	v := Window{Left: 1000, Span: 800}
+	v := Window{Start: 1000, Span: 800}
 	for what, c := range map[string]struct {
 		got  Window
 		left consensus.Time
@@ -253,7 +253,7 @@ func TestFullDotsAreThoseOfTheVoters(t *testing.T) {
 func TestNodesOfPeople(t *testing.T) {
 	sample := newSample(3, 0)
 	sample.Add(trace.Event{T: 1, Kind: trace.Crash, Node: 3})
-	r := Ring{Marks: []Mark{{PersonName: "Ada", IsLocal: true}, {PersonName: "Bo", AwayLabel: "hidden"}, {PersonName: "Cy", GoneLabel: "left"}}}
+	r := Ring{Seats: []SeatStatus{{PersonName: "Ada", IsLocal: true}, {PersonName: "Bo", AwayLabel: "hidden"}, {PersonName: "Cy", GoneLabel: "left"}}}
 	list := shapes(t, &r, 900, 500, sceneAt(sample.View(), ms))
 	expect(t, "labels", describeShapes(list, func(s Shape) string { return when(s.Text != "0", s.Text) }),
 		"N1 · Ada, follower, N2 · Bo, hidden, N3 · Cy, left")
@@ -275,7 +275,7 @@ func TestLinesAndMarksOfTheDiagram(t *testing.T) {
 	r.Add(trace.Event{T: 60 * ms, Kind: trace.Crash, Node: 2})
 	s := sceneAt(r.View(), 80*ms)
 	s.DiagramStart, s.DiagramSpan = 0, 100*ms
-	g := Diagram{Index: new(Index)}
+	g := Diagram{EventIndex: new(EventIndex)}
 	list := shapes(t, &g, 1048, 300, s) // ten pixels for a millisecond
 	place := func(p Point) string {
 		return fmt.Sprintf("%.0fms N%.2g", (p.X-g.axes.gutter)/10, (p.Y-g.axes.topMargin())/g.axes.laneHeight+.5)
@@ -333,8 +333,8 @@ func TestEachNodeHasOnlyTheSignsOfItsState(t *testing.T) {
 		is         func(Shape) bool
 	}{
 		{"crown", "N1", func(s Shape) bool { return s.Op == OpPoly && s.Closed && s.Style.Stroke == 0 }},
-		{"solid ring", "N1", func(s Shape) bool { return circle(s, r.layout.NodeRadius+ringGap) && s.Style.DashOn == 0 }},
-		{"dashed ring", "N2", func(s Shape) bool { return circle(s, r.layout.NodeRadius+ringGap) && s.Style.DashOn > 0 }},
+		{"solid ring", "N1", func(s Shape) bool { return circle(s, r.layout.NodeRadius+outlineGap) && s.Style.DashOn == 0 }},
+		{"dashed ring", "N2", func(s Shape) bool { return circle(s, r.layout.NodeRadius+outlineGap) && s.Style.DashOn > 0 }},
 		{"empty disc", "N3", func(s Shape) bool { return circle(s, r.layout.NodeRadius) && s.Style.Stroke == theme.Dim }},
 		{"track of the timer", "N1, N2, N4, N5", func(s Shape) bool { return s.Op == OpCircle && s.Style.Stroke == theme.Faint }},
 		{"pause bars", "N4, N4", func(s Shape) bool { return s.Op == OpLine && s.Style.Stroke == theme.Danger }},

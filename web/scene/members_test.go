@@ -34,7 +34,7 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 	var seen []string
 	var pictures strings.Builder
 	for at := consensus.Time(0); at <= end; at += 10 * consensus.Millisecond {
-		s := view.Scene{Run: run, Cursor: run.Moment(at), Frontier: end, DiagramSpan: end}
+		s := view.Scene{Run: run, Cursor: run.CursorAt(at), Frontier: end, DiagramSpan: end}
 		for _, row := range scene.Legend(&s, true) {
 			seen = append(seen, row.Name)
 		}

@@ -15,7 +15,7 @@ type Milestone struct {
 }
 
 // drawMilestones draws the milestones up to the latest moment that the visitor has seen.
-func (d *diagram) drawMilestones() {
+func (d *diagramDrawing) drawMilestones() {
 	otherStyle := Style{Stroke: d.Dim.withAlpha(.7), Width: 1, DashOn: 2, DashOff: 4}
 	ownStyle := Style{Stroke: d.Text.withAlpha(.8), Width: 1.25}
 	label := Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 11}

@@ -9,8 +9,8 @@ import (
 
 // drawPauseArc draws an arc that shows the remaining time of a pause.
 func (rg *ringDrawing) drawPauseArc(pause trace.Timer, p Point, radius float64) {
-	if left := remainingFraction(pause, rg.now); left > visibleArcMin {
-		rg.drawCountdown(Style{Stroke: rg.Danger, Width: 2, RoundEnds: true}, p, radius, left)
+	if remaining := remainingFraction(pause, rg.now); remaining > visibleArcMin {
+		rg.drawCountdown(Style{Stroke: rg.Danger, Width: 2, RoundEnds: true}, p, radius, remaining)
 	}
 }
 
@@ -28,18 +28,18 @@ type pausePeriod struct {
 }
 
 // drawPauses draws the pauses of clients and nodes on their lanes, each with its length.
-func (d *diagram) drawPauses() {
-	for _, pause := range d.Index.pauses {
+func (d *diagramDrawing) drawPauses() {
+	for _, pause := range d.EventIndex.pauses {
 		y, ok := d.y(pause.node)
 		to := min(pause.to, d.rightEdgeTime())
-		from := max(pause.from, d.Left)
+		from := max(pause.from, d.Start)
 		if !ok || to <= from {
 			continue
 		}
 		fromX, toX := d.x(from), d.x(to)
 		d.Line(Style{Stroke: d.Paper, Width: 7}, fromX, y, toX, y)
 		d.Line(Style{Stroke: d.Danger, Width: 1.5, DashOn: 1, DashOff: 5, RoundEnds: true}, fromX, y, toX, y)
-		if pause.from >= d.Left {
+		if pause.from >= d.Start {
 			bar := Style{Stroke: d.Danger, Width: 2}
 			d.Line(bar, fromX-1.5, y-4, fromX-1.5, y+4)
 			d.Line(bar, fromX+2.5, y-4, fromX+2.5, y+4)

@@ -85,7 +85,7 @@ func Draw(part string, s view.Scene, w, h float64) Drawing {
 		case "logs":
 			(&Logs{}).Draw(l, w, h, &s)
 		case "diagram":
-			(&Diagram{Index: new(Index)}).Draw(l, w, h, &s)
+			(&Diagram{EventIndex: new(EventIndex)}).Draw(l, w, h, &s)
 		}
 	})
 }

@@ -62,7 +62,7 @@ func real(t testing.TB, script string, length consensus.Time) *view.Run {
 		for ; texts < w.TextCount(); texts++ {
 			fresh = append(fresh, w.Text(uint32(texts)))
 		}
-		if err := run.Add(uint32(first), events, uint32(from), fresh); err != nil {
+		if err := run.AddEvents(uint32(first), events, uint32(from), fresh); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -76,12 +76,12 @@ func TestRealRunsCanBeDrawnAtEveryMoment(t *testing.T) {
 	ring := &scene.Ring{}
 	painters := []interface {
 		Draw(*scene.List, float64, float64, *view.Scene)
-	}{ring, &scene.Logs{}, &scene.Diagram{Index: new(scene.Index)}, &scene.Timeline{}}
+	}{ring, &scene.Logs{}, &scene.Diagram{EventIndex: new(scene.EventIndex)}, &scene.Timeline{}}
 	lists := make([]scene.List, len(painters))
 	roles := map[string]bool{}
 	for at := consensus.Time(0); at <= 3500*consensus.Millisecond; at += 7 * consensus.Millisecond {
 		s := view.Scene{
-			Run: run, Cursor: run.Moment(at), Frontier: at, DiagramStart: at - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
+			Run: run, Cursor: run.CursorAt(at), Frontier: at, DiagramStart: at - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
 			Selected: view.Pick{Message: uint32(at / consensus.Millisecond), T: -1}, Hover: view.Pick{Node: 2, T: -1},
 		}
 		for i, p := range painters {
@@ -153,7 +153,7 @@ func TestLabelsOfMessagesCoverNothing(t *testing.T) {
 
 // ringAt draws the ring at a moment. places are the positions of the messages in flight.
 func ringAt(run *view.Run, at consensus.Time, size [2]float64) (drawn []scene.Shape, layout *scene.Layout, places []scene.Point) {
-	s := view.Scene{Run: run, Cursor: run.Moment(at), Frontier: at, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+	s := view.Scene{Run: run, Cursor: run.CursorAt(at), Frontier: at, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 	ring := &scene.Ring{}
 	var list scene.List
 	list.Begin()
@@ -215,15 +215,15 @@ func benchmark(b *testing.B, p interface {
 // What a repaint may cost: a ring of 9 nodes with 500 messages, a diagram of 5,000 events.
 func BenchmarkRing(b *testing.B) {
 	run, at := scene.SampleBusy(9, 500)
-	benchmark(b, &scene.Ring{}, view.Scene{Run: run, Cursor: run.Moment(at), Frontier: at})
+	benchmark(b, &scene.Ring{}, view.Scene{Run: run, Cursor: run.CursorAt(at), Frontier: at})
 	b.ReportMetric(float64(len(run.State(run.CountEventsUntil(at)).Messages)), "messages")
 }
 
 func BenchmarkDiagram(b *testing.B) {
 	run := real(b, "engine raft\nnodes 9\nclients 2\npace 100/s", 4*consensus.Second)
-	end := run.At(run.Len()).T
+	end := run.CursorAfter(run.Len()).T
 	left := run.Event(max(0, run.Len()-5000)).T
-	benchmark(b, &scene.Diagram{Index: new(scene.Index)},
-		view.Scene{Run: run, Cursor: run.Moment(end), Frontier: end, DiagramStart: left, DiagramSpan: end - left})
+	benchmark(b, &scene.Diagram{EventIndex: new(scene.EventIndex)},
+		view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, DiagramStart: left, DiagramSpan: end - left})
 	b.ReportMetric(float64(run.Len()-run.CountEventsUntil(left)), "events")
 }

@@ -56,8 +56,8 @@ func TestASceneIsCurrentUntilItsRunLosesEvents(t *testing.T) {
 		last.setScene(s)
 	}
 	check("no scene", nil, false)
-	check("the run goes on", s.Run.Add(uint32(s.Run.Len()), boot, 0, nil), true)
-	check("it forks", s.Run.Add(1, boot, 0, nil), false)
+	check("the run goes on", s.Run.AddEvents(uint32(s.Run.Len()), boot, 0, nil), true)
+	check("it forks", s.Run.AddEvents(1, boot, 0, nil), false)
 	check("it is drawn again", nil, true)
 	s.Run.Open(nil, nil, s.Run.Setup)
 	check("it is replaced", nil, false)

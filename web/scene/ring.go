@@ -13,27 +13,27 @@ import (
 // Layers of the ring. Everything that moves is on a canvas. The nodes are SVG elements above it, so
 // that they can have the focus, a name for screen readers, and attributes for tests.
 const (
-	ringCanvas = iota
-	ringNodes
+	ringCanvasLayer = iota
+	ringNodeLayer
 )
 
 // Ring draws the cluster at one moment: nodes on a circle, messages on their lanes, cuts and
 // partitions.
 type Ring struct {
 	Title        string           // in the corner; "" for none
-	Marks        []Mark           // one for each node, N1 first; nil outside live rooms
+	Seats        []SeatStatus     // one for each node, N1 first; nil outside live rooms
 	ForProjector bool             // the labels show the names of people instead of the roles
 	Focus        consensus.NodeID // the node that has the keyboard focus
 
-	nodesMin  int // a moving picture reserves positions for nodes that are added later
-	layout    Layout
-	layoutKey [4]float64 // the width, height, node count and client count for which layout was computed
+	nodeCountMin int // a moving picture reserves positions for nodes that are added later
+	layout       Layout
+	layoutKey    [4]float64 // the width, height, node count and client count for which layout was computed
 }
 
 // Layout returns the positions for a surface of that size.
 func (r *Ring) Layout(w, h float64, st *trace.State) *Layout {
 	key := [4]float64{w, h, float64(len(st.Nodes)), float64(len(st.Clients))}
-	if key != r.layoutKey || r.ForProjector != (r.layout.labels == labelsWithPeople) {
+	if key != r.layoutKey || r.ForProjector != (r.layout.labelling == labelsWithPeople) {
 		r.layout = newLayout(w, h, len(st.Nodes), len(st.Clients), r.ForProjector)
 		r.layoutKey = key
 	}
@@ -44,25 +44,25 @@ func (r *Ring) Layout(w, h float64, st *trace.State) *Layout {
 type ringDrawing struct {
 	drawing
 	*Layout
-	marks       []Mark
+	seats       []SeatStatus
 	state       *trace.State
 	overrides   view.Overrides       // nodes and links with settings of their own
 	members     consensus.Membership // the current configuration
 	shownSlot   consensus.Index      // the slot whose accepted values are shown on the nodes; 0: none
 	now         consensus.Time       // the moment that is shown
 	focusedNode consensus.NodeID
-	withoutArcs bool // timer arcs and accepted values are left out: a moving picture prints them separately
+	isAnimated  bool // timer arcs and accepted values are left out: a moving picture prints them separately
 }
 
 // prepare returns a drawing of a scene, ready to add shapes to l.
 func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ringDrawing {
 	st := s.Run.State(s.Cursor.Events)
-	for len(st.Nodes) < r.nodesMin {
+	for len(st.Nodes) < r.nodeCountMin {
 		st = st.Clone()
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
 	d := &ringDrawing{
-		drawing: drawing{l, pageTheme(s.Dark), s, s.Run}, Layout: r.Layout(w, h, st), marks: r.Marks,
+		drawing: drawing{l, pageTheme(s.Dark), s, s.Run}, Layout: r.Layout(w, h, st), seats: r.Seats,
 		state: st, now: s.Cursor.T, focusedNode: r.Focus,
 	}
 	d.overrides = s.Run.Overrides(st, s.HidesOverrides)
@@ -75,7 +75,7 @@ func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ringDrawing {
 // Draw adds the ring to l. The caller must call l.Begin first.
 func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 	d := r.prepare(l, w, h, s)
-	d.Layer(ringCanvas)
+	d.Layer(ringCanvasLayer)
 	d.drawTitle(r.Title)
 	d.drawLinks()
 	d.drawWalls()
@@ -90,7 +90,7 @@ func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
 		d.drawPauseArc(d.state.Clients[i].Pause, d.Clients[i], d.ClientHalfSide+8)
 	}
 	d.drawJointQuorums()
-	d.Layer(ringNodes)
+	d.Layer(ringNodeLayer)
 	for i := range d.Nodes {
 		d.drawNode(&d.state.Nodes[i], d.Nodes[i])
 	}
@@ -178,7 +178,7 @@ func (rg *ringDrawing) drawClientLabel(id consensus.NodeID, p Point, activity, p
 		if len(rg.Clients) == 1 {
 			widthMax = rg.W/2 - 24
 		}
-		showsDetails := rg.labels == labelsBeside || rg.labels == labelsStacked
+		showsDetails := rg.labelling == labelsBeside || rg.labelling == labelsStacked
 		if activity != "" && widthMax > 60 && showsDetails {
 			text += "  " + activity
 		}
@@ -210,7 +210,7 @@ func (rg *ringDrawing) drawCountdown(s Style, p Point, radius, fraction float64)
 const visibleArcMin = .002
 
 // SeatStatus describes the person and the tab that run a node in a live room. The trace does not record them.
-type Mark struct {
+type SeatStatus struct {
 	PersonName string // "" if the relay runs the node
 	IsLocal    bool   // this tab runs the node
 	AwayLabel  string // shown while the node's tab is disconnected; otherwise ""

@@ -18,10 +18,10 @@ type RingPainter struct {
 // NewRing makes a ring on a surface of the page.
 func NewRing(element js.Value, events Events) *RingPainter {
 	r := &RingPainter{surface: newSurface(element, "manipulation", events, "canvas", "svg")}
-	r.paint = func() { r.Ring.Draw(&r.list, r.w, r.h, &r.scene) }
-	r.pick = func(p Point, reach float64) view.Pick { return r.Ring.Pick(p, reach, r.w, r.h, &r.scene) }
-	r.explain = func(p Point) string { return r.Ring.TooltipAt(p, r.w, r.h, &r.scene) }
-	svg := r.jsSurface.Get("layers").Index(ringNodes).Get("svg")
+	r.drawScene = func() { r.Ring.Draw(&r.list, r.w, r.h, &r.scene) }
+	r.pickAt = func(p Point, reach float64) view.Pick { return r.Ring.Pick(p, reach, r.w, r.h, &r.scene) }
+	r.explainAt = func(p Point) string { return r.Ring.TooltipAt(p, r.w, r.h, &r.scene) }
+	svg := r.jsSurface.Get("layers").Index(ringNodeLayer).Get("svg")
 	svg.Call("setAttribute", "role", "group")
 	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))
 	r.listenKeyboard()

@@ -168,7 +168,7 @@ func TestTimerArcShrinks(t *testing.T) {
 		ring := Ring{}
 		list := shapes(t, &ring, 900, 500, s)
 		p := ring.layout.Nodes[0]
-		elements := slices.IndexFunc(list, func(shape Shape) bool { return shape.Op == OpLayer && shape.Operands[0] == ringNodes })
+		elements := slices.IndexFunc(list, func(shape Shape) bool { return shape.Op == OpLayer && shape.Operands[0] == ringNodeLayer })
 		for _, shape := range list[:elements] {
 			if shape.Op == OpArc && math.Hypot(shape.Operands[0]-p.X, shape.Operands[1]-p.Y) < 1e-3 {
 				sweep = shape.Operands[4] - shape.Operands[3]
@@ -354,9 +354,9 @@ func crossing(l *Layout, p Point, i, j int) bool {
 func TestNamesOfPeopleStayOnTheSurface(t *testing.T) {
 	s := sceneOf(t, "faults")
 	for who, far := range map[string]string{"Dmitri": "Dmitri", "Alexandria Ocasio-Whitfield": "Alexandria", "欧阳娜娜": "欧阳娜娜", strings.Repeat("x", 40): "xxxxxxxxx"} {
-		marks := slices.Repeat([]Mark{{PersonName: who, IsLocal: true}}, 5)
+		marks := slices.Repeat([]SeatStatus{{PersonName: who, IsLocal: true}}, 5)
 		for _, size := range [][2]float64{{422, 360}, {450, 225}, {422, 480}, {390, 220}, {390, 400}, {600, 420}} {
-			for _, r := range []*Ring{{Marks: marks}, {Marks: marks, ForProjector: true}} {
+			for _, r := range []*Ring{{Seats: marks}, {Seats: marks, ForProjector: true}} {
 				named := 0
 				for _, shape := range shapes(t, r, size[0], size[1], s) {
 					if shape.Op != OpLabel {
@@ -386,7 +386,7 @@ func TestRolesStayOnTheSurface(t *testing.T) {
 			d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 			d.List.Begin()
 			for _, p := range l.Nodes {
-				d.drawNodeLabels(0, p, &Mark{}, "candidate", "", 0xff)
+				d.drawNodeLabels(0, p, &SeatStatus{}, "candidate", "", 0xff)
 			}
 			for _, s := range d.List.Shapes() {
 				width := textWidth(s.Text, float64(s.Style.FontSize), sansFont)
@@ -406,7 +406,7 @@ func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
 			for i, p := range l.Nodes {
 				d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 				d.List.Begin()
-				d.drawNodeLabels(0, p, &Mark{}, "N1", "", 0xff)
+				d.drawNodeLabels(0, p, &SeatStatus{}, "N1", "", 0xff)
 				for _, s := range d.List.Shapes() {
 					if s.Text == "" {
 						continue
@@ -416,7 +416,7 @@ func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
 						middle.X -= 16
 					}
 					for k, q := range l.Nodes {
-						if k != i && math.Hypot(middle.X-q.X, middle.Y-q.Y) < l.NodeRadius+ringGap+8 { // a name is 16 pixels wide
+						if k != i && math.Hypot(middle.X-q.X, middle.Y-q.Y) < l.NodeRadius+outlineGap+8 { // a name is 16 pixels wide
 							t.Errorf("%v, %d nodes: N%d covers the name of N%d", size, nodes, k+1, i+1)
 						}
 					}

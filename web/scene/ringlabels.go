@@ -31,25 +31,25 @@ func (rg *ringDrawing) activityText(n *trace.Node, role consensus.RoleInfo) stri
 // describeNode describes a node in words, for screen readers. It begins with the visible labels in their order, so that
 // users of voice control can say what they see.
 func (rg *ringDrawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
-	mark := rg.nodeMark(n.ID)
-	description := texts.Clauses(rg.run.Name(n.ID), mark.PersonName, mark.AwayLabel, mark.GoneLabel)
+	seat := rg.seatStatus(n.ID)
+	description := texts.Clauses(rg.run.Name(n.ID), seat.PersonName, seat.AwayLabel, seat.GoneLabel)
 	if !n.Up {
 		switch {
 		case rg.scene.Cursor.Events > 0:
 			return texts.Clauses(description, texts.Get("scene."+rg.downSymbolName(n)))
-		case mark.GoneLabel == "":
+		case seat.GoneLabel == "":
 			return texts.Clauses(description, texts.Get("scene.idle"))
 		}
 		return description
 	}
-	name, activity := rg.run.RoleName(n.Role), rg.activityText(n, role)
+	roleName, activity := rg.run.RoleName(n.Role), rg.activityText(n, role)
 	switch {
-	case strings.HasPrefix(activity, name):
+	case strings.HasPrefix(activity, roleName):
 		description = texts.Clauses(description, activity)
 	case rg.scene.Simplified:
-		description = texts.Clauses(description, name, activity)
+		description = texts.Clauses(description, roleName, activity)
 	default:
-		description = texts.Clauses(description, activity, name)
+		description = texts.Clauses(description, activity, roleName)
 	}
 	description = texts.Clauses(description, rg.run.TermWord()+" "+rg.run.TermText(n.Term))
 	if text, chosen := rg.acceptedValue(n); text != "" && chosen {
@@ -78,9 +78,9 @@ func fitName(name string, width float64, size uint8) string {
 
 // appendPersonName adds the name of the person who runs a node to the node's name, as far as it fits into a width.
 // Only labelsBeside has space for all people; other labellings name only the person at this tab.
-func (rg *ringDrawing) appendPersonName(name string, m *Mark, width float64, size uint8) string {
-	person := fitName(m.PersonName, min(width, 140)-textWidth(name+" · ", float64(size), sansFont), size)
-	showsPerson := rg.labels == labelsBeside || m.IsLocal
+func (rg *ringDrawing) appendPersonName(name string, seat *SeatStatus, width float64, size uint8) string {
+	person := fitName(seat.PersonName, min(width, 140)-textWidth(name+" · ", float64(size), sansFont), size)
+	showsPerson := rg.labelling == labelsBeside || seat.IsLocal
 	if person == "" || !showsPerson {
 		return name
 	}
@@ -122,22 +122,22 @@ const crowdedNodesMin = 8
 
 // drawNodeLabels writes the labels of a node outside the ring: its name, the person who runs it, its role and its
 // special settings.
-func (rg *ringDrawing) drawNodeLabels(id consensus.NodeID, p Point, mark *Mark, name, activity string, ink RGBA) {
+func (rg *ringDrawing) drawNodeLabels(id consensus.NodeID, p Point, seat *SeatStatus, name, activity string, ink RGBA) {
 	outward := rg.outwardDirection(p)
 	labels := nodeLabels{
-		name: name, activity: activity, mark: *mark, notes: rg.overrides.Labels[view.NetworkLink{id}],
+		name: name, activity: activity, seat: *seat, notes: rg.overrides.Labels[view.NetworkLink{id}],
 		nameStyle:   Style{Fill: ink, Stroke: rg.Paper, Width: 4, FontSize: 14, Bold: true, Align: Middle},
 		detailStyle: Style{Fill: rg.Dim, Stroke: rg.Paper, Width: 4, FontSize: 12, Align: Middle},
 	}
 	isTop := outward.Y <= -.9
 	isTopOrBottom := math.Abs(outward.X) < .1
 	switch {
-	case rg.labels == labelsNameBelow && !isTop: // the name of the top node is written beside it
+	case rg.labelling == labelsNameBelow && !isTop: // the name of the top node is written beside it
 		labels.nameStyle.FontSize = 11
 		rg.Label(labels.nameStyle, p.X+6*outward.X, p.Y+rg.NodeRadius+haloGap+4, name)
-	case rg.labels == labelsStacked:
+	case rg.labelling == labelsStacked:
 		rg.drawStackedLabels(labels, p, outward)
-	case rg.labels == labelsNameOnly && len(rg.Nodes) >= crowdedNodesMin && isTopOrBottom:
+	case rg.labelling == labelsNameOnly && len(rg.Nodes) >= crowdedNodesMin && isTopOrBottom:
 		rg.drawCrowdedLabels(labels, p, outward)
 	default:
 		rg.drawSideLabels(labels, p, outward)
@@ -147,7 +147,7 @@ func (rg *ringDrawing) drawNodeLabels(id consensus.NodeID, p Point, mark *Mark, 
 // nodeLabels holds the texts around one node, and their styles.
 type nodeLabels struct {
 	name, activity         string
-	mark                   Mark
+	seat                   SeatStatus
 	notes                  []string
 	nameStyle, detailStyle Style
 }
@@ -155,7 +155,7 @@ type nodeLabels struct {
 // drawStackedLabels writes the name and the activity above or below the node at p.
 func (rg *ringDrawing) drawStackedLabels(l nodeLabels, p, outward Point) {
 	l.nameStyle.FontSize, l.detailStyle.FontSize = 13, 11
-	name := rg.appendPersonName(l.name, &l.mark, 100, l.nameStyle.FontSize)
+	name := rg.appendPersonName(l.name, &l.seat, 100, l.nameStyle.FontSize)
 	halfWidth := max(textWidth(l.activity, 11, sansFont), textWidth(name, 13, sansFont), 20) / 2
 	x := clamp(p.X+16*outward.X, halfWidth+2, rg.W-halfWidth-2)
 	y := p.Y + rg.NodeRadius + haloGap + 11
@@ -174,7 +174,7 @@ func (rg *ringDrawing) drawCrowdedLabels(l nodeLabels, p, outward Point) {
 		at = Point{p.X + 12, p.Y - rg.NodeRadius - 14} // beside the crown
 	}
 	l.nameStyle.FontSize, l.nameStyle.Align = 12, Start
-	name := rg.appendPersonName(l.name, &l.mark, rg.W-at.X-4, l.nameStyle.FontSize)
+	name := rg.appendPersonName(l.name, &l.seat, rg.W-at.X-4, l.nameStyle.FontSize)
 	rg.Label(l.nameStyle, at.X, at.Y, name)
 	rg.drawNotes(l.notes, Point{at.X + textWidth(name, 12, sansFont) + 8, at.Y}, Start, noteHeight)
 }
@@ -183,7 +183,7 @@ func (rg *ringDrawing) drawCrowdedLabels(l nodeLabels, p, outward Point) {
 // there is written below the node.
 func (rg *ringDrawing) drawSideLabels(l nodeLabels, p, outward Point) {
 	gap := haloGap - 2.
-	if rg.labels == labelsBeside {
+	if rg.labelling == labelsBeside {
 		gap = labelGap
 	}
 	at, align := rg.labelAnchor(p, outward, gap)
@@ -192,21 +192,21 @@ func (rg *ringDrawing) drawSideLabels(l nodeLabels, p, outward Point) {
 	if align == End {
 		widthMax = at.X - 4
 	}
-	switch rg.labels {
+	switch rg.labelling {
 	case labelsNameOnly, labelsNameBelow:
 		l.nameStyle.FontSize = 12
-		if width := textWidth(l.name, 12, sansFont) * boldWidth; width > widthMax+4 { // l.name may be a long role
+		if width := textWidth(l.name, 12, sansFont) * boldWidthFactor; width > widthMax+4 { // l.name may be a long role
 			at = Point{clamp(p.X, width/2+2, rg.W-width/2-2), p.Y + rg.NodeRadius + haloGap + 4}
 			l.nameStyle.Align, align = Middle, Middle
 		}
-		rg.Label(l.nameStyle, at.X, at.Y+4, rg.appendPersonName(l.name, &l.mark, widthMax, l.nameStyle.FontSize))
+		rg.Label(l.nameStyle, at.X, at.Y+4, rg.appendPersonName(l.name, &l.seat, widthMax, l.nameStyle.FontSize))
 		at.Y -= 10 // there is no second line
 	case labelsWithPeople:
 		l.detailStyle.Fill = l.nameStyle.Fill
 		rg.Label(l.nameStyle, at.X, at.Y-2, l.name)
-		rg.Label(l.detailStyle, at.X, at.Y+12, fitName(l.mark.PersonName, widthMax, l.detailStyle.FontSize))
+		rg.Label(l.detailStyle, at.X, at.Y+12, fitName(l.seat.PersonName, widthMax, l.detailStyle.FontSize))
 	default:
-		rg.Label(l.nameStyle, at.X, at.Y-2, rg.appendPersonName(l.name, &l.mark, widthMax, l.nameStyle.FontSize))
+		rg.Label(l.nameStyle, at.X, at.Y-2, rg.appendPersonName(l.name, &l.seat, widthMax, l.nameStyle.FontSize))
 		rg.Label(l.detailStyle, at.X, at.Y+13, l.activity)
 	}
 	rg.drawNotes(l.notes, Point{at.X, at.Y + 14 + noteHeight}, align, noteHeight)

@@ -11,11 +11,11 @@ import (
 
 // addLiarNotes adds a red label to each node that lies, or that is proven to have lied.
 func (rg *ringDrawing) addLiarNotes() {
-	guilty := rg.run.ProvenLiars(rg.scene.Cursor)
+	provenLiars := rg.run.ProvenLiars(rg.scene.Cursor)
 	for i := range rg.state.Nodes {
 		n := &rg.state.Nodes[i]
 		switch {
-		case guilty.Has(n.ID):
+		case provenLiars.Has(n.ID):
 			rg.overrides.AddLabel(view.NetworkLink{n.ID}, texts.Get("scene.guilty"))
 		case n.Lies != nil:
 			rg.overrides.AddLabel(view.NetworkLink{n.ID}, texts.Get("scene.lies"))

@@ -51,7 +51,7 @@ func (rg *ringDrawing) drawMessages() {
 			rg.drawMessage(f, l.pointAt(rg.laneFractionNow(f)), scale, count <= largeMessagesMax)
 		}
 	}
-	hasSpace := rg.labels != labelsNameOnly && rg.labels != labelsNameBelow
+	hasSpace := rg.labelling != labelsNameOnly && rg.labelling != labelsNameBelow
 	if count <= labelledMessagesMax && hasSpace && !rg.scene.Simplified {
 		rg.drawMessageLabels(scale)
 	}
@@ -177,7 +177,7 @@ func (rg *ringDrawing) drawMessageLabels(scale float64) {
 	}
 	messageCount := len(obstacles)
 	for _, p := range rg.Nodes {
-		obstacles = append(obstacles, obstacle{p, rg.NodeRadius + ringGap, noMessageIndex})
+		obstacles = append(obstacles, obstacle{p, rg.NodeRadius + outlineGap, noMessageIndex})
 	}
 	for _, p := range rg.Clients {
 		obstacles = append(obstacles, obstacle{p, rg.ClientHalfSide, noMessageIndex})
@@ -267,7 +267,7 @@ func (rg *ringDrawing) laneFractionNow(f *trace.Flight) float64 {
 
 // laneFractionOfLoss returns where on its lane a message was lost, from 0 to 1.
 func (l *Layout) laneFractionOfLoss(st *trace.State, f *trace.LostFlight) float64 {
-	return l.laneFraction(st, &f.Flight, float64(f.LostPlace)/trace.Whole)
+	return l.laneFraction(st, &f.Flight, float64(f.LostPosition)/trace.Whole)
 }
 
 // shortMessageName returns the abbreviation of a kind of message.

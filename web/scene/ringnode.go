@@ -20,11 +20,11 @@ func roleAttribute(n *trace.Node, role consensus.RoleInfo) string {
 }
 
 // seatStatus returns what a live room shows about the tab of a node. Outside live rooms it returns the zero value.
-func (rg *ringDrawing) nodeMark(id consensus.NodeID) (m Mark) {
-	if i := int(id) - 1; i >= 0 && i < len(rg.marks) {
-		m = rg.marks[i]
+func (rg *ringDrawing) seatStatus(id consensus.NodeID) (seat SeatStatus) {
+	if i := int(id) - 1; i >= 0 && i < len(rg.seats) {
+		seat = rg.seats[i]
 	}
-	return m
+	return seat
 }
 
 // boolAttribute returns the value of a boolean data attribute: "yes" or "".
@@ -51,7 +51,7 @@ func (rg *ringDrawing) drawHalo(id consensus.NodeID, p Point) {
 func (rg *ringDrawing) drawCrown(p Point, fill RGBA) {
 	w := clamp(rg.NodeRadius*.4, 7, 12)
 	h := w
-	x, y := p.X, p.Y-rg.NodeRadius-ringGap
+	x, y := p.X, p.Y-rg.NodeRadius-outlineGap
 	points := []Point{
 		{x - w, y}, {x - w*1.15, y - h*1.05}, {x - w*.5, y - h*.5}, // the left side
 		{x, y - h*1.4},                                             // the tip
@@ -68,7 +68,7 @@ func (rg *ringDrawing) drawTally(p Point, fill, ink RGBA, solid bool, answeredBy
 	if solid {
 		s.DashOn = 0
 	}
-	rg.Circle(s, p, rg.NodeRadius+ringGap)
+	rg.Circle(s, p, rg.NodeRadius+outlineGap)
 	rg.drawVotes(answeredBy, p, ink)
 }
 
@@ -130,28 +130,28 @@ func (rg *ringDrawing) drawHaloAndTimer(n *trace.Node, p Point) {
 	rg.Circle(Style{Stroke: rg.Faint, Width: 3}, p, rg.NodeRadius+arcGap)
 	timer, hasTimer := rg.run.ArcTimer(n)
 	switch {
-	case rg.withoutArcs: // a moving picture prints the arcs separately
+	case rg.isAnimated: // a moving picture prints the arcs separately
 	case n.Pause.Running():
 		rg.drawPauseArc(n.Pause, p, rg.outerArcRadius())
 	case rg.hasLease(n):
 		rg.drawLease(timer, p)
 	case hasTimer && n.Members.Kind(n.ID) == consensus.Voter: // only voters start elections
-		if left := remainingFraction(timer, rg.now); left > visibleArcMin {
-			mark := rg.nodeMark(n.ID)
-			fill, _ := rg.nodeColours(n, &mark)
-			rg.drawCountdown(Style{Stroke: fill, Width: 3, RoundEnds: true}, p, rg.NodeRadius+arcGap, left)
+		if remaining := remainingFraction(timer, rg.now); remaining > visibleArcMin {
+			seat := rg.seatStatus(n.ID)
+			fill, _ := rg.nodeColours(n, &seat)
+			rg.drawCountdown(Style{Stroke: fill, Width: 3, RoundEnds: true}, p, rg.NodeRadius+arcGap, remaining)
 		}
 	}
 }
 
 // outerArcRadius returns the radius of the arc that shows a pause or a lease.
-func (rg *ringDrawing) outerArcRadius() float64 { return rg.NodeRadius + ringGap + 4 }
+func (rg *ringDrawing) outerArcRadius() float64 { return rg.NodeRadius + outlineGap + 4 }
 
 // nodeColours returns the colour of a node and of the text on it. The node is pale while it is paused, or while
 // its tab is disconnected.
-func (rg *ringDrawing) nodeColours(n *trace.Node, m *Mark) (fill, ink RGBA) {
+func (rg *ringDrawing) nodeColours(n *trace.Node, seat *SeatStatus) (fill, ink RGBA) {
 	fill, ink = rg.termColours(n.Term)
-	if m.AwayLabel != "" || n.Pause.Running() {
+	if seat.AwayLabel != "" || n.Pause.Running() {
 		return fill.withAlpha(.35), rg.Text
 	}
 	return fill, ink
@@ -159,18 +159,18 @@ func (rg *ringDrawing) nodeColours(n *trace.Node, m *Mark) (fill, ink RGBA) {
 
 // drawNode draws one node with its labels.
 func (rg *ringDrawing) drawNode(n *trace.Node, p Point) {
-	if n.BootCount == 0 && !rg.state.Founders.Has(n.ID) { // the node is added later
+	if n.BootCount == 0 && !rg.state.InitialNodes.Has(n.ID) { // the node is added later
 		return
 	}
-	mark := rg.nodeMark(n.ID)
-	rg.beginNodeGroup(n, &mark)
+	seat := rg.seatStatus(n.ID)
+	rg.beginNodeGroup(n, &seat)
 	rg.drawHitArea(p, max(rg.NodeRadius+arcGap, fingerRadius))
 	if !n.Up {
-		rg.drawDownNode(n, p, &mark)
+		rg.drawDownNode(n, p, &seat)
 		rg.Ungroup()
 		return
 	}
-	ink := rg.drawUpNode(n, p, &mark)
+	ink := rg.drawUpNode(n, p, &seat)
 	rg.Ungroup()
 
 	// The text in the disc and the badges are hidden from assistive technology, so that voice control finds the
@@ -182,46 +182,46 @@ func (rg *ringDrawing) drawNode(n *trace.Node, p Point) {
 }
 
 // beginNodeGroup begins the element of a node, with its attributes for screen readers, style sheets and tests.
-func (rg *ringDrawing) beginNodeGroup(n *trace.Node, mark *Mark) {
+func (rg *ringDrawing) beginNodeGroup(n *trace.Node, seat *SeatStatus) {
 	role := rg.run.Role(n.Role)
 	attributes := []string{
 		"data-testid", "node-" + strconv.Itoa(int(n.ID)), "data-node", strconv.Itoa(int(n.ID)),
 		"data-role", roleAttribute(n, role), "data-term", rg.run.TermText(n.Term),
 		"role", "button", "tabindex", "0", "aria-label", rg.describeNode(n, role), "style", "cursor:pointer;outline:none",
 	}
-	if rg.marks != nil { // in a live room
-		attributes = append(attributes, "data-own", boolAttribute(mark.IsLocal), "data-away", mark.AwayLabel)
+	if rg.seats != nil { // in a live room
+		attributes = append(attributes, "data-own", boolAttribute(seat.IsLocal), "data-away", seat.AwayLabel)
 	}
 	rg.Group(attributes...)
 }
 
 // drawDownNode draws a node that has not started yet, has crashed, or was removed.
-func (rg *ringDrawing) drawDownNode(n *trace.Node, p Point, mark *Mark) {
+func (rg *ringDrawing) drawDownNode(n *trace.Node, p Point, seat *SeatStatus) {
 	if !rg.state.Removed.Has(n.ID) {
 		rg.Circle(Style{Fill: rg.Paper, Stroke: rg.Dim, Width: 1.5, DashOn: 4, DashOff: 4}, p, rg.NodeRadius)
 	}
 	if rg.scene.Cursor.Events == 0 { // the run has not begun
-		rg.drawNodeLabels(n.ID, p, mark, rg.run.Name(n.ID), cmp.Or(mark.GoneLabel, texts.Get("scene.idle")), rg.Text)
+		rg.drawNodeLabels(n.ID, p, seat, rg.run.Name(n.ID), cmp.Or(seat.GoneLabel, texts.Get("scene.idle")), rg.Text)
 		return
 	}
 	rg.Cross(Style{Stroke: rg.Dim, Width: 2.5, RoundEnds: true}, p, rg.NodeRadius*.32)
-	rg.drawNodeLabels(n.ID, p, mark, rg.run.Name(n.ID), cmp.Or(mark.GoneLabel, texts.Get("scene."+rg.downSymbolName(n))), rg.Dim)
+	rg.drawNodeLabels(n.ID, p, seat, rg.run.Name(n.ID), cmp.Or(seat.GoneLabel, texts.Get("scene."+rg.downSymbolName(n))), rg.Dim)
 	rg.drawJointHalfLabel(n.ID, p)
 }
 
 // drawUpNode draws a node that is up, with the symbols of its role. It returns the colour for text on the node.
-func (rg *ringDrawing) drawUpNode(n *trace.Node, p Point, mark *Mark) RGBA {
+func (rg *ringDrawing) drawUpNode(n *trace.Node, p Point, seat *SeatStatus) RGBA {
 	role := rg.run.Role(n.Role)
-	fill, ink := rg.nodeColours(n, mark)
+	fill, ink := rg.nodeColours(n, seat)
 	ink = rg.drawBody(n, p, fill, ink)
 	switch {
-	case mark.AwayLabel != "": // the role of a disconnected node is not shown
+	case seat.AwayLabel != "": // the role of a disconnected node is not shown
 	case role.CollectsVotes:
 		rg.drawTally(p, fill, ink, role.IsLeader, n.Tally)
 	case role.IsLeader:
 		// A leader is larger than the other nodes, so that it is easy to see from far away.
 		rg.Circle(Style{Fill: fill}, p, rg.NodeRadius+arcGap+1.5)
-		rg.Circle(Style{Stroke: fill, Width: 2.5}, p, rg.NodeRadius+ringGap)
+		rg.Circle(Style{Stroke: fill, Width: 2.5}, p, rg.NodeRadius+outlineGap)
 		rg.drawCrown(p, fill)
 		if awaitsAcceptances, acceptors := rg.pendingAcceptances(n); awaitsAcceptances {
 			rg.drawVotes(acceptors, p, ink)
@@ -232,7 +232,7 @@ func (rg *ringDrawing) drawUpNode(n *trace.Node, p Point, mark *Mark) RGBA {
 		name = rg.run.RoleName(n.Role)
 		activity = strings.TrimPrefix(activity, name)
 	}
-	rg.drawNodeLabels(n.ID, p, mark, name, cmp.Or(mark.AwayLabel, activity), rg.Text)
+	rg.drawNodeLabels(n.ID, p, seat, name, cmp.Or(seat.AwayLabel, activity), rg.Text)
 	return ink
 }
 
@@ -251,7 +251,7 @@ func (rg *ringDrawing) drawDiscText(n *trace.Node, p Point, ink RGBA) {
 
 // drawBadges draws the small symbols on the edge of a node that is up.
 func (rg *ringDrawing) drawBadges(n *trace.Node, p Point) {
-	if !rg.withoutArcs { // a moving picture prints the accepted value separately, above the timer arc
+	if !rg.isAnimated { // a moving picture prints the accepted value separately, above the timer arc
 		rg.drawChip(n, p)
 	}
 	rg.drawJointHalfLabel(n.ID, p)

@@ -31,7 +31,7 @@ func (r *Ring) TooltipAt(p Point, w, h float64, s *view.Scene) string {
 // symbols returns the symbols of the ring, each with the area in which it shows its tooltip. Small areas come first, so
 // that a large one does not hide them.
 func (rg *ringDrawing) symbols() []symbol {
-	all := rg.inFlightMessageSymbols()
+	all := rg.messageSymbols()
 	for i := range rg.Nodes {
 		all = append(all, rg.nodeSymbols(&rg.state.Nodes[i], rg.Nodes[i])...)
 	}
@@ -57,7 +57,7 @@ func squareSymbol(name string, centre Point, halfSide float64, placeholders ...s
 }
 
 // messageSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
-func (rg *ringDrawing) inFlightMessageSymbols() (all []symbol) {
+func (rg *ringDrawing) messageSymbols() (all []symbol) {
 	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
 	for i := range rg.state.Messages {
 		f := &rg.state.Messages[i]
@@ -103,7 +103,7 @@ func (rg *ringDrawing) messageSymbol(f *trace.Flight) (name string, placeholders
 	}
 	switch {
 	case f.Lie != consensus.Honest:
-		_, description := rg.run.LieTitle(f.Lie)
+		_, description := rg.run.DescribeLie(f.Lie)
 		return "lie", []string{"node", rg.run.Name(f.From), "says", description}
 	case f.From.IsClient():
 		return "request", []string{"client", rg.run.Name(f.From)}
@@ -145,7 +145,7 @@ func (rg *ringDrawing) upNodeSymbols(node *trace.Node, centre Point) (all []symb
 	add := func(s symbol) { all = append(all, s) }
 	role := rg.run.Role(node.Role)
 	if role.IsLeader && !role.CollectsVotes {
-		add(squareSymbol("leads", Point{centre.X, centre.Y - rg.NodeRadius - ringGap - crownCentreHeight}, crownHalfSide))
+		add(squareSymbol("leads", Point{centre.X, centre.Y - rg.NodeRadius - outlineGap - crownCentreHeight}, crownHalfSide))
 	}
 	if node.Lies != nil {
 		add(symbol{name: "liar", centre: rg.maskCentre(centre), halfSize: Point{maskHalfWidth, maskHalfHeight}})
@@ -158,7 +158,7 @@ func (rg *ringDrawing) upNodeSymbols(node *trace.Node, centre Point) (all []symb
 		add(squareSymbol(name, polar(centre, rg.NodeRadius+arcGap, math.Pi/4), diskHalfSide))
 	}
 	if node.Pause.Running() {
-		add(squareSymbol("paused", centre, rg.NodeRadius+ringGap))
+		add(squareSymbol("paused", centre, rg.NodeRadius+outlineGap))
 	}
 	if rg.jointHalfName(node.ID) != "" {
 		labelCentre := Point{centre.X, centre.Y + rg.NodeRadius}

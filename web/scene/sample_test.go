@@ -161,7 +161,7 @@ func (r *sample) View() *view.Run {
 	}
 	s := new(view.Run)
 	s.Open(&sampleProtocol, &sampleMachine, r.Setup)
-	if err := s.Add(0, b, 0, r.texts); err != nil {
+	if err := s.AddEvents(0, b, 0, r.texts); err != nil {
 		panic(err)
 	}
 	return s

@@ -39,7 +39,7 @@ type painter interface {
 func painters() map[string]painter {
 	return map[string]painter{
 		"ring": &Ring{}, "logs": &Logs{},
-		"diagram": &Diagram{Index: new(Index)}, "timeline": &Timeline{},
+		"diagram": &Diagram{EventIndex: new(EventIndex)}, "timeline": &Timeline{},
 	}
 }
 
@@ -56,7 +56,7 @@ func sceneOf(t testing.TB, name string) view.Scene {
 func sceneAt(run *view.Run, at consensus.Time) view.Scene {
 	span := 120 * consensus.Millisecond
 	return view.Scene{
-		Run: run, Cursor: run.Moment(at), Frontier: at, DiagramSpan: span, DiagramStart: at - span*3/4,
+		Run: run, Cursor: run.CursorAt(at), Frontier: at, DiagramSpan: span, DiagramStart: at - span*3/4,
 		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1},
 	}
 }
@@ -137,7 +137,7 @@ func TestDrawingsArePureFunctionsOfTheScene(t *testing.T) {
 			t.Errorf("%s: the same scene is drawn differently the second time", kind)
 		}
 		later := s
-		later.Cursor = s.Run.Moment(s.Cursor.T + 2*consensus.Millisecond)
+		later.Cursor = s.Run.CursorAt(s.Cursor.T + 2*consensus.Millisecond)
 		later.Frontier = later.Cursor.T
 		if printed(p, later) == first && kind != "logs" {
 			t.Errorf("%s: two milliseconds later nothing has moved", kind)
@@ -156,7 +156,7 @@ func TestNothingBeyondTheFrontierIsShown(t *testing.T) {
 	run, at := samples["work"]()
 	whole := sceneAt(run, at)
 	whole.DiagramStart = 0
-	whole.DiagramSpan = run.At(run.Len()).T
+	whole.DiagramSpan = run.CursorAfter(run.Len()).T
 
 	known := whole
 	known.Run = beginning(t, run, run.CountEventsUntil(at))
@@ -172,7 +172,7 @@ func beginning(t testing.TB, of *view.Run, n int) *view.Run {
 	t.Helper()
 	s := new(view.Run)
 	s.Open(of.Protocol, of.Machine, of.Setup)
-	if err := s.Add(0, of.Trace().Events(0, n), 0, textsOf(of)); err != nil {
+	if err := s.AddEvents(0, of.Trace().Events(0, n), 0, textsOf(of)); err != nil {
 		t.Fatal(err)
 	}
 	return s

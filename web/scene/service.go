@@ -15,12 +15,12 @@ func (rg *ringDrawing) drawService() {
 		return
 	}
 	name := rg.run.ServiceName()
-	contents, hasLostWrite := rg.serviceContents()
+	contents, hasStaleWrite := rg.serviceContents()
 	ink := rg.Dim
-	if hasLostWrite {
+	if hasStaleWrite {
 		ink = rg.Danger
 	}
-	rg.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", boolAttribute(hasLostWrite),
+	rg.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", boolAttribute(hasStaleWrite),
 		"role", "button", "tabindex", "0", "aria-label", texts.Clauses(name, contents), "style", "cursor:pointer;outline:none")
 	rg.drawHitArea(rg.Service, fingerRadius)
 	rg.drawServiceBox(ink, fenced)
@@ -30,16 +30,16 @@ func (rg *ringDrawing) drawService() {
 
 // serviceContents lists the writes that the service stores, and reports whether one of them is stale: it was
 // accepted although its client had lost the lock.
-func (rg *ringDrawing) serviceContents() (contents string, hasLostWrite bool) {
+func (rg *ringDrawing) serviceContents() (contents string, hasStaleWrite bool) {
 	for _, w := range rg.state.ServedWrites {
 		write := consensus.ParseServiceWrite(rg.run.Text(w.TextID))
 		if contents != "" {
 			contents += " · "
 		}
 		contents += write.Resource + ": " + write.Holder
-		hasLostWrite = hasLostWrite || w.IsStale
+		hasStaleWrite = hasStaleWrite || w.IsStale
 	}
-	return contents, hasLostWrite
+	return contents, hasStaleWrite
 }
 
 func (rg *ringDrawing) drawServiceBox(ink RGBA, fenced bool) {
@@ -74,7 +74,7 @@ func (rg *ringDrawing) drawServiceLabels(name, contents string, contentsInk RGBA
 
 // drawServiceWrite draws the mark of a write at the service. An accepted write is a square, and a refused one is a cross. A
 // large red square is a write that was accepted although its client had lost the lock.
-func (d *diagram) drawServiceWrite(e *trace.Event, p Point) {
+func (d *diagramDrawing) drawServiceWrite(e *trace.Event, p Point) {
 	switch e.Sub {
 	case trace.ServedAccepted:
 		d.Rect(Style{Fill: d.Text}, p.X-3, p.Y-3, 6, 6, 1)

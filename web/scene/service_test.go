@@ -16,7 +16,7 @@ func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 	const ms = consensus.Millisecond
 	_, script, _ := library.Find("raft-lock-paused")
 	run := real(t, script, 800*ms)
-	ring, diagram := &scene.Ring{}, &scene.Diagram{Index: new(scene.Index)}
+	ring, diagram := &scene.Ring{}, &scene.Diagram{EventIndex: new(scene.EventIndex)}
 	for _, c := range []struct {
 		at       consensus.Time
 		ring     []string
@@ -27,7 +27,7 @@ func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 		{500 * ms, []string{"400\u202fms", "report: c2"}, "", "paused 400\u202fms"},
 		{700 * ms, []string{"report: c1"}, "yes", "storage"},
 	} {
-		s := view.Scene{Run: run, Cursor: run.Moment(c.at), Frontier: c.at, DiagramStart: 150 * ms, DiagramSpan: 600 * ms}
+		s := view.Scene{Run: run, Cursor: run.CursorAt(c.at), Frontier: c.at, DiagramStart: 150 * ms, DiagramSpan: 600 * ms}
 		var list scene.List
 		draw := func(p interface {
 			Draw(*scene.List, float64, float64, *view.Scene)

@@ -9,7 +9,7 @@ import (
 // AcceptanceIndex records which node has accepted which value in which ballot, in a run whose log consists of slots
 // (Protocol.HasSlots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
 // whether any node knows that, or what the acceptors accept later (Paxos Made Simple, section 2.2).
-type Slots struct {
+type AcceptanceIndex struct {
 	run         *view.Run
 	eventsRead  int
 	forkCount   int            // the value of Run.Forks when the events were read
@@ -31,9 +31,9 @@ type commandID struct {
 }
 
 // CatchUp reads the new events of a run.
-func (x *Slots) Follow(run *view.Run) {
+func (x *AcceptanceIndex) CatchUp(run *view.Run) {
 	if run != x.run || run.Forks() != x.forkCount {
-		*x = Slots{run: run, forkCount: run.Forks()}
+		*x = AcceptanceIndex{run: run, forkCount: run.Forks()}
 	}
 	if !run.Protocol.HasSlots {
 		return
@@ -48,7 +48,7 @@ func (x *Slots) Follow(run *view.Run) {
 }
 
 // addAcceptance records the acceptance of event i. It ignores a slot that is too large to be genuine.
-func (x *Slots) addAcceptance(e *trace.Event, i int) {
+func (x *AcceptanceIndex) addAcceptance(e *trace.Event, i int) {
 	slot := consensus.Index(e.A)
 	if slot > trace.LogMax || slot > consensus.Index(len(x.acceptances))+trace.GapMax {
 		return
@@ -70,7 +70,7 @@ type Choice struct {
 }
 
 // Choice returns the progress of a slot after the first eventCount events.
-func (x *Slots) Choice(slot consensus.Index, eventCount int, quorums consensus.Quorums) (c Choice) {
+func (x *AcceptanceIndex) Choice(slot consensus.Index, eventCount int, quorums consensus.Quorums) (c Choice) {
 	if slot == 0 || int(slot) > len(x.acceptances) {
 		return c
 	}

@@ -38,11 +38,11 @@ func slotsScene(t interface{ Fatal(...any) }, events ...trace.Event) view.Scene 
 		e.T = consensus.Time(i+1) * consensus.Millisecond
 		b = append(b, e)
 	}
-	if err := s.Add(0, b, 0, nil); err != nil {
+	if err := s.AddEvents(0, b, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	end := s.At(s.Len()).T
-	return view.Scene{Run: s, Cursor: s.Moment(end), Frontier: end, DiagramSpan: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+	end := s.CursorAfter(s.Len()).T
+	return view.Scene{Run: s, Cursor: s.CursorAt(end), Frontier: end, DiagramSpan: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 }
 
 func accepts(node consensus.NodeID, slot int, b consensus.Term, seq int) trace.Event {
@@ -108,10 +108,10 @@ func TestChoicesAgreeWithSlowOracle(t *testing.T) {
 		}
 		s := slotsScene(t, events...)
 		q := s.Run.Quorums(s.Run.State(0))
-		var x Slots
+		var x AcceptanceIndex
 		for range 20 {
 			n := rapid.IntRange(0, s.Run.Len()).Draw(t, "moment")
-			x.Follow(s.Run)
+			x.CatchUp(s.Run)
 			for slot := consensus.Index(0); slot <= 3; slot++ {
 				got, want := x.Choice(slot, n, q), slowChoice(s.Run, slot, n, q)
 				if got != want {
@@ -141,8 +141,8 @@ func TestChoiceOutlivesManyBallots(t *testing.T) {
 		events = append(events, accepts(4, 1, ballot(round, 4), 1))
 	}
 	s := slotsScene(t, events...)
-	var x Slots
-	x.Follow(s.Run)
+	var x AcceptanceIndex
+	x.CatchUp(s.Run)
 	c := x.Choice(1, s.Run.Len(), s.Run.Quorums(s.Run.State(0)))
 	if !c.Chosen || c.Ballot != ballot(1, 1) || c.Acceptors != consensus.SetOf(1, 2, 3) {
 		t.Errorf("%+v", c)
@@ -274,18 +274,18 @@ func TestRingShowsBallotsAcceptancesAndQuorums(t *testing.T) {
 func TestSlotsFollowAFork(t *testing.T) {
 	b := ballot(1, 1)
 	s := slotsScene(t, accepts(1, 1, b, 1), accepts(2, 1, b, 1), accepts(3, 1, b, 1))
-	var x Slots
-	x.Follow(s.Run)
+	var x AcceptanceIndex
+	x.CatchUp(s.Run)
 	q := s.Run.Quorums(s.Run.State(0))
 	if !x.Choice(1, s.Run.Len(), q).Chosen {
 		t.Fatal("three of five is no quorum")
 	}
 	other := accepts(3, 1, b, 2)
-	other.T = s.Run.At(s.Run.Len()).T
-	if err := s.Run.Add(uint32(s.Run.Len()-1), []trace.Event{other}, 0, nil); err != nil {
+	other.T = s.Run.CursorAfter(s.Run.Len()).T
+	if err := s.Run.AddEvents(uint32(s.Run.Len()-1), []trace.Event{other}, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	x.Follow(s.Run)
+	x.CatchUp(s.Run)
 	if c := x.Choice(1, s.Run.Len(), q); c.Chosen {
 		t.Errorf("after the fork it is %+v", c)
 	}

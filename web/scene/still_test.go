@@ -37,7 +37,7 @@ func still(name string, w, h float64) string {
 		line(`<text class="term" x="`, n(p.X), `" y="`, n(p.Y+size*.36), `" font-size="`, strconv.Itoa(int(size)), `">0</text>`)
 		d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
 		d.List.Begin()
-		d.drawNodeLabels(0, p, &Mark{}, "N"+strconv.Itoa(i+1), "", 0xff)
+		d.drawNodeLabels(0, p, &SeatStatus{}, "N"+strconv.Itoa(i+1), "", 0xff)
 		for _, s := range d.List.Shapes() {
 			if s.Text != "" {
 				anchor := [...]string{"start", "middle", "end"}[s.Style.Align]

@@ -32,7 +32,7 @@ func longLogs(t *testing.T, n int) view.Scene {
 		r.Commit(at, 1, i-1)
 	}
 	s := r.View()
-	return sceneAt(s, s.At(s.Len()).T)
+	return sceneAt(s, s.CursorAfter(s.Len()).T)
 }
 
 func TestShortLogsShowWholeCommands(t *testing.T) {
@@ -41,7 +41,7 @@ func TestShortLogsShowWholeCommands(t *testing.T) {
 	r.Entry(1, 1, 1, 1, consensus.Client(1), 1)
 	s := r.View()
 	l := Logs{}
-	if all := shapes(t, &l, 800, 160, sceneAt(s, s.At(s.Len()).T)); !slices.ContainsFunc(all, func(s Shape) bool { return s.Text == "lunch=tomatoes" }) {
+	if all := shapes(t, &l, 800, 160, sceneAt(s, s.CursorAfter(s.Len()).T)); !slices.ContainsFunc(all, func(s Shape) bool { return s.Text == "lunch=tomatoes" }) {
 		t.Error("there is much room in the row, but the command is shortened")
 	}
 }
@@ -144,7 +144,7 @@ func TestLeaderMarksItsPeers(t *testing.T) {
 func TestDiagramIsBounded(t *testing.T) {
 	run, at := sampleLong(5, 60_000)
 	s := sceneAt(run, at)
-	g := Diagram{Index: new(Index)}
+	g := Diagram{EventIndex: new(EventIndex)}
 	for _, span := range []consensus.Time{SpanMin, consensus.Millisecond, 100 * consensus.Millisecond, 10 * consensus.Second, at, SpanMax} {
 		s.DiagramSpan, s.DiagramStart = span, max(0, at-span)
 		n := len(shapes(t, &g, 1200, 240, s))
@@ -162,7 +162,7 @@ func TestDiagramIsBounded(t *testing.T) {
 func TestDiagramShowsEveryMessageOfItsWindow(t *testing.T) {
 	run, at := sampleLong(5, 3000)
 	s := sceneAt(run, at)
-	g := Diagram{Index: new(Index)}
+	g := Diagram{EventIndex: new(EventIndex)}
 	for _, span := range []consensus.Time{consensus.Millisecond, 30 * consensus.Millisecond, 500 * consensus.Millisecond} {
 		for left := consensus.Time(0); left < at; left += at / 13 {
 			s.DiagramStart, s.DiagramSpan = left, span
@@ -193,7 +193,7 @@ func TestDiagramShowsEveryMessageOfItsWindow(t *testing.T) {
 
 func TestPickOnTheDiagram(t *testing.T) {
 	s := sceneOf(t, "work")
-	g := Diagram{Index: new(Index)}
+	g := Diagram{EventIndex: new(EventIndex)}
 	shapes(t, &g, 1200, 400, s)
 	if len(g.lines) < 10 {
 		t.Fatalf("only %d messages in sight", len(g.lines))
@@ -219,8 +219,8 @@ func TestPickOnTheDiagram(t *testing.T) {
 			continue
 		}
 		got := g.Pick(o.position, reachMouse, &s)
-		if e := s.Run.Event(o.event); got.Event == 0 || got.T != e.T {
-			t.Errorf("event %d at %v picks %+v", o.event, e.T, got)
+		if e := s.Run.Event(o.eventNumber); got.Event == 0 || got.T != e.T {
+			t.Errorf("event %d at %v picks %+v", o.eventNumber, e.T, got)
 		}
 	}
 	if got := g.Pick(Point{3, 10}, reachMouse, &s); got.Node != 1 {
@@ -247,7 +247,7 @@ func TestSelectedMessageOfTheFutureIsNotShown(t *testing.T) {
 	if future == 0 {
 		t.Fatal("the run has no message after the frontier")
 	}
-	g := &Diagram{Index: new(Index)}
+	g := &Diagram{EventIndex: new(EventIndex)}
 	without := printed(g, s)
 	s.Selected.Message = future
 	if printed(g, s) != without {
@@ -257,17 +257,17 @@ func TestSelectedMessageOfTheFutureIsNotShown(t *testing.T) {
 
 func TestIndexAfterAFork(t *testing.T) {
 	run, _ := samples["work"]()
-	var x, fresh Index
-	x.Follow(run)
+	var x, fresh EventIndex
+	x.CatchUp(run)
 	half := run.Len() / 2
-	if err := run.Add(uint32(half), run.Trace().Events(half, half+3), 0, nil); err != nil {
+	if err := run.AddEvents(uint32(half), run.Trace().Events(half, half+3), 0, nil); err != nil {
 		t.Fatal(err)
 	}
 	if run.Len() != half+3 {
 		t.Fatalf("the run has %d events after the fork, want %d", run.Len(), half+3)
 	}
-	x.Follow(run)
-	fresh.Follow(run)
+	x.CatchUp(run)
+	fresh.CatchUp(run)
 	if x.lastSendNumber != fresh.lastSendNumber || x.eventsRead != fresh.eventsRead || len(x.nodeChanges[1]) != len(fresh.nodeChanges[1]) {
 		t.Errorf("after a fork %d sends of %d events, want %d of %d", x.lastSendNumber, x.eventsRead, fresh.lastSendNumber, fresh.eventsRead)
 	}
@@ -275,13 +275,13 @@ func TestIndexAfterAFork(t *testing.T) {
 
 func TestLaneTellsTermsRolesAndCrashes(t *testing.T) {
 	s := sceneOf(t, "work")
-	var x Index
-	x.Follow(s.Run)
+	var x EventIndex
+	x.CatchUp(s.Run)
 	for n := 0; n <= s.Run.Len(); n += 7 {
-		at := s.Run.At(n).T
+		at := s.Run.CursorAfter(n).T
 		st := s.Run.State(s.Run.CountEventsUntil(at))
 		for i := range st.Nodes {
-			k := x.changeAt(st.Nodes[i].ID, at)
+			k := x.changeIndexAt(st.Nodes[i].ID, at)
 			if k < 0 {
 				t.Fatalf("nothing is known of node %d at %v", i+1, at)
 			}
@@ -294,11 +294,11 @@ func TestLaneTellsTermsRolesAndCrashes(t *testing.T) {
 }
 
 func TestZoomKeepsTheMomentUnderThePointer(t *testing.T) {
-	v := Window{Left: 500 * consensus.Millisecond, Span: 100 * consensus.Millisecond}
+	v := Window{Start: 500 * consensus.Millisecond, Span: 100 * consensus.Millisecond}
 	for _, at := range []float64{0, .3, 1} {
 		for _, factor := range []float64{.5, 1.25, 4} {
 			z := v.Zoom(at, factor)
-			before, after := float64(v.Left)+at*float64(v.Span), float64(z.Left)+at*float64(z.Span)
+			before, after := float64(v.Start)+at*float64(v.Span), float64(z.Start)+at*float64(z.Span)
 			if math.Abs(before-after) > float64(consensus.Microsecond) {
 				t.Errorf("zoom by %v at %v moves the moment from %v to %v", factor, at, before, after)
 			}
@@ -313,21 +313,21 @@ func TestZoomKeepsTheMomentUnderThePointer(t *testing.T) {
 	for range 200 {
 		v = v.Zoom(.5, .5).Pan(1)
 	}
-	if v.Span != SpanMax || v.Left > SpanMax {
-		t.Errorf("one can zoom out to %v at %v", v.Span, v.Left)
+	if v.Span != SpanMax || v.Start > SpanMax {
+		t.Errorf("one can zoom out to %v at %v", v.Span, v.Start)
 	}
 }
 
 func TestKeepHoldsTheCursorInSight(t *testing.T) {
-	v := Window{Left: 0, Span: 1000}
+	v := Window{Start: 0, Span: 1000}
 	for at := consensus.Time(0); at < 5000; at += 10 {
 		v = v.ScrollTo(at)
-		if at < v.Left || at > v.Left+v.Span*3/4+1 {
+		if at < v.Start || at > v.Start+v.Span*3/4+1 {
 			t.Fatalf("the cursor at %v is out of the window %+v", at, v)
 		}
 	}
 	still := v
-	if v = v.ScrollTo(v.Left + 10); v != still {
+	if v = v.ScrollTo(v.Start + 10); v != still {
 		t.Error("the window moves though the cursor is in it")
 	}
 }

@@ -33,13 +33,13 @@ type surface struct {
 	bufferBytes    int     // the size of the buffer in JavaScript that receives the list
 	w, h           float64 // in CSS pixels
 	pixelRatio     float64 // screen pixels in a CSS pixel
-	paint          func()  // draws the scene to the list
-	pick           func(p Point, reach float64) view.Pick
-	explain        func(p Point) string // returns the meaning of the symbol at a point; may be nil
+	drawScene      func()  // draws the scene to the list
+	pickAt         func(p Point, reach float64) view.Pick
+	explainAt      func(p Point) string // returns the meaning of the symbol at a point; may be nil
 	tooltipText    string
 	tooltipElement js.Value
 	events         Events
-	hovered        view.Pick
+	hoveredPick    view.Pick
 	longPressTimer js.Value
 	onLongPress    js.Func
 	wasLongPress   bool // the last press lasted until onLongPress
@@ -48,14 +48,14 @@ type surface struct {
 // newSurface puts layers ("canvas" or "svg") into an element. touchAction is the CSS property that
 // selects the touch gestures that the browser handles itself.
 func newSurface(element js.Value, touchAction string, events Events, layers ...any) *surface {
-	s := &surface{element: element, events: events, hovered: view.Pick{T: noTime}}
+	s := &surface{element: element, events: events, hoveredPick: view.Pick{T: noTime}}
 	s.jsSurface = js.Global().Get("parleyPainter").Call("surface", element, js.ValueOf(layers))
 	s.root, s.jsDrawList = s.jsSurface.Get("root"), s.jsSurface.Get("draw")
 	s.root.Get("style").Set("touchAction", touchAction)
 	s.bufferBytes = s.jsSurface.Get("bytes").Length()
 	s.Gestures.Tap = func(p Point, reach float64) {
 		if s.isDrawn() {
-			s.events.Pick(s.pick(p, reach))
+			s.events.Pick(s.pickAt(p, reach))
 		}
 	}
 	s.Gestures.Hover = s.updateHover
@@ -134,7 +134,7 @@ func (s *surface) handlePointerDown(e js.Value) {
 	}
 	s.Begin(pointerID(e), s.eventPoint(e))
 	s.tooltipText = "" // a press removes the tooltip
-	if isTouch(e) && (s.events.Menu != nil || s.explain != nil) {
+	if isTouch(e) && (s.events.Menu != nil || s.explainAt != nil) {
 		s.awaitLongPress(e.Get("clientX").Float(), e.Get("clientY").Float())
 	}
 }
@@ -170,15 +170,15 @@ func (s *surface) handleContextMenu(e js.Value) {
 	if s.longPressTimer.Truthy() { // a finger is down: awaitLongPress calls Menu
 		return
 	}
-	s.events.Menu(s.pick(s.eventPoint(e), reachMouse), e.Get("clientX").Float(), e.Get("clientY").Float())
+	s.events.Menu(s.pickAt(s.eventPoint(e), reachMouse), e.Get("clientX").Float(), e.Get("clientY").Float())
 }
 
 // Tooltip returns what the symbol at a point means; "" when there is none.
 func (s *surface) Tooltip(p Point) string {
-	if s.explain == nil || !s.isDrawn() {
+	if s.explainAt == nil || !s.isDrawn() {
 		return ""
 	}
-	return s.explain(p)
+	return s.explainAt(p)
 }
 
 // A tooltip appears at once, or after the pointer has rested for a moment.
@@ -220,7 +220,7 @@ func (s *surface) awaitLongPress(x, y float64) {
 		s.wasLongPress = true
 		if p, held := s.HeldPoint(); held && s.isDrawn() {
 			s.CancelTap()
-			if pick := s.pick(p, reachTouch); s.events.Menu != nil && pick.Kind() != view.PickNothing {
+			if pick := s.pickAt(p, reachTouch); s.events.Menu != nil && pick.Kind() != view.PickNothing {
 				s.events.Menu(pick, x, y)
 			} else {
 				s.showTooltip(p, reachTouch, tooltipAtOnce)
@@ -242,14 +242,14 @@ func (s *surface) cancelLongPress() {
 // updateHover passes to Events.Hover what is under a pointer that is not pressed.
 func (s *surface) updateHover(p Point, reach float64) {
 	if s.events.Hover != nil && s.isDrawn() {
-		s.setHovered(s.pick(p, reach))
+		s.setHovered(s.pickAt(p, reach))
 	}
 }
 
 // setHovered calls Events.Hover if the pointer is over a different thing than before.
 func (s *surface) setHovered(p view.Pick) {
-	if s.events.Hover != nil && p != s.hovered {
-		s.hovered = p
+	if s.events.Hover != nil && p != s.hoveredPick {
+		s.hoveredPick = p
 		s.events.Hover(p)
 	}
 }
@@ -287,7 +287,7 @@ func (s *surface) repaint() {
 		return
 	}
 	s.list.Begin()
-	s.paint()
+	s.drawScene()
 	encoded := s.list.Encode()
 	if bytes.Equal(encoded, s.lastEncoded) {
 		return

@@ -9,7 +9,7 @@ const firstWideRune = 0x2e80
 const monoLetterWidth = .61
 
 // boldWidthFactor is the width of a bold text, as a multiple of textWidth.
-const boldWidth = 1.15
+const boldWidthFactor = 1.15
 
 // The block of the Korean letters (Hangul Jamo), which are wide too.
 const firstJamoRune, lastJamoRune = 0x1100, 0x11ff

@@ -127,7 +127,7 @@ func (tl *Timeline) drawTimes(l *List, theme *Theme, run *view.Run, w, baseline 
 	step := tickStep(m.CompressedEnd, tl.stripWidth, tickGapMin)
 	nextLabelX := 0.
 	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
-		t := firstTickFrom(run, m.Scale.Moment(compressed), step)
+		t := firstTickFrom(run, m.Scale.Expand(compressed), step)
 		text := runTickLabel(run, t, step)
 		x, halfWidth := tl.xOfMoment(t), textWidth(text, 10, monoFont)/2
 		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
@@ -163,7 +163,7 @@ func (tl *Timeline) drawStrip(l *List, theme *Theme, run *view.Run, model *view.
 	l.Rect(Style{Fill: theme.Faint.withAlpha(.55)}, tl.stripLeft, y, tl.stripWidth, barHeight, 3)
 	l.Clip(tl.stripLeft, 0, seenWidth, box.bottom)
 	for _, span := range model.Spans {
-		fill, _ := theme.coloursOfHue(run.TermSlot(span.Term))
+		fill, _ := theme.coloursOfHue(run.HueIndex(span.Term))
 		if span.Leader == consensus.None { // without a leader the colour is pale
 			fill = fill.withAlpha(.3)
 		}
@@ -204,7 +204,7 @@ func (tl *Timeline) drawEventMarks(l *List, theme *Theme, model *view.Timeline, 
 
 // MomentAt returns the moment at a horizontal position, but no later moment than the visitor has seen.
 func (tl *Timeline) MomentAt(x float64, s *view.Scene) consensus.Time {
-	t := tl.model.Scale.Moment(consensus.Time((x - tl.stripLeft) / max(1, tl.stripWidth) * float64(tl.model.CompressedEnd)))
+	t := tl.model.Scale.Expand(consensus.Time((x - tl.stripLeft) / max(1, tl.stripWidth) * float64(tl.model.CompressedEnd)))
 	return max(0, min(t, latestSeen(s)))
 }
 

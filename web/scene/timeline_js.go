@@ -21,11 +21,11 @@ type TimelinePainter struct {
 // chooses a time.
 func NewTimeline(element js.Value, events Events) *TimelinePainter {
 	t := &TimelinePainter{surface: newSurface(element, "pan-y", events, "canvas"), sliderValue: -1}
-	t.paint = func() {
+	t.drawScene = func() {
 		t.Timeline.Draw(&t.list, t.surface.w, t.h, &t.scene)
 		t.updateSlider()
 	}
-	t.pick = func(p Point, reach float64) view.Pick { return t.Timeline.Pick(p, reach, &t.scene) }
+	t.pickAt = func(p Point, reach float64) view.Pick { return t.Timeline.Pick(p, reach, &t.scene) }
 	t.events.Pick = func(p view.Pick) { t.events.Seek(p.T) }
 	t.Drag = func(_, to Point) { t.events.Seek(t.MomentAt(to.X, &t.scene)) }
 	for _, attribute := range [...][2]string{
@@ -67,7 +67,7 @@ func (t *TimelinePainter) listenKeys() {
 		}
 		e.Call("preventDefault")
 		e.Call("stopPropagation")
-		t.events.Seek(scale.Moment(max(0, min(position, end))))
+		t.events.Seek(scale.Expand(max(0, min(position, end))))
 	})
 }
 

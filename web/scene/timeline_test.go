@@ -28,7 +28,7 @@ func reign() view.Scene {
 
 func TestTheTimelineMarksWhatHappened(t *testing.T) {
 	s, theme := reign(), panelTheme(false)
-	s.Cursor = s.Run.Moment(25 * ms)
+	s.Cursor = s.Run.CursorAt(25 * ms)
 	list := shapes(t, &Timeline{}, 1024, 56, s) // ten pixels for a millisecond
 	moment := func(x float64) string { return fmt.Sprint(math.Round((x - timelineMargin) / 10)) }
 	where := func(op Op, fill, stroke RGBA) string {
@@ -36,7 +36,7 @@ func TestTheTimelineMarksWhatHappened(t *testing.T) {
 			return when(s.Op == op && s.Style.Fill == fill && s.Style.Stroke == stroke, moment(s.Operands[0]))
 		})
 	}
-	term, _ := theme.coloursOfHue(s.Run.TermSlot(1))
+	term, _ := theme.coloursOfHue(s.Run.HueIndex(1))
 	expect(t, "with a leader from", where(OpRect, term, 0), "20")
 	expect(t, "without a leader from", where(OpRect, term.withAlpha(.3), 0), "10, 40")
 	expect(t, "election", where(OpPoly, theme.Text, 0), "20")

@@ -52,16 +52,16 @@ func findSegments(groupOf []int) []segment {
 	if start < 0 {
 		return nil
 	}
-	var all []segment
+	var segments []segment
 	for k := range n {
 		i := (start + k) % n
-		if k > 0 && groupOf[i] == all[len(all)-1].group {
-			all[len(all)-1].nodeCount++
+		if k > 0 && groupOf[i] == segments[len(segments)-1].group {
+			segments[len(segments)-1].nodeCount++
 			continue
 		}
-		all = append(all, segment{groupOf[i], i, 1})
+		segments = append(segments, segment{groupOf[i], i, 1})
 	}
-	return all
+	return segments
 }
 
 // middleGroup returns the group to which the middle of the ring belongs: the largest one. In a tie, the first on the ring
@@ -107,13 +107,13 @@ func (l *Layout) Walls(st *trace.State) []Wall {
 func (l *Layout) wallAround(seg segment) []Point {
 	n := float64(len(l.Nodes))
 	anglePerNode := 2 * math.Pi / n
-	from := l.nodeAngle(seg.firstNode, len(l.Nodes)) - anglePerNode/2
-	to := from + anglePerNode*float64(seg.nodeCount)
+	startAngle := l.nodeAngle(seg.firstNode, len(l.Nodes)) - anglePerNode/2
+	endAngle := startAngle + anglePerNode*float64(seg.nodeCount)
 	outerRadius := 1 + (l.NodeRadius+haloGap)/min(l.RadiusX, l.RadiusY)
-	a, b := l.pointOnRing(from, outerRadius), l.pointOnRing(to, outerRadius)
-	top := l.pointOnRing((from+to)/2, l.wallDepth((to-from)/2, anglePerNode))
-	bend := top.times(2).sub(lerp(a, b, .5)) // control point of a parabola through the apex
-	curve := Lane{a, bend, b}
+	a, b := l.pointOnRing(startAngle, outerRadius), l.pointOnRing(endAngle, outerRadius)
+	apex := l.pointOnRing((startAngle+endAngle)/2, l.wallDepth((endAngle-startAngle)/2, anglePerNode))
+	control := apex.times(2).sub(lerp(a, b, .5)) // control point of a parabola through the apex
+	curve := Lane{a, control, b}
 	const pixelsPerStep, stepsMin = 4, 24
 	steps := int(a.distanceTo(b)/pixelsPerStep) + stepsMin
 	yMax := l.wallBottom()
@@ -260,17 +260,17 @@ func parallelLines(line []Point, distance float64) (left, right []Point) {
 // drawHatching draws the hatching of a wall at regular distances.
 func (rg *ringDrawing) drawHatching(s Style, line []Point) {
 	const spacing = 8.
-	next := spacing / 2
+	nextStrokeAt := spacing / 2
 	for i := 1; i < len(line); i++ {
 		a, b := line[i-1], line[i]
 		length := a.distanceTo(b)
 		along := b.sub(a).unit()
 		across := along.turnRight().times(wallHalfWidth)
-		for ; next < length; next += spacing {
-			p := a.add(along.times(next))
+		for ; nextStrokeAt < length; nextStrokeAt += spacing {
+			p := a.add(along.times(nextStrokeAt))
 			slant := along.times(wallHalfWidth * .9)
 			rg.Line(s, p.X-across.X-slant.X, p.Y-across.Y-slant.Y, p.X+across.X+slant.X, p.Y+across.Y+slant.Y)
 		}
-		next -= length
+		nextStrokeAt -= length
 	}
 }

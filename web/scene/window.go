@@ -15,20 +15,20 @@ const (
 )
 
 // Window is the time range that a diagram shows.
-type Window struct{ Left, Span consensus.Time }
+type Window struct{ Start, Span consensus.Time }
 
 // Zoom makes the time range shorter (factor above 1) or longer. The moment at anchor, which is a
 // fraction of the width from 0 to 1, keeps its position.
 func (w Window) Zoom(anchor, factor float64) Window {
 	span := consensus.Time(clamp(float64(w.Span)/factor, float64(SpanMin), float64(SpanMax)))
-	w.Left += consensus.Time(anchor * float64(w.Span-span))
+	w.Start += consensus.Time(anchor * float64(w.Span-span))
 	w.Span = span
 	return w.clampToRun()
 }
 
 // Pan moves the window by a fraction of its width; a positive fraction moves it to later times.
 func (w Window) Pan(fraction float64) Window {
-	w.Left += consensus.Time(fraction * float64(w.Span))
+	w.Start += consensus.Time(fraction * float64(w.Span))
 	return w.clampToRun()
 }
 
@@ -37,17 +37,17 @@ func (w Window) Pan(fraction float64) Window {
 func (w Window) ScrollTo(t consensus.Time) Window {
 	quarter := w.Span / 4
 	switch {
-	case t < w.Left || t > w.Left+2*w.Span:
-		w.Left = t - w.Span/2
-	case t > w.Left+3*quarter:
-		w.Left = t - 3*quarter
+	case t < w.Start || t > w.Start+2*w.Span:
+		w.Start = t - w.Span/2
+	case t > w.Start+3*quarter:
+		w.Start = t - 3*quarter
 	}
 	return w.clampToRun()
 }
 
 // clampToRun keeps at least a part of the window between the start and the end of a run.
 func (w Window) clampToRun() Window {
-	w.Left = max(-w.Span/8, min(w.Left, SpanMax-w.Span/4))
+	w.Start = max(-w.Span/8, min(w.Start, SpanMax-w.Span/4))
 	return w
 }
 

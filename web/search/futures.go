@@ -49,7 +49,7 @@ func (f *Futures) Tick() {
 	}
 	moment := &f.moments[f.momentsDone]
 	f.lastRequest = player.Ask(s, frame.Foresee{Script: f.script, At: moment.T}, func(a frame.Foreseen) {
-		moment.BrokenFutures, moment.TriedFutures = int(a.BrokenRuns), int(a.Runs)
+		moment.BrokenFutures, moment.TriedFutures = int(a.BrokenRunCount), int(a.RunCount)
 		f.momentsDone++
 		p.NeedsRender, p.NeedsPaint = true, true
 	}, func(string) { f.workerRefused = true })

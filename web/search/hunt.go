@@ -163,14 +163,14 @@ func (h *Hunter) requestRuns(i int, script string) {
 // mergeAnswer merges an answer of worker i into the result.
 func (h *Hunt) mergeAnswer(i int, answer frame.Hunted) {
 	total := answer
-	hasShorterRun := h.Script != "" && (answer.Script == "" || answer.Actions > h.Actions) // from another worker
+	hasShorterRun := h.Script != "" && (answer.Script == "" || answer.ActionCount > h.ActionCount) // from another worker
 	if hasShorterRun && !answer.Done {
 		total = h.Hunted
 	}
 	previous := h.answerByWorker[i]
-	total.Runs = h.Runs + answer.Runs - previous.Runs
-	total.Events = h.Events + answer.Events - previous.Events
-	total.RulePairs = max(h.RulePairs, answer.RulePairs) // not a sum: the workers cover mostly the same pairs of rules
+	total.RunCount = h.RunCount + answer.RunCount - previous.RunCount
+	total.EventCount = h.EventCount + answer.EventCount - previous.EventCount
+	total.RulePairCount = max(h.RulePairCount, answer.RulePairCount) // not a sum: the workers cover mostly the same pairs of rules
 	h.Hunted = total
 	h.answerByWorker[i] = answer
 }

@@ -59,7 +59,7 @@ func newFixture(t *testing.T, off ...consensus.RuleNumber) *fixture {
 // open shows a new run on a side.
 func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleNumber) {
 	if side == len(f.Sides) {
-		f.AddSecond("")
+		f.AddSecondSide("")
 	}
 	s, setup := f.Sides[side], scenario.Defaults()
 	setup.Engine, setup.Nodes, setup.Seed = "toy", 1, 77
@@ -68,7 +68,7 @@ func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleNumber) {
 	for _, rule := range off {
 		events = append(events, trace.Event{Kind: trace.Switch, Rule: rule, Sub: 1})
 	}
-	if err := s.Run.Add(0, events, 0, nil); err != nil {
+	if err := s.Run.AddEvents(0, events, 0, nil); err != nil {
 		t.Fatal(err)
 	}
 	s.Cursor.Events, f.Phase = len(events), player.Running
@@ -130,16 +130,16 @@ func TestHuntAddsCountsAndKeepsTheShortestRun(t *testing.T) {
 		worker       int
 		answer, want frame.Hunted
 	}{
-		{2, frame.Hunted{Runs: 10, Events: 100, RulePairs: 7}, frame.Hunted{Runs: 10, Events: 100, RulePairs: 7}},
-		{3, frame.Hunted{Runs: 5, Events: 50, RulePairs: 6, Script: "b", Actions: 4}, frame.Hunted{Runs: 15, Events: 150, RulePairs: 7, Script: "b", Actions: 4}},
-		{2, frame.Hunted{Runs: 11, Events: 110}, frame.Hunted{Runs: 16, Events: 160, RulePairs: 7, Script: "b", Actions: 4}},
-		{2, frame.Hunted{Runs: 12, Events: 120, Script: "a", Actions: 5}, frame.Hunted{Runs: 17, Events: 170, RulePairs: 7, Script: "b", Actions: 4}},
-		{2, frame.Hunted{Runs: 13, Events: 130, Script: "a", Actions: 3}, frame.Hunted{Runs: 18, Events: 180, RulePairs: 7, Script: "a", Actions: 3}},
+		{2, frame.Hunted{RunCount: 10, EventCount: 100, RulePairCount: 7}, frame.Hunted{RunCount: 10, EventCount: 100, RulePairCount: 7}},
+		{3, frame.Hunted{RunCount: 5, EventCount: 50, RulePairCount: 6, Script: "b", ActionCount: 4}, frame.Hunted{RunCount: 15, EventCount: 150, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Hunted{RunCount: 11, EventCount: 110}, frame.Hunted{RunCount: 16, EventCount: 160, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Hunted{RunCount: 12, EventCount: 120, Script: "a", ActionCount: 5}, frame.Hunted{RunCount: 17, EventCount: 170, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Hunted{RunCount: 13, EventCount: 130, Script: "a", ActionCount: 3}, frame.Hunted{RunCount: 18, EventCount: 180, RulePairCount: 7, Script: "a", ActionCount: 3}},
 	} {
 		f.answer(step.worker, step.answer)
 		expect(t, "combined result", f.hunter.Hunt().Hunted, step.want)
 	}
-	f.answer(3, frame.Hunted{Done: true, Script: "b", Actions: 4, At: 9, StallReason: "no leader"})
+	f.answer(3, frame.Hunted{Done: true, Script: "b", ActionCount: 4, At: 9, StallReason: "no leader"})
 	expect(t, "shown", f.shown, []Found{{Script: "b", End: 9, StallReason: "no-leader"}})
 	f.answer(2, frame.Hunted{Done: true, Script: "too late"})
 	expect(t, "result after a late answer", f.hunter.Hunt().Script, "b")
@@ -167,11 +167,11 @@ func TestAStoppedHuntContinuesOnlyWithTheSameGoal(t *testing.T) {
 		f := newFixture(t, 2, 3)
 		f.hunter.Start(false)
 		f.hunter.Stop()
-		f.answer(2, frame.Hunted{Runs: 10})
+		f.answer(2, frame.Hunted{RunCount: 10})
 		expect(t, "requests while it is stopped", len(f.ports[2].sent), 1)
 		f.hunter.Start(stalls)
 		request := f.last(2).(frame.Hunt)
-		if continues := f.hunter.Hunt().Runs == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
+		if continues := f.hunter.Hunt().RunCount == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
 			t.Errorf("stalls %t: the hunt is %+v after the request %+v", stalls, f.hunter.Hunt(), request)
 		}
 	}
@@ -181,7 +181,7 @@ func TestExplorationBeginsAgainAfterAHuntUsedItsWorker(t *testing.T) {
 	f := newFixture(t, 3)
 	f.explorer.Start()
 	first := f.last(2)
-	f.answer(2, frame.Explored{States: 5})
+	f.answer(2, frame.Explored{StateCount: 5})
 	expect[frame.Frame](t, "next request", f.last(2), frame.Explore{})
 	f.hunter.Start(false)
 	expect(t, "running during the hunt", f.explorer.Exploration().Running, false)
@@ -209,7 +209,7 @@ func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
 		futures.Tick()
 		expect(t, "requests", len(f.ports[0].sent), i+1)
 		expect[frame.Frame](t, "request", f.last(0), frame.Foresee{Script: "first", At: consensus.Time(i+1) * ms})
-		f.answer(0, frame.Foreseen{BrokenRuns: broken, Runs: 100})
+		f.answer(0, frame.Foreseen{BrokenRunCount: broken, RunCount: 100})
 		expect(t, "moments with results", len(futures.RiskPoints()), i+1)
 	}
 	text, at := futures.DecisiveMoment()
@@ -364,7 +364,7 @@ func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
 		{[]trace.Event{wipe, {Kind: trace.Switch, Rule: 3, Sub: 1}}, true, false},
 	} {
 		f := newFixture(t)
-		_ = f.Side().Run.Add(0, c.events, 0, nil)
+		_ = f.Side().Run.AddEvents(0, c.events, 0, nil)
 		f.Show(0)
 		if hunts, wipes := f.hunter.Hunt() != nil, f.hunter.WipesDisks(); hunts != c.hunts || wipes != c.wipes {
 			t.Errorf("case %d: it hunts: %t, and wipes: %t", i, hunts, wipes)
@@ -380,10 +380,10 @@ func TestFuturesOfAnEarlierRunAreIgnored(t *testing.T) {
 	futures.Start("second", []view.RiskPoint{{T: ms}})
 	futures.Tick() // the second run is not open yet
 	f.Sides[0].Script = "second"
-	f.answer(0, frame.Foreseen{Runs: 100})
+	f.answer(0, frame.Foreseen{RunCount: 100})
 	expect(t, "results", len(futures.RiskPoints()), 0)
 	futures.Tick()
-	f.answer(0, frame.Foreseen{Runs: 100})
+	f.answer(0, frame.Foreseen{RunCount: 100})
 	futures.Tick()
 	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.ports[0].sent)}, []int{1, 2})
 }

@@ -56,7 +56,7 @@ func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
 
 func TestARecordingAndADraftWaitForTheLink(t *testing.T) {
 	s, d := newDownloads()
-	s.Offer(0, true)
+	s.OpenForRun(0, true)
 	for range 2 {
 		s.SaveRecording()
 		s.OpenFigureEditor(true)

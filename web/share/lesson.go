@@ -30,7 +30,7 @@ func (l *Lesson) figure(site string) snippet.Figure {
 }
 
 // OpenForLesson opens the dialog for a step of a lesson.
-func (s *Share) OfferLesson(l Lesson) {
+func (s *Share) OpenForLesson(l Lesson) {
 	s.IsOpen = true
 	s.Lesson = &l
 	s.CopiedItem, s.CopyError = "", ""

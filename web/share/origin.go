@@ -25,13 +25,13 @@ type Origin struct {
 	IsFile              bool   // Address is the text of a recording
 	ChangedBeforeReload bool
 
-	Linked  frame.Linked // what the worker has read from Address
-	Script  string       // the script of the unchanged run; "" until it is open
-	Title   string
-	Verdict frame.Verdict
+	LinkInfo frame.Linked // what the worker has read from Address
+	Script   string       // the script of the unchanged run; "" until it is open
+	Title    string
+	Verdict  frame.Verdict
 
 	fromAddressBar bool // the visitor made the run, and Address is the link that was created to share it
-	verifying      bool // a request to verify is pending
+	isVerifying    bool // a request to verify is pending
 }
 
 // eventsPerVerifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
@@ -71,8 +71,8 @@ func (s *Share) StoreOrigin() {
 // OpenCommand returns the command that opens a script as the player's first run. An unchanged recording is
 // opened by its link, so that the worker verifies it again.
 func (s *Share) OpenCommand(script string) frame.Frame {
-	if o := s.Origin; o != nil && script == o.Script && o.Linked.IsRecording {
-		o.Verdict, o.verifying = frame.Verdict{}, false
+	if o := s.Origin; o != nil && script == o.Script && o.LinkInfo.IsRecording {
+		o.Verdict, o.isVerifying = frame.Verdict{}, false
 		return frame.OpenLink{Link: o.Address}
 	}
 	return frame.Open{Script: script}
@@ -81,17 +81,17 @@ func (s *Share) OpenCommand(script string) frame.Frame {
 // Verify checks the next events of the run against the recording, and repeats that until there is a verdict.
 func (s *Share) Verify() {
 	o := s.Origin
-	if o == nil || s.player.Phase != player.Running || o.verifying {
+	if o == nil || s.player.Phase != player.Running || o.isVerifying {
 		return
 	}
-	isUnverified := o.Linked.IsRecording && o.Verdict.State == frame.Checking
+	isUnverified := o.LinkInfo.IsRecording && o.Verdict.State == frame.Checking
 	if !isUnverified || s.IsRunChanged() {
 		return
 	}
-	o.verifying = true
+	o.isVerifying = true
 	player.Ask(s.player.Sides[0], frame.Verify{EventLimit: eventsPerVerifyStep}, func(v frame.Verdict) {
 		if s.Origin == o && !s.IsRunChanged() {
-			o.verifying, o.Verdict = false, v
+			o.isVerifying, o.Verdict = false, v
 			if v.State == frame.Checking {
 				s.Verify()
 			} else {
@@ -111,7 +111,7 @@ func (s *Share) reportVerdict(o *Origin) {
 		if v.Action > 0 {
 			text = texts.Get("link.differs.action", "n", strconv.Itoa(int(v.Action)), "time", at, "until", until)
 		}
-		if o.Linked.OtherEpoch {
+		if o.LinkInfo.OtherEpoch {
 			text = texts.Join(text, texts.Get("link.epoch"))
 		}
 		s.player.Fail(text)
@@ -129,7 +129,7 @@ func (s *Share) StopTime() consensus.Time {
 	case o.Verdict.State == frame.Differs:
 		return o.Verdict.SameUntil
 	default:
-		return o.Linked.Until
+		return o.LinkInfo.Until
 	}
 }
 
@@ -137,7 +137,7 @@ func (s *Share) StopTime() consensus.Time {
 func (s *Share) ScenarioName() string {
 	o := s.Origin
 	isUnchanged := o != nil && !s.IsRunChanged() && s.Title == o.Title
-	if isUnchanged && !o.Linked.IsRecording {
+	if isUnchanged && !o.LinkInfo.IsRecording {
 		if name, ok := strings.CutPrefix(o.Address, "s="); ok {
 			name, _, _ = strings.Cut(name, "&")
 			return name

@@ -16,7 +16,7 @@ func (s storage) Load(key string) string  { return s[key] }
 func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 	s, b := newShare()
 	kept := storage{}
-	s.storage, s.Origin = kept, &Origin{Address: "code", Linked: frame.Linked{IsRecording: true, Until: 9}}
+	s.storage, s.Origin = kept, &Origin{Address: "code", LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
 	s.player.Sides[0].Script = "recorded"
 	s.RecordOpenedRun("Title")
 	for _, script := range []string{"changed", "recorded", "changed", "recorded"} {
@@ -37,7 +37,7 @@ func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 func TestADifferenceBlamesAnotherVersionOnlyIfThereIsOne(t *testing.T) {
 	for _, other := range []bool{false, true} {
 		s, _ := newShare()
-		s.Origin = &Origin{Linked: frame.Linked{IsRecording: true, OtherEpoch: other}}
+		s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, OtherEpoch: other}}
 		s.Verify()
 		if answer(s, 1, frame.Verdict{State: frame.Differs}); strings.Contains(s.player.Announcement, texts.Get("link.epoch")) != other {
 			t.Errorf("the notice is %q", s.player.Announcement)
@@ -50,7 +50,7 @@ func TestAReloadOpensTheLatestLink(t *testing.T) {
 	kept := storage{}
 	s.storage, s.Origin = kept, &Origin{Address: "s=minority", ChangedBeforeReload: true}
 	for _, code := range []string{"first", "second"} {
-		s.Offer(0, true)
+		s.OpenForRun(0, true)
 		if answer(s, b.requests, frame.Link{Code: code, FitsInLink: true}); kept[AddressKey] != code+"&t=0s" || kept[ChangedKey] != "" {
 			t.Errorf("after the %s link the tab keeps %v", code, kept)
 		}
@@ -60,7 +60,7 @@ func TestAReloadOpensTheLatestLink(t *testing.T) {
 func TestAScenarioNeedsNoServerForItsShortLink(t *testing.T) {
 	s, b := newShare()
 	s.Origin = &Origin{Address: "s=minority"}
-	s.Offer(0, false)
+	s.OpenForRun(0, false)
 	s.MakeShortLink() // there is no link yet
 	answer(s, 1, frame.Link{Code: "code", FitsInLink: true})
 	if early := s.ShortLink; early != "" {
@@ -74,7 +74,7 @@ func TestAScenarioNeedsNoServerForItsShortLink(t *testing.T) {
 func TestANewTitleIsCopiedOrRefused(t *testing.T) {
 	s, b := newShare()
 	s.Title = "Old"
-	s.Offer(0, true)
+	s.OpenForRun(0, true)
 	answer(s, 1, frame.Link{Code: "old", FitsInLink: true})
 	if shown := s.TitleField.Text; shown != "Old" {
 		t.Errorf("the field has %q", shown)
@@ -96,7 +96,7 @@ func TestANewTitleIsCopiedOrRefused(t *testing.T) {
 func TestATraceHasNoLink(t *testing.T) {
 	s, b := newShare()
 	s.player.Sides[0].IsTrace = true
-	if s.Offer(0, true); s.LinkError != texts.Get("trace.no-link") || b.requests > 0 {
+	if s.OpenForRun(0, true); s.LinkError != texts.Get("trace.no-link") || b.requests > 0 {
 		t.Errorf("the dialog says %q after %d requests", s.LinkError, b.requests)
 	}
 }

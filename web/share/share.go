@@ -51,7 +51,7 @@ type Share struct {
 	LinkError      string
 	ShortLink      string
 	ShortLinkError string
-	Shortening     bool   // the server was asked for a short link
+	IsShortening   bool   // the server was asked for a short link
 	CopiedItem     string // the name of the Item that was copied last
 	CopyError      string // why nothing was copied
 	ExportStatus   string // a text while a file is being made, or the reason why that failed
@@ -62,7 +62,7 @@ type Share struct {
 	player       *player.Player
 	storage      player.Storage
 	storedOrigin *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
-	renewing     bool       // the title has changed, and the links are being made again
+	isRenewing   bool       // the title has changed, and the links are being made again
 	afterRenewal func()     // what the visitor has asked for meanwhile; nil: nothing
 }
 
@@ -73,7 +73,7 @@ const titleBytesMax = 120
 
 // OpenForRun opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
 // bar shows the link.
-func (s *Share) Offer(until consensus.Time, isOwnRun bool) {
+func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
 	s.IsOpen = true
 	s.Lesson = nil
 	s.HasLink = false
@@ -88,8 +88,8 @@ const firstLink, renewedLink = false, true
 // link in the dialog meanwhile. A click on a button also submits the title, and that button must not disappear.
 func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 	s.CopiedItem, s.CopyError, s.afterRenewal = "", "", nil
-	s.renewing = isRenewal && s.HasLink
-	if !s.renewing {
+	s.isRenewing = isRenewal && s.HasLink
+	if !s.isRenewing {
 		s.clearLinks()
 	}
 	if s.player.Sides[0].IsTrace {
@@ -102,25 +102,25 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 			return // another link is being made
 		}
 		s.Link, s.HasLink = f, true
-		s.Shortening = false
+		s.IsShortening = false
 		if s.Outside != nil && f.FitsInLink && isOwnRun {
 			s.showLinkInAddressBar(isRenewal)
 		}
-		if s.renewing && s.ShortLink != "" {
+		if s.isRenewing && s.ShortLink != "" {
 			s.shorten()
 		} else {
 			s.finishRenewal()
 		}
 	}, func(why string) {
 		s.LinkError = why
-		s.HasLink, s.renewing = false, false
+		s.HasLink, s.isRenewing = false, false
 	})
 }
 
 func (s *Share) clearLinks() {
 	s.Link, s.HasLink = frame.Link{}, false
 	s.LinkError, s.ShortLink, s.ShortLinkError = "", "", ""
-	s.Shortening = false
+	s.IsShortening = false
 }
 
 func (s *Share) showLinkInAddressBar(replace bool) {
@@ -132,7 +132,7 @@ func (s *Share) showLinkInAddressBar(replace bool) {
 // finishRenewal does what has waited for the new title. It is called when all links have that title.
 func (s *Share) finishRenewal() {
 	waiting := s.afterRenewal
-	s.renewing, s.afterRenewal = false, nil
+	s.isRenewing, s.afterRenewal = false, nil
 	if waiting != nil {
 		waiting()
 	}
@@ -142,7 +142,7 @@ func (s *Share) finishRenewal() {
 func (s *Share) whenRenewed(use func()) {
 	switch {
 	case s.Outside == nil || !s.HasLink:
-	case s.renewing:
+	case s.isRenewing:
 		s.afterRenewal = use
 	default:
 		use()
@@ -170,7 +170,7 @@ func (s *Share) SetTitle(text string, until consensus.Time, isOwnRun bool) {
 func (s *Share) MakeShortLink() { s.whenRenewed(s.shorten) }
 
 func (s *Share) shorten() {
-	if s.Shortening {
+	if s.IsShortening {
 		return
 	}
 	code := s.Link.Code
@@ -178,7 +178,7 @@ func (s *Share) shorten() {
 		if s.Link.Code != code {
 			return // another link was made meanwhile
 		}
-		s.Shortening = false
+		s.IsShortening = false
 		s.ShortLink, s.ShortLinkError = "", why
 		if id != "" {
 			s.ShortLink = s.Site() + "/s/" + id + "?t=" + scenario.FormatSpan(s.player.T())
@@ -189,7 +189,7 @@ func (s *Share) shorten() {
 		done(name, "") // the name of a scenario is already the ID of a short link
 		return
 	}
-	s.Shortening, s.ShortLinkError = true, ""
+	s.IsShortening, s.ShortLinkError = true, ""
 	s.Outside.Shorten(code, done)
 }
 
@@ -206,7 +206,7 @@ func (s *Share) Copy(name, text string) {
 	if s.Outside == nil {
 		return
 	}
-	if s.renewing {
+	if s.isRenewing {
 		s.afterRenewal = func() { s.copyItem(name) }
 		return
 	}

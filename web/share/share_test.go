@@ -57,7 +57,7 @@ func answer(s *Share, request uint32, f frame.Frame) {
 
 func TestALinkWithTheOldTitleIsNotOffered(t *testing.T) {
 	s, b := newShare()
-	s.Offer(0, true)
+	s.OpenForRun(0, true)
 	s.SetTitle("Another title", 0, true)
 	answer(s, 1, frame.Link{Code: "old", FitsInLink: true})
 	if items, _ := s.Items(); len(items) > 0 || b.address != "" {
@@ -72,7 +72,7 @@ func TestALinkWithTheOldTitleIsNotOffered(t *testing.T) {
 func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 	s, b := newShare()
 	for request, code := range []string{"first", "second"} {
-		s.Offer(0, true)
+		s.OpenForRun(0, true)
 		answer(s, uint32(request+1), frame.Link{Code: code, FitsInLink: true})
 		s.MakeShortLink()
 		s.MakeShortLink() // a double click
@@ -85,14 +85,14 @@ func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 	if _, best := s.Items(); best != "https://parley.example/s/two?t=0s" {
 		t.Errorf("the dialog offers %q", best)
 	}
-	if s.Offer(0, true); s.ShortLink != "" {
+	if s.OpenForRun(0, true); s.ShortLink != "" {
 		t.Errorf("a third link begins with the short link %q", s.ShortLink)
 	}
 }
 
 func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 	s, b := newShare()
-	s.Offer(0, false)
+	s.OpenForRun(0, false)
 	if answer(s, 1, frame.Link{Code: "code", FitsInLink: true}); !s.HasLink || b.address != "" || s.Origin != nil {
 		t.Errorf("the address is %q, and the origin %+v", b.address, s.Origin)
 	}
@@ -112,7 +112,7 @@ func TestTheLongestTitle(t *testing.T) {
 func TestAVerdictCountsOnlyForItsOwnRecording(t *testing.T) {
 	s, _ := newShare()
 	for range 2 {
-		s.Origin = &Origin{Linked: frame.Linked{IsRecording: true, Until: 9}}
+		s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
 		s.Verify()
 	}
 	differs := frame.Verdict{State: frame.Differs, SameUntil: 5}
@@ -155,7 +155,7 @@ func TestOnlyAnUnchangedScenarioIsSharedByName(t *testing.T) {
 
 func TestALongComparisonGoesOnInSteps(t *testing.T) {
 	s, b := newShare()
-	s.Origin = &Origin{Linked: frame.Linked{IsRecording: true}}
+	s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true}}
 	s.Verify()
 	s.Verify() // while the first request is open
 	answer(s, 1, frame.Verdict{State: frame.Checking})
@@ -167,7 +167,7 @@ func TestALongComparisonGoesOnInSteps(t *testing.T) {
 
 func TestALessonIsOfferedInPlaceOfTheRun(t *testing.T) {
 	s, _ := newShare()
-	s.OfferLesson(Lesson{Address: "learn/stop/3", Title: "Stop"})
+	s.OpenForLesson(Lesson{Address: "learn/stop/3", Title: "Stop"})
 	items, best := s.Items()
 	if best != "https://parley.example/learn/stop/3" || len(items) < 2 {
 		t.Fatalf("the dialog offers %q and %v", best, items)
@@ -175,7 +175,7 @@ func TestALessonIsOfferedInPlaceOfTheRun(t *testing.T) {
 	if all := fmt.Sprint(items); !strings.Contains(all, "/learn/stop.svg") || !strings.Contains(all, "/embed?lesson=stop/3") {
 		t.Errorf("the snippets are %s", all)
 	}
-	if s.Offer(0, true); s.Lesson != nil {
+	if s.OpenForRun(0, true); s.Lesson != nil {
 		t.Error("the lesson is offered in place of the next run too")
 	}
 }
@@ -193,7 +193,7 @@ func TestTheWarningAboutLocalhostNamesThePort(t *testing.T) {
 // A copy that is asked for while the title is being changed gets the short link with the new title, once.
 func TestACopyWaitsForTheNewTitle(t *testing.T) {
 	s, b := newShare()
-	s.Offer(0, true)
+	s.OpenForRun(0, true)
 	answer(s, 1, frame.Link{Code: "old", FitsInLink: true})
 	s.MakeShortLink()
 	b.shortened[0]("one", "")
@@ -210,7 +210,7 @@ func TestACopyWaitsForTheNewTitle(t *testing.T) {
 
 func TestALongRunHasOnlyAShortLink(t *testing.T) {
 	s, b := newShare()
-	s.Offer(0, true)
+	s.OpenForRun(0, true)
 	answer(s, 1, frame.Link{Code: "long"})
 	s.MakeShortLink()
 	b.shortened[0]("", "Too often.")

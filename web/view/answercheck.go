@@ -69,11 +69,11 @@ func (run *Run) toClientEvent(i int) frame.ClientEvent {
 	case e.Kind == trace.Apply:
 		return frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.B}
 	case e.Kind == trace.Answer && run.Protocol.LacksResult(run.Text(e.D)):
-		return frame.ClientEvent{Kind: trace.GiveUp, Client: e.Node, Seq: e.B, Event: uint32(i)}
+		return frame.ClientEvent{Kind: trace.GiveUp, Client: e.Node, Seq: e.B, EventIndex: uint32(i)}
 	case isRefusal(e):
-		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.B, Event: uint32(i)}
+		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.B, EventIndex: uint32(i)}
 	}
-	return frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, Event: uint32(i), Text: run.Text(e.D)}
+	return frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, EventIndex: uint32(i), Text: run.Text(e.D)}
 }
 
 // isSlotProposal reports whether an event is about a command for a specific slot, such as "propose 1 red". Its answer is

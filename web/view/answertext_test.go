@@ -78,7 +78,7 @@ func TestTheResultInAReplyIsTranslated(t *testing.T) {
 	r := runCommands(t, "machine kv", "get x")
 	send := r.run.Event(r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Send && e.Sub == uint8(consensus.KindReply) }))
 	reply := consensus.Message{Kind: consensus.KindReply, Data: append([]byte{1, 0, 0, 0, byte(consensus.StatusDone), 0}, "no such key"...)}
-	groups := r.run.Inspect(r.end(), view.Pick{Message: send.ID}, &frame.Detail{Message: send.ID, Fields: sim.DescribeClient(reply)}).Groups
+	groups := r.run.Inspect(r.end(), view.Pick{Message: send.ID}, &frame.Detail{MessageID: send.ID, Fields: sim.DescribeClient(reply)}).Groups
 	if last := groups[len(groups)-1]; last.Title != texts.Get("group.contents") || !strings.HasSuffix(rows(last), texts.Say("result")+": 没有这个键") {
 		t.Errorf("the reply shows %+v", last)
 	}
@@ -91,8 +91,8 @@ func TestAnswersOfSynodItselfAreNotWrong(t *testing.T) {
 		"engine synod\nat 1ms request c1: propose\n",
 	} {
 		s, end := play(t, script+"at 1s mark the end\n")
-		if wrong, _ := s.CountWrongAnswers(0, s.Len()); wrong > 0 || s.Operations(s.Moment(end), 1)[0].State != view.OpDone {
-			t.Errorf("%q has %d wrong answers in %+v", script, wrong, s.Operations(s.Moment(end), 1))
+		if wrong, _ := s.CountWrongAnswers(0, s.Len()); wrong > 0 || s.Operations(s.CursorAt(end), 1)[0].State != view.OpDone {
+			t.Errorf("%q has %d wrong answers in %+v", script, wrong, s.Operations(s.CursorAt(end), 1))
 		}
 	}
 }

@@ -60,7 +60,7 @@ func (run *Run) breachOfViolation(i int) Breach {
 func (run *Run) AlarmingBreach(at Cursor) (b Breach, isAlarming bool) {
 	latest := run.Violations(at, 1)
 	for len(latest) > 0 && run.isRecoveredTrap(at, latest[0]) {
-		latest = run.Violations(run.At(latest[0].Event), 1)
+		latest = run.Violations(run.CursorAfter(latest[0].Event), 1)
 	}
 	if len(latest) == 0 {
 		return b, false

@@ -22,7 +22,7 @@ func TestCasesHaveCures(t *testing.T) {
 	for name, want := range map[string]string{"07-deaf-follower": "PreVote", "08-deaf-leader": "CheckQuorum", "12-leader-disk-stall": "Leader writes while it sends"} {
 		s := playCase(t, name, "")
 		for at := 700 * ms; at < 3000*ms; at += 50 * ms {
-			if cure, _ := s.Cure(s.Moment(at)); !strings.Contains(cure.Label, want) {
+			if cure, _ := s.Cure(s.CursorAt(at)); !strings.Contains(cure.Label, want) {
 				t.Fatalf("%s at %v: the cure is %q, want %s", name, at, cure.Label, want)
 			}
 		}
@@ -124,7 +124,7 @@ func TestCases(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			s := playCase(t, c.name, c.with)
 			for at, want := range c.headlines {
-				if got := plain(s.Headline(s.Moment(at))); got != want {
+				if got := plain(s.Headline(s.CursorAt(at))); got != want {
 					t.Errorf("at %v the headline is %q, want %q", at, got, want)
 				}
 			}
@@ -186,7 +186,7 @@ func TestWhoDeposedTheLeader(t *testing.T) {
 		"engine multipaxos\nat 1ms timeout n3\nat 250ms latency n3 > n1 500ms": "N1 did not hear from N3 in time and deposed it.",
 	} {
 		s := &newRun(t, "nodes 5\n"+script+"\n").until(consensus.Second).run
-		got := s.Headline(s.Moment(consensus.Second))
+		got := s.Headline(s.CursorAt(consensus.Second))
 		if !strings.Contains(got, " leads ") || !strings.HasSuffix(got, want) || want == "" && strings.Contains(got, "deposed") {
 			t.Errorf("after %q the headline is %q, want %q", script, got, want)
 		}
@@ -197,7 +197,7 @@ func TestWhoDeposedTheLeader(t *testing.T) {
 func TestHarmlessViolation(t *testing.T) {
 	for before, want := range map[string]bool{"": false, "at 1ms cut n1 > n2\n": true, "at 1ms request c1: set x 1\n": true} {
 		s := &newRun(t, "engine copying\nnodes 5\nclients 1\nlatency 10ms jitter 0s disk 1ms\n"+before+"at 5ms timeout n3\nat 6ms timeout n4\n").until(12 * ms).run
-		at := s.Moment(12 * ms)
+		at := s.CursorAt(12 * ms)
 		if _, got := s.AlarmingBreach(at); got != want || len(s.Violations(at, 1)) == 0 {
 			t.Errorf("after %q, %v is alarming: %v", before, s.Violations(at, 1), got)
 		}
@@ -208,7 +208,7 @@ func TestHarmlessViolation(t *testing.T) {
 func TestDeafLeaderWaitsInVain(t *testing.T) {
 	s := playCase(t, "08-deaf-leader")
 	want := []string{"3 of 3 nodes have x=1. That is enough, but too few of their answers can reach N3."}
-	if got := s.WaitsFor(s.Moment(2000*ms), view.Pick{Node: 3}); !slices.Equal(got, want) {
+	if got := s.WaitsFor(s.CursorAt(2000*ms), view.Pick{Node: 3}); !slices.Equal(got, want) {
 		t.Errorf("N3 waits for %q, want %q", got, want)
 	}
 }

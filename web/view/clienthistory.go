@@ -100,10 +100,10 @@ type Wait struct {
 func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wait) {
 	requests := run.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
-		op := &run.index.requests[requests[i]]
-		w := Wait{From: run.Event(int(op.invokeEvent)).T, To: to}
-		if op.endEvent != 0 {
-			w.To = min(to, run.Event(int(op.endEvent)-1).T)
+		request := &run.index.requests[requests[i]]
+		w := Wait{From: run.Event(int(request.invokeEvent)).T, To: to}
+		if request.endEvent != 0 {
+			w.To = min(to, run.Event(int(request.endEvent)-1).T)
 		}
 		if w.To < from {
 			break
@@ -113,7 +113,7 @@ func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []W
 		}
 		w.From = max(w.From, from)
 		for _, a := range run.answerCheck.Anomalies {
-			endsThisWait := a.AnswerEvent+1 == op.endEvent && run.Event(int(a.AnswerEvent)).T <= to
+			endsThisWait := a.AnswerEvent+1 == request.endEvent && run.Event(int(a.AnswerEvent)).T <= to
 			w.Incorrect = w.Incorrect || endsThisWait
 		}
 		all = append(all, w)
@@ -131,13 +131,13 @@ func (run *Run) lostWrites(at Cursor) map[int]bool {
 	}
 	inSomeLog, hiddenUpTo := run.requestsInLeaderLogs(state)
 	lost := map[int]bool{}
-	for _, o := range run.index.requests {
-		answered := o.endsBefore(at.Events) && run.Event(int(o.endEvent)-1).Kind == trace.Answer
-		if !answered || consensus.Index(o.logIndex) <= hiddenUpTo || inSomeLog[requestID{o.client, o.seq}] {
+	for _, request := range run.index.requests {
+		answered := request.endsBefore(at.Events) && run.Event(int(request.endEvent)-1).Kind == trace.Answer
+		if !answered || consensus.Index(request.logIndex) <= hiddenUpTo || inSomeLog[requestID{request.client, request.seq}] {
 			continue
 		}
-		if c := run.Machine.Command(run.Text(run.Event(int(o.invokeEvent)).D)); c == nil || !c.ReadOnly {
-			lost[int(o.endEvent)-1] = true
+		if c := run.Machine.Command(run.Text(run.Event(int(request.invokeEvent)).D)); c == nil || !c.ReadOnly {
+			lost[int(request.endEvent)-1] = true
 		}
 	}
 	return lost

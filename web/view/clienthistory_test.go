@@ -47,7 +47,7 @@ func TestOnlyWritesThatAreKnownToBeGoneAreLost(t *testing.T) {
 		r := newRun(t, "nodes 2\nclients 1\n")
 		all := append(events{{Kind: trace.Boot, Node: 1}, {Kind: trace.Boot, Node: 2}, {Kind: trace.Invoke, Node: c1, B: 1}}, c.events...)
 		all = append(all, trace.Event{Kind: trace.Answer, Node: c1, Peer: 1, B: 1}, trace.Event{Kind: trace.Violation, Node: 2})
-		if err := r.run.Add(0, all, 0, nil); err != nil {
+		if err := r.run.AddEvents(0, all, 0, nil); err != nil {
 			t.Fatal(err)
 		}
 		if got := r.run.Metrics(r.end()).LostWrites; got != c.lost {

@@ -50,11 +50,11 @@ func (run *Run) Cure(at Cursor) (c Cure, ok bool) {
 }
 
 // optionCure returns the cure that switches on the option with a purpose. node is the node that has the problem.
-func (run *Run) optionCure(problem string, purpose consensus.Purpose, node consensus.NodeID, since func() consensus.Time) Cure {
+func (run *Run) optionCure(problem string, purpose consensus.Purpose, node consensus.NodeID, wouldHelpFrom func() consensus.Time) Cure {
 	option := run.Protocol.OptionIndexByPurpose(purpose)
 	label, _ := run.OptionLabel(option)
 	return Cure{
-		Problem: problem, Option: option, WouldHelpFrom: since,
+		Problem: problem, Option: option, WouldHelpFrom: wouldHelpFrom,
 		Text:  texts.Get("cure."+problem, "node", run.Name(node), "option", label),
 		Label: texts.Get("cure.do", "option", label),
 	}

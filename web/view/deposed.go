@@ -26,8 +26,8 @@ func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 			return ""
 		}
 	}
-	spans := run.index.spans
-	for _, i := range betweenLastElections(run.index.metrics.candidacies) {
+	spans := run.index.leaderSpans
+	for _, i := range betweenLastElections(run.index.metrics.candidacyEvents) {
 		e := run.Event(int(i))
 		nextSpan := sort.Search(len(spans), func(k int) bool { return spans[k].start >= e.T })
 		previousSpan := spans[max(0, nextSpan-1)] // the leader and the term just before this candidacy

@@ -22,7 +22,7 @@ const (
 type Line struct {
 	Event         int // a click on the line moves the cursor to just after this event
 	T             consensus.Time
-	Time          string // "1 204.567"
+	TimeText      string // "1 204.567"
 	Text          string
 	Class         Class
 	Rule          consensus.RuleNumber
@@ -138,15 +138,15 @@ func (run *Run) stepAt(at Cursor) shownStep {
 }
 
 // feedLine returns the line of event i, into which mergedLines equal lines are merged.
-func (run *Run) feedLine(i int, class Class, count int, currentStep shownStep) Line {
+func (run *Run) feedLine(i int, class Class, mergedLines int, currentStep shownStep) Line {
 	e := run.Event(i)
 	l := Line{
-		Event: i, T: e.T, Time: run.FormatTimeWithoutUnit(e.T), Text: run.Sentence(i), Class: class,
-		MergedLines: count, AfterCursor: i >= currentStep.eventsBeforeCursor,
+		Event: i, T: e.T, TimeText: run.FormatTimeWithoutUnit(e.T), Text: run.Sentence(i), Class: class,
+		MergedLines: mergedLines, AfterCursor: i >= currentStep.eventsBeforeCursor,
 		InCurrentStep: i >= currentStep.firstEvent && i < currentStep.endEvent,
 	}
-	if count > 1 {
-		if text := run.repeatedSentence(e, count); text != "" {
+	if mergedLines > 1 {
+		if text := run.repeatedSentence(e, mergedLines); text != "" {
 			l.Text, l.MergedLines = text, 1
 		}
 	}

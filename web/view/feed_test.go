@@ -122,7 +122,7 @@ func TestFeedRoundTheCursor(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	all := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
 	for n := 0; n <= r.run.Len(); n += 37 {
-		at := r.run.At(n)
+		at := r.run.CursorAfter(n)
 		lines := r.run.Feed(at, view.FeedQuery{LinesBefore: 5, LinesAfter: 3})
 		before, after := 0, 0
 		for i, l := range lines {
@@ -151,7 +151,7 @@ func TestFeedRoundTheCursor(t *testing.T) {
 			t.Errorf("after %d events: %d lines behind the cursor, want %d", n, after, want)
 		}
 	}
-	if l := r.run.Feed(r.run.At(3), view.FeedQuery{LinesBefore: 5, LinesAfter: 50, Until: 250 * ms}); l[len(l)-1].T > 250*ms {
+	if l := r.run.Feed(r.run.CursorAfter(3), view.FeedQuery{LinesBefore: 5, LinesAfter: 50, Until: 250 * ms}); l[len(l)-1].T > 250*ms {
 		t.Error("the feed tells what was not seen yet")
 	}
 	every := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 40, Level: view.Everything})
@@ -195,7 +195,7 @@ func TestStepsVisitTheStory(t *testing.T) {
 	for _, l := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
 		k, _ := slices.BinarySearch(stops, l.Event+1)
 		now := false
-		for _, m := range s.Feed(s.At(stops[k]), view.FeedQuery{LinesBefore: 30}) {
+		for _, m := range s.Feed(s.CursorAfter(stops[k]), view.FeedQuery{LinesBefore: 30}) {
 			now = now || m.InCurrentStep && m.Event == l.Event
 		}
 		if !now && l.MergedLines == 1 && !strings.Contains(l.Text, "links") {
@@ -233,7 +233,7 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 	s := &r.run
 	lost := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Loss })
 	last := func(n int) string {
-		lines := s.Feed(s.At(n), view.FeedQuery{LinesBefore: 1})
+		lines := s.Feed(s.CursorAfter(n), view.FeedQuery{LinesBefore: 1})
 		return lines[0].Text
 	}
 	if got := last(lost + 1); !strings.HasPrefix(got, "RequestVote from N1 to N") {
@@ -242,7 +242,7 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 	if got := last(s.NextStop(lost+1, view.Synopsis)); got != "2 messages of N1 are lost: the receivers are down." {
 		t.Errorf("both losses are told as %q", got)
 	}
-	if lines := s.Feed(s.At(lost), view.FeedQuery{LinesAfter: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].AfterCursor {
+	if lines := s.Feed(s.CursorAfter(lost), view.FeedQuery{LinesAfter: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].AfterCursor {
 		t.Errorf("behind the cursor they are told as %+v", lines)
 	}
 }
@@ -265,7 +265,7 @@ func TestLitRulesAndCode(t *testing.T) {
 	won, _ := s.Protocol.Rule("raft.majority-wins")
 	i := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Rule && e.Rule == won && e.Sub == 0 })
 	_, end := s.Block(i)
-	at := s.At(end)
+	at := s.CursorAfter(end)
 	lit := s.LastFiredRules(at, consensus.None)
 	noop, _ := s.Protocol.Rule("raft.noop-at-start")
 	if !lit.Has(won) || !lit.Has(noop) {
@@ -292,7 +292,7 @@ func TestLitRulesAndCode(t *testing.T) {
 	}
 
 	once, _ := s.Protocol.Rule("raft.vote-once")
-	if v := s.RuleView(s.At(100), once); v.Off || v.Name != "One vote per term" || v.Protects != "Election Safety" || v.EffectWhenOff == "" || v.Source == "" || !v.Switchable {
+	if v := s.RuleView(s.CursorAfter(100), once); v.Off || v.Name != "One vote per term" || v.Protects != "Election Safety" || v.EffectWhenOff == "" || v.Source == "" || !v.Switchable {
 		t.Errorf("the rule is explained as %+v", v)
 	}
 	if !s.RuleView(r.end(), once).Off {
@@ -352,16 +352,16 @@ at 4s crash n3
 func TestTheFeedShowsExactlyWhatIsAskedFor(t *testing.T) {
 	s := &newRun(t, everyAction).until(200 * ms).run
 	for _, level := range []view.Level{view.Synopsis, view.Everything} {
-		at := s.Moment(49 * ms)
+		at := s.CursorAt(49 * ms)
 		few := s.Feed(at, view.FeedQuery{LinesAfter: 3, Level: level})
 		seen := s.Feed(at, view.FeedQuery{LinesAfter: 99, Level: level, Until: 50 * ms})
-		if len(few) != 3 || len(seen) == 0 || seen[len(seen)-1].T != 50*ms || len(s.Feed(s.At(s.Len()), view.FeedQuery{LinesAfter: 3, Level: level})) > 0 {
+		if len(few) != 3 || len(seen) == 0 || seen[len(seen)-1].T != 50*ms || len(s.Feed(s.CursorAfter(s.Len()), view.FeedQuery{LinesAfter: 3, Level: level})) > 0 {
 			t.Errorf("level %d: %d lines follow the cursor, and up to 50 ms these: %+v", level, len(few), seen)
 		}
 	}
 	for n := 1; n < 80; n++ {
 		first, end := s.Block(n - 1)
-		for _, l := range s.Feed(s.At(n), view.FeedQuery{LinesBefore: 9, LinesAfter: 9, Level: view.Everything}) {
+		for _, l := range s.Feed(s.CursorAfter(n), view.FeedQuery{LinesBefore: 9, LinesAfter: 9, Level: view.Everything}) {
 			if l.InCurrentStep != (l.Event >= first && l.Event < end) {
 				t.Fatalf("after %d events the line %+v is highlighted wrongly", n, l)
 			}
@@ -411,11 +411,11 @@ func TestTheLastStepOfATraceIsToldAtOnce(t *testing.T) {
 		var single view.Run // gets one event at a time, also within a step
 		single.Open(whole.Protocol, whole.Machine, whole.Setup)
 		for i := range whole.Len() {
-			if err := single.Add(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
+			if err := single.AddEvents(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
 				t.Fatal(err)
 			}
-			at, last := whole.At(i+1), view.FeedQuery{LinesBefore: 3}
-			if at != whole.Moment(at.T) {
+			at, last := whole.CursorAfter(i+1), view.FeedQuery{LinesBefore: 3}
+			if at != whole.CursorAt(at.T) {
 				continue
 			}
 			want := whole.Feed(at, last)

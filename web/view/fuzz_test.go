@@ -35,7 +35,7 @@ func FuzzRun(f *testing.F) {
 		}
 		s := newRun()
 		s.checkpointSpacing = 3
-		if s.Add(0, events, 0, []string{"", "set x <b>\x00"}) != nil {
+		if s.AddEvents(0, events, 0, []string{"", "set x <b>\x00"}) != nil {
 			if s.Len() != 0 {
 				t.Fatal("a refused frame changed the run")
 			}
@@ -43,7 +43,7 @@ func FuzzRun(f *testing.F) {
 		}
 		tellAll(t, s)
 		at := int(cut) % (s.Len() + 1)
-		if s.Add(uint32(at), events[:min(len(events), 2)], 1, nil) == nil {
+		if s.AddEvents(uint32(at), events[:min(len(events), 2)], 1, nil) == nil {
 			tellAll(t, s)
 		}
 	})
@@ -52,7 +52,7 @@ func FuzzRun(f *testing.F) {
 // tellAll calls everything that a Run offers.
 func tellAll(t *testing.T, s *Run) {
 	for n := range s.Len() + 1 {
-		at := s.At(n)
+		at := s.CursorAfter(n)
 		s.Headline(at)
 		s.Feed(at, FeedQuery{LinesBefore: 9, LinesAfter: 9})
 		s.Feed(at, FeedQuery{LinesBefore: 3, LinesAfter: 3, Level: Everything})
@@ -77,7 +77,7 @@ func tellAll(t *testing.T, s *Run) {
 		}
 	}
 	for _, width := range []int{1, 90} {
-		for _, until := range []consensus.Time{1, s.At(s.Len()).T, scenario.RunMax} {
+		for _, until := range []consensus.Time{1, s.CursorAfter(s.Len()).T, scenario.RunMax} {
 			x := 0
 			for _, v := range s.Timeline(width, Scale{}, until).Spans {
 				if v.X0 != x || v.X1 <= x {

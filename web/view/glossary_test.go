@@ -114,7 +114,7 @@ func TestHeadlinesAreInTheWordsOfTheAlgorithm(t *testing.T) {
 		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 300 * ms, "No node proposes a value. All slots up to 1 are chosen."},
 	} {
 		r := newRun(t, c.script).until(c.at)
-		if got := plain(r.run.Headline(r.run.Moment(c.at))); got != c.want {
+		if got := plain(r.run.Headline(r.run.CursorAt(c.at))); got != c.want {
 			t.Errorf("%sat %v:\n got %q\nwant %q", c.script, c.at, got, c.want)
 		}
 	}

@@ -12,14 +12,14 @@ import (
 // Headline describes in one or two sentences the state of the cluster at the cursor, for beginners.
 func (run *Run) Headline(at Cursor) string {
 	if at.T == 0 {
-		at = run.Moment(0) // nodes that have not started yet are not down
+		at = run.CursorAt(0) // nodes that have not started yet are not down
 	}
 	if b, ok := run.AlarmingBreach(at); ok {
 		return run.breachHeadline(at, b)
 	}
 	st := run.State(at.Events)
-	if lost := run.describeStaleWrite(st); lost != "" {
-		return lost
+	if staleWrite := run.describeStaleWrite(st); staleWrite != "" {
+		return staleWrite
 	}
 	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
 		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
@@ -60,11 +60,11 @@ type clusterFacts struct {
 	canCommit  bool           // the leader reaches a quorum
 	quorumSize int            // the quorum to commit; without a leader, the quorum to elect one
 
-	voters, upNodes consensus.NodeSet
-	candidates      consensus.NodeSet // the nodes that try to become the leader
-	candidateTerm   consensus.Term
-	obstacle        string // why no candidate can win; "" if one can
-	highestCommit   consensus.Index
+	voters, upNodes  consensus.NodeSet
+	candidates       consensus.NodeSet // the nodes that try to become the leader
+	candidateTerm    consensus.Term
+	electionObstacle string // why no candidate can win; "" if one can
+	highestCommit    consensus.Index
 
 	textArgs []string // the names and values of the placeholders that most headlines have
 }
@@ -84,7 +84,7 @@ func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
 	}
 	c.upNodes = nodesWhere(st, func(n *trace.Node) bool { return n.Up })
 	c.candidates, c.candidateTerm = run.candidatesAndTerm(st)
-	c.obstacle = run.whyNobodyWins(st, c.candidates)
+	c.electionObstacle = run.whyNobodyWins(st, c.candidates)
 	for i := range st.Nodes {
 		c.highestCommit = max(c.highestCommit, st.Nodes[i].Commit)
 	}
@@ -123,7 +123,7 @@ func (c *clusterFacts) quorumKey(key string) string {
 func (c *clusterFacts) headline() string {
 	hasChallenger := !c.Protocol.Leaderless && c.candidates.Len() > 0
 	if c.canCommit && hasChallenger && isOvertaken(c.state, c.leader, c.quorums) {
-		return cmp.Or(c.obstacle, texts.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
+		return cmp.Or(c.electionObstacle, texts.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
 			"term", c.TermText(c.term), "names", c.Names(c.candidates), "newer", c.TermText(c.candidateTerm)))
 	}
 	if text := cmp.Or(c.describeMissingQuorum(), c.describeRivalLeaders(c.state, c.quorums)); text != "" {
@@ -162,7 +162,7 @@ func (c *clusterFacts) describeMissingQuorum() string {
 		return texts.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
 	case c.canCommit || c.electableNodes(c.state).Len() > 0:
 		return ""
-	case c.Members(c.state) != consensus.Membership{Voters: c.state.Founders}:
+	case c.Members(c.state) != consensus.Membership{Voters: c.state.InitialNodes}:
 		return texts.Get("status.no-voter")
 	}
 	return texts.Get("status.no-group", "majority", itoa(int64(q.ElectionSize)), "nodes", itoa(int64(c.voters.Len())))
@@ -173,8 +173,8 @@ func (c *clusterFacts) describeElection() string {
 	h := &c.Protocol.Headlines
 	preCandidates := nodesWhere(c.state, func(n *trace.Node) bool { return IsRunning(n) && c.Role(n.Role).IsPreVote })
 	switch {
-	case c.obstacle != "":
-		return c.obstacle
+	case c.electionObstacle != "":
+		return c.electionObstacle
 	case c.candidates.Len() == 1:
 		return c.fillHeadline("seeks-one", h.OneCandidate, c.textArgs)
 	case c.isSplitVote(c.state, c.candidates, c.candidateTerm):
@@ -197,7 +197,7 @@ func (c *clusterFacts) describeElection() string {
 func (c *clusterFacts) describeBlockedLeader() string {
 	successor := ""
 	winners := c.candidates.Intersect(c.electableNodes(c.state))
-	if winners.Len() > 0 && c.candidateTerm > c.term && c.obstacle == "" {
+	if winners.Len() > 0 && c.candidateTerm > c.term && c.electionObstacle == "" {
 		successor = texts.Count("status.successor", winners.Len(), "names", c.Names(winners))
 	}
 	reachedNodes := c.receiversOf(c.state, c.leader.ID)
@@ -219,20 +219,20 @@ func (c *clusterFacts) describeBlockedLeader() string {
 
 // describeLeader returns the headline of a cluster whose leader reaches a quorum.
 func (c *clusterFacts) describeLeader() string {
-	leads := c.Protocol.Headlines.Leader
+	template := c.Protocol.Headlines.Leader
 	switch {
 	case c.diskBoundLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
 		return texts.Get("status.stalled", c.textArgs...)
 	case c.quorums.IsJoint():
-		return texts.Join(c.fillHeadline("leads", leads, c.textArgs), texts.Get("status.joint"))
+		return texts.Join(c.fillHeadline("leads", template, c.textArgs), texts.Get("status.joint"))
 	case c.votersDown() > 0:
 		down := texts.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
-		return texts.Join(c.headlineWithDecided("leads", leads, c.highestCommit, c.textArgs), down)
+		return texts.Join(c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs), down)
 	}
 	if deposed := c.describeDeposal(c.cursor, c.leader.ID); deposed != "" {
-		return texts.Join(c.fillHeadline("leads", leads, c.textArgs), deposed)
+		return texts.Join(c.fillHeadline("leads", template, c.textArgs), deposed)
 	}
-	return c.headlineWithDecided("leads", leads, c.highestCommit, c.textArgs)
+	return c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs)
 }
 
 // describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and
@@ -288,8 +288,8 @@ func (run *Run) slotsKey(key string) string {
 }
 
 // headlineWithDecided is fillHeadline, followed by the protocol's sentence about what is decided.
-func (run *Run) headlineWithDecided(name, headline string, decided consensus.Index, args []string) string {
-	text := run.fillHeadline(name, headline, args)
+func (run *Run) headlineWithDecided(name, template string, decided consensus.Index, args []string) string {
+	text := run.fillHeadline(name, template, args)
 	if decidedSentence := run.protocol().Headlines.DecidedSuffix; decidedSentence != "" && decided > 0 {
 		text = texts.Join(text, run.fillHeadline("decided", decidedSentence, args))
 	}
@@ -298,11 +298,11 @@ func (run *Run) headlineWithDecided(name, headline string, decided consensus.Ind
 
 // fillHeadline fills in the placeholders of a protocol's headline. If the protocol has none, it uses the text
 // with the key "status."+name.
-func (run *Run) fillHeadline(name, headline string, args []string) string {
-	if headline == "" {
-		headline = texts.Get("status." + name)
+func (run *Run) fillHeadline(name, template string, args []string) string {
+	if template == "" {
+		template = texts.Get("status." + name)
 	}
-	return texts.Fill(texts.Say(headline), args...)
+	return texts.Fill(texts.Say(template), args...)
 }
 
 // candidatesAndTerm returns the nodes that try to become the leader, and their highest term. When terms are

@@ -73,13 +73,13 @@ func (run *Run) importedViolationText(e *trace.Event) (text string) {
 // a routine event. Such runs have no Rule events that explain a step, so each important change gets a line of its own.
 func (run *Run) classWithoutRules(e *trace.Event) Class {
 	switch {
-	case run.head.Node(e.Node) == nil: // not an event of a node
+	case run.headState.Node(e.Node) == nil: // not an event of a node
 	case e.T == 0 && run.Source.From > 0: // the initial state of an excerpt of a longer trace
 	case e.Kind == trace.Role, e.Kind == trace.Vote && e.Peer != consensus.None && e.Peer != e.Node:
 		return ClassElection
-	case e.Kind == trace.Truncate, e.Kind == trace.Entry && run.Role(run.head.Node(e.Node).Role).IsLeader:
+	case e.Kind == trace.Truncate, e.Kind == trace.Entry && run.Role(run.headState.Node(e.Node).Role).IsLeader:
 		return ClassLog
-	case e.Kind == trace.Commit && e.A > 0 && (run.LacksRoles() || run.Role(run.head.Node(e.Node).Role).IsLeader):
+	case e.Kind == trace.Commit && e.A > 0 && (run.LacksRoles() || run.Role(run.headState.Node(e.Node).Role).IsLeader):
 		return ClassCommit
 	}
 	return ClassDetail

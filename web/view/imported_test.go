@@ -27,7 +27,7 @@ func tell(t *testing.T, setup scenario.Setup, source frame.Source, texts []strin
 	s.SetSource(source)
 	for i, c := range all {
 		c.event.T *= ms
-		if err := s.Add(uint32(i), []trace.Event{c.event}, 0, texts); err != nil {
+		if err := s.AddEvents(uint32(i), []trace.Event{c.event}, 0, texts); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -47,7 +47,7 @@ func tell(t *testing.T, setup scenario.Setup, source frame.Source, texts []strin
 func check(t *testing.T, s *view.Run, answers map[string]string) {
 	t.Helper()
 	for question, want := range answers {
-		if got := transcript(t, s, s.At(s.Len()).T, question); got != want {
+		if got := transcript(t, s, s.CursorAfter(s.Len()).T, question); got != want {
 			t.Errorf("> %s\n%s\nwant\n%s", question, got, want)
 		}
 	}
@@ -91,8 +91,8 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 			"  Volatile state. role: leader; leader: nobody; commitIndex: 101\n  Last entries. 101: “data”, term 4, committed",
 		"inspector n1-n2 at 4ms": "4ms: The link between ada and bob\n  From ada to bob. state: open; messages in flight: 1\n  From bob to ada. state: open; messages in flight: 0",
 	})
-	requests := list(s.Operations(s.Moment(9*ms), 9), ", ", func(o view.Operation) string { return o.Outcome })
-	if unanswered := s.Metrics(s.Moment(9 * ms)).GivenUp; requests != "refused: busy, unknown" || unanswered != 1 {
+	requests := list(s.Operations(s.CursorAt(9*ms), 9), ", ", func(o view.Operation) string { return o.Outcome })
+	if unanswered := s.Metrics(s.CursorAt(9 * ms)).GivenUp; requests != "refused: busy, unknown" || unanswered != 1 {
 		t.Errorf("the requests are %q, and %d of them are unanswered", requests, unanswered)
 	}
 	command, _, _ := s.NextAnswerCheck()
@@ -136,7 +136,7 @@ func TestATrapIsAnAlarmUntilItsTabStartsTheNodeAgain(t *testing.T) {
 			at consensus.Time
 			view.Pick
 		}{{3, node(2)}, {3, view.Pick{Event: 6}}, {5, node(2)}, {5, view.Pick{Event: 9}}} {
-			reports = append(reports, s.Inspect(s.Moment(pick.at*ms), pick.Pick, nil).TrapReport)
+			reports = append(reports, s.Inspect(s.CursorAt(pick.at*ms), pick.Pick, nil).TrapReport)
 		}
 		_, before := s.LastTrap(5, consensus.None)
 		_, other := s.LastTrap(s.Len(), 1)

@@ -19,12 +19,12 @@ type index struct {
 
 	messages []messageRecord // by send number-1
 
-	requests         []requestRecord                // the requests of all clients, in the order of their Invoke events
-	requestsByClient [consensus.ClientsMax][]uint32 // indexes into requests
-	giveUpEvents     []uint32
-	refusalEvents    []uint32                       // the GiveUp events that are refusals
-	serviceWrites    [consensus.ClientsMax][]uint32 // by client: the Invoke events of writes to the outside service
-	clockRequests    []uint32                       // the Invoke events of consensus.Clock
+	requests           []requestRecord                // the requests of all clients, in the order of their Invoke events
+	requestsByClient   [consensus.ClientsMax][]uint32 // indexes into requests
+	giveUpEvents       []uint32
+	refusalEvents      []uint32                       // the GiveUp events that are refusals
+	serviceWriteEvents [consensus.ClientsMax][]uint32 // by client: the Invoke events of writes to the outside service
+	clockRequestEvents []uint32                       // the Invoke events of consensus.Clock
 
 	addedNodeEvents []uint32 // the Added events that make the cluster larger
 	riskEvents      []uint32 // events that may void a promise of the algorithm; see LostPromises
@@ -34,7 +34,7 @@ type index struct {
 
 	liars         liarIndex
 	quiet         quietIndex
-	spans         []leaderSpan // the periods of leaders and terms, in the order of time
+	leaderSpans   []leaderSpan // the periods of leaders and terms, in the order of time
 	eventsByMark  [markKindCount][]uint32
 	highestCommit consensus.Index // the highest index that any node has committed
 
@@ -46,28 +46,28 @@ type index struct {
 
 // messageRecord is what the index knows about a message. It has no pointers.
 type messageRecord struct {
-	sendEvent uint32 // the number of its Send or Duplicate event, plus 1
-	endEvent  uint32 // the number of its Deliver or Loss event, plus 1; 0: none yet
-	cause     uint32 // the message whose arrival made a node send it; 0: none
-	isRoutine bool   // nothing changed in the step that sent it
+	sendEvent    uint32 // the number of its Send or Duplicate event, plus 1
+	endEvent     uint32 // the number of its Deliver or Loss event, plus 1; 0: none yet
+	causeMessage uint32 // the message whose arrival made a node send it; 0: none
+	isRoutine    bool   // nothing changed in the step that sent it
 }
 
 // newIndex returns the index of a run without events.
-func newIndex(s *Run) index {
-	x := index{spans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
+func newIndex(run *Run) index {
+	x := index{leaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.metrics.decidedAhead = map[consensus.Index]bool{}
-	x.restartRule, _ = s.Protocol.Rule(s.Protocol.Name + ".restart")
-	x.liars.evidenceRule, _ = s.Protocol.Rule(s.Protocol.Byzantine.EvidenceRule)
+	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
+	x.liars.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
 	if x.liars.evidenceRule != 0 {
 		x.synopsisRules = x.synopsisRules.With(x.liars.evidenceRule)
 	}
-	for i := range s.Protocol.Rules {
-		if r := &s.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
+	for i := range run.Protocol.Rules {
+		if r := &run.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
 			x.mechanismRules = x.mechanismRules.With(consensus.RuleNumber(i + 1))
 		}
 	}
-	for i := range s.Protocol.Roles {
-		if r, ok := s.Protocol.Rule(s.Protocol.Roles[i].CommitDelayRule); ok {
+	for i := range run.Protocol.Roles {
+		if r, ok := run.Protocol.Rule(run.Protocol.Roles[i].CommitDelayRule); ok {
 			x.synopsisRules = x.synopsisRules.With(r)
 		}
 	}
@@ -75,18 +75,18 @@ func newIndex(s *Run) index {
 }
 
 // add indexes event i. run.headState already includes the event.
-func (x *index) add(s *Run, i int, e *trace.Event) {
+func (x *index) add(run *Run, i int, e *trace.Event) {
 	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
-	x.addToSynopsis(s, i, e)
+	x.addToSynopsis(run, i, e)
 	x.trackMessage(i, e)
 	x.trackRequest(i, e)
-	x.recordMark(s, i, e)
-	x.trackLeader(s, e)
-	x.trackMechanisms(s, i, e)
-	x.quiet.add(e, s.head)
-	x.liars.add(i, e, s.head)
-	x.rankBallot(s, e)
-	x.metrics.add(s, i, e)
+	x.recordMark(run, i, e)
+	x.trackLeader(run, e)
+	x.trackMechanisms(run, i, e)
+	x.quiet.add(e, run.headState)
+	x.liars.add(i, e, run.headState)
+	x.rankBallot(run, e)
+	x.metrics.add(run, i, e)
 }
 
 // message returns the record of a message; nil if it has not been sent.
@@ -116,9 +116,9 @@ func (x *index) trackMessage(i int, e *trace.Event) {
 		}
 		sent := messageRecord{sendEvent: uint32(i) + 1}
 		if original := x.message(e.A); e.Kind == trace.Duplicate && original != nil && e.A < e.ID {
-			sent.cause, sent.isRoutine = original.cause, original.isRoutine
+			sent.causeMessage, sent.isRoutine = original.causeMessage, original.isRoutine
 		} else if e.Kind == trace.Send && e.Node.IsNode() {
-			sent.cause = x.metrics.causeOfStep[e.Node]
+			sent.causeMessage = x.metrics.causeOfStep[e.Node]
 		}
 		x.messages[e.ID-1] = sent
 	case trace.Deliver, trace.Loss:

@@ -60,7 +60,7 @@ func (run *Run) Inspect(at Cursor, pick Pick, detail *frame.Detail) Inspection {
 // isDetailAbout reports whether detail is about the pick. For a node the moment must match too; a message never changes.
 func isDetailAbout(detail *frame.Detail, p Pick, at Cursor) bool {
 	isCurrent := p.Kind() != PickNode || int64(detail.AfterEvents) == int64(at.Events)
-	return detail.Node == p.Node && detail.Message == p.Message && isCurrent
+	return detail.Node == p.Node && detail.MessageID == p.Message && isCurrent
 }
 
 // fieldName returns the name of a field, in the protocol's own words if package texts has them.
@@ -78,7 +78,7 @@ func (run *Run) groupFields(detail *frame.Detail, defaultTitle string) []RowGrou
 	var groups []RowGroup
 	for _, f := range detail.Fields {
 		title, name, value := defaultTitle, texts.Sentence(f.Name), texts.Sentence(f.Value)
-		if g := run.machineGroup(f.Group); g != nil && detail.Message == 0 {
+		if g := run.machineGroup(f.Group); g != nil && detail.MessageID == 0 {
 			title, name, value = run.machineTitle(g), f.Name, run.translateMachineValue(f.Value)
 		} else if f.Name == "result" {
 			value = run.TranslateAnswer(f.Value)
@@ -153,7 +153,7 @@ func (run *Run) addFlightRows(journey *RowGroup, flight *trace.Flight, now conse
 	}
 	timeLeft := FormatDuration(truncateToMicros(flight.Due - now))
 	journey.add(texts.Get("field.arrives"), texts.Get("arrives.in", "time", run.FormatTime(flight.Due), "left", timeLeft))
-	journey.add(texts.Get("field.place"), itoa(int64(flight.Place(now))*100/trace.Whole)+thinSpace+"%")
+	journey.add(texts.Get("field.place"), itoa(int64(flight.Position(now))*100/trace.Whole)+thinSpace+"%")
 }
 
 // addOutcomeRows adds when a message arrived, or when and why it was lost. end is its Deliver or Loss event.

@@ -34,7 +34,7 @@ func Liars(st *trace.State) consensus.NodeSet {
 }
 
 // LieAudience returns the other nodes to which a node tells a lie.
-func Audience(st *trace.State, liar *trace.Node, lie consensus.Lie) consensus.NodeSet {
+func LieAudience(st *trace.State, liar *trace.Node, lie consensus.Lie) consensus.NodeSet {
 	return nodesWhere(st, func(n *trace.Node) bool { return n.ID != liar.ID && liar.Lies.To(n.ID) == lie })
 }
 
@@ -63,7 +63,7 @@ func (run *Run) blamesLiar(e *trace.Event) bool {
 }
 
 // DescribeLie returns the title of a lie, and what a liar then does in this algorithm.
-func (run *Run) LieTitle(lie consensus.Lie) (title, description string) {
+func (run *Run) DescribeLie(lie consensus.Lie) (title, description string) {
 	if info := run.protocol().LieInfo(lie); info != nil {
 		return texts.Say(info.Title), texts.Say(info.Description)
 	}
@@ -114,7 +114,7 @@ func (run *Run) liarChangeSentence(e *trace.Event) string {
 	if lie == consensus.Honest {
 		return texts.Get("event.honest", "node", run.Name(e.Node), "names", audience)
 	}
-	_, description := run.LieTitle(lie)
+	_, description := run.DescribeLie(lie)
 	return texts.Join(texts.Get("event.liar", "node", run.Name(e.Node), "names", audience), description)
 }
 
@@ -155,7 +155,7 @@ func (run *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
 
 // liarStateBefore returns a state that holds only which nodes tell which lies before event i.
 func (run *Run) liarStateBefore(i int) *trace.State {
-	st := trace.NewState(len(run.head.Nodes), 0)
+	st := trace.NewState(len(run.headState.Nodes), 0)
 	liarEvents := run.index.liars.liarEvents
 	for _, change := range liarEvents[:countBefore(liarEvents, i)] {
 		st.Apply(run.Event(int(change)))
@@ -188,7 +188,7 @@ func (run *Run) byzantineHeadline(at Cursor, st *trace.State) string {
 // isSilentToAll reports whether a node has peers, and sends nothing to any of them.
 func isSilentToAll(st *trace.State, n *trace.Node) bool {
 	peerCount := len(st.Nodes) - 1
-	return peerCount > 0 && Audience(st, n, consensus.Silent).Len() >= peerCount
+	return peerCount > 0 && LieAudience(st, n, consensus.Silent).Len() >= peerCount
 }
 
 // describeHighestRound returns a sentence about the proposer of the highest round. At least one node must be up.
@@ -217,7 +217,7 @@ func (run *Run) provenLiarsSentence(at Cursor) string {
 // ReceivedValues returns what a node has received since the last command of a client. The result has two texts for each
 // sender: the values that it proposed, and the values that it voted for.
 func (run *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
-	values := run.collectStatedValues(at, id)
+	values := run.collectReceivedValues(at, id)
 	joined := make([][2]string, len(values))
 	for i := range values {
 		for column, list := range values[i] {
@@ -229,7 +229,7 @@ func (run *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
 }
 
 // collectReceivedValues returns the values for ReceivedValues as lists without duplicates, the latest value first.
-func (run *Run) collectStatedValues(at Cursor, id consensus.NodeID) [][2][]string {
+func (run *Run) collectReceivedValues(at Cursor, id consensus.NodeID) [][2][]string {
 	const proposalColumn, voteColumn = 0, 1
 	statementRule, _ := run.protocol().Rule(run.protocol().Byzantine.StatementRule)
 	values := make([][2][]string, run.Setup.Nodes)

@@ -15,14 +15,14 @@ import (
 const ruleSetSize = 64
 
 // trackMechanisms records added nodes, rules that fire, and events that put a promise at risk.
-func (x *index) trackMechanisms(s *Run, i int, e *trace.Event) {
+func (x *index) trackMechanisms(run *Run, i int, e *trace.Event) {
 	switch {
-	case e.Kind == trace.Added && len(s.head.Nodes) > len(s.checkpoints[0].Nodes)+len(x.addedNodeEvents):
+	case e.Kind == trace.Added && len(run.headState.Nodes) > len(run.checkpoints[0].Nodes)+len(x.addedNodeEvents):
 		x.addedNodeEvents = append(x.addedNodeEvents, uint32(i))
 	case e.Kind == trace.Rule && e.Rule > 0 && e.Rule <= ruleSetSize:
 		x.firedRules = x.firedRules.With(e.Rule)
 	case e.Kind == trace.TimerFire && e.ID > 0: // an action made the timer expire early
-		if _, leader := s.Leader(s.head); leader != consensus.None { // without a leader there is no lease to break
+		if _, leader := run.Leader(run.headState); leader != consensus.None { // without a leader there is no lease to break
 			x.riskEvents = append(x.riskEvents, uint32(i))
 		}
 	case e.Kind == trace.Clock, e.Kind == trace.Operate:
@@ -44,8 +44,8 @@ func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
 	if r := run.rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
 		return attempt{}, false
 	}
-	members := run.Members(run.head)
-	peer := run.head.Node(e.Peer)
+	members := run.Members(run.headState)
+	peer := run.headState.Node(e.Peer)
 	if members.All().Has(e.Node) && (peer == nil || members.All().Has(e.Peer)) {
 		return attempt{}, false
 	}
@@ -57,10 +57,10 @@ func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
 }
 
 // onlyRepeatsAttempts reports whether the step that is being indexed only repeats attempts that are in the synopsis.
-func (x *index) onlyRepeatsAttempts(s *Run) bool {
+func (x *index) onlyRepeatsAttempts(run *Run) bool {
 	b := &x.block
 	for _, i := range b.pendingEvents {
-		if a, ok := s.asAttempt(s.Event(int(i))); !ok || !x.attemptsInSynopsis[a] {
+		if a, ok := run.asAttempt(run.Event(int(i))); !ok || !x.attemptsInSynopsis[a] {
 			return false
 		}
 	}
@@ -68,9 +68,9 @@ func (x *index) onlyRepeatsAttempts(s *Run) bool {
 }
 
 // recordAttempts records the attempts with which the step that is being indexed begins.
-func (x *index) recordAttempts(s *Run) {
+func (x *index) recordAttempts(run *Run) {
 	for _, i := range x.block.pendingEvents {
-		a, ok := s.asAttempt(s.Event(int(i)))
+		a, ok := run.asAttempt(run.Event(int(i)))
 		if !ok {
 			return
 		}

@@ -62,17 +62,17 @@ type Metrics struct {
 const recentDecisionsMax = 100
 
 // trafficBefore counts the messages in the first eventCount events.
-func (run *Run) trafficBefore(n int) traffic {
+func (run *Run) trafficBefore(eventCount int) traffic {
 	x := &run.index.metrics
-	if n >= run.Len() {
+	if eventCount >= run.Len() {
 		return x.totalTraffic
 	}
-	k := min(n/trafficSpacing, len(x.trafficCheckpoints)-1)
+	k := min(eventCount/trafficSpacing, len(x.trafficCheckpoints)-1)
 	if k < 0 {
 		return traffic{}
 	}
 	counts := x.trafficCheckpoints[k]
-	for i := k * trafficSpacing; i < n; i++ {
+	for i := k * trafficSpacing; i < eventCount; i++ {
 		counts.add(run.Event(i))
 	}
 	return counts
@@ -86,7 +86,7 @@ func (run *Run) Metrics(at Cursor) Metrics {
 		CommitLatency: -1, MedianLatency: -1, WorstLatency: -1,
 		FaultAt: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAfter: -1, LastSentAfter: -1, NoticedAfter: -1,
 	}
-	if run.head == nil {
+	if run.headState == nil {
 		return metrics
 	}
 	at.Events = max(0, min(at.Events, run.Len()))
@@ -102,8 +102,8 @@ func (run *Run) Metrics(at Cursor) Metrics {
 }
 
 // fillTolerance fills in the size of the cluster after eventCount events, and how many crashes and liars it tolerates.
-func (run *Run) fillTolerance(metrics *Metrics, n int) {
-	quorums := run.Quorums(run.State(n))
+func (run *Run) fillTolerance(metrics *Metrics, eventCount int) {
+	quorums := run.Quorums(run.State(eventCount))
 	metrics.Nodes = quorums.Acceptors.Len()
 	metrics.ToleratedCrashes = metrics.Nodes - max(quorums.ElectionSize, quorums.DecisionSize)
 	if run.Protocol.IsByzantine() {
@@ -113,9 +113,9 @@ func (run *Run) fillTolerance(metrics *Metrics, n int) {
 }
 
 // fillDecisions fills in the numbers about the decisions in the first eventCount events.
-func (run *Run) fillDecisions(metrics *Metrics, n int) {
+func (run *Run) fillDecisions(metrics *Metrics, eventCount int) {
 	decisions := run.index.metrics.decisions
-	metrics.Decisions = sort.Search(len(decisions), func(i int) bool { return int(decisions[i].event) >= n })
+	metrics.Decisions = sort.Search(len(decisions), func(i int) bool { return int(decisions[i].event) >= eventCount })
 	if metrics.Decisions == 0 {
 		return
 	}
@@ -175,9 +175,9 @@ func recentMedians(decisions []decision) (medianHops int, medianLatency consensu
 }
 
 // leaderlessTime returns Metrics.LeaderlessTime up to time t, after eventCount events.
-func (run *Run) leaderlessTime(n int, t consensus.Time) consensus.Duration {
+func (run *Run) leaderlessTime(eventCount int, t consensus.Time) consensus.Duration {
 	changes := run.index.metrics.leadershipChanges
-	k := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) >= n }) - 1
+	k := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) >= eventCount }) - 1
 	if k < 0 {
 		return 0
 	}
@@ -193,69 +193,69 @@ func insertionsMax(n int) int { return 32 + n/256 }
 
 // sortLatencies returns the latencies of the answers in the first eventCount events, in ascending order. The next call
 // reuses the slice.
-func (run *Run) sortLatencies(n int) []consensus.Duration {
+func (run *Run) sortLatencies(eventCount int) []consensus.Duration {
 	x := &run.index.metrics
-	want := sort.Search(len(x.answers), func(i int) bool { return int(x.answers[i].event) >= n })
-	have := len(x.sortedLatencies)
-	if want-have > insertionsMax(want) || have-want > insertionsMax(have) {
+	wantedCount := sort.Search(len(x.answers), func(i int) bool { return int(x.answers[i].event) >= eventCount })
+	sortedCount := len(x.sortedLatencies)
+	if wantedCount-sortedCount > insertionsMax(wantedCount) || sortedCount-wantedCount > insertionsMax(sortedCount) {
 		x.sortedLatencies = x.sortedLatencies[:0]
-		for i := range want {
+		for i := range wantedCount {
 			x.sortedLatencies = append(x.sortedLatencies, x.answers[i].latency)
 		}
 		slices.Sort(x.sortedLatencies)
 		return x.sortedLatencies
 	}
-	for ; have < want; have++ {
-		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[have].latency)
-		x.sortedLatencies = slices.Insert(x.sortedLatencies, at, x.answers[have].latency)
+	for ; sortedCount < wantedCount; sortedCount++ {
+		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[sortedCount].latency)
+		x.sortedLatencies = slices.Insert(x.sortedLatencies, at, x.answers[sortedCount].latency)
 	}
-	for ; have > want; have-- {
-		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[have-1].latency)
+	for ; sortedCount > wantedCount; sortedCount-- {
+		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[sortedCount-1].latency)
 		x.sortedLatencies = slices.Delete(x.sortedLatencies, at, at+1)
 	}
 	return x.sortedLatencies
 }
 
 // fillSinceFault fills in the durations that begin with the last fault in the first eventCount events.
-func (run *Run) fillSinceFault(metrics *Metrics, n int) {
+func (run *Run) fillSinceFault(metrics *Metrics, eventCount int) {
 	faults := run.index.eventsByMark[MarkFault]
-	count := countBefore(faults, n)
-	if count == 0 {
+	faultCount := countBefore(faults, eventCount)
+	if faultCount == 0 {
 		return
 	}
-	fault := int(faults[count-1])
-	metrics.FaultAt = run.Event(fault).T
-	run.fillElection(metrics, fault, n)
-	run.fillRecovery(metrics, fault, n)
+	faultEvent := int(faults[faultCount-1])
+	metrics.FaultAt = run.Event(faultEvent).T
+	run.fillElection(metrics, faultEvent, eventCount)
+	run.fillRecovery(metrics, faultEvent, eventCount)
 }
 
 // fillElection fills in LeaderAfter and NoticedAfter from the events in (faultEvent, endEvent).
-func (run *Run) fillElection(metrics *Metrics, fault, n int) {
+func (run *Run) fillElection(metrics *Metrics, faultEvent, endEvent int) {
 	x := &run.index.metrics
 	if metrics.LeaderlessTime >= 0 {
-		metrics.LeaderAfter = run.timeUntilLeader(fault, n)
+		metrics.LeaderAfter = run.timeUntilLeader(faultEvent, endEvent)
 	}
 	metrics.NoticedAfter = metrics.LeaderAfter
-	if i := countBefore(x.candidacies, fault+1); i < len(x.candidacies) && int(x.candidacies[i]) < n {
-		if t := run.Event(int(x.candidacies[i])).T - metrics.FaultAt; metrics.LeaderAfter < 0 || t < metrics.LeaderAfter {
+	if i := countBefore(x.candidacyEvents, faultEvent+1); i < len(x.candidacyEvents) && int(x.candidacyEvents[i]) < endEvent {
+		if t := run.Event(int(x.candidacyEvents[i])).T - metrics.FaultAt; metrics.LeaderAfter < 0 || t < metrics.LeaderAfter {
 			metrics.NoticedAfter = t
 		}
 	}
 }
 
 // timeUntilLeader returns the time from a fault until a leader reaches a quorum; -1 if none does before endEvent.
-func (run *Run) timeUntilLeader(fault, n int) consensus.Duration {
+func (run *Run) timeUntilLeader(faultEvent, endEvent int) consensus.Duration {
 	changes := run.index.metrics.leadershipChanges
-	next := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) > fault })
+	next := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) > faultEvent })
 	if next > 0 && changes[next-1].state == hasLeader {
 		return 0
 	}
 	for _, change := range changes[next:] {
-		if int(change.event) >= n {
+		if int(change.event) >= endEvent {
 			break
 		}
 		if change.state == hasLeader {
-			return change.changedAt - run.Event(fault).T
+			return change.changedAt - run.Event(faultEvent).T
 		}
 	}
 	return -1
@@ -263,31 +263,31 @@ func (run *Run) timeUntilLeader(fault, n int) consensus.Duration {
 
 // nextCommandDecision returns the first event after a fault that decides a new command, or endEvent if that
 // comes first.
-func (x *metricsIndex) nextCommandDecision(fault, n int) int {
-	i := sort.Search(len(x.decisions), func(i int) bool { return int(x.decisions[i].event) > fault })
+func (x *metricsIndex) nextCommandDecision(faultEvent, endEvent int) int {
+	i := sort.Search(len(x.decisions), func(i int) bool { return int(x.decisions[i].event) > faultEvent })
 	var commandsBefore uint32
 	if i > 0 {
 		commandsBefore = x.decisions[i-1].commandsSoFar
 	}
 	i += sort.Search(len(x.decisions)-i, func(k int) bool { return x.decisions[i+k].commandsSoFar > commandsBefore })
 	if i == len(x.decisions) {
-		return n
+		return endEvent
 	}
-	return min(int(x.decisions[i].event), n)
+	return min(int(x.decisions[i].event), endEvent)
 }
 
 // fillRecovery fills in DecisionAfter, ServedAfter and LastSentAfter from the events in (faultEvent, endEvent).
-func (run *Run) fillRecovery(metrics *Metrics, fault, n int) {
+func (run *Run) fillRecovery(metrics *Metrics, faultEvent, endEvent int) {
 	x := &run.index.metrics
-	decisionEvent := x.nextCommandDecision(fault, n)
-	if decisionEvent < n {
+	decisionEvent := x.nextCommandDecision(faultEvent, endEvent)
+	if decisionEvent < endEvent {
 		metrics.DecisionAfter = run.Event(decisionEvent).T - metrics.FaultAt
 	}
 	// Without consensus, a new request can be answered without a new decision: it reads, or it replaces a lost write.
-	first := sort.Search(len(x.answers), func(k int) bool { return int(x.answers[k].event) > fault })
+	first := sort.Search(len(x.answers), func(k int) bool { return int(x.answers[k].event) > faultEvent })
 	for _, a := range x.answers[first:] {
 		event := int(a.event)
-		if event >= n {
+		if event >= endEvent {
 			return
 		}
 		if t := run.Event(event).T; event > decisionEvent || t-a.latency > metrics.FaultAt {
@@ -300,8 +300,8 @@ func (run *Run) fillRecovery(metrics *Metrics, fault, n int) {
 
 // fillNoise fills in Jitter and ElectionNoise after eventCount events. A timeout that is drawn from a range has two
 // options, NAME-timeout-min and NAME-timeout-max.
-func (run *Run) fillNoise(metrics *Metrics, n int) {
-	st := run.State(n)
+func (run *Run) fillNoise(metrics *Metrics, eventCount int) {
+	st := run.State(eventCount)
 	metrics.Jitter = consensus.Duration(run.Dial(st, scenario.Jitter, consensus.None, consensus.None))
 	metrics.ElectionNoise = 2 * metrics.Jitter
 	minByTimeout := map[string]int64{}

@@ -336,9 +336,9 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 		compare := func() {
 			t.Helper()
 			for range 6 {
-				at := s.At(int(r.Below(int64(s.Len() + 1))))
+				at := s.CursorAfter(int(r.Below(int64(s.Len() + 1))))
 				if r.Below(3) == 0 {
-					at = s.Moment(consensus.Time(r.Below(int64(s.At(s.Len()).T) + 1)))
+					at = s.CursorAt(consensus.Time(r.Below(int64(s.CursorAfter(s.Len()).T) + 1)))
 				}
 				got, want := s.Metrics(at), slow{t, s, at.Events, at.T}.metrics()
 				want.Jitter, want.ElectionNoise = got.Jitter, got.ElectionNoise                                              // TestChanceOfARun has them
@@ -366,11 +366,11 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 				continue
 			}
 			s.Metrics(run.end()) // what Metrics keeps of this must not survive the fork
-			if err := s.Add(uint32(n), rest[:half], 0, nil); err != nil {
+			if err := s.AddEvents(uint32(n), rest[:half], 0, nil); err != nil {
 				t.Fatal(err)
 			}
 			compare()
-			if err := s.Add(uint32(s.Len()), rest[half:], 0, nil); err != nil {
+			if err := s.AddEvents(uint32(s.Len()), rest[half:], 0, nil); err != nil {
 				t.Fatal(err)
 			}
 			compare()
@@ -411,7 +411,7 @@ func find(t *testing.T, rows []view.Comparison, key string) view.Comparison {
 // A small run whose numbers can be counted by hand.
 func TestMetricsOfASmallRun(t *testing.T) {
 	r := newRun(t, "nodes 3\nclients 1\nseed 1\nat 700ms crash n2\nat 700ms crash n3\n")
-	if none := r.run.Metrics(r.run.At(0)); none.FirstLeaderAt != -1 || none.MedianLatency != -1 || none.LeaderlessTime != 0 || none.MessagesSent != 0 {
+	if none := r.run.Metrics(r.run.CursorAfter(0)); none.FirstLeaderAt != -1 || none.MedianLatency != -1 || none.LeaderlessTime != 0 || none.MessagesSent != 0 {
 		t.Errorf("before anything happened: %+v", none)
 	}
 	r.until(600 * ms)
@@ -509,7 +509,7 @@ func TestMetricsOfALongRunAreQuick(t *testing.T) {
 	n := r.run.Len() - 2000
 	if a := testing.AllocsPerRun(100, func() {
 		n++
-		r.run.Metrics(r.run.At(n))
+		r.run.Metrics(r.run.CursorAfter(n))
 	}); a > 2 {
 		t.Errorf("%v allocations for each moment, want at most 2", a)
 	}
@@ -519,13 +519,13 @@ func BenchmarkMetrics(b *testing.B) {
 	r := newRun(new(testing.T), "nodes 5\nclients 8\npace 200/s\nseed 2\n").until(40 * consensus.Second)
 	b.Run("playing", func(b *testing.B) {
 		for i := range b.N {
-			r.run.Metrics(r.run.At(i * 40 % r.run.Len()))
+			r.run.Metrics(r.run.CursorAfter(i * 40 % r.run.Len()))
 		}
 	})
 	b.Run("jumping", func(b *testing.B) {
 		rand := consensus.Rand(1)
 		for range b.N {
-			r.run.Metrics(r.run.At(int(rand.Below(int64(r.run.Len())))))
+			r.run.Metrics(r.run.CursorAfter(int(rand.Below(int64(r.run.Len())))))
 		}
 	})
 }
@@ -534,7 +534,7 @@ func BenchmarkMetrics(b *testing.B) {
 func TestChanceOfARun(t *testing.T) {
 	r := newRun(t, "nodes 3\njitter 4ms\noption election-timeout-min 100ms\noption election-timeout-max 130ms\nat 300ms option election-timeout-max 200ms\nat 300ms jitter 1ms\n").until(400 * ms)
 	for at, want := range map[consensus.Time][2]consensus.Duration{200 * ms: {4 * ms, 38 * ms}, 350 * ms: {ms, 102 * ms}} {
-		if m := r.run.Metrics(r.run.Moment(at)); m.Jitter != want[0] || m.ElectionNoise != want[1] {
+		if m := r.run.Metrics(r.run.CursorAt(at)); m.Jitter != want[0] || m.ElectionNoise != want[1] {
 			t.Errorf("after %v: jitter %v and chance %v, want %v", at, m.Jitter, m.ElectionNoise, want)
 		}
 	}
@@ -567,7 +567,7 @@ func TestAnOutageEndsWhenNobodyAsks(t *testing.T) {
 		"at 3010ms request c1: set x 2\n":               3000*ms + attempts,
 	} {
 		r := newRun(t, begin+rest).until(9000 * ms)
-		if got := r.run.Metrics(r.run.Moment(9000 * ms)).LongestOutage; got != want {
+		if got := r.run.Metrics(r.run.CursorAt(9000 * ms)).LongestOutage; got != want {
 			t.Errorf("with %q the outage lasts %v, want %v", rest, got, want)
 		}
 	}

@@ -21,11 +21,11 @@ type metricsIndex struct {
 	decisions         []decision                       // in the order of their events
 	decidedUpTo       consensus.Index                  // everything up to here is decided
 	decidedAhead      map[consensus.Index]bool         // the indexes above decidedUpTo that are decided too
-	decidedSeq        [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
+	lastDecidedSeq    [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
 	leadershipChanges []leadershipChange               // in the order of their events
 	answers           []answer                         // in the order of their events
 	retries           []retry                          // in the order of their events
-	candidacies       []uint32                         // the events with which nodes became candidates
+	candidacyEvents   []uint32                         // the events with which nodes became candidates
 	sortedLatencies   []consensus.Duration             // the latencies of answers[:len(sortedLatencies)], ascending
 }
 
@@ -87,7 +87,7 @@ const (
 )
 
 // add updates the metrics with event i.
-func (x *metricsIndex) add(s *Run, i int, e *trace.Event) {
+func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	if i%trafficSpacing == 0 {
 		x.trafficCheckpoints = append(x.trafficCheckpoints, x.totalTraffic)
 	}
@@ -99,27 +99,27 @@ func (x *metricsIndex) add(s *Run, i int, e *trace.Event) {
 		x.setStepCause(e.Node, 0)
 	case trace.Boot, trace.Crash:
 		x.setStepCause(e.Node, 0)
-		x.trackLeadership(s, i, e.T)
+		x.trackLeadership(run, i, e.T)
 	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members:
-		if e.Kind == trace.Role && s.Role(e.Sub).CollectsVotes && !s.Protocol.Leaderless {
-			x.candidacies = append(x.candidacies, uint32(i))
+		if e.Kind == trace.Role && run.Role(e.Sub).CollectsVotes && !run.Protocol.Leaderless {
+			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
 		}
-		x.trackLeadership(s, i, e.T)
+		x.trackLeadership(run, i, e.T)
 	case trace.Commit:
-		if n := s.head.Node(e.Node); n != nil {
+		if n := run.headState.Node(e.Node); n != nil {
 			for x.decidedUpTo < min(consensus.Index(e.A), n.LastIndex()) {
-				x.recordDecision(s, i, n, x.decidedUpTo+1)
+				x.recordDecision(run, i, n, x.decidedUpTo+1)
 			}
 		}
 	case trace.Chosen:
-		if n := s.head.Node(e.Node); n != nil && consensus.Index(e.A) > x.decidedUpTo && n.At(consensus.Index(e.A)).HasEntry {
-			x.recordDecision(s, i, n, consensus.Index(e.A))
+		if n := run.headState.Node(e.Node); n != nil && consensus.Index(e.A) > x.decidedUpTo && n.At(consensus.Index(e.A)).HasEntry {
+			x.recordDecision(run, i, n, consensus.Index(e.A))
 		}
 	case trace.Retry:
 		x.retries = append(x.retries, retry{uint32(i), e.Node})
 	case trace.Answer:
-		if o := s.index.lastRequest(e.Node); o != nil && int(o.endEvent) == i+1 {
-			x.answers = append(x.answers, answer{uint32(i), e.T - s.Event(int(o.invokeEvent)).T})
+		if request := run.index.lastRequest(e.Node); request != nil && int(request.endEvent) == i+1 {
+			x.answers = append(x.answers, answer{uint32(i), e.T - run.Event(int(request.invokeEvent)).T})
 		}
 	}
 }
@@ -132,7 +132,7 @@ func (x *metricsIndex) setStepCause(node consensus.NodeID, message uint32) {
 }
 
 // recordDecision records that node n learns at event i that logIndex is decided. logIndex must be above decidedUpTo.
-func (x *metricsIndex) recordDecision(s *Run, i int, n *trace.Node, logIndex consensus.Index) {
+func (x *metricsIndex) recordDecision(run *Run, i int, n *trace.Node, logIndex consensus.Index) {
 	if x.decidedAhead[logIndex] {
 		return
 	}
@@ -142,13 +142,13 @@ func (x *metricsIndex) recordDecision(s *Run, i int, n *trace.Node, logIndex con
 		d.commandsSoFar = x.decisions[k-1].commandsSoFar
 	}
 	if entry.HasEntry && entry.Client.IsClient() {
-		if client := entry.Client - consensus.ClientFirst; entry.Seq > x.decidedSeq[client] {
-			x.decidedSeq[client] = entry.Seq
+		if client := entry.Client - consensus.ClientFirst; entry.Seq > x.lastDecidedSeq[client] {
+			x.lastDecidedSeq[client] = entry.Seq
 			d.commandsSoFar++
 		}
-		d.hops = x.countHops(s, n.ID, entry)
-		if o := s.index.findRequest(entry.Client, entry.Seq); o != nil {
-			d.latency = s.Event(i).T - s.Event(int(o.invokeEvent)).T
+		d.hops = x.countHops(run, n.ID, entry)
+		if request := run.index.findRequest(entry.Client, entry.Seq); request != nil {
+			d.latency = run.Event(i).T - run.Event(int(request.invokeEvent)).T
 		}
 	}
 	x.decisions = append(x.decisions, d)
@@ -166,14 +166,14 @@ func (x *metricsIndex) markDecided(logIndex consensus.Index) {
 
 // countHops follows the causes of a node's last step back to a client's request, and returns the
 // number of messages between nodes on the way.
-func (x *metricsIndex) countHops(s *Run, node consensus.NodeID, entry trace.Cell) (hops uint8) {
-	clientRequest := s.index.findRequest(entry.Client, entry.Seq)
+func (x *metricsIndex) countHops(run *Run, node consensus.NodeID, entry trace.Cell) (hops uint8) {
+	clientRequest := run.index.findRequest(entry.Client, entry.Seq)
 	if clientRequest == nil {
 		return 0
 	}
-	for m := s.index.message(x.causeOfStep[node]); m != nil && hops < hopsMax; m = s.index.message(m.cause) {
+	for m := run.index.message(x.causeOfStep[node]); m != nil && hops < hopsMax; m = run.index.message(m.causeMessage) {
 		sendEvent := int(m.sendEvent) - 1
-		if sendEvent < int(clientRequest.invokeEvent) || s.Event(sendEvent).Sub < uint8(consensus.KindEngine) {
+		if sendEvent < int(clientRequest.invokeEvent) || run.Event(sendEvent).Sub < uint8(consensus.KindEngine) {
 			break
 		}
 		hops++
@@ -182,11 +182,11 @@ func (x *metricsIndex) countHops(s *Run, node consensus.NodeID, entry trace.Cell
 }
 
 // trackLeadership records each change in whether there is a leader that can decide.
-func (x *metricsIndex) trackLeadership(s *Run, i int, t consensus.Time) {
-	if s.Protocol.Leaderless {
+func (x *metricsIndex) trackLeadership(run *Run, i int, t consensus.Time) {
+	if run.Protocol.Leaderless {
 		return
 	}
-	state := s.leaderStateOf(s.head)
+	state := run.leaderStateOf(run.headState)
 	change := leadershipChange{event: uint32(i), state: state, changedAt: t}
 	if k := len(x.leadershipChanges); k > 0 {
 		last := &x.leadershipChanges[k-1]

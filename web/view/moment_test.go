@@ -75,7 +75,7 @@ at 2000ms partition n1 n5 | n2 n3 n4
 		{2185, "N5 (term 2) is cut off from the majority. N2 tries to become the next leader."},
 		{2200, "Two leaders: N5 (term 2) is cut off from the majority, N2 (term 3) can commit."},
 	} {
-		if got := s.Headline(s.Moment(c.ms * ms)); got != c.want {
+		if got := s.Headline(s.CursorAt(c.ms * ms)); got != c.want {
 			t.Errorf("at %d ms: %q, want %q", c.ms, got, c.want)
 		}
 	}
@@ -104,7 +104,7 @@ func TestHeadlinesOfRareNetworks(t *testing.T) {
 			"4 nodes try to lead, but the latency is too high: answers need 800 ms, and the timeout is 225 ms."},
 	} {
 		s := &newRun(t, c.script).until(c.at).run
-		if got := plain(s.Headline(s.Moment(c.at))); !strings.HasSuffix(got, c.want) {
+		if got := plain(s.Headline(s.CursorAt(c.at))); !strings.HasSuffix(got, c.want) {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -127,7 +127,7 @@ func TestHopelessCandidatesLose(t *testing.T) {
 		}
 		hopeless := map[candidacy]string{}
 		for at := consensus.Time(0); at < 4000*ms; at += 10 * ms {
-			headline, st := s.Headline(s.Moment(at)), s.State(s.CountEventsUntil(at))
+			headline, st := s.Headline(s.CursorAt(at)), s.State(s.CountEventsUntil(at))
 			highest := slices.MaxFunc(st.Nodes, func(a, b trace.Node) int { return int(a.Term) - int(b.Term) }).Term
 			for _, n := range st.Nodes {
 				role, c := s.Role(n.Role), candidacy{n.ID, n.Term}
@@ -161,7 +161,7 @@ func TestHeadlinesForetell(t *testing.T) {
 		r := newRun(t, script).until(20_000 * ms)
 		s := &r.run
 		for at := 600 * ms; at < 3000*ms; at += 100 * ms {
-			headline := s.Headline(s.Moment(at))
+			headline := s.Headline(s.CursorAt(at))
 			later := r.find(s.CountEventsUntil(at), func(e *trace.Event) bool {
 				return e.Kind == trace.Role && e.Sub == raft.Leader || e == s.Event(r.run.Len()-1)
 			})
@@ -246,7 +246,7 @@ func TestTimelineOfALongRunStaysSmall(t *testing.T) {
 	if r.run.Len() < 50_000 {
 		t.Fatalf("only %d events: the run is not long", r.run.Len())
 	}
-	v := r.run.Timeline(500, view.Scale{}, r.run.At(r.run.Len()).T)
+	v := r.run.Timeline(500, view.Scale{}, r.run.CursorAfter(r.run.Len()).T)
 	if len(v.Marks) > 520 || len(v.Spans) > 20 {
 		t.Errorf("%d marks and %d spans on 500 pixels", len(v.Marks), len(v.Spans))
 	}
@@ -264,11 +264,11 @@ func TestTimelineOfALongRunStaysSmall(t *testing.T) {
 func TestOperationsOfClients(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	s := &r.run
-	if got := s.Operations(s.Moment(299*ms), 10); len(got) != 0 {
+	if got := s.Operations(s.CursorAt(299*ms), 10); len(got) != 0 {
 		t.Errorf("before anybody asked: %+v", got)
 	}
-	wait := s.Operations(s.Moment(320*ms), 10)
-	if len(wait) != 1 || wait[0].State != view.OpWaiting || wait[0].Outcome != "waiting" || wait[0].Command != "set x 3" || wait[0].Latency != "20\u202fms" || wait[0].LastEvent != wait[0].InvokeEvent {
+	wait := s.Operations(s.CursorAt(320*ms), 10)
+	if len(wait) != 1 || wait[0].State != view.OpWaiting || wait[0].Outcome != "waiting" || wait[0].Command != "set x 3" || wait[0].DurationText != "20\u202fms" || wait[0].LastEvent != wait[0].InvokeEvent {
 		t.Errorf("while it waits: %+v", wait)
 	}
 	all := s.Operations(r.end(), 10)
@@ -373,7 +373,7 @@ func TestInspectorAgreesWithTheEngine(t *testing.T) {
 func TestInspectorOfANode(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	s := &r.run
-	leader := s.Inspect(s.Moment(350*ms), view.Pick{Node: 4}, nil)
+	leader := s.Inspect(s.CursorAt(350*ms), view.Pick{Node: 4}, nil)
 	if leader.Title != "N4, leader" || leader.Description == "" || leader.Kind != view.PickNode {
 		t.Errorf("the leader is %+v", leader)
 	}
@@ -386,7 +386,7 @@ func TestInspectorOfANode(t *testing.T) {
 	if got := row(leader, "heartbeat"); !strings.Contains(got, " ms left of 50 ms") {
 		t.Errorf("its timers are %+v", leader.Groups)
 	}
-	follower := s.Inspect(s.Moment(350*ms), view.Pick{Node: 2}, nil)
+	follower := s.Inspect(s.CursorAt(350*ms), view.Pick{Node: 2}, nil)
 	if got := row(follower, "election timeout"); !strings.Contains(got, " left of ") {
 		t.Errorf("the follower's timer is %q", got)
 	}
@@ -394,7 +394,7 @@ func TestInspectorOfANode(t *testing.T) {
 		t.Errorf("its disk is %q", got)
 	}
 	write := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Write })
-	busy := s.Inspect(s.At(write+1), view.Pick{Node: s.Event(write).Node}, nil)
+	busy := s.Inspect(s.CursorAfter(write+1), view.Pick{Node: s.Event(write).Node}, nil)
 	if got := row(busy, "disk"); got != "writing 13 B, durable in 200 µs" {
 		t.Errorf("while it writes its disk is %q", got)
 	}
@@ -404,7 +404,7 @@ func TestInspectorOfANode(t *testing.T) {
 	if got := s.Inspect(r.end(), view.Pick{Node: 99}, nil); got.Kind != view.PickNothing {
 		t.Errorf("a node that is not there is %+v", got)
 	}
-	client := s.Inspect(s.Moment(320*ms), view.Pick{Node: consensus.Client(1)}, nil)
+	client := s.Inspect(s.CursorAt(320*ms), view.Pick{Node: consensus.Client(1)}, nil)
 	if client.Title != "C1, a client" || row(client, "command") != "“set x 3”" || row(client, "waiting") != "20 ms" {
 		t.Errorf("the client is %+v", client)
 	}
@@ -418,10 +418,10 @@ func TestInspectorOfAMessage(t *testing.T) {
 	pick := view.Pick{Message: e.ID}
 	due := consensus.Time(trace.Wide(e.A, e.B))
 
-	if v := s.Inspect(s.At(send), pick, nil); len(v.Groups) != 0 || !strings.Contains(v.Title, "not been sent yet") {
+	if v := s.Inspect(s.CursorAfter(send), pick, nil); len(v.Groups) != 0 || !strings.Contains(v.Title, "not been sent yet") {
 		t.Errorf("before it is sent it is %+v", v)
 	}
-	half := s.Inspect(s.Moment(e.T+(due-e.T)/2), pick, nil)
+	half := s.Inspect(s.CursorAt(e.T+(due-e.T)/2), pick, nil)
 	if half.Title != "RequestVote from "+e.Node.String()+" to "+e.Peer.String() || half.Description == "" {
 		t.Errorf("halfway it is %+v", half)
 	}
@@ -431,7 +431,7 @@ func TestInspectorOfAMessage(t *testing.T) {
 	if row(half, "from") != e.Node.String() || row(half, "to") != e.Peer.String() || row(half, "term") != "1" || row(half, "size") == "(none)" || row(half, "sent") != plain(view.FormatTime(e.T)) {
 		t.Errorf("halfway it is %+v", half)
 	}
-	if row(s.Inspect(s.Moment(due+50*ms), pick, nil), "arrived") == "(none)" {
+	if row(s.Inspect(s.CursorAt(due+50*ms), pick, nil), "arrived") == "(none)" {
 		t.Errorf("it does not arrive")
 	}
 	lost := r.find(0, func(e *trace.Event) bool {
@@ -440,8 +440,8 @@ func TestInspectorOfAMessage(t *testing.T) {
 	if got := row(s.Inspect(r.end(), view.Pick{Message: s.Event(lost).ID}, nil), "reason"); got != "a partition separates them" {
 		t.Errorf("it was lost because %q", got)
 	}
-	detail := &frame.Detail{AfterEvents: uint32(s.CountEventsUntil(e.T + 1)), Message: e.ID, Fields: []consensus.Field{{Name: "lastLogIndex", Value: "0"}}}
-	if got := row(s.Inspect(s.Moment(e.T+1), pick, detail), "lastLogIndex"); got != "0" {
+	detail := &frame.Detail{AfterEvents: uint32(s.CountEventsUntil(e.T + 1)), MessageID: e.ID, Fields: []consensus.Field{{Name: "lastLogIndex", Value: "0"}}}
+	if got := row(s.Inspect(s.CursorAt(e.T+1), pick, detail), "lastLogIndex"); got != "0" {
 		t.Errorf("what the engine answered is %q", got)
 	}
 	if v := s.Inspect(r.end(), view.Pick{Message: 1 << 31}, nil); !strings.Contains(v.Title, "not been sent yet") {
@@ -452,24 +452,24 @@ func TestInspectorOfAMessage(t *testing.T) {
 func TestInspectorOfLinksEntriesAndEvents(t *testing.T) {
 	r := newRun(t, lesson).until(1500 * ms)
 	s := &r.run
-	cut := s.Inspect(s.Moment(470*ms), view.Pick{NetworkLink: [2]consensus.NodeID{2, 3}}, nil)
+	cut := s.Inspect(s.CursorAt(470*ms), view.Pick{NetworkLink: [2]consensus.NodeID{2, 3}}, nil)
 	if len(cut.Groups) != 2 || row(cut, "state") != "cut" || row(cut, "Latency") != "12 ms" {
 		t.Errorf("the cut link is %+v", cut)
 	}
-	if got := row(s.Inspect(s.Moment(900*ms), view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, nil), "state"); got != "blocked by a partition" {
+	if got := row(s.Inspect(s.CursorAt(900*ms), view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, nil), "state"); got != "blocked by a partition" {
 		t.Errorf("through the wall it is %q", got)
 	}
-	if got := row(s.Inspect(s.Moment(100*ms), view.Pick{NetworkLink: [2]consensus.NodeID{1, consensus.Client(1)}}, nil), "state"); got != "open" {
+	if got := row(s.Inspect(s.CursorAt(100*ms), view.Pick{NetworkLink: [2]consensus.NodeID{1, consensus.Client(1)}}, nil), "state"); got != "open" {
 		t.Errorf("to the client it is %q", got)
 	}
 	if got := row(s.Inspect(r.end(), view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, nil), "Loss"); got != "20 %" {
 		t.Errorf("its own loss is %q", got)
 	}
-	entry := s.Inspect(s.Moment(330*ms), view.Pick{Node: 4, Entry: 2}, nil)
+	entry := s.Inspect(s.CursorAt(330*ms), view.Pick{Node: 4, Entry: 2}, nil)
 	if entry.Kind != view.PickEntry || row(entry, "command") != "“set x 3” of C1" || row(entry, "term") != "1" || row(entry, "same on") != "N1, N2, N3 and N4" {
 		t.Errorf("the entry is %+v", entry)
 	}
-	if v := s.Inspect(s.Moment(100*ms), view.Pick{Node: 4, Entry: 2}, nil); len(v.Groups) != 0 || v.Title == "" {
+	if v := s.Inspect(s.CursorAt(100*ms), view.Pick{Node: 4, Entry: 2}, nil); len(v.Groups) != 0 || v.Title == "" {
 		t.Errorf("before it is there the entry is %+v", v)
 	}
 	event := s.Inspect(r.end(), view.Pick{Event: 1}, nil)
@@ -530,7 +530,7 @@ func TestViolationsAreTold(t *testing.T) {
 	r := newRun(t, "nodes 3\nseed 1\noff raft.vote-once\nat 50ms timeout n1\nat 50ms timeout n2\n").until(400 * ms)
 	s := &r.run
 	i := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Violation })
-	before, after := s.At(i), s.At(i+1)
+	before, after := s.CursorAfter(i), s.CursorAfter(i+1)
 	if len(s.Violations(before, 5)) != 0 {
 		t.Error("the alarm comes too early")
 	}
@@ -546,14 +546,14 @@ func TestViolationsAreTold(t *testing.T) {
 		t.Errorf("it is told as %+v", lines)
 	}
 	marked := false
-	for _, m := range s.Timeline(100, view.Scale{}, s.At(s.Len()).T).Marks {
+	for _, m := range s.Timeline(100, view.Scale{}, s.CursorAfter(s.Len()).T).Marks {
 		marked = marked || m.Kind == view.MarkViolation && m.FirstEvent == i
 	}
 	if !marked {
 		t.Error("the timeline does not mark it")
 	}
 	once, _ := s.Protocol.Rule("raft.vote-once")
-	if !s.RuleView(s.At(0), once).Off {
+	if !s.RuleView(s.CursorAfter(0), once).Off {
 		t.Error("the rule is not shown as switched off from the beginning")
 	}
 }

@@ -59,9 +59,9 @@ func (run *Run) Includes(moment NamedMoment, computedUntil consensus.Time) bool 
 // Cursor returns the cursor of a moment, or the end of the trace if the moment is later.
 func (run *Run) Cursor(moment NamedMoment) Cursor {
 	if moment.Event >= 0 {
-		return run.At(moment.Event + 1)
+		return run.CursorAfter(moment.Event + 1)
 	}
-	return run.Moment(moment.T)
+	return run.CursorAt(moment.T)
 }
 
 // CaptionAt returns the translated caption of the marker at time t, or "". Of several captions, it returns the last.

@@ -14,14 +14,14 @@ func TestNamedMoments(t *testing.T) {
 	r := newRun(t, "nodes 3\nseed 5").until(400 * ms)
 	s := &r.run
 	for text, want := range map[string]view.Cursor{
-		"0":     s.Moment(0),
-		"0.2s":  s.Moment(200 * ms),
-		"200ms": s.Moment(200 * ms),
-		"e0":    s.At(1),
-		"e12":   s.At(13),
-		"m1":    s.Moment(150 * ms),
-		"m2":    s.Moment(300 * ms),
-		"2s":    s.Moment(2000 * ms),
+		"0":     s.CursorAt(0),
+		"0.2s":  s.CursorAt(200 * ms),
+		"200ms": s.CursorAt(200 * ms),
+		"e0":    s.CursorAfter(1),
+		"e12":   s.CursorAfter(13),
+		"m1":    s.CursorAt(150 * ms),
+		"m2":    s.CursorAt(300 * ms),
+		"2s":    s.CursorAt(2000 * ms),
 	} {
 		p, err := view.ParseNamedMoment(text, markers)
 		if err != nil {

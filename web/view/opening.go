@@ -12,7 +12,7 @@ import (
 func (run *Run) FigureStart(markers []scenario.Marker) Cursor {
 	start := run.firstMessageMidway()
 	if len(markers) > 1 || len(markers) == 1 && markers[0].At < start.T {
-		return run.Moment(markers[0].At)
+		return run.CursorAt(markers[0].At)
 	}
 	return start
 }
@@ -23,7 +23,7 @@ func (run *Run) firstMessageMidway() Cursor {
 	for i := range min(run.Len(), openingEventsMax) {
 		if e := run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
 			arrival := consensus.Time(trace.Wide(e.A, e.B))
-			return run.Moment(e.T + (arrival-e.T)/2)
+			return run.CursorAt(e.T + (arrival-e.T)/2)
 		}
 	}
 	return run.Opening()
@@ -50,7 +50,7 @@ func (run *Run) Opening() Cursor {
 			break
 		}
 	}
-	return run.Moment(max(0, firstExpiry-openingLeadTime))
+	return run.CursorAt(max(0, firstExpiry-openingLeadTime))
 }
 
 // hasArc reports whether a timer is drawn as an arc around its node.
@@ -61,11 +61,11 @@ func (run *Run) hasArc(timer uint8) bool {
 // firstArcExpiry returns when the first running timer with an arc will expire; 0 when there is none.
 func (run *Run) firstArcExpiry() consensus.Time {
 	var first consensus.Time
-	if run.head == nil {
+	if run.headState == nil {
 		return 0
 	}
-	for i := range run.head.Nodes {
-		for k, t := range run.head.Nodes[i].Timers {
+	for i := range run.headState.Nodes {
+		for k, t := range run.headState.Nodes[i].Timers {
 			if t.Running() && run.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
 				first = t.Due
 			}

@@ -23,7 +23,7 @@ func (rec *requestRecord) endsBefore(n int) bool { return rec.endEvent != 0 && i
 // trackRequest records when the requests of clients begin and end, and where logs have them.
 func (x *index) trackRequest(i int, e *trace.Event) {
 	if e.Node == consensus.Clock && e.Kind == trace.Invoke {
-		x.clockRequests = append(x.clockRequests, uint32(i))
+		x.clockRequestEvents = append(x.clockRequestEvents, uint32(i))
 	}
 	if e.Kind == trace.Entry {
 		r := x.lastRequest(e.Peer)
@@ -39,7 +39,7 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Peer == consensus.Service {
-			x.serviceWrites[client] = append(x.serviceWrites[client], uint32(i))
+			x.serviceWriteEvents[client] = append(x.serviceWriteEvents[client], uint32(i))
 			return
 		}
 		x.requestsByClient[client] = append(requests, uint32(len(x.requests)))
@@ -98,8 +98,8 @@ type requestID struct {
 // nor on a disk with which the run began.
 func (run *Run) Command(client consensus.NodeID, seq uint32) string {
 	if client == consensus.Clock {
-		for i := len(run.index.clockRequests) - 1; i >= 0; i-- {
-			if e := run.Event(int(run.index.clockRequests[i])); e.B == seq {
+		for i := len(run.index.clockRequestEvents) - 1; i >= 0; i-- {
+			if e := run.Event(int(run.index.clockRequestEvents[i])); e.B == seq {
 				return run.Text(e.D)
 			}
 		}
@@ -118,7 +118,7 @@ func (run *Run) findServiceWrite(client consensus.NodeID, seq uint32) *trace.Eve
 	if !client.IsClient() {
 		return nil
 	}
-	writes := run.index.serviceWrites[client-consensus.ClientFirst]
+	writes := run.index.serviceWriteEvents[client-consensus.ClientFirst]
 	i := sort.Search(len(writes), func(i int) bool { return run.Event(int(writes[i])).B >= seq })
 	if i == len(writes) || run.Event(int(writes[i])).B != seq {
 		return nil
@@ -139,15 +139,15 @@ const (
 
 // Operation is a client's request together with its outcome, as a row of the list that the page shows.
 type Operation struct {
-	Client      consensus.NodeID
-	Command     string
-	State       OpState
-	Outcome     string             // the answer, or else State in words
-	InvokedAt   consensus.Time     // when the client first sent it
-	Duration    consensus.Duration // until its end, or until the cursor
-	Latency     string             // Duration as text
-	InvokeEvent int                // an event number
-	LastEvent   int                // the event that ended it, or else InvokeEvent
+	Client       consensus.NodeID
+	Command      string
+	State        OpState
+	Outcome      string             // the answer, or else State in words
+	InvokedAt    consensus.Time     // when the client first sent it
+	Duration     consensus.Duration // until its end, or until the cursor
+	DurationText string             // Duration as text
+	InvokeEvent  int                // an event number
+	LastEvent    int                // the event that ended it, or else InvokeEvent
 }
 
 // Operations returns the last operations before the cursor, at most limit, with their states at
@@ -157,21 +157,21 @@ func (run *Run) Operations(at Cursor, limit int) []Operation {
 	end := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= at.Events })
 	begin := max(0, end-max(0, limit))
 	rows := make([]Operation, 0, end-begin)
-	for _, o := range requests[begin:end] {
-		rows = append(rows, run.describeRequest(o, at))
+	for _, request := range requests[begin:end] {
+		rows = append(rows, run.describeRequest(request, at))
 	}
 	return rows
 }
 
 // describeRequest describes a request as it is at the cursor.
-func (run *Run) describeRequest(o requestRecord, at Cursor) Operation {
-	e := run.Event(int(o.invokeEvent))
+func (run *Run) describeRequest(request requestRecord, at Cursor) Operation {
+	e := run.Event(int(request.invokeEvent))
 	row := Operation{
-		Client: o.client, Command: run.Text(e.D), State: OpWaiting, Outcome: texts.Get("op.waiting"),
-		InvokedAt: e.T, Duration: at.T - e.T, InvokeEvent: int(o.invokeEvent), LastEvent: int(o.invokeEvent),
+		Client: request.client, Command: run.Text(e.D), State: OpWaiting, Outcome: texts.Get("op.waiting"),
+		InvokedAt: e.T, Duration: at.T - e.T, InvokeEvent: int(request.invokeEvent), LastEvent: int(request.invokeEvent),
 	}
-	if o.endsBefore(at.Events) {
-		row.LastEvent = int(o.endEvent) - 1
+	if request.endsBefore(at.Events) {
+		row.LastEvent = int(request.endEvent) - 1
 		end := run.Event(row.LastEvent)
 		row.Duration = end.T - e.T
 		switch text := run.Text(end.D); {
@@ -185,6 +185,6 @@ func (run *Run) describeRequest(o requestRecord, at Cursor) Operation {
 			row.State, row.Outcome = OpRefused, texts.Get("op.refused-why", "why", text)
 		}
 	}
-	row.Latency = FormatDuration(truncateToMicros(row.Duration))
+	row.DurationText = FormatDuration(truncateToMicros(row.Duration))
 	return row
 }

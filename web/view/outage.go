@@ -47,7 +47,7 @@ func (m *Metrics) LastOutage() Outage {
 // longestOutage returns the longest period in which clients asked and none of them got an answer. It looks at the
 // first n events, and ends an open wait at time t. The period ends when the last client gives up. It goes on if a
 // client asks again at once, or if a later request is given up too.
-func (run *Run) longestOutage(n int, t consensus.Time) (longest consensus.Duration) {
+func (run *Run) longestOutage(eventCount int, t consensus.Time) (longest consensus.Duration) {
 	requests, answers, giveUpEvents := run.index.requests, run.index.metrics.answers, run.index.giveUpEvents
 	// nextWait returns the first moment after some events and answers at which a client waits, or else t.
 	nextWait := func(events, answered int) consensus.Time {
@@ -55,15 +55,15 @@ func (run *Run) longestOutage(n int, t consensus.Time) (longest consensus.Durati
 		switch {
 		case invoked > answered+countBefore(giveUpEvents, events): // a client is already waiting
 			return run.Event(events - 1).T
-		case invoked < len(requests) && int(requests[invoked].invokeEvent) < n:
+		case invoked < len(requests) && int(requests[invoked].invokeEvent) < eventCount:
 			return run.Event(int(requests[invoked].invokeEvent)).T
 		}
 		return t
 	}
 	// Each iteration measures the events from first to end, which lie between two answers.
-	for answered, first := 0, 0; first <= n; answered++ {
-		end, endTime := n, t
-		if answered < len(answers) && int(answers[answered].event) < n {
+	for answered, first := 0, 0; first <= eventCount; answered++ {
+		end, endTime := eventCount, t
+		if answered < len(answers) && int(answers[answered].event) < eventCount {
 			end = int(answers[answered].event)
 			endTime = run.Event(end).T
 		}

@@ -107,7 +107,7 @@ func (s *Scale) Compress(t consensus.Time) CompressedTime {
 }
 
 // Expand returns the moment at a compressed time. It is the inverse of Compress.
-func (s *Scale) Moment(compressed CompressedTime) consensus.Time {
+func (s *Scale) Expand(compressed CompressedTime) consensus.Time {
 	i := sort.Search(len(s.compressedStarts), func(i int) bool { return s.compressedStarts[i] > compressed }) - 1
 	if i < 0 {
 		return compressed

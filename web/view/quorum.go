@@ -17,7 +17,7 @@ func (run *Run) Members(st *trace.State) consensus.Membership {
 	if n := mostUpToDateNode(st, consensus.FirstNodes(len(st.Nodes)).Minus(st.Removed)); n != nil {
 		return n.Members
 	}
-	return consensus.Membership{Voters: st.Founders}
+	return consensus.Membership{Voters: st.InitialNodes}
 }
 
 // mostUpToDateNode returns the node of a set whose log is most up-to-date; nil if the set is empty.
@@ -64,8 +64,8 @@ func (run *Run) NewRunQuorums(st *trace.State) consensus.Quorums {
 }
 
 // quorumsWithOptions returns the quorums for the nodes and rules of st. It takes the options from optionState.
-func (run *Run) quorumsWithOptions(st, settings *trace.State) consensus.Quorums {
-	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(settings, i) }, st.RulesOff)
+func (run *Run) quorumsWithOptions(st, optionState *trace.State) consensus.Quorums {
+	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(optionState, i) }, st.RulesOff)
 }
 
 // QuorumIssue explains why the quorum size that an option sets is not in effect: it was refused, or

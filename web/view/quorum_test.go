@@ -53,7 +53,7 @@ func TestQuorumsThatAreNotInEffectSayWhy(t *testing.T) {
 		{350 * ms, "In effect: 3. If you start this run again, it uses 5.", "In effect: 3. If you start this run again, it uses 1.", [2]int{3, 3}},
 		{450 * ms, "", "", [2]int{5, 1}},
 	} {
-		st := r.run.State(r.run.Moment(c.at).Events)
+		st := r.run.State(r.run.CursorAt(c.at).Events)
 		if got := r.run.QuorumIssue(st, lead); got != c.lead {
 			t.Errorf("at %v, phase 1: %q, want %q", c.at, got, c.lead)
 		}

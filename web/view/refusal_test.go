@@ -27,7 +27,7 @@ func TestARefusalBelongsToTheNodeThatRefused(t *testing.T) {
 		if line, ok := r.run.LastRefusal(r.end(), nodes); ok != (id == 2) || ok && line.Event != refusal {
 			t.Errorf("the last refusal of %v is %+v (%t)", id, line, ok)
 		}
-		if _, ok := r.run.LastRefusal(r.run.Moment(105*ms), nodes); ok {
+		if _, ok := r.run.LastRefusal(r.run.CursorAt(105*ms), nodes); ok {
 			t.Errorf("%v has refused something before it was asked", id)
 		}
 	}

@@ -29,14 +29,14 @@ type Run struct {
 
 	diskCommands map[requestID]string // the commands that were on a disk at the beginning
 
-	log   trace.Log
-	forks int
+	log       trace.Log
+	forkCount int
 
-	head              *trace.State   // the state after all events
+	headState         *trace.State   // the state after all events
 	checkpoints       []*trace.State // checkpoints[i] is the state after i*checkpointSpacing events
 	checkpointSpacing int            // the number of events between two checkpoints
 	cachedState       *trace.State   // what State returned last
-	cachedEvents      int            // -1: cachedState is not valid
+	cachedEventCount  int            // -1: cachedState is not valid
 
 	index       index
 	answerCheck answerCheck
@@ -51,16 +51,16 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 		machine = &consensus.MachineInfo{}
 	}
 	*run = Run{
-		Protocol: protocol, Machine: machine, Setup: setup, forks: run.forks + 1,
-		checkpointSpacing: checkpointSpacingMin, cachedState: new(trace.State), cachedEvents: -1,
+		Protocol: protocol, Machine: machine, Setup: setup, forkCount: run.forkCount + 1,
+		checkpointSpacing: checkpointSpacingMin, cachedState: new(trace.State), cachedEventCount: -1,
 	}
-	run.head = trace.NewState(setup.Nodes, setup.Clients)
+	run.headState = trace.NewState(setup.Nodes, setup.Clients)
 	for _, id := range setup.RulesOff {
 		if r, ok := protocol.Rule(id); ok {
-			run.head.RulesOff = run.head.RulesOff.With(r)
+			run.headState.RulesOff = run.headState.RulesOff.With(r)
 		}
 	}
-	run.checkpoints = append(run.checkpoints, run.head.Clone())
+	run.checkpoints = append(run.checkpoints, run.headState.Clone())
 	run.index = newIndex(run)
 	if len(setup.Disks) > 0 {
 		run.diskCommands = map[requestID]string{}
@@ -72,8 +72,8 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 
 // AddEvents stores the contents of an Events frame. If firstEvent is below Len, the run forks: the new events replace those
 // from there on. After an error nothing has changed.
-func (run *Run) Add(firstEvent uint32, events []trace.Event, firstText uint32, texts []string) error {
-	if run.head == nil {
+func (run *Run) AddEvents(firstEvent uint32, events []trace.Event, firstText uint32, texts []string) error {
+	if run.headState == nil {
 		return errors.New("events came before the run was opened")
 	}
 	if int64(firstEvent) > int64(run.Len()) {
@@ -130,7 +130,7 @@ func (run *Run) checkEvents(firstEvent uint32, events []trace.Event) error {
 // The drawing code relies on these checks: all nodes and clients exist, and time does not run backwards.
 func (run *Run) checkEvent(e *trace.Event, previous consensus.Time, nodeCount int) error {
 	exists := func(id consensus.NodeID) bool {
-		return int(id) <= nodeCount || id == consensus.Clock || id == consensus.Service || run.head.Client(id) != nil
+		return int(id) <= nodeCount || id == consensus.Clock || id == consensus.Service || run.headState.Client(id) != nil
 	}
 	switch {
 	case e.T < previous:
@@ -163,7 +163,7 @@ func (run *Run) NodesAfter(n int) int {
 // appendEvent appends an event, and updates headState, the index and the checkpoints.
 func (run *Run) appendEvent(e *trace.Event) {
 	run.log.Append(*e)
-	run.head.Apply(e)
+	run.headState.Apply(e)
 	run.index.add(run, run.Len()-1, e)
 	if run.Len() == len(run.checkpoints)*run.checkpointSpacing {
 		run.addCheckpoint()
@@ -172,7 +172,7 @@ func (run *Run) appendEvent(e *trace.Event) {
 
 // addCheckpoint stores a copy of headState. Then it drops every second checkpoint until they are within their bounds.
 func (run *Run) addCheckpoint() {
-	run.checkpoints = append(run.checkpoints, run.head.Clone())
+	run.checkpoints = append(run.checkpoints, run.headState.Clone())
 	for len(run.checkpoints) > checkpointsMax || run.checkpointBytes() > checkpointsBytesMax {
 		keepCount := (len(run.checkpoints) + 1) / 2
 		for i := range keepCount {
@@ -195,19 +195,19 @@ func (run *Run) checkpointBytes() (bytes int) {
 // truncate removes event n and all later ones. It rebuilds the index from the start, because many of its entries
 // depend on later events.
 func (run *Run) truncate(n int) {
-	run.forks++
+	run.forkCount++
 	run.answerCheck = answerCheck{}
 	run.log.Truncate(n, len(run.log.Texts()))
 	if keepCount := n/run.checkpointSpacing + 1; keepCount < len(run.checkpoints) {
 		clear(run.checkpoints[keepCount:])
 		run.checkpoints = run.checkpoints[:keepCount]
 	}
-	run.cachedEvents = -1
-	run.head.Restore(run.checkpoints[0])
+	run.cachedEventCount = -1
+	run.headState.Restore(run.checkpoints[0])
 	run.index = newIndex(run)
 	for i := range n {
 		e := run.Event(i)
-		run.head.Apply(e)
+		run.headState.Apply(e)
 		run.index.add(run, i, e)
 	}
 }
@@ -217,7 +217,7 @@ func (run *Run) Len() int { return run.log.Len() }
 
 // Forks returns how often the trace was cut back or started again. Anything that
 // was computed from events is invalid when this number changes.
-func (run *Run) Forks() int { return run.forks }
+func (run *Run) Forks() int { return run.forkCount }
 
 // Event returns event i, counted from 0. It must not be changed.
 func (run *Run) Event(i int) *trace.Event { return run.log.At(i) }
@@ -234,24 +234,24 @@ func (run *Run) CountEventsUntil(t consensus.Time) int {
 // be changed. A step forward costs only the new events, a jump at most the distance between two
 // checkpoints.
 func (run *Run) State(n int) *trace.State {
-	if run.head == nil {
+	if run.headState == nil {
 		return trace.NewState(0, 0)
 	}
 	n = max(0, min(n, run.Len()))
 	checkpoint := min(n/run.checkpointSpacing, len(run.checkpoints)-1)
-	if run.cachedEvents > n || run.cachedEvents < checkpoint*run.checkpointSpacing {
+	if run.cachedEventCount > n || run.cachedEventCount < checkpoint*run.checkpointSpacing {
 		run.cachedState.Restore(run.checkpoints[checkpoint])
-		run.cachedEvents = checkpoint * run.checkpointSpacing
+		run.cachedEventCount = checkpoint * run.checkpointSpacing
 	}
-	for run.cachedEvents < n {
-		run.cachedState.Apply(run.Event(run.cachedEvents))
-		run.cachedEvents++
+	for run.cachedEventCount < n {
+		run.cachedState.Apply(run.Event(run.cachedEventCount))
+		run.cachedEventCount++
 	}
 	return run.cachedState
 }
 
 // CursorAfter returns the cursor after the first n events.
-func (run *Run) At(n int) Cursor {
+func (run *Run) CursorAfter(n int) Cursor {
 	n = max(0, min(n, run.Len()))
 	if n == 0 {
 		return Cursor{}
@@ -260,7 +260,7 @@ func (run *Run) At(n int) Cursor {
 }
 
 // CursorAt returns the cursor at time t, which may be between two events.
-func (run *Run) Moment(t consensus.Time) Cursor {
+func (run *Run) CursorAt(t consensus.Time) Cursor {
 	return Cursor{Events: run.CountEventsUntil(t), T: max(0, t)}
 }
 

@@ -114,7 +114,7 @@ func slowState(events []trace.Event, n int) *trace.State {
 
 // factsOf returns everything that a run tells about its trace.
 func factsOf(s *Run) []any {
-	end := Cursor{Events: s.Len(), T: s.At(s.Len()).T}
+	end := Cursor{Events: s.Len(), T: s.CursorAfter(s.Len()).T}
 	var stops []int
 	for n := 0; ; {
 		next := s.NextStop(n, Synopsis)
@@ -129,7 +129,7 @@ func factsOf(s *Run) []any {
 		sent, ended := s.MessageEvents(id)
 		messages = append(messages, [2]int{sent, ended})
 	}
-	spans := slices.Clone(s.index.spans)
+	spans := slices.Clone(s.index.leaderSpans)
 	return []any{
 		s.Feed(end, FeedQuery{LinesBefore: feedLinesMax}), stops, messages, spans, append([]uint32{}, s.index.eventsByMark[MarkCommit]...),
 		s.Operations(end, 1000), s.Timeline(40, Scale{}, end.T), s.Headline(end),
@@ -165,7 +165,7 @@ func TestRunAgreesWithSlowFold(t *testing.T) {
 			}
 			forks := s.Forks()
 			cut := len(more) > 0 && first < s.Len()
-			if err := s.Add(uint32(first), more, 0, nil); err != nil {
+			if err := s.AddEvents(uint32(first), more, 0, nil); err != nil {
 				t.Fatal(err)
 			}
 			if got := s.Forks() != forks; got != cut {
@@ -190,7 +190,7 @@ func TestRunAgreesWithSlowFold(t *testing.T) {
 					t.Fatalf("%d events until %d, want %d", got, at, want)
 				}
 			}
-			if !reflect.DeepEqual(dump(s.head), dump(slowState(events, len(events)))) {
+			if !reflect.DeepEqual(dump(s.headState), dump(slowState(events, len(events)))) {
 				t.Fatal("the head is not the fold of all events")
 			}
 		}
@@ -201,7 +201,7 @@ func TestRunAgreesWithSlowFold(t *testing.T) {
 		}
 		// After all these forks, the run is the same as one without forks.
 		fresh := newRun()
-		if err := fresh.Add(0, events, 0, nil); err != nil {
+		if err := fresh.AddEvents(0, events, 0, nil); err != nil {
 			t.Fatal(err)
 		}
 		for i, want := range factsOf(fresh) {
@@ -222,7 +222,7 @@ func TestCheckpointsStayBounded(t *testing.T) {
 			all = append(all, trace.Event{T: consensus.Time(i), Kind: trace.Truncate, Node: 1, A: 1 + i/6})
 		}
 	}
-	if err := s.Add(0, all, 0, nil); err != nil {
+	if err := s.AddEvents(0, all, 0, nil); err != nil {
 		t.Fatal(err)
 	}
 	if len(s.checkpoints) > checkpointsMax || s.checkpointSpacing != 8 {
@@ -259,7 +259,7 @@ func TestCheckpointsTakeLittleMemory(t *testing.T) {
 		}
 		s := newRun()
 		before := liveBytes()
-		if err := s.Add(0, all, 0, nil); err != nil {
+		if err := s.AddEvents(0, all, 0, nil); err != nil {
 			t.Fatal(err)
 		}
 		if kept := liveBytes() - before - len(all)*trace.EventSize; kept > checkpointsBytesMax*5/4 || (s.checkpointSpacing == checkpointSpacingMin) != c.keepsAll {
@@ -305,11 +305,11 @@ func TestRunRefusesWhatIsMalformed(t *testing.T) {
 		{"an index too high", 1, with(func(e *trace.Event) { e.Kind, e.A = trace.Entry, uint32(trace.LogMax)+1 }), 0, nil, "index beyond"},
 	} {
 		s := newRun()
-		if err := s.Add(0, []trace.Event{good}, 0, []string{"zero"}); err != nil {
+		if err := s.AddEvents(0, []trace.Event{good}, 0, []string{"zero"}); err != nil {
 			t.Fatal(err)
 		}
 		before := dump(s.State(1))
-		err := s.Add(c.first, c.events, c.ft, c.texts)
+		err := s.AddEvents(c.first, c.events, c.ft, c.texts)
 		if err == nil || !strings.Contains(err.Error(), c.reason) {
 			t.Errorf("%s: the answer is %v, want one with %q", c.name, err, c.reason)
 		}
@@ -318,7 +318,7 @@ func TestRunRefusesWhatIsMalformed(t *testing.T) {
 		}
 	}
 	var closed Run
-	if closed.Add(0, nil, 0, nil) == nil {
+	if closed.AddEvents(0, nil, 0, nil) == nil {
 		t.Error("events before the run was opened were taken")
 	}
 	if closed.Len() != 0 || closed.State(0) == nil || closed.CountEventsUntil(9) != 0 || closed.Text(0) != "" {
@@ -339,7 +339,7 @@ func TestTextsForkWithTheTrace(t *testing.T) {
 		{2, 0, nil, "|a|b|c|"},
 		{1, 2, []string{"B"}, "|a|B|"},
 	} {
-		if err := s.Add(c.first, boot, c.ft, c.texts); err != nil {
+		if err := s.AddEvents(c.first, boot, c.ft, c.texts); err != nil {
 			t.Fatal(err)
 		}
 		got := ""
@@ -371,7 +371,7 @@ func TestDialsAndOptionsAtAMoment(t *testing.T) {
 	}
 	option := trace.Event{Kind: trace.Option}
 	option.A, option.B = trace.Halves(7)
-	if err := s.Add(0, []trace.Event{
+	if err := s.AddEvents(0, []trace.Event{
 		turn(5, scenario.Latency, 1, 2), turn(9, scenario.Latency, 0, 0), turn(6, scenario.Latency, 1, 2), option,
 	}, 0, nil); err != nil {
 		t.Fatal(err)
@@ -418,7 +418,7 @@ func BenchmarkAdd(b *testing.B) {
 	b.ReportAllocs()
 	for b.Loop() {
 		s := newRun()
-		if err := s.Add(0, events, 0, nil); err != nil {
+		if err := s.AddEvents(0, events, 0, nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -430,11 +430,11 @@ func BenchmarkFork(b *testing.B) {
 	const all, cut = 100_000, 100
 	s := newRun()
 	events := longTrace(all)
-	if err := s.Add(0, events, 0, nil); err != nil {
+	if err := s.AddEvents(0, events, 0, nil); err != nil {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		if err := s.Add(all-cut, events[all-cut:], 0, nil); err != nil {
+		if err := s.AddEvents(all-cut, events[all-cut:], 0, nil); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -442,7 +442,7 @@ func BenchmarkFork(b *testing.B) {
 
 func BenchmarkSeekInAMillionEvents(b *testing.B) {
 	s := newRun()
-	if err := s.Add(0, longTrace(1_000_000), 0, nil); err != nil {
+	if err := s.AddEvents(0, longTrace(1_000_000), 0, nil); err != nil {
 		b.Fatal(err)
 	}
 	r := consensus.Rand(1)

@@ -22,8 +22,8 @@ func TestPlacesOnAShortenedTimeline(t *testing.T) {
 	run.index.quiet = quietIndex{periods: []period{{s, 3 * s}}, lastEventAt: 4 * s, isNetworkEmpty: true}
 	scale := NewScale(6*s, run)
 	for moment, place := range map[consensus.Time]consensus.Time{s: s, 2 * s: s + quietWidth/2, 3 * s: s + quietWidth, 4 * s: 2*s + quietWidth, 6 * s: 2*s + 2*quietWidth} {
-		if scale.Compress(moment) != place || scale.Moment(place) != moment {
-			t.Errorf("%v is at %v, and %v is at %v", moment, scale.Compress(moment), scale.Moment(place), place)
+		if scale.Compress(moment) != place || scale.Expand(place) != moment {
+			t.Errorf("%v is at %v, and %v is at %v", moment, scale.Compress(moment), scale.Expand(place), place)
 		}
 	}
 	if scale.IsQuiet(s-1) || !scale.IsQuiet(s) || scale.IsQuiet(3*s) {

@@ -132,7 +132,7 @@ func TestTheInspectorShowsTheMomentOfTheCursor(t *testing.T) {
 		{locks, 450 * ms, view.Pick{Node: consensus.Service}, "report: one’s data, written by C1 with token 1; It refuses old ones: off"},
 		{locks, 500 * ms, view.Pick{Node: consensus.Service}, "It refuses old ones: on"},
 	} {
-		if got := rows(c.r.run.Inspect(c.r.run.Moment(c.at), c.pick, nil).Groups...); !strings.Contains(got, c.want) {
+		if got := rows(c.r.run.Inspect(c.r.run.CursorAt(c.at), c.pick, nil).Groups...); !strings.Contains(got, c.want) {
 			t.Errorf("%+v at %v: %s\nwant %s", c.pick, c.at, got, c.want)
 		}
 	}
@@ -177,14 +177,14 @@ func TestAWrongAnswerCountsFromItsEventOn(t *testing.T) {
 	for events, want := range map[int]int{answer: 0, answer + 1: 1} {
 		before, _ := r.run.CountWrongAnswers(0, events)
 		after, lost := r.run.CountWrongAnswers(events, r.run.Len())
-		if shown := r.run.ClientHistory(r.run.At(events), 9).WrongAnswers; len(shown) != want || before != want || after != 1-want || lost != 0 {
+		if shown := r.run.ClientHistory(r.run.CursorAfter(events), 9).WrongAnswers; len(shown) != want || before != want || after != 1-want || lost != 0 {
 			t.Errorf("after %d events %v is shown; %d wrong answers come before, and %d after", events, shown, before, after)
 		}
 	}
 	if broken, _ := r.run.FirstBreach(); broken.Event != answer {
 		t.Errorf("the first broken promise is %+v", broken)
 	}
-	if err := r.run.Add(uint32(answer), []trace.Event{*r.run.Event(answer)}, 0, nil); err != nil || r.run.AllAnswersChecked() {
+	if err := r.run.AddEvents(uint32(answer), []trace.Event{*r.run.Event(answer)}, 0, nil); err != nil || r.run.AllAnswersChecked() {
 		t.Errorf("the verdict outlives a fork: %v", err)
 	}
 }

@@ -69,38 +69,38 @@ func (run *Run) continuesBlock(i int) bool {
 
 // addToSynopsis adds a line for event i to the synopsis, unless the event is routine. Most events of a block get their
 // lines only when the block is closed.
-func (x *index) addToSynopsis(s *Run, i int, e *trace.Event) {
+func (x *index) addToSynopsis(run *Run, i int, e *trace.Event) {
 	b := &x.block
 	x.removePreview()
 	if !isBlockKind(e.Kind) {
-		x.closeBlock(s)
-		if c := x.classOutsideBlock(s, i, e); c != ClassDetail {
-			x.addLine(s, i, c)
+		x.closeBlock(run)
+		if c := x.classOutsideBlock(run, i, e); c != ClassDetail {
+			x.addLine(run, i, c)
 			if c == ClassFault || c == ClassSetting {
 				clear(x.attemptsInSynopsis)
 			}
 		}
 		return
 	}
-	if !s.continuesBlock(i) {
-		x.closeBlock(s)
-		b.followsBoot = s.isFirstAfterBoot(i)
+	if !run.continuesBlock(i) {
+		x.closeBlock(run)
+		b.followsBoot = run.isFirstAfterBoot(i)
 	}
-	if s.Source.FromLogs || s.hasOwnEngine() && !b.followsBoot {
-		if c := s.classWithoutRules(e); c != ClassDetail {
-			x.addLine(s, i, c)
+	if run.Source.FromLogs || run.hasOwnEngine() && !b.followsBoot {
+		if c := run.classWithoutRules(e); c != ClassDetail {
+			x.addLine(run, i, c)
 		}
 	}
-	x.addToBlock(s, i, e)
+	x.addToBlock(run, i, e)
 }
 
 // addToBlock records event i in the open block.
-func (x *index) addToBlock(s *Run, i int, e *trace.Event) {
+func (x *index) addToBlock(run *Run, i int, e *trace.Event) {
 	b := &x.block
 	switch e.Kind {
 	case trace.Rule:
 		b.pendingEvents = append(b.pendingEvents, uint32(i))
-		isNotableRule := x.synopsisRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !s.isRoutineRule(e)
+		isNotableRule := x.synopsisRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !run.isRoutineRule(e)
 		if isNotableRule || b.followsBoot { // the feed shows with which state a node starts
 			b.hasChanges = true
 		}
@@ -163,20 +163,20 @@ func (b *block) recordChange(c Class) {
 }
 
 // closeBlock ends the block. Whether its rules belong to the synopsis depends on all of its events.
-func (x *index) closeBlock(s *Run) {
+func (x *index) closeBlock(run *Run) {
 	b := &x.block
-	x.addBlockLines(s)
+	x.addBlockLines(run)
 	if b.hasChanges {
-		x.recordAttempts(s)
+		x.recordAttempts(run)
 	}
 	*b = block{pendingEvents: b.pendingEvents[:0], sendNumbers: b.sendNumbers[:0]}
 }
 
 // previewBlock adds the lines of the open block at the end of the trace, because that block may never be closed.
 // The next event removes these lines again, because it may continue the block.
-func (x *index) previewBlock(s *Run) {
+func (x *index) previewBlock(run *Run) {
 	linesBefore := len(x.synopsis)
-	x.addBlockLines(s)
+	x.addBlockLines(run)
 	x.block.previewLines = len(x.synopsis) - linesBefore
 }
 
@@ -188,9 +188,9 @@ func (x *index) removePreview() {
 
 // addBlockLines adds the lines of the block to the synopsis if the block is notable. Otherwise it marks the block's
 // messages as routine.
-func (x *index) addBlockLines(s *Run) {
+func (x *index) addBlockLines(run *Run) {
 	b := &x.block
-	isNotable := b.hasChanges && !x.onlyRepeatsAttempts(s)
+	isNotable := b.hasChanges && !x.onlyRepeatsAttempts(run)
 	for _, id := range b.sendNumbers {
 		if m := x.message(id); m != nil {
 			m.isRoutine = !isNotable
@@ -201,18 +201,18 @@ func (x *index) addBlockLines(s *Run) {
 	}
 	class := max(b.class, ClassRule)
 	for _, i := range b.pendingEvents {
-		e := s.Event(int(i))
+		e := run.Event(int(i))
 		// At time 0, one line covers the start of all nodes, so the restart rule gets no line.
 		isInitialStart := b.followsBoot && e.T <= 0 && e.Rule == x.restartRule
 		if e.Kind == trace.Send {
-			x.addLine(s, int(i), ClassFault)
-		} else if !s.isRoutineRule(e) && !isInitialStart {
-			x.addLine(s, int(i), class)
+			x.addLine(run, int(i), ClassFault)
+		} else if !run.isRoutineRule(e) && !isInitialStart {
+			x.addLine(run, int(i), class)
 		}
 	}
 	needsFallback := len(b.pendingEvents) == 0 && b.fallbackEvent > 0 && !b.followsBoot
-	if needsFallback && !s.Source.FromLogs && !s.hasOwnEngine() {
-		x.addLine(s, int(b.fallbackEvent)-1, class)
+	if needsFallback && !run.Source.FromLogs && !run.hasOwnEngine() {
+		x.addLine(run, int(b.fallbackEvent)-1, class)
 	}
 }
 
@@ -223,7 +223,7 @@ func (run *Run) isRoutineRule(e *trace.Event) bool {
 }
 
 // classOutsideBlock returns the class of an event outside blocks; ClassDetail for a routine event.
-func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
+func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 	switch e.Kind {
 	case trace.Loss:
 		if m := x.message(e.ID); trace.Cause(e.Rule) == trace.CauseDropped || m != nil && !m.isRoutine {
@@ -231,7 +231,7 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 		}
 	case trace.Duplicate:
 		// The network makes copies when a message is sent. A later copy was made by a person.
-		if original := x.message(e.A); original != nil && s.Event(int(original.sendEvent)-1).T != e.T {
+		if original := x.message(e.A); original != nil && run.Event(int(original.sendEvent)-1).T != e.T {
 			return ClassFault
 		}
 	case trace.Delay, trace.Lie, trace.Liar:
@@ -244,7 +244,7 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 		}
 		return ClassClient
 	case trace.Boot:
-		if e.T > 0 || s.isFirstAfterSetup(i) {
+		if e.T > 0 || run.isFirstAfterSetup(i) {
 			return ClassFault
 		}
 	case trace.Crash, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
@@ -271,11 +271,11 @@ func (x *index) classOutsideBlock(s *Run, i int, e *trace.Event) Class {
 const repeatsMax = 9999
 
 // addLine adds event i to the synopsis.
-func (x *index) addLine(s *Run, i int, c Class) {
+func (x *index) addLine(run *Run, i int, c Class) {
 	line := synopsisLine{event: uint32(i), class: c}
 	if len(x.synopsis) > 0 {
 		previous := x.synopsis[len(x.synopsis)-1]
-		if s.isRepetition(s.Event(int(previous.event)), s.Event(i)) && previous.repeatCount < repeatsMax {
+		if run.isRepetition(run.Event(int(previous.event)), run.Event(i)) && previous.repeatCount < repeatsMax {
 			line.repeatCount = previous.repeatCount + 1
 		}
 	}

@@ -19,7 +19,7 @@ const HueCount = 9
 // Terms that are plain numbers take the hues in turn. Ballot numbers are far apart, so two competing ballots could
 // get the same hue that way. Therefore ballots take the hues in the order in which they first appear in the run. A
 // ballot keeps its hue until a fork removes its first event.
-func (run *Run) TermSlot(term consensus.Term) int {
+func (run *Run) HueIndex(term consensus.Term) int {
 	if term == 0 {
 		return 0
 	}
@@ -30,8 +30,8 @@ func (run *Run) TermSlot(term consensus.Term) int {
 }
 
 // rankBallot numbers the ballots in the order in which they first appear. That rank selects the hue.
-func (x *index) rankBallot(s *Run, e *trace.Event) {
-	usesBallots := s.Protocol.TermBase != 0
+func (x *index) rankBallot(run *Run, e *trace.Event) {
+	usesBallots := run.Protocol.TermBase != 0
 	if e.Term == 0 || !usesBallots || e.Term == x.lastBallot {
 		return
 	}

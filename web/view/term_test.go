@@ -28,7 +28,7 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 	note := func(run *view.Run) {
 		for i := range run.Len() {
 			if e := run.Event(i); e.Kind == trace.Term && e.Term > 0 && slots[e.Term] == 0 {
-				slots[e.Term] = run.TermSlot(e.Term)
+				slots[e.Term] = run.HueIndex(e.Term)
 				order = append(order, e.Term)
 			}
 		}
@@ -46,7 +46,7 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 			if slots[order[i-back]] == slots[ballot] {
 				t.Errorf("the ballots %s and %s, %d apart, have the same hue", r.run.TermText(order[i-back]), r.run.TermText(ballot), back)
 			}
-			if new(view.Run).TermSlot(order[i-back]) == new(view.Run).TermSlot(ballot) {
+			if new(view.Run).HueIndex(order[i-back]) == new(view.Run).HueIndex(ballot) {
 				collide++
 			}
 		}
@@ -59,7 +59,7 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 	// on.
 	r.until(3 * consensus.Second)
 	for ballot, slot := range slots {
-		if got := r.run.TermSlot(ballot); got != slot {
+		if got := r.run.HueIndex(ballot); got != slot {
 			t.Errorf("%s had the hue %d and now has %d", r.run.TermText(ballot), slot, got)
 		}
 	}
@@ -71,15 +71,15 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 		}
 	}
 	e := trace.Event{T: r.run.Event(half).T, Kind: trace.Send, ID: 1 << 20, Node: 2, Peer: 1, Sub: 16, Term: 9999}
-	if err := r.run.Add(uint32(half), []trace.Event{e}, 0, nil); err != nil {
+	if err := r.run.AddEvents(uint32(half), []trace.Event{e}, 0, nil); err != nil {
 		t.Fatal(err)
 	}
 	for ballot := range kept {
-		if got := r.run.TermSlot(ballot); got != slots[ballot] && slots[ballot] != 0 {
+		if got := r.run.HueIndex(ballot); got != slots[ballot] && slots[ballot] != 0 {
 			t.Errorf("after a fork behind it, %s has the hue %d instead of %d", r.run.TermText(ballot), got, slots[ballot])
 		}
 	}
-	if got, want := r.run.TermSlot(9999), len(kept)%view.HueCount+1; got != want {
+	if got, want := r.run.HueIndex(9999), len(kept)%view.HueCount+1; got != want {
 		t.Errorf("the first ballot after the fork has the hue %d, want %d", got, want)
 	}
 }
@@ -88,8 +88,8 @@ func TestBallotsOfADuelHaveDifferentHues(t *testing.T) {
 func TestTermsKeepTheHueOfTheirNumber(t *testing.T) {
 	r := newRun(t, "nodes 3\nat 1s timeout n1\nat 1500ms timeout n2\n").until(2 * consensus.Second)
 	for term := consensus.Term(0); term < 30; term++ {
-		if r.run.TermSlot(term) != new(view.Run).TermSlot(term) || r.run.TermText(term) != r.run.ShortTermText(term) {
-			t.Errorf("term %d: hue %d, %q, %q", term, r.run.TermSlot(term), r.run.TermText(term), r.run.ShortTermText(term))
+		if r.run.HueIndex(term) != new(view.Run).HueIndex(term) || r.run.TermText(term) != r.run.ShortTermText(term) {
+			t.Errorf("term %d: hue %d, %q, %q", term, r.run.HueIndex(term), r.run.TermText(term), r.run.ShortTermText(term))
 		}
 	}
 }
@@ -148,7 +148,7 @@ func TestNoTextShowsABallotAsANumber(t *testing.T) {
 }
 
 func TestTermsCycle(t *testing.T) {
-	slot := new(view.Run).TermSlot
+	slot := new(view.Run).HueIndex
 	if slot(0) != 0 || slot(1) != 1 || slot(view.HueCount) != view.HueCount || slot(view.HueCount+1) != 1 {
 		t.Error("the cycle does not begin again after its last hue")
 	}

@@ -29,7 +29,7 @@ const (
 )
 
 // recordMark records the mark that event i causes on the timeline, if any.
-func (x *index) recordMark(s *Run, i int, e *trace.Event) {
+func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 	add := func(kind MarkKind) { x.eventsByMark[kind] = append(x.eventsByMark[kind], uint32(i)) }
 	switch e.Kind {
 	case trace.Served:
@@ -64,7 +64,7 @@ func (x *index) recordMark(s *Run, i int, e *trace.Event) {
 			add(MarkFault)
 		}
 	case trace.Role:
-		if s.Role(e.Sub).IsLeader {
+		if run.Role(e.Sub).IsLeader {
 			add(MarkElection)
 		}
 	case trace.Commit, trace.Chosen:
@@ -78,25 +78,25 @@ func (x *index) recordMark(s *Run, i int, e *trace.Event) {
 }
 
 // trackLeader begins a new span when the leader or the term has changed. Spans of length 0 are removed.
-func (x *index) trackLeader(s *Run, e *trace.Event) {
+func (x *index) trackLeader(run *Run, e *trace.Event) {
 	switch e.Kind {
 	case trace.Role, trace.Term, trace.Boot, trace.Crash:
 	default:
 		return // no other event changes the leader or the term
 	}
-	term, leader := s.Leader(s.head)
-	last := &x.spans[len(x.spans)-1]
+	term, leader := run.Leader(run.headState)
+	last := &x.leaderSpans[len(x.leaderSpans)-1]
 	if last.term == term && last.leader == leader {
 		return
 	}
 	if last.start == e.T {
 		last.term, last.leader = term, leader
-		if n := len(x.spans); n > 1 && x.spans[n-2].term == term && x.spans[n-2].leader == leader {
-			x.spans = x.spans[:n-1]
+		if n := len(x.leaderSpans); n > 1 && x.leaderSpans[n-2].term == term && x.leaderSpans[n-2].leader == leader {
+			x.leaderSpans = x.leaderSpans[:n-1]
 		}
 		return
 	}
-	x.spans = append(x.spans, leaderSpan{start: e.T, term: term, leader: leader})
+	x.leaderSpans = append(x.leaderSpans, leaderSpan{start: e.T, term: term, leader: leader})
 }
 
 // TimelineSpan is a part of the timeline in pixels, from X0 up to but not including X1.
@@ -139,14 +139,14 @@ const timelineWidthMax = 8192
 // Timeline returns a timeline that is width pixels wide. It shows the compressed time from 0 to compressedEnd.
 func (run *Run) Timeline(width int, scale Scale, compressedEnd CompressedTime) Timeline {
 	t := Timeline{Width: max(0, min(width, timelineWidthMax)), Scale: scale, CompressedEnd: max(0, compressedEnd)}
-	if run.head == nil || t.Width == 0 || t.CompressedEnd == 0 {
+	if run.headState == nil || t.Width == 0 || t.CompressedEnd == 0 {
 		return t
 	}
 	for _, period := range scale.quietPeriods {
 		t.QuietXs = append(t.QuietXs, t.X(period.from+(period.to-period.from)/2))
 	}
 	t.QuietXs = slices.Compact(t.QuietXs)
-	t.addSpans(run.index.spans)
+	t.addSpans(run.index.leaderSpans)
 	for kind, events := range run.index.eventsByMark {
 		t.addMarks(run, MarkKind(kind), events)
 	}
@@ -155,7 +155,7 @@ func (run *Run) Timeline(width int, scale Scale, compressedEnd CompressedTime) T
 
 // addSpans converts the spans of a run to pixels. Each pixel shows the span that contains its first moment.
 func (t *Timeline) addSpans(spans []leaderSpan) {
-	endTime := t.Scale.Moment(t.CompressedEnd)
+	endTime := t.Scale.Expand(t.CompressedEnd)
 	for x, spanIndex := 0, 0; x < t.Width; {
 		pixelTime := t.firstMoment(x)
 		spanIndex += sort.Search(len(spans)-spanIndex, func(i int) bool { return spans[spanIndex+i].start > pixelTime }) - 1
@@ -174,9 +174,9 @@ func (t *Timeline) addSpans(spans []leaderSpan) {
 }
 
 // addMarks adds the marks of one kind, at most one for each pixel.
-func (t *Timeline) addMarks(s *Run, kind MarkKind, events []uint32) {
-	endTime := t.Scale.Moment(t.CompressedEnd)
-	timeOf := func(i int) consensus.Time { return s.Event(int(events[i])).T }
+func (t *Timeline) addMarks(run *Run, kind MarkKind, events []uint32) {
+	endTime := t.Scale.Expand(t.CompressedEnd)
+	timeOf := func(i int) consensus.Time { return run.Event(int(events[i])).T }
 	for i := 0; i < len(events) && timeOf(i) <= endTime; {
 		x := min(t.X(timeOf(i)), t.Width-1)
 		next := i + sort.Search(len(events)-i, func(k int) bool {
@@ -190,5 +190,5 @@ func (t *Timeline) addMarks(s *Run, kind MarkKind, events []uint32) {
 // firstMoment returns the first moment whose pixel is x.
 func (t *Timeline) firstMoment(x int) consensus.Time {
 	width, end := int64(t.Width), int64(t.CompressedEnd)
-	return t.Scale.Moment(CompressedTime((int64(x)*end + width - 1) / width))
+	return t.Scale.Expand(CompressedTime((int64(x)*end + width - 1) / width))
 }

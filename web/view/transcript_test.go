@@ -76,7 +76,7 @@ func transcript(t *testing.T, s *view.Run, end consensus.Time, question string) 
 	var lines []string
 	last := ""
 	for _, at := range moments {
-		if said := plain(parts[name](s, s.Moment(at), pickOf(selection))); atMoments || said != last {
+		if said := plain(parts[name](s, s.CursorAt(at), pickOf(selection))); atMoments || said != last {
 			lines, last = append(lines, scenario.FormatSpan(at)+": "+cmp.Or(said, "nothing")), said
 		}
 	}
@@ -222,7 +222,7 @@ func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
 		whole, _ := play(t, script)
 		events, texts := whole.Trace().Events(0, whole.Len()), whole.Trace().Texts()
 		add := func(s *view.Run, from, to int) {
-			if err := s.Add(uint32(from), events[from:to], 0, texts); err != nil {
+			if err := s.AddEvents(uint32(from), events[from:to], 0, texts); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -233,7 +233,7 @@ func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
 			if i%4 == 3 {
 				add(&used, int(random.Below(int64(len(events)))), len(events))
 			}
-			at := used.Moment(used.Event(int(random.Below(int64(len(events))))).T)
+			at := used.CursorAt(used.Event(int(random.Below(int64(len(events))))).T)
 			var fresh view.Run
 			fresh.Open(whole.Protocol, whole.Machine, whole.Setup)
 			add(&fresh, 0, at.Events)

@@ -21,9 +21,9 @@ func (run *Run) WaitsFor(at Cursor, p Pick) []string {
 	}
 	w := waitReasons{run, run.State(at.Events), at.T, nil}
 	if n := w.state.Node(p.Node); n != nil && p.Entry != 0 {
-		w.addEntry(n, p.Entry)
+		w.addEntryWaits(n, p.Entry)
 	} else if n != nil {
-		w.addNode(n)
+		w.addNodeWaits(n)
 	}
 	return w.sentences
 }
@@ -42,7 +42,7 @@ func (w *waitReasons) add(key string, args ...string) {
 }
 
 // addNodeWaits adds what a node waits for.
-func (w *waitReasons) addNode(node *trace.Node) {
+func (w *waitReasons) addNodeWaits(node *trace.Node) {
 	switch {
 	case w.state.Removed.Has(node.ID):
 		w.add("gone", "node", node.ID.String())
@@ -106,13 +106,13 @@ func (w *waitReasons) addQuorumProgress(n *trace.Node, i consensus.Index, have c
 }
 
 // addRoleSentence adds the algorithm's sentence for the role of a node. The sentence may name the entry at index i.
-func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, need int, more ...string) {
+func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, need int, extraArgs ...string) {
 	r := w.Role(n.Role)
 	if r.WaitSentence == "" {
 		return
 	}
 	c := n.At(i)
-	args := append(more, "node", n.ID.String(), "term", w.TermText(n.Term),
+	args := append(extraArgs, "node", n.ID.String(), "term", w.TermText(n.Term),
 		"have", itoa(int64(have)), "need", itoa(int64(need)),
 		"nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Acceptors.Len())),
 		"command", w.shortEntryText(c.Client, c.Seq), "index", FormatInt(int64(i)))
@@ -255,7 +255,7 @@ func (w *waitReasons) hasMessageBetween(a, b consensus.NodeID) bool {
 }
 
 // addEntryWaits adds why the node has not applied the entry at index i yet.
-func (w *waitReasons) addEntry(node *trace.Node, i consensus.Index) {
+func (w *waitReasons) addEntryWaits(node *trace.Node, i consensus.Index) {
 	entry := node.At(i)
 	args := []string{
 		"node", node.ID.String(), "indexword", w.IndexWord(), "index", FormatInt(int64(i)),

@@ -51,7 +51,7 @@ func TestWhyFigure8NeedsItsRule(t *testing.T) {
 func TestFeedTellsWhatIsHeldBack(t *testing.T) {
 	_, script, _ := library.Find("raft-figure-8")
 	r := newRun(t, script).until(101 * ms)
-	if synopsis := told(r.run.Feed(r.run.Moment(95*ms), view.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "N1 does not commit index 2 yet") {
+	if synopsis := told(r.run.Feed(r.run.CursorAt(95*ms), view.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "N1 does not commit index 2 yet") {
 		t.Errorf("the rule of Figure 8 is not told in\n%s", synopsis)
 	}
 }
@@ -87,7 +87,7 @@ func checkWaits(t *testing.T, script string, all []waits) {
 	r := newRun(t, script)
 	for _, c := range all {
 		r.until(c.at)
-		if got := plain(strings.Join(r.run.WaitsFor(r.run.Moment(c.at), c.pick), " ")); got != c.want {
+		if got := plain(strings.Join(r.run.WaitsFor(r.run.CursorAt(c.at), c.pick), " ")); got != c.want {
 			t.Errorf("%v at %v:\n got %q\nwant %q", c.pick, c.at, got, c.want)
 		}
 	}
@@ -105,7 +105,7 @@ func TestNextAttemptIsWhatClientsDo(t *testing.T) {
 				continue
 			}
 			want := view.Attempt{At: e.T, Node: e.Peer}
-			if got, _, ok := s.NextAttempt(s.At(i), e.Node); !ok || got != want {
+			if got, _, ok := s.NextAttempt(s.CursorAfter(i), e.Node); !ok || got != want {
 				t.Fatalf("seed %d, event %d: got %v %v, want %v", seed, i, got, ok, want)
 			}
 			if attempts++; e.Kind == trace.GiveUp {
@@ -121,10 +121,10 @@ func TestNextAttemptIsWhatClientsDo(t *testing.T) {
 func TestAClientIsNotExpectedToAskARemovedNode(t *testing.T) {
 	r := newRun(t, "nodes 3\nclients 1\npatience 50ms\n"+
 		"at 1ms crash n1\nat 2ms request c1 via n1: set x 1\nat 3ms remove n2\n").until(60 * ms)
-	if got, _, _ := r.run.NextAttempt(r.run.Moment(10*ms), consensus.Client(1)); got != (view.Attempt{At: 52 * ms, Node: 3}) {
+	if got, _, _ := r.run.NextAttempt(r.run.CursorAt(10*ms), consensus.Client(1)); got != (view.Attempt{At: 52 * ms, Node: 3}) {
 		t.Errorf("the next attempt is %+v", got)
 	}
-	if asked := r.run.State(r.run.Moment(52 * ms).Events).Client(consensus.Client(1)).AskedNode; asked != 3 {
+	if asked := r.run.State(r.run.CursorAt(52 * ms).Events).Client(consensus.Client(1)).AskedNode; asked != 3 {
 		t.Errorf("the client asks %v", asked)
 	}
 }
@@ -136,7 +136,7 @@ func TestSentencesAboutWaitsAreComplete(t *testing.T) {
 		for _, engine := range []string{"raft", "multipaxos", "synod", "copying"} {
 			r := newRun(t, "engine "+engine+"\n"+storm(seed)).until(2500 * ms)
 			for n := 0; n <= r.run.Len(); n += 61 {
-				at := r.run.At(n)
+				at := r.run.CursorAfter(n)
 				picks := []view.Pick{client(1), client(2)}
 				for i := range r.run.State(n).Nodes {
 					picks = append(picks, node(consensus.NodeID(i+1)), entry(consensus.NodeID(i+1), r.run.State(n).Nodes[i].LastIndex()))

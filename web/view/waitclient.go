@@ -147,12 +147,12 @@ func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 	w.add("answer", args...)
 	for i := askedNode.LastIndex(); i > askedNode.Applied && i > askedNode.SnapshotIndex; i-- {
 		if e := askedNode.At(i); e.HasEntry && e.Client == id && e.Seq == client.Seq {
-			w.addEntry(askedNode, i)
+			w.addEntryWaits(askedNode, i)
 			return
 		}
 	}
 	if w.Role(askedNode.Role).CollectsVotes {
-		w.addNode(askedNode)
+		w.addNodeWaits(askedNode)
 	}
 }
 

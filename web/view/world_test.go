@@ -54,14 +54,14 @@ func (r *run) until(at consensus.Time) *run {
 	for ; r.texts < r.world.TextCount(); r.texts++ {
 		texts = append(texts, r.world.Text(uint32(r.texts)))
 	}
-	if err := r.run.Add(uint32(first), events, uint32(firstText), texts); err != nil {
+	if err := r.run.AddEvents(uint32(first), events, uint32(firstText), texts); err != nil {
 		r.t.Fatal(err)
 	}
 	return r
 }
 
 // end returns the cursor after all events.
-func (r *run) end() view.Cursor { return r.run.At(r.run.Len()) }
+func (r *run) end() view.Cursor { return r.run.CursorAfter(r.run.Len()) }
 
 // find returns the first event from number i on that ok accepts.
 func (r *run) find(i int, ok func(e *trace.Event) bool) int {

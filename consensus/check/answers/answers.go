@@ -95,7 +95,7 @@ const (
 	// workMax bounds the work for explanations. Each checked step refunds a little of it. Beyond the bound, anomalies
 	// get no explanation. The bound is needed in a live room, where another member's engine can give any answers and the
 	// Checker shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
-	workMax, workEarnedByStep = 1 << 26, 1 << 12
+	workMax, workRefundPerStep = 1 << 26, 1 << 12
 )
 
 // New returns a Checker of the answers of a machine.
@@ -184,7 +184,7 @@ func (c *Checker) Refuse(client consensus.NodeID, seq uint32, event uint32) {
 func (c *Checker) CheckPending() {
 	for _, next := range c.uncheckedSteps {
 		p := next.op.part
-		c.workSpent = max(c.workSpent-workEarnedByStep, 0)
+		c.workSpent = max(c.workSpent-workRefundPerStep, 0)
 		c.checkStep(next)
 		c.GaveUp = c.GaveUp || p.gaveUp
 		p.resumeApplyOrderIfSettled()

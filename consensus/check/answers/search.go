@@ -32,14 +32,14 @@ type effect struct {
 
 // state is one of the possible states of the machine.
 type state struct {
-	machine      consensus.Machine
-	hash         uint64       // the hash of its contents
-	appliedSlots uint64       // the open commands that have taken effect in it, as a bit set
-	heldAnswers  []heldAnswer // for those commands whose real answers are not known yet
+	machine          consensus.Machine
+	hash             uint64            // the hash of its contents
+	appliedSlots     uint64            // the open commands that have taken effect in it, as a bit set
+	predictedAnswers []predictedAnswer // for those commands whose real answers are not known yet
 }
 
 // predictedAnswer is the result that the open command in a slot has in one state. It is compared with the real answer later.
-type heldAnswer struct {
+type predictedAnswer struct {
 	slot   int
 	result string
 }
@@ -103,7 +103,7 @@ func (s *search) endOp(o *op) bool {
 		s.endWithoutAnswer(o, index)
 		return true
 	case o.wasRefused:
-		fitting = s.statesBefore(index)
+		fitting = s.statesWithoutCommand(index)
 	default:
 		const thisCommandOnly, anyOpenCommand = true, false
 		if s.wasPruned && o.client != consensus.Clock { // The likely states come first.
@@ -129,7 +129,7 @@ func (s *search) endOp(o *op) bool {
 func (s *search) endWithoutAnswer(o *op, index int) {
 	for i := range s.possibleStates {
 		st := &s.possibleStates[i]
-		st.heldAnswers = withoutSlot(st.heldAnswers, index)
+		st.predictedAnswers = withoutSlot(st.predictedAnswers, index)
 		if o.isRead {
 			st.appliedSlots &^= 1 << index
 		}
@@ -141,7 +141,7 @@ func (s *search) endWithoutAnswer(o *op, index int) {
 }
 
 // statesWithoutCommand returns the states in which the command in the slot with this index has not taken effect.
-func (s *search) statesBefore(index int) (fitting []state) {
+func (s *search) statesWithoutCommand(index int) (fitting []state) {
 	for _, st := range s.possibleStates {
 		if !st.hasApplied(index) {
 			fitting = append(fitting, st)
@@ -162,7 +162,7 @@ func (s *search) statesExplaining(o *op, index int, skipOthers bool) (fitting []
 		if st.hasApplied(index) {
 			if st.gaveAnswer(index, o.result) {
 				st.appliedSlots &^= 1 << index
-				st.heldAnswers = withoutSlot(st.heldAnswers, index)
+				st.predictedAnswers = withoutSlot(st.predictedAnswers, index)
 				fitting = append(fitting, st)
 			}
 			continue
@@ -223,10 +223,10 @@ func (s *search) stateAfter(st *state, index int) (next state, ok bool) {
 	}
 	next = state{
 		machine: e.machineAfter, hash: e.hashAfter,
-		appliedSlots: st.appliedSlots | 1<<index, heldAnswers: st.heldAnswers,
+		appliedSlots: st.appliedSlots | 1<<index, predictedAnswers: st.predictedAnswers,
 	}
 	if !o.hasResult && !o.unconstrained && o.client != consensus.Clock {
-		next.heldAnswers = append(slices.Clip(st.heldAnswers), heldAnswer{index, e.result})
+		next.predictedAnswers = append(slices.Clip(st.predictedAnswers), predictedAnswer{index, e.result})
 	}
 	return next, true
 }
@@ -236,7 +236,7 @@ func (st *state) hasApplied(index int) bool { return st.appliedSlots>>index&1 !=
 // gaveAnswer reports whether a command that has taken effect got this answer in the state. If its answer was known at
 // that time, stateAfter has already compared it.
 func (st *state) gaveAnswer(index int, result string) bool {
-	for _, h := range st.heldAnswers {
+	for _, h := range st.predictedAnswers {
 		if h.slot == index {
 			return h.result == result
 		}
@@ -245,7 +245,7 @@ func (st *state) gaveAnswer(index int, result string) bool {
 }
 
 // withoutSlot returns the answers without that of one slot. It does not change the list, because states share it.
-func withoutSlot(answers []heldAnswer, index int) []heldAnswer {
+func withoutSlot(answers []predictedAnswer, index int) []predictedAnswer {
 	for i := range answers {
 		if answers[i].slot == index {
 			return append(answers[:i:i], answers[i+1:]...)
@@ -299,7 +299,7 @@ func (s *search) keyOf(st *state) stateKey {
 		}
 	}
 	k := stateKey{consensus.Mix(st.hash ^ st.appliedSlots&^unconstrainedSlots), st.appliedSlots & unconstrainedSlots}
-	for _, h := range st.heldAnswers {
+	for _, h := range st.predictedAnswers {
 		k.hash += consensus.Mix(consensus.Hash([]byte(h.result)) + uint64(h.slot))
 	}
 	return k

@@ -49,7 +49,7 @@ func history(b *testing.B, engine, machine string) (all []frame.ClientEvent) {
 			case e.Kind != trace.Invoke && e.Kind != trace.Answer && e.Kind != trace.GiveUp:
 				continue
 			}
-			all = append(all, frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, Event: uint32(i), Text: w.Text(e.D)})
+			all = append(all, frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, EventIndex: uint32(i), Text: w.Text(e.D)})
 		}
 	}
 }

@@ -32,11 +32,11 @@ func (j *Jury) CheckAnswers(request frame.CheckAnswers) (verdict frame.AnswersCh
 		case trace.Invoke:
 			j.checker.Invoke(m.Client, m.Seq, m.Text)
 		case trace.Answer:
-			j.checker.Answer(m.Client, m.Seq, m.Text, m.Event)
+			j.checker.Answer(m.Client, m.Seq, m.Text, m.EventIndex)
 		case trace.Apply:
 			j.checker.Apply(m.Client, m.Seq)
 		case trace.Refuse:
-			j.checker.Refuse(m.Client, m.Seq, m.Event)
+			j.checker.Refuse(m.Client, m.Seq, m.EventIndex)
 		case trace.GiveUp:
 			j.checker.Abandon(m.Client, m.Seq)
 		}

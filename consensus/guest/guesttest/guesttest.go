@@ -26,12 +26,12 @@ const (
 const FailureText = "panic: index out of range"
 
 // New makes the engine for the digest of a file, with the state machine kv. It can be used as tab.Algorithm.New.
-func New(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error) {
+func New(id consensus.NodeID, c hosting.Config, fileDigest uint64) (consensus.Engine, error) {
 	algorithm, machine := raft.Algorithm(), kv.Type()
 	c.Settings.Options = algorithm.Protocol.Defaults()
 	inner := algorithm.New(consensus.Config{ID: id, Nodes: c.Nodes, Seed: c.Seed, Settings: c.Settings, Machine: machine.New()})
-	random := consensus.Rand(c.Seed + file)
-	return &engine{Engine: inner, fileDigest: file, id: id, nodeCount: c.Nodes.Len(), random: random}, nil
+	random := consensus.Rand(c.Seed + fileDigest)
+	return &engine{Engine: inner, fileDigest: fileDigest, id: id, nodeCount: c.Nodes.Len(), random: random}, nil
 }
 
 type engine struct {
@@ -117,10 +117,10 @@ func (e *engine) stepRandomly(in *consensus.Input, out *consensus.Effects) {
 }
 
 // How many values are drawn for each enumeration. They include some that do not exist.
-const noteKinds, messageKinds, statuses = 16, 60, 4
+const noteKindCount, messageKindCount, statusCount = 16, 60, 4
 
 func (e *engine) randomNote() consensus.Note {
-	n := consensus.Note{Kind: consensus.NoteKind(e.random.Below(noteKinds)), A: e.randomNumber()}
+	n := consensus.Note{Kind: consensus.NoteKind(e.random.Below(noteKindCount)), A: e.randomNumber()}
 	switch e.random.Below(4) { // Notes use different fields. In the fourth case only A is set.
 	case 0:
 		n.Sub, n.A = e.randomByte(), 0
@@ -135,7 +135,7 @@ func (e *engine) randomNote() consensus.Note {
 
 func (e *engine) randomMessage() consensus.Message {
 	return consensus.Message{
-		To: consensus.NodeID(e.randomByte()), Kind: consensus.MessageKind(e.random.Below(messageKinds)),
+		To: consensus.NodeID(e.randomByte()), Kind: consensus.MessageKind(e.random.Below(messageKindCount)),
 		Flags: consensus.MessageFlags(e.randomByte()), Term: consensus.Term(e.randomNumber()), Data: e.randomText(),
 	}
 }
@@ -150,7 +150,7 @@ func (e *engine) randomTimerChange() consensus.TimerChange {
 
 func (e *engine) randomReply(request *consensus.Request) consensus.Reply {
 	return consensus.Reply{
-		Client: request.Client, Seq: request.Seq, Status: consensus.Status(e.random.Below(statuses)),
+		Client: request.Client, Seq: request.Seq, Status: consensus.Status(e.random.Below(statusCount)),
 		Leader: consensus.NodeID(e.randomByte()), Result: e.randomText(),
 	}
 }

@@ -20,16 +20,16 @@ const (
 
 const (
 	// handshakeMillisMax is how long a relay may need to accept a socket and to answer Hello.
-	handshakeMax = 20_000
+	handshakeMillisMax = 20_000
 	// steadyAgeMillis is the age at which a connection counts as steady. If a steady connection is lost, the tab
 	// connects again at once.
-	steadyAge = 10_000
+	steadyAgeMillis = 10_000
 	// backoffMillisMin is the wait before the second attempt to reconnect. The first attempt is immediate.
-	backoffMin = 500
+	backoffMillisMin = 500
 	// backoffMillisMax is the longest wait.
-	backoffMax = 15_000
+	backoffMillisMax = 15_000
 	// silenceMillisMax is how long a relay may be silent if the tab sends pings.
-	silenceMax = 60_000
+	silenceMillisMax = 60_000
 )
 
 // isSocketOpen reports whether the tab can send messages.
@@ -39,24 +39,24 @@ func (t *Tab) isSocketOpen() bool { return t.connState == connHelloSent || t.con
 func (t *Tab) connect() {
 	t.connState = connOpening
 	t.socketNumber++
-	t.reportConnState(frame.Line{State: frame.Connecting})
-	t.platform.SetAlarm(handshakeMax)
-	t.platform.Connect(t.socketNumber, t.join.Address)
+	t.reportConnState(frame.ConnStatus{State: frame.Connecting})
+	t.platform.SetAlarm(handshakeMillisMax)
+	t.platform.Connect(t.socketNumber, t.joinCommand.Address)
 }
 
 // reportConnState sends the state of the connection to the page.
-func (t *Tab) reportConnState(l frame.Line) { t.sendToPage(0, l) }
+func (t *Tab) reportConnState(l frame.ConnStatus) { t.sendToPage(0, l) }
 
 // SocketOpened is called by the platform when the socket is open.
-func (t *Tab) Opened(socket uint32) {
+func (t *Tab) SocketOpened(socket uint32) {
 	if socket != t.socketNumber || t.connState != connOpening {
 		return
 	}
 	t.connState = connHelloSent
 	h := &hosting.Hello{
-		Room: t.join.Room, Token: t.join.Token, Name: t.join.Name, Instance: t.instance, File: t.ownEngineFile,
+		Room: t.joinCommand.Room, Token: t.joinCommand.Token, Name: t.joinCommand.Name, Instance: t.instanceID, File: t.ownEngineFile,
 		RunNumber: t.position.runNumber, EventCount: t.position.eventCount, TextCount: t.position.textCount,
-		ActionCount: t.position.actionCount, Nodes: t.Nodes(),
+		ActionCount: t.position.actionCount, LastPlaces: t.LastPlaces(),
 	}
 	for _, a := range t.algorithms {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
@@ -66,13 +66,13 @@ func (t *Tab) Opened(socket uint32) {
 
 // SocketClosed is called by the platform when the socket is closed or could not be opened. The close code and the reason
 // come from the relay or from the platform. The code 1006 means that the socket was closed without a code.
-func (t *Tab) Closed(socket uint32, code int, why string) {
+func (t *Tab) SocketClosed(socket uint32, code int, why string) {
 	if socket != t.socketNumber || t.connState == connOutOfRoom || t.connState == connLost {
 		return
 	}
 	if isFinalCloseCode(code) {
 		if code == hosting.CloseNoRoom || code == hosting.CloseEnded {
-			t.platform.Discard(t.join.Room)
+			t.platform.Discard(t.joinCommand.Room)
 		}
 		t.leaveRoom(code, why)
 		return
@@ -105,7 +105,7 @@ func (t *Tab) leaveRoom(code int, why string) {
 	t.connState = connOutOfRoom
 	t.refusePending()
 	t.dropEngines()
-	t.reportConnState(frame.Line{State: frame.Closed, CloseCode: uint32(code), Why: truncateReason(why)})
+	t.reportConnState(frame.ConnStatus{State: frame.Closed, CloseCode: uint32(code), Why: truncateReason(why)})
 }
 
 // reconnectLater sets the alarm for another attempt. The wait doubles with each attempt, and half of it is random.
@@ -115,11 +115,11 @@ func (t *Tab) reconnectLater() {
 	wait := 0
 	if t.connectAttempts > 0 {
 		const doublingsMax = 8 // enough to reach backoffMillisMax, and too few to overflow
-		wait = min(backoffMin<<min(t.connectAttempts-1, doublingsMax), backoffMax)
+		wait = min(backoffMillisMin<<min(t.connectAttempts-1, doublingsMax), backoffMillisMax)
 		wait = wait/2 + int(t.platform.RandomBits()%uint64(wait/2+1))
 	}
 	t.connectAttempts++
-	t.reportConnState(frame.Line{State: frame.Lost, RetryMillis: uint32(wait)})
+	t.reportConnState(frame.ConnStatus{State: frame.Lost, RetryMillis: uint32(wait)})
 	t.platform.SetAlarm(wait)
 }
 
@@ -147,34 +147,34 @@ func (t *Tab) Wake() {
 
 // pingTimer schedules the pings of a connection, and measures its age and the silence of the relay.
 type pingTimer struct {
-	interval   int // the time between two pings; 0: no pings
-	alarmDelay int // the delay of the alarm that is set
-	connAge    int
-	silence    int // time since the last message of the relay
+	intervalMillis   int // the time between two pings; 0: no pings
+	alarmDelayMillis int // the delay of the alarm that is set
+	connAgeMillis    int
+	silenceMillis    int // time since the last message of the relay
 }
 
 // nextDelay returns the time until the next alarm. The first alarm comes after steadyAgeMillis at the latest.
 func (p *pingTimer) nextDelay() int {
-	p.alarmDelay = p.interval
-	if p.connAge == 0 && (p.interval == 0 || p.interval > steadyAge) {
-		p.alarmDelay = steadyAge
+	p.alarmDelayMillis = p.intervalMillis
+	if p.connAgeMillis == 0 && (p.intervalMillis == 0 || p.intervalMillis > steadyAgeMillis) {
+		p.alarmDelayMillis = steadyAgeMillis
 	}
-	return p.alarmDelay
+	return p.alarmDelayMillis
 }
 
 // handlePingAlarm measures the age of the connection, and sends a ping. If the relay was silent for too long, the tab
 // reconnects instead.
 func (t *Tab) handlePingAlarm() {
 	timer := &t.pingTimer
-	timer.connAge += timer.alarmDelay
-	if timer.connAge >= steadyAge {
+	timer.connAgeMillis += timer.alarmDelayMillis
+	if timer.connAgeMillis >= steadyAgeMillis {
 		t.connectAttempts = 0
 	}
-	if timer.interval == 0 {
+	if timer.intervalMillis == 0 {
 		return
 	}
-	timer.silence += timer.alarmDelay
-	if timer.silence >= silenceMax {
+	timer.silenceMillis += timer.alarmDelayMillis
+	if timer.silenceMillis >= silenceMillisMax {
 		t.platform.Close(codeReconnect)
 		t.reconnectLater()
 		return
@@ -184,7 +184,7 @@ func (t *Tab) handlePingAlarm() {
 }
 
 // NetworkRestored is called by the platform when the network is back. A tab that waits to reconnect does so at once.
-func (t *Tab) Online() {
+func (t *Tab) NetworkRestored() {
 	if t.connState == connLost {
 		t.connect()
 	}
@@ -204,7 +204,7 @@ func (t *Tab) acceptMessage(socket uint32) bool {
 	if socket != t.socketNumber || !t.isSocketOpen() {
 		return false
 	}
-	t.pingTimer.silence = 0
+	t.pingTimer.silenceMillis = 0
 	return true
 }
 
@@ -217,7 +217,7 @@ func (t *Tab) ReceivedText(socket uint32, s string) {
 }
 
 // ReceivedBinary handles a binary message from the socket. Malformed ones are reported.
-func (t *Tab) Received(socket uint32, b []byte) {
+func (t *Tab) ReceivedBinary(socket uint32, b []byte) {
 	if !t.acceptMessage(socket) {
 		return
 	}
@@ -249,8 +249,8 @@ func (t *Tab) handleHostingFrame(f hosting.Frame) {
 		t.handleWork(f)
 	case hosting.Forget:
 		t.removeNode(f.Node)
-	case hosting.Ask:
-		t.send(hosting.Append(nil, hosting.Here{}))
+	case hosting.Probe:
+		t.send(hosting.Append(nil, hosting.ProbeReply{}))
 	default:
 		t.platform.Report("the relay sent a frame that only a tab may send")
 	}

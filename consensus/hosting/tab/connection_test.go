@@ -13,10 +13,10 @@ import (
 )
 
 // lines returns the frames Line since the last call.
-func (b *bench) lines() []frame.Line {
-	var list []frame.Line
+func (b *bench) lines() []frame.ConnStatus {
+	var list []frame.ConnStatus
 	for _, f := range b.said {
-		if l, ok := f.(frame.Line); ok {
+		if l, ok := f.(frame.ConnStatus); ok {
 			list = append(list, l)
 		}
 	}
@@ -31,22 +31,22 @@ func TestJoining(t *testing.T) {
 	}
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket", Room: "r", Token: "t", Name: "Ada"})
 	b.open = true
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	h := b.took().(*hosting.Hello)
 	if h.Room != "r" || h.Token != "t" || h.Name != "Ada" || len(h.Algorithms) != 1 || h.Algorithms[0].Name != "raft" || h.EventCount+h.TextCount+h.ActionCount != 0 {
 		t.Errorf("it says %+v", h)
 	}
-	if b.tab.Joined() {
+	if b.tab.IsJoined() {
 		t.Error("it takes itself for joined before the relay says so")
 	}
 	b.say(frame.Joined{Room: "r", Token: "u", Member: 3})
-	if !b.tab.InRoom() || !b.tab.Joined() {
+	if !b.tab.InRoom() || !b.tab.IsJoined() {
 		t.Error("it is not in the room")
 	}
 	if j, ok := b.last().(frame.Joined); !ok || j.Member != 3 {
 		t.Errorf("the page is told %#v", b.last())
 	}
-	if got, want := b.lines(), []frame.Line{{State: frame.Connecting}, {State: frame.Connected}}; !slices.Equal(got, want) {
+	if got, want := b.lines(), []frame.ConnStatus{{State: frame.Connecting}, {State: frame.Connected}}; !slices.Equal(got, want) {
 		t.Errorf("the page is told %+v", got)
 	}
 	b.cut()
@@ -68,7 +68,7 @@ func TestBackOff(t *testing.T) {
 		for n := range 20 {
 			b.cut()
 			l := b.lines()
-			if len(l) == 0 || l[len(l)-1].State != frame.Lost || int(l[len(l)-1].RetryMillis) != b.alarm || b.tab.Joined() || !b.tab.InRoom() {
+			if len(l) == 0 || l[len(l)-1].State != frame.Lost || int(l[len(l)-1].RetryMillis) != b.alarm || b.tab.IsJoined() || !b.tab.InRoom() {
 				t.Fatalf("round %d, loss %d: the page is told %+v, the alarm is set for %d", round, n, l, b.alarm)
 			}
 			if b.alarm < whole/2 || b.alarm > whole {
@@ -107,13 +107,13 @@ func TestBackOff(t *testing.T) {
 func TestOnline(t *testing.T) {
 	b := newBench(t)
 	b.enter()
-	b.tab.Online()
+	b.tab.NetworkRestored()
 	b.cut()
 	b.tab.Wake()
 	b.cut()
 	connects := b.connects
-	b.tab.Online()
-	b.tab.Online()
+	b.tab.NetworkRestored()
+	b.tab.NetworkRestored()
 	if b.connects != connects+1 {
 		t.Errorf("it connects %d times", b.connects-connects)
 	}
@@ -129,11 +129,11 @@ func TestNoAnswer(t *testing.T) {
 		t.Fatalf("it connected %d times, and closed with %d", b.connects, b.code)
 	}
 	b.open = true
-	b.tab.Opened(b.socket - 1)
+	b.tab.SocketOpened(b.socket - 1)
 	if len(b.sent) > 0 {
 		t.Error("a socket that was given up is listened to")
 	}
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	b.tab.Wake()
 	if b.open {
 		t.Error("a relay that does not answer Hello is waited for")
@@ -156,9 +156,9 @@ func TestCloseCodes(t *testing.T) {
 		b.lines()
 		b.shut(code, "because")
 		l := b.lines()
-		want := frame.Line{State: frame.Closed, CloseCode: uint32(code), Why: "because"}
+		want := frame.ConnStatus{State: frame.Closed, CloseCode: uint32(code), Why: "because"}
 		if slices.Contains(comesBack, code) {
-			want = frame.Line{State: frame.Lost}
+			want = frame.ConnStatus{State: frame.Lost}
 		}
 		if len(l) != 1 || l[0] != want || b.tab.InRoom() != (want.State == frame.Lost) {
 			t.Errorf("%d: the page is told %+v", code, l)
@@ -180,8 +180,8 @@ func TestHere(t *testing.T) {
 	b := newBench(t)
 	b.enter()
 	b.say(opened())
-	b.tell(hosting.Ask{})
-	if _, ok := b.took().(hosting.Here); !ok {
+	b.tell(hosting.Probe{})
+	if _, ok := b.took().(hosting.ProbeReply); !ok {
 		t.Error("it does not say that it is here")
 	}
 }
@@ -201,7 +201,7 @@ func TestPings(t *testing.T) {
 	b.cut()
 	b.tab.Wake()
 	b.open = true
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	b.took()
 	b.say(frame.Joined{Room: "r", Token: "secret", Member: 2, PingMillis: 25_000})
 	passed := 0
@@ -244,7 +244,7 @@ func TestPingsThatGoOften(t *testing.T) {
 	enter := func() {
 		b.tab.Wake()
 		b.open = true
-		b.tab.Opened(b.socket)
+		b.tab.SocketOpened(b.socket)
 		b.took()
 		b.say(frame.Joined{Room: "r", Token: "secret", Member: 2, PingMillis: 1000})
 	}
@@ -296,7 +296,7 @@ func TestLeaving(t *testing.T) {
 	b.enter()
 	b.cut()
 	b.tab.Leave()
-	if l, ok := b.last().(frame.Line); !ok || l.State != frame.Closed || l.CloseCode != 1000 || b.tab.InRoom() {
+	if l, ok := b.last().(frame.ConnStatus); !ok || l.State != frame.Closed || l.CloseCode != 1000 || b.tab.InRoom() {
 		t.Errorf("it cannot leave while it waits: %#v", b.last())
 	}
 }
@@ -318,7 +318,7 @@ func TestAPageThatComesBack(t *testing.T) {
 	b.sent = nil
 	b.tab.Resume()
 	b.tab.Resume()
-	if h := b.connect(); b.connects != 2 || h.Token != "secret" || h.EventCount != 3 || len(h.Nodes) > 0 || h.Instance == b.first {
+	if h := b.connect(); b.connects != 2 || h.Token != "secret" || h.EventCount != 3 || len(h.LastPlaces) > 0 || h.Instance == b.first {
 		t.Errorf("it comes back with %+v", h)
 	}
 	b.tab.Suspend()
@@ -344,7 +344,7 @@ func TestAnotherRoom(t *testing.T) {
 		t.Fatal("the room before was not left")
 	}
 	b.drain()
-	if h := b.connect(); h.Room != "q" || h.Token != "" || h.EventCount+h.TextCount != 0 || len(h.Nodes) > 0 || h.Instance == b.first || len(b.sent) > 0 {
+	if h := b.connect(); h.Room != "q" || h.Token != "" || h.EventCount+h.TextCount != 0 || len(h.LastPlaces) > 0 || h.Instance == b.first || len(b.sent) > 0 {
 		t.Errorf("it says %+v, and %d things more", h, len(b.sent))
 	}
 }
@@ -374,7 +374,7 @@ func TestCommands(t *testing.T) {
 			t.Errorf("request %d was sent, want %d (%v)", request, want, err)
 		}
 	}
-	b.tab.Received(b.socket, frame.Append(nil, 2, frame.Acted{Line: "at 0s crash n1"}))
+	b.tab.ReceivedBinary(b.socket, frame.Append(nil, 2, frame.Acted{Line: "at 0s crash n1"}))
 	if a, ok := b.last().(frame.Acted); !ok || a.Line == "" {
 		t.Errorf("the page is told %#v", b.last())
 	}
@@ -467,7 +467,7 @@ func TestAnotherTrace(t *testing.T) {
 				t.Fatalf("the socket is open: %v, reports: %q", b.open, b.reports)
 			}
 			b.tab.Wake()
-			if h := b.connect(); h.EventCount+h.TextCount+h.ActionCount != 0 || h.Instance != b.first || len(h.Nodes) != 1 {
+			if h := b.connect(); h.EventCount+h.TextCount+h.ActionCount != 0 || h.Instance != b.first || len(h.LastPlaces) != 1 {
 				t.Errorf("it says %+v", h)
 			}
 			b.tell(timeout(1, 1, 2)) // its node goes on
@@ -502,10 +502,10 @@ func TestNonsense(t *testing.T) {
 	broken := hosting.Append(nil, start(1, 1, nil))
 	for i, p := range [][]byte{
 		nil, {1}, []byte("nonsense"), broken[:len(broken)-1], append(broken, 0), hosting.Append(nil, &hosting.Hello{}), hosting.Append(nil, hosting.Bye{}),
-		frame.Append(nil, 0, frame.Failed{Why: "no"}), frame.Append(nil, 0, frame.Open{}), frame.Append(nil, 0, frame.Line{State: frame.Closed}),
+		frame.Append(nil, 0, frame.Failed{Why: "no"}), frame.Append(nil, 0, frame.Open{}), frame.Append(nil, 0, frame.ConnStatus{State: frame.Closed}),
 		frame.Append(nil, 0, events(0, 1, 0))[:20],
 	} {
-		b.tab.Received(b.socket, p)
+		b.tab.ReceivedBinary(b.socket, p)
 		if len(b.reports) != i+1 {
 			t.Errorf("%x was not reported", p)
 		}
@@ -520,11 +520,11 @@ func TestAnotherVersion(t *testing.T) {
 	b := newBench(t)
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket"})
 	b.open = true
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	p := frame.Append(nil, 0, frame.Joined{})
 	p[0]++
-	b.tab.Received(b.socket, p)
-	if l, ok := b.last().(frame.Line); !ok || l.State != frame.Closed || l.CloseCode != hosting.CloseVersion || b.open || b.tab.InRoom() {
+	b.tab.ReceivedBinary(b.socket, p)
+	if l, ok := b.last().(frame.ConnStatus); !ok || l.State != frame.Closed || l.CloseCode != hosting.CloseVersion || b.open || b.tab.InRoom() {
 		t.Errorf("the page is told %#v", b.last())
 	}
 }
@@ -534,7 +534,7 @@ func TestAnotherEngine(t *testing.T) {
 	b := newBench(t)
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket"})
 	b.open = true
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1})
 	if w, ok := b.last().(frame.Wanted); !ok || w.Engine != "synod" || b.open || b.tab.InRoom() {
 		t.Errorf("the page is told %#v", b.last())
@@ -560,7 +560,7 @@ func FuzzReceived(f *testing.F) {
 		b.say(opened())
 		b.tell(start(2, 1, nil))
 		for range times % 4 {
-			b.tab.Received(b.socket, slices.Clone(p))
+			b.tab.ReceivedBinary(b.socket, slices.Clone(p))
 		}
 		for len(b.sent) > 0 {
 			b.took()
@@ -574,11 +574,11 @@ func TestAnOldSocketIsIgnored(t *testing.T) {
 	b.cut()
 	b.tab.Wake()
 	b.connect()
-	b.tab.Received(old, hosting.Append(nil, hosting.Ask{}))
+	b.tab.ReceivedBinary(old, hosting.Append(nil, hosting.Probe{}))
 	b.tab.ReceivedText(old, "nonsense")
-	b.tab.Closed(old, hosting.CloseEnded, "")
-	if !b.tab.Joined() || len(b.sent) > 0 || len(b.reports) > 0 {
-		t.Errorf("joined: %v; %d answers; reports: %q", b.tab.Joined(), len(b.sent), b.reports)
+	b.tab.SocketClosed(old, hosting.CloseEnded, "")
+	if !b.tab.IsJoined() || len(b.sent) > 0 || len(b.reports) > 0 {
+		t.Errorf("joined: %v; %d answers; reports: %q", b.tab.IsJoined(), len(b.sent), b.reports)
 	}
 }
 
@@ -612,7 +612,7 @@ func TestAnOwnEngineBelongsToTheRoomThatItWasBroughtTo(t *testing.T) {
 
 func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
 	b := running(t)
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	b.lines()
 	b.cut()
 	b.cut()
@@ -649,7 +649,7 @@ func TestOnlyNumberedCommandsWaitForAnAnswer(t *testing.T) {
 	b := running(t)
 	b.tab.SendCommand(0, frame.Conduct{})
 	b.tab.SendCommand(5, frame.Conduct{})
-	b.tab.Received(b.socket, frame.Append(nil, 6, frame.Acted{}))
+	b.tab.ReceivedBinary(b.socket, frame.Append(nil, 6, frame.Acted{}))
 	b.said = nil
 	if b.cut(); len(b.said) != 2 {
 		t.Errorf("the page is told %+v, want one refusal and the loss", b.said)

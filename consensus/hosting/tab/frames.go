@@ -52,17 +52,17 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 // handleJoined keeps the token, starts the pings, and reports the connection to the page.
 func (t *Tab) handleJoined(f frame.Joined) {
 	t.connState = connJoined
-	t.join.Token = f.Token
-	t.pingTimer = pingTimer{interval: int(f.PingMillis)}
+	t.joinCommand.Token = f.Token
+	t.pingTimer = pingTimer{intervalMillis: int(f.PingMillis)}
 	t.platform.SetAlarm(t.pingTimer.nextDelay())
-	t.reportConnState(frame.Line{State: frame.Connected})
+	t.reportConnState(frame.ConnStatus{State: frame.Connected})
 }
 
 // handleOpened handles the description of a run. The number of that run came in the last frame.Room. The relay
 // sends the trace from its beginning next.
 func (t *Tab) handleOpened(f frame.Opened, encoded []byte) {
 	t.position = tracePosition{runNumber: t.runNumber}
-	t.runAlgorithm, t.knowsRun = nil, true
+	t.runAlgorithm, t.isRunOpened = nil, true
 	for i := range t.algorithms {
 		if t.algorithms[i].Name == f.Protocol.Name {
 			t.runAlgorithm = &t.algorithms[i]

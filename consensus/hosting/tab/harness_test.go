@@ -107,10 +107,10 @@ func (b *bench) Report(why string)  { b.reports = append(b.reports, why) }
 func (b *bench) Load(ticket uint32, d tab.Disk) {
 	b.later(func() {
 		if b.broken {
-			b.tab.Loaded(ticket, nil, false)
+			b.tab.DiskLoaded(ticket, nil, false)
 			return
 		}
-		b.tab.Loaded(ticket, b.disks.Load(d), true)
+		b.tab.DiskLoaded(ticket, b.disks.Load(d), true)
 	})
 }
 
@@ -120,7 +120,7 @@ func (b *bench) Store(ticket uint32, d tab.Disk, offset int, p []byte) {
 		if !b.broken {
 			b.disks.Store(d, offset, p)
 		}
-		b.tab.Stored(ticket, !b.broken)
+		b.tab.DiskStored(ticket, !b.broken)
 	})
 }
 
@@ -152,7 +152,7 @@ func (b *bench) enter() {
 func (b *bench) connect() hosting.Hello {
 	b.t.Helper()
 	b.open = true
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	h, ok := b.took().(*hosting.Hello)
 	if !ok {
 		b.t.Fatal("the first thing that the tab says is not Hello")
@@ -165,17 +165,17 @@ func (b *bench) connect() hosting.Hello {
 }
 
 // say sends a frame to the tab.
-func (b *bench) say(f frame.Frame) { b.tab.Received(b.socket, frame.Append(nil, 0, f)) }
+func (b *bench) say(f frame.Frame) { b.tab.ReceivedBinary(b.socket, frame.Append(nil, 0, f)) }
 
 // tell sends a frame of package hosting to the tab.
-func (b *bench) tell(f hosting.Frame) { b.tab.Received(b.socket, hosting.Append(nil, f)) }
+func (b *bench) tell(f hosting.Frame) { b.tab.ReceivedBinary(b.socket, hosting.Append(nil, f)) }
 
 // cut loses the connection.
 func (b *bench) cut() { b.shut(1006, "") }
 
 func (b *bench) shut(code int, why string) {
 	b.open = false
-	b.tab.Closed(b.socket, code, why)
+	b.tab.SocketClosed(b.socket, code, why)
 }
 
 // took returns the next frame that the tab sent, or nil.

@@ -99,8 +99,8 @@ type Tab struct {
 	platform      Platform
 	deliverToPage func(frame.Frame, []byte) // takes each frame for the page, with its encoding
 	algorithms    []Algorithm
-	instance      uint64 // a random number that changes when the tab drops its engines
-	join          frame.Join
+	instanceID    uint64 // a random number that changes when the tab drops its engines
+	joinCommand   frame.Join
 	ownEngineFile frame.File // the own engine that the page has loaded for this room
 
 	connState         connState
@@ -108,10 +108,10 @@ type Tab struct {
 	connectAttempts   int // since the last steady connection
 	pingTimer         pingTimer
 	pendingRequests   []uint32 // request numbers of the page that have no answer yet
-	suspended         bool     // between Suspend and Resume
+	isSuspended       bool     // between Suspend and Resume
 	reportedNoStorage bool     // the page has been informed that the storage does not work
 
-	knowsRun     bool       // frame.Opened has arrived
+	isRunOpened  bool       // frame.Opened has arrived
 	runAlgorithm *Algorithm // nil if this tab lacks the algorithm of the run
 	runNumber    uint32
 	position     tracePosition
@@ -124,8 +124,8 @@ type Tab struct {
 // New returns a tab that is in no room. The tab calls deliverToPage with each frame for its page, and with
 // the encoding of that frame, which may be kept. It announces its algorithms to the relay; there may be at
 // most hosting.AlgorithmsMax.
-func New(p Platform, page func(f frame.Frame, b []byte), algorithms []Algorithm) *Tab {
-	return &Tab{platform: p, deliverToPage: page, algorithms: algorithms, instance: p.RandomBits()}
+func New(p Platform, deliverToPage func(f frame.Frame, b []byte), algorithms []Algorithm) *Tab {
+	return &Tab{platform: p, deliverToPage: deliverToPage, algorithms: algorithms, instanceID: p.RandomBits()}
 }
 
 // Join leaves the current room and enters another. The page gets a ConnStatus whenever the connection changes,
@@ -133,16 +133,16 @@ func New(p Platform, page func(f frame.Frame, b []byte), algorithms []Algorithm)
 func (t *Tab) Join(j frame.Join) {
 	t.Leave()
 	t.forgetRoom()
-	if j.Room != t.join.Room {
+	if j.Room != t.joinCommand.Room {
 		t.ownEngineFile = frame.File{}
 	}
-	t.join = j
+	t.joinCommand = j
 	t.connect()
 }
 
 // Leave leaves the room and tells the relay, so that the room does not wait for this tab.
 func (t *Tab) Leave() {
-	t.suspended = false
+	t.isSuspended = false
 	if t.connState != connOutOfRoom {
 		t.closeWithBye()
 		t.leaveRoom(codeLeft, "")
@@ -154,7 +154,7 @@ func (t *Tab) Leave() {
 func (t *Tab) Suspend() {
 	if t.connState != connOutOfRoom {
 		t.closeWithBye()
-		t.connState, t.suspended = connOutOfRoom, true
+		t.connState, t.isSuspended = connOutOfRoom, true
 		t.refusePending()
 		t.dropEngines()
 	}
@@ -162,8 +162,8 @@ func (t *Tab) Suspend() {
 
 // Resume connects again when the page is shown after Suspend.
 func (t *Tab) Resume() {
-	if t.suspended {
-		t.suspended, t.connectAttempts = false, 0
+	if t.isSuspended {
+		t.isSuspended, t.connectAttempts = false, 0
 		t.connect()
 	}
 }
@@ -183,13 +183,13 @@ func (t *Tab) closeWithBye() {
 func (t *Tab) InRoom() bool { return t.connState != connOutOfRoom }
 
 // IsJoined reports whether the tab is connected to its room.
-func (t *Tab) Joined() bool { return t.connState == connJoined }
+func (t *Tab) IsJoined() bool { return t.connState == connJoined }
 
 // Events returns the number of events that the tab has, and their digest.
 func (t *Tab) Events() (int, trace.Digest) { return int(t.position.eventCount), t.position.digest }
 
 // LastPlaces returns the place of the last input of each running node.
-func (t *Tab) Nodes() []hosting.Place {
+func (t *Tab) LastPlaces() []hosting.Place {
 	var list []hosting.Place
 	for _, n := range t.nodes {
 		if n.engine != nil {
@@ -237,7 +237,7 @@ func (t *Tab) removePending(request uint32) {
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
 	t.dropEngines()
-	t.knowsRun, t.runAlgorithm = false, nil
+	t.isRunOpened, t.runAlgorithm = false, nil
 	t.position = tracePosition{}
 	t.connectAttempts = 0
 	t.reportedNoStorage = false
@@ -245,6 +245,6 @@ func (t *Tab) forgetRoom() {
 
 // dropEngines drops the engines of all nodes. The tab is then another instance.
 func (t *Tab) dropEngines() {
-	t.instance = t.platform.RandomBits()
+	t.instanceID = t.platform.RandomBits()
 	t.nodes, t.earlyWork = nil, nil
 }

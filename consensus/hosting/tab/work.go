@@ -43,7 +43,7 @@ func (t *Tab) findOrAddNode(id consensus.NodeID) *node {
 // handleWork handles one input for a node. If it does not follow the last work of that node, relay and tab disagree, and
 // the tab drops its engines.
 func (t *Tab) handleWork(w *hosting.Work) {
-	if !t.knowsRun {
+	if !t.isRunOpened {
 		t.earlyWork = append(t.earlyWork, w)
 		return
 	}
@@ -124,7 +124,7 @@ func (t *Tab) startNode(n *node, w *hosting.Work) {
 	}
 }
 
-func (t *Tab) diskOf(n *node) Disk { return Disk{Room: t.join.Room, Node: n.id} }
+func (t *Tab) diskOf(n *node) Disk { return Disk{Room: t.joinCommand.Room, Node: n.id} }
 
 func matchesDisk(b []byte, d hosting.Disk) bool {
 	return len(b) == int(d.Size) && (len(b) == 0 || consensus.Hash(b) == d.Hash)
@@ -132,7 +132,7 @@ func matchesDisk(b []byte, d hosting.Disk) bool {
 
 // DiskLoaded answers Platform.Load with the bytes of a disk, which are empty if there is no such disk. The caller must
 // not change them afterwards. If ok is false, the storage could not read the disk.
-func (t *Tab) Loaded(ticket uint32, b []byte, ok bool) {
+func (t *Tab) DiskLoaded(ticket uint32, b []byte, ok bool) {
 	for _, n := range t.nodes {
 		if n.loadTicket != ticket {
 			continue
@@ -179,7 +179,7 @@ func (t *Tab) startEngine(n *node, disk []byte, isStored bool) {
 
 // handleDelayedWork handles work that had to wait. It stops if the tab drops its engines meanwhile.
 func (t *Tab) handleDelayedWork(list []*hosting.Work) {
-	for instance := t.instance; len(list) > 0 && t.instance == instance; list = list[1:] {
+	for instance := t.instanceID; len(list) > 0 && t.instanceID == instance; list = list[1:] {
 		t.handleWork(list[0])
 	}
 }
@@ -220,7 +220,7 @@ func (t *Tab) storeBytes(n *node, offset int, b []byte) {
 
 // DiskStored answers Platform.Store: the bytes are durable. If ok is false, writing has failed, and the tab stops
 // writing to that disk until the next start of the node.
-func (t *Tab) Stored(ticket uint32, ok bool) {
+func (t *Tab) DiskStored(ticket uint32, ok bool) {
 	for _, n := range t.nodes {
 		i := slices.Index(n.writeTickets, ticket)
 		if i < 0 {
@@ -257,7 +257,7 @@ func (t *Tab) send(b []byte) {
 func (t *Tab) reportNoStorage() {
 	if !t.reportedNoStorage && t.connState == connJoined { // the report also says that the tab is connected
 		t.reportedNoStorage = true
-		t.reportConnState(frame.Line{
+		t.reportConnState(frame.ConnStatus{
 			State: frame.Connected,
 			Why:   "this browser does not store data for this page, so only the relay has the disks of your nodes",
 		})

@@ -119,7 +119,7 @@ func TestAStartFromTheOwnDisk(t *testing.T) {
 			want := append(bytes.Clone(disk), b.done().Effects.Write...)
 			if c.breaks {
 				want = c.kept(disk)
-				if l, ok := b.last().(frame.Line); !ok || l.State != frame.Connected || l.Why == "" {
+				if l, ok := b.last().(frame.ConnStatus); !ok || l.State != frame.Connected || l.Why == "" {
 					t.Errorf("the page is told %#v, not that no disk is kept", b.last())
 				}
 			}
@@ -203,7 +203,7 @@ func TestAStorageThatFails(t *testing.T) {
 	}
 	told := 0
 	for _, f := range b.said {
-		if l, ok := f.(frame.Line); ok && l.Why != "" {
+		if l, ok := f.(frame.ConnStatus); ok && l.Why != "" {
 			told++
 		}
 	}
@@ -257,8 +257,8 @@ func TestWorkThatComesAgain(t *testing.T) {
 	b.cut()
 	b.tab.Wake()
 	h := b.connect()
-	if len(h.Nodes) != 1 || h.Nodes[0] != w.Place {
-		t.Errorf("Hello says that the nodes %+v run here", h.Nodes)
+	if len(h.LastPlaces) != 1 || h.LastPlaces[0] != w.Place {
+		t.Errorf("Hello says that the nodes %+v run here", h.LastPlaces)
 	}
 	b.tell(w)
 	if again := b.bytes(); !bytes.Equal(again, first) {
@@ -322,7 +322,7 @@ func TestForget(t *testing.T) {
 	disk := b.disks.Load(b.disk(1))
 	b.tell(hosting.Forget{Node: 1})
 	b.sent = nil
-	if got := b.tab.Nodes(); len(got) != 1 || got[0].Node != 2 {
+	if got := b.tab.LastPlaces(); len(got) != 1 || got[0].Node != 2 {
 		t.Errorf("the nodes %+v run here", got)
 	}
 	b.tell(start(1, 2, disk)) // a relay that was restored may count less
@@ -373,8 +373,8 @@ func TestWorkThatDoesNotFollow(t *testing.T) {
 			}
 			b.tab.Wake()
 			b.open = true
-			b.tab.Opened(b.socket)
-			if h := b.took().(*hosting.Hello); len(h.Nodes) != 0 || h.Token != "secret" || h.Instance == b.first {
+			b.tab.SocketOpened(b.socket)
+			if h := b.took().(*hosting.Hello); len(h.LastPlaces) != 0 || h.Token != "secret" || h.Instance == b.first {
 				t.Errorf("it comes back with %+v", h)
 			}
 		})
@@ -480,7 +480,7 @@ func TestEarlyWorkIsDoneOnlyOnce(t *testing.T) {
 	b.done()
 	b.tell(hosting.Forget{Node: 1})
 	b.say(opened())
-	if len(b.sent) > 0 || len(b.tab.Nodes()) > 0 {
+	if len(b.sent) > 0 || len(b.tab.LastPlaces()) > 0 {
 		t.Error("the next run has started the node again")
 	}
 }
@@ -496,8 +496,8 @@ func TestNodesAndCommandsEndWhenTheTabIsOut(t *testing.T) {
 		b.tab.SendCommand(7, frame.Conduct{})
 		end(b)
 		refused := slices.ContainsFunc(b.said, func(f frame.Frame) bool { _, ok := f.(frame.Refused); return ok })
-		if !refused || len(b.tab.Nodes()) > 0 {
-			t.Errorf("%s: the command is refused: %v; the nodes %v still run", name, refused, b.tab.Nodes())
+		if !refused || len(b.tab.LastPlaces()) > 0 {
+			t.Errorf("%s: the command is refused: %v; the nodes %v still run", name, refused, b.tab.LastPlaces())
 		}
 	}
 }
@@ -507,7 +507,7 @@ func TestWorkIsAnsweredBeforeTheRelayAnswersHello(t *testing.T) {
 	b.cut()
 	b.tab.Wake()
 	b.open = true
-	b.tab.Opened(b.socket)
+	b.tab.SocketOpened(b.socket)
 	b.took()
 	b.tell(start(1, 1, nil))
 	b.done()
@@ -532,8 +532,8 @@ func TestEarlyWorkEndsAtTheFirstThatCannotBeDone(t *testing.T) {
 func TestNodesEndWhenTheRoomWantsAnotherEngine(t *testing.T) {
 	b := running(t)
 	b.tell(start(1, 1, nil))
-	if b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1}); len(b.tab.Nodes()) > 0 {
-		t.Errorf("the nodes %v still run", b.tab.Nodes())
+	if b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1}); len(b.tab.LastPlaces()) > 0 {
+		t.Errorf("the nodes %v still run", b.tab.LastPlaces())
 	}
 }
 

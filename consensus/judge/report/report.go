@@ -28,12 +28,12 @@ type Report struct {
 	// a task for each fault replaces it with a shortened version.
 	Faults []frame.Fault
 
-	engineScript    string
-	effort          uint32
-	listRequested   bool // the task that lists the trials was handed out
-	runningTasks    int  // tasks that were handed out and have no result yet
-	faultsCollected bool
-	nextToShorten   int // index into Faults
+	engineScript       string
+	effort             uint32
+	listRequested      bool // the task that lists the trials was handed out
+	runningTasks       int  // tasks that were handed out and have no result yet
+	faultsCollected    bool
+	nextFaultToShorten int // index into Faults
 }
 
 // Trial is a group of runs that test one subject, with their results. It ends with its first run that has a fault.
@@ -49,49 +49,49 @@ func New(engine string, effort uint32) *Report { return &Report{engineScript: en
 
 // Tally counts the finished runs in order. It stops before the first run without a result, or after the first fault.
 // reachedRuns is the number of counted runs that reached the situation that the trial tests.
-func (t *Trial) Tally() (runs, reached int, last frame.Examined) {
+func (t *Trial) Tally() (runs, reachedRuns int, lastResult frame.Examined) {
 	for _, result := range t.results {
-		if result == nil || last.Fault.Key != "" {
+		if result == nil || lastResult.Fault.Key != "" {
 			break
 		}
 		runs++
-		last = *result
-		if last.MissReason == "" {
-			reached++
+		lastResult = *result
+		if lastResult.MissReason == "" {
+			reachedRuns++
 		}
 	}
-	return runs, reached, last
+	return runs, reachedRuns, lastResult
 }
 
 // Verdict returns the result of the trial. For Skipped and Unreached, it also returns the reason.
-func (t *Trial) Verdict() (v Verdict, why string) {
-	switch runs, reached, last := t.Tally(); {
+func (t *Trial) Verdict() (v Verdict, reason string) {
+	switch runs, reachedRuns, lastResult := t.Tally(); {
 	case t.SkipReason != "":
 		return Skipped, t.SkipReason
-	case last.Fault.Key != "":
+	case lastResult.Fault.Key != "":
 		return Fails, ""
 	case runs < int(t.RunCount):
 		return Open, ""
-	case reached == 0:
-		return Unreached, last.MissReason
+	case reachedRuns == 0:
+		return Unreached, lastResult.MissReason
 	}
 	return Holds, ""
 }
 
-func (t *Trial) wantsRun() bool {
+func (t *Trial) needsAnotherRun() bool {
 	hasFault := slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Fault.Key != "" })
 	return len(t.results) < int(t.RunCount) && !hasFault
 }
 
 // nextTrialToRun returns the index of the first trial that needs another run, or -1.
-func (r *Report) nextOpenTrial() int {
-	return slices.IndexFunc(r.Trials, func(t Trial) bool { return t.wantsRun() })
+func (r *Report) nextTrialToRun() int {
+	return slices.IndexFunc(r.Trials, func(t Trial) bool { return t.needsAnotherRun() })
 }
 
 // Next returns a task. It returns false if there is none until another result has come, or if the report is done.
 func (r *Report) Next() (task frame.Examine, ok bool) {
 	task = frame.Examine{Engine: r.engineScript, Effort: r.effort}
-	switch i := r.nextOpenTrial(); {
+	switch i := r.nextTrialToRun(); {
 	case !r.listRequested:
 		task.Task = frame.ListTrials
 		r.listRequested = true
@@ -100,11 +100,11 @@ func (r *Report) Next() (task frame.Examine, ok bool) {
 		task.Task = frame.TryRun
 		task.TrialIndex, task.RunIndex = uint32(i), uint32(len(t.results))
 		t.results = append(t.results, nil)
-	case r.nextToShorten < len(r.Faults):
+	case r.nextFaultToShorten < len(r.Faults):
 		task.Task = frame.ShortenRun
-		task.Script = r.Faults[r.nextToShorten].Script
-		task.RunIndex = uint32(r.nextToShorten) // In this task, it is an index into Faults.
-		r.nextToShorten++
+		task.Script = r.Faults[r.nextFaultToShorten].Script
+		task.RunIndex = uint32(r.nextFaultToShorten) // In this task, it is an index into Faults.
+		r.nextFaultToShorten++
 	default:
 		return task, false
 	}
@@ -127,7 +127,7 @@ func (r *Report) Record(task frame.Examine, result frame.Examined) {
 		r.Faults[task.RunIndex] = result.Fault
 	}
 	switch {
-	case !r.faultsCollected && r.runningTasks == 0 && r.nextOpenTrial() < 0:
+	case !r.faultsCollected && r.runningTasks == 0 && r.nextTrialToRun() < 0:
 		r.faultsCollected = true
 		r.collectFaults((*Trial).firstFault)
 	case r.Done():
@@ -150,7 +150,7 @@ func (r *Report) mergeShortenedFaults() {
 		}
 		return shortened[t.FaultNumber-1]
 	})
-	r.nextToShorten = len(r.Faults)
+	r.nextFaultToShorten = len(r.Faults)
 }
 
 // collectFaults keeps the smallest fault of each cause. Faults without a known cause are left out while others have one.
@@ -179,7 +179,7 @@ func (r *Report) collectFaults(faultOf func(*Trial) frame.Fault) {
 
 // Done reports whether the report is complete.
 func (r *Report) Done() bool {
-	return r.faultsCollected && r.runningTasks == 0 && r.nextToShorten == len(r.Faults)
+	return r.faultsCollected && r.runningTasks == 0 && r.nextFaultToShorten == len(r.Faults)
 }
 
 // Progress returns the number of runs that are over or no longer needed, and the number of all runs.

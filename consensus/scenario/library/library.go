@@ -48,7 +48,7 @@ var displayOrder = [...]string{
 
 // DefaultView returns the parts of the page that an embedded figure of the scenario shows by default. The result is a
 // value for the parameter "view" of a link. "" means the cluster alone.
-func Parts(name string) string {
+func DefaultView(name string) string {
 	switch name {
 	case "raft-liar", "raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "multipaxos-new-leader", "multipaxos-gap",
 		"raft-learner", "raft-joint-consensus", "raft-witness", "raft-snapshot", "raft-paused-leader", "raft-wiped-disk",
@@ -86,12 +86,12 @@ func Find(name string) (e Entry, script string, ok bool) {
 }
 
 // Script returns the parsed script of the scenario with that name, or false if there is no such scenario.
-func Script(name string, known scenario.Catalog) (scenario.Script, bool) {
+func Script(name string, catalog scenario.Catalog) (scenario.Script, bool) {
 	_, text, ok := Find(name)
 	if !ok {
 		return scenario.Script{}, false
 	}
-	s, err := scenario.ParseFor(text, known)
+	s, err := scenario.ParseFor(text, catalog)
 	if err != nil {
 		panic("library: " + name + ": " + err.Error()) // a test parses all of them
 	}

@@ -40,7 +40,7 @@ func Dial(d scenario.Dial) *rapid.Generator[int64] {
 }
 
 // Value generates values of options.
-func Value() *rapid.Generator[int64] {
+func OptionValue() *rapid.Generator[int64] {
 	return rapid.OneOf(
 		rapid.Int64Range(-scenario.OptionValueMax, scenario.OptionValueMax),
 		rapid.Map(rapid.Int64Range(-60_000, 60_000), func(v int64) int64 { return v * int64(consensus.Millisecond) }),
@@ -71,7 +71,7 @@ func Setup() *rapid.Generator[scenario.Setup] {
 			s.Dials[d] = Dial(d).Draw(t, d.String())
 		}
 		for _, name := range rapid.SliceOfNDistinct(Name(), 0, 5, rapid.ID[string]).Draw(t, "options") {
-			s.Options = append(s.Options, scenario.Option{Name: name, Value: Value().Draw(t, name)})
+			s.Options = append(s.Options, scenario.Option{Name: name, Value: OptionValue().Draw(t, name)})
 		}
 		if off := rapid.SliceOfNDistinct(Name(), 0, 5, rapid.ID[string]).Draw(t, "off"); len(off) > 0 {
 			s.RulesOff = off
@@ -173,7 +173,7 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 			action.Value = rapid.Int64Range(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
 			action.Drift = rapid.Int32Range(-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
 		case scenario.SetOption:
-			action.Text, action.Value = Name().Draw(t, "option"), Value().Draw(t, "value")
+			action.Text, action.Value = Name().Draw(t, "option"), OptionValue().Draw(t, "value")
 		case scenario.SwitchOff, scenario.SwitchOn:
 			action.Text = Name().Draw(t, "rule")
 		}

@@ -89,7 +89,7 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 
 // Put implements links.Store. It returns when the content is on the disk.
 func (s *Store) Put(_ context.Context, id string, content []byte, maker string) error {
-	return s.put(&link{id: id, maker: limit.VisitorOf(maker).Anonymous()}, content)
+	return s.put(&link{id: id, maker: limit.VisitorOf(maker).Anonymized()}, content)
 }
 
 // put stores a link unless its ID exists, and evicts others until it fits.

@@ -47,31 +47,31 @@ type Config struct {
 
 // Bot is a tab in a room. Its methods are safe for concurrent use.
 type Bot struct {
-	config     Config
-	calls      chan func() // loop runs them in order
-	quit       chan struct{}
-	goroutines sync.WaitGroup
-	workCount  atomic.Uint64
+	config      Config
+	queuedCalls chan func() // loop runs them in order
+	quit        chan struct{}
+	goroutines  sync.WaitGroup
+	workCount   atomic.Uint64
 
 	// Only the goroutine of loop uses these fields.
-	tab          *tab.Tab
-	cancelDial   context.CancelFunc
-	ws           *websocket.Conn // nil if no socket is open
-	socketNumber uint32          // the tab's number for the socket
-	alarm        *time.Timer
-	disks        *tab.Memory
-	lastRequest  uint32
-	stopped      bool // the bot opens no more connections
+	tab               *tab.Tab
+	cancelDial        context.CancelFunc
+	ws                *websocket.Conn // nil if no socket is open
+	socketNumber      uint32          // the tab's number for the socket
+	alarm             *time.Timer
+	disks             *tab.Memory
+	lastRequestNumber uint32
+	isStopped         bool // the bot opens no more connections
 
-	mu      sync.Mutex
-	view    View
-	changed chan struct{} // closed at the next change of view
+	mu          sync.Mutex
+	view        View
+	viewChanged chan struct{} // closed at the next change of view
 }
 
 // View is what a bot has received from its room.
 type View struct {
 	// The latest frame of each kind.
-	Connection frame.Line
+	Connection frame.ConnStatus
 	Joined     frame.Joined
 	Room       frame.Room
 	Opened     frame.Opened
@@ -98,8 +98,8 @@ func Join(config Config) *Bot {
 	}
 	const queuedCallsMax = 64
 	b := &Bot{
-		config: config, disks: config.Disks, calls: make(chan func(), queuedCallsMax),
-		quit: make(chan struct{}), changed: make(chan struct{}),
+		config: config, disks: config.Disks, queuedCalls: make(chan func(), queuedCallsMax),
+		quit: make(chan struct{}), viewChanged: make(chan struct{}),
 		alarm: time.NewTimer(time.Hour), // the tab resets it
 	}
 	b.view.answerByRequest = map[uint32]frame.Frame{}
@@ -124,7 +124,7 @@ func Join(config Config) *Bot {
 func (b *Bot) loop() {
 	for {
 		select {
-		case f := <-b.calls:
+		case f := <-b.queuedCalls:
 			f()
 		case <-b.alarm.C:
 			b.tab.Wake()
@@ -137,7 +137,7 @@ func (b *Bot) loop() {
 // post makes the loop call f, unless the bot has ended.
 func (b *Bot) post(f func()) {
 	select {
-	case b.calls <- f:
+	case b.queuedCalls <- f:
 	case <-b.quit:
 	}
 }
@@ -158,8 +158,8 @@ func (b *Bot) postAndWait(f func()) {
 // sendCommand sends a command to the room, and returns the number of the request.
 func (b *Bot) sendCommand(f frame.Frame) (request uint32) {
 	b.postAndWait(func() {
-		b.lastRequest++
-		request = b.lastRequest
+		b.lastRequestNumber++
+		request = b.lastRequestNumber
 		b.tab.SendCommand(request, f)
 	})
 	return request
@@ -210,7 +210,7 @@ func (b *Bot) WaitUntil(ctx context.Context, holds func(*View) bool) (View, erro
 			defer b.mu.Unlock()
 			return b.view.clone(), nil
 		}
-		changed := b.changed
+		changed := b.viewChanged
 		b.mu.Unlock()
 		select {
 		case <-changed:
@@ -254,19 +254,19 @@ func (b *Bot) breakConnection() {
 func (b *Bot) Ping() { b.post((*platform)(b).Ping) }
 
 // ReportOnline signals that the network is back, so the bot connects at once.
-func (b *Bot) Online() { b.post(b.tab.Online) }
+func (b *Bot) ReportOnline() { b.post(b.tab.NetworkRestored) }
 
 // Leave leaves the room with a normal close, and ends the bot.
 func (b *Bot) Leave() { b.shutDown(b.tab.Leave) }
 
 // Kill ends the bot as if its machine were switched off.
-func (b *Bot) Die() { b.shutDown(func() {}) }
+func (b *Bot) Kill() { b.shutDown(func() {}) }
 
 // shutDown runs finalCall in the loop, breaks the connection, and waits for the goroutines of the bot.
 func (b *Bot) shutDown(finalCall func()) {
 	b.postAndWait(func() {
 		finalCall()
-		b.stopped = true
+		b.isStopped = true
 		b.breakConnection()
 	})
 	close(b.quit)
@@ -279,8 +279,8 @@ func (b *Bot) updateView(change func(*View)) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	change(&b.view)
-	close(b.changed)
-	b.changed = make(chan struct{})
+	close(b.viewChanged)
+	b.viewChanged = make(chan struct{})
 }
 
 // platform gives the bot's tab what a browser would give it: a socket, a timer and disks.
@@ -289,7 +289,7 @@ type platform Bot
 // Connect opens a socket, and reads it.
 func (p *platform) Connect(socket uint32, address string) {
 	b := (*Bot)(p)
-	if b.stopped {
+	if b.isStopped {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -314,7 +314,7 @@ func (b *Bot) dialAndRead(ctx context.Context, socket uint32, address string) {
 		if response != nil {
 			reason = response.Status
 		}
-		b.post(func() { b.tab.Closed(socket, closeBroken, reason) })
+		b.post(func() { b.tab.SocketClosed(socket, closeBroken, reason) })
 		return
 	}
 	ws.SetReadLimit(frame.SizeMax + hosting.DiskMax)
@@ -329,11 +329,11 @@ func (b *Bot) adoptSocket(ctx context.Context, socket uint32, ws *websocket.Conn
 	case b.socketNumber != socket: // the tab has closed this socket already
 		_ = ws.CloseNow()
 	case ctx.Err() != nil:
-		b.tab.Closed(socket, closeBroken, "it was cut")
+		b.tab.SocketClosed(socket, closeBroken, "it was cut")
 		_ = ws.CloseNow()
 	default:
 		b.ws = ws
-		b.tab.Opened(socket)
+		b.tab.SocketOpened(socket)
 	}
 }
 
@@ -350,7 +350,7 @@ func (b *Bot) readLoop(socket uint32, ws *websocket.Conn) {
 			b.post(func() {
 				if b.socketNumber == socket {
 					b.ws = nil
-					b.tab.Closed(socket, code, reason)
+					b.tab.SocketClosed(socket, code, reason)
 				}
 			})
 			return
@@ -362,7 +362,7 @@ func (b *Bot) readLoop(socket uint32, ws *websocket.Conn) {
 		if !hosting.IsPageFrame(data) {
 			b.workCount.Add(1)
 		}
-		b.post(func() { b.tab.Received(socket, data) })
+		b.post(func() { b.tab.ReceivedBinary(socket, data) })
 	}
 }
 
@@ -403,7 +403,7 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 			v.answerByRequest[request] = f
 		}
 		switch f := f.(type) {
-		case frame.Line:
+		case frame.ConnStatus:
 			v.Connection = f
 			if f.State == frame.Lost {
 				v.DisconnectCount++
@@ -451,12 +451,12 @@ func (p *platform) Report(why string) {
 const diskOK = true
 
 // Load reads a disk, at once.
-func (p *platform) Load(ticket uint32, d tab.Disk) { p.tab.Loaded(ticket, p.disks.Load(d), diskOK) }
+func (p *platform) Load(ticket uint32, d tab.Disk) { p.tab.DiskLoaded(ticket, p.disks.Load(d), diskOK) }
 
 // Store writes to a disk, at once.
 func (p *platform) Store(ticket uint32, d tab.Disk, offset int, data []byte) {
 	p.disks.Store(d, offset, data)
-	p.tab.Stored(ticket, diskOK)
+	p.tab.DiskStored(ticket, diskOK)
 }
 
 // Discard removes the disks of a room.

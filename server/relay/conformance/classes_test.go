@@ -124,7 +124,7 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 					choice = frame.Choice(1 + i%5)
 				}
 				asked := time.Now()
-				_, wrong := b.Ask(ctx, frame.Choose{Question: q.Number, Choice: choice})
+				_, wrong := b.Ask(ctx, frame.Choose{QuestionNumber: q.Number, Choice: choice})
 				took := time.Since(asked)
 				mu.Lock()
 				votes = append(votes, took)

@@ -37,7 +37,7 @@ func Run(t *testing.T, r Relay) {
 	if r.Client == nil {
 		r.Client = http.DefaultClient
 	}
-	checkSilence := beginSilence(t, r) // this case takes long, so it runs in parallel with the others
+	checkSilence := startSilenceTest(t, r) // this case takes long, so it runs in parallel with the others
 	for _, test := range []struct {
 		name string
 		run  func(*testing.T, Relay)
@@ -59,7 +59,7 @@ func Run(t *testing.T, r Relay) {
 		{"flooding", testFlooding},
 		{"lying", testLying},
 		{"silence", checkSilence},
-		{"restart", Restart},
+		{"restart", RunRestartTests},
 	} {
 		t.Run(test.name, func(t *testing.T) { test.run(t, r) })
 	}
@@ -69,7 +69,7 @@ func Run(t *testing.T, r Relay) {
 const ownerBot = 0
 
 // classroom is a room of bots, each with a node. Methods name a bot by its index i.
-type class struct {
+type classroom struct {
 	*testing.T
 	relay    Relay
 	room     roomhttp.Created
@@ -79,13 +79,13 @@ type class struct {
 }
 
 // openClassroom creates a room in which the given number of bots take a node each.
-func (r Relay) openClass(t *testing.T, botCount int, script string) *class {
+func (r Relay) openClassroom(t *testing.T, botCount int, script string) *classroom {
 	t.Helper()
 	created, err := bot.CreateRoom(r.Client, r.URL, script)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &class{
+	c := &classroom{
 		T: t, relay: r, room: created,
 		bots: make([]*bot.Bot, botCount), disks: make([]*tab.Memory, botCount), hasEnded: make([]bool, botCount),
 	}
@@ -106,7 +106,7 @@ func (r Relay) openClass(t *testing.T, botCount int, script string) *class {
 }
 
 // connectBot connects a bot. With the token of an earlier member, the bot returns as that member.
-func (c *class) connectBot(i int, token string) {
+func (c *classroom) connectBot(i int, token string) {
 	c.Helper()
 	if c.disks[i] == nil {
 		c.disks[i] = new(tab.Memory)
@@ -120,14 +120,14 @@ func (c *class) connectBot(i int, token string) {
 }
 
 // addBot adds a bot without a node. If token is the room's key, the bot is an owner.
-func (c *class) addBot(token string) {
+func (c *classroom) addBot(token string) {
 	c.Helper()
 	c.bots, c.disks, c.hasEnded = append(c.bots, nil), append(c.disks, nil), append(c.hasEnded, false)
 	c.connectBot(len(c.bots)-1, token)
 }
 
 // leaveRoom makes a bot close its connection in an orderly way.
-func (c *class) leaveRoom(i int) {
+func (c *classroom) leaveRoom(i int) {
 	if c.bots[i] != nil && !c.hasEnded[i] {
 		c.hasEnded[i] = true
 		c.bots[i].Leave()
@@ -135,15 +135,15 @@ func (c *class) leaveRoom(i int) {
 }
 
 // killBot stops a bot without an orderly close, and returns its token.
-func (c *class) killBot(i int) (token string) {
+func (c *classroom) killBot(i int) (token string) {
 	token = c.bots[i].View().Joined.Token
 	c.hasEnded[i] = true
-	c.bots[i].Die()
+	c.bots[i].Kill()
 	return token
 }
 
 // waitUntil waits until a condition holds for the view of a bot.
-func (c *class) waitUntil(i int, condition func(*bot.View) bool) bot.View {
+func (c *classroom) waitUntil(i int, condition func(*bot.View) bool) bot.View {
 	c.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
@@ -155,7 +155,7 @@ func (c *class) waitUntil(i int, condition func(*bot.View) bool) bot.View {
 }
 
 // mustDo sends a request of a bot, which must be accepted.
-func (c *class) mustDo(i int, f frame.Frame) {
+func (c *classroom) mustDo(i int, f frame.Frame) {
 	c.Helper()
 	if why, err := c.tryRequest(i, f); why != "" || err != nil {
 		c.Fatalf("%+v: %s, %v", f, why, err)
@@ -163,7 +163,7 @@ func (c *class) mustDo(i int, f frame.Frame) {
 }
 
 // mustRefuse sends a request of a bot, which must be refused.
-func (c *class) mustRefuse(i int, f frame.Frame) {
+func (c *classroom) mustRefuse(i int, f frame.Frame) {
 	c.Helper()
 	if why, err := c.tryRequest(i, f); why == "" || err != nil {
 		c.Errorf("%+v was done by somebody who may not do it (%v)", f, err)
@@ -171,14 +171,14 @@ func (c *class) mustRefuse(i int, f frame.Frame) {
 }
 
 // tryRequest sends a request of a bot. The refusal is "" if the request was accepted.
-func (c *class) tryRequest(i int, f frame.Frame) (refusal string, err error) {
+func (c *classroom) tryRequest(i int, f frame.Frame) (refusal string, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	return c.bots[i].Do(ctx, f)
 }
 
 // getReply sends a request of a bot, and returns the reply.
-func (c *class) getReply(i int, f frame.Frame) frame.Frame {
+func (c *classroom) getReply(i int, f frame.Frame) frame.Frame {
 	c.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
@@ -190,14 +190,14 @@ func (c *class) getReply(i int, f frame.Frame) frame.Frame {
 }
 
 // play starts the run, at a pace in virtual time per second.
-func (c *class) play(pace consensus.Duration) {
+func (c *classroom) play(pace consensus.Duration) {
 	c.Helper()
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
 }
 
 // awaitEvents waits until a bot has received the given number of further events.
-func (c *class) awaitEvents(i int, events uint32) {
+func (c *classroom) awaitEvents(i int, events uint32) {
 	c.Helper()
 	eventsBefore := c.bots[i].View().Head.EventCount
 	c.waitUntil(i, func(v *bot.View) bool { return v.Head.EventCount > eventsBefore+events })
@@ -205,7 +205,7 @@ func (c *class) awaitEvents(i int, events uint32) {
 
 // checkSameRun pauses the run. It checks that each connected bot has the whole recording, and that this replays as the same
 // run.
-func (c *class) checkSameRun() {
+func (c *classroom) checkSameRun() {
 	c.Helper()
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
 	// Frames may still be on their way, so each bot waits until it has caught up with the owner.
@@ -228,7 +228,7 @@ func (c *class) checkSameRun() {
 }
 
 // checkUndisturbed is like checkSameRun, and also checks that no bot has lost its connection. Then all bots leave.
-func (c *class) checkUndisturbed() {
+func (c *classroom) checkUndisturbed() {
 	c.Helper()
 	c.checkSameRun()
 	for i, b := range c.bots {

@@ -18,7 +18,7 @@ import (
 // testFairness checks that a guest can neither fill up the run by reconnecting, nor see the answers of others. It also
 // checks that a latecomer can join a long run.
 func testFairness(t *testing.T, r Relay) {
-	c := r.openClass(t, 3, defaultScript)
+	c := r.openClassroom(t, 3, defaultScript)
 	c.play(consensus.Second)
 	c.awaitEvents(1, 100)
 	checkCrashesAreLimited(t, c)
@@ -28,7 +28,7 @@ func testFairness(t *testing.T, r Relay) {
 }
 
 // checkCrashesAreLimited checks that a guest who loads the page again and again crashes their node only a few times.
-func checkCrashesAreLimited(t *testing.T, c *class) {
+func checkCrashesAreLimited(t *testing.T, c *classroom) {
 	guest := c.relay.dial(t, c.room.ID)
 	start := time.Now()
 	guest.takeSeat()
@@ -48,7 +48,7 @@ func checkCrashesAreLimited(t *testing.T, c *class) {
 }
 
 // addManyActions lets several new owners act at the same time, and returns the number of their actions.
-func addManyActions(t *testing.T, c *class) int {
+func addManyActions(t *testing.T, c *classroom) int {
 	const ownerCount, actionsEach = 4, 150 // more actions than a connection may ask for at once
 	firstOwner := len(c.bots)
 	for range ownerCount {
@@ -70,7 +70,7 @@ func addManyActions(t *testing.T, c *class) int {
 }
 
 // checkLatecomer checks that a new member gets all actions of a long run without losing the connection.
-func checkLatecomer(t *testing.T, c *class, actionCount int) {
+func checkLatecomer(t *testing.T, c *classroom, actionCount int) {
 	c.addBot("")
 	latecomer := len(c.bots) - 1
 	v := c.waitUntil(latecomer, func(v *bot.View) bool { return len(v.Actions) >= actionCount && v.Head.EventCount > 0 })
@@ -80,7 +80,7 @@ func checkLatecomer(t *testing.T, c *class, actionCount int) {
 }
 
 // checkSecretAnswers checks that the first three bots see each other's answers only after the question is closed.
-func checkSecretAnswers(t *testing.T, c *class) {
+func checkSecretAnswers(t *testing.T, c *classroom) {
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
 	c.mustDo(ownerBot, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
@@ -95,7 +95,7 @@ func checkSecretAnswers(t *testing.T, c *class) {
 	}
 	v := c.waitUntil(1, func(v *bot.View) bool { return lessonQuestion(v) != nil })
 	const choice = 2
-	c.mustDo(1, frame.Choose{Question: lessonQuestion(&v).Number, Choice: choice})
+	c.mustDo(1, frame.Choose{QuestionNumber: lessonQuestion(&v).Number, Choice: choice})
 	for i, want := range []frame.Choice{frame.Hidden, choice, frame.Hidden} {
 		v := c.waitUntil(i, func(v *bot.View) bool { q := lessonQuestion(v); return q != nil && len(q.Given) == 1 })
 		if got := lessonQuestion(&v).Given[0].Choice; lessonQuestion(&v).Open && got != want {
@@ -111,8 +111,8 @@ func checkSecretAnswers(t *testing.T, c *class) {
 // and the bots in another room notice nothing.
 func testOversizedRun(t *testing.T, r Relay) {
 	script := oversizedScript(t)
-	neighbor := r.openClass(t, 3, "nodes 3\n")
-	c := r.openClass(t, 1, script)
+	neighbor := r.openClassroom(t, 3, "nodes 3\n")
+	c := r.openClassroom(t, 1, script)
 	neighbor.play(consensus.Second)
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Release, Node: 1})
 	c.play(2 * consensus.Second)

@@ -12,8 +12,8 @@ import (
 
 // openWithOwnEngines starts a run of five nodes. Three bots supply a Raft engine, in two different files.
 // A fourth bot has a node and no file.
-func (r Relay) openWithOwnEngines(t *testing.T) *class {
-	c := r.openClass(t, 4, defaultScript+"engine own tabs\npace 20/s\n")
+func (r Relay) openWithOwnEngines(t *testing.T) *classroom {
+	c := r.openClassroom(t, 4, defaultScript+"engine own tabs\npace 20/s\n")
 	for i := range 3 {
 		c.mustDo(i, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Raft + uint64(i%2), Text: "raft.wasm"})
 	}
@@ -23,7 +23,7 @@ func (r Relay) openWithOwnEngines(t *testing.T) *class {
 }
 
 // awaitClientAnswers waits until a bot has seen clients get five more answers.
-func (c *class) awaitClientAnswers(i int) {
+func (c *classroom) awaitClientAnswers(i int) {
 	c.Helper()
 	answersBefore := c.bots[i].View().ClientAnswerCount
 	c.waitUntil(i, func(v *bot.View) bool { return v.ClientAnswerCount >= answersBefore+5 })
@@ -31,7 +31,7 @@ func (c *class) awaitClientAnswers(i int) {
 
 // checkSameTrace pauses the run, and checks that each connected bot has received the trace once and without errors.
 // A bot reports an error if its digest differs from the room's.
-func (c *class) checkSameTrace() {
+func (c *classroom) checkSameTrace() {
 	c.Helper()
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
 	events := c.bots[ownerBot].View().Head.EventCount

@@ -94,7 +94,7 @@ func testRoomPages(t *testing.T, r Relay) {
 
 // testShortCodes checks that the short code of a room leads to it while somebody is there.
 func testShortCodes(t *testing.T, r Relay) {
-	c := r.openClass(t, 1, defaultScript)
+	c := r.openClassroom(t, 1, defaultScript)
 	status, page := r.fetch(t, "GET", "/join?code="+strings.ToLower(frame.Code(c.room.ID)), "", "Accept", "text/html")
 	if status != 200 || !strings.Contains(page, `<meta name="parley-room" content="`+c.room.ID+`"`) { // after the redirect
 		t.Errorf("the code leads to %d\n%.500s", status, page)
@@ -103,7 +103,7 @@ func testShortCodes(t *testing.T, r Relay) {
 
 // testPings checks that each ping is answered, before and after Hello, and that Joined contains the ping interval.
 func testPings(t *testing.T, r Relay) {
-	c := r.openClass(t, 1, defaultScript)
+	c := r.openClassroom(t, 1, defaultScript)
 	s := r.dial(t, c.room.ID)
 	s.ping()
 	s.sendHosting(s.hello())
@@ -118,13 +118,13 @@ func testPings(t *testing.T, r Relay) {
 		s.ping()
 	}
 	s.sendRequest(frame.Conduct{Verb: frame.Claim, Node: 2}) // the client must still be in the room
-	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatInTab })
 }
 
 // testManyRuns checks that an owner can load other runs. The members keep their nodes, and the recordings of the earlier
 // runs replay with the same digests.
 func testManyRuns(t *testing.T, r Relay) {
-	c := r.openClass(t, 4, defaultScript)
+	c := r.openClassroom(t, 4, defaultScript)
 	for i, next := range []string{
 		"title Decrees\nengine synod\nnodes 3\n",
 		"engine multipaxos\nmachine bank\nnodes 5\nclients 1\npace 9/s\n",
@@ -157,7 +157,7 @@ func testManyRuns(t *testing.T, r Relay) {
 }
 
 // checkEarlierRun checks that a bot can get the recording of an earlier run, and that it replays with the same digest.
-func (c *class) checkEarlierRun(i int, runNumber uint32) {
+func (c *classroom) checkEarlierRun(i int, runNumber uint32) {
 	past, ok := c.getReply(i, frame.GetRun{Number: runNumber}).(frame.Past)
 	if !ok {
 		c.Fatalf("run %d is not there", runNumber)
@@ -171,7 +171,7 @@ func (c *class) checkEarlierRun(i int, runNumber uint32) {
 // testOwnersAndSleep checks that any device with the room's key becomes an owner. It also checks that the relay runs
 // the node of a sleeping tab, without a crash.
 func testOwnersAndSleep(t *testing.T, r Relay) {
-	c := r.openClass(t, 2, defaultScript)
+	c := r.openClassroom(t, 2, defaultScript)
 	c.addBot("")
 	c.leaveRoom(2)
 	c.connectBot(2, c.room.Token)
@@ -183,7 +183,7 @@ func testOwnersAndSleep(t *testing.T, r Relay) {
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatAway })
 	c.awaitEvents(ownerBot, 50)
 	wake()
-	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatHere })
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatInTab })
 	c.leaveRoom(ownerBot)
 	c.waitUntil(2, func(v *bot.View) bool { return len(v.Actions) > 0 })
 	c.awaitEvents(2, 50)
@@ -197,7 +197,7 @@ func testOwnersAndSleep(t *testing.T, r Relay) {
 // testRemovedMember checks that a removed member gets CloseRemoved, and can neither come back with their token nor take
 // a node as a newcomer.
 func testRemovedMember(t *testing.T, r Relay) {
-	c := r.openClass(t, 2, defaultScript)
+	c := r.openClassroom(t, 2, defaultScript)
 	c.play(consensus.Second)
 	c.awaitEvents(1, 100)
 	v := c.waitUntil(1, func(v *bot.View) bool { return v.Joined.Member != 0 })
@@ -224,7 +224,7 @@ func testRemovedMember(t *testing.T, r Relay) {
 // one tab is loaded again, one is closed, one joins late.
 func testFiveTabs(t *testing.T, r Relay) {
 	const tabCount = 5
-	c := r.openClass(t, tabCount, defaultScript)
+	c := r.openClassroom(t, tabCount, defaultScript)
 	c.play(consensus.Second)
 	c.awaitEvents(1, 500)
 	c.bots[1].BreakConnection()
@@ -253,7 +253,7 @@ func testFiveTabs(t *testing.T, r Relay) {
 
 // testEndingRoom checks that a room is gone after its owner has ended it.
 func testEndingRoom(t *testing.T, r Relay) {
-	c := r.openClass(t, 2, defaultScript)
+	c := r.openClassroom(t, 2, defaultScript)
 	c.play(consensus.Second)
 	c.awaitEvents(1, 100)
 	c.mustRefuse(1, frame.Conduct{Verb: frame.End})
@@ -274,14 +274,14 @@ func testEndingRoom(t *testing.T, r Relay) {
 
 // RunRestartTests kills the relay several times in the middle of a run. All bots must reconnect, and the room must
 // continue from the last state that they received.
-func Restart(t *testing.T, r Relay) {
+func RunRestartTests(t *testing.T, r Relay) {
 	if r.Restart == nil {
 		t.Skip("only a program of its own is killed: see TestConformance of package main")
 	}
 	if r.Client == nil {
 		r.Client = http.DefaultClient
 	}
-	c := r.openClass(t, 3, defaultScript)
+	c := r.openClassroom(t, 3, defaultScript)
 	c.play(consensus.Second)
 	c.restartDuringRun()
 	c.restartInSecondRun()
@@ -290,7 +290,7 @@ func Restart(t *testing.T, r Relay) {
 }
 
 // restartDuringRun kills the relay three times while the room plays. That must add no action to the run.
-func (c *class) restartDuringRun() {
+func (c *classroom) restartDuringRun() {
 	const relayRestarts = 3
 	for n := 1; n <= relayRestarts; n++ {
 		c.awaitEvents(1, 500)
@@ -309,7 +309,7 @@ func (c *class) restartDuringRun() {
 }
 
 // restartInSecondRun loads a second run and kills the relay. That run and the recording of the first one must survive.
-func (c *class) restartInSecondRun() {
+func (c *classroom) restartInSecondRun() {
 	c.mustDo(ownerBot, frame.Load{Script: "engine synod\nnodes 5\n"})
 	for i := range c.bots {
 		// frame.Head comes after the trace. A bot without any events would get the setup again after the restart.
@@ -328,17 +328,17 @@ func (c *class) restartInSecondRun() {
 const reconnectAtOnce = true
 
 // restartRelay kills the relay, starts it again, and waits until all bots are back.
-func (c *class) restartRelay(atOnce bool) {
+func (c *classroom) restartRelay(atOnce bool) {
 	c.Helper()
-	var lostBefore []int
+	var disconnectsBefore []int
 	for _, b := range c.bots {
-		lostBefore = append(lostBefore, b.View().DisconnectCount)
+		disconnectsBefore = append(disconnectsBefore, b.View().DisconnectCount)
 	}
 	c.relay.Restart(c.T)
 	for i, b := range c.bots {
-		c.waitUntil(i, func(v *bot.View) bool { return v.DisconnectCount > lostBefore[i] })
+		c.waitUntil(i, func(v *bot.View) bool { return v.DisconnectCount > disconnectsBefore[i] })
 		if atOnce {
-			b.Online()
+			b.ReportOnline()
 		}
 	}
 	for i := range c.bots {
@@ -348,7 +348,7 @@ func (c *class) restartRelay(atOnce bool) {
 
 // restartInLesson kills the relay while the room waits for answers to a question of its lesson. It checks that all bots
 // get the question again, with the answers so far and no more time than before. No bot may get the run a second time.
-func (c *class) restartInLesson() {
+func (c *classroom) restartInLesson() {
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
 	c.mustDo(ownerBot, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
 	stopTime := 100 * consensus.Millisecond
@@ -358,7 +358,7 @@ func (c *class) restartInLesson() {
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: 3})
 	before := c.waitUntil(1, func(v *bot.View) bool { return len(v.Questions.List) == 1 })
 	q := before.Questions.List[0]
-	if _, ok := c.getReply(1, frame.Choose{Question: q.Number, Choice: 2}).(frame.Questions); !ok {
+	if _, ok := c.getReply(1, frame.Choose{QuestionNumber: q.Number, Choice: 2}).(frame.Questions); !ok {
 		c.Fatal("an answer is refused")
 	}
 	c.restartRelay(reconnectAtOnce)
@@ -378,14 +378,14 @@ func (c *class) restartInLesson() {
 				i+1, after.OpenCount, before.OpenCount, after.Room.Lesson)
 		}
 	}
-	c.getReply(2, frame.Choose{Question: q.Number, Choice: 1})
+	c.getReply(2, frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time > stopTime })
 	c.checkSameRun()
 }
 
 // testGame checks that a player of "Who is it?" gets the events of one node, and the owner none, until the game is over.
 func testGame(t *testing.T, r Relay) {
-	c := r.openClass(t, 3, defaultScript)
+	c := r.openClassroom(t, 3, defaultScript)
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NewGame})
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage}) // the roles are dealt
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage}) // the first turn

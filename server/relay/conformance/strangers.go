@@ -170,25 +170,25 @@ func (s *stranger) ping() {
 type violation struct {
 	name      string
 	closeCode int
-	commit    func(s *stranger, c *class)
+	perform   func(s *stranger, c *classroom)
 }
 
 // silentViolations are those that a relay notices only after some time.
 var silentViolations = []violation{
-	{"no Hello", hosting.CloseBadHello, func(*stranger, *class) {}},
-	{"half open", hosting.CloseIdle, func(s *stranger, _ *class) { s.join() }},
+	{"no Hello", hosting.CloseBadHello, func(*stranger, *classroom) {}},
+	{"half open", hosting.CloseIdle, func(s *stranger, _ *classroom) { s.join() }},
 }
 
 var violations = []violation{
-	{"another word first", hosting.CloseBadHello, func(s *stranger, _ *class) { s.sendHosting(hosting.Bye{}) }},
-	{"a command first", hosting.CloseBadHello, func(s *stranger, _ *class) { s.sendRequest(frame.ActLine{Text: "crash n1"}) }},
-	{"Hello twice", hosting.CloseBadHello, func(s *stranger, _ *class) { s.join().sendHosting(s.hello()) }},
-	{"old version", hosting.CloseVersion, func(s *stranger, _ *class) {
+	{"another word first", hosting.CloseBadHello, func(s *stranger, _ *classroom) { s.sendHosting(hosting.Bye{}) }},
+	{"a command first", hosting.CloseBadHello, func(s *stranger, _ *classroom) { s.sendRequest(frame.ActLine{Text: "crash n1"}) }},
+	{"Hello twice", hosting.CloseBadHello, func(s *stranger, _ *classroom) { s.join().sendHosting(s.hello()) }},
+	{"old version", hosting.CloseVersion, func(s *stranger, _ *classroom) {
 		b := hosting.Append(nil, s.hello())
 		b[0]-- // the first byte is the version
 		s.sendBytes(b)
 	}},
-	{"no such engine", closeNormal, func(s *stranger, _ *class) {
+	{"no such engine", closeNormal, func(s *stranger, _ *classroom) {
 		h := s.hello()
 		h.Algorithms = h.Algorithms[1:]
 		s.sendHosting(h)
@@ -197,49 +197,49 @@ var violations = []violation{
 			return ok && w.Engine == "raft"
 		})
 	}},
-	{"wrong room", hosting.CloseNoRoom, func(s *stranger, _ *class) {
+	{"wrong room", hosting.CloseNoRoom, func(s *stranger, _ *classroom) {
 		h := s.hello()
 		h.Room = strings.Repeat("a", len(h.Room))
 		s.sendHosting(h)
 	}},
-	{"wrong token", hosting.CloseUnknownToken, func(s *stranger, _ *class) {
+	{"wrong token", hosting.CloseUnknownToken, func(s *stranger, _ *classroom) {
 		s.token = strings.Repeat("a", 32)
 		s.sendHosting(s.hello())
 	}},
-	{"replayed token", hosting.CloseDuplicateTab, func(s *stranger, c *class) {
+	{"replayed token", hosting.CloseDuplicateTab, func(s *stranger, c *classroom) {
 		s.token = c.bots[1].View().Joined.Token
 		s.sendHosting(s.hello())
 	}},
-	{"malformed", hosting.CloseMalformed, func(s *stranger, _ *class) { s.join().sendBytes([]byte{hosting.Version, 64}) }},
-	{"nothing", hosting.CloseMalformed, func(s *stranger, _ *class) { s.join().sendBytes([]byte{hosting.Version}) }},
-	{"of no type", hosting.CloseMalformed, func(s *stranger, _ *class) { s.join().sendBytes([]byte{hosting.Version, 200, 0}) }},
-	{"text", hosting.CloseMalformed, func(s *stranger, _ *class) {
+	{"malformed", hosting.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{hosting.Version, 64}) }},
+	{"nothing", hosting.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{hosting.Version}) }},
+	{"of no type", hosting.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{hosting.Version, 200, 0}) }},
+	{"text", hosting.CloseMalformed, func(s *stranger, _ *classroom) {
 		_ = s.join().ws.Write(context.Background(), websocket.MessageText, []byte("hello"))
 	}},
-	{"what only a relay says", hosting.CloseMalformed, func(s *stranger, _ *class) {
+	{"what only a relay says", hosting.CloseMalformed, func(s *stranger, _ *classroom) {
 		s.join().sendHosting(hosting.Forget{Node: 1})
 	}},
-	{"what only a worker says", hosting.CloseMalformed, func(s *stranger, _ *class) {
+	{"what only a worker says", hosting.CloseMalformed, func(s *stranger, _ *classroom) {
 		s.join().sendRequest(frame.Refused{Why: "no"})
 	}},
-	{"oversized", closeTooBig, func(s *stranger, _ *class) {
+	{"oversized", closeTooBig, func(s *stranger, _ *classroom) {
 		go s.sendBytes(make([]byte, 4*hosting.SizeMax))
 	}},
-	{"effects for another's node", hosting.CloseWrongSeat, func(s *stranger, _ *class) {
+	{"effects for another's node", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		s.join().sendHosting(&hosting.Done{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}})
 	}},
-	{"effects for a node that is not there", hosting.CloseWrongSeat, func(s *stranger, _ *class) {
+	{"effects for a node that is not there", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		s.join().sendHosting(&hosting.Done{Place: hosting.Place{Node: 99, Boot: 1, Seq: 1}})
 	}},
-	{"the disk of another's node", hosting.CloseWrongSeat, func(s *stranger, _ *class) {
+	{"the disk of another's node", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		s.join().sendHosting(hosting.WantDisk{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}})
 	}},
-	{"effects of work that was never given", hosting.CloseWrongSeat, func(s *stranger, _ *class) {
+	{"effects of work that was never given", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		p := s.takeSeat()
 		p.Seq += 1000
 		s.sendHosting(&hosting.Done{Place: p})
 	}},
-	{"effects that no engine has", hosting.CloseWrongEffects, func(s *stranger, _ *class) {
+	{"effects that no engine has", hosting.CloseWrongEffects, func(s *stranger, _ *classroom) {
 		s.sendHosting(&hosting.Done{Place: s.takeSeat(), Size: 7, Effects: []byte("effects")})
 	}},
 }
@@ -249,9 +249,9 @@ var violations = []violation{
 // A room counts a frame when it processes it. On a slow machine, a playing room may process fewer frames than the limit
 // allows, and would never close the connection. So the run starts only after the flood, and the frames cause no work.
 func testFlooding(t *testing.T, r Relay) {
-	c := r.openClass(t, 2, defaultScript)
+	c := r.openClassroom(t, 2, defaultScript)
 	for name, b := range map[string][]byte{
-		"frames": hosting.Append(nil, hosting.Here{}),
+		"frames": hosting.Append(nil, hosting.ProbeReply{}),
 		"bytes":  frame.Append(nil, 1, frame.ActLine{Text: "request c1: set x " + strings.Repeat("y", 15<<10)}),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -286,7 +286,7 @@ func (s *stranger) takeSeat() (p hosting.Place) {
 }
 
 // releaseSeat makes the owner release the fourth node. It retries, because the room refuses while the node moves.
-func (c *class) takeSeatBack() {
+func (c *classroom) releaseSeat() {
 	c.Helper()
 	for {
 		c.mustDo(ownerBot, frame.Conduct{Verb: frame.Rename, Text: "Bot 1"}) // the answer has the latest state of the room
@@ -306,23 +306,23 @@ func hasLeft(v *bot.View, member uint32) bool {
 // testMisbehaving lets strangers break the rules in a room in which others play. Each stranger must get its close code.
 // The members of this room and of a second one must notice nothing.
 func testMisbehaving(t *testing.T, r Relay) {
-	shared, neighbor := r.openClass(t, 3, defaultScript), r.openClass(t, 5, defaultScript)
+	shared, neighbor := r.openClassroom(t, 3, defaultScript), r.openClassroom(t, 5, defaultScript)
 	shared.play(consensus.Second)
 	neighbor.play(consensus.Second)
 	shared.awaitEvents(1, 500)
-	for _, breach := range violations {
-		t.Run(breach.name, func(t *testing.T) {
+	for _, test := range violations {
+		t.Run(test.name, func(t *testing.T) {
 			s := r.dial(t, shared.room.ID)
-			breach.commit(s, shared)
-			s.expectClose(breach.closeCode)
+			test.perform(s, shared)
+			s.expectClose(test.closeCode)
 		})
-		shared.takeSeatBack()
+		shared.releaseSeat()
 		shared.awaitEvents(1, 20)
 	}
 	t.Run("nonsense", func(t *testing.T) { testCorruptedFrames(t, r, shared) })
 	t.Run("not let in", func(t *testing.T) { testRefusedSockets(t, r, shared) })
 	t.Run("slow reader", func(t *testing.T) { testSlowReader(t, r) })
-	for _, c := range []*class{shared, neighbor} {
+	for _, c := range []*classroom{shared, neighbor} {
 		c.awaitEvents(ownerBot, 100)
 		c.checkUndisturbed()
 	}
@@ -331,7 +331,7 @@ func testMisbehaving(t *testing.T, r Relay) {
 // testLying lets strangers take a node and send well-formed lies, with each field at its bounds and beyond. The relay takes
 // the node over, and the others notice only its crashes.
 func testLying(t *testing.T, r Relay) {
-	shared := r.openClass(t, 3, defaultScript)
+	shared := r.openClassroom(t, 3, defaultScript)
 	shared.play(consensus.Second)
 	shared.awaitEvents(1, 500)
 	random := rand.New(rand.NewPCG(3, 4))
@@ -344,7 +344,7 @@ func testLying(t *testing.T, r Relay) {
 		_ = s.ws.CloseNow()
 		// Once the stranger has left, the room has read all its frames.
 		shared.waitUntil(ownerBot, func(v *bot.View) bool { return hasLeft(v, s.memberNumber) })
-		shared.takeSeatBack()
+		shared.releaseSeat()
 		shared.awaitEvents(1, 100)
 	}
 	shared.checkUndisturbed()
@@ -375,7 +375,7 @@ func (s *stranger) sendLie(random *rand.Rand, firstWork hosting.Place) {
 }
 
 // testCorruptedFrames sends frames with random changes. Whether they are refused or not, nobody else notices.
-func testCorruptedFrames(t *testing.T, r Relay, c *class) {
+func testCorruptedFrames(t *testing.T, r Relay, c *classroom) {
 	random := rand.New(rand.NewPCG(1, 2))
 	frames := [][]byte{
 		hosting.Append(nil, hosting.Bye{}), hosting.Append(nil, hosting.WantDisk{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}}),
@@ -400,7 +400,7 @@ func testCorruptedFrames(t *testing.T, r Relay, c *class) {
 }
 
 // testRefusedSockets checks which requests get no socket.
-func testRefusedSockets(t *testing.T, r Relay, c *class) {
+func testRefusedSockets(t *testing.T, r Relay, c *classroom) {
 	r.dial(t, strings.Repeat("a", len(c.room.ID))).expectClose(hosting.CloseNoRoom)
 	r.dial(t, "nonsense").expectClose(hosting.CloseNoRoom)
 	for _, origin := range []string{"https://elsewhere.example", "null"} {
@@ -427,7 +427,7 @@ const silenceTries = 4
 
 // startSilenceTest starts the first try of the test of silent clients. The returned function waits for the result, and
 // tries again after a failure.
-func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) {
+func startSilenceTest(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) {
 	verdict := startSilentStrangers(t, r)
 	return func(t *testing.T, r Relay) {
 		err := <-verdict
@@ -444,16 +444,16 @@ func beginSilence(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) 
 // startSilentStrangers lets strangers stop answering, like machines that fall asleep. The verdict is nil if the relay
 // closes their connections, and keeps that of a spectator who has come earlier and sends only pings.
 func startSilentStrangers(t *testing.T, r Relay) <-chan error {
-	c := r.openClass(t, 1, defaultScript)
+	c := r.openClassroom(t, 1, defaultScript)
 	c.addBot("")
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
 	results := make(chan error, len(silentViolations))
-	for _, breach := range silentViolations {
+	for _, test := range silentViolations {
 		s := r.dial(t, c.room.ID, &websocket.DialOptions{
 			HTTPClient: r.Client, OnPingReceived: func(context.Context, []byte) bool { return false },
 		})
-		breach.commit(s, c)
-		go func() { results <- checkCloseCode(s.readUntilClosed(), breach.closeCode) }()
+		test.perform(s, c)
+		go func() { results <- checkCloseCode(s.readUntilClosed(), test.closeCode) }()
 	}
 	verdict := make(chan error, 1)
 	go func() {
@@ -482,7 +482,7 @@ const overflowEvents = 150_000
 // testSlowReader lets a client join a long run and read nothing. The relay closes the connection, and the client gets
 // the close code when it reads again.
 func testSlowReader(t *testing.T, r Relay) {
-	c := r.openClass(t, 2, "nodes 5\nclients 5\nseed 7\npace 200/s\n")
+	c := r.openClassroom(t, 2, "nodes 5\nclients 5\nseed 7\npace 200/s\n")
 	for i := range c.bots { // the relay runs all nodes, which is quicker
 		c.mustDo(i, frame.Conduct{Verb: frame.Release, Node: consensus.NodeID(i + 1)})
 	}

@@ -90,7 +90,7 @@ var assetReference = regexp.MustCompile(`/assets/([A-Za-z0-9][A-Za-z0-9_./-]*[A-
 
 // linkAssets replaces the references to assets by their hashed paths. It returns the files of the site by their paths,
 // including assets that nothing refers to.
-func (s *siteSource) link() (map[string][]byte, error) {
+func (s *siteSource) linkAssets() (map[string][]byte, error) {
 	l := linker{source: s, linkedFiles: map[string][]byte{}, hashedPaths: map[string]string{}}
 	var problems []error
 	for _, name := range sortedKeys(s.Assets) {

@@ -51,7 +51,7 @@ func link(t *testing.T, assets, pages map[string]string) (map[string]string, err
 	for name, content := range pages {
 		s.Pages[name] = []byte(content)
 	}
-	site, err := s.link()
+	site, err := s.linkAssets()
 	text := map[string]string{}
 	for name, content := range site {
 		text[name] = string(content)

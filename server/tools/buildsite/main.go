@@ -52,7 +52,7 @@ func build(outDir, workDir string, quick bool) ([]builtFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	site, err := src.link()
+	site, err := src.linkAssets()
 	if err != nil {
 		return nil, fmt.Errorf("link the site:\n%w", err)
 	}

@@ -229,11 +229,11 @@ func refusesOtherTables(t *testing.T, whole []byte) {
 	at := bytes.Index(image, headerMagic)
 	for name, damage := range map[string]func(header []byte){
 		"another magic":      func(h []byte) { h[0]-- },
-		"no functions":       func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCount:], 0) },
-		"too many functions": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCount:], 1<<40) },
-		"tables in disorder": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFiles:], 1<<40) },
+		"no functions":       func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCountOffset:], 0) },
+		"too many functions": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCountOffset:], 1<<40) },
+		"tables in disorder": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFilesOffset:], 1<<40) },
 		"two headers":        func(h []byte) { copy(h[len(h)-100:], headerMagic) },
-		"tables elsewhere":   func(h []byte) { h[headerEntries+1] ^= 1 },
+		"tables elsewhere":   func(h []byte) { h[headerEntriesOffset+1] ^= 1 },
 	} {
 		b := bytes.Clone(image)
 		damage(b[at:])

@@ -32,7 +32,7 @@ func WithDirectJumps(module []byte) ([]byte, error) {
 	return rewriteFunctions(module, func(body []byte) []byte {
 		if locals, code, jumpTable, ok := readCode(body); ok {
 			if f, ok := newFunction(code, jumpTable); ok {
-				return f.appendDirect(bytes.Clone(locals))
+				return f.appendWithDirectJumps(bytes.Clone(locals))
 			}
 		}
 		return body
@@ -84,8 +84,8 @@ func newFunction(code []instruction, jumpTable []int) (f function, ok bool) {
 	if selector := code[f.brTableIndex-1]; selector.op != opLocalGet || selector.arg != 0 {
 		return f, false
 	}
-	for _, i := range code[outerBlock : f.brTableIndex-1] {
-		if i.op != opBlock {
+	for _, instr := range code[outerBlock : f.brTableIndex-1] {
+		if instr.op != opBlock {
 			return f, false
 		}
 	}
@@ -96,9 +96,9 @@ func newFunction(code []instruction, jumpTable []int) (f function, ok bool) {
 // readsLocal0 reports whether code reads local 0 anywhere but right after writing it. (Go keeps a
 // function's address there while it orders the arguments of a call.)
 func readsLocal0(code []instruction) bool {
-	for n, i := range code {
-		if i.op == opLocalGet && i.arg == 0 {
-			followsWrite := code[n-1].op == opI32Const && code[n-2].op == opLocalSet && code[n-2].arg == 0
+	for index, instr := range code {
+		if instr.op == opLocalGet && instr.arg == 0 {
+			followsWrite := code[index-1].op == opI32Const && code[index-2].op == opLocalSet && code[index-2].arg == 0
 			if !followsWrite {
 				return true
 			}
@@ -111,46 +111,46 @@ func readsLocal0(code []instruction) bool {
 const jumpLength = 3
 
 // appendWithDirectJumps appends the function's code to out, with each forward jump replaced by one instruction.
-func (f *function) appendDirect(out []byte) []byte {
-	for n := 0; n < len(f.code); {
-		if jump, replacedCount := f.directJumpAt(n); replacedCount > 0 {
+func (f *function) appendWithDirectJumps(out []byte) []byte {
+	for index := 0; index < len(f.code); {
+		if jump, replacedCount := f.directJumpAt(index); replacedCount > 0 {
 			out = append(out, jump.bytes...)
-			n += replacedCount
+			index += replacedCount
 			continue
 		}
-		f.updateOpenBlocks(n)
-		out = append(out, f.code[n].bytes...)
-		n++
+		f.updateOpenBlocks(index)
+		out = append(out, f.code[index].bytes...)
+		index++
 	}
 	return out
 }
 
 // directJumpAt returns the br or br_if that replaces the forward jump at index, and how many instructions it replaces.
 // That count is 0 if there is no forward jump.
-func (f *function) directJumpAt(n int) (jump instruction, replacedCount int) {
-	if n <= f.brTableIndex {
+func (f *function) directJumpAt(index int) (jump instruction, replacedCount int) {
+	if index <= f.brTableIndex {
 		return jump, 0
 	}
 	const outsideIf, insideIf = 0, 1 // the extra depth of the jump
-	isVoidIf := f.code[n].op == opIf && f.code[n].arg == typeVoid
-	ifEnd := n + 1 + jumpLength
+	isVoidIf := f.code[index].op == opIf && f.code[index].arg == typeVoid
+	ifEnd := index + 1 + jumpLength
 	if isVoidIf && ifEnd < len(f.code) && f.code[ifEnd].op == opEnd {
-		if depth, ok := f.forwardDepth(n+1, insideIf); ok {
+		if depth, ok := f.forwardDepth(index+1, insideIf); ok {
 			return indexInstruction(opBrIf, int64(depth)), jumpLength + 2 // with the if and its end
 		}
-	} else if depth, ok := f.forwardDepth(n, outsideIf); ok {
+	} else if depth, ok := f.forwardDepth(index, outsideIf); ok {
 		return indexInstruction(opBr, int64(depth)), jumpLength
 	}
 	return jump, 0
 }
 
 // updateOpenBlocks records the block that the instruction at index opens or closes.
-func (f *function) updateOpenBlocks(n int) {
-	switch f.code[n].op {
+func (f *function) updateOpenBlocks(index int) {
+	switch f.code[index].op {
 	case opBlock, opLoop, opIf:
 		piece := noPiece
 		firstPieceBlock := f.brTableIndex - 2 // only the local.get is between this block and the br_table
-		if k := firstPieceBlock - n; k >= 0 && k < f.pieceCount {
+		if k := firstPieceBlock - index; k >= 0 && k < f.pieceCount {
 			piece = k
 		}
 		f.openBlocks = append(f.openBlocks, piece)
@@ -163,11 +163,11 @@ func (f *function) updateOpenBlocks(n int) {
 
 // forwardDepth returns the depth of the block that ends at the target of the jump at index. It returns
 // false unless that is a forward jump. extraDepth is the number of ifs around the jump that are not in f.openBlocks.
-func (f *function) forwardDepth(n, extraDepth int) (depth int, ok bool) {
-	if n+jumpLength > len(f.code) {
+func (f *function) forwardDepth(index, extraDepth int) (depth int, ok bool) {
+	if index+jumpLength > len(f.code) {
 		return 0, false
 	}
-	jump := f.code[n : n+jumpLength]
+	jump := f.code[index : index+jumpLength]
 	isJump := startsWith(jump, opI32Const, opLocalSet, opBr) && jump[1].arg == 0
 	targetsLoop := int(jump[2].arg) == len(f.openBlocks)+extraDepth-f.loopDepth
 	if !isJump || !targetsLoop {

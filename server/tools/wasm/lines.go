@@ -26,26 +26,26 @@ var headerMagic = []byte{0xf1, 0xff, 0xff, 0xff, 0, 0, 1, 8}
 
 // Offsets of the fields of pcHeader and _func, and the sizes of both, in bytes. The comments are the runtime's names.
 const (
-	headerFuncCount = 8  // nfunc
-	headerFiles     = 40 // cuOffset
-	headerTables    = 56 // pctabOffset
-	headerEntries   = 64 // pclnOffset
-	headerSize      = 72
+	headerFuncCountOffset = 8  // nfunc
+	headerFilesOffset     = 40 // cuOffset
+	headerTablesOffset    = 56 // pctabOffset
+	headerEntriesOffset   = 64 // pclnOffset
+	headerSize            = 72
 
-	funcFrameSizes = 16 // pcsp
-	funcFiles      = 20 // pcfile
-	funcLines      = 24 // pcln
-	funcTableCount = 28 // npcdata
-	funcUnit       = 32 // cuOffset
-	funcFirstLine  = 36 // startLine
-	funcDataCount  = 43 // nfuncdata
-	funcSize       = 44
+	funcFrameSizesOffset = 16 // pcsp
+	funcFilesOffset      = 20 // pcfile
+	funcLinesOffset      = 24 // pcln
+	funcTableCountOffset = 28 // npcdata
+	funcUnitOffset       = 32 // cuOffset
+	funcFirstLineOffset  = 36 // startLine
+	funcDataCountOffset  = 43 // nfuncdata
+	funcSize             = 44
 )
 
 // Indexes of the lists that follow a _func: its tables, then its data (internal/abi/symtab.go).
 const (
-	tableUnsafePoints = 0
-	dataArguments     = 5
+	unsafePointsTableIndex = 0
+	argumentsDataIndex     = 5
 )
 
 // withoutLines returns a program without tables of files and lines. There are zeros in their
@@ -99,29 +99,31 @@ func (f funcRecord) tableField(i int) []byte { return f[funcSize+fieldSize*i:] }
 // dataField returns the rest of the record, beginning at the field with the offset of data i.
 func (f funcRecord) dataField(i int) []byte { return f.tableField(f.tableCount() + i) }
 
-func (f funcRecord) tableCount() int { return int(binary.LittleEndian.Uint32(f[funcTableCount:])) }
+func (f funcRecord) tableCount() int {
+	return int(binary.LittleEndian.Uint32(f[funcTableCountOffset:]))
+}
 
 // readLineTables finds the tables in memory that begins with a pcHeader.
 func readLineTables(b []byte) (t lineTables, err error) {
 	headerField := func(at int) uint64 { return binary.LittleEndian.Uint64(b[at:]) }
-	funcCount := headerField(headerFuncCount)
-	files, tables := headerField(headerFiles), headerField(headerTables)
-	entries := headerField(headerEntries)
-	isOrdered := headerSize <= files && files <= tables && tables <= entries
-	if !isOrdered || funcCount == 0 || funcCount > entries {
+	funcCount := headerField(headerFuncCountOffset)
+	filesStart, tablesStart := headerField(headerFilesOffset), headerField(headerTablesOffset)
+	entriesStart := headerField(headerEntriesOffset)
+	isOrdered := headerSize <= filesStart && filesStart <= tablesStart && tablesStart <= entriesStart
+	if !isOrdered || funcCount == 0 || funcCount > entriesStart {
 		return t, errUnknownTables
 	}
-	t.files, t.tables = b[files:tables], b[tables:entries]
+	t.files, t.tables = b[filesStart:tablesStart], b[tablesStart:entriesStart]
 	previousAddress := uint32(0)
 	for i := range funcCount {
-		entry := b[entries+8*i:] // two uint32: the address of the function, and the offset of its _func
+		entry := b[entriesStart+8*i:] // two uint32: the address of the function, and the offset of its _func
 		address := binary.LittleEndian.Uint32(entry)
 		if address < previousAddress { // the functions are sorted by their addresses
 			return t, errUnknownTables
 		}
 		previousAddress = address
-		f := funcRecord(b[entries+uint64(binary.LittleEndian.Uint32(entry[4:])):])
-		t.funcs = append(t.funcs, f[:funcSize+fieldSize*(f.tableCount()+int(f[funcDataCount]))])
+		f := funcRecord(b[entriesStart+uint64(binary.LittleEndian.Uint32(entry[4:])):])
+		t.funcs = append(t.funcs, f[:funcSize+fieldSize*(f.tableCount()+int(f[funcDataCountOffset]))])
 	}
 	return t, nil
 }
@@ -141,7 +143,7 @@ func (t *lineTables) pack() {
 	}
 	for _, f := range t.funcs {
 		f.clearUnusedFields()
-		keepTable(f[funcFrameSizes:])
+		keepTable(f[funcFrameSizesOffset:])
 		for i := range f.tableCount() {
 			keepTable(f.tableField(i))
 		}
@@ -153,14 +155,14 @@ func (t *lineTables) pack() {
 
 // clearUnusedFields removes the references to the function's files and lines, its unsafe points and its arguments.
 func (f funcRecord) clearUnusedFields() {
-	for _, field := range [...]int{funcFiles, funcLines, funcUnit, funcFirstLine} {
+	for _, field := range [...]int{funcFilesOffset, funcLinesOffset, funcUnitOffset, funcFirstLineOffset} {
 		clear(f[field : field+fieldSize])
 	}
-	if f.tableCount() > tableUnsafePoints {
-		clear(f.tableField(tableUnsafePoints)[:fieldSize])
+	if f.tableCount() > unsafePointsTableIndex {
+		clear(f.tableField(unsafePointsTableIndex)[:fieldSize])
 	}
-	if f[funcDataCount] > dataArguments {
-		binary.LittleEndian.PutUint32(f.dataField(dataArguments), noData)
+	if f[funcDataCountOffset] > argumentsDataIndex {
+		binary.LittleEndian.PutUint32(f.dataField(argumentsDataIndex), noData)
 	}
 }
 

@@ -16,15 +16,15 @@ func WithUniformCalls(module []byte) ([]byte, error) {
 	return rewriteFunctions(module, func(body []byte) []byte {
 		locals, code, _, ok := readCode(body)
 		usesGoConvention := ok && bytes.HasPrefix(body[len(locals):], goPrologue) &&
-			bytes.HasPrefix(locals[1:], goLocals)
+			bytes.HasPrefix(locals[1:], stackPointerLocalGroup)
 		if !usesGoConvention {
 			return body
 		}
 		code = unwindByReturn(foldStackOffsets(removeRedundant(code)))
 		locals, code = shareFunctionAddress(locals, code)
 		out := bytes.Clone(locals)
-		for _, i := range code {
-			out = append(out, i.bytes...)
+		for _, instr := range code {
+			out = append(out, instr.bytes...)
 		}
 		return out
 	})
@@ -32,27 +32,27 @@ func WithUniformCalls(module []byte) ([]byte, error) {
 
 // A function of Go has one parameter, which is local 0. It begins by copying the stack pointer from global 0 to local 1.
 var (
-	goLocals   = []byte{1, typeI32}
-	goPrologue = []byte{opGlobalGet, 0, opLocalSet, localStackPointer}
+	stackPointerLocalGroup = []byte{1, typeI32}
+	goPrologue             = []byte{opGlobalGet, 0, opLocalSet, localStackPointer}
 )
 
 const (
 	localStackPointer = 1
-	localFunction     = 2 // added by shareFunctionAddress
+	localFunctionBits = 2 // added by shareFunctionAddress
 )
 
 // removeRedundant removes nops, and extensions to 64 bits that the next instruction does not need.
 func removeRedundant(code []instruction) (out []instruction) {
-	for _, i := range code {
-		last := len(out) - 1
-		switch extended := last >= 0 && out[last].op == opExtend; {
-		case i.op == opNop:
-		case extended && i.op == opWrap:
-			out = out[:last]
-		case extended && i.op == opI64Eqz:
-			out[last] = plainInstruction(opI32Eqz)
+	for _, instr := range code {
+		lastIndex := len(out) - 1
+		switch followsExtension := lastIndex >= 0 && out[lastIndex].op == opExtend; {
+		case instr.op == opNop:
+		case followsExtension && instr.op == opWrap:
+			out = out[:lastIndex]
+		case followsExtension && instr.op == opI64Eqz:
+			out[lastIndex] = plainInstruction(opI32Eqz)
 		default:
-			out = append(out, i)
+			out = append(out, instr)
 		}
 	}
 	return out
@@ -84,8 +84,8 @@ func foldStackOffsets(code []instruction) (out []instruction) {
 // nil if anything but simple arithmetic comes first.
 func findMemoryAccess(code []instruction) *instruction {
 	operandsAbove := 0 // on top of the address
-	for n, i := range code {
-		switch op := i.op; {
+	for n, instr := range code {
+		switch op := instr.op; {
 		case isLoad(op) && operandsAbove == 0, isStore(op) && operandsAbove == 1:
 			return &code[n]
 		case op == opLocalGet, op == opGlobalGet, op == opI32Const, op == opI64Const:
@@ -126,8 +126,8 @@ func unwindByReturn(code []instruction) (out []instruction) {
 		plainInstruction(opEnd),
 	}
 	depth := int64(0)
-	for n, i := range code {
-		switch i.op {
+	for n, instr := range code {
+		switch instr.op {
 		case opBlock, opLoop, opIf:
 			depth++
 		case opEnd:
@@ -136,10 +136,10 @@ func unwindByReturn(code []instruction) (out []instruction) {
 				return code
 			}
 		}
-		if i.op == opBrIf && i.arg == depth-1 {
+		if instr.op == opBrIf && instr.arg == depth-1 {
 			out = append(out, unwind...)
 		} else {
-			out = append(out, i)
+			out = append(out, instr)
 		}
 	}
 	return out
@@ -149,32 +149,32 @@ func unwindByReturn(code []instruction) (out []instruction) {
 // constant with that number in the high bits and the resume point in the low 16 bits. After the rewrite,
 // the high bits are in a new local, and each call adds its resume point.
 func shareFunctionAddress(locals []byte, code []instruction) ([]byte, []instruction) {
-	const placeMask = 1<<16 - 1
+	const resumePointMask = 1<<16 - 1
 	isReturnAddress := func(n int) bool {
 		isStoredConstant := n >= 2 && startsWith(code[n-2:], opGlobalSet, opLocalGet, opI64Const, opI64Store)
-		return isStoredConstant && code[n].arg > placeMask
+		return isStoredConstant && code[n].arg > resumePointMask
 	}
-	first := 0
-	for first < len(code) && !isReturnAddress(first) {
-		first++
+	firstReturnAddress := 0
+	for firstReturnAddress < len(code) && !isReturnAddress(firstReturnAddress) {
+		firstReturnAddress++
 	}
-	if first == len(code) {
+	if firstReturnAddress == len(code) {
 		return locals, code
 	}
-	functionBits := code[first].arg &^ placeMask
-	out := []instruction{constInstruction(opI64Const, functionBits), indexInstruction(opLocalSet, localFunction)}
-	for n, i := range code {
+	functionBits := code[firstReturnAddress].arg &^ resumePointMask
+	out := []instruction{constInstruction(opI64Const, functionBits), indexInstruction(opLocalSet, localFunctionBits)}
+	for n, instr := range code {
 		switch {
-		case isReturnAddress(n) && i.arg&^placeMask == functionBits:
-			out = append(out, indexInstruction(opLocalGet, localFunction),
-				constInstruction(opI64Const, i.arg&placeMask), plainInstruction(opI64Add))
-		case i.op >= opLocalGet && i.op <= opLocalTee && i.arg >= localFunction:
-			out = append(out, indexInstruction(i.op, i.arg+1))
+		case isReturnAddress(n) && instr.arg&^resumePointMask == functionBits:
+			out = append(out, indexInstruction(opLocalGet, localFunctionBits),
+				constInstruction(opI64Const, instr.arg&resumePointMask), plainInstruction(opI64Add))
+		case instr.op >= opLocalGet && instr.op <= opLocalTee && instr.arg >= localFunctionBits:
+			out = append(out, indexInstruction(instr.op, instr.arg+1))
 		default:
-			out = append(out, i)
+			out = append(out, instr)
 		}
 	}
 	// The locals are a count of groups, and for each group a count and a type. Go has few groups, so their count is one byte.
-	groupCount, otherGroups := locals[0], locals[1+len(goLocals):]
-	return slices.Concat([]byte{groupCount + 1}, goLocals, []byte{1, typeI64}, otherGroups), out
+	groupCount, otherGroups := locals[0], locals[1+len(stackPointerLocalGroup):]
+	return slices.Concat([]byte{groupCount + 1}, stackPointerLocalGroup, []byte{1, typeI64}, otherGroups), out
 }

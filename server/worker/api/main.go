@@ -55,9 +55,9 @@ func newHandler() (http.Handler, error) {
 		return nil, err
 	}
 	shortLinks, err := links.New(links.Config{
-		Store: kvstore.Store{Namespace: namespace}, Site: readSiteFile,
-		Page: []byte(cloudflare.Getenv(variableIndexPage)), Embed: []byte(cloudflare.Getenv(variableEmbedPage)),
-		Address: siteAddress(), Limit: rateLimit{bindingLinkLimit},
+		Store: kvstore.Store{Namespace: namespace}, ReadSiteFile: readSiteFile,
+		PlaygroundHTML: []byte(cloudflare.Getenv(variableIndexPage)), EmbedHTML: []byte(cloudflare.Getenv(variableEmbedPage)),
+		Address: siteAddress(), CreateLimit: rateLimit{bindingLinkLimit},
 		LongWork: rateLimit{bindingWorkLimit}.runLimited, ShortWork: rateLimit{bindingWorkLimit}.runLimited,
 	})
 	if err != nil {

@@ -47,7 +47,7 @@ type hostedRoom struct {
 	queueByPeer map[uint32]sendQueue
 	memoryBytes int     // see setMemory
 	lastUsedMs  float64 // when setMemory was called last
-	costs
+	effortAccount
 }
 
 var (
@@ -81,7 +81,7 @@ const inputBytesMin = hosting.SizeMax + 1
 // reserveInput makes the input buffer large enough for size bytes, and returns its address.
 //
 //go:wasmexport input
-func input(size int32) uint32 {
+func reserveInput(size int32) uint32 {
 	switch {
 	case int(size) > len(inputBuffer):
 		inputBuffer = make([]byte, size)
@@ -94,7 +94,7 @@ func input(size int32) uint32 {
 // addressOfOutput returns the address of the array output.
 //
 //go:wasmexport result
-func result() uint32 { return uint32(uintptr(unsafe.Pointer(&output))) }
+func addressOfOutput() uint32 { return uint32(uintptr(unsafe.Pointer(&output))) }
 
 func addressOf(b []byte) uint32 { return uint32(uintptr(unsafe.Pointer(unsafe.SliceData(b)))) }
 
@@ -126,9 +126,9 @@ func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
 }
 
 // config returns the configuration of a room.
-func (r *hostedRoom) config(ownEngines bool) room.Config {
+func (r *hostedRoom) config(allowOwnEngines bool) room.Config {
 	c := room.Config{Limits: room.DefaultLimits()}
-	c.Limits.AllowOwnEngines = ownEngines
+	c.Limits.AllowOwnEngines = allowOwnEngines
 	c.Throttle = r.throttle
 	return c
 }
@@ -137,13 +137,13 @@ func (r *hostedRoom) config(ownEngines bool) room.Config {
 // handle, or 0 with the error as the output.
 //
 //go:wasmexport create
-func create(now float64, ownEngines bool, idSize, makerSize, scriptSize, keySize int32) int32 {
+func createRoom(nowMs float64, allowOwnEngines bool, idSize, makerSize, scriptSize, keySize int32) int32 {
 	in := inputStrings(idSize, makerSize, scriptSize, keySize)
 	id, maker, script, key := in[0], limit.VisitorOf(in[1]), in[2], in[3]
 	handle, r := registerRoom(maker)
 	var err error
-	if r.Room, err = room.New(r.config(ownEngines), id, script, key, toRealTime(now)); err != nil {
-		forget(handle)
+	if r.Room, err = room.New(r.config(allowOwnEngines), id, script, key, toRealTime(nowMs)); err != nil {
+		dropRoom(handle)
 		setOutput([]byte(phrase.Of(err)))
 		return 0
 	}
@@ -184,7 +184,7 @@ func rateLimitKeys(addressSize int32) {
 // comma, and the limit.Network.QuotaFactor.
 //
 //go:wasmexport networks
-func networks(addressSize int32) {
+func outputNetworks(addressSize int32) {
 	var lines []string
 	for _, n := range limit.VisitorOf(inputStrings(addressSize)[0]).Networks() {
 		lines = append(lines, n.String()+","+strconv.Itoa(n.QuotaFactor()))
@@ -195,7 +195,7 @@ func networks(addressSize int32) {
 // describeRoom outputs the engine of a room, its number of nodes and its title, one on each line.
 //
 //go:wasmexport about
-func about(handle int32) {
+func describeRoom(handle int32) {
 	a := roomByHandle[handle].About()
 	setOutput([]byte(a.Engine + "\n" + strconv.Itoa(a.Nodes) + "\n" + a.Title))
 }
@@ -203,22 +203,22 @@ func about(handle int32) {
 // connect is called for a new connection. The input is the address of its visitor.
 //
 //go:wasmexport connect
-func connect(handle int32, now float64, peer uint32, addressSize int32) {
-	roomByHandle[handle].Connect(toRealTime(now), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
+func connect(handle int32, nowMs float64, peer uint32, addressSize int32) {
+	roomByHandle[handle].Connect(toRealTime(nowMs), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
 }
 
 // reattach is called for a connection that was open before the room was restored. The input is its attachment. It
 // reports whether the connection can continue.
 //
 //go:wasmexport reattach
-func reattach(handle int32, now float64, peer uint32, size int32) bool {
-	return roomByHandle[handle].Reattach(toRealTime(now), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
+func reattach(handle int32, nowMs float64, peer uint32, size int32) bool {
+	return roomByHandle[handle].Reattach(toRealTime(nowMs), room.Peer(peer), bytes.Clone(inputBuffer[:size]))
 }
 
 // outputAttachment outputs the attachment of a connection, and reports whether it has changed.
 //
 //go:wasmexport attachment
-func attachment(handle int32, peer uint32) bool {
+func outputAttachment(handle int32, peer uint32) bool {
 	b := roomByHandle[handle].Attachment(room.Peer(peer))
 	setOutput(b)
 	return b != nil
@@ -227,39 +227,39 @@ func attachment(handle int32, peer uint32) bool {
 // receive is called for a binary message, which is the input.
 //
 //go:wasmexport receive
-func receive(handle int32, now float64, peer uint32, size int32) {
+func receive(handle int32, nowMs float64, peer uint32, size int32) {
 	failIfAsked(inputBuffer[:size])
-	roomByHandle[handle].receiveWithinRate(now, peer, inputBuffer[:size])
+	roomByHandle[handle].receiveWithinRate(nowMs, peer, inputBuffer[:size])
 }
 
 // onPing is called with the time of the last ping of a connection.
 //
 //go:wasmexport pinged
-func pinged(handle int32, now float64, peer uint32, lastPing float64) {
-	roomByHandle[handle].Pinged(toRealTime(now), room.Peer(peer), toRealTime(lastPing))
+func onPing(handle int32, nowMs float64, peer uint32, lastPingMs float64) {
+	roomByHandle[handle].Pinged(toRealTime(nowMs), room.Peer(peer), toRealTime(lastPingMs))
 }
 
 // receiveText is called for a text message other than a ping.
 //
 //go:wasmexport receiveText
-func receiveText(handle int32, now float64, peer uint32) {
-	closeConn(roomByHandle[handle], now, peer, room.CloseText)
+func receiveText(handle int32, nowMs float64, peer uint32) {
+	closeConn(roomByHandle[handle], nowMs, peer, room.CloseText)
 }
 
 // checkQueue is called with the number of bytes that wait for a connection. If hasNextFrame is set, another frame is
 // about to be sent. If the connection is too slow, checkQueue closes it and returns false.
 //
 //go:wasmexport checkQueue
-func checkQueue(handle int32, now float64, peer uint32, waitingBytes float64, hasNextFrame bool) bool {
+func checkQueue(handle int32, nowMs float64, peer uint32, waitingBytes float64, hasNextFrame bool) bool {
 	r := roomByHandle[handle]
 	q, known := r.queueByPeer[peer]
 	if !known || waitingBytes == 0 || waitingBytes < q.waitingBytes {
-		q.lastProgressMs = now
+		q.lastProgressMs = nowMs
 	}
 	overflows := hasNextFrame && waitingBytes > queueBytesMax
-	if overflows || now-q.lastProgressMs > stallTimeoutMs {
+	if overflows || nowMs-q.lastProgressMs > stallTimeoutMs {
 		delete(r.queueByPeer, peer)
-		closeConn(r, now, peer, room.CloseTooSlow)
+		closeConn(r, nowMs, peer, room.CloseTooSlow)
 		return false
 	}
 	q.waitingBytes = waitingBytes
@@ -280,9 +280,9 @@ const queueBytesMax = 1 << 20
 const stallTimeoutMs = 10_000
 
 // closeConn closes a connection for a reason that package room cannot detect.
-func closeConn(r *hostedRoom, now float64, peer uint32, c *room.Closure) {
+func closeConn(r *hostedRoom, nowMs float64, peer uint32, c *room.Closure) {
 	const orderly = false
-	r.Disconnect(toRealTime(now), room.Peer(peer), orderly)
+	r.Disconnect(toRealTime(nowMs), room.Peer(peer), orderly)
 	r.pendingOuts = append(r.pendingOuts, room.Out{Peer: room.Peer(peer), Close: c.Code, CloseReason: c.Reason})
 }
 
@@ -293,34 +293,34 @@ var pieceLimits limit.Table
 // returns false and has to be called again.
 //
 //go:wasmexport drained
-func drained(handle int32, now float64, peer uint32) bool {
+func onDrained(handle int32, nowMs float64, peer uint32) bool {
 	r, p := roomByHandle[handle], room.Peer(peer)
-	if pieceLimits.Take(int64(toRealTime(now)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
+	if pieceLimits.Take(int64(toRealTime(nowMs)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
 		return false
 	}
-	r.Drained(toRealTime(now), p)
+	r.Drained(toRealTime(nowMs), p)
 	return true
 }
 
 // disconnect is called when a connection has ended with a close code.
 //
 //go:wasmexport disconnect
-func disconnect(handle int32, now float64, peer uint32, code int32) {
+func disconnect(handle int32, nowMs float64, peer uint32, code int32) {
 	const normal, goingAway = 1000, 1001
 	delete(roomByHandle[handle].queueByPeer, peer)
-	roomByHandle[handle].Disconnect(toRealTime(now), room.Peer(peer), code == normal || code == goingAway)
+	roomByHandle[handle].Disconnect(toRealTime(nowMs), room.Peer(peer), code == normal || code == goingAway)
 }
 
 // tick is called at the time that nextTickMs has returned.
 //
 //go:wasmexport tick
-func tick(handle int32, now float64) { roomByHandle[handle].Tick(toRealTime(now)) }
+func tick(handle int32, nowMs float64) { roomByHandle[handle].Tick(toRealTime(nowMs)) }
 
 // nextTickMs returns when tick is to be called, or -1 if no tick is due.
 //
 //go:wasmexport next
-func next(handle int32) float64 {
-	t, due := roomByHandle[handle].Next()
+func nextTickMs(handle int32) float64 {
+	t, due := roomByHandle[handle].NextTickTime()
 	if !due {
 		return -1
 	}
@@ -331,14 +331,14 @@ func next(handle int32) float64 {
 // before they are sent. It returns false if there is nothing to store.
 //
 //go:wasmexport unsaved
-func unsaved(handle int32) bool {
+func prepareSending(handle int32) bool {
 	r := roomByHandle[handle]
-	record := r.Unsaved()
+	record := r.UnsavedRecord()
 	if r.chargeRecord != nil {
 		r.chargeRecord(len(record) / room.BytesPerEffort)
 		r.chargeRecord = nil
 	}
-	r.pendingOuts = append(r.pendingOuts, r.Outs()...)
+	r.pendingOuts = append(r.pendingOuts, r.TakeOuts()...)
 	return setOutputRecord(r, record)
 }
 
@@ -346,9 +346,9 @@ func unsaved(handle int32) bool {
 // stored already.
 //
 //go:wasmexport finalRecord
-func finalRecord(handle int32, now float64) bool {
+func finalRecord(handle int32, nowMs float64) bool {
 	r := roomByHandle[handle]
-	return setOutputRecord(r, r.Stop(toRealTime(now)))
+	return setOutputRecord(r, r.Stop(toRealTime(nowMs)))
 }
 
 // setOutputRecord outputs a record and returns true, unless the record is nil or equals the previous one.
@@ -365,7 +365,7 @@ func setOutputRecord(r *hostedRoom, record []byte) bool {
 // isOver reports whether a room is over, and is to be removed.
 //
 //go:wasmexport isOver
-func isOver(handle int32, now float64) bool { return roomByHandle[handle].Over(toRealTime(now)) }
+func isOver(handle int32, nowMs float64) bool { return roomByHandle[handle].IsOver(toRealTime(nowMs)) }
 
 // nextOut outputs the next room.Out of those that prepareSending has queued. It returns false if there is none.
 //
@@ -411,4 +411,4 @@ var closures = [...]*room.Closure{
 // outputClosure outputs the code and the reason of one of the closures.
 //
 //go:wasmexport closure
-func closure(index int32) { setOutputClosure(closures[index]) }
+func outputClosure(index int32) { setOutputClosure(closures[index]) }

@@ -22,9 +22,9 @@ var memoryByMaker limit.Shares
 // updateMemory updates the memory estimate of a room, and drops rooms until the others fit. It may drop the given room too.
 //
 //go:wasmexport updateMemory
-func updateMemory(handle int32, now float64) {
+func updateMemory(handle int32, nowMs float64) {
 	r := roomByHandle[handle]
-	r.setMemory(r.Stats().MemoryBytes, now)
+	r.setMemory(r.Stats().MemoryBytes, nowMs)
 }
 
 // memoryOf returns the estimated memory of a room in bytes.
@@ -33,20 +33,20 @@ func updateMemory(handle int32, now float64) {
 func memoryOf(handle int32) int32 { return int32(roomByHandle[handle].Stats().MemoryBytes) }
 
 // setMemory is called after each use of a room. It records how many bytes the room takes, and drops rooms if it has grown.
-func (r *hostedRoom) setMemory(bytes int, now float64) {
+func (r *hostedRoom) setMemory(bytes int, nowMs float64) {
 	growth := bytes - r.memoryBytes
-	r.memoryBytes, r.lastUsedMs = bytes, now
+	r.memoryBytes, r.lastUsedMs = bytes, nowMs
 	memoryByMaker.Add(r.maker, growth)
 	if growth > 0 {
-		makeSpace(now)
+		makeSpace(nowMs)
 	}
 }
 
 // makeSpace drops the rooms that have long been idle, and then others until the rest fits.
-func makeSpace(now float64) {
+func makeSpace(nowMs float64) {
 	for handle, r := range roomByHandle {
-		if now-r.lastUsedMs > idleKeepMs {
-			forget(handle)
+		if nowMs-r.lastUsedMs > idleKeepMs {
+			dropRoom(handle)
 		}
 	}
 	for memoryByMaker.Total() > allRoomsBytesMax {
@@ -56,7 +56,7 @@ func makeSpace(now float64) {
 				victim = handle
 			}
 		}
-		forget(victim)
+		dropRoom(victim)
 	}
 }
 
@@ -69,7 +69,7 @@ func (r *hostedRoom) compareForDrop(other *hostedRoom) int {
 // dropRoom removes a room from memory, if it is there.
 //
 //go:wasmexport forget
-func forget(handle int32) {
+func dropRoom(handle int32) {
 	r := roomByHandle[handle]
 	if r == nil {
 		return
@@ -84,4 +84,4 @@ func forget(handle int32) {
 // hasRoom reports whether a room is still in memory.
 //
 //go:wasmexport has
-func has(handle int32) bool { return roomByHandle[handle] != nil }
+func hasRoom(handle int32) bool { return roomByHandle[handle] != nil }

@@ -30,24 +30,24 @@ type restoreProgress struct{ effort, memoryBytes int }
 // longest runs.
 var restoreRate = limit.PerSecond(50_000, 2_000_000)
 
-var restoreEfforts limit.Table
+var restoreEffortByMaker limit.Table
 
 // beginRestore returns the handle of a room that continueRestore then restores. The input is its ID, its maker and its
 // record. memoryBytes is what the room took when it was stored. A room that does not fit is dropped before any work is
 // done. Otherwise two large rooms could evict each other for ever.
 //
 //go:wasmexport beginRestore
-func beginRestore(now, storedAt float64, ownEngines bool, memoryBytes, idSize, makerSize, recordSize int32) int32 {
+func beginRestore(nowMs, storedAtMs float64, allowOwnEngines bool, memoryBytes, idSize, makerSize, recordSize int32) int32 {
 	in := inputStrings(idSize, makerSize, recordSize)
 	id, maker, record := in[0], limit.VisitorOf(in[1]), in[2]
 	handle, r := registerRoom(maker)
 	r.restoration = &restoration{recordEffort: len(record) / room.BytesPerEffort}
 	r.restoration.nextSlice, r.restoration.stop = iter.Pull(func(yield func(restoreProgress) bool) {
-		config := r.config(ownEngines)
+		config := r.config(allowOwnEngines)
 		config.OnRestoreProgress = func(effort, memory int) bool { return yield(restoreProgress{effort, memory}) }
-		r.Room, r.restoration.err = room.Restore(config, id, []byte(record), toRealTime(storedAt))
+		r.Room, r.restoration.err = room.Restore(config, id, []byte(record), toRealTime(storedAtMs))
 	})
-	r.setMemory(max(int(memoryBytes), len(record)), now)
+	r.setMemory(max(int(memoryBytes), len(record)), nowMs)
 	return handle
 }
 
@@ -64,35 +64,35 @@ const (
 // continueRestore does the next slice of restoring a room.
 //
 //go:wasmexport continueRestore
-func continueRestore(handle int32, now float64) int32 {
+func continueRestore(handle int32, nowMs float64) int32 {
 	r := roomByHandle[handle]
 	if r == nil {
 		return restoreDropped
 	}
 	state := r.restoration
 	if !state.hasBegun {
-		r.lastUsedMs = now
-		if isNetworkRestoring(r.maker, now) {
+		r.lastUsedMs = nowMs
+		if isNetworkRestoring(r.maker, nowMs) {
 			return restoreWaiting
 		}
-		if wait := restoreEfforts.Take(int64(toRealTime(now)), r.maker, restoreRate, state.recordEffort); wait > 0 {
-			forget(handle)
+		if wait := restoreEffortByMaker.Take(int64(toRealTime(nowMs)), r.maker, restoreRate, state.recordEffort); wait > 0 {
+			dropRoom(handle)
 			return restoreDropped
 		}
 		state.hasBegun = true
 	}
 	if progress, isUnfinished := state.nextSlice(); isUnfinished {
 		newEffort := max(progress.effort-state.chargedEffort, 0)
-		restoreEfforts.Spend(int64(toRealTime(now)), r.maker, restoreRate, newEffort)
+		restoreEffortByMaker.Spend(int64(toRealTime(nowMs)), r.maker, restoreRate, newEffort)
 		state.chargedEffort = progress.effort
-		r.setMemory(max(r.memoryBytes, progress.memoryBytes), now)
+		r.setMemory(max(r.memoryBytes, progress.memoryBytes), nowMs)
 		return restoreUnfinished
 	}
 	r.restoration = nil
 	if state.err == nil {
 		return restoreDone
 	}
-	forget(handle)
+	dropRoom(handle)
 	if errors.Is(state.err, room.ErrTooLarge) {
 		return restoreTooLarge
 	}
@@ -102,10 +102,10 @@ func continueRestore(handle int32, now float64) int32 {
 
 // isNetworkRestoring reports whether a room from the maker's network (IPv4 /24, IPv6 /48) is being restored. Many
 // restorations at once would leave other rooms only a small part of the thread.
-func isNetworkRestoring(maker limit.Visitor, now float64) bool {
+func isNetworkRestoring(maker limit.Visitor, nowMs float64) bool {
 	for _, r := range roomByHandle {
-		isRestoring := r.restoration != nil && r.restoration.hasBegun && now-r.lastUsedMs <= idleKeepMs
-		if isRestoring && r.maker.Anonymous() == maker.Anonymous() {
+		isRestoring := r.restoration != nil && r.restoration.hasBegun && nowMs-r.lastUsedMs <= idleKeepMs
+		if isRestoring && r.maker.Anonymized() == maker.Anonymized() {
 			return true
 		}
 	}

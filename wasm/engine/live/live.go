@@ -155,7 +155,7 @@ func (w *Worker) updateMirror(f frame.Frame) {
 		}
 	case frame.Head:
 		// Skip a Head that arrives before its events, because some of its actions may be missing too.
-		if n, _ := w.tab.Events(); w.mirror != nil && n == int(f.EventCount) {
+		if eventCount, _ := w.tab.Events(); w.mirror != nil && eventCount == int(f.EventCount) {
 			w.mirror.AddHead(f)
 		}
 	}

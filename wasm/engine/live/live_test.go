@@ -30,7 +30,7 @@ type page struct {
 
 	n       uint32
 	answers map[uint32]frame.Frame
-	lines   []frame.Line
+	lines   []frame.ConnStatus
 	told    frame.Room
 	opened  frame.Opened
 	head    frame.Head
@@ -60,7 +60,7 @@ func (p *page) Connect(socket uint32, _ string) {
 	p.queue = append(p.queue, func() {
 		p.open = true
 		p.room.Connect(p.now, p.peer, 0)
-		p.w.Tab().Opened(socket)
+		p.w.Tab().SocketOpened(socket)
 	})
 }
 
@@ -85,11 +85,11 @@ func (p *page) RandomBits() uint64 { return uint64(p.now) }
 func (p *page) Report(why string)  { p.t.Errorf("reported: %s", why) }
 func (p *page) Discard(r string)   { p.disks.Discard(r) }
 
-func (p *page) Load(ticket uint32, d tab.Disk) { p.w.Tab().Loaded(ticket, p.disks.Load(d), true) }
+func (p *page) Load(ticket uint32, d tab.Disk) { p.w.Tab().DiskLoaded(ticket, p.disks.Load(d), true) }
 
 func (p *page) Store(ticket uint32, d tab.Disk, offset int, b []byte) {
 	p.disks.Store(d, offset, b)
-	p.w.Tab().Stored(ticket, true)
+	p.w.Tab().DiskStored(ticket, true)
 }
 
 // take handles a frame of the worker.
@@ -99,7 +99,7 @@ func (p *page) take(b []byte) {
 		p.t.Fatal(err)
 	}
 	switch f := f.(type) {
-	case frame.Line:
+	case frame.ConnStatus:
 		p.lines = append(p.lines, f)
 	case frame.Room:
 		p.told = f
@@ -146,18 +146,18 @@ func (p *page) go_(d room.RealTime) {
 
 func (p *page) pump() {
 	for {
-		p.room.Unsaved()
-		outs := p.room.Outs()
+		p.room.UnsavedRecord()
+		outs := p.room.TakeOuts()
 		for _, o := range outs {
 			if o.Peer == p.peer && p.open && o.Frame != nil {
-				p.w.Tab().Received(p.socket, o.Frame)
+				p.w.Tab().ReceivedBinary(p.socket, o.Frame)
 			}
 			if o.ReportDrained {
 				p.room.Drained(p.now, o.Peer)
 			}
 			if o.Close != 0 && o.Peer == p.peer && p.open {
 				p.open = false
-				p.w.Tab().Closed(p.socket, o.Close, o.CloseReason)
+				p.w.Tab().SocketClosed(p.socket, o.Close, o.CloseReason)
 			}
 		}
 		if len(outs) == 0 && len(p.queue) == 0 {
@@ -211,8 +211,8 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 	p.refused(frame.NewActLine(scenario.Action{Kind: scenario.Restart, Node: 1}), "already up")
 	p.refused(frame.Advance{Until: 1, EventLimit: 1}, "not possible in a room")
 	p.go_(5 * room.Second)
-	if len(p.w.Tab().Nodes()) != 1 || len(p.disks.Load(tab.Disk{Room: join.Room, Node: 1})) == 0 {
-		t.Errorf("the nodes %+v run here", p.w.Tab().Nodes())
+	if len(p.w.Tab().LastPlaces()) != 1 || len(p.disks.Load(tab.Disk{Room: join.Room, Node: 1})) == 0 {
+		t.Errorf("the nodes %+v run here", p.w.Tab().LastPlaces())
 	}
 
 	p.send(frame.Conduct{Verb: frame.Pause})
@@ -297,7 +297,7 @@ func TestAway(t *testing.T) {
 	if len(p.dids) != 2 || !strings.HasSuffix(p.dids[0], " crash n1") || !strings.HasSuffix(p.dids[1], " restart n1") {
 		t.Errorf("done was %q", p.dids)
 	}
-	if len(p.w.Tab().Nodes()) != 1 {
+	if len(p.w.Tab().LastPlaces()) != 1 {
 		t.Error("the node does not run here")
 	}
 }

@@ -37,13 +37,13 @@ func (r *Runner) explore(f frame.Explore) (frame.Frame, error) {
 	}
 	explorer.Run(statesPerAnswer)
 	answer := frame.Explored{
-		States: uint32(explorer.StateCount), Depth: uint32(explorer.Depth),
+		StateCount: uint32(explorer.StateCount), Depth: uint32(explorer.Depth),
 		Done: explorer.Done, Exhausted: explorer.VisitedAll(),
 	}
 	counterexample, err := explorer.Counterexample()
 	if counterexample != nil {
 		answer.Script = counterexample.Script.String()
-		answer.Moves = uint32(counterexample.MoveCount)
+		answer.MoveCount = uint32(counterexample.MoveCount)
 		answer.At = counterexample.Script.Duration
 	}
 	return answer, err

@@ -23,13 +23,13 @@ const notYet = -1
 // failoverMeter measures how long clients wait after a crash. It crashes the node that answered a client last.
 type failoverMeter struct {
 	frame.Failover
-	protocol          *consensus.Protocol
-	lastServer        consensus.NodeID // the node that answered last
-	leaders           consensus.NodeSet
-	lastApplied       [consensus.ClientsMax + 1]uint32         // by client: the number of its last applied request
-	lastSentAt        [consensus.ClientsMax + 1]consensus.Time // by client: when it last sent or resent a request
-	invokedAfterCrash [consensus.ClientsMax + 1]bool           // by client
-	appliedAfterCrash [consensus.ClientsMax + 1]bool           // by client
+	protocol           *consensus.Protocol
+	lastServer         consensus.NodeID // the node that answered last
+	leaders            consensus.NodeSet
+	lastAppliedRequest [consensus.ClientsMax + 1]uint32         // by client: the number of its last applied request
+	lastSentAt         [consensus.ClientsMax + 1]consensus.Time // by client: when it last sent or resent a request
+	invokedAfterCrash  [consensus.ClientsMax + 1]bool           // by client
+	appliedAfterCrash  [consensus.ClientsMax + 1]bool           // by client
 }
 
 // measureFailover returns the measured times, and a script that repeats the run. It takes some tens of milliseconds.
@@ -118,8 +118,8 @@ func (m *failoverMeter) observe(e *trace.Event) {
 		}
 	case trace.Apply:
 		client, requestNumber := e.Peer-consensus.ClientFirst, e.B
-		if e.Peer.IsClient() && requestNumber > m.lastApplied[client] {
-			m.lastApplied[client] = requestNumber
+		if e.Peer.IsClient() && requestNumber > m.lastAppliedRequest[client] {
+			m.lastAppliedRequest[client] = requestNumber
 			m.appliedAfterCrash[client] = sinceCrash >= 0
 		}
 	case trace.Answer:

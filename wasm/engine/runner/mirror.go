@@ -104,8 +104,8 @@ func (m *Mirror) ensureRun() bool {
 }
 
 // runToEvent continues the run to the first head with at least that many events, or to the last head.
-func (m *Mirror) runToEvent(events int) {
-	for m.err == nil && len(m.pendingHeads) > 0 && m.comparedEvents < events {
+func (m *Mirror) runToEvent(eventCount int) {
+	for m.err == nil && len(m.pendingHeads) > 0 && m.comparedEvents < eventCount {
 		head := m.pendingHeads[0]
 		m.pendingHeads = m.pendingHeads[1:]
 		m.replayToHead(head)
@@ -121,15 +121,15 @@ func (m *Mirror) runToEvent(events int) {
 func (m *Mirror) replayToHead(head frame.Head) {
 	for m.err == nil && m.replayedEvents() < int(head.EventCount) {
 		eventsBefore := m.replayedEvents()
-		hasAction := m.hasActionBy(head.Time)
+		hasAction := m.hasActionDueBy(head.Time)
 		until := head.Time
 		if hasAction {
 			until = m.pendingActions[0].At
 		}
-		reached := m.run.history.RunUntil(until, int(head.EventCount)-eventsBefore)
-		if reached && hasAction {
+		reachedTime := m.run.history.RunUntil(until, int(head.EventCount)-eventsBefore)
+		if reachedTime && hasAction {
 			m.applyNextAction()
-		} else if reached || m.replayedEvents() == eventsBefore {
+		} else if reachedTime || m.replayedEvents() == eventsBefore {
 			return
 		}
 	}
@@ -138,7 +138,7 @@ func (m *Mirror) replayToHead(head frame.Head) {
 func (m *Mirror) replayedEvents() int { return m.run.history.Head().EventCount() }
 
 // hasActionDueBy reports whether an action is pending at or before time t.
-func (m *Mirror) hasActionBy(t consensus.Time) bool {
+func (m *Mirror) hasActionDueBy(t consensus.Time) bool {
 	return len(m.pendingActions) > 0 && m.pendingActions[0].At <= t
 }
 
@@ -154,7 +154,7 @@ func (m *Mirror) compareDigest(head frame.Head) {
 // finishMoment applies the remaining actions at the time of the last head, and runs the remaining events of that time.
 // The room has already reported these actions, even if they have caused no events yet.
 func (m *Mirror) finishMoment() {
-	for m.err == nil && m.hasActionBy(m.comparedUntil) {
+	for m.err == nil && m.hasActionDueBy(m.comparedUntil) {
 		m.applyNextAction()
 	}
 	m.run.history.RunUntil(m.comparedUntil, noEventLimit)

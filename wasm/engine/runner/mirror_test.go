@@ -96,7 +96,7 @@ func TestTheMirrorAnswersAsARunnerDoes(t *testing.T) {
 			for range 3 {
 				after := uint32(rapid.IntRange(0, int(events)).Draw(rt, "after"))
 				ask(v, frame.Inspect{AfterEvents: after, Node: node})
-				ask(v, frame.Inspect{AfterEvents: after, Message: uint32(rapid.IntRange(1, 200).Draw(rt, "message"))})
+				ask(v, frame.Inspect{AfterEvents: after, MessageID: uint32(rapid.IntRange(1, 200).Draw(rt, "message"))})
 			}
 			ask(v, frame.GetLink{Until: r.w.Now() - consensus.Time(rapid.IntRange(0, 2).Draw(rt, "before"))*100_000_000, Title: "T"})
 		}

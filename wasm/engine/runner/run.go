@@ -57,7 +57,7 @@ func (r *run) answer(f frame.Frame) (frame.Frame, error) {
 	case frame.Inspect:
 		return r.inspect(f)
 	case frame.GetLink:
-		return r.link(f)
+		return r.makeLink(f)
 	}
 	return nil, errors.New("this frame is not a command")
 }
@@ -68,12 +68,12 @@ const fieldsMax = 4096
 // inspect returns all fields of a node or a message at a moment.
 func (r *run) inspect(f frame.Inspect) (frame.Frame, error) {
 	world := r.history.Seek(int(f.AfterEvents))
-	detail := frame.Detail{AfterEvents: f.AfterEvents, Node: f.Node, Message: f.Message}
+	detail := frame.Detail{AfterEvents: f.AfterEvents, Node: f.Node, MessageID: f.MessageID}
 	switch {
-	case f.Message != 0:
-		m, ok := world.Message(f.Message)
+	case f.MessageID != 0:
+		m, ok := world.Message(f.MessageID)
 		if !ok {
-			return nil, phrase.Errorf("message {1} is not in flight at that moment", strconv.FormatUint(uint64(f.Message), 10))
+			return nil, phrase.Errorf("message {1} is not in flight at that moment", strconv.FormatUint(uint64(f.MessageID), 10))
 		}
 		if m.Kind < consensus.KindEngine {
 			detail.Fields = sim.DescribeClient(m)
@@ -93,14 +93,14 @@ func (r *run) inspect(f frame.Inspect) (frame.Frame, error) {
 }
 
 // makeLink returns a recording of the run up to a moment that the run has reached.
-func (r *run) link(f frame.GetLink) (frame.Frame, error) {
+func (r *run) makeLink(f frame.GetLink) (frame.Frame, error) {
 	until := min(max(f.Until, 0), r.history.Head().Now())
 	r.history.RunUntil(until, noEventLimit) // run the remaining events of that time
 	w := r.history.SeekTime(until)
 	actionsDone := w.ActionsDone()
 	rec := replay.Recording{
 		Epochs: r.config.Epochs(), Script: r.script, End: until,
-		Digest: w.Digest(), Checks: r.history.Checks()[:actionsDone], KnownDigits: replay.DigestDigits,
+		Digest: w.Digest(), Checks: r.history.ActionDigests()[:actionsDone], KnownDigits: replay.DigestDigits,
 	}
 	rec.Script.Actions = r.history.Actions()[:actionsDone]
 	rec.Script.Title, rec.Script.Markers = f.Title, f.Markers

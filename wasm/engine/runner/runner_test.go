@@ -170,8 +170,8 @@ func TestInspect(t *testing.T) {
 		for v.log.At(after).T == e.T {
 			after++
 		}
-		d, ok := v.send(frame.Inspect{AfterEvents: uint32(after), Message: e.ID}).(frame.Detail)
-		if !ok || len(d.Fields) == 0 || d.Message != e.ID {
+		d, ok := v.send(frame.Inspect{AfterEvents: uint32(after), MessageID: e.ID}).(frame.Detail)
+		if !ok || len(d.Fields) == 0 || d.MessageID != e.ID {
 			t.Errorf("message %d of kind %d: %#v", e.ID, kind, v.last)
 		}
 	}
@@ -186,7 +186,7 @@ func TestInspect(t *testing.T) {
 	if !ok || !strings.Contains(names, "currentTerm") {
 		t.Errorf("node 3 has the fields %q", names)
 	}
-	v.refused(frame.Inspect{AfterEvents: 1, Message: 999999}, "not in flight")
+	v.refused(frame.Inspect{AfterEvents: 1, MessageID: 999999}, "not in flight")
 	v.send(frame.NewActLine(scenario.Action{At: consensus.Second, Kind: scenario.Crash, Node: 3}))
 	v.refused(frame.Inspect{AfterEvents: v.head.EventCount, Node: 3}, "has only its disk")
 }

@@ -25,7 +25,7 @@ func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 	if h == nil {
 		return nil, errors.New("no search has begun")
 	}
-	for eventLimit := h.Events + eventsPerAnswer; !h.Done && h.Events < eventLimit; {
+	for eventLimit := h.EventCount + eventsPerAnswer; !h.Done && h.EventCount < eventLimit; {
 		if err := h.Next(); err != nil {
 			return nil, err
 		}
@@ -59,10 +59,10 @@ func (r *Runner) beginHunt(f frame.Hunt) error {
 
 // huntProgress returns the counters of a hunt, and its best run so far.
 func huntProgress(h *search.Hunt) frame.Hunted {
-	answer := frame.Hunted{Runs: uint64(h.Runs), Events: uint64(h.Events), RulePairs: uint64(h.CoveredPairs()), Done: h.Done}
+	answer := frame.Hunted{RunCount: uint64(h.RunCount), EventCount: uint64(h.EventCount), RulePairCount: uint64(h.CoveredPairs()), Done: h.Done}
 	if best := h.Best; best != nil {
 		answer.Script = best.Script.String()
-		answer.Actions = uint32(len(best.Script.Actions))
+		answer.ActionCount = uint32(len(best.Script.Actions))
 		answer.BrokenInvariant, answer.At = best.InvariantNumber, best.At
 		if best.InvariantNumber == 0 { // no invariant is violated, so the run stalls
 			answer.StallReason = best.Failure
@@ -80,9 +80,9 @@ func foresee(f frame.Foresee) (frame.Frame, error) {
 	if err != nil {
 		return nil, err
 	}
-	broken, err := search.Futures(script, min(max(f.At, 0), scenario.RunMax), continuationCount)
+	brokenRuns, err := search.CountFailingFutures(script, min(max(f.At, 0), scenario.RunMax), continuationCount)
 	if err != nil {
 		return nil, err
 	}
-	return frame.Foreseen{BrokenRuns: uint32(broken), Runs: continuationCount}, nil
+	return frame.Foreseen{BrokenRunCount: uint32(brokenRuns), RunCount: continuationCount}, nil
 }

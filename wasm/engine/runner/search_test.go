@@ -11,7 +11,7 @@ func TestAHuntGoesOnInStepsAndBeginsAgainWithAScript(t *testing.T) {
 	v.refused(frame.Hunt{}, "no search has begun")
 	begin := frame.Hunt{Script: "nodes 3\n"}
 	first, second := v.send(begin).(frame.Hunted), v.send(frame.Hunt{}).(frame.Hunted)
-	if first.Done || first.Events < eventsPerAnswer || second.Events < first.Events+eventsPerAnswer || second.Runs <= first.Runs {
+	if first.Done || first.EventCount < eventsPerAnswer || second.EventCount < first.EventCount+eventsPerAnswer || second.RunCount <= first.RunCount {
 		t.Errorf("the answers are %+v and %+v", first, second)
 	}
 	v.refused(frame.Hunt{Script: "engine loom\n"}, "loom")
@@ -28,7 +28,7 @@ func TestAnExplorationGoesOnInStepsAndBeginsAgainWithAScript(t *testing.T) {
 	v.refused(frame.Explore{}, "no search has begun")
 	begin := frame.Explore{Script: "nodes 3\n"}
 	first, second := v.send(begin).(frame.Explored), v.send(frame.Explore{}).(frame.Explored)
-	if first.Done || first.Script != "" || first.States < statesPerAnswer || second.States <= first.States {
+	if first.Done || first.Script != "" || first.StateCount < statesPerAnswer || second.StateCount <= first.StateCount {
 		t.Errorf("the answers are %+v and %+v", first, second)
 	}
 	if again := v.send(begin); again != first {

@@ -10,11 +10,11 @@ import (
 
 // The times and the load of the runs of variants.
 const (
-	variantFaultAt     = 500 * consensus.Millisecond
-	variantLag         = 80 * consensus.Millisecond // between two cuts: enough for a write, less than an election timeout
-	variantObservation = 6 * consensus.Second       // how long a run continues after the fault
-	variantPace        = 50_000                     // thousandths of commands per second
-	variantClients     = 2
+	variantFaultAt        = 500 * consensus.Millisecond
+	variantLag            = 80 * consensus.Millisecond // between two cuts: enough for a write, less than an election timeout
+	variantTimeAfterFault = 6 * consensus.Second       // how long a run continues after the fault
+	variantPace           = 50_000                     // thousandths of commands per second
+	variantClients        = 2
 )
 
 // The positions of the algorithms in registry.Known().Protocols.
@@ -55,7 +55,7 @@ func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 // partialFaultScript returns a script that runs an engine under a partial partition. As in the Omni-Paxos paper, the cluster
 // has three nodes for the chained fault, and five for the others.
 func partialFaultScript(engine string, f frame.TryVariants) scenario.Script {
-	s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantObservation}
+	s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantTimeAfterFault}
 	s.Setup.Engine = engine
 	s.Setup.Seed = f.Seed
 	s.Setup.Clients, s.Setup.Dials[scenario.Pace] = variantClients, variantPace
@@ -79,19 +79,19 @@ func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
 	w.Drain() // discards the events before the fault
 	w.RunUntil(s.Duration, noEventLimit)
 	_, events := w.Drain()
-	lastAnswer := variantFaultAt
+	lastAnswerAt := variantFaultAt
 	for i := range events {
 		switch e := &events[i]; {
 		case e.Kind == trace.Answer:
-			run.Outage = max(run.Outage, e.T-lastAnswer)
-			lastAnswer = e.T
+			run.Outage = max(run.Outage, e.T-lastAnswerAt)
+			lastAnswerAt = e.T
 		case e.Kind == trace.Role && w.Protocol().Roles[e.Sub].IsLeader:
 			run.LeaderChanges++
 		}
 	}
 	run.Script = s.String()
-	run.Outage = max(run.Outage, s.Duration-lastAnswer)
-	lastThirdStart := s.Duration - variantObservation/3
-	run.StillServes = lastAnswer > lastThirdStart
+	run.Outage = max(run.Outage, s.Duration-lastAnswerAt)
+	lastThirdStart := s.Duration - variantTimeAfterFault/3
+	run.StillServes = lastAnswerAt > lastThirdStart
 	return nil
 }

@@ -32,7 +32,7 @@ var (
 // Make returns a file of the run in the frames (an Opened, then Events). An error is a sentence
 // without a full stop.
 func Make(frames [][]byte, order Order) ([]byte, error) {
-	run, script, story, err := decodeFrames(frames)
+	run, script, annotations, err := decodeFrames(frames)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func Make(frames [][]byte, order Order) ([]byte, error) {
 	case "moving":
 		return export.MovingPicture(s, timeRange, ringSize, scheme)
 	case "mermaid":
-		return export.Mermaid(run, timeRange, story), nil
+		return export.Mermaid(run, timeRange, annotations), nil
 	case "shiviz":
 		return export.ShiViz(run, export.Range{Until: order.Frontier}), nil
 	case "json":
@@ -71,27 +71,27 @@ func DecodeRun(frames [][]byte) (*view.Run, error) {
 }
 
 // decodeFrames reads an Opened frame and the Events frames after it.
-func decodeFrames(frames [][]byte) (run *view.Run, script string, story export.Annotations, err error) {
+func decodeFrames(frames [][]byte) (run *view.Run, script string, annotations export.Annotations, err error) {
 	run = new(view.Run)
 	for _, b := range frames {
 		_, f, err := frame.Decode(b)
 		if err != nil {
-			return nil, "", story, err
+			return nil, "", annotations, err
 		}
 		switch f := f.(type) {
 		case frame.Opened:
 			run.Open(&f.Protocol, &f.Machine, f.Setup)
-			script, story = f.Script, export.Annotations{Title: f.Title, Markers: f.Markers}
+			script, annotations = f.Script, export.Annotations{Title: f.Title, Markers: f.Markers}
 		case frame.Source:
 			run.SetSource(f)
 		case frame.Events:
-			if err := run.Add(f.First, f.Events, f.FirstText, f.Texts); err != nil {
-				return nil, "", story, err
+			if err := run.AddEvents(f.First, f.Events, f.FirstText, f.Texts); err != nil {
+				return nil, "", annotations, err
 			}
 		}
 	}
 	if run.Protocol == nil {
-		return nil, "", story, errors.New("there is no run")
+		return nil, "", annotations, errors.New("there is no run")
 	}
-	return run, script, story, nil
+	return run, script, annotations, nil
 }

@@ -75,7 +75,7 @@ func TestOnlyOpenQuestionsAreAnsweredInARoom(t *testing.T) {
 		r.say(frame.Questions{Mode: frame.AsksAndWaits, List: list})
 		p.acted(func() { p.Room().AnswerQuestion(2) })
 	}
-	if want := []frame.Choose{{Question: 2, Choice: 2}}; !slices.Equal(r.chosen, want) {
+	if want := []frame.Choose{{QuestionNumber: 2, Choice: 2}}; !slices.Equal(r.chosen, want) {
 		t.Errorf("the relay got %+v, want %+v", r.chosen, want)
 	}
 }

@@ -44,41 +44,41 @@ func TestAuthorMakesAFigure(t *testing.T) {
 	if s := d.Snippet(); strings.Contains(s, " t=") || !strings.Contains(s, `src="https://parley.example/#1`) {
 		t.Errorf("a figure begins at the beginning, and is that of the run: %s", s)
 	}
-	d.Do("title", "Two leaders & one term")
-	d.Do("part logs", "yes")
-	d.Do("suggest", "")
+	d.HandleCommand("title", "Two leaders & one term")
+	d.HandleCommand("part logs", "yes")
+	d.HandleCommand("suggest", "")
 	links := d.CaptionLinks()
 	if n := strings.Count(links, "\n"); n < 3 || n > 12 || !strings.Contains(links, old.String()+" crashes") {
 		t.Errorf("suggested are %d captions:\n%s", n, links)
 	}
 	t.Log(links)
-	d.Do("caption 0", `The first <election>`)
+	d.HandleCommand("caption 0", `The first <election>`)
 	if line, _, _ := strings.Cut(d.CaptionLinks(), "\n"); line != `<a href="#two-leaders-one-term" data-parley-goto="two-leaders-one-term#m1">The first &lt;election&gt;</a>` {
 		t.Errorf("the first link is %s", line)
 	}
-	rec, err := replay.ReadLink(d.Code())
+	rec, err := replay.ReadLink(d.LinkCode())
 	if err != nil || rec.Script.Title != "Two leaders & one term" || rec.Script.Markers[0].Caption != "The first <election>" {
 		t.Errorf("the link has the title %q and the captions %v: %v", rec.Script.Title, rec.Script.Markers, err)
 	}
 
 	// The run is the same with captions, for the page too.
 	q := open(t, nil)
-	q.acted(func() { q.OpenAddress(d.Code()) })
+	q.acted(func() { q.OpenAddress(d.LinkCode()) })
 	q.until("a verdict", func() bool { return q.origin().State != "" })
 	if o := q.origin(); o.State != "same" || len(q.Player.Markers) != len(rec.Script.Markers) {
 		t.Errorf("opened, the figure's run is %+v with %d captions", o, len(q.Player.Markers))
 	}
 
 	// The server gives it a short link, until it is changed.
-	d.Do("short "+d.Code(), "abcdefghijk")
+	d.HandleCommand("short "+d.LinkCode(), "abcdefghijk")
 	if s := d.Snippet(); !d.HasCompleteSnippet() || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk"`) || !strings.Contains(s, `src="https://parley.example/s/abcdefghijk.svg?width=640&amp;view=ring,logs"`) {
 		t.Errorf("with a short link: %s", s)
 	}
-	d.Do("delete 1", "")
+	d.HandleCommand("delete 1", "")
 	if d.HasCompleteSnippet() || strings.Contains(d.Snippet(), "/s/") {
 		t.Errorf("the old short link is used for another run: %s", d.Snippet())
 	}
-	if d.Do("undo", ""); !d.HasCompleteSnippet() || strings.Count(d.CaptionLinks(), "\n") != strings.Count(links, "\n") {
+	if d.HandleCommand("undo", ""); !d.HasCompleteSnippet() || strings.Count(d.CaptionLinks(), "\n") != strings.Count(links, "\n") {
 		t.Errorf("undone, there are the links %s", d.CaptionLinks())
 	}
 }
@@ -96,7 +96,7 @@ func TestCaptionsMove(t *testing.T) {
 	before := strings.Split(d.CaptionLinks(), "\n")
 	said := func(link string) string { return link[strings.Index(link, ">"):] }
 	for range 50 { // to the event that comes after the second caption
-		if d.Do("later 0", ""); said(strings.Split(d.CaptionLinks(), "\n")[0]) != said(before[0]) {
+		if d.HandleCommand("later 0", ""); said(strings.Split(d.CaptionLinks(), "\n")[0]) != said(before[0]) {
 			break
 		}
 	}
@@ -104,19 +104,19 @@ func TestCaptionsMove(t *testing.T) {
 		t.Errorf("after the first caption was moved on, there are the links\n%s", d.CaptionLinks())
 	}
 	for range 50 {
-		d.Do("undo", "")
+		d.HandleCommand("undo", "")
 	}
-	if d.Do("t", "600ms"); d.PreviewMoment() != "600ms" || strings.Count(d.CaptionLinks(), "\n") != 6 {
+	if d.HandleCommand("t", "600ms"); d.PreviewMoment() != "600ms" || strings.Count(d.CaptionLinks(), "\n") != 6 {
 		t.Errorf("from the crash on, there are the links\n%s", d.CaptionLinks())
 	}
-	if d.Do("until", "500ms"); !strings.Contains(d.Form(), `role="alert"`) || strings.Contains(d.Snippet(), "until") {
+	if d.HandleCommand("until", "500ms"); !strings.Contains(d.Form(), `role="alert"`) || strings.Contains(d.Snippet(), "until") {
 		t.Errorf("a figure that ends before it begins: %s", d.Snippet())
 	}
-	d.Do("add", "1000000000")
+	d.HandleCommand("add", "1000000000")
 	if d.FocusFieldID() == "" || d.PreviewMoment() != "1s" {
 		t.Errorf("after a caption was added, the preview shows %q, and the focus goes to %q", d.PreviewMoment(), d.FocusFieldID())
 	}
-	d.Do("caption 0", strings.Repeat("x", 500))
+	d.HandleCommand("caption 0", strings.Repeat("x", 500))
 	if !strings.Contains(d.Form(), "at most 400 bytes") {
 		t.Error("a caption that is too long is taken")
 	}
@@ -124,7 +124,7 @@ func TestCaptionsMove(t *testing.T) {
 
 func TestEachEditOfADraftShowsInItsAddress(t *testing.T) {
 	d := loadAt(t, "s=raft-leader-crash", storage{}).drafted()
-	d.Do("part logs", "")
+	d.HandleCommand("part logs", "")
 	base := d.PreviewAddress()
 	for _, c := range []struct{ what, value, want string }{
 		{"part diagram", "yes", "&view=ring,diagram"},
@@ -139,7 +139,7 @@ func TestEachEditOfADraftShowsInItsAddress(t *testing.T) {
 		{"undo", "", "&view=diagram"},
 		{"part diagram", "", strings.TrimPrefix(base, "/embed?s=raft-leader-crash")},
 	} {
-		d.Do(c.what, c.value)
+		d.HandleCommand(c.what, c.value)
 		expect(t, c.what+" "+c.value, d.PreviewAddress(), "/embed?s=raft-leader-crash"+c.want)
 	}
 }
@@ -158,7 +158,7 @@ func TestADraftOffersOnlyWhatMatchesItsFigure(t *testing.T) {
 		{"phone", "yes", "The server is full.", false},
 		{"title", "<b>", "<b>", false},
 	} {
-		d.Do(c.what, c.value)
+		d.HandleCommand(c.what, c.value)
 		expect(t, "after "+c.what+" the form has "+c.text, strings.Contains(d.Form(), c.text), c.shown)
 	}
 	expect(t, "the single file of a changed scenario", d.OfflineAddress(), "")
@@ -167,17 +167,17 @@ func TestADraftOffersOnlyWhatMatchesItsFigure(t *testing.T) {
 
 func TestTheLinksOfADraftKeepTheNumbersOfTheirMarkers(t *testing.T) {
 	d := loadAt(t, leaderCrash, storage{}).drafted()
-	d.Do("title", "One two three four five")
-	d.Do("t", "500ms")
-	d.Do("until", "600ms")
+	d.HandleCommand("title", "One two three four five")
+	d.HandleCommand("t", "500ms")
+	d.HandleCommand("until", "600ms")
 	targets := regexp.MustCompile(`goto="(.*?)"`).FindAllString(d.CaptionLinks(), -1)
 	expect(t, "the targets", strings.Join(targets, " "), `goto="one-two-three-four#m2" goto="one-two-three-four#m3"`)
 
-	d.Do("suggest", "")
-	once := d.Code()
-	d.Do("suggest", "")
-	expect(t, "captions are suggested once", d.Code(), once)
-	d.Do("earlier 1", "")
+	d.HandleCommand("suggest", "")
+	once := d.LinkCode()
+	d.HandleCommand("suggest", "")
+	expect(t, "captions are suggested once", d.LinkCode(), once)
+	d.HandleCommand("earlier 1", "")
 	shown, _ := scenario.ParseSpan(d.PreviewMoment())
-	expect(t, "the caption moves back", shown < 500*ms && d.Code() != once, true)
+	expect(t, "the caption moves back", shown < 500*ms && d.LinkCode() != once, true)
 }

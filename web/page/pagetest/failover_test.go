@@ -33,7 +33,7 @@ func TestTheWorkerMeasuresWhatThePageShows(t *testing.T) {
 			p.until("the end", func() bool {
 				return p.Side().Head.Time > tried.CrashAt+max(0, tried.UntilAnswer)+10*consensus.Millisecond
 			})
-			at := p.Side().Run.Moment(tried.CrashAt + max(0, tried.UntilAnswer))
+			at := p.Side().Run.CursorAt(tried.CrashAt + max(0, tried.UntilAnswer))
 			m := p.Side().Run.Metrics(at)
 			want := view.OutageOf(tried.UntilElection, tried.UntilLeader, tried.UntilRequest, tried.UntilAnswer)
 			if got := m.LastOutage(); got != want || m.FaultAt != tried.CrashAt {
@@ -91,7 +91,7 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 		t.Errorf("%d runs are left, and %d is chosen", v.FinishedSeeds, v.PickedIndex)
 	}
 	p.until("an answer", func() bool { return p.Player.T() > tried.CrashAt+tried.UntilAnswer })
-	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.Moment(tried.CrashAt+tried.UntilAnswer)).ServedAfter != tried.UntilAnswer {
+	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.CursorAt(tried.CrashAt+tried.UntilAnswer)).ServedAfter != tried.UntilAnswer {
 		t.Errorf("%s waits %s, want %v", want, got, tried.UntilAnswer)
 	}
 

@@ -72,10 +72,10 @@ func TestAFigureBeginsWithItsPicture(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
 	d := p.drafted()
-	addresses = append(addresses, d.Code()) // without a caption
-	d.Do("add", strconv.Itoa(int(p.Player.T())-int(ms)))
-	for _, address := range append(addresses, d.Code()) {
-		run, ok := links.Named(strings.TrimPrefix(address, "s="))
+	addresses = append(addresses, d.LinkCode()) // without a caption
+	d.HandleCommand("add", strconv.Itoa(int(p.Player.T())-int(ms)))
+	for _, address := range append(addresses, d.LinkCode()) {
+		run, ok := links.FindScenario(strings.TrimPrefix(address, "s="))
 		if !ok {
 			run, _ = links.Read(address)
 		}

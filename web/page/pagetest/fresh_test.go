@@ -71,7 +71,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	p := open(t, nil)
 	p.acted(p.NewRun)
 	p.play(4 * second)
-	if p.notices() == "" || !p.Player.HasExpiring() {
+	if p.notices() == "" || !p.Player.HasExpiringNotice() {
 		t.Fatal("the notice of a new run was gone after 4 seconds")
 	}
 	p.Screen().Notices[0].SetHovered(true)
@@ -81,7 +81,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	}
 	p.Screen().Notices[0].SetHovered(false)
 	p.play(12 * second)
-	if says := p.notices(); says != "" || p.Player.HasExpiring() {
+	if says := p.notices(); says != "" || p.Player.HasExpiringNotice() {
 		t.Errorf("there is still %q", says)
 	}
 	if p.TogglePlay(); !p.History.CanUndo() {

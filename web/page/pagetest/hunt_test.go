@@ -58,10 +58,10 @@ func TestTryEveryOrder(t *testing.T) {
 		p.Screen().Hunt.OnExplore() // Stop
 		p.pump()                    // does not end while orders are tried
 		e := p.Explorer.Exploration()
-		if says := p.Screen().Hunt.ExploreStatus; e.States <= seen || !strings.Contains(says, "No promise breaks") {
-			t.Errorf("after %q there are %d states, before it %d: %s", button, e.States, seen, says)
+		if says := p.Screen().Hunt.ExploreStatus; e.StateCount <= seen || !strings.Contains(says, "No promise breaks") {
+			t.Errorf("after %q there are %d states, before it %d: %s", button, e.StateCount, seen, says)
 		}
-		seen = e.States
+		seen = e.StateCount
 	}
 
 	once, _ := p.rule("raft.vote-once")
@@ -146,7 +146,7 @@ func TestManyWorkersSearch(t *testing.T) {
 	for _, e := range hunters { // each adds to what was tried
 		e.turn()
 		e.turn()
-		if all := p.Hunter.Hunt().Runs; all <= runs {
+		if all := p.Hunter.Hunt().RunCount; all <= runs {
 			t.Errorf("after worker %d there are %d runs, before it there were %d", e.side, all, runs)
 		} else {
 			runs = all
@@ -162,7 +162,7 @@ func TestManyWorkersSearch(t *testing.T) {
 	}
 	p.Hunter.Stop()
 	p.pump() // does not end while somebody searches
-	if h := p.Hunter.Hunt(); h.Done || h.Runs < runs {
+	if h := p.Hunter.Hunt(); h.Done || h.RunCount < runs {
 		t.Errorf("after it was stopped the search is %+v", h.Hunted)
 	}
 	p.acted(func() { p.Hunter.Start(false) })

@@ -198,7 +198,7 @@ func TestQuietTime(t *testing.T) {
 		t.Errorf("at %v the story until %v has %v of %v", now, story, scale.Compress(story), scale.Compress(now))
 	}
 	for _, at := range []consensus.Time{story / 2, 30 * consensus.Second, now} {
-		if back := scale.Moment(scale.Compress(at)); max(back-at, at-back) > 10*consensus.Microsecond {
+		if back := scale.Expand(scale.Compress(at)); max(back-at, at-back) > 10*consensus.Microsecond {
 			t.Errorf("a click at %v leads to %v", at, back)
 		}
 	}

@@ -128,7 +128,7 @@ func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
 
 func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 	p := pausedAt(t, ledByN4, 0)
-	p.SetHurry(false)
+	p.SetSkipQuietTime(false)
 	p.TogglePlay()
 	p.Tick(60 * second)
 	expect(t, "the moment", p.Player.T(), p.Player.Speed.VirtualDuration(second/10))
@@ -136,14 +136,14 @@ func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 
 func TestTheDiagramKeepsItsZoomAndFollowsTheRun(t *testing.T) {
 	p := pausedAt(t, ledByN4, 500*ms)
-	shows := func() string { w := p.Window(); return fmt.Sprint(w.Left/ms*ms, " to ", (w.Left+w.Span)/ms*ms) }
+	shows := func() string { w := p.Window(); return fmt.Sprint(w.Start/ms*ms, " to ", (w.Start+w.Span)/ms*ms) }
 	expect(t, "the window at first", shows(), "460ms to 620ms")
 	p.ZoomDiagram(2)
 	expect(t, "the window after a zoom around the cursor", shows(), "480ms to 560ms")
 	p.ShowWindow(0, 80*ms)
 	expect(t, "the window after it was moved away", shows(), "0s to 80ms")
 	p.JumpTo(300 * ms)
-	if w := p.Window(); w.Left > 300*ms || w.Left+w.Span < 300*ms || w.Span != 80*ms {
+	if w := p.Window(); w.Start > 300*ms || w.Start+w.Span < 300*ms || w.Span != 80*ms {
 		t.Errorf("after a jump to 300ms the window is %s", shows())
 	}
 }

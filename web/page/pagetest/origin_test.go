@@ -229,7 +229,7 @@ func TestOnlyTheOwnRunIsStored(t *testing.T) {
 
 func TestAPlayingRunIsStoredOnceASecond(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
-	p.SetHurry(false)
+	p.SetSkipQuietTime(false)
 	p.TogglePlay()
 	var storedAt []int
 	for tick := 1; tick <= 25; tick++ {

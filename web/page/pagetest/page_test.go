@@ -481,7 +481,7 @@ func TestReducedMotionGoesStepByStep(t *testing.T) {
 func TestSpeedIsWhatItSays(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
-	p.SetHurry(false)
+	p.SetSkipQuietTime(false)
 	for _, s := range []view.Speed{0, view.SpeedDefault, view.SpeedMax / 2, view.SpeedMax} {
 		p.SetSpeed(s)
 		p.Tick(0)

@@ -34,7 +34,7 @@ func TestQuestionsOfALessonInARoom(t *testing.T) {
 	}
 	key := c.Answers[1].Key
 	p.acted(func() { p.Answer(key) })
-	if n := len(r.chosen); n != 1 || r.chosen[0].Choice != 2 || r.chosen[0].Question != 1 {
+	if n := len(r.chosen); n != 1 || r.chosen[0].Choice != 2 || r.chosen[0].QuestionNumber != 1 {
 		t.Errorf("chosen was %+v", r.chosen)
 	}
 
@@ -130,7 +130,7 @@ func TestTheWall(t *testing.T) {
 // A member who runs a node sees it with its messages, answers for it, and reads the explanation.
 func TestAPhoneThatIsANode(t *testing.T) {
 	r := newRelay()
-	r.room.Seats[1] = frame.Seat{Member: r.me, State: frame.SeatHere}
+	r.room.Seats[1] = frame.Seat{Member: r.me, State: frame.SeatInTab}
 	p, _ := inRoom(t, r)
 	var q *frame.Question
 	for q == nil {

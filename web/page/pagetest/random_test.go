@@ -227,6 +227,6 @@ func (p *visitor) checkLink() {
 	other.StartWith(p.Share.Link.Code + "&t=" + scenario.FormatSpan(p.Player.T()))
 	other.load()
 	s := p.Player.Sides[0]
-	expect(p.t, "the cursor of the link", other.Side().Cursor, s.Run.Moment(p.Player.T()))
+	expect(p.t, "the cursor of the link", other.Side().Cursor, s.Run.CursorAt(p.Player.T()))
 	expect(p.t, "the verdict on the link", other.origin().State, "same")
 }

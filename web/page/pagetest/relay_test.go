@@ -38,7 +38,7 @@ func newRelay() *relay {
 	return &relay{script: roomScript, me: 3, token: "secret", room: frame.Room{
 		RunNumber: 1, Pace: 10_000_000, SkipIdle: true,
 		Members: []frame.Member{{Number: 1, Name: "Anna", Connected: true, Owner: true}, {Number: 2, Name: "Ben", Connected: true}, {Number: 3, Connected: true}},
-		Seats:   []frame.Seat{{}, {Member: 2, State: frame.SeatHere, LatencyMicros: 12_300}, {}},
+		Seats:   []frame.Seat{{}, {Member: 2, State: frame.SeatInTab, LatencyMicros: 12_300}, {}},
 	}}
 }
 
@@ -93,14 +93,14 @@ func (r *relay) take(b []byte) bool {
 	case frame.Join:
 		r.joined = append(r.joined, f)
 		if r.refuses != 0 {
-			say(number, frame.Line{State: frame.Closed, CloseCode: r.refuses})
+			say(number, frame.ConnStatus{State: frame.Closed, CloseCode: r.refuses})
 			return true
 		}
 		if f.Token == "" {
 			r.room.Members[r.me-1].Name = f.Name
 		}
-		say(number, frame.Line{State: frame.Connecting})
-		say(number, frame.Line{State: frame.Connected})
+		say(number, frame.ConnStatus{State: frame.Connecting})
+		say(number, frame.ConnStatus{State: frame.Connected})
 		say(0, frame.Joined{Room: f.Room, Token: r.token, Member: r.me})
 		r.tell()
 		first := len(e.from)
@@ -128,7 +128,7 @@ func (r *relay) take(b []byte) bool {
 			if f.Node == 0 {
 				f.Node = 1 + consensus.NodeID(slices.IndexFunc(r.room.Seats, func(s frame.Seat) bool { return s.Member == 0 }))
 			}
-			r.room.Seats[f.Node-1] = frame.Seat{Member: r.me, State: frame.SeatHere}
+			r.room.Seats[f.Node-1] = frame.Seat{Member: r.me, State: frame.SeatInTab}
 		}
 		r.tell()
 	case frame.Choose:

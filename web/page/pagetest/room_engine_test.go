@@ -79,7 +79,7 @@ func TestAPupilBringsAnEngine(t *testing.T) {
 	}
 	p := enter(nil)
 	expect(t, "a spectator is asked for a file", p.EngineDialog.Open, false)
-	r.change(func(room *frame.Room) { room.Seats[2] = frame.Seat{Member: r.me, State: frame.SeatHere} })
+	r.change(func(room *frame.Room) { room.Seats[2] = frame.Seat{Member: r.me, State: frame.SeatInTab} })
 	contains(t, "the dialog", p.Screen().Loader.Description, "N3 runs the engine that you have built")
 	expect(t, "the dialog is open", p.EngineDialog.Open, true)
 

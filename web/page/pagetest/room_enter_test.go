@@ -193,7 +193,7 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	full := newRelay()
 	full.room.State = frame.Playing
 	for i := range full.room.Seats {
-		full.room.Seats[i] = frame.Seat{Member: 2, State: frame.SeatHere}
+		full.room.Seats[i] = frame.Seat{Member: 2, State: frame.SeatInTab}
 	}
 	q, _ := visit(t, full, map[string]string{"name": "Dora"})
 	q.acted(q.RoomDialog.Submit)
@@ -239,7 +239,7 @@ func TestAReloadComesBackToItsPlace(t *testing.T) {
 		t.Errorf("with another engine: joined %+v, phase %d", again.joined, q.Player.Phase)
 	}
 	// A place that the room does not know any more is not tried for ever.
-	again.say(frame.Line{State: frame.Closed, CloseCode: hosting.CloseUnknownToken})
+	again.say(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken})
 	if store["run.room.abc"] != "" {
 		t.Error("the token is still kept")
 	}
@@ -374,7 +374,7 @@ func TestALessonInARoom(t *testing.T) {
 func TestOnesOwnNode(t *testing.T) {
 	r := newRelay()
 	r.room.Rights = frame.MayControlNode
-	r.room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatHere}
+	r.room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatInTab}
 	p, _ := inRoom(t, r)
 	r.run(second)
 	p.play(2 * second)

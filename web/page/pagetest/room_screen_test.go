@@ -71,7 +71,7 @@ func TestTheDialogOfAnOwnerShowsTheSettingsOfTheRoom(t *testing.T) {
 
 func TestAMemberMayCutOnlyTheirOwnLinks(t *testing.T) {
 	r := newRelay()
-	r.room.Rights, r.room.Seats[0] = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatHere}
+	r.room.Rights, r.room.Seats[0] = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatInTab}
 	p, _ := inRoom(t, r)
 	for link, want := range map[view.NetworkLink]string{{2, 1}: "cut cut cut-both", {2, 3}: ""} {
 		p.Choose(view.Pick{NetworkLink: link, T: -1}, 1, 1)
@@ -87,7 +87,7 @@ func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
 	for i := range 7 {
 		r.script += fmt.Sprintf("at %d0ms request c1 via n1: set x %d\n", i+1, i+1)
 	}
-	r.room.Rights, r.room.Seats[2], r.now = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatHere}, 74*ms
+	r.room.Rights, r.room.Seats[2], r.now = frame.MayControlNode, frame.Seat{Member: r.me, State: frame.SeatInTab}, 74*ms
 	p, _ := inRoom(t, r)
 	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting})
 	mine := p.Screen().Mine
@@ -117,7 +117,7 @@ func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
 func TestAMemberLooksBackBeforeTheirMachineWasAdded(t *testing.T) {
 	r := newRelay()
 	r.script, r.now = roomScript+"at 50ms add n4\n", 100*ms
-	r.room.Seats = append(r.room.Seats, frame.Seat{Member: r.me, State: frame.SeatHere})
+	r.room.Seats = append(r.room.Seats, frame.Seat{Member: r.me, State: frame.SeatInTab})
 	p, _ := inRoom(t, r)
 	r.say(frame.Questions{Mode: frame.AsksWithoutWaiting})
 	p.JumpTo(10 * ms)

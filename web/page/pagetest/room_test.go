@@ -169,7 +169,7 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 	events := p.Side().Run.Len()
 	for name, act := range map[string]func(){
 		"crash": func() { p.CrashOrRestart(1) }, "heal": p.Heal, "write": func() { p.Requests.SendWrite(0) }, "line": func() { p.ActLine("crash n1") },
-		"step": func() { p.Step(1) }, "speed": func() { p.SetSpeed(9) }, "hurry": func() { p.SetHurry(false) },
+		"step": func() { p.Step(1) }, "speed": func() { p.SetSpeed(9) }, "hurry": func() { p.SetSkipQuietTime(false) },
 	} {
 		p.Player.List = nil
 		if p.acted(act); !strings.Contains(p.notices(), "Only Anna") {
@@ -268,7 +268,7 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 		r := newRelay()
 		p, out := inRoom(t, r)
 		r.run(second)
-		r.say(frame.Line{State: frame.Closed, CloseCode: code})
+		r.say(frame.ConnStatus{State: frame.Closed, CloseCode: code})
 		v := p.Screen()
 		if other, twice := said[v.Room.Description]; v.Room.Kind != "closed" || !v.RoomDialog.Open || v.Bar.State != "closed" || twice {
 			t.Errorf("%d is told as %q, as %d is; the dialog is %+v", code, v.Room.Description, other, v.Room)
@@ -287,7 +287,7 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	after := func(code uint32) (*visitor, *outside, *relay) {
 		r := newRelay()
 		p, out := inRoom(t, r)
-		r.say(frame.Line{State: frame.Closed, CloseCode: code})
+		r.say(frame.ConnStatus{State: frame.Closed, CloseCode: code})
 		return p, out, r
 	}
 	if p, out, _ := after(hosting.CloseVersion); out != nil {
@@ -319,29 +319,29 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 func TestTheConnectionIsToldInSentences(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	r.change(func(room *frame.Room) { room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatHere} })
+	r.change(func(room *frame.Room) { room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatInTab} })
 	says := func(want string) {
 		t.Helper()
 		if got := p.Screen().Bar.StatusText; !strings.Contains(got, want) {
 			t.Errorf("the strip says %q, want %q", got, want)
 		}
 	}
-	r.say(frame.Line{State: frame.Lost, RetryMillis: 2400})
+	r.say(frame.ConnStatus{State: frame.Lost, RetryMillis: 2400})
 	says("in 3 seconds")
 	if a := p.Screen().Acts; a.CanRequest || !strings.Contains(a.Caption, "lost") {
 		t.Errorf("without a connection the buttons are %+v", a)
 	}
-	r.say(frame.Line{State: frame.Connecting})
+	r.say(frame.ConnStatus{State: frame.Connecting})
 	says("Connecting")
-	r.say(frame.Line{State: frame.Connected})
+	r.say(frame.ConnStatus{State: frame.Connected})
 	says("Live, at 1/100")
-	r.say(frame.Line{State: frame.Connected, Why: "no storage"})
+	r.say(frame.ConnStatus{State: frame.Connected, Why: "no storage"})
 	says("Live, at 1/100")
 	if n := p.Player.List; len(n) != 1 || !strings.Contains(n[0].Text, "only the server keeps the disk") {
 		t.Errorf("where there is no storage, the notices are %+v", n)
 	}
 	r.change(func(room *frame.Room) { room.Seats[1].State = frame.SeatAway })
-	if marks := components.Marks(p.Page); marks[1].AwayLabel == "" || marks[1].PersonName != "Ben" || !marks[0].IsLocal || marks[2].PersonName != "" {
+	if marks := components.SeatStatuses(p.Page); marks[1].AwayLabel == "" || marks[1].PersonName != "Ben" || !marks[0].IsLocal || marks[2].PersonName != "" {
 		t.Errorf("the ring marks %+v", marks)
 	}
 	r.change(func(room *frame.Room) { room.Seats[1].State = frame.SeatGone })
@@ -369,7 +369,7 @@ func TestTheConnectionIsToldInSentences(t *testing.T) {
 func TestWhyMyNodeRefused(t *testing.T) {
 	r := newRelay()
 	r.room.Rights = frame.MayAct
-	r.room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatHere}
+	r.room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatInTab}
 	p, _ := inRoom(t, r)
 	// A node that wants to lead twice within a flight is refused by itself and others: let
 	// all time out at once.
@@ -438,7 +438,7 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 func TestWhoIsSentAwayMayComeAsSomebodyNew(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	r.say(frame.Line{State: frame.Closed, CloseCode: hosting.CloseRemoved})
+	r.say(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseRemoved})
 	if v := p.Screen().Room; v.Kind != "closed" || !p.RoomDialog.Open || p.store["run.room.abc"] != "" {
 		t.Errorf("the dialog is %+v, the token %q", v, p.store["run.room.abc"])
 	}
@@ -488,7 +488,7 @@ func TestMembersWithSimilarNamesWriteDifferentKeys(t *testing.T) {
 
 func TestTheOwnNodeIsSelectedOnlyOnce(t *testing.T) {
 	r := newRelay()
-	r.room.Seats[2] = frame.Seat{Member: r.me, State: frame.SeatHere}
+	r.room.Seats[2] = frame.Seat{Member: r.me, State: frame.SeatInTab}
 	p, _ := inRoom(t, r)
 	expect(t, "the selection", p.Side().Selected.Node, 3)
 	p.Deselect()
@@ -561,9 +561,9 @@ func TestTheDialogOfARoomOpensAndClosesByItself(t *testing.T) {
 		r.change(func(room *frame.Room) { room.Members[0].Connected = false })
 		expect(t, "the dialog after somebody has left", fmt.Sprint(p.RoomDialog.Name.Text, p.RoomDialog.Open), "Cleotrue")
 
-		r.say(frame.Line{State: frame.Lost})
+		r.say(frame.ConnStatus{State: frame.Lost})
 		expect(t, "the screen stays on without a connection", out.awake, false)
-		r.say(frame.Line{State: frame.Closed})
+		r.say(frame.ConnStatus{State: frame.Closed})
 		p.RoomDialog.Toggle()
 		r.run(0)
 		expect(t, "the dialog of a closed room comes back", p.RoomDialog.Open, false)
@@ -605,7 +605,7 @@ func TestTheOwnNodeIsSelectedWhenTheRunStarts(t *testing.T) {
 		chosen, own consensus.NodeID
 	}{{frame.NoGame, 0, 3}, {frame.NoGame, 1, 1}, {frame.GameTraitorChosen, 0, 0}} {
 		r := newRelay()
-		r.room.Game, r.room.Seats[2] = c.game, frame.Seat{Member: r.me, State: frame.SeatHere}
+		r.room.Game, r.room.Seats[2] = c.game, frame.Seat{Member: r.me, State: frame.SeatInTab}
 		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
 		expect(t, "the selection in the lobby", p.Side().Selected.Node, consensus.None)
 		p.ChooseNode(c.chosen)

@@ -55,7 +55,7 @@ func TestARealTraceIsShownWithItsOwnNames(t *testing.T) {
 	p.dropTrace(exampleTrace(t))
 	run, ours := &p.Side().Run, regexp.MustCompile(`.{0,80}\bN[1-5]\b.{0,40}`)
 	for i := range run.Len() {
-		at, e := run.At(i+1), run.Event(i)
+		at, e := run.CursorAfter(i+1), run.Event(i)
 		said := fmt.Sprint(run.Sentence(i), run.Headline(at), run.Inspect(at, view.Pick{Node: e.Node}, nil),
 			run.Inspect(at, view.Pick{Message: e.ID}, nil), run.Inspect(at, view.Pick{Node: e.Node, Entry: consensus.Index(e.A)}, nil))
 		if wrong := ours.FindString(said); wrong != "" {
