@@ -24,7 +24,7 @@ type tape struct {
 const (
 	// tapeBytesPerSecond limits how many bytes of tape a room writes to the store in a second. See flushInterval.
 	tapeBytesPerSecond = 4 << 20
-	// compressorSize is the memory of a flate.Writer, in bytes.
+	// compressorBytes is the memory of a flate.Writer.
 	compressorBytes = 1 << 20
 	// compressionLevel is low, because the default level takes ten times as long for bytes that an attacker has chosen.
 	compressionLevel = 4

@@ -6,7 +6,7 @@
 //	parleyUse(texts)                          takes the file with the texts of a language
 //	parleyMake(frames, order)                 makes a file; order has the fields of maker.Order, in lower case
 //	parleyDraft(frames, site, code, example)  opens the editor of figures, see draft.New
-//	parleyEdit(what, value)                   changes the figure in the editor, see draft.Do
+//	parleyEdit(what, value)                   changes the figure in the editor, see Draft.HandleCommand
 //
 // Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an
 // object that draft.js shows. After an error, a function returns the message as a string.
