@@ -99,7 +99,7 @@ func TestHeadlinesAreInTheWordsOfTheAlgorithm(t *testing.T) {
 		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\n", 100 * ms, "N3 leads with ballot 1.N3."},
 		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\nat 10ms timeout n4\n", 11 * ms, "No leader: N3 and N4 ask for promises; the highest ballot is 1.N4."},
 		{"engine multipaxos\nnodes 5\nseed 1\noption phase1-quorum 4\noption phase2-quorum 2\nat 10ms timeout n3\nat 50ms crash n1\nat 50ms crash n2\nat 50ms crash n4\n", 100 * ms,
-			"N3 leads with ballot 1.N3. 3 of 5 nodes are down. 2 are enough."},
+			"N3 leads with ballot 1.N3. 3 of 5 nodes are down. The cluster needs only 2."},
 		{"engine multipaxos\nnodes 5\nseed 1\noption phase1-quorum 4\noption phase2-quorum 2\nat 10ms timeout n3\nat 50ms crash n3\nat 50ms crash n2\n", 100 * ms,
 			"2 of 5 nodes are down: no value can be chosen until one of them restarts."},
 		{"engine multipaxos\nnodes 5\nseed 1\noption phase1-quorum 4\noption phase2-quorum 2\nat 10ms timeout n3\nat 50ms partition n3\n", 100 * ms,
