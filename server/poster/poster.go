@@ -182,20 +182,17 @@ func FigureHeight(script *scenario.Script, parts string, interactive bool, width
 }
 
 // choosePart returns the first part in options.View that posters support, or else "ring". The error wraps ErrBudget if
-// that part is a diagram with too many events.
+// a diagram with too many events would be drawn. A figure draws all its parts.
 func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
-	for part := range strings.SplitSeq(options.View, ",") {
-		switch part {
-		case "ring", "logs":
-			return part, nil
-		case "diagram":
-			if err := r.checkDiagramBudget(s.DiagramStart); err != nil {
-				return "", err
-			}
-			return part, nil
-		}
+	parts := strings.Split(options.View, ",")
+	first := "ring"
+	if i := slices.IndexFunc(parts, func(part string) bool { return part == "ring" || part == "logs" || part == "diagram" }); i >= 0 {
+		first = parts[i]
 	}
-	return "ring", nil
+	if first == "diagram" || options.Width > 0 && slices.Contains(parts, "diagram") {
+		return first, r.checkDiagramBudget(s.DiagramStart)
+	}
+	return first, nil
 }
 
 // checkDiagramBudget returns an error if a diagram that begins at start has more events than the budget allows.

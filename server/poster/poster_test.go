@@ -251,6 +251,15 @@ func TestEachLimitOfABudgetCounts(t *testing.T) {
 	}
 }
 
+func TestTheDiagramOfAFigureHasABudget(t *testing.T) {
+	budget := ServerBudget
+	budget.DiagramEvents = 1
+	_, err := Draw(t.Context(), parse(t, "nodes 5"), Options{Moment: "1s", View: "ring,diagram", Width: 600}, budget)
+	if !errors.Is(err, ErrBudget) {
+		t.Errorf("the error is %v", err)
+	}
+}
+
 func TestACardKeepsItsLanguageWhileOthersAreDrawn(t *testing.T) {
 	card := func(lang string) *Moment {
 		m, err := FindMoment(t.Context(), parse(t, "nodes 3"), Options{Moment: "1s", Lang: lang}, ServerBudget)
