@@ -23,7 +23,7 @@ const (
 
 const (
 	// checkerEventsMax is the number of events after which a check.Checker is replaced, because its memory only grows.
-	// The new one begins with the state of all nodes.
+	// A new logChecker begins with the logs of all nodes. A new electionChecker begins empty.
 	checkerEventsMax = 1 << 19
 	// votesMax is the number of the latest votes that are kept to explain two leaders.
 	votesMax = 256
@@ -99,7 +99,7 @@ func (checks *invariantChecks) recordVote(v vote) {
 	}
 }
 
-// checkNode gives the changes of a node to the checks.
+// checkNode gives the changes of a node to the checks. Roles, terms and logs that were guessed are drawn, but not checked.
 func (b *builder) checkNode(n *node) {
 	if n.isTermKnown && !b.about.Guessed {
 		b.checkElection(n)
@@ -157,7 +157,8 @@ func (b *builder) checkLog(n *node) {
 		return
 	}
 	c.emitTerm(n, n.role, observe)
-	c.emitLog(n, min(n.log.firstRemoved.get(), n.log.firstUnknown.get()), checks.setHash, func(e trace.Event) {
+	truncateFrom := min(n.log.firstRemoved.get(), n.log.firstUnknown.get()) // an entry that became unknown counts as removed
+	c.emitLog(n, truncateFrom, checks.setHash, func(e trace.Event) {
 		if e.Kind == trace.Entry && e.Term == 0 {
 			e.Kind = trace.Compact // The checker treats an unknown entry like one in a snapshot.
 		} else if e.Kind == trace.Entry {

@@ -84,7 +84,7 @@ func TestANodeIsUpWheneverItHasARecord(t *testing.T) {
 "node":"N1","wake":true  → up true, starts 3, paused false
 `, func(s *shown) string {
 		n := s.firstNode()
-		return fmt.Sprintf("up %t, starts %d, paused %t", n.Up, n.BootCount, n.Pause.Running())
+		return fmt.Sprintf("up %t, starts %d, paused %t", n.Up, n.BootCount, n.Pause.IsSet())
 	})
 }
 

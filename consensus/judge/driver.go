@@ -272,7 +272,7 @@ func (d *driver) sendCommand(via node, command string) node {
 		return consensus.None
 	}
 	idleIndex := slices.IndexFunc(d.state.Clients, func(c trace.ClientState) bool {
-		return !c.HasRequest && !c.Pause.Running()
+		return !c.HasRequest && !c.Pause.IsSet()
 	})
 	if idleIndex < 0 {
 		return consensus.None

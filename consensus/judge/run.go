@@ -249,7 +249,7 @@ func (r *run) isHealthy() bool {
 	return slices.ContainsFunc(s.Nodes, func(n trace.Node) bool {
 		connected := 0
 		for i := range s.Nodes {
-			if other := &s.Nodes[i]; other.Up && !other.Pause.Running() && !s.Partitioned(n.ID, other.ID) {
+			if other := &s.Nodes[i]; other.Up && !other.Pause.IsSet() && !s.Partitioned(n.ID, other.ID) {
 				connected++
 			}
 		}

@@ -137,7 +137,7 @@ func TestTheTraceTellsWhatTheWorldHas(t *testing.T) {
 			}
 			for _, n := range state.Nodes {
 				x, up := w.Inspect(n.ID)
-				settled := up && !n.Writing && !n.Pause.Running() // Otherwise the notes of its last step may still wait.
+				settled := up && !n.Writing && !n.Pause.IsSet() // Otherwise the notes of its last step may still wait.
 				if up != n.Up || settled && (x.Term != n.Term || x.Commit != n.Commit || x.Applied != n.Applied) {
 					t.Fatalf("seed %d at %d: the trace has %+v, the World %+v", seed, w.Now(), n, x)
 				}

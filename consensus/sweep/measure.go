@@ -152,7 +152,7 @@ func countReachable(state *trace.State, from consensus.NodeID) (count int) {
 	return count
 }
 
-func isRunning(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
+func isRunning(n *trace.Node) bool { return n.Up && !n.Pause.IsSet() }
 
 // electionCount counts how often a node becomes the leader.
 func (r *run) electionCount(w window) Point {

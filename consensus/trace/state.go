@@ -106,8 +106,8 @@ type Timer struct {
 	Span consensus.Duration // the time from its start to Due
 }
 
-// Running reports whether the timer runs.
-func (t Timer) Running() bool { return t.Due != 0 }
+// IsSet reports whether the timer runs.
+func (t Timer) IsSet() bool { return t.Due != 0 }
 
 // FractionLeft returns how much of the timer's span is left, from Whole when it was just set
 // to 0 when it expires or does not run.

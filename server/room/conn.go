@@ -91,14 +91,14 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	case *hosting.Done:
 		partsBefore := r.stats.EffectParts
 		if r.handleDone(now, c, f, len(message)); r.stats.EffectParts == partsBefore {
-			r.chargeIdleMessage(c)
+			r.chargeAddress(c)
 		}
 	case hosting.WantDisk:
 		r.handleWantDisk(c, f)
-		r.chargeIdleMessage(c)
+		r.chargeAddress(c)
 	case hosting.ProbeReply:
 		r.restartSilentNodes(c.member)
-		r.chargeIdleMessage(c)
+		r.chargeAddress(c)
 	case hosting.Bye:
 		r.removeConn(now, c, connClosed)
 		r.sendClose(c, closeNormal, "")
@@ -124,10 +124,10 @@ const tooMuchSent = "too much was sent in too short a time"
 // idleMessageCost is how many messages an idle one counts for when its address has sent too many.
 const idleMessageCost = 10
 
-// chargeIdleMessage counts a message that is neither an accepted request nor awaited effects. Otherwise a guest with many
+// chargeAddress counts a message that is neither an accepted request nor awaited effects. Otherwise a guest with many
 // connections could keep the room busy. Above the limit of the address, such messages use up the connection's own limit
 // sooner. So a pupil behind the same router can still send some.
-func (r *Room) chargeIdleMessage(c *conn) {
+func (r *Room) chargeAddress(c *conn) {
 	now := int64(r.now)
 	isAddressFlooding := c.visitor != 0 && r.idleMessageRates.Take(now, c.visitor, visitorIdleMessageRate, 1) != 0
 	if isAddressFlooding && c.frameBucket.Take(now, r.config.Limits.frameRate(), idleMessageCost-1) != 0 {
@@ -164,7 +164,7 @@ func (r *Room) handleCommand(now RealTime, c *conn, b []byte) {
 	}
 	if err != nil {
 		r.refuse(c, request, err)
-		r.chargeIdleMessage(c)
+		r.chargeAddress(c)
 	}
 }
 

@@ -110,8 +110,8 @@ func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
-	if story := p.QuestionStory(q); story != "" && (!hasLessonCaption(p, r) || story != p.LessonStatus()) {
-		c.addParagraph(story)
+	if intro := p.QuestionIntro(q); intro != "" && (!hasLessonCaption(p, r) || intro != p.LessonStatus()) {
+		c.addParagraph(intro)
 	}
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))
 	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Role().AnswersQuestions() && r.IsForMe(q))

@@ -33,7 +33,7 @@ func (c *Popover) fillNode(p *page.Page) {
 		return
 	}
 	if node.Up {
-		c.addRunningNodeButtons(p, id)
+		c.addUpNodeButtons(p, id)
 	} else {
 		c.addButton("restart", "c", func() { p.CrashOrRestart(id) }, "node", id.String()).Class = "main"
 	}
@@ -48,12 +48,12 @@ func (c *Popover) fillNode(p *page.Page) {
 	c.addNodeSettings(id)
 }
 
-// addRunningNodeButtons offers to crash, pause or wake a node, to expire its timer, and to send it a request.
-func (c *Popover) addRunningNodeButtons(p *page.Page, id consensus.NodeID) {
+// addUpNodeButtons offers to crash, pause or wake a node, to expire its timer, and to send it a request.
+func (c *Popover) addUpNodeButtons(p *page.Page, id consensus.NodeID) {
 	s := p.Side()
 	node, name := s.Node(id), id.String()
 	c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
-	if node.Pause.Running() {
+	if node.Pause.IsSet() {
 		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", name).Class = "main"
 	} else if p.Lesson() == nil {
 		c.addPause(id, nodePauseDuration)
@@ -90,7 +90,7 @@ var clientPauseDurations = [...]consensus.Duration{consensus.Second, 3 * consens
 func (c *Popover) fillClient(p *page.Page) {
 	c.describeSelection(p)
 	id := p.Side().Selected.Node
-	if client := p.Side().State().Client(id); client != nil && client.Pause.Running() {
+	if client := p.Side().State().Client(id); client != nil && client.Pause.IsSet() {
 		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", id.String()).Class = "main"
 	} else if client != nil {
 		for _, d := range clientPauseDurations {
@@ -194,7 +194,7 @@ func (c *Popover) fillPartition(p *page.Page) {
 	c.Description = texts.Get("pop.partition.says", "one", view.ListNodes(one), "other", view.ListNodes(other))
 	for i := range s.State().Nodes {
 		id := consensus.NodeID(i + 1)
-		button := c.addButton("side", "", func() { p.ToggleGroup(id) }, "node", id.String())
+		button := c.addButton("side", "", func() { p.ToggleChosenNode(id) }, "node", id.String())
 		button.Label, button.Pressed, button.Class = id.String(), one.Has(id), "toggle"
 	}
 	button := c.addButton("partition-now", "", p.PartitionGroups)
@@ -233,7 +233,7 @@ func (c *Popover) fillLie(p *page.Page) {
 	}
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {
-			button := c.addButton("audience", "", func() { p.ToggleGroup(to) }, "node", to.String())
+			button := c.addButton("audience", "", func() { p.ToggleChosenNode(to) }, "node", to.String())
 			button.Pressed, button.Class = p.Popover.ChosenNodes.Has(to), "toggle"
 		}
 	}

@@ -212,7 +212,7 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 // isReadingBootEvent reports whether the event at nextEvent belongs to the start of a node. Such events only repeat
 // what is on the disk of the node.
 func (ev *Evaluator) isReadingBootEvent() bool {
-	first, _ := ev.run.Block(ev.nextEvent)
+	first, _ := ev.run.StepEvents(ev.nextEvent)
 	return first > 0 && ev.run.Event(first-1).Kind == trace.Boot
 }
 

@@ -92,7 +92,7 @@ func (r *Request) JustBeforeArrival() consensus.Time { return max(0, r.ArrivesAt
 
 // Explanation returns the reasons for the answer: what the node did, and the last rule that it used.
 func (r *Request) Explanation(run *view.Run) string {
-	first, end := run.Block(r.replyEvent)
+	first, end := run.StepEvents(r.replyEvent)
 	for i := end - 1; i >= first; i-- {
 		if e := run.Event(i); e.Kind == trace.Rule && run.InSynopsis(i) {
 			return texts.Join(run.Sentence(i), run.RuleDescription(e.Rule))

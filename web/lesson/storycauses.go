@@ -74,7 +74,7 @@ func commitsOnlyOtherIndexes(run *view.Run, outcome *Outcome, event int) bool {
 		return false
 	}
 	node := run.Event(event).Node
-	first, end := run.Block(event)
+	first, end := run.StepEvents(event)
 	commitBefore := run.State(first).Node(node).Commit
 	commitAfter := run.State(end).Node(node).Commit
 	return outcome.Breach.Index <= commitBefore || outcome.Breach.Index > commitAfter
@@ -84,7 +84,7 @@ func commitsOnlyOtherIndexes(run *view.Run, outcome *Outcome, event int) bool {
 // trace has the Write event just before the events of that step, and the last Rule event of the step is about the write.
 func writeOf(run *view.Run, event int) int {
 	e := run.Event(event)
-	first, end := run.Block(event)
+	first, end := run.StepEvents(event)
 	for i := event + 1; i < end; i++ {
 		if run.Event(i).Kind == trace.Rule {
 			return -1
@@ -178,7 +178,7 @@ func isDeposed(run *view.Run, leader consensus.NodeID, at view.Cursor) bool {
 
 // findAfterRule returns the first event of a kind between a Rule event and the next rule of the same step, or -1.
 func findAfterRule(run *view.Run, event int, kind trace.Kind) int {
-	_, end := run.Block(event)
+	_, end := run.StepEvents(event)
 	for i := event + 1; i < end && run.Event(i).Kind != trace.Rule; i++ {
 		if run.Event(i).Kind == kind {
 			return i

@@ -54,7 +54,7 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 
 // cursorAfterLine returns the cursor after the events of a line. It is never past the event that breaks the promise.
 func cursorAfterLine(run *view.Run, outcome *Outcome, line view.Line) view.Cursor {
-	_, end := run.Block(line.Event)
+	_, end := run.StepEvents(line.Event)
 	if outcome.breaksPromise() {
 		end = min(end, outcome.Breach.Event)
 	}

@@ -83,10 +83,10 @@ func hasEffect(s *player.Side, a scenario.Action) bool {
 		return node != nil && !s.State().Removed.Has(node.ID)
 	case scenario.Pause, scenario.Wake:
 		if node != nil {
-			return node.Up && node.Pause.Running() == (a.Kind == scenario.Wake)
+			return node.Up && node.Pause.IsSet() == (a.Kind == scenario.Wake)
 		}
 		client := s.State().Client(a.Node)
-		return client != nil && client.Pause.Running() == (a.Kind == scenario.Wake)
+		return client != nil && client.Pause.IsSet() == (a.Kind == scenario.Wake)
 	}
 	return true
 }

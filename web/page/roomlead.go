@@ -21,8 +21,8 @@ const (
 	millisPerByte = 70
 )
 
-// stopTime returns the time at which the relay stops for a moment of the run. The relay takes 0 as "never".
-func stopTime(moment consensus.Time) consensus.Time { return max(moment, 1) }
+// nonZeroStopTime returns the time at which the relay stops for a moment of the run. The relay takes 0 as "never".
+func nonZeroStopTime(moment consensus.Time) consensus.Time { return max(moment, 1) }
 
 func expectStep(at consensus.Time) frame.Conduct {
 	return frame.Conduct{Verb: frame.ExpectStep, Value: uint64(at)}
@@ -67,9 +67,9 @@ func (l *lessonRun) dueTime(step int, forQuestion bool) consensus.Time {
 	case step > len(l.spans):
 		return 0
 	case forQuestion:
-		return stopTime(l.spans[step-1].Start)
+		return nonZeroStopTime(l.spans[step-1].Start)
 	}
-	return stopTime(l.spans[step-1].End)
+	return nonZeroStopTime(l.spans[step-1].End)
 }
 
 // sendOnce sends a request unless it equals the last one of its kind.

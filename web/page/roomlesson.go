@@ -116,7 +116,7 @@ func (l *roomLesson) findSteps(r *live.Room) {
 
 // passedSteps returns the number of steps that have ended before now.
 func (l *roomLesson) passedSteps(now consensus.Time) (count int) {
-	for count < len(l.places) && stopTime(l.places[count].End) < now {
+	for count < len(l.places) && nonZeroStopTime(l.places[count].End) < now {
 		count++
 	}
 	return count
@@ -198,7 +198,7 @@ func (p *Page) startNextRun() {
 }
 
 // textToRead returns the text of a step that the run has reached, counted from 1. For a step with a question, that is
-// the question with its answer. If the room has not asked the question, its story comes first.
+// the question with its answer. If the room has not asked the question, its introduction comes first.
 func (l *roomLesson) textToRead(r *live.Room, step int) string {
 	run, kind := &r.Sides[0].Run, l.steps[step-1].Kind
 	text := l.textOfStep(run, l.places, step-1, kind == lesson.Predict || kind == lesson.Decide)
@@ -208,7 +208,7 @@ func (l *roomLesson) textToRead(r *live.Room, step int) string {
 	return text
 }
 
-// textOfStep returns the text of step i as one plain paragraph. That is its story, or its question with the answer if that
+// textOfStep returns the text of step i as one plain paragraph. That is its introduction, or its question with the answer if that
 // is revealed.
 func (l *roomLesson) textOfStep(run *view.Run, places []lesson.Place, i int, revealed bool) string {
 	step := &l.steps[i]
@@ -230,17 +230,17 @@ func (l *roomLesson) textOfStep(run *view.Run, places []lesson.Place, i int, rev
 	return strings.TrimSpace(strings.ReplaceAll(filled, "**", ""))
 }
 
-// QuestionStory returns the text that leads to an open question of the lesson, and "" for any other question. q may be nil.
-func (p *Page) QuestionStory(q *frame.Question) string {
+// QuestionIntro returns the text that leads to an open question of the lesson, and "" for any other question. q may be nil.
+func (p *Page) QuestionIntro(q *frame.Question) string {
 	if q == nil || !q.Open || q.Kind != frame.QuestionFromLesson {
 		return ""
 	}
-	return p.Mode.(*roomMode).storyOfStep(int(q.Index))
+	return p.Mode.(*roomMode).introOfStep(int(q.Index))
 }
 
-// storyOfStep returns the text that leads to the question of a step, counted from 1. It is "" if the step has no question,
+// introOfStep returns the text that leads to the question of a step, counted from 1. It is "" if the step has no question,
 // or if its events have not arrived yet.
-func (mode *roomMode) storyOfStep(step int) string {
+func (mode *roomMode) introOfStep(step int) string {
 	if !mode.hasQuestion(step) {
 		return ""
 	}
@@ -259,8 +259,8 @@ func titleAsSentence(title string) string {
 	return title + texts.Get("list.stop")
 }
 
-// YieldsToLessonText reports whether the text of the lesson is shown in place of a question. That is so if the question was
-// closed before the text came, or if it comes after the text, which the class still reads.
+// YieldsToLessonText reports whether the text of the lesson hides a question. The text hides a question that was closed
+// before the current step. While the class reads, it also hides an open question that is not from the lesson.
 func (p *Page) YieldsToLessonText(q *frame.Question) bool {
 	mode := p.Mode.(*roomMode)
 	switch {
@@ -282,14 +282,14 @@ func (p *Page) IsLessonRunning() bool {
 }
 
 // LessonStatus returns the text of the current step of the room's lesson, or "" if there is none. From a question of the
-// lesson until its answer, it returns the story of that question.
+// lesson until its answer, it returns the introduction of that question.
 func (p *Page) LessonStatus() string {
 	mode, ok := p.Mode.(*roomMode)
 	if !ok || mode.room.ShowsPast {
 		return ""
 	}
 	if step := mode.room.LastAskedStep(); step > mode.lesson.shownStep {
-		return cmp.Or(mode.storyOfStep(step), mode.lesson.stepText)
+		return cmp.Or(mode.introOfStep(step), mode.lesson.stepText)
 	}
 	return mode.lesson.stepText
 }
@@ -339,7 +339,7 @@ func (p *Page) loadLesson(name string, playAtOnce bool) {
 		default:
 			r.LoadLesson(name, script)
 			if playAtOnce {
-				r.SendRequest(expectStep(stopTime(0))) // the run waits until this page has found its first step
+				r.SendRequest(expectStep(nonZeroStopTime(0))) // the run waits until this page has found its first step
 				r.SetPlaying(true)
 			}
 		}

@@ -242,8 +242,8 @@ func (p *Page) LookUpWords(sentence string) {
 	}
 }
 
-// ToggleGroup moves a node to the other group of the partition that is being put together.
-func (p *Page) ToggleGroup(id consensus.NodeID) {
+// ToggleChosenNode adds a node to those that are chosen for a partition or as the audience of a lie, or takes it out.
+func (p *Page) ToggleChosenNode(id consensus.NodeID) {
 	if p.Popover.ChosenNodes.Has(id) {
 		p.Popover.ChosenNodes.Remove(id)
 	} else {

@@ -72,7 +72,7 @@ func (p *Player) JumpToEvent(side, i int) {
 	p.pause()
 	s, end := p.Sides[side], i+1
 	if p.Level != view.Everything {
-		_, end = s.Run.Block(i)
+		_, end = s.Run.StepEvents(i)
 	}
 	p.ShowAt(s, view.Cursor{T: s.Run.Event(i).T, Events: end})
 }
@@ -155,7 +155,7 @@ func (s *Side) nextStepEnd(level view.Level) (view.Cursor, bool) {
 	stop := s.Run.NextStop(n, level)
 	if stop <= n { // There are no more steps at this level, so take the next routine event.
 		if i, ok := s.nextVisibleEvent(); ok {
-			_, stop = s.Run.Block(i)
+			_, stop = s.Run.StepEvents(i)
 		}
 	}
 	return s.Run.CursorAfter(stop), stop > n

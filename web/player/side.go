@@ -128,7 +128,7 @@ func (s *Side) IsLeaderless() bool { return s.HasRun() && s.Run.Protocol.Leaderl
 // IsClientIdle reports whether client i, counted from 0, can send a request: it is neither busy nor paused.
 func (s *Side) IsClientIdle(i int) bool {
 	clients := s.State().Clients
-	return i < len(clients) && !clients[i].HasRequest && !clients[i].Pause.Running()
+	return i < len(clients) && !clients[i].HasRequest && !clients[i].Pause.IsSet()
 }
 
 // RequestCount returns how many commands clients have sent so far.

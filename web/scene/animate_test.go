@@ -340,7 +340,7 @@ func TestTheArcsOfAMovingPictureRunDownWithTheTimers(t *testing.T) {
 		}
 		nodes := run.State(run.CountEventsUntil(moment)).Nodes
 		for i := range nodes {
-			if timer, _ := run.ArcTimer(&nodes[i]); nodes[i].Up && timer.Running() {
+			if timer, _ := run.ArcTimer(&nodes[i]); nodes[i].Up && timer.IsSet() {
 				want = append(want, 1-scene.Remaining(timer, moment))
 			}
 		}

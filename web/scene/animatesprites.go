@@ -169,7 +169,7 @@ type arcPeriod struct {
 // printArc prints the arc of a node's timer as it runs down.
 func (a *animation) printArc(period arcPeriod, until consensus.Time, p Point, r float64) {
 	from, to := a.fractionAt(period.from), a.fractionAt(until)
-	if !period.timer.Running() || to <= from {
+	if !period.timer.IsSet() || to <= from {
 		return
 	}
 	a.text("<circle").attribute("cx", p.X).attribute("cy", p.Y).attribute("r", r).attribute("stroke-width", 3)

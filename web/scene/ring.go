@@ -129,7 +129,7 @@ func (rg *ringDrawing) drawClient(i int) {
 		activity = rg.run.Machine.Short(rg.run.Text(client.CommandTextID))
 	}
 	pause := ""
-	if client.Pause.Running() {
+	if client.Pause.IsSet() {
 		pause = view.FormatDuration(client.Pause.Span)
 		activity = texts.Get("scene.paused") + " " + pause
 	}
@@ -150,11 +150,11 @@ func (rg *ringDrawing) drawClientSquare(i int) {
 	if client.HasRequest {
 		style.Fill, style.Stroke = rg.Dim, rg.Dim
 	}
-	if client.Pause.Running() {
+	if client.Pause.IsSet() {
 		style = Style{Stroke: rg.Danger, Width: 1.5, Fill: rg.Paper}
 	}
 	rg.Rect(style, p.X-rg.ClientHalfSide, p.Y-rg.ClientHalfSide, 2*rg.ClientHalfSide, 2*rg.ClientHalfSide, 2)
-	if client.Pause.Running() {
+	if client.Pause.IsSet() {
 		rg.drawPauseBars(p, rg.ClientHalfSide)
 	}
 	if rg.isHighlighted(consensus.Client(i + 1)) {

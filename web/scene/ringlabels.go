@@ -15,7 +15,7 @@ import (
 func (rg *ringDrawing) activityText(n *trace.Node, role consensus.RoleInfo) string {
 	awaitsAcceptances, _ := rg.pendingAcceptances(n)
 	switch membership := rg.run.MembershipSymbol(rg.state, n); {
-	case n.Pause.Running():
+	case n.Pause.IsSet():
 		return texts.Get("scene.paused")
 	case role.CollectsVotes || awaitsAcceptances:
 		return rg.run.RoleName(n.Role) + " " + rg.tallyText(n, role)

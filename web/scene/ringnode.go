@@ -131,7 +131,7 @@ func (rg *ringDrawing) drawHaloAndTimer(n *trace.Node, p Point) {
 	timer, hasTimer := rg.run.ArcTimer(n)
 	switch {
 	case rg.isAnimated: // a moving picture prints the arcs separately
-	case n.Pause.Running():
+	case n.Pause.IsSet():
 		rg.drawPauseArc(n.Pause, p, rg.outerArcRadius())
 	case rg.hasLease(n):
 		rg.drawLease(timer, p)
@@ -151,7 +151,7 @@ func (rg *ringDrawing) outerArcRadius() float64 { return rg.NodeRadius + outline
 // its tab is disconnected.
 func (rg *ringDrawing) nodeColours(n *trace.Node, seat *SeatStatus) (fill, ink RGBA) {
 	fill, ink = rg.termColours(n.Term)
-	if seat.AwayLabel != "" || n.Pause.Running() {
+	if seat.AwayLabel != "" || n.Pause.IsSet() {
 		return fill.withAlpha(.35), rg.Text
 	}
 	return fill, ink
@@ -255,7 +255,7 @@ func (rg *ringDrawing) drawBadges(n *trace.Node, p Point) {
 		rg.drawChip(n, p)
 	}
 	rg.drawJointHalfLabel(n.ID, p)
-	if n.Pause.Running() {
+	if n.Pause.IsSet() {
 		badge := polar(p, rg.NodeRadius+arcGap, -math.Pi/4)
 		rg.Circle(Style{Fill: rg.Paper, Stroke: rg.Danger, Width: 1.5}, badge, 9)
 		rg.drawPauseBars(badge, 8)

@@ -157,7 +157,7 @@ func (rg *ringDrawing) upNodeSymbols(node *trace.Node, centre Point) (all []symb
 		}
 		add(squareSymbol(name, polar(centre, rg.NodeRadius+arcGap, math.Pi/4), diskHalfSide))
 	}
-	if node.Pause.Running() {
+	if node.Pause.IsSet() {
 		add(squareSymbol("paused", centre, rg.NodeRadius+outlineGap))
 	}
 	if rg.jointHalfName(node.ID) != "" {

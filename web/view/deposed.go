@@ -44,7 +44,7 @@ func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 
 // stepRaisesTermAbove reports whether a node gets a higher term than the given one in the step of event i.
 func (run *Run) stepRaisesTermAbove(i int, term consensus.Term) bool {
-	for first, end := run.Block(i); first < end; first++ {
+	for first, end := run.StepEvents(i); first < end; first++ {
 		if e := run.Event(first); e.Kind == trace.Term && e.Term > term {
 			return true
 		}

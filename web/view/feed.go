@@ -132,7 +132,7 @@ type shownStep struct {
 func (run *Run) stepAt(at Cursor) shownStep {
 	step := shownStep{eventsBeforeCursor: at.Events}
 	if at.Events > 0 && at.Events <= run.Len() {
-		step.firstEvent, step.endEvent = run.Block(at.Events - 1)
+		step.firstEvent, step.endEvent = run.StepEvents(at.Events - 1)
 	}
 	return step
 }

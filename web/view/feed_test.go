@@ -171,7 +171,7 @@ func TestStepsVisitTheStory(t *testing.T) {
 		if next == n {
 			break
 		}
-		if _, end := s.Block(next - 1); end != next {
+		if _, end := s.StepEvents(next - 1); end != next {
 			t.Fatalf("the step to %d ends within a step of a node, which ends at %d", next, end)
 		}
 		stops = append(stops, next)
@@ -264,7 +264,7 @@ func TestLitRulesAndCode(t *testing.T) {
 	s := &r.run
 	won, _ := s.Protocol.Rule("raft.majority-wins")
 	i := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Rule && e.Rule == won && e.Sub == 0 })
-	_, end := s.Block(i)
+	_, end := s.StepEvents(i)
 	at := s.CursorAfter(end)
 	lit := s.LastFiredRules(at, consensus.None)
 	noop, _ := s.Protocol.Rule("raft.noop-at-start")
@@ -360,7 +360,7 @@ func TestTheFeedShowsExactlyWhatIsAskedFor(t *testing.T) {
 		}
 	}
 	for n := 1; n < 80; n++ {
-		first, end := s.Block(n - 1)
+		first, end := s.StepEvents(n - 1)
 		for _, l := range s.Feed(s.CursorAfter(n), view.FeedQuery{LinesBefore: 9, LinesAfter: 9, Level: view.Everything}) {
 			if l.InCurrentStep != (l.Event >= first && l.Event < end) {
 				t.Fatalf("after %d events the line %+v is highlighted wrongly", n, l)

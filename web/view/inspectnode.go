@@ -219,11 +219,11 @@ func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: texts.Get("group.timers")}
 	for i, t := range n.Timers {
 		mayBeUnused := i >= len(run.Protocol.Timers) || run.hasOwnEngine() // a visitor's engine need not use every timer
-		if !n.Up || !t.Running() && mayBeUnused {
+		if !n.Up || !t.IsSet() && mayBeUnused {
 			continue
 		}
 		value := texts.Get("timer.stopped")
-		if t.Running() {
+		if t.IsSet() {
 			timeLeft := FormatDuration(truncateToMicros(max(0, t.Due-at.T)))
 			value = texts.Get("timer.running", "left", timeLeft, "span", FormatDuration(truncateToMicros(t.Span)))
 		}
@@ -300,7 +300,7 @@ func (run *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor
 	} else {
 		g.add(texts.Get("field.waiting"), texts.Get("word.no"))
 	}
-	if client.Pause.Running() {
+	if client.Pause.IsSet() {
 		g.add(texts.Get("field.paused"), FormatDuration(truncateToMicros(max(0, client.Pause.Due-at.T))))
 	}
 	inspection.Groups = append(inspection.Groups, g)

@@ -66,7 +66,7 @@ func (run *Run) firstArcExpiry() consensus.Time {
 	}
 	for i := range run.headState.Nodes {
 		for k, t := range run.headState.Nodes[i].Timers {
-			if t.Running() && run.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
+			if t.IsSet() && run.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
 				first = t.Due
 			}
 		}
@@ -77,7 +77,7 @@ func (run *Run) firstArcExpiry() consensus.Time {
 // ArcTimer returns the timer that is drawn around a node, and whether such a timer is running.
 func (run *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
 	for i := range run.protocol().Timers {
-		if i < len(n.Timers) && run.Protocol.Timers[i].DrawnAsArc && n.Timers[i].Running() {
+		if i < len(n.Timers) && run.Protocol.Timers[i].DrawnAsArc && n.Timers[i].IsSet() {
 			return n.Timers[i], true
 		}
 	}

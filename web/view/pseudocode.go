@@ -35,7 +35,7 @@ func (run *Run) LastFiredRules(at Cursor, node consensus.NodeID) consensus.RuleS
 		if e.Kind != trace.Rule || node.IsNode() && e.Node != node {
 			continue
 		}
-		first, _ := run.Block(i)
+		first, _ := run.StepEvents(i)
 		for ; i >= first; i-- {
 			if e := run.Event(i); e.Kind == trace.Rule && run.rule(e.Rule) != nil && e.Rule <= ruleSetSize {
 				set = set.With(e.Rule)

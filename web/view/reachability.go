@@ -11,7 +11,7 @@ import (
 )
 
 // IsRunning reports whether a node is up and not paused.
-func IsRunning(n *trace.Node) bool { return n.Up && !n.Pause.Running() }
+func IsRunning(n *trace.Node) bool { return n.Up && !n.Pause.IsSet() }
 
 // nodesWhere returns the nodes of a state that have a property.
 func nodesWhere(st *trace.State, matches func(*trace.Node) bool) (set consensus.NodeSet) {

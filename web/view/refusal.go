@@ -28,7 +28,7 @@ func (run *Run) LastRefusal(at Cursor, nodes consensus.NodeSet) (Line, bool) {
 
 // sendsNegativeReply reports whether the step that contains event i sends a negative reply.
 func (run *Run) sendsNegativeReply(i int) bool {
-	first, end := run.Block(i)
+	first, end := run.StepEvents(i)
 	for k := first; k < end; k++ {
 		if e := run.Event(k); e.Kind == trace.Send && e.Flags&consensus.FlagNo != 0 {
 			return true

@@ -5,7 +5,7 @@ import "parley/web/texts"
 // stopAfter returns where the cursor stops when it steps to event i. That is the end of the event's block, so that
 // the user sees the messages that the block sends.
 func (run *Run) stopAfter(i int) int {
-	_, end := run.Block(i)
+	_, end := run.StepEvents(i)
 	return end
 }
 
@@ -66,7 +66,7 @@ func (run *Run) Announcement(from, to int) string {
 // lastStepStart returns the first event of the block of the last synopsis line before a position.
 func (run *Run) lastStepStart(position int) int {
 	if k := run.synopsisCountBefore(position) - 1; k >= 0 {
-		first, _ := run.Block(int(run.index.synopsis[k].event))
+		first, _ := run.StepEvents(int(run.index.synopsis[k].event))
 		return first
 	}
 	return position - 1

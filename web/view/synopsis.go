@@ -305,9 +305,9 @@ func (run *Run) isRepetition(a, b *trace.Event) bool {
 	return false
 }
 
-// Block returns the range of events that belong to the same step of a node as event i. An event
-// outside blocks forms a range of its own.
-func (run *Run) Block(i int) (first, end int) {
+// StepEvents returns the range of events that belong to the same step of a node as event i. An event
+// outside such steps forms a range of its own.
+func (run *Run) StepEvents(i int) (first, end int) {
 	if i < 0 || i >= run.Len() {
 		return 0, 0
 	}

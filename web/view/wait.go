@@ -50,7 +50,7 @@ func (w *waitReasons) addNodeWaits(node *trace.Node) {
 	case !node.Up:
 		w.add("down", "node", node.ID.String())
 		return
-	case node.Pause.Running():
+	case node.Pause.IsSet():
 		w.add("paused", "client", node.ID.String(), "left", formatTimeLeft(node.Pause.Due-w.now))
 		return
 	case node.Writing && w.WritesInBackground(w.state, node):

@@ -96,7 +96,7 @@ func (run *Run) dialValueAfter(eventCount int, at Cursor, dial scenario.Dial) in
 // clientWaits is WaitsFor for a client.
 func (run *Run) clientWaits(at Cursor, id consensus.NodeID) []string {
 	w := waitReasons{run, run.State(at.Events), at.T, nil}
-	if c := w.state.Client(id); c != nil && c.Pause.Running() {
+	if c := w.state.Client(id); c != nil && c.Pause.IsSet() {
 		w.add("paused", "client", run.Name(id), "left", formatTimeLeft(c.Pause.Due-at.T))
 		return w.sentences
 	}

@@ -41,8 +41,8 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 		{"partition n1 n4 n5 | n2 n3", func(p *visitor) { p.PartitionBy(player.SplitHalves) }},
 		{"partition n4 n5 | n1 n2 | n3", func(p *visitor) { p.PartitionBy(player.SplitThirds) }},
 		{"partition n4 | n1 n2 n3 n5", func(p *visitor) { p.PartitionBy(player.SplitLeader) }},
-		{"partition n1 n4 | n2 n3 n5", func(p *visitor) { p.keys("p"); p.ToggleGroup(5); p.ToggleGroup(1); p.PartitionGroups() }},
-		{"", func(p *visitor) { p.keys("p"); p.ToggleGroup(4); p.ToggleGroup(5); p.PartitionGroups() }},
+		{"partition n1 n4 | n2 n3 n5", func(p *visitor) { p.keys("p"); p.ToggleChosenNode(5); p.ToggleChosenNode(1); p.PartitionGroups() }},
+		{"", func(p *visitor) { p.keys("p"); p.ToggleChosenNode(4); p.ToggleChosenNode(5); p.PartitionGroups() }},
 		{"pause c2 1s; wake c2", func(p *visitor) {
 			p.acted(func() { p.Act(scenario.Action{Kind: scenario.Pause, Node: consensus.Client(2), Value: int64(second)}) })
 			p.Act(scenario.Action{Kind: scenario.Wake, Node: consensus.Client(2)})

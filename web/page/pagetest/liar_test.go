@@ -21,7 +21,7 @@ func (p *visitor) headlineHas(words string) {
 func TestTheSameLiarInTendermint(t *testing.T) {
 	p := pausedAt(t, "engine raft\nnodes 4\nclients 1\n", 0)
 	p.OpenLiePopover(1)
-	p.ToggleGroup(4)
+	p.ToggleChosenNode(4)
 	lies := p.Screen().Popover.Sections[0].Buttons
 	p.acted(lies[slices.IndexFunc(lies, func(b components.Button) bool { return b.Name == "two-faced" })].Do)
 	p.acted(func() { p.ChooseAlgorithm("tendermint") })

@@ -80,7 +80,7 @@ func TestThePanelOfAPartition(t *testing.T) {
 
 	p = pausedAt(t, "nodes 2\n", 0)
 	p.TogglePopover(page.PopoverPartition)
-	p.ToggleGroup(1)
+	p.ToggleChosenNode(1)
 	expect(t, "two nodes in one group, without a leader", enabled(p.Screen().Popover.Buttons), "side side halves")
 }
 
