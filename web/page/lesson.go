@@ -165,7 +165,7 @@ func (l *Lesson) handleFiles(bundle, why string, step int) {
 	l.Plan, _ = parseLessonBundle(l.Name, bundle)
 	l.StepIndex = min(step, len(l.Plan.Steps))
 	l.showParts()
-	if l.Sides[0].WorkerReady {
+	if s := l.Sides[0]; s.WorkerReady || s.Script != "" { // otherwise OpenFirstRun would open the script of the run before
 		l.GoTo(l.StepIndex)
 	}
 }

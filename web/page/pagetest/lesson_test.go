@@ -182,6 +182,7 @@ func TestALessonReplacesAWorkerThatWasLost(t *testing.T) {
 	p.LoseSideWorker("stopped")
 	p.acted(func() { p.EnterLesson("learn/leader-crash") })
 	expect(t, "the phase", p.Player.Phase, player.Running)
+	contains(t, "the run of the lesson", p.Side().Script, "crash n3")
 }
 
 func TestKeysInALesson(t *testing.T) {
