@@ -353,8 +353,15 @@ func (h *honest) answers(t *testing.T, length time.Duration) time.Duration {
 		}
 	}
 	h.end += consensus.Time(lessonPace) * consensus.Time(length/time.Millisecond) / 1000
-	slices.Sort(all)
-	return all[len(all)*99/100]
+	for quarter := range slices.Chunk(all, (len(all)+3)/4) { // this shows whether a long run makes the room slower
+		t.Logf("%d actions: half within %v, 99 %% within %v", len(quarter), percentile(quarter, 50), percentile(quarter, 99))
+	}
+	return percentile(all, 99)
+}
+
+// percentile returns the time that a percentage of the times does not exceed.
+func percentile(times []time.Duration, percent int) time.Duration {
+	return slices.Sorted(slices.Values(times))[len(times)*percent/100]
 }
 
 // nextClass checks that a teacher at another school gets a room.
