@@ -124,7 +124,7 @@ func TestALessonWaitsForItsReaders(t *testing.T) {
 	teacher, room := makeRoom(t, s)
 	teacher.Click(`#rooming [data-seat="N1"] [data-act="release"]`)
 	teacher.pick("#room-asking", "2")
-	teacher.WaitFor(`#room-next [value="lesson:two-copies"]`)
+	teacher.Wait(`document.querySelector('#room-next [value="lesson:two-copies"]') !== null`)
 	teacher.pick("#room-next", "lesson:two-copies")
 	phone := join(t, s, room, "Fay", "watch")
 	phone.Size(390, 664)
