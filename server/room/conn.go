@@ -124,9 +124,9 @@ const tooMuchSent = "too much was sent in too short a time"
 // idleMessageCost is how many messages an idle one counts for when its address has sent too many.
 const idleMessageCost = 10
 
-// chargeAddress counts a message that is neither an accepted request nor awaited effects. Otherwise a guest with many
-// connections could keep the room busy. Above the limit of the address, such messages use up the connection's own limit
-// sooner. So a pupil behind the same router can still send some.
+// chargeAddress counts an idle message against the limit of its address. A message is idle if it is neither an accepted
+// request nor awaited effects. Without this limit, a guest with many connections could keep the room busy. Above it, idle
+// messages use up the connection's own limit sooner. So a pupil behind the same router can still send some.
 func (r *Room) chargeAddress(c *conn) {
 	now := int64(r.now)
 	isAddressFlooding := c.visitor != 0 && r.idleMessageRates.Take(now, c.visitor, visitorIdleMessageRate, 1) != 0
