@@ -145,7 +145,7 @@ func (o *serveOptions) openRooms(
 	}
 	if o.dataDir == "" {
 		log.Warn("live rooms are only in memory and end with the server. Use -data to keep them")
-	} else if relayConfig.Store, err = datadir.Open(filepath.Join(o.dataDir, "rooms"), log); err != nil {
+	} else if relayConfig.Store, err = datadir.OpenPairs(filepath.Join(o.dataDir, "rooms"), log); err != nil {
 		return nil, nil, fmt.Errorf("open the rooms: %w", err)
 	}
 	if rooms, err = relay.New(relayConfig); err != nil {

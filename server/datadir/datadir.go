@@ -1,4 +1,4 @@
-// Package datadir keeps the server's data in plain files, one for each room and each short link.
+// Package datadir keeps the server's data in plain files: one for each short link (Folder), and two for each room (Pairs).
 //
 // A file is written completely or not at all, and it is on the disk when Write returns. Each file ends with a
 // checksum. A damaged file is renamed when it is read, so only that room or link is lost.

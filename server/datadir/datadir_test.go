@@ -25,12 +25,27 @@ func TestMain(m *testing.M) {
 
 func version(n int) []byte { return bytes.Repeat([]byte(strconv.Itoa(n)+" "), 1+n%7*3000) }
 
+// store is a Folder or Pairs.
+type store interface {
+	Write(name string, content []byte) error
+	Read(name string) ([]byte, error)
+}
+
+// storeFor opens a Folder for the names that begin with "single", and Pairs for the others.
+func storeFor(dir, name string) (store, error) {
+	path, log := filepath.Join(dir, name), slog.New(slog.DiscardHandler)
+	if strings.HasPrefix(name, "single") {
+		return Open(path, log)
+	}
+	return OpenPairs(path, log)
+}
+
 // writeForever replaces several files again and again, and prints each write that was confirmed.
 func writeForever(dir string) {
-	f, err := Open(dir, slog.Default())
-	for name := range 4 {
+	for _, name := range []string{"single1", "single2", "pair1", "pair2"} {
 		go func() {
-			for n := 0; err == nil && f.Write(strconv.Itoa(name), version(n)) == nil; n++ {
+			f, err := storeFor(dir, name)
+			for n := 0; err == nil && f.Write(name, version(n)) == nil; n++ {
 				fmt.Println(name, n)
 			}
 			os.Exit(1)
@@ -70,14 +85,17 @@ func TestKill(t *testing.T) {
 		if err := cmd.Wait(); cmd.ProcessState.Exited() {
 			t.Fatalf("the writer was not killed: %v", err)
 		}
-		f, _ := open(t, dir)
 		for name, n := range confirmed {
+			f, err := storeFor(dir, name)
+			if err != nil {
+				t.Fatal(err)
+			}
 			if b, err := f.Read(name); !bytes.Equal(b, version(n)) && !bytes.Equal(b, version(n+1)) {
 				t.Errorf("version %d of file %s was confirmed, and it has %.20q: %v", n, name, b, err)
 			}
-		}
-		if left, _ := filepath.Glob(filepath.Join(dir, "*"+unfinishedSuffix)); len(left) > 0 {
-			t.Errorf("%q are left", left)
+			if left, _ := filepath.Glob(filepath.Join(dir, name, "*"+unfinishedSuffix)); len(left) > 0 {
+				t.Errorf("%q are left", left)
+			}
 		}
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"parley/server/room"
 )
 
-// Store keeps a file for each room, by its ID: a *datadir.Folder, or a *Memory. It is safe for concurrent use.
+// Store keeps a file for each room, by its ID: a *datadir.Pairs, or a *Memory. It is safe for concurrent use with
+// different IDs.
 type Store interface {
 	Write(id string, content []byte) error
 	// Read returns an error that wraps fs.ErrNotExist if there is no such file.

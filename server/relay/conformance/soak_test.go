@@ -45,7 +45,7 @@ func TestSoak(t *testing.T) {
 	} else if testing.Short() {
 		t.Skip("it takes a while")
 	}
-	store, err := datadir.Open(t.TempDir(), slog.New(slog.DiscardHandler))
+	store, err := datadir.OpenPairs(t.TempDir(), slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
