@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -215,6 +216,21 @@ var attackers = [...]struct {
 	{"is refused, and never reads why", 20, func(ctx context.Context, s *stranger) {
 		if ws, _, err := websocket.Dial(ctx, s.url+"/rooms/none/socket", &websocket.DialOptions{HTTPClient: s.client}); err == nil {
 			time.AfterFunc(5*time.Second, func() { _ = ws.CloseNow() })
+		}
+		s.rest(ctx, 20*time.Millisecond)
+	}},
+	{"is refused, and sends empty frames", 4, func(ctx context.Context, s *stranger) {
+		request, _ := http.NewRequestWithContext(ctx, "GET", s.url+"/rooms/none/socket", nil)
+		request.Header = http.Header{
+			"Connection": {"Upgrade"}, "Upgrade": {"websocket"},
+			"Sec-Websocket-Version": {"13"}, "Sec-Websocket-Key": {"AAAAAAAAAAAAAAAAAAAAAA=="},
+		}
+		if r, err := s.client.Do(request); err == nil {
+			if socket, ok := r.Body.(io.Writer); ok {
+				opcode := []byte{0x82, 0x8a}[s.random.IntN(2)] // a binary message, or a pong
+				_, _ = socket.Write(bytes.Repeat([]byte{opcode, 0x80, 0, 0, 0, 0}, 20_000))
+			}
+			_ = r.Body.Close()
 		}
 		s.rest(ctx, 20*time.Millisecond)
 	}},

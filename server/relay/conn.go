@@ -282,13 +282,21 @@ func (c *conn) closeHandshake(closure *room.Closure) {
 	_ = c.ws.Close(websocket.StatusCode(closure.Code), closure.ShortReason())
 }
 
+func (c *conn) readMessage() (kind websocket.MessageType, data []byte, err error) {
+	kind, message, err := c.ws.Reader(context.Background())
+	if err == nil {
+		data, err = c.tcp.readMessage(message)
+	}
+	return kind, data, err
+}
+
 // readLoop passes messages to the room until the connection ends, and returns how it has ended.
 func (c *conn) readLoop() eventKind {
 	timeout := c.relay.config.Limits.IdleTimeout
 	idleTimer := c.abortAfter(timeout, room.CloseIdle)
 	defer idleTimer.Stop()
 	for {
-		kind, data, err := c.ws.Read(context.Background())
+		kind, data, err := c.readMessage()
 		switch code := websocket.CloseStatus(err); {
 		case code == websocket.StatusNormalClosure || code == websocket.StatusGoingAway:
 			return eventClosed
@@ -299,7 +307,6 @@ func (c *conn) readLoop() eventKind {
 		case err != nil || c.isClosing():
 			return eventBroken
 		}
-		c.tcp.refundMessage(len(data))
 		idleTimer.Reset(timeout)
 		c.relay.metrics.framesIn.Inc()
 		c.relay.metrics.bytesIn.Add(len(data))

@@ -2,6 +2,7 @@ package relay
 
 import (
 	"bufio"
+	"io"
 	"net"
 	"net/http"
 	"sync"
@@ -46,16 +47,20 @@ type meteredConn struct {
 }
 
 var (
-	overheadRate = limit.PerSecond(4<<10, 128<<10) // bytes that are not part of a message
-	controlRate  = limit.PerSecond(1, 20)          // pings and pongs; browsers send no pings, and proxies send few
+	overheadRate = limit.PerSecond(1<<10, 3*readBytesMax) // bytes that are not part of a message
+	controlRate  = limit.PerSecond(1, 20)                 // pings and pongs; browsers send no pings, and proxies send few
 )
+
+// readBytesMax is the most that is read at once. A byte counts as overhead until it turns out to be part of a message.
+// Until then it is in the buffer of coder/websocket or in that of the caller, so the burst has to cover both.
+const readBytesMax = 4 << 10
 
 // frameHeaderBytesMax is the size of the largest header of a WebSocket frame (RFC 6455, section 5.2).
 const frameHeaderBytesMax = 14
 
 // Read counts the bytes that it reads, and waits if they exceed overheadRate.
 func (m *meteredConn) Read(p []byte) (int, error) {
-	n, err := m.Conn.Read(p)
+	n, err := m.Conn.Read(p[:min(len(p), readBytesMax)])
 	m.mu.Lock()
 	wait := m.overheadBucket.Spend(int64(time.Since(m.openedAt)), overheadRate, n)
 	m.mu.Unlock()
@@ -63,11 +68,29 @@ func (m *meteredConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// refundMessage gives back the tokens that Read has spent on a message. The room has its own limits for messages.
-func (m *meteredConn) refundMessage(size int) {
+// readMessage reads a whole message, and gives back the tokens that Read has spent on it. The room has its own limits for
+// messages.
+func (m *meteredConn) readMessage(message io.Reader) ([]byte, error) {
+	m.refund(frameHeaderBytesMax)
+	return io.ReadAll(refundingReader{message, m})
+}
+
+func (m *meteredConn) refund(bytes int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.overheadBucket.Refund(overheadRate, frameHeaderBytesMax+size)
+	m.overheadBucket.Refund(overheadRate, bytes)
+}
+
+// refundingReader reads the payload of a message, and refunds it at once.
+type refundingReader struct {
+	payload io.Reader
+	conn    *meteredConn
+}
+
+func (r refundingReader) Read(p []byte) (int, error) {
+	n, err := r.payload.Read(p[:min(len(p), readBytesMax)])
+	r.conn.refund(n)
+	return n, err
 }
 
 // allowControlFrame counts a WebSocket ping or pong. If there were too many, it closes the connection and returns false.

@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"bufio"
 	"io"
 	"net"
 	"testing"
@@ -31,16 +32,17 @@ func (endless) Read(p []byte) (int, error) { return len(p), nil }
 // Messages are read at once. Bytes that never become a message, such as empty fragments, are read slowly.
 func TestOverheadIsLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, message := &meteredConn{batchingConn: batchingConn{Conn: endless{}}, openedAt: time.Now()}, make([]byte, hosting.SizeMax)
-		for range 1000 {
-			_, _ = m.Read(message)
-			m.refundMessage(len(message))
+		m := &meteredConn{batchingConn: batchingConn{Conn: endless{}}, openedAt: time.Now()}
+		buffered := bufio.NewReader(m) // as in coder/websocket
+		for size := 1; size <= hosting.SizeMax; size += 97 {
+			_, _ = buffered.Discard(frameHeaderBytesMax)
+			_, _ = m.readMessage(io.LimitReader(buffered, int64(size)))
 		}
 		if waited := time.Since(m.openedAt); waited > 0 {
 			t.Errorf("messages have waited for %v", waited)
 		}
-		if _, _ = io.CopyN(io.Discard, m, 512<<10); time.Since(m.openedAt) < time.Minute {
-			t.Errorf("512 KiB without a message were read in %v", time.Since(m.openedAt))
+		if _, _ = io.CopyN(io.Discard, m, 80<<10); time.Since(m.openedAt) < time.Minute {
+			t.Errorf("80 KiB without a message were read in %v", time.Since(m.openedAt))
 		}
 	})
 }

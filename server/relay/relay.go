@@ -54,10 +54,11 @@ type Relay struct {
 
 // usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
 type usage struct {
-	joins, effort, pieces, writes limit.Table  // rates: see joinRate, effortRate, room.PieceRate and writeRate
-	connections, rooms, memory    limit.Shares // amounts; memory is in bytes
-	unthrottledRooms              limit.Shares // rooms that are at work without a slot
-	slotTime                      limit.Table  // how long their rooms have held slots, by fairQueueClock
+	joins, refusals            limit.Table  // see joinRate
+	effort, pieces, writes     limit.Table  // see effortRate, room.PieceRate and writeRate
+	connections, rooms, memory limit.Shares // amounts; memory is in bytes
+	unthrottledRooms           limit.Shares // rooms that are at work without a slot
+	slotTime                   limit.Table  // how long their rooms have held slots, by fairQueueClock
 }
 
 const (

@@ -42,9 +42,17 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	}
 }
 
-// refuseConn closes a connection that was not admitted. The client gets the reason unless too many refusals are pending.
+// refuseConn closes a connection that was not admitted. The client gets the reason, unless its visitor was refused too
+// often or too many refusals are pending. That takes a handshake, in which the client can make the relay parse frames.
 func (r *Relay) refuseConn(c *conn, refusal *room.Closure) {
 	r.recordClosure(c, refusal)
+	r.mu.Lock()
+	wait := r.usage.refusals.Take(int64(r.now()), c.visitor, r.config.Limits.joinRate(), 1)
+	r.mu.Unlock()
+	if wait > 0 {
+		_ = c.ws.CloseNow()
+		return
+	}
 	select {
 	case r.pendingRefusals <- struct{}{}:
 		c.closeHandshake(refusal)

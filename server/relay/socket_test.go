@@ -93,6 +93,22 @@ func TestRefusalsAreBounded(t *testing.T) {
 	}
 }
 
+// Each handshake lets a client send frames that the relay has to parse. So a visitor gets few of them.
+func TestRefusalsHaveARate(t *testing.T) {
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 1 })})
+	getsReason := func(visitor string) bool {
+		_, _, err := b.dial("none", from(visitor)).ws.Read(t.Context())
+		return websocket.CloseStatus(err) != -1
+	}
+	reasons := 0
+	for reasons < 1000 && getsReason("stranger") {
+		reasons++
+	}
+	if reasons < 2 || reasons == 1000 || !getsReason("teacher") {
+		t.Errorf("a stranger has got %d reasons, or another visitor none", reasons)
+	}
+}
+
 // No limit finds the queue of an evicted connection. So it is dropped at once, without waiting for the room.
 func TestAnEvictedConnectionDropsItsQueue(t *testing.T) {
 	r := &Relay{config: Config{Limits: DefaultLimits()}, conns: map[*conn]limit.Visitor{}}
