@@ -100,9 +100,11 @@ func (r *Room) requestFlush(initiator *member) {
 }
 
 // flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
+// A flush stops after a slice of effort, because each tab may need frames of its own. The next call continues it.
 func (r *Room) flush(now RealTime) {
-	toAll := r.flushAtOnce || (now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now))
-	if !toAll && !r.flushRequested {
+	isDue := r.flushAtOnce || (now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now))
+	toAll := isDue && !r.flushUnfinished // otherwise the last tabs might never get their turn
+	if !toAll && !r.flushRequested && !r.flushUnfinished {
 		return
 	}
 	if toAll {
@@ -111,16 +113,25 @@ func (r *Room) flush(now RealTime) {
 		r.broadcastRoomIfDue(now)
 	}
 	r.updateHead()
+	r.flushUnfinished = false
+	effortEnd := r.Effort() + SliceEffort
 	for _, c := range r.conns {
-		if c.member == nil || !toAll && !c.flushAtOnce {
-			continue
+		switch {
+		case c.member == nil || !toAll && !c.flushAtOnce:
+		case r.Effort() >= effortEnd:
+			c.flushAtOnce, r.flushUnfinished = true, true
+		default:
+			r.flushConn(c)
 		}
-		c.flushAtOnce = false
-		if len(c.roomRequests) > 0 {
-			r.replyWithRoom(c, r.roomState())
-		}
-		r.sendTrace(c)
 	}
+}
+
+func (r *Room) flushConn(c *conn) {
+	c.flushAtOnce = false
+	if len(c.roomRequests) > 0 {
+		r.replyWithRoom(c, r.roomState())
+	}
+	r.sendTrace(c)
 }
 
 func (r *Room) broadcastRoomIfDue(now RealTime) {

@@ -24,7 +24,7 @@ type conn struct {
 	headVersion                        uint64   // number of the Head that it has
 	awaitsDrain                        bool     // nothing more of the trace is sent until Drained is called
 	pendingReplies                     [][]byte // replies to send after the events
-	flushAtOnce                        bool     // it has caused a change, and gets that before the next tick
+	flushAtOnce                        bool     // it gets the changes before the next tick: it has caused one, or was left out
 	roomRequests                       []uint32 // requests whose reply is the next frame.Room
 
 	lastAttachment    *attachment // the one that the relay has stored; nil: none

@@ -50,6 +50,8 @@ func (r *Room) addWorldDeadlines(next *earliestTime) {
 // addBroadcastDeadlines adds the times at which pending changes may be sent to the tabs.
 func (r *Room) addBroadcastDeadlines(next *earliestTime) {
 	switch {
+	case r.flushUnfinished || r.flushAtOnce:
+		next.add(r.now)
 	case r.hasUpdates(r.now):
 		next.add(r.lastFlush + r.flushInterval())
 	case r.stateChanged:

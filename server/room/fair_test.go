@@ -1,10 +1,12 @@
 package room
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
 	"parley/server/limit"
@@ -249,6 +251,37 @@ func TestLateComersGetPieces(t *testing.T) {
 		}
 		late.drained = false
 		l.room.Drained(l.now, late.peer)
+	}
+}
+
+// Each tab may lack another part of the trace. Then a flush takes several calls, and leaves nobody out.
+func TestAFlushWorksInSlices(t *testing.T) {
+	l := newLab(t, "nodes 9\nclients 9\npace 1000/s\n", 94)
+	var tabs []*tab
+	for i := range 60 {
+		tabs = append(tabs, l.guest(fmt.Sprint("Guest ", i)))
+	}
+	for r := l.room; r.log.Len() < 3*chunkEventsMax; r.completeWorkAtRelay() {
+		r.currentWork, _ = r.world.NextWork(10 * consensus.Second)
+	}
+	l.room.flushAtOnce = true
+	served := map[Peer]bool{}
+	for at, due := l.now, true; due && at <= l.now; at, due = l.room.NextTickTime() {
+		l.room.Tick(l.now)
+		l.room.UnsavedRecord()
+		size := 0
+		for _, o := range l.room.TakeOuts() {
+			size += len(o.Frame)
+			served[o.Peer] = served[o.Peer] || o.ReportDrained
+		}
+		if size > 5<<20 {
+			t.Fatalf("one call sends %d MiB", size>>20)
+		}
+	}
+	for i, x := range tabs {
+		if !served[x.peer] {
+			t.Errorf("tab %d has got no events", i)
+		}
 	}
 }
 

@@ -82,6 +82,7 @@ type Room struct {
 	latenciesChanged bool
 	flushRequested   bool // a reply or a change waits for the next flush
 	flushAtOnce      bool // do not wait for the next tick
+	flushUnfinished  bool // the last flush has left out some connections
 	guestFlushBucket limit.Bucket
 	lastFlush        RealTime
 	roomStateBucket  limit.Bucket // for roomStateRate
