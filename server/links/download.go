@@ -92,7 +92,10 @@ func drawFigurePictures(ctx context.Context, figure *offline.Figure, run *Run, l
 	for width, picture := range map[int]*offline.Picture{narrowWidth: &figure.Narrow, wideWidth: &figure.Wide} {
 		options.Width = width
 		picture.Height = poster.FigureHeight(&run.Script, look.View, options.Interactive, width)
-		if picture.SVG, err = poster.Draw(ctx, &run.Script, options, budget); err != nil {
+		picture.SVG, err = poster.Draw(ctx, &run.Script, options, budget)
+		if errors.Is(err, poster.ErrBudget) { // its diagram is too full; the figure itself can show it
+			picture.SVG = figure.Placeholder
+		} else if err != nil {
 			return err
 		}
 	}

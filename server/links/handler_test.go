@@ -240,6 +240,34 @@ func TestBusy(t *testing.T) {
 	}
 }
 
+// Requests that have waited behind one for the same picture get that picture, also those that waited in vain.
+func TestAClassSharesOneDrawing(t *testing.T) {
+	c, drawings, waiting := testConfig(), 0, 0
+	c.DrawPoster = func(context.Context, Run, Look) ([]byte, error) { drawings++; return []byte("<svg/>"), nil }
+	var h http.Handler
+	var get func()
+	c.LongWork = func(_ *http.Request, work func()) time.Duration {
+		place := waiting
+		if waiting++; waiting < 3 {
+			get() // another request comes, and goes first
+		}
+		if place == 0 {
+			return time.Minute
+		}
+		work()
+		return 0
+	}
+	h = mounted(t, c)
+	get = func() {
+		if r, body := ask(h, "GET", "/s/a-story.svg", ""); body != "<svg/>" {
+			t.Errorf("%d: %s", r.StatusCode, body)
+		}
+	}
+	if get(); drawings != 1 {
+		t.Errorf("the picture was drawn %d times", drawings)
+	}
+}
+
 // TestCollision shows that recordings whose hashes begin alike have different IDs.
 func TestCollision(t *testing.T) {
 	s := new(memory)

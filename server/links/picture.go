@@ -37,17 +37,25 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 	key := id + "." + extension + "?" + look.Query().Encode()
 	picture, ok := h.pictures.get(key)
 	if !ok {
-		if picture, err = h.drawPicture(r, id, extension, look); err != nil {
+		if picture, err = h.drawPicture(r, key, id, extension, look); err != nil {
 			return err
 		}
-		h.pictures.put(key, picture)
 	}
 	return h.sendPicture(w, r, extension, picture)
 }
 
-// drawPicture returns the picture of a run; the error is an *answer.Refusal.
-func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) (picture drawnPicture, err error) {
+// drawPicture returns the picture of a run, and puts it into the cache under key. The error is an *answer.Refusal.
+//
+// A class asks for the same picture at the same time. So the cache is read again after the wait for a turn, even if
+// that has failed.
+func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look Look) (drawnPicture, error) {
+	var picture drawnPicture
+	var err error
 	refusal := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
+		if cached, ok := h.pictures.get(key); ok {
+			picture = cached
+			return
+		}
 		switch {
 		case extension == "png":
 			picture.data, err = h.config.DrawCard(ctx, run, look)
@@ -59,7 +67,13 @@ func (h *Handler) drawPicture(r *http.Request, id, extension string, look Look) 
 		if ctx.Err() != nil {
 			picture.expires = time.Now().Add(timedOutPictureLifetime)
 		}
+		if err == nil {
+			h.pictures.put(key, picture)
+		}
 	})
+	if cached, ok := h.pictures.get(key); ok {
+		return cached, nil
+	}
 	var lookErr *poster.OptionsError
 	switch {
 	case refusal != nil:

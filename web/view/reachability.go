@@ -41,7 +41,15 @@ func (run *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {
 
 // reachableFrom returns the nodes that can exchange messages with a node in both directions, and the node itself.
 func (run *Run) reachableFrom(st *trace.State, id consensus.NodeID) consensus.NodeSet {
-	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(st, id, o.ID) && run.canSend(st, o.ID, id) })
+	narrowed := *st // each link reads all dials, and there can be hundreds that do not matter here
+	narrowed.Dials = nil
+	for _, change := range st.Dials {
+		concernsNode := change.To == consensus.None || change.To == id || change.From == id
+		if change.Setting == uint8(scenario.LossRate) && concernsNode {
+			narrowed.Dials = append(narrowed.Dials, change)
+		}
+	}
+	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(&narrowed, id, o.ID) && run.canSend(&narrowed, o.ID, id) })
 }
 
 // receiversOf returns the nodes that get the messages of a node, and the node itself.
