@@ -14,6 +14,9 @@ const (
 	chunkTextBytes = 64 << 10
 	// traceBytesAtOnce is how many bytes of the trace are put into the queue of a connection at once.
 	traceBytesAtOnce = 192 << 10
+	// flushEffort is the effort after which a flush stops for now. It stands for 512 KiB. No limit of the relay counts
+	// frames until the room has been stored, so all rooms together must have few.
+	flushEffort = (512 << 10) / sentBytesPerEffort
 	// latencyInterval is how often latencies are sent.
 	latencyInterval = 2 * Second
 	// frameCostBytesMin is the least size that a frame counts for in traceBytesAtOnce, and in the effort of the room.
@@ -100,7 +103,7 @@ func (r *Room) requestFlush(initiator *member) {
 }
 
 // flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
-// A flush stops after a slice of effort, because each tab may need frames of its own. The next call continues it.
+// A flush stops after flushEffort, because each tab may need frames of its own. The next call continues it.
 func (r *Room) flush(now RealTime) {
 	isDue := r.flushAtOnce || (now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now))
 	toAll := isDue && !r.flushUnfinished // otherwise the last tabs might never get their turn
@@ -111,10 +114,12 @@ func (r *Room) flush(now RealTime) {
 		r.flushRequested, r.flushAtOnce = false, false
 		r.lastFlush = now
 		r.broadcastRoomIfDue(now)
+	} else if r.isHeadStale() {
+		r.flushRequested = true // the other tabs get the new head with the next flush
 	}
 	r.updateHead()
 	r.flushUnfinished = false
-	effortEnd := r.Effort() + SliceEffort
+	effortEnd := r.Effort() + flushEffort
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil || !toAll && !c.flushAtOnce:

@@ -39,7 +39,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 		if s.holder != m && s.runningMember != m {
 			continue
 		}
-		s.clearOverdue()
+		r.clearOverdue(s)
 		if orderly && !r.inLessonOrGame() {
 			r.crashWithTab(s, m)
 		}
@@ -100,7 +100,7 @@ func (r *Room) onCrash(id consensus.NodeID) {
 	s.runningMember = nil
 	s.engineLost, s.crashedWithTab, s.tabBehind = false, false, false
 	s.catchUpInputs, s.catchUpBytes = nil, 0
-	s.clearOverdue()
+	r.clearOverdue(s)
 }
 
 // forgetFrame returns the frame that tells a tab to stop running a node.

@@ -51,7 +51,7 @@ func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes 
 // handleLateEffects lets a tab catch up when it has finished its overdue task. If the effects are wrong, it loses its node.
 func (r *Room) handleLateEffects(now RealTime, c *conn, s *seat, t *task) {
 	r.updateLatency(now, s, t)
-	s.clearOverdue()
+	r.clearOverdue(s)
 	r.stateChanged = true
 	if caughtUp := r.catchUp(c, s, t.Place); !caughtUp {
 		r.restartInTab(s)

@@ -254,17 +254,26 @@ func TestLateComersGetPieces(t *testing.T) {
 	}
 }
 
-// Each tab may lack another part of the trace. Then a flush takes several calls, and leaves nobody out.
-func TestAFlushWorksInSlices(t *testing.T) {
+// crowdedRoom returns a room with many guests, and a World that has run ahead of what they have got.
+func crowdedRoom(t *testing.T, guests, events int) (*lab, []*tab) {
 	l := newLab(t, "nodes 9\nclients 9\npace 1000/s\n", 94)
 	var tabs []*tab
-	for i := range 60 {
+	for i := range guests {
 		tabs = append(tabs, l.guest(fmt.Sprint("Guest ", i)))
 	}
-	for r := l.room; r.log.Len() < 3*chunkEventsMax; r.completeWorkAtRelay() {
+	l.until(Second)
+	l.runWorldTo(events)
+	return l, tabs
+}
+
+func (l *lab) runWorldTo(events int) {
+	for r := l.room; r.log.Len() < events; r.completeWorkAtRelay() {
 		r.currentWork, _ = r.world.NextWork(10 * consensus.Second)
 	}
-	l.room.flushAtOnce = true
+}
+
+// expectSlices ticks while that is due. Each call has to send little, and each tab has to get a piece of the trace.
+func (l *lab) expectSlices(tabs []*tab) {
 	served := map[Peer]bool{}
 	for at, due := l.now, true; due && at <= l.now; at, due = l.room.NextTickTime() {
 		l.room.Tick(l.now)
@@ -274,13 +283,51 @@ func TestAFlushWorksInSlices(t *testing.T) {
 			size += len(o.Frame)
 			served[o.Peer] = served[o.Peer] || o.ReportDrained
 		}
-		if size > 5<<20 {
-			t.Fatalf("one call sends %d MiB", size>>20)
+		if size > 3<<20 {
+			l.t.Fatalf("one call sends %d MiB", size>>20)
 		}
 	}
 	for i, x := range tabs {
 		if !served[x.peer] {
-			t.Errorf("tab %d has got no events", i)
+			l.t.Errorf("tab %d has got no events", i)
+		}
+	}
+}
+
+// Each tab may lack another part of the trace. Then a flush takes several calls, and leaves nobody out.
+func TestAFlushWorksInSlices(t *testing.T) {
+	l, tabs := crowdedRoom(t, 60, 3*chunkEventsMax)
+	l.room.flushAtOnce = true
+	l.expectSlices(tabs)
+}
+
+// Second tabs wait until the first ones turn out to be silent. That can happen to all of them at the same moment.
+func TestSecondTabsGetTheirTraceInSlices(t *testing.T) {
+	l, tabs := crowdedRoom(t, 30, 3*chunkEventsMax)
+	var seconds []*tab
+	for _, first := range tabs {
+		first.mute = true
+		second := l.newTab("Again", first.token)
+		second.connect()
+		seconds = append(seconds, second)
+	}
+	l.pump()
+	l.now += l.room.config.Limits.ProbeTimeout
+	l.expectSlices(seconds)
+}
+
+// The World goes on between the slices of a flush, and then stands still. The tabs of the first slice get that, too.
+func TestASlicedFlushLeavesNobodyBehind(t *testing.T) {
+	l, _ := crowdedRoom(t, 12, 2000)
+	r := l.room
+	r.flushAtOnce = true
+	r.Tick(l.now)
+	l.runWorldTo(2100)
+	r.Tick(l.now)
+	l.until(Second)
+	for _, c := range r.conns {
+		if c.eventsSent != r.log.Len() {
+			t.Fatalf("a tab has %d of %d events", c.eventsSent, r.log.Len())
 		}
 	}
 }

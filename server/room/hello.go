@@ -106,7 +106,7 @@ func (r *Room) rejectSecondTab(c *conn) {
 	}
 }
 
-// connectMember connects a tab to its member, and sends it the room, the run and its work.
+// connectMember connects a tab to its member, and sends it the room, the setup and its work. The next flush sends the trace.
 func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.Hello) {
 	if m.name == defaultName && !m.watchOnly { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
@@ -130,7 +130,6 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 		r.sendSetup(c)
 	}
 	r.resumeSeats(now, c, hello)
-	r.sendTrace(c)
 }
 
 // sendWelcome sends the first frames to a tab that has joined: its token, the state of the room, and the questions.

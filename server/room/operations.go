@@ -305,7 +305,7 @@ func (r *Room) setHolder(s *seat, m *member) {
 	s.latencyMicros = 0
 	s.tabClosed = false
 	s.ownEngine.Failure = ""
-	s.clearOverdue()
+	r.clearOverdue(s)
 	if m != nil {
 		m.everHeldNodes.Add(s.node)
 	}

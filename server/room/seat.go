@@ -83,7 +83,11 @@ func (s *seat) tasks() []*task {
 	return slices.DeleteFunc([]*task{s.currentTask, s.overdueTask}, func(t *task) bool { return t == nil })
 }
 
-func (s *seat) clearOverdue() { s.overdueTask, s.shownAsAway = nil, false }
+// clearOverdue forgets the overdue task of a seat. Members then no longer see its tab as away.
+func (r *Room) clearOverdue(s *seat) {
+	r.stateChanged = r.stateChanged || s.shownAsAway
+	s.overdueTask, s.shownAsAway = nil, false
+}
 
 // tabHasEngine reports whether the node's engine is in a tab. That tab may be disconnected at present.
 func (s *seat) tabHasEngine() bool { return s.runningMember != nil && !s.engineLost }
