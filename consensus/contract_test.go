@@ -102,27 +102,23 @@ func TestResetForgetsTheDataOfMessages(t *testing.T) {
 	}
 }
 
-// Messages and answers share one budget. Beyond it only short ones are sent, and a copy of the effects loses no more.
+// Messages and answers share one budget. Beyond it even empty ones are lost, and a copy of the effects loses no more.
 func TestOneStepHasOneBudget(t *testing.T) {
 	var fx, copied consensus.Effects
-	quarter, long, short := make([]byte, consensus.SentBytesMax/4), make([]byte, consensus.CommandMax+1), make([]byte, consensus.CommandMax)
+	quarter := make([]byte, consensus.SentBytesMax/4-consensus.SentOverheadBytes)
 	for range 2 { // each step has the whole budget
 		fx.Reset()
 		fx.Answer(consensus.Reply{Seq: 1}, quarter)
-		fx.Answer(consensus.Reply{Seq: 2}, long)
-		fx.Send(consensus.Message{To: 1}, quarter[len(long):])
-		fx.Send(consensus.Message{To: 2}, quarter)
-		fx.Resend(consensus.Message{To: 3})
+		fx.Answer(consensus.Reply{Seq: 2}, quarter)
+		fx.Send(consensus.Message{To: 1}, quarter)
+		fx.Resend(consensus.Message{To: 2})
 		if fx.OverBudget() {
 			t.Error("exactly the budget is too much")
 		}
+		fx.Send(consensus.Message{To: 3}, nil)
 		fx.Resend(consensus.Message{To: 4})
-		fx.Resend(consensus.Message{To: 5})
-		fx.Send(consensus.Message{To: 6}, short)
-		fx.Send(consensus.Message{To: 7}, long)
-		fx.Resend(consensus.Message{To: 8}) // must not repeat the data of the message to N6
-		fx.Answer(consensus.Reply{Seq: 3}, long)
-		fx.Answer(consensus.Reply{Seq: 4}, short)
+		fx.Send(consensus.Message{To: 5}, nil)
+		fx.Answer(consensus.Reply{Seq: 3}, nil)
 
 		copied.CopyFrom(&fx)
 		for _, e := range []*consensus.Effects{&fx, &copied} {
@@ -133,7 +129,7 @@ func TestOneStepHasOneBudget(t *testing.T) {
 			for _, r := range e.Replies {
 				answered = append(answered, int(r.Seq))
 			}
-			if !slices.Equal(receivers, []int{1, 2, 3, 4, 6}) || !slices.Equal(answered, []int{1, 2, 4}) || !e.OverBudget() {
+			if !slices.Equal(receivers, []int{1, 2, 3}) || !slices.Equal(answered, []int{1, 2}) || !e.OverBudget() {
 				t.Errorf("messages go to the nodes %v, and the requests %v are answered", receivers, answered)
 			}
 		}

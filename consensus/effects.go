@@ -107,12 +107,13 @@ func (e *Effects) CopyFrom(other *Effects) {
 // followers and clients, and a host can check its limits only after the step.
 const SentBytesMax = 8 << 20
 
-// OverBudget reports whether the step has sent more than SentBytesMax. From then on, messages and answers that are
-// longer than CommandMax are lost, as in a congested network. An engine that sends in a loop should stop then.
-func (e *Effects) OverBudget() bool { return e.sentBytes > SentBytesMax }
+// SentOverheadBytes is what each message and each answer counts beside its data. A host needs memory even for an
+// empty one.
+const SentOverheadBytes = 128
 
-// shouldDrop reports whether a message or an answer with this data is lost.
-func (e *Effects) shouldDrop(data []byte) bool { return len(data) > CommandMax && e.OverBudget() }
+// OverBudget reports whether the step has sent more than SentBytesMax. From then on, messages and answers are
+// lost, as in a congested network. An engine that sends in a loop should stop then.
+func (e *Effects) OverBudget() bool { return e.sentBytes > SentBytesMax }
 
 // Bounds of the memory that Reset keeps.
 const (
@@ -144,8 +145,7 @@ func (e *Effects) growArena(size int) {
 
 // Send adds message m with data that was appended to Buffer. See OverBudget for its limit.
 func (e *Effects) Send(m Message, data []byte) {
-	e.lastData = data
-	if !e.shouldDrop(data) {
+	if !e.OverBudget() {
 		e.lastData = e.storeInArena(data)
 		e.addMessage(&m, e.lastData)
 	}
@@ -153,7 +153,7 @@ func (e *Effects) Send(m Message, data []byte) {
 
 // Resend adds message m with the data of the last Send, so that a broadcast is encoded once.
 func (e *Effects) Resend(m Message) {
-	if !e.shouldDrop(e.lastData) {
+	if !e.OverBudget() {
 		e.addMessage(&m, e.lastData)
 	}
 }
@@ -169,12 +169,12 @@ func (e *Effects) addMessage(m *Message, data []byte) {
 	}
 	added := &e.Messages[n]
 	added.From, added.To, added.Kind, added.Flags, added.Term, added.Data = m.From, m.To, m.Kind, m.Flags, m.Term, data
-	e.sentBytes += len(data)
+	e.sentBytes += SentOverheadBytes + len(data)
 }
 
 // Answer adds a reply to a client. It copies result. See OverBudget for its limit.
 func (e *Effects) Answer(r Reply, result []byte) {
-	if !e.shouldDrop(result) {
+	if !e.OverBudget() {
 		e.addReply(r, result)
 	}
 }
@@ -182,7 +182,7 @@ func (e *Effects) Answer(r Reply, result []byte) {
 func (e *Effects) addReply(r Reply, result []byte) {
 	r.Result = e.storeInArena(append(e.Buffer(), result...))
 	e.Replies = append(e.Replies, r)
-	e.sentBytes += len(result)
+	e.sentBytes += SentOverheadBytes + len(result)
 }
 
 // storeInArena makes b a part of the arena. This costs nothing if b was appended to Buffer and

@@ -82,7 +82,9 @@ func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *co
 	}
 	out.Fire(rulePromise, outcome, msg.From, msg.Term, uint32(body.slot), uint32(voteCount))
 	reply.To, reply.Term = msg.From, msg.Term
-	out.Send(reply, reply.Data)
+	if len(reply.Data) <= consensus.MessageMax { // a longer promise is lost; it must not leave out a proposal
+		out.Send(reply, reply.Data)
+	}
 }
 
 // buildPromise returns a promise that reports the accepted proposals from a slot on, and their number. The caller sets

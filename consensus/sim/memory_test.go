@@ -235,8 +235,8 @@ func TestArrivedMessagesTakeNoMemory(t *testing.T) {
 	h := handPlayed(t, s)
 	h.w.Mute()
 	h.atStart(1, func(out *consensus.Effects) {
-		for range 50_000 {
-			ping(2, strings.Repeat("x", 1000))(out)
+		for range 50_000 { // more than Send lets a step send
+			out.Messages = append(out.Messages, consensus.Message{To: 2, Kind: consensus.KindEngine, Data: make([]byte, 1000)})
 		}
 	})
 	h.w.RunUntil(consensus.Second, 0)
