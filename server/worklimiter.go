@@ -17,7 +17,7 @@ import (
 type workLimiter struct {
 	budget         visitor.Limit // of each visitor, in tokens of timePerToken
 	visitorOf      func(*http.Request) string
-	measureCPUTime func(f func()) time.Duration // calls f, and returns the processor time that it took
+	startMeasuring func() (stop func() time.Duration) // measures the processor time of the calling goroutine
 }
 
 const (
@@ -43,7 +43,7 @@ func newWorkLimiter(timePerMinute time.Duration, visitorOf func(*http.Request) s
 			Every: time.Minute * timePerToken / timePerMinute,
 		},
 		visitorOf:      visitorOf,
-		measureCPUTime: cputime.Measure,
+		startMeasuring: func() func() time.Duration { return cputime.Start().Stop },
 	}
 }
 
@@ -69,6 +69,8 @@ func (w *workLimiter) run(queue *limit.Queue, r *http.Request, f func()) (wait t
 	if wait := w.budget.Take(client); wait > 0 { // other requests of this visitor have used up the budget meanwhile
 		return wait
 	}
-	w.budget.Spend(client, int(w.measureCPUTime(f)/timePerToken))
+	stopMeasuring := w.startMeasuring()
+	defer func() { w.budget.Spend(client, int(stopMeasuring()/timePerToken)) }() // also if f panics
+	f()
 	return 0
 }

@@ -24,7 +24,7 @@ func TestWork(t *testing.T) {
 	w := newWorkLimiter(time.Second, visitor.ClientByConnection)
 	now := time.Now()
 	w.budget.Now = func() time.Time { return now }
-	w.measureCPUTime = func(f func()) time.Duration { f(); return 300 * time.Millisecond }
+	w.startMeasuring = alwaysMeasures(300 * time.Millisecond)
 	const seats = 2
 	queue := limit.NewQueue(seats)
 	var done, refused, running, most atomic.Int32
@@ -53,6 +53,22 @@ func TestWork(t *testing.T) {
 	now = now.Add(time.Minute)
 	if wait := w.run(queue, requestFrom("192.0.2.1"), func() {}); wait > 0 {
 		t.Errorf("a minute later the first visitor waits %s", wait)
+	}
+}
+
+func alwaysMeasures(used time.Duration) func() func() time.Duration {
+	return func() func() time.Duration { return func() time.Duration { return used } }
+}
+
+func TestWorkThatPanicsIsCharged(t *testing.T) {
+	w, queue := newWorkLimiter(time.Second, visitor.ClientByConnection), limit.NewQueue(1)
+	w.startMeasuring = alwaysMeasures(time.Minute)
+	func() {
+		defer func() { _ = recover() }()
+		w.run(queue, requestFrom("192.0.2.1"), func() { panic("a bug") })
+	}()
+	if wait := w.run(queue, requestFrom("192.0.2.1"), func() {}); wait == 0 {
+		t.Error("the work was free")
 	}
 }
 
@@ -91,7 +107,7 @@ func TestStrangersDoNotJumpTheQueue(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorkLimiter(5*time.Second, visitor.ClientByConnection)
 			queue := limit.NewQueue(0)
-			w.measureCPUTime = func(f func()) time.Duration { f(); return 400 * time.Millisecond }
+			w.startMeasuring = alwaysMeasures(400 * time.Millisecond)
 			const class = "192.0.2.1"
 			w.budget.Spend(class, int(20*time.Millisecond/timePerToken))
 			var order []string

@@ -21,11 +21,3 @@ func (s Stopwatch) Stop() time.Duration {
 	defer runtime.UnlockOSThread()
 	return threadTime() - s.start
 }
-
-// Measure calls f, and returns the processor time that it took.
-func Measure(f func()) (used time.Duration) {
-	watch := Start()
-	defer func() { used = watch.Stop() }()
-	f()
-	return
-}

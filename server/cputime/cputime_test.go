@@ -6,13 +6,11 @@ import (
 )
 
 func TestComputingTakesProcessorTime(t *testing.T) {
-	n := 0
-	used := Measure(func() {
-		for begun := time.Now(); time.Since(begun) < 20*time.Millisecond; {
-			n++
-		}
-	})
-	if used <= 0 {
+	n, watch := 0, Start()
+	for begun := time.Now(); time.Since(begun) < 20*time.Millisecond; {
+		n++
+	}
+	if used := watch.Stop(); used <= 0 {
 		t.Errorf("counting to %d took %s", n, used)
 	}
 }

@@ -38,8 +38,11 @@ func OpenPairs(path string, log *slog.Logger) (*Pairs, error) {
 	p := &Pairs{folder: folder}
 	files, err := folder.Names()
 	for _, file := range files {
-		if filepath.Ext(file) == "" {
-			err = errors.Join(err, p.adopt(file))
+		if filepath.Ext(file) != "" {
+			continue
+		}
+		if err := p.adopt(file); err != nil {
+			log.Error("a file of the data folder cannot be converted. The next start tries again", "error", err)
 		}
 	}
 	return p, err
