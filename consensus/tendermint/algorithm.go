@@ -216,15 +216,15 @@ func (t *Tendermint) decide(certificate []statement, answerClients bool, out *co
 
 // uponLaterRound: more than f nodes are in a later round, so at least one of them is honest. The node skips to that
 // round (lines 55 and 56).
-func (t *Tendermint) uponLaterRound(out *consensus.Effects) bool {
+func (t *Tendermint) uponLaterRound(out *consensus.Effects) (skipped bool) {
 	for _, r := range t.uncheckedRounds() {
 		if r.term > t.term() && r.signers().Len() > consensus.LiarsMax(len(t.nodes)) {
 			t.startRound(roundOf(r.term), out)
 			t.fireRule(out, ruleSkipRounds, 0, nilValue, uint32(r.signers().Len()))
-			return true
+			skipped = true // a return here would make applyRules read all rounds again for each of them
 		}
 	}
-	return false
+	return skipped
 }
 
 // onTimeoutPropose: no usable proposal has come, so the node prevotes for nil (lines 57 to 60). The paper also
