@@ -78,10 +78,10 @@ const (
 func (r *Run) AdvanceUntil(ctx context.Context, isDone func() bool) error {
 	for !isDone() && !r.World.Full() && r.World.Now() < scenario.RunMax {
 		r.advanceToNextCheck(ctx)
-		if err := r.addEvents(r.World.Drain()); err != nil {
+		if err := r.checkBudget(ctx); err != nil {
 			return err
 		}
-		if err := r.checkBudget(ctx); err != nil {
+		if err := r.addEvents(r.World.Drain()); err != nil {
 			return err
 		}
 	}
