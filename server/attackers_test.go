@@ -92,6 +92,17 @@ var attackers = [...]struct {
 		}
 		s.rest(ctx, 100*time.Millisecond)
 	}},
+	{"sends many requests without waiting for their answers", 60, func(ctx context.Context, s *stranger) {
+		path := []string{"raft-figure-7", "x" + strings.Repeat("%26t", 4000)}[s.random.IntN(20)/19]
+		request := fmt.Sprintf("HEAD /s/%s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %d.0.0.1\r\n\r\n", path, 11+s.random.IntN(2))
+		if conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://")); err == nil {
+			_ = conn.SetDeadline(time.Now().Add(3 * time.Second))
+			_, _ = io.WriteString(conn, strings.Repeat(request, 200))
+			_, _ = io.Copy(io.Discard, conn)
+			_ = conn.Close()
+		}
+		s.rest(ctx, 100*time.Millisecond)
+	}},
 	{"asks for each file of the site in each encoding", 1, func(ctx context.Context, s *stranger) {
 		if pages, err := site.Embedded(); err == nil {
 			for _, name := range pages.Names() {

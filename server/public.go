@@ -97,6 +97,8 @@ const (
 	responseBytesPerRequest = 128 << 10
 	// bodyBytesPerRequest is the same for the body of a request, of which net/http reads at most readBodyBytesMax.
 	bodyBytesPerRequest, readBodyBytesMax = 16 << 10, 256 << 10
+	// addressBytesPerRequest is the same for the path and the query, which handlers parse.
+	addressBytesPerRequest = 512
 	// refusalDelay is how long the server waits before it refuses a request. This slows down a flood of requests.
 	refusalDelay = time.Second
 )
@@ -107,6 +109,7 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 		Burst: o.requestRate * int(requestBurstTime/time.Second),
 		Every: time.Second / time.Duration(o.requestRate),
 	}
+	pace := newRequestPace(o.requestRate)
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		client := o.visitorOf(r)
 		if wait := rate.Take(client); wait > 0 {
@@ -119,6 +122,10 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			}
 			return answer.OverGeneralLimit(wait)
 		}
+		if waited := pace.wait(r.Context(), client); !waited {
+			closeAfterAnswer(w) // the client has closed its side, and may have sent more requests before that
+			return answer.OverGeneralLimit(refusalDelay)
+		}
 		if r.ContentLength < 0 { // a body of tiny chunks costs as much as hundreds of requests, and no browser sends one
 			closeAfterAnswer(w)
 			http.Error(w, "Send the request again with a Content-Length.", http.StatusLengthRequired)
@@ -128,9 +135,43 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			r.Header.Del("Range") // thousands of ranges cost as much as hundreds of requests, and no browser asks for two
 		}
 		sentBytes := httpsnoop.CaptureMetrics(next, w, r).Written
-		rate.Spend(client, int(sentBytes/responseBytesPerRequest+min(r.ContentLength, readBodyBytesMax)/bodyBytesPerRequest))
+		bodyBytes := min(r.ContentLength, readBodyBytesMax)
+		rate.Spend(client, int(sentBytes/responseBytesPerRequest+bodyBytes/bodyBytesPerRequest)+len(r.RequestURI)/addressBytesPerRequest)
 		return nil
 	})
+}
+
+// requestPace spreads bursts of requests over time. Otherwise a few visitors could keep all processors busy for seconds,
+// within their limits. Visitors who send fast share one line, in which their requests keep a distance.
+type requestPace struct {
+	withoutLine visitor.Limit // the requests of a visitor that need not wait
+	line        chan struct{} // the first request in the line has put a value into it
+	distance    time.Duration
+}
+
+// newRequestPace returns the pace for a limit of so many requests a second for each visitor.
+func newRequestPace(requestRate int) *requestPace {
+	interval := time.Second / time.Duration(requestRate)
+	return &requestPace{
+		withoutLine: visitor.Limit{Burst: requestRate, Every: 2 * interval},
+		line:        make(chan struct{}, 1),
+		distance:    interval / 5,
+	}
+}
+
+// wait returns when a request of a client may be handled. It returns false if ctx ends before that.
+func (p *requestPace) wait(ctx context.Context, client string) bool {
+	if p.withoutLine.Take(client) == 0 {
+		return true
+	}
+	select {
+	case p.line <- struct{}{}:
+		time.Sleep(p.distance)
+		<-p.line
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }
 
 // closeAfterAnswer makes the server close the connection after its answer. Otherwise it would read the body of the request.

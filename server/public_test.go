@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -68,7 +69,7 @@ func TestConnectionsBehindAProxy(t *testing.T) {
 
 // A lecture hall behind one router opens the site at once. Nobody fetches without end, whether the answers are small or large.
 func TestRequestsAreLimited(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // time stands still, unless a refusal waits
+	synctest.Test(t, func(t *testing.T) { // time stands still, unless a request waits
 		file := make([]byte, responseBytesPerRequest)
 		served := func(answerSize int) (n int) {
 			h := defaults().limitRequests(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -85,8 +86,33 @@ func TestRequestsAreLimited(t *testing.T) {
 			}
 			return n
 		}
-		if small, large := served(0), served(4<<20); small != 30_000 || large < 500 || large > 1000 {
+		if small, large := served(0), served(4<<20); small < 30_000 || small > 40_000 || large < 500 || large > 1000 {
 			t.Errorf("a visitor gets %d small answers at once, or %d of 4 MiB", small, large)
+		}
+	})
+}
+
+// The bursts of several visitors together take their time. A visitor with few requests does not wait for them.
+func TestBurstsOfRequestsAreSpread(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pace, begun := newRequestPace(200), time.Now()
+		var strangers sync.WaitGroup
+		for i := range 40 {
+			strangers.Go(func() {
+				for range 500 {
+					pace.wait(t.Context(), fmt.Sprint(1+i%4, ".0.0.1"))
+				}
+			})
+		}
+		time.Sleep(time.Second)
+		for range 100 {
+			pace.wait(t.Context(), "192.0.2.1")
+		}
+		if waited := time.Since(begun) - time.Second; waited > 0 {
+			t.Errorf("another visitor has waited for %v", waited)
+		}
+		if strangers.Wait(); time.Since(begun) < 10*time.Second || time.Since(begun) > 20*time.Second {
+			t.Errorf("20,000 requests have taken %v", time.Since(begun))
 		}
 	})
 }

@@ -48,7 +48,8 @@ func ParseAddress(link string) (Address, error) {
 	if address.Code == "" && address.Scenario == "" {
 		return Address{}, &Error{Empty, ""}
 	}
-	for param := range strings.SplitSeq(params, "&") {
+	const paramBytesMax = 1024 // the rest is ignored; each wrong parameter costs time
+	for param := range strings.SplitSeq(params[:min(len(params), paramBytesMax)], "&") {
 		key, value, _ := strings.Cut(param, "=")
 		address.setParameter(key, value)
 	}
