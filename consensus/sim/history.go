@@ -27,7 +27,7 @@ const (
 // actions determine the run, so this gives the same events again.
 type History struct {
 	head               *World
-	checkpoints        []*World       // in the order of time; the first is the World before the first event
+	checkpoints        []*World       // in the order of time; the first is the World before the first step
 	checkpointBytes    int            // the sum of their World.HeldBytes
 	checkpointDistance int            // events between two checkpoints
 	stepStarts         bitset         // the events that begin a step
@@ -133,7 +133,7 @@ func (h *History) Seek(n int) *World {
 	if n >= h.head.EventCount() {
 		return h.head
 	}
-	n = h.stepStarts.largestUpTo(max(n, 0))
+	n = max(h.stepStarts.largestUpTo(max(n, 0)), h.checkpoints[0].EventCount()) // a setup can cause events itself
 	w := h.rewindCursor(func(w *World) bool { return w.EventCount() <= n })
 	for w.EventCount() < n {
 		if !w.Step() {

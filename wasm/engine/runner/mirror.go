@@ -58,6 +58,9 @@ func (m *Mirror) AddAction(line string) {
 
 // AddHead adds a Head of the room. All actions before it must have been added.
 func (m *Mirror) AddHead(h frame.Head) {
+	if h.EventCount == 0 { // the run has not begun, so the room has not even sent the events of its setup
+		return
+	}
 	n := len(m.pendingHeads)
 	hasNoNewEvents := n > 0 && m.pendingHeads[n-1].EventCount == h.EventCount
 	isTooClose := n > 1 && h.EventCount < m.pendingHeads[n-2].EventCount+headSpacing

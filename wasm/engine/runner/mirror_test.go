@@ -56,6 +56,18 @@ func (r *room) act(a scenario.Action) {
 	}
 }
 
+// A rule that is switched off is an event before the first step. A room does not send it until its run begins.
+func TestTheMirrorKnowsTheMomentBeforeTheSetup(t *testing.T) {
+	m := NewMirror("engine raft\noff raft.vote-once\n")
+	m.AddHead(frame.Head{})
+	if _, ok := m.Answer(frame.GetLink{}).(frame.Link); !ok {
+		t.Errorf("instead of a link there is %+v", m.Answer(frame.GetLink{}))
+	}
+	if answer, ok := m.Answer(frame.Inspect{Node: 1}).(frame.Refused); ok && !strings.Contains(answer.Why, "is down") {
+		t.Errorf("the answer about a node is %+v", answer)
+	}
+}
+
 // The mirror of a room gives the same answers as a Runner with the whole recording.
 func TestTheMirrorAnswersAsARunnerDoes(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
