@@ -13,6 +13,7 @@ import (
 	"github.com/felixge/httpsnoop"
 
 	"parley/server/answer"
+	"parley/server/limit"
 	"parley/server/visitor"
 )
 
@@ -117,12 +118,12 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			case <-time.After(refusalDelay):
 			case <-r.Context().Done():
 			}
-			if r.ContentLength != 0 {
+			if r.ContentLength != 0 || r.Context().Err() != nil { // further requests would not wait either
 				closeAfterAnswer(w)
 			}
 			return answer.OverGeneralLimit(wait)
 		}
-		if waited := pace.wait(r.Context(), client); !waited {
+		if waited := pace.wait(r.Context(), client, rate.RefillTimeFunc(client)()); !waited {
 			closeAfterAnswer(w) // the client has closed its side, and may have sent more requests before that
 			return answer.OverGeneralLimit(refusalDelay)
 		}
@@ -145,7 +146,7 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 // within their limits. Visitors who send fast share one line, in which their requests keep a distance.
 type requestPace struct {
 	withoutLine visitor.Limit // the requests of a visitor that need not wait
-	line        chan struct{} // the first request in the line has put a value into it
+	line        *limit.Queue
 	distance    time.Duration
 }
 
@@ -154,24 +155,24 @@ func newRequestPace(requestRate int) *requestPace {
 	interval := time.Second / time.Duration(requestRate)
 	return &requestPace{
 		withoutLine: visitor.Limit{Burst: requestRate, Every: 2 * interval},
-		line:        make(chan struct{}, 1),
+		line:        limit.NewQueue(1),
 		distance:    interval / 5,
 	}
 }
 
-// wait returns when a request of a client may be handled. It returns false if ctx ends before that.
-func (p *requestPace) wait(ctx context.Context, client string) bool {
+// wait returns when a request of a client may be handled. The client with the lowest usage goes first. It returns false
+// if ctx ends before that.
+func (p *requestPace) wait(ctx context.Context, client string, usage int64) bool {
 	if p.withoutLine.Take(client) == 0 {
 		return true
 	}
-	select {
-	case p.line <- struct{}{}:
-		time.Sleep(p.distance)
-		<-p.line
-		return true
-	case <-ctx.Done():
+	const rank = 0
+	if !p.line.Enter(func() int64 { return usage }, rank, ctx.Done()) {
 		return false
 	}
+	defer p.line.Leave()
+	time.Sleep(p.distance)
+	return true
 }
 
 // closeAfterAnswer makes the server close the connection after its answer. Otherwise it would read the body of the request.

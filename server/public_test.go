@@ -92,24 +92,28 @@ func TestRequestsAreLimited(t *testing.T) {
 	})
 }
 
-// The bursts of several visitors together take their time. A visitor with few requests does not wait for them.
+// The bursts of several strangers together take their time. A class that opens the page does not wait behind them.
 func TestBurstsOfRequestsAreSpread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		pace, begun := newRequestPace(200), time.Now()
-		var strangers sync.WaitGroup
-		for i := range 40 {
-			strangers.Go(func() {
-				for range 500 {
-					pace.wait(t.Context(), fmt.Sprint(1+i%4, ".0.0.1"))
-				}
-			})
+		h := defaults().limitRequests(http.NotFoundHandler())
+		send := func(all *sync.WaitGroup, address string, connections, requests int) {
+			for range connections {
+				all.Go(func() {
+					for range requests {
+						h.ServeHTTP(httptest.NewRecorder(), requestFrom(address))
+					}
+				})
+			}
 		}
-		time.Sleep(time.Second)
-		for range 100 {
-			pace.wait(t.Context(), "192.0.2.1")
+		var strangers, class sync.WaitGroup
+		begun := time.Now()
+		for i := range 4 {
+			send(&strangers, fmt.Sprint(1+i, ".0.0.1"), 100, 50)
 		}
-		if waited := time.Since(begun) - time.Second; waited > 0 {
-			t.Errorf("another visitor has waited for %v", waited)
+		time.Sleep(8 * time.Second)
+		send(&class, "192.0.2.1", 30, 20)
+		if class.Wait(); time.Since(begun) > 9*time.Second {
+			t.Errorf("the class has waited for %v", time.Since(begun)-8*time.Second)
 		}
 		if strangers.Wait(); time.Since(begun) < 10*time.Second || time.Since(begun) > 20*time.Second {
 			t.Errorf("20,000 requests have taken %v", time.Since(begun))
