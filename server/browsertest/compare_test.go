@@ -80,7 +80,7 @@ func TestDuel(t *testing.T) {
 	p.pause() // the list of rules moves while the run plays, and a click may miss the switch
 	p.Click("#tab-rules")
 	p.Click(backOff)
-	p.Wait(`!document.querySelector("#rules-off").hasAttribute("data-shown")`)
+	p.Wait(`document.querySelector("#rules-off").hidden`)
 	p.Click("#tab-store")
 	p.Click("#play")
 	p.Wait(`document.querySelectorAll("#operations li[data-state=done]").length === 2`)

@@ -30,7 +30,7 @@ func TestWhatIf(t *testing.T) {
 	p.WaitText("#notices", "This is a new run with the seed ")
 	p.Wait(ready)
 	p.Wait(`document.querySelector("#notices").textContent.includes(document.querySelector("#run-seed").textContent.toLowerCase())`)
-	p.Wait(`!document.querySelector("#rules-off").hasAttribute("data-shown")`)
+	p.Wait(`document.querySelector("#rules-off").hidden`)
 	p.Wait(`document.querySelector("#notices").children.length === 0`) // after a few seconds
 
 	p.Click("#compare")

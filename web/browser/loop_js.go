@@ -37,6 +37,8 @@ type browser struct {
 	paintSkipped   bool    // the last animation frame rendered, and left painting to the next one
 	reportedAtMs   float64 // the time of the last report to the article, in ms
 
+	renderedSituation page.Situation // for which the controls on the screen were made
+
 	// The state at the last render. afterRender scrolls or moves the focus only when the page differs from it.
 	renderedFolds        string // the parts of the page that are collapsed
 	renderedTab          string
@@ -143,6 +145,14 @@ func (b *browser) continuePlayback(previewPosition js.Value) {
 	b.page.ContinueFrom(latestSeen, current, previewPosition.Get("playing").Bool())
 }
 
+// onEvent handles an event of a component, unless the component was rendered for another situation.
+func (b *browser) onEvent(runHandlers func()) {
+	if b.page.Situation() == b.renderedSituation {
+		runHandlers()
+	}
+	b.afterInput()
+}
+
 // afterInput is called after an input of the visitor. The next animation frame renders the result.
 func (b *browser) afterInput() {
 	p := b.page.Player
@@ -218,6 +228,9 @@ func (b *browser) render() {
 func (b *browser) renderComponents() {
 	*b.screen = components.Show(b.page)
 	b.renderer.Render(b.screen)
+	// Removed elements can cause events. Those are waiting already, and still belong to the situation before.
+	situation := b.page.Situation()
+	callback.Do(func() { b.renderedSituation = situation })
 }
 
 // afterRender updates what the components cannot: scroll positions, the focus, the title and the address.
@@ -247,7 +260,7 @@ func (b *browser) afterRender() {
 func (b *browser) renderFirst() {
 	placeholder := b.document.Call("getElementById", "app")
 	var err error
-	if b.renderer, err = dom.New(b.document.Get("body"), b.afterInput); err != nil {
+	if b.renderer, err = dom.New(b.document.Get("body"), b.onEvent); err != nil {
 		panic(err)
 	}
 	b.renderComponents()

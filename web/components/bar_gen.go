@@ -21,8 +21,8 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgout.Out = append(vgout.Out, vgn) // root for output
 	vgn.AddAttrInterface("aria-label", T("room.bar"))
 	vgn.AddAttrInterface("data-folded", c.Fold.Room)
-	vgn.AddAttrInterface("data-shown", c.Shown)
 	vgn.AddAttrInterface("data-state", c.State)
+	vgn.AddAttrInterface("hidden", !c.Shown)
 	{
 		vgparent := vgn
 		_ = vgparent
@@ -53,7 +53,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain refused"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-refused"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("data-shown", c.RefusalText != "")
+			vgn.AddAttrInterface("hidden", c.RefusalText == "")
 			vgn.AddAttrInterface("title", c.RefusalHint)
 			vgn.SetInnerHTML(c.RefusalText)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{

@@ -3,8 +3,6 @@ package components
 import (
 	"strconv"
 
-	"github.com/vugu/vugu"
-
 	"parley/consensus"
 	"parley/web/page"
 	"parley/web/player"
@@ -36,12 +34,6 @@ type Param struct {
 	ID, Label, Description, Placeholder string
 	IsFlag                              bool
 	*view.Field
-}
-
-// Submit sends the command.
-func (c *Commands) Submit(event vugu.DOMEvent) {
-	event.PreventDefault()
-	c.SendCommand()
 }
 
 // ButtonLabel returns the label of a command's button.

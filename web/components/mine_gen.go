@@ -20,7 +20,7 @@ func (c *Mine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "mine"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "mine"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
 	vgn.AddAttrInterface("aria-label", T("play.node"))
-	vgn.AddAttrInterface("data-shown", c.Shown)
+	vgn.AddAttrInterface("hidden", !c.Shown)
 	{
 		vgparent := vgn
 		_ = vgparent

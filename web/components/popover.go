@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/vugu/vugu"
-
 	"parley/consensus/frame"
 	"parley/consensus/scenario"
 	"parley/web/page"
@@ -43,12 +41,6 @@ type Section struct {
 
 // formNodesMax is the largest cluster that the form offers. The template cannot import the constant.
 const formNodesMax = scenario.ShownNodesMax
-
-// SubmitNewRun starts a new run with the values of the form.
-func (c *Popover) SubmitNewRun(event vugu.DOMEvent) {
-	event.PreventDefault()
-	c.NewRun()
-}
 
 func newPopover(p *page.Page) Popover {
 	c := Popover{Page: p}

@@ -97,7 +97,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Description != "")
+				vgn.AddAttrInterface("hidden", c.Description == "")
 				vgn.SetInnerHTML(c.Description)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
@@ -127,7 +127,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "submit",
-						Func:      func(event vugu.DOMEvent) { c.SubmitNewRun(event) },
+						Func:      func(event vugu.DOMEvent) { c.NewRun() },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -429,7 +429,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
 				if c.QuestionLink.Label != "" {
-					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
+					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}}}
 					vgparent.AppendChild(vgn)
 					{
 						vgparent := vgn
@@ -581,7 +581,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", len(c.Shortcuts) > 0)
+				vgn.AddAttrInterface("hidden", len(c.Shortcuts) == 0)
 				{
 					vgparent := vgn
 					_ = vgparent

@@ -31,7 +31,7 @@ func (c *Requests) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "empty"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", len(c.Ops) == 0)
+		vgn.AddAttrInterface("hidden", len(c.Ops) != 0)
 		vgn.SetInnerHTML(T("store.empty"))
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)

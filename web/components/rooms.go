@@ -5,8 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vugu/vugu"
-
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
@@ -42,12 +40,6 @@ type Rooms struct {
 	Members                    []MemberRow
 	Speed                      view.Speed
 	Buttons                    []Button
-}
-
-// Submit creates or joins the room when the visitor presses Enter in the name field.
-func (c *Rooms) Submit(event vugu.DOMEvent) {
-	event.PreventDefault()
-	c.RoomDialog.Submit()
 }
 
 func newRooms(p *page.Page) Rooms {

@@ -19,7 +19,6 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	var vgn *vugu.VGNode
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "sharing"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
-	vgn.AddAttrInterface("data-shown", c.Page.RoomDialog.Open)
 	{
 		vgparent := vgn
 		_ = vgparent
@@ -63,7 +62,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				}
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
-				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
+				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-says"}}}
 				vgparent.AppendChild(vgn)
 				vgn.SetInnerHTML(c.Description)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -75,10 +74,10 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "form", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "named"}, vugu.VGAttribute{Namespace: "", Key: "novalidate", Val: ""}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.AsksName)
+				vgn.AddAttrInterface("hidden", !c.AsksName)
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "submit",
-					Func:      func(event vugu.DOMEvent) { c.Submit(event) },
+					Func:      func(event vugu.DOMEvent) { c.RoomDialog.Submit() },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				{
@@ -166,7 +165,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "label", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "check"}, vugu.VGAttribute{Namespace: "", Key: "for", Val: "room-runs"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Kind == "create")
+				vgn.AddAttrInterface("hidden", c.Kind != "create")
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -192,7 +191,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "label", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "check"}, vugu.VGAttribute{Namespace: "", Key: "for", Val: "room-engines"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Kind == "create")
+				vgn.AddAttrInterface("hidden", c.Kind != "create")
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -218,7 +217,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "inviting"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Link != "")
+				vgn.AddAttrInterface("hidden", c.Link == "")
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -231,13 +230,13 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "joins"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("data-shown", c.QRAddress != "")
+					vgn.AddAttrInterface("hidden", c.QRAddress == "")
 					{
 						vgparent := vgn
 						_ = vgparent
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
+						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(T("room.join-at"))
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
@@ -247,7 +246,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.SetInnerHTML(c.JoinAddress)
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 						vgparent.AppendChild(vgn)
-						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}, vugu.VGAttribute{Namespace: "", Key: "data-shown", Val: ""}}}
+						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "says"}}}
 						vgparent.AppendChild(vgn)
 						vgn.SetInnerHTML(T("room.join-type"))
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
@@ -357,7 +356,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "owners"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.IsOwner)
+				vgn.AddAttrInterface("hidden", !c.IsOwner)
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -573,7 +572,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "inside"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", c.Link != "")
+				vgn.AddAttrInterface("hidden", c.Link == "")
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -773,7 +772,7 @@ func (c *Rooms) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "files earlier"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("data-shown", len(c.EarlierRuns) > 0)
+				vgn.AddAttrInterface("hidden", len(c.EarlierRuns) == 0)
 				{
 					vgparent := vgn
 					_ = vgparent

@@ -145,7 +145,7 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "off"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "rules-off"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.Warning != "")
+		vgn.AddAttrInterface("hidden", c.Warning == "")
 		vgn.AddAttrInterface("title", c.WarningHint)
 		vgn.SetInnerHTML(c.Warning)
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -157,9 +157,9 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "origin"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "origin"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.Origin.State != "")
 		vgn.AddAttrInterface("data-state", c.Origin.State)
 		vgn.AddAttrInterface("disabled", !c.Origin.CanReturn)
+		vgn.AddAttrInterface("hidden", c.Origin.State == "")
 		vgn.AddAttrInterface("title", c.Origin.Description)
 		vgn.SetInnerHTML(c.Origin.Label)
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{

@@ -90,7 +90,7 @@ func (c *Why) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "empty"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("data-shown", c.Notice != "")
+		vgn.AddAttrInterface("hidden", c.Notice == "")
 		vgn.SetInnerHTML(c.Notice)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)

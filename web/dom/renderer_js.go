@@ -18,9 +18,9 @@ type Renderer struct {
 	eventEnv     vugu.EventEnv
 }
 
-// New returns a renderer for the children of an element. It calls afterEvent each time that a handler of a
-// component has run. The caller then decides when to render.
-func New(element js.Value, afterEvent func()) (*Renderer, error) {
+// New returns a renderer for the children of an element. It calls onEvent for each event of a component, with a function
+// that runs the handlers. The caller decides whether to run them, and when to render.
+func New(element js.Value, onEvent func(runHandlers func())) (*Renderer, error) {
 	// There is one goroutine, so components that lock the environment never wait.
 	r := &Renderer{eventEnv: vugu.NewEventEnvImpl(new(sync.RWMutex), nil)}
 	var err error
@@ -29,8 +29,11 @@ func New(element js.Value, afterEvent func()) (*Renderer, error) {
 	}
 	r.applyChanges = js.Global().Call("parleyDOM", element, callback.Func(func(args []js.Value) {
 		nodeID, e, currentTarget := args[0].Int(), args[1], args[2]
-		r.tree.Handle(nodeID, e.Get("type").String(), newEvent(r.eventEnv, e, currentTarget))
-		afterEvent()
+		eventType := e.Get("type").String()
+		if eventType == "submit" {
+			e.Call("preventDefault") // the browser would load another page
+		}
+		onEvent(func() { r.tree.Handle(nodeID, eventType, newEvent(r.eventEnv, e, currentTarget)) })
 	}))
 	return r, nil
 }

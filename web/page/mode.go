@@ -51,6 +51,24 @@ func (a *Act) fail(p *Page, why string) {
 	}
 }
 
+// Situation is the part of the page's state on which the handlers of its controls rely. It is comparable. A control stays
+// on the screen until the next render, so its events must be ignored if the situation has changed since the last one.
+type Situation struct {
+	mode                  Mode
+	sideCount, lessonStep int
+	algorithm, machine    string // of the side that has the focus
+}
+
+// Situation returns the present situation.
+func (p *Page) Situation() Situation {
+	setup := &p.Side().Run.Setup
+	s := Situation{mode: p.Mode, sideCount: len(p.Player.Sides), algorithm: setup.Engine, machine: setup.Machine}
+	if l := p.Lesson(); l != nil {
+		s.lessonStep = l.StepIndex
+	}
+	return s
+}
+
 // enterMode changes the mode. playback moves the cursor in the new mode.
 func (p *Page) enterMode(mode Mode, playback player.Playback) {
 	p.Player.RestartIfLost()
