@@ -34,6 +34,26 @@ func (p *visitor) dropTrace(file string) {
 	p.readTrace(file, 0)
 }
 
+// The example has no state machine. A new run after it gets the usual one.
+func TestANewRunAfterATrace(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(exampleTrace(t))
+	p.acted(p.NewRun)
+	expect(t, "a trace is shown", p.Side().IsTrace, false)
+	expect(t, "the machine", p.Side().Run.Machine.Name, "kv")
+}
+
+// No worker can compute a trace again. So the page keeps it until the run that replaces it is open.
+func TestATraceStaysIfTheNextRunIsRefused(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(exampleTrace(t))
+	events := p.Side().Run.Len()
+	p.acted(func() { p.ChooseMachine("unknown") })
+	p.play(second)
+	expect(t, "a trace is shown", p.Side().IsTrace, true)
+	expect(t, "its events", p.Side().Run.Len(), events)
+}
+
 // exampleTrace returns the trace of etcd's raft that comes with the site. Its nodes are called srv-1 to srv-5.
 func exampleTrace(t *testing.T) string {
 	file, err := os.ReadFile("../../static/root/traces/" + page.ExampleTrace + ".txt")
