@@ -14,6 +14,9 @@ func (p *Page) OpenLiePopover(id consensus.NodeID) {
 
 // StartLying makes the popover's node lie to the nodes that are chosen in the popover.
 func (p *Page) StartLying(lie consensus.Lie) {
+	if p.Popover.Kind != PopoverLie { // a second click, before the popover has left the screen
+		return
+	}
 	audience := p.Popover.ChosenNodes
 	if lie == consensus.Invent {
 		audience = consensus.NodeSet{}

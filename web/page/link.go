@@ -25,15 +25,10 @@ func (p *Page) openOrigin(origin *share.Origin) {
 		p.History.rememberRun()
 	}
 	p.leaveRun()
-	s := p.Player.Sides[0]
-	p.Traces.previous = nil
-	if s.IsTrace {
-		frames := append(p.Share.EncodeRun(s), frame.Append(nil, 0, s.Head))
-		p.Traces.previous = &savedTrace{frames, p.Player.CurrentGoal(false /* playing */)}
-	}
+	p.Traces.saveShown()
 	p.pendingOrigin = origin
 	p.Player.Goal = nil
-	if s.WorkerReady {
+	if p.Player.Sides[0].WorkerReady {
 		p.openPendingOrigin()
 	}
 }
@@ -81,7 +76,7 @@ func (p *Page) handleLinked(linked frame.Linked) {
 		return
 	}
 	p.Share.Origin = origin
-	p.pendingOrigin, p.Traces.previous = nil, nil
+	p.pendingOrigin = nil
 	origin.LinkInfo = linked
 	p.Player.OpeningEventsMax = linkEventsMax
 	if p.Player.Goal == nil {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -40,7 +41,8 @@ func (p *Page) defaultSetup(algorithm, machine string, nodes int, seed uint64) s
 		}
 	}
 	setup.Engine, setup.File = scenario.SplitAlgorithm(algorithm)
-	setup.Machine, setup.Nodes, setup.Seed = machine, nodes, seed
+	setup.Machine = cmp.Or(machine, setup.Machine) // a trace may have no machine
+	setup.Nodes, setup.Seed = nodes, seed
 	setup.Clients = max(setup.Clients, search.ClientsMin)
 	return setup
 }

@@ -75,6 +75,7 @@ func (p *Page) openScripts(scripts []string) {
 func (p *Page) replaceRuns(scripts []string) {
 	p.Player.List = nil
 	p.History.rememberRun()
+	p.Traces.saveShown()
 	p.Player.Goal, p.Share.Origin = nil, nil
 	p.openScripts(scripts)
 }
@@ -92,6 +93,7 @@ func (p *Page) handleOpened(s *player.Side, opened frame.Opened) {
 	}
 	p.setSideTitles()
 	if s.Number == 0 {
+		p.Traces.previous = nil
 		p.Player.Markers = opened.Markers
 		p.Share.RecordOpenedRun(opened.Title)
 	}
@@ -121,6 +123,11 @@ func (p *Page) handleRefusedScript(s *player.Side, why string) {
 		return
 	}
 	p.Player.Goal = nil
+	if p.Traces.previous != nil {
+		p.Traces.restorePrevious()
+		p.Player.Fail(why)
+		return
+	}
 	if s.HasRun() {
 		p.Player.Phase = player.Running
 		s.Script = p.storage.Load(storageKeyScript)

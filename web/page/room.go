@@ -63,6 +63,9 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 	}
 	mode.updateLesson(f)
 	mode.recordResults()
+	if room.Status.Game.IsSecret() {
+		p.Share.IsOpen = false
+	}
 	mode.selectOwnNode()
 	mode.checkEngine()
 	stillInRoom := p.Room() == room // the frame may have made the page leave the room

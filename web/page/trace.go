@@ -23,7 +23,7 @@ func IsTraceAddress(address string) bool { return strings.HasPrefix(address, tra
 type Traces struct {
 	traceProgress
 	page     *Page
-	previous *savedTrace // the trace to return to if Page.pendingOrigin is refused; may be nil
+	previous *savedTrace // the trace to return to if the run that replaces it is refused; may be nil
 }
 
 // traceProgress is the progress of the worker that reads a trace (wasm/traces).
@@ -206,11 +206,21 @@ type savedTrace struct {
 	goal   *player.Goal
 }
 
+// saveShown saves the trace that is shown, if there is one. It is called before a worker is asked to open another run.
+func (t *Traces) saveShown() {
+	p := t.page
+	if s := p.Player.Sides[0]; s.IsTrace {
+		frames := append(p.Share.EncodeRun(s), frame.Append(nil, 0, s.Head))
+		t.previous = &savedTrace{frames, p.Player.CurrentGoal(false /* playing */)}
+	}
+}
+
 // restorePrevious shows the previous trace again.
 func (t *Traces) restorePrevious() {
-	for i, b := range t.previous.frames {
+	previous := t.previous
+	for i, b := range previous.frames {
 		if _, f, _ := frame.Decode(b); i == 0 {
-			t.begin(f, t.previous.goal)
+			t.begin(f, previous.goal)
 		} else {
 			t.handleFrame(f)
 		}
