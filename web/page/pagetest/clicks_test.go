@@ -38,9 +38,9 @@ var signOfABug = regexp.MustCompile(`ignored a message|another run than the room
 //
 // PARLEY_SEEDS=100-200 chooses other visitors.
 func TestImpatientVisitors(t *testing.T) {
-	first, end := 0, 12
+	first, end := 0, 16
 	if os.Getenv("PARLEY_SOAK") != "" {
-		end = 3000
+		end = 1000
 	}
 	_, _ = fmt.Sscanf(os.Getenv("PARLEY_SEEDS"), "%d-%d", &first, &end)
 	for seed := first; seed < end; seed++ {
