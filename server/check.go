@@ -167,6 +167,9 @@ func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*articl
 	if article.IsWebFolder(arg) {
 		return article.Crawl(ctx, arg)
 	}
+	if filepath.Ext(arg) == ".txt" {
+		return nil, fmt.Errorf("%s is not a page. To check a lesson, name its folder", arg)
+	}
 	names := []string{arg}
 	if info, err := os.Stat(arg); err == nil && info.IsDir() {
 		if names, err = pagesIn(arg); err != nil {

@@ -43,7 +43,8 @@ type exportOptions struct {
 
 func newExportFlags(o *exportOptions) *flag.FlagSet {
 	f := newFlags("export")
-	f.StringVar(&o.Format, "format", "svg", "`FORM`: "+strings.Join(append(export.Formats, formatPage), ", "))
+	formats := slices.Concat(export.Formats, []string{formatPage})
+	f.StringVar(&o.Format, "format", "svg", "`FORM`: "+strings.Join(formats, ", "))
 	f.StringVar(&o.From, "t", "",
 		"`MOMENT` to show: 1.84s, e40 (event 40) or m2 (marker 2). Without it, a typical moment of the run, or the beginning")
 	f.StringVar(&o.Until, "until", "", "`MOMENT` at which the exported part ends")
@@ -87,6 +88,9 @@ func (o *exportOptions) run(ctx context.Context, c *invocation) error {
 
 // applyLinkDefaults takes an option from the link if no flag has set it.
 func (o *exportOptions) applyLinkDefaults(look links.Look) {
+	if o.From != "" { // the end of the link belongs to its own beginning
+		look.Until = ""
+	}
 	o.From, o.Theme, o.Lang = cmp.Or(o.From, look.T), cmp.Or(o.Theme, look.Theme), look.Lang
 	for v := range strings.SplitSeq(look.View, ",") {
 		if o.View == "" && slices.Contains(export.Views, v) {

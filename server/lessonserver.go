@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -111,6 +112,9 @@ func folderVersion(dir string) (version string, err error) {
 
 // ServeHTTP answers requests for files. A request for /learn/changes is a long poll, which ends when a file has changed.
 func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if strings.Contains(r.Header.Get("Accept"), "text/html") { // perhaps no page has waited for changes, because it was not found
+		s.reloadAndReport(r.Context())
+	}
 	s.mu.Lock()
 	currentSite, version := s.siteWithLessons, s.version
 	s.mu.Unlock()
@@ -121,6 +125,13 @@ func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // an author may think for a long time
 	if !s.waitForChange(r.Context(), version) {
 		w.WriteHeader(http.StatusServiceUnavailable) // so that the page does not reload
+	}
+}
+
+// reloadAndReport is reloadIfChanged for a request. It prints its error, and goes on if the request ends.
+func (s *lessonServer) reloadAndReport(ctx context.Context) {
+	if err := s.reloadIfChanged(context.WithoutCancel(ctx)); err != nil {
+		fmt.Fprintln(s.stdout, err)
 	}
 }
 
@@ -135,9 +146,7 @@ func (s *lessonServer) waitForChange(ctx context.Context, version string) bool {
 			return false
 		case <-time.After(changePollInterval):
 		}
-		if err := s.reloadIfChanged(context.WithoutCancel(ctx)); err != nil {
-			fmt.Fprintln(s.stdout, err)
-		}
+		s.reloadAndReport(ctx)
 		s.mu.Lock()
 		changed := s.version != version
 		s.mu.Unlock()

@@ -177,7 +177,10 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	return o.printResult(c.stdout, result, text, result.Broke)
+	if err := o.printResult(c.stdout, result, text, result.Broke); err != nil || ctx.Err() == nil {
+		return err
+	}
+	return errors.New("it was stopped")
 }
 
 // summarizeHunts returns the totals of all hunts and the shortest run that they have found, for the formats json and text.

@@ -351,3 +351,25 @@ func TestExportedFiguresBehindARedirect(t *testing.T) {
 		t.Errorf("%v", m)
 	}
 }
+
+func TestWhichLinksOfMarkdownLeadToRuns(t *testing.T) {
+	p := Parse("post.md", []byte(`<script src="figures/embed.js"></script>
+[contents](#1-why-raft-needs-a-leader-at-all) and <https://parley.example/s/raft-figure-7>
+
+[run]: https://parley.example/s/raft-figure-8
+`))
+	if len(p.Mentions) != 2 || p.Mentions[0].address.ID != "raft-figure-7" || p.Mentions[1].address.ID != "raft-figure-8" {
+		t.Errorf("the links are %+v", p.Mentions)
+	}
+}
+
+func TestAFigureIsFoundAtTheRootOfItsSite(t *testing.T) {
+	root := t.TempDir()
+	figure := filepath.Join(root, "crash.html")
+	if err := os.WriteFile(figure, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if got := resolveReference(filepath.Join(root, "posts", "raft", "index.html"), "/crash.html"); got != figure {
+		t.Errorf("the figure is looked for at %s", got)
+	}
+}

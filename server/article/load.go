@@ -49,7 +49,7 @@ func Load(ctx context.Context, name string) (*Page, error) {
 // resolveReference returns the file name or web address that a relative reference in a page leads to.
 func resolveReference(page, reference string) string {
 	if !isWebAddress(page) {
-		return filepath.Join(filepath.Dir(page), filepath.FromSlash(reference))
+		return resolveFile(filepath.Dir(page), reference)
 	}
 	u, err := url.Parse(page)
 	if err == nil {
@@ -59,6 +59,20 @@ func resolveReference(page, reference string) string {
 		return reference
 	}
 	return u.String()
+}
+
+// resolveFile returns the file that a reference from a folder leads to. A reference that begins with / starts at the root
+// of the site. That is taken to be the nearest folder which has the file.
+func resolveFile(dir, reference string) string {
+	name := filepath.FromSlash(reference)
+	if root, err := filepath.Abs(dir); err == nil && strings.HasPrefix(reference, "/") {
+		for ; root != filepath.Dir(root); root = filepath.Dir(root) {
+			if _, err := os.Stat(filepath.Join(root, name)); err == nil {
+				return filepath.Join(root, name)
+			}
+		}
+	}
+	return filepath.Join(dir, name)
 }
 
 // download is the response to a GET request.

@@ -68,7 +68,7 @@ func Parse(name string, content []byte) *Page {
 	return p
 }
 
-// addMarkdownLinks records the runs in links of the form [text](address).
+// addMarkdownLinks records the runs in links of the forms [text](address), [name]: address, and <address>.
 func (p *Page) addMarkdownLinks(content []byte) {
 	for _, m := range markdownLink.FindAllSubmatchIndex(content, -1) {
 		start, end := m[2], m[3] // of the link's address
@@ -157,6 +157,9 @@ func (p *Page) detectParleySite(scriptAddress string) {
 // addMention adds m if it has the address of a run. An element that may be a figure is added even without one, so
 // that a wrong address is reported.
 func (p *Page) addMention(m Mention) {
+	if m.Element == "a" && strings.HasPrefix(m.RawAddress, "#") { // it leads into the page itself, as "#1-why-raft-needs-a-leader" does
+		return
+	}
 	var isRun bool
 	m.address, isRun = ParseAddress(m.RawAddress)
 	mayBeFigure := m.Element == "parley-play" || m.Element == "iframe" && isHTML(m.RawAddress)
@@ -177,7 +180,7 @@ func isMarkdown(name string) bool {
 }
 
 var (
-	markdownLink = regexp.MustCompile(`\]\(<?([^()<>\s]+)`)
+	markdownLink = regexp.MustCompile(`(?m)(?:\]\(<?|^ {0,3}\[[^\]\n]+\]:[ \t]*<?|<)([^()<>\s]+)`)
 	fencedCode   = regexp.MustCompile("(?ms)^ {0,3}(```|~~~).*?^ {0,3}(```|~~~)[^\n]*$")
 	indentedCode = regexp.MustCompile("(?m)^(?: {4}|\t).*$")
 	inlineCode   = regexp.MustCompile("`[^`\n]+`")

@@ -132,7 +132,7 @@ func TestSite(t *testing.T) {
 		},
 		"why/zh/kafka.html": {`<html lang="zh">`, "N2 接管时，还有 m2 吗？", ">截断到高水位</a>", `src="/why/zh/kafka.run.640.svg"`},
 		"why/index.html":    {`href="/why/kafka"`, "KIP-101", `data-explains="truncate-to-watermark `},
-		"why/zh.html":       {`href="/why/zh/kafka"`, `href="/why/zh/words"`, `href="/experiments/zh/my-timeout"`, `href="/learn/zh/generals"`},
+		"why/zh.html":       {`href="/why/zh/kafka"`, `href="/why/zh/words"`, `href="/experiments/zh/my-timeout"`, `href="/learn/generals"`},
 		"why/zh/words.html": {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`},
 		"why/zh/kafka.png":  {"PNG"},
 	} {
