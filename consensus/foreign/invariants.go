@@ -23,7 +23,7 @@ const (
 
 const (
 	// checkerEventsMax is the number of events after which a check.Checker is replaced, because its memory only grows.
-	// A new logChecker begins with the logs of all nodes. A new electionChecker begins empty.
+	// A new one begins with the present state of all nodes.
 	checkerEventsMax = 1 << 19
 	// votesMax is the number of the latest votes that are kept to explain two leaders.
 	votesMax = 256
@@ -118,10 +118,21 @@ func (b *builder) checkElection(n *node) {
 	emitted.votedFor = n.votedFor
 	if checks.electionChecker.eventCount > checkerEventsMax {
 		checks.electionChecker = newChecker(electionSafety)
+		for _, other := range b.nodes {
+			if other != n && other.isTermKnown {
+				b.checkRole(other)
+			}
+		}
 	}
-	observe := b.observerFor(&checks.electionChecker)
-	checks.electionChecker.emitTerm(n, n.role, observe)
-	checks.electionChecker.emitRole(n, n.role, observe)
+	b.checkRole(n)
+}
+
+// checkRole gives the term and the role of a node to electionChecker.
+func (b *builder) checkRole(n *node) {
+	c := &b.invariants.electionChecker
+	observe := b.observerFor(c)
+	c.emitTerm(n, n.role, observe)
+	c.emitRole(n, n.role, observe)
 }
 
 // checkLogOrReset checks the log of a node. If that log is too far ahead for logChecker, or logChecker is too large, it

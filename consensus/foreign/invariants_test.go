@@ -38,3 +38,16 @@ func TestEachViolationIsToldInItsOwnWords(t *testing.T) {
 		follow(t, threeNodes, c.transcript, func(s *shown) string { return strings.Join(s.broken()[c.invariant], " ") })
 	}
 }
+
+// The checker of elections is replaced in a long trace. The new one has to know who leads.
+func TestALongTraceHidesNoSecondLeader(t *testing.T) {
+	var file strings.Builder
+	file.WriteString(threeNodes + `{"node":"N1","term":2,"role":"leader"}` + "\n")
+	for range checkerEventsMax/2 + 1 {
+		file.WriteString(`{"node":"N3","term":2,"role":"candidate"}` + "\n" + `{"node":"N3","role":"follower"}` + "\n")
+	}
+	file.WriteString(`{"node":"N2","term":2,"role":"leader"}` + "\n")
+	if broken := read(t, Options{}, file.String()).broken(); broken[electionSafety] == nil {
+		t.Errorf("only this is broken: %v", broken)
+	}
+}
