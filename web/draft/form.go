@@ -76,7 +76,9 @@ func (d *Draft) Form() string {
 			`</button></header>`,
 			"copy", d.copyLabel("draft-snippet", "draft.copy.figure"))
 	if d.problem != "" {
-		html += fillHTML(`<p class="problem" role="alert">{problem}</p>`, "problem", d.problem)
+		html += fillHTML(`<p class="wrong" role="alert">{problem}</p>`, "problem", d.problem)
+	} else {
+		html += `<p class="wrong"></p>` // draft.js finds the preview by its position
 	}
 	return html + d.partsSection() + d.previewSection() + d.rangeSection() +
 		d.captionsSection() + d.lookSection() + d.exportSection()

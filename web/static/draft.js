@@ -166,7 +166,7 @@ async function save() {
     }
     const answer = await fetch(address, {headers: {Accept: "application/json"}}).catch(() => new Response("{}", {status: 503}));
     if (!answer.ok) {
-        edit("refused", (await answer.json()).error || "");
+        edit("refused", (await answer.json()).phrase || "");
         return;
     }
     const file = await answer.text();
@@ -178,8 +178,13 @@ function close() {
     dialog.close();
 }
 
-function closed() {
-    dialog.remove();
+async function closed({target}) {
+    sendTyped();
+    await last;
+    target.remove();
+    if (dialog !== target) {
+        return; // the editor is open again
+    }
     shown = coming = null;
     let focus = "share";
     if (keeps && now.code && now.code !== first) {
@@ -193,7 +198,10 @@ function closed() {
 const page = {close, copy, save};
 
 function act(event) {
-    clearTimeout(pause);
+    if (event.type === "change") {
+        typedField = null; // it is sent below
+    }
+    sendTyped();
     const element = event.target.closest?.("[data-do], [data-page]");
     if (!element || (event.type === "click") !== (element.nodeName === "BUTTON")) {
         return;
@@ -209,11 +217,21 @@ function act(event) {
 
 // While somebody types, the figure follows whenever they pause.
 let pause;
+let typedField = null; // the field whose text has not been sent
+
+function sendTyped() {
+    clearTimeout(pause);
+    if (typedField?.isConnected) {
+        edit(typedField.dataset.do, typedField.value);
+    }
+    typedField = null;
+}
 
 function type(event) {
     clearTimeout(pause);
     if (event.target.matches("textarea, [type=text]")) {
-        pause = setTimeout(() => event.target.isConnected && edit(event.target.dataset.do, event.target.value), 1000);
+        typedField = event.target;
+        pause = setTimeout(sendTyped, 1000);
     }
 }
 
