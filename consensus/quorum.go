@@ -7,7 +7,7 @@ type QuorumInfo struct {
 	// ElectionOption sets the size of a quorum that elects a leader (phase 1). DecisionOption sets the size of a quorum
 	// that decides a value (phase 2). See QuorumSizes.
 	ElectionOption, DecisionOption string
-	// AcceptorsOption selects the acceptors. Its value is a sum: 1 for N1, 2 for
+	// AcceptorsOption selects the acceptors. Its value is a bit mask: 1 for N1, 2 for
 	// N2, 4 for N3 and so on. All nodes are acceptors if the value is 0 or there is no such
 	// option.
 	AcceptorsOption string
@@ -59,7 +59,8 @@ func QuorumSizes(n, election, decision int) (electionSize, decisionSize int) {
 
 // Quorums returns the quorums of a cluster with the given number of nodes. The function option returns the value of
 // option i at the start of the cluster, and off is the set of rules that are off. Like the engines, Quorums falls back to
-// majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them.
+// majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them. If the rule
+// p.Byzantine.QuorumRule is on, both sizes are TwoThirds of the acceptors.
 func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off RuleSet) Quorums {
 	optionByName := func(name string) int64 {
 		if i := p.OptionIndex(name); i >= 0 {
@@ -81,7 +82,7 @@ func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off RuleSet)
 	q.ElectionSize, q.DecisionSize = QuorumSizes(n, int(election), int(decision))
 	possible := min(q.ElectionSize, q.DecisionSize) >= 1 && max(q.ElectionSize, q.DecisionSize) <= n
 	canBeDisjoint := q.ElectionSize+q.DecisionSize <= n
-	if !possible || canBeDisjoint && isOn(p.Quorum.OverlapRule) {
+	if !possible || (canBeDisjoint && isOn(p.Quorum.OverlapRule)) {
 		q.ElectionSize, q.DecisionSize = QuorumSizes(n, 0, 0) // majorities
 	}
 	return q

@@ -120,7 +120,7 @@ type (
 	ConnStatus struct {
 		State       ConnState
 		CloseCode   uint32 // if Closed: see package hosting; 0: the socket was never opened
-		Why         string // if Closed: the reason from the relay; if Connected: a problem in this browser, or ""
+		Why         string // if Closed or Lost: the reason from the relay, or ""; if Connected: a problem in this browser, or ""
 		RetryMillis uint32 // if Lost: the time until the next attempt
 	}
 )

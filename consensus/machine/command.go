@@ -33,7 +33,7 @@ func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem st
 			return c.parseArguments(&info.Commands[i], rest)
 		}
 	}
-	return consensus.FillFormat(noCommand, commandNames(info))
+	return consensus.FillFormat(unknownCommand, commandNames(info))
 }
 
 // parseArguments reads and checks the arguments of a command.

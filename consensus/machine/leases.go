@@ -49,7 +49,7 @@ func (l *Leases) ExpireDeadline(word []byte) (expired consensus.Deadline, proble
 		return expired, invalidDeadline
 	}
 	if !l.HasDeadline(uint32(id), string(word[:separatorIndex])) {
-		return expired, noDeadline
+		return expired, unknownDeadline
 	}
 	expired = l.Pending[l.searchID(uint32(id))]
 	l.CancelDeadline(expired.ID)

@@ -2,15 +2,15 @@ package raft
 
 import "parley/consensus"
 
-// handleAppendEntries replies to an AppendEntries (Figure 2, receiver implementation).
+// handleAppendEntries checks an AppendEntries, stores its entries and replies (Figure 2, receiver implementation).
 func (r *Raft) handleAppendEntries(m *consensus.Message, request *appendRequest, out *consensus.Effects) {
 	if r.rejectStale(m, request, out) || !r.acceptLeader(m, out) || !r.checkConsistency(m.From, request, out) {
 		return
 	}
 	lastNew := r.storeEntries(m.From, request, out)
-	r.truncateIfRuleOff(m.From, lastNew, out)
+	r.truncateTailIfRuleOff(m.From, lastNew, out)
 	r.followCommit(m.From, request.commit, lastNew, out)
-	match := request.prevIndex + consensus.Index(request.entryCount)
+	match := request.prevIndex + consensus.Index(request.entryCount) // equals lastNew, unless the consistency check is off
 	r.sendAppendReply(m.From, &appendReply{success: true, prevIndex: request.prevIndex, match: match, round: request.round}, out)
 }
 
@@ -45,7 +45,8 @@ func (r *Raft) rejectStale(m *consensus.Message, request *appendRequest, out *co
 // replies with a rejection (§5.3; Figure 2, receiver 2). The result reports whether the entries are accepted.
 func (r *Raft) checkConsistency(leader consensus.NodeID, request *appendRequest, out *consensus.Effects) bool {
 	ownTerm := r.log.term(request.prevIndex)
-	if ownTerm == request.prevTerm || request.prevIndex < r.snapshot.index { // a snapshot has committed entries only
+	// The entries in a snapshot are committed, so they match the leader's.
+	if ownTerm == request.prevTerm || request.prevIndex < r.snapshot.index {
 		return true
 	}
 	if r.rulesOff.Has(ruleConsistency) {
@@ -112,9 +113,10 @@ func (r *Raft) storeEntries(leader consensus.NodeID, request *appendRequest, out
 	return i
 }
 
-// truncateIfRuleOff: a follower keeps its entries after lastNew. The AppendEntries may be old, and the follower may have
-// confirmed those entries already (§5.5: a repeated AppendEntries does no harm). If this rule is off, it removes them.
-func (r *Raft) truncateIfRuleOff(leader consensus.NodeID, lastNew consensus.Index, out *consensus.Effects) {
+// truncateTailIfRuleOff: a follower keeps its entries after lastNew. The AppendEntries may be old, and the follower may
+// have confirmed those entries already (§5.5: a repeated AppendEntries does no harm). If ruleAppendNew is off, the
+// follower removes them.
+func (r *Raft) truncateTailIfRuleOff(leader consensus.NodeID, lastNew consensus.Index, out *consensus.Effects) {
 	if first := max(lastNew, r.snapshot.index) + 1; r.rulesOff.Has(ruleAppendNew) && first <= r.log.lastIndex() {
 		r.fire(out, ruleAppendNew, appendNewOff, leader, uint32(first), uint32(r.log.lastIndex()))
 		r.truncateLog(out, first)

@@ -40,7 +40,7 @@ var actionTable = [actionKindsEnd]struct {
 	Add:       {"add", []Field{FieldNewNode}},
 	Remove:    {"remove", []Field{FieldNode}},
 	Operate:   {"operator", []Field{FieldVia, FieldCommand}},
-	Liar:      {"lie", []Field{FieldNode, FieldLie, FieldAudience}},
+	Liar:      {"lie", []Field{FieldNode, FieldLie, FieldAudience}}, // the same word as Lie; see parseAction
 }
 
 // Field is a part of an action's line. The comment of each constant says where an Action stores that part.
@@ -303,10 +303,10 @@ func (a *Action) parseLink(s *scanner) (err error) {
 // parseCommand reads the rest of the line of a client's request or of an operator.
 func (a *Action) parseCommand(text string) (err error) {
 	errNoColon := errors.New("there is no colon before the command; write request c1: set x 3")
-	errNoVia := errors.New("write a request as request c1: set x 3, or request c1 via n2: set x 3")
+	errBadSender := errors.New("write a request as request c1: set x 3, or request c1 via n2: set x 3")
 	if a.Kind == Operate {
-		errNoVia = errors.New("write an operation as operator: transfer n2, or operator via n1: transfer n2")
-		errNoColon = errNoVia
+		errBadSender = errors.New("write an operation as operator: transfer n2, or operator via n1: transfer n2")
+		errNoColon = errBadSender
 	}
 	sender, command, ok := cutAndTrim(text, ":")
 	if !ok {
@@ -320,7 +320,7 @@ func (a *Action) parseCommand(text string) (err error) {
 	}
 	if s.rest != "" {
 		if s.next() != "via" {
-			return errNoVia
+			return errBadSender
 		}
 		if a.Peer, err = parseEndpoint(s.next()); err != nil {
 			return err

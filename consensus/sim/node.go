@@ -8,7 +8,9 @@ import (
 	"parley/consensus/trace"
 )
 
-// node is what the World knows about one node. The Host has its engine.
+// A key is an entry of World.queue: something that will happen at a certain time. Its sequence number (seq) identifies it.
+
+// node is what the World knows about one node. The node's engine is not here, but in the Host.
 type node struct {
 	id           consensus.NodeID
 	up           bool
@@ -16,7 +18,7 @@ type node struct {
 	inReadyList  bool
 	wiped        bool   // its disk was erased at some time
 	wakeKeySeq   uint32 // identifies the key in World.queue that ends its pause; 0: it is not paused
-	dialSetIndex uint16 // in World.dialSets
+	dialSetIndex uint16 // the index of its dials in World.dialSets
 	clock        clock
 	timers       [consensus.TimersMax]timer
 	inbox        []inboxItem // inputs that wait while the node is blocked, in order
@@ -26,11 +28,11 @@ type node struct {
 	lies *consensus.Lies // nil: it is honest
 
 	processorKeySeq uint32         // identifies the key that frees its processor; 0: the processor is free
-	sendingUntil    consensus.Time // when all messages that it has sent have left it
+	sendingUntil    consensus.Time // when its last message will have left it
 
 	effects     consensus.Effects // the effects of its last step, while they wait for the disk
 	effectsSize int               // their size, see sizeOfEffects
-	cacheSize   int               // see recountCachedBytes
+	cacheSize   int               // the bytes that its engine caches, see recountCachedBytes
 
 	disk     storage        // the durable bytes
 	unsynced []byte         // the bytes of all unfinished writes
@@ -49,7 +51,7 @@ func (i inboxItem) index() uint32 { return i.ref & refMask }
 // The kinds of items.
 const (
 	itemStart   = iota << refShift
-	itemMessage // the index is the slot of the flight
+	itemMessage // the index is the message's place in World.flights, the messages in flight
 	itemTimer   // the index is the TimerID
 	itemConfigure
 	itemDurable
@@ -78,7 +80,7 @@ func newNode(id consensus.NodeID, disk []byte) node {
 	return n
 }
 
-// detach makes a copy of a node independent of the original.
+// detach is called on a shallow copy of a node. It clones the memory that the copy still shares with the original.
 func (n *node) detach() {
 	n.inbox = slices.Clone(n.inbox)
 	n.disk = n.disk.clone()
@@ -141,7 +143,7 @@ func (w *World) takeReadyInput() {
 	}
 }
 
-// configOf returns the Config of a node's engine for its start number boot.
+// configOf returns the Config of a node's engine for one start of the node. boot counts the starts, from 1.
 func (w *World) configOf(n *node, boot uint32) consensus.Config {
 	return consensus.Config{
 		ID: n.id, Nodes: consensus.FirstNodes(w.config.Setup.Nodes), Wiped: n.wiped,
@@ -195,7 +197,7 @@ func (w *World) applyEffects(n *node, fx *consensus.Effects) {
 // sendMessages sends the messages of a step. It hashes and copies the data of a broadcast only once.
 func (w *World) sendMessages(n *node, messages []consensus.Message) {
 	var previousData []byte // the data of the last message, in the memory of the engine
-	var data []byte         // the same, or a copy if it is so large that flights keep it
+	var data []byte         // the same, or a copy if it is large: a message in flight only refers to large data
 	var hash uint32
 	for i := range messages {
 		m := &messages[i]
@@ -237,7 +239,7 @@ func (w *World) addNotes(n *node, notes []consensus.Note) {
 	}
 }
 
-// timerSpanMax is the longest time of a timer: longer than any run, and short enough for the
+// timerSpanMax is the longest duration of a timer: longer than any run, and short enough for the
 // calculations of a clock.
 const timerSpanMax = 2 * 3600 * consensus.Second
 

@@ -32,7 +32,7 @@ import (
 	"parley/consensus/foreign"
 )
 
-// Config describes a run.
+// Config describes a run. Trace, OnProgress and OnReady must not be nil.
 type Config struct {
 	Command []string // the program and its arguments
 	LogDir  string   // the folder for the standard error of the nodes
@@ -87,12 +87,13 @@ type task struct {
 	do  func()
 }
 
-// Run runs a cluster until its time is over or ctx ends. An error explains why the run ended earlier. The history is
-// valid even if there is an error. No process is left when Run returns.
+// Run runs a cluster until its time is over or ctx ends. Both are a normal end, and give no error. An error says what
+// else has ended the run. The history is valid even if there is an error. No process is left when Run returns.
 func Run(ctx context.Context, c Config) (*History, error) {
 	r := &run{Config: c, startTime: time.Now(), trace: json.NewEncoder(c.Trace), outputs: make(chan processOutput)}
 	r.ctx, r.stop = context.WithCancelCause(context.WithoutCancel(ctx))
-	defer context.AfterFunc(ctx, func() { r.stop(errRunOver) })()
+	unregister := context.AfterFunc(ctx, func() { r.stop(errRunOver) })
+	defer unregister()
 	r.network.random, r.workload.random = r.randomStream(networkStream), r.randomStream(workloadStream)
 	r.createNodesAndClients()
 	for _, n := range r.nodes {

@@ -112,7 +112,7 @@ func (e *echo) About() room.About {
 	return room.About{Engine: "raft", Title: cmp.Or(e.title, "Echo"), Nodes: 3}
 }
 
-func (e *echo) UnsavedRecord() []byte {
+func (e *echo) TakeUnsavedRecord() []byte {
 	if !e.dirty {
 		return nil
 	}

@@ -43,10 +43,12 @@ func (r *Relay) setMemory(e *roomEntry, bytes int) {
 func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	limits, used := &r.config.Limits, &r.usage.memory
 	for used.AmountOf(visitor) > limits.visitorMemoryMax() || used.Total() > limits.RoomsMemoryBytes {
+		// The victim is never nil, because the memory above a limit belongs to some room.
 		victim := r.chooseVictim(used, func(e *roomEntry) bool {
 			return used.Total() > limits.RoomsMemoryBytes || used.AmountOf(e.Maker) > limits.visitorMemoryMax()
 		})
-		r.evict(victim, victim.memoryBytes > limits.visitorMemoryMax())
+		tooLarge := victim.memoryBytes > limits.visitorMemoryMax()
+		r.evict(victim, tooLarge)
 	}
 }
 
@@ -83,7 +85,8 @@ func (r *Relay) evict(e *roomEntry, tooLarge bool) {
 	}
 }
 
-// enforceQueueLimit aborts connections if all queues together exceed Limits.AllQueueBytes, until a quarter of that is free.
+// enforceQueueLimit aborts connections if all queues together exceed Limits.AllQueueBytes, until they use at most
+// three quarters of that limit.
 func (r *Relay) enforceQueueLimit() {
 	bytesMax := r.config.Limits.AllQueueBytes
 	if r.queuedBytes.Load() <= int64(bytesMax) {

@@ -27,7 +27,7 @@ type rules interface {
 	Tick(now room.RealTime)
 	EndRun(now room.RealTime)
 	NextTickTime() (room.RealTime, bool)
-	UnsavedRecord() []byte
+	TakeUnsavedRecord() []byte
 	Stop(now room.RealTime) []byte
 	TakeOuts() []room.Out
 	Stats() room.Stats
@@ -458,7 +458,7 @@ func (r *runner) saveAndSend() *room.Closure {
 		return nil
 	}
 	for { // delivering can disconnect a client, for which the rules make more frames
-		if err := r.save(r.rules.UnsavedRecord()); err != nil {
+		if err := r.save(r.rules.TakeUnsavedRecord()); err != nil {
 			return r.handleSaveError(err)
 		}
 		outs := r.rules.TakeOuts()

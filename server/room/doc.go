@@ -8,7 +8,7 @@
 // New or Restore makes a Room. One goroutine calls it whenever something happens: Connect, Receive,
 // Pinged, Drained, Disconnect, Tick. After each call the relay does this, in this order:
 //
-//  1. It stores what UnsavedRecord returns, unless that is nil.
+//  1. It stores what TakeUnsavedRecord returns, unless that is nil.
 //  2. It carries out what TakeOuts returns. It keeps the order of the frames of each peer, and does not
 //     change them, since peers share them.
 //  3. It sets a timer for the time that NextTickTime returns.

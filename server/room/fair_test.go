@@ -231,7 +231,7 @@ func TestLateComersGetPieces(t *testing.T) {
 	l.room.Receive(l.now, late.peer, late.send[0].frame)
 	late.send = nil
 	for pieces := 0; ; pieces++ {
-		l.room.UnsavedRecord()
+		l.room.TakeUnsavedRecord()
 		frames, more := 0, false
 		for _, o := range l.room.TakeOuts() {
 			if o.Peer == late.peer {
@@ -277,7 +277,7 @@ func (l *lab) expectSlices(tabs []*tab) {
 	served := map[Peer]bool{}
 	for at, due := l.now, true; due && at <= l.now; at, due = l.room.NextTickTime() {
 		l.room.Tick(l.now)
-		l.room.UnsavedRecord()
+		l.room.TakeUnsavedRecord()
 		size := 0
 		for _, o := range l.room.TakeOuts() {
 			size += len(o.Frame)

@@ -44,7 +44,7 @@ func durableOf(r *Room) durable {
 // save stores the record of the room if the room asks for that.
 func (l *lab) save() {
 	now := durableOf(l.room)
-	if b := l.room.UnsavedRecord(); b != nil {
+	if b := l.room.TakeUnsavedRecord(); b != nil {
 		l.store, l.stored = b, now
 	} else if now != l.stored {
 		l.t.Fatalf("the room has changed from\n%+v to\n%+v, and is not stored", l.stored, now)

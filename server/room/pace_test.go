@@ -181,7 +181,7 @@ func TestUpdatesAndWritesAreRateLimited(t *testing.T) {
 	told, stored, last := 0, 0, l.now
 	for end := l.now + 10*Second; l.now < end; l.now += 5 * Millisecond {
 		l.room.Tick(l.now)
-		if b := l.room.UnsavedRecord(); b != nil {
+		if b := l.room.TakeUnsavedRecord(); b != nil {
 			l.store = b
 			stored++
 		}

@@ -20,23 +20,29 @@ import (
 
 // questions is the state of the questions of a run.
 type questions struct {
-	list           []question
-	lastNumber     uint32          // the number of the latest question
-	lessonStopTime consensus.Time  // the World waits at this moment for the next step of the lesson; 0: there is none
-	lessonStep     uint32          // the last step of the lesson that was shown
-	readingUntil   RealTime        // until then the members read the text of that step; 0: they do not
-	deadline       RealTime        // when the World continues without answers; 0: it is not waiting
-	quietUntil     RealTime        // until then there are no questions about log entries, which can be very frequent
-	roles          [NodesMax]uint8 // the present role of each node, by NodeID-1
-	changed        bool            // the questions have changed since lastSentAt
-	lastSentAt     RealTime
+	list            []question
+	lastNumber      uint32                   // the number of the latest question
+	lessonStopTime  consensus.Time           // the World waits at this moment for the next step of the lesson; 0: there is none
+	lessonStep      uint32                   // the last step of the lesson that was shown
+	readingUntil    RealTime                 // until then the members read the text of that step; 0: they do not
+	deadline        RealTime                 // when the World continues without answers; 0: it is not waiting
+	waitsForExcused bool                     // all who are asked were excused when the deadline was set
+	quietUntil      RealTime                 // until then there are no questions about log entries, which can be very frequent
+	roles           [NodesMax]uint8          // the present role of each node, by NodeID-1
+	campaignTerms   [NodesMax]consensus.Term // the term in which each node has last asked for votes, by NodeID-1
+	lastWonTerm     consensus.Term
+	changed         bool // the questions have changed since lastSentAt
+	lastSentAt      RealTime
 }
 
-// question is a frame.Question, with what the room needs to find the right answer. Its fields are stored.
+// question is a frame.Question, with what the room needs to find the right answer. Its exported fields are stored.
 type question struct {
 	frame.Question
-	Before consensus.Time   // the World does not pass this moment while the question is open
-	Peer   consensus.NodeID // QuestionWillAccept: the node that has sent the request
+	Before      consensus.Time   // the World does not pass this moment while the question is open
+	Peer        consensus.NodeID // QuestionWillAccept: the node that has sent the request
+	IsDelivered bool             // QuestionWillAccept: the request has arrived
+
+	outlastsNext bool // the question that is being added has decided this one, so no member has seen its answer
 }
 
 func (q *question) isAnsweredBy(m *member) bool {
@@ -92,9 +98,9 @@ func (r *Room) updateQuestions(e *trace.Event) {
 // onDeliver closes the question about a request that has arrived.
 func (r *Room) onDeliver(e *trace.Event) {
 	for i := range r.questions.list {
-		if q := &r.questions.list[i]; q.Kind == frame.QuestionWillAccept && q.Message == e.ID && q.Open {
-			q.Open = false
-			r.questions.changed = true
+		if q := &r.questions.list[i]; q.Kind == frame.QuestionWillAccept && q.Message == e.ID {
+			r.questions.changed = r.questions.changed || q.Open
+			q.Open, q.IsDelivered = false, true
 		}
 	}
 }
@@ -116,6 +122,18 @@ func (r *Room) revealAnswer(q *question, correct frame.Choice) {
 	if q.Right == frame.NotKnownYet {
 		q.Right, q.Open = correct, false
 		r.questions.changed = true
+	}
+}
+
+// setQuestionMode sets how the room asks. Without questions, nothing would ever decide those that the run has raised.
+func (r *Room) setQuestionMode(mode frame.QuestionMode) {
+	r.questionMode = mode
+	r.questions.changed = true
+	for i := range r.questions.list {
+		q := &r.questions.list[i]
+		if mode == frame.AsksNever && q.Kind != frame.QuestionFromLesson && q.Kind != frame.QuestionWhoLies {
+			r.revealAnswer(q, frame.Undecidable)
+		}
 	}
 }
 
@@ -159,8 +177,12 @@ func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
 	return true
 }
 
-// askWhoWins asks who wins the election of the request e, unless that question was asked already.
+// askWhoWins asks who wins the election of the request e, unless that was asked or decided already.
 func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
+	r.questions.campaignTerms[e.Node-1] = e.Term
+	if e.Term <= r.questions.lastWonTerm && !r.protocol.Leaderless { // the candidate is behind
+		return
+	}
 	for i := range r.questions.list {
 		if q := &r.questions.list[i]; q.Kind == frame.QuestionWhoLeads && q.Right == frame.NotKnownYet {
 			if e.Term <= q.Term || r.protocol.Leaderless { // without leaders, competing proposers share one question
@@ -168,18 +190,26 @@ func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
 				return
 			}
 			r.revealAnswer(q, frame.No)
+			q.outlastsNext = true
 		}
 	}
 	r.addQuestion(question{Question: frame.Question{Kind: frame.QuestionWhoLeads, Term: e.Term}, Before: stopTime})
+	for i := range r.questions.list {
+		r.questions.list[i].outlastsNext = false
+	}
 }
 
 // onElected answers the questions about an election that a node has won.
 func (r *Room) onElected(id consensus.NodeID) {
+	term := r.questions.campaignTerms[id-1]
+	r.questions.lastWonTerm = max(r.questions.lastWonTerm, term)
 	for i := range r.questions.list {
 		switch q := &r.questions.list[i]; {
 		case q.Right != frame.NotKnownYet: // hasEntry copies the whole log, which is too slow for each election
 		case q.Kind == frame.QuestionWhoLeads:
-			r.revealAnswer(q, frame.Choice(id))
+			if isEarlierTerm := term != 0 && term < q.Term && !r.protocol.Leaderless; !isEarlierTerm {
+				r.revealAnswer(q, frame.Choice(id))
+			}
 		case q.Kind == frame.QuestionWillSurvive:
 			correct := frame.No
 			if r.hasEntry(id, q) {
@@ -206,7 +236,7 @@ func (r *Room) onReply(e *trace.Event) {
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
 		sameNodes := q.Kind == frame.QuestionWillAccept && q.Node == e.Node && q.Peer == e.Peer
-		awaitsReply := !q.Open && q.Right == frame.NotKnownYet
+		awaitsReply := q.IsDelivered && q.Right == frame.NotKnownYet // earlier replies belong to other requests
 		if !sameNodes || !awaitsReply {
 			continue
 		}
@@ -253,7 +283,7 @@ func (r *Room) addQuestion(q question) {
 	questions.list = slices.DeleteFunc(questions.list, func(old question) bool {
 		finished := old.Right != frame.NotKnownYet || old.Kind == frame.QuestionFromLesson
 		forOtherNode := old.Kind == frame.QuestionWillAccept && old.Node != q.Node
-		return old.Kind == q.Kind && finished && (!forOtherNode || noneOpen)
+		return old.Kind == q.Kind && finished && !old.outlastsNext && (!forOtherNode || noneOpen)
 	})
 	if r.unattended || len(questions.list) >= frame.QuestionsMax {
 		return

@@ -383,17 +383,24 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 		{"it crashes afterwards", 0, trace.Event{Kind: trace.Crash, Node: 2}, ""},
 		{"another message is lost", 0, trace.Event{Kind: trace.Loss, Node: 3, ID: 4}, ""},
 		{"the request to N3 is lost", 0, trace.Event{Kind: trace.Loss, Node: 1, ID: 2}, "term 1 open, N2 yes, N3 moot"},
-		{"the next election begins", 0, asks(6, 3, 2, 2), "N3 moot, term 2 open, N2 open"},
-		{"N2 crashes", 0, trace.Event{Kind: trace.Crash, Node: 2}, "N3 moot, term 2 open, N2 moot"},
-		{"N3 wins", 0, becomes(3, true), "N3 moot, term 2 N3, N2 moot"},
+		{"the next election begins", 0, asks(6, 3, 2, 2), "term 1 no, N3 moot, term 2 open, N2 open"},
+		{"N2 crashes", 0, trace.Event{Kind: trace.Crash, Node: 2}, "term 1 no, N3 moot, term 2 open, N2 moot"},
+		{"N3 wins", 0, becomes(3, true), "term 1 no, N3 moot, term 2 N3, N2 moot"},
 		{"it sends a heartbeat", 0, asks(7, 3, 1, 2), ""},
-		{"it sends an entry", 0, sendsEntry(8, 1), "term 2 N3, N1 open"},
+		{"it sends an entry", 0, sendsEntry(8, 1), "term 1 no, term 2 N3, N1 open"},
 		{"it sends another one soon", quietTime - 1, sendsEntry(9, 2), ""},
-		{"and one later", 1, sendsEntry(10, 2), "term 2 N3, N1 open, N2 open"},
-		{"the first entry arrives", 0, trace.Event{Kind: trace.Deliver, Node: 1, ID: 8}, "term 2 N3, N1 closed, N2 open"},
-		{"another one follows without a reply", quietTime, sendsEntry(11, 1), "term 2 N3, N2 open, N1 open"},
+		{"and one later", 1, sendsEntry(10, 2), "term 1 no, term 2 N3, N1 open, N2 open"},
+		{"the first entry arrives", 0, trace.Event{Kind: trace.Deliver, Node: 1, ID: 8}, "term 1 no, term 2 N3, N1 closed, N2 open"},
+		{"another one follows without a reply", quietTime, sendsEntry(11, 1), "term 1 no, term 2 N3, N2 open, N1 open"},
 		{"N1 is a candidate again", 0, becomes(1, false), ""},
 		{"it asks the relay's node", 0, asks(12, 1, 5, 3), "N2 open, N1 open, term 3 open"},
+		{"it is cut off, and tries again", 0, asks(13, 1, 5, 5), "N2 open, N1 open, term 3 no, term 5 open"},
+		{"N2 is a candidate", 0, becomes(2, false), ""},
+		{"it asks for votes in an earlier term", 0, asks(14, 2, 5, 4), ""},
+		{"it wins that term", 0, becomes(2, true), ""},
+		{"N1 wins its term", 0, becomes(1, true), "N2 open, N1 open, term 3 no, term 5 N1"},
+		{"N3 is a candidate", 0, becomes(3, false), ""},
+		{"it asks for votes in a term that is decided", 0, asks(15, 3, 5, 5), ""},
 	} {
 		r.now, r.questions.changed = r.now+c.passes, false
 		r.updateQuestions(&c.event)
@@ -401,6 +408,37 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 		if got := describeQuestions(r.questions.list); got != want || r.questions.changed != (c.want != "") {
 			t.Fatalf("%s: the questions are %q, want %q; they are sent again: %t", c.what, got, want, r.questions.changed)
 		}
+	}
+}
+
+// The World closes all questions before the first request arrives. Replies until then belong to earlier requests.
+func TestAnEarlierReplyDecidesNoQuestion(t *testing.T) {
+	l, _ := class(t, "nodes 5\n", 63)
+	r := l.room
+	r.questionMode = frame.AsksAndWaits
+	r.questions.list = []question{{Question: frame.Question{Kind: frame.QuestionWillAccept, Node: 2, Message: 7}, Peer: 1}}
+	for _, e := range []trace.Event{
+		{Kind: trace.Send, Node: 2, Peer: 1, Flags: consensus.FlagReply | consensus.FlagYes},
+		{Kind: trace.Deliver, Node: 2, ID: 7},
+		{Kind: trace.Send, Node: 2, Peer: 1, Flags: consensus.FlagReply | consensus.FlagNo},
+	} {
+		r.updateQuestions(&e)
+	}
+	if got := describeQuestions(r.questions.list); got != "N2 no" {
+		t.Errorf("the question is %q", got)
+	}
+}
+
+func TestSwitchingQuestionsOffEndsThem(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 63)
+	ada := tabs[0]
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.conduct(frame.Play, 0, 0)
+	l.waits(ada)
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksNever))
+	l.pump()
+	if got := describeQuestions(l.room.questions.list); strings.Contains(got, "open") || !strings.Contains(got, "moot") {
+		t.Errorf("the questions are %q", got)
 	}
 }
 

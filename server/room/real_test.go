@@ -160,7 +160,7 @@ func (p *page) start() {
 // pump delivers all frames, in random order.
 func (a *pages) pump() {
 	for {
-		if b := a.lab.room.UnsavedRecord(); b != nil {
+		if b := a.lab.room.TakeUnsavedRecord(); b != nil {
 			a.store = b
 		}
 		for _, o := range a.lab.room.TakeOuts() {

@@ -11,12 +11,12 @@ import (
 	"parley/consensus/trace"
 )
 
-// roomRecord is a room as it is stored, encoded with package gob. It holds no trace: the run follows from the script, the
-// actions and the horizon, and from the tape if it has own engines. Fields may be added, but a renamed field loses its
-// value in rooms that are stored.
+// roomRecord is a room as it is stored, encoded with package gob. It holds no trace: the run is computed again from
+// Script and Actions, up to Horizon. With own engines, that also needs Tape, their stored steps. Fields may be added, but
+// a renamed field loses its value in rooms that are stored.
 type roomRecord struct {
 	EngineEpoch, WorldEpoch uint32
-	Run, Boots              uint32 // run.number and run.earlierBoots
+	Run, Boots              uint32 // the number of the run; the highest boot number of earlier runs
 	Script, Lesson          string
 	Actions                 []doneAction
 	Horizon                 consensus.Time // up to where members may have seen the run
@@ -29,19 +29,19 @@ type roomRecord struct {
 	State  frame.RoomState
 	Rights frame.Rights
 	Pace   uint64
-	Hurry  bool // Room.skipsIdle
+	Hurry  bool // the room skips periods in which nothing happens
 
-	Key        tokenHash // Room.ownerKeyHash
+	Key        tokenHash // the hash of the key that makes a member an owner
 	NextMember uint32
 	Members    []memberRecord
 	Seats      []seatRecord
-	Spare      []uint32 // the numbers of Room.spareHolders, 0 for nobody
+	Spare      []uint32 // the members who get the additional nodes if a later run has more; 0 for nobody
 	Bans       []ban    // Until counts from when the record was made
 
 	Asking       frame.QuestionMode
 	Questions    []question
 	LastQuestion uint32
-	QuestionDue  consensus.Time // questions.lessonStopTime
+	QuestionDue  consensus.Time // the virtual time at which the lesson stops next; 0: there is none
 	AnswerTime   RealTime       // the time that is left for answers
 	LessonStep   uint32
 	ReadingTime  RealTime // the time that is left for reading; 0: nobody reads
@@ -51,20 +51,20 @@ type roomRecord struct {
 type memberRecord struct {
 	Number         uint32
 	Name           string
-	Secret         tokenHash         // member.tokenHash
-	Held           consensus.NodeSet // member.everHeldNodes
-	Owner, Watches bool              // member.isOwner and watchOnly
+	Secret         tokenHash         // the hash of the token with which the member comes back
+	Held           consensus.NodeSet // the nodes that the member has ever held
+	Owner, Watches bool              // the member may do everything; the member can only watch
 	File           frame.File
 }
 
 // seatRecord is the stored part of a seat.
 type seatRecord struct {
-	Member   uint32 // the number of the holder, 0 for nobody
-	Gone     bool   // seat.tabClosed
-	Lost     bool   // the holder's tab does not have the node's engine
-	Fallen   bool   // seat.crashedWithTab
-	Instance uint64 // seat.workerInstance
-	Own      ownSeat
+	Member   uint32  // the number of the holder, 0 for nobody
+	Gone     bool    // the holder has closed their tab
+	Lost     bool    // the holder's tab does not have the node's engine
+	Fallen   bool    // the node has crashed because its engine was lost with the tab
+	Instance uint64  // identifies the Web Worker that runs the node
+	Own      ownSeat // the state of the seat's own engine
 }
 
 func (rec *roomRecord) encode() []byte {
@@ -83,8 +83,9 @@ func decodeRecord(b []byte) (*roomRecord, error) {
 	return rec, nil
 }
 
-// UnsavedRecord returns the record that has to be stored before the Outs are carried out, or nil if the last one is enough.
-func (r *Room) UnsavedRecord() []byte {
+// TakeUnsavedRecord returns the record that the relay must store before it carries out the room's instructions (Out), and
+// marks the room as stored. It returns nil if the last record is enough.
+func (r *Room) TakeUnsavedRecord() []byte {
 	if !r.dirty || r.endedByOwner {
 		return nil
 	}
@@ -104,7 +105,8 @@ func (r *Room) Stop(now RealTime) []byte {
 // encodeRecord returns the encoded record of the room, and marks the room as stored.
 func (r *Room) encodeRecord() []byte {
 	// After a restart the run continues at the horizon. That must not be after an open question, and not before anything
-	// that members have seen or tabs have done.
+	// that members have seen or tabs have done. Tabs can get work before the World reaches its time; sentAheadTo is the
+	// latest such time.
 	sentAheadTo, _ := r.latestSentAhead()
 	r.horizon = max(r.clampToQuestion(r.horizon), r.world.Now(), sentAheadTo)
 	r.dirty = false

@@ -69,8 +69,7 @@ func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.C
 		if request.Value > uint64(frame.AsksAndAppliesAnswers) {
 			return errors.New("a room cannot ask like that")
 		}
-		r.questionMode = frame.QuestionMode(request.Value)
-		r.questions.changed = true
+		r.setQuestionMode(frame.QuestionMode(request.Value))
 	case frame.MakeOwner:
 		appointee := r.memberByNumber(request.Member)
 		if err := checkConnected(appointee); err != nil {

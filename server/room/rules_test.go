@@ -216,7 +216,7 @@ func TestTheOwner(t *testing.T) {
 			t.Errorf("%s was closed with %d", x.name, x.code)
 		}
 	}
-	if !l.room.IsOver(l.now) || l.room.UnsavedRecord() != nil {
+	if !l.room.IsOver(l.now) || l.room.TakeUnsavedRecord() != nil {
 		t.Error("the room is not over")
 	}
 }
@@ -503,7 +503,7 @@ func TestNamesChangeSeldom(t *testing.T) {
 			x.send = nil
 		}
 		l.room.Tick(l.now)
-		if b := l.room.UnsavedRecord(); b != nil {
+		if b := l.room.TakeUnsavedRecord(); b != nil {
 			stored += len(b)
 		}
 		for _, o := range l.room.TakeOuts() {

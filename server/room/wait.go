@@ -25,8 +25,8 @@ var waitCreditRate = limit.PerSecond(50, 2000)
 // soon, for example after a restart of the relay.
 const reconnectGrace = 5 * Second
 
-// allExcusedWait is how long a question stays open if all members who were asked are excused (see excuse). Otherwise
-// it would close at once, and they could never answer again.
+// allExcusedWait is the time for answers if all members who are asked are excused (see excuse). Otherwise the question
+// would close at once, and they could never answer again.
 const allExcusedWait = 8 * Second
 
 // probationDoublingsMax is how often a member's probation can double, see setMisses.
@@ -55,19 +55,11 @@ func (r *Room) questionDeadline() (until RealTime) {
 	if questions.deadline == 0 || r.awaitsLessonStep() {
 		return questions.deadline
 	}
-	allExcused := true
 	for _, m := range r.members {
-		if r.isAsked(m) && !m.isExcused() {
-			allExcused = false
-		}
-		if r.isAwaited(m) {
+		canAnswer := m.conn != nil && !m.watchOnly
+		if r.isAwaited(m) || questions.waitsForExcused && canAnswer && r.hasUnanswered(m) {
 			until = max(until, r.answerDeadline(m))
 		}
-	}
-	canStillAnswer := func(m *member) bool { return m.conn != nil && !m.watchOnly && r.hasUnanswered(m) }
-	if allExcused && slices.ContainsFunc(r.members, canStillAnswer) {
-		askedAt := questions.deadline - frame.AnswerMillisMax*Millisecond
-		until = askedAt + allExcusedWait
 	}
 	return until
 }
@@ -160,12 +152,24 @@ func (r *Room) updateAnswerTimer(now RealTime) {
 			r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
 		}
 	case isAtQuestion && questions.deadline == 0:
-		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
+		r.startAnswerTimer(now)
 	case !isAtQuestion && questions.deadline != 0:
 		r.setAnswerDeadline(0)
 	}
 	if questions.deadline != 0 && r.currentWork == nil && now >= r.waitDeadline() {
 		r.closeQuestions()
+	}
+}
+
+// startAnswerTimer starts the time for answers. It decides once whether excused members are waited for. Otherwise the
+// first of them who answers would close the question for the others.
+func (r *Room) startAnswerTimer(now RealTime) {
+	allExcused := !slices.ContainsFunc(r.members, func(m *member) bool { return r.isAsked(m) && !m.isExcused() })
+	r.questions.waitsForExcused = allExcused
+	if allExcused {
+		r.setAnswerDeadline(now + allExcusedWait)
+	} else {
+		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
 	}
 }
 

@@ -123,9 +123,11 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 		ada.conduct(frame.ExpectStep, 0, uint64(l.room.world.Now()+20*consensus.Millisecond))
 		l.waits(ada)
 		ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 4})
-		l.until(3 * Second)
+		l.until(Second)
+		tabs[2].ask(frame.Choose{QuestionNumber: tabs[2].openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 1})
+		l.until(2 * Second)
 		if !slices.ContainsFunc(ben.asked.List, func(q frame.Question) bool { return q.Open && q.Index == 4 }) {
-			t.Fatalf("in run %d, the second question was closed before anybody could answer: %+v", run+1, ben.asked)
+			t.Fatalf("in run %d, the second question was closed before everybody could answer: %+v", run+1, ben.asked)
 		}
 		l.until(Minute)
 	}

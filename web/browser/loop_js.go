@@ -208,7 +208,8 @@ func (b *browser) advanceTime(now float64) {
 // renderIfDue renders if a render is due, and reports whether it did.
 func (b *browser) renderIfDue(now float64) bool {
 	p := b.page.Player
-	isDue := p.NeedsRenderNow || p.NeedsRender && now-b.renderedAtMs >= renderIntervalMs
+	ignoresEvents := b.page.Situation() != b.renderedSituation
+	isDue := p.NeedsRenderNow || ignoresEvents || p.NeedsRender && now-b.renderedAtMs >= renderIntervalMs
 	if !isDue {
 		return false
 	}

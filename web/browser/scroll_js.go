@@ -5,22 +5,28 @@ import (
 	"syscall/js"
 )
 
+// Selectors of rows in the list of rules.
+const (
+	linkedOptionSelector = ".dial[data-wanted]"
+	openRuleSelector     = ".rules li:has(.without)" // only an open rule explains what happens without it
+)
+
 // scrollRules scrolls the list of rules to the part that has changed: the top if the order is new, the option that a
 // link names, a rule that was just opened, or the replay buttons of a rule that was just turned on or off.
 func (b *browser) scrollRules() {
-	if top := b.page.Rules.TopRules; top != b.renderedTopRules {
-		b.renderedTopRules = top
+	if topRules := b.page.Rules.TopRules; topRules != b.renderedTopRules {
+		b.renderedTopRules = topRules
 		b.document.Call("getElementById", "panel").Set("scrollTop", 0)
 	}
 	if option := b.page.NamedByLink; option != b.renderedLinkedOption {
 		b.renderedLinkedOption = option
-		if row := b.document.Call("querySelector", ".dial[data-wanted]"); row.Truthy() {
+		if row := b.document.Call("querySelector", linkedOptionSelector); row.Truthy() {
 			row.Call("scrollIntoView", map[string]any{"block": "center"})
 		}
 	}
 	if open := b.page.Rules.OpenRule; open != b.renderedOpenRule {
 		b.renderedOpenRule = open
-		if row := b.document.Call("querySelector", ".rules li:has(.without)"); row.Truthy() {
+		if row := b.document.Call("querySelector", openRuleSelector); row.Truthy() {
 			row.Call("scrollIntoView", map[string]any{"block": "nearest"})
 		}
 	}
@@ -83,18 +89,18 @@ func (b *browser) scrollToHighlights() {
 
 // scrollFeed scrolls the feed to the lines of the current moment, unless the run is playing.
 func (b *browser) scrollFeed() {
-	now := b.page.Side().Cursor
-	if b.page.Player.Playing || now == b.feedCursor {
+	cursor := b.page.Side().Cursor
+	if b.page.Player.Playing || cursor == b.feedCursor {
 		return
 	}
-	b.feedCursor = now
+	b.feedCursor = cursor
 	b.scrollTo("#feed li[data-now=now]")
 }
 
 // scrollTo scrolls the elements that match a selector into view. If not all of them fit, the first one is visible.
 func (b *browser) scrollTo(selector string) {
 	all := b.document.Call("querySelectorAll", selector)
-	for i := all.Length() - 1; i >= 0; i-- {
+	for i := all.Length() - 1; i >= 0; i-- { // backwards, so that the first element is scrolled to last
 		scrollPanelTo(all.Index(i))
 	}
 }

@@ -83,6 +83,10 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if r.WhyCannotPlay() == "" && !r.ShowsPast {
 		c.Buttons = playButtons(r)
 	}
+	if n, all := p.NextRunNumber(); n > 0 && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
+		label := texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
+		c.Buttons = append(c.Buttons, Button{Name: "next-run", Label: label, Class: "main", Do: p.StartNextRun})
+	}
 	if id := r.MyNode(); r.Status.OwnEngines && id != consensus.None && r.Status.Seats[id-1].File.Digest == 0 {
 		c.Buttons = append(c.Buttons, roomButton("bring", "", p.EngineDialog.Toggle))
 	}
@@ -116,7 +120,7 @@ func (c *Bar) fillRefusal(s *player.Side, nodes consensus.NodeSet) {
 	}
 }
 
-// Marks returns the labels of the nodes in a live room: who runs each node, and whether their tab is connected. It
+// SeatStatuses returns the labels of the nodes in a live room: who runs each node, and whether their tab is connected. It
 // returns nil outside a room.
 func SeatStatuses(p *page.Page) []scene.SeatStatus {
 	r := p.Room()

@@ -152,7 +152,7 @@ func (c *Card) addDistribution(q *frame.Question) {
 	// Hide the wrong answers that nobody has chosen.
 	c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
 	if len(q.Given) > 0 {
-		c.ResultText = parseSpans(texts.Get("play.right", "n", strconv.Itoa(rightCount), "all", strconv.Itoa(len(q.Given))))
+		c.ResultText = parseSpans(texts.Count("play.right", rightCount, "all", strconv.Itoa(len(q.Given))))
 	}
 }
 

@@ -14,12 +14,12 @@ func (r *Room) LoadLesson(name, script string) {
 	r.sendAsOwner(frame.Load{Script: script, Lesson: name})
 }
 
-// Restart starts the current run again from its beginning.
+// Restart starts the current run again from its beginning. In a game, it starts a new game.
 func (r *Room) Restart() {
 	if r.Status.Game != frame.NoGame {
 		r.NewGame()
 	} else {
-		r.LoadLesson(r.Status.Lesson, r.Sides[0].Script)
+		r.LoadLesson(r.Status.Lesson, r.Sides[0].Script) // Lesson is "" if the room has none
 	}
 }
 

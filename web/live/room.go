@@ -134,6 +134,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 	case frame.Joined:
 		r.MyNumber, r.Token = f.Member, f.Token
 		r.IsJoining, r.tokenIsBorrowed = false, false
+		r.Questions = frame.Questions{} // the room sends them again, unless it has stopped asking
 		r.Connection = frame.ConnStatus{State: frame.Connected}
 		StoreToken(r.storage, r.ID, f.Token)
 	case frame.Room:

@@ -260,13 +260,9 @@ func TestFramesOfAnEarlierRunAreNotAccepted(t *testing.T) {
 
 func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
-		"Too busy.": func(r *Room) {
-			r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: closeTryLater, Why: "Too busy."}
-		},
+		"Not connected: Too busy.":             func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, Why: "Too busy."} },
 		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, RetryMillis: 1000} },
 		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, RetryMillis: 1001} },
-		texts.Get("room.closed.1006"):          func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: 1006, Why: "EOF"} },
-		texts.Get("room.closed.1013"):          func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: closeTryLater} },
 		texts.Get("room.closed.4002"):          func(r *Room) { r.Receive(frame.Wanted{}) },
 		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: 77} },
 		texts.Get("room.connecting"):           func(r *Room) { r.HasStatus = false },

@@ -11,9 +11,6 @@ import (
 	"parley/web/view"
 )
 
-// closeTryLater is the WebSocket close code "Try Again Later". The relay sends a reason with it.
-const closeTryLater = 1013
-
 // NameOf returns the name of a member.
 func (r *Room) NameOf(member uint32) string {
 	if m := r.findMember(member); m != nil {
@@ -108,10 +105,9 @@ func (r *Room) describeAction(action frame.Did) string {
 func (r *Room) StatusText() string {
 	switch {
 	case r.Connection.State == frame.Closed:
-		if r.Connection.Why != "" && r.Connection.CloseCode == closeTryLater {
-			return texts.Sentence(r.Connection.Why)
-		}
 		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.CloseCode)), texts.Get("room.closed"))
+	case r.Connection.State == frame.Lost && r.Connection.Why != "":
+		return texts.Get("room.not-let-in", "why", texts.Sentence(r.Connection.Why))
 	case r.Connection.State == frame.Lost:
 		return texts.Count("room.lost", secondsRoundedUp(r.Connection.RetryMillis))
 	case !r.HasStatus || r.Connection.State == frame.Connecting:

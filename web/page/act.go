@@ -109,6 +109,7 @@ func (p *Page) handleActed(s *player.Side, at consensus.Time, acted frame.Acted)
 	p.Player.DropMarkersAfter(at)
 	if at < p.Quiz.Request.AnsweredAt { // the request may now get another answer, or not be sent
 		p.Quiz.dropQuestion()
+		p.Player.Playing = p.Player.Playing || p.Quiz.IsRunning // on to the next question
 	}
 	if p.History.forkIfPastChanged(at) {
 		if at < p.Requests.notBefore {

@@ -149,10 +149,8 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 		return
 	case script == "" && !inRoom:
 		return // there is nothing to restore
-	case p.Player.Phase == player.Lost:
-		return // the visitor must press "Start again" first
 	}
-	if p.Player.Phase == player.Running && !inRoom {
+	if p.showsRun() && !inRoom {
 		p.History.rememberRun()
 	}
 	p.openHistoryScript(address, script, &player.Goal{Cursor: cursor, Frontier: frontier})

@@ -32,7 +32,7 @@ func (p *Page) EnterFramedLesson(name string, send func(Message)) *FramedLesson 
 // Command carries out a command from the article. value is the argument of the command.
 func (f *FramedLesson) Command(name, value string) {
 	l := f.page.Lesson()
-	if l == nil || l.Phase != player.Running {
+	if l == nil || l.Plan == nil || l.Phase != player.Running {
 		f.sendError(texts.Get("figure.not-yet"))
 		return
 	}
@@ -63,7 +63,7 @@ func (f *FramedLesson) Report() {
 	case l == nil:
 	case l.Failure != "":
 		f.reportFailure(l)
-	case l.Phase == player.Running:
+	case l.Plan != nil && l.Phase == player.Running: // the last run stays open while the next lesson is fetched
 		f.reportReady(l)
 		f.reportTime(l)
 		f.reportStep(l)

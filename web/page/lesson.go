@@ -187,13 +187,24 @@ func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
 	}
 }
 
+// ApplyAct applies an act at the beginning of the task, or later. An earlier one would remove the actions that prepare the task.
+func (l *Lesson) ApplyAct(a Act) {
+	if l.task != nil && l.Phase == player.Running {
+		if start := l.placeOfStep(l.StepIndex).Start; l.T() < start {
+			l.Show(start)
+		}
+	}
+	l.playground.ApplyAct(a)
+}
+
 // HandleFrame handles a frame from the worker. When a run has been opened and checked, it shows the step.
 func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
 	wasOpening := l.Phase != player.Running
 	l.playground.HandleFrame(s, f, requestNumber)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
 		l.legs = nil
-		if !l.AnswerRevealed { // what the reader does after solving the task does not count
+		l.Playing = l.Playing || s.Head.State == frame.Idle // the run has stopped because nothing more happened
+		if !l.AnswerRevealed {                              // what the reader does after solving the task does not count
 			l.ActionsUsed = l.usedActions()
 		}
 	}
@@ -239,6 +250,7 @@ func (l *Lesson) handleTaskOpened(s *player.Side) {
 		return
 	}
 	l.checkGoal()
+	l.Playing = l.Playing || l.Solution == "" // Undo pauses, and a lesson has no button to play
 	if l.Solution != "" && !l.AnswerRevealed && !l.Playing {
 		l.Fail(texts.Get("learn.unsolved"))
 	}

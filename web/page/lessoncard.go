@@ -75,7 +75,7 @@ func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
 	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.stepPlaces)]
 	values := lesson.ValuesAt(&l.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, revealed)
 	if l.task != nil && revealed {
-		values.Now, values.Node = l.T(), l.task.evaluator.LastActor
+		values.Now, values.Node = l.task.solvedAt, l.task.evaluator.LastActor
 		values.ActionCount, values.BestActionCount = l.ActionsUsed, len(steps[l.StepIndex-l.firstStep].Solution)
 	}
 	filled, _ := values.Fill(text)

@@ -16,14 +16,12 @@ const linkEventsMax = 200_000
 
 // openOrigin begins to open a link or a file.
 func (p *Page) openOrigin(origin *share.Origin) {
-	if p.Player.Phase == player.Lost {
-		return // the visitor must press "Start again" first
-	}
 	p.Traces.StopReading()
-	if p.Player.Phase == player.Running {
+	if p.showsRun() {
 		p.StoreRun()
 		p.History.rememberRun()
 	}
+	p.Player.RestartIfLost()
 	p.leaveRun()
 	p.Traces.saveShown()
 	p.pendingOrigin = origin
@@ -31,6 +29,11 @@ func (p *Page) openOrigin(origin *share.Origin) {
 	if p.Player.Sides[0].WorkerReady {
 		p.openPendingOrigin()
 	}
+}
+
+// showsRun reports whether a run is open, or was open when its worker was lost.
+func (p *Page) showsRun() bool {
+	return p.Player.Phase == player.Running || p.Player.Phase == player.Lost && p.Player.Sides[0].HasRun()
 }
 
 // openPendingOrigin asks the worker to open the link or file.

@@ -51,7 +51,7 @@ func (p *Page) leaveRun() {
 	p.EngineDialog.close()
 	p.Popover = Popover{}
 	p.Share.IsOpen = false
-	p.Player.List = nil
+	p.Player.ClearNotices()
 }
 
 // openScripts opens scripts, one for each side.
@@ -73,7 +73,7 @@ func (p *Page) openScripts(scripts []string) {
 
 // replaceRuns opens new runs in place of those that are open. Undo returns to the old ones.
 func (p *Page) replaceRuns(scripts []string) {
-	p.Player.List = nil
+	p.Player.ClearNotices()
 	p.History.rememberRun()
 	p.Traces.saveShown()
 	p.Player.Goal, p.Share.Origin = nil, nil

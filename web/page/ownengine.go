@@ -35,7 +35,8 @@ type EngineDialog struct {
 	NeededFile  *NeededFile // nil unless a run waits for its file
 
 	page            *Page
-	searchedDigests [2]uint64 // by side: the file that was looked for since its run began to open
+	loadingDigest   uint64    // of the file that is being compiled; 0: none
+	searchedDigests [2]uint64 // by side: the file that was last looked for in the browser's storage
 }
 
 // NeededFile describes an engine file that the browser does not have, and the run that waits for it.
@@ -63,7 +64,10 @@ func (d *EngineDialog) Toggle() {
 }
 
 // close closes the dialog, and forgets what it showed.
-func (d *EngineDialog) close() { d.Open, d.LoadingName, d.Problem, d.NeededFile = false, "", "", nil }
+func (d *EngineDialog) close() {
+	d.Open, d.Problem, d.NeededFile = false, "", nil
+	d.LoadingName, d.loadingDigest = "", 0
+}
 
 // OpenExample runs the engine that comes with the site.
 func (d *EngineDialog) OpenExample() {
@@ -121,24 +125,28 @@ func (d *EngineDialog) loadFile(name string, file []byte, onLoaded func(digest u
 	digest := consensus.FileDigest(file)
 	p.outside.SendEngine(digest, name, file)
 	d.Open = true
-	d.LoadingName = name
+	d.LoadingName, d.loadingDigest = name, digest
 	d.Problem = ""
 	p.Share.IsOpen = false
 	player.Ask(p.Player.Sides[0], frame.LoadFile{Digest: digest}, func(frame.LoadFile) {
 		p.outside.StoreEngine(digest)
 		p.Player.AddFile(digest, name)
-		if d.LoadingName == name { // otherwise the visitor has closed the dialog, or given another file
+		if d.loadingDigest == digest { // otherwise the visitor has closed the dialog, or given another file
 			d.Open = d.NeededFile != nil
-			d.LoadingName = ""
+			d.LoadingName, d.loadingDigest = "", 0
 			onLoaded(digest)
 		}
-	}, func(why string) { d.RefuseFile(name, why) })
+	}, func(why string) {
+		if d.loadingDigest == digest {
+			d.RefuseFile(name, why)
+		}
+	})
 }
 
 // RefuseFile shows in the dialog why a file is not an engine.
 func (d *EngineDialog) RefuseFile(name, why string) {
 	d.Open = true
-	d.LoadingName = ""
+	d.LoadingName, d.loadingDigest = "", 0
 	d.Problem = texts.Get("own.refused", "name", name, "why", why)
 }
 
@@ -177,8 +185,9 @@ func (d *EngineDialog) findFile(s *player.Side, refused frame.Refused, request p
 	}
 	*searchedDigest = digest
 	p.outside.FindEngine(digest, func(name string) {
+		hasOpenedAnotherRun := *searchedDigest != digest || s.IsBusy() || p.Player.Phase == player.Running
 		switch {
-		case *searchedDigest != digest || s.IsBusy() || p.Player.Phase == player.Running: // another run was opened meanwhile
+		case hasOpenedAnotherRun:
 		case name == "":
 			d.askForFile(refused, request)
 		default:
@@ -192,9 +201,9 @@ func (d *EngineDialog) findFile(s *player.Side, refused frame.Refused, request p
 func (d *EngineDialog) askForFile(refused frame.Refused, request player.Request) {
 	openRun := d.page.reopenFunc(refused.Script) // before Dispatch, which forgets the pending link and the goal
 	needed := d.NeededFile
-	request.Dispatch(refused)
-	d.page.Player.List = nil // the dialog replaces the notices
-	if needed == nil {       // otherwise the page has just tried to return to the stored run, which lacks a file too
+	request.Dispatch(refused)    // the page gives up this run, and returns to the one that it has stored
+	d.page.Player.ClearNotices() // the dialog replaces them
+	if needed == nil {           // otherwise that stored run lacks a file too, and the dialog keeps asking for the first one
 		digest := scenario.FileDigestOf(refused.Script)
 		needed = &NeededFile{Digest: digest, script: refused.Script, runEnd: refused.Until, openRun: openRun}
 	}
@@ -203,7 +212,8 @@ func (d *EngineDialog) askForFile(refused frame.Refused, request player.Request)
 	d.page.Player.Playing = false
 }
 
-// reopenFunc returns a function that repeats the opening that is in progress: of the pending link, or else of script.
+// reopenFunc returns a function that tries again to open what the page is opening now: a link if there is one, or else
+// script. It keeps the moment to jump to (Player.Goal).
 func (p *Page) reopenFunc(script string) func() {
 	origin, goal := p.pendingOrigin, p.Player.Goal
 	return func() {
@@ -241,6 +251,6 @@ func (p *Page) showMistake(found *foundRun) {
 // they describe another run.
 func withEngineFile(script string, digest uint64) string {
 	old := scenario.OwnAlgorithm(scenario.FileDigestOf(script))
-	bare := player.WithoutTitle(player.WithRules(script, nil))
+	bare := player.WithoutTitle(player.WithRulesOff(script, nil))
 	return strings.Replace(bare, "engine "+old, "engine "+scenario.OwnAlgorithm(digest), 1)
 }

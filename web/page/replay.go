@@ -65,9 +65,9 @@ func (r *Replay) Start(rule consensus.RuleNumber, besideOriginal bool) {
 	if s.State().RulesOff.Has(rule) {
 		state.changeKey = "off"
 	}
-	changed := player.WithRules(scripts[s.Number], s.Setup().RulesOff)
+	changed := player.WithRulesOff(scripts[s.Number], s.Setup().RulesOff)
 	if besideOriginal && len(scripts) == 1 {
-		original := player.WithRules(scripts[0], s.Run.Setup.RulesOff)
+		original := player.WithRulesOff(scripts[0], s.Run.Setup.RulesOff)
 		scripts = []string{original, changed}
 		state.side = 1
 	} else {

@@ -273,7 +273,7 @@ func (p *Page) releaseRoom() {
 	p.enterMode(playground{p}, p.Player)
 	p.RoomDialog.roomDialogState = roomDialogState{}
 	p.History.clear()
-	p.Player.List = nil
+	p.Player.ClearNotices()
 }
 
 // addressMax is the longest link that is put into the address bar, in bytes.

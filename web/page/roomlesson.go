@@ -41,6 +41,7 @@ type roomLesson struct {
 	showsLogs            bool   // that step shows the logs
 	lastOutdatedQuestion uint32 // the number of the last question that was closed before that step
 	leading              lessonLeading
+	fetchFailed          bool
 }
 
 // framesPerSearch is the number of frames between two searches for steps, which is about one second.
@@ -49,7 +50,9 @@ const framesPerSearch = 16
 // updateLesson updates the lesson after a frame. f is nil when the lesson has just been fetched.
 func (mode *roomMode) updateLesson(f frame.Frame) {
 	progress, room := &mode.lesson, mode.room
-	if room.Status.Lesson != progress.name {
+	_, hasJoined := f.(frame.Joined)
+	_, hasNewRun := f.(frame.Opened)
+	if room.Status.Lesson != progress.name || progress.fetchFailed && (hasJoined || hasNewRun) {
 		mode.switchLesson(room.Status.Lesson)
 	}
 	switch f.(type) {
@@ -82,7 +85,13 @@ func (mode *roomMode) switchLesson(name string) {
 	}
 	mode.page.fetchLessonRun(name, func(found lessonRun, _, _ string) {
 		if mode.page.Room() == mode.room && mode.lesson.name == name {
-			mode.lesson = roomLesson{lessonRun: found}
+			mode.lesson = roomLesson{lessonRun: found, fetchFailed: len(found.steps) == 0}
+			if mode.lesson.fetchFailed {
+				retry := func() { mode.switchLesson(mode.lesson.name) }
+				mode.room.Notify(player.Notice{
+					Kind: player.NoticeError, Text: texts.Get("room.no-lesson"), Label: texts.Get("room.no-lesson.again"), OnClick: retry,
+				})
+			}
 			mode.updateLesson(nil) // no frame arrives while the run is paused
 			mode.recordResults()
 		}
@@ -186,8 +195,8 @@ func (p *Page) NextRunNumber() (number, total int) {
 	return 0, 0
 }
 
-// startNextRun starts the next run of the lesson. After the last run, it shows the results.
-func (p *Page) startNextRun() {
+// StartNextRun starts the next run of the lesson. After the last run, it shows the results.
+func (p *Page) StartNextRun() {
 	if number, _ := p.NextRunNumber(); number > 0 {
 		progress := &p.Mode.(*roomMode).lesson
 		lessonName, _, _ := strings.Cut(progress.name, "/")

@@ -18,10 +18,11 @@ import (
 // memberNameRunesMax limits the length of a member's name inside a command.
 const memberNameRunesMax = 8
 
-// searchedOperationsMax is how many of the last operations are searched for the member's writes.
-const searchedOperationsMax = 500
+// shownOperationsMax bounds how old a write may be that a member still sees, in operations of all clients.
+const shownOperationsMax = 500
 
-// MemberWrites returns the writes of this tab's member in their order, and the next command, or "" if they cannot write.
+// MemberWrites returns the recent writes of this tab's member in order, and the command of their next write. That is
+// "" if they cannot write.
 // Members share clients, so each command contains its writer's name. Nobody writes during a lesson, because that would
 // change its run.
 func (p *Page) MemberWrites() (writes []view.Bar, nextCommand string) {
@@ -29,19 +30,23 @@ func (p *Page) MemberWrites() (writes []view.Bar, nextCommand string) {
 	if !s.HasRun() || r.NextClient() == consensus.None || p.IsLessonRunning() {
 		return nil, ""
 	}
-	var operations []view.Bar
-	for _, lane := range s.Run.ClientHistory(s.Cursor, searchedOperationsMax).Lanes {
-		operations = append(operations, lane.Bars...)
-	}
-	slices.SortFunc(operations, func(a, b view.Bar) int { return a.InvokeEvent - b.InvokeEvent })
 	name := uniqueMemberName(r)
 	nextCommand = s.Run.Machine.MemberWrite(1, name)
-	for _, op := range operations {
-		if op.Command == nextCommand {
-			writes = append(writes, op)
-			nextCommand = s.Run.Machine.MemberWrite(len(writes)+1, name)
+	var invokeEvents []int
+	for event, command := range s.Run.InvokedCommands(s.Cursor) {
+		if command == nextCommand {
+			invokeEvents = append(invokeEvents, event)
+			nextCommand = s.Run.Machine.MemberWrite(len(invokeEvents)+1, name)
 		}
 	}
+	for _, lane := range s.Run.ClientHistory(s.Cursor, shownOperationsMax).Lanes {
+		for _, op := range lane.Bars {
+			if slices.Contains(invokeEvents, op.InvokeEvent) {
+				writes = append(writes, op)
+			}
+		}
+	}
+	slices.SortFunc(writes, func(a, b view.Bar) int { return a.InvokeEvent - b.InvokeEvent })
 	return writes, nextCommand
 }
 
@@ -57,10 +62,11 @@ func uniqueMemberName(r *live.Room) string {
 		return string(runes)
 	}
 	shortName := shorten(r.NameOf(r.MyNumber))
-	for _, member := range r.Status.Members {
-		if shortName == "" || member.Number != r.MyNumber && shorten(member.Name) == shortName {
-			return shortName + strconv.Itoa(int(r.MyNumber))
-		}
+	isTaken := slices.ContainsFunc(r.Status.Members, func(other frame.Member) bool {
+		return other.Number != r.MyNumber && shorten(other.Name) == shortName
+	})
+	if shortName == "" || isTaken {
+		return shortName + "_" + strconv.Itoa(int(r.MyNumber)) // no short name has an underscore
 	}
 	return shortName
 }
@@ -73,7 +79,7 @@ func (p *Page) doMemberAction() {
 	case r.Status.Game != frame.NoGame:
 		r.AdvanceGame()
 	case r.Role() == live.RoleTeacher:
-		p.startNextRun()
+		p.StartNextRun()
 	case r.MyNode() != consensus.None:
 		p.CrashOrRestart(r.MyNode())
 	default:
@@ -90,8 +96,8 @@ func (p *Page) ShowWall() {
 	p.openInNewTab(roomAddress(p.Room().ID) + wallSuffix)
 }
 
-// SetAsking sets how the room asks questions. value is a frame.QuestionMode as a decimal number.
-func (p *Page) SetAsking(value string) {
+// SetQuestionMode sets how the room asks questions. value is a frame.QuestionMode as a decimal number.
+func (p *Page) SetQuestionMode(value string) {
 	if n, err := strconv.Atoi(value); err == nil {
 		r := p.Room()
 		r.SetQuestionMode(frame.QuestionMode(n))

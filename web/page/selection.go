@@ -224,10 +224,12 @@ func (p *Page) TogglePopover(kind PopoverKind) {
 	}
 }
 
-// ToggleLegend opens or closes the legend. It pauses a run of the visitor's own, so that the symbols stay visible.
+// ToggleLegend opens or closes the legend. It pauses a run of the visitor's own, so that the symbols stay visible. Lessons
+// and the quiz go on, because they have no button to play.
 func (p *Page) ToggleLegend() {
 	p.TogglePopover(PopoverLegend)
-	if p.Popover.Kind == PopoverLegend && p.Traits().OwnsRun {
+	hasPlayButton := p.Lesson() == nil && !p.Quiz.IsRunning
+	if p.Popover.Kind == PopoverLegend && p.Traits().OwnsRun && hasPlayButton {
 		p.Player.Playing = false
 	}
 }

@@ -110,7 +110,7 @@ func (l *Lesson) Compare() {
 	p := l.page
 	script := l.Sides[0].Script
 	from := l.stepPlaces[min(1, len(l.stepPlaces)-1)].Start // the second step, if there is one
-	secondScript := player.WithRules(script, nil)
+	secondScript := player.WithRulesOff(script, nil)
 	if tolerant != "" {
 		secondScript = p.scriptForComparison(l.Sides[0], tolerant)
 		from = 0

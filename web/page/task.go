@@ -133,11 +133,11 @@ func (l *Lesson) CopySolution() {
 	p.Share.FindSites(func() { p.outside.Copy(p.Share.Site()+"/"+address, l.reportSolutionCopied) })
 }
 
-// readerSolution returns the lines of a script with the time at which the task was solved, and the reader's actions.
+// readerSolution returns the lines of a script with the time at which the task was solved, and the reader's actions until then.
 func (l *Lesson) readerSolution() string {
 	solution := "for " + scenario.FormatSpan(l.task.solvedAt)
 	for i, line := range strings.Split(strings.TrimSpace(l.Sides[0].Script), "\nat ")[1:] {
-		if i >= l.task.initialActionCount {
+		if own := i - l.task.initialActionCount; own >= 0 && own < l.ActionsUsed {
 			solution += "\nat " + line
 		}
 	}

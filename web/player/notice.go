@@ -54,6 +54,9 @@ func (ns *Notices) Notify(n Notice) {
 // Fail shows a notice that explains why something could not be done.
 func (ns *Notices) Fail(text string) { ns.Notify(Notice{Kind: NoticeError, Text: text}) }
 
+// ClearNotices removes all notices.
+func (ns *Notices) ClearNotices() { ns.List = nil }
+
 // DropNotices removes the notices of some kinds.
 func (ns *Notices) DropNotices(kinds ...NoticeKind) {
 	ns.List = slices.DeleteFunc(ns.List, func(n Notice) bool { return slices.Contains(kinds, n.Kind) })

@@ -126,9 +126,9 @@ func WithEarlierActions(script string, at consensus.Time, actions []scenario.Act
 // HasFaults reports whether a script has an action other than a marker or the switch of a rule.
 func HasFaults(script string) bool { return linesWhere(script, scriptLine.isFault) != "" }
 
-// WithRules changes a script so that exactly these rules are off, from the beginning to the end.
+// WithRulesOff changes a script so that exactly these rules are off, from the beginning to the end.
 // It removes the markers, because they describe another run.
-func WithRules(script string, rulesOff []string) string {
+func WithRulesOff(script string, rulesOff []string) string {
 	setup := linesWhere(script, func(l scriptLine) bool { return !l.isAction && len(l.words) > 0 && l.words[0] != "off" })
 	for _, rule := range rulesOff {
 		setup += "off " + rule + "\n"

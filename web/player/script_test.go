@@ -37,10 +37,10 @@ func TestOtherScript(t *testing.T) {
 	}
 }
 
-func TestWithRules(t *testing.T) {
+func TestWithRulesOff(t *testing.T) {
 	const want = "engine raft\nnodes 3\noption heartbeat 20ms\nstored n1 00\noff a\noff b\n" +
 		"at 1s crash n1\nat 3s timeout n2\nat 4s timeout n2 heartbeat\nat 5s drop 7\nat 7s option heartbeat 30ms\n"
-	if got := WithRules(faultyScript, []string{"a", "b"}); got != want {
+	if got := WithRulesOff(faultyScript, []string{"a", "b"}); got != want {
 		t.Errorf("the script is\n%swant\n%s", got, want)
 	}
 }

@@ -8,13 +8,13 @@ import (
 	"parley/web/texts"
 )
 
-// When a diagram has too many messages to follow a line, it bundles them: a bar on the lane of each
+// When a diagram has so many messages that one cannot see single lines, it bundles them: a bar on the lane of each
 // node shows how many messages the node received in that time.
 
 // Sizes of bundles.
 const (
-	linesPerPixelMax = .6 // messages per pixel of width above which they are bundled
-	barWidthMin      = 7. // in pixels
+	messagesPerPixelMax = .6 // of the diagram's width; more messages are bundled
+	barWidthMin         = 7. // in pixels
 )
 
 // countReceived returns how many messages a node received between two events.
@@ -31,10 +31,10 @@ func (d *diagramDrawing) drawBundles() {
 	counts, fullScale := d.countBarMessages(firstBarTime, step)
 	barsPerLane := len(counts) / max(1, d.nodeLaneCount)
 	width := d.x(firstBarTime+step) - d.x(firstBarTime) - 1
-	for node := range d.nodeLaneCount {
-		id := consensus.NodeID(node + 1)
+	for lane := range d.nodeLaneCount {
+		id := consensus.NodeID(lane + 1)
 		y, _ := d.y(id)
-		for i, count := range counts[node*barsPerLane : (node+1)*barsPerLane] {
+		for i, count := range counts[lane*barsPerLane : (lane+1)*barsPerLane] {
 			if count == 0 {
 				continue
 			}
@@ -58,9 +58,9 @@ func (d *diagramDrawing) countBarMessages(firstBarTime, step consensus.Time) (co
 	}
 	counts = make([]int, 0, d.nodeLaneCount*len(eventsBefore))
 	fullScale = 1
-	for node := range d.nodeLaneCount {
+	for lane := range d.nodeLaneCount {
 		for i := range len(eventsBefore) - 1 {
-			count := d.EventIndex.countReceived(consensus.NodeID(node+1), eventsBefore[i], eventsBefore[i+1])
+			count := d.EventIndex.countReceived(consensus.NodeID(lane+1), eventsBefore[i], eventsBefore[i+1])
 			counts = append(counts, count)
 			for fullScale < count {
 				fullScale *= 2 // it grows in steps, so that the bars keep their height for a while

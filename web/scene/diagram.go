@@ -151,7 +151,7 @@ func (d *diagramDrawing) drawTicks() {
 		if d.HideTimeAxis {
 			continue
 		}
-		text := runTickLabel(d.run, t, step)
+		text := clockTickLabel(d.run, t, step)
 		if half := textWidth(text, 10, monoFont) / 2; x-half > d.gutter && x+half < d.w {
 			d.Label(label, x, d.h-6, text)
 		}

@@ -34,7 +34,7 @@ func (d *diagramDrawing) drawMessages() {
 	const pixelsPerDetailedLine, barsMin = 6, 10
 	width := d.w - d.gutter
 	d.showsDetail = float64(lineCount) < width/pixelsPerDetailedLine
-	d.isBundled = width > barsMin*barWidthMin && float64(end-first) > width*linesPerPixelMax
+	d.isBundled = width > barsMin*barWidthMin && float64(end-first) > width*messagesPerPixelMax
 	if d.isBundled {
 		d.drawBundles()
 		return

@@ -128,7 +128,7 @@ func (tl *Timeline) drawTimes(l *List, theme *Theme, run *view.Run, w, baseline 
 	nextLabelX := 0.
 	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
 		t := firstTickFrom(run, m.Scale.Expand(compressed), step)
-		text := runTickLabel(run, t, step)
+		text := clockTickLabel(run, t, step)
 		x, halfWidth := tl.xOfMoment(t), textWidth(text, 10, monoFont)/2
 		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
 			l.Label(Style{Fill: theme.Dim, FontSize: 10, Mono: true, Align: Middle}, x, baseline, text)

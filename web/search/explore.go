@@ -23,6 +23,9 @@ type Exploration struct {
 	script string // the script that is explored; "" before the first start
 }
 
+// HasFoundRun reports whether the exploration has found a run that violates an invariant.
+func (e *Exploration) HasFoundRun() bool { return e.Script != "" }
+
 // startScript returns the script to explore: a small cluster with the current rules and options. It returns "" if
 // this run cannot be explored.
 func (x *Explorer) startScript() string {

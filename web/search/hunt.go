@@ -30,6 +30,9 @@ type Hunt struct {
 	answerByWorker []frame.Hunted // the latest answer of each worker
 }
 
+// HasFoundRun reports whether the hunt has found a run that goes wrong.
+func (h *Hunt) HasFoundRun() bool { return h.Script != "" }
+
 // startScript returns the script from which a hunt starts. It contains the algorithm, its options, the rules that
 // are off, and either the liars or the wipe of a disk. The seed decides which runs are tried.
 // The script is "" if the run cannot be searched, or if nothing can go wrong in it.

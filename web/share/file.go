@@ -59,7 +59,7 @@ func (s *Share) EncodeRun(side *player.Side) [][]byte {
 	if side.IsTrace {
 		frames = append(frames, frame.Append(nil, noRequest, side.Run.Source))
 	}
-	return append(frames, view.Frames(side.Run.Trace())...)
+	return append(frames, view.EncodeFrames(side.Run.Trace())...)
 }
 
 // SaveRecording offers the recording as a file.

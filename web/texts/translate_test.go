@@ -217,6 +217,10 @@ func sentences(n ast.Node, dir string) []string {
 		switch nameOf(n.Type) {
 		case "Post", "FieldList", "Refusal": // refusals of the server; the first heading of the inspector
 			return values(n)
+		case "Closure": // the page shows the reasons for these two codes
+			if code := nameOf(n.Elts[0]); code == "closeTryAgainLater" || code == "closeInternalError" {
+				return several(n.Elts[1:])
+			}
 		}
 	case *ast.CallExpr:
 		switch name := nameOf(ast.Unparen(n.Fun)); {

@@ -15,8 +15,8 @@ const (
 // Trace returns the trace of the run. It must not be changed.
 func (run *Run) Trace() *trace.Log { return &run.log }
 
-// Frames encodes a trace as Events frames. The texts come first.
-func Frames(log *trace.Log) (frames [][]byte) {
+// EncodeFrames encodes a trace as Events frames. The texts come first.
+func EncodeFrames(log *trace.Log) (frames [][]byte) {
 	const noRequest = 0 // the frames answer no request
 	texts := log.Texts()
 	for first := 0; first < len(texts); {
@@ -31,7 +31,7 @@ func Frames(log *trace.Log) (frames [][]byte) {
 	}
 	for first := 0; first < log.Len(); first += frameEventsMax {
 		f := frame.Events{First: uint32(first), Events: log.Events(first, min(first+frameEventsMax, log.Len()))}
-		f.FirstText = uint32(len(texts))
+		f.FirstText = uint32(len(texts)) // all texts have been sent before
 		frames = append(frames, frame.Append(nil, noRequest, f))
 	}
 	return frames

@@ -73,6 +73,11 @@ func (run *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.Node
 		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
 		return
 	}
+	if run.State(at.Events).Removed.Has(node.ID) {
+		inspection.Title = texts.Get("pop.node-gone", "node", run.Name(node.ID))
+		inspection.Description = texts.Get("event.removed", "node", run.Name(node.ID))
+		return
+	}
 	run.fillNodeHeading(inspection, at, node)
 	if hasNoState := run.LacksRoles() && node.Term == 0 && node.LastIndex() == 0; hasNoState {
 		if run.Source.FromLogs {
@@ -204,8 +209,11 @@ func (run *Run) leaderRows(node *trace.Node) RowGroup {
 // logSummary describes the last entry of a node's log.
 func (run *Run) logSummary(n *trace.Node) string {
 	last := n.LastIndex()
-	for last > 0 && !n.At(last).HasEntry { // only promised, not accepted
+	for last > n.SnapshotIndex && !n.At(last).HasEntry { // only promised, not accepted
 		last--
+	}
+	if isOnlyInSnapshot(n, last) {
+		return texts.Get("log.snapshot-only", "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(last)))
 	}
 	if last == 0 {
 		return texts.Get("log.empty")
@@ -266,6 +274,9 @@ func (run *Run) lastEntryRows(n *trace.Node) RowGroup {
 // describeEntry returns the command, the term and the state of entry i of a node's log, as one line.
 func (run *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 	entry := n.At(i)
+	if isOnlyInSnapshot(n, i) {
+		return texts.Get("entry.in-snapshot")
+	}
 	if !entry.HasEntry {
 		return texts.Get("entry.hole")
 	}
@@ -277,7 +288,7 @@ func (run *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 		stateKey = "entry.committed"
 	}
 	return texts.Get("entry.line", "command", run.CellText(entry), "termword", run.TermWord(),
-		"term", run.TermText(entry.Term), "state", run.text(stateKey))
+		"term", run.TermText(entry.Term), "state", run.algorithmText(stateKey))
 }
 
 // inspectClient fills in the last request of a client.

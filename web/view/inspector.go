@@ -65,12 +65,12 @@ func isDetailAbout(detail *frame.Detail, p Pick, at Cursor) bool {
 
 // fieldName returns the name of a field, in the protocol's own words if package texts has them.
 func (run *Run) fieldName(name string, args ...string) string {
-	return texts.Or("field."+run.Protocol.Name+"."+name, run.text("field."+name), args...)
+	return texts.Or("field."+run.Protocol.Name+"."+name, run.algorithmText("field."+name), args...)
 }
 
 // groupTitle returns the heading of a group of fields, in the protocol's own words if package texts has them.
 func (run *Run) groupTitle(name string) string {
-	return texts.Or("group."+run.Protocol.Name+"."+name, run.text("group."+name))
+	return texts.Or("group."+run.Protocol.Name+"."+name, run.algorithmText("group."+name))
 }
 
 // groupFields sorts the fields of a node or a message into groups. Fields without a group are listed under defaultTitle.

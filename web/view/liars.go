@@ -171,7 +171,10 @@ func (run *Run) byzantineHeadline(at Cursor, st *trace.State) string {
 	if notSilent.Len() < quorums.DecisionSize {
 		return texts.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...)
 	}
-	if len(st.Groups) > 0 && run.electableNodes(st).Len() == 0 {
+	if paused := notSilent.Minus(nodesWhere(st, IsRunning)); notSilent.Len()-paused.Len() < quorums.DecisionSize {
+		return texts.Count("status.paused-majority", paused.Len(), "names", run.Names(paused))
+	}
+	if !IsNetworkIntact(st) && run.electableNodes(st).Len() == 0 {
 		return texts.Get("status.no-group", args...)
 	}
 	roundSentence := run.describeHighestRound(st, notSilent)

@@ -100,7 +100,7 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	case trace.Boot, trace.Crash:
 		x.setStepCause(e.Node, 0)
 		x.trackLeadership(run, i, e.T)
-	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members:
+	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members, trace.Liar, trace.Dial:
 		if e.Kind == trace.Role && run.Role(e.Sub).CollectsVotes && !run.Protocol.Leaderless {
 			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
 		}

@@ -8,9 +8,9 @@ import (
 	"parley/web/texts"
 )
 
-// text returns a text of the page, in the variant for the algorithm if there is one. The key of a variant begins with
-// "slots." for logs that consist of slots, and with "blocks." for algorithms that tolerate liars.
-func (run *Run) text(key string, args ...string) string {
+// algorithmText returns a text of the page, in the variant for the algorithm if there is one. The key of a variant begins
+// with "slots." for logs that consist of slots, and with "blocks." for algorithms that tolerate liars.
+func (run *Run) algorithmText(key string, args ...string) string {
 	if run.protocol().HasSlots {
 		return texts.Or("slots."+key, texts.Get(key), args...)
 	}
@@ -53,7 +53,7 @@ func (run *Run) TimerDescription(timer uint8) string {
 // Symbol returns a short label for a symbol of the scene, and a sentence that explains it. args are the names and values
 // of the placeholders.
 func (run *Run) Symbol(name string, args ...string) (label, description string) {
-	return run.text("symbol."+name, args...), run.text("symbol."+name+".says", args...)
+	return run.algorithmText("symbol."+name, args...), run.algorithmText("symbol."+name+".says", args...)
 }
 
 // MessageInfo returns the protocol's description of a kind of message; nil for an unknown one.

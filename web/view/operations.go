@@ -1,6 +1,7 @@
 package view
 
 import (
+	"iter"
 	"sort"
 
 	"parley/consensus"
@@ -161,6 +162,18 @@ func (run *Run) Operations(at Cursor, limit int) []Operation {
 		rows = append(rows, run.describeRequest(request, at))
 	}
 	return rows
+}
+
+// InvokedCommands yields all commands of clients before the cursor, each with the event that has invoked it.
+func (run *Run) InvokedCommands(at Cursor) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for _, request := range run.index.requests {
+			event := int(request.invokeEvent)
+			if event >= at.Events || !yield(event, run.Text(run.Event(event).D)) {
+				return
+			}
+		}
+	}
 }
 
 // describeRequest describes a request as it is at the cursor.

@@ -24,7 +24,7 @@ func (run *Run) Members(st *trace.State) consensus.Membership {
 func mostUpToDateNode(st *trace.State, among consensus.NodeSet) (best *trace.Node) {
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		if among.Has(n.ID) && (best == nil || compareLogs(n, best) > 0) {
+		if among.Has(n.ID) && (best == nil || compareLogs(st, n, best) > 0) {
 			best = n
 		}
 	}
@@ -32,11 +32,28 @@ func mostUpToDateNode(st *trace.State, among consensus.NodeSet) (best *trace.Nod
 }
 
 // compareLogs orders two logs by the term of their last entries, and then by their length.
-func compareLogs(a, b *trace.Node) int {
-	return cmp.Or(
-		cmp.Compare(a.At(a.LastIndex()).Term, b.At(b.LastIndex()).Term),
-		cmp.Compare(a.LastIndex(), b.LastIndex()),
-	)
+func compareLogs(st *trace.State, a, b *trace.Node) int {
+	return cmp.Or(cmp.Compare(lastLogTerm(st, a), lastLogTerm(st, b)), cmp.Compare(a.LastIndex(), b.LastIndex()))
+}
+
+// lastLogTerm returns the term of the last entry of a node's log. If the node has got that entry only in a snapshot,
+// the term comes from a node that has committed it. It is 0 if there is none.
+func lastLogTerm(st *trace.State, n *trace.Node) consensus.Term {
+	last := n.LastIndex()
+	if !isOnlyInSnapshot(n, last) {
+		return n.At(last).Term
+	}
+	for i := range st.Nodes {
+		if other := &st.Nodes[i]; other.At(last).HasEntry && max(other.Commit, other.SnapshotIndex) >= last {
+			return other.At(last).Term
+		}
+	}
+	return 0
+}
+
+// isOnlyInSnapshot reports whether a node has got an entry as part of a snapshot, and never by itself.
+func isOnlyInSnapshot(n *trace.Node, i consensus.Index) bool {
+	return i > 0 && i <= n.SnapshotIndex && !n.At(i).HasEntry
 }
 
 // Quorums returns the quorums that are in effect at a state.
@@ -45,14 +62,14 @@ func (run *Run) Quorums(st *trace.State) consensus.Quorums { return run.QuorumsO
 // QuorumsOf returns the quorums of a configuration, for example of a node's own configuration.
 //
 // An algorithm with operations, such as membership changes, needs majorities of the voters. Other algorithms keep the
-// quorum sizes with which the cluster started. Changed sizes take effect at once only while the rule that demands
-// overlapping quorums is off.
+// quorum sizes with which the cluster started. Changed sizes take effect at once only if no rule demands overlapping
+// quorums, or while that rule is off.
 func (run *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
 	if len(run.Protocol.Operations) > 0 {
 		majority := m.Voters.Len()/2 + 1
 		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing}
 	}
-	if rule, ok := run.Protocol.Rule(run.Protocol.Quorum.OverlapRule); ok && st.RulesOff.Has(rule) {
+	if rule, ok := run.Protocol.Rule(run.Protocol.Quorum.OverlapRule); !ok || st.RulesOff.Has(rule) {
 		return run.NewRunQuorums(st)
 	}
 	return run.quorumsWithOptions(st, new(trace.State)) // the sizes with which the cluster started

@@ -8,6 +8,8 @@ import (
 	"parley/web/texts"
 )
 
+// The meaning of the fields A to D and Rule depends on the kind of an event; see trace.Kind.
+
 // Sentence describes event i in a sentence. There is one for every kind of event.
 func (run *Run) Sentence(i int) string {
 	if i < 0 || i >= run.Len() {
@@ -21,7 +23,8 @@ func (run *Run) Sentence(i int) string {
 	}
 	switch e.Kind {
 	case trace.Remark:
-		return texts.Get("list.value", "name", run.Name(e.Node), "value", run.Text(e.D))
+		remark := run.Text(e.D)
+		return texts.Get("list.value", "name", run.Name(e.Node), "value", remark)
 	case trace.Rule:
 		return run.ruleSentence(e)
 	case trace.Violation:
@@ -47,7 +50,8 @@ func (run *Run) Sentence(i int) string {
 	return run.noteSentence(i, e)
 }
 
-// isLyingSend reports whether an event sends a message that a liar has made up or changed.
+// isLyingSend reports whether an event sends a message that a liar has made up or changed. In a Send event, the
+// field Rule is 0 unless the message is a lie.
 func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Rule != 0 }
 
 // networkSentence describes what happens to a message.
@@ -63,11 +67,13 @@ func (run *Run) networkSentence(e *trace.Event) string {
 	case trace.Loss:
 		return texts.Get("event.loss", append(args, "cause", run.CauseText(trace.Cause(e.Rule), to))...)
 	case trace.Duplicate:
-		return texts.Get("event.duplicate", append(args, "of", itoa(int64(e.A)))...)
+		originalID := int64(e.A)
+		return texts.Get("event.duplicate", append(args, "of", itoa(originalID))...)
 	case trace.Lie:
 		return texts.Get("event.lie", args...)
 	case trace.Delay:
-		return texts.Get("event.delay", append(args, "time", run.FormatTime(consensus.Time(trace.Wide(e.A, e.B))))...)
+		arrivalTime := consensus.Time(trace.Wide(e.A, e.B))
+		return texts.Get("event.delay", append(args, "time", run.FormatTime(arrivalTime))...)
 	}
 	switch consensus.MessageKind(e.Sub) {
 	case consensus.KindRequest:
@@ -94,21 +100,24 @@ func (run *Run) timerOrDiskSentence(e *trace.Event) string {
 	node := run.Name(e.Node)
 	switch e.Kind {
 	case trace.TimerSet:
-		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Sub),
-			"span", FormatDuration(consensus.Time(trace.Wide(e.C, e.D))))
+		span := consensus.Time(trace.Wide(e.C, e.D))
+		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Sub), "span", FormatDuration(span))
 	case trace.TimerCancel:
 		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Sub))
 	case trace.TimerFire:
 		return texts.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Sub))
+	}
+	size := FormatSize(int64(e.A))
+	switch e.Kind {
 	case trace.Write:
-		return texts.Get("event.write", "node", node, "size", FormatSize(int64(e.A)))
+		return texts.Get("event.write", "node", node, "size", size)
 	case trace.Sync:
-		return texts.Get("event.sync", "node", node, "size", FormatSize(int64(e.A)))
+		return texts.Get("event.sync", "node", node, "size", size)
 	}
 	if keptBytes := int64(e.B); keptBytes > 0 {
-		return texts.Get("event.write-torn", "node", node, "size", FormatSize(int64(e.A)), "kept", FormatSize(keptBytes))
+		return texts.Get("event.write-torn", "node", node, "size", size, "kept", FormatSize(keptBytes))
 	}
-	return texts.Get("event.write-lost", "node", node, "size", FormatSize(int64(e.A)))
+	return texts.Get("event.write-lost", "node", node, "size", size)
 }
 
 // lastReportedTerm returns the last term that a node has reported up to event i. It does not call Run.State, because
@@ -125,9 +134,10 @@ func (run *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
 // noteSentence describes a change of state that an engine has reported.
 func (run *Run) noteSentence(i int, e *trace.Event) string {
 	node := run.Name(e.Node)
+	index := consensus.Index(e.A) // if the note is about a place in the log
 	args := []string{
 		"node", node, "peer", run.Name(e.Peer), "termword", run.TermWord(), "term", run.TermText(e.Term),
-		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(consensus.Index(e.A))),
+		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(index)),
 	}
 	withCommand := func() []string {
 		return append(args, "command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
@@ -139,54 +149,55 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 			term := run.lastReportedTerm(i, e.Node)
 			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Sub), "term", run.TermText(term))
 		}
-		return run.text("event.role", append(args, "role", run.RoleName(e.Sub))...)
+		return run.algorithmText("event.role", append(args, "role", run.RoleName(e.Sub))...)
 	case trace.Term:
 		if slot := e.A; slot > 0 {
-			return run.text("event.term-at", args...)
+			return run.algorithmText("event.term-at", args...)
 		}
-		return run.text("event.term", args...)
+		return run.algorithmText("event.term", args...)
 	case trace.Vote:
 		if e.Peer == consensus.None {
-			return run.text("event.vote-none", args...)
+			return run.algorithmText("event.vote-none", args...)
 		}
-		return run.text("event.vote", args...)
+		return run.algorithmText("event.vote", args...)
 	case trace.Tally:
-		return run.text("event.tally", append(args, "nodes", run.Names(e.NodeSet()))...)
+		return run.algorithmText("event.tally", append(args, "nodes", run.Names(e.NodeSet()))...)
 	case trace.Leader:
 		if e.Peer == consensus.None {
-			return run.text("event.leader-none", args...)
+			return run.algorithmText("event.leader-none", args...)
 		}
-		return run.text("event.leader", args...)
+		return run.algorithmText("event.leader", args...)
 	case trace.Entry:
 		if e.Sub == trace.EntryLearned {
-			return run.text("event.entry-held", withCommand()...)
+			return run.algorithmText("event.entry-held", withCommand()...)
 		}
-		return run.text("event.entry", withCommand()...)
+		return run.algorithmText("event.entry", withCommand()...)
 	case trace.Truncate:
-		return run.text("event.truncate", args...)
+		return run.algorithmText("event.truncate", args...)
 	case trace.Commit:
-		return run.text("event.commit", args...)
+		return run.algorithmText("event.commit", args...)
 	case trace.Chosen:
-		return run.text("event.chosen", args...)
+		return run.algorithmText("event.chosen", args...)
 	case trace.Apply:
 		if e.Sub == trace.ApplyRepeated {
-			return run.text("event.apply-again", withCommand()...)
+			return run.algorithmText("event.apply-again", withCommand()...)
 		}
-		return run.text("event.apply", withCommand()...)
+		return run.algorithmText("event.apply", withCommand()...)
 	case trace.Progress:
-		return run.text("event.progress", append(args, "next", FormatInt(int64(e.A)), "match", FormatInt(int64(e.B)))...)
+		next, match := int64(e.A), int64(e.B)
+		return run.algorithmText("event.progress", append(args, "next", FormatInt(next), "match", FormatInt(match))...)
 	case trace.Compact:
-		return run.text("event.compact", args...)
+		return run.algorithmText("event.compact", args...)
 	case trace.Members:
 		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
 		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", run.Names(e.NodeSet()))
 	}
-	return run.text("event.unknown", args...)
+	return run.algorithmText("event.unknown", args...)
 }
 
 // EntryText describes the command of an entry, or the kind of an entry that has no command.
 func (run *Run) EntryText(client consensus.NodeID, seq uint32) string {
-	if client == consensus.None && seq == consensus.SeqRed {
+	if client == consensus.None && seq == consensus.SeqRed { // a liar has invented the entry
 		return texts.Get("entry.red")
 	}
 	if client == consensus.None {
@@ -212,18 +223,19 @@ func EntryKind(seq uint32) string {
 
 // clientSentence describes a client's request, a retry, or the outcome.
 func (run *Run) clientSentence(i int, e *trace.Event) string {
-	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(e.B))}
-	command := run.Command(e.Node, e.B)
+	seq := e.B
+	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(seq))}
+	command := run.Command(e.Node, seq)
 	if e.Kind == trace.Invoke {
 		command = run.Text(e.D)
 	}
 	args = append(args, "command", quoteText(command))
 	switch e.Kind {
 	case trace.Invoke:
-		if e.Node == consensus.Clock {
+		if e.Node == consensus.Clock { // the leader proposes this command because a deadline has passed
 			return texts.Get("event.passed", args...)
 		}
-		if e.Peer == consensus.Service {
+		if e.Peer == consensus.Service { // a write to the service outside the cluster
 			write := consensus.ParseServiceWrite(run.Text(e.D))
 			return texts.Get("event.write-service", append(args, "what", write.Resource, "token", run.tokenText(write.Token))...)
 		}
@@ -236,7 +248,8 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 	case trace.Answer:
 		return texts.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.D))))...)
 	case trace.GiveUp:
-		return texts.Get("event.give-up", append(args, "attempts", itoa(int64(e.A)))...)
+		attempts := int64(e.A)
+		return texts.Get("event.give-up", append(args, "attempts", itoa(attempts))...)
 	}
 	switch status, leaderHint := consensus.Status(e.Sub), e.A; {
 	case status == consensus.StatusNotLeader && leaderHint > 0 && leaderHint <= math.MaxUint8:
@@ -256,7 +269,7 @@ func (run *Run) followsRefusal(i int) bool {
 	return previous.Kind == trace.Refuse && previous.Node == e.Node && previous.T == e.T
 }
 
-// LeaderSentence returns the sentence that a node leads a term, or proposes with a ballot.
+// LeaderSentence says that a node leads a term, or that it proposes with a ballot.
 func (run *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
 	args := []string{"node", run.Name(node), "termword", run.TermWord(), "term", run.TermText(term)}
 	if run.Protocol.Leaderless {

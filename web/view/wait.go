@@ -38,7 +38,7 @@ type waitReasons struct {
 
 // add adds the text with the key "wait."+key. args are the names and values of its placeholders.
 func (w *waitReasons) add(key string, args ...string) {
-	w.sentences = append(w.sentences, w.text("wait."+key, args...))
+	w.sentences = append(w.sentences, w.algorithmText("wait."+key, args...))
 }
 
 // addNodeWaits adds what a node waits for.

@@ -77,7 +77,10 @@ func (t *Tab) SocketClosed(socket uint32, code int, why string) {
 		t.leaveRoom(code, why)
 		return
 	}
-	t.reconnectLater()
+	if code != codeServerError && code != codeTryAgainLater {
+		why = noReason // the reason may come from the platform, and says nothing to a visitor
+	}
+	t.reconnectLater(why)
 }
 
 // isFinalCloseCode reports whether another attempt would fail for the same reason.
@@ -96,6 +99,8 @@ const (
 	codeLeft           = 1000 // the tab has left the room
 	codeProtocolError  = 1002 // the other side could not read the bytes
 	codeTooLarge       = 1009 // a message was too large
+	codeServerError    = 1011 // the relay has failed; the reason says how
+	codeTryAgainLater  = 1013 // a limit of the relay is reached; the reason says which
 	codeReconnect      = 3000 // the tab will connect again; a browser may not send 1006
 	codeFirstOfHosting = 4000 // the first code of package hosting
 )
@@ -108,8 +113,11 @@ func (t *Tab) leaveRoom(code int, why string) {
 	t.reportConnState(frame.ConnStatus{State: frame.Closed, CloseCode: uint32(code), Why: truncateReason(why)})
 }
 
+// noReason is the argument of reconnectLater if the relay has not said why it has closed the connection.
+const noReason = ""
+
 // reconnectLater sets the alarm for another attempt. The wait doubles with each attempt, and half of it is random.
-func (t *Tab) reconnectLater() {
+func (t *Tab) reconnectLater(why string) {
 	t.connState = connLost
 	t.refusePending()
 	wait := 0
@@ -119,7 +127,7 @@ func (t *Tab) reconnectLater() {
 		wait = wait/2 + int(t.platform.RandomBits()%uint64(wait/2+1))
 	}
 	t.connectAttempts++
-	t.reportConnState(frame.ConnStatus{State: frame.Lost, RetryMillis: uint32(wait)})
+	t.reportConnState(frame.ConnStatus{State: frame.Lost, RetryMillis: uint32(wait), Why: truncateReason(why)})
 	t.platform.SetAlarm(wait)
 }
 
@@ -139,7 +147,7 @@ func (t *Tab) Wake() {
 		t.connect()
 	case connOpening, connHelloSent:
 		t.platform.Close(codeReconnect)
-		t.reconnectLater()
+		t.reconnectLater(noReason)
 	case connJoined:
 		t.handlePingAlarm()
 	}
@@ -176,7 +184,7 @@ func (t *Tab) handlePingAlarm() {
 	timer.silenceMillis += timer.alarmDelayMillis
 	if timer.silenceMillis >= silenceMillisMax {
 		t.platform.Close(codeReconnect)
-		t.reconnectLater()
+		t.reconnectLater(noReason)
 		return
 	}
 	t.platform.Ping()
@@ -195,7 +203,7 @@ func (t *Tab) reconnect(why string) {
 	t.platform.Report(why)
 	if t.isSocketOpen() {
 		t.platform.Close(codeReconnect)
-		t.reconnectLater()
+		t.reconnectLater(noReason)
 	}
 }
 

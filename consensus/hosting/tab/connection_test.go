@@ -160,6 +160,9 @@ func TestCloseCodes(t *testing.T) {
 		if slices.Contains(comesBack, code) {
 			want = frame.ConnStatus{State: frame.Lost}
 		}
+		if code == 1011 || code == 1013 {
+			want.Why = "because"
+		}
 		if len(l) != 1 || l[0] != want || b.tab.InRoom() != (want.State == frame.Lost) {
 			t.Errorf("%d: the page is told %+v", code, l)
 		}

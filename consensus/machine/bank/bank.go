@@ -99,7 +99,7 @@ var (
 
 // Bank is the state of the database. Make one with New.
 type Bank struct {
-	machine.Answer
+	machine.AnswerBuffer
 	Balances machine.Table[*int64] // by the name of the account
 }
 

@@ -88,7 +88,7 @@ var (
 
 // Cache is the state of the cache. The zero value is empty.
 type Cache struct {
-	machine.Answer
+	machine.AnswerBuffer
 	machine.Leases
 	Items  []item // the most recently used first
 	shared bool   // Items is shared with a copy: copy it before the first write

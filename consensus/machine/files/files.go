@@ -123,7 +123,7 @@ var (
 
 // Files is the state of the master. The zero value is empty.
 type Files struct {
-	machine.Answer
+	machine.AnswerBuffer
 	machine.Leases
 	Entries         machine.Table[*entry] // by path
 	Chunks          machine.Table[*chunk]

@@ -75,7 +75,7 @@ var (
 // KV is a key-value machine. Keys and values are words: UTF-8 without spaces. The zero value is an
 // empty machine.
 type KV struct {
-	machine.Answer
+	machine.AnswerBuffer
 	Pairs machine.Table[string]
 }
 

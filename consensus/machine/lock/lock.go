@@ -136,7 +136,7 @@ var (
 
 // Lock is the state of the service. The zero value is empty.
 type Lock struct {
-	machine.Answer
+	machine.AnswerBuffer
 	machine.Leases
 	Sessions  machine.Table[*uint32] // the ID of each session's deadline, by name
 	Nodes     machine.Table[*node]

@@ -91,7 +91,7 @@ var (
 
 // Queue is the state of the message queue. The zero value is empty.
 type Queue struct {
-	machine.Answer
+	machine.AnswerBuffer
 	machine.Leases
 	Topics machine.Table[*topic]
 	owner  *ownerToken

@@ -189,15 +189,15 @@ func (c *classroom) getReply(i int, f frame.Frame) frame.Frame {
 	return reply
 }
 
-// play starts the run, at a pace in virtual time per second.
-func (c *classroom) play(pace consensus.Duration) {
+// playAtPace starts the run, at a pace in virtual time per second.
+func (c *classroom) playAtPace(pace consensus.Duration) {
 	c.Helper()
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play})
 }
 
-// awaitEvents waits until a bot has received the given number of further events.
-func (c *classroom) awaitEvents(i int, events uint32) {
+// awaitMoreEvents waits until a bot has received the given number of further events.
+func (c *classroom) awaitMoreEvents(i int, events uint32) {
 	c.Helper()
 	eventsBefore := c.bots[i].View().Head.EventCount
 	c.waitUntil(i, func(v *bot.View) bool { return v.Head.EventCount > eventsBefore+events })

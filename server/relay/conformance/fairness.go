@@ -19,8 +19,8 @@ import (
 // checks that a latecomer can join a long run.
 func testFairness(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 3, defaultScript)
-	c.play(consensus.Second)
-	c.awaitEvents(1, 100)
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(1, 100)
 	checkCrashesAreLimited(t, c)
 	actionCount := addManyActions(t, c)
 	checkLatecomer(t, c, actionCount)
@@ -113,11 +113,11 @@ func testOversizedRun(t *testing.T, r Relay) {
 	script := oversizedScript(t)
 	neighbor := r.openClassroom(t, 3, "nodes 3\n")
 	c := r.openClassroom(t, 1, script)
-	neighbor.play(consensus.Second)
+	neighbor.playAtPace(consensus.Second)
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Release, Node: 1})
-	c.play(2 * consensus.Second)
+	c.playAtPace(2 * consensus.Second)
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.State == frame.Over && v.Head.State == frame.TooLarge })
-	neighbor.awaitEvents(1, 100)
+	neighbor.awaitMoreEvents(1, 100)
 	neighbor.checkUndisturbed()
 }
 

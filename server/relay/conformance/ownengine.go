@@ -17,7 +17,7 @@ func (r Relay) openWithOwnEngines(t *testing.T) *classroom {
 	for i := range 3 {
 		c.mustDo(i, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Raft + uint64(i%2), Text: "raft.wasm"})
 	}
-	c.play(consensus.Second)
+	c.playAtPace(consensus.Second)
 	c.awaitClientAnswers(ownerBot)
 	return c
 }

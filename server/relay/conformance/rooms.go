@@ -12,7 +12,18 @@ import (
 	"parley/server/relay/bot"
 )
 
-// Methods of classroom take the index of a bot as their first argument. The bot with index i begins with node i+1.
+// A method of classroom that is about one bot takes the bot's index first. The bot with index i begins with node i+1.
+// Its name is "Bot i+1", so failures print i+1.
+
+// The indexes of the bots after ownerBot, which owns the room.
+const (
+	firstGuest = ownerBot + 1 + iota
+	secondGuest
+	thirdGuest
+)
+
+// noToken is the token of a bot that joins as a new member.
+const noToken = ""
 
 // defaultScript is the script of most rooms.
 const defaultScript = "title Conformance\nnodes 5\nclients 2\nseed 7\n"
@@ -130,8 +141,8 @@ func testManyRuns(t *testing.T, r Relay) {
 		"engine multipaxos\nmachine bank\nnodes 5\nclients 1\npace 9/s\n",
 	} {
 		runNumber := i + 2 // the first run has the number 1
-		c.play(consensus.Second)
-		c.waitUntil(1, func(v *bot.View) bool { return v.Head.EventCount > 20 }) // a run of Synod may be over by now
+		c.playAtPace(consensus.Second)
+		c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Head.EventCount > 20 }) // a run of Synod may be over by now
 		c.mustDo(ownerBot, frame.ActLine{Text: "crash n1"})
 		c.mustDo(ownerBot, frame.Load{Script: next})
 		for n := range c.bots {
@@ -149,10 +160,10 @@ func testManyRuns(t *testing.T, r Relay) {
 		}
 	}
 	for _, number := range []uint32{1, 2} {
-		c.checkEarlierRun(3, number)
+		c.checkEarlierRun(thirdGuest, number)
 	}
-	c.play(consensus.Second)
-	c.awaitEvents(3, 100)
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(thirdGuest, 100)
 	c.checkSameRun()
 }
 
@@ -172,23 +183,24 @@ func (c *classroom) checkEarlierRun(i int, runNumber uint32) {
 // the node of a sleeping tab, without a crash.
 func testOwnersAndSleep(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 2, defaultScript)
-	c.addBot("")
-	c.leaveRoom(2)
-	c.connectBot(2, c.room.Token)
-	c.play(100 * consensus.Millisecond)
-	c.waitUntil(2, func(v *bot.View) bool { return v.Room.State == frame.Playing })
-	c.mustDo(2, frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayWatch)})
-	c.mustRefuse(1, frame.ActLine{Text: "crash n2"})
-	wake := c.bots[1].Sleep()
+	const secondDevice = 2 // of the owner: it joins as a guest, and comes back with the room's key
+	c.addBot(noToken)
+	c.leaveRoom(secondDevice)
+	c.connectBot(secondDevice, c.room.Token)
+	c.playAtPace(100 * consensus.Millisecond)
+	c.waitUntil(secondDevice, func(v *bot.View) bool { return v.Room.State == frame.Playing })
+	c.mustDo(secondDevice, frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayWatch)})
+	c.mustRefuse(firstGuest, frame.ActLine{Text: "crash n2"})
+	wake := c.bots[firstGuest].Sleep()
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatAway })
-	c.awaitEvents(ownerBot, 50)
+	c.awaitMoreEvents(ownerBot, 50)
 	wake()
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatInTab })
 	c.leaveRoom(ownerBot)
-	c.waitUntil(2, func(v *bot.View) bool { return len(v.Actions) > 0 })
-	c.awaitEvents(2, 50)
-	c.mustDo(2, frame.Conduct{Verb: frame.Pause})
-	v := c.waitUntil(2, func(v *bot.View) bool { return v.Room.State == frame.Paused })
+	c.waitUntil(secondDevice, func(v *bot.View) bool { return len(v.Actions) > 0 })
+	c.awaitMoreEvents(secondDevice, 50)
+	c.mustDo(secondDevice, frame.Conduct{Verb: frame.Pause})
+	v := c.waitUntil(secondDevice, func(v *bot.View) bool { return v.Room.State == frame.Paused })
 	if err := v.VerifyReplay(); err != nil || len(v.Actions) != 1 || v.Actions[0].Why != frame.TabGone {
 		t.Errorf("%v; the actions were %+v", err, v.Actions)
 	}
@@ -198,11 +210,11 @@ func testOwnersAndSleep(t *testing.T, r Relay) {
 // a node as a newcomer.
 func testRemovedMember(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 2, defaultScript)
-	c.play(consensus.Second)
-	c.awaitEvents(1, 100)
-	v := c.waitUntil(1, func(v *bot.View) bool { return v.Joined.Member != 0 })
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(firstGuest, 100)
+	v := c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Joined.Member != 0 })
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Remove, Member: v.Joined.Member})
-	removed := c.waitUntil(1, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
+	removed := c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
 	if removed.Connection.CloseCode != hosting.CloseRemoved {
 		t.Errorf("the removed member was told %+v", removed.Connection)
 	}
@@ -213,10 +225,11 @@ func testRemovedMember(t *testing.T, r Relay) {
 	s.token = v.Joined.Token
 	s.sendHosting(s.hello())
 	s.expectClose(hosting.CloseRemoved)
-	c.leaveRoom(1)
-	c.addBot("")
-	c.mustRefuse(2, frame.Conduct{Verb: frame.Claim, Node: 2})
-	c.awaitEvents(ownerBot, 100)
+	c.leaveRoom(firstGuest)
+	const newcomer = 2
+	c.addBot(noToken)
+	c.mustRefuse(newcomer, frame.Conduct{Verb: frame.Claim, Node: 2})
+	c.awaitMoreEvents(ownerBot, 100)
 	c.checkSameRun()
 }
 
@@ -225,24 +238,25 @@ func testRemovedMember(t *testing.T, r Relay) {
 func testFiveTabs(t *testing.T, r Relay) {
 	const tabCount = 5
 	c := r.openClassroom(t, tabCount, defaultScript)
-	c.play(consensus.Second)
-	c.awaitEvents(1, 500)
-	c.bots[1].BreakConnection()
-	c.awaitEvents(1, 500)
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(firstGuest, 500)
+	c.bots[firstGuest].BreakConnection()
+	c.awaitMoreEvents(firstGuest, 500)
 	c.mustDo(ownerBot, frame.ActLine{Text: "cut n1 > n2"})
-	if v := c.waitUntil(1, func(v *bot.View) bool { return len(v.Actions) > 0 }); len(v.Actions) != 1 {
+	if v := c.waitUntil(firstGuest, func(v *bot.View) bool { return len(v.Actions) > 0 }); len(v.Actions) != 1 {
 		t.Errorf("a short loss of the connection caused actions: %+v", v.Actions)
 	}
-	c.connectBot(2, c.killBot(2)) // loaded again: a crash, and a restart from its disk
-	v := c.waitUntil(2, func(v *bot.View) bool { return len(v.Actions) >= 3 })
+	token := c.killBot(secondGuest) // loaded again: a crash, and a restart from its disk
+	c.connectBot(secondGuest, token)
+	v := c.waitUntil(secondGuest, func(v *bot.View) bool { return len(v.Actions) >= 3 })
 	if v.Actions[1].Why != frame.SeatMoved || v.Actions[2].Why != frame.SeatMoved {
 		t.Errorf("the actions were %+v", v.Actions)
 	}
-	c.awaitEvents(2, 500)
-	c.leaveRoom(3) // closed: a crash
+	c.awaitMoreEvents(secondGuest, 500)
+	c.leaveRoom(thirdGuest) // closed: a crash
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return len(v.Actions) == 4 && v.Actions[3].Why == frame.TabGone })
-	c.awaitEvents(ownerBot, 500)
-	c.addBot("")
+	c.awaitMoreEvents(ownerBot, 500)
+	c.addBot(noToken)
 	c.checkSameRun()
 	for i, b := range c.bots {
 		if b.WorkCount() == 0 && i < tabCount {
@@ -254,9 +268,9 @@ func testFiveTabs(t *testing.T, r Relay) {
 // testEndingRoom checks that a room is gone after its owner has ended it.
 func testEndingRoom(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 2, defaultScript)
-	c.play(consensus.Second)
-	c.awaitEvents(1, 100)
-	c.mustRefuse(1, frame.Conduct{Verb: frame.End})
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(firstGuest, 100)
+	c.mustRefuse(firstGuest, frame.Conduct{Verb: frame.End})
 	if _, err := c.tryRequest(ownerBot, frame.Conduct{Verb: frame.End}); err != nil {
 		t.Fatal(err)
 	}
@@ -276,13 +290,13 @@ func testEndingRoom(t *testing.T, r Relay) {
 // continue from the last state that they received.
 func RunRestartTests(t *testing.T, r Relay) {
 	if r.Restart == nil {
-		t.Skip("only a program of its own is killed: see TestConformance of package main")
+		t.Skip("only a program of its own is killed: see TestRoomsAreRestored of package main")
 	}
 	if r.Client == nil {
 		r.Client = http.DefaultClient
 	}
 	c := r.openClassroom(t, 3, defaultScript)
-	c.play(consensus.Second)
+	c.playAtPace(consensus.Second)
 	c.restartDuringRun()
 	c.restartInSecondRun()
 	c.restartInLesson()
@@ -293,17 +307,17 @@ func RunRestartTests(t *testing.T, r Relay) {
 func (c *classroom) restartDuringRun() {
 	const relayRestarts = 3
 	for n := 1; n <= relayRestarts; n++ {
-		c.awaitEvents(1, 500)
+		c.awaitMoreEvents(firstGuest, 500)
 		c.mustDo(ownerBot, frame.ActLine{Text: "crash n5"})
-		c.awaitEvents(1, 100)
+		c.awaitMoreEvents(firstGuest, 100)
 		atOnce := n > 1 // the first time, the bots connect again by their own timers
 		c.restartRelay(atOnce)
-		c.awaitEvents(2, 500)
+		c.awaitMoreEvents(secondGuest, 500)
 		c.mustDo(ownerBot, frame.ActLine{Text: "restart n5"})
 	}
-	c.awaitEvents(1, 500)
+	c.awaitMoreEvents(firstGuest, 500)
 	c.checkSameRun()
-	if v := c.bots[1].View(); len(v.Actions) != 2*relayRestarts { // a crash and a restart of n5 each time
+	if v := c.bots[firstGuest].View(); len(v.Actions) != 2*relayRestarts { // a crash and a restart of n5 each time
 		c.Errorf("a restart of the relay was an action: %+v", v.Actions)
 	}
 }
@@ -316,11 +330,11 @@ func (c *classroom) restartInSecondRun() {
 		c.waitUntil(i, func(v *bot.View) bool { return v.Room.RunNumber == 2 && v.Head.Time == 0 })
 	}
 	c.restartRelay(reconnectAtOnce)
-	if _, ok := c.getReply(2, frame.GetRun{Number: 1}).(frame.Past); !ok {
+	if _, ok := c.getReply(secondGuest, frame.GetRun{Number: 1}).(frame.Past); !ok {
 		c.Error("the first run is lost")
 	}
-	c.play(consensus.Second)
-	c.waitUntil(2, func(v *bot.View) bool { return v.Head.EventCount > 10 })
+	c.playAtPace(consensus.Second)
+	c.waitUntil(secondGuest, func(v *bot.View) bool { return v.Head.EventCount > 10 })
 	c.checkSameRun()
 }
 
@@ -353,12 +367,13 @@ func (c *classroom) restartInLesson() {
 	c.mustDo(ownerBot, frame.Load{Script: defaultScript, Lesson: "leader-crash"})
 	stopTime := 100 * consensus.Millisecond
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.ExpectStep, Value: uint64(stopTime)})
-	c.play(consensus.Second)
+	c.playAtPace(consensus.Second)
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time == stopTime })
-	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: 3})
-	before := c.waitUntil(1, func(v *bot.View) bool { return len(v.Questions.List) == 1 })
+	const lessonStep = 3
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: lessonStep})
+	before := c.waitUntil(firstGuest, func(v *bot.View) bool { return len(v.Questions.List) == 1 })
 	q := before.Questions.List[0]
-	if _, ok := c.getReply(1, frame.Choose{QuestionNumber: q.Number, Choice: 2}).(frame.Questions); !ok {
+	if _, ok := c.getReply(firstGuest, frame.Choose{QuestionNumber: q.Number, Choice: 2}).(frame.Questions); !ok {
 		c.Fatal("an answer is refused")
 	}
 	c.restartRelay(reconnectAtOnce)
@@ -378,7 +393,7 @@ func (c *classroom) restartInLesson() {
 				i+1, after.OpenCount, before.OpenCount, after.Room.Lesson)
 		}
 	}
-	c.getReply(2, frame.Choose{QuestionNumber: q.Number, Choice: 1})
+	c.getReply(secondGuest, frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time > stopTime })
 	c.checkSameRun()
 }

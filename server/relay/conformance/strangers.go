@@ -266,8 +266,8 @@ func testFlooding(t *testing.T, r Relay) {
 			s.expectClose(hosting.CloseRateLimit)
 		})
 	}
-	c.play(consensus.Second)
-	c.awaitEvents(1, 100)
+	c.playAtPace(consensus.Second)
+	c.awaitMoreEvents(1, 100)
 	c.checkUndisturbed()
 }
 
@@ -294,7 +294,7 @@ func (c *classroom) releaseSeat() {
 			return
 		}
 		_, _ = c.tryRequest(ownerBot, frame.Conduct{Verb: frame.Release, Node: 4})
-		c.awaitEvents(ownerBot, 20)
+		c.awaitMoreEvents(ownerBot, 20)
 	}
 }
 
@@ -307,9 +307,9 @@ func hasLeft(v *bot.View, member uint32) bool {
 // The members of this room and of a second one must notice nothing.
 func testMisbehaving(t *testing.T, r Relay) {
 	shared, neighbor := r.openClassroom(t, 3, defaultScript), r.openClassroom(t, 5, defaultScript)
-	shared.play(consensus.Second)
-	neighbor.play(consensus.Second)
-	shared.awaitEvents(1, 500)
+	shared.playAtPace(consensus.Second)
+	neighbor.playAtPace(consensus.Second)
+	shared.awaitMoreEvents(1, 500)
 	for _, test := range violations {
 		t.Run(test.name, func(t *testing.T) {
 			s := r.dial(t, shared.room.ID)
@@ -317,13 +317,13 @@ func testMisbehaving(t *testing.T, r Relay) {
 			s.expectClose(test.closeCode)
 		})
 		shared.releaseSeat()
-		shared.awaitEvents(1, 20)
+		shared.awaitMoreEvents(1, 20)
 	}
 	t.Run("nonsense", func(t *testing.T) { testCorruptedFrames(t, r, shared) })
 	t.Run("not let in", func(t *testing.T) { testRefusedSockets(t, r, shared) })
 	t.Run("slow reader", func(t *testing.T) { testSlowReader(t, r) })
 	for _, c := range []*classroom{shared, neighbor} {
-		c.awaitEvents(ownerBot, 100)
+		c.awaitMoreEvents(ownerBot, 100)
 		c.checkUndisturbed()
 	}
 }
@@ -332,8 +332,8 @@ func testMisbehaving(t *testing.T, r Relay) {
 // the node over, and the others notice only its crashes.
 func testLying(t *testing.T, r Relay) {
 	shared := r.openClassroom(t, 3, defaultScript)
-	shared.play(consensus.Second)
-	shared.awaitEvents(1, 500)
+	shared.playAtPace(consensus.Second)
+	shared.awaitMoreEvents(1, 500)
 	random := rand.New(rand.NewPCG(3, 4))
 	for range 15 {
 		s := r.dial(t, shared.room.ID)
@@ -345,7 +345,7 @@ func testLying(t *testing.T, r Relay) {
 		// Once the stranger has left, the room has read all its frames.
 		shared.waitUntil(ownerBot, func(v *bot.View) bool { return hasLeft(v, s.memberNumber) })
 		shared.releaseSeat()
-		shared.awaitEvents(1, 100)
+		shared.awaitMoreEvents(1, 100)
 	}
 	shared.checkUndisturbed()
 }
@@ -396,7 +396,7 @@ func testCorruptedFrames(t *testing.T, r Relay, c *classroom) {
 		s.sendBytes(b[:1+random.IntN(len(b))])
 		_ = s.ws.CloseNow()
 	}
-	c.awaitEvents(1, 100)
+	c.awaitMoreEvents(1, 100)
 }
 
 // testRefusedSockets checks which requests get no socket.
@@ -486,7 +486,7 @@ func testSlowReader(t *testing.T, r Relay) {
 	for i := range c.bots { // the relay runs all nodes, which is quicker
 		c.mustDo(i, frame.Conduct{Verb: frame.Release, Node: consensus.NodeID(i + 1)})
 	}
-	c.play(2 * consensus.Second)
+	c.playAtPace(2 * consensus.Second)
 	c.waitUntil(1, func(v *bot.View) bool { return v.Head.EventCount > overflowEvents })
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
 	smallBuffer := &http.Transport{DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {

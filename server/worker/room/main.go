@@ -333,7 +333,7 @@ func nextTickMs(handle int32) float64 {
 //go:wasmexport unsaved
 func prepareSending(handle int32) bool {
 	r := roomByHandle[handle]
-	record := r.UnsavedRecord()
+	record := r.TakeUnsavedRecord()
 	if r.chargeRecord != nil {
 		r.chargeRecord(len(record) / room.BytesPerEffort)
 		r.chargeRecord = nil

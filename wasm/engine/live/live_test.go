@@ -146,7 +146,7 @@ func (p *page) go_(d room.RealTime) {
 
 func (p *page) pump() {
 	for {
-		p.room.UnsavedRecord()
+		p.room.TakeUnsavedRecord()
 		outs := p.room.TakeOuts()
 		for _, o := range outs {
 			if o.Peer == p.peer && p.open && o.Frame != nil {

@@ -50,7 +50,7 @@ func run(t *testing.T) (frames [][]byte, events int) {
 		t.Fatal(err)
 	}
 	opened := frame.Append(nil, 0, frame.Opened{Protocol: *a.Protocol, Script: s.String(), Setup: s.Setup})
-	return append([][]byte{opened}, view.Frames(log)...), log.Len()
+	return append([][]byte{opened}, view.EncodeFrames(log)...), log.Len()
 }
 
 func TestFilesOfEachKind(t *testing.T) {

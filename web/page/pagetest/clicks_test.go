@@ -99,11 +99,11 @@ func (v *crowd) open(address string) *window {
 var beginnings = []func(v *crowd){
 	func(v *crowd) { v.open("").page.PlayPrerecorded(record(v.t)) },
 	func(v *crowd) { v.open(v.anyScenario()) },
-	func(v *crowd) { v.open(v.anyLesson()) },
+	func(v *crowd) { v.open("learn/" + v.anyLessonStep()) },
 	(*crowd).openFigure,
 	(*crowd).openFramedLesson,
 	func(v *crowd) { v.openClass("") },
-	func(v *crowd) { v.openClass(page.NextLessonPrefix + strings.TrimPrefix(v.anyLesson(), "learn/")) },
+	func(v *crowd) { v.openClass(page.NextLessonPrefix + v.anyLesson()) },
 	func(v *crowd) { v.openClass(v.anyWord(page.NextGame + " " + page.NextEngines)) },
 }
 
@@ -111,8 +111,11 @@ func (v *crowd) anyScenario() string { return "s=" + anyOf(v.internet, library.A
 
 func (v *crowd) anyLesson() string {
 	all, _ := allLessons()
-	return "learn/" + anyOf(v.internet, slices.Sorted(maps.Keys(all)))
+	return anyOf(v.internet, slices.Sorted(maps.Keys(all)))
 }
+
+// anyLessonStep returns the name of a lesson with a step, which may be beyond its end.
+func (v *crowd) anyLessonStep() string { return v.anyLesson() + "/" + strconv.Itoa(1+v.below(10)) }
 
 func (v *crowd) openFigure() {
 	w := v.newWindow("")
@@ -132,7 +135,7 @@ func (v *crowd) openFramedLesson() {
 	v.windows = append(v.windows, w)
 	w.newPage()
 	w.page.SetOutside(w)
-	name := strings.TrimPrefix(v.anyLesson(), "learn/")
+	name := v.anyLessonStep()
 	w.figure = w.page.EnterFramedLesson(name, func(page.Message) {})
 	v.note(w, "opens a lesson in an article", name)
 }
@@ -315,7 +318,7 @@ func (v *crowd) useBrowser(w *window) {
 		w.page.StoreRun()
 		w.load()
 	case "scenario", "lesson":
-		address := map[string]string{"scenario": v.anyScenario(), "lesson": v.anyLesson()}[what]
+		address := map[string]string{"scenario": v.anyScenario(), "lesson": "learn/" + v.anyLessonStep()}[what]
 		w.history = append(w.history[:w.historyIndex+1], historyEntry{address: address})
 		w.navigate(1)
 	case "script":

@@ -16,17 +16,17 @@ func TestFindWhatBreaks(t *testing.T) {
 	p := open(t, nil)
 	p.until("a leader", p.leads)
 	p.ShowTab(page.TabRules)
-	if p.Screen().Hunt.Shown {
+	if p.Screen().Hunt.HuntShown {
 		t.Error("there is something to find although all rules are on")
 	}
 	fast, _ := p.rule("raft.backtrack-fast")
 	p.acted(func() { p.SwitchRule(fast.ID, true) })
-	if v := p.Screen().Hunt; v.SafetySearchLabel+v.StallSearchLabel+v.ShortestScenario != "" || !strings.Contains(v.Status, "only becomes slower") {
+	if v := p.Screen().Hunt; v.SafetySearchLabel+v.StallSearchLabel+v.ShortestScenario != "" || !strings.Contains(v.HuntStatus, "only becomes slower") {
 		t.Errorf("there is nothing to find, but the page says %+v", v)
 	}
 	once, _ := p.rule("raft.vote-once")
 	p.acted(func() { p.SwitchRule(once.ID, true) })
-	if v := p.Screen().Hunt; v.SafetySearchLabel == "" || v.StallSearchLabel != "" || v.Running || v.CanOpen {
+	if v := p.Screen().Hunt; v.SafetySearchLabel == "" || v.StallSearchLabel != "" || v.HuntRunning || v.CanOpenFoundRun {
 		t.Fatalf("before the search: %+v", v)
 	}
 	p.Hunter.Start(false)
@@ -157,7 +157,7 @@ func TestManyWorkersSearch(t *testing.T) {
 			t.Errorf("the worker of side %d has a part in the search", e.side)
 		}
 	}
-	if v := p.Screen().Hunt; !v.Running || !strings.Contains(v.Status, strconv.FormatUint(runs, 10)+" runs") {
+	if v := p.Screen().Hunt; !v.HuntRunning || !strings.Contains(v.HuntStatus, strconv.FormatUint(runs, 10)+" runs") {
 		t.Errorf("in between the page shows %+v", v)
 	}
 	p.Hunter.Stop()
@@ -197,7 +197,7 @@ func TestASearchLosesWorkers(t *testing.T) {
 func TestFindWhatAWipeBreaks(t *testing.T) {
 	p := pausedAt(t, ledByN1+"at 100ms wipe n2\n", 200*ms)
 	p.ShowTab(page.TabRules)
-	if v := p.Screen().Hunt; v.SafetySearchLabel == "" || !strings.Contains(v.Status, "wiped disks") {
+	if v := p.Screen().Hunt; v.SafetySearchLabel == "" || !strings.Contains(v.HuntStatus, "wiped disks") {
 		t.Fatalf("before the search: %+v", v)
 	}
 	p.acted(func() { p.Hunter.Start(false) })

@@ -92,7 +92,7 @@ func (n *internet) createRoom(script string) (*hostedRoom, error) {
 
 // sendOuts does the work of a relay after each call of the room.
 func (r *hostedRoom) sendOuts() {
-	r.UnsavedRecord()
+	r.TakeUnsavedRecord()
 	for _, out := range r.TakeOuts() {
 		s := r.sockets[out.Peer]
 		if s == nil {

@@ -700,3 +700,35 @@ func TestCopyingASolution(t *testing.T) {
 	p.keys("ArrowLeft")
 	expect(t, "the address of another step", out.address, "learn/leader-crash/7")
 }
+
+// A lesson has no button to play, so nothing else may leave its task paused.
+func TestATaskGoesOnAfterHelpAndUndo(t *testing.T) {
+	p, _ := learn(t, "learn/leader-election/7", storage{})
+	p.play(second)
+	p.ToggleLegend()
+	expect(t, "the task plays beside the legend", p.Player.Playing, true)
+	p.keys("1 c")
+	p.acted(p.History.Undo)
+	p.play(second / 10)
+	expect(t, "the task plays after Undo", p.Player.Playing, true)
+}
+
+func TestAnActBeforeATaskKeepsItsPreparation(t *testing.T) {
+	p, _ := learn(t, "learn/lost-write", storage{})
+	p.play(second / 10)
+	p.keys("Home 2 c")
+	expect(t, "the actions that were used", p.Lesson().ActionsUsed, 1)
+}
+
+func TestALessonInAnArticleWaitsForTheNextOne(t *testing.T) {
+	p, out := newVisitor(t, storage{}).connect()
+	framed := p.EnterFramedLesson("leader-crash/3", func(page.Message) {})
+	p.load()
+	framed.Report()
+	out.slow = true
+	p.EnterLesson("learn/paxos-duel")
+	framed.Report()
+	framed.Command("seek", "2")
+	p.acted(out.fetches[0])
+	expect(t, "the lesson", p.Lesson().Name, "paxos-duel")
+}

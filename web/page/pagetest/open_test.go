@@ -14,7 +14,6 @@ import (
 	"parley/web/player"
 	"parley/web/share"
 	"parley/web/snippet"
-	"parley/web/texts"
 	"parley/web/view"
 )
 
@@ -142,15 +141,20 @@ func TestControlsWaitForARun(t *testing.T) {
 	}
 }
 
-func TestALostEngineMustBeStartedBeforeALinkOpens(t *testing.T) {
-	p := pausedAt(t, ledByN4, 100*ms)
-	p.JumpTo(40 * ms)
-	p.LoseWorker(0, "stopped")
-	expect(t, "a reload after the loss", load(t, maps.Clone(p.store)).moment(), "40 of 100, paused")
-	p.acted(func() { p.OpenAddress(figure8) })
-	p.acted(func() { p.RestoreHistoryEntry("", "nodes 3\n", 0, 0) })
-	p.pressNotice(texts.Get("lost.again"))
-	expect(t, "the run", p.actionsOf(0)+" at "+p.moment(), "timeout n4 at 40 of 100, paused")
+func TestAnotherRunReplacesALostEngine(t *testing.T) {
+	for name, open := range map[string]func(p *visitor){
+		"a link": func(p *visitor) { p.OpenAddress(figure8) },
+		"Back":   func(p *visitor) { p.RestoreHistoryEntry("", "nodes 3\n", 0, 0) },
+	} {
+		p := pausedAt(t, ledByN4, 100*ms)
+		p.JumpTo(40 * ms)
+		p.LoseWorker(0, "stopped")
+		expect(t, "a reload after the loss", load(t, maps.Clone(p.store)).moment(), "40 of 100, paused")
+		p.acted(func() { open(p) })
+		expect(t, name+": the phase", p.Player.Phase, player.Running)
+		p.acted(p.History.Undo)
+		expect(t, name+": the run after Undo", p.actionsOf(0)+" at "+p.moment(), "timeout n4 at 40 of 100, paused")
+	}
 }
 
 func TestWhatThePageSaysAboutARunThatCannotBeOpened(t *testing.T) {

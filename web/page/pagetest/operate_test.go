@@ -345,3 +345,13 @@ func TestWhichMachineBecomesTheNewMember(t *testing.T) {
 		expect(t, actions+"the machine", p.SpareNode(), want)
 	}
 }
+
+// A node that has just installed a snapshot has a log, although it has never seen its entries.
+func TestTheInspectorKnowsASnapshot(t *testing.T) {
+	p := loadAt(t, "s=raft-snapshot&t=410ms", storage{})
+	p.ChooseNode(3)
+	p.ShowTab(page.TabInspect)
+	if shown := fmt.Sprint(p.Screen().Inspector.Groups); !strings.Contains(shown, "in the snapshot") {
+		t.Errorf("the inspector shows %s", shown)
+	}
+}

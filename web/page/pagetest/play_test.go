@@ -116,7 +116,7 @@ func TestTheWall(t *testing.T) {
 	r.say(frame.Questions{Mode: frame.AsksAndAppliesAnswers, MillisLeft: 5_000, List: []frame.Question{answered, lead, vote}})
 	expect(t, "the facts for the question, without earlier answers", fmt.Sprint(p.Screen().Card.Table), fmt.Sprint(c.Table))
 	vote.Open, vote.Right, vote.Given = false, frame.Yes, []frame.MemberAnswer{{Member: 2, Choice: frame.No}}
-	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.ResultText[0].Text != "1 of 2 were right." {
+	if c = card(0); len(c.Table) != 2 || c.Table[1] != [3]string{"N2 Ben", "No", "Yes"} || c.ResultText[0].Text != "1 of 2 was right." {
 		t.Errorf("in the end the wall shows %+v", c)
 	}
 	if len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {

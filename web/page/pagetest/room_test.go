@@ -260,9 +260,9 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 }
 
 func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
-	codes := []uint32{0, 1000, 1001, 1006, 1009, 1012, 1013,
+	codes := []uint32{1000, 1009,
 		hosting.CloseMalformed, hosting.CloseBadHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseUnknownToken, hosting.CloseWrongSeat, hosting.CloseWrongEffects,
-		hosting.CloseRateLimit, hosting.CloseDuplicateTab, hosting.CloseIdle, hosting.CloseEnded, hosting.CloseRemoved, hosting.CloseRunTooLarge}
+		hosting.CloseDuplicateTab, hosting.CloseEnded, hosting.CloseRemoved, hosting.CloseRunTooLarge}
 	said := map[string]uint32{}
 	for _, code := range append(codes, 4999) {
 		r := newRelay()
@@ -460,10 +460,10 @@ func TestWhatTheDialogAsksTheRelayFor(t *testing.T) {
 		{func() { p.RoomDialog.RenameMember(" Dora ") }, []frame.Conduct{{Verb: frame.Rename, Text: "Dora"}}},
 		{func() { p.RoomDialog.RenameMember("Cleo") }, nil}, // the name that the room has
 		{func() { p.RoomDialog.RenameMember("") }, nil},
-		{func() { p.SetAsking("0") }, []frame.Conduct{{Verb: frame.SetQuestionMode}}},
-		{func() { p.SetAsking("1") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 1}, {Verb: frame.SetRights, Value: uint64(frame.MayRequest)}}},
+		{func() { p.SetQuestionMode("0") }, []frame.Conduct{{Verb: frame.SetQuestionMode}}},
+		{func() { p.SetQuestionMode("1") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 1}, {Verb: frame.SetRights, Value: uint64(frame.MayRequest)}}},
 		{func() { p.SetRights("3") }, []frame.Conduct{{Verb: frame.SetRights, Value: uint64(frame.MayAct)}}},
-		{func() { p.SetAsking("2") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 2}}}, // the rights are enough
+		{func() { p.SetQuestionMode("2") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 2}}}, // the rights are enough
 	} {
 		r.asked = nil
 		if p.acted(c.do); !slices.Equal(r.asked, c.want) {
@@ -476,7 +476,7 @@ func TestWhatTheDialogAsksTheRelayFor(t *testing.T) {
 func TestMembersWithSimilarNamesWriteDifferentKeys(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	for name, want := range map[string]string{"Zoë M.": "zoëm", "B.E.N.": "ben3", "Maximiliane": "maximili", "???": "3"} {
+	for name, want := range map[string]string{"Zoë M.": "zoëm", "B.E.N.": "ben_3", "Maximiliane": "maximili", "???": "_3"} {
 		r.change(func(room *frame.Room) { room.Members[2].Name = name })
 		_, next := p.MemberWrites()
 		expect(t, "the write of "+name, next, "set "+want+" 1")
@@ -699,6 +699,20 @@ func TestAMemberSeesOnlyTheirOwnWrites(t *testing.T) {
 	r.change(func(room *frame.Room) { room.Members[2].Name = "Cleo 2" })
 	done, next := p.MemberWrites()
 	expect(t, "the writes so far, and the next one", fmt.Sprint(len(done), " ", next), "2 set cleo2 3")
+}
+
+func TestAMemberCountsOnAfterManyWritesOfOthers(t *testing.T) {
+	r := newRelay()
+	r.script, r.now = "clients 8\npace 1000/s\nlatency 1ms\nat 0s request c1: set cleo 1\n", 3*second
+	p, _ := inRoom(t, r)
+	r.run(second)
+	p.play(second)
+	p.GoLive()
+	if operations := p.Side().Run.Operations(p.Side().Cursor, 1000); len(operations) < 600 {
+		t.Fatalf("there are only %d operations", len(operations))
+	}
+	_, next := p.MemberWrites()
+	expect(t, "the next write", next, "set cleo 2")
 }
 
 func TestAFailureOfAnEngineIsReportedOnce(t *testing.T) {

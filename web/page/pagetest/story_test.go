@@ -45,7 +45,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 			t.Errorf("%s: the playground does not show the run", c.rule)
 		}
 		p.ShowTab(page.TabRules)
-		if !p.Screen().Hunt.Shown {
+		if !p.Screen().Hunt.HuntShown {
 			t.Errorf("%s: the rule is on again", c.rule)
 		}
 		p.acted(p.History.Undo)

@@ -51,12 +51,16 @@ export function replacePage(before) {
     }
 }
 
-// pressAgain presses the buttons that have waited.
+// pressAgain presses the buttons that have waited, one in each animation frame. The page renders in between.
 export function pressAgain() {
     const waited = pressed;
     pressed = []; // the page is ready again when a lesson has changed the algorithm
-    setTimeout(() => waited.forEach((button) => {
-        button.removeAttribute("aria-busy");
-        button.click();
-    }));
+    setTimeout(function pressNext() {
+        const button = waited.shift();
+        if (button) {
+            button.removeAttribute("aria-busy");
+            button.click();
+            requestAnimationFrame(pressNext);
+        }
+    });
 }
