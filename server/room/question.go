@@ -66,14 +66,32 @@ func (r *Room) roleOf(id consensus.NodeID) consensus.RoleInfo {
 	return consensus.RoleInfo{}
 }
 
+// isCandidate reports whether a node asks to be elected. A Paxos proposer in phase 2 collects votes, but is already elected.
+func (r *Room) isCandidate(id consensus.NodeID) bool {
+	role := r.roleOf(id)
+	return role.CollectsVotes && !role.IsLeader
+}
+
+// trackElections records roles and terms. That is needed even while the room asks nothing, because it may begin to ask.
+func (r *Room) trackElections(e *trace.Event) {
+	questions := &r.questions
+	switch {
+	case e.Kind == trace.Role:
+		questions.roles[e.Node-1] = e.Sub
+		if r.roleOf(e.Node).IsLeader {
+			questions.lastWonTerm = questions.campaignTerms[e.Node-1]
+		}
+	case e.Kind == trace.Send && e.Peer.IsNode() && e.Flags&consensus.FlagReply == 0 && r.isCandidate(e.Node):
+		questions.campaignTerms[e.Node-1] = e.Term
+	}
+}
+
 // updateQuestions raises, closes and answers questions after an event.
 func (r *Room) updateQuestions(e *trace.Event) {
 	if !e.Node.IsNode() {
 		return
 	}
-	if e.Kind == trace.Role {
-		r.questions.roles[e.Node-1] = e.Sub
-	}
+	r.trackElections(e)
 	if r.questionMode == frame.AsksNever || r.game.Stage != frame.NoGame || r.hasOwnEngines() {
 		return
 	}
@@ -139,8 +157,7 @@ func (r *Room) setQuestionMode(mode frame.QuestionMode) {
 
 // onRequest is called when a node has sent a request. It asks who wins the election, and what the receiver replies.
 func (r *Room) onRequest(e *trace.Event) {
-	role := r.roleOf(e.Node)
-	isCandidate := role.CollectsVotes && !role.IsLeader // a Paxos proposer in phase 2 collects votes, but is already elected
+	isCandidate := r.isCandidate(e.Node)
 	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool {
 		return uint8(m.Kind) == e.Sub && m.ReplyKind != 0
 	})
@@ -179,7 +196,6 @@ func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
 
 // askWhoWins asks who wins the election of the request e, unless that was asked or decided already.
 func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
-	r.questions.campaignTerms[e.Node-1] = e.Term
 	if e.Term <= r.questions.lastWonTerm && !r.protocol.Leaderless { // the candidate is behind
 		return
 	}
@@ -201,8 +217,7 @@ func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
 
 // onElected answers the questions about an election that a node has won.
 func (r *Room) onElected(id consensus.NodeID) {
-	term := r.questions.campaignTerms[id-1]
-	r.questions.lastWonTerm = max(r.questions.lastWonTerm, term)
+	term := r.questions.lastWonTerm
 	for i := range r.questions.list {
 		switch q := &r.questions.list[i]; {
 		case q.Right != frame.NotKnownYet: // hasEntry copies the whole log, which is too slow for each election

@@ -164,7 +164,10 @@ func (r *Room) updateAnswerTimer(now RealTime) {
 // startAnswerTimer starts the time for answers. It decides once whether excused members are waited for. Otherwise the
 // first of them who answers would close the question for the others.
 func (r *Room) startAnswerTimer(now RealTime) {
-	allExcused := !slices.ContainsFunc(r.members, func(m *member) bool { return r.isAsked(m) && !m.isExcused() })
+	allExcused := !slices.ContainsFunc(r.members, func(m *member) bool {
+		isPresent := m.conn != nil || now < m.disconnectedAt+reconnectGrace
+		return isPresent && r.isAsked(m) && !m.isExcused()
+	})
 	r.questions.waitsForExcused = allExcused
 	if allExcused {
 		r.setAnswerDeadline(now + allExcusedWait)

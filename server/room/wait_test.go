@@ -109,6 +109,8 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 	l, tabs := class(t, classScript, 78)
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.Release, 1, 0) // who leads the class has the wall, and no node
+	tabs[4].lose()                   // somebody who has left is neither excused nor waited for
+	l.until(Minute)
 	for run := range 2 {
 		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})

@@ -105,6 +105,19 @@ func (c *Card) fillLobby(p *page.Page, r *live.Room) {
 	}
 }
 
+// addSplitVote gives the answer to the last question about an election, if nobody has won it. That question is decided
+// by the next election, whose question q takes its place at once.
+func (c *Card) addSplitVote(run *view.Run, r *live.Room, q *frame.Question) {
+	if q.Kind != frame.QuestionWhoLeads || !q.Open {
+		return
+	}
+	for _, before := range r.Questions.List {
+		if before.Kind == frame.QuestionWhoLeads && before.Right == frame.No {
+			c.addParagraph(texts.Get("play.nobody-won", "termword", run.TermWord(), "term", run.TermText(before.Term)))
+		}
+	}
+}
+
 // fillRoomQuestion fills in a question of the room.
 func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 {
@@ -113,6 +126,7 @@ func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if intro := p.QuestionIntro(q); intro != "" && (!hasLessonCaption(p, r) || intro != p.LessonStatus()) {
 		c.addParagraph(intro)
 	}
+	c.addSplitVote(&p.Side().Run, r, q)
 	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))
 	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Role().AnswersQuestions() && r.IsForMe(q))
 	if chosen != "" || !q.Open {

@@ -57,12 +57,14 @@ type Situation struct {
 	mode                  Mode
 	sideCount, lessonStep int
 	algorithm, machine    string // of the side that has the focus
+	isTrace               bool
 }
 
 // Situation returns the present situation.
 func (p *Page) Situation() Situation {
-	setup := &p.Side().Run.Setup
-	s := Situation{mode: p.Mode, sideCount: len(p.Player.Sides), algorithm: setup.Engine, machine: setup.Machine}
+	side := p.Side()
+	s := Situation{mode: p.Mode, sideCount: len(p.Player.Sides), isTrace: side.IsTrace}
+	s.algorithm, s.machine = side.Run.Setup.Engine, side.Run.Setup.Machine
 	if l := p.Lesson(); l != nil {
 		s.lessonStep = l.StepIndex
 	}

@@ -170,7 +170,7 @@ func (v *crowd) settle(frames int) {
 		v.deliver(60)
 		v.advance(second / 10)
 		for _, w := range v.windows {
-			w.tick(second / 10)
+			w.page.Tick(second / 10)
 		}
 	}
 	v.deliver(60)
@@ -186,7 +186,7 @@ func (v *crowd) step() {
 	case 0:
 		v.deliver(v.below(4)) // the controls are older than the page now
 	case 1:
-		w.tick(second / 60)
+		w.page.Tick(second / 60)
 	}
 	switch n := v.below(100); {
 	case n < 62:

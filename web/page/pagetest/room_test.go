@@ -703,10 +703,12 @@ func TestAMemberSeesOnlyTheirOwnWrites(t *testing.T) {
 
 func TestAMemberCountsOnAfterManyWritesOfOthers(t *testing.T) {
 	r := newRelay()
-	r.script, r.now = "clients 8\npace 1000/s\nlatency 1ms\nat 0s request c1: set cleo 1\n", 3*second
+	r.script, r.now = "clients 8\npace 1000/s\nlatency 1ms\nat 0s request c1: set cleo 1\n", 300*ms
 	p, _ := inRoom(t, r)
-	r.run(second)
-	p.play(second)
+	for range 20 {
+		r.run(100 * ms)
+	}
+	p.play(3 * second)
 	p.GoLive()
 	if operations := p.Side().Run.Operations(p.Side().Cursor, 1000); len(operations) < 600 {
 		t.Fatalf("there are only %d operations", len(operations))

@@ -24,14 +24,13 @@ import (
 // history. Whatever takes time in a browser waits in a pipe of the internet.
 type window struct {
 	outside
-	internet  *internet
-	page      *page.Page
-	figure    embedded // nil unless the page is in an article
-	storage   storage
-	workers   []*webWorker
-	promises  *pipe // the answers of the browser and the server
-	reader    *pipe // the frames of a trace that is being read
-	traceFile string
+	internet *internet
+	page     *page.Page
+	figure   embedded // nil unless the page is in an article
+	storage  storage
+	workers  []*webWorker
+	promises *pipe // the answers of the browser and the server
+	reader   *pipe // the frames of a trace that is being read
 
 	history      []historyEntry
 	historyIndex int
@@ -189,9 +188,6 @@ func (w *window) ReadTrace(_ string, from consensus.Time) {
 	}
 }
 
-// tick is an animation frame without its render.
-func (w *window) tick(elapsed consensus.Duration) { w.page.Tick(elapsed) }
-
 // render builds the templates, collects their controls, checks their texts, and paints.
 func (w *window) render() {
 	w.screen, w.controls = components.Show(w.page), nil
@@ -229,18 +225,25 @@ func (w *window) render() {
 	w.paint()
 }
 
-// What the style sheets hide in a lesson and in a figure: IDs, classes, and values of data-act.
-var (
-	hiddenInLessons = strings.Fields("algorithm system compare rules-off origin room roombar drawer time why tabs looks hunt replay new scenarios branches inspect")
-	hiddenInFigures = strings.Fields("top drawer tabs looks invite titled more")
-)
-
+// isHiddenByStyle repeats the rules of lesson.css, embed.css and page.css that hide controls. It looks at the ID, the
+// classes and data-act.
 func (w *window) isHiddenByStyle(n *vugu.VGNode) bool {
+	hidden := ""
+	if w.screen.Mode != "" {
+		hidden += "algorithm system compare rules-off origin room roombar drawer time why tabs looks hunt replay "
+		hidden += "new scenarios branches inspect "
+	}
+	if w.screen.Mode == "lesson" {
+		hidden += "acts pop invite "
+	}
+	if w.page.Figure() != nil {
+		hidden += "top drawer tabs invite titled more "
+	}
+	if !w.page.Player.IsComparing() {
+		hidden += "looks "
+	}
 	names := strings.Fields(attribute(n, "id") + " " + attribute(n, "class") + " " + attribute(n, "data-act"))
-	return slices.ContainsFunc(names, func(name string) bool {
-		return w.screen.Mode != "" && slices.Contains(hiddenInLessons, name) || w.page.Figure() != nil && slices.Contains(hiddenInFigures, name) ||
-			name == "looks" && !w.page.Player.IsComparing()
-	})
+	return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(" "+hidden, " "+name+" ") })
 }
 
 // checkElement panics if an ID is used twice, or if a text is one that no visitor should see.
