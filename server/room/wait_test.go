@@ -109,8 +109,6 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 	l, tabs := class(t, classScript, 78)
 	ada, ben := tabs[0], tabs[1]
 	ada.conduct(frame.Release, 1, 0) // who leads the class has the wall, and no node
-	tabs[4].lose()                   // somebody who has left is neither excused nor waited for
-	l.until(Minute)
 	for run := range 2 {
 		ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
@@ -132,6 +130,27 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 			t.Fatalf("in run %d, the second question was closed before everybody could answer: %+v", run+1, ben.asked)
 		}
 		l.until(Minute)
+	}
+}
+
+// Everybody who is there has missed a question. The next one stays open although one of them answers at once, and
+// although somebody who has left was never excused.
+func TestTheFirstAnswerClosesNoQuestionForAClass(t *testing.T) {
+	l, tabs := class(t, "nodes 1\n", 78)
+	ada, fast, slow, gone := tabs[0], l.guest("Fast"), l.guest("Slow"), l.guest("Gone")
+	gone.lose()
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.ask(frame.Load{Script: "nodes 1\n", Lesson: "leader-crash"})
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Minute)
+	ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 1})
+	l.until(Minute)
+	ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 2})
+	l.until(Second)
+	fast.ask(frame.Choose{QuestionNumber: fast.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 1})
+	l.until(3 * Second)
+	if !slices.ContainsFunc(slow.asked.List, func(q frame.Question) bool { return q.Open && q.Index == 2 }) {
+		t.Errorf("the question is closed: %+v", slow.asked)
 	}
 }
 

@@ -281,7 +281,7 @@ func (w *waitReasons) addEntryWaits(node *trace.Node, i consensus.Index) {
 	switch {
 	case leader != nil && holders.Has(leaderID) && !w.Role(leader.Role).CollectsVotes:
 		w.addUncommitted(leader, i)
-	case leader != nil && leader.Term >= node.Term && !w.Protocol.HasSlots:
+	case leader != nil && leader.Term >= node.Term && !w.Protocol.HasSlots && !w.Protocol.IsByzantine():
 		w.add("overruled", append(args, "leader", leaderID.String())...)
 	default:
 		w.add("undecided", append(args, "have", itoa(int64(holders.Intersect(quorums.Acceptors).Len())),
