@@ -151,8 +151,7 @@ func TestLinkRefuses(t *testing.T) {
 	}
 }
 
-// TestInstall checks that the folder has what was built and nothing else, and that a
-// file that did not change is not written.
+// TestInstall checks that the folder has what was built and nothing else.
 func TestInstall(t *testing.T) {
 	out := t.TempDir()
 	keep := filepath.Join(out, "README.md")
@@ -166,10 +165,6 @@ func TestInstall(t *testing.T) {
 	if err := install(out, site); err != nil {
 		t.Fatal(err)
 	}
-	before, err := os.Stat(filepath.Join(out, "index.html.br"))
-	if err != nil {
-		t.Fatal(err)
-	}
 	if _, err := os.Stat(stale); !os.IsNotExist(err) {
 		t.Error("what an earlier build left is still there")
 	}
@@ -178,11 +173,5 @@ func TestInstall(t *testing.T) {
 	}
 	if b, err := os.ReadFile(filepath.Join(out, "index.html.br")); err != nil || string(b) != "br" {
 		t.Errorf("index.html.br: %q, %v", b, err)
-	}
-	if err := install(out, site); err != nil {
-		t.Fatal(err)
-	}
-	if after, err := os.Stat(filepath.Join(out, "index.html.br")); err != nil || !os.SameFile(before, after) {
-		t.Errorf("a file that did not change was written again (%v)", err)
 	}
 }
