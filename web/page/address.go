@@ -134,6 +134,9 @@ func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier cons
 	if inRoom {
 		p.releaseRoom()
 	}
+	if inRoom && (IsLesson(address) || IsTraceAddress(address)) { // they may fail, and the run of the room cannot go on
+		p.openHistoryScript("", "", nil)
+	}
 	switch {
 	case IsLesson(address):
 		p.EnterLesson(address)

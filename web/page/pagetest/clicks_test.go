@@ -356,3 +356,16 @@ func (v *crowd) checkNothingHangs() {
 		w.render()
 	}
 }
+
+// The run of a room cannot go on without the room. So it must not stay when the address leads to a lesson that is missing.
+func TestAMissingLessonLeavesNoRunOfARoom(t *testing.T) {
+	v := &crowd{internet: &internet{t: t}}
+	v.openClass(page.NextSameRun)
+	v.settle(10)
+	p := v.windows[1].page
+	p.RestoreHistoryEntry("learn/missing", "", 0, 0)
+	v.settle(10)
+	p.Lesson().OpenPlayground()
+	p.ToggleCompare()
+	v.checkNothingHangs()
+}
