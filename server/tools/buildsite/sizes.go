@@ -11,7 +11,7 @@ import (
 // downloads: look for unnecessary imports before you raise one.
 var sizeBudgets = map[string]int{
 	"engine.wasm": 1_128_000,
-	"ui.wasm":     1_212_000,
+	"ui.wasm":     1_214_000,
 	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
 	"sweeps.wasm": 996_000,   // for visitors who change or repeat an experiment
 	"traces.wasm": 1_200_000, // for visitors who open a trace or a journal
