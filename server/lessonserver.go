@@ -112,7 +112,8 @@ func folderVersion(dir string) (version string, err error) {
 
 // ServeHTTP answers requests for files. A request for /learn/changes is a long poll, which ends when a file has changed.
 func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if strings.Contains(r.Header.Get("Accept"), "text/html") { // perhaps no page has waited for changes, because it was not found
+	// The page "not found" does not poll for changes. So each request for a page looks for them, too.
+	if strings.Contains(r.Header.Get("Accept"), "text/html") {
 		s.reloadAndReport(r.Context())
 	}
 	s.mu.Lock()

@@ -118,7 +118,7 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 			case <-time.After(refusalDelay):
 			case <-r.Context().Done():
 			}
-			if r.ContentLength != 0 || r.Context().Err() != nil { // further requests would not wait either
+			if r.ContentLength != 0 || r.Context().Err() != nil { // after a half-close, no refusal would be delayed
 				closeAfterAnswer(w)
 			}
 			return answer.OverGeneralLimit(wait)
@@ -143,7 +143,7 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 }
 
 // requestPace spreads bursts of requests over time. Otherwise a few visitors could keep all processors busy for seconds,
-// within their limits. Visitors who send fast share one line, in which their requests keep a distance.
+// within their limits. The requests of visitors who send fast wait in one queue, and leave it one by one.
 type requestPace struct {
 	withoutLine visitor.Limit // the requests of a visitor that need not wait
 	line        *limit.Queue

@@ -157,7 +157,8 @@ func (p *Page) detectParleySite(scriptAddress string) {
 // addMention adds m if it has the address of a run. An element that may be a figure is added even without one, so
 // that a wrong address is reported.
 func (p *Page) addMention(m Mention) {
-	if m.Element == "a" && strings.HasPrefix(m.RawAddress, "#") { // it leads into the page itself, as "#1-why-raft-needs-a-leader" does
+	// Such a link leads into the page itself, although "#1-why-raft-needs-a-leader" looks like a recording.
+	if m.Element == "a" && strings.HasPrefix(m.RawAddress, "#") {
 		return
 	}
 	var isRun bool

@@ -42,7 +42,7 @@ type question struct {
 	Peer        consensus.NodeID // QuestionWillAccept: the node that has sent the request
 	IsDelivered bool             // QuestionWillAccept: the request has arrived
 
-	outlastsNext bool // the question that is being added has decided this one, so no member has seen its answer
+	outlastsNext bool // it stays when the next question is added, because no member has seen its answer yet
 }
 
 func (q *question) isAnsweredBy(m *member) bool {

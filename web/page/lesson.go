@@ -203,8 +203,9 @@ func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32
 	l.playground.HandleFrame(s, f, requestNumber)
 	if _, ok := f.(frame.Acted); ok && l.task != nil {
 		l.legs = nil
-		l.Playing = l.Playing || s.Head.State == frame.Idle // the run has stopped because nothing more happened
-		if !l.AnswerRevealed {                              // what the reader does after solving the task does not count
+		// A run stops when nothing more happens in it. An action lets it go on.
+		l.Playing = l.Playing || s.Head.State == frame.Idle
+		if !l.AnswerRevealed { // what the reader does after solving the task does not count
 			l.ActionsUsed = l.usedActions()
 		}
 	}
