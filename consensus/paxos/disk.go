@@ -151,7 +151,7 @@ func IsSparse(disk []byte) bool {
 // applyRecord applies one record to d, or returns what is wrong with the record.
 func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) error {
 	le := binary.LittleEndian
-	if kind == recordQuorums && len(payload) == quorumsPayloadBytes {
+	if kind == recordQuorums {
 		return d.applyQuorums(payload)
 	}
 	if len(payload) < record.PairSize {
@@ -173,6 +173,9 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) error {
 
 // applyQuorums applies a record of the kind recordQuorums, or returns what is wrong with it.
 func (d *Disk) applyQuorums(payload []byte) error {
+	if len(payload) != quorumsPayloadBytes {
+		return errors.New("has an unknown kind")
+	}
 	acceptors := consensus.NodeSet{binary.LittleEndian.Uint64(payload), binary.LittleEndian.Uint64(payload[8:])}
 	q := quorums{acceptors: acceptors, phase1: int(payload[16]), phase2: int(payload[17])}
 	if !q.arePossible() {

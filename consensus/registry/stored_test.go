@@ -3,6 +3,7 @@ package registry_test
 import (
 	"encoding/binary"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,6 +45,23 @@ func TestCostlyDisksAreRefused(t *testing.T) {
 		// A link is printed as a script before anybody tries to run it.
 		if n := allocated(func() { scenario.Script{Setup: setup}.StringFor(registry.Known()) }); n > 16<<20 {
 			t.Errorf("%s with the disk %.40x: printing it takes %d MiB", c.engine, c.disk, n>>20)
+		}
+	}
+}
+
+// No record of any kind and size makes a node of Paxos allocate the slots up to a high number.
+func TestNoRecordHidesAHighSlot(t *testing.T) {
+	const mark = record.Mark(0x5a)
+	pair, _ := binary.Append(nil, binary.LittleEndian, []uint32{1 << 20, uint32(paxos.Ballot(1, 1))})
+	setup := scenario.Defaults()
+	setup.Engine = "multipaxos"
+	for kind := range byte(16) {
+		for padding := range 16 {
+			payload := slices.Concat(pair, make([]byte, padding))
+			setup.Disks = map[consensus.NodeID][]byte{1: record.Close(append(mark.Open(nil, kind, len(payload)), payload...), 0)}
+			if n := allocated(func() { _, _ = registry.Config(setup) }); n > 16<<20 {
+				t.Fatalf("the disk %x takes %d MiB", setup.Disks[1], n>>20)
+			}
 		}
 	}
 }
