@@ -48,6 +48,7 @@ type head struct {
 // appendAction adds a done action to the list that the tabs receive, and to the size of the recording.
 func (r *Room) appendAction(d frame.Did, eventsBefore int) {
 	r.actions = append(r.actions, doneAction{d, eventsBefore})
+	r.storedActions.add(&r.actions[len(r.actions)-1])
 	r.recordingBytes += len(d.Line) + 1
 }
 
@@ -103,8 +104,8 @@ func (r *Room) requestFlush(initiator *member) {
 }
 
 // flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
-// A flush stops after flushEffort, because each tab may need frames of its own. The next call continues it.
-func (r *Room) flush(now RealTime) {
+// A flush stops when Effort reaches effortEnd, because each tab may need frames of its own. The next call continues it.
+func (r *Room) flush(now RealTime, effortEnd int) {
 	isDue := r.flushAtOnce || (now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now))
 	toAll := isDue && !r.flushUnfinished // otherwise the last tabs might never get their turn
 	if !toAll && !r.flushRequested && !r.flushUnfinished {
@@ -113,13 +114,13 @@ func (r *Room) flush(now RealTime) {
 	if toAll {
 		r.flushRequested, r.flushAtOnce = false, false
 		r.lastFlush = now
+		r.dirty = r.dirty || r.hasUnsavedSteps() // downloads wait for that
 		r.broadcastRoomIfDue(now)
 	} else if r.isHeadStale() {
 		r.flushRequested = true // the other tabs get the new head with the next flush
 	}
 	r.updateHead()
 	r.flushUnfinished = false
-	effortEnd := r.Effort() + flushEffort
 	for _, c := range r.conns {
 		switch {
 		case c.member == nil || !toAll && !c.flushAtOnce:
@@ -136,7 +137,9 @@ func (r *Room) flushConn(c *conn) {
 	if len(c.roomRequests) > 0 {
 		r.replyWithRoom(c, r.roomState())
 	}
-	r.sendTrace(c)
+	if !c.isDownloading {
+		r.sendTrace(c)
+	}
 }
 
 func (r *Room) broadcastRoomIfDue(now RealTime) {
@@ -159,7 +162,7 @@ func (r *Room) flushInterval() RealTime {
 }
 
 func (r *Room) hasUpdates(now RealTime) bool {
-	return r.flushRequested || r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale()
+	return r.flushRequested || r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale() || r.hasUnsavedSteps()
 }
 
 func (r *Room) isHeadStale() bool {
@@ -276,7 +279,7 @@ func (r *Room) sendTrace(c *conn) {
 	if c.awaitsDrain {
 		return
 	}
-	if r.hasOwnEngines() && r.tape.unsaved {
+	if r.hasUnsavedSteps() {
 		r.dirty = true // the relay cannot compute these events again, so they are stored before anybody sees them
 	}
 	if r.game.Stage.IsSecret() {

@@ -23,6 +23,7 @@ type conn struct {
 	eventsSent, textsSent, actionsSent int
 	headVersion                        uint64   // number of the Head that it has
 	awaitsDrain                        bool     // nothing more of the trace is sent until Drained is called
+	isDownloading                      bool     // it has joined and not caught up yet, see download.go
 	pendingReplies                     [][]byte // replies to send after the events
 	flushAtOnce                        bool     // it gets the changes before the next tick: it has caused one, or was left out
 	roomRequests                       []uint32 // requests whose reply is the next frame.Room

@@ -59,6 +59,9 @@ func (r *Room) addBroadcastDeadlines(next *earliestTime) {
 	case r.latenciesChanged:
 		next.add(r.lastBroadcast + latencyInterval)
 	}
+	if c, _ := r.nextDownload(); c != nil {
+		next.add(r.now + r.downloads.wait(r.now))
+	}
 	if at, found := r.questions.nextBroadcast(); found {
 		next.add(at)
 	}

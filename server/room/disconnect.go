@@ -33,12 +33,13 @@ func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
 // Otherwise the relay's engines continue, and the tab may catch up later.
 func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 	m.conn, m.disconnectedAt = nil, now
-	r.stateChanged, r.dirty = true, true
+	r.stateChanged = true
 	for i := range r.seats {
 		s := &r.seats[i]
 		if s.holder != m && s.runningMember != m {
 			continue
 		}
+		r.dirty = true
 		r.clearOverdue(s)
 		if orderly && !r.inLessonOrGame() {
 			r.crashWithTab(s, m)
@@ -46,7 +47,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 	}
 	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
 	if r.unattended {
-		r.unattendedSince = now
+		r.unattendedSince, r.dirty = now, true
 		r.resetTarget()
 	}
 }

@@ -68,7 +68,7 @@
 //	seat.go        where a node runs; disconnect.go, catchup.go: when its tab goes and comes back
 //	ownengine.go   nodes of own engines; allowance.go: what they may do; tape.go: how their steps are stored
 //	keepalive.go   tabs that vanish without closing their connection
-//	broadcast.go   what is sent to the tabs
+//	broadcast.go   what is sent to the tabs; download.go: how tabs that join get the trace
 //	record.go      how a room is stored; restore.go: how it is restored
 //	attachment.go  what is kept with a connection while the room is not in memory
 //	token.go       IDs and tokens; origin.go: which pages may connect

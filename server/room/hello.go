@@ -23,9 +23,12 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 		return
 	}
 	isOwner := hashToken(hello.Token) == r.ownerKeyHash
-	if hello.Token == "" || isOwner {
+	switch {
+	case !isOwner && !r.allowGuestWrite(c.visitor):
+		r.closeConn(c, closeTryAgainLater, tooMuchSent)
+	case hello.Token == "" || isOwner:
 		r.admitNewcomer(now, c, hello, isOwner)
-	} else {
+	default:
 		r.readmitMember(now, c, hello)
 	}
 }
@@ -38,6 +41,8 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 		r.closeConn(c, hosting.CloseRemoved, "the owner has sent you away")
 	case m == nil:
 		r.closeConn(c, hosting.CloseUnknownToken, "nobody in this room has this token")
+	case m.conn == nil && m.isBystander():
+		r.readmitBystander(now, c, m, hello)
 	case m.conn == nil:
 		r.connectMember(now, c, m, hello)
 	case m.conn.workerInstance == hello.Instance:
@@ -52,6 +57,19 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 		c.deadline = now + r.config.Limits.ProbeTimeout
 		r.sendFrame(m.conn, hosting.Append(nil, hosting.Probe{}))
 	}
+}
+
+// readmitBystander treats a bystander who comes back like a newcomer from that address. Otherwise a stranger could join
+// many times in advance, and use another token after each missed question and after each removal.
+func (r *Room) readmitBystander(now RealTime, c *conn, m *member, hello *hosting.Hello) {
+	watchOnly, refusal := r.checkBan(now, c.visitor)
+	if refusal != "" && !m.watchOnly {
+		r.closeConn(c, hosting.CloseRemoved, refusal)
+		return
+	}
+	m.watchOnly = m.watchOnly || watchOnly
+	r.setMisses(m, max(m.missedQuestions, r.missesByVisitor.AmountOf(c.visitor)))
+	r.connectMember(now, c, m, hello)
 }
 
 // admitNewcomer makes a new member of a tab, or closes its connection with the reason.
@@ -106,7 +124,7 @@ func (r *Room) rejectSecondTab(c *conn) {
 	}
 }
 
-// connectMember connects a tab to its member, and sends it the room, the setup and its work. The next flush sends the trace.
+// connectMember connects a tab to its member, and sends it the room, the setup and its work. The trace follows.
 func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.Hello) {
 	if m.name == defaultName && !m.watchOnly { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
@@ -115,8 +133,12 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 	c.workerInstance = hello.Instance
 	c.deadline = 0
 	m.conn, m.visitor = c, c.visitor
+	c.isDownloading = !r.isOwnerAddress(c.visitor)
 	if r.unattended && r.questions.deadline != 0 {
 		r.questions.deadline += now - r.unattendedSince // nobody could answer meanwhile
+		if r.questions.excusedDeadline != 0 {
+			r.questions.excusedDeadline += now - r.unattendedSince
+		}
 	}
 	if r.unattended && r.isReading() {
 		r.questions.readingUntil += now - r.unattendedSince

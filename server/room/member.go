@@ -28,6 +28,8 @@ type member struct {
 	watchOnly        bool // can only watch until the owner gives them a node, see ban
 	missedQuestions  int  // how many questions they did not answer in time
 	probationAnswers int  // answers that they have to give before the World waits for them again, see setMisses
+	hasAnswered      bool // they have answered a question
+	skipsQuestions   bool // they have sent frame.SkipQuestions, and have not answered since
 
 	requestBucket limit.Bucket
 	changeBucket  limit.Bucket // changes that everybody sees, such as a new name
@@ -54,7 +56,21 @@ var (
 	memberPartRate, visitorPartRate = limit.PerSecond(32, 270), limit.PerSecond(128, 1000)
 	// Newcomers from one address.
 	visitorJoinRate = limit.Rate{Burst: 120, Every: int64(2 * Second)}
+	// The KiB of long records that the guests from one address make the room write.
+	visitorWriteRate = limit.PerSecond(256, 16<<10)
 )
+
+// freeRecordBytes is the part of a record that does not count against visitorWriteRate. A lesson needs less.
+const freeRecordBytes = 256 << 10
+
+// allowGuestWrite counts the write of the room that a request or a Hello may cause, and reports whether it is allowed.
+// After many long records the relay lets the room rest, and everybody would notice that.
+func (r *Room) allowGuestWrite(from Visitor) bool {
+	if r.recordBytes <= freeRecordBytes || from == 0 || r.isOwnerAddress(from) {
+		return true
+	}
+	return r.guestWrites.Take(int64(r.now), from, visitorWriteRate, (r.recordBytes-freeRecordBytes)>>10) == 0
+}
 
 // defaultName is the name of members who gave none.
 const defaultName = "Somebody"
@@ -74,7 +90,8 @@ func (r *Room) chargeRequest(now RealTime, m *member, cost int) error {
 	if m.isOwner {
 		allowed = m.requestBucket.Take(int64(now), ownerRequestRate, cost) == 0
 	} else {
-		allowed = r.takeTokens(now, m, &m.requestBucket, guestRequestRate, &r.requestBuckets, visitorRequestRate, cost)
+		allowed = r.takeTokens(now, m, &m.requestBucket, guestRequestRate, &r.requestBuckets, visitorRequestRate, cost) &&
+			r.allowGuestWrite(m.visitor)
 	}
 	if !allowed {
 		return errors.New("you have asked for much in a short time: wait a few seconds")
@@ -110,6 +127,14 @@ func (r *Room) renameMember(now RealTime, m *member, name string) error {
 
 // isExcused reports whether the World continues without waiting for the member's answers.
 func (m *member) isExcused() bool { return m.probationAnswers > 0 || m.watchOnly }
+
+// takesQuestions reports whether a member can and wants to answer. The page on a projector does not.
+func (m *member) takesQuestions() bool { return !m.watchOnly && !m.skipsQuestions }
+
+// isBystander reports whether a member is a guest who has neither answered a question nor held a node.
+func (m *member) isBystander() bool {
+	return !m.isOwner && !m.hasAnswered && m.everHeldNodes == consensus.NodeSet{}
+}
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
 func (r *Room) allowVisibleChange(now RealTime, m *member) bool {

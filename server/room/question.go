@@ -26,7 +26,7 @@ type questions struct {
 	lessonStep      uint32                   // the last step of the lesson that was shown
 	readingUntil    RealTime                 // until then the members read the text of that step; 0: they do not
 	deadline        RealTime                 // when the World continues without answers; 0: it is not waiting
-	waitsForExcused bool                     // all who are asked were excused when the deadline was set
+	excusedDeadline RealTime                 // until when the World also waits for excused members, see waitsForExcused
 	quietUntil      RealTime                 // until then there are no questions about log entries, which can be very frequent
 	roles           [NodesMax]uint8          // the present role of each node, by NodeID-1
 	campaignTerms   [NodesMax]consensus.Term // the term in which each node has last asked for votes, by NodeID-1
@@ -329,6 +329,7 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	}
 	if f.Choice == frame.SkipQuestions { // this works even if none is open
 		r.excuse(m)
+		m.skipsQuestions = true
 		return nil
 	}
 	i := slices.IndexFunc(r.questions.list, func(q question) bool { return q.Number == f.QuestionNumber && q.Open })
@@ -347,6 +348,7 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	if !q.isAnsweredBy(m) {
 		r.setProbation(m, max(m.probationAnswers-1, 0))
 	}
+	m.hasAnswered, m.skipsQuestions = true, false
 	q.removeAnswer(m)
 	q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: f.Choice})
 	r.questions.changed = true

@@ -19,6 +19,7 @@ type roomRecord struct {
 	Run, Boots              uint32 // the number of the run; the highest boot number of earlier runs
 	Script, Lesson          string
 	Actions                 []doneAction
+	ActionStream            []byte         // further actions, see actionStream; decodeRecord moves them to Actions
 	Horizon                 consensus.Time // up to where members may have seen the run
 	Events                  int            // the number of events when the record was made
 	Digest                  trace.Digest   // the digest of these events
@@ -80,7 +81,32 @@ func decodeRecord(b []byte) (*roomRecord, error) {
 	if err := gob.NewDecoder(bytes.NewReader(b)).Decode(rec); err != nil {
 		return nil, fmt.Errorf("decode the record of the room: %w", err)
 	}
+	stream := bytes.NewReader(rec.ActionStream)
+	for decoder := gob.NewDecoder(stream); stream.Len() > 0; {
+		var a doneAction
+		if err := decoder.Decode(&a); err != nil {
+			return nil, fmt.Errorf("decode an action of the room: %w", err)
+		}
+		rec.Actions = append(rec.Actions, a)
+	}
+	rec.ActionStream = nil
 	return rec, nil
+}
+
+// actionStream holds the actions of a run as a stream of package gob. Each action is encoded once, so storing a room does
+// not get slower with the length of its run. It must not be copied after the first action.
+type actionStream struct {
+	encoded bytes.Buffer
+	encoder *gob.Encoder
+}
+
+func (s *actionStream) add(a *doneAction) {
+	if s.encoder == nil {
+		s.encoder = gob.NewEncoder(&s.encoded)
+	}
+	if err := s.encoder.Encode(a); err != nil {
+		panic(err) // gob can encode every action
+	}
 }
 
 // TakeUnsavedRecord returns the record that the relay must store before it carries out the room's instructions (Out), and
@@ -113,14 +139,17 @@ func (r *Room) encodeRecord() []byte {
 	if r.hasOwnEngines() {
 		r.tape.unsaved = false
 	}
-	return r.makeRecord().encode()
+	encoded := r.makeRecord().encode()
+	r.recordBytes = len(encoded)
+	return encoded
 }
 
 func (r *Room) makeRecord() *roomRecord {
 	q := &r.questions
 	rec := &roomRecord{
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
-		Script: r.script.String(), Lesson: r.lesson, Actions: r.actions, Earlier: r.earlierRuns, Game: r.game,
+		Script: r.script.String(), Lesson: r.lesson, ActionStream: r.storedActions.encoded.Bytes(),
+		Earlier: r.earlierRuns, Game: r.game,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
 		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.skipsIdle,
 		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,

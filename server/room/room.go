@@ -52,6 +52,7 @@ type Room struct {
 	targetUpdatedAt RealTime
 	throttledUntil  RealTime     // see Config.Throttle
 	waitCredit      limit.Bucket // how long the World may still wait for slow tabs, in milliseconds; see tabDeadline
+	excusedWaits    limit.Bucket // see waitsForExcused
 	lookaheadBuffer []sim.Work   // for sendAhead
 
 	// The people.
@@ -67,6 +68,7 @@ type Room struct {
 
 	// Rate limits and counts for all members from one address.
 	requestBuckets, idleMessageRates, changeBuckets, joinBuckets, partBuckets limit.Table
+	guestWrites                                                               limit.Table
 	missesByVisitor                                                           limit.Shares // questions that they did not answer in time
 
 	unattended      bool     // no member is connected
@@ -84,11 +86,13 @@ type Room struct {
 	flushAtOnce      bool // do not wait for the next tick
 	flushUnfinished  bool // the last flush has left out some connections
 	guestFlushBucket limit.Bucket
+	downloads        downloads
 	lastFlush        RealTime
 	roomStateBucket  limit.Bucket // for roomStateRate
 	lastBroadcast    RealTime     // when frame.Room was sent last
 
-	dirty bool // the room has to be stored
+	dirty       bool // the room has to be stored
+	recordBytes int  // the size of the last record
 }
 
 // New makes a room in its lobby. A tab that sends the key in its Hello becomes an owner. The error describes what is
@@ -157,7 +161,9 @@ func (r *Room) Drained(now RealTime, p Peer) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && c.awaitsDrain {
 		c.awaitsDrain = false
-		r.sendTrace(c)
+		if !c.isDownloading {
+			r.sendTrace(c)
+		}
 	}
 	r.update(now)
 }
@@ -192,7 +198,9 @@ func (r *Room) update(now RealTime) {
 	}
 	r.handleDeadlines(now)
 	r.runWorld(now)
-	r.flush(now)
+	effortEnd := r.Effort() + flushEffort
+	r.flush(now, effortEnd)
+	r.serveDownloads(now, effortEnd)
 	r.broadcastQuestions(now)
 }
 
@@ -231,6 +239,7 @@ func (r *Room) EndRun(now RealTime) {
 func (r *Room) memoryBytes() int {
 	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + r.world.SpareBytes()
 	size += len(r.openedFrame) + r.sourceBytes + 2*r.recordingBytes + actionBytes*len(r.world.Actions())
+	size += r.storedActions.encoded.Cap()
 	if r.hasOwnEngines() {
 		size += r.ownEngineMemory()
 	}

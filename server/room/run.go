@@ -25,6 +25,7 @@ type run struct {
 	tape           *tape     // nil unless each tab runs an own engine, see ownengine.go
 	log            trace.Log // the events; the World keeps their texts
 	actions        []doneAction
+	storedActions  actionStream
 	recordingBytes int
 	sourceBytes    int  // the size of the loaded text, which stays in memory because script holds substrings of it
 	endedEarly     bool // the room or the relay has ended the run
@@ -154,6 +155,9 @@ func (r *run) inLessonOrGame() bool { return r.lesson != "" || r.game.Stage != f
 
 // hasOwnEngines reports whether each tab runs its own WebAssembly file as the engine. Then the relay has no engines.
 func (r *run) hasOwnEngines() bool { return r.tape != nil }
+
+// hasUnsavedSteps reports whether own engines have taken steps that the stored room lacks.
+func (r *run) hasUnsavedSteps() bool { return r.hasOwnEngines() && r.tape.unsaved }
 
 // hasBegun reports whether the run has left the lobby.
 func (r *run) hasBegun() bool { return r.state != frame.Lobby }

@@ -25,9 +25,11 @@ var waitCreditRate = limit.PerSecond(50, 2000)
 // soon, for example after a restart of the relay.
 const reconnectGrace = 5 * Second
 
-// allExcusedWait is the time for answers if all members who are asked are excused (see excuse). Otherwise the question
-// would close at once, and they could never answer again.
-const allExcusedWait = 8 * Second
+// excusedWait is the time for the answers of excused members, if the World waits for them (see waitsForExcused).
+const excusedWait = 8 * Second
+
+// excusedWaitRate limits how often guests who answer have to wait for excused members.
+var excusedWaitRate = limit.Rate{Burst: 3, Every: int64(Minute)}
 
 // probationDoublingsMax is how often a member's probation can double, see setMisses.
 const probationDoublingsMax = 10
@@ -56,9 +58,11 @@ func (r *Room) questionDeadline() (until RealTime) {
 		return questions.deadline
 	}
 	for _, m := range r.members {
-		canAnswer := m.conn != nil && !m.watchOnly
-		if r.isAwaited(m) || questions.waitsForExcused && canAnswer && r.hasUnanswered(m) {
+		switch {
+		case r.isAwaited(m):
 			until = max(until, r.answerDeadline(m))
+		case m.conn != nil && m.takesQuestions() && r.hasUnanswered(m):
+			until = max(until, questions.excusedDeadline)
 		}
 	}
 	return until
@@ -164,16 +168,51 @@ func (r *Room) updateAnswerTimer(now RealTime) {
 // startAnswerTimer starts the time for answers. It decides once whether excused members are waited for. Otherwise the
 // first of them who answers would close the question for the others.
 func (r *Room) startAnswerTimer(now RealTime) {
-	allExcused := !slices.ContainsFunc(r.members, func(m *member) bool {
-		isPresent := m.conn != nil || now < m.disconnectedAt+reconnectGrace
-		return isPresent && r.isAsked(m) && !m.isExcused()
-	})
-	r.questions.waitsForExcused = allExcused
-	if allExcused {
-		r.setAnswerDeadline(now + allExcusedWait)
-	} else {
-		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
+	var present, asked []*member
+	for _, m := range r.members {
+		if isPresent := m.conn != nil || now < m.disconnectedAt+reconnectGrace; isPresent && m.takesQuestions() {
+			present = append(present, m)
+			if r.isAsked(m) {
+				asked = append(asked, m)
+			}
+		}
 	}
+	r.questions.excusedDeadline = 0
+	if r.waitsForExcused(now, present, asked) {
+		r.questions.excusedDeadline = now + excusedWait
+	}
+	if slices.ContainsFunc(asked, func(m *member) bool { return !m.isExcused() }) {
+		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
+	} else {
+		r.setAnswerDeadline(now + excusedWait)
+	}
+}
+
+// waitsForExcused reports whether the World waits for the excused members among those who are asked. It has to if the
+// class is excused. Otherwise each question would close at once, or as soon as one stranger has answered, and the class
+// could never answer again. If that holds up other guests, it has a rate.
+func (r *Room) waitsForExcused(now RealTime, present, asked []*member) bool {
+	if !slices.ContainsFunc(present, func(m *member) bool { return !m.isOwner && !m.isExcused() }) {
+		return true
+	}
+	return r.isClassExcused(asked) && r.excusedWaits.Take(int64(now), excusedWaitRate, 1) == 0
+}
+
+// isClassExcused reports whether most of the addresses of some members have only excused members. If some members have
+// the address of an owner, only those count.
+func (r *Room) isClassExcused(members []*member) bool {
+	isElsewhere := func(m *member) bool { return !r.isOwnerAddress(m.visitor) }
+	if classroom := slices.DeleteFunc(slices.Clone(members), isElsewhere); len(classroom) > 0 {
+		members = classroom
+	}
+	addresses, awaited := map[Visitor]bool{}, map[Visitor]bool{}
+	for _, m := range members {
+		addresses[m.visitor] = true
+		if !m.isExcused() {
+			awaited[m.visitor] = true
+		}
+	}
+	return 2*len(awaited) < len(addresses)
 }
 
 // setAnswerDeadline starts the time for answers, or ends it if the deadline is 0.

@@ -347,3 +347,66 @@ func TestThrottle(t *testing.T) {
 		t.Errorf("the run has %d events, and the members are %+v", events, tabs[1].room.Members)
 	}
 }
+
+// A stranger joins many times in advance, and comes back with another token each time.
+func TestSpareTokensGainNothing(t *testing.T) {
+	l, ada, fay, gil := lessonRoom(t)
+	var spares []*tab
+	for range 5 {
+		spares = append(spares, l.enter("Mallory", "", "192.0.2.1"))
+		spares[len(spares)-1].lose()
+	}
+	l.until(Minute)
+	for i, mallory := range spares[:4] {
+		mallory.connect()
+		question := l.pose(ada, uint64(i+1))
+		fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
+		gil.ask(frame.Choose{QuestionNumber: question, Choice: 1})
+		if l.until(Second); (l.room.questions.deadline != 0) != (i == 0) {
+			t.Errorf("at question %d, the World waits: %t", i+1, i != 0)
+		}
+		l.until(Minute)
+	}
+	ada.ask(frame.Conduct{Verb: frame.Remove, Member: spares[0].joined.Member})
+	l.until(Second)
+	spares[4].connect()
+	l.until(Second)
+	l.refuses(spares[4], frame.Conduct{Verb: frame.Claim}, errWatchOnly.Error())
+}
+
+// The class has missed a question that a stranger has answered. The stranger cannot close the next one for them.
+func TestAQuickStrangerKeepsNoClassOut(t *testing.T) {
+	for name, addresses := range map[string][]string{
+		"in the classroom": {"198.51.100.1", "198.51.100.1"},
+		"at home":          {"1.0.0.1", "2.0.0.1"},
+	} {
+		l, ada, fay, gil := lessonRoom(t)
+		fay.lose()
+		gil.lose()
+		l.enter("Wall", l.owner, "198.51.100.1")
+		for _, address := range addresses {
+			l.enter("Pupil", "", address)
+		}
+		mallory := l.enter("Mallory", "", "192.0.2.1")
+		l.until(Minute)
+		for step := range uint64(2) {
+			mallory.ask(frame.Choose{QuestionNumber: l.pose(ada, step+1), Choice: 1})
+			if l.until(5 * Second); l.room.questions.deadline == 0 {
+				t.Errorf("%s, question %d is closed", name, step+1)
+			}
+			l.until(Minute)
+		}
+	}
+}
+
+// The page on a projector never answers. An excused class does not wait for it.
+func TestNobodyWaitsForAProjector(t *testing.T) {
+	l, ada, fay, gil := lessonRoom(t)
+	gil.ask(frame.Choose{Choice: frame.SkipQuestions})
+	l.pose(ada, 1)
+	l.until(Minute)
+	fay.ask(frame.Choose{QuestionNumber: l.pose(ada, 2), Choice: 1})
+	if l.until(Second); l.room.questions.deadline != 0 {
+		t.Error("the World still waits")
+	}
+}
