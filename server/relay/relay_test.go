@@ -95,14 +95,25 @@ func TestEffortIsShared(t *testing.T) {
 		t.Error("the maker of a busy room has effort left")
 	}
 	b.relay.mu.Unlock()
+	class, _ := b.relay.Create(t.Context(), "teacher", "script")
 	for range max(1, runtime.GOMAXPROCS(0)/2) {
 		b.relay.throttledRooms.Enter(func() int64 { return 0 }, 0, nil)
 		defer b.relay.throttledRooms.Leave()
 	}
-	class, _ := b.relay.Create(t.Context(), "teacher", "script")
 	pupil := b.enter(class.ID, "")
 	pupil.say("a")
 	pupil.expect("a")
+}
+
+// Making a room can be costly too, so it needs a slot. It ends with its request.
+func TestANewRoomTakesItsTurn(t *testing.T) {
+	b := start(t, Config{})
+	b.relay.throttledRooms = limit.NewQueue(0)
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
+	defer cancel()
+	if _, err := b.relay.Create(ctx, "a client", "script"); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("without a free slot, Create returns %v", err)
+	}
 }
 
 // awaitTurnAfter charges a room's effort so far, and waits for its next turn.

@@ -32,7 +32,7 @@ func shortID(id string) string {
 }
 
 // Create makes a room; see roomhttp.Rooms.
-func (r *Relay) Create(_ context.Context, clientAddress, script string) (created roomhttp.Created, err error) {
+func (r *Relay) Create(ctx context.Context, clientAddress, script string) (created roomhttp.Created, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			r.metrics.roomsFailed.Inc()
@@ -42,13 +42,17 @@ func (r *Relay) Create(_ context.Context, clientAddress, script string) (created
 		}
 	}()
 	created = roomhttp.Created{ID: r.newRoomID(), Token: room.NewToken()}
-	rules, err := r.newRoom(r.roomConfig(), created.ID, script, created.Token, r.now())
+	maker := limit.VisitorOf(clientAddress)
+	rules, err := r.newRulesInTurn(ctx, maker, created, script)
+	if ctx.Err() != nil {
+		return created, ctx.Err()
+	}
 	if err != nil {
 		return created, &roomhttp.ScriptError{Err: err}
 	}
 	e := &roomEntry{
 		id:      created.ID,
-		summary: summary{About: rules.About(), Maker: limit.VisitorOf(clientAddress), Saved: r.now()},
+		summary: summary{About: rules.About(), Maker: maker, Saved: r.now()},
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -61,6 +65,18 @@ func (r *Relay) Create(_ context.Context, clientAddress, script string) (created
 	r.metrics.roomsCreated.Inc()
 	r.config.Log.Info("room created", "room", shortID(e.id), "engine", e.Engine)
 	return created, nil
+}
+
+// newRulesInTurn makes the rules of a new room. It takes turns with the rooms that wake up, and charges the maker. So if
+// a script costs more than its checks expect, that cost is not multiplied by the number of requests.
+func (r *Relay) newRulesInTurn(ctx context.Context, maker limit.Visitor, c roomhttp.Created, script string) (rules, error) {
+	const lastEffort, isWaking = 0, true
+	t := r.beginTurn(maker, lastEffort, isWaking, ctx.Done())
+	defer r.endTurn(t)
+	if !t.hasSlot {
+		return nil, ctx.Err()
+	}
+	return r.newRoom(r.roomConfig(), c.ID, script, c.Token, r.now())
 }
 
 // newRoomID returns a random ID whose short code is not in use. It rarely needs a second try.

@@ -199,8 +199,9 @@ func TestADisplacedRoomLeavesNothing(t *testing.T) {
 // A removed room is no longer counted. So it has to free its memory at once, even if other rooms hold all slots.
 func TestARemovedRoomDoesNotWaitForItsTurn(t *testing.T) {
 	b := start(t, Config{})
-	b.relay.throttledRooms = limit.NewQueue(0)
+	b.relay.throttledRooms = limit.NewQueue(1)
 	id := b.create()
+	b.relay.throttledRooms.Enter(func() int64 { return 0 }, 0, nil)
 	one := b.enter(id, "")
 	one.say("!work")
 	one.expect("worked")

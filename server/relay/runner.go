@@ -62,7 +62,7 @@ type runner struct {
 	memoryStoreBytes  int           // the size of this room's record, if the store is a *Memory
 	chargedEffort     int           // rules.Effort at the last charge
 	unchargedBytes    int           // written to or read from the store since the last charge
-	unchargedCPUTime  time.Duration // used by the rules since the last charge
+	unchargedCPUTime  time.Duration // used by the rules and for events since the last charge
 	lastTurnEffort    int
 	writeBlockedUntil time.Time // the room does nothing until then, after large writes; see writeRate
 	turn              *turn     // nil while the room waits for something to do
@@ -89,6 +89,10 @@ const (
 // writeOverheadBytes is added to the size of each write to the store when effort is charged. Even a small write waits for
 // the disk, and delays the writes of other rooms.
 const writeOverheadBytes = 32 << 10
+
+// connEventTime is the processor time that an event of a connection takes outside the rules: system calls, and waking
+// the goroutines. It is charged for each event, so that a flood of tiny messages uses up the maker's share.
+const connEventTime = 30 * time.Microsecond
 
 // batchEventsMax is how many events a room handles before it sends frames.
 const batchEventsMax = 64
@@ -422,6 +426,7 @@ func (r *runner) handlePendingEvent() bool {
 // handleEvent passes an event to the rules.
 func (r *runner) handleEvent(e connEvent) {
 	now, c := r.relay.now(), e.conn
+	r.unchargedCPUTime += connEventTime
 	switch {
 	case e.kind == eventOpened:
 		r.lastPeer++
