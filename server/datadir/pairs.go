@@ -48,8 +48,13 @@ func OpenPairs(path string, log *slog.Logger) (*Pairs, error) {
 	return p, err
 }
 
-// adopt turns a single file into a pair.
+// adopt turns a single file into a pair. If the pair exists, it is newer, and the file is only removed.
 func (p *Pairs) adopt(name string) error {
+	if _, err := p.Read(name); err == nil {
+		return p.folder.Remove(name)
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
 	content, err := p.folder.Read(name)
 	if errors.Is(err, fs.ErrNotExist) { // it was damaged
 		return nil

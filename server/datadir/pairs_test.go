@@ -77,4 +77,8 @@ func TestASingleFileBecomesAPair(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectVersion(t, dir, 2)
+	if err := folder.Write("a", version(1)); err != nil { // as if it could not be removed
+		t.Fatal(err)
+	}
+	expectVersion(t, dir, 2)
 }
