@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strconv"
 	"strings"
+	"sync"
 
 	"parley/consensus"
 	"parley/consensus/phrase"
@@ -86,7 +87,7 @@ func FindScenario(name string) (Run, bool) {
 	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name {
 		return Run{}, false
 	}
-	script, _ := library.Script(name, registry.Known())
+	script := scenarioScript(entry.Name)
 	return Run{
 		Title: script.Title, Description: entry.Summary, Engine: script.Setup.Engine, Link: link, Script: script,
 		JSON: func() []byte {
@@ -99,6 +100,20 @@ func FindScenario(name string) (Run, bool) {
 			}{jsonFormatVersion, script.Title, script.Setup.Engine, link, script.String()})
 		},
 	}, true
+}
+
+// scenarioScripts holds the scripts of the scenarios that were asked for, by name. Parsing one for each request would
+// cost more than the limit for requests allows for.
+var scenarioScripts sync.Map
+
+// scenarioScript returns the script of a scenario that exists. Callers share its lists, and must not change them.
+func scenarioScript(name string) scenario.Script {
+	script, found := scenarioScripts.Load(name)
+	if !found {
+		script, _ = library.Script(name, registry.Known())
+		scenarioScripts.Store(name, script)
+	}
+	return script.(scenario.Script)
 }
 
 // readRecording reads a recording, as a text or as a link, and returns it with its link.
