@@ -171,6 +171,19 @@ var attackers = [...]struct {
 			_ = s.ws.CloseNow()
 		}
 	}},
+	{"sends pings in many rooms", 8, func(ctx context.Context, s *stranger) {
+		var sockets []*websocket.Conn
+		for len(sockets) < 20 && s.enter(ctx, "nodes 3\n").ws != nil {
+			defer s.ws.CloseNow()
+			sockets = append(sockets, s.ws)
+		}
+		for i := 0; i < 400 && ctx.Err() == nil; i++ {
+			for _, ws := range sockets {
+				_ = ws.Write(ctx, websocket.MessageText, []byte(hosting.Ping))
+			}
+			s.rest(ctx, 25*time.Millisecond)
+		}
+	}},
 	{"sends messages in fragments of one byte", 4, func(ctx context.Context, s *stranger) {
 		if s.enter(ctx, "nodes 3\n").ws == nil {
 			return

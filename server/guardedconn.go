@@ -49,6 +49,7 @@ func (l guardedListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	limitUnsentBytes(conn)
 	return &guardedConn{TCPConn: conn}, nil
 }
 
@@ -77,6 +78,7 @@ func (c *guardedConn) setState(state http.ConnState) {
 // so a handler that waits in a queue would keep waiting.
 func (c *guardedConn) Close() error {
 	c.cancelRequests()
+	limitUnsentTime(c.TCPConn)
 	return c.TCPConn.Close()
 }
 

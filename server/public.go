@@ -148,6 +148,7 @@ type requestPace struct {
 	withoutLine visitor.Limit // the requests of a visitor that need not wait
 	line        *limit.Queue
 	distance    time.Duration
+	start       time.Time
 }
 
 // newRequestPace returns the pace for a limit of so many requests a second for each visitor.
@@ -157,17 +158,20 @@ func newRequestPace(requestRate int) *requestPace {
 		withoutLine: visitor.Limit{Burst: requestRate, Every: 2 * interval},
 		line:        limit.NewQueue(1),
 		distance:    interval / 5,
+		start:       time.Now(),
 	}
 }
 
-// wait returns when a request of a client may be handled. The client with the lowest usage goes first. It returns false
-// if ctx ends before that.
+// wait returns when a request of a client may be handled, or false if ctx ends before that. usage is how many nanoseconds
+// the client's limit needs to recover. A request counts as if it had come that much later. So light clients go first,
+// but cannot overtake the others for ever.
 func (p *requestPace) wait(ctx context.Context, client string, usage int64) bool {
 	if p.withoutLine.Take(client) == 0 {
 		return true
 	}
 	const rank = 0
-	if !p.line.Enter(func() int64 { return usage }, rank, ctx.Done()) {
+	arrival := int64(time.Since(p.start)) + usage
+	if !p.line.Enter(func() int64 { return arrival }, rank, ctx.Done()) {
 		return false
 	}
 	defer p.line.Leave()

@@ -121,6 +121,30 @@ func TestBurstsOfRequestsAreSpread(t *testing.T) {
 	})
 }
 
+// Strangers keep the line full, but each of them sends too little to count as heavy. A class still gets its turn.
+func TestLightStrangersStarveNoClass(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := defaults().limitRequests(http.NotFoundHandler())
+		var strangers, class sync.WaitGroup
+		begun := time.Now()
+		for i := range 24 {
+			strangers.Go(func() {
+				for time.Since(begun) < 20*time.Second {
+					h.ServeHTTP(httptest.NewRecorder(), requestFrom(fmt.Sprint(1+i/2, ".0.0.1")))
+				}
+			})
+		}
+		time.Sleep(8 * time.Second)
+		for range 30 * 15 {
+			class.Go(func() { h.ServeHTTP(httptest.NewRecorder(), requestFrom("192.0.2.1")) })
+		}
+		if class.Wait(); time.Since(begun) > 12*time.Second {
+			t.Errorf("the class has waited for %v", time.Since(begun)-8*time.Second)
+		}
+		strangers.Wait()
+	})
+}
+
 // net/http does nothing costly for a visitor that the limits would not count.
 func TestNoRequestEscapesTheLimits(t *testing.T) {
 	const file = "a file"
