@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/http"
 	"sync/atomic"
+
+	"parley/server/sendbuffer"
 )
 
 // The head of a request is its request line and its headers. net/http bounds it only in bytes. Thousands of tiny headers
@@ -49,7 +51,7 @@ func (l guardedListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	limitUnsentBytes(conn)
+	sendbuffer.LimitBytes(conn)
 	return &guardedConn{TCPConn: conn}, nil
 }
 
@@ -78,7 +80,7 @@ func (c *guardedConn) setState(state http.ConnState) {
 // so a handler that waits in a queue would keep waiting.
 func (c *guardedConn) Close() error {
 	c.cancelRequests()
-	limitUnsentTime(c.TCPConn)
+	sendbuffer.LimitTime(c.TCPConn)
 	return c.TCPConn.Close()
 }
 

@@ -18,6 +18,8 @@ const (
 	// guaranteedBytes is what a visitor gets even if others have used up totalBytesMax. It is enough
 	// for pages, pictures and downloads.
 	guaranteedBytes = 512 << 10
+	// reserveBytes is how much the guaranteed bytes of all visitors may add to totalBytesMax.
+	reserveBytes = 32 << 20
 )
 
 // compressedTypes are the media types that are sent with gzip.
@@ -77,7 +79,7 @@ func (h *Handler) addInFlight(receiver limit.Visitor, bytes int) bool {
 	h.bytesInFlight.Add(receiver, bytes)
 	visitorBytes := h.bytesInFlight.AmountOf(receiver)
 	if visitorBytes <= guaranteedBytes {
-		return true
+		return h.bytesInFlight.Total() <= totalBytesMax+reserveBytes
 	}
 	return visitorBytes <= visitorBytesMax && h.bytesInFlight.Total() <= totalBytesMax
 }

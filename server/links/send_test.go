@@ -59,6 +59,9 @@ func TestSmallSharesAreAlwaysSent(t *testing.T) {
 	if pupil := limit.VisitorOf("192.0.2.1"); !h.addInFlight(pupil, guaranteedBytes) || h.addInFlight(pupil, 1) {
 		t.Error("when all is used up, a visitor does not get exactly their small share")
 	}
+	if h.addInFlight(2, reserveBytes); h.addInFlight(limit.VisitorOf("198.51.100.1"), 1) {
+		t.Error("the small shares of all visitors together have no bound")
+	}
 }
 
 // All downloads of figures hold the same programs. So a class gets them at once, however many others are unread.

@@ -197,7 +197,7 @@ func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
 
 // checkDiagramBudget returns an error if a diagram that begins at start has more events than the budget allows.
 func (r *Run) checkDiagramBudget(start consensus.Time) error {
-	eventCount := r.View.CountEventsUntil(start+diagramSpan) - r.View.CountEventsUntil(start)
+	eventCount := r.View.CountEventsUntil(start+diagramSpan) - r.View.CountEventsUntil(start-1)
 	if eventCount > r.budget.DiagramEvents {
 		return fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d",
 			ErrBudget, eventCount, scenario.FormatSpan(diagramSpan), r.budget.DiagramEvents)
