@@ -113,7 +113,7 @@ func inspectDisk(engine string, disk []byte) consensus.Disk {
 	if err != nil || checkDisk(a, m, disk) != nil {
 		return consensus.Disk{}
 	}
-	state := startAlone(a, m.New(), m.Info, disk, new(consensus.Effects)).Inspect()
+	state := startAlone(a, &initialStateOnly{Saver: m.New().(consensus.Saver)}, m.Info, disk, new(consensus.Effects)).Inspect()
 	return consensus.Disk{Term: state.Term, Vote: state.Vote, Log: state.Entries}
 }
 
@@ -162,12 +162,15 @@ func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) erro
 	return nil
 }
 
-// initialStateOnly is a state machine that loads only its initial state. Any other state could break the invariants on
+// initialStateOnly is a state machine that stays in its initial state, and loads no other. Any other state could break the invariants on
 // which the machine relies.
 type initialStateOnly struct {
 	consensus.Saver
 	refusedState bool
 }
+
+// Apply does nothing. A node of Paxos applies its chosen commands when it starts, and they can be costly.
+func (m *initialStateOnly) Apply([]byte) []byte { return nil }
 
 // Load accepts only the state that the machine has already. After one refusal it accepts no state.
 func (m *initialStateOnly) Load(state []byte) bool {

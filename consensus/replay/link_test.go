@@ -246,6 +246,12 @@ func checkRead(t *testing.T, r replay.Recording) {
 
 // A link has each text as its difference from the one before. So a few bytes can stand for a long text, again and again.
 func TestALinkCostsLittleMemory(t *testing.T) {
+	disks := short()
+	disks.Script.Setup.Nodes, disks.Script.Setup.Disks = 31, map[consensus.NodeID][]byte{}
+	for id := range consensus.NodeID(31) {
+		disks.Script.Setup.Disks[id+1] = []byte(strings.Repeat("a", scenario.DiskMax))
+	}
+	recordings := []replay.Recording{disks}
 	for _, c := range []struct{ actions, growth int }{{300, consensus.CommandMax}, {scenario.ActionsMax, 0}} {
 		r, zeros := short(), strings.Repeat("\x00", (c.actions+1)*consensus.CommandMax)
 		r.Script.Actions, r.Checks, r.KnownDigits = nil, make([]trace.Digest, c.actions), 1
@@ -253,13 +259,16 @@ func TestALinkCostsLittleMemory(t *testing.T) {
 			text := zeros[:consensus.CommandMax+i*c.growth]
 			r.Script.Actions = append(r.Script.Actions, scenario.Action{Kind: scenario.Request, Node: consensus.Client(1), Text: text})
 		}
-		code := replay.Unchecked(&r)
+		recordings = append(recordings, r)
+	}
+	for i := range recordings {
+		code := replay.Unchecked(&recordings[i])
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		p := problem(t, code)
 		runtime.ReadMemStats(&after)
 		if size := (after.TotalAlloc - before.TotalAlloc) >> 20; size > 16 || p != replay.Malformed {
-			t.Errorf("%+v: a link of %d characters takes %d MiB, and has the problem %v", c, len(code), size, p)
+			t.Errorf("link %d has %d characters, takes %d MiB, and has the problem %v", i, len(code), size, p)
 		}
 	}
 }

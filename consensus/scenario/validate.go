@@ -68,18 +68,22 @@ func (s *Setup) checkRulesOff() error {
 	return nil
 }
 
-// checkDisks returns an error if a disk is too large or belongs to no node.
+// checkDisks returns an error if the disks are too large, or if one belongs to no node.
 func (s *Setup) checkDisks() error {
-	disksOfNodes := 0
+	disksOfNodes, totalBytes := 0, 0
 	for id := consensus.NodeID(1); int(id) <= s.Nodes; id++ {
 		disk, ok := s.Disks[id]
 		if !ok {
 			continue
 		}
 		disksOfNodes++
+		totalBytes += len(disk)
 		if len(disk) > DiskMax {
 			return phrase.Errorf("the disk of {1} holds {2} bytes, at most {3} are allowed", endpointName(id), len(disk), DiskMax)
 		}
+	}
+	if bytesMax := TextMax / 2; totalBytes > bytesMax { // a script has two digits for each byte
+		return phrase.Errorf("the disks hold {1} bytes together, at most {2} are allowed", totalBytes, bytesMax)
 	}
 	if disksOfNodes != len(s.Disks) {
 		return phrase.Errorf("a disk belongs to a node that does not exist; {1}", existingNodesText(s.Nodes))

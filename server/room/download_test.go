@@ -2,8 +2,10 @@ package room
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/server/limit"
 )
@@ -65,6 +67,7 @@ func TestGuestsCauseFewLongWrites(t *testing.T) {
 	l.room.dirty = true
 	for address, allowsAll := range map[string]bool{school: true, "192.0.2.1": false} {
 		guest := l.enter("Guest", "", address)
+		l.room.guestWrites.Spend(int64(l.now), guest.from, visitorWriteRate, visitorWriteRate.Burst-8<<10)
 		for range 20 {
 			guest.ask(frame.Conduct{Verb: frame.Rename, Text: "Guest"})
 			l.pump()
@@ -72,5 +75,37 @@ func TestGuestsCauseFewLongWrites(t *testing.T) {
 		if refusals := len(guest.refused); allowsAll && refusals > 0 || !allowsAll && refusals < 10 {
 			t.Errorf("%d of 20 requests from %s were refused", refusals, address)
 		}
+	}
+}
+
+// A class behind another router than its teacher's gets in and can work, even with the longest tape.
+func TestALongRecordKeepsNoClassOut(t *testing.T) {
+	l := newLab(t, "nodes 3\n", 94)
+	l.enter("Ada", l.owner, "198.51.100.1")
+	l.room.recordBytes = tapeBytesMax
+	for i := range 30 * 4 {
+		if !l.room.allowGuestWrite(limit.VisitorOf("192.0.2.1")) {
+			t.Fatalf("write %d is refused", i+1)
+		}
+	}
+}
+
+// Long commands would make the room so large that it is the first to sleep when memory is scarce.
+func TestGuestsSendFewLongCommands(t *testing.T) {
+	l, tabs := class(t, "nodes 3\nclients 2\n", 94)
+	tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
+	tabs[0].conduct(frame.Play, 0, 0)
+	mallory := l.enter("Mallory", "", "192.0.2.1")
+	for range 50 {
+		mallory.act("request c1: set x " + strings.Repeat("y", 990))
+		l.until(2 * Second)
+	}
+	if n := len(mallory.acted); n < 30 || n > 40 {
+		t.Errorf("%d of 50 long commands were taken", n)
+	}
+	mallory.refused = nil
+	mallory.act("request c1: set x 1")
+	if l.until(Second); len(mallory.refused) > 0 {
+		t.Errorf("a short command is refused: %q", mallory.refused)
 	}
 }

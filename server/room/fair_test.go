@@ -56,6 +56,7 @@ func TestComingAndGoingIsLimited(t *testing.T) {
 func TestStrangersSlowNoQuestions(t *testing.T) {
 	for name, meanwhile := range map[string]func(*tab){
 		"stays":          func(*tab) {},
+		"is restored":    func(x *tab) { x.l.stopAndReconnect() },
 		"leaves":         (*tab).lose,
 		"comes and goes": func(x *tab) { x.lose(); x.connect(); x.l.pump(); x.lose() },
 	} {

@@ -23,8 +23,10 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 		return
 	}
 	isOwner := hashToken(hello.Token) == r.ownerKeyHash
+	known := r.memberByToken(hello.Token)
+	isNeeded := isOwner || known != nil && (known.isOwner || r.hasSeat(known))
 	switch {
-	case !isOwner && !r.allowGuestWrite(c.visitor):
+	case !isNeeded && !r.allowGuestWrite(c.visitor):
 		r.closeConn(c, closeTryAgainLater, tooMuchSent)
 	case hello.Token == "" || isOwner:
 		r.admitNewcomer(now, c, hello, isOwner)
@@ -41,8 +43,6 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 		r.closeConn(c, hosting.CloseRemoved, "the owner has sent you away")
 	case m == nil:
 		r.closeConn(c, hosting.CloseUnknownToken, "nobody in this room has this token")
-	case m.conn == nil && m.isBystander():
-		r.readmitBystander(now, c, m, hello)
 	case m.conn == nil:
 		r.connectMember(now, c, m, hello)
 	case m.conn.workerInstance == hello.Instance:
@@ -57,19 +57,6 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 		c.deadline = now + r.config.Limits.ProbeTimeout
 		r.sendFrame(m.conn, hosting.Append(nil, hosting.Probe{}))
 	}
-}
-
-// readmitBystander treats a bystander who comes back like a newcomer from that address. Otherwise a stranger could join
-// many times in advance, and use another token after each missed question and after each removal.
-func (r *Room) readmitBystander(now RealTime, c *conn, m *member, hello *hosting.Hello) {
-	watchOnly, refusal := r.checkBan(now, c.visitor)
-	if refusal != "" && !m.watchOnly {
-		r.closeConn(c, hosting.CloseRemoved, refusal)
-		return
-	}
-	m.watchOnly = m.watchOnly || watchOnly
-	r.setMisses(m, max(m.missedQuestions, r.missesByVisitor.AmountOf(c.visitor)))
-	r.connectMember(now, c, m, hello)
 }
 
 // admitNewcomer makes a new member of a tab, or closes its connection with the reason.
@@ -101,7 +88,7 @@ func (r *Room) admitNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwne
 	hello.Token = NewToken()
 	m := r.addMember(hashToken(hello.Token), hello.Name)
 	m.isOwner = isOwner
-	r.setMisses(m, r.missesByVisitor.AmountOf(c.visitor))
+	r.setMisses(m, r.missesOf(c.visitor))
 	m.watchOnly = watchOnly
 	if watchOnly {
 		m.name = defaultName

@@ -28,7 +28,6 @@ type member struct {
 	watchOnly        bool // can only watch until the owner gives them a node, see ban
 	missedQuestions  int  // how many questions they did not answer in time
 	probationAnswers int  // answers that they have to give before the World waits for them again, see setMisses
-	hasAnswered      bool // they have answered a question
 	skipsQuestions   bool // they have sent frame.SkipQuestions, and have not answered since
 
 	requestBucket limit.Bucket
@@ -56,12 +55,27 @@ var (
 	memberPartRate, visitorPartRate = limit.PerSecond(32, 270), limit.PerSecond(128, 1000)
 	// Newcomers from one address.
 	visitorJoinRate = limit.Rate{Burst: 120, Every: int64(2 * Second)}
-	// The KiB of long records that the guests from one address make the room write.
-	visitorWriteRate = limit.PerSecond(256, 16<<10)
+	// The KiB of long records that the guests from one address make the room write. The burst lets thirty of them join,
+	// take a node and bring a file while the tape is as long as it can be.
+	visitorWriteRate = limit.PerSecond(512, 256<<10)
+	// The bytes of long commands of the guests from one address. Each node keeps a copy of them.
+	visitorCommandRate = limit.PerSecond(16, 32<<10)
 )
 
 // freeRecordBytes is the part of a record that does not count against visitorWriteRate. A lesson needs less.
 const freeRecordBytes = 256 << 10
+
+// freeCommandBytes is the part of a command that does not count against visitorCommandRate.
+const freeCommandBytes = 64
+
+// allowGuestCommand counts the bytes of a command, and reports whether it is allowed. The memory of a room counts
+// against its maker, and the largest room sleeps first. So a stranger must not be able to make a class's room large.
+func (r *Room) allowGuestCommand(m *member, command string) bool {
+	if len(command) <= freeCommandBytes || m.visitor == 0 || r.isOwnerAddress(m.visitor) {
+		return true
+	}
+	return r.guestCommands.Take(int64(r.now), m.visitor, visitorCommandRate, len(command)-freeCommandBytes) == 0
+}
 
 // allowGuestWrite counts the write of the room that a request or a Hello may cause, and reports whether it is allowed.
 // After many long records the relay lets the room rest, and everybody would notice that.
@@ -130,11 +144,6 @@ func (m *member) isExcused() bool { return m.probationAnswers > 0 || m.watchOnly
 
 // takesQuestions reports whether a member can and wants to answer. The page on a projector does not.
 func (m *member) takesQuestions() bool { return !m.watchOnly && !m.skipsQuestions }
-
-// isBystander reports whether a member is a guest who has neither answered a question nor held a node.
-func (m *member) isBystander() bool {
-	return !m.isOwner && !m.hasAnswered && m.everHeldNodes == consensus.NodeSet{}
-}
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.
 func (r *Room) allowVisibleChange(now RealTime, m *member) bool {

@@ -54,6 +54,9 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 	if err == nil {
 		err = r.checkAction(c.member, &a)
 	}
+	if err == nil && !r.allowGuestCommand(c.member, a.Text) {
+		err = errors.New("many long commands have come from your network: send a shorter one")
+	}
 	if err == nil {
 		a.Text = strings.Clone(a.Text) // a substring would keep the whole line in memory, with any number of blanks
 		r.pendingOps = append(r.pendingOps, operation{

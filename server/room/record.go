@@ -44,6 +44,8 @@ type roomRecord struct {
 	LastQuestion uint32
 	QuestionDue  consensus.Time // the virtual time at which the lesson stops next; 0: there is none
 	AnswerTime   RealTime       // the time that is left for answers
+	ExcusedTime  RealTime       // the same for excused members
+	Misses       []Visitor      // see Room.misses
 	LessonStep   uint32
 	ReadingTime  RealTime // the time that is left for reading; 0: nobody reads
 }
@@ -56,6 +58,9 @@ type memberRecord struct {
 	Held           consensus.NodeSet // the nodes that the member has ever held
 	Owner, Watches bool              // the member may do everything; the member can only watch
 	File           frame.File
+
+	MissedQuestions, ProbationAnswers int
+	SkipsQuestions                    bool
 }
 
 // seatRecord is the stored part of a seat.
@@ -155,6 +160,7 @@ func (r *Room) makeRecord() *roomRecord {
 		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,
 		Asking: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
+		ExcusedTime: max(q.excusedDeadline-r.now, 0), Misses: r.misses,
 	}
 	if r.isReading() {
 		rec.ReadingTime = max(q.readingUntil-r.now, 1) // 0 would mean that nobody reads
@@ -166,6 +172,7 @@ func (r *Room) makeRecord() *roomRecord {
 		rec.Members = append(rec.Members, memberRecord{
 			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
 			Owner: m.isOwner, Watches: m.watchOnly, File: m.engineFile,
+			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers, SkipsQuestions: m.skipsQuestions,
 		})
 	}
 	for i := range r.seats {

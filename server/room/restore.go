@@ -88,10 +88,12 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 func (r *Room) restoreMembers(rec *roomRecord) {
 	r.ownerKeyHash = rec.Key
 	r.nextMemberNumber = rec.NextMember
+	r.misses = rec.Misses
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
 			disconnectedAt: r.now, isOwner: m.Owner, watchOnly: m.Watches, engineFile: m.File,
+			missedQuestions: m.MissedQuestions, probationAnswers: m.ProbationAnswers, skipsQuestions: m.SkipsQuestions,
 		})
 	}
 	for _, b := range rec.Bans {
@@ -213,6 +215,9 @@ func (r *Room) restoreQuestions(rec *roomRecord) {
 	}
 	if rec.AnswerTime > 0 {
 		q.deadline = r.now + rec.AnswerTime
+	}
+	if rec.ExcusedTime > 0 {
+		q.excusedDeadline = r.now + rec.ExcusedTime
 	}
 }
 

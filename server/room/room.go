@@ -66,10 +66,11 @@ type Room struct {
 	conns            []*conn
 	connByPeer       map[Peer]*conn
 
-	// Rate limits and counts for all members from one address.
+	// Rate limits for all members from one address.
 	requestBuckets, idleMessageRates, changeBuckets, joinBuckets, partBuckets limit.Table
-	guestWrites                                                               limit.Table
-	missesByVisitor                                                           limit.Shares // questions that they did not answer in time
+	guestWrites, guestCommands                                                limit.Table
+
+	misses []Visitor // for each question that was not answered in time, the addresses of those members; the oldest first
 
 	unattended      bool     // no member is connected
 	attendedSince   RealTime // when a member came into the empty room

@@ -2,6 +2,7 @@ package room
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 
 	"parley/consensus"
@@ -462,6 +463,19 @@ func (x *tab) ping() {
 // kill simulates SIGKILL of the relay, and restores the room from the store. All connections break without notice.
 func (l *lab) kill() {
 	l.restart(l.store)
+}
+
+// stopAndReconnect is stop, after which the tabs that were open come back.
+func (l *lab) stopAndReconnect() {
+	open := slices.DeleteFunc(slices.Clone(l.tabs), func(x *tab) bool { return !x.open })
+	record := l.room.Stop(l.now)
+	l.store, l.stored = record, durableOf(l.room)
+	l.now -= Second // restart adds it again
+	l.restart(record)
+	for _, x := range open {
+		x.connect()
+	}
+	l.pump()
 }
 
 // stop shuts the relay down gracefully and starts it again.

@@ -229,7 +229,7 @@ func (r *Room) excuse(m *member) { r.setProbation(m, max(m.probationAnswers, 1))
 // address. After one miss, the member has to give one answer before the World waits for them again. Each further miss
 // doubles that number. So nobody can make the class wait often by answering now and then, or by joining again.
 func (r *Room) setMisses(m *member, misses int) {
-	m.missedQuestions = misses
+	m.missedQuestions, r.dirty = misses, true
 	if misses > 0 {
 		r.setProbation(m, 1<<min(misses-1, probationDoublingsMax))
 	}
@@ -238,6 +238,7 @@ func (r *Room) setMisses(m *member, misses int) {
 // setProbation sets how many answers a member has to give before the World waits for them.
 func (r *Room) setProbation(m *member, answers int) {
 	r.stateChanged = r.stateChanged || (m.probationAnswers > 0) != (answers > 0)
+	r.dirty = r.dirty || m.probationAnswers != answers
 	m.probationAnswers = answers
 }
 
@@ -281,13 +282,19 @@ func (r *Room) countMisses() {
 	}
 }
 
-// missesMax bounds the memory of Room.missesByVisitor. A class does not miss that many questions.
+// missesMax is how many misses of addresses a room remembers. A class does not miss that many questions.
 const missesMax = 1000
 
-// countVisitorMiss counts a question that a visitor has not answered in time. At missesMax, all counts are reset.
+// countVisitorMiss counts a question that a visitor has not answered in time.
 func (r *Room) countVisitorMiss(v Visitor) {
-	if r.missesByVisitor.Total() >= missesMax {
-		r.missesByVisitor = limit.Shares{}
+	r.misses = append(r.misses[max(0, len(r.misses)-missesMax+1):], v)
+}
+
+// missesOf returns how many questions a visitor has missed. The misses of their networks count in part.
+func (r *Room) missesOf(v Visitor) int {
+	var shares limit.Shares
+	for _, other := range r.misses {
+		shares.Add(other, 1)
 	}
-	r.missesByVisitor.Add(v, 1)
+	return shares.AmountOf(v)
 }

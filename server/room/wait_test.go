@@ -348,32 +348,6 @@ func TestThrottle(t *testing.T) {
 	}
 }
 
-// A stranger joins many times in advance, and comes back with another token each time.
-func TestSpareTokensGainNothing(t *testing.T) {
-	l, ada, fay, gil := lessonRoom(t)
-	var spares []*tab
-	for range 5 {
-		spares = append(spares, l.enter("Mallory", "", "192.0.2.1"))
-		spares[len(spares)-1].lose()
-	}
-	l.until(Minute)
-	for i, mallory := range spares[:4] {
-		mallory.connect()
-		question := l.pose(ada, uint64(i+1))
-		fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
-		gil.ask(frame.Choose{QuestionNumber: question, Choice: 1})
-		if l.until(Second); (l.room.questions.deadline != 0) != (i == 0) {
-			t.Errorf("at question %d, the World waits: %t", i+1, i != 0)
-		}
-		l.until(Minute)
-	}
-	ada.ask(frame.Conduct{Verb: frame.Remove, Member: spares[0].joined.Member})
-	l.until(Second)
-	spares[4].connect()
-	l.until(Second)
-	l.refuses(spares[4], frame.Conduct{Verb: frame.Claim}, errWatchOnly.Error())
-}
-
 // The class has missed a question that a stranger has answered. The stranger cannot close the next one for them.
 func TestAQuickStrangerKeepsNoClassOut(t *testing.T) {
 	for name, addresses := range map[string][]string{

@@ -206,6 +206,31 @@ func TestAClassCallsTheAPIAtOnce(t *testing.T) {
 	pupils.Wait()
 }
 
+// Two networks keep all places of the API busy with slow requests. As soon as one place is free, a class keeps it.
+func TestSlowRequestsGoLast(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits for slow requests")
+	}
+	l := own(t, editedBuild(t, "gate.mjs", `const answer = await api`, `await scheduler.wait(request.url.endsWith("?slow") ? 5000 : 0);`+"\n$0"))
+	t.Parallel()
+	var strangers, pupils sync.WaitGroup
+	var answered atomic.Int32
+	for n := range 9 {
+		strangers.Go(func() {
+			ask(t, "GET", l.URL+"/healthz?slow", "", "CF-Connecting-IP", fmt.Sprint(1+n%2, ".0.0.1"))
+			answered.Add(1)
+		})
+	}
+	time.Sleep(time.Second)
+	for range 10 {
+		pupils.Go(func() { ask(t, "GET", l.URL+"/healthz", "", "CF-Connecting-IP", "192.0.2.1") })
+	}
+	if pupils.Wait(); answered.Load() > 6 {
+		t.Errorf("the class has waited for %d slow requests", answered.Load())
+	}
+	strangers.Wait()
+}
+
 // A stranger with a network of 48 bits keeps many requests waiting. A teacher's request does not wait for all of them.
 func TestNetworksTakeTurnsAtTheAPI(t *testing.T) {
 	if testing.Short() {

@@ -12,10 +12,14 @@ const placeMaxMs = 12_000;
 // checkMs is how often a waiting request looks for places that were lost in this way.
 const checkMs = 2000;
 
+// slowMs is the time above which a request counts as slow. Its network then goes last, for as long as the request took.
+const slowMs = 1000;
+
 export class Turns {
   #placesMax;
   #networkPlacesMax;
   #places = new Set(); // for each request that works: its wide network, and the time at which it loses its place
+  #slowUntil = new Map(); // for each wide network that goes last: until when
   #waiting = new FairQueue(); // for each request: its wide network, its deadline, and a function that admits it
 
   // placesMax requests may work at once, and networkPlacesMax of them from one wide network.
@@ -38,9 +42,12 @@ export class Turns {
     clearTimeout(timer);
     clearInterval(checker);
     if (!place) this.#waiting.remove(networks, request); // otherwise it would use up a turn of its network
+    const start = Date.now();
     try {
       return place && (await work());
     } finally {
+      const end = Date.now();
+      if (end - start > slowMs) this.#slowUntil.set(networks[0], end + (end - start));
       this.#places.delete(place);
       this.#admitWaiting();
     }
@@ -51,7 +58,10 @@ export class Turns {
     const now = Date.now(), places = this.#places;
     for (const place of places) if (now > place.lostAt) places.delete(place);
     const mayEnter = (network) => [...places].filter((place) => place.network === network).length < this.#networkPlacesMax;
-    for (let request; places.size < this.#placesMax && (request = this.#waiting.shift(mayEnter)); ) {
+    for (const [network, until] of this.#slowUntil) if (now > until) this.#slowUntil.delete(network);
+    const goesFirst = (network) => mayEnter(network) && !this.#slowUntil.has(network);
+    const next = () => this.#waiting.shift(goesFirst) ?? this.#waiting.shift(mayEnter);
+    for (let request; places.size < this.#placesMax && (request = next()); ) {
       if (now >= request.deadline) continue; // the runtime has cancelled it
       const place = { network: request.network, lostAt: now + placeMaxMs };
       places.add(place);

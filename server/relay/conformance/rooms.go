@@ -300,6 +300,7 @@ func RunRestartTests(t *testing.T, r Relay) {
 	c.restartDuringRun()
 	c.restartInSecondRun()
 	c.restartInLesson()
+	c.restartAfterAMissedQuestion()
 	testRestartWithOwnEngines(t, r)
 }
 
@@ -396,6 +397,21 @@ func (c *classroom) restartInLesson() {
 	c.getReply(secondGuest, frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time > stopTime })
 	c.checkSameRun()
+}
+
+// restartAfterAMissedQuestion checks that the room still knows for whom it does not wait. On Cloudflare a room is
+// restored after each pause of the teacher, and a silent stranger would then hold up each question.
+func (c *classroom) restartAfterAMissedQuestion() {
+	const lessonStep = 4
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: lessonStep})
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Questions.MillisLeft > 0 && v.Questions.List[0].Index == lessonStep })
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // closes the question
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Members[firstGuest].Excused })
+	c.restartRelay(reconnectAtOnce)
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
+	if guest := c.bots[ownerBot].View().Room.Members[firstGuest]; !guest.Excused {
+		c.Errorf("after a restart, the room waits for %+v again", guest)
+	}
 }
 
 // testGame checks that a player of "Who is it?" gets the events of one node, and the owner none, until the game is over.
