@@ -174,7 +174,7 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) error {
 // applyQuorums applies a record of the kind recordQuorums, or returns what is wrong with it.
 func (d *Disk) applyQuorums(payload []byte) error {
 	if len(payload) != quorumsPayloadBytes {
-		return errors.New("has an unknown kind")
+		return errors.New("has invalid quorums")
 	}
 	acceptors := consensus.NodeSet{binary.LittleEndian.Uint64(payload), binary.LittleEndian.Uint64(payload[8:])}
 	q := quorums{acceptors: acceptors, phase1: int(payload[16]), phase2: int(payload[17])}

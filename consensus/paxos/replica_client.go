@@ -17,12 +17,25 @@ type pendingRequest struct {
 	command       []byte
 }
 
+// longQueueMin is the number of pending requests from which an expiry is not queued a second time. A node that stops and
+// resumes learning waits for all deadlines again. So the queue could grow without end, and one step would propose all of it.
+const longQueueMin = 1024
+
 // queueExpiries queues a command for each deadline that has passed, like the request of a client.
 func (r *replica) queueExpiries(expiries []consensus.Request) {
 	for _, request := range expiries {
+		if len(r.pendingRequests) >= longQueueMin && r.isPending(&request) {
+			continue
+		}
 		pending := pendingRequest{client: request.Client, seq: request.Seq, command: request.Command}
 		r.pendingRequests = append(r.pendingRequests, pending)
 	}
+}
+
+func (r *replica) isPending(request *consensus.Request) bool {
+	return slices.ContainsFunc(r.pendingRequests, func(pending pendingRequest) bool {
+		return pending.client == request.Client && pending.seq == request.Seq
+	})
 }
 
 // handleDuplicate: if the request was executed before, the node repeats the stored answer. It ignores a request that is

@@ -1,6 +1,7 @@
 package paxos
 
 import (
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -160,5 +161,30 @@ func TestCommandsInMemoryCountAsCached(t *testing.T) {
 	}
 	if got := cachedBytes(h); got < len(command) {
 		t.Errorf("a proposer caches %d bytes after a promise with a command of %d", got, len(command))
+	}
+}
+
+func TestRepeatedExpiriesDoNotPileUp(t *testing.T) {
+	var r replica
+	for range 100 {
+		for id := range uint32(256) {
+			r.queueExpiries([]consensus.Request{{Client: consensus.Clock, Seq: id}})
+		}
+	}
+	r.queueExpiries([]consensus.Request{{Client: consensus.Clock, Seq: 256}})
+	if n := len(r.pendingRequests); n != longQueueMin+1 {
+		t.Errorf("%d requests are pending", n)
+	}
+}
+
+// A node that is a quorum by itself decides all pending commands in one step. Its stack stays small.
+func TestManyPendingCommandsNeedLittleStack(t *testing.T) {
+	defer debug.SetMaxStack(debug.SetMaxStack(1 << 20))
+	s := newHand(t, Synod(), 1).engines[1].(*synod)
+	for id := range uint32(3000) {
+		s.queueExpiries([]consensus.Request{{Client: consensus.Clock, Seq: id + 1, Command: []byte("expire 1")}})
+	}
+	if s.executeAndPropose(new(consensus.Effects)); len(s.pendingRequests) > 0 || s.commit != 3000 {
+		t.Errorf("%d commands are pending, and %d are chosen", len(s.pendingRequests), s.commit)
 	}
 }

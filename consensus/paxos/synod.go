@@ -21,6 +21,7 @@ type synod struct {
 	// The proposer has at most one state for a slot, ascending by slot.
 	proposerStates []proposerState
 	retry          retryTimer
+	proposeDepth   int // how many calls of proposePendingRequests are running; 0 between steps
 
 	nextPeerToAsk int // a position in peers
 }
@@ -192,7 +193,7 @@ func (s *synod) isAcceptor() bool { return s.quorums.acceptors.Has(s.id) }
 // ensureInstance returns the state of a slot, and creates it if necessary. The slot must be 1 to AheadMax slots beyond
 // the commit index.
 func (s *synod) ensureInstance(slot consensus.Index) *instance {
-	for len(s.openSlots) < int(slot-s.baseSlot) {
+	for len(s.openSlots) < int(slot)-int(s.baseSlot) {
 		s.openSlots = append(s.openSlots, instance{})
 	}
 	return &s.openSlots[slot-s.baseSlot-1]

@@ -137,15 +137,14 @@ func (s *synod) handleSlotRequest(request *consensus.Request, out *consensus.Eff
 	}
 }
 
-func (s *synod) isPending(request *consensus.Request) bool {
-	return slices.ContainsFunc(s.pendingRequests, func(w pendingRequest) bool {
-		return w.client == request.Client && w.seq == request.Seq
-	})
-}
-
 // proposePendingRequests proposes each pending command that has no slot yet, in the first undecided slot in
 // which this node proposes nothing else.
 func (s *synod) proposePendingRequests(out *consensus.Effects) {
+	if s.proposeDepth == proposeDepthMax {
+		return // the loop of the caller goes on
+	}
+	s.proposeDepth++
+	defer func() { s.proposeDepth-- }()
 	for i := 0; i < len(s.pendingRequests); i++ {
 		if s.pendingRequests[i].slot != 0 {
 			continue
@@ -166,6 +165,10 @@ func (s *synod) proposePendingRequests(out *consensus.Effects) {
 		}
 	}
 }
+
+// proposeDepthMax bounds a recursion. If a node is a quorum by itself, a proposal decides its slot at once, and that calls
+// proposePendingRequests again.
+const proposeDepthMax = 64
 
 // A command loses a slot if another value is chosen there. After more than lossesBeforeSkip losses, the node skips some
 // free slots. Otherwise a slow node could lose every slot to a faster one.
