@@ -123,3 +123,13 @@ func TestASmallerQuorumCountsTheVotesThatAreThere(t *testing.T) {
 	n.take(consensus.Input{Kind: consensus.InputConfigure, Settings: consensus.Settings{Off: n.rulesOff.With(ruleTwoThirds)}})
 	n.check(n.height == 2 && n.fired(ruleTwoThirds, 0), "three of five decide, and the node says so")
 }
+
+func TestARoundHoldsFewStatementsOfASigner(t *testing.T) {
+	var log rounds
+	for hash := range uint32(1000) {
+		log.add(statement{kind: KindPrevote, signer: 1, term: 1, value: value{hash: hash}})
+	}
+	if !log.add(statement{kind: KindPrevote, signer: 2, term: 1}) || len(log[0].statements) != signerStatementsMax+1 {
+		t.Errorf("the round has %d statements", len(log[0].statements))
+	}
+}

@@ -152,15 +152,24 @@ func (all rounds) within(r termRange) rounds {
 	return all[from:max(from, to)]
 }
 
-// add adds a statement. It reports whether the statement is new.
+// signerStatementsMax is how many statements of one signer a round holds. An honest node signs three, and a liar a few
+// more. But a node that is wiped again and again could sign thousands, and their round would not fit into a message.
+const signerStatementsMax = 16
+
+// add adds a statement, and reports whether it did. It ignores a duplicate, and statements beyond signerStatementsMax.
 func (all *rounds) add(s statement) bool {
 	i, ok := all.find(s.term)
 	if !ok {
 		*all = slices.Insert(*all, i, round{term: s.term})
 	}
 	r := &(*all)[i]
-	if slices.ContainsFunc(r.statements, func(o statement) bool { return s.equal(&o) }) {
-		return false
+	bySigner := 0
+	for k := range r.statements {
+		if other := &r.statements[k]; other.signer == s.signer {
+			if bySigner++; s.equal(other) || bySigner == signerStatementsMax {
+				return false
+			}
+		}
 	}
 	r.statements = append(r.statements, s)
 	return true
