@@ -1,6 +1,7 @@
 package check
 
 import (
+	"maps"
 	"slices"
 
 	"parley/consensus"
@@ -14,7 +15,7 @@ const ReportsMax = 1000
 // an independent clone.
 type reporter struct {
 	invariants   []consensus.Invariant
-	reportedKeys []violationKey // clones share it, so it is never changed in place
+	reportedKeys map[violationKey]bool // clones share it, so it is never changed in place
 }
 
 // violationKey identifies a reported violation.
@@ -37,9 +38,11 @@ func (r *reporter) report(invariant string, v trace.Event, out func(trace.Event)
 // ReportsMax is reached.
 func (r *reporter) reportOnce(invariant string, key violationKey, v trace.Event, out func(trace.Event)) {
 	key.invariant = invariant
-	if len(r.reportedKeys) < ReportsMax && !slices.Contains(r.reportedKeys, key) {
+	if len(r.reportedKeys) < ReportsMax && !r.reportedKeys[key] {
 		r.report(invariant, v, func(violation trace.Event) {
-			r.reportedKeys = append(slices.Clip(r.reportedKeys), key)
+			keys := map[violationKey]bool{key: true}
+			maps.Copy(keys, r.reportedKeys)
+			r.reportedKeys = keys
 			out(violation)
 		})
 	}

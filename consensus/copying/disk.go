@@ -3,6 +3,7 @@ package copying
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/record"
@@ -41,6 +42,7 @@ func (n *Node) replayRecord(kind byte, payload []byte) error {
 		if i != n.lastIndex()+1 || i > LogMax || !isWellFormed(&e) {
 			return errors.New("holds an entry that cannot follow the one before")
 		}
+		e.Command = slices.Clone(e.Command) // a part of the disk would keep all of it in memory
 		n.log = append(n.log, e)
 	case kind == recordTakeover && len(payload) == record.PairSize:
 		n.term = consensus.Term(binary.LittleEndian.Uint32(payload))

@@ -124,6 +124,24 @@ func TestSnapshotsUnderWayCountAsCached(t *testing.T) {
 	}
 }
 
+// longAnswer is a state machine whose answer is too long for a snapshot.
+type longAnswer struct{ consensus.Machine }
+
+func (longAnswer) Apply([]byte) []byte { return make([]byte, snapshotAnswerBytesMax+1) }
+
+func TestNoSnapshotHoldsVeryLongAnswers(t *testing.T) {
+	c := led(t, 3, nil)
+	c.write(1)
+	r, snapshot := c.raft(1), []consensus.Operation{{Kind: opSnapshot, Node: 1}}
+	if err := r.CheckOperations(snapshot); err != nil {
+		t.Fatal(err)
+	}
+	r.sessions.Apply(longAnswer{}, consensus.Request{Client: consensus.Client(1), Seq: 1})
+	if r.CheckOperations(snapshot) == nil {
+		t.Error("the leader would take the snapshot")
+	}
+}
+
 func TestAHeartbeatRepeatsThePieceForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
 	c := led(t, 3, nil)
 	c.crash(3)

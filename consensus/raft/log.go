@@ -168,7 +168,7 @@ func (l *log) sharedCopy() log {
 
 // entriesAfter returns the entries after index i in one slice.
 func (l *log) entriesAfter(i consensus.Index) []consensus.Entry {
-	all := make([]consensus.Entry, 0, l.lastIndex()-i)
+	all := make([]consensus.Entry, 0, int(l.lastIndex())-int(i))
 	for i++; i <= l.lastIndex(); i++ {
 		all = append(all, l.entryAt(i))
 	}

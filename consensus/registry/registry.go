@@ -162,8 +162,8 @@ func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) erro
 	return nil
 }
 
-// initialStateOnly is a state machine that stays in its initial state, and loads no other. Any other state could break the invariants on
-// which the machine relies.
+// initialStateOnly is a state machine that stays in its initial state, and loads no other. Another state could break the
+// invariants on which the machine relies.
 type initialStateOnly struct {
 	consensus.Saver
 	refusedState bool

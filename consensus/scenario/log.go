@@ -257,6 +257,10 @@ func formatLogCommand(command string) string {
 // sends these commands during the run, so the trace does not contain their texts.
 func (s *Setup) VisitStoredCommands(visit func(client consensus.NodeID, seq uint32, command string)) {
 	for id := consensus.NodeID(1); int(id) <= s.Nodes; id++ {
-		record.VisitEntries(s.Disks[id], func(e consensus.Entry) { visit(e.Client, e.Seq, string(e.Command)) })
+		record.VisitEntries(s.Disks[id], func(e consensus.Entry) {
+			if len(e.Command) <= consensus.CommandMax { // a longer one is damage
+				visit(e.Client, e.Seq, string(e.Command))
+			}
+		})
 	}
 }

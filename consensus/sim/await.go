@@ -54,7 +54,11 @@ func (w *World) doWaitingActions(f flight) {
 	all := w.waitingActions
 	w.waitingActions = slices.DeleteFunc(slices.Clone(all), matches)
 	for _, a := range all {
-		if matches(a) {
+		switch {
+		case !matches(a):
+		case slices.ContainsFunc(w.waitingActions, matches): // an earlier one has searched all flights in vain
+			w.waitingActions = append(w.waitingActions, a)
+		default:
 			w.doAction(a.actionNumber)
 		}
 	}
