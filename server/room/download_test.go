@@ -109,3 +109,26 @@ func TestGuestsSendFewLongCommands(t *testing.T) {
 		t.Errorf("a short command is refused: %q", mallory.refused)
 	}
 }
+
+// In a lesson, a guest says again and again that their tab has lost its engine.
+func TestFewLongCatchUps(t *testing.T) {
+	l, tabs := class(t, classScript, 76)
+	ada, mallory := tabs[0], tabs[1]
+	ada.ask(frame.Load{Script: "nodes 5\nclients 2\npace 20/s\n", Lesson: "leader-crash"})
+	ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
+	ada.conduct(frame.Play, 0, 0)
+	l.until(10 * Second)
+	l.rest(ada)
+	inputs, catchUps := len(l.room.seat(2).catchUpInputs), 0
+	for range 30 {
+		clear(mallory.engines)
+		mallory.lose()
+		mallory.connect()
+		if l.pump(); mallory.engines[2] != nil {
+			catchUps++
+		}
+	}
+	if catchUps != memberCrashRate.Burst {
+		t.Errorf("the guest has got %d inputs %d times", inputs, catchUps)
+	}
+}

@@ -29,6 +29,7 @@ type member struct {
 	missedQuestions  int  // how many questions they did not answer in time
 	probationAnswers int  // answers that they have to give before the World waits for them again, see setMisses
 	skipsQuestions   bool // they have sent frame.SkipQuestions, and have not answered since
+	hasSecondChance  bool // set by an answer or a miss; cleared when the World waits in vain while they are excused
 
 	requestBucket limit.Bucket
 	changeBucket  limit.Bucket // changes that everybody sees, such as a new name
@@ -77,7 +78,7 @@ func (r *Room) allowGuestCommand(m *member, command string) bool {
 	return r.guestCommands.Take(int64(r.now), m.visitor, visitorCommandRate, len(command)-freeCommandBytes) == 0
 }
 
-// allowGuestWrite counts the write of the room that a request or a Hello may cause, and reports whether it is allowed.
+// allowGuestWrite counts a request or a Hello as one write of the room, and reports whether it is allowed.
 // After many long records the relay lets the room rest, and everybody would notice that.
 func (r *Room) allowGuestWrite(from Visitor) bool {
 	if r.recordBytes <= freeRecordBytes || from == 0 || r.isOwnerAddress(from) {

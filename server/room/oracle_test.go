@@ -31,7 +31,7 @@ func durableOf(r *Room) durable {
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
 		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner, Watches: m.watchOnly,
-			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers, SkipsQuestions: m.skipsQuestions}
+			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers, SkipsQuestions: m.skipsQuestions, HasSecondChance: m.hasSecondChance}
 	}
 	for i := range r.seats[:min(len(r.seats), len(d.holders))] {
 		d.holders[i] = memberNumberOf(r.seats[i].holder)

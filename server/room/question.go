@@ -348,7 +348,7 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	if !q.isAnsweredBy(m) {
 		r.setProbation(m, max(m.probationAnswers-1, 0))
 	}
-	m.skipsQuestions = false
+	m.skipsQuestions, m.hasSecondChance = false, true
 	q.removeAnswer(m)
 	q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: f.Choice})
 	r.questions.changed = true

@@ -60,7 +60,7 @@ type memberRecord struct {
 	File           frame.File
 
 	MissedQuestions, ProbationAnswers int
-	SkipsQuestions                    bool
+	SkipsQuestions, HasSecondChance   bool
 }
 
 // seatRecord is the stored part of a seat.
@@ -160,7 +160,10 @@ func (r *Room) makeRecord() *roomRecord {
 		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,
 		Asking: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
-		ExcusedTime: max(q.excusedDeadline-r.now, 0), Misses: r.misses,
+		Misses: r.misses,
+	}
+	if q.deadline != 0 && q.excusedDeadline != 0 {
+		rec.ExcusedTime = max(q.excusedDeadline-r.now, 1) // 0 would mean that the World has not waited for them
 	}
 	if r.isReading() {
 		rec.ReadingTime = max(q.readingUntil-r.now, 1) // 0 would mean that nobody reads
@@ -172,7 +175,8 @@ func (r *Room) makeRecord() *roomRecord {
 		rec.Members = append(rec.Members, memberRecord{
 			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
 			Owner: m.isOwner, Watches: m.watchOnly, File: m.engineFile,
-			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers, SkipsQuestions: m.skipsQuestions,
+			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers,
+			SkipsQuestions: m.skipsQuestions, HasSecondChance: m.hasSecondChance,
 		})
 	}
 	for i := range r.seats {

@@ -36,6 +36,7 @@ func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.recordBytes = len(encoded)
 	return r, nil
 }
 
@@ -93,7 +94,8 @@ func (r *Room) restoreMembers(rec *roomRecord) {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
 			disconnectedAt: r.now, isOwner: m.Owner, watchOnly: m.Watches, engineFile: m.File,
-			missedQuestions: m.MissedQuestions, probationAnswers: m.ProbationAnswers, skipsQuestions: m.SkipsQuestions,
+			missedQuestions: m.MissedQuestions, probationAnswers: m.ProbationAnswers,
+			skipsQuestions: m.SkipsQuestions, hasSecondChance: m.HasSecondChance,
 		})
 	}
 	for _, b := range rec.Bans {

@@ -70,7 +70,7 @@ type Room struct {
 	requestBuckets, idleMessageRates, changeBuckets, joinBuckets, partBuckets limit.Table
 	guestWrites, guestCommands                                                limit.Table
 
-	misses []Visitor // for each question that was not answered in time, the addresses of those members; the oldest first
+	misses []Visitor // each address once for each question that it has missed, the oldest first; see countMisses
 
 	unattended      bool     // no member is connected
 	attendedSince   RealTime // when a member came into the empty room

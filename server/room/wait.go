@@ -28,7 +28,7 @@ const reconnectGrace = 5 * Second
 // excusedWait is the time for the answers of excused members, if the World waits for them (see waitsForExcused).
 const excusedWait = 8 * Second
 
-// excusedWaitRate limits how often guests who answer have to wait for excused members.
+// excusedWaitRate limits how often active guests have to wait for a question that is only for excused members.
 var excusedWaitRate = limit.Rate{Burst: 3, Every: int64(Minute)}
 
 // probationDoublingsMax is how often a member's probation can double, see setMisses.
@@ -188,14 +188,19 @@ func (r *Room) startAnswerTimer(now RealTime) {
 	}
 }
 
-// waitsForExcused reports whether the World waits for the excused members among those who are asked. It has to if the
-// class is excused. Otherwise each question would close at once, or as soon as one stranger has answered, and the class
-// could never answer again. If that holds up other guests, it has a rate.
+// waitsForExcused reports whether the World waits for the excused members among those who are asked. Without such waits,
+// an excused class could never answer again. Each question would close at once, or as soon as one stranger has answered.
+// Members who have wasted their second chance do not count as part of the class.
 func (r *Room) waitsForExcused(now RealTime, present, asked []*member) bool {
-	if !slices.ContainsFunc(present, func(m *member) bool { return !m.isOwner && !m.isExcused() }) {
-		return true
+	isActive := func(m *member) bool { return !m.isExcused() }
+	switch {
+	case !slices.ContainsFunc(present, func(m *member) bool { return isActive(m) && !m.isOwner }):
+		return true // no guest is held up
+	case slices.ContainsFunc(asked, isActive):
+		hasGivenUp := func(m *member) bool { return m.isExcused() && !m.hasSecondChance }
+		return r.isClassExcused(slices.DeleteFunc(slices.Clone(asked), hasGivenUp))
 	}
-	return r.isClassExcused(asked) && r.excusedWaits.Take(int64(now), excusedWaitRate, 1) == 0
+	return len(asked) > 0 && r.excusedWaits.Take(int64(now), excusedWaitRate, 1) == 0
 }
 
 // isClassExcused reports whether most of the addresses of some members have only excused members. If some members have
@@ -262,24 +267,42 @@ func (r *Room) closeQuestions() {
 }
 
 // countMisses counts a miss for each awaited member who has not answered in time, and one for each of their addresses.
+// It also grants and removes second chances.
 func (r *Room) countMisses() {
+	r.dirty = true
 	var countedVisitors []Visitor
 	for _, m := range r.members {
 		deadline := r.answerDeadline(m)
 		justExpired := deadline <= r.now && r.now <= deadline+Second
 		switch {
 		case !r.isAwaited(m):
+			m.hasSecondChance = m.hasSecondChance && !r.hasWastedExcusedWait(m)
 		case m.conn == nil && !justExpired: // the member's absence has not delayed the others
 		case r.now < deadline: // an owner has ended the wait early
 			r.excuse(m)
+			m.hasSecondChance = true
 		default:
 			r.setMisses(m, m.missedQuestions+1)
+			m.hasSecondChance = true
 			if m.visitor != 0 && !slices.Contains(countedVisitors, m.visitor) {
 				countedVisitors = append(countedVisitors, m.visitor)
 				r.countVisitorMiss(m.visitor)
 			}
 		}
 	}
+}
+
+// hasWastedExcusedWait reports whether the World has waited in vain for this excused member. Leaving during
+// the wait counts too.
+func (r *Room) hasWastedExcusedWait(m *member) bool {
+	until := r.questions.excusedDeadline
+	if until == 0 || !r.hasUnanswered(m) {
+		return false
+	}
+	if m.conn == nil {
+		return m.disconnectedAt > until-excusedWait
+	}
+	return r.now >= until
 }
 
 // missesMax is how many misses of addresses a room remembers. A class does not miss that many questions.

@@ -384,3 +384,25 @@ func TestNobodyWaitsForAProjector(t *testing.T) {
 		t.Error("the World still waits")
 	}
 }
+
+// Silent tabs can look like the class: they have most addresses, or that of the teacher. They get one second chance.
+func TestSilentTabsGetOneSecondChance(t *testing.T) {
+	const teacher = "198.51.100.1"
+	for _, addresses := range [][]string{{"1.0.0.1", "2.0.0.1"}, {teacher}} {
+		l, ada, fay, gil := lessonRoom(t)
+		l.enter("Wall", l.owner, teacher)
+		for _, address := range addresses {
+			l.enter("Silent", "", address)
+		}
+		for step := range uint64(5) {
+			question := l.pose(ada, step+1)
+			fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
+			gil.ask(frame.Choose{QuestionNumber: question, Choice: 1})
+			if l.until(Second); (l.room.questions.deadline != 0) != (step < 2) {
+				t.Errorf("with %v, at question %d the World waits: %t", addresses, step+1, step >= 2)
+			}
+			l.until(Minute)
+			l.stopAndReconnect()
+		}
+	}
+}

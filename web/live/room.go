@@ -230,7 +230,7 @@ func (r *Room) handleRoom(f frame.Room) {
 		r.sendFirstRequests()
 	}
 	if r.IsProjector {
-		r.optOutOfQuestions()
+		r.optOutOfQuestions(isFirstState)
 	}
 	if f.State != before.State {
 		r.Announcement = r.StatusText()
@@ -257,9 +257,10 @@ func (r *Room) sendFirstRequests() {
 	r.WantsNode, r.JustCreated = false, false
 }
 
-// optOutOfQuestions asks the relay not to wait for this member's answers.
-func (r *Room) optOutOfQuestions() {
-	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && !me.Excused {
+// optOutOfQuestions asks the relay not to wait for this member's answers. A newcomer may be excused already, because
+// others at the same address have missed a question. The relay has to know all the same.
+func (r *Room) optOutOfQuestions(hasJustJoined bool) {
+	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && (hasJustJoined || !me.Excused) {
 		r.Sides[0].Send(frame.Choose{Choice: frame.SkipQuestions})
 	}
 }
