@@ -24,7 +24,7 @@ import (
 	"parley/server/site"
 )
 
-// attackers are what strangers do, each from an address of its own, again and again.
+// attackers are what strangers do, each from addresses of its own, again and again.
 var attackers = [...]struct {
 	name   string
 	many   int
@@ -39,6 +39,14 @@ var attackers = [...]struct {
 		c.ask(frame.Conduct{Verb: frame.SetPace, Value: 100_000_000_000})
 		c.ask(frame.Conduct{Verb: frame.Play})
 		c.read(ctx, 20*time.Second)
+	}},
+	{"runs rooms in bursts, from many networks at the same moment", 24, func(ctx context.Context, s *stranger) {
+		s.client = from(fmt.Sprint(20+s.random.IntN(24), ".1.0.1"))
+		c := s.enter(ctx, "nodes 9\nclients 9\npace 1000/s\n")
+		c.ask(frame.Conduct{Verb: frame.SetPace, Value: 100_000_000_000})
+		s.rest(ctx, time.Until(time.Now().Truncate(10*time.Second).Add(10*time.Second)))
+		c.ask(frame.Conduct{Verb: frame.Play})
+		c.read(ctx, 2*time.Second)
 	}},
 	{"runs rooms in which no engine has anything to do", 4, func(ctx context.Context, s *stranger) {
 		c := s.enter(ctx, "nodes 9\nclients 32\npace 100000/s\nlatency 1ms patience 1ms\nat 1s disk 60s\n")

@@ -26,10 +26,22 @@ func (r *Relay) roomConfig() room.Config {
 }
 
 // hasMemoryFor reports whether a room of a visitor may be created or woken. The last quarter of the memory is kept for
-// rooms that are awake, and for visitors with light usage. The caller holds r.mu.
+// rooms that are awake, and for visitors who use little, or at most half as much as another. The caller holds r.mu.
 func (r *Relay) hasMemoryFor(visitor limit.Visitor) bool {
+	if r.lowOnMemory {
+		return false
+	}
 	limits, used := &r.config.Limits, &r.usage.memory
-	return !r.lowOnMemory && (used.Total() <= limits.RoomsMemoryBytes/4*3 || used.AmountOf(visitor) <= limits.lightUsageBytesMax())
+	ownBytes := used.AmountOf(visitor)
+	if used.Total() <= limits.RoomsMemoryBytes/4*3 || ownBytes <= limits.lightUsageBytesMax() {
+		return true
+	}
+	for _, e := range r.rooms {
+		if e.memoryBytes > 0 && used.AmountOf(e.Maker) >= 2*ownBytes {
+			return true
+		}
+	}
+	return false
 }
 
 // setMemory records how much memory a room takes. The caller holds r.mu.
@@ -109,13 +121,16 @@ type backlog struct {
 	weight int // see rankBacklogs
 }
 
+// backlogAgeMin is added to the age of each backlog. Otherwise a sudden flood would weigh less than one slow phone.
+const backlogAgeMin = 500 * time.Millisecond
+
 // rankBacklogs returns the backlogs of all connections by ascending weight. The weight is size times age, so a fresh
-// broadcast weighs almost nothing. Each weight includes the lighter backlogs of the same visitor, so it does not help to
+// broadcast weighs little. Each weight includes the lighter backlogs of the same visitor, so it does not help to
 // spread a backlog over many connections. The caller holds r.mu.
 func (r *Relay) rankBacklogs(now time.Time) (backlogs []backlog) {
 	for c := range r.conns {
 		if bytes, since := c.backlog(); bytes > 0 {
-			backlogs = append(backlogs, backlog{c, bytes, bytes * (1 + int(now.Sub(since).Milliseconds()))})
+			backlogs = append(backlogs, backlog{c, bytes, bytes * int((backlogAgeMin + now.Sub(since)).Milliseconds())})
 		}
 	}
 	byWeight := func(a, b backlog) int { return cmp.Compare(a.weight, b.weight) }

@@ -78,6 +78,9 @@ func TestHeldMemoryIsShared(t *testing.T) {
 	if class := r.open("192.0.2.1", 30, 20); class.evictionClosure != nil || r.usage.memory.Total() != 3*249+20 {
 		t.Errorf("the class is told %v, and the rooms take %d", class.evictionClosure, r.usage.memory.Total())
 	}
+	if r.open("192.0.2.1", 2, 80); !r.hasMemoryFor(limit.VisitorOf("192.0.2.1")) {
+		t.Error("a class that works in groups gets no further room")
+	}
 }
 
 // TestOneVisitorTakesNotAll checks the bounds of what one client takes.
@@ -206,6 +209,15 @@ func TestAFreshBroadcastCutsNoClassOff(t *testing.T) {
 	if left := r.queuedBytes.Load() >> 10; slices.ContainsFunc(class, (*conn).isClosing) || left > 750 || left < 700 {
 		t.Errorf("a tab of the class was cut off, or %d KiB are left where 750 may be", left)
 	}
+	clear(r.conns)
+	r.queuedBytes.Store(0)
+	phone := queue("192.0.2.1", 10, time.Second)
+	for n := range 3 { // a sudden flood
+		queue(fmt.Sprintf("%d.0.0.1", 1+n), 350, 0)
+	}
+	if r.enforceQueueLimit(); phone.isClosing() {
+		t.Error("a fresh flood has cut a slow phone off")
+	}
 }
 
 // The writer of an aborted connection holds its message until the client reads it or the time is over.
@@ -259,17 +271,22 @@ func TestLimitsWithinTheMemoryOfTheProgram(t *testing.T) {
 	}
 }
 
-// The last quarter of the memory is for visitors who take little. When the program is low on memory, no room is created or
+// The last quarter of the memory is for visitors who take little, or half as much as another. When the program is low on memory, no room is created or
 // woken, and rooms that are awake can still be entered.
 func TestWhoGetsMemoryForARoom(t *testing.T) {
 	const maker = "192.0.2.1"
 	for _, c := range []struct {
-		own, total int
-		low, may   bool
-	}{{101, 2400, false, true}, {101, 2401, false, false}, {100, 3200, false, true}, {0, 0, true, false}} {
+		own, others, total int // others: what each other visitor takes
+		low, may           bool
+	}{
+		{101, 201, 2400, false, true}, {101, 201, 2401, false, false}, {101, 202, 2401, false, true},
+		{100, 100, 3200, false, true}, {0, 0, 0, true, false},
+	} {
 		r := newAwakeRooms(3200)
 		r.usage.memory.Add(limit.VisitorOf(maker), c.own)
-		r.usage.memory.Add(limit.VisitorOf("198.51.100.1"), c.total-c.own)
+		for n, rest := 1, c.total-c.own; rest > 0; n, rest = n+1, rest-c.others {
+			r.open(fmt.Sprint(n, ".0.0.1"), 1, min(rest, c.others))
+		}
 		r.lowOnMemory = c.low
 		if err := r.makeSpaceForRoom(limit.VisitorOf(maker)); (err == nil) != c.may {
 			t.Errorf("%+v: a new room gets %v", c, err)

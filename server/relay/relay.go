@@ -39,7 +39,7 @@ type Relay struct {
 	restoreRoom func(c room.Config, id string, record []byte, now room.RealTime) (rules, error)
 
 	queuedBytes     atomic.Int64  // in the queues of all connections
-	throttledRooms  *limit.Queue  // rooms wait here when their maker has used up their share of the processors
+	throttledRooms  *limit.Queue  // the slots for which busy rooms wait, see turns.go
 	pendingRefusals chan struct{} // a semaphore for refused sockets that are still in the close handshake
 	stopping        chan struct{} // closed by Stop, with mu held
 	goroutines      sync.WaitGroup

@@ -150,6 +150,12 @@ func TestProcessorTimeCountsAsEffort(t *testing.T) {
 		t.Error("a room is busy after a moment of work")
 	}
 	awake.endTurn()
+	awake.isComputing = true
+	if awake.awaitTurn(); !awake.turn.hasSlot {
+		t.Error("a long computation goes on without a slot")
+	}
+	awake.endTurn()
+	awake.isComputing = false
 	awake.unchargedCPUTime = time.Minute
 	if awake.awaitTurnAfter(0); !awake.turn.hasSlot || awake.unchargedCPUTime != 0 {
 		t.Error("a room is not busy after a minute of work")

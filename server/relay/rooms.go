@@ -70,8 +70,8 @@ func (r *Relay) Create(ctx context.Context, clientAddress, script string) (creat
 // newRulesInTurn makes the rules of a new room. It takes turns with the rooms that wake up, and charges the maker. So if
 // a script costs more than its checks expect, that cost is not multiplied by the number of requests.
 func (r *Relay) newRulesInTurn(ctx context.Context, maker limit.Visitor, c roomhttp.Created, script string) (rules, error) {
-	const lastEffort, isWaking = 0, true
-	t := r.beginTurn(maker, lastEffort, isWaking, ctx.Done())
+	const lastEffort, needsSlot = 0, true
+	t := r.beginTurn(maker, lastEffort, needsSlot, ctx.Done())
 	defer r.endTurn(t)
 	if !t.hasSlot {
 		return nil, ctx.Err()

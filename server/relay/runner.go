@@ -64,6 +64,8 @@ type runner struct {
 	unchargedBytes    int           // written to or read from the store since the last charge
 	unchargedCPUTime  time.Duration // used by the rules and for events since the last charge
 	lastTurnEffort    int
+	lastComputeEffort int       // lastTurnEffort without the bytes that were stored
+	isComputing       bool      // the last turn was long, and the room has more to do at once
 	writeBlockedUntil time.Time // the room does nothing until then, after large writes; see writeRate
 	turn              *turn     // nil while the room waits for something to do
 }
@@ -93,6 +95,10 @@ const writeOverheadBytes = 32 << 10
 // connEventTime is the processor time that an event of a connection takes outside the rules: system calls, and waking
 // the goroutines. It is charged for each event, so that a flood of tiny messages uses up the maker's share.
 const connEventTime = 30 * time.Microsecond
+
+// longTurnEffort is the effort from which a turn counts as a part of a long computation. It is less than a whole slice,
+// because a slice ends early on a busy machine.
+const longTurnEffort = room.SliceEffort / 3
 
 // batchEventsMax is how many events a room handles before it sends frames.
 const batchEventsMax = 64
@@ -165,7 +171,9 @@ func (r *runner) run() {
 		r.awaitTurn()
 		r.closure = r.step(firstEvent)
 		r.chargeMaker(r.rules.Effort())
-		timer.Reset(r.untilNextStep())
+		wait := r.untilNextStep()
+		r.isComputing = wait <= 0 && r.lastComputeEffort >= longTurnEffort
+		timer.Reset(wait)
 	}
 }
 
@@ -195,8 +203,8 @@ func (r *runner) awaitWork(timer *time.Timer) *connEvent {
 
 // chargeMaker charges the room's maker for the work since the last call. totalEffort is the present rules.Effort.
 func (r *runner) chargeMaker(totalEffort int) {
-	computeEffort := max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
-	r.lastTurnEffort = computeEffort + r.unchargedBytes/room.BytesPerEffort
+	r.lastComputeEffort = max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
+	r.lastTurnEffort = r.lastComputeEffort + r.unchargedBytes/room.BytesPerEffort
 	r.chargedEffort = totalEffort
 	r.unchargedBytes, r.unchargedCPUTime = 0, 0
 	r.relay.spendEffort(r.entry.Maker, r.lastTurnEffort, r.turn != nil && r.turn.hasSlot)
@@ -204,8 +212,7 @@ func (r *runner) chargeMaker(totalEffort int) {
 
 // awaitTurn waits until the room may work, or is evicted.
 func (r *runner) awaitTurn() {
-	const isWaking = false
-	r.turn = r.relay.beginTurn(r.entry.Maker, r.lastTurnEffort, isWaking, r.evicted)
+	r.turn = r.relay.beginTurn(r.entry.Maker, r.lastTurnEffort, r.isComputing, r.evicted)
 }
 
 // endTurn lets the next throttled room work.
@@ -248,8 +255,8 @@ func (r *runner) restore() *room.Closure {
 	r.awaitWritePermit()
 	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
 	r.unchargedBytes = r.entry.recordBytes
-	const isWaking = true
-	r.turn = r.relay.beginTurn(r.entry.Maker, r.unchargedBytes/room.BytesPerEffort, isWaking, r.evicted)
+	const needsSlot = true
+	r.turn = r.relay.beginTurn(r.entry.Maker, r.unchargedBytes/room.BytesPerEffort, needsSlot, r.evicted)
 	if isClosed(r.evicted) {
 		return r.evictionClosure
 	}
@@ -282,6 +289,7 @@ func (r *runner) replayRecord(record []byte) (err error) {
 		r.reportMemory(max(memory, recordMemory))
 		r.chargeMaker(effort)
 		r.endTurn()
+		r.isComputing = true
 		r.awaitTurn()
 		stopMeasuring = r.startMeasuring()
 		return !isClosed(r.evicted) && !isClosed(r.relay.stopping)

@@ -7,8 +7,9 @@ import (
 	"parley/server/room"
 )
 
-// A room needs a slot of Relay.throttledRooms if its maker has used up their share of the processors, if other rooms of
-// that maker are at work, or if it wakes up.
+// A room needs a slot of Relay.throttledRooms if its maker has used up their share of the processors, if two other rooms of
+// that maker are at work, if it is made or wakes up, or if it goes on with a long computation. So the long bursts of many
+// makers share the slots too.
 //
 // Makers get the slots by start-time fair queueing (Goyal, Vin and Cheng, 1996). Each maker has a lead: the slot time
 // that they have used beyond a virtual clock (Relay.fairQueueClock). The maker with the smallest lead goes next, and the
@@ -37,10 +38,10 @@ type turn struct {
 
 // beginTurn waits until a room may work. lastEffort is the cost of its last turn. If cancel is closed first, the turn has no
 // slot, and the room should end soon. The caller has to call endTurn.
-func (r *Relay) beginTurn(maker limit.Visitor, lastEffort int, isWaking bool, cancel <-chan struct{}) *turn {
+func (r *Relay) beginTurn(maker limit.Visitor, lastEffort int, needsSlot bool, cancel <-chan struct{}) *turn {
 	t := &turn{maker: maker}
 	r.mu.Lock()
-	t.unthrottled = !isWaking && r.hasEffortLeft(maker) && r.usage.unthrottledRooms.AmountOf(maker) < unthrottledRoomsMax
+	t.unthrottled = !needsSlot && r.hasEffortLeft(maker) && r.usage.unthrottledRooms.AmountOf(maker) < unthrottledRoomsMax
 	if t.unthrottled {
 		r.usage.unthrottledRooms.Add(maker, 1)
 	}
