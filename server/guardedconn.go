@@ -51,7 +51,7 @@ func (l guardedListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	sendbuffer.LimitBytes(conn)
+	sendbuffer.Limit(conn)
 	return &guardedConn{TCPConn: conn}, nil
 }
 
@@ -80,8 +80,7 @@ func (c *guardedConn) setState(state http.ConnState) {
 // so a handler that waits in a queue would keep waiting.
 func (c *guardedConn) Close() error {
 	c.cancelRequests()
-	sendbuffer.LimitTime(c.TCPConn)
-	return c.TCPConn.Close()
+	return sendbuffer.Close(c.TCPConn)
 }
 
 // Read implements net.Conn.

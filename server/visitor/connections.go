@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"time"
 
 	"parley/server/limit"
 )
@@ -15,13 +16,13 @@ type Connections struct {
 	// PerVisitorMax is how many connections one visitor may have. The networks that contain its address have limits too.
 	// At that limit, a new connection replaces an idle one of the same visitor.
 	PerVisitorMax int
-	// TotalMax is how many connections all visitors may have together. At that limit, a new connection replaces an
-	// idle one, or else one of a visitor who has more than the newcomer.
+	// TotalMax is how many connections all visitors may have together. At that limit, a new connection replaces one
+	// that has been idle for a while, or else one of a visitor who has more, or else an idle one of its own visitor.
 	TotalMax int
 
 	mu            sync.Mutex
 	visitorByConn map[io.Closer]limit.Visitor
-	idleByVisitor map[limit.Visitor]map[io.Closer]struct{} // the connections that wait for their next request
+	idleByVisitor map[limit.Visitor]map[io.Closer]time.Time // since when connections wait for their next request
 	openCounts    limit.Shares
 }
 
@@ -49,9 +50,9 @@ func (c *Connections) markIdle(conn io.Closer) {
 		return
 	}
 	if c.idleByVisitor[visitor] == nil {
-		c.idleByVisitor[visitor] = map[io.Closer]struct{}{}
+		c.idleByVisitor[visitor] = map[io.Closer]time.Time{}
 	}
-	c.idleByVisitor[visitor][conn] = struct{}{}
+	c.idleByVisitor[visitor][conn] = time.Now()
 }
 
 func (c *Connections) markActive(conn io.Closer) {
@@ -67,21 +68,41 @@ func (c *Connections) removeIdle(conn io.Closer, visitor limit.Visitor) {
 	}
 }
 
-// closeIdle closes an idle connection of a visitor, and reports whether there was one. A browser keeps six connections
-// open, so fifty browsers behind one router would otherwise use up the limit.
-func (c *Connections) closeIdle(visitor limit.Visitor) bool {
-	for conn := range c.idleByVisitor[visitor] { // any of them
-		c.remove(conn)
-		_ = conn.Close()
-		return true
+// closeIdle closes the connection of a visitor that has been idle longest, if that is at least idleMin. It reports whether
+// it did. A browser keeps six connections open, so fifty browsers behind one router would otherwise use up the limit.
+func (c *Connections) closeIdle(visitor limit.Visitor, idleMin time.Duration) bool {
+	var oldest io.Closer
+	idleSince := c.idleByVisitor[visitor]
+	for conn, since := range idleSince {
+		if oldest == nil || since.Before(idleSince[oldest]) {
+			oldest = conn
+		}
 	}
-	return false
+	if oldest == nil || time.Since(idleSince[oldest]) < idleMin {
+		return false
+	}
+	c.remove(oldest)
+	_ = oldest.Close()
+	return true
 }
 
-// closeAnyIdle closes an idle connection of any visitor, and reports whether there was one.
+const (
+	// answerTailTime is how long the end of an answer may be under way after its connection has become idle.
+	answerTailTime = 5 * time.Second
+	// idleSampleSize is how many visitors closeAnyIdle looks at.
+	idleSampleSize = 16
+)
+
+// closeAnyIdle closes a connection of any visitor that has been idle for answerTailTime, and reports whether it found one.
 func (c *Connections) closeAnyIdle() bool {
-	for visitor := range c.idleByVisitor {
-		return c.closeIdle(visitor)
+	sampled := 0
+	for visitor := range c.idleByVisitor { // in random order
+		if c.closeIdle(visitor, answerTailTime) {
+			return true
+		}
+		if sampled++; sampled == idleSampleSize {
+			break
+		}
 	}
 	return false
 }
@@ -91,15 +112,15 @@ func (c *Connections) Enter(conn io.Closer, address string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	visitor := limit.VisitorOf(address)
-	if c.openCounts.AmountOf(visitor) >= c.PerVisitorMax && !c.closeIdle(visitor) {
+	if c.openCounts.AmountOf(visitor) >= c.PerVisitorMax && !c.closeIdle(visitor, 0) {
 		return false
 	}
-	if len(c.visitorByConn) >= c.TotalMax && !c.closeAnyIdle() && !c.evictFor(visitor) {
+	if len(c.visitorByConn) >= c.TotalMax && !c.closeAnyIdle() && !c.evictFor(visitor) && !c.closeIdle(visitor, 0) {
 		return false
 	}
 	if c.visitorByConn == nil {
 		c.visitorByConn = map[io.Closer]limit.Visitor{}
-		c.idleByVisitor = map[limit.Visitor]map[io.Closer]struct{}{}
+		c.idleByVisitor = map[limit.Visitor]map[io.Closer]time.Time{}
 	}
 	c.visitorByConn[conn] = visitor
 	c.openCounts.Add(visitor, 1)
@@ -107,14 +128,14 @@ func (c *Connections) Enter(conn io.Closer, address string) bool {
 }
 
 // evictFor closes a connection of a visitor who has more than the newcomer, and reports whether there was one.
+// It prefers an idle connection of that visitor.
 func (c *Connections) evictFor(newcomer limit.Visitor) bool {
 	victim, found := limit.ChooseVictim(&c.openCounts, c.visitorByConn, newcomer)
-	if !found {
-		return false
+	if found && !c.closeIdle(c.visitorByConn[victim], 0) {
+		c.remove(victim)
+		_ = victim.Close()
 	}
-	c.remove(victim)
-	_ = victim.Close()
-	return true
+	return found
 }
 
 // Leave stops counting a connection. It ignores one that is not counted.

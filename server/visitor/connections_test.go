@@ -137,7 +137,7 @@ func TestIdleConnectionsMakeWay(t *testing.T) {
 	}
 }
 
-// Many strangers keep a few idle connections each. A class gets all their places, although it then has more than they do.
+// Many strangers have kept a few connections idle for a while. A class gets all their places, although it then has more than they do.
 func TestIdleStrangersKeepNoClassOut(t *testing.T) {
 	c := Connections{PerVisitorMax: 30, TotalMax: 30}
 	for n := range 30 {
@@ -145,9 +145,29 @@ func TestIdleStrangersKeepNoClassOut(t *testing.T) {
 		c.Enter(conn, fmt.Sprintf("%d.0.0.1", 1+n))
 		c.markIdle(conn)
 	}
+	for _, conns := range c.idleByVisitor {
+		for conn, since := range conns {
+			conns[conn] = since.Add(-answerTailTime)
+		}
+	}
 	for n := range 30 {
 		if !c.Enter(new(connection), "192.0.2.1") {
 			t.Fatalf("the class gets only %d connections", n)
 		}
+	}
+}
+
+// The end of a pupil's download is still under way. A stranger who has more cannot close that connection.
+func TestAStrangerCutsNoAnswerShort(t *testing.T) {
+	c, pupil := Connections{PerVisitorMax: 30, TotalMax: 10}, new(connection)
+	c.Enter(pupil, "192.0.2.1")
+	c.markIdle(pupil)
+	for range 20 {
+		c.Enter(new(connection), "203.0.113.1")
+	}
+	c.Enter(new(connection), "192.0.2.1")    // a classmate
+	c.Enter(new(connection), "198.51.100.1") // another address of the stranger
+	if pupil.closed {
+		t.Error("the pupil's connection is closed")
 	}
 }

@@ -92,7 +92,7 @@ var rules = []rule{
 
 	{pkg: "server/wasmhost/...", mayImport: []string{"consensus/...", "server/wasmhost/..."}, foreign: []string{"github.com/tetratelabs/wazero/..."}, because: "it executes WebAssembly and has no rules of its own"},
 	{pkg: "server/cputime", foreign: []string{"golang.org/x/sys/unix"}, because: "it only reads a clock"},
-	{pkg: "server/sendbuffer", foreign: []string{"golang.org/x/sys/unix"}, because: "it only sets options of a socket"},
+	{pkg: "server/sendbuffer", foreign: []string{"golang.org/x/sys/unix"}, because: "it only deals with sockets"},
 	{pkg: "server/limit", because: "all limits for visitors are the same, in pure code and in handlers"},
 	{pkg: "server/room/...", mayImport: []string{"consensus/...", "server/limit"}, because: "the rules of a live room are compiled into two relays and know the sockets of neither"},
 	{pkg: "server/answer", mayImport: []string{"web/texts"}, because: "the form of an answer does not depend on the handler"},
