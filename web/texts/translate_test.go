@@ -91,6 +91,16 @@ func said(t *testing.T) (all []string) {
 	for _, dir := range speakers {
 		spoken(t, "../../"+dir, add)
 	}
+	scripts, _ := filepath.Glob("../../server/worker/*.mjs")
+	for _, name := range scripts {
+		src, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, match := range workerRefusal.FindAllStringSubmatch(string(src), -1) {
+			add(match[1])
+		}
+	}
 	return all
 }
 
@@ -142,6 +152,8 @@ var speakers = []string{
 var (
 	// tellers are the functions whose arguments are sentences or parts of them.
 	tellers = regexp.MustCompile(`^(New|Say|refuse|Refuse|TooOften|Text|AddText|AddNumber|Translate|closeConn|addBallot|addVotes|addBool|serveCodeForm|Form|readRun)$`)
+	// workerRefusal matches a refusal in the JavaScript of the Worker.
+	workerRefusal = regexp.MustCompile(`refusal\(request, \d+, "([^"]+)"`)
 	// writers are functions that write scripts, and not sentences.
 	writers = regexp.MustCompile(`^(String|formatText|formatField|logLineFor|engineLine|words|Usage|ParsePage)$`)
 )
