@@ -3,77 +3,21 @@ package main
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
 	"parley/consensus/scenario"
-	"parley/consensus/sim"
-	"parley/consensus/trace"
 	"parley/server/links"
 	"parley/server/poster"
+	"parley/server/scripttest"
 	"parley/wasm/engine/runner"
 )
-
-// copied returns a link to a run in which a large message is copied 9,400 times.
-func copied(t *testing.T) string {
-	t.Helper()
-	script := scenario.Script{Setup: scenario.Defaults(), Duration: 10 * consensus.Second}
-	script.Setup.Clients, script.Setup.Nodes = consensus.ClientsMax, 2
-	c, err := registry.Config(script.Setup)
-	if err != nil {
-		t.Fatal(err)
-	}
-	h, err := sim.NewHistory(c, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	act := func(a scenario.Action) {
-		a.At = h.Head().Now()
-		if err := h.Insert(a); err != nil {
-			t.Fatal(err)
-		}
-	}
-	wait := func(span consensus.Duration) { h.RunUntil(h.Head().Now()+span, 0) }
-	wait(consensus.Second)
-	text := "set x " + strings.Repeat("y", 900)
-	for range 10 { // the requests wait at the clients, and then in the log of the leader
-		for i := range consensus.ClientsMax {
-			act(scenario.Action{Kind: scenario.Request, Node: consensus.Client(i + 1), Text: text})
-		}
-	}
-	largest := trace.Event{}
-	for largest.C < 20_000 && h.Head().Now() < 5*consensus.Second {
-		wait(consensus.Millisecond)
-		_, events := h.Head().Drain()
-		for _, e := range events {
-			if e.Kind == trace.Send && e.C > largest.C {
-				largest = e
-			}
-		}
-	}
-	now := h.Head().Now()
-	script.Actions = slices.Clone(h.Actions())
-	for range 9400 {
-		script.Actions = append(script.Actions, scenario.Action{At: now, Kind: scenario.Copy, Message: largest.ID})
-	}
-	rec := replay.Recording{Epochs: c.Epochs(), Script: script, End: script.Duration, KnownDigits: 1}
-	rec.Checks = make([]trace.Digest, len(script.Actions))
-	code, err := rec.Link()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return "#" + code
-}
 
 // TestALargeRunEndsEverywhereAtTheSameEvent opens a short link to a run that would take gigabytes: in the
 // engine of the page, for a picture, and on the command line.
 func TestALargeRunEndsEverywhereAtTheSameEvent(t *testing.T) {
-	link := copied(t)
+	link := "#" + scripttest.LinkWithCopies(t)
 	if len(link) > 16<<10 {
 		t.Fatalf("the link has %d bytes", len(link))
 	}

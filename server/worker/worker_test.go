@@ -18,6 +18,7 @@ import (
 
 	"parley/server/links"
 	"parley/server/links/filestore"
+	"parley/server/scripttest"
 	"parley/server/site"
 )
 
@@ -311,6 +312,23 @@ func TestDeploys(t *testing.T) {
 	for _, name := range []string{"room.wasm", "app.wasm", "index.html", "embed.html"} {
 		if found, err := filepath.Glob(filepath.Join(out, "*-"+name)); err != nil || len(found) != 1 {
 			t.Errorf("%s would be uploaded as %q (%v)", name, found, err)
+		}
+	}
+}
+
+// A short link stands for a run that would take gigabytes. The Worker answers each request for it, or refuses it.
+func TestALargeRunEndsNoWorker(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	from := []string{"CF-Connecting-IP", string(newcomer())}
+	var made struct{ URL string }
+	r, body := ask(t, "POST", l.URL+"/s", scripttest.LinkWithCopies(t), from...)
+	if err := json.Unmarshal([]byte(body), &made); r.StatusCode != http.StatusCreated || err != nil {
+		t.Fatalf("POST /s: %d %s (%v)", r.StatusCode, body, err)
+	}
+	for suffix, want := range map[string]int{"": http.StatusOK, ".svg": http.StatusOK, ".html": http.StatusUnprocessableEntity} {
+		if r, body := ask(t, "GET", made.URL+suffix, "", from...); r.StatusCode != want {
+			t.Errorf("GET /s/ID%s: %d %.200s", suffix, r.StatusCode, body)
 		}
 	}
 }
