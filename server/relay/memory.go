@@ -51,18 +51,24 @@ func (r *Relay) setMemory(e *roomEntry, bytes int) {
 }
 
 // enforceMemoryLimits evicts rooms until both the rooms of one visitor and all rooms together are within their limits.
-// It is called whenever a room may have grown. The caller holds r.mu.
+// Deserted rooms go first. It is called whenever a room may have grown. The caller holds r.mu.
 func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	limits, used := &r.config.Limits, &r.usage.memory
 	for used.AmountOf(visitor) > limits.visitorMemoryMax() || used.Total() > limits.RoomsMemoryBytes {
-		// The victim is never nil, because the memory above a limit belongs to some room.
-		victim := r.chooseVictim(used, func(e *roomEntry) bool {
+		helps := func(e *roomEntry) bool {
 			return used.Total() > limits.RoomsMemoryBytes || used.AmountOf(e.Maker) > limits.visitorMemoryMax()
-		})
+		}
+		victim := r.chooseVictim(used, func(e *roomEntry) bool { return e.isDeserted() && helps(e) })
+		if victim == nil {
+			victim = r.chooseVictim(used, helps) // never nil, because the memory above a limit belongs to some room
+		}
 		tooLarge := victim.memoryBytes > limits.visitorMemoryMax()
 		r.evict(victim, tooLarge)
 	}
 }
+
+// isDeserted reports whether everybody has left a room that is still awake. Nobody notices if it sleeps early.
+func (e *roomEntry) isDeserted() bool { return e.isRunning() && e.wasEntered && e.connCount == 0 }
 
 // chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It picks the
 // visitor with the largest share, and then their room with the most memory per connection. That spares rooms with many

@@ -66,6 +66,19 @@ func TestMemoryIsSharedWhenItIsScarce(t *testing.T) {
 	}
 }
 
+// A class takes more than each of many strangers. It stays awake while they have rooms that everybody has left.
+func TestDesertedRoomsSleepFirst(t *testing.T) {
+	r := newAwakeRooms(1000)
+	class, notEntered := r.open("192.0.2.1", 30, 200), r.open("198.51.100.1", 0, 50)
+	for i := range 100 {
+		r.open(fmt.Sprint(i+1, ".0.0.1"), 0, 20).entry.wasEntered = true
+	}
+	if class.evictionClosure != nil || notEntered.evictionClosure != nil || r.usage.memory.Total() > 1000 {
+		t.Errorf("the class is told %v, a new room %v, and the rooms take %d",
+			class.evictionClosure, notEntered.evictionClosure, r.usage.memory.Total())
+	}
+}
+
 // Strangers who hold nearly all memory, and stay below every limit, keep no teacher from opening a room.
 func TestHeldMemoryIsShared(t *testing.T) {
 	r := newAwakeRooms(1000)
