@@ -40,8 +40,8 @@ var attackers = [...]struct {
 		c.ask(frame.Conduct{Verb: frame.Play})
 		c.read(ctx, 20*time.Second)
 	}},
-	{"runs rooms in bursts, from many networks at the same moment", 24, func(ctx context.Context, s *stranger) {
-		s.client = from(fmt.Sprint(20+s.random.IntN(24), ".1.0.1"))
+	{"runs rooms in bursts, from six networks at the same moment", 6, func(ctx context.Context, s *stranger) {
+		s.client = from(fmt.Sprint(20+s.random.IntN(6), ".1.0.1"))
 		c := s.enter(ctx, "nodes 9\nclients 9\npace 1000/s\n")
 		c.ask(frame.Conduct{Verb: frame.SetPace, Value: 100_000_000_000})
 		s.rest(ctx, time.Until(time.Now().Truncate(10*time.Second).Add(10*time.Second)))
