@@ -254,9 +254,11 @@ func (q *Queue) expire(word []byte) []byte {
 	if problem != "" {
 		return q.Reply(problem)
 	}
+	visited := 0 // groups and deliveries
+	defer func() { q.AddWork(visited / 32) }()
 	for _, row := range q.Topics.Rows {
 		for g := range row.Value.Groups {
-			q.AddWork(len(row.Value.Groups[g].Unacked) / 32)
+			visited += 1 + len(row.Value.Groups[g].Unacked)
 			for i, d := range row.Value.Groups[g].Unacked {
 				if d.DeadlineID == expired.ID {
 					q.editTopic([]byte(row.Key)).Groups[g].Unacked[i].DeadlineID = 0

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"fmt"
 	"testing"
 
 	"parley/consensus/machine/machinetest"
@@ -26,6 +27,22 @@ func TestAnswers(t *testing.T) {
 		fetch orders stock = 2 a pen
 		ack orders billing message x = the number is not a whole number
 		produce orders = produce takes a topic and a message: produce TOPIC MESSAGE…`)
+}
+
+// An expiry visits all groups. That counts as work, even if each group has only one delivery.
+func TestManySmallGroupsCountAsWork(t *testing.T) {
+	q := new(Queue)
+	for topic := range TopicsMax {
+		q.Apply(fmt.Appendf(nil, "produce t%02d book", topic))
+		for group := range GroupsMax {
+			q.Apply(fmt.Appendf(nil, "fetch t%02d g%d", topic, group))
+		}
+	}
+	q.TakeWork()
+	answer := string(q.Apply(fmt.Appendf(nil, "expire t%d/g%d@%d", TopicsMax-1, GroupsMax-1, TopicsMax*GroupsMax)))
+	if work := q.TakeWork(); answer != "ok" || work < TopicsMax*GroupsMax/32 {
+		t.Errorf("the answer is %q, and the work is %d", answer, work)
+	}
 }
 
 // A message stays until each group that has fetched from its topic has acknowledged it.
