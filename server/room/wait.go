@@ -293,14 +293,14 @@ func (r *Room) countMisses() {
 }
 
 // hasWastedExcusedWait reports whether the World has waited in vain for this excused member. Leaving during
-// the wait counts too.
+// the wait counts too, unless all have lost their connections, as in a restart of the relay.
 func (r *Room) hasWastedExcusedWait(m *member) bool {
 	until := r.questions.excusedDeadline
 	if until == 0 || !r.hasUnanswered(m) {
 		return false
 	}
 	if m.conn == nil {
-		return m.disconnectedAt > until-excusedWait
+		return m.disconnectedAt > max(until-excusedWait, r.attendedSince)
 	}
 	return r.now >= until
 }

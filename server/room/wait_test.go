@@ -385,6 +385,22 @@ func TestNobodyWaitsForAProjector(t *testing.T) {
 	}
 }
 
+// The relay restarts during the second chance of a class, and the teacher is back first. The class keeps that chance.
+func TestARestartTakesNoSecondChance(t *testing.T) {
+	l, ada, _, _ := lessonRoom(t)
+	l.pose(ada, 1)
+	l.until(Minute)
+	l.pose(ada, 2)
+	l.stop()
+	ada.connect()
+	l.until(Minute)
+	for _, m := range l.room.members {
+		if !m.isOwner && !m.hasSecondChance {
+			t.Errorf("%s has lost the second chance", m.name)
+		}
+	}
+}
+
 // Silent tabs can look like the class: they have most addresses, or that of the teacher. They get one second chance.
 func TestSilentTabsGetOneSecondChance(t *testing.T) {
 	const teacher = "198.51.100.1"
