@@ -67,7 +67,7 @@ func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	}
 }
 
-// isDeserted reports whether everybody has left a room that is still awake. Nobody notices if it sleeps early.
+// isDeserted reports whether everybody has left a room that is still awake. If it sleeps early, no tab is cut off.
 func (e *roomEntry) isDeserted() bool { return e.isRunning() && e.wasEntered && e.connCount == 0 }
 
 // chooseVictim returns the room to evict among some candidates, or nil if none of them takes memory. It picks the

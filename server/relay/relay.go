@@ -40,6 +40,7 @@ type Relay struct {
 
 	queuedBytes     atomic.Int64  // in the queues of all connections
 	throttledRooms  *limit.Queue  // the slots for which busy rooms wait, see turns.go
+	computingRooms  *limit.Queue  // the slots for long computations within a maker's share
 	pendingRefusals chan struct{} // a semaphore for refused sockets that are still in the close handshake
 	stopping        chan struct{} // closed by Stop, with mu held
 	goroutines      sync.WaitGroup
@@ -71,6 +72,7 @@ func New(config Config) (*Relay, error) {
 	r := &Relay{
 		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{}, conns: map[*conn]limit.Visitor{},
 		throttledRooms:  limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
+		computingRooms:  limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
 		pendingRefusals: make(chan struct{}, refusedSocketsMax),
 		stopping:        make(chan struct{}),
 		newRoom: func(config room.Config, id, script, key string, now room.RealTime) (rules, error) {

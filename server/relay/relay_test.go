@@ -150,16 +150,33 @@ func TestProcessorTimeCountsAsEffort(t *testing.T) {
 		t.Error("a room is busy after a moment of work")
 	}
 	awake.endTurn()
-	awake.isComputing = true
-	if awake.awaitTurn(); !awake.turn.hasSlot {
-		t.Error("a long computation goes on without a slot")
-	}
-	awake.endTurn()
-	awake.isComputing = false
 	awake.unchargedCPUTime = time.Minute
 	if awake.awaitTurnAfter(0); !awake.turn.hasSlot || awake.unchargedCPUTime != 0 {
 		t.Error("a room is not busy after a minute of work")
 	}
+}
+
+// The long computations of two makers take turns. They do not wait for throttled rooms.
+func TestLongComputationsTakeTurns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newAwakeRooms(1000)
+		r.startedAt, r.throttledRooms, r.computingRooms = time.Now(), limit.NewQueue(0), limit.NewQueue(1)
+		first, second := r.open("192.0.2.1", 1, 1), r.open("198.51.100.1", 1, 1)
+		first.isComputing, second.isComputing = true, true
+		first.awaitTurn()
+		begun := make(chan struct{})
+		go func() {
+			second.awaitTurn()
+			close(begun)
+		}()
+		if synctest.Wait(); isClosed(begun) {
+			t.Error("both compute at once")
+		}
+		first.endTurn()
+		if synctest.Wait(); !isClosed(begun) {
+			t.Error("the second room still waits")
+		}
+	})
 }
 
 // Guests have made a class work hard for a long time. Then a stranger keeps many rooms waiting, whose last turns were

@@ -212,7 +212,11 @@ func (r *runner) chargeMaker(totalEffort int) {
 
 // awaitTurn waits until the room may work, or is evicted.
 func (r *runner) awaitTurn() {
-	r.turn = r.relay.beginTurn(r.entry.Maker, r.lastTurnEffort, r.isComputing, r.evicted)
+	const needsSlot = false
+	r.turn = r.relay.beginTurn(r.entry.Maker, r.lastTurnEffort, needsSlot, r.evicted)
+	if r.isComputing {
+		r.relay.awaitComputingSlot(r.turn, r.evicted)
+	}
 }
 
 // endTurn lets the next throttled room work.

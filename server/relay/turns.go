@@ -8,8 +8,8 @@ import (
 )
 
 // A room needs a slot of Relay.throttledRooms if its maker has used up their share of the processors, if two other rooms of
-// that maker are at work, if it is made or wakes up, or if it goes on with a long computation. So the long bursts of many
-// makers share the slots too.
+// that maker are at work, or if it is made or wakes up. Any other room in the middle of a long computation needs a slot of
+// Relay.computingRooms. So the bursts of many makers do not run all at once, and do not wait behind throttled rooms.
 //
 // Makers get the slots by start-time fair queueing (Goyal, Vin and Cheng, 1996). Each maker has a lead: the slot time
 // that they have used beyond a virtual clock (Relay.fairQueueClock). The maker with the smallest lead goes next, and the
@@ -31,8 +31,9 @@ var slotTimeRate = limit.Rate{Every: int64(time.Microsecond)}
 // turn is the time in which a room works without a break.
 type turn struct {
 	maker       limit.Visitor
-	unthrottled bool // it has needed no slot
-	hasSlot     bool
+	unthrottled bool // it has needed no slot of throttledRooms
+	hasSlot     bool // of throttledRooms
+	isComputing bool // it has a slot of computingRooms
 	start       room.RealTime
 }
 
@@ -71,6 +72,14 @@ func (r *Relay) awaitSlot(maker limit.Visitor, lastEffort int, cancel <-chan str
 	return true
 }
 
+// awaitComputingSlot waits until a turn may go on with a long computation, or cancel is closed. Rooms go in the order in
+// which they came. That is fair enough, because each maker's share bounds their unthrottled turns.
+func (r *Relay) awaitComputingSlot(t *turn, cancel <-chan struct{}) {
+	if t.unthrottled {
+		t.isComputing = r.computingRooms.Enter(func() int64 { return 0 }, 0, cancel)
+	}
+}
+
 // endTurn charges the time for which a turn has held a slot, and lets the next room have the slot.
 func (r *Relay) endTurn(t *turn) {
 	r.mu.Lock()
@@ -83,5 +92,8 @@ func (r *Relay) endTurn(t *turn) {
 	r.mu.Unlock()
 	if t.hasSlot {
 		r.throttledRooms.Leave()
+	}
+	if t.isComputing {
+		r.computingRooms.Leave()
 	}
 }
