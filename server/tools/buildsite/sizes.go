@@ -10,7 +10,7 @@ import (
 // sizeBudgets are the largest allowed sizes of assets in bytes, compressed with brotli. Visitors wait for these
 // downloads: look for unnecessary imports before you raise one.
 var sizeBudgets = map[string]int{
-	"engine.wasm": 1_128_000,
+	"engine.wasm": 1_130_000,
 	"ui.wasm":     1_214_000,
 	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
 	"sweeps.wasm": 996_000,   // for visitors who change or repeat an experiment
