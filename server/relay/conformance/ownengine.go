@@ -1,6 +1,7 @@
 package conformance
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,8 +31,8 @@ func (c *classroom) awaitClientAnswers(i int) {
 }
 
 // checkSameTrace pauses the run, and checks that each connected bot has received the trace once and without errors.
-// A bot reports an error if its digest differs from the room's.
-func (c *classroom) checkSameTrace() {
+// A bot reports an error if its digest differs from the room's. Reports that begin with an allowed prefix do not count.
+func (c *classroom) checkSameTrace(allowedPrefixes ...string) {
 	c.Helper()
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Pause})
 	events := c.bots[ownerBot].View().Head.EventCount
@@ -40,6 +41,9 @@ func (c *classroom) checkSameTrace() {
 			continue
 		}
 		v := c.waitUntil(i, func(v *bot.View) bool { return v.Head.EventCount >= events })
+		for _, prefix := range allowedPrefixes {
+			v.Errors = slices.DeleteFunc(v.Errors, func(report string) bool { return strings.HasPrefix(report, prefix) })
+		}
 		if len(v.Errors) > 0 || v.OpenCount != 1 {
 			c.Errorf("bot %d got the run %d times, and reports %q", i+1, v.OpenCount, v.Errors)
 		}
@@ -71,5 +75,7 @@ func testRestartWithOwnEngines(t *testing.T, r Relay) {
 	c := r.openWithOwnEngines(t)
 	c.restartRelay(reconnectAtOnce)
 	c.awaitClientAnswers(ownerBot)
-	c.checkSameTrace()
+	// The relay loses steps that nobody has seen. A node that is several steps ahead crashes, and the run takes another
+	// course. A tab that is only one step ahead may then get other work. It reports that, and its node restarts too.
+	c.checkSameTrace("the relay has sent other work with the same number")
 }
