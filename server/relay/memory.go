@@ -55,12 +55,12 @@ func (r *Relay) setMemory(e *roomEntry, bytes int) {
 func (r *Relay) enforceMemoryLimits(visitor limit.Visitor) {
 	limits, used := &r.config.Limits, &r.usage.memory
 	for used.AmountOf(visitor) > limits.visitorMemoryMax() || used.Total() > limits.RoomsMemoryBytes {
-		helps := func(e *roomEntry) bool {
+		holdsExcess := func(e *roomEntry) bool {
 			return used.Total() > limits.RoomsMemoryBytes || used.AmountOf(e.Maker) > limits.visitorMemoryMax()
 		}
-		victim := r.chooseVictim(used, func(e *roomEntry) bool { return e.isDeserted() && helps(e) })
+		victim := r.chooseVictim(used, func(e *roomEntry) bool { return e.isDeserted() && holdsExcess(e) })
 		if victim == nil {
-			victim = r.chooseVictim(used, helps) // never nil, because the memory above a limit belongs to some room
+			victim = r.chooseVictim(used, holdsExcess) // never nil, because the memory above a limit belongs to some room
 		}
 		tooLarge := victim.memoryBytes > limits.visitorMemoryMax()
 		r.evict(victim, tooLarge)

@@ -30,11 +30,11 @@ var slotTimeRate = limit.Rate{Every: int64(time.Microsecond)}
 
 // turn is the time in which a room works without a break.
 type turn struct {
-	maker       limit.Visitor
-	unthrottled bool // it has needed no slot of throttledRooms
-	hasSlot     bool // of throttledRooms
-	isComputing bool // it has a slot of computingRooms
-	start       room.RealTime
+	maker            limit.Visitor
+	unthrottled      bool // it has needed no slot of throttledRooms
+	hasSlot          bool // of throttledRooms
+	hasComputingSlot bool // of computingRooms
+	start            room.RealTime
 }
 
 // beginTurn waits until a room may work. lastEffort is the cost of its last turn. If cancel is closed first, the turn has no
@@ -76,7 +76,7 @@ func (r *Relay) awaitSlot(maker limit.Visitor, lastEffort int, cancel <-chan str
 // which they came. That is fair enough, because each maker's share bounds their unthrottled turns.
 func (r *Relay) awaitComputingSlot(t *turn, cancel <-chan struct{}) {
 	if t.unthrottled {
-		t.isComputing = r.computingRooms.Enter(func() int64 { return 0 }, 0, cancel)
+		t.hasComputingSlot = r.computingRooms.Enter(func() int64 { return 0 }, 0, cancel)
 	}
 }
 
@@ -93,7 +93,7 @@ func (r *Relay) endTurn(t *turn) {
 	if t.hasSlot {
 		r.throttledRooms.Leave()
 	}
-	if t.isComputing {
+	if t.hasComputingSlot {
 		r.computingRooms.Leave()
 	}
 }

@@ -89,7 +89,8 @@ func (r *Room) admitNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwne
 	m := r.addMember(hashToken(hello.Token), hello.Name)
 	m.isOwner = isOwner
 	r.setMisses(m, r.missesOf(c.visitor))
-	m.hasSecondChance = m.missedQuestions == 1 && privileged // one early pupil must not cost the whole class its chance
+	// A pupil who came early may have missed a question. The classmates inherit that miss, so they get the second chance too.
+	m.hasSecondChance = m.missedQuestions == 1 && privileged
 	m.watchOnly = watchOnly
 	if watchOnly {
 		m.name = defaultName

@@ -258,7 +258,7 @@ func (r *Room) sendFirstRequests() {
 }
 
 // optOutOfQuestions asks the relay not to wait for this member's answers. A newcomer may be excused already, because
-// others at the same address have missed a question. The relay has to know all the same.
+// others at the same address have missed a question. The relay may still wait for excused members, so it is told anyway.
 func (r *Room) optOutOfQuestions(hasJustJoined bool) {
 	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && (hasJustJoined || !me.Excused) {
 		r.Sides[0].Send(frame.Choose{Choice: frame.SkipQuestions})

@@ -61,7 +61,7 @@ func wrap(text string, width, size float64, mono bool) (lines []string) {
 	lineStart, lastBreak := 0, 0
 	for i, c := range text {
 		end := i + len(string(c))
-		if lastBreak > lineStart && textWidth(text[lineStart:end], size, mono) > width { // in this order, a long word is cheap
+		if lastBreak > lineStart && textWidth(text[lineStart:end], size, mono) > width { // a long word is not measured for each letter
 			lines = append(lines, strings.TrimSpace(text[lineStart:lastBreak]))
 			lineStart = lastBreak
 		}
