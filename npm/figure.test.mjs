@@ -30,7 +30,7 @@ function page() {
         getComputedStyle: () => ({colorScheme: "normal"}),
         customElements: {get: (name) => elements.get(name), define: (name, element) => elements.set(name, element)},
         document: {
-            readyState: "complete", baseURI: "https://blog.example/article/",
+            readyState: "complete", body: new Element(), baseURI: "https://blog.example/article/",
             createElement: (name) => Object.assign(new Element(), {name}),
         },
         location: new URL("https://blog.example/article/"),

@@ -1,25 +1,52 @@
 package browsertest
 
 import (
-	"context"
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/chromedp"
 )
+
+// preferLanguage sets the languages of the browser, as in the header Accept-Language.
+func (p *Page) preferLanguage(tags string) {
+	p.t.Helper()
+	agent := Eval[string](p, `navigator.userAgent`)
+	p.do("prefer "+tags, command(emulation.SetUserAgentOverride, emulation.SetUserAgentOverrideParams{UserAgent: agent, AcceptLanguage: tags}))
+}
+
+// TestOtherLanguage opens each kind of page that has an address for each language, with a browser that prefers the
+// other one. Such a page leaves while its head is read, so the rest of its script runs in a document without a body.
+// That must write no error to the console.
+func TestOtherLanguage(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	follow := func(language, from, to string) {
+		t.Helper()
+		p.preferLanguage(language)
+		p.Go(from)
+		p.Wait(`location.pathname === ` + quote(to) + ` && document.querySelector("h1")`)
+	}
+	for _, paths := range []struct{ english, chinese string }{
+		{"/learn", "/learn/zh"},
+		{"/why", "/why/zh"},
+		{"/why/stale-read", "/why/zh/stale-read"},
+		{"/experiments", "/experiments/zh"},
+		{"/experiments/flexible-cost", "/experiments/zh/flexible-cost"},
+		{"/papers", "/papers/zh"},
+	} {
+		follow("zh", paths.english, paths.chinese)
+		follow("en", paths.chinese, paths.english)
+	}
+	follow("zh", "/example.html", "/example.zh.html")
+	follow("zh", "/why#read-index", "/why/zh/stale-read") // a link from the playground
+}
 
 // TestLanguage opens the page with a Chinese browser and chooses English in the menu. Each time the page
 // downloads the texts of one language only, and remembers the choice.
 func TestLanguage(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
-	agent := Eval[string](p, `navigator.userAgent`)
-	p.do("prefer Chinese", chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
-		_, err := cdp.Call(ctx, tab, emulation.SetUserAgentOverride, emulation.SetUserAgentOverrideParams{UserAgent: agent, AcceptLanguage: "zh-CN,zh"})
-		return err
-	}))
+	p.preferLanguage("zh-CN,zh")
 	holds := func(language, button string) {
 		t.Helper()
 		p.Wait(`document.documentElement?.lang === ` + quote(language) + ` && document.documentElement.dataset.ready === "yes" &&
@@ -38,9 +65,6 @@ func TestLanguage(t *testing.T) {
 		t.Errorf("the server answers a Chinese browser with %s", page)
 	}
 	p.Expect("404")
-
-	p.Go("/example.html")
-	p.Wait(`location.pathname === "/example.zh.html" && document.querySelector("h1")`)
 
 	// A lesson speaks Chinese before its program runs, and a phone has the menu, too.
 	p.Size(390, 664)

@@ -218,8 +218,9 @@ export function defineFigure(site) {
 
     // Wait until the page is read, because the contents of the element belong to the figure.
     const define = () => {
-        if (customElements.get("parley-play")) {
-            return; // the page has this script twice
+        // A page has no body if it has redirected while its head was read. A page may also have this script twice.
+        if (!document.body || customElements.get("parley-play")) {
+            return;
         }
         customElements.define("parley-play", Figure);
         // The switch of a page for its theme changes an attribute of one of these.
