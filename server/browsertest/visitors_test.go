@@ -34,12 +34,13 @@ const (
 
 // places are where visitors begin, and homes the addresses of all but a room.
 var (
-	places = []string{"front", "lesson", "compare", "figure", "room"}
+	places = []string{"front", "lesson", "compare", "figure", "room", "pages"}
 	homes  = map[string][]string{
 		"front":   {"/", "/", "/#s=raft-figure-8", "/#s=multipaxos-gap", "/s/copying-two-primaries"},
 		"lesson":  {"/learn/leader-election", "/learn/leader-crash/2", "/learn/paxos-duel", "/learn/two-holders", "/learn/stop", "/learn"},
 		"compare": {"/"},
 		"figure":  {"/example.html"},
+		"pages":   {"/why", "/why/two-leaders", "/why/zh/cloudflare", "/experiments", "/experiments/my-timeout", "/papers"},
 	}
 )
 
