@@ -11,7 +11,14 @@ window.parleyDOM = (element, handle) => {
         math: "http://www.w3.org/1998/Math/MathML",
         xlink: "http://www.w3.org/1999/xlink",
     };
-    const listener = (event) => handle(numbers.get(event.currentTarget), event, event.currentTarget);
+    // A script can still click a removed element, whose component may be empty by then. The events that a removal
+    // causes come just before it, and are handled.
+    function listener(event) {
+        const node = event.currentTarget;
+        if (node.isConnected) {
+            handle(numbers.get(node), event, node);
+        }
+    }
 
     function add(number, node) {
         nodes.set(number, node);

@@ -240,6 +240,22 @@ func TestEventsOfARendering(t *testing.T) {
 	s.expect(`<div></div>`)
 }
 
+// A field that is removed after an edit still reports its change. A later event of a removed element is ignored.
+func TestEventsOfRemovedElements(t *testing.T) {
+	s := newStage(t)
+	var said []string
+	record := func(e vugu.DOMEvent) { said = append(said, e.PropString("type")) }
+	s.render(el("div", on(el("input"), "change", record), on(el("button"), "click", record)))
+	button := s.find("button")
+	s.find("input").Call("focus")
+	js.Global().Get("document").Call("execCommand", "insertText", false, "typed")
+	s.render(el("div"))
+	button.Call("click")
+	if want := []string{"change"}; !slices.Equal(said, want) {
+		t.Errorf("the handlers got %q, want %q", said, want)
+	}
+}
+
 // After random changes of a tree, the document equals that of a new renderer.
 func TestRandomTrees(t *testing.T) {
 	for seed := range uint64(300) {

@@ -111,6 +111,16 @@ func TestTheDiagramFitsTheLatencyOfATrace(t *testing.T) {
 	expect(t, "the span after the trace", p.Window().Span, usual)
 }
 
+// A slider that is removed during a drag reports its change afterwards, to the component of the new render.
+func TestTheSliderOfATraceMayBeRemovedDuringADrag(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(twoLeaders)
+	p.ShowTab(page.TabGlossary)
+	hidden := p.Screen().Trace
+	hidden.SlidePart("0")
+	expect(t, "a part is read", p.Traces.AwaitsPart, true)
+}
+
 func TestAViolationInAnotherPartIsShownWithItsVotes(t *testing.T) {
 	p, browser := open(t, nil), &outside{}
 	p.SetOutside(browser)
