@@ -86,7 +86,7 @@ func Show(p *page.Page) Screen {
 	c := Screen{
 		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p},
 		Transport: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
-		Trace: Trace{Page: p}, // its slider reports a change when it is removed during a drag
+		Trace: Trace{Page: p}, // its slider may report a change when it is removed during a drag
 	}
 	c.Acts.OpenMenu = c.Popover.Kind
 	if p.Side().HasRun() {

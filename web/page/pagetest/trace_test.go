@@ -111,7 +111,7 @@ func TestTheDiagramFitsTheLatencyOfATrace(t *testing.T) {
 	expect(t, "the span after the trace", p.Window().Span, usual)
 }
 
-// A slider that is removed during a drag reports its change afterwards, to the component of the new render.
+// A slider that is removed during a drag may report its change afterwards, to the component of the new render.
 func TestTheSliderOfATraceMayBeRemovedDuringADrag(t *testing.T) {
 	p, _ := open(t, nil).connect()
 	p.dropTrace(twoLeaders)
