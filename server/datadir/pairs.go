@@ -28,44 +28,13 @@ var pairSuffixes = [2]string{".even", ".odd"}
 // versionBytes is the size of the version, with which each file begins.
 const versionBytes = 8
 
-// OpenPairs opens a directory, or creates it. Damaged files are reported to log. Single files, as Folder writes them,
-// become pairs.
+// OpenPairs opens a directory, or creates it. Damaged files are reported to log.
 func OpenPairs(path string, log *slog.Logger) (*Pairs, error) {
 	folder, err := Open(path, log)
 	if err != nil {
 		return nil, err
 	}
-	p := &Pairs{folder: folder}
-	files, err := folder.Names()
-	for _, file := range files {
-		if filepath.Ext(file) != "" {
-			continue
-		}
-		if err := p.adopt(file); err != nil {
-			log.Error("a file of the data folder cannot be converted. The next start tries again", "error", err)
-		}
-	}
-	return p, err
-}
-
-// adopt turns a single file into a pair. If the pair exists, it is newer, and the file is only removed.
-func (p *Pairs) adopt(name string) error {
-	if _, err := p.Read(name); err == nil {
-		return p.folder.Remove(name)
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	content, err := p.folder.Read(name)
-	if errors.Is(err, fs.ErrNotExist) { // it was damaged
-		return nil
-	}
-	if err == nil {
-		err = p.Write(name, content)
-	}
-	if err == nil {
-		err = p.folder.Remove(name)
-	}
-	return err
+	return &Pairs{folder: folder}, nil
 }
 
 // Names returns all names that have data.

@@ -65,20 +65,3 @@ func TestAnUnfinishedWriteLosesNothing(t *testing.T) {
 		expectVersion(t, dir, 2)
 	}
 }
-
-func TestASingleFileBecomesAPair(t *testing.T) {
-	dir := t.TempDir()
-	folder, _ := open(t, dir)
-	if err := folder.Write("a", version(1)); err != nil {
-		t.Fatal(err)
-	}
-	expectVersion(t, dir, 1)
-	if err := openPairs(t, dir).Write("a", version(2)); err != nil {
-		t.Fatal(err)
-	}
-	expectVersion(t, dir, 2)
-	if err := folder.Write("a", version(1)); err != nil { // as if it could not be removed
-		t.Fatal(err)
-	}
-	expectVersion(t, dir, 2)
-}

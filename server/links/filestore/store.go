@@ -84,16 +84,12 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 	for _, l := range all {
 		s.addToIndex(l)
 	}
-	return s, s.importDatabase(filepath.Join(dir, "links.db"), log)
+	return s, nil
 }
 
-// Put implements links.Store. It returns when the content is on the disk.
+// Put implements links.Store. It evicts other links until the new one fits, and returns when the content is on the disk.
 func (s *Store) Put(_ context.Context, id string, content []byte, maker string) error {
-	return s.put(&link{id: id, maker: limit.VisitorOf(maker).Anonymized()}, content)
-}
-
-// put stores a link unless its ID exists, and evicts others until it fits.
-func (s *Store) put(l *link, content []byte) error {
+	l := &link{id: id, maker: limit.VisitorOf(maker).Anonymized()}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch stored, err := s.read(l.id); {

@@ -8,10 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"strings"
 	"testing"
-
-	"go.etcd.io/bbolt"
 
 	"parley/server/links"
 )
@@ -99,36 +96,6 @@ func TestADamagedLinkCanBeMadeAgain(t *testing.T) {
 	s.has(false, "a")
 	s.make("", "a")
 	open(t, dir, 2).has(true, "a", "b")
-}
-
-// The links of an earlier version stay. A damaged file of that version does not stop the start.
-func TestImport(t *testing.T) {
-	dir := t.TempDir()
-	file := filepath.Join(dir, "links.db")
-	db, err := bbolt.Open(file, 0o644, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = db.Update(func(tx *bbolt.Tx) error {
-		b, err := tx.CreateBucket([]byte("links"))
-		return errors.Join(err, b.Put([]byte("a"), []byte("run a")))
-	})
-	if err := errors.Join(err, db.Close()); err != nil {
-		t.Fatal(err)
-	}
-	whole, _ := os.ReadFile(file)
-	open(t, dir, 9).has(true, "a")
-	for _, size := range []int{0, 1, 4095, 4096, 4097, 8192, 16384} {
-		var log strings.Builder
-		if err := os.WriteFile(file, whole[:size], 0o644); err != nil {
-			t.Fatal(err)
-		}
-		s, err := Open(dir, 9*blockSize, slog.New(slog.NewTextHandler(&log, nil)))
-		if err != nil || !strings.Contains(log.String(), "not all short links") {
-			t.Fatalf("cut to %d bytes: %v, %s", size, err, &log)
-		}
-		fixture{t, s}.has(true, "a")
-	}
 }
 
 // Links that people open outlast fewer links that nobody opens.

@@ -98,7 +98,7 @@ var rules = []rule{
 	{pkg: "server/answer", mayImport: []string{"web/texts"}, because: "the form of an answer does not depend on the handler"},
 	{pkg: "server/visitor", mayImport: []string{"server/limit"}, because: "a visitor is identified by the request alone"},
 	{pkg: "server/datadir", foreign: []string{"github.com/gofrs/flock"}, because: "all files of the data folder are written and read in the same way"},
-	{pkg: "server/links/filestore", mayImport: []string{"server/links", "server/datadir", "server/limit"}, foreign: []string{"go.etcd.io/bbolt/..."}, because: "a store only keeps data, so that another one can replace it"},
+	{pkg: "server/links/filestore", mayImport: []string{"server/links", "server/datadir", "server/limit"}, because: "a store only keeps data, so that another one can replace it"},
 	{pkg: "server/links", mayImport: []string{"consensus/...", "server/answer", "server/limit", "server/offline", "server/poster", "server/raster", "server/visitor", "web/snippet", "web/texts"}, because: "the handler of short links runs natively and on Workers: it knows no file and no socket"},
 	{pkg: "server/links/kvstore", mayImport: []string{"server/links"}, foreign: []string{"github.com/syumai/workers/cloudflare/kv"}, because: "a store only keeps data, so that another one can replace it"},
 	{pkg: "server/worker/api", mayImport: []string{"consensus/frame", "server/limit", "server/roomhttp", "server/links/...", "server/room", "server/site", "server/visitor"}, foreign: []string{"github.com/syumai/workers/..."}, because: "the Worker answers with the handlers of the native server"},
