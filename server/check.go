@@ -26,8 +26,7 @@ const checkUsage = `usage: parley check [flags] PAGE|DIR…
 
 Finds what is no longer true in articles and lessons, and prints each mistake with its file and line.
 
-PAGE is a file (HTML or Markdown) or the address of a page. DIR stands for all such files in it. An
-address that ends with / stands for all pages below it to which the links of the site lead.
+PAGE is a file (HTML or Markdown) or the address of a page. DIR stands for all such files in it.
 
 Each run that a page shows or leads to is run again: figures, links, pictures, and pages that parley
 export has made. It must be the recorded one, and have the moments that the page names. Short links are
@@ -70,7 +69,7 @@ func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	return &exitError{status: worstStatus}
 }
 
-// checkArgument checks a page, a folder or a site, and prints its mistakes. After a completed check it returns an
+// checkArgument checks a page or a folder, and prints its mistakes. After a completed check it returns an
 // *exitError with the status, even if that is statusOK.
 func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.Writer) error {
 	var transcript io.Writer // gets the captions and texts that readers see; nil without -v
@@ -164,9 +163,6 @@ func formatCount(n int, singular, plural string) string {
 
 // readPages reads the pages that an argument names.
 func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*article.Page, err error) {
-	if article.IsWebFolder(arg) {
-		return article.Crawl(ctx, arg)
-	}
 	if filepath.Ext(arg) == ".txt" {
 		return nil, fmt.Errorf("%s is not a page. To check a lesson, name its folder", arg)
 	}

@@ -93,7 +93,7 @@ func (a *Address) Resolve(ctx context.Context) (string, error) {
 	if a.Site == "" {
 		return "", fmt.Errorf("/s/%s is a short link without its site: begin it with https:// and the name of the site", a.ID)
 	}
-	got, err := fetch(ctx, &defaultClient, a.Site+"/s/"+url.PathEscape(a.ID)+".json", replyBytesMax)
+	got, err := fetch(ctx, a.Site+"/s/"+url.PathEscape(a.ID)+".json", replyBytesMax)
 	if err != nil {
 		return "", fmt.Errorf("look up the short link: %w", err)
 	}

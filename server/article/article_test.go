@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -166,54 +165,6 @@ func TestTooMany(t *testing.T) {
 	}
 }
 
-// The crawler reads each page once. No link or redirect leads it out of its folder.
-func TestCrawl(t *testing.T) {
-	asked := map[string]int{}
-	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked[r.URL.Path]++
-		switch r.URL.Path {
-		case "/raft/":
-			_, _ = w.Write([]byte(`<a href="one#part">1</a> <a href="./one?x=1">1</a> <a href="/raft/gone">2</a> <a href="/raft/away">3</a>
-				<a href="/other">4</a> <a href="https://elsewhere.example/raft/">5</a> <a href="paper.pdf">6</a> <a href="/s/raft-figure-8">7</a>
-				<a href="http://elsewhere.invalid/raft/">8</a> <a href="https://` + r.Host + `/raft/secure">9</a>`))
-		case "/raft/one":
-			_, _ = w.Write([]byte(`<a href="/raft/">up</a> <a href="two">on</a>`))
-		case "/raft/two":
-			http.Redirect(w, r, "/raft/two/three.html", http.StatusFound)
-		case "/raft/two/three.html":
-			_, _ = w.Write([]byte(`<script src="https://parley.example/embed.js"></script><parley-play src="/s/raft-figure-8"></parley-play>
-				<a href="beside">on</a>`))
-		case "/raft/away":
-			http.Redirect(w, r, "/other", http.StatusFound)
-		case "/broken/":
-			_, _ = w.Write([]byte(`<a href="page">on</a>`))
-		case "/broken/page":
-			w.WriteHeader(http.StatusInternalServerError)
-		case "/loop/":
-			http.Redirect(w, r, "/loop/", http.StatusFound)
-		case "/endless/":
-			for i := range pagesMax + 1 {
-				_, _ = fmt.Fprintf(w, `<a href="%d">next</a>`, i)
-			}
-		default:
-			http.NotFound(w, r)
-		}
-	}))
-	defer site.Close()
-	all, err := Crawl(t.Context(), site.URL+"/raft/")
-	if err != nil || len(all) != 3 || len(all[2].Mentions) != 1 || all[2].Name != site.URL+"/raft/two/three.html" {
-		t.Errorf("%d pages, %v", len(all), err)
-	}
-	if want := map[string]int{"/raft/": 1, "/raft/one": 1, "/raft/two": 1, "/raft/two/three.html": 1, "/raft/two/beside": 1, "/raft/gone": 1, "/raft/away": 1}; !maps.Equal(asked, want) {
-		t.Errorf("it was asked for %v", asked)
-	}
-	for path, says := range map[string]string{"/nothing/": "answers 404", "/endless/": "more than 1000 pages", "/broken/": "answers 500", "/loop/": "too many redirects"} {
-		if _, err := Crawl(t.Context(), site.URL+path); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v", path, err)
-		}
-	}
-}
-
 func TestAFigureIsFoundWhereABrowserLooksForIt(t *testing.T) {
 	for _, c := range [][3]string{
 		{"https://blog.example/raft/post.html", "figures/a.html", "https://blog.example/raft/figures/a.html"},
@@ -301,14 +252,6 @@ func TestTheFiguresOfAPageOnTheWeb(t *testing.T) {
 	want := "figure a: A crash \nfigure b: The leader crashes m2\n/post.html:3: a#500ms: N1 is down\n/post.html:3: a#600ms:\n"
 	if got := strings.ReplaceAll(told.String(), site.URL, ""); got != want || len(mistakes) != 1 || !strings.Contains(mistakes[0].Error(), "answers 404") {
 		t.Errorf("the checker says %q, and finds %v", got, mistakes)
-	}
-}
-
-func TestWhichNamesAreFolders(t *testing.T) {
-	for name, want := range map[string]bool{"https://blog.example": true, "http://blog.example/raft/": true, "https://blog.example/raft": false, "posts/": false} {
-		if IsWebFolder(name) != want {
-			t.Errorf("%s stands for all pages below it: %t", name, !want)
-		}
 	}
 }
 

@@ -4,7 +4,6 @@
 //	page.go     finds runs in a page
 //	address.go  reads the addresses of runs
 //	load.go     reads files and web pages, with limits on size and time
-//	crawl.go    reads the pages of a site
 //	check.go    finds the mistakes of a page
 //	replay.go   runs a recording again
 package article

@@ -15,8 +15,8 @@ import (
 // pageBytesMax is the largest size of a page. A page that `parley export` has made has up to 5 MB.
 const pageBytesMax = 16 << 20
 
-// defaultClient has a timeout, because an author may have written a wrong address.
-var defaultClient = http.Client{Timeout: 30 * time.Second}
+// client has a timeout, because an author may have written a wrong address.
+var client = http.Client{Timeout: 30 * time.Second}
 
 func isWebAddress(name string) bool {
 	return strings.HasPrefix(name, "http://") || strings.HasPrefix(name, "https://")
@@ -25,7 +25,7 @@ func isWebAddress(name string) bool {
 // Load reads and parses the page in a file or at a web address. After a redirect, the page is named by its final address.
 func Load(ctx context.Context, name string) (*Page, error) {
 	if isWebAddress(name) {
-		got, err := fetch(ctx, &defaultClient, name, pageBytesMax)
+		got, err := fetch(ctx, name, pageBytesMax)
 		if err != nil {
 			return nil, err
 		}
@@ -83,7 +83,7 @@ type download struct {
 }
 
 // fetch sends a GET request. A body above bytesMax is an error.
-func fetch(ctx context.Context, client *http.Client, address string, bytesMax int64) (download, error) {
+func fetch(ctx context.Context, address string, bytesMax int64) (download, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return download{}, err

@@ -18,9 +18,8 @@ type Page struct {
 	Mentions []Mention
 	Gotos    []Goto
 
-	hrefs          []string // of all <a> elements
-	parleySite     string   // the other site from which the page loads embed.js; its figures come from there too
-	isOnParleySite bool     // the page loads embed.js from its own site
+	parleySite     string // the other site from which the page loads embed.js; its figures come from there too
+	isOnParleySite bool   // the page loads embed.js from its own site
 }
 
 // Mention is a place in a page that shows a run or leads to one.
@@ -109,7 +108,6 @@ func (p *Page) addElement(line int, tag html.Token) {
 		m.look = lookOf(attributes)
 	case "a":
 		m.RawAddress = attributes["href"]
-		p.hrefs = append(p.hrefs, m.RawAddress)
 	case "iframe", "img": // src is the address
 	case "script":
 		p.detectParleySite(m.RawAddress)
