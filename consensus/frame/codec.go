@@ -15,11 +15,11 @@ import (
 var frameTypes = wire.Union{
 	// Commands.
 	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckAnswers{},
-	MeasureFailover{}, Hunt{}, Foresee{}, Explore{},
+	MeasureFailover{}, Hunt{}, Explore{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
 	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
-	Link{}, Library{}, AnswersChecked{}, Failover{}, Hunted{}, Foreseen{}, Explored{},
+	Link{}, Library{}, AnswersChecked{}, Failover{}, Hunted{}, Explored{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{},
 	// Commands and answers that were added later.
 	TryVariants{}, VariantsTried{}, Source{}, LoadFile{}, Examine{}, Examined{},

@@ -46,7 +46,6 @@
 //	MeasureFailover   Failover
 //	TryVariants       VariantsTried
 //	Hunt              Hunted
-//	Foresee           Foreseen
 //	Explore           Explored
 //	Examine           Examined
 //	LoadFile          LoadFile
@@ -76,7 +75,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 28
+const Version = 29
 
 // Bounds of a frame.
 const (
@@ -134,11 +133,6 @@ type (
 	TryVariants struct {
 		Fault scenario.PartialFault
 		Seed  uint64
-	}
-	// Foresee continues the run of Script from the time At many times, each time with different faults.
-	Foresee struct {
-		Script string
-		At     consensus.Time
 	}
 	// Explore visits states of a small cluster with this setup, for some hundredths of a second. With an empty
 	// Script, it continues the last search.
@@ -259,8 +253,6 @@ type (
 		At   consensus.Time
 		Runs []VariantRun
 	}
-	// Foreseen answers Foresee with the number of runs that violate an invariant, and the number of all runs.
-	Foreseen struct{ BrokenRunCount, RunCount uint32 }
 	// Explored answers Explore.
 	Explored struct {
 		StateCount uint32         // the states that were visited

@@ -17,7 +17,6 @@
 //	shrink.go    how a run becomes short
 //	hunt.go      search and shrink together
 //	stall.go     runs in which the cluster makes no progress
-//	futures.go   how likely a promise is to break after a given moment
 package search
 
 import (

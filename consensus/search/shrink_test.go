@@ -5,10 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"parley/consensus"
-	"parley/consensus/registry"
 	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
 )
 
 // Without these rules several promises break, and some sooner than others. A shorter run must still
@@ -98,29 +95,5 @@ func TestRounding(t *testing.T) {
 	}
 	if fmt.Sprint(steps) != "[10300 10000]" {
 		t.Errorf("10305 becomes %v", steps)
-	}
-}
-
-// A promise breaks in no future of a run with all rules, and in each future of a run in which it has broken already.
-func TestFutures(t *testing.T) {
-	const run = "nodes 3\njitter 0s\nat 1ms timeout n1\nat 1ms timeout n2\n"
-	for _, c := range []struct {
-		off    string
-		at     consensus.Time
-		broken int
-	}{{"", 50 * ms, 0}, {"off raft.majority-wins\n", 50 * ms, 4}, {"off raft.majority-wins\n", 0, 4}} {
-		if broken, err := CountFailingFutures(parse(t, c.off+run), c.at, 4); err != nil || broken != c.broken {
-			t.Errorf("%+v: %d futures break a promise, %v", c, broken, err)
-		}
-	}
-	// A lie that comes after the moment is in none of its futures.
-	liar, _ := library.Script("raft-liar", registry.Known())
-	for i := range liar.Actions {
-		liar.Actions[i].At += ms
-	}
-	for at, want := range map[consensus.Time]int{0: 0, liar.Duration + ms: 4} {
-		if broken, err := CountFailingFutures(liar, at, 4); err != nil || broken != want {
-			t.Errorf("at %d, %d futures of a run with a liar break a promise, %v", at, broken, err)
-		}
 	}
 }

@@ -150,25 +150,3 @@ func TestTheTraceTellsWhatTheWorldHas(t *testing.T) {
 		}
 	}
 }
-
-// After Reseed the run has other random numbers, and neither the future nor the waiting actions of before.
-func TestReseed(t *testing.T) {
-	s := scenario.Defaults()
-	w := newWorld(t, raftConfig(s, nil), []scenario.Action{{At: 500 * ms, Kind: scenario.Crash, Node: 1}})
-	w.RunUntil(0, 0)
-	hold, err := scenario.ParseAction("at 0s hold next request c1 > n1 5ms", &s)
-	if err != nil || w.Act(hold) != nil || len(w.WaitingActions()) != 1 {
-		t.Fatalf("no action waits: %v", err)
-	}
-	future := func(seed uint64) trace.Digest {
-		c := w.Clone()
-		c.Reseed(seed)
-		if c.RunUntil(consensus.Second, 0); !c.Up(1) || len(c.WaitingActions()) > 0 {
-			t.Errorf("N1 is up: %v; these actions wait: %v", c.Up(1), c.WaitingActions())
-		}
-		return c.Digest()
-	}
-	if first, again, other := future(7), future(7), future(8); first != again || first == other {
-		t.Errorf("seed 7 gives %v and %v, and seed 8 gives %v", first, again, other)
-	}
-}

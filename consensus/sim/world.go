@@ -170,13 +170,6 @@ func (w *World) Clone() *World {
 	return &clone
 }
 
-// Reseed gives the World different random numbers from now on, and drops its future actions.
-func (w *World) Reseed(seed uint64) {
-	w.seeds = seedsOf(seed)
-	w.waitingActions = nil
-	w.dropFutureActions()
-}
-
 // Now returns the virtual time: that of the last step, or the time until which RunUntil ran.
 func (w *World) Now() consensus.Time { return w.now }
 

@@ -149,6 +149,5 @@ func (b *browser) paintTimeline() {
 		timeline.OtherRuns = append(timeline.OtherRuns, &side.Run)
 	}
 	timeline.Markers = p.Player.Markers
-	timeline.RiskPoints = p.Futures.RiskPoints()
 	timeline.Paint(p.Scene(p.Player.Sides[0]))
 }

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus"
 	"parley/web/lesson"
 	"parley/web/page"
 	"parley/web/player"
@@ -45,8 +44,6 @@ type Card struct {
 
 	// The end of a lesson or a story.
 	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
-	DecisiveMomentText    string // describes the moment that decided the run of a story; "" if that is not known
-	DecisiveMomentTime    consensus.Time
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
 
 	// The buttons at the bottom.
@@ -155,10 +152,6 @@ func storyCompareLabel(l *page.Lesson) string {
 func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
 	plan := l.Plan
 	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Summary)}
-	c.DecisiveMomentText, c.DecisiveMomentTime = p.Futures.DecisiveMoment()
-	if c.DecisiveMomentText != "" {
-		c.addParagraph(c.DecisiveMomentText)
-	}
 	if plan.Text.PaperSection != "" {
 		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
 	}

@@ -101,9 +101,6 @@ func (c *Popover) fillLegend(p *page.Page) {
 	s := p.Scene(p.Side())
 	c.Kind, c.Title, c.Description = "legend", texts.Get("legend.title"), texts.Get("legend.says")
 	c.Legend = scene.Legend(&s, p.IsPanelVisible(page.TabLogs))
-	if len(p.Futures.RiskPoints()) > 0 {
-		c.Description = texts.Join(c.Description, texts.Get("futures.curve"))
-	}
 	if p.Traits().HasGlossary {
 		c.Buttons = append(c.Buttons, Button{
 			Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"),

@@ -19,7 +19,6 @@ type Transport struct {
 	SpeedDisabled                 bool
 	AtEnd                         bool   // the cursor follows the latest moment
 	ToEndLabel, ToEndHint         string // of the button that jumps to the latest moment
-	RiskCurveHint                 string // explains the curve of the risk that a promise breaks; "" if there is no curve
 	SeedLabel                     string // "" in a live room
 	PaceLabel, PaceHint           string // how fast a figure plays, "" for none
 }
@@ -44,10 +43,6 @@ func newTransport(p *page.Page) Transport {
 	}
 	if p.Side().HasRun() && p.Traits().OwnsRun && !p.Side().IsTrace {
 		c.SeedLabel = texts.Get("time.seed", "seed", seedText(p))
-	}
-	if len(p.Futures.RiskPoints()) > 0 {
-		decisive, _ := p.Futures.DecisiveMoment()
-		c.RiskCurveHint = texts.Join(texts.Get("futures.curve"), decisive)
 	}
 	if p.Player.Playing {
 		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"

@@ -111,7 +111,6 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "scrub"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("title", c.RiskCurveHint)
 		{
 			vgparent := vgn
 			_ = vgparent

@@ -60,7 +60,6 @@ type Page struct {
 	Hunter       search.Hunter     // looks for a run that shows what a rule is for
 	Explorer     search.Explorer   // tries every order of events
 	Judge        search.Judge      // puts the engine through trials
-	Futures      *search.Futures   // tries other continuations of a run that breaks a promise
 	Failovers    *search.Failovers // repeats a comparison with other seeds
 	Variants     search.Variants   // tries variants of the algorithms under partial connectivity
 
@@ -110,7 +109,7 @@ func New(ports []player.Port, storage player.Storage) *Page {
 	p.Quiz.page, p.RoomDialog.page, p.EngineDialog.page = p, p, p
 	p.Workers = search.NewWorkers(runPlayer, ports, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
 	p.Hunter.Workers, p.Explorer.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
-	p.Futures, p.Failovers = search.NewFutures(runPlayer), search.NewFailovers(runPlayer)
+	p.Failovers = search.NewFailovers(runPlayer)
 	p.enterMode(playground{p}, runPlayer)
 	p.restorePreferences()
 	p.Forms.reset(scenario.Defaults(), nil)
@@ -150,7 +149,6 @@ func (p *Page) Tick(elapsed consensus.Duration) {
 	p.pollFoundRun()
 	p.Replay.trackOutcome()
 	p.Requests.sendQueued()
-	p.Futures.Tick()
 	p.Playback.Tick(min(elapsed, tickMax))
 	p.Quiz.tick()
 	p.sinceCursorStored += elapsed

@@ -59,11 +59,9 @@ func (p *Page) pollFoundRun() {
 func (p *Page) openStory(f *foundRun, violation view.Breach) {
 	s := p.Player.Sides[f.side]
 	p.foundRun = nil
-	p.Futures.Start("", nil)
 	outcome := lesson.Outcome{Script: s.Script, End: s.Run.CursorAt(f.End), Breach: violation, StallReason: f.StallReason}
 	if violation.Name != "" {
 		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
-		p.Futures.Start(s.Script, s.Run.RiskPoints(violation))
 	}
 	ownHistory := p.historyBeforeStory()
 	l := p.newLesson("")

@@ -3,7 +3,6 @@ package scene
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"testing"
 
@@ -143,28 +142,15 @@ func TestMovingTheWindow(t *testing.T) {
 	}
 }
 
-func TestTimelineShowsMarkersAndRisksUpToTheFrontier(t *testing.T) {
+func TestTimelineShowsMarkersUpToTheFrontier(t *testing.T) {
 	s := sceneAt(newSample(3, 0).View(), 80*ms)
-	g := Timeline{
-		Markers:    []scenario.Marker{{At: 20 * ms}, {At: 21 * ms}, {At: 81 * ms}},
-		RiskPoints: []view.RiskPoint{{T: 10 * ms, BrokenFutures: 10, TriedFutures: 100}, {T: 40 * ms, BrokenFutures: 80, TriedFutures: 100}, {T: 90 * ms, TriedFutures: 100}},
-	}
+	g := Timeline{Markers: []scenario.Marker{{At: 20 * ms}, {At: 21 * ms}, {At: 81 * ms}}}
 	theme := panelTheme(false)
 	list := shapes(t, &g, 1024, 56, s) // ten pixels for a millisecond
 	moment := func(x float64) string { return fmt.Sprint(math.Round((x - timelineMargin) / 10)) }
 	expect(t, "markers", describeShapes(list, func(s Shape) string {
 		return when(s.Op == OpCircle && s.Style.Stroke == theme.Accent, moment(s.Operands[0]))
 	}), "20, 21")
-	expect(t, "steepest rise", describeShapes(list, func(s Shape) string {
-		return when(s.Op == OpLine && s.Style.Stroke == theme.Danger, moment(s.Operands[0]))
-	}), "40")
-
-	var corners []string
-	area := list[slices.IndexFunc(list, func(s Shape) bool { return s.Op == OpPoly && s.Style.Stroke == theme.Danger })].Operands
-	for p := range slices.Chunk(area, 2) {
-		corners = append(corners, fmt.Sprintf("%s:%.0f", moment(p[0]), (area[1]-p[1])/26*100))
-	}
-	expect(t, "corners of the curve, in percent", strings.Join(corners, " "), "0:0 10:0 10:10 40:10 40:80 80:80 80:0")
 
 	for x, want := range map[float64]consensus.Time{195: 20 * ms, 207: 21 * ms, 250: 25 * ms, 809: 80 * ms} {
 		if got := g.Pick(Point{timelineMargin + x, 20}, reachTouch, &s).T; got != want {

@@ -15,10 +15,6 @@ type Timeline struct {
 
 	Markers []scenario.Marker // drawn as circles on the strip
 
-	// RiskPoints are drawn as a curve over the strip. Each gives the share of random continuations of the run from
-	// its moment that violate an invariant or linearizability.
-	RiskPoints []view.RiskPoint
-
 	model      view.Timeline // what the strip of the scene's run shows
 	stripLeft  float64       // in pixels
 	stripWidth float64       // in pixels
@@ -58,7 +54,6 @@ func (tl *Timeline) Draw(l *List, w, h float64, s *view.Scene) {
 	}
 	first, last := tl.layOutStrip(0, h), tl.layOutStrip(len(tl.OtherRuns), h)
 	top, bottom := first.barTop, last.barTop+last.barHeight
-	tl.drawRiskCurve(l, theme, top+first.barHeight+6, first.barHeight+12, seenUntil)
 	tl.drawMarkers(l, theme, top+first.barHeight/2, seenUntil)
 	l.Line(Style{Stroke: theme.Dim, Width: 1}, tl.xOfMoment(seenUntil), top-3, tl.xOfMoment(seenUntil), bottom+3)
 	tl.drawCursor(l, theme, scale.Compress(s.Cursor.T), top, bottom)
@@ -134,25 +129,6 @@ func (tl *Timeline) drawTimes(l *List, theme *Theme, run *view.Run, w, baseline 
 			l.Label(Style{Fill: theme.Dim, FontSize: 10, Mono: true, Align: Middle}, x, baseline, text)
 			nextLabelX = x + halfWidth + 12
 		}
-	}
-}
-
-// drawRiskCurve draws the RiskPoints as a step chart. 0 % is at baseY, and 100 % is height pixels above it.
-func (tl *Timeline) drawRiskCurve(l *List, theme *Theme, baseY, height float64, seenUntil consensus.Time) {
-	area := []Point{{tl.stripLeft, baseY}}
-	for i, risk := range tl.RiskPoints {
-		if risk.T > seenUntil {
-			break
-		}
-		x, y := tl.xOfMoment(risk.T), baseY-height*float64(risk.BrokenFutures)/float64(max(1, risk.TriedFutures))
-		area = append(area, Point{x, area[len(area)-1].Y}, Point{x, y})
-		if i > 0 && i == view.SteepestRise(tl.RiskPoints) {
-			l.Line(Style{Stroke: theme.Danger, Width: 2}, x, baseY, x, baseY-height)
-		}
-	}
-	if end := area[len(area)-1]; len(area) > 1 {
-		area = append(area, Point{tl.xOfMoment(seenUntil), end.Y}, Point{tl.xOfMoment(seenUntil), baseY})
-		l.Poly(Style{Fill: theme.Danger.withAlpha(.25), Stroke: theme.Danger, Width: 1}, closedPoly, area...)
 	}
 }
 

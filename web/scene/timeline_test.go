@@ -46,7 +46,6 @@ func TestTheTimelineMarksWhatHappened(t *testing.T) {
 	expect(t, "violation", where(OpRect, theme.Danger, 0), "60")
 	expect(t, "cursor", where(OpCircle, theme.Accent, theme.Paper), "25")
 	expect(t, "frontier", where(OpLine, 0, theme.Dim), "80")
-	expect(t, "risks", where(OpPoly, theme.Danger.withAlpha(.25), theme.Danger), "")
 	expect(t, "times", describeShapes(list, func(s Shape) string { return when(s.Text == moment(s.Operands[0]), s.Text) }),
 		"0, 10, 20, 30, 40, 50, 60, 70, 80, 90, 100")
 }

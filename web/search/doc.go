@@ -9,5 +9,4 @@
 //
 //	failovers.go measures how long clients wait after a crash, with other seeds
 //	variants.go  compares variants of the algorithms under partial connectivity
-//	futures.go   tries other continuations of a run
 package search

@@ -10,7 +10,6 @@ import (
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
 	"parley/web/player"
-	"parley/web/view"
 )
 
 const ms = consensus.Millisecond
@@ -197,41 +196,6 @@ func TestExplorationBeginsAgainAfterAHuntUsedItsWorker(t *testing.T) {
 	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, BreaksPromise: true}})
 }
 
-func TestFuturesAreTriedOneMomentAtATime(t *testing.T) {
-	f := newFixture(t)
-	futures := NewFutures(f.Player)
-	futures.Start("first", []view.RiskPoint{{T: ms}, {T: 2 * ms, Text: "N1 crashes."}, {T: 3 * ms}})
-	for i, broken := range []uint32{10, 90, 100} {
-		if text, _ := futures.DecisiveMoment(); text != "" {
-			t.Errorf("after %d moments it says %q", i, text)
-		}
-		futures.Tick()
-		futures.Tick()
-		expect(t, "requests", len(f.ports[0].sent), i+1)
-		expect[frame.Frame](t, "request", f.last(0), frame.Foresee{Script: "first", At: consensus.Time(i+1) * ms})
-		f.answer(0, frame.Foreseen{BrokenRunCount: broken, RunCount: 100})
-		expect(t, "moments with results", len(futures.RiskPoints()), i+1)
-	}
-	text, at := futures.DecisiveMoment()
-	if before, after := strings.Index(text, "10 "), strings.Index(text, "90"); at != 2*ms || before < 0 || after < before || !strings.Contains(text, "N1 crashes.") {
-		t.Errorf("the decisive moment is %v: %s", at, text)
-	}
-	f.Sides[0].Script = "second"
-	expect(t, "moments of another run", len(futures.RiskPoints()), 0)
-}
-
-func TestRefusedFuturesAreNotAskedForAgain(t *testing.T) {
-	f := newFixture(t)
-	futures := NewFutures(f.Player)
-	for requests := 1; requests <= 2; requests++ {
-		futures.Start("first", []view.RiskPoint{{T: ms}})
-		futures.Tick()
-		f.answer(0, frame.Refused{Why: "no"})
-		futures.Tick()
-		expect(t, "requests", len(f.ports[0].sent), requests)
-	}
-}
-
 func TestFailoversOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
 	f := newFixture(t)
 	f.open(t, 1, 1)
@@ -372,32 +336,8 @@ func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
 	}
 }
 
-func TestFuturesOfAnEarlierRunAreIgnored(t *testing.T) {
+func TestAnswersForDiscardedResultsAreIgnored(t *testing.T) {
 	f := newFixture(t)
-	futures := NewFutures(f.Player)
-	futures.Start("first", []view.RiskPoint{{T: ms}})
-	futures.Tick()
-	futures.Start("second", []view.RiskPoint{{T: ms}})
-	futures.Tick() // the second run is not open yet
-	f.Sides[0].Script = "second"
-	f.answer(0, frame.Foreseen{RunCount: 100})
-	expect(t, "results", len(futures.RiskPoints()), 0)
-	futures.Tick()
-	f.answer(0, frame.Foreseen{RunCount: 100})
-	futures.Tick()
-	expect(t, "results and requests", []int{len(futures.RiskPoints()), len(f.ports[0].sent)}, []int{1, 2})
-}
-
-func TestRefusalsAndAnswersForDiscardedResultsAreIgnored(t *testing.T) {
-	f := newFixture(t)
-	futures := NewFutures(f.Player)
-	futures.Start("first", []view.RiskPoint{{T: ms}})
-	futures.Tick()
-	futures.Start("first", []view.RiskPoint{{T: 2 * ms}})
-	f.answer(0, frame.Refused{Why: "no"})
-	futures.Tick()
-	expect[frame.Frame](t, "request for futures", f.last(0), frame.Foresee{Script: "first", At: 2 * ms})
-
 	f.open(t, 1, 1)
 	failovers := NewFailovers(f.Player)
 	failovers.Start()

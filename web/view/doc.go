@@ -33,7 +33,6 @@
 //	metrics.go        numbers about a run; metricsindex.go: what they are computed from
 //	compare.go        the numbers of two runs next to each other
 //	outage.go         the time from a fault until clients are served; plot.go: the outages of many runs
-//	riskpoints.go     the moments that decide whether a promise is broken
 //	quiet.go          periods in which nothing happens
 //	glossary.go       what several algorithms call the same thing
 //	quorum.go         which quorums are in effect

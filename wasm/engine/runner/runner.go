@@ -101,8 +101,6 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		return r.explore(f)
 	case frame.Examine:
 		return r.examiner.examine(f)
-	case frame.Foresee:
-		return foresee(f)
 	case frame.LoadFile:
 		_, err := registry.FindModule(f.Digest)
 		return f, err

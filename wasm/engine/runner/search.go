@@ -70,19 +70,3 @@ func huntProgress(h *search.Hunt) frame.Hunted {
 	}
 	return answer
 }
-
-// continuationCount is the number of random continuations that foresee tries.
-const continuationCount = 100
-
-// foresee continues a run from a moment in many random ways, and counts how many of them violate an invariant.
-func foresee(f frame.Foresee) (frame.Frame, error) {
-	script, err := scenario.ParseFor(f.Script, registry.Known())
-	if err != nil {
-		return nil, err
-	}
-	brokenRuns, err := search.CountFailingFutures(script, min(max(f.At, 0), scenario.RunMax), continuationCount)
-	if err != nil {
-		return nil, err
-	}
-	return frame.Foreseen{BrokenRunCount: uint32(brokenRuns), RunCount: continuationCount}, nil
-}

@@ -32,7 +32,6 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 		told := func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil }
 		p.until("the story", told)
 		p.story()
-		p.until("what decided the run", func() bool { return p.Screen().Card.DecisiveMomentText != "" })
 		p.StoreRun()
 
 		again := newVisitor(t, p.store)

@@ -31,10 +31,6 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 			t.Fatalf("%s: step %d, %s", c.rule, l.StepIndex, l.Failure)
 		}
 		said := p.story()
-		p.until("the futures", func() bool { all := p.Futures.RiskPoints(); return len(all) > 0 && all[len(all)-1].BrokenFutures > 95 })
-		if all := p.Futures.RiskPoints(); len(all) < 3 || all[0].BrokenFutures >= all[len(all)-1].BrokenFutures {
-			t.Errorf("%s: the futures are %+v", c.rule, all)
-		}
 		for _, want := range []string{c.off, c.breaks} {
 			if !strings.Contains(said, want) {
 				t.Errorf("%s: the story does not say %q:\n%s", c.rule, want, said)
@@ -156,10 +152,6 @@ func TestTheShortestStory(t *testing.T) {
 	p.OpenScenario(p.Screen().Hunt.ShortestScenario)
 	p.pump()
 	tells(p)
-
-	p.until("what decided the run", func() bool {
-		return strings.Contains(p.Screen().Card.DecisiveMomentText, "N3 heard from no leader during its election timeout: it starts an election in term 5")
-	})
 
 	p = open(t, nil)
 	p.SetOutside(&outside{})

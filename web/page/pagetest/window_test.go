@@ -292,7 +292,7 @@ func (w *window) paint() {
 	for _, side := range p.Player.Sides[1:] {
 		w.timeline.OtherRuns = append(w.timeline.OtherRuns, &side.Run)
 	}
-	w.timeline.Markers, w.timeline.RiskPoints = p.Player.Markers, p.Futures.RiskPoints()
+	w.timeline.Markers = p.Player.Markers
 	w.timeline.Draw(&list, surfaceWidth, 40, &w.surfaces[0].scene)
 }
 
