@@ -17,8 +17,8 @@ import (
 const exportUsage = `usage: parley export [flags] LINK|FILE
        parley export -format html -dir DIR [flags] LINK|FILE…
 
-Writes a run to standard output for other programs: as a picture (svg or png), a Mermaid sequence diagram, a
-log for ShiViz, a journal (json, see "parley help events"), or a page that runs without a server (html).
+Writes a run to standard output for other programs: as a picture (svg or png), a Mermaid sequence diagram,
+a journal (json, see "parley help events"), or a page that runs without a server (html).
 LINK is a link to a run or to a scenario, in any form: '#s=raft-figure-8', /s/raft-figure-8, or a whole
 address. FILE holds a link, a recording, a script, or the JSON that parley run prints; - is standard input.
 

@@ -18,8 +18,7 @@ import (
 const openUsage = `usage: parley open [flags] FILE
 
 Shows the trace of a real system in your browser, until you stop it (Ctrl-C). FILE is a trace of etcd's raft or of
-CCF, a log for ShiViz, a file in Parley's own format, or a journal. With - it is standard input, which is drawn
-while it arrives:
+CCF, a file in Parley's own format, or a journal. With - it is standard input, which is drawn while it arrives:
 
   tail -f -n +1 trace.ndjson | parley open -
 

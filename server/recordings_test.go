@@ -119,7 +119,7 @@ func TestNothingIsExportedThatDidNotHappen(t *testing.T) {
 	if r := parley(other, "export", "-"); r != want {
 		t.Errorf("of another epoch: %d, %s", r.status, r.stderr)
 	}
-	for _, format := range []string{"svg", "mermaid", "shiviz", "json"} {
+	for _, format := range []string{"svg", "mermaid", "json"} {
 		r := parley(strings.Replace(other, "seed 7", "seed 8", 1), "export", "-format", format, "-")
 		if r.status != 4 || r.stdout != "" || !strings.Contains(r.stderr, "differs from action 1 on") || !strings.Contains(r.stderr, "recorded with epoch 9") {
 			t.Errorf("%s: %+v", format, r)
@@ -187,7 +187,7 @@ func TestUnreadable(t *testing.T) {
 		{[]string{"run", "-script", "#s=nothing"}, "", 2, `there is no scenario "nothing"`},
 		{[]string{"run", "-script", link[:40]}, "", 2, "the end of the link is missing"},
 
-		{[]string{"export", "-format", "gif", link}, "", 2, "-format is one of svg, png, mermaid, shiviz, json"},
+		{[]string{"export", "-format", "gif", link}, "", 2, "-format is one of svg, png, mermaid, json"},
 		{[]string{"export", "-view", "feed", link}, "", 2, "-view is one of ring, logs, diagram"},
 		{[]string{"export", "-theme", "pink", link}, "", 2, "-theme is one of auto, light, dark"},
 		{[]string{"export", "-width", "9999", link}, "", 2, "pictures are 200 to 4000 pixels"},
@@ -306,9 +306,6 @@ func TestExport(t *testing.T) {
 	}
 	if m := out("-format", "mermaid", "-until", "60ms"); !strings.HasPrefix(m, "sequenceDiagram\n") || !strings.Contains(m, "RequestVote") {
 		t.Errorf("%.300s", m)
-	}
-	if s := out("-format", "shiviz", "-t", "10ms", "-until", "60ms"); !strings.Contains(s, "N1 {") {
-		t.Errorf("%.300s", s)
 	}
 	for _, view := range export.Views {
 		b := out("-format", "png", "-t", "80ms", "-view", view, "-width", "500", "-height", "300")

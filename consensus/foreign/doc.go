@@ -10,7 +10,6 @@
 //	etcd.go       the trace of etcd's raft
 //	ccf.go        the trace of the Confidential Consortium Framework
 //	infer.go      helps both to infer log entries
-//	shiviz.go     logs for ShiViz; clocks.go finds their messages
 //	read.go       Read: from bytes to frames
 //	journal.go    journals, which already contain events
 //	order.go      puts the records of all nodes into one order, although their clocks differ

@@ -25,7 +25,6 @@ var Formats = []Format{
 	{"etcd", recognizeEtcd, readEtcd},
 	{"CCF", recognizeCCF, readCCF},
 	{"Parley", recognizeParley, readParley}, // after etcd and CCF, whose lines may have a field "node" too
-	{"ShiViz", recognizeShiViz, readShiViz},
 }
 
 // Bounds of reading.
@@ -45,7 +44,7 @@ func EachLine(r io.Reader, read func(line []byte) error) error {
 		line, err := lines.ReadSlice('\n')
 		switch {
 		case errors.Is(err, bufio.ErrBufferFull):
-			return longLineError(lineNumber)
+			return lineError(lineNumber, phrase.Errorf("it is longer than {1} bytes", LineMax))
 		case err != nil && err != io.EOF:
 			return err
 		}
@@ -63,7 +62,3 @@ func EachLine(r io.Reader, read func(line []byte) error) error {
 }
 
 func lineError(number int, err error) error { return phrase.Errorf("line {1}: {2}", number, err) }
-
-func longLineError(number int) error {
-	return lineError(number, phrase.Errorf("it is longer than {1} bytes", LineMax))
-}

@@ -109,13 +109,10 @@ func TestEtcdTakesTheTimesOfCommonLoggers(t *testing.T) {
 	}
 }
 
-func samplesOfFormats() map[string]string {
-	events, _ := randomExecution(1, 20)
-	return map[string]string{"etcd": etcdSample, "CCF": ccfSample, "ShiViz": printEvents("", "%s %s\n%s\n", events)}
-}
+var samplesOfFormats = map[string]string{"etcd": etcdSample, "CCF": ccfSample}
 
 func BenchmarkFormats(b *testing.B) {
-	for name, sample := range samplesOfFormats() {
+	for name, sample := range samplesOfFormats {
 		file := strings.Repeat(sample, 1000)
 		b.Run(name, func(b *testing.B) {
 			b.SetBytes(int64(len(file)))

@@ -9,7 +9,6 @@ import (
 	"unicode"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/trace"
 )
 
@@ -245,9 +244,6 @@ func (b *builder) receiveMessage(n *node, m *envelope) {
 
 // lossTimeout returns how long a message may take before it counts as lost.
 func (b *builder) lossTimeout() consensus.Duration {
-	if b.merger.hasLogicalTimes { // Logical times do not show that a message is late.
-		return scenario.RunMax
-	}
 	if b.options.Growing {
 		return consensus.Second
 	}

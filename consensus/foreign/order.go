@@ -45,7 +45,6 @@ type recordMerger struct {
 	heldCount       int
 	latestTimestamp consensus.Time
 	hasTimestamps   bool
-	hasLogicalTimes bool // see Record.hasLogicalTime
 }
 
 // hold appends a record to the named queue.
@@ -55,7 +54,6 @@ func (m *recordMerger) hold(name string, h *heldRecord) {
 		m.latestTimestamp = consensus.Time(seconds)*consensus.Second + consensus.Time(h.Time.Nanosecond())
 		m.hasTimestamps = true
 	}
-	m.hasLogicalTimes = m.hasLogicalTimes || h.hasLogicalTime
 	h.filePosition, h.timestamp = m.totalCount, m.latestTimestamp
 	m.totalCount++
 	m.heldCount++

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -76,8 +77,20 @@ func detectFormat(r io.Reader) (head []byte, format *Format, err error) {
 	}
 	if err == nil || err == io.EOF {
 		err = ErrFormat
+		if isShiVizLog(head) {
+			err = errors.New("it looks like a ShiViz log, which Parley does not read; open it in ShiViz instead")
+		}
 	}
 	return nil, nil, err
+}
+
+// isShiVizLog reports whether one of the first two lines is ShiViz's header, or a host followed by its vector clock.
+func isShiVizLog(head []byte) bool {
+	lines := strings.SplitN(string(head), "\n", 3)
+	return slices.ContainsFunc(lines[:min(len(lines), 2)], func(line string) bool {
+		host, clock, _ := strings.Cut(line, " ")
+		return strings.Contains(line, "(?<clock>") || strings.HasPrefix(clock, `{"`) && strings.Contains(clock, `"`+host+`":`)
+	})
 }
 
 // flushingReader reads the file. It flushes the builder before a read, because a read may block for a long time.

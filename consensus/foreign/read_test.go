@@ -250,6 +250,9 @@ func TestAWrongLineEndsTheTrace(t *testing.T) {
 	for file, want := range map[string]string{
 		"":                                     "not a trace",
 		"nodes 3\n":                            "not a trace",
+		`INFO {"a":1}`:                         "not a trace",
+		"start\n" + `a {"a":1}`:                "open it in ShiViz",
+		`(?<host>\S*) (?<clock>{.*})`:          "open it in ShiViz",
 		`{"about":{}}`:                         "no record of any node",
 		first + "{]\n":                         "line 2: it is not a JSON object",
 		first + `{"term":"2"}` + "\n":          `term" has a wrong value`,
@@ -327,9 +330,9 @@ func FuzzRead(f *testing.F) {
 {"time":4,"node":"x","request":{"to":"d","command":"get x"},"answer":{"result":"1"}}
 {"time":5000,"node":"b","start":true,"last":{"index":90000000,"term":1},"note":"hello"}
 `, uint16(1500), true)
-	for _, sample := range samplesOfFormats() {
+	for _, sample := range samplesOfFormats {
 		f.Add(sample, uint16(0), false)
-		f.Add(goVectorHeader+sample, uint16(0), true)
+		f.Add(sample, uint16(0), true)
 		f.Add(strings.ReplaceAll(sample, ":1", ":1000000000"), uint16(0), false)
 	}
 	f.Fuzz(func(t *testing.T, file string, from uint16, growing bool) {

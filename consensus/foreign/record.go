@@ -13,8 +13,6 @@ import (
 type Record struct {
 	// Time is the time on the node's clock, or zero if it is unknown.
 	Time time.Time `json:"time,omitzero"`
-	// hasLogicalTime is true if Time was derived from the order of the records, and not from a clock.
-	hasLogicalTime bool
 	// Node is the name of the node, in any form. It is the name of a client if the record has Request or Answer.
 	Node string `json:"node,omitempty"`
 

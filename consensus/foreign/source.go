@@ -137,8 +137,7 @@ func (b *builder) describeGaps() (sentences []string) {
 		skew = max(skew, q.clockOffset/consensus.Millisecond*consensus.Millisecond) // in whole milliseconds
 	}
 	has := b.has
-	addIf(!b.merger.hasTimestamps || b.merger.hasLogicalTimes,
-		phrase.Format("The trace has no times. Its records are drawn at equal distances."))
+	addIf(!b.merger.hasTimestamps, phrase.Format("The trace has no times. Its records are drawn at equal distances."))
 	addIf(skew > 0, phrase.Format(
 		"The clocks of the nodes differ. Times were moved by up to {1}, so that no message arrives before it is sent.",
 		skew.String()))

@@ -277,7 +277,7 @@ func TestFiles(t *testing.T) {
 	}
 	for _, c := range []struct{ name, begins, has string }{
 		{"ring", "<svg", "</svg>"}, {"diagram", "<svg", "</svg>"}, {"moving", "<svg", "animate"},
-		{"mermaid", "sequenceDiagram", "participant"}, {"shiviz", "", `{"`}, {"json", `{"kind":"begin"`, `"kind":"end"`},
+		{"mermaid", "sequenceDiagram", "participant"}, {"json", `{"kind":"begin"`, `"kind":"end"`},
 	} {
 		if text := saved(`[data-export="` + c.name + `"]`); !strings.Contains(text[:min(len(text), 400)], c.begins) || !strings.Contains(text, c.has) {
 			t.Errorf("%s: %.300q", c.name, text)

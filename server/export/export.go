@@ -21,7 +21,7 @@ import (
 )
 
 // Formats are the forms in which a run can be exported.
-var Formats = []string{"svg", "png", "mermaid", "shiviz", "json"}
+var Formats = []string{"svg", "png", "mermaid", "json"}
 
 // Views are the parts of the page that can be drawn as svg or png.
 var Views = []string{"ring", "logs", "diagram"}
@@ -145,8 +145,6 @@ func (o *Options) encode(
 		return nil, errors.New("-until is before -t")
 	case o.Format == "mermaid":
 		return web.Mermaid(run, timeRange, web.Annotations{Title: script.Title, Markers: script.Markers}), nil
-	case o.Format == "shiviz":
-		return web.ShiViz(run, timeRange), nil
 	case o.Format == "json":
 		return web.Journal(run, script.String(), timeRange.Until), nil
 	}

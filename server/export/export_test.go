@@ -18,10 +18,10 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 		options    Options
 		has, lacks string // in the file, or in the error
 	}{
-		{Options{Format: "shiviz"}, "N2 crashes", "N3 crashes"},
-		{Options{Format: "shiviz", From: "150ms"}, "N2 crashes", "N1 crashes"},
-		{Options{Format: "shiviz", Until: "150ms"}, "N1 crashes", "N2 crashes"},
-		{Options{Format: "shiviz", Until: "3s"}, "N3 crashes", "ends before"},
+		{Options{Format: "mermaid"}, "N2 crashes", "N3 crashes"},
+		{Options{Format: "mermaid", From: "150ms"}, "N2 crashes", "N1 crashes"},
+		{Options{Format: "mermaid", Until: "150ms"}, "N1 crashes", "N2 crashes"},
+		{Options{Format: "mermaid", Until: "3s"}, "N3 crashes", "ends before"},
 		{Options{Format: "json", Until: "150ms"}, `"kind":"end","time":150000000`, `"time":200000000`},
 		{Options{Format: "svg", Width: 500}, `width="500" height="480"`, "<animate"},
 		{Options{Format: "svg", From: "2s", Width: 500}, `width="500"`, "is before"}, // a moment after the end
@@ -36,7 +36,7 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 		{Options{Format: "svg", Theme: "pink"}, "-theme is one of", "<svg"},
 		{Options{Format: "gif"}, "-format is one of", "<svg"},
 		{Options{Format: "svg", View: "logs", From: "0s", Until: "1s"}, "<svg", "<animate"},
-		{Options{Format: "shiviz", From: "100ms", Until: "100ms"}, "N1 crashes", "N2 crashes"},
+		{Options{Format: "mermaid", From: "100ms", Until: "100ms"}, "N1 crashes", "N2 crashes"},
 		{Options{Format: "svg", Height: 1}, "pixels wide and high, not 1", "<svg"},
 	} {
 		file, err := Make(t.Context(), &script, consensus.Second, c.options)

@@ -29,11 +29,10 @@ type Acts struct {
 	// Which buttons are enabled.
 	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart, CanQuiz bool
 
-	RequestHint, SplitHint      string
-	RequestBadge                string // how many requests wait for a client; "" for none
-	CrashLabel, CrashHint       string // the label and tooltip of the button that crashes the leader
-	OwnNodeLabel, OwnNodeHint   string // the label and tooltip of the button for the member's own node
-	ContinueClass, ContinueHint string // the class and tooltip of the button that continues a trace
+	RequestHint, SplitHint    string
+	RequestBadge              string // how many requests wait for a client; "" for none
+	CrashLabel, CrashHint     string // the label and tooltip of the button that crashes the leader
+	OwnNodeLabel, OwnNodeHint string // the label and tooltip of the button for the member's own node
 }
 
 // SplitMinority separates a minority, with the leader in it, from the others.
@@ -57,7 +56,7 @@ func newActs(p *page.Page) Acts {
 		c.Title = p.RunTitle(p.Share.Title)
 	}
 	if s.IsTrace {
-		c.adaptToTrace(s)
+		c.adaptToTrace()
 	}
 	if p.Player.Phase == player.Running {
 		c.offerNext(p)

@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/web/page"
-	"parley/web/player"
 	"parley/web/texts"
 	"parley/web/view"
 )
@@ -124,15 +123,7 @@ func (c *Popover) fillTraces(p *page.Page) {
 }
 
 // adaptToTrace replaces the buttons that need a simulation with the buttons for a trace.
-func (c *Acts) adaptToTrace(s *player.Side) {
+func (c *Acts) adaptToTrace() {
 	c.IsTrace, c.HidesClusterFaults = true, true
 	c.Caption = texts.Get("trace.says")
-	switch {
-	case !s.Run.Source.Foreign:
-		c.ContinueClass, c.ContinueHint = "main", texts.Get("trace.go-on.own")
-	case s.CanContinue():
-		c.ContinueClass, c.ContinueHint = "main", texts.Get("trace.go-on.says")
-	default: // a click shows the reason too, because a phone shows no tooltip
-		c.ContinueHint = texts.Get("trace.go-on.cannot")
-	}
 }

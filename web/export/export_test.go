@@ -1,10 +1,8 @@
 package export_test
 
 import (
-	"encoding/json"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -153,174 +151,12 @@ func TestMermaidTellsEachMessage(t *testing.T) {
 	}
 }
 
-// What is appended or committed has the name of its command, and not only an index.
+// What is committed has the name of its command, and not only an index.
 func TestEntriesHaveNames(t *testing.T) {
 	run, _, _, _ := run(t, "engine raft\nnodes 3\nseed 7\nat 400ms request c1: set x 1", 600*ms)
 	text := string(export.Mermaid(run, export.Range{Until: 600 * ms}, export.Annotations{}))
 	if !strings.Contains(text, "is committed. (set x 1)\n") || !strings.Contains(text, "title Raft, ") {
 		t.Errorf("the command has no name in\n%s", text)
-	}
-	log := string(export.ShiViz(run, export.Range{Until: 600 * ms}))
-	if n := strings.Count(log, "to its log. (set x 1)\n") + strings.Count(log, "at index 2. (set x 1)\n"); n != 3 || !strings.Contains(log, "servers have it. (set x 1)\n") {
-		t.Errorf("%d of 3 nodes append the command by its name in\n%s", n, log)
-	}
-}
-
-// shivizEvent is an event as ShiViz reads it.
-type shivizEvent struct {
-	text, host string
-	clock      map[string]int
-}
-
-// parseShiViz reads a log by ShiViz's own rules (js/model/parser.js, vectorTimestamp.js and
-// modelGraph.js): a regular expression with the groups event, host and clock is matched
-// again and again; a clock is a JSON object with an entry of its own host; the own
-// entries of each host are 1, 2, 3, …; every other entry names an event that there is.
-func parseShiViz(t *testing.T, log string) []shivizEvent {
-	t.Helper()
-	// ShiViz takes the first line of a file as the regular expression, and the second one as the
-	// delimiter of runs (js/shiviz.js). Of a log that is pasted it uses its default, the same one.
-	head := strings.SplitN(log, "\n", 3)
-	parser := regexp.MustCompile(head[0])
-	if pasted := parser.FindStringIndex(log); len(pasted) > 0 && pasted[0] < len(head[0])+2 {
-		t.Fatalf("when it is pasted, %q becomes an event", log[pasted[0]:pasted[1]])
-	}
-	if head[1] != "" {
-		t.Fatalf("the delimiter of runs is %q", head[1])
-	}
-	log = head[2]
-	var events []shivizEvent
-	end := 0
-	for _, m := range parser.FindAllStringSubmatchIndex(log, -1) {
-		if m[0] != end {
-			t.Fatalf("%q is passed over", log[end:m[0]])
-		}
-		end = m[1] + 1 // and the end of the line
-		group := func(name string) string { i := parser.SubexpIndex(name); return log[m[2*i]:m[2*i+1]] }
-		e := shivizEvent{text: group("event"), host: group("host")}
-		if err := json.Unmarshal([]byte(group("clock")), &e.clock); err != nil {
-			t.Fatalf("%s: %v", group("clock"), err)
-		}
-		events = append(events, e)
-	}
-	if end != len(log) {
-		t.Fatalf("%q is left over", log[end:])
-	}
-	own := map[string]int{}
-	for _, e := range events {
-		own[e.host]++
-		if e.clock[e.host] != own[e.host] {
-			t.Fatalf("the clock of %s goes from %d to %d", e.host, own[e.host]-1, e.clock[e.host])
-		}
-	}
-	for _, e := range events {
-		for host, time := range e.clock {
-			if time < 1 || time > own[host] {
-				t.Fatalf("%s %v: there is no event %d of %s", e.host, e.clock, time, host)
-			}
-		}
-	}
-	return events
-}
-
-func happenedBefore(a, b shivizEvent) bool {
-	less := false
-	for host, time := range a.clock {
-		if time > b.clock[host] {
-			return false
-		}
-	}
-	for host, time := range b.clock {
-		less = less || a.clock[host] < time
-	}
-	return less
-}
-
-// The vector clocks order two events exactly when a path along lanes and messages leads from one to the other. The test
-// finds these paths by a graph search.
-func TestVectorClocksAreTheOrderOfCauses(t *testing.T) {
-	for _, c := range []struct {
-		script      string
-		from, until consensus.Time
-	}{
-		{storm, 0, 300 * ms}, {storm, 200 * ms, 600 * ms},
-		{strings.NewReplacer("engine raft", "engine synod", "off raft.vote-once", "off synod.nack").Replace(storm), 0, 200 * ms},
-		{"engine synod\nnodes 3\nclients 2\nseed 2\npace 40/s\nloss 20% copies 50% reorder 50%", 0, 300 * ms}, // copies overtake
-	} {
-		run, log, _, _ := run(t, c.script, c.until)
-		events := parseShiViz(t, string(export.ShiViz(run, export.Range{From: c.from, Until: c.until})))
-		if len(events) < 40 {
-			t.Fatalf("only %d events", len(events))
-		}
-		// Which line is which event of the trace: by host, the sends and deliveries come in
-		// the same order in both.
-		edges := make([][]int, len(events))
-		lane := map[string]int{}
-		for i, e := range events {
-			if last, ok := lane[e.host]; ok {
-				edges[last] = append(edges[last], i)
-			}
-			lane[e.host] = i
-		}
-		lines := map[int]int{} // event of the trace to line
-		at := 0
-		for i := range log.Len() {
-			e := log.At(i)
-			if e.T < c.from || e.Kind != trace.Send && e.Kind != trace.Deliver {
-				continue
-			}
-			want := view.FormatTime(e.T) + " " + run.Sentence(i)
-			for at < len(events) && (events[at].host != e.Node.String() || events[at].text != want) {
-				at++
-			}
-			if at == len(events) {
-				t.Fatalf("there is no line for %q", want)
-			}
-			lines[i] = at
-			at++
-		}
-		sent := map[uint32]int{}
-		for i := range log.Len() {
-			switch e := log.At(i); e.Kind {
-			case trace.Send:
-				if l, ok := lines[i]; ok {
-					sent[e.ID] = l
-				}
-			case trace.Duplicate:
-				if l, ok := sent[e.A]; ok {
-					sent[e.ID] = l
-				}
-			case trace.Deliver:
-				if from, ok := sent[e.ID]; ok && e.T >= c.from {
-					edges[from] = append(edges[from], lines[i])
-				}
-			}
-		}
-		for i := range events {
-			reached := make([]bool, len(events))
-			todo := slices.Clone(edges[i])
-			for len(todo) > 0 {
-				k := todo[len(todo)-1]
-				todo = todo[:len(todo)-1]
-				if !reached[k] {
-					reached[k] = true
-					todo = append(todo, edges[k]...)
-				}
-			}
-			for k := range events {
-				if happenedBefore(events[i], events[k]) != reached[k] {
-					t.Fatalf("%+v before %+v: the clocks say %v, the ways %v", events[i], events[k], !reached[k], reached[k])
-				}
-			}
-		}
-	}
-}
-
-func TestShiVizLogsAreBounded(t *testing.T) {
-	run, _, _, _ := run(t, "engine raft\nnodes 9\nclients 4\npace 200/s", 3*consensus.Second)
-	events := parseShiViz(t, string(export.ShiViz(run, export.Range{Until: 3 * consensus.Second})))
-	if len(events) != export.ShiVizMax {
-		t.Errorf("%d events", len(events))
 	}
 }
 
@@ -356,14 +192,9 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 // Control characters of a command stay in one line.
 func TestNothingBreaksALine(t *testing.T) {
 	run, _, _, _ := run(t, storm, 60*ms)
-	for name, text := range map[string]string{
-		"mermaid": string(export.Mermaid(run, export.Range{Until: 60 * ms}, annotations)),
-		"shiviz":  string(export.ShiViz(run, export.Range{Until: 60 * ms})),
-	} {
-		for i, c := range []byte(text) {
-			if c < ' ' && c != '\n' {
-				t.Errorf("%s has the character %s at %d", name, strconv.Quote(string(c)), i)
-			}
+	for i, c := range export.Mermaid(run, export.Range{Until: 60 * ms}, annotations) {
+		if c < ' ' && c != '\n' {
+			t.Errorf("the diagram has the character %q at %d", c, i)
 		}
 	}
 }
@@ -404,24 +235,13 @@ func TestMermaidOfAShortRange(t *testing.T) {
 func TestAddedMachinesAreExported(t *testing.T) {
 	run, _, _, _ := run(t, "nodes 3\nat 1ms timeout n1\nat 100ms add n4\nat 100ms operator: add-voter n4\n", 200*ms)
 	all := export.Range{Until: 200 * ms}
-	parseShiViz(t, string(export.ShiViz(run, all)))
-	if !strings.Contains(string(export.ShiViz(run, all)), "\nN4 {") || !strings.Contains(string(export.Mermaid(run, all, export.Annotations{})), "participant N4") {
-		t.Error("an export lacks N4")
+	if !strings.Contains(string(export.Mermaid(run, all, export.Annotations{})), "participant N4") {
+		t.Error("the diagram lacks N4")
 	}
 }
 
 // calm has N1 as its leader from 20 ms on.
 const calm = "nodes 3\nclients 4\nlatency 10ms jitter 0s disk 0s\nat 0s timeout n1\n"
-
-func TestASentenceNamesTheLastThreeCommandsInTheirOrder(t *testing.T) {
-	const three = calm + "at 50ms crash n3\nat 60ms request c1 via n1: get a\nat 70ms request c2 via n1: get b\nat 80ms request c3 via n1: get c\n"
-	for more, want := range map[string]string{"": "(get a, get b, get c)\n", "at 90ms request c4 via n1: get d\n": "(…, get b, get c, get d)\n"} {
-		run, _, _, _ := run(t, three+more+"at 200ms restart n3\n", 400*ms)
-		if log := string(export.ShiViz(run, export.Range{From: 200 * ms, Until: 400 * ms})); !strings.Contains(log, want) {
-			t.Errorf("there is no %q in\n%s", want, log)
-		}
-	}
-}
 
 func TestMermaidNotesEachChangeOnce(t *testing.T) {
 	run, _, _, _ := run(t, calm+"at 100ms cut n2 > n3\nat 110ms heal n2 > n3\nat 120ms request c1 via n1: get a\n", 300*ms)
@@ -466,13 +286,6 @@ func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
 	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}
 	if text := string(export.Mermaid(run, r, export.Annotations{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {
 		t.Errorf("the service takes no part in\n%s", text)
-	}
-	hosts := map[string]bool{}
-	for _, e := range parseShiViz(t, string(export.ShiViz(run, r))) {
-		hosts[regexp.MustCompile(`^[NC]\d+$`).ReplaceAllString(e.host, "")] = true
-	}
-	if len(hosts) != 2 {
-		t.Errorf("besides nodes and clients, ShiViz has the hosts %v", hosts)
 	}
 }
 

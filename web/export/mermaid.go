@@ -150,6 +150,19 @@ func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 	return false
 }
 
+// describeEvent returns the sentence about event i. For a commit, the command follows in parentheses.
+func describeEvent(run *view.Run, i int) string {
+	if e := run.Event(i); e.Kind == trace.Commit || e.Kind == trace.Chosen {
+		if n := run.State(i + 1).Node(e.Node); n != nil {
+			entry := n.At(consensus.Index(e.A))
+			if command := run.Command(entry.Client, entry.Seq); entry.Client != consensus.None && command != "" {
+				return texts.Get("list.aside", "before", run.Sentence(i), "aside", command)
+			}
+		}
+	}
+	return run.Sentence(i)
+}
+
 // writeMessage writes the arrow of a Send.
 func (m *mermaidWriter) writeMessage(e *trace.Event, until consensus.Time) {
 	arrow := "-)"

@@ -233,43 +233,6 @@ func (t *Traces) Refuse(why string) {
 	t.page.Player.Fail(texts.Get("link.refused-file", "why", why))
 }
 
-// Continue lets Parley's engine continue a trace from the moment that is shown.
-func (t *Traces) Continue() {
-	p := t.page
-	s := p.Side()
-	if p.Player.Phase != player.Running || !s.IsTrace {
-		return
-	}
-	if !s.Run.Source.Foreign { // its script gives the same run
-		goal := p.Player.CurrentGoal(false)
-		p.replaceRuns([]string{s.Script})
-		p.Player.Goal = goal
-		return
-	}
-	if !s.CanContinue() {
-		p.Player.Fail(texts.Get("trace.go-on.cannot"))
-		return
-	}
-	notice := continuationNotice(s.Run.Source.Nodes)
-	p.replaceRuns([]string{s.ContinuationScript()})
-	p.Player.SetSpeed(view.SpeedDefault)
-	p.Player.Goal = &player.Goal{Playing: true}
-	p.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: notice})
-}
-
-// continuationNotice returns the text that announces the continuation of a trace, and lists the nodes that get new names.
-func continuationNotice(nodeNames []string) string {
-	notice := texts.Get("trace.gone-on")
-	for i, name := range nodeNames {
-		parleyName := consensus.NodeID(i + 1).String()
-		lowerCaseName := "n" + parleyName[1:]
-		if name != parleyName && name != lowerCaseName {
-			notice = texts.Join(notice, texts.Get("trace.renamed", "name", name, "node", parleyName))
-		}
-	}
-	return notice
-}
-
 // Close returns to the run that was open before the trace.
 func (t *Traces) Close() {
 	t.page.Player.SetSpeed(view.SpeedDefault)

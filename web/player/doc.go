@@ -11,7 +11,6 @@
 //	worker.go        commands to the worker and their answers, and which algorithms it has
 //	ahead.go         a run that plays while its worker is being loaded
 //	script.go        changes to the text of a script
-//	continuation.go  the script that continues a trace
 //	files.go         the files of own engines
 //	split.go         the partitions that the page offers
 //	storage.go       the storage that survives a reload

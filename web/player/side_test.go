@@ -137,23 +137,6 @@ func TestAHeldNoticeStaysWhileOthersFade(t *testing.T) {
 	}
 }
 
-// The terms of a trace are lowered until a script can hold them, and only the end of its logs is kept.
-func TestTheScriptThatContinuesATrace(t *testing.T) {
-	events := []trace.Event{{Kind: trace.Term, Node: 1, Term: scriptTermsMax + 10}, {Kind: trace.Vote, Node: 1, Peer: 2, Term: scriptTermsMax + 10}, {Kind: trace.Term, Node: 2, Term: 3}}
-	for i := range uint32(scriptEntriesMax + 2) {
-		events = append(events, trace.Event{Kind: trace.Entry, Node: 1, A: i + 1, Term: consensus.Term(10 + i)})
-	}
-	events = append(events, trace.Event{Kind: trace.Boot, Node: 3}, trace.Event{Kind: trace.Crash, Node: 3})
-	p, _ := playerOf(t, events)
-	p.Show(0)
-	script := p.Side().ContinuationScript()
-	for _, want := range []string{"\nlog n1 term 90000 vote n2: 2 | 3 | ", " | 40 | 41\nlog n2 term 1\nat 0s crash n3\n"} {
-		if !strings.Contains(script, want) || strings.Count(script, "crash") != 1 {
-			t.Errorf("there is no %q in\n%s", want, script)
-		}
-	}
-}
-
 func TestTheShownNodeIsTheSelectedOneOrTheLeaderOrTheFirstThatIsUp(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()

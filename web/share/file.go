@@ -14,7 +14,6 @@ var ExportFormats = [...]struct{ Name, File, Type string }{
 	{"diagram", "parley-diagram.svg", "image/svg+xml"},
 	{"moving", "parley-moving.svg", "image/svg+xml"},
 	{"mermaid", "parley.mmd", "text/plain"},
-	{"shiviz", "parley-shiviz.log", "text/plain"},
 	{"json", "parley.jsonl", "application/json"},
 }
 

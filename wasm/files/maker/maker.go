@@ -15,7 +15,7 @@ import (
 
 // Order describes the file to make.
 type Order struct {
-	Kind        string         // "ring", "diagram", "moving", "mermaid", "shiviz" or "json"
+	Kind        string         // "ring", "diagram", "moving", "mermaid" or "json"
 	From, Until consensus.Time // the time span, for kinds that show one
 	At          consensus.Time // the moment, for kinds that show one
 	Events      int            // number of events at that moment
@@ -56,8 +56,6 @@ func Make(frames [][]byte, order Order) ([]byte, error) {
 		return export.MovingPicture(s, timeRange, ringSize, scheme)
 	case "mermaid":
 		return export.Mermaid(run, timeRange, annotations), nil
-	case "shiviz":
-		return export.ShiViz(run, export.Range{Until: order.Frontier}), nil
 	case "json":
 		return export.Journal(run, script, order.Frontier), nil
 	}

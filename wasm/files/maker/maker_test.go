@@ -56,7 +56,7 @@ func run(t *testing.T) (frames [][]byte, events int) {
 func TestFilesOfEachKind(t *testing.T) {
 	frames, events := run(t)
 	for kind, has := range map[string]string{
-		"ring": "</svg>", "diagram": "</svg>", "moving": "<animate", "mermaid": "sequenceDiagram", "shiviz": `{"N1":1`, "json": `"kind":"end"`,
+		"ring": "</svg>", "diagram": "</svg>", "moving": "<animate", "mermaid": "sequenceDiagram", "json": `"kind":"end"`,
 	} {
 		o := maker.Order{Kind: kind, From: 100_000_000, Until: 500_000_000, At: 300_000_000, Events: events / 2, Frontier: consensus.Second}
 		b, err := maker.Make(frames, o)

@@ -151,27 +151,6 @@ func TestLargeIndexesAreShownAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestGoingOnFromATrace(t *testing.T) {
-	p := open(t, nil)
-	p.dropTrace(exampleTrace(t))
-	end := p.Side().Head.Time
-	for at := end / 6; at <= end; at += end / 6 {
-		p.dropTrace(exampleTrace(t))
-		p.JumpTo(at)
-		before := p.Side().State().Clone()
-		p.acted(p.Traces.Continue)
-		p.Pause()
-		p.JumpTo(10 * ms)
-		for i, n := range p.Side().State().Nodes {
-			if was := before.Nodes[i]; p.Side().IsTrace || n.Term != was.Term || n.Vote != was.Vote || n.LastIndex() != was.LastIndex() || n.At(n.LastIndex()).Term != was.At(n.LastIndex()).Term {
-				t.Fatalf("at %s, %+v has become %+v: %s\n%s", at, was, n, p.notices(), p.Side().Script)
-			}
-		}
-		p.TogglePlay()
-		p.until("a leader", p.leads)
-	}
-}
-
 // The trace of `parley open` may be there before the engine, and may go on after the visitor has left it.
 func TestATraceThatGrows(t *testing.T) {
 	p, browser := newVisitor(t, storage{}), &outside{}
@@ -261,9 +240,6 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 				export.Picture(picture, p.Scene(p.Side()), export.Size{W: 600, H: 400}, scene.Light)
 			}
 		}
-		if p.acted(p.Traces.Continue); strings.Contains(p.notices(), "line ") || p.Side().IsTrace {
-			t.Errorf("seed %d: %s", seed, p.notices())
-		}
 	}
 }
 
@@ -308,23 +284,9 @@ func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
 	expect(t, "the moment after more of the trace has come", p.Player.T(), 0)
 }
 
-func TestWhatGoingOnFromATraceSays(t *testing.T) {
-	p := pausedAt(t, ledByN4, 100*ms)
-	p.dropTrace(string(export.Journal(&p.Side().Run, p.Side().Script, second)))
-	p.JumpTo(70 * ms)
-	p.acted(p.Traces.Continue)
-	expect(t, "a journal goes on with its script", fmt.Sprint(p.actionsOf(0), " ", p.Player.T(), " ", p.Side().IsTrace), "timeout n4 70ms false")
-
-	p.dropTrace(`{"node":"n1","term":1,"role":"leader"}` + "\n" + `{"node":"zoe","term":1}` + "\n")
-	p.SetSpeed(view.SpeedMax)
-	p.acted(p.Traces.Continue)
-	expect(t, "the notice", p.notices(), texts.Get("trace.gone-on")+" zoe is now N2.")
-	expect(t, "the run", fmt.Sprint(p.moment(), p.Player.Speed), fmt.Sprint("0 of 0, playing", view.SpeedDefault))
-
-	p, _ = p.connect()
-	p.dropTrace(`{"node":"a","note":"no roles"}` + "\n")
-	p.acted(p.Traces.Continue)
-	expect(t, "the notice without roles", p.notices(), texts.Get("trace.go-on.cannot"))
+func TestATraceCannotBecomeARoom(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(twoLeaders)
 	p.RoomDialog.Name.Edit("Anna")
 	p.RoomDialog.CreateRoom()
 	expect(t, "a room of a trace", p.RoomDialog.Problem, texts.Get("room.no-trace"))
