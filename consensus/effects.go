@@ -49,7 +49,6 @@ const (
 	NoFailure FailureKind = iota
 	Trapped               // the engine has a bug, so the node crashes
 	Halted                // the engine has reached a limit, so the run ends; the trace has no event for it
-	Absent                // no host runs the engine, for example after its tab has left a live room, so the node crashes
 )
 
 // Reset empties the effects and keeps their memory, unless it is large. The next step overwrites

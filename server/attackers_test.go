@@ -18,7 +18,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/guest/guesttest"
 	"parley/consensus/hosting"
 	"parley/server/relay/bot"
 	"parley/server/site"
@@ -130,27 +129,6 @@ var attackers = [...]struct {
 			c.tell(&hosting.Done{Place: hosting.Place{Node: consensus.NodeID(1 + s.random.IntN(3)), Boot: 1 + s.random.Uint32N(3), Seq: s.random.Uint32N(9)}, Size: s.random.Uint32N(5 << 20), Effects: make([]byte, s.random.IntN(30_000))})
 		}
 		c.read(ctx, time.Second)
-	}},
-	{"runs wild engines of its own", 4, func(ctx context.Context, s *stranger) {
-		made, err := bot.CreateRoom(s.client, s.url, "engine own tabs\nclients 3\npace 100/s\n")
-		if err != nil {
-			s.rest(ctx, time.Second)
-			return
-		}
-		b := bot.Join(bot.Config{URL: s.url, Client: s.client, Room: made.ID, Token: made.Token, NewOwnEngine: guesttest.New})
-		defer b.Kill()
-		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-		defer cancel()
-		_, _ = b.WaitUntil(ctx, func(v *bot.View) bool { return len(v.Room.Seats) > 0 })
-		for range 5 {
-			_, _ = b.Do(ctx, frame.Conduct{Verb: frame.Claim})
-		}
-		_, _ = b.Do(ctx, frame.Conduct{Verb: frame.SetPace, Value: 100_000_000_000})
-		_, _ = b.Do(ctx, frame.Conduct{Verb: frame.Play})
-		for ctx.Err() == nil {
-			_, _ = b.Do(ctx, frame.Conduct{Verb: frame.UseOwnEngine, Value: guesttest.Wild + s.random.Uint64N(1000)})
-			s.rest(ctx, 500*time.Millisecond)
-		}
 	}},
 	{"sends as much as a connection takes", 60, func(ctx context.Context, s *stranger) {
 		c := s.enter(ctx, "nodes 3\n")

@@ -115,8 +115,6 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 	numberFlag(f, &allRooms.ConnsPerVisitor, "client-connections", 1, million,
 		"largest `NUMBER` of connections of one visitor to rooms")
 
-	f.BoolVar(&room.AllowOwnEngines, "own-engines", room.AllowOwnEngines,
-		"the owner of a room may let its members run their own engines, in their tabs. -own-engines=false forbids that")
 	numberFlag(f, &room.Members, "room-members", 1, frame.MembersMax, "largest `NUMBER` of members of a room")
 	numberFlag(f, &room.ConnsPerVisitor, "room-client", 1, 2*frame.MembersMax,
 		"largest `NUMBER` of connections of one visitor to one room")

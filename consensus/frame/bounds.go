@@ -43,7 +43,7 @@ func (f Room) InBounds() bool {
 }
 
 // InBounds reports whether the reason is valid.
-func (f Did) InBounds() bool { return f.Why <= NewFile }
+func (f Did) InBounds() bool { return f.Why <= RuleOverridden }
 
 // InBounds reports whether the mode, the waits and the kinds of the questions are valid.
 func (f Questions) InBounds() bool {

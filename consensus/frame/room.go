@@ -52,7 +52,7 @@ const GuestPauseMax = 10 * consensus.Second
 // Verb is what Conduct does.
 type Verb uint8
 
-// The verbs. Every member may use Claim, Release, Rename and UseOwnEngine. Everything else is for owners.
+// The verbs. Every member may use Claim, Release and Rename. Everything else is for owners.
 const (
 	Play            Verb = iota + 1 // the World runs
 	Pause                           // the World stops
@@ -73,11 +73,10 @@ const (
 	ExpectStep                      // at time Value (0: never), waits up to AnswerMillisMax for AskQuestion or ShowStep
 	NewGame                         // begins another run, which is a Game
 	NextGameStage                   // the Game goes to its next stage
-	UseOwnEngine                    // this tab restarts its nodes with a loaded own engine; Value: its digest, Text: its name
 	verbEnd
 )
 
-// Answers of a live room. The relay stores Past, Did, Earlier and File with package gob, so their names and the names of
+// Answers of a live room. The relay stores Past, Did and Earlier with package gob, so their names and the names of
 // their fields must not change.
 type (
 	// Joined reports that the tab is in the room, as this member. The tab needs the token to come
@@ -95,7 +94,6 @@ type (
 		Title       string
 		Lesson      string // the lesson that explains the run, see Load; "" if there is none
 		Game        Game
-		OwnEngines  bool   // each tab runs a file of its own, and the relay runs no node
 		Rights      Rights // the rights of members other than owners
 		State       RoomState
 		Pace        uint64 // virtual nanoseconds in a second of real time
@@ -156,16 +154,6 @@ type Seat struct {
 	Member        uint32 // 0: the seat is empty and the relay runs the node
 	State         SeatState
 	LatencyMicros uint32 // recent response time of the member's tab; 0: unknown
-
-	// In a run of own engines:
-	File    File   // the file that the member's tab has
-	Failure string // why the engine has crashed, as a phrase; cleared when the node restarts
-}
-
-// File names the file of an own engine. The file itself never leaves its tab. The zero value is no file.
-type File struct {
-	Name   string // at most NameMax bytes
-	Digest uint64
 }
 
 // SeatState shows where a node runs, or that it is down.
@@ -201,7 +189,6 @@ const (
 	SeatMoved                     // the node now runs somewhere else
 	WrongTabEffects               // the node's tab has sent wrong effects
 	RuleOverridden                // the member who runs the node chose an answer that the algorithm forbids
-	NewFile                       // the member who runs the node has loaded another engine
 )
 
 // ConnState is the state of a connection.

@@ -22,6 +22,5 @@
 //	imports.go  the functions of the module "parley"
 //	wasi.go     the functions of WASI
 //	notes.go    turns the states that an engine reports into notes
-//	remote.go   checks the effects of an engine that runs in an untrusted tab
 //	inspect.go  describes states and messages for the inspector
 package guest

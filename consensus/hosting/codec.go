@@ -73,7 +73,7 @@ func Decode(b []byte) (Frame, error) {
 
 // InBounds reports whether the texts and lists are short enough.
 func (f *Hello) InBounds() bool {
-	return max(len(f.Room), len(f.Token)) <= frame.TokenMax && max(len(f.Name), len(f.File.Name)) <= frame.NameMax &&
+	return max(len(f.Room), len(f.Token)) <= frame.TokenMax && len(f.Name) <= frame.NameMax &&
 		len(f.Algorithms) <= AlgorithmsMax && len(f.LastPlaces) <= consensus.NodesMax &&
 		!slices.ContainsFunc(f.Algorithms, func(a Algorithm) bool { return len(a.Name) > frame.TokenMax })
 }

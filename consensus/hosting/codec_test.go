@@ -237,7 +237,6 @@ func TestEachPartOfAFrameMayHaveItsLargestSizeButNoMore(t *testing.T) {
 		"room":    {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Room: text(n)} }},
 		"token":   {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Token: text(n)} }},
 		"name":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{Name: text(n)} }},
-		"file":    {frame.NameMax, func(n int) bounded { return &hosting.Hello{File: frame.File{Name: text(n)}} }},
 		"engine":  {frame.TokenMax, func(n int) bounded { return &hosting.Hello{Algorithms: []hosting.Algorithm{{Name: text(n)}}} }},
 		"engines": {hosting.AlgorithmsMax, func(n int) bounded { return &hosting.Hello{Algorithms: make([]hosting.Algorithm, n)} }},
 		"nodes":   {consensus.NodesMax, func(n int) bounded { return &hosting.Hello{LastPlaces: make([]hosting.Place, n)} }},

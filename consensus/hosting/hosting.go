@@ -6,8 +6,7 @@
 //	World.NextWork -> Work -> tab: Engine.Step, disk -> Done -> World.Complete -> events to everybody
 //
 // The relay takes the same step with a copy of the engine, and compares the effects. If they differ, it uses those of
-// the copy and takes the node from the tab. So a wrong answer of a tab cannot change the run. The exception is a run of
-// own engines (package guest): their files stay in the tabs, so the relay can only check that the effects are possible.
+// the copy and takes the node from the tab. So a wrong answer of a tab cannot change the run.
 //
 // The World gets the effects in the order in which it created the work, and each action has a
 // virtual time. So the recording of a room gives the same digest when it runs in a single tab.
@@ -96,9 +95,8 @@ type (
 		RunNumber         uint32
 		EventCount        uint32 // the counts describe the part of that run that the tab has
 		TextCount         uint32
-		ActionCount       uint32     // one for each frame.Did
-		LastPlaces        []Place    // one for each node that runs in the tab
-		File              frame.File // the own engine that the tab has, see frame.UseOwnEngine
+		ActionCount       uint32  // one for each frame.Did
+		LastPlaces        []Place // one for each node that runs in the tab
 	}
 	// Algorithm names an algorithm that a tab can run, with its behaviour epochs.
 	Algorithm struct {

@@ -100,9 +100,6 @@ func (e *MissingFileError) Phrase() string {
 // Error returns the message in English.
 func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 
-// ErrFilesInTabs means that a setup belongs to a live room in which each tab runs a file of its own.
-var ErrFilesInTabs = errors.New("the engines of this run are files in the tabs of a live room, so it cannot be repeated")
-
 // errOwnEngineDisk means that a setup gives a stored disk to an own engine.
 var errOwnEngineDisk = errors.New("only an own engine knows the form of its disk, so its nodes begin with empty ones")
 
@@ -136,9 +133,6 @@ func OwnAlgorithm() consensus.Algorithm {
 func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorithm, error) {
 	if setup.Engine != scenario.OwnEngine {
 		return a, nil
-	}
-	if setup.File == scenario.FilesInTabs {
-		return a, ErrFilesInTabs
 	}
 	m, err := FindModule(setup.File)
 	if err != nil {

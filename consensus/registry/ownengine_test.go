@@ -72,9 +72,6 @@ func TestRunsWithoutTheirFile(t *testing.T) {
 	if missing, ok := errors.AsType[*registry.MissingFileError](err); !ok || missing.Digest != 12345 {
 		t.Errorf("an unknown file: %v", err)
 	}
-	if _, err := registry.Config(ownSetup(scenario.FilesInTabs)); !errors.Is(err, registry.ErrFilesInTabs) {
-		t.Errorf("files in tabs: %v", err)
-	}
 	for _, setup := range []scenario.Setup{ownSetup(12345), scenario.Defaults()} {
 		if c, err := registry.ConfigWithoutFile(setup); err != nil || c.Algorithm.Protocol.Name != setup.Engine {
 			t.Errorf("%s without a file: %v", setup.Engine, err)

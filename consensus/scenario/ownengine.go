@@ -9,27 +9,23 @@ import (
 // OwnEngine is the name of every engine that a user supplies as a WebAssembly file. Setup.File identifies the file.
 const OwnEngine = "own"
 
-// FilesInTabs is a reserved value of Setup.File: each browser tab of a live room runs its own file. In a script it is
-// written as "engine own tabs".
-const FilesInTabs = 1<<64 - 1
-
 const digestHexDigits = 16
 
-// FormatFileDigest returns the digest of a file as it is written in a script: 16 hexadecimal digits, or "tabs".
+// FormatFileDigest returns the digest of a file as it is written in a script: 16 hexadecimal digits.
 func FormatFileDigest(digest uint64) string {
-	if digest == FilesInTabs {
-		return "tabs"
-	}
 	digits := strconv.FormatUint(digest, 16)
 	return strings.Repeat("0", digestHexDigits-len(digits)) + digits
 }
 
 var errFileDigest = errors.New("an own engine is named by the digest of its file: engine own 0123456789abcdef")
 
+// errEnginesInTabs explains why older scripts, traces and stored rooms with "engine own tabs" do not open.
+var errEnginesInTabs = errors.New("live rooms no longer run their members' own engines")
+
 // parseFileDigest is the inverse of FormatFileDigest.
 func parseFileDigest(word string) (uint64, error) {
-	if word == FormatFileDigest(FilesInTabs) {
-		return FilesInTabs, nil
+	if word == "tabs" {
+		return 0, errEnginesInTabs
 	}
 	digest, err := strconv.ParseUint(word, 16, 64)
 	if err != nil || len(word) != digestHexDigits {

@@ -200,17 +200,16 @@ func TestFailuresOfOwnEngines(t *testing.T) {
 		h.schedule("at 5ms restart n1")
 		return h
 	}
-	for kind, text := range map[consensus.FailureKind]string{consensus.Trapped: "why", consensus.Absent: ""} {
-		own, other := failing(consensus.Failure{Kind: kind, Text: "why"}), failing(consensus.Failure{Kind: kind, Text: "a longer text"})
-		own.w.RunUntil(50*ms, 0)
-		events := drained(own.w)
-		want(t, events, "boot N1 0s", "crash N1 0s", "boot N2 0s", "boot N1 5ms")
-		if e := events[1]; own.w.Text(e.D) != text || (e.Sub == trace.CrashTrapped) != (kind == consensus.Trapped) {
-			t.Errorf("the crash is %+v", e)
-		}
-		if other.until(50 * ms); other.w.Digest() != own.w.Digest() || other.w.HeldBytes() != own.w.HeldBytes() {
-			t.Error("the run depends on the text of the failure, or on where the engine runs")
-		}
+	own := failing(consensus.Failure{Kind: consensus.Trapped, Text: "why"})
+	other := failing(consensus.Failure{Kind: consensus.Trapped, Text: "a longer text"})
+	own.w.RunUntil(50*ms, 0)
+	events := drained(own.w)
+	want(t, events, "boot N1 0s", "crash N1 0s", "boot N2 0s", "boot N1 5ms")
+	if e := events[1]; own.w.Text(e.D) != "why" || e.Sub != trace.CrashTrapped {
+		t.Errorf("the crash is %+v", e)
+	}
+	if other.until(50 * ms); other.w.Digest() != own.w.Digest() || other.w.HeldBytes() != own.w.HeldBytes() {
+		t.Error("the run depends on the text of the failure, or on where the engine runs")
 	}
 	for text, why := range map[string]string{"too slow": "too slow", "": "an engine has stopped the run"} {
 		w := failing(consensus.Failure{Kind: consensus.Halted, Text: text}).w

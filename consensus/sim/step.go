@@ -241,13 +241,8 @@ func (w *World) finishWork(fx *consensus.Effects) {
 		return
 	}
 	w.recordInput(n, work)
-	switch fx.Failure.Kind {
-	case consensus.Trapped:
+	if fx.Failure.Kind == consensus.Trapped {
 		w.stopTrappedNode(n, fx.Failure.Text)
-		fx.Reset()
-		return
-	case consensus.Absent:
-		w.crashNode(n, noAction)
 		fx.Reset()
 		return
 	}

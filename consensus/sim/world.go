@@ -244,9 +244,6 @@ func (w *World) Disk(id consensus.NodeID) []byte {
 	return w.node(id).disk.bytes()
 }
 
-// DiskSize returns the number of bytes that Disk returns, without copying them.
-func (w *World) DiskSize(id consensus.NodeID) int { return w.node(id).disk.size }
-
 // Message returns a message that is in flight or waits for a blocked node, by its send number. Its
 // data must not be changed and is valid until the World changes.
 func (w *World) Message(id uint32) (consensus.Message, bool) {

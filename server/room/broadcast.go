@@ -103,10 +103,10 @@ func (r *Room) requestFlush(initiator *member) {
 	}
 }
 
-// flush sends updates to the tabs. All tabs get them at most once in flushInterval, unless flushAtOnce is set.
+// flush sends updates to the tabs. All tabs get them at most once in tickInterval, unless flushAtOnce is set.
 // A flush stops when Effort reaches effortEnd, because each tab may need frames of its own. The next call continues it.
 func (r *Room) flush(now RealTime, effortEnd int) {
-	isDue := r.flushAtOnce || (now >= r.lastFlush+r.flushInterval() && r.hasUpdates(now))
+	isDue := r.flushAtOnce || (now >= r.lastFlush+tickInterval && r.hasUpdates(now))
 	toAll := isDue && !r.flushUnfinished // otherwise the last tabs might never get their turn
 	if !toAll && !r.flushRequested && !r.flushUnfinished {
 		return
@@ -114,7 +114,6 @@ func (r *Room) flush(now RealTime, effortEnd int) {
 	if toAll {
 		r.flushRequested, r.flushAtOnce = false, false
 		r.lastFlush = now
-		r.dirty = r.dirty || r.hasUnsavedSteps() // downloads wait for that
 		r.broadcastRoomIfDue(now)
 	} else if r.isHeadStale() {
 		r.flushRequested = true // the other tabs get the new head with the next flush
@@ -152,17 +151,8 @@ func (r *Room) broadcastRoomIfDue(now RealTime) {
 	r.lastBroadcast = now
 }
 
-// flushInterval returns the time between two flushes. A room with a tape is stored at each flush, so the interval grows
-// with the tape.
-func (r *Room) flushInterval() RealTime {
-	if !r.hasOwnEngines() {
-		return tickInterval
-	}
-	return max(tickInterval, Second*RealTime(r.tape.deflated.Len())/tapeBytesPerSecond)
-}
-
 func (r *Room) hasUpdates(now RealTime) bool {
-	return r.flushRequested || r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale() || r.hasUnsavedSteps()
+	return r.flushRequested || r.roomStateDue(now) || r.head.version == 0 || r.isHeadStale()
 }
 
 func (r *Room) isHeadStale() bool {
@@ -223,7 +213,7 @@ func (r *Room) broadcastRoom() {
 // roomState returns the state of the room.
 func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
-		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage, OwnEngines: r.hasOwnEngines(),
+		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage,
 		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle,
 	}
 	for _, m := range r.members {
@@ -236,13 +226,7 @@ func (r *Room) roomState() *frame.Room {
 	}
 	for i := range r.seats {
 		s := &r.seats[i]
-		seat := frame.Seat{
-			State: s.state(), LatencyMicros: s.latencyMicros, Member: memberNumberOf(s.holder), Failure: s.ownEngine.Failure,
-		}
-		if r.hasOwnEngines() && s.holder != nil {
-			seat.File = s.holder.engineFile
-		}
-		f.Seats = append(f.Seats, seat)
+		f.Seats = append(f.Seats, frame.Seat{State: s.state(), LatencyMicros: s.latencyMicros, Member: memberNumberOf(s.holder)})
 	}
 	return f
 }
@@ -278,9 +262,6 @@ func (r *Room) sendSetup(c *conn) {
 func (r *Room) sendTrace(c *conn) {
 	if c.awaitsDrain {
 		return
-	}
-	if r.hasUnsavedSteps() {
-		r.dirty = true // the relay cannot compute these events again, so they are stored before anybody sees them
 	}
 	if r.game.Stage.IsSecret() {
 		r.sendNodeTrace(c)

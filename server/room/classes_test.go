@@ -18,7 +18,7 @@ import (
 
 // TestRandomClasses plays random classes, each of which can be an hour long, without waiting: members join, answer in
 // time, late, wrongly or never, sleep, leave and return; the teacher reloads the page, loads the next lesson, and presses
-// everything; the server is killed. In every fourth class pupils bring their own engines, good and wild ones. In all of them the rules of school hold. PARLEY_SOAK plays ten thousand.
+// everything; the server is killed. In all of them the rules of school hold. PARLEY_SOAK plays ten thousand.
 func TestRandomClasses(t *testing.T) {
 	classes := uint64(150)
 	if testing.Short() {
@@ -113,7 +113,6 @@ func shrinkPlan(plan []deed, fails func([]deed) bool) []deed {
 //   - All tabs know the room and its questions, and none knows a secret answer.
 type school struct {
 	lessons []string
-	own     bool // the class runs own engines, and no lessons
 	*lab
 	pupils []*pupil
 	done   []string
@@ -129,7 +128,7 @@ type school struct {
 const readingMillis = 3000
 
 // waitMax is how long the World stands still at most after a text: while the class reads it, until a page asks the
-// question of the lesson, and until the members have answered. That is also enough for all tabs of own engines.
+// question of the lesson, and until the members have answered.
 const waitMax = (readingMillis+2*frame.AnswerMillisMax)*Millisecond + 2*Second
 
 // pupil is a member, or somebody who will be one. The first two are teachers.
@@ -164,7 +163,6 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 		}
 	}()
 	s.lab = newLab(s, classScript, seed)
-	s.own = seed%4 == 0
 	if seed%3 == 0 { // as on Cloudflare, when the maker has other busy rooms
 		s.c.Throttle = func(now RealTime, effort int) RealTime { return now + RealTime(effort)*Millisecond/4 }
 		s.room.config.Throttle = s.c.Throttle
@@ -204,13 +202,9 @@ func (s *school) opens(p *pupil) {
 	s.pump()
 }
 
-// loads begins a lesson or a run of own engines, and plays it.
+// loads begins a lesson and plays it.
 func (s *school) loads(teacher *pupil, which int) {
-	if s.own {
-		teacher.ask(frame.Load{Script: ownScript + []string{"", "machine lock\n", "at 90ms crash n1\nat 99ms restart n1\nat 200ms wipe n2\n"}[which%3]})
-	} else {
-		teacher.ask(frame.Load{Script: s.lessons[which%len(s.lessons)], Lesson: "lesson"})
-	}
+	teacher.ask(frame.Load{Script: s.lessons[which%len(s.lessons)], Lesson: "lesson"})
 	teacher.conduct(frame.Play, 0, 0)
 }
 
@@ -248,11 +242,6 @@ func (s *school) do(d deed) {
 		s.says("%s sleeps: %v", p.name, !p.mute)
 		p.mute = !p.mute
 	case 11: // no teacher does
-		if s.own {
-			s.says("%s brings file %d", p.name, 1+d.how%8)
-			p.bring(uint64(1 + d.how%8))
-			break
-		}
 		p = s.pupils[2+d.who%(len(s.pupils)-2)]
 		s.says("%s begins to lie", p.name)
 		p.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
@@ -339,8 +328,6 @@ func (s *school) passes(real RealTime) {
 			case p.there && !p.open && s.now >= p.back:
 				p.connect()
 			case !p.open || p.mute:
-			case p.room.OwnEngines && p.file.Digest == 0 && s.draw.Below(4) == 0:
-				p.bring(uint64(1 + s.draw.Below(8)))
 			case i < 2:
 				s.asks(p)
 			default:

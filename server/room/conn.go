@@ -98,7 +98,6 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 		r.handleWantDisk(c, f)
 		r.chargeAddress(c)
 	case hosting.ProbeReply:
-		r.restartSilentNodes(c.member)
 		r.chargeAddress(c)
 	case hosting.Bye:
 		r.removeConn(now, c, connClosed)

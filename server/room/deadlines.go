@@ -53,7 +53,7 @@ func (r *Room) addBroadcastDeadlines(next *earliestTime) {
 	case r.flushUnfinished || r.flushAtOnce:
 		next.add(r.now)
 	case r.hasUpdates(r.now):
-		next.add(r.lastFlush + r.flushInterval())
+		next.add(r.lastFlush + tickInterval)
 	case r.stateChanged:
 		next.add(r.now + RealTime(roomStateRate.Every))
 	case r.latenciesChanged:

@@ -56,8 +56,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 // the relay's engine continues instead.
 func (r *Room) crashWithTab(s *seat, m *member) {
 	runsInTab := r.hasBegun() && s.runningMember == m && !s.engineLost
-	relayCanContinue := runsInTab && !r.hasOwnEngines()
-	if relayCanContinue && !r.allowCrash(m) {
+	if runsInTab && !r.allowCrash(m) {
 		return
 	}
 	s.tabClosed = s.holder == m
@@ -130,8 +129,6 @@ func (r *Room) resumeSeat(now RealTime, s *seat, c *conn, hello *hosting.Hello) 
 		}
 	}
 	switch {
-	case r.hasOwnEngines():
-		r.resumeOwnSeat(now, s, c, tabPlace)
 	case s.engineLost || s.crashedWithTab:
 		r.queueForNode(operation{kind: opRestart, node: s.node, reason: frame.TabBack})
 	case s.runningMember != c.member: // the relay runs the node, or it is down

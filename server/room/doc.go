@@ -39,13 +39,6 @@
 // In a lesson or a game, no node crashes for these reasons (inLessonOrGame). The relay's engine continues, and the
 // next holder of the node gets all inputs since the node's start (handOver).
 //
-// # Own engines
-//
-// With the script line "engine own tabs", each tab runs a file of its own, and the relay has no engines (ownengine.go).
-// It accepts any valid effects within the node's share of the room (allowance.go), and stores them (tape.go).
-// A node whose tab is gone, has no file or sends no effects in time crashes. Such a run has no lessons, no questions and no
-// recording.
-//
 // # Who may do what
 //
 // Owners may do everything, and decide what the others may do (rights.go). A removed member can come back
@@ -66,7 +59,6 @@
 //	game.go        the game "Who is it?", in which each tab gets the events of its own node only
 //	wait.go        whether the World waits for a tab or for people, and until when
 //	seat.go        where a node runs; disconnect.go, catchup.go: when its tab goes and comes back
-//	ownengine.go   nodes of own engines; allowance.go: what they may do; tape.go: how their steps are stored
 //	keepalive.go   tabs that vanish without closing their connection
 //	broadcast.go   what is sent to the tabs; download.go: how tabs that join get the trace
 //	record.go      how a room is stored; restore.go: how it is restored

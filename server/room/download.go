@@ -40,12 +40,8 @@ func (d *downloads) wait(now RealTime) RealTime {
 }
 
 // nextDownload returns the connection that gets the next piece, or nil, and the lead of its address. Among equal leads,
-// the tab that lacks least goes first. With own engines, downloads wait until the room is stored anyway. Otherwise each
-// piece would cause a write of the whole tape.
+// the tab that lacks least goes first.
 func (r *Room) nextDownload() (next *conn, leastLead int64) {
-	if r.hasUnsavedSteps() && !r.dirty {
-		return nil, 0
-	}
 	for _, c := range r.conns {
 		if !c.isDownloading || c.awaitsDrain {
 			continue

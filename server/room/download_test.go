@@ -42,21 +42,6 @@ func TestDownloadsShareOneRate(t *testing.T) {
 	}
 }
 
-// The steps of own engines are stored before anybody sees them. A download does not make the room store them more often.
-func TestDownloadsWaitForTheTape(t *testing.T) {
-	l, _ := ownClass(t)
-	guest := l.enter("Mallory", "", "192.0.2.1")
-	r := l.room
-	c := r.connByPeer[guest.peer]
-	c.isDownloading, r.tape.unsaved, r.lastFlush = true, true, l.now
-	if r.Tick(l.now); r.dirty {
-		t.Error("the download has caused a write")
-	}
-	if l.until(Second); c.isDownloading {
-		t.Error("the download does not end")
-	}
-}
-
 // Each request of a guest can make the room write its whole record. So long records allow few requests.
 func TestGuestsCauseFewLongWrites(t *testing.T) {
 	l := newLab(t, "nodes 3\n", 94)
@@ -78,11 +63,11 @@ func TestGuestsCauseFewLongWrites(t *testing.T) {
 	}
 }
 
-// A class behind another router than its teacher's gets in and can work, even with the longest tape.
+// A class behind another router than its teacher's gets in and can work, even with a long record.
 func TestALongRecordKeepsNoClassOut(t *testing.T) {
 	l := newLab(t, "nodes 3\n", 94)
 	l.enter("Ada", l.owner, "198.51.100.1")
-	l.room.recordBytes = tapeBytesMax
+	l.room.recordBytes = 2 << 20
 	for i := range 30 * 4 {
 		if !l.room.allowGuestWrite(limit.VisitorOf("192.0.2.1")) {
 			t.Fatalf("write %d is refused", i+1)

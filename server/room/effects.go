@@ -41,7 +41,6 @@ func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes 
 		if isComplete := r.collectPart(c, s, t, part, frameBytes); isComplete {
 			r.handleLateEffects(now, c, s, t)
 		}
-	case r.hasOwnEngines(): // the work may be unknown, since a killed relay forgets the steps that nobody has seen
 	case isInvalid || isAhead:
 		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("{1} was never given that work", part.Node.String()))
 	}
@@ -121,14 +120,8 @@ func (r *Room) effectsBytes() (total int, largest *seat) {
 	return total, largest
 }
 
-// discardEffects frees the effects of a tab that sends too much. The relay runs its node from now on, or the node of
-// an own engine crashes.
+// discardEffects frees the effects of a tab that sends too much. The relay runs its node from now on.
 func (r *Room) discardEffects(s *seat) {
-	if r.hasOwnEngines() {
-		s.currentTask.effects, s.currentTask.hasAllEffects = nil, true // refused by checkOwnEffects
-		s.currentTask.completedAt = r.now
-		return
-	}
 	for _, t := range s.tasks() {
 		t.effects, t.hasAllEffects = nil, false
 	}

@@ -17,8 +17,6 @@ const (
 	stateBytesPerEffort = 512
 	// commandEffortMax is the largest effort of one command, because the state of a machine is bounded.
 	commandEffortMax = 256
-	// tapeBytesPerEffort is how many bytes count as one event if they are compressed for the tape.
-	tapeBytesPerEffort = 32
 	// backlogPerEffort is how much of the World's backlog counts as one event. A room that plays scans the whole backlog
 	// in each call.
 	backlogPerEffort = 256
@@ -51,9 +49,5 @@ func (r *Room) Effort() int { return r.pastEffort + r.run.effort() + r.sentBytes
 
 // effort returns the part of Room.Effort that this run has caused.
 func (r *run) effort() int {
-	effort := r.world.EventCount() + actionEffort*r.world.ActionsDone() + r.host.ioBytes/BytesPerEffort + r.host.commandEffort
-	if r.hasOwnEngines() {
-		effort += r.tape.rawBytes / tapeBytesPerEffort
-	}
-	return effort
+	return r.world.EventCount() + actionEffort*r.world.ActionsDone() + r.host.ioBytes/BytesPerEffort + r.host.commandEffort
 }

@@ -144,7 +144,7 @@ func TestGuestsCannotPauseForLong(t *testing.T) {
 func TestLongListsAreNotDecoded(t *testing.T) {
 	token, name := strings.Repeat("t", frame.TokenMax), strings.Repeat("n", frame.NameMax)
 	longest := &hosting.Hello{
-		Room: token, Token: token, Name: name, File: frame.File{Name: name},
+		Room: token, Token: token, Name: name,
 		Algorithms: slices.Repeat([]hosting.Algorithm{{Name: "a-long-name", Epoch: 1000, WorldEpoch: 1000}}, hosting.AlgorithmsMax),
 		LastPlaces: slices.Repeat([]hosting.Place{{Node: 1, Boot: 1 << 31, Seq: 1 << 31}}, NodesMax),
 	}

@@ -188,3 +188,13 @@ func TestWhoGetsANodeInAGame(t *testing.T) {
 		t.Errorf("in stage %d the seats are held by %s", ada.room.Game, l.seatHolders())
 	}
 }
+
+// count returns how many events of a kind a tab has.
+func (x *tab) count(kind trace.Kind) (n int) {
+	for i := range x.log.Len() {
+		if x.log.At(i).Kind == kind {
+			n++
+		}
+	}
+	return n
+}

@@ -133,7 +133,6 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 		r.questions.readingUntil += now - r.unattendedSince
 	}
 	r.resumeIfUnattended(now, m)
-	r.setFile(m, hello.File)
 	r.stateChanged, r.dirty = true, true
 	r.requestFlush(m)
 	r.sendWelcome(c, hello.Token)

@@ -76,10 +76,6 @@ type Limits struct {
 	// HorizonLead is how far the stored horizon (run.horizon) is ahead of the run, in real time at the present pace. So a
 	// room that plays is stored once in that time.
 	HorizonLead RealTime
-	// AllowOwnEngines is set if an owner may let the members run their own engines. OwnEffectsTimeout is how long the World
-	// waits for the effects of such an engine, at most. Then its node crashes.
-	AllowOwnEngines   bool
-	OwnEffectsTimeout RealTime
 }
 
 // connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
@@ -104,7 +100,6 @@ func DefaultLimits() Limits {
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
 		SeatReservation: Minute, BanDuration: 10 * Minute,
 		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, HorizonLead: Second,
-		AllowOwnEngines: true, OwnEffectsTimeout: 5 * Second,
 	}
 }
 

@@ -60,9 +60,6 @@ func (r *Room) prepareRun(request frame.Load, stage frame.Game) (*run, error) {
 	if err == nil {
 		err = next.world.Schedule(next.script.Actions)
 	}
-	if err == nil && next.hasOwnEngines() && request.Lesson != "" {
-		err = errors.New("a lesson needs the engines of Parley")
-	}
 	if err != nil {
 		return nil, phrase.Errorf("this cannot run in the room: {1}", err)
 	}
@@ -124,9 +121,9 @@ func (r *Room) resendRun() {
 	}
 }
 
-// archiveRun adds the recording of the present run to the earlier runs, if the run has begun and can be replayed.
+// archiveRun adds the recording of the present run to the earlier runs, if the run has begun.
 func (r *Room) archiveRun() {
-	if !r.hasBegun() || r.hasOwnEngines() {
+	if !r.hasBegun() {
 		return
 	}
 	if finished := r.finishMoment(); !finished {

@@ -22,7 +22,6 @@ type member struct {
 	disconnectedAt RealTime
 	everHeldNodes  consensus.NodeSet // late effects for one of these nodes are ignored, not punished
 	visitor        Visitor           // of the last connection
-	engineFile     frame.File        // the own engine that their tab has
 	isOwner        bool              // may do everything
 
 	watchOnly        bool // can only watch until the owner gives them a node, see ban
@@ -56,8 +55,8 @@ var (
 	memberPartRate, visitorPartRate = limit.PerSecond(32, 270), limit.PerSecond(128, 1000)
 	// Newcomers from one address.
 	visitorJoinRate = limit.Rate{Burst: 120, Every: int64(2 * Second)}
-	// The KiB of long records that the guests from one address make the room write. The burst lets thirty of them join,
-	// take a node and bring a file while the tape is as long as it can be.
+	// The KiB of long records that the guests from one address make the room write. The burst lets thirty of them join
+	// and take a node.
 	visitorWriteRate = limit.PerSecond(512, 256<<10)
 	// The bytes of long commands of the guests from one address. Each node keeps a copy of them.
 	visitorCommandRate = limit.PerSecond(16, 32<<10)

@@ -110,23 +110,10 @@ func (r *Room) checkAction(m *member, a *scenario.Action) error {
 		return errors.New(
 			"the members have done as much as the recording of this run can hold for them: only the owner can act now")
 	}
-	if s := r.seat(a.Node); a.Kind == scenario.Restart && s != nil {
-		return r.checkRestart(s)
-	}
-	return nil
-}
-
-// checkRestart returns an error if the node of a seat has no engine that could start.
-func (r *Room) checkRestart(s *seat) error {
-	switch {
-	case s.holder != nil && s.tabClosed:
+	if s := r.seat(a.Node); a.Kind == scenario.Restart && s != nil && s.holder != nil && s.tabClosed {
 		return phrase.Errorf(
 			"{1} runs in the tab of {2}, which is gone: it starts when the tab is back, or when somebody else gets the seat",
 			s.node.String(), s.holder.name)
-	case r.hasOwnEngines() && !s.hasFile():
-		return phrase.Errorf("{1} has no engine: it starts when somebody takes it and brings a file", s.node.String())
-	case r.hasOwnEngines() && !r.hasShareLeft(s.ownEngine.Allowance.Used):
-		return errShareExhausted
 	}
 	return nil
 }
@@ -254,10 +241,6 @@ func (r *Room) restartNode(s *seat, initiator *member, reason frame.Reason) {
 // moveSeat gives a seat to another holder. The node crashes at the old holder and starts from its disk at the new one.
 // In a lesson or a game it does not crash.
 func (r *Room) moveSeat(s *seat, op operation) {
-	if r.hasOwnEngines() {
-		r.moveOwnSeat(s, op)
-		return
-	}
 	byOwner := op.initiator != nil && op.initiator.isOwner
 	avoidsCrash := op.withoutCrash || (r.isRecordingNearlyFull() && !byOwner)
 	if r.inLessonOrGame() || avoidsCrash && !s.crashedWithTab {
@@ -307,7 +290,6 @@ func (r *Room) setHolder(s *seat, m *member) {
 	s.holder = m
 	s.latencyMicros = 0
 	s.tabClosed = false
-	s.ownEngine.Failure = ""
 	r.clearOverdue(s)
 	if m != nil {
 		m.everHeldNodes.Add(s.node)

@@ -92,7 +92,7 @@ func (r *Room) updateQuestions(e *trace.Event) {
 		return
 	}
 	r.trackElections(e)
-	if r.questionMode == frame.AsksNever || r.game.Stage != frame.NoGame || r.hasOwnEngines() {
+	if r.questionMode == frame.AsksNever || r.game.Stage != frame.NoGame {
 		return
 	}
 	switch e.Kind {
@@ -376,7 +376,7 @@ func (r *Room) mayAnswer(q *question, m *member) bool {
 // each moment may raise a question. It reports whether the World has advanced.
 func (r *Room) runToTarget(now RealTime) bool {
 	until := r.clampToQuestion(r.targetTime)
-	if r.questionMode != frame.AsksNever && !r.hasOwnEngines() {
+	if r.questionMode != frame.AsksNever {
 		if next, more := r.world.NextStepTime(); more && next <= until {
 			stepped := r.stepWorld(now, next)
 			r.drainEvents()

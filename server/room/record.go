@@ -12,8 +12,7 @@ import (
 )
 
 // roomRecord is a room as it is stored, encoded with package gob. It holds no trace: the run is computed again from
-// Script and Actions, up to Horizon. With own engines, that also needs Tape, their stored steps. Fields may be added, but
-// a renamed field loses its value in rooms that are stored.
+// Script and Actions, up to Horizon. Fields may be added, but a renamed field loses its value in rooms that are stored.
 type roomRecord struct {
 	EngineEpoch, WorldEpoch uint32
 	Run, Boots              uint32 // the number of the run; the highest boot number of earlier runs
@@ -25,7 +24,6 @@ type roomRecord struct {
 	Digest                  trace.Digest   // the digest of these events
 	Earlier                 []earlierRun
 	Game                    game
-	Tape                    []byte
 
 	State  frame.RoomState
 	Rights frame.Rights
@@ -57,7 +55,6 @@ type memberRecord struct {
 	Secret         tokenHash         // the hash of the token with which the member comes back
 	Held           consensus.NodeSet // the nodes that the member has ever held
 	Owner, Watches bool              // the member may do everything; the member can only watch
-	File           frame.File
 
 	MissedQuestions, ProbationAnswers int
 	SkipsQuestions, HasSecondChance   bool
@@ -65,12 +62,11 @@ type memberRecord struct {
 
 // seatRecord is the stored part of a seat.
 type seatRecord struct {
-	Member   uint32  // the number of the holder, 0 for nobody
-	Gone     bool    // the holder has closed their tab
-	Lost     bool    // the holder's tab does not have the node's engine
-	Fallen   bool    // the node has crashed because its engine was lost with the tab
-	Instance uint64  // identifies the Web Worker that runs the node
-	Own      ownSeat // the state of the seat's own engine
+	Member   uint32 // the number of the holder, 0 for nobody
+	Gone     bool   // the holder has closed their tab
+	Lost     bool   // the holder's tab does not have the node's engine
+	Fallen   bool   // the node has crashed because its engine was lost with the tab
+	Instance uint64 // identifies the Web Worker that runs the node
 }
 
 func (rec *roomRecord) encode() []byte {
@@ -141,9 +137,6 @@ func (r *Room) encodeRecord() []byte {
 	sentAheadTo, _ := r.latestSentAhead()
 	r.horizon = max(r.clampToQuestion(r.horizon), r.world.Now(), sentAheadTo)
 	r.dirty = false
-	if r.hasOwnEngines() {
-		r.tape.unsaved = false
-	}
 	encoded := r.makeRecord().encode()
 	r.recordBytes = len(encoded)
 	return encoded
@@ -168,13 +161,10 @@ func (r *Room) makeRecord() *roomRecord {
 	if r.isReading() {
 		rec.ReadingTime = max(q.readingUntil-r.now, 1) // 0 would mean that nobody reads
 	}
-	if r.hasOwnEngines() {
-		rec.Tape = r.tape.deflated.Bytes()
-	}
 	for _, m := range r.members {
 		rec.Members = append(rec.Members, memberRecord{
 			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
-			Owner: m.isOwner, Watches: m.watchOnly, File: m.engineFile,
+			Owner: m.isOwner, Watches: m.watchOnly,
 			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers,
 			SkipsQuestions: m.skipsQuestions, HasSecondChance: m.hasSecondChance,
 		})
@@ -182,7 +172,7 @@ func (r *Room) makeRecord() *roomRecord {
 	for i := range r.seats {
 		s := &r.seats[i]
 		rec.Seats = append(rec.Seats, seatRecord{
-			Member: memberNumberOf(s.holder), Instance: s.workerInstance, Own: s.ownEngine,
+			Member: memberNumberOf(s.holder), Instance: s.workerInstance,
 			Gone: s.tabClosed, Lost: s.engineLost || s.runningMember != s.holder, Fallen: s.crashedWithTab,
 		})
 	}

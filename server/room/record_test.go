@@ -11,7 +11,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/guest/guesttest"
 	"parley/consensus/hosting"
 	"parley/consensus/scenario"
 	"parley/consensus/trace"
@@ -54,41 +53,47 @@ func TestRecords(t *testing.T) {
 
 // A record that does not give the stored run is refused. Members never get another run than they have seen.
 func TestDamagedRecords(t *testing.T) {
-	for _, script := range []string{classScript, ownScript} {
-		l, tabs := class(t, script, 33)
-		for _, x := range tabs {
-			x.bring(guesttest.Raft)
+	l, tabs := class(t, classScript, 33)
+	tabs[0].conduct(frame.Play, 0, 0)
+	l.until(Second)
+	tabs[0].act("crash n2")
+	l.until(Second)
+	stored := l.room.Stop(l.now)
+	for why, damage := range map[string]func(*roomRecord){
+		"read the script":                          func(rec *roomRecord) { rec.Script = "engine none\n" },
+		"no longer run their members' own engines": func(rec *roomRecord) { rec.Script = "engine own tabs\n" },
+		"read an action":                           func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
+	} {
+		rec, _ := decodeRecord(stored)
+		damage(rec)
+		if _, err := Restore(l.c, roomID, rec.encode(), l.now); err == nil || !strings.Contains(err.Error(), why) {
+			t.Errorf("got %v, want %q", err, why)
 		}
-		l.pump()
-		tabs[0].conduct(frame.Play, 0, 0)
-		l.until(Second)
-		tabs[0].act("crash n2")
-		l.until(Second)
-		stored := l.room.Stop(l.now)
-		for why, damage := range map[string]func(*roomRecord){
-			"read the script": func(rec *roomRecord) { rec.Script = "engine none\n" },
-			"read an action":  func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
-		} {
-			rec, _ := decodeRecord(stored)
-			damage(rec)
-			if _, err := Restore(l.c, roomID, rec.encode(), l.now); err == nil || !strings.Contains(err.Error(), why) {
-				t.Errorf("got %v, want %q", err, why)
-			}
+	}
+	for name, damage := range map[string]func(*roomRecord){
+		"another digest":   func(rec *roomRecord) { rec.Digest++ },
+		"more events":      func(rec *roomRecord) { rec.Events++ },
+		"a missing action": func(rec *roomRecord) { rec.Actions = nil },
+		"an action too many": func(rec *roomRecord) {
+			rec.Actions = append(rec.Actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
+		},
+		"half of the run": func(rec *roomRecord) { rec.Horizon /= 2 },
+	} {
+		rec, _ := decodeRecord(stored)
+		damage(rec)
+		if _, err := Restore(l.c, roomID, rec.encode(), l.now); !errors.Is(err, errDiverged) {
+			t.Errorf("%s: got %v", name, err)
 		}
-		for name, damage := range map[string]func(*roomRecord){
-			"another digest":   func(rec *roomRecord) { rec.Digest++ },
-			"more events":      func(rec *roomRecord) { rec.Events++ },
-			"a missing action": func(rec *roomRecord) { rec.Actions = nil },
-			"an action too many": func(rec *roomRecord) {
-				rec.Actions = append(rec.Actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
-			},
-			"half of the run": func(rec *roomRecord) { rec.Horizon, rec.Tape = rec.Horizon/2, rec.Tape[:len(rec.Tape)/2] },
-		} {
-			rec, _ := decodeRecord(stored)
-			damage(rec)
-			if _, err := Restore(l.c, roomID, rec.encode(), l.now); !errors.Is(err, errDiverged) {
-				t.Errorf("%s: got %v", name, err)
-			}
+	}
+}
+
+func TestARoomRefusesOwnEngines(t *testing.T) {
+	for script, why := range map[string]string{
+		"engine own tabs\n":             "live rooms no longer run their members' own engines",
+		"engine own 0123456789abcdef\n": "a live room cannot run an own engine",
+	} {
+		if _, err := New(Config{}, roomID, script, NewToken(), 0); err == nil || !strings.Contains(err.Error(), why) {
+			t.Errorf("%q: got %v, want %q", script, err, why)
 		}
 	}
 }
@@ -348,12 +353,6 @@ func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 	for name, play := range map[string]func() *lab{
 		"a question": func() *lab { l, ada, _, _ := lessonRoom(t); l.pose(ada, 1); return l },
 		"a game":     func() *lab { l, _, _, _ := dealtGame(t); return l },
-		"own engines": func() *lab {
-			l, tabs := ownClass(t)
-			tabs[1].bring(guesttest.Traps)
-			l.until(Second)
-			return l
-		},
 	} {
 		l := play()
 		rec, _ := decodeRecord(l.room.Stop(l.now))
@@ -363,7 +362,7 @@ func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		again, _ := decodeRecord(r.encodeRecord())
-		if again.State != frame.Lobby || len(again.Questions)+len(again.Tape)+len(again.Actions) > 0 || again.AnswerTime != 0 || again.Seats[1].Own != (ownSeat{}) ||
+		if again.State != frame.Lobby || len(again.Questions)+len(again.Actions) > 0 || again.AnswerTime != 0 ||
 			again.Game != (game{Stage: min(rec.Game.Stage, frame.GameLobby)}) || again.Lesson != rec.Lesson || again.Asking != rec.Asking || again.Boots < l.room.seat(2).boot {
 			t.Errorf("%s: the room is %+v", name, again)
 		}
@@ -401,7 +400,7 @@ func TestStoredFieldsKeepTheirNames(t *testing.T) {
 	}
 }
 
-// storedFields returns the paths of all exported fields in a type, such as ".Seats.Own.Failure".
+// storedFields returns the paths of all exported fields in a type, such as ".Seats.Member".
 func storedFields(path string, t reflect.Type) (paths []string) {
 	switch t.Kind() {
 	case reflect.Slice, reflect.Array, reflect.Pointer:

@@ -24,8 +24,6 @@ func (r *Room) handleConduct(now RealTime, c *conn, request *frame.Conduct) erro
 		return r.changeSeat(now, sender, request)
 	case frame.Rename:
 		return r.renameMember(now, sender, request.Text)
-	case frame.UseOwnEngine:
-		return r.restartWithFile(sender, frame.File{Name: request.Text, Digest: request.Value})
 	}
 	if !sender.isOwner {
 		return r.ownersOnlyError()

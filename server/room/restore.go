@@ -46,13 +46,10 @@ func (rec *roomRecord) resetRun(scriptActions int) {
 	rec.Run++
 	rec.State = frame.Lobby
 	rec.Horizon = 0
-	rec.Actions, rec.Tape = nil, nil
+	rec.Actions = nil
 	rec.Questions, rec.LastQuestion = nil, 0
 	rec.QuestionDue, rec.AnswerTime = 0, 0
 	rec.LessonStep, rec.ReadingTime = 0, 0
-	for i := range rec.Seats {
-		rec.Seats[i].Own = ownSeat{}
-	}
 	rec.Game = game{Stage: min(rec.Game.Stage, frame.GameLobby)}
 }
 
@@ -75,12 +72,6 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 		return err
 	}
 	r.restoreSeats(rec)
-	if unfinished := r.currentWork; unfinished != nil { // the tape ends before this step
-		r.currentWork = nil
-		if !r.endedEarly {
-			r.dispatchWork(r.now, unfinished)
-		}
-	}
 	r.resetTarget()
 	return nil
 }
@@ -93,7 +84,7 @@ func (r *Room) restoreMembers(rec *roomRecord) {
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
-			disconnectedAt: r.now, isOwner: m.Owner, watchOnly: m.Watches, engineFile: m.File,
+			disconnectedAt: r.now, isOwner: m.Owner, watchOnly: m.Watches,
 			missedQuestions: m.MissedQuestions, probationAnswers: m.ProbationAnswers,
 			skipsQuestions: m.SkipsQuestions, hasSecondChance: m.HasSecondChance,
 		})
@@ -144,8 +135,8 @@ func (r *Room) replayRun(rec *roomRecord) error {
 	return r.replayToHorizon(rec, actionIndexes)
 }
 
-// replayToHorizon runs the World up to the horizon of a record, with the relay's engines or with the tape. The error is
-// errDiverged if the run does not pass through the state at which the record was made.
+// replayToHorizon runs the World up to the horizon of a record. The error is errDiverged if the run does not
+// pass through the state at which the record was made.
 func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 	reachedRecord := false // the run has reached the event at which the record was made
 	restoreQuestionsIfReached := func() {
@@ -160,13 +151,9 @@ func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 		r.keepInput(s, w)           // the tab may have missed it
 		restoreQuestionsIfReached() // the record may have been made while a tab was at work
 	}
-	step := func() bool { return r.world.StepUntil(rec.Horizon) }
-	if r.hasOwnEngines() {
-		step = r.replayTape(rec, restoreQuestionsIfReached)
-	}
 	restoreQuestionsIfReached()
 	slice := r.beginSlice()
-	for step() {
+	for r.world.StepUntil(rec.Horizon) {
 		r.appendReplayedAction(rec, actionIndexes)
 		r.drainEvents()
 		restoreQuestionsIfReached()
@@ -237,7 +224,6 @@ func (r *Room) restoreSeats(rec *roomRecord) {
 func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 	isUp := r.hasBegun() && r.world.Up(s.node)
 	s.holder = r.memberByNumber(stored.Member)
-	s.ownEngine = stored.Own
 	if !isUp || (s.holder == nil && !r.inLessonOrGame()) {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
@@ -250,7 +236,7 @@ func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 		return
 	}
 	s.runningMember, s.workerInstance = s.holder, stored.Instance
-	s.tabBehind = !r.hasOwnEngines()
+	s.tabBehind = true
 	if s.tabClosed || stored.Lost {
 		r.markEngineLost(s, frame.TabGone)
 	}

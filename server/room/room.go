@@ -241,9 +241,6 @@ func (r *Room) memoryBytes() int {
 	size := emptyRoomBytes + r.log.Len()*trace.EventSize + r.world.HeldBytes() + r.world.SpareBytes()
 	size += len(r.openedFrame) + r.sourceBytes + 2*r.recordingBytes + actionBytes*len(r.world.Actions())
 	size += r.storedActions.encoded.Cap()
-	if r.hasOwnEngines() {
-		size += r.ownEngineMemory()
-	}
 	for i := range r.seats {
 		size += r.seats[i].catchUpBytes + catchUpInputOverhead*len(r.seats[i].catchUpInputs)
 	}

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"errors"
 	"strings"
 
 	"parley/consensus"
@@ -22,7 +23,6 @@ type run struct {
 	machine        *consensus.MachineInfo
 	world          *sim.World
 	host           *host
-	tape           *tape     // nil unless each tab runs an own engine, see ownengine.go
 	log            trace.Log // the events; the World keeps their texts
 	actions        []doneAction
 	storedActions  actionStream
@@ -93,7 +93,10 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	if parsed.Setup.Nodes > NodesMax {
 		return nil, phrase.Errorf("a room has at most {1} nodes, and this script has {2}", NodesMax, parsed.Setup.Nodes)
 	}
-	config, err := r.worldConfig(parsed.Setup)
+	if parsed.Setup.Engine == scenario.OwnEngine {
+		return nil, errors.New("a live room cannot run an own engine: choose one of Parley's algorithms")
+	}
+	config, err := registry.Config(parsed.Setup)
 	if err != nil {
 		return nil, err
 	}
@@ -101,9 +104,6 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 		number: number, script: parsed, protocol: config.Algorithm.Protocol, machine: config.Machine.Info,
 		host:  &host{Host: sim.NewHost(&config), onCrash: r.onCrash},
 		seats: newSeats(parsed.Setup.Nodes), recordingBytes: len(parsed.String()), sourceBytes: len(script),
-	}
-	if parsed.Setup.File == scenario.FilesInTabs {
-		created.tape = new(tape)
 	}
 	created.host.recordingBytes = &created.recordingBytes
 	config.Host = created.host
@@ -152,12 +152,6 @@ func (r *run) seat(id consensus.NodeID) *seat {
 // nodes run. If a tab is closed or sends wrong effects, the relay's engine continues without it. No node crashes when it
 // moves to another tab.
 func (r *run) inLessonOrGame() bool { return r.lesson != "" || r.game.Stage != frame.NoGame }
-
-// hasOwnEngines reports whether each tab runs its own WebAssembly file as the engine. Then the relay has no engines.
-func (r *run) hasOwnEngines() bool { return r.tape != nil }
-
-// hasUnsavedSteps reports whether own engines have taken steps that the stored room lacks.
-func (r *run) hasUnsavedSteps() bool { return r.hasOwnEngines() && r.tape.unsaved }
 
 // hasBegun reports whether the run has left the lobby.
 func (r *run) hasBegun() bool { return r.state != frame.Lobby }

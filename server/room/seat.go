@@ -30,8 +30,6 @@ type seat struct {
 	catchUpBytes  int   // the size of catchUpInputs
 	overdueTask   *task // work that the World has stopped waiting for; the tab has to finish it before it catches up
 	shownAsAway   bool  // overdueTask is so late that members see the tab as away
-
-	ownEngine ownSeat // in a run of own engines
 }
 
 // catchUpInput is encoded work that is kept for a tab that has to catch up.

@@ -7,7 +7,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/guest/guesttest"
 	"parley/consensus/hosting"
 	"parley/consensus/phrase"
 	"parley/consensus/registry"
@@ -92,7 +91,6 @@ type tab struct {
 	missed  [][]byte                 // what came meanwhile
 	lag     RealTime                 // how much longer than others it takes to answer
 	lie     func(*consensus.Effects) // changes what it answers
-	file    frame.File               // its own engine, see bring
 	send    []queuedFrame            // on its way to the room
 
 	joined    frame.Joined
@@ -143,7 +141,7 @@ func (l *lab) newTab(name, token string) *tab {
 // load simulates opening or reloading the page. Only the token and the disks survive.
 func (x *tab) load() {
 	x.instance = x.l.draw.Uint64()
-	x.engines, x.file = map[consensus.NodeID]*engine{}, frame.File{}
+	x.engines = map[consensus.NodeID]*engine{}
 	x.log, x.dids, x.reasons, x.head = trace.Log{}, nil, nil, frame.Head{}
 	x.digest, x.digested = 0, 0
 }
@@ -156,8 +154,8 @@ func (x *tab) connect() {
 	x.nextPing, x.pinged, x.asked = 0, 0, frame.Questions{}
 	x.l.room.Connect(x.l.now, x.peer, x.from)
 	h := hosting.Hello{
-		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance, File: x.file,
-		Algorithms: []hosting.Algorithm{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "own", Epoch: 1, WorldEpoch: sim.Epoch}},
+		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance,
+		Algorithms: []hosting.Algorithm{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}},
 		RunNumber:  x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
 	}
 	for id := consensus.NodeID(1); id <= NodesMax; id++ {
@@ -215,7 +213,7 @@ func (x *tab) receive(b []byte) {
 			x.l.t.Fatal(err)
 		}
 		_, asks := f.(hosting.Probe)
-		if x.mute && (!asks || x.room.OwnEngines) {
+		if x.mute && !asks {
 			x.missed = append(x.missed, b)
 			return
 		}
@@ -225,9 +223,7 @@ func (x *tab) receive(b []byte) {
 		case hosting.Forget:
 			delete(x.engines, f.Node)
 		case hosting.Probe:
-			if x.asks++; x.room.OwnEngines {
-				x.say(hosting.ProbeReply{})
-			}
+			x.asks++
 		default:
 			x.l.t.Fatalf("the room said %T", f)
 		}
@@ -350,10 +346,6 @@ func (x *tab) work(w *hosting.Work) {
 
 // newEngine makes the engine for a start.
 func (x *tab) newEngine(w *hosting.Work) consensus.Engine {
-	if x.algorithm == scenario.OwnEngine {
-		e, _ := guesttest.New(w.Node, w.Config, x.file.Digest)
-		return e
-	}
 	c, err := registry.Config(scenario.Setup{Engine: x.algorithm, Machine: w.Config.Machine, Nodes: w.Config.Nodes.Len()})
 	if err != nil {
 		x.l.t.Fatal(err)
@@ -539,12 +531,6 @@ func (l *lab) solo() *sim.World {
 func (l *lab) same() {
 	l.t.Helper()
 	s := l.room.Stats()
-	if l.room.hasOwnEngines() { // there is no recording, so the run is replayed from its tape
-		if l.stop(); l.room.Stats().Events < s.Events {
-			l.t.Fatalf("the room had %d events, and has %d after a restart", s.Events, l.room.Stats().Events)
-		}
-		return
-	}
 	w := l.solo()
 	if w.Digest() != s.Digest || w.EventCount() != s.Events {
 		l.t.Fatalf("the room has %d events and digest %v, its recording alone gives %d and %v:\n%s",

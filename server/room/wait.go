@@ -36,9 +36,6 @@ const probationDoublingsMax = 10
 
 // waitDeadline returns until when the World waits if nothing arrives, or 0 if it does not wait.
 func (r *Room) waitDeadline() RealTime {
-	if r.currentWork != nil && r.hasOwnEngines() {
-		return r.ownEngineDeadline(r.seat(r.currentWork.Node))
-	}
 	if r.currentWork != nil {
 		if s := r.seat(r.currentWork.Node); s.hasTabInSync() && s.currentTask != nil && !s.currentTask.hasAllEffects {
 			return r.tabDeadline(s.currentTask)

@@ -200,9 +200,6 @@ func (r *Room) assignEngine(s *seat) {
 		s.runningMember, s.workerInstance = s.holder, 0
 	}
 	s.catchUpInputs, s.catchUpBytes = nil, 0
-	if r.hasOwnEngines() {
-		r.assignOwnEngine(s)
-	}
 	if s.runningMember != nil && s.tabClosed {
 		r.markEngineLost(s, frame.TabGone)
 	}
@@ -268,9 +265,6 @@ func (r *Room) engineConfigOf(w *sim.Work) hosting.Config {
 // reports whether it did.
 func (r *Room) completeWork(now RealTime) bool {
 	s := r.seat(r.currentWork.Node)
-	if r.hasOwnEngines() {
-		return r.completeOwnWork(now, s)
-	}
 	if s.hasTabInSync() && s.currentTask == nil { // the tab has caught up just now
 		r.sendWork(now, s, r.currentWork, workDue)
 	}
@@ -368,7 +362,6 @@ func (r *Room) sendAhead(now RealTime) {
 		holderConnected := s.holder != nil && s.holder.conn != nil && !s.tabClosed
 		switch {
 		case s.currentTask != nil, r.currentWork != nil && r.currentWork.Node == w.Node: // the node has unfinished work
-		case isStart && r.hasOwnEngines(): // the member may bring another file before the start
 		case isStart && holderConnected && !s.engineLost:
 			s.runningMember = s.holder
 			r.sendWork(now, s, w, workAhead)

@@ -5,28 +5,21 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/guest/guesttest"
 )
 
 // The World waits for the start of N1. Other tabs get their starts meanwhile, if these are certain to come.
 func TestWhichStartsAreSentAhead(t *testing.T) {
 	for name, c := range map[string]struct {
-		script string
 		before func(tabs []*tab)
 		verb   frame.Verb
 		want   string // the tabs that have made an engine
 	}{
-		"the run plays":   {"nodes 5\n", func([]*tab) {}, frame.Play, "BenCleoDanEve"},
-		"a tab is away":   {"nodes 5\n", func(tabs []*tab) { tabs[2].lose() }, frame.Play, "BenDanEve"},
-		"a seat is free":  {"nodes 5\n", func(tabs []*tab) { tabs[1].conduct(frame.Release, 2, 0) }, frame.Play, "CleoDanEve"},
-		"the owner steps": {"nodes 5\n", func([]*tab) {}, frame.Step, ""},
-		"files can change": {ownScript, func(tabs []*tab) {
-			for _, x := range tabs {
-				x.bring(guesttest.Raft)
-			}
-		}, frame.Play, ""},
+		"the run plays":   {func([]*tab) {}, frame.Play, "BenCleoDanEve"},
+		"a tab is away":   {func(tabs []*tab) { tabs[2].lose() }, frame.Play, "BenDanEve"},
+		"a seat is free":  {func(tabs []*tab) { tabs[1].conduct(frame.Release, 2, 0) }, frame.Play, "CleoDanEve"},
+		"the owner steps": {func([]*tab) {}, frame.Step, ""},
 	} {
-		l, tabs := class(t, c.script, 90)
+		l, tabs := class(t, "nodes 5\n", 90)
 		c.before(tabs)
 		l.pump()
 		tabs[0].mute = true

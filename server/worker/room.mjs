@@ -152,7 +152,7 @@ export class Room extends DurableObject {
   #create({ id, maker, token, script }) {
     try {
       const go = rules();
-      const handle = go.call("create", Date.now(), this.env.OWN_ENGINES !== "false", ...go.put(id, maker, script, token));
+      const handle = go.call("create", Date.now(), ...go.put(id, maker, script, token));
       if (!handle) return new Response(go.text(), { status: 422 });
       this.#go = go;
       this.#handle = handle;
@@ -228,7 +228,7 @@ export class Room extends DurableObject {
     const maker = kv.get("maker") ?? id; // an older room counts as a maker of its own
     const [idSize, makerSize, ...partSizes] = go.put(id, maker, first, ...rest);
     const recordSize = partSizes.reduce((sum, size) => sum + size), begunAt = Date.now();
-    const handle = go.call("beginRestore", begunAt, saved, this.env.OWN_ENGINES !== "false", memoryBytes, idSize, makerSize, recordSize);
+    const handle = go.call("beginRestore", begunAt, saved, memoryBytes, idSize, makerSize, recordSize);
     let result;
     while ((result = go.call("continueRestore", handle, Date.now())) < Restore.done) {
       await scheduler.wait(result === Restore.waiting ? restorePollMs : 1);

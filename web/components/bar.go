@@ -55,8 +55,6 @@ func lobbyHeadline(p *page.Page, r *live.Room, runTitle string) string {
 func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 	switch why := r.WhyCannotAct(); {
 	case r.Phase != player.Running: // there is nothing to act on
-	case r.ShowsPast && r.Status.OwnEngines:
-		c.Acts.Caption = texts.Get("room.no-fork")
 	case r.ShowsPast:
 		c.Acts.Caption = texts.Get("room.fork-hint")
 	case why != "":
@@ -86,9 +84,6 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if n, all := p.NextRunNumber(); n > 0 && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
 		label := texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
 		c.Buttons = append(c.Buttons, Button{Name: "next-run", Label: label, Class: "main", Do: p.StartNextRun})
-	}
-	if id := r.MyNode(); r.Status.OwnEngines && id != consensus.None && r.Status.Seats[id-1].File.Digest == 0 {
-		c.Buttons = append(c.Buttons, roomButton("bring", "", p.EngineDialog.Toggle))
 	}
 	return c
 }
@@ -139,8 +134,6 @@ func SeatStatuses(p *page.Page) []scene.SeatStatus {
 		}
 		if !r.ShowsPast && s.State == frame.SeatGone {
 			mark.GoneLabel = texts.Get("room.mark-gone")
-		} else if !r.ShowsPast && r.Status.OwnEngines && s.File.Digest == 0 {
-			mark.GoneLabel = texts.Get("room.mark-no-file")
 		} else if r.Status.Game.IsSecret() { // without its events, the node looks as if it were down
 			mark.GoneLabel = texts.Get("game.secret")
 		}

@@ -49,31 +49,11 @@ func seatRow(r *live.Room, i int) SeatRow {
 	case seat.State == frame.SeatGone:
 		row.Aside = texts.Get("room.mark-gone")
 	}
-	if r.Status.OwnEngines {
-		row.adaptToOwnEngines(seat)
-	}
 	row.Summary = texts.Get("room.seat", "node", row.Name, "who", row.MemberName, "state", row.StateText)
 	if seat.LatencyMicros > 0 {
 		row.Summary = texts.Join(row.Summary, texts.Get("room.latency", "time", formatLatency(seat.LatencyMicros)))
 	}
 	return row
-}
-
-// adaptToOwnEngines adapts the row to a room in which members bring their own engines, and the relay runs no node.
-func (row *SeatRow) adaptToOwnEngines(s frame.Seat) {
-	switch {
-	case s.State == frame.SeatRelay:
-		row.StateText = texts.Get("room.seat.no-engine")
-	case s.State != frame.SeatInTab:
-		row.StateText = row.Aside
-	case s.File.Digest == 0:
-		row.State, row.StateText, row.Aside = "gone", texts.Get("room.seat.no-engine"), texts.Get("room.mark-no-file")
-	case s.Failure != "":
-		row.State, row.StateText = "gone", texts.Get("room.mark-failed", "file", s.File.Name)
-		row.Aside = row.StateText
-	default:
-		row.StateText, row.Aside = s.File.Name, s.File.Name
-	}
 }
 
 // formatLatency formats the time that a tab took to answer, rounded to whole milliseconds and at least 1 ms.
@@ -88,7 +68,7 @@ func (row *SeatRow) addButtons(r *live.Room, s frame.Seat) {
 	add := func(name string, verb frame.Verb) {
 		button := roomButton(name, "", func() { r.SendRequest(frame.Conduct{Verb: verb, Node: row.Node}) })
 		button.Description = ""
-		if r.NodesCrashWithTab() && !r.Status.OwnEngines {
+		if r.NodesCrashWithTab() {
 			button.Description = texts.Get("room.moves", "node", row.Name)
 		}
 		row.Buttons = append(row.Buttons, button)

@@ -3,7 +3,6 @@ package components
 import (
 	"parley/consensus"
 	"parley/consensus/scenario"
-	"parley/web/live"
 	"parley/web/page"
 	"parley/web/texts"
 	"parley/web/view"
@@ -28,13 +27,6 @@ func newLoader(p *page.Page) Loader {
 			c.RunOtherFileLabel = texts.Get("own.run-other")
 		}
 	}
-	if p.HasRoomEngines() {
-		c.Heading = texts.Get("room.bring.title")
-		c.Description = texts.Get("room.bring.text", "node", p.Room().MyNode().String())
-		if p.Room().MyNode() == consensus.None {
-			c.Description = texts.Get("room.bring.no-node")
-		}
-	}
 	if p.EngineDialog.LoadingName != "" {
 		c.Status, c.RunOtherFileLabel = texts.Get("own.loading", "name", p.EngineDialog.LoadingName), ""
 	}
@@ -50,15 +42,7 @@ type Engine struct {
 	HaltReason   string    // why the engine has ended the run; "" if it has not
 	Trap         view.Trap // the last crash up to the moment that is shown; its Report is "" if there is none
 
-	Nodes        []NodeEngine // in a room whose members bring their own engines
-	NewBuildHint string       // explains the button that loads a new build; "" hides the button
-}
-
-// NodeEngine is the file that a node of a room runs.
-type NodeEngine struct {
-	SeatRow
-	Digest  string
-	Failure string // why the node crashed, in one or more lines; "" if it did not
+	NewBuildHint string // explains the button that loads a new build; "" hides the button
 }
 
 func newEngine(p *page.Page) Engine {
@@ -66,10 +50,6 @@ func newEngine(p *page.Page) Engine {
 	c := Engine{
 		Page: p, Name: s.Title(), Digest: texts.Get("own.digest", "digest", scenario.FormatFileDigest(s.Run.Setup.File)),
 		Hunt: newHunt(p), Judging: newJudging(p),
-	}
-	if p.HasRoomEngines() {
-		c.adaptToRoom(p.Room())
-		return c
 	}
 	if p.Traits().OwnsRun {
 		c.NewBuildHint = texts.Get("own.new-build.says")
@@ -79,22 +59,4 @@ func newEngine(p *page.Page) Engine {
 		c.HaltReason = s.HaltReason()
 	}
 	return c
-}
-
-// adaptToRoom lists the engines of the nodes as they are now. This member's nodes come first.
-func (c *Engine) adaptToRoom(r *live.Room) {
-	c.Digest = ""
-	var others []NodeEngine
-	for i, s := range r.Status.Seats {
-		n := NodeEngine{SeatRow: seatRow(r, i), Failure: view.TranslateTrapReport(s.Failure)}
-		if s.File.Digest != 0 {
-			n.Digest = scenario.FormatFileDigest(s.File.Digest)[:6] // six digits distinguish builds with the same name
-		}
-		if n.IsMine {
-			c.Nodes, c.NewBuildHint = append(c.Nodes, n), texts.Get("room.new-build")
-		} else {
-			others = append(others, n)
-		}
-	}
-	c.Nodes = append(c.Nodes, others...)
 }

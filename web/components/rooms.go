@@ -85,9 +85,7 @@ func newRooms(p *page.Page) Rooms {
 func (c *Rooms) fillCreate(p *page.Page) {
 	dialog, s := &p.RoomDialog, p.Side()
 	c.Description, c.AsksName = texts.Get("room.says-create"), true
-	if s.HasRun() && dialog.OwnEngines {
-		c.Description = texts.Get("room.says-engines", "n", strconv.Itoa(s.Run.Setup.Nodes))
-	} else if s.HasRun() {
+	if s.HasRun() {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)
 	}
@@ -115,7 +113,7 @@ func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 	joinAsNewMember := roomButton("anew", "main", p.JoinAsNewMember)
 	createRoom := roomButton("another", "", p.RoomDialog.CreateAnotherRoom)
 	leave := roomButton("playground", "", p.LeaveRoom)
-	if canKeepRun := r.Phase == player.Running && p.Side().Head.EventCount > 0 && !r.Status.OwnEngines; canKeepRun {
+	if canKeepRun := r.Phase == player.Running && p.Side().Head.EventCount > 0; canKeepRun {
 		leave = roomButton("keep", "", p.LeaveRoom)
 	}
 	switch r.Connection.CloseCode {
@@ -141,7 +139,7 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	c.fillInvitation(p, r)
 	c.addSeatsAndMembers(p, r)
 	c.Speed, c.SkipsIdleTime = view.SpeedOf(r.Status.Pace), r.Status.SkipIdle
-	asksQuestions := r.Questions.Mode != frame.AsksNever && !r.Status.OwnEngines
+	asksQuestions := r.Questions.Mode != frame.AsksNever
 	if r.Status.State == frame.Lobby && r.IsOwner() && asksQuestions {
 		c.Description = texts.Join(c.Description, texts.Get("room.asking.lobby"))
 	}
@@ -186,9 +184,6 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	isConfirming := p.RoomDialog.ConfirmKey == "leave"
 	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.NodesCrashWithTab() {
 		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(ownNodes))
-	}
-	if r.Status.OwnEngines && !isConfirming {
-		leave.Description = texts.Get("room.leave.engines")
 	}
 	c.Buttons = append(c.Buttons, leave)
 	if c.IsOwner {
@@ -256,9 +251,6 @@ func algorithmGroup(p *page.Page) ChoiceGroup {
 		if name != scenario.EngineOf(p.Side().Script) { // the current algorithm is offered as NextSameRun
 			g.Choices = append(g.Choices, Choice{Name: page.NextAlgorithmPrefix + name, Title: player.AlgorithmTitle(name)})
 		}
-	}
-	if !p.HasRoomEngines() {
-		g.Choices = append(g.Choices, Choice{Name: page.NextEngines, Title: texts.Get("room.own-engines")})
 	}
 	return g
 }

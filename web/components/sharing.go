@@ -67,9 +67,6 @@ func (c *Sharing) fillRun(p *page.Page) {
 	if dialog.LinkError != "" {
 		c.Description = texts.Get("share.wrong", "why", dialog.LinkError)
 	}
-	if p.HasRoomEngines() {
-		c.EngineFileNote = texts.Get("room.share-trace")
-	}
 	if !dialog.HasLink || dialog.Outside == nil {
 		return
 	}

@@ -153,7 +153,7 @@ func (r *Room) Role() Role {
 		return RoleProjector
 	case r.Status.Game != frame.NoGame && r.IsOwner():
 		return RoleTeacher
-	case !r.HasStatus || r.Status.OwnEngines || asksNothing:
+	case !r.HasStatus || asksNothing:
 		return RoleNone
 	case r.MyNode() != consensus.None:
 		return RoleNode

@@ -86,7 +86,7 @@ func (r *Room) requestFreeNode() {
 		if r.Status.Lesson == "" { // in a lesson, members without a node take part too, and the notice would cover its text
 			r.showInfoNotice(texts.Get("room.all-taken"))
 		}
-	case r.NodesCrashWithTab() && !r.Status.OwnEngines: // with own engines, a free node is down already
+	case r.NodesCrashWithTab():
 		r.showInfoNotice(texts.Get("room.late"))
 	default:
 		r.SendRequest(frame.Conduct{Verb: frame.Claim})

@@ -265,18 +265,13 @@ func (r *Room) optOutOfQuestions(hasJustJoined bool) {
 	}
 }
 
-// cleanNames makes the names of members and files safe to show, and translates ProjectorName.
+// cleanNames makes the names of members safe to show, and translates ProjectorName.
 func (r *Room) cleanNames() {
 	for i := range r.Status.Members {
 		member := &r.Status.Members[i]
 		member.Name = cleanName(member.Name)
 		if member.Name == ProjectorName {
 			member.Name = texts.Get("room.wall")
-		}
-	}
-	for i := range r.Status.Seats {
-		if file := &r.Status.Seats[i].File; file.Digest != 0 {
-			file.Name = cleanName(file.Name)
 		}
 	}
 }

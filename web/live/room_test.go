@@ -325,7 +325,6 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 		"any node":                 {0, func(*frame.Room) {}, nil, texts.Get("room.late")},
 		"any node in a lesson":     {0, func(f *frame.Room) { f.Lesson = "stop" }, anyNode, ""},
 		"a node that is gone":      {4, func(f *frame.Room) { f.State = frame.Lobby }, anyNode, ""},
-		"own engines":              {0, func(f *frame.Room) { f.OwnEngines = true }, anyNode, ""},
 		"any node before a game":   {0, func(f *frame.Room) { f.Game = frame.GameLobby }, anyNode, ""},
 		"a full room":              {0, func(f *frame.Room) { f.Seats = full }, nil, texts.Get("room.all-taken")},
 		"a full lesson":            {0, func(f *frame.Room) { f.Seats, f.Lesson = full, "stop" }, nil, ""},
@@ -499,14 +498,13 @@ func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) 
 	expect(t, "the answers", port.sent, []frame.Frame{frame.Choose{QuestionNumber: 3, Choice: 2}})
 }
 
-func TestPartsInGamesAndWithOwnEngines(t *testing.T) {
+func TestRoles(t *testing.T) {
 	for _, c := range []struct {
 		me     uint32
 		change func(*Room)
 		want   Role
 	}{
 		{ben, func(r *Room) { r.IsProjector = true }, RoleProjector},
-		{ben, func(r *Room) { r.Status.OwnEngines = true }, RoleNone},
 		{ben, func(r *Room) { r.HasStatus = false }, RoleNone},
 		{ben, func(r *Room) { r.Status.Game, r.Questions.Mode = frame.GameTraitorChosen, frame.AsksNever }, RoleNode},
 		{anna, func(r *Room) { r.Status.Game, r.Status.Seats[0].Member = frame.GameTraitorChosen, anna }, RoleTeacher},

@@ -96,7 +96,6 @@ func (r *Room) describeAction(action frame.Did) string {
 		frame.TabBack:         "room.did-back",
 		frame.SeatMoved:       "room.did-moved",
 		frame.WrongTabEffects: "room.did-wrong",
-		frame.NewFile:         "room.did-file",
 	}[action.Why]
 	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
 }

@@ -22,7 +22,6 @@ func TestEveryReasonOfAnActionHasItsSentence(t *testing.T) {
 		frame.TabBack:         "N2’s tab is back: N2 restarts from its disk.",
 		frame.SeatMoved:       "N2 moves to another tab: it crashes and restarts.",
 		frame.WrongTabEffects: "N2’s tab gave a wrong answer, so N2 crashed. The server runs it now.",
-		frame.NewFile:         "N2 has a new engine file, and restarts from its disk.",
 	} {
 		r.Receive(frame.Did{Line: "at 1s crash n2", Why: why})
 		expect(t, "the news", r.LastActionText, want)

@@ -15,7 +15,7 @@
 //	lesson*.go   the page as a lesson, its steps and its card
 //	task.go      the tasks of a lesson, and their solutions as links
 //	quiz.go      questions about the running cluster
-//	room*.go     the page in a live room: its dialog, lessons, questions, results and own engines
+//	room*.go     the page in a live room: its dialog, lessons, questions and results
 //
 //	page.go          the state, and frames from workers
 //	window.go        the time range of the diagram, and what the scene shows

@@ -84,18 +84,14 @@ func (d *EngineDialog) OpenExample() {
 func (p *Page) RunsExampleEngine() bool { return p.outside.IsExample(p.Player.Sides[0].Run.Setup.File) }
 
 // OpenFile loads the file of an own engine. If a run waits for the file, that run is opened. If an own engine is already
-// running, the file counts as a new build and replays the same script. In a room with own engines, the file runs this
-// tab's nodes.
+// running, the file counts as a new build and replays the same script.
 func (d *EngineDialog) OpenFile(name string, file []byte) {
 	p := d.page
 	switch {
 	case p.Player.Phase != player.Running && p.Traits().OwnsRun:
 		p.pendingChoice = func() { d.OpenFile(name, file) }
-	case p.HasRoomEngines():
-		p.RoomDialog.Open = false
-		d.loadFile(name, file, p.reportEngineFile)
 	case p.checkCanReplace():
-		d.loadFile(name, file, d.runLoadedFile)
+		d.loadFile(name, file)
 	}
 }
 
@@ -118,9 +114,9 @@ func (d *EngineDialog) runLoadedFile(digest uint64) {
 	}
 }
 
-// loadFile sends a file to all workers, and lets the first one compile it. It calls onLoaded if the file is an engine.
+// loadFile sends a file to all workers, and lets the first one compile it. If the file is an engine, it runs.
 // Otherwise the dialog shows the reason.
-func (d *EngineDialog) loadFile(name string, file []byte, onLoaded func(digest uint64)) {
+func (d *EngineDialog) loadFile(name string, file []byte) {
 	p := d.page
 	digest := consensus.FileDigest(file)
 	p.outside.SendEngine(digest, name, file)
@@ -134,7 +130,7 @@ func (d *EngineDialog) loadFile(name string, file []byte, onLoaded func(digest u
 		if d.loadingDigest == digest { // otherwise the visitor has closed the dialog, or given another file
 			d.Open = d.NeededFile != nil
 			d.LoadingName, d.loadingDigest = "", 0
-			onLoaded(digest)
+			d.runLoadedFile(digest)
 		}
 	}, func(why string) {
 		if d.loadingDigest == digest {

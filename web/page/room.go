@@ -23,7 +23,6 @@ type roomMode struct {
 	openedRun       uint32 // the number of the run whose events the page has; the relay announces the next one earlier
 
 	lesson roomLesson
-	engine roomEngine
 }
 
 // Room returns the live room that the page is in, or about to enter; nil: none.
@@ -67,7 +66,6 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 		p.Share.IsOpen = false
 	}
 	mode.selectOwnNode()
-	mode.checkEngine()
 	stillInRoom := p.Room() == room // the frame may have made the page leave the room
 	mode.keepAwake(stillInRoom && room.IsConnected() && room.Status.State == frame.Playing)
 }
@@ -126,9 +124,6 @@ func (mode *roomMode) selectOwnNode() {
 	if s := r.Sides[0]; s.Selected == player.NoSelection {
 		s.Selected = view.Pick{Node: id, T: -1}
 		mode.page.Tab = TabInspect
-		if r.Status.OwnEngines {
-			mode.page.showEngineTab()
-		}
 	}
 }
 
@@ -142,8 +137,6 @@ func (mode *roomMode) ApplyAct(a Act) {
 		a.fail(mode.page, why)
 	case !r.ShowsPast && mode.whyForbidden(a) != "":
 		a.fail(mode.page, mode.whyForbidden(a))
-	case r.ShowsPast && r.Status.OwnEngines:
-		a.fail(mode.page, texts.Get("room.no-fork"))
 	case r.ShowsPast:
 		r.Notify(player.Notice{
 			Kind: player.NoticeFork, Text: texts.Get("room.fork", "time", view.FormatTime(r.T())),
@@ -284,9 +277,6 @@ func (p *Page) leaveRoomAndOpen(link string) {
 	s := p.Player.Sides[0]
 	cursor, end := p.Player.T(), s.Head.Time
 	p.releaseRoom()
-	if scenario.FileDigestOf(s.Script) == scenario.FilesInTabs { // the script needs the engines in the other members' tabs
-		s.Script = ""
-	}
 	isFile := strings.Contains(link, "\n")
 	if p.outside != nil {
 		address := ""

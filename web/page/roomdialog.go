@@ -26,7 +26,6 @@ type roomDialogState struct {
 	Problem        string // why no room was created, or why nothing was copied
 	ConfirmKey     string // the key of the button that waits for a second press
 	CopiedAddress  string // the address of the room that is in the clipboard
-	OwnEngines     bool   // the members of the new room bring their own engines
 	ShowsLargeCode bool   // the short code and the QR code fill the window
 
 	ShowsResults bool // the members' answers to the room's questions
@@ -35,7 +34,7 @@ type roomDialogState struct {
 // show opens the dialog with a fresh state.
 func (d *RoomDialog) show() {
 	p := d.page
-	d.roomDialogState = roomDialogState{Open: true, OwnEngines: p.Side().HasOwnEngine()}
+	d.roomDialogState = roomDialogState{Open: true}
 	d.Name.Text = p.storage.Load(storageKeyName)
 	if r := p.Room(); r != nil && r.HasStatus {
 		d.Name.Text = r.NameOf(r.MyNumber)
@@ -120,9 +119,6 @@ func (d *RoomDialog) CreateRoom() {
 // newRoomSetup returns the setup of the run that a new room begins with.
 func (d *RoomDialog) newRoomSetup() scenario.Setup {
 	setup := d.page.Side().Setup()
-	if d.OwnEngines {
-		setup = d.page.roomEnginesSetup()
-	}
 	if d.page.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
 		setup.Clients = max(setup.Clients, roomClientsMin)
 	}

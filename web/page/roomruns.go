@@ -11,13 +11,12 @@ import (
 const (
 	NextSameRun         = "again"      // the current run, from its beginning
 	NextGame            = "game:"      // the game "Who is it?"
-	NextEngines         = "engines:"   // the members bring their own engines
 	NextLessonPrefix    = "lesson:"    // followed by the name of a lesson
 	NextAlgorithmPrefix = "algorithm:" // followed by the name of an algorithm
 )
 
 // LoadNextRun begins another run for everybody in the room: a scenario that comes with Parley, a lesson,
-// an algorithm on a new cluster, NextGame, NextEngines or NextSameRun.
+// an algorithm on a new cluster, NextGame or NextSameRun.
 func (p *Page) LoadNextRun(name string) {
 	switch r := p.Room(); name {
 	case "":
@@ -25,9 +24,6 @@ func (p *Page) LoadNextRun(name string) {
 		r.Restart()
 	case NextGame:
 		r.NewGame()
-	case NextEngines:
-		setup := p.roomEnginesSetup()
-		r.Load(setup.Text())
 	default:
 		if name, ok := strings.CutPrefix(name, NextLessonPrefix); ok {
 			p.loadLesson(name, false /* playAtOnce */)

@@ -16,9 +16,6 @@ func (p *Player) AddFile(digest uint64, name string) {
 
 // FileName returns the name of the file with a digest.
 func (p *Player) FileName(digest uint64) string {
-	if digest == scenario.FilesInTabs {
-		return texts.Get("room.engines")
-	}
 	return cmp.Or(p.fileNameByDigest[digest], AlgorithmTitle(scenario.OwnEngine))
 }
 

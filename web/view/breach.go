@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/web/texts"
 )
 
@@ -56,12 +55,9 @@ func (run *Run) breachOfViolation(i int) Breach {
 
 // AlarmingBreach returns the last violation up to the cursor, and whether it deserves an alarm. A violation is harmless
 // if the algorithm never promised the invariant and no fault or request came before it. For example, two nodes may both
-// become the leader at the start. In a live room, the crash of an own engine is ignored once its node is up again.
+// become the leader at the start.
 func (run *Run) AlarmingBreach(at Cursor) (b Breach, isAlarming bool) {
 	latest := run.Violations(at, 1)
-	for len(latest) > 0 && run.isRecoveredTrap(at, latest[0]) {
-		latest = run.Violations(run.CursorAfter(latest[0].Event), 1)
-	}
 	if len(latest) == 0 {
 		return b, false
 	}
@@ -71,15 +67,6 @@ func (run *Run) AlarmingBreach(at Cursor) (b Breach, isAlarming bool) {
 	afterRequest := len(run.index.requests) > 0 && int(run.index.requests[0].invokeEvent) < b.Event
 	afterFault := countBefore(run.index.eventsByMark[MarkFault], b.Event) > 0
 	return b, !unpromised || afterRequest || afterFault
-}
-
-// isRecoveredTrap reports whether a breach is the trap of an own engine in a room, and its node is up again at the cursor.
-func (run *Run) isRecoveredTrap(at Cursor, b Breach) bool {
-	if b.Trap.Headline == "" || run.Setup.File != scenario.FilesInTabs {
-		return false
-	}
-	n := run.State(at.Events).Node(run.Event(b.Event).Node)
-	return n != nil && n.Up
 }
 
 // FirstBreach returns the first broken promise in the known part of the run: a violated invariant, or an answer that is

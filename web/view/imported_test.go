@@ -116,32 +116,30 @@ func TestAnExcerptHasTheTimesOfItsWholeTrace(t *testing.T) {
 	}
 }
 
-func TestATrapIsAnAlarmUntilItsTabStartsTheNodeAgain(t *testing.T) {
+func TestATrapStaysInTheHeadlineAfterARestart(t *testing.T) {
 	const report, trapped = "panicked at raft.rs:7:\nno leader", "The engine of N2 has crashed at raft.rs:7."
-	for file, afterRestart := range map[uint64]string{7: trapped, scenario.FilesInTabs: "N1 leads term 3."} {
-		s := tell(t, scenario.Setup{Nodes: 2, File: file}, frame.Source{}, []string{"", report}, []said{
-			{trace.Event{Kind: trace.Boot, Node: 1}, "2 nodes start. There is no leader yet."},
-			{trace.Event{Kind: trace.Boot, Node: 2}, "(N2 starts with an empty disk.)"},
-			{trace.Event{T: 1, Kind: trace.Term, Node: 1, Term: 3}, "(N1 is now in term 3.)"},
-			{trace.Event{T: 1, Kind: trace.Term, Node: 2, Term: 2}, "(N2 is now in term 2.)"},
-			{trace.Event{T: 2, Kind: trace.Role, Node: 1, Sub: raft.Leader}, "N1 is now a leader in term 3."},
-			{trace.Event{T: 3, Kind: trace.Crash, Node: 2, Sub: trace.CrashTrapped, D: 1}, trapped + " The error is “no leader”."},
-			{trace.Event{T: 3, Kind: trace.Violation, Node: 2, Sub: 200}, "“invariant 200” no longer holds. invariant 200"},
-			{trace.Event{T: 4, Kind: trace.Boot, Node: 2}, "N2 restarts with an empty disk. It has forgotten everything."},
-			{trace.Event{T: 5, Kind: trace.Crash, Node: 2}, "N2 crashes. It loses its memory and keeps its disk."},
-		})
-		check(t, s, map[string]string{"headline at 3ms 4ms": "3ms: " + trapped + "\n4ms: " + afterRestart})
-		var reports []string
-		for _, pick := range []struct {
-			at consensus.Time
-			view.Pick
-		}{{3, node(2)}, {3, view.Pick{Event: 6}}, {5, node(2)}, {5, view.Pick{Event: 9}}} {
-			reports = append(reports, s.Inspect(s.CursorAt(pick.at*ms), pick.Pick, nil).TrapReport)
-		}
-		_, before := s.LastTrap(5, consensus.None)
-		_, other := s.LastTrap(s.Len(), 1)
-		if got := fmt.Sprintf("%q", reports); strings.Count(got, "no leader") != 2 || reports[2]+reports[3] != "" || before || other {
-			t.Errorf("the reports are %s; there is a trap too early: %t, or at another node: %t", got, before, other)
-		}
+	s := tell(t, scenario.Setup{Nodes: 2, File: 7}, frame.Source{}, []string{"", report}, []said{
+		{trace.Event{Kind: trace.Boot, Node: 1}, "2 nodes start. There is no leader yet."},
+		{trace.Event{Kind: trace.Boot, Node: 2}, "(N2 starts with an empty disk.)"},
+		{trace.Event{T: 1, Kind: trace.Term, Node: 1, Term: 3}, "(N1 is now in term 3.)"},
+		{trace.Event{T: 1, Kind: trace.Term, Node: 2, Term: 2}, "(N2 is now in term 2.)"},
+		{trace.Event{T: 2, Kind: trace.Role, Node: 1, Sub: raft.Leader}, "N1 is now a leader in term 3."},
+		{trace.Event{T: 3, Kind: trace.Crash, Node: 2, Sub: trace.CrashTrapped, D: 1}, trapped + " The error is “no leader”."},
+		{trace.Event{T: 3, Kind: trace.Violation, Node: 2, Sub: 200}, "“invariant 200” no longer holds. invariant 200"},
+		{trace.Event{T: 4, Kind: trace.Boot, Node: 2}, "N2 restarts with an empty disk. It has forgotten everything."},
+		{trace.Event{T: 5, Kind: trace.Crash, Node: 2}, "N2 crashes. It loses its memory and keeps its disk."},
+	})
+	check(t, s, map[string]string{"headline at 3ms 4ms": "3ms: " + trapped + "\n4ms: " + trapped})
+	var reports []string
+	for _, pick := range []struct {
+		at consensus.Time
+		view.Pick
+	}{{3, node(2)}, {3, view.Pick{Event: 6}}, {5, node(2)}, {5, view.Pick{Event: 9}}} {
+		reports = append(reports, s.Inspect(s.CursorAt(pick.at*ms), pick.Pick, nil).TrapReport)
+	}
+	_, before := s.LastTrap(5, consensus.None)
+	_, other := s.LastTrap(s.Len(), 1)
+	if got := fmt.Sprintf("%q", reports); strings.Count(got, "no leader") != 2 || reports[2]+reports[3] != "" || before || other {
+		t.Errorf("the reports are %s; there is a trap too early: %t, or at another node: %t", got, before, other)
 	}
 }

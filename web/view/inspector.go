@@ -251,6 +251,6 @@ func (run *Run) inspectEvent(inspection *Inspection, i int) {
 	inspection.Title = texts.Get("inspect.event", "time", run.FormatTime(e.T))
 	inspection.Description = run.Sentence(i)
 	if isTrap(e) {
-		inspection.TrapReport = TranslateTrapReport(run.Text(e.D))
+		inspection.TrapReport = translateTrapReport(run.Text(e.D))
 	}
 }

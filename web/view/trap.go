@@ -37,8 +37,8 @@ func (run *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
 	return Trap{}, false
 }
 
-// TranslateTrapReport translates the lines of a report that Parley has written. The engine's lines stay unchanged.
-func TranslateTrapReport(text string) string {
+// translateTrapReport translates the lines of a report that Parley has written. The engine's lines stay unchanged.
+func translateTrapReport(text string) string {
 	lines := strings.Split(text, "\n")
 	for i := range lines {
 		lines[i] = texts.Sentence(lines[i])
@@ -52,7 +52,7 @@ const errorRunesMax = 160
 // describeTrap describes the trap of event i.
 func (run *Run) describeTrap(i int) Trap {
 	e := run.Event(i)
-	t := Trap{T: e.T, Report: TranslateTrapReport(run.Text(e.D)), Headline: texts.Get("event.trap", "node", run.Name(e.Node))}
+	t := Trap{T: e.T, Report: translateTrapReport(run.Text(e.D)), Headline: texts.Get("event.trap", "node", run.Name(e.Node))}
 	message, location := parseTrapReport(t.Report)
 	if location != "" {
 		t.Headline = texts.Get("event.trap-at", "node", run.Name(e.Node), "where", location)

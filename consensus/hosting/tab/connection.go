@@ -54,7 +54,7 @@ func (t *Tab) SocketOpened(socket uint32) {
 	}
 	t.connState = connHelloSent
 	h := &hosting.Hello{
-		Room: t.joinCommand.Room, Token: t.joinCommand.Token, Name: t.joinCommand.Name, Instance: t.instanceID, File: t.ownEngineFile,
+		Room: t.joinCommand.Room, Token: t.joinCommand.Token, Name: t.joinCommand.Name, Instance: t.instanceID,
 		RunNumber: t.position.runNumber, EventCount: t.position.eventCount, TextCount: t.position.textCount,
 		ActionCount: t.position.actionCount, LastPlaces: t.LastPlaces(),
 	}

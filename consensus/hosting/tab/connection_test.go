@@ -597,22 +597,6 @@ func TestHelloNamesTheRunThatTheTabKnows(t *testing.T) {
 	}
 }
 
-func TestAnOwnEngineBelongsToTheRoomThatItWasBroughtTo(t *testing.T) {
-	b := running(t)
-	b.tab.SendCommand(1, frame.Conduct{Verb: frame.UseOwnEngine, Text: "mine.wasm", Value: 9})
-	b.tab.SendCommand(2, frame.Conduct{})
-	for _, c := range []struct {
-		room string
-		want frame.File
-	}{{"r", frame.File{Name: "mine.wasm", Digest: 9}}, {"other", frame.File{}}} {
-		b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket", Room: c.room})
-		b.sent = nil
-		if h := b.connect(); h.File != c.want {
-			t.Errorf("in room %s, Hello names %+v", c.room, h.File)
-		}
-	}
-}
-
 func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
 	b := running(t)
 	b.tab.SocketOpened(b.socket)

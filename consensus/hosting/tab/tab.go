@@ -89,9 +89,8 @@ type Disk struct {
 // Algorithm makes the engines of one algorithm that a tab can run.
 type Algorithm struct {
 	hosting.Algorithm
-	// New makes the engine of one node. file is the digest of the own engine (see package guest) that the page has
-	// loaded. The error is a sentence for users.
-	New func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
+	// New makes the engine of one node. The error is a sentence for users.
+	New func(id consensus.NodeID, c hosting.Config) (consensus.Engine, error)
 }
 
 // Tab is one tab, in a room or in none. It is not safe for concurrent use. Make one with New.
@@ -101,7 +100,6 @@ type Tab struct {
 	algorithms    []Algorithm
 	instanceID    uint64 // a random number that changes when the tab drops its engines
 	joinCommand   frame.Join
-	ownEngineFile frame.File // the own engine that the page has loaded for this room
 
 	connState         connState
 	socketNumber      uint32
@@ -133,9 +131,6 @@ func New(p Platform, deliverToPage func(f frame.Frame, b []byte), algorithms []A
 func (t *Tab) Join(j frame.Join) {
 	t.Leave()
 	t.forgetRoom()
-	if j.Room != t.joinCommand.Room {
-		t.ownEngineFile = frame.File{}
-	}
 	t.joinCommand = j
 	t.connect()
 }
@@ -211,9 +206,6 @@ func (t *Tab) SendCommand(request uint32, f frame.Frame) {
 	default:
 		if request != 0 {
 			t.pendingRequests = append(t.pendingRequests, request)
-		}
-		if c, ok := f.(frame.Conduct); ok && c.Verb == frame.UseOwnEngine {
-			t.ownEngineFile = frame.File{Name: c.Text, Digest: c.Value}
 		}
 		t.platform.Send(frame.Append(nil, request, f))
 	}

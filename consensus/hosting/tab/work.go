@@ -160,7 +160,7 @@ func (t *Tab) startEngine(n *node, disk []byte, isStored bool) {
 		t.restartInstance("there is work for " + n.id.String() + ", but this tab has no engine for it")
 		return
 	}
-	engine, err := t.runAlgorithm.New(n.id, w.Config, t.ownEngineFile.Digest)
+	engine, err := t.runAlgorithm.New(n.id, w.Config)
 	if err != nil {
 		t.restartInstance("the engine of " + n.id.String() + " cannot be made: " + err.Error())
 		return

@@ -153,7 +153,7 @@ func (r *relay) work(k *sim.Work) {
 	if k.Input.Kind == consensus.InputStart {
 		w.Config = hosting.Config{Nodes: k.Config.Nodes, Seed: k.Config.Seed, Settings: k.Config.Settings, Machine: "kv"}
 		w.Disk = hosting.Disk{Size: uint32(len(k.Input.Disk)), Hash: consensus.Hash(k.Input.Disk)}
-		r.own[i], _ = registry.TabAlgorithms()[0].New(k.Node, w.Config, 0)
+		r.own[i], _ = registry.TabAlgorithms()[0].New(k.Node, w.Config)
 		r.disk[i], r.whole[i] = bytes.Clone(k.Input.Disk), true
 	}
 	var fx consensus.Effects

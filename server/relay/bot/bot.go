@@ -23,7 +23,6 @@ import (
 	"parley/consensus/hosting/tab"
 	"parley/consensus/phrase"
 	"parley/consensus/registry"
-	"parley/consensus/scenario"
 	"parley/consensus/trace"
 )
 
@@ -39,8 +38,6 @@ type Config struct {
 	// Disks are the bot's storage; nil means empty disks. A bot that gets the disks of an earlier bot acts like
 	// that tab after a reload.
 	Disks *tab.Memory
-	// NewOwnEngine creates an engine from a file that a member supplies. If it is nil, the registry's function is used.
-	NewOwnEngine func(id consensus.NodeID, c hosting.Config, file uint64) (consensus.Engine, error)
 	// Client makes the connections; nil: http.DefaultClient.
 	Client *http.Client
 }
@@ -103,13 +100,7 @@ func Join(config Config) *Bot {
 		alarm: time.NewTimer(time.Hour), // the tab resets it
 	}
 	b.view.answerByRequest = map[uint32]frame.Frame{}
-	algorithms := registry.TabAlgorithms()
-	for i := range algorithms {
-		if algorithms[i].Name == scenario.OwnEngine && config.NewOwnEngine != nil {
-			algorithms[i].New = config.NewOwnEngine
-		}
-	}
-	b.tab = tab.New((*platform)(b), b.recordFrame, algorithms)
+	b.tab = tab.New((*platform)(b), b.recordFrame, registry.TabAlgorithms())
 	b.goroutines.Go(b.loop)
 	b.post(func() {
 		b.tab.Join(frame.Join{

@@ -12,7 +12,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/guest/guesttest"
 	"parley/consensus/hosting/tab"
 	"parley/server/relay/bot"
 	"parley/server/roomhttp"
@@ -53,7 +52,6 @@ func Run(t *testing.T, r Relay) {
 		{"sent away", testRemovedMember},
 		{"five tabs", testFiveTabs},
 		{"a game", testGame},
-		{"own engines", testOwnEngines},
 		{"the end of a room", testEndingRoom},
 		{"misbehaving", testMisbehaving},
 		{"flooding", testFlooding},
@@ -113,7 +111,7 @@ func (c *classroom) connectBot(i int, token string) {
 	}
 	c.bots[i] = bot.Join(bot.Config{
 		URL: c.relay.URL, Client: c.relay.Client, Room: c.room.ID, Token: token,
-		Name: "Bot " + strconv.Itoa(i+1), Disks: c.disks[i], NewOwnEngine: guesttest.New,
+		Name: "Bot " + strconv.Itoa(i+1), Disks: c.disks[i],
 	})
 	c.hasEnded[i] = false
 	c.waitUntil(i, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })

@@ -301,7 +301,6 @@ func RunRestartTests(t *testing.T, r Relay) {
 	c.restartInSecondRun()
 	c.restartInLesson()
 	c.restartAfterAMissedQuestion()
-	testRestartWithOwnEngines(t, r)
 }
 
 // restartDuringRun kills the relay three times while the room plays. That must add no action to the run.

@@ -29,7 +29,6 @@ var rules = []rule{
 	{pkg: "consensus/tendermint", mayImport: []string{"consensus", "consensus/record", "consensus/wire"}, because: "like package copying"},
 	{pkg: "consensus/earlier/...", mayImport: []string{"consensus", "consensus/record", "consensus/wire"}, because: "the engine of an earlier epoch is a copy of an engine"},
 	{pkg: "consensus/guest", mayImport: []string{"consensus"}, because: "an own engine is an engine like the others, whichever runtime executes it"},
-	{pkg: "consensus/guest/guesttest", mayImport: []string{"consensus/..."}, because: "it stands in for own engines in tests and is part of no program"},
 	{pkg: "consensus/record", mayImport: []string{"consensus"}, because: "every engine frames its disk records in the same way, whatever they hold"},
 	{pkg: "consensus/machine", mayImport: []string{"consensus", "consensus/wire"}, because: "what machines share knows the contract alone"},
 	{pkg: "consensus/machine/...", mayImport: []string{"consensus", "consensus/machine", "consensus/machine/machinetest", "consensus/wire"}, because: "a state machine knows the contract and no other machine"},

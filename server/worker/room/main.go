@@ -126,23 +126,20 @@ func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
 }
 
 // config returns the configuration of a room.
-func (r *hostedRoom) config(allowOwnEngines bool) room.Config {
-	c := room.Config{Limits: room.DefaultLimits()}
-	c.Limits.AllowOwnEngines = allowOwnEngines
-	c.Throttle = r.throttle
-	return c
+func (r *hostedRoom) config() room.Config {
+	return room.Config{Limits: room.DefaultLimits(), Throttle: r.throttle}
 }
 
 // createRoom makes a room. The input is its ID, its maker's address, its script and its owner's key. It returns the
 // handle, or 0 with the error as the output.
 //
 //go:wasmexport create
-func createRoom(nowMs float64, allowOwnEngines bool, idSize, makerSize, scriptSize, keySize int32) int32 {
+func createRoom(nowMs float64, idSize, makerSize, scriptSize, keySize int32) int32 {
 	in := inputStrings(idSize, makerSize, scriptSize, keySize)
 	id, maker, script, key := in[0], limit.VisitorOf(in[1]), in[2], in[3]
 	handle, r := registerRoom(maker)
 	var err error
-	if r.Room, err = room.New(r.config(allowOwnEngines), id, script, key, toRealTime(nowMs)); err != nil {
+	if r.Room, err = room.New(r.config(), id, script, key, toRealTime(nowMs)); err != nil {
 		dropRoom(handle)
 		setOutput([]byte(phrase.Of(err)))
 		return 0

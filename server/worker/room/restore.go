@@ -37,13 +37,13 @@ var restoreEffortByMaker limit.Table
 // done. Otherwise two large rooms could evict each other for ever.
 //
 //go:wasmexport beginRestore
-func beginRestore(nowMs, storedAtMs float64, allowOwnEngines bool, memoryBytes, idSize, makerSize, recordSize int32) int32 {
+func beginRestore(nowMs, storedAtMs float64, memoryBytes, idSize, makerSize, recordSize int32) int32 {
 	in := inputStrings(idSize, makerSize, recordSize)
 	id, maker, record := in[0], limit.VisitorOf(in[1]), in[2]
 	handle, r := registerRoom(maker)
 	r.restoration = &restoration{recordEffort: len(record) / room.BytesPerEffort}
 	r.restoration.nextSlice, r.restoration.stop = iter.Pull(func(yield func(restoreProgress) bool) {
-		config := r.config(allowOwnEngines)
+		config := r.config()
 		config.OnRestoreProgress = func(effort, memory int) bool { return yield(restoreProgress{effort, memory}) }
 		r.Room, r.restoration.err = room.Restore(config, id, []byte(record), toRealTime(storedAtMs))
 	})

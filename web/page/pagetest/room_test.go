@@ -638,21 +638,16 @@ func TestHowAMemberIsolatesANode(t *testing.T) {
 }
 
 func TestWhatAnActInThePastOfARoomOffers(t *testing.T) {
-	for ownEngines, want := range map[bool]string{false: "opens a run of your own", true: "It cannot be changed"} {
-		r := newRelay()
-		r.now = 100 * ms
-		p, _ := inRoom(t, r) // as a member who may only watch
-		r.change(func(room *frame.Room) { room.OwnEngines = ownEngines })
-		p.JumpTo(50 * ms)
-		p.TogglePopover(page.PopoverActs)
-		p.acted(func() { p.CrashOrRestart(1) })
-		contains(t, "the notice", p.notices(), want)
-		expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
-		if !ownEngines {
-			p.pressNotice("Open my own run")
-			expect(t, "the notices after the tab has opened", p.notices(), "")
-		}
-	}
+	r := newRelay()
+	r.now = 100 * ms
+	p, _ := inRoom(t, r) // as a member who may only watch
+	p.JumpTo(50 * ms)
+	p.TogglePopover(page.PopoverActs)
+	p.acted(func() { p.CrashOrRestart(1) })
+	contains(t, "the notice", p.notices(), "opens a run of your own")
+	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
+	p.pressNotice("Open my own run")
+	expect(t, "the notices after the tab has opened", p.notices(), "")
 }
 
 func TestDialogsOfAMemberDoNotPauseTheRoom(t *testing.T) {
@@ -715,36 +710,6 @@ func TestAMemberCountsOnAfterManyWritesOfOthers(t *testing.T) {
 	}
 	_, next := p.MemberWrites()
 	expect(t, "the next write", next, "set cleo 2")
-}
-
-func TestAFailureOfAnEngineIsReportedOnce(t *testing.T) {
-	r := newRelay()
-	r.room.OwnEngines, r.room.Seats[2] = true, frame.Seat{Member: r.me, File: frame.File{Digest: 1}}
-	p, _ := inRoom(t, r)
-	expect(t, "a member who has brought a file is asked for one", p.EngineDialog.Open, false)
-	for _, c := range []struct {
-		failure  string
-		reported bool
-	}{{"a trap", true}, {"a trap", false}, {"", false}, {"a trap", true}} {
-		r.change(func(room *frame.Room) { room.Seats[2].Failure = c.failure })
-		if expect(t, "there is a notice", p.notices() != "", c.reported); c.reported {
-			p.Tab = page.TabRules
-			p.pressNotice(texts.Get("room.engine-why"))
-			expect(t, "the panel", p.Tab, page.TabEngine)
-		}
-	}
-}
-
-// The dialog that asks for a file must not cover an owner's invitation.
-func TestWhoIsAskedForAnEngineInTheLobby(t *testing.T) {
-	for _, owner := range []bool{false, true} {
-		r := newRelay()
-		r.room.OwnEngines, r.room.Members[2].Owner = true, owner
-		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
-		p.RoomDialog.Open = true
-		r.change(func(room *frame.Room) { room.Seats[2].Member = r.me })
-		expect(t, "the dialogs of the room and of the file", [2]bool{p.RoomDialog.Open, p.EngineDialog.Open}, [2]bool{owner, !owner})
-	}
 }
 
 func TestARoomAndALessonExcludeEachOther(t *testing.T) {
