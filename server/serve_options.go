@@ -126,8 +126,6 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 		"`TIME` after which an empty room is removed")
 	durationFlag(f, &room.UnusedRetention, "room-enter", time.Second, day,
 		"`TIME` after which a new room is removed that nobody has entered")
-	durationFlag(f, &room.BanDuration, "room-ban", time.Nanosecond, day,
-		"`TIME` for which newcomers can only watch a room if somebody with their address was removed from it")
 	return f
 }
 

@@ -66,7 +66,11 @@ const (
 	Rename                          // this member gets the name Text
 	MakeOwner                       // Member becomes an owner too
 	End                             // the room ends for ever
-	Remove                          // Member has to leave, and the relay runs the nodes of its seats
+	Remove                          // Member has to leave, the relay runs their nodes, and the room is locked
+	SetLocked                       // Value 1: newcomers have to knock; 0: anybody can join, including those who are knocking
+	Admit                           // the newcomer whose Knock has the number Member joins
+	Refuse                          // that newcomer is turned away
+	ChangeCode                      // the room gets a new short code, and the old one stops working
 	SetQuestionMode                 // Value: a QuestionMode
 	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
 	ShowStep                        // shows the text of the lesson's step number Value; the World waits for at most Millis
@@ -96,8 +100,11 @@ type (
 		Game        Game
 		Rights      Rights // the rights of members other than owners
 		State       RoomState
-		Pace        uint64 // virtual nanoseconds in a second of real time
-		SkipIdle    bool   // times without messages pass quickly
+		Pace        uint64  // virtual nanoseconds in a second of real time
+		SkipIdle    bool    // times without messages pass quickly
+		Code        string  // the short code that people type to join
+		Locked      bool    // newcomers have to knock
+		Knocks      []Knock // the earliest first; only owners get them
 		Members     []Member
 		Seats       []Seat    // one for each node, N1 first
 		EarlierRuns []Earlier // the oldest first; at most RunsMax
@@ -130,6 +137,12 @@ type Member struct {
 	Connected bool
 	Owner     bool // may do everything
 	Excused   bool // the World does not wait for their answers, because they only watch or did not answer the last question
+}
+
+// Knock is a newcomer who waits at the door of a locked room.
+type Knock struct {
+	Number uint32
+	Name   string
 }
 
 // Earlier is an earlier run of the room.
@@ -198,6 +211,7 @@ type ConnState uint8
 const (
 	Connecting ConnState = iota
 	Connected
-	Lost   // the tab will connect again
-	Closed // the tab will not connect again
+	Lost     // the tab will connect again
+	Closed   // the tab will not connect again
+	Knocking // the room is locked, and the tab waits for an owner to admit it
 )

@@ -11,7 +11,7 @@ const codeLetters = "BCDFGHJKMNPRSTVWXYZ"
 
 const codeLength = 6
 
-// Code returns the short code of a room, which people type to join it. The code is a hash of the room's ID.
+// Code returns the first short code of a room, which people type to join it. The code is a hash of the room's ID.
 // The ID cannot be recovered from it, because it reveals only 25 of the ID's 130 bits.
 func Code(roomID string) string {
 	hash := consensus.Hash([]byte(roomID))

@@ -9,7 +9,7 @@ import (
 )
 
 // frameTypes lists the frames of this package. Their numbers begin at firstType.
-var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Probe{}, ProbeReply{}}
+var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocking{}}
 
 const (
 	firstType  = 64
@@ -84,3 +84,6 @@ func (f *Work) InBounds() bool {
 	return in.Kind >= consensus.InputStart && in.Kind <= consensus.InputOperations && len(in.Disk) <= DiskMax &&
 		len(in.Message.Data) <= consensus.MessageMax && len(in.Request.Command) <= consensus.CommandMax
 }
+
+// InBounds reports whether the ping interval is short enough.
+func (f Knocking) InBounds() bool { return f.PingMillis <= frame.PingMillisMax }

@@ -63,6 +63,8 @@ const (
 	CloseEnded        = 4011 // the owner has ended the room
 	CloseRemoved      = 4012 // the owner has removed this member
 	CloseRunTooLarge  = 4013 // the run needs more memory than the server has, and was ended
+	CloseRefused      = 4014 // the room is locked, and an owner has refused the newcomer
+	CloseLocked       = 4015 // the room is locked, and no owner has answered the knock in time
 )
 
 // The text messages that keep a connection alive.
@@ -83,7 +85,7 @@ const (
 	EffectsMax = DiskMax + 1<<20
 )
 
-// Frame is *Hello, *Work, *Done, WantDisk, Forget, Bye, Probe or ProbeReply.
+// Frame is *Hello, *Work, *Done, WantDisk, Forget, Bye, Probe, ProbeReply or Knocking.
 type Frame any
 
 type (
@@ -148,6 +150,9 @@ type (
 	Probe struct{}
 	// ProbeReply answers Probe.
 	ProbeReply struct{}
+	// Knocking answers the Hello of a newcomer if the room is locked. The tab sends only pings, at this interval, until it
+	// gets frame.Joined or is closed.
+	Knocking struct{ PingMillis uint32 }
 )
 
 // Version is the version of the protocol, the same as that of package frame.

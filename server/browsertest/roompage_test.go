@@ -14,6 +14,12 @@ func makeRoom(t *testing.T, s *Server) (*Page, string) {
 	p := New(t, s)
 	p.Go("/")
 	p.Wait(ready)
+	return p, p.createRoom(s)
+}
+
+// createRoom creates a room in which the page runs N1, and returns the room's address on the site.
+func (p *Page) createRoom(s *Server) string {
+	p.t.Helper()
 	p.Click("#room")
 	p.Click(`#rooming [data-act="create"]`)
 	p.WaitText("#room-name-wrong", "enter a name")
@@ -23,9 +29,9 @@ func makeRoom(t *testing.T, s *Server) (*Page, string) {
 	p.pick("#room-asking", "0") // a new room asks questions, and waits for answers
 	link := p.value("#room-link")
 	if at := p.address(); s.URL+at != link || !strings.HasPrefix(at, "/r/") {
-		t.Errorf("the address bar has %s, the invitation %s", at, link)
+		p.t.Errorf("the address bar has %s, the invitation %s", at, link)
 	}
-	return p, strings.TrimPrefix(link, s.URL)
+	return strings.TrimPrefix(link, s.URL)
 }
 
 // join opens the address of a room in another profile and joins under a name; how is

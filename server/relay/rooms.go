@@ -204,10 +204,15 @@ func (r *Relay) FindByCode(_ context.Context, code string) (string, error) {
 func (r *Relay) idOfCode(code string) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	found := ""
 	for id, e := range r.rooms {
-		if e.runner != nil && frame.Code(id) == code {
-			return id
+		if e.runner == nil || e.Code != code {
+			continue
 		}
+		if found != "" {
+			return "" // a changed code can collide with another by chance; never send people to the wrong room
+		}
+		found = id
 	}
-	return ""
+	return found
 }

@@ -3,6 +3,7 @@ package room
 import (
 	"slices"
 
+	"parley/consensus/frame"
 	"parley/consensus/hosting"
 	"parley/consensus/wire"
 )
@@ -23,15 +24,20 @@ type attachment struct {
 
 	eventsSent, textsSent, actionsSent uint32          // how much of the trace the tab has
 	places                             []hosting.Place // see placesOfTab
+
+	// Only for attachedKnocking.
+	name     string
+	deadline RealTime
 }
 
-// connState is the state of a connection: it has not sent Hello, is a member, or waits as a member's second tab.
+// connState is the state of a connection: it has not sent Hello, is a member, waits as a member's second tab, or knocks.
 type connState byte
 
 const (
 	attachedBeforeHello connState = 1 + iota
 	attachedMember
 	attachedSecondTab
+	attachedKnocking
 )
 
 // code encodes or decodes the attachment, depending on the coder.
@@ -39,6 +45,11 @@ func (a *attachment) code(coder *wire.Coder) {
 	const uint64Bytes = 8
 	coder.Byte((*byte)(&a.state))
 	coder.Fixed(&a.visitor, uint64Bytes)
+	if a.state == attachedKnocking {
+		coder.Text(&a.name, frame.NameMax)
+		coder.Fixed(&a.workerInstance, uint64Bytes)
+		coder.Int64((*int64)(&a.deadline))
+	}
 	if a.state != attachedMember {
 		return
 	}
@@ -86,6 +97,8 @@ func (r *Room) attachmentOf(c *conn) attachment {
 	switch {
 	case c.waitingHello != nil:
 		return attachment{state: attachedSecondTab, visitor: visitor}
+	case c.knock != nil:
+		return attachment{state: attachedKnocking, visitor: visitor, name: c.knock.Name, workerInstance: c.knock.Instance, deadline: c.deadline}
 	case c.member == nil:
 		return attachment{state: attachedBeforeHello, visitor: visitor}
 	}
@@ -139,6 +152,12 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		r.Connect(now, p, Visitor(a.visitor))
 		return true
 	}
+	if a.state == attachedKnocking {
+		r.addConn(&conn{
+			peer: p, visitor: Visitor(a.visitor), deadline: a.deadline, knock: &hosting.Hello{Name: a.name, Instance: a.workerInstance},
+		})
+		return true
+	}
 	m := r.memberByNumber(a.memberNumber)
 	events, texts, actions := int(a.eventsSent), int(a.textsSent), int(a.actionsSent)
 	isAbsentMember := a.state == attachedMember && m != nil && m.conn == nil
@@ -151,10 +170,9 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		member: m, workerInstance: a.workerInstance,
 		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}
-	r.connByPeer[p] = c
-	r.conns = append(r.conns, c)
+	r.addConn(c)
 	r.resumeIfUnattended(now, m)
-	m.conn, m.visitor = c, c.visitor
+	m.conn = c
 	r.stateChanged = true
 	r.resumeSeats(now, c, &hosting.Hello{Instance: a.workerInstance, LastPlaces: a.places})
 	r.now = now

@@ -150,7 +150,7 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 }
 
 func TestAnAttachmentKeepsAllItsFields(t *testing.T) {
-	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, true, 6, 7, 8, []hosting.Place{{Node: 9, Boot: 10, Seq: 11}}}
+	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, true, 6, 7, 8, []hosting.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
 	written, read := wire.Coder{}, attachment{}
 	a.code(&written)
 	if read.code(&wire.Coder{In: written.Out, Reading: true}); !reflect.DeepEqual(read, a) {
@@ -182,7 +182,7 @@ func TestWhatAReattachedConnectionKeeps(t *testing.T) {
 		if err != nil || r.Reattach(l.now, 2, append(coder.Out, 0)) || r.Reattach(l.now, 1, coder.Out) != (name == "") {
 			t.Fatalf("%s: it is taken back wrongly, or %v", name, err)
 		}
-		if c := r.connByPeer[1]; c != nil && (c.member.visitor != ada.from || c.workerInstance != ada.instance || c.lastReceivedAt != before.lastReceivedAt || c.eventsSent != ada.log.Len() || c.actionsSent != 1) {
+		if c := r.connByPeer[1]; c != nil && (c.visitor != ada.from || c.workerInstance != ada.instance || c.lastReceivedAt != before.lastReceivedAt || c.eventsSent != ada.log.Len() || c.actionsSent != 1) {
 			t.Errorf("the connection %+v has become %+v", before, *c)
 		}
 	}

@@ -104,8 +104,9 @@ func (r *Room) requestFlush(initiator *member) {
 }
 
 // flush sends updates to the tabs. All tabs get them at most once in tickInterval, unless flushAtOnce is set.
-// A flush stops when Effort reaches effortEnd, because each tab may need frames of its own. The next call continues it.
-func (r *Room) flush(now RealTime, effortEnd int) {
+// A flush stops after flushEffort, because each tab may need frames of its own. The next call continues it.
+func (r *Room) flush(now RealTime) {
+	effortEnd := r.Effort() + flushEffort
 	isDue := r.flushAtOnce || (now >= r.lastFlush+tickInterval && r.hasUpdates(now))
 	toAll := isDue && !r.flushUnfinished // otherwise the last tabs might never get their turn
 	if !toAll && !r.flushRequested && !r.flushUnfinished {
@@ -136,9 +137,7 @@ func (r *Room) flushConn(c *conn) {
 	if len(c.roomRequests) > 0 {
 		r.replyWithRoom(c, r.roomState())
 	}
-	if !c.isDownloading {
-		r.sendTrace(c)
-	}
+	r.sendTrace(c)
 }
 
 func (r *Room) broadcastRoomIfDue(now RealTime) {
@@ -189,8 +188,12 @@ func (r *Room) updateHead() {
 
 // replyWithRoom replies to the requests of a tab with the state of the room.
 func (r *Room) replyWithRoom(c *conn, f *frame.Room) {
+	state := *f
+	if c.member.isOwner {
+		state.Knocks = r.knocks()
+	}
 	for _, request := range c.roomRequests {
-		r.sendFrame(c, frame.Append(nil, request, *f))
+		r.sendFrame(c, frame.Append(nil, request, state))
 	}
 	c.roomRequests = c.roomRequests[:0]
 }
@@ -204,6 +207,9 @@ func (r *Room) broadcastRoom() {
 		case c.member == nil:
 		case len(c.roomRequests) > 0:
 			r.replyWithRoom(c, f)
+		case c.member.isOwner: // only owners see who knocks
+			c.roomRequests = append(c.roomRequests, 0)
+			r.replyWithRoom(c, f)
 		default:
 			r.sendFrame(c, shared)
 		}
@@ -214,11 +220,11 @@ func (r *Room) broadcastRoom() {
 func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
 		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage,
-		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle,
+		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle, Code: r.code, Locked: r.locked,
 	}
 	for _, m := range r.members {
 		f.Members = append(f.Members, frame.Member{
-			Number: m.number, Name: m.name, Connected: m.conn != nil, Owner: m.isOwner, Excused: m.isExcused(),
+			Number: m.number, Name: m.name, Connected: m.conn != nil, Owner: m.isOwner, Excused: m.isExcused,
 		})
 	}
 	for i := range r.earlierRuns {

@@ -16,7 +16,7 @@ const catchUpInputOverhead = 64
 // tab can continue from there.
 func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {
 	missing, ok := r.missedInputs(s, tabPlace)
-	if !ok || !r.allowCatchUp(c.member, missing) {
+	if !ok {
 		return false
 	}
 	for _, in := range missing {
@@ -29,22 +29,6 @@ func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
 	return true
-}
-
-// freeCatchUpBytes is the size up to which a catch-up is not counted, with catchUpInputOverhead for each input.
-const freeCatchUpBytes = 16 << 10
-
-// allowCatchUp counts a long catch-up of a guest like a crash, and reports whether it is allowed. A lesson keeps the
-// inputs afterwards, so a guest could ask for them with each Hello.
-func (r *Room) allowCatchUp(m *member, inputs []catchUpInput) bool {
-	size := 0
-	for _, in := range inputs {
-		size += len(in.frame) + catchUpInputOverhead
-	}
-	if size <= freeCatchUpBytes || m.isOwner || !r.inLessonOrGame() {
-		return true
-	}
-	return r.takeTokens(r.now, m, &m.crashBucket, memberCrashRate, &r.changeBuckets, visitorChangeRate, 1)
 }
 
 // missedInputs returns the inputs that an engine at tabPlace lacks, and whether the seat still has all of them.

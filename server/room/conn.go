@@ -10,9 +10,10 @@ import (
 type conn struct {
 	peer           Peer
 	visitor        Visitor
-	deadline       RealTime       // the time limit for its Hello, or for the reply of the member's first tab
+	deadline       RealTime       // the time limit for its Hello, its knock, or the reply of the member's first tab
 	waitingHello   *hosting.Hello // its Hello, if another tab uses the same token; see secondTab
-	member         *member        // nil: it has not sent Hello yet
+	knock          *hosting.Hello // its name and instance, while it waits at the door of a locked room
+	member         *member        // nil: it has not been let in yet
 	workerInstance uint64         // identifies the worker of the tab
 	lastReceivedAt RealTime
 	pingQueriedAt  RealTime // when the relay was asked for its last ping; 0: it was not
@@ -23,7 +24,6 @@ type conn struct {
 	eventsSent, textsSent, actionsSent int
 	headVersion                        uint64   // number of the Head that it has
 	awaitsDrain                        bool     // nothing more of the trace is sent until Drained is called
-	isDownloading                      bool     // it has joined and not caught up yet, see download.go
 	pendingReplies                     [][]byte // replies to send after the events
 	flushAtOnce                        bool     // it gets the changes before the next tick: it has caused one, or was left out
 	roomRequests                       []uint32 // requests whose reply is the next frame.Room
@@ -79,7 +79,7 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	}
 	hello, isHello := f.(*hosting.Hello)
 	expectsHello := c.member == nil
-	if isHello != expectsHello || c.waitingHello != nil {
+	if isHello != expectsHello || c.waitingHello != nil || c.knock != nil {
 		r.closeConn(c, hosting.CloseBadHello, "a tab says Hello first, and once")
 		return
 	}
@@ -90,15 +90,10 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	r.rejectSecondTab(c)
 	switch f := f.(type) {
 	case *hosting.Done:
-		partsBefore := r.stats.EffectParts
-		if r.handleDone(now, c, f, len(message)); r.stats.EffectParts == partsBefore {
-			r.chargeAddress(c)
-		}
+		r.handleDone(now, c, f, len(message))
 	case hosting.WantDisk:
 		r.handleWantDisk(c, f)
-		r.chargeAddress(c)
 	case hosting.ProbeReply:
-		r.chargeAddress(c)
 	case hosting.Bye:
 		r.removeConn(now, c, connClosed)
 		r.sendClose(c, closeNormal, "")
@@ -111,28 +106,16 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 // sends too much. It reports whether the message is accepted.
 func (r *Room) chargeMessage(now RealTime, c *conn, size int) bool {
 	limits := &r.config.Limits
-	if c.frameBucket.Take(int64(now), limits.frameRate(), 1) == 0 &&
+	cost := 1
+	if c.member == nil {
+		cost = limits.FramesPerSecond // one message a second, so that those who are locked out cannot keep the room busy
+	}
+	if c.frameBucket.Take(int64(now), limits.frameRate(), cost) == 0 &&
 		c.byteBucket.Take(int64(now), limits.byteRate(), size) == 0 {
 		return true
 	}
-	r.closeConn(c, hosting.CloseRateLimit, tooMuchSent)
+	r.closeConn(c, hosting.CloseRateLimit, "too much was sent in too short a time")
 	return false
-}
-
-const tooMuchSent = "too much was sent in too short a time"
-
-// idleMessageCost is how many messages an idle one counts for when its address has sent too many.
-const idleMessageCost = 10
-
-// chargeAddress counts an idle message against the limit of its address. A message is idle if it is neither an accepted
-// request nor awaited effects. Without this limit, a guest with many connections could keep the room busy. Above it, idle
-// messages use up the connection's own limit sooner. So a pupil behind the same router can still send some.
-func (r *Room) chargeAddress(c *conn) {
-	now := int64(r.now)
-	isAddressFlooding := c.visitor != 0 && r.idleMessageRates.Take(now, c.visitor, visitorIdleMessageRate, 1) != 0
-	if isAddressFlooding && c.frameBucket.Take(now, r.config.Limits.frameRate(), idleMessageCost-1) != 0 {
-		r.closeConn(c, hosting.CloseRateLimit, tooMuchSent)
-	}
 }
 
 // handleCommand carries out a frame of package frame, or sends the member a refusal.
@@ -164,7 +147,6 @@ func (r *Room) handleCommand(now RealTime, c *conn, b []byte) {
 	}
 	if err != nil {
 		r.refuse(c, request, err)
-		r.chargeAddress(c)
 	}
 }
 

@@ -17,7 +17,7 @@ func (r *Room) NextTickTime() (RealTime, bool) {
 	return max(next.time, r.throttledUntil), next.found
 }
 
-// addConnDeadlines adds the time limits for Hello, and the time at which an empty room expires.
+// addConnDeadlines adds the time limits for Hello and for knocks, and the time at which an empty room expires.
 func (r *Room) addConnDeadlines(next *earliestTime) {
 	for _, c := range r.conns {
 		if c.member == nil {
@@ -58,9 +58,6 @@ func (r *Room) addBroadcastDeadlines(next *earliestTime) {
 		next.add(r.now + RealTime(roomStateRate.Every))
 	case r.latenciesChanged:
 		next.add(r.lastBroadcast + latencyInterval)
-	}
-	if c, _ := r.nextDownload(); c != nil {
-		next.add(r.now + r.downloads.wait(r.now))
 	}
 	if at, found := r.questions.nextBroadcast(); found {
 		next.add(at)
@@ -105,9 +102,12 @@ func (r *Room) handleDeadlines(now RealTime) {
 func (r *Room) expireHellos(now RealTime) {
 	isExpired := func(c *conn) bool { return c.member == nil && now >= c.deadline }
 	for c := find(r.conns, isExpired); c != nil; c = find(r.conns, isExpired) {
-		if c.waitingHello != nil {
+		switch {
+		case c.waitingHello != nil:
 			r.replaceFirstTab(now, c)
-		} else {
+		case c.knock != nil:
+			r.closeConn(c, hosting.CloseLocked, "the room is locked, and nobody has let you in")
+		default:
 			r.closeConn(c, hosting.CloseBadHello, "nothing was said")
 		}
 	}

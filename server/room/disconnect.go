@@ -21,6 +21,7 @@ func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
 	}
 	delete(r.connByPeer, c.peer)
 	r.conns = slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return other == c }) // callers may iterate
+	r.stateChanged = r.stateChanged || c.knock != nil
 	if len(r.conns) == 0 {
 		r.emptySince = now
 	}

@@ -356,10 +356,10 @@ func TestADiskIsSentOnce(t *testing.T) {
 
 // A guest who reloads again and again stops making their node crash. That does not happen to an owner.
 func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
-	for who, reloads := range []int{memberCrashRate.Burst + 2, memberCrashRate.Burst} {
+	for who, reloads := range []int{crashRate.Burst + 2, crashRate.Burst} {
 		l, tabs := class(t, "nodes 5\n", 85)
 		tabs[0].conduct(frame.Play, 0, 0)
-		for range memberCrashRate.Burst + 2 {
+		for range crashRate.Burst + 2 {
 			l.until(Second / 4)
 			tabs[who].shut()
 			tabs[who].connect()

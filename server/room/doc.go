@@ -41,8 +41,8 @@
 //
 // # Who may do what
 //
-// Owners may do everything, and decide what the others may do (rights.go). A removed member can come back
-// only to watch (ban).
+// Owners may do everything, and decide what the others may do (rights.go). They can lock the room,
+// and then admit or refuse each newcomer (door.go).
 //
 // # Where to look
 //
@@ -50,7 +50,7 @@
 //	limits.go      limits and times; deadlines.go: what is due when; effort.go: how work is counted
 //	conn.go        the frames of a connection; hello.go: its first one; effects.go: the effects of its nodes
 //	closure.go     the codes and reasons with which connections are closed
-//	member.go      members and their rates; ban.go: removed members; rights.go: what members may do
+//	member.go      members and their rates; door.go: who gets in; rights.go: what members may do
 //	requests.go    changes to the room: play, pause, who runs a node
 //	run.go         the present run; load.go: the next run, and earlier ones
 //	operations.go  actions in the run
@@ -60,7 +60,7 @@
 //	wait.go        whether the World waits for a tab or for people, and until when
 //	seat.go        where a node runs; disconnect.go, catchup.go: when its tab goes and comes back
 //	keepalive.go   tabs that vanish without closing their connection
-//	broadcast.go   what is sent to the tabs; download.go: how tabs that join get the trace
+//	broadcast.go   what is sent to the tabs
 //	record.go      how a room is stored; restore.go: how it is restored
 //	attachment.go  what is kept with a connection while the room is not in memory
 //	token.go       IDs and tokens; origin.go: which pages may connect

@@ -95,7 +95,7 @@ func (r *Room) allowPart(m *member, part *hosting.Done) bool {
 	if len(part.Effects) >= int(part.Size) {
 		return true // the effects have only this part
 	}
-	return r.takeTokens(r.now, m, &m.partBucket, memberPartRate, &r.partBuckets, visitorPartRate, 1)
+	return m.partBucket.Take(int64(r.now), partRate, 1) == 0
 }
 
 // isContinuedBy reports whether a part has the next bytes of the task's effects.

@@ -107,7 +107,7 @@ func (r *Room) beginGame() error {
 // projector: they have no node, and do not answer questions.
 func (r *Room) eligiblePlayers() []*member {
 	return slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool {
-		isSpectator := m.isExcused() && r.nodesOf(m).Len() == 0
+		isSpectator := m.isExcused && r.nodesOf(m).Len() == 0
 		return m.isOwner || m.conn == nil || isSpectator
 	})
 }

@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
-	"parley/consensus/phrase"
 	"parley/consensus/sim"
 )
 
@@ -22,15 +21,9 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 		r.closeConn(c, closeNormal, "the room needs another engine")
 		return
 	}
-	isOwner := hashToken(hello.Token) == r.ownerKeyHash
-	known := r.memberByToken(hello.Token)
-	isNeeded := isOwner || known != nil && (known.isOwner || r.hasSeat(known))
-	switch {
-	case !isNeeded && !r.allowGuestWrite(c.visitor):
-		r.closeConn(c, closeTryAgainLater, tooMuchSent)
-	case hello.Token == "" || isOwner:
-		r.admitNewcomer(now, c, hello, isOwner)
-	default:
+	if isOwner := hashToken(hello.Token) == r.ownerKeyHash; isOwner || hello.Token == "" {
+		r.handleNewcomer(now, c, hello, isOwner)
+	} else {
 		r.readmitMember(now, c, hello)
 	}
 }
@@ -39,8 +32,6 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 	m := r.memberByToken(hello.Token)
 	switch {
-	case m == nil && r.isBanned(hello.Token):
-		r.closeConn(c, hosting.CloseRemoved, "the owner has sent you away")
 	case m == nil:
 		r.closeConn(c, hosting.CloseUnknownToken, "nobody in this room has this token")
 	case m.conn == nil:
@@ -57,45 +48,6 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 		c.deadline = now + r.config.Limits.ProbeTimeout
 		r.sendFrame(m.conn, hosting.Append(nil, hosting.Probe{}))
 	}
-}
-
-// admitNewcomer makes a new member of a tab, or closes its connection with the reason.
-func (r *Room) admitNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwner bool) {
-	watchOnly, refusal := r.checkBan(now, c.visitor)
-	if isOwner {
-		watchOnly, refusal = false, ""
-	}
-	if refusal != "" {
-		r.closeConn(c, hosting.CloseRemoved, refusal)
-		return
-	}
-	wait := r.joinBuckets.Take(int64(now), c.visitor, visitorJoinRate, 1)
-	if wait > 0 && c.visitor != 0 && !isOwner {
-		seconds := int(RealTime(wait)/Second) + 1
-		r.closeConn(c, closeTryAgainLater,
-			phrase.Format("many people from your network have joined this room: try again in {1} s", seconds))
-		return
-	}
-	privileged := isOwner || r.isOwnerAddress(c.visitor)
-	hasSpace := r.makeSpaceForMember(c.visitor)
-	if !hasSpace && privileged {
-		hasSpace = r.evictStranger()
-	}
-	if !hasSpace {
-		r.closeConn(c, closeTryAgainLater, "this room is full")
-		return
-	}
-	hello.Token = NewToken()
-	m := r.addMember(hashToken(hello.Token), hello.Name)
-	m.isOwner = isOwner
-	r.setMisses(m, r.missesOf(c.visitor))
-	// A pupil who came early may have missed a question. The classmates inherit that miss, so they get the second chance too.
-	m.hasSecondChance = m.missedQuestions == 1 && privileged
-	m.watchOnly = watchOnly
-	if watchOnly {
-		m.name = defaultName
-	}
-	r.connectMember(now, c, m, hello)
 }
 
 // secondTab returns the connection that has come with the token of a connected member, or nil. That connection replaces
@@ -115,14 +67,14 @@ func (r *Room) rejectSecondTab(c *conn) {
 
 // connectMember connects a tab to its member, and sends it the room, the setup and its work. The trace follows.
 func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.Hello) {
-	if m.name == defaultName && !m.watchOnly { // a member who comes back may have another name by now
+	if m.name == defaultName { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
 	}
 	c.member = m
 	c.workerInstance = hello.Instance
-	c.deadline = 0
-	m.conn, m.visitor = c, c.visitor
-	c.isDownloading = !r.isOwnerAddress(c.visitor)
+	c.deadline, c.frameBucket = 0, 0
+	c.noteAlive(now)
+	m.conn = c
 	if r.unattended && r.questions.deadline != 0 {
 		r.questions.deadline += now - r.unattendedSince // nobody could answer meanwhile
 		if r.questions.excusedDeadline != 0 {
@@ -145,7 +97,7 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 // sendWelcome sends the first frames to a tab that has joined: its token, the state of the room, and the questions.
 func (r *Room) sendWelcome(c *conn, token string) {
 	r.sendFrame(c, frame.Append(nil, 0, frame.Joined{
-		Room: r.id, Token: token, Member: c.member.number, PingMillis: uint32(r.config.Limits.PingInterval / Millisecond),
+		Room: r.id, Token: token, Member: c.member.number, PingMillis: r.config.Limits.pingMillis(),
 	}))
 	c.roomRequests = append(c.roomRequests, 0) // the number 0 marks a frame that replies to no request
 	r.replyWithRoom(c, r.roomState())

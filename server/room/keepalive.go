@@ -26,7 +26,6 @@ func (r *Room) Pinged(now RealTime, p Peer, pingedAt RealTime) {
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
 		if accepted := r.chargeMessage(now, c, len(hosting.Ping)); accepted {
 			c.noteAlive(min(pingedAt, now))
-			r.chargeAddress(c) // a ping also counts against the limit of the address
 		}
 	}
 	r.update(now)

@@ -69,8 +69,8 @@ type Limits struct {
 	ProbeTimeout RealTime
 	// SeatReservation is how long a member may be away before somebody else may take their node.
 	SeatReservation RealTime
-	// BanDuration is how long newcomers can only watch, if they come from the network of a removed member.
-	BanDuration RealTime
+	// KnockTimeout is how long a newcomer waits at the door of a locked room.
+	KnockTimeout RealTime
 	// EmptyRetention is how long an empty room is kept. UnusedRetention is how long a new room is kept if nobody enters it.
 	EmptyRetention, UnusedRetention RealTime
 	// HorizonLead is how far the stored horizon (run.horizon) is ahead of the run, in real time at the present pace. So a
@@ -80,6 +80,8 @@ type Limits struct {
 
 // connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
 func (l *Limits) connectionsMax() int { return 2 * l.Members }
+
+func (l *Limits) pingMillis() uint32 { return uint32(l.PingInterval / Millisecond) }
 
 // frameRate returns the rate of frames of one connection. A burst is the amount of four seconds.
 func (l *Limits) frameRate() limit.Rate {
@@ -98,7 +100,7 @@ func DefaultLimits() Limits {
 		FramesPerSecond: 50, BytesPerSecond: 64 << 10,
 		EffectsTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
-		SeatReservation: Minute, BanDuration: 10 * Minute,
+		SeatReservation: Minute, KnockTimeout: 5 * Minute,
 		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, HorizonLead: Second,
 	}
 }

@@ -45,7 +45,9 @@ func (r *Room) loadRun(now RealTime, m *member, request frame.Load, stage frame.
 	r.settlePendingOps(errors.New("the room has gone on to another run"))
 	r.archiveRun()
 	r.switchRun(next)
-	r.forgiveMissedQuestions()
+	for _, m := range r.members {
+		r.setExcused(m, m.skipsQuestions)
+	}
 	r.resendRun()
 	return nil
 }
@@ -76,16 +78,6 @@ func (r *Room) switchRun(next *run) {
 	r.questions.changed = true
 	r.drainEvents()
 	r.extendHorizon(0)
-}
-
-// forgiveMissedQuestions makes the World wait again for the members who have missed at most one question.
-func (r *Room) forgiveMissedQuestions() {
-	for _, m := range r.members {
-		if m.missedQuestions <= 1 {
-			m.missedQuestions = 0
-			r.setProbation(m, 0)
-		}
-	}
 }
 
 // carrySeatsOver stops the engines in the tabs, and gives the members the same nodes in the next run.

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"parley/consensus/frame"
-	"parley/consensus/phrase"
 	"parley/server/limit"
 )
 
@@ -70,7 +69,7 @@ func TestMembersGetTheirNodesBackInALargerRun(t *testing.T) {
 	if l.until(Second); l.seatHolders() != "Ada Cleo - - Eve -" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
-	if about := l.room.About(); about != (About{Engine: "synod", Title: "Six", Nodes: 6}) || len(ada.room.EarlierRuns) != 0 {
+	if about := l.room.About(); about != (About{Engine: "synod", Title: "Six", Nodes: 6, Code: frame.Code(roomID)}) || len(ada.room.EarlierRuns) != 0 {
 		t.Errorf("the room is %+v, and keeps the runs %v, which never began", about, ada.room.EarlierRuns)
 	}
 }
@@ -97,19 +96,6 @@ func TestTextsAreCutBetweenCharacters(t *testing.T) {
 		if got := (&Closure{Reason: reason}).ShortReason(); len(got) != want {
 			t.Errorf("the reason has %d bytes, want %d", len(got), want)
 		}
-	}
-}
-
-func TestAWatcherWhoBecomesAnOwnerCanAct(t *testing.T) {
-	l, tabs := class(t, "nodes 5\n", 2)
-	ada, ben := tabs[0], tabs[1]
-	l.room.memberByNumber(ben.joined.Member).watchOnly, l.room.dirty = true, true
-	l.refuses(ben, frame.Conduct{Verb: frame.Play}, errWatchOnly.Error())
-	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: ben.joined.Member})
-	l.pump()
-	ben.ask(frame.Conduct{Verb: frame.Play})
-	if l.until(Second); ada.room.State != frame.Playing {
-		t.Errorf("the room does not play: %s", ben.said())
 	}
 }
 
@@ -203,40 +189,14 @@ func TestOnlyTheLastAnswerOfAMemberCounts(t *testing.T) {
 	}
 }
 
-func TestAMemberWhoOnlyWatchesCannotAnswer(t *testing.T) {
-	l, ada, fay, _ := lessonRoom(t)
-	l.room.memberByNumber(fay.joined.Member).watchOnly, l.room.dirty = true, true
-	l.refuses(fay, frame.Choose{QuestionNumber: l.pose(ada, 1), Choice: 1}, errWatchOnly.Error())
-	if given := ada.asked.List[0].Given; len(given) > 0 {
-		t.Errorf("the answers are %v", given)
-	}
-}
-
-// After a second missed question, a member has to answer twice before the World waits for them again.
-func TestMissedQuestionsExcuseAMemberForLonger(t *testing.T) {
+func TestANewRunWaitsForEverybodyAgain(t *testing.T) {
 	l, ada, fay, gil := lessonRoom(t)
-	for step, c := range []struct{ answers, excused bool }{{false, true}, {true, false}, {false, true}, {true, true}, {true, false}} {
-		question := l.pose(ada, uint64(step+1))
-		if c.answers {
-			fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
-			fay.ask(frame.Choose{QuestionNumber: question, Choice: 2}) // this is not a second answer
-			l.pump()
-		}
-		gil.ask(frame.Choose{QuestionNumber: question, Choice: 1})
-		l.until(frame.AnswerMillisMax * Millisecond)
-		if members := ada.room.Members; members[1].Excused != c.excused || members[2].Excused {
-			t.Errorf("after question %d the members are %+v", step+1, members)
-		}
-	}
-}
-
-func TestANewRunForgivesOneMissedQuestion(t *testing.T) {
-	l, ada, fay, gil := lessonRoom(t)
-	l.room.setMisses(l.room.memberByNumber(fay.joined.Member), 1)
-	l.room.setMisses(l.room.memberByNumber(gil.joined.Member), 2)
+	l.room.setExcused(l.room.memberByNumber(fay.joined.Member), true)
+	gil.ask(frame.Choose{Choice: frame.SkipQuestions})
+	l.until(Second)
 	ada.ask(frame.Load{Script: "nodes 3\n"})
 	if l.until(Second); ada.room.Members[1].Excused || !ada.room.Members[2].Excused {
-		t.Errorf("the members are %+v", ada.room.Members)
+		t.Errorf("the members are %+v, want only the one who skips questions excused", ada.room.Members)
 	}
 }
 
@@ -262,38 +222,24 @@ func TestARunThatTheRelayEndsCanBeFollowedByAnother(t *testing.T) {
 	}
 }
 
-// A full room forgets a member who is gone: one from the newcomer's address if there is any, and the one who left first.
+// A full room forgets the guest without a node who left first.
 func TestWhoMakesRoomForANewcomer(t *testing.T) {
 	r := newLab(t, "nodes 3\n", 1).room
 	r.members = []*member{
-		{name: "stranger", visitor: 2, disconnectedAt: 1}, {name: "late", visitor: 1, disconnectedAt: 9}, {name: "early", visitor: 1, disconnectedAt: 5},
-		{name: "owner", visitor: 1, isOwner: true}, {name: "here", visitor: 1, conn: new(conn)},
-		{name: "holder", visitor: 1}, {name: "runner", visitor: 1}, {name: "spare", visitor: 1}, {name: "next", visitor: 1},
+		{name: "stranger", disconnectedAt: 1}, {name: "late", disconnectedAt: 9}, {name: "early", disconnectedAt: 5},
+		{name: "owner", isOwner: true}, {name: "here", conn: new(conn)},
+		{name: "holder"}, {name: "runner"}, {name: "spare"}, {name: "next"},
 	}
 	r.seats[0].holder, r.seats[1].runningMember, r.spareHolders, r.pendingOps = r.members[5], r.members[6], []*member{r.members[7]}, []operation{{kind: opMove, newHolder: r.members[8]}}
-	for _, want := range []string{"early", "late", "stranger", ""} {
+	for _, want := range []string{"stranger", "early", "late", ""} {
 		before := slices.Clone(r.members)
-		r.config.Limits.Members = len(before)
-		admitted, gone := r.makeSpaceForMember(1), ""
+		admitted, gone := r.forgetAbsentMember(), ""
 		if m := find(before, func(m *member) bool { return !slices.Contains(r.members, m) }); m != nil {
 			gone = m.name
 		}
 		if gone != want || admitted != (want != "") {
 			t.Errorf("%q has made room, want %q; admitted: %t", gone, want, admitted)
 		}
-	}
-}
-
-// A request that the limit of the address refuses costs the member nothing, and the other way round.
-func TestARefusalCostsNeitherRate(t *testing.T) {
-	var r Room
-	var address limit.Table
-	ben, cleo := &member{visitor: 1}, &member{visitor: 1}
-	takes := func(m *member, cost int) bool {
-		return r.takeTokens(Hour, m, &m.requestBucket, limit.PerSecond(1, 3), &address, limit.PerSecond(1, 5), cost)
-	}
-	if got := []bool{takes(ben, 3), takes(ben, 1), takes(cleo, 3), takes(cleo, 2), takes(cleo, 1)}; !slices.Equal(got, []bool{true, false, false, true, false}) {
-		t.Errorf("the requests are allowed: %v", got)
 	}
 }
 
@@ -307,27 +253,6 @@ func TestWhichChoicesAreAnswers(t *testing.T) {
 			if c := frame.Choice(n); r.isValidChoice(&question{Question: frame.Question{Kind: kind}}, c) != slices.Contains(want, c) {
 				t.Errorf("a question of kind %d is wrong about the choice %d", kind, c)
 			}
-		}
-	}
-}
-
-// A ban holds for the network of its member up to its last moment, and a restart of the server does not extend it.
-func TestTheReachOfABan(t *testing.T) {
-	l := newLab(t, "nodes 3\n", 1)
-	l.room.bans = []ban{{From: limit.VisitorOf("192.0.2.1"), Until: l.now + Minute}, {From: limit.VisitorOf("198.51.100.1"), Until: l.now + 90*Second, Total: true}, {Until: l.now + Hour}}
-	l.stop()
-	for _, c := range []struct {
-		after   RealTime
-		address string
-		watches bool
-		why     string
-	}{
-		{Minute - 1, "192.0.2.77", true, ""}, {Minute, "192.0.2.1", false, ""}, {0, "192.0.3.1", false, ""}, {0, "", false, ""},
-		{0, "198.51.100.1", true, "in 2 min"}, {Minute, "198.51.100.1", true, "in 1 min"},
-	} {
-		watches, why := l.room.checkBan(l.now+c.after, limit.VisitorOf(c.address))
-		if watches != c.watches || (why == "") != (c.why == "") || !strings.Contains(phrase.English(why), c.why) {
-			t.Errorf("%+v: watches: %t, %q", c, watches, why)
 		}
 	}
 }

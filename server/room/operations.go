@@ -54,9 +54,6 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 	if err == nil {
 		err = r.checkAction(c.member, &a)
 	}
-	if err == nil && !r.allowGuestCommand(c.member, a.Text) {
-		err = errors.New("many long commands have come from your network: send a shorter one")
-	}
 	if err == nil {
 		a.Text = strings.Clone(a.Text) // a substring would keep the whole line in memory, with any number of blanks
 		r.pendingOps = append(r.pendingOps, operation{
@@ -76,8 +73,6 @@ func (r *Room) queueForNode(op operation) {
 // checkRights returns an error if an action is not one that the member may do.
 func (r *Room) checkRights(m *member, a *scenario.Action) error {
 	switch {
-	case m.watchOnly:
-		return errWatchOnly
 	case r.game.Stage.IsSecret():
 		return r.checkGameAction(m, a)
 	case !m.isOwner && !r.rights.Allows(a, r.nodesOf(m)):

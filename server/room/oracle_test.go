@@ -10,28 +10,30 @@ import (
 // durable is the part of a room that no restart may change. The lab checks after each call that the room stores
 // every change of it, and after each restart that it is back.
 type durable struct {
-	run, nextMember                uint32
-	lesson                         string
-	game                           game
-	state                          frame.RoomState
-	rights                         frame.Rights
-	asking                         frame.QuestionMode
-	pace                           uint64
-	hurry                          bool
-	key                            tokenHash
-	actions, earlier, bans, misses int
-	members                        [8]memberRecord // the first ones
-	holders, spare                 [NodesMax]uint32
+	run, nextMember  uint32
+	lesson           string
+	game             game
+	state            frame.RoomState
+	rights           frame.Rights
+	asking           frame.QuestionMode
+	pace             uint64
+	hurry            bool
+	key              tokenHash
+	actions, earlier int
+	code             string
+	locked           bool
+	members          [8]memberRecord // the first ones
+	holders, spare   [NodesMax]uint32
 }
 
 func durableOf(r *Room) durable {
 	d := durable{
 		run: r.number, nextMember: r.nextMemberNumber, lesson: r.lesson, game: r.game, state: r.state, rights: r.rights, asking: r.questionMode,
-		pace: r.pace, hurry: r.skipsIdle, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), bans: len(r.bans), misses: len(r.misses),
+		pace: r.pace, hurry: r.skipsIdle, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), code: r.code, locked: r.locked,
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
-		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner, Watches: m.watchOnly,
-			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers, SkipsQuestions: m.skipsQuestions, HasSecondChance: m.hasSecondChance}
+		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner,
+			Excused: m.isExcused, SkipsQuestions: m.skipsQuestions}
 	}
 	for i := range r.seats[:min(len(r.seats), len(d.holders))] {
 		d.holders[i] = memberNumberOf(r.seats[i].holder)

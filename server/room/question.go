@@ -328,7 +328,7 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 		return err
 	}
 	if f.Choice == frame.SkipQuestions { // this works even if none is open
-		r.excuse(m)
+		r.setExcused(m, true)
 		m.skipsQuestions = true
 		return nil
 	}
@@ -338,17 +338,13 @@ func (r *Room) acceptChoice(m *member, f frame.Choose) error {
 	}
 	q := &r.questions.list[i]
 	switch {
-	case m.watchOnly:
-		return errWatchOnly
 	case !r.mayAnswer(q, m):
 		return errors.New("this question is for somebody else")
 	case !r.isValidChoice(q, f.Choice):
 		return errors.New("this is no answer to the question")
 	}
-	if !q.isAnsweredBy(m) {
-		r.setProbation(m, max(m.probationAnswers-1, 0))
-	}
-	m.skipsQuestions, m.hasSecondChance = false, true
+	r.setExcused(m, false)
+	m.skipsQuestions = false
 	q.removeAnswer(m)
 	q.Given = append(q.Given, frame.MemberAnswer{Member: m.number, Choice: f.Choice})
 	r.questions.changed = true

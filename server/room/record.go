@@ -31,11 +31,12 @@ type roomRecord struct {
 	Hurry  bool // the room skips periods in which nothing happens
 
 	Key        tokenHash // the hash of the key that makes a member an owner
+	Code       string
+	Locked     bool
 	NextMember uint32
 	Members    []memberRecord
 	Seats      []seatRecord
 	Spare      []uint32 // the members who get the additional nodes if a later run has more; 0 for nobody
-	Bans       []ban    // Until counts from when the record was made
 
 	Asking       frame.QuestionMode
 	Questions    []question
@@ -43,21 +44,19 @@ type roomRecord struct {
 	QuestionDue  consensus.Time // the virtual time at which the lesson stops next; 0: there is none
 	AnswerTime   RealTime       // the time that is left for answers
 	ExcusedTime  RealTime       // the same for excused members
-	Misses       []Visitor      // see Room.misses
 	LessonStep   uint32
 	ReadingTime  RealTime // the time that is left for reading; 0: nobody reads
 }
 
 // memberRecord is the stored part of a member.
 type memberRecord struct {
-	Number         uint32
-	Name           string
-	Secret         tokenHash         // the hash of the token with which the member comes back
-	Held           consensus.NodeSet // the nodes that the member has ever held
-	Owner, Watches bool              // the member may do everything; the member can only watch
+	Number uint32
+	Name   string
+	Secret tokenHash         // the hash of the token with which the member comes back
+	Held   consensus.NodeSet // the nodes that the member has ever held
+	Owner  bool
 
-	MissedQuestions, ProbationAnswers int
-	SkipsQuestions, HasSecondChance   bool
+	Excused, SkipsQuestions bool
 }
 
 // seatRecord is the stored part of a seat.
@@ -137,9 +136,7 @@ func (r *Room) encodeRecord() []byte {
 	sentAheadTo, _ := r.latestSentAhead()
 	r.horizon = max(r.clampToQuestion(r.horizon), r.world.Now(), sentAheadTo)
 	r.dirty = false
-	encoded := r.makeRecord().encode()
-	r.recordBytes = len(encoded)
-	return encoded
+	return r.makeRecord().encode()
 }
 
 func (r *Room) makeRecord() *roomRecord {
@@ -150,10 +147,9 @@ func (r *Room) makeRecord() *roomRecord {
 		Earlier: r.earlierRuns, Game: r.game,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
 		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.skipsIdle,
-		Key: r.ownerKeyHash, NextMember: r.nextMemberNumber,
+		Key: r.ownerKeyHash, Code: r.code, Locked: r.locked, NextMember: r.nextMemberNumber,
 		Asking: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
-		Misses: r.misses,
 	}
 	if q.deadline != 0 && q.excusedDeadline != 0 {
 		rec.ExcusedTime = max(q.excusedDeadline-r.now, 1) // 0 would mean that the World has not waited for them
@@ -164,9 +160,8 @@ func (r *Room) makeRecord() *roomRecord {
 	for _, m := range r.members {
 		rec.Members = append(rec.Members, memberRecord{
 			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
-			Owner: m.isOwner, Watches: m.watchOnly,
-			MissedQuestions: m.missedQuestions, ProbationAnswers: m.probationAnswers,
-			SkipsQuestions: m.skipsQuestions, HasSecondChance: m.hasSecondChance,
+			Owner:          m.isOwner,
+			SkipsQuestions: m.skipsQuestions, Excused: m.isExcused,
 		})
 	}
 	for i := range r.seats {
@@ -178,10 +173,6 @@ func (r *Room) makeRecord() *roomRecord {
 	}
 	for _, m := range r.spareHolders {
 		rec.Spare = append(rec.Spare, memberNumberOf(m))
-	}
-	for _, b := range r.bans {
-		b.Until -= r.now
-		rec.Bans = append(rec.Bans, b)
 	}
 	return rec
 }

@@ -34,7 +34,7 @@ func TestRecords(t *testing.T) {
 	l.until(Second)
 	b := l.room.Stop(l.now)
 	rec, err := decodeRecord(b)
-	if err != nil || len(rec.Members) != 4 || len(rec.Actions) != 1 || len(rec.Bans) != 1 || len(rec.Earlier) != 1 || len(rec.Spare) != 2 || rec.AnswerTime == 0 {
+	if err != nil || len(rec.Members) != 4 || len(rec.Actions) != 1 || !rec.Locked || len(rec.Earlier) != 1 || len(rec.Spare) != 2 || rec.AnswerTime == 0 {
 		t.Fatalf("%+v, %v", rec, err)
 	}
 	r, err := Restore(l.c, roomID, b, l.now+Hour)

@@ -16,9 +16,6 @@ func (r *Room) handleConduct(now RealTime, c *conn, request *frame.Conduct) erro
 	if err := r.chargeRequest(now, sender, 1); err != nil {
 		return err
 	}
-	if sender.watchOnly {
-		return errWatchOnly
-	}
 	switch request.Verb {
 	case frame.Claim, frame.Release, frame.GiveSeat:
 		return r.changeSeat(now, sender, request)
@@ -73,18 +70,23 @@ func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.C
 		if err := checkConnected(appointee); err != nil {
 			return err
 		}
-		appointee.isOwner, appointee.watchOnly = true, false
+		appointee.isOwner = true
 	case frame.Remove:
-		return r.removeMember(now, sender, r.memberByNumber(request.Member))
+		return r.removeMember(sender, r.memberByNumber(request.Member))
+	case frame.SetLocked:
+		r.setLocked(now, request.Value != 0)
+	case frame.Admit, frame.Refuse:
+		return r.answerKnock(now, request)
+	case frame.ChangeCode:
+		if !r.allowVisibleChange(now, sender) {
+			return errors.New("you have changed the code several times: try again in 20 s")
+		}
+		r.ChangeCode()
 	case frame.End:
 		r.endedByOwner = true
 	}
 	return nil
 }
-
-// errWatchOnly refuses the requests of members who can only watch, see ban.
-var errWatchOnly = errors.New(
-	"the owner has sent away somebody from your network a short time ago: you can watch until the owner gives you a node")
 
 // checkConnected returns an error unless m is a member who is connected.
 func checkConnected(m *member) error {
@@ -152,9 +154,6 @@ func (r *Room) changeSeat(now RealTime, sender *member, request *frame.Conduct) 
 	isRateLimited := request.Verb == frame.Claim && r.hasBegun() && !sender.isOwner
 	if isRateLimited && !r.allowVisibleChange(now, sender) {
 		return errors.New("you have taken several nodes in a short time: try again in 20 s")
-	}
-	if request.Verb == frame.GiveSeat {
-		newHolder.watchOnly = false
 	}
 	r.assignSeat(s, sender, newHolder)
 	return nil

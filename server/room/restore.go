@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sort"
@@ -36,7 +37,6 @@ func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.recordBytes = len(encoded)
 	return r, nil
 }
 
@@ -80,18 +80,13 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 func (r *Room) restoreMembers(rec *roomRecord) {
 	r.ownerKeyHash = rec.Key
 	r.nextMemberNumber = rec.NextMember
-	r.misses = rec.Misses
+	r.code, r.locked = cmp.Or(rec.Code, r.code), rec.Locked
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
-			disconnectedAt: r.now, isOwner: m.Owner, watchOnly: m.Watches,
-			missedQuestions: m.MissedQuestions, probationAnswers: m.ProbationAnswers,
-			skipsQuestions: m.SkipsQuestions, hasSecondChance: m.HasSecondChance,
+			disconnectedAt: r.now, isOwner: m.Owner,
+			skipsQuestions: m.SkipsQuestions, isExcused: m.Excused,
 		})
-	}
-	for _, b := range rec.Bans {
-		b.Until += r.now
-		r.bans = append(r.bans, b)
 	}
 	for _, number := range rec.Spare {
 		r.spareHolders = append(r.spareHolders, r.memberByNumber(number))

@@ -9,6 +9,10 @@ import (
 	"parley/server/limit"
 )
 
+// Visitor identifies the address that a connection comes from, and is 0 if the relay does not know it. A class behind one
+// router is one visitor.
+type Visitor = limit.Visitor
+
 // Out is an instruction to the relay about one peer.
 type Out struct {
 	Peer  Peer
@@ -59,18 +63,13 @@ type Room struct {
 	members          []*member // in the order of their numbers
 	nextMemberNumber uint32
 	ownerKeyHash     tokenHash // a tab that sends the key in its Hello becomes an owner
+	code             string    // the short code with which people find the room
+	locked           bool      // newcomers have to knock, see door.go
 	rights           frame.Rights
 	questionMode     frame.QuestionMode
-	bans             []ban
 	spareHolders     []*member // members who get the additional nodes if a later run has more
 	conns            []*conn
 	connByPeer       map[Peer]*conn
-
-	// Rate limits for all members from one address.
-	requestBuckets, idleMessageRates, changeBuckets, joinBuckets, partBuckets limit.Table
-	guestWrites, guestCommands                                                limit.Table
-
-	misses []Visitor // each address once for each question that it has missed, the oldest first; see countMisses
 
 	unattended      bool     // no member is connected
 	attendedSince   RealTime // when a member came into the empty room
@@ -87,13 +86,11 @@ type Room struct {
 	flushAtOnce      bool // do not wait for the next tick
 	flushUnfinished  bool // the last flush has left out some connections
 	guestFlushBucket limit.Bucket
-	downloads        downloads
 	lastFlush        RealTime
 	roomStateBucket  limit.Bucket // for roomStateRate
 	lastBroadcast    RealTime     // when frame.Room was sent last
 
-	dirty       bool // the room has to be stored
-	recordBytes int  // the size of the last record
+	dirty bool // the room has to be stored
 }
 
 // New makes a room in its lobby. A tab that sends the key in its Hello becomes an owner. The error describes what is
@@ -119,7 +116,7 @@ func newEmptyRoom(c Config, id string, now RealTime) *Room {
 		c.Limits = DefaultLimits()
 	}
 	return &Room{
-		config: c, id: id, pace: PaceDefault, skipsIdle: true,
+		config: c, id: id, code: frame.Code(id), pace: PaceDefault, skipsIdle: true,
 		rights: frame.MayRequest, nextMemberNumber: 1, connByPeer: map[Peer]*conn{},
 		unattended: true, now: now, unattendedSince: now, emptySince: now, targetUpdatedAt: now,
 	}
@@ -132,28 +129,27 @@ func (r *Room) Connect(now RealTime, p Peer, from Visitor) {
 	}
 	r.now = now
 	c := &conn{peer: p, visitor: from, lastReceivedAt: now, deadline: now + r.config.Limits.HelloTimeout}
-	r.connByPeer[p] = c
-	r.conns = append(r.conns, c)
+	r.addConn(c)
 	r.limitConns(c)
 	r.update(now)
 }
 
-// limitConns closes a connection if the room has too many, now that c was added.
+func (r *Room) addConn(c *conn) {
+	r.connByPeer[c.peer] = c
+	r.conns = append(r.conns, c)
+}
+
+// limitConns closes a connection if the room has too many, now that c was added. Members must be able to reconnect, so
+// the oldest connection that has not been let in makes way. That may be c itself.
 func (r *Room) limitConns(c *conn) {
-	visitorConns := 0
-	for _, other := range r.conns {
-		if other.visitor == c.visitor && c.visitor != 0 {
-			visitorConns++
-		}
-	}
+	isOutside := func(other *conn) bool { return other.member == nil }
+	sameAddress := slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return other.visitor != c.visitor })
 	switch {
-	case visitorConns > r.config.Limits.ConnsPerVisitor:
-		r.closeConn(c, closeTryAgainLater,
+	case c.visitor != 0 && len(sameAddress) > r.config.Limits.ConnsPerVisitor:
+		r.closeConn(find(sameAddress, isOutside), closeTryAgainLater,
 			"there are too many connections from your network to this room: close some tabs, or try again later")
 	case len(r.conns) > r.config.Limits.connectionsMax():
-		// A tab sends Hello at once. So the oldest connection that has not done so is the least likely to be a member's.
-		oldest := r.conns[slices.IndexFunc(r.conns, func(other *conn) bool { return other.member == nil })]
-		r.closeConn(oldest, closeTryAgainLater, "there are too many connections to this room: try again later")
+		r.closeConn(find(r.conns, isOutside), closeTryAgainLater, "there are too many connections to this room: try again later")
 	}
 }
 
@@ -162,9 +158,7 @@ func (r *Room) Drained(now RealTime, p Peer) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && c.awaitsDrain {
 		c.awaitsDrain = false
-		if !c.isDownloading {
-			r.sendTrace(c)
-		}
+		r.sendTrace(c)
 	}
 	r.update(now)
 }
@@ -199,9 +193,7 @@ func (r *Room) update(now RealTime) {
 	}
 	r.handleDeadlines(now)
 	r.runWorld(now)
-	effortEnd := r.Effort() + flushEffort
-	r.flush(now, effortEnd)
-	r.serveDownloads(now, effortEnd)
+	r.flush(now)
 	r.broadcastQuestions(now)
 }
 
@@ -274,9 +266,10 @@ type About struct {
 	Engine string // name of its algorithm
 	Title  string // of its script, "" if it has none
 	Nodes  int    // 1 to NodesMax
+	Code   string // its short code
 }
 
 // About describes the current run.
 func (r *Room) About() About {
-	return About{Engine: r.protocol.Name, Title: r.script.Title, Nodes: len(r.seats)}
+	return About{Engine: r.protocol.Name, Title: r.script.Title, Nodes: len(r.seats), Code: r.code}
 }

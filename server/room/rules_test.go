@@ -9,7 +9,6 @@ import (
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
 	"parley/consensus/scenario"
-	"parley/server/limit"
 )
 
 // said returns the last refusal of a tab, and forgets all.
@@ -335,133 +334,6 @@ func TestAnyNode(t *testing.T) {
 	}
 }
 
-// A member who is removed loses the connection, the token and the seats, which the relay takes. That holds in the
-// lobby, during the run, and during a piece of work. If they return, they are a new member.
-func TestSentAway(t *testing.T) {
-	l, tabs := class(t, classScript, 31)
-	ada, ben, cleo, dan, eve := tabs[0], tabs[1], tabs[2], tabs[3], tabs[4]
-	away := func(x *tab) {
-		t.Helper()
-		ada.ask(frame.Conduct{Verb: frame.Remove, Member: x.joined.Member})
-		l.until(2 * Second)
-		if x.open || x.code != hosting.CloseRemoved || x.why == "" {
-			t.Errorf("%s was closed with %d %q", x.name, x.code, x.why)
-		}
-		for _, o := range ada.room.Members {
-			if o.Number == x.joined.Member {
-				t.Errorf("%s is a member still: %+v", x.name, o)
-			}
-		}
-		for i, s := range ada.room.Seats {
-			if s.Member == x.joined.Member {
-				t.Errorf("%s holds the seat of N%d still", x.name, i+1)
-			}
-		}
-	}
-	away(ben)
-	if len(ada.dids) > 0 {
-		t.Errorf("in the lobby %q was done", ada.dids)
-	}
-	ben.connect()
-	if l.until(Second); ben.code != hosting.CloseRemoved {
-		t.Errorf("the token of who was sent away ends with %d", ben.code)
-	}
-	ben.load()
-	ben.token = ""
-	before := ben.joined.Member
-	ben.connect()
-	if l.until(Second); !ben.open || ben.joined.Member == before {
-		t.Errorf("who comes back is member %d, and was %d; closed with %d", ben.joined.Member, before, ben.code)
-	}
-	ada.conduct(frame.SetPace, 0, uint64(50*consensus.Millisecond))
-	ada.conduct(frame.Play, 0, 0)
-	l.until(3 * Second)
-	away(cleo)
-	want(t, ada, "crash n3", frame.TabGone, "restart n3", frame.SeatMoved)
-	l.wait(dan, 4)
-	away(dan)
-	want(t, ada, "crash n4", frame.TabGone, "restart n4", frame.SeatMoved)
-	eve.lose() // and is waited for
-	ada.ask(frame.Conduct{Verb: frame.Remove, Member: eve.joined.Member})
-	l.until(20 * Second)
-	want(t, ada, "crash n5", frame.SeatMoved, "restart n5", frame.SeatMoved)
-	eve.connect()
-	if l.until(Second); eve.code != hosting.CloseRemoved {
-		t.Errorf("who was away when sent away comes back with %d", eve.code)
-	}
-	l.rest(ada)
-	l.same()
-	l.kill()
-	if l.until(Second); l.census().Seats != 1 {
-		t.Errorf("after a restart %d seats are held", l.census().Seats)
-	}
-}
-
-// After a removal, newcomers from the same address only watch until the owner gives them a node. After a second removal
-// they are refused. Members who already use that address, such as a class, notice nothing.
-func TestARemovalLasts(t *testing.T) {
-	l, tabs := class(t, classScript, 32)
-	ada, ben := tabs[0], tabs[1]
-	school, nextDoor, home := limit.VisitorOf("2001:db8:0:100::1"), limit.VisitorOf("2001:db8:0:200::1"), limit.VisitorOf("192.0.2.1")
-	enter := func(name string, from Visitor) *tab {
-		x := l.newTab(name, "")
-		x.from = from
-		x.connect()
-		l.until(Second)
-		return x
-	}
-	eve := enter("Eve", school)
-	remove := func(x *tab) {
-		ada.ask(frame.Conduct{Verb: frame.Remove, Member: x.joined.Member})
-		l.until(Second)
-	}
-	remove(eve)
-	ada.conduct(frame.Release, 3, 0)
-	ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
-	ada.conduct(frame.Play, 0, 0)
-	l.until(Second)
-	again, late, other := enter("Rude", school), enter("Late", school), enter("Hal", home)
-	for range 2 {
-		if !again.open || again.room.Members[len(again.room.Members)-3].Name != defaultName {
-			t.Fatalf("closed with %d; %+v", again.code, again.room.Members)
-		}
-		for _, f := range []frame.Frame{
-			frame.Conduct{Verb: frame.Claim, Node: 3}, frame.Conduct{Verb: frame.Rename, Text: "Rude"}, frame.Conduct{Verb: frame.Pause}, line("crash n1"),
-		} {
-			l.refuses(again, f, errWatchOnly.Error())
-		}
-		l.kill() // the room remembers
-		for _, x := range []*tab{ada, ben, again, late, other} {
-			x.connect()
-		}
-		l.until(Second)
-	}
-	other.conduct(frame.Claim, 3, 0)
-	l.until(2 * Second)
-	ada.ask(frame.Conduct{Verb: frame.GiveSeat, Node: 3, Member: late.joined.Member})
-	l.until(2 * Second)
-	late.ask(frame.Conduct{Verb: frame.Rename, Text: "Late"})
-	l.until(Second)
-	if late.said() != "" || late.room.Seats[2].Member != late.joined.Member {
-		t.Errorf("whom the owner gives a node only watches: %+v", late.room.Seats)
-	}
-	remove(again)
-	if x := enter("Rude", nextDoor); x.code != hosting.CloseRemoved || !strings.Contains(x.why, "can come in again in 10 min") {
-		t.Errorf("after the second time a newcomer is closed with %d %q", x.code, x.why)
-	}
-	if x := enter("Ida", home); !x.open {
-		t.Errorf("somebody from elsewhere is closed with %d", x.code)
-	}
-	late.lose()
-	late.connect()
-	if l.until(10 * Minute); !late.open {
-		t.Errorf("a member from there is closed with %d", late.code)
-	}
-	if x := enter("New", school); !x.open {
-		t.Errorf("ten minutes later a newcomer is closed with %d", x.code)
-	}
-}
-
 // One address cannot take all places of a room.
 func TestOneAddressCannotTakeAllPlaces(t *testing.T) {
 	l := newLab(t, classScript, 12)
@@ -622,7 +494,7 @@ func TestHowOftenANodeCanBeTaken(t *testing.T) {
 	for i, c := range []struct{ who, refused int }{{1, 0}, {0, 0}, {1, 1}, {2, 1}} { // in the lobby, the owner, two guests
 		x := tabs[c.who]
 		node := x.node()
-		for range memberChangeRate.Burst + 1 {
+		for range changeRate.Burst + 1 {
 			x.conduct(frame.Release, node, 0)
 			l.until(Second / 4)
 			x.conduct(frame.Claim, node, 0)

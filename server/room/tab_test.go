@@ -95,6 +95,7 @@ type tab struct {
 
 	joined    frame.Joined
 	room      frame.Room
+	knocked   bool
 	opened    int
 	algorithm string // of the last Opened
 	run       uint32 // whose trace it has
@@ -220,6 +221,8 @@ func (x *tab) receive(b []byte) {
 		switch f := f.(type) {
 		case *hosting.Work:
 			x.work(f)
+		case hosting.Knocking:
+			x.knocked = true
 		case hosting.Forget:
 			delete(x.engines, f.Node)
 		case hosting.Probe:

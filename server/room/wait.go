@@ -31,9 +31,6 @@ const excusedWait = 8 * Second
 // excusedWaitRate limits how often active guests have to wait for a question that is only for excused members.
 var excusedWaitRate = limit.Rate{Burst: 3, Every: int64(Minute)}
 
-// probationDoublingsMax is how often a member's probation can double, see setMisses.
-const probationDoublingsMax = 10
-
 // waitDeadline returns until when the World waits if nothing arrives, or 0 if it does not wait.
 func (r *Room) waitDeadline() RealTime {
 	if r.currentWork != nil {
@@ -58,7 +55,7 @@ func (r *Room) questionDeadline() (until RealTime) {
 		switch {
 		case r.isAwaited(m):
 			until = max(until, r.answerDeadline(m))
-		case m.conn != nil && m.takesQuestions() && r.hasUnanswered(m):
+		case m.conn != nil && !m.skipsQuestions && r.hasUnanswered(m):
 			until = max(until, questions.excusedDeadline)
 		}
 	}
@@ -117,7 +114,7 @@ func (r *Room) clampToQuestion(t consensus.Time) consensus.Time {
 }
 
 // isAwaited reports whether the World waits for a member's answer.
-func (r *Room) isAwaited(m *member) bool { return !m.isExcused() && r.hasUnanswered(m) }
+func (r *Room) isAwaited(m *member) bool { return !m.isExcused && r.hasUnanswered(m) }
 
 // isAsked reports whether an open question is for a member. Owners are asked only about their own nodes, because they
 // lead the class, and one of their tabs may be on a projector.
@@ -167,7 +164,7 @@ func (r *Room) updateAnswerTimer(now RealTime) {
 func (r *Room) startAnswerTimer(now RealTime) {
 	var present, asked []*member
 	for _, m := range r.members {
-		if isPresent := m.conn != nil || now < m.disconnectedAt+reconnectGrace; isPresent && m.takesQuestions() {
+		if isPresent := m.conn != nil || now < m.disconnectedAt+reconnectGrace; isPresent && !m.skipsQuestions {
 			present = append(present, m)
 			if r.isAsked(m) {
 				asked = append(asked, m)
@@ -178,7 +175,7 @@ func (r *Room) startAnswerTimer(now RealTime) {
 	if r.waitsForExcused(now, present, asked) {
 		r.questions.excusedDeadline = now + excusedWait
 	}
-	if slices.ContainsFunc(asked, func(m *member) bool { return !m.isExcused() }) {
+	if slices.ContainsFunc(asked, func(m *member) bool { return !m.isExcused }) {
 		r.setAnswerDeadline(now + frame.AnswerMillisMax*Millisecond)
 	} else {
 		r.setAnswerDeadline(now + excusedWait)
@@ -186,35 +183,30 @@ func (r *Room) startAnswerTimer(now RealTime) {
 }
 
 // waitsForExcused reports whether the World waits for the excused members among those who are asked. Without such waits,
-// an excused class could never answer again. Each question would close at once, or as soon as one stranger has answered.
-// Members who have wasted their second chance do not count as part of the class.
+// a class that has missed one question could never answer again: each question would close at once, or as soon as the
+// only attentive student has answered.
 func (r *Room) waitsForExcused(now RealTime, present, asked []*member) bool {
-	isActive := func(m *member) bool { return !m.isExcused() }
-	switch {
-	case !slices.ContainsFunc(present, func(m *member) bool { return isActive(m) && !m.isOwner }):
-		return true // no guest is held up
-	case slices.ContainsFunc(asked, isActive):
-		hasGivenUp := func(m *member) bool { return m.isExcused() && !m.hasSecondChance }
-		return r.isClassExcused(slices.DeleteFunc(slices.Clone(asked), hasGivenUp))
-	}
-	return len(asked) > 0 && r.excusedWaits.Take(int64(now), excusedWaitRate, 1) == 0
-}
-
-// isClassExcused reports whether most of the addresses of some members have only excused members. If some members have
-// the address of an owner, only those count.
-func (r *Room) isClassExcused(members []*member) bool {
-	isElsewhere := func(m *member) bool { return !r.isOwnerAddress(m.visitor) }
-	if classroom := slices.DeleteFunc(slices.Clone(members), isElsewhere); len(classroom) > 0 {
-		members = classroom
-	}
-	addresses, awaited := map[Visitor]bool{}, map[Visitor]bool{}
-	for _, m := range members {
-		addresses[m.visitor] = true
-		if !m.isExcused() {
-			awaited[m.visitor] = true
+	excused := 0
+	for _, m := range asked {
+		if m.isExcused {
+			excused++
 		}
 	}
-	return 2*len(awaited) < len(addresses)
+	switch {
+	case !slices.ContainsFunc(present, func(m *member) bool { return !m.isExcused && !m.isOwner }):
+		return true // no guest is held up
+	case excused < len(asked):
+		return 2*excused > len(asked)
+	}
+	return excused > 0 && r.excusedWaits.Take(int64(now), excusedWaitRate, 1) == 0
+}
+
+// setExcused sets whether the World continues without waiting for a member's answers.
+func (r *Room) setExcused(m *member, excused bool) {
+	if m.isExcused != excused {
+		m.isExcused = excused
+		r.stateChanged, r.dirty = true, true
+	}
 }
 
 // setAnswerDeadline starts the time for answers, or ends it if the deadline is 0.
@@ -224,27 +216,7 @@ func (r *Room) setAnswerDeadline(deadline RealTime) {
 	r.resetTarget()
 }
 
-// excuse lets the World continue without a member's answers, until the member answers again.
-func (r *Room) excuse(m *member) { r.setProbation(m, max(m.probationAnswers, 1)) }
-
-// setMisses stores how many questions a member did not answer in time. A new member starts with the misses of their
-// address. After one miss, the member has to give one answer before the World waits for them again. Each further miss
-// doubles that number. So nobody can make the class wait often by answering now and then, or by joining again.
-func (r *Room) setMisses(m *member, misses int) {
-	m.missedQuestions, r.dirty = misses, true
-	if misses > 0 {
-		r.setProbation(m, 1<<min(misses-1, probationDoublingsMax))
-	}
-}
-
-// setProbation sets how many answers a member has to give before the World waits for them.
-func (r *Room) setProbation(m *member, answers int) {
-	r.stateChanged = r.stateChanged || (m.probationAnswers > 0) != (answers > 0)
-	r.dirty = r.dirty || m.probationAnswers != answers
-	m.probationAnswers = answers
-}
-
-// closeQuestions closes the questions for which the World has waited, and counts the misses of members.
+// closeQuestions closes the questions for which the World has waited, and excuses those who have not answered.
 func (r *Room) closeQuestions() {
 	questions := &r.questions
 	if questions.deadline == 0 {
@@ -255,66 +227,14 @@ func (r *Room) closeQuestions() {
 		r.setAnswerDeadline(0)
 		return
 	}
-	r.countMisses()
+	for _, m := range r.members {
+		if m.conn != nil && r.isAwaited(m) {
+			r.setExcused(m, true)
+		}
+	}
 	for i := range questions.list {
 		questions.list[i].Open = false
 	}
 	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers
 	r.setAnswerDeadline(0)
-}
-
-// countMisses counts a miss for each awaited member who has not answered in time, and one for each of their addresses.
-// It also grants and removes second chances.
-func (r *Room) countMisses() {
-	r.dirty = true
-	var countedVisitors []Visitor
-	for _, m := range r.members {
-		deadline := r.answerDeadline(m)
-		justExpired := deadline <= r.now && r.now <= deadline+Second
-		switch {
-		case !r.isAwaited(m):
-			m.hasSecondChance = m.hasSecondChance && !r.hasWastedExcusedWait(m)
-		case m.conn == nil && !justExpired: // the member's absence has not delayed the others
-		case r.now < deadline: // an owner has ended the wait early
-			r.excuse(m)
-			m.hasSecondChance = true
-		default:
-			r.setMisses(m, m.missedQuestions+1)
-			m.hasSecondChance = true
-			if m.visitor != 0 && !slices.Contains(countedVisitors, m.visitor) {
-				countedVisitors = append(countedVisitors, m.visitor)
-				r.countVisitorMiss(m.visitor)
-			}
-		}
-	}
-}
-
-// hasWastedExcusedWait reports whether the World has waited in vain for this excused member. Leaving during
-// the wait counts too, unless all have lost their connections, as in a restart of the relay.
-func (r *Room) hasWastedExcusedWait(m *member) bool {
-	until := r.questions.excusedDeadline
-	if until == 0 || !r.hasUnanswered(m) {
-		return false
-	}
-	if m.conn == nil {
-		return m.disconnectedAt > max(until-excusedWait, r.attendedSince)
-	}
-	return r.now >= until
-}
-
-// missesMax is how many misses of addresses a room remembers. A class does not miss that many questions.
-const missesMax = 1000
-
-// countVisitorMiss counts a question that a visitor has not answered in time.
-func (r *Room) countVisitorMiss(v Visitor) {
-	r.misses = append(r.misses[max(0, len(r.misses)-missesMax+1):], v)
-}
-
-// missesOf returns how many questions a visitor has missed. The misses of their networks count in part.
-func (r *Room) missesOf(v Visitor) int {
-	var shares limit.Shares
-	for _, other := range r.misses {
-		shares.Add(other, 1)
-	}
-	return shares.AmountOf(v)
 }

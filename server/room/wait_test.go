@@ -186,21 +186,17 @@ func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
 	for name, c := range map[string]struct {
 		before, then func(l *lab, ada, fay *tab) // before the question is asked, and a second after it
 		waits        RealTime                    // from the question on
-		misses       int
 		excused      bool
 	}{
-		"she is silent": {waits: whole, misses: 1, excused: true},
+		"she is silent": {waits: whole, excused: true},
 		"she skips":     {then: func(_ *lab, _, fay *tab) { fay.ask(frame.Choose{}) }, waits: Second, excused: true},
-		"she leaves":    {then: func(_ *lab, _, fay *tab) { fay.lose() }, waits: Second + reconnectGrace, misses: 1, excused: true},
+		"she leaves":    {then: func(_ *lab, _, fay *tab) { fay.lose() }, waits: Second + reconnectGrace},
 		"she has left":  {before: func(l *lab, _, fay *tab) { fay.lose(); l.until(Minute) }, waits: Second},
 		"she is an owner": {waits: Second, before: func(_ *lab, ada, fay *tab) {
 			ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: fay.joined.Member})
 		}},
-		"she only watches": {before: func(l *lab, _, fay *tab) {
-			l.room.memberByNumber(fay.joined.Member).watchOnly, l.room.dirty = true, true
-		}, waits: Second, excused: true},
 		"the owner plays":  {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
-		"the owner pauses": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Pause, 0, 0) }, waits: whole, misses: 1, excused: true},
+		"the owner pauses": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Pause, 0, 0) }, waits: whole, excused: true},
 		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
 			fay.lose()
 			ada.conduct(frame.Play, 0, 0)
@@ -219,23 +215,8 @@ func TestHowLongTheWorldWaitsForAnAnswer(t *testing.T) {
 		for l.pump(); l.room.questions.deadline != 0 && l.now < asked+Minute; {
 			l.until(Second / 2)
 		}
-		if m := l.room.memberByNumber(fay.joined.Member); l.now-asked != c.waits || m.missedQuestions != c.misses || m.isExcused() != c.excused {
-			t.Errorf("%s: the World has waited for %d ms; she has %d misses, and is excused: %t", name, (l.now-asked)/Millisecond, m.missedQuestions, m.isExcused())
-		}
-	}
-}
-
-// A question that two pupils behind one router miss counts once for newcomers from there, and not for others.
-func TestNewcomersInheritTheMissesOfTheirAddress(t *testing.T) {
-	l, ada, _, _ := lessonRoom(t)
-	const school = "192.0.2.1"
-	l.enter("Hal", "", school)
-	l.enter("Ida", "", school)
-	l.pose(ada, 1)
-	l.until(frame.AnswerMillisMax * Millisecond)
-	for address, want := range map[string]int{school: 1, "198.51.100.1": 0, "": 0} {
-		if m := l.room.memberByNumber(l.enter("Late", "", address).joined.Member); m.missedQuestions != want || m.isExcused() != (want > 0) {
-			t.Errorf("a newcomer from %q has %d misses", address, m.missedQuestions)
+		if m := l.room.memberByNumber(fay.joined.Member); l.now-asked != c.waits || m.isExcused != c.excused {
+			t.Errorf("%s: the World has waited for %d ms; she is excused: %t", name, (l.now-asked)/Millisecond, m.isExcused)
 		}
 	}
 }
@@ -348,31 +329,6 @@ func TestThrottle(t *testing.T) {
 	}
 }
 
-// The class has missed a question that a stranger has answered. The stranger cannot close the next one for them.
-func TestAQuickStrangerKeepsNoClassOut(t *testing.T) {
-	for name, addresses := range map[string][]string{
-		"in the classroom": {"198.51.100.1", "198.51.100.1"},
-		"at home":          {"1.0.0.1", "2.0.0.1"},
-	} {
-		l, ada, fay, gil := lessonRoom(t)
-		fay.lose()
-		gil.lose()
-		l.enter("Wall", l.owner, "198.51.100.1")
-		for _, address := range addresses {
-			l.enter("Pupil", "", address)
-		}
-		mallory := l.enter("Mallory", "", "192.0.2.1")
-		l.until(Minute)
-		for step := range uint64(2) {
-			mallory.ask(frame.Choose{QuestionNumber: l.pose(ada, step+1), Choice: 1})
-			if l.until(5 * Second); l.room.questions.deadline == 0 {
-				t.Errorf("%s, question %d is closed", name, step+1)
-			}
-			l.until(Minute)
-		}
-	}
-}
-
 // The page on a projector never answers. An excused class does not wait for it.
 func TestNobodyWaitsForAProjector(t *testing.T) {
 	l, ada, fay, gil := lessonRoom(t)
@@ -382,43 +338,5 @@ func TestNobodyWaitsForAProjector(t *testing.T) {
 	fay.ask(frame.Choose{QuestionNumber: l.pose(ada, 2), Choice: 1})
 	if l.until(Second); l.room.questions.deadline != 0 {
 		t.Error("the World still waits")
-	}
-}
-
-// The relay restarts during the second chance of a class, and the teacher is back first. The class keeps that chance.
-func TestARestartTakesNoSecondChance(t *testing.T) {
-	l, ada, _, _ := lessonRoom(t)
-	l.pose(ada, 1)
-	l.until(Minute)
-	l.pose(ada, 2)
-	l.stop()
-	ada.connect()
-	l.until(Minute)
-	for _, m := range l.room.members {
-		if !m.isOwner && !m.hasSecondChance {
-			t.Errorf("%s has lost the second chance", m.name)
-		}
-	}
-}
-
-// Silent tabs can look like the class: they have most addresses, or that of the teacher. They get one second chance.
-func TestSilentTabsGetOneSecondChance(t *testing.T) {
-	const teacher = "198.51.100.1"
-	for _, addresses := range [][]string{{"1.0.0.1", "2.0.0.1"}, {teacher}} {
-		l, ada, fay, gil := lessonRoom(t)
-		l.enter("Wall", l.owner, teacher)
-		for _, address := range addresses {
-			l.enter("Silent", "", address)
-		}
-		for step := range uint64(5) {
-			question := l.pose(ada, step+1)
-			fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
-			gil.ask(frame.Choose{QuestionNumber: question, Choice: 1})
-			if l.until(Second); (l.room.questions.deadline != 0) != (step < 2) {
-				t.Errorf("with %v, at question %d the World waits: %t", addresses, step+1, step >= 2)
-			}
-			l.until(Minute)
-			l.stopAndReconnect()
-		}
 	}
 }

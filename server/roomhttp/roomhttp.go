@@ -28,7 +28,7 @@ type Rooms interface {
 	Create(ctx context.Context, client, script string) (Created, error)
 	// Find returns what a page needs before it joins a room, or ErrNotFound if no room has this ID.
 	Find(ctx context.Context, id string) (room.About, error)
-	// FindByCode returns the ID of the room with that short code (frame.Code). It finds only rooms that are in use, and
+	// FindByCode returns the ID of the room with that short code (room.About.Code). It finds only rooms that are in use, and
 	// otherwise returns ErrNotFound.
 	FindByCode(ctx context.Context, code string) (id string, err error)
 }

@@ -69,8 +69,10 @@ export class Room extends DurableObject {
         return this.#create(await request.json());
       case "/code":
         return this.#serveCode(request.method, await request.text());
-      case "/occupied":
-        return new Response(null, { status: this.ctx.getWebSockets().length > 0 ? 200 : 404 });
+      case "/answers-to": {
+        const matches = (await request.text()) === this.ctx.storage.kv.get("shortCode");
+        return new Response(null, { status: matches && this.ctx.getWebSockets().length > 0 ? 200 : 404 });
+      }
       case "/about": {
         const about = this.ctx.storage.kv.get("about");
         return new Response(about ?? null, { status: about === undefined ? 404 : 200 });
@@ -139,6 +141,13 @@ export class Room extends DurableObject {
     kv.put("code", id);
     this.ctx.storage.setAlarm(Date.now() + codeCheckMs);
     return new Response(null, { status: 201 });
+  }
+
+  // #registerCode makes a short code lead to this room. If another room has the code, this one picks a new one.
+  async #registerCode(code) {
+    const object = this.env.ROOMS.get(this.env.ROOMS.idFromName("code " + code));
+    const { status } = await object.fetch("https://room/code", { method: "POST", body: this.ctx.storage.kv.get("id") });
+    if (status === 409) await this.#callRules((go) => go.call("shortCode", this.#handle, true));
   }
 
   // #releaseCode frees a short code if its room has ended, and otherwise checks again later.
@@ -345,6 +354,12 @@ export class Room extends DurableObject {
     this.#go.call("about", this.#handle); // an owner may have loaded another run
     const about = this.#go.text();
     if (about !== kv.get("about")) kv.put("about", about);
+    this.#go.call("shortCode", this.#handle, false);
+    const code = this.#go.text();
+    if (code !== kv.get("shortCode")) {
+      kv.put("shortCode", code);
+      this.#registerCode(code);
+    }
     const part = (i) => new Uint8Array(record.slice(i * partMax, (i + 1) * partMax));
     const parts = Math.max(1, Math.ceil(record.byteLength / partMax));
     for (let i = 1; i < parts; i++) kv.put("record" + i, part(i));

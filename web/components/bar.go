@@ -81,6 +81,9 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if r.WhyCannotPlay() == "" && !r.ShowsPast {
 		c.Buttons = playButtons(r)
 	}
+	if text := r.KnocksText(); text != "" {
+		c.Buttons = append(c.Buttons, Button{Name: "knocks", Label: text, Class: "main", Do: p.RoomDialog.Toggle})
+	}
 	if n, all := p.NextRunNumber(); n > 0 && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
 		label := texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
 		c.Buttons = append(c.Buttons, Button{Name: "next-run", Label: label, Class: "main", Do: p.StartNextRun})

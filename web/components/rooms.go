@@ -20,9 +20,12 @@ import (
 // Rooms is the dialog of live rooms. A room has one seat for each node: the tab of the member in a seat runs that node.
 type Rooms struct {
 	*page.Page
-	Kind, Title, Description   string // Kind: "create", "join", "wait", "lobby", "room", "results" or "closed"
+	Kind, Title, Description   string // Kind: "create", "join", "wait", "knock", "lobby", "room", "results" or "closed"
 	AsksName                   bool   // the dialog has a field for the visitor's name
 	IsOwner                    bool
+	IsLocked                   bool
+	LockDescription            string
+	Knocks                     []MemberRow // those who wait at the door
 	SkipsIdleTime              bool
 	Rights                     []Choice // what members other than owners may do
 	QuestionModes              []Choice
@@ -69,7 +72,7 @@ func newRooms(p *page.Page) Rooms {
 		c.Buttons = append(c.Buttons,
 			roomButton("save-results", "main", p.SaveResults),
 			roomButton("back", "", func() { dialog.ShowsResults = false }))
-	case "wait":
+	case "wait", "knock":
 		c.Description = r.StatusText()
 	case "closed":
 		c.Description = r.StatusText()
@@ -123,6 +126,8 @@ func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 		c.Buttons = append(c.Buttons, joinAsNewMember, rejoin, leave)
 	case hosting.CloseUnknownToken, hosting.CloseRemoved:
 		c.Buttons = append(c.Buttons, joinAsNewMember, leave)
+	case hosting.CloseLocked, hosting.CloseRefused:
+		c.Buttons = append(c.Buttons, roomButton("knock-again", "main", rejoin.Do), leave)
 	case hosting.CloseNoRoom, hosting.CloseEnded, hosting.CloseRunTooLarge: // there is no room to rejoin
 		c.Buttons = append(c.Buttons, leave, createRoom)
 	default:
@@ -147,6 +152,7 @@ func (c *Rooms) fillForMember(p *page.Page, r *live.Room) {
 	if c.IsOwner {
 		c.fillNextRuns(p)
 		c.fillSettings(r)
+		c.fillDoor(r)
 	}
 	c.addEarlierRuns(p, r)
 	c.addMemberButtons(p, r)
@@ -279,8 +285,8 @@ func (c *Rooms) fillInvitation(p *page.Page, r *live.Room) {
 // joinAddressAndCode returns the address and the code that people type to join. The code is split for easier reading.
 func joinAddressAndCode(p *page.Page, r *live.Room) (address, code string) {
 	_, host, _ := strings.Cut(p.Share.Site(), "://")
-	code = frame.Code(r.ID)
-	return host + "/join", code[:3] + " " + code[3:]
+	code = r.Status.Code
+	return host + "/join", code[:len(code)/2] + " " + code[len(code)/2:]
 }
 
 // fillSettings lists the rights that an owner can give to members, and the ways to ask questions.
@@ -292,5 +298,24 @@ func (c *Rooms) fillSettings(r *live.Room) {
 	for i := frame.AsksNever; i <= frame.AsksAndAppliesAnswers; i++ {
 		n := strconv.Itoa(int(i))
 		c.QuestionModes = append(c.QuestionModes, Choice{Name: n, Title: texts.Get("room.asking." + n), Chosen: i == r.Questions.Mode})
+	}
+}
+
+// fillDoor shows an owner whether the room is locked, and who is knocking.
+func (c *Rooms) fillDoor(r *live.Room) {
+	c.IsLocked, c.LockDescription = r.Status.Locked, texts.Get("room.lock.open")
+	if c.IsLocked {
+		c.LockDescription = texts.Get("room.lock.locked")
+	}
+	if c.IsLocked && r.LockedByRemoval != "" {
+		c.LockDescription = r.LockedByRemoval
+	}
+	for _, k := range r.Status.Knocks {
+		answer := func(verb frame.Verb) func() {
+			return func() { r.SendRequest(frame.Conduct{Verb: verb, Member: k.Number}) }
+		}
+		c.Knocks = append(c.Knocks, MemberRow{Name: k.Name, Description: texts.Get("room.is-knocking"), Buttons: []Button{
+			roomButton("admit", "main", answer(frame.Admit)), roomButton("refuse", "", answer(frame.Refuse)),
+		}})
 	}
 }

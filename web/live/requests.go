@@ -47,6 +47,18 @@ func (r *Room) SetPace(speed view.Speed) {
 	r.sendAsOwner(frame.Conduct{Verb: frame.SetPace, Value: uint64(speed.VirtualDuration(consensus.Second))})
 }
 
+// SetLocked locks or unlocks the room. Unlocking it admits everybody who is knocking.
+func (r *Room) SetLocked(locked bool) {
+	request := frame.Conduct{Verb: frame.SetLocked}
+	if locked {
+		request.Value = 1
+	}
+	r.sendAsOwner(request)
+}
+
+// ChangeCode gives the room a new short code.
+func (r *Room) ChangeCode() { r.sendAsOwner(frame.Conduct{Verb: frame.ChangeCode}) }
+
 // AssignNode gives a node to a member. If no member has that number, the node returns to the relay.
 func (r *Room) AssignNode(node consensus.NodeID, memberNumber string) {
 	for _, member := range r.Status.Members {

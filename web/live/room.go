@@ -33,12 +33,13 @@ type Room struct {
 	HasStatus bool // the relay has sent the state of the room (Status)
 	ShowsPast bool // the cursor does not follow the relay
 
-	MyNumber       uint32     // the member number of this tab
-	Status         frame.Room // the latest state that the relay has sent
-	Connection     frame.ConnStatus
-	Questions      frame.Questions
-	IsProjector    bool   // this tab shows the room on a projector
-	LastActionText string // describes the latest action, and names its member
+	MyNumber        uint32     // the member number of this tab
+	Status          frame.Room // the latest state that the relay has sent
+	Connection      frame.ConnStatus
+	Questions       frame.Questions
+	IsProjector     bool   // this tab shows the room on a projector
+	LastActionText  string // describes the latest action, and names its member
+	LockedByRemoval string // tells an owner why the room is locked; "" unless a member was removed
 
 	Results Results // the answers in all runs; only owners have them
 
@@ -93,12 +94,14 @@ func (r *Room) Rejoin(site string) {
 	r.Join(site)
 }
 
-// JoinStage returns how far this tab has come in joining: "join" (it has not asked to join), "wait", "lobby" (the run
-// has not started), "room" or "closed".
+// JoinStage returns how far this tab has come in joining: "join" (it has not asked to join), "wait", "knock" (the room
+// is locked), "lobby" (the run has not started), "room" or "closed".
 func (r *Room) JoinStage() string {
 	switch {
 	case r.Connection.State == frame.Closed:
 		return "closed"
+	case r.Connection.State == frame.Knocking:
+		return "knock"
 	case r.HasStatus && r.Status.State == frame.Lobby:
 		return "lobby"
 	case r.HasStatus:
@@ -226,11 +229,14 @@ func (r *Room) handleRoom(f frame.Room) {
 		r.forgetOwnerKey()
 	}
 	r.cleanNames()
+	if !isFirstState && r.IsOwner() {
+		r.announceDoor(&before)
+	}
 	if isFirstState {
 		r.sendFirstRequests()
 	}
 	if r.IsProjector {
-		r.optOutOfQuestions(isFirstState)
+		r.optOutOfQuestions()
 	}
 	if f.State != before.State {
 		r.Announcement = r.StatusText()
@@ -238,6 +244,21 @@ func (r *Room) handleRoom(f frame.Room) {
 	}
 	if !r.ShowsPast {
 		r.Playing = f.State == frame.Playing
+	}
+}
+
+// announceDoor tells an owner that somebody has begun to knock, or that removing a member has locked the room.
+func (r *Room) announceDoor(before *frame.Room) {
+	if len(r.Status.Knocks) > len(before.Knocks) {
+		r.Announcement = r.KnocksText()
+	}
+	if r.Status.Locked == before.Locked {
+		return
+	}
+	r.LockedByRemoval = ""
+	if i := slices.IndexFunc(before.Members, func(m frame.Member) bool { return r.findMember(m.Number) == nil }); i >= 0 && r.Status.Locked {
+		r.LockedByRemoval = texts.Get("room.lock.removed", "who", before.Members[i].Name)
+		r.showInfoNotice(r.LockedByRemoval)
 	}
 }
 
@@ -257,16 +278,18 @@ func (r *Room) sendFirstRequests() {
 	r.WantsNode, r.JustCreated = false, false
 }
 
-// optOutOfQuestions asks the relay not to wait for this member's answers. A newcomer may be excused already, because
-// others at the same address have missed a question. The relay may still wait for excused members, so it is told anyway.
-func (r *Room) optOutOfQuestions(hasJustJoined bool) {
-	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && (hasJustJoined || !me.Excused) {
+// optOutOfQuestions asks the relay not to wait for this member's answers.
+func (r *Room) optOutOfQuestions() {
+	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && !me.Excused {
 		r.Sides[0].Send(frame.Choose{Choice: frame.SkipQuestions})
 	}
 }
 
 // cleanNames makes the names of members safe to show, and translates ProjectorName.
 func (r *Room) cleanNames() {
+	for i := range r.Status.Knocks {
+		r.Status.Knocks[i].Name = cleanName(r.Status.Knocks[i].Name)
+	}
 	for i := range r.Status.Members {
 		member := &r.Status.Members[i]
 		member.Name = cleanName(member.Name)

@@ -100,6 +100,18 @@ func (r *Room) describeAction(action frame.Did) string {
 	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
 }
 
+// KnocksText tells an owner who waits at the door, and is "" if nobody does.
+func (r *Room) KnocksText() string {
+	switch knocks := r.Status.Knocks; len(knocks) {
+	case 0:
+		return ""
+	case 1:
+		return texts.Get("room.knocks-one", "who", knocks[0].Name)
+	default:
+		return texts.Get("room.knocks-many", "n", strconv.Itoa(len(knocks)))
+	}
+}
+
 // StatusText describes the state of the connection or of the room in one sentence.
 func (r *Room) StatusText() string {
 	switch {
@@ -109,6 +121,8 @@ func (r *Room) StatusText() string {
 		return texts.Get("room.not-let-in", "why", texts.Sentence(r.Connection.Why))
 	case r.Connection.State == frame.Lost:
 		return texts.Count("room.lost", secondsRoundedUp(r.Connection.RetryMillis))
+	case r.Connection.State == frame.Knocking:
+		return texts.Get("room.knocking")
 	case !r.HasStatus || r.Connection.State == frame.Connecting:
 		return texts.Get("room.connecting")
 	case r.Status.State == frame.Lobby && r.IsOwner():

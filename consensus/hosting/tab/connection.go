@@ -14,6 +14,7 @@ const (
 	connOutOfRoom connState = iota
 	connOpening             // a socket is being opened
 	connHelloSent           // Hello was sent and has no answer yet
+	connKnocking            // the room is locked, and the tab waits to be admitted
 	connJoined
 	connLost // another attempt will follow at the next alarm
 )
@@ -33,7 +34,7 @@ const (
 )
 
 // isSocketOpen reports whether the tab can send messages.
-func (t *Tab) isSocketOpen() bool { return t.connState == connHelloSent || t.connState == connJoined }
+func (t *Tab) isSocketOpen() bool { return t.connState >= connHelloSent && t.connState <= connJoined }
 
 // connect opens a socket.
 func (t *Tab) connect() {
@@ -148,7 +149,7 @@ func (t *Tab) Wake() {
 	case connOpening, connHelloSent:
 		t.platform.Close(codeReconnect)
 		t.reconnectLater(noReason)
-	case connJoined:
+	case connKnocking, connJoined:
 		t.handlePingAlarm()
 	}
 }
@@ -159,6 +160,11 @@ type pingTimer struct {
 	alarmDelayMillis int // the delay of the alarm that is set
 	connAgeMillis    int
 	silenceMillis    int // time since the last message of the relay
+}
+
+func (t *Tab) startPings(intervalMillis uint32) {
+	t.pingTimer = pingTimer{intervalMillis: int(intervalMillis)}
+	t.platform.SetAlarm(t.pingTimer.nextDelay())
 }
 
 // nextDelay returns the time until the next alarm. The first alarm comes after steadyAgeMillis at the latest.
@@ -257,6 +263,10 @@ func (t *Tab) handleHostingFrame(f hosting.Frame) {
 		t.handleWork(f)
 	case hosting.Forget:
 		t.removeNode(f.Node)
+	case hosting.Knocking:
+		t.connState = connKnocking
+		t.startPings(f.PingMillis)
+		t.reportConnState(frame.ConnStatus{State: frame.Knocking})
 	case hosting.Probe:
 		t.send(hosting.Append(nil, hosting.ProbeReply{}))
 	default:

@@ -53,8 +53,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 func (t *Tab) handleJoined(f frame.Joined) {
 	t.connState = connJoined
 	t.joinCommand.Token = f.Token
-	t.pingTimer = pingTimer{intervalMillis: int(f.PingMillis)}
-	t.platform.SetAlarm(t.pingTimer.nextDelay())
+	t.startPings(f.PingMillis)
 	t.reportConnState(frame.ConnStatus{State: frame.Connected})
 }
 

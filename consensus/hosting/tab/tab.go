@@ -166,7 +166,7 @@ func (t *Tab) Resume() {
 // closeWithBye closes the socket. If it is open, the relay gets a Bye first.
 func (t *Tab) closeWithBye() {
 	switch t.connState {
-	case connHelloSent, connJoined:
+	case connHelloSent, connKnocking, connJoined:
 		t.platform.Send(hosting.Append(nil, hosting.Bye{}))
 		t.platform.Close(codeLeft)
 	case connOpening:

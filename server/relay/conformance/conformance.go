@@ -44,6 +44,7 @@ func Run(t *testing.T, r Relay) {
 		{"asking for a room", testCreatingRooms},
 		{"a page for each room", testRoomPages},
 		{"a short code for each room", testShortCodes},
+		{"the door", testDoor},
 		{"pings", testPings},
 		{"many runs", testManyRuns},
 		{"owners and sleepers", testOwnersAndSleep},

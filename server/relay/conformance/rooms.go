@@ -103,15 +103,6 @@ func testRoomPages(t *testing.T, r Relay) {
 	}
 }
 
-// testShortCodes checks that the short code of a room leads to it while somebody is there.
-func testShortCodes(t *testing.T, r Relay) {
-	c := r.openClassroom(t, 1, defaultScript)
-	status, page := r.fetch(t, "GET", "/join?code="+strings.ToLower(frame.Code(c.room.ID)), "", "Accept", "text/html")
-	if status != 200 || !strings.Contains(page, `<meta name="parley-room" content="`+c.room.ID+`"`) { // after the redirect
-		t.Errorf("the code leads to %d\n%.500s", status, page)
-	}
-}
-
 // testPings checks that each ping is answered, before and after Hello, and that Joined contains the ping interval.
 func testPings(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 1, defaultScript)
@@ -206,8 +197,8 @@ func testOwnersAndSleep(t *testing.T, r Relay) {
 	}
 }
 
-// testRemovedMember checks that a removed member gets CloseRemoved, and can neither come back with their token nor take
-// a node as a newcomer.
+// testRemovedMember checks that a removed member gets CloseRemoved, cannot come back with their token, and has to
+// knock as a newcomer.
 func testRemovedMember(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 2, defaultScript)
 	c.playAtPace(consensus.Second)
@@ -224,11 +215,9 @@ func testRemovedMember(t *testing.T, r Relay) {
 	s := r.dial(t, c.room.ID)
 	s.token = v.Joined.Token
 	s.sendHosting(s.hello())
-	s.expectClose(hosting.CloseRemoved)
+	s.expectClose(hosting.CloseUnknownToken)
 	c.leaveRoom(firstGuest)
-	const newcomer = 2
-	c.addBot(noToken)
-	c.mustRefuse(newcomer, frame.Conduct{Verb: frame.Claim, Node: 2})
+	c.leaveRoom(c.knock("Bot 2"))
 	c.awaitMoreEvents(ownerBot, 100)
 	c.checkSameRun()
 }

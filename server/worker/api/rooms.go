@@ -14,7 +14,6 @@ import (
 
 	"github.com/syumai/workers/cloudflare"
 
-	"parley/consensus/frame"
 	"parley/consensus/phrase"
 	"parley/server/room"
 	"parley/server/roomhttp"
@@ -28,12 +27,7 @@ const responseBytesMax = 64 << 10
 
 // Create makes a room from a script; see roomhttp.Rooms.
 func (r durableRooms) Create(_ context.Context, clientAddress, script string) (roomhttp.Created, error) {
-	created := roomhttp.Created{Token: room.NewToken()}
-	id, err := r.reserveID()
-	if err != nil {
-		return created, err
-	}
-	created.ID = id
+	created := roomhttp.Created{ID: room.NewID(), Token: room.NewToken()}
 	body, err := json.Marshal(map[string]string{"id": created.ID, "maker": clientAddress, "token": created.Token, "script": script})
 	if err != nil {
 		return created, err
@@ -48,20 +42,6 @@ func (r durableRooms) Create(_ context.Context, clientAddress, script string) (r
 		return created, fmt.Errorf("make a room: the object answers %d", status)
 	}
 	return created, nil
-}
-
-// reserveID returns a new ID for a room, and registers its short code.
-func (r durableRooms) reserveID() (string, error) {
-	for {
-		id := room.NewID()
-		status, _, err := r.callObject(codeObjectName(frame.Code(id)), http.MethodPost, "code", []byte(id))
-		if err != nil {
-			return "", err
-		}
-		if status != http.StatusConflict { // in a conflict, another room has the same short code
-			return id, nil
-		}
-	}
 }
 
 // Find returns the description of a room; see roomhttp.Rooms.
@@ -86,9 +66,9 @@ func (r durableRooms) Find(_ context.Context, id string) (room.About, error) {
 
 // FindByCode finds a room by its short code; see roomhttp.Rooms.
 func (r durableRooms) FindByCode(_ context.Context, code string) (string, error) {
-	status, id, err := r.callObject(codeObjectName(code), http.MethodGet, "code", nil)
+	status, id, err := r.callObject("code "+code, http.MethodGet, "code", nil) // see #registerCode in room.mjs
 	if err == nil && status == http.StatusOK {
-		status, _, err = r.callObject(id, http.MethodGet, "occupied", nil)
+		status, _, err = r.callObject(id, http.MethodPost, "answers-to", []byte(code))
 	}
 	switch {
 	case err != nil:
@@ -98,9 +78,6 @@ func (r durableRooms) FindByCode(_ context.Context, code string) (string, error)
 	}
 	return id, nil
 }
-
-// codeObjectName returns the name of the Durable Object that maps a short code to the ID of its room.
-func codeObjectName(code string) string { return "code " + code }
 
 // callObject sends a request to the Durable Object of a room, or of a short code.
 func (r durableRooms) callObject(objectName, method, path string, body []byte) (status int, text string, err error) {

@@ -197,6 +197,17 @@ func describeRoom(handle int32) {
 	setOutput([]byte(a.Engine + "\n" + strconv.Itoa(a.Nodes) + "\n" + a.Title))
 }
 
+// shortCode outputs the short code of a room. With change set, the room gets a new one first.
+//
+//go:wasmexport shortCode
+func shortCode(handle int32, change bool) {
+	r := roomByHandle[handle]
+	if change {
+		r.ChangeCode()
+	}
+	setOutput([]byte(r.About().Code))
+}
+
 // connect is called for a new connection. The input is the address of its visitor.
 //
 //go:wasmexport connect

@@ -12,56 +12,23 @@ import (
 	"parley/server/limit"
 )
 
-// A guest who closes the tab and comes back again and again does not fill the recording with crashes and restarts, neither as
-// the same person nor as a new one each time. The teacher can still act an hour later.
+// A guest who closes the tab and comes back again and again does not fill the recording with crashes and restarts.
 func TestComingAndGoingIsLimited(t *testing.T) {
-	for name, anew := range map[string]bool{"the same person": false, "a new person each time": true} {
-		t.Run(name, func(t *testing.T) {
-			l, tabs := class(t, classScript, 90)
-			ada := tabs[0]
-			ada.conduct(frame.Release, 3, 0)
-			ada.conduct(frame.Play, 0, 0)
-			mallory := l.newTab("Mallory", "")
-			mallory.from = limit.VisitorOf("192.0.2.1")
-			l.until(Second)
-			const rounds = 80 * 30
-			for range rounds {
-				if mallory.connect(); anew {
-					mallory.conduct(frame.Claim, 0, 0)
-					mallory.conduct(frame.Release, 3, 0)
-				} else if mallory.room.Seats == nil {
-					mallory.conduct(frame.Claim, 3, 0)
-				}
-				l.until(Second / 160)
-				if mallory.shut(); anew {
-					mallory.token = ""
-				}
-				l.until(Second / 160)
-			}
-			if n := len(l.room.actions); n < 2 || n > 300 {
-				t.Errorf("in half a minute a guest has caused %d actions", n)
-			}
-			ada.act("latency 20ms")
-			if l.until(Second); len(ada.acted) != 1 {
-				t.Errorf("the teacher is refused: %q", ada.refused)
-			}
-			l.rest(ada)
-			l.settle()
-			l.same()
-		})
+	l, tabs := class(t, classScript, 90)
+	ada, mallory := tabs[0], tabs[2]
+	ada.conduct(frame.Play, 0, 0)
+	for range 100 {
+		l.until(Second / 20)
+		mallory.shut()
+		l.until(Second / 20)
+		mallory.connect()
 	}
-}
-
-// The World waits only once for a member who returns for each question and never answers.
-func TestStrangersSlowNoQuestions(t *testing.T) {
-	for name, meanwhile := range map[string]func(*tab){
-		"stays":          func(*tab) {},
-		"is restored":    func(x *tab) { x.l.stopAndReconnect() },
-		"leaves":         (*tab).lose,
-		"comes and goes": func(x *tab) { x.lose(); x.connect(); x.l.pump(); x.lose() },
-	} {
-		t.Run(name, func(t *testing.T) { askBesideAStranger(t, meanwhile) })
+	if n := len(l.room.actions); n < 2 || n > 2*(crashRate.Burst+1) {
+		t.Errorf("a guest has caused %d actions", n)
 	}
+	l.rest(ada)
+	l.settle()
+	l.same()
 }
 
 func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
@@ -347,7 +314,7 @@ func TestExactLimits(t *testing.T) {
 		}
 		tabs = append(tabs, x)
 	}
-	for range 4*l.c.Limits.FramesPerSecond - 1 { // Hello was the first
+	for range 4 * l.c.Limits.FramesPerSecond {
 		tabs[0].say(hosting.ProbeReply{})
 	}
 	tabs[1].sends(make([]byte, hosting.SizeMax))
@@ -360,31 +327,6 @@ func TestExactLimits(t *testing.T) {
 	}
 }
 
-// Each connection keeps within its own limit, and together they would keep the room busy. A pupil behind the same
-// router stays.
-func TestIdleMessagesOfAnAddressAreLimited(t *testing.T) {
-	for _, send := range []func(*tab){
-		func(x *tab) { x.say(hosting.ProbeReply{}) },
-		func(x *tab) { x.conduct(frame.Play, 0, 0) },
-		func(x *tab) { x.l.room.Pinged(x.l.now, x.peer, x.l.now) },
-	} {
-		l := newLab(t, classScript, 94)
-		pupil := l.enter("Pupil", "", "192.0.2.1")
-		var last *tab
-		for range visitorIdleMessageRate.Burst / 50 { // entering takes a second, in which 50 come back
-			last = l.enter("Eve", "", "192.0.2.1")
-			for range 110 {
-				send(last)
-			}
-			l.pump()
-		}
-		send(pupil)
-		if l.pump(); last.code != hosting.CloseRateLimit || !pupil.open {
-			t.Errorf("the stranger is closed with %d, and the pupil with %d", last.code, pupil.code)
-		}
-	}
-}
-
 // Parsing takes time, so a line counts as a request even if it is wrong.
 func TestWrongLinesCountAsRequests(t *testing.T) {
 	l, _, fay, _ := lessonRoom(t)
@@ -392,71 +334,6 @@ func TestWrongLinesCountAsRequests(t *testing.T) {
 	fay.ask(line)
 	l.pump()
 	l.refuses(fay, line, "you have asked for much in a short time: wait a few seconds")
-}
-
-// Strangers who take all places of a room keep out neither an owner nor the class behind the owner's router.
-func TestStrangersKeepNoClassOut(t *testing.T) {
-	l := newLab(t, classScript, 97)
-	l.room.config.Limits.Members = 4
-	enter := func(token, address string) *tab { return l.enter("Somebody", token, address) }
-	const school = "198.51.100.1"
-	teacher, early := enter(l.owner, school), enter("", "203.0.113.1")
-	strangers := []*tab{enter("", "192.0.2.1"), enter("", "192.0.2.2"), enter("", "192.0.2.3")}
-	pupil, phone := enter("", school), enter(l.owner, "100.64.0.1")
-	if !teacher.open || !early.open || !pupil.open || !phone.open {
-		t.Errorf("the class is closed with %d, %d, %d and %d", teacher.code, early.code, pupil.code, phone.code)
-	}
-	for i, x := range strangers {
-		if x.code != closeTryAgainLater {
-			t.Errorf("stranger %d is closed with %d", i+1, x.code)
-		}
-	}
-}
-
-// The class of an owner displaces the newest stranger without a node, and nobody else.
-func TestWhoIsDisplacedByAClass(t *testing.T) {
-	l := newLab(t, classScript, 98)
-	l.room.config.Limits.Members = 5
-	const school = "198.51.100.1"
-	teacher, first, second := l.enter("Ada", l.owner, school), l.enter("First", "", "192.0.2.1"), l.enter("Second", "", "192.0.2.2")
-	seated, phone := l.enter("Seated", "", "192.0.2.3"), l.enter("Phone", l.owner, "")
-	seated.conduct(frame.Claim, 1, 0)
-	if unknown := l.enter("Unknown", "", ""); unknown.open {
-		t.Error("an unknown address counts as that of an owner")
-	}
-	for i, displaced := range []*tab{second, first} {
-		if pupil := l.enter("Pupil", "", school); !pupil.open || displaced.code != closeTryAgainLater {
-			t.Errorf("pupil %d is closed with %d, and %s with %d", i+1, pupil.code, displaced.name, displaced.code)
-		}
-	}
-	if late := l.enter("Late", "", school); late.open || !teacher.open || !seated.open || !phone.open {
-		t.Errorf("without strangers, the room has the members %+v", teacher.room.Members)
-	}
-}
-
-func TestNewcomersFromOneAddressAreLimited(t *testing.T) {
-	l := newLab(t, "nodes 1\n", 99)
-	const school = "198.51.100.1"
-	joins := func(token, address string) (why string) {
-		x := l.newTab("Eve", token)
-		x.from = limit.VisitorOf(address)
-		x.connect()
-		l.pump()
-		x.shut()
-		l.tabs = nil
-		return x.why
-	}
-	for i := range visitorJoinRate.Burst {
-		if why := joins("", school) + joins("", ""); why != "" {
-			t.Fatalf("newcomer %d: %s", i+1, why)
-		}
-	}
-	if why := joins("", school); !strings.HasPrefix(why, "many people from your network have joined this room") {
-		t.Errorf("one too many: %q", why)
-	}
-	if why := joins(l.owner, school) + joins("", "192.0.2.1") + joins("", ""); why != "" {
-		t.Errorf("the owner, or somebody from elsewhere: %s", why)
-	}
 }
 
 // Guests and owners each have a rate of their own for requests. Each request gets its answer at once, while the others get

@@ -1,0 +1,63 @@
+package conformance
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus/frame"
+	"parley/consensus/hosting"
+	"parley/server/relay/bot"
+)
+
+// testDoor locks a room, admits one newcomer and refuses another, and lets a member reconnect.
+func testDoor(t *testing.T, r Relay) {
+	c := r.openClassroom(t, 2, defaultScript)
+	c.mustRefuse(1, frame.Conduct{Verb: frame.SetLocked, Value: 1})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.SetLocked, Value: 1})
+
+	admitted := c.knock("Cy")
+	c.answerKnock("Cy", frame.Admit)
+	c.waitUntil(admitted, func(v *bot.View) bool { return v.Connection.State == frame.Connected && v.Room.Locked })
+
+	refused := c.knock("Eve")
+	c.answerKnock("Eve", frame.Refuse)
+	v := c.waitUntil(refused, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
+	if v.Connection.CloseCode != hosting.CloseRefused || v.Room.RunNumber != 0 {
+		t.Errorf("a refused newcomer has %+v and %+v", v.Connection, v.Room)
+	}
+
+	c.connectBot(1, c.killBot(1))
+}
+
+// knock adds a bot that waits at the door of the locked room, and returns its index.
+func (c *classroom) knock(name string) int {
+	c.Helper()
+	c.bots = append(c.bots, bot.Join(bot.Config{URL: c.relay.URL, Client: c.relay.Client, Room: c.room.ID, Name: name}))
+	c.hasEnded = append(c.hasEnded, false)
+	i := len(c.bots) - 1
+	c.waitUntil(i, func(v *bot.View) bool { return v.Connection.State == frame.Knocking })
+	return i
+}
+
+func (c *classroom) answerKnock(name string, verb frame.Verb) {
+	c.Helper()
+	v := c.waitUntil(ownerBot, func(v *bot.View) bool { return len(v.Room.Knocks) == 1 && v.Room.Knocks[0].Name == name })
+	c.mustDo(ownerBot, frame.Conduct{Verb: verb, Member: v.Room.Knocks[0].Number})
+}
+
+// testShortCodes checks that the short code of a room leads to it while somebody is there, until an owner changes it.
+func testShortCodes(t *testing.T, r Relay) {
+	c := r.openClassroom(t, 1, defaultScript)
+	leadsHere := func(code string) bool {
+		status, page := r.fetch(t, "GET", "/join?code="+strings.ToLower(code), "", "Accept", "text/html")
+		return status == 200 && strings.Contains(page, `<meta name="parley-room" content="`+c.room.ID+`"`) // after the redirect
+	}
+	first := c.bots[ownerBot].View().Room.Code
+	if !leadsHere(first) {
+		t.Errorf("the code %q does not lead to its room", first)
+	}
+	second := c.getReply(ownerBot, frame.Conduct{Verb: frame.ChangeCode}).(frame.Room).Code
+	if !leadsHere(second) || leadsHere(first) {
+		t.Errorf("after the change, the old code %q leads to the room, or the new code %q does not", first, second)
+	}
+}
