@@ -34,12 +34,11 @@ func (f Verdict) InBounds() bool { return f.State <= Stopped }
 // InBounds reports whether the token and the ping interval are short enough.
 func (f Joined) InBounds() bool { return len(f.Token) <= TokenMax && f.PingMillis <= PingMillisMax }
 
-// InBounds reports whether the rights, the state, the stage of the game and the seats are valid.
+// InBounds reports whether the rights, the state and the seats are valid.
 func (f Room) InBounds() bool {
 	hasValidSeats := len(f.Seats) <= consensus.NodesMax &&
 		!slices.ContainsFunc(f.Seats, func(s Seat) bool { return s.State > SeatGone })
-	hasValidState := f.State <= Over && f.Game <= GameOver
-	return f.Rights <= MayAct && hasValidState && hasValidSeats
+	return f.Rights <= MayAct && f.State <= Over && hasValidSeats
 }
 
 // InBounds reports whether the reason is valid.
@@ -48,5 +47,5 @@ func (f Did) InBounds() bool { return f.Why <= RuleOverridden }
 // InBounds reports whether the mode, the waits and the kinds of the questions are valid.
 func (f Questions) InBounds() bool {
 	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax && f.LessonWait <= WaitsForReaders &&
-		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionWhoLies })
+		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionFromLesson })
 }

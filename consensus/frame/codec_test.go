@@ -112,8 +112,8 @@ func TestBounds(t *testing.T) {
 			Head{State: TooLarge + HeadState(beyond)}, Joined{PingMillis: PingMillisMax + uint32(beyond)}, Questions{MillisLeft: AnswerMillisMax + uint32(beyond)},
 			Conduct{Verb: ShowStep, Millis: ReadingMillisMax + uint32(beyond)}, Questions{LessonWait: WaitsForReaders + LessonWait(beyond)},
 			Room{Rights: MayAct + Rights(beyond)}, Room{Seats: []Seat{{}, {State: SeatGone + SeatState(beyond)}}},
-			Room{State: Over + RoomState(beyond)}, Room{Game: GameOver + Game(beyond)}, Room{Seats: make([]Seat, consensus.NodesMax+int(beyond))},
-			Joined{Token: text(TokenMax)}, Questions{Mode: AsksAndAppliesAnswers + QuestionMode(beyond)}, Questions{List: []Question{{Kind: QuestionWhoLies + QuestionKind(beyond)}}},
+			Room{State: Over + RoomState(beyond)}, Room{Seats: make([]Seat, consensus.NodesMax+int(beyond))},
+			Joined{Token: text(TokenMax)}, Questions{Mode: AsksAndAppliesAnswers + QuestionMode(beyond)}, Questions{List: []Question{{Kind: QuestionFromLesson + QuestionKind(beyond)}}},
 		} {
 			if _, _, err := Decode(Append(nil, 0, f)); (err != nil) != (beyond == 1) {
 				t.Errorf("%T %.60v: %v", f, f, err)

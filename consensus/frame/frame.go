@@ -12,7 +12,7 @@
 //	examine.go   the frames of the judge
 //	source.go    the frame that describes a trace from a file
 //	room.go      the frames of live rooms
-//	question.go  the questions that a room asks; game.go has the stages of its game
+//	question.go  the questions that a room asks
 //	rights.go    which actions a member may do
 //	shortcode.go the short code of a room
 //	codec.go     the encoding; bounds.go has what Decode checks
@@ -75,7 +75,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 29
+const Version = 30
 
 // Bounds of a frame.
 const (

@@ -34,7 +34,6 @@ type (
 		Mode       QuestionMode
 		MillisLeft uint32 // how long the World still waits for answers, at most AnswerMillisMax; 0: it does not wait
 		List       []Question
-		IsTraitor  bool   // the member who gets this frame is the traitor of the Game
 		LessonStep uint32 // the last step of the lesson that was shown, from 1; 0: none
 		LessonWait LessonWait
 	}
@@ -86,12 +85,10 @@ const (
 	// QuestionFromLesson asks everybody the question of step Index, from 1, of the room's lesson. Only the pages know
 	// which answer is right.
 	QuestionFromLesson
-	// QuestionWhoLies asks everybody which node is the traitor of the Game.
-	QuestionWhoLies
 )
 
-// Choice is an answer. For QuestionWhoLeads and QuestionWhoLies it is the ID of a node. For QuestionFromLesson it is the
-// number of one of the lesson's answers, from 1. Otherwise it is one of the constants below.
+// Choice is an answer. For QuestionWhoLeads it is the ID of a node. For QuestionFromLesson it is the number of one of
+// the lesson's answers, from 1. Otherwise it is one of the constants below.
 type Choice uint8
 
 // The zero Choice is no answer. Its meaning depends on the field.

@@ -75,8 +75,6 @@ const (
 	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
 	ShowStep                        // shows the text of the lesson's step number Value; the World waits for at most Millis
 	ExpectStep                      // at time Value (0: never), waits up to AnswerMillisMax for AskQuestion or ShowStep
-	NewGame                         // begins another run, which is a Game
-	NextGameStage                   // the Game goes to its next stage
 	verbEnd
 )
 
@@ -97,7 +95,6 @@ type (
 		RunNumber   uint32 // from 1
 		Title       string
 		Lesson      string // the lesson that explains the run, see Load; "" if there is none
-		Game        Game
 		Rights      Rights // the rights of members other than owners
 		State       RoomState
 		Pace        uint64  // virtual nanoseconds in a second of real time

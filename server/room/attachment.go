@@ -20,7 +20,6 @@ type attachment struct {
 	workerInstance uint64
 	lastReceivedAt RealTime
 	runNumber      uint32
-	hasNodeTrace   bool // the tab has only the events of its node, see game.go
 
 	eventsSent, textsSent, actionsSent uint32          // how much of the trace the tab has
 	places                             []hosting.Place // see placesOfTab
@@ -57,7 +56,6 @@ func (a *attachment) code(coder *wire.Coder) {
 	coder.Fixed(&a.workerInstance, uint64Bytes)
 	coder.Int64((*int64)(&a.lastReceivedAt))
 	coder.Uint32(&a.runNumber)
-	coder.Flag(&a.hasNodeTrace)
 	coder.Uint32(&a.eventsSent)
 	coder.Uint32(&a.textsSent)
 	coder.Uint32(&a.actionsSent)
@@ -104,7 +102,7 @@ func (r *Room) attachmentOf(c *conn) attachment {
 	}
 	return attachment{
 		state: attachedMember, visitor: visitor, memberNumber: c.member.number, workerInstance: c.workerInstance,
-		lastReceivedAt: c.lastReceivedAt, runNumber: r.number, hasNodeTrace: r.game.Stage.IsSecret(),
+		lastReceivedAt: c.lastReceivedAt, runNumber: r.number,
 		places:     r.placesOfTab(c),
 		eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
 	}
@@ -133,7 +131,7 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q hosting.Place) bool {
 		return p.Node == q.Node && p.Boot == q.Boot
 	})
-	sameTrace := a.runNumber == old.runNumber && a.hasNodeTrace == old.hasNodeTrace && a.actionsSent == old.actionsSent
+	sameTrace := a.runNumber == old.runNumber && a.actionsSent == old.actionsSent
 	return sameTab && sameBoots && sameTrace && a.eventsSent-old.eventsSent <= attachmentLagMax
 }
 
@@ -161,7 +159,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	m := r.memberByNumber(a.memberNumber)
 	events, texts, actions := int(a.eventsSent), int(a.textsSent), int(a.actionsSent)
 	isAbsentMember := a.state == attachedMember && m != nil && m.conn == nil
-	hasSameTrace := a.hasNodeTrace == r.game.Stage.IsSecret() && r.isTracePrefix(a.runNumber, events, texts, actions)
+	hasSameTrace := r.isTracePrefix(a.runNumber, events, texts, actions)
 	if !isAbsentMember || !hasSameTrace {
 		return false
 	}

@@ -134,7 +134,6 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 		"fewer events":   {func(a *attachment) { a.eventsSent-- }, true},
 		"an action":      {func(a *attachment) { a.actionsSent++ }, true},
 		"another run":    {func(a *attachment) { a.runNumber++ }, true},
-		"the game ends":  {func(a *attachment) { a.hasNodeTrace = true }, true},
 		"another tab":    {func(a *attachment) { a.workerInstance++ }, true},
 		"another member": {func(a *attachment) { a.memberNumber++ }, true},
 		"another node":   {func(a *attachment) { a.places[0].Node++ }, true},
@@ -150,7 +149,7 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 }
 
 func TestAnAttachmentKeepsAllItsFields(t *testing.T) {
-	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, true, 6, 7, 8, []hosting.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
+	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, 6, 7, 8, []hosting.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
 	written, read := wire.Coder{}, attachment{}
 	a.code(&written)
 	if read.code(&wire.Coder{In: written.Out, Reading: true}); !reflect.DeepEqual(read, a) {
@@ -184,33 +183,6 @@ func TestWhatAReattachedConnectionKeeps(t *testing.T) {
 		}
 		if c := r.connByPeer[1]; c != nil && (c.visitor != ada.from || c.workerInstance != ada.instance || c.lastReceivedAt != before.lastReceivedAt || c.eventsSent != ada.log.Len() || c.actionsSent != 1) {
 			t.Errorf("the connection %+v has become %+v", before, *c)
-		}
-	}
-}
-
-// A game stops after each turn, so that the players can talk. Then its room hibernates, and nobody notices.
-func TestAGameOutlivesTheRoom(t *testing.T) {
-	l, owner, traitor, others := dealtGame(t)
-	l.hibernates = true
-	all := append(others, owner, traitor)
-	for range frame.GameOver - owner.room.Game {
-		owner.conduct(frame.NextGameStage, 0, 0)
-		l.until(2 * Second)
-		l.forget(l.store)
-		l.until(12 * Second)
-		l.forget(l.room.Stop(l.now))
-		l.pump()
-		for _, x := range all {
-			if x.room.Game.IsSecret() {
-				x.knowsOnlyItsNode()
-			}
-		}
-	}
-	l.rest(owner)
-	l.same()
-	for _, x := range all {
-		if !x.open || x.log.Len() != l.room.log.Len() {
-			t.Errorf("%s has %d of %d events, and was closed with %d", x.name, x.log.Len(), l.room.log.Len(), x.code)
 		}
 	}
 }

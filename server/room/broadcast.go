@@ -219,7 +219,7 @@ func (r *Room) broadcastRoom() {
 // roomState returns the state of the room.
 func (r *Room) roomState() *frame.Room {
 	f := &frame.Room{
-		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson, Game: r.game.Stage,
+		RunNumber: r.number, Title: r.script.Title, Lesson: r.lesson,
 		Rights: r.rights, State: r.state, Pace: r.pace, SkipIdle: r.skipsIdle, Code: r.code, Locked: r.locked,
 	}
 	for _, m := range r.members {
@@ -242,11 +242,10 @@ func (r *Room) isTracePrefix(runNumber uint32, events, texts, actions int) bool 
 	return runNumber == r.number && events <= r.log.Len() && texts <= r.world.TextCount() && actions <= len(r.actions)
 }
 
-// resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible. In a game it
-// is not, because the Hello does not identify which node's trace the tab has.
+// resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible.
 func (r *Room) resumeTrace(c *conn, h *hosting.Hello) bool {
 	events, texts, actions := int(h.EventCount), int(h.TextCount), int(h.ActionCount)
-	if texts == 0 || r.game.Stage != frame.NoGame || !r.isTracePrefix(h.RunNumber, events, texts, actions) {
+	if texts == 0 || !r.isTracePrefix(h.RunNumber, events, texts, actions) {
 		return false
 	}
 	c.eventsSent, c.textsSent, c.actionsSent = events, texts, actions
@@ -267,10 +266,6 @@ func (r *Room) sendSetup(c *conn) {
 // sendTrace sends a tab the part of the trace that it lacks, as much as its queue may hold.
 func (r *Room) sendTrace(c *conn) {
 	if c.awaitsDrain {
-		return
-	}
-	if r.game.Stage.IsSecret() {
-		r.sendNodeTrace(c)
 		return
 	}
 	for bytesLeft := traceBytesAtOnce; ; {

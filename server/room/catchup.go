@@ -25,7 +25,7 @@ func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {
 	s.tabBehind = false
 	s.workerInstance = c.workerInstance
 	r.dirty = true
-	if !r.inLessonOrGame() {
+	if !r.inLesson() {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
 	return true

@@ -139,7 +139,7 @@ func (r *Room) handleCommand(now RealTime, c *conn, b []byte) {
 			r.announceChange(c, request)
 		}
 	case frame.Load:
-		if err = r.loadRun(now, c.member, f, frame.NoGame); err == nil {
+		if err = r.loadRun(now, c.member, f); err == nil {
 			r.announceChange(c, request)
 		}
 	default:

@@ -30,7 +30,7 @@ func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
 	}
 }
 
-// disconnectMember marks a member as absent. After an orderly close their nodes crash, except in a lesson or a game.
+// disconnectMember marks a member as absent. After an orderly close their nodes crash, except in a lesson.
 // Otherwise the relay's engines continue, and the tab may catch up later.
 func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 	m.conn, m.disconnectedAt = nil, now
@@ -42,7 +42,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 		}
 		r.dirty = true
 		r.clearOverdue(s)
-		if orderly && !r.inLessonOrGame() {
+		if orderly && !r.inLesson() {
 			r.crashWithTab(s, m)
 		}
 	}
@@ -65,12 +65,12 @@ func (r *Room) crashWithTab(s *seat, m *member) {
 }
 
 // markEngineLost is called when the engine in a tab is lost. The relay's engine does the rest of the node's
-// work until the node has crashed. In a lesson or a game the node does not crash.
+// work until the node has crashed. In a lesson the node does not crash.
 func (r *Room) markEngineLost(s *seat, reason frame.Reason) {
 	s.workerInstance = 0
 	r.dirty = true
 	isUp := r.hasBegun() && r.world.Up(s.node)
-	if r.inLessonOrGame() || !s.tabHasEngine() || !isUp {
+	if r.inLesson() || !s.tabHasEngine() || !isUp {
 		return
 	}
 	s.engineLost = true
@@ -161,7 +161,7 @@ func (r *Room) restartInTab(s *seat) {
 		return
 	}
 	op := operation{kind: opMove, node: s.node, newHolder: s.holder}
-	if op.newHolder != nil && !r.inLessonOrGame() && !r.allowCrash(op.newHolder) {
+	if op.newHolder != nil && !r.inLesson() && !r.allowCrash(op.newHolder) {
 		op.newHolder, op.withoutCrash = nil, true
 	}
 	r.queueForNode(op)

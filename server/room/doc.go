@@ -36,7 +36,7 @@
 // When a tab is closed, its node crashes. When a phone sleeps or loses its network, the node does not crash: the
 // relay's engine continues, and the tab gets what it has missed when it is back (catchUp).
 //
-// In a lesson or a game, no node crashes for these reasons (inLessonOrGame). The relay's engine continues, and the
+// In a lesson, no node crashes for these reasons (inLesson). The relay's engine continues, and the
 // next holder of the node gets all inputs since the node's start (handOver).
 //
 // # Who may do what
@@ -56,7 +56,6 @@
 //	operations.go  actions in the run
 //	world.go       how the World advances; pace.go: how far it may run now
 //	question.go    what the room asks its members; lesson.go: where a lesson stops the World
-//	game.go        the game "Who is it?", in which each tab gets the events of its own node only
 //	wait.go        whether the World waits for a tab or for people, and until when
 //	seat.go        where a node runs; disconnect.go, catchup.go: when its tab goes and comes back
 //	keepalive.go   tabs that vanish without closing their connection

@@ -101,7 +101,7 @@ func (r *Room) sendWelcome(c *conn, token string) {
 	}))
 	c.roomRequests = append(c.roomRequests, 0) // the number 0 marks a frame that replies to no request
 	r.replyWithRoom(c, r.roomState())
-	if r.questionMode != frame.AsksNever || r.game.Stage != frame.NoGame || r.lesson != "" {
+	if r.questionMode != frame.AsksNever || r.lesson != "" {
 		r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
 	}
 }

@@ -31,14 +31,14 @@ const (
 )
 
 // loadRun handles an owner's request to replace the present run with a new one, which waits in the lobby.
-func (r *Room) loadRun(now RealTime, m *member, request frame.Load, stage frame.Game) error {
+func (r *Room) loadRun(now RealTime, m *member, request frame.Load) error {
 	if !m.isOwner {
 		return r.ownersOnlyError()
 	}
 	if err := r.chargeRequest(now, m, loadCost); err != nil {
 		return err
 	}
-	next, err := r.prepareRun(request, stage)
+	next, err := r.prepareRun(request)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (r *Room) loadRun(now RealTime, m *member, request frame.Load, stage frame.
 }
 
 // prepareRun makes the run that a request describes. The error is the reason for a refusal.
-func (r *Room) prepareRun(request frame.Load, stage frame.Game) (*run, error) {
+func (r *Room) prepareRun(request frame.Load) (*run, error) {
 	if strings.Trim(request.Lesson, lessonNameLetters) != "" {
 		return nil, errors.New("there is no such lesson")
 	}
@@ -66,7 +66,6 @@ func (r *Room) prepareRun(request frame.Load, stage frame.Game) (*run, error) {
 		return nil, phrase.Errorf("this cannot run in the room: {1}", err)
 	}
 	next.lesson = request.Lesson
-	next.game.Stage = stage
 	return next, nil
 }
 

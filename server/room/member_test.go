@@ -246,7 +246,7 @@ func TestWhoMakesRoomForANewcomer(t *testing.T) {
 func TestWhichChoicesAreAnswers(t *testing.T) {
 	r := newLab(t, "nodes 3\n", 1).room
 	for kind, want := range map[frame.QuestionKind][]frame.Choice{
-		frame.QuestionWhoLeads: {1, 2, 3, frame.No}, frame.QuestionWhoLies: {1, 2, 3}, frame.QuestionFromLesson: {1, 2, 3, 4},
+		frame.QuestionWhoLeads: {1, 2, 3, frame.No}, frame.QuestionFromLesson: {1, 2, 3, 4},
 		frame.QuestionWillAccept: {frame.Yes, frame.No}, frame.QuestionWillSurvive: {frame.Yes, frame.No},
 	} {
 		for n := range 256 {

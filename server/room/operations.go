@@ -15,7 +15,7 @@ import (
 // operation is a change of the run. It waits until all work that was sent ahead is done.
 type operation struct {
 	kind          operationKind
-	action        scenario.Action  // opRequest, opGame
+	action        scenario.Action  // opRequest
 	requestConn   *conn            // opRequest: the connection that has asked; it may be closed by now
 	requestNumber uint32           // opRequest
 	initiator     *member          // nil for the relay
@@ -34,7 +34,6 @@ const (
 	opRestart                      // the node starts, since its tab is back
 	opMove                         // the seat gets another holder, and the node starts there
 	opLie                          // the reply of a node is inverted to match its holder's answer to a question
-	opGame                         // an action that belongs to the game
 )
 
 var errRunFull = errors.New("this run is full: nothing more can happen in it")
@@ -73,8 +72,6 @@ func (r *Room) queueForNode(op operation) {
 // checkRights returns an error if an action is not one that the member may do.
 func (r *Room) checkRights(m *member, a *scenario.Action) error {
 	switch {
-	case r.game.Stage.IsSecret():
-		return r.checkGameAction(m, a)
 	case !m.isOwner && !r.rights.Allows(a, r.nodesOf(m)):
 		return r.rightsError(a)
 	case !m.isOwner && a.Kind == scenario.Pause && a.Value > int64(frame.GuestPauseMax):
@@ -149,8 +146,6 @@ func (r *Room) performOperation(op operation) {
 	case opLie:
 		lie := scenario.Action{Kind: scenario.Lie, Message: op.messageID}
 		_ = r.applyAction(lie, op.initiator, frame.RuleOverridden) // the message may have arrived by now
-	case opGame:
-		_ = r.applyAction(op.action, op.initiator, frame.MemberRequest) // the run may be full
 	case opMove:
 		r.moveSeat(s, op)
 	}
@@ -234,11 +229,11 @@ func (r *Room) restartNode(s *seat, initiator *member, reason frame.Reason) {
 }
 
 // moveSeat gives a seat to another holder. The node crashes at the old holder and starts from its disk at the new one.
-// In a lesson or a game it does not crash.
+// In a lesson it does not crash.
 func (r *Room) moveSeat(s *seat, op operation) {
 	byOwner := op.initiator != nil && op.initiator.isOwner
 	avoidsCrash := op.withoutCrash || (r.isRecordingNearlyFull() && !byOwner)
-	if r.inLessonOrGame() || avoidsCrash && !s.crashedWithTab {
+	if r.inLesson() || avoidsCrash && !s.crashedWithTab {
 		r.handOver(s, op.newHolder)
 		return
 	}

@@ -12,7 +12,6 @@ import (
 type durable struct {
 	run, nextMember  uint32
 	lesson           string
-	game             game
 	state            frame.RoomState
 	rights           frame.Rights
 	asking           frame.QuestionMode
@@ -28,7 +27,7 @@ type durable struct {
 
 func durableOf(r *Room) durable {
 	d := durable{
-		run: r.number, nextMember: r.nextMemberNumber, lesson: r.lesson, game: r.game, state: r.state, rights: r.rights, asking: r.questionMode,
+		run: r.number, nextMember: r.nextMemberNumber, lesson: r.lesson, state: r.state, rights: r.rights, asking: r.questionMode,
 		pace: r.pace, hurry: r.skipsIdle, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), code: r.code, locked: r.locked,
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {

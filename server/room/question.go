@@ -92,7 +92,7 @@ func (r *Room) updateQuestions(e *trace.Event) {
 		return
 	}
 	r.trackElections(e)
-	if r.questionMode == frame.AsksNever || r.game.Stage != frame.NoGame {
+	if r.questionMode == frame.AsksNever {
 		return
 	}
 	switch e.Kind {
@@ -149,7 +149,7 @@ func (r *Room) setQuestionMode(mode frame.QuestionMode) {
 	r.questions.changed = true
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
-		if mode == frame.AsksNever && q.Kind != frame.QuestionFromLesson && q.Kind != frame.QuestionWhoLies {
+		if mode == frame.AsksNever && q.Kind != frame.QuestionFromLesson {
 			r.revealAnswer(q, frame.Undecidable)
 		}
 	}
@@ -314,8 +314,6 @@ func (r *Room) isValidChoice(q *question, c frame.Choice) bool {
 	switch q.Kind {
 	case frame.QuestionWhoLeads:
 		return c == frame.No || c >= 1 && int(c) <= len(r.seats)
-	case frame.QuestionWhoLies:
-		return c >= 1 && int(c) <= len(r.seats)
 	case frame.QuestionFromLesson:
 		return c >= 1 && c <= lessonAnswersMax
 	}
@@ -357,12 +355,12 @@ func (q *question) removeAnswer(m *member) {
 }
 
 // mayAnswer reports whether a member may answer a question. A question to a node is for its holder. Questions of the
-// lesson and the game are for everybody, and all others are for members without a node.
+// lesson are for everybody, and all others are for members without a node.
 func (r *Room) mayAnswer(q *question, m *member) bool {
 	switch q.Kind {
 	case frame.QuestionWillAccept:
 		return r.seat(q.Node).holder == m
-	case frame.QuestionFromLesson, frame.QuestionWhoLies:
+	case frame.QuestionFromLesson:
 		return true
 	}
 	return r.nodesOf(m) == consensus.NodeSet{}
@@ -385,9 +383,7 @@ func (r *Room) runToTarget(now RealTime) bool {
 // questionsFor returns the questions as a member sees them. While a question is open, the answers of others are secret.
 func (r *Room) questionsFor(m *member) frame.Questions {
 	r.dirty = true // what members have seen must be stored
-	f := frame.Questions{
-		Mode: r.questionMode, IsTraitor: r.isTraitor(m), LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait(),
-	}
+	f := frame.Questions{Mode: r.questionMode, LessonStep: r.questions.lessonStep, LessonWait: r.lessonWait()}
 	if r.questions.deadline != 0 && f.LessonWait == frame.NoLessonWait {
 		f.MillisLeft = uint32(max(r.questions.deadline-r.now, 0) / Millisecond)
 	}
@@ -423,7 +419,7 @@ func (r *Room) broadcastQuestions(now RealTime) {
 		hasSecretAnswer := func(q question) bool { return q.Open && q.isAnsweredBy(c.member) }
 		switch {
 		case c.member == nil:
-		case r.isTraitor(c.member) || slices.ContainsFunc(questions.list, hasSecretAnswer):
+		case slices.ContainsFunc(questions.list, hasSecretAnswer):
 			r.sendFrame(c, frame.Append(nil, 0, r.questionsFor(c.member)))
 		default:
 			r.sendFrame(c, shared)

@@ -23,7 +23,7 @@ type roomRecord struct {
 	Events                  int            // the number of events when the record was made
 	Digest                  trace.Digest   // the digest of these events
 	Earlier                 []earlierRun
-	Game                    game
+	Game                    struct{ Stage uint8 } // not zero if an earlier version has stored a game, which Restore refuses
 
 	State  frame.RoomState
 	Rights frame.Rights
@@ -144,7 +144,7 @@ func (r *Room) makeRecord() *roomRecord {
 	rec := &roomRecord{
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
 		Script: r.script.String(), Lesson: r.lesson, ActionStream: r.storedActions.encoded.Bytes(),
-		Earlier: r.earlierRuns, Game: r.game,
+		Earlier: r.earlierRuns,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
 		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.skipsIdle,
 		Key: r.ownerKeyHash, Code: r.code, Locked: r.locked, NextMember: r.nextMemberNumber,

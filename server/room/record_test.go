@@ -62,6 +62,7 @@ func TestDamagedRecords(t *testing.T) {
 	for why, damage := range map[string]func(*roomRecord){
 		"read the script":                          func(rec *roomRecord) { rec.Script = "engine none\n" },
 		"no longer run their members' own engines": func(rec *roomRecord) { rec.Script = "engine own tabs\n" },
+		"playing a game":                           func(rec *roomRecord) { rec.Game.Stage = 1 },
 		"read an action":                           func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
 	} {
 		rec, _ := decodeRecord(stored)
@@ -348,24 +349,20 @@ func TestAnAddedMachineHasASeat(t *testing.T) {
 	}
 }
 
-// Whatever kind of run another version has left, the room begins it again with nothing of its course.
+// If another version has left a run, the room begins it again with nothing of its course.
 func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
-	for name, play := range map[string]func() *lab{
-		"a question": func() *lab { l, ada, _, _ := lessonRoom(t); l.pose(ada, 1); return l },
-		"a game":     func() *lab { l, _, _, _ := dealtGame(t); return l },
-	} {
-		l := play()
-		rec, _ := decodeRecord(l.room.Stop(l.now))
-		rec.Digest, rec.WorldEpoch = rec.Digest+1, rec.WorldEpoch-1
-		r, err := Restore(l.c, roomID, rec.encode(), l.now)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		again, _ := decodeRecord(r.encodeRecord())
-		if again.State != frame.Lobby || len(again.Questions)+len(again.Actions) > 0 || again.AnswerTime != 0 ||
-			again.Game != (game{Stage: min(rec.Game.Stage, frame.GameLobby)}) || again.Lesson != rec.Lesson || again.Asking != rec.Asking || again.Boots < l.room.seat(2).boot {
-			t.Errorf("%s: the room is %+v", name, again)
-		}
+	l, ada, _, _ := lessonRoom(t)
+	l.pose(ada, 1)
+	rec, _ := decodeRecord(l.room.Stop(l.now))
+	rec.Digest, rec.WorldEpoch = rec.Digest+1, rec.WorldEpoch-1
+	r, err := Restore(l.c, roomID, rec.encode(), l.now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, _ := decodeRecord(r.encodeRecord())
+	if again.State != frame.Lobby || len(again.Questions)+len(again.Actions) > 0 || again.AnswerTime != 0 ||
+		again.Lesson != rec.Lesson || again.Asking != rec.Asking || again.Boots < l.room.seat(2).boot {
+		t.Errorf("the room is %+v", again)
 	}
 }
 

@@ -31,14 +31,7 @@ func (r *Room) handleConduct(now RealTime, c *conn, request *frame.Conduct) erro
 // handleOwnerConduct carries out the requests that only owners may make.
 func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.Conduct) error {
 	switch request.Verb {
-	case frame.NewGame:
-		return r.newGame(now, sender)
-	case frame.NextGameStage:
-		return r.advanceGame(sender)
 	case frame.Play, frame.Pause, frame.Step:
-		if r.game.Stage == frame.GameLobby && request.Verb != frame.Pause {
-			return r.advanceGame(sender)
-		}
 		return r.controlTime(request.Verb)
 	case frame.SetPace:
 		if request.Value < PaceMin || request.Value > PaceMax {
@@ -127,9 +120,6 @@ func (r *Room) controlTime(verb frame.Verb) error {
 
 // changeSeat handles the verbs Claim, Release and GiveSeat, which change the holder of a seat.
 func (r *Room) changeSeat(now RealTime, sender *member, request *frame.Conduct) error {
-	if r.game.Stage.IsSecret() && r.hasBegun() {
-		return errDuringGame
-	}
 	s, err := r.requestedSeat(now, request)
 	if err != nil {
 		return err

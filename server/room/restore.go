@@ -19,12 +19,18 @@ var ErrTooLarge = errors.New("the run of the room needs more memory than the ser
 var errDiverged = errors.New(
 	"the run of the room is no longer what its record says: it was made with another version of the engine")
 
+// errRemovedGame means that an earlier version of Parley stored the room during a game.
+var errRemovedGame = errors.New("the room was playing a game that this version of Parley no longer has")
+
 // Restore makes the room of a record, and replays its run as far as members may have seen it. If the run was made by another
 // version of the engine and cannot be replayed, the run begins again in the lobby.
 func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	rec, err := decodeRecord(encoded)
 	if err != nil {
 		return nil, err
+	}
+	if rec.Game.Stage != 0 {
+		return nil, errRemovedGame
 	}
 	r := newEmptyRoom(c, id, now)
 	err = r.restore(rec)
@@ -50,7 +56,6 @@ func (rec *roomRecord) resetRun(scriptActions int) {
 	rec.Questions, rec.LastQuestion = nil, 0
 	rec.QuestionDue, rec.AnswerTime = 0, 0
 	rec.LessonStep, rec.ReadingTime = 0, 0
-	rec.Game = game{Stage: min(rec.Game.Stage, frame.GameLobby)}
 }
 
 // restore fills an empty room from a record.
@@ -58,7 +63,6 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 	if r.run, err = r.newRun(rec.Run, rec.Script); err != nil {
 		return fmt.Errorf("read the script of the room: %w", err)
 	}
-	r.game = rec.Game
 	r.drainEvents()
 	r.earlierBoots, r.earlierRuns = rec.Boots, rec.Earlier
 	r.lesson = rec.Lesson
@@ -219,7 +223,7 @@ func (r *Room) restoreSeats(rec *roomRecord) {
 func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 	isUp := r.hasBegun() && r.world.Up(s.node)
 	s.holder = r.memberByNumber(stored.Member)
-	if !isUp || (s.holder == nil && !r.inLessonOrGame()) {
+	if !isUp || (s.holder == nil && !r.inLesson()) {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 	}
 	if s.holder == nil {

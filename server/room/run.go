@@ -33,9 +33,7 @@ type run struct {
 	seats          []seat // by NodeID-1
 	earlierBoots   uint32 // the highest boot number of earlier runs; effects with a number up to it are stale
 
-	questions  questions
-	game       game
-	nodeTraces [NodesMax + 1]nodeTrace // by NodeID, while a game is secret
+	questions questions
 
 	// How the World advances, see world.go.
 	currentWork   *sim.Work         // the work that the World waits for; nil if there is none
@@ -148,10 +146,10 @@ func (r *run) seat(id consensus.NodeID) *seat {
 	return &r.seats[id-1]
 }
 
-// inLessonOrGame reports whether the run belongs to a lesson or a game. Such a run must follow its plan, wherever its
+// inLesson reports whether the run belongs to a lesson. Such a run must follow its plan, wherever its
 // nodes run. If a tab is closed or sends wrong effects, the relay's engine continues without it. No node crashes when it
 // moves to another tab.
-func (r *run) inLessonOrGame() bool { return r.lesson != "" || r.game.Stage != frame.NoGame }
+func (r *run) inLesson() bool { return r.lesson != "" }
 
 // hasBegun reports whether the run has left the lobby.
 func (r *run) hasBegun() bool { return r.state != frame.Lobby }

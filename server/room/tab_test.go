@@ -599,3 +599,8 @@ func (l *lab) census() census {
 	}
 	return c
 }
+
+// node returns the first node of a tab, None if it has none.
+func (x *tab) node() consensus.NodeID {
+	return consensus.NodeID(1 + slices.IndexFunc(x.room.Seats, func(s frame.Seat) bool { return s.Member == x.joined.Member }))
+}

@@ -104,13 +104,9 @@ func (r *Room) questionStopTime() consensus.Time {
 	return stop
 }
 
-// clampToQuestion returns t, or the earlier time at which the World has to stop for a question or a game.
+// clampToQuestion returns t, or the earlier time at which the World has to stop for a question.
 func (r *Room) clampToQuestion(t consensus.Time) consensus.Time {
-	stop := r.questionStopTime()
-	if r.game.Stage.IsSecret() {
-		stop = r.game.Until
-	}
-	return min(t, max(stop, r.world.Now()))
+	return min(t, max(r.questionStopTime(), r.world.Now()))
 }
 
 // isAwaited reports whether the World waits for a member's answer.

@@ -280,7 +280,7 @@ func (r *Room) completeWork(now RealTime) bool {
 	if expectsEffects && !hasEffects {
 		s.continueWithoutTab()
 	}
-	if r.inLessonOrGame() || (s.tabBehind && !s.engineLost) {
+	if r.inLesson() || (s.tabBehind && !s.engineLost) {
 		r.keepInput(s, r.currentWork)
 	}
 	fx, tabIsWrong := r.verifyEffects(s, t, hasEffects)
@@ -381,9 +381,6 @@ func (r *Room) drainEvents() {
 	for i := range events {
 		r.log.Append(events[i])
 		r.updateQuestions(&events[i])
-		if r.game.Stage.IsSecret() {
-			r.addToNodeTraces(&events[i])
-		}
 		if r.stepping && isNotable(events[i].Kind) {
 			r.endStepping()
 		}

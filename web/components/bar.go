@@ -137,8 +137,6 @@ func SeatStatuses(p *page.Page) []scene.SeatStatus {
 		}
 		if !r.ShowsPast && s.State == frame.SeatGone {
 			mark.GoneLabel = texts.Get("room.mark-gone")
-		} else if r.Status.Game.IsSecret() { // without its events, the node looks as if it were down
-			mark.GoneLabel = texts.Get("game.secret")
 		}
 	}
 	return marks

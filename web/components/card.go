@@ -30,7 +30,6 @@ type Card struct {
 	RoomURL      string // the address for joining a room; set only before the room's run begins
 	Question     string
 	Table        [][3]string // the facts for a question, or the answers of a class
-	LieSettings  []Setting   // the lie that the traitor of a game tells each node
 	Answers      []Answer
 	AwaitsAnswer bool
 

@@ -32,12 +32,9 @@ func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
 	c.HasQuizLayout = role != live.RoleTeacher || p.Narrow // the card has the layout of the quiz
 	c.Card = Card{Page: p, Open: true, Heading: texts.Get("learn.title"), HidesNext: true}
 	c.adaptToRole(p, r)
-	switch {
-	case r.Status.Game != frame.NoGame:
-		c.adaptToGame(p, r)
-	case role.AnswersQuestions() && r.Status.State == frame.Lobby:
+	if role.AnswersQuestions() && r.Status.State == frame.Lobby {
 		c.Card.fillLobby(p, r)
-	default:
+	} else {
 		c.Card.fillClass(p, r)
 	}
 }

@@ -25,7 +25,6 @@
 //	card.go       a step of a lesson, or a question
 //	classroom.go  the questions of a live room, and its wall (the view for a projector)
 //	mine.go       the node that a member of a room runs
-//	game.go       the game "Who is it?"
 //	outages.go    why clients waited after a fault, in both runs, and with 100 other seeds
 //	transport.go  play, step, speed
 //	sharing.go    the dialog that offers the run to others

@@ -219,9 +219,6 @@ func (c *Rooms) fillNextRuns(p *page.Page) {
 	if status := &p.Room().Status; status.State == frame.Lobby && status.Title != "" { // the next run has been chosen already
 		c.NextRunDefaults = []Choice{{Title: p.RunTitle(status.Title), Chosen: true}}
 	}
-	if p.Player.ByzantineAlgorithm != "" {
-		c.NextRunDefaults = append(c.NextRunDefaults, Choice{Name: page.NextGame, Title: texts.Get("game.offer")})
-	}
 	groups := append(lessonGroups(p), scenarioGroup(p), algorithmGroup(p))
 	c.NextRunGroups = slices.DeleteFunc(groups, func(g ChoiceGroup) bool { return len(g.Choices) == 0 })
 }

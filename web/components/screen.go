@@ -114,8 +114,7 @@ func requestWorkerData(p *page.Page, panel page.Tab) {
 	if p.Player.Phase != player.Running {
 		return
 	}
-	isRunSecret := p.Room() != nil && p.Room().Status.Game.IsSecret()
-	if panel == page.TabInspect && !isRunSecret {
+	if panel == page.TabInspect {
 		s := p.Side()
 		s.RequestDetail(s.Selected.Node, s.Selected.Message)
 	}

@@ -88,10 +88,7 @@ func visibleFeed(p *page.Page) (lines []sideLine, hasOlder bool) {
 
 // emptyFeedNotice explains why the feed has no lines.
 func emptyFeedNotice(p *page.Page) string {
-	switch r := p.Room(); {
-	case r != nil && r.Status.Game.IsSecret():
-		return texts.Get("game.no-events")
-	case r != nil && r.WhyCannotPlay() != "":
+	if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
 		return r.StatusText()
 	}
 	return texts.Get(leaderlessKey(p.Side(), "why.empty"))

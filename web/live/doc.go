@@ -9,6 +9,5 @@
 //	load.go      requests that start another run, or fetch an earlier one
 //	question.go  the questions that the room asks
 //	results.go   the answers that the class has given
-//	game.go      the game "Who is it?"
 //	sentences.go the state of the room in sentences
 package live

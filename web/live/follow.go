@@ -90,7 +90,7 @@ func (r *Room) showNewEvents() {
 	}
 }
 
-// startShowingRun shows a newly received run at the relay's time. A game that has just ended plays from its start.
+// startShowingRun shows a newly received run at the relay's time.
 func (r *Room) startShowingRun() {
 	r.Phase = player.Running
 	r.ShowsPast = false
@@ -98,10 +98,6 @@ func (r *Room) startShowingRun() {
 	r.Playing = r.Status.State == frame.Playing
 	r.Show(r.relayTime())
 	r.FollowsCursor, r.NeedsRenderNow = true, true
-	if r.replayPending {
-		r.replayPending = false
-		r.PlayFromStart()
-	}
 }
 
 // updateFollowing must be called after the viewer has moved the cursor. At the relay's time, the cursor follows the

@@ -53,7 +53,6 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 		{"the room pauses", func() { r.Receive(paused) }, "at 50 of 50, live"},
 		{"a step back", func() { r.Step(-1) }, "at 20 of 50"},
 		{"back to the room", r.GoLive, "at 50 of 50, live"},
-		{"playback", r.PlayFromStart, "at 0 of 50, playing, moving"},
 		{"another run opens", func() { r.Frontier = 0; open(t, r) }, "at 30 of 30, live"},
 	} {
 		c.do()
@@ -66,20 +65,6 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 		expect(t, c.name, got, c.want)
 	}
 	expect(t, "requests to the relay", len(port.sent), 0)
-}
-
-func TestAGameIsPlayedBackOnce(t *testing.T) {
-	r, port := joined(anna, storage{})
-	over := class()
-	r.Status.Game, over.Game = frame.GameVote, frame.GameOver
-	r.Receive(over)
-	for _, playsBack := range []bool{true, false} {
-		open(t, r)
-		expect(t, "it is played back", r.T() == 0 && r.Playing, playsBack)
-	}
-	r.Restart()
-	r.AdvanceGame()
-	expect(t, "the requests", port.sent, []frame.Frame{frame.Conduct{Verb: frame.NewGame}, frame.Conduct{Verb: frame.NewGame}})
 }
 
 func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
@@ -187,8 +172,6 @@ func TestAGuestPausesOnlyForThemselves(t *testing.T) {
 		[]any{consensus.Time(30), false, false, view.Speed(view.SpeedMax), texts.Get("room.looks-back"), 0})
 	r.Status.Rights = frame.MayWatch
 	expect(t, "why they cannot try something in a copy", r.WhyCannotAct(), "")
-	r.Status.Game = frame.GameVote
-	expect(t, "why not during a game", r.WhyCannotAct(), texts.Get("game.no-acts"))
 }
 
 func TestAnEarlierEventOfTheLatestMomentIsThePast(t *testing.T) {

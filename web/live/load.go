@@ -14,13 +14,9 @@ func (r *Room) LoadLesson(name, script string) {
 	r.sendAsOwner(frame.Load{Script: script, Lesson: name})
 }
 
-// Restart starts the current run again from its beginning. In a game, it starts a new game.
+// Restart starts the current run again from its beginning.
 func (r *Room) Restart() {
-	if r.Status.Game != frame.NoGame {
-		r.NewGame()
-	} else {
-		r.LoadLesson(r.Status.Lesson, r.Sides[0].Script) // Lesson is "" if the room has none
-	}
+	r.LoadLesson(r.Status.Lesson, r.Sides[0].Script) // Lesson is "" if the room has none
 }
 
 // RequestRunLink asks the relay for a link to an earlier run of the room, and passes the link to done.

@@ -18,7 +18,7 @@ func (r *Room) isForMember(q *frame.Question, member uint32) bool {
 	switch q.Kind {
 	case frame.QuestionWillAccept:
 		return nodes.Has(q.Node)
-	case frame.QuestionFromLesson, frame.QuestionWhoLies:
+	case frame.QuestionFromLesson:
 		return true
 	}
 	return nodes == consensus.NodeSet{}
@@ -147,13 +147,10 @@ func (r Role) AnswersQuestions() bool { return r == RoleNode || r == RolePupil }
 
 // Role returns the role of this tab.
 func (r *Room) Role() Role {
-	asksNothing := r.Questions.Mode == frame.AsksNever && r.Status.Game == frame.NoGame
 	switch {
 	case r.IsProjector:
 		return RoleProjector
-	case r.Status.Game != frame.NoGame && r.IsOwner():
-		return RoleTeacher
-	case !r.HasStatus || asksNothing:
+	case !r.HasStatus || r.Questions.Mode == frame.AsksNever:
 		return RoleNone
 	case r.MyNode() != consensus.None:
 		return RoleNode

@@ -73,9 +73,6 @@ func (r *Room) AssignNode(node consensus.NodeID, memberNumber string) {
 // requestNode asks for the node that the visitor chose when joining, or else for the first free one. If moving a node
 // to this tab would crash it, requestNode asks only for a node that the visitor chose.
 func (r *Room) requestNode() {
-	if r.Status.Game > frame.GameLobby { // the game has assigned all nodes
-		return
-	}
 	if i := int(r.WantedNode) - 1; i >= 0 && i < len(r.Status.Seats) {
 		holder := r.Status.Seats[i].Member
 		if holder == 0 {

@@ -60,8 +60,6 @@ func (r *Room) WhyCannotAct() string {
 	lacksNodeToControl := r.Status.Rights == frame.MayControlNode && r.MyNode() == consensus.None
 	mayOnlyWatch := r.Status.Rights == frame.MayWatch || lacksNodeToControl
 	switch {
-	case r.Status.Game.IsSecret():
-		return texts.Get("game.no-acts")
 	case r.ShowsPast:
 		return ""
 	case !r.IsConnected():

@@ -43,7 +43,6 @@ type Room struct {
 
 	Results Results // the answers in all runs; only owners have them
 
-	replayPending   bool   // the game has just ended: its run plays from the start once it has been received
 	tokenIsBorrowed bool   // Token belongs to another tab of this browser, which may still be open
 	joinRequest     uint32 // the request number of the latest Join; 0 if none was sent yet
 	storage         player.Storage
@@ -224,7 +223,6 @@ func (r *Room) handleRoom(f frame.Room) {
 	if !isFirstState && f.RunNumber != before.RunNumber {
 		r.Questions = frame.Questions{Mode: r.Questions.Mode} // the rest belongs to the previous run
 	}
-	r.replayPending = f.Game == frame.GameOver && (r.replayPending || before.Game.IsSecret())
 	if r.hasLostOwner(before.Members) {
 		r.forgetOwnerKey()
 	}
@@ -328,9 +326,9 @@ func (r *Room) PresentCount() (n int) {
 }
 
 // NodesCrashWithTab reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not
-// crash in the lobby, or during a lesson or a game, whose run must follow its plan.
+// crash in the lobby, or during a lesson, whose run must follow its plan.
 func (r *Room) NodesCrashWithTab() bool {
-	return r.Status.State != frame.Lobby && r.Status.Lesson == "" && r.Status.Game == frame.NoGame
+	return r.Status.State != frame.Lobby && r.Status.Lesson == ""
 }
 
 // Leave ends this tab's membership of the room. In the lobby, its nodes become free again. After the start they may

@@ -93,26 +93,23 @@ func TestWhatTheRelayIsAskedFor(t *testing.T) {
 		do   func(*Room)
 		want frame.Frame // nil: a notice says why nothing is sent
 	}{
-		"give":             {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.GiveSeat, Node: 1, Member: cleo}},
-		"give to nobody":   {anna, func(r *Room) { r.AssignNode(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
-		"hurry":            {anna, func(r *Room) { r.SetSkipQuietTime(true) }, frame.Conduct{Verb: frame.SetSkipIdle, Value: 1}},
-		"no hurry":         {anna, func(r *Room) { r.SetSkipQuietTime(false) }, frame.Conduct{Verb: frame.SetSkipIdle}},
-		"speed":            {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
-		"pause":            {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
-		"play":             {anna, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
-		"a guest plays":    {ben, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, nil},
-		"a guest's speed":  {ben, func(r *Room) { r.SetSpeed(1) }, nil},
-		"a guest's quiz":   {ben, func(r *Room) { r.SetQuestionMode(frame.AsksWithoutWaiting) }, nil},
-		"load offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
-		"give offline":     {anna, func(r *Room) { r.Connection.State = frame.Lost; r.AssignNode(1, "3") }, nil},
-		"a step":           {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
-		"a guest's step":   {ben, func(r *Room) { r.Step(1) }, nil},
-		"a guest's game":   {ben, (*Room).NewGame, nil},
-		"the game goes on": {anna, func(r *Room) { r.Status.Game = frame.GameTraitorChosen; r.AdvanceGame() }, frame.Conduct{Verb: frame.NextGameStage}},
-		"a lie":            {ben, func(r *Room) { r.SetLie(consensus.Invent, 3) }, frame.NewActLine(scenario.NewLiar(2, consensus.Invent, consensus.SetOf(3)))},
-		"a lesson again":   {anna, func(r *Room) { r.Status.Lesson, r.Sides[0].Script = "stop", "nodes 3"; r.Restart() }, frame.Load{Script: "nodes 3", Lesson: "stop"}},
-		"an earlier run":   {ben, func(r *Room) { r.RequestRunLink(7, nil) }, frame.GetRun{Number: 7}},
-		"leave the lobby":  {ben, func(r *Room) { r.Status.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"give":            {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.GiveSeat, Node: 1, Member: cleo}},
+		"give to nobody":  {anna, func(r *Room) { r.AssignNode(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"hurry":           {anna, func(r *Room) { r.SetSkipQuietTime(true) }, frame.Conduct{Verb: frame.SetSkipIdle, Value: 1}},
+		"no hurry":        {anna, func(r *Room) { r.SetSkipQuietTime(false) }, frame.Conduct{Verb: frame.SetSkipIdle}},
+		"speed":           {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
+		"pause":           {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
+		"play":            {anna, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
+		"a guest plays":   {ben, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, nil},
+		"a guest's speed": {ben, func(r *Room) { r.SetSpeed(1) }, nil},
+		"a guest's quiz":  {ben, func(r *Room) { r.SetQuestionMode(frame.AsksWithoutWaiting) }, nil},
+		"load offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
+		"give offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.AssignNode(1, "3") }, nil},
+		"a step":          {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
+		"a guest's step":  {ben, func(r *Room) { r.Step(1) }, nil},
+		"a lesson again":  {anna, func(r *Room) { r.Status.Lesson, r.Sides[0].Script = "stop", "nodes 3"; r.Restart() }, frame.Load{Script: "nodes 3", Lesson: "stop"}},
+		"an earlier run":  {ben, func(r *Room) { r.RequestRunLink(7, nil) }, frame.GetRun{Number: 7}},
+		"leave the lobby": {ben, func(r *Room) { r.Status.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
 	} {
 		r, port := joined(c.me, storage{})
 		c.do(r)
@@ -325,11 +322,8 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 		"any node":                 {0, func(*frame.Room) {}, nil, texts.Get("room.late")},
 		"any node in a lesson":     {0, func(f *frame.Room) { f.Lesson = "stop" }, anyNode, ""},
 		"a node that is gone":      {4, func(f *frame.Room) { f.State = frame.Lobby }, anyNode, ""},
-		"any node before a game":   {0, func(f *frame.Room) { f.Game = frame.GameLobby }, anyNode, ""},
 		"a full room":              {0, func(f *frame.Room) { f.Seats = full }, nil, texts.Get("room.all-taken")},
 		"a full lesson":            {0, func(f *frame.Room) { f.Seats, f.Lesson = full, "stop" }, nil, ""},
-		"before a game":            {1, func(f *frame.Room) { f.Game = frame.GameLobby }, first, ""},
-		"during a game":            {1, func(f *frame.Room) { f.Game = frame.GameTraitorChosen }, nil, ""},
 	} {
 		port, state := new(relay), class()
 		r := New(player.New([]player.Port{port}), storage{}, "abc")
@@ -368,18 +362,6 @@ func TestOnlyANewKeyEndsTheOldPlace(t *testing.T) {
 		StoreOwnerKey(kept, "abc", key)
 		if kept[tabTokenPrefix+"abc"] != token || findToken(kept, memberTokenList, "abc") != token || kept[ownerKeyList] != "abc "+key {
 			t.Errorf("with the %s key the browser keeps %v", key, kept)
-		}
-	}
-}
-
-func TestAGameIsPlayedBackOnlyForThoseWhoSawItEnd(t *testing.T) {
-	for before, want := range map[frame.Game]bool{frame.GameVote: true, frame.GameOver: false, frame.NoGame: false} {
-		r, _ := joined(cleo, storage{})
-		over := class()
-		r.Status.Game, over.Game = before, frame.GameOver
-		r.Receive(over)
-		if r.Receive(over); r.replayPending != want {
-			t.Errorf("after stage %d it is played back: %t", before, r.replayPending)
 		}
 	}
 }
@@ -506,8 +488,6 @@ func TestRoles(t *testing.T) {
 	}{
 		{ben, func(r *Room) { r.IsProjector = true }, RoleProjector},
 		{ben, func(r *Room) { r.HasStatus = false }, RoleNone},
-		{ben, func(r *Room) { r.Status.Game, r.Questions.Mode = frame.GameTraitorChosen, frame.AsksNever }, RoleNode},
-		{anna, func(r *Room) { r.Status.Game, r.Status.Seats[0].Member = frame.GameTraitorChosen, anna }, RoleTeacher},
 		{anna, func(r *Room) { r.Status.Seats[0].Member = anna }, RoleNode},
 	} {
 		r, _ := joined(c.me, storage{})

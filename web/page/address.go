@@ -197,10 +197,6 @@ func (p *Page) ToggleShare() {
 		p.Share.IsOpen = false
 		return
 	}
-	if r := p.Room(); r != nil && r.Status.Game.IsSecret() { // this tab has only a part of the run
-		p.Player.Fail(texts.Get("game.no-events"))
-		return
-	}
 	p.Pause()
 	p.Player.RoundCursor() // the link contains the current moment
 	p.Popover = Popover{}

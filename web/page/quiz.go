@@ -1,7 +1,6 @@
 package page
 
 import (
-	"parley/consensus/frame"
 	"parley/web/lesson"
 	"parley/web/player"
 	"parley/web/texts"
@@ -138,8 +137,7 @@ func (p *Page) PressCardNext() {
 }
 
 // PressCardBack handles the back button of the card. It goes to the previous step of a lesson, or ends the quiz.
-// In a room it plays a finished game back, leaves the wall (the projector's view), or switches between the member's node
-// and the cluster.
+// In a room it leaves the wall (the projector's view), or switches between the member's node and the cluster.
 func (p *Page) PressCardBack() {
 	switch l, r := p.Lesson(), p.Room(); {
 	case l != nil:
@@ -149,8 +147,6 @@ func (p *Page) PressCardBack() {
 	case r.IsProjector:
 		r.IsProjector = false
 		p.SeesCluster = false
-	case r.Status.Game == frame.GameOver:
-		r.PlayFromStart()
 	default:
 		p.SeesCluster = !p.SeesCluster
 	}

@@ -62,9 +62,6 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 	}
 	mode.updateLesson(f)
 	mode.recordResults()
-	if room.Status.Game.IsSecret() {
-		p.Share.IsOpen = false
-	}
 	mode.selectOwnNode()
 	stillInRoom := p.Room() == room // the frame may have made the page leave the room
 	mode.keepAwake(stillInRoom && room.IsConnected() && room.Status.State == frame.Playing)
@@ -117,7 +114,7 @@ func (mode *roomMode) selectOwnNode() {
 	r := mode.room
 	id := r.MyNode()
 	hasStarted := r.Phase == player.Running && r.Status.State != frame.Lobby
-	if mode.ownNodeSelected || id == consensus.None || !hasStarted || r.Status.Game.IsSecret() {
+	if mode.ownNodeSelected || id == consensus.None || !hasStarted {
 		return
 	}
 	mode.ownNodeSelected = true

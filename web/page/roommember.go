@@ -71,13 +71,11 @@ func uniqueMemberName(r *live.Room) string {
 	return shortName
 }
 
-// doMemberAction does the action of this member's role. In a game, it advances the game. Otherwise the teacher continues
-// the lesson, a member with a node crashes or restarts it, and other members write a value.
+// doMemberAction does the action of this member's role. The teacher continues the lesson, a member with a node
+// crashes or restarts it, and other members write a value.
 func (p *Page) doMemberAction() {
 	r := p.Room()
 	switch {
-	case r.Status.Game != frame.NoGame:
-		r.AdvanceGame()
 	case r.Role() == live.RoleTeacher:
 		p.StartNextRun()
 	case r.MyNode() != consensus.None:

@@ -41,23 +41,12 @@ func (p *Page) RoomQuestion(roomQuestion *frame.Question) lesson.Question {
 		}
 	case frame.QuestionWhoLeads:
 		question = mode.leaderQuestion(roomQuestion.Term)
-	case frame.QuestionWhoLies:
-		question = mode.liarQuestion()
 	}
 	question.RightKey = ""
 	if !roomQuestion.Open && roomQuestion.Right != frame.Undecidable {
 		question.RightKey = ChoiceKey(roomQuestion.Right) // the relay's answer follows the rules, even if the node lied
 	}
 	return question
-}
-
-// liarQuestion returns the question of which node lies.
-func (mode *roomMode) liarQuestion() lesson.Question {
-	q := lesson.Question{Text: texts.Get("game.question")}
-	for i := range mode.room.Status.Seats {
-		q.Options = append(q.Options, mode.nodeOption(consensus.NodeID(i+1)))
-	}
-	return q
 }
 
 // nodeOption returns a node as an answer to a question.

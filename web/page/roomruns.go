@@ -10,20 +10,17 @@ import (
 // The values of the list from which an owner chooses the next run. Any other value is the name of a scenario.
 const (
 	NextSameRun         = "again"      // the current run, from its beginning
-	NextGame            = "game:"      // the game "Who is it?"
 	NextLessonPrefix    = "lesson:"    // followed by the name of a lesson
 	NextAlgorithmPrefix = "algorithm:" // followed by the name of an algorithm
 )
 
 // LoadNextRun begins another run for everybody in the room: a scenario that comes with Parley, a lesson,
-// an algorithm on a new cluster, NextGame or NextSameRun.
+// an algorithm on a new cluster, or NextSameRun.
 func (p *Page) LoadNextRun(name string) {
 	switch r := p.Room(); name {
 	case "":
 	case NextSameRun:
 		r.Restart()
-	case NextGame:
-		r.NewGame()
 	default:
 		if name, ok := strings.CutPrefix(name, NextLessonPrefix); ok {
 			p.loadLesson(name, false /* playAtOnce */)

@@ -214,7 +214,7 @@ type SeatStatus struct {
 	PersonName string // "" if the relay runs the node
 	IsLocal    bool   // this tab runs the node
 	AwayLabel  string // shown while the node's tab is disconnected; otherwise ""
-	GoneLabel  string // shown after the node's tab was closed, or while a game hides the node; otherwise ""
+	GoneLabel  string // shown after the node's tab was closed; otherwise ""
 }
 
 // drawTitle writes the title in the corner.

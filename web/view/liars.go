@@ -1,10 +1,6 @@
 package view
 
 import (
-	"cmp"
-	"slices"
-	"strings"
-
 	"parley/consensus"
 	"parley/consensus/trace"
 	"parley/web/texts"
@@ -215,47 +211,4 @@ func (run *Run) provenLiarsSentence(at Cursor) string {
 		return texts.Count("status.guilty", proven.Len(), "names", run.Names(proven))
 	}
 	return ""
-}
-
-// ReceivedValues returns what a node has received since the last command of a client. The result has two texts for each
-// sender: the values that it proposed, and the values that it voted for.
-func (run *Run) ReceivedValues(at Cursor, id consensus.NodeID) [][2]string {
-	values := run.collectReceivedValues(at, id)
-	joined := make([][2]string, len(values))
-	for i := range values {
-		for column, list := range values[i] {
-			slices.Reverse(list)
-			joined[i][column] = cmp.Or(strings.Join(list, ", "), "–")
-		}
-	}
-	return joined
-}
-
-// collectReceivedValues returns the values for ReceivedValues as lists without duplicates, the latest value first.
-func (run *Run) collectReceivedValues(at Cursor, id consensus.NodeID) [][2][]string {
-	const proposalColumn, voteColumn = 0, 1
-	statementRule, _ := run.protocol().Rule(run.protocol().Byzantine.StatementRule)
-	values := make([][2][]string, run.Setup.Nodes)
-	for i := at.Events - 1; i >= 0 && run.Event(i).Kind != trace.Invoke; i-- {
-		e := run.Event(i)
-		if e.Kind != trace.Rule || e.Rule != statementRule || e.Node != id {
-			continue
-		}
-		signer := e.A
-		if signer < 1 || int(signer) > len(values) {
-			continue
-		}
-		value := run.shortEntryText(e.Peer, e.B)
-		if e.Sub >= consensus.PrevoteNil {
-			value = texts.Get("game.nil")
-		}
-		column := voteColumn
-		if e.Sub == consensus.Proposal {
-			column = proposalColumn
-		}
-		if list := &values[signer-1][column]; !slices.Contains(*list, value) {
-			*list = append(*list, value)
-		}
-	}
-	return values
 }

@@ -164,9 +164,6 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 		line, _ := s.LastRefusal(at, consensus.SetOf(p.Node))
 		return line.Text
 	},
-	"heard": func(s *view.Run, at view.Cursor, p view.Pick) string {
-		return list(s.ReceivedValues(at, p.Node), "; ", func(h [2]string) string { return h[0] + " / " + h[1] })
-	},
 	"clients": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		h := s.ClientHistory(at, 9)
 		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.GivenUp, h.LostWrites, view.FormatDuration(h.LongestOutage), h.Verdict) +

@@ -75,10 +75,9 @@ type View struct {
 	Head       frame.Head
 	Questions  frame.Questions
 
-	Actions           []frame.Did       // the actions that the room has added to the run
-	SeenNodes         consensus.NodeSet // the nodes of which the run has events
-	ClientAnswerCount int               // answers that the simulated clients have received in the run
-	OpenCount         int               // how often the run was sent from its beginning
+	Actions           []frame.Did // the actions that the room has added to the run
+	ClientAnswerCount int         // answers that the simulated clients have received in the run
+	OpenCount         int         // how often the run was sent from its beginning
 	DisconnectCount   int
 	Errors            []string // reported by the tab
 
@@ -408,14 +407,11 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 		case frame.Opened:
 			v.Opened = f
 			v.Actions = nil
-			v.SeenNodes = consensus.NodeSet{}
 			v.ClientAnswerCount = 0
 			v.OpenCount++
 		case frame.Events:
 			for i := range f.Events {
-				if id := f.Events[i].Node; id.IsNode() {
-					v.SeenNodes.Add(id)
-				} else if f.Events[i].Kind == trace.Answer {
+				if e := &f.Events[i]; e.Kind == trace.Answer && !e.Node.IsNode() {
 					v.ClientAnswerCount++
 				}
 			}

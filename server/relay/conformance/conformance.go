@@ -52,7 +52,6 @@ func Run(t *testing.T, r Relay) {
 		{"a run that outgrows its room", testOversizedRun},
 		{"sent away", testRemovedMember},
 		{"five tabs", testFiveTabs},
-		{"a game", testGame},
 		{"the end of a room", testEndingRoom},
 		{"misbehaving", testMisbehaving},
 		{"flooding", testFlooding},

@@ -401,34 +401,3 @@ func (c *classroom) restartAfterAMissedQuestion() {
 		c.Errorf("after a restart, the room waits for %+v again", guest)
 	}
 }
-
-// testGame checks that a player of "Who is it?" gets the events of one node, and the owner none, until the game is over.
-func testGame(t *testing.T, r Relay) {
-	c := r.openClassroom(t, 3, defaultScript)
-	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NewGame})
-	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage}) // the roles are dealt
-	c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage}) // the first turn
-	for i := range c.bots {
-		v := c.waitUntil(i, func(v *bot.View) bool { return v.Room.Game.Turn() == 1 && v.Head.Time >= 50*consensus.Millisecond })
-		var ownNodes consensus.NodeSet
-		for k, seat := range v.Room.Seats {
-			if seat.Member == v.Joined.Member {
-				ownNodes.Add(consensus.NodeID(k + 1))
-			}
-		}
-		wantNodes := 1
-		if i == ownerBot {
-			wantNodes = 0 // the owner does not play
-		}
-		if v.SeenNodes != ownNodes || ownNodes.Len() != wantNodes || len(v.Actions) > 0 {
-			t.Errorf("bot %d runs %v, and has events of %v and the actions %+v", i+1, ownNodes, v.SeenNodes, v.Actions)
-		}
-	}
-	const firstTurn = frame.GameTraitorChosen + 1
-	for range frame.GameOver - firstTurn {
-		c.mustDo(ownerBot, frame.Conduct{Verb: frame.NextGameStage})
-	}
-	for i := range c.bots {
-		c.waitUntil(i, func(v *bot.View) bool { return v.SeenNodes.Len() == len(v.Room.Seats) })
-	}
-}

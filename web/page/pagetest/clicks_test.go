@@ -104,7 +104,6 @@ var beginnings = []func(v *crowd){
 	(*crowd).openFramedLesson,
 	func(v *crowd) { v.openClass("") },
 	func(v *crowd) { v.openClass(page.NextLessonPrefix + v.anyLesson()) },
-	func(v *crowd) { v.openClass(v.anyWord(page.NextGame + " " + page.NextEngines)) },
 }
 
 func (v *crowd) anyScenario() string { return "s=" + anyOf(v.internet, library.All()).Name }

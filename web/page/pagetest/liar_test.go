@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
 	"parley/web/components"
 	"parley/web/page"
 )
@@ -69,42 +68,4 @@ func TestRaftBesideTendermint(t *testing.T) {
 		a, b := p.figure(key)
 		expect(t, key, [2]string{a, b}, want)
 	}
-}
-
-func TestTheEmptyFeedOfAGameSaysThatEventsAreSecret(t *testing.T) {
-	r := newRelay()
-	r.room.Game = frame.GameTraitorChosen + 1
-	p, _ := inRoom(t, r)
-	r.owns()
-	run := &p.Side().Run
-	r.say(frame.Opened{Protocol: *run.Protocol, Machine: *run.Machine, Setup: run.Setup}, frame.Head{}) // without any event
-	expect(t, "the feed", p.Screen().Why.Notice, "The events are secret until the game is over.")
-}
-
-func TestCardsOfAGame(t *testing.T) {
-	r := newRelay()
-	r.script = "engine tendermint\nnodes 4\nclients 1\noff tendermint.gossip\nat 0s lie n1 two-faced to n4\nat 1ms request c1 via n1: set a blue\n"
-	r.room.Seats, r.room.Game = []frame.Seat{{Member: 2}, {}, {}, {Member: r.me}}, frame.GameTraitorChosen+1
-	p, _ := inRoom(t, r)
-	r.run(100 * ms)
-	p.play(20 * second)
-	c := p.Screen()
-	if !c.Mine.Shown || c.Card.Title != "Turn 1 of 4" || len(c.Card.LieSettings) > 0 || len(c.Card.Table) != 5 {
-		t.Fatalf("the card of an honest player is %+v", c.Card)
-	}
-	expect(t, "the liar", c.Card.Table[1], [3]string{"N1 Ben", "“red”", "“red”"})
-	expect(t, "an honest node", c.Card.Table[2], [3]string{"N2", "–", "a=blue"})
-
-	r.say(frame.Questions{IsTraitor: true})
-	p.acted(func() { p.Screen().Card.LieSettings[1].Set("silent") })
-	p.play(second)
-	expect(t, "the traitor's choice", p.Side().Node(4).Lies.To(2), consensus.Silent)
-
-	r.owns()
-	p.acted(p.PressCardNext)
-	expect(t, "the teacher's button", r.asked[len(r.asked)-1].Verb, frame.NextGameStage)
-
-	r.change(func(room *frame.Room) { room.Game = frame.GameOver })
-	r.say(frame.Questions{List: []frame.Question{{Number: 1, Kind: frame.QuestionWhoLies, Right: 1, Given: []frame.MemberAnswer{{Member: 2, Choice: 4}, {Member: 3, Choice: 1}}}}})
-	expect(t, "after a tie", p.Screen().Card.Paragraphs[0][2].Text, ", and has got away.")
 }

@@ -266,7 +266,6 @@ func TestTheWordsOfTheQuestionsOfARoom(t *testing.T) {
 		{frame.Question{Kind: frame.QuestionFromLesson, Index: 7}, ""}, // the run has not reached it
 		{frame.Question{Kind: frame.QuestionFromLesson, Index: 9}, ""},
 		{frame.Question{Kind: frame.QuestionWhoLeads, Term: 2, Right: 4, Open: true}, "Who wins the election of term 2? | N1 | N2 Ben | N3 | N4 | N5 | Nobody"},
-		{frame.Question{Kind: frame.QuestionWhoLies, Right: 2}, "Who is the traitor? | N1 | *N2 Ben | N3 | N4 | N5"},
 		{frame.Question{Kind: frame.QuestionWillSurvive, Node: 3, Index: 2, Client: consensus.Client(1), Seq: 1, Right: frame.Yes}, "The leader N3 has crashed. It had not committed x=1. Will the next leader have it? | *Yes | No"},
 	} {
 		expect(t, fmt.Sprintf("%+v", c.asked), words(p.RoomQuestion(&c.asked)), c.want)
@@ -296,8 +295,8 @@ func TestTheResultsHaveOnlyQuestionsThatWereAnswered(t *testing.T) {
 		vote,
 		{Number: 2, Kind: frame.QuestionWhoLeads, Term: 1, Right: 1},
 		{Number: 3, Kind: frame.QuestionFromLesson, Index: 1, Given: vote.Given}, // the page does not have the lesson
-		{Number: 4, Kind: frame.QuestionWhoLies, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
+		{Number: 4, Kind: frame.QuestionWhoLeads, Term: 1, Right: 2, Given: []frame.MemberAnswer{{Member: 1, Choice: 1}}},
 	}})
 	expect(t, "the results", fmt.Sprint(p.Room().Results),
-		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}]} {1 4 Who is the traitor? N2 Ben [{1 Anna N1}]}]")
+		"[{1 1 Does N2 agree to RequestVote from N1 (term 1)? Yes [{2 Ben No}]} {1 4 Who wins the election of term 1? N2 [{1 Anna N1}]}]")
 }

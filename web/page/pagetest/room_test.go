@@ -14,7 +14,6 @@ import (
 	"parley/web/components"
 	"parley/web/page"
 	"parley/web/player"
-	"parley/web/texts"
 	"parley/web/view"
 )
 
@@ -600,12 +599,9 @@ func TestAWallKeepsAPlaceOfItsOwn(t *testing.T) {
 }
 
 func TestTheOwnNodeIsSelectedWhenTheRunStarts(t *testing.T) {
-	for _, c := range []struct {
-		game        frame.Game
-		chosen, own consensus.NodeID
-	}{{frame.NoGame, 0, 3}, {frame.NoGame, 1, 1}, {frame.GameTraitorChosen, 0, 0}} {
+	for _, c := range []struct{ chosen, own consensus.NodeID }{{0, 3}, {1, 1}} {
 		r := newRelay()
-		r.room.Game, r.room.Seats[2] = c.game, frame.Seat{Member: r.me, State: frame.SeatInTab}
+		r.room.Seats[2] = frame.Seat{Member: r.me, State: frame.SeatInTab}
 		p, _ := visit(t, r, storage{"run.room.abc": "secret"})
 		expect(t, "the selection in the lobby", p.Side().Selected.Node, consensus.None)
 		p.ChooseNode(c.chosen)
@@ -677,14 +673,6 @@ func TestAnOwnerOpensEarlierRunsAndChoosesTheNext(t *testing.T) {
 	p.acted(func() { p.LoadNextRun(page.NextAlgorithmPrefix + "synod") })
 	contains(t, "the next run", strings.Join(r.loads, ""), "engine synod")
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
-	p.acted(func() { p.LoadNextRun(page.NextGame) })
-	expect(t, "the request for a game", fmt.Sprint(r.verbs()), fmt.Sprint([]frame.Verb{frame.NewGame}))
-
-	r.run(100 * ms)
-	p.GoLive()
-	r.change(func(room *frame.Room) { room.Game = frame.GameOver })
-	p.PressCardBack()
-	expect(t, "the game is played back", p.moment(), "0 of 100, playing")
 }
 
 func TestAMemberSeesOnlyTheirOwnWrites(t *testing.T) {
