@@ -154,10 +154,8 @@ func (o *serveOptions) openRooms(
 	httpConfig := roomhttp.Config{
 		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
 		Address: o.siteAddress(), Client: o.visitorOf, CreateLimit: &o.newRoomLimit,
+		GuessLimit: &visitor.Limit{Burst: 100, Every: 10 * time.Second},
 	}
-	guessesPerVisitor := &visitor.Limit{Burst: 100, Every: 10 * time.Second} // of the short codes of rooms
-	wrongGuessesInTotal := &visitor.Limit{Burst: 2000, Every: time.Second}
-	httpConfig.LimitGuesses(guessesPerVisitor, wrongGuessesInTotal)
 	h, err = roomhttp.New(httpConfig)
 	return rooms, h, err
 }

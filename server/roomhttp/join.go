@@ -12,22 +12,6 @@ import (
 	"parley/server/visitor"
 )
 
-// wrongCodeCost is how many tries a wrong code counts for while the total limit of LimitGuesses is exceeded.
-const wrongCodeCost = 10
-
-// LimitGuesses sets GuessLimit and OnWrongCode. perClient counts the tries of each client, and total counts the wrong
-// codes of all clients. When total is exceeded, a wrong code costs its client more tries. Nobody is refused because of
-// total, since an attacker could then keep a class out.
-func (c *Config) LimitGuesses(perClient, total *visitor.Limit) {
-	c.GuessLimit = perClient
-	c.OnWrongCode = func(client string) {
-		const allClients = ""
-		if wait := total.Take(allClients); wait > 0 {
-			perClient.Spend(client, wrongCodeCost-1) // serveJoin has counted one try already
-		}
-	}
-}
-
 // ipv6LoopbackClient is the name that package visitor gives to the address ::1: its network.
 const ipv6LoopbackClient = "::/56"
 
@@ -50,9 +34,6 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 	id, err := h.config.Rooms.FindByCode(r.Context(), code)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		if h.config.OnWrongCode != nil {
-			h.config.OnWrongCode(h.config.Client(r))
-		}
 		h.serveCodeForm(w, r, http.StatusNotFound, "No room has this code now. Compare it with the code that your teacher shows.")
 	case err != nil:
 		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")

@@ -37,44 +37,23 @@ func TestJoin(t *testing.T) {
 	}
 }
 
-// Short codes cannot be tried one after the other. While many addresses guess, each gets fewer tries, and a class with
-// the right code still joins.
+// A client can try only a few short codes. After that, not even the right one is confirmed, but other clients still join.
 func TestGuessing(t *testing.T) {
 	now := func() time.Time { return time.Unix(0, 0) }
-	config := Config{Client: visitor.ClientByForwardedFor}
-	config.LimitGuesses(&visitor.Limit{Burst: 30, Every: time.Minute, Now: now}, &visitor.Limit{Burst: 30, Every: time.Minute, Now: now})
-	h := mounted(t, config)
+	h := mounted(t, Config{Client: visitor.ClientByForwardedFor, GuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now}})
 	for _, c := range []struct {
-		client, code  string
-		tries, status int
-	}{{"192.0.2.1", "BBBBBB", 30, 404}, {"198.51.100.2", "BBBBBB", 3, 404}, {"203.0.113.3", frame.Code(testID), 30, 303}} {
-		for i := range c.tries {
+		client, code string
+		status       int
+	}{{"192.0.2.1", "BBBBBB", 404}, {"203.0.113.3", frame.Code(testID), 303}} {
+		for i := range 30 {
 			if w := ask(h, "GET", "/join?code="+c.code, "", "X-Forwarded-For", c.client); w.Code != c.status {
 				t.Fatalf("try %d of %s: %d", i+1, c.client, w.Code)
 			}
 		}
-		if w := ask(h, "GET", "/join?code="+c.code, "", "X-Forwarded-For", c.client); w.Code != 429 || w.Header().Get("Retry-After") != "60" {
+		w := ask(h, "GET", "/join?code="+frame.Code(testID), "", "X-Forwarded-For", c.client)
+		if w.Code != 429 || w.Header().Get("Retry-After") != "60" {
 			t.Errorf("one try too many of %s: %d", c.client, w.Code)
 		}
-	}
-}
-
-// A wrong code also counts ten times for a client who has only one try left.
-func TestGuessingSlowly(t *testing.T) {
-	clock := time.Unix(0, 0)
-	now := func() time.Time { return clock }
-	config, total := Config{Client: visitor.ClientByForwardedFor}, &visitor.Limit{Burst: 1, Every: 24 * time.Hour, Now: now}
-	config.LimitGuesses(&visitor.Limit{Burst: 1, Every: time.Minute, Now: now}, total)
-	total.Take("")
-	h, guesses := mounted(t, config), 0
-	for range 60 {
-		if ask(h, "GET", "/join?code=BBBBBB", "", "X-Forwarded-For", "192.0.2.1").Code == 404 {
-			guesses++
-		}
-		clock = clock.Add(time.Minute)
-	}
-	if guesses != 60/wrongCodeCost {
-		t.Errorf("a client has made %d guesses in an hour", guesses)
 	}
 }
 

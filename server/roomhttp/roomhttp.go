@@ -68,8 +68,6 @@ type Config struct {
 	CreateLimit visitor.Limiter
 	// GuessLimit limits how often a client may try a short code; nil means no limit.
 	GuessLimit visitor.Limiter
-	// OnWrongCode is called when a client has tried a code that no room has. It may be nil. See LimitGuesses.
-	OnWrongCode func(client string)
 	// Sites returns the addresses of the site for other devices. It is called when a visitor has used an address that
 	// only this machine can reach. It may be nil.
 	Sites func() []string

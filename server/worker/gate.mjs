@@ -4,11 +4,13 @@ import api from "./api/worker.mjs";
 import index from "./index.html";
 import embed from "./embed.html";
 import { cachedPicture, cachePicture } from "./pictures.mjs";
-import { Turns } from "./turns.mjs";
 
-// Pictures and files of runs take tens of megabytes. They have one place of their own, so no class waits for them.
-const fileTurns = new Turns(1, 1), otherTurns = new Turns(3, 2);
-const filePath = /^\/s\/.*\./;
+// waitMaxMs is how long a request waits for an instance. waitingMax requests may wait, and visitorWaitingMax of one visitor.
+const waitMaxMs = 25_000, waitingMax = 1024, visitorWaitingMax = 128;
+
+// The runtime may cancel a request without notice. So a place is free again after placeMaxMs, and waiting requests look
+// for such places every checkMs.
+const placeMaxMs = 12_000, checkMs = 2000;
 
 // objectMaxMs is how long an instance waits for the object of a room.
 const objectMaxMs = 10_000;
@@ -25,6 +27,54 @@ const bodyMaxMs = 15_000, answerMaxMs = 60_000;
 // Bodies and answers up to these sizes in bytes are always taken. Larger ones share a budget.
 const smallBodyMax = 8 << 10, smallAnswerMax = 128 << 10;
 
+// Semaphore lets a few requests work at once. The others wait in a queue.
+class Semaphore {
+  #placesMax;
+  #working = new Set();
+  #waiting = [];
+
+  constructor(placesMax) {
+    this.#placesMax = placesMax;
+  }
+
+  // run calls work when a place is free, and returns its result. It returns null if the queue is full, or after waitMaxMs.
+  async run(visitor, work) {
+    this.#admit();
+    const isOwn = (request) => request.visitor === visitor;
+    if (this.#waiting.length >= waitingMax || this.#waiting.filter(isOwn).length >= visitorWaitingMax) return null;
+    const { promise: isAdmitted, resolve } = Promise.withResolvers();
+    const request = { visitor, until: Date.now() + waitMaxMs, resolve };
+    const checker = setInterval(() => this.#admit(), checkMs);
+    this.#waiting.push(request);
+    this.#admit();
+    try {
+      return (await isAdmitted) ? await work() : null;
+    } finally {
+      clearInterval(checker);
+      this.#working.delete(request);
+      this.#waiting.sort((a, b) => isOwn(a) - isOwn(b)); // otherwise one visitor's backlog would keep all others out
+      this.#admit();
+    }
+  }
+
+  // #admit removes the requests whose time is up, and gives the free places to the first ones that wait.
+  #admit() {
+    const now = Date.now();
+    for (const request of this.#working) if (now > request.until) this.#working.delete(request);
+    for (const request of this.#waiting) if (now > request.until) request.resolve(false);
+    this.#waiting = this.#waiting.filter((request) => now <= request.until);
+    for (const request of this.#waiting.splice(0, this.#placesMax - this.#working.size)) {
+      request.until = now + placeMaxMs;
+      this.#working.add(request);
+      request.resolve(true);
+    }
+  }
+}
+
+// Pictures and files of runs take tens of megabytes. They have one place of their own, so no class waits for them.
+const filePlaces = new Semaphore(1), otherPlaces = new Semaphore(3);
+const filePath = /^\/s\/.*\./;
+
 // Budget bounds the bytes that requests hold while they wait for their visitors.
 class Budget {
   #max;
@@ -35,19 +85,19 @@ class Budget {
   }
 
   // hold counts bytes for at most a time, and returns a function that frees them. It returns null if they do not fit.
-  // One wide network gets half of the budget.
-  hold(network, bytes, maxMs) {
-    let total = bytes, networkTotal = bytes;
+  // One visitor gets half of the budget.
+  hold(visitor, bytes, maxMs) {
+    let total = bytes, visitorTotal = bytes;
     for (const other of this.#holds) {
       if (Date.now() > other.until) {
         this.#holds.delete(other); // the runtime has cancelled its request
         continue;
       }
       total += other.bytes;
-      if (other.network === network) networkTotal += other.bytes;
+      if (other.visitor === visitor) visitorTotal += other.bytes;
     }
-    if (total > this.#max || networkTotal > this.#max / 2) return null;
-    const hold = { network, bytes, until: Date.now() + maxMs };
+    if (total > this.#max || visitorTotal > this.#max / 2) return null;
+    const hold = { visitor, bytes, until: Date.now() + maxMs };
     this.#holds.add(hold);
     return () => this.#holds.delete(hold);
   }
@@ -55,46 +105,46 @@ class Budget {
 
 const bodyBudget = new Budget(8 << 20), answerBudget = new Budget(20 << 20);
 
-// callAPI returns the API's answer to a request. networks are those around its visitor, the widest first.
-export function callAPI(request, env, ctx, networks) {
+// callAPI returns the API's answer to a request.
+export function callAPI(request, env, ctx, visitor) {
   const headSize = [...request.headers].reduce((size, [name, value]) => size + name.length + value.length, request.url.length);
   if (headSize > headMax) return refusal(request, 431, "The request has too many headers. Remove the cookies of this site.");
-  const answer = request.body ? answerWithBody(request, env, ctx, networks) : answerInTurn(request, env, ctx, networks);
+  const answer = request.body ? answerWithBody(request, env, ctx, visitor) : answerWhenFree(request, env, ctx, visitor);
   ctx.waitUntil(answer); // otherwise a visitor who leaves could cancel the request, and its place would not be freed
   return answer;
 }
 
 // answerWithBody reads the body of a request before an instance is started for it.
-async function answerWithBody(request, env, ctx, networks) {
+async function answerWithBody(request, env, ctx, visitor) {
   // One byte too many is enough for the API to refuse a body.
   const size = Math.min(Number(request.headers.get("Content-Length") ?? Infinity), bodyMax + 1);
-  const free = size <= smallBodyMax ? () => {} : bodyBudget.hold(networks[0], size, 4 * bodyMaxMs);
+  const free = size <= smallBodyMax ? () => {} : bodyBudget.hold(visitor, size, 4 * bodyMaxMs);
   if (!free) return busy(request);
   try {
     const body = await readBody(request.body, size);
     if (!body) return refusal(request, 408, "The request did not arrive in time. Try again.");
     const headers = new Headers(request.headers);
     headers.delete("Content-Length");
-    return await answerInTurn(new Request(request, { headers, body }), env, ctx, networks);
+    return await answerWhenFree(new Request(request, { headers, body }), env, ctx, visitor);
   } finally {
     free();
   }
 }
 
-async function answerInTurn(request, env, ctx, networks) {
-  const turns = filePath.test(unescape(new URL(request.url).pathname)) ? fileTurns : otherTurns;
-  // A class asks for the same picture at once. So the cache may have it when the turn comes.
-  const work = () => cachedPicture(request) ?? runInstance(request, env, ctx, networks[0]);
-  return cachedPicture(request) ?? (await turns.run(networks, work)) ?? cachedPicture(request) ?? busy(request);
+async function answerWhenFree(request, env, ctx, visitor) {
+  const places = filePath.test(unescape(new URL(request.url).pathname)) ? filePlaces : otherPlaces;
+  // A class asks for the same picture at once. So the cache may have it by the time a place is free.
+  const work = () => cachedPicture(request) ?? runInstance(request, env, ctx, visitor);
+  return cachedPicture(request) ?? (await places.run(visitor, work)) ?? cachedPicture(request) ?? busy(request);
 }
 
 // runInstance returns the API's answer, or null if it is large and too many such answers are unread.
-async function runInstance(request, env, ctx, network) {
+async function runInstance(request, env, ctx, visitor) {
   const bindings = { ...env, ROOMS: withTimeout(env.ROOMS), PAGE_INDEX: withOrigin(index, request, env), PAGE_EMBED: embed };
   const answer = await api.fetch(request, bindings, ctx);
   if (!answer.body) return answer;
   const bytes = await answer.arrayBuffer();
-  if (bytes.byteLength > smallAnswerMax) return withLargeBody(answer, bytes, ctx, network);
+  if (bytes.byteLength > smallAnswerMax) return withLargeBody(answer, bytes, ctx, visitor);
   cachePicture(request, answer, bytes);
   return new Response(bytes, answer);
 }
@@ -117,8 +167,8 @@ function withTimeout(namespace) {
 }
 
 // withLargeBody returns an answer with these bytes as its body, or null if too many large answers are unread.
-function withLargeBody(answer, bytes, ctx, network) {
-  const free = answerBudget.hold(network, bytes.byteLength, answerMaxMs);
+function withLargeBody(answer, bytes, ctx, visitor) {
+  const free = answerBudget.hold(visitor, bytes.byteLength, answerMaxMs);
   if (!free) return null;
   const { readable, writable } = new FixedLengthStream(bytes.byteLength);
   ctx.waitUntil(new Response(bytes).body.pipeTo(writable, { signal: AbortSignal.timeout(answerMaxMs) }).then(free, free));

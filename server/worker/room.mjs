@@ -5,7 +5,7 @@
 // follow from it are sent. The runtime holds frames back until the writes are durable. The state of each connection is
 // attached to its socket, which the runtime keeps.
 import { DurableObject } from "cloudflare:workers";
-import { addressOf, clipMessage, Closure, Restore, rules, Trap } from "./rules.mjs";
+import { addressOf, clipMessage, Closure, rules, Trap } from "./rules.mjs";
 
 // A timer waits for what is due within timerMaxMs, and keeps the object in memory. An alarm waits for anything later.
 const timerMaxMs = 10_000;
@@ -14,15 +14,6 @@ const alarmSlackMs = 1000;
 
 // restDelayMs is the shortest time between two moments at which a room comes to rest. Each time, its record is encoded.
 const restDelayMs = 1000;
-
-// restoreMaxMs is how long restoring a room may take. The events of its sockets wait meanwhile.
-const restoreMaxMs = 25_000;
-
-// waitingBytesMax bounds the messages that wait while a room is restored. Each counts with messageOverheadBytes more.
-const waitingBytesMax = 256 << 10, messageOverheadBytes = 512;
-
-// restorePollMs is how often a room that waits to be restored looks whether it may begin.
-const restorePollMs = 50;
 
 // failedKeepMs is how long a room that cannot be run is kept after its first failure.
 const failedKeepMs = 7 * 24 * 3600 * 1000;
@@ -49,8 +40,6 @@ export class Room extends DurableObject {
   #sockets = new Map(); // by number
   #lastNumber = 0; // the number of the newest socket
   #draining = new Set(); // the numbers of the sockets for which Go waits for a call of drained
-  #restoration = null; // the promise of #restore while it runs
-  #waitingBytes = 0; // of the messages that have come during that restoration
   #pollAt = Infinity; // when the queues of the sockets are checked again
   #timer; // the timer for the next tick
   #alarmAt = 0; // when the alarm is due; 0 if this instance has set none
@@ -78,13 +67,13 @@ export class Room extends DurableObject {
         return new Response(about ?? null, { status: about === undefined ? 404 : 200 });
       }
     }
-    const networks = rules().networksOf(request);
-    if (networks.some(({ name, quotaFactor }) => this.ctx.getWebSockets(name).length >= socketsMax * quotaFactor)) {
+    const visitor = rules().visitorOf(request);
+    if (this.ctx.getWebSockets(visitor).length >= socketsMax) {
       return new Response("Your network has too many connections to this room. Try again later.\n", { status: 429 });
     }
     const [client, server] = Object.values(new WebSocketPair());
-    this.ctx.acceptWebSocket(server, networks.map(({ name }) => name));
-    await this.#callRules((go) => {
+    this.ctx.acceptWebSocket(server, [visitor]);
+    this.#callRules((go) => {
       const number = ++this.#lastNumber;
       this.#sockets.set(number, server);
       server.serializeAttachment([number, null]);
@@ -94,20 +83,15 @@ export class Room extends DurableObject {
   }
 
   webSocketMessage(socket, message) {
-    const bytes = clipMessage(message); // so that a huge message is not held while the room is restored
-    if (this.#restoration && socket.deserializeAttachment()) {
-      const total = this.#waitingBytes + messageOverheadBytes + (bytes?.length ?? 0);
-      if (total > waitingBytesMax) return this.#closeSocket(socket, rules().closure(Closure.restart));
-      this.#waitingBytes = total;
-    }
+    const bytes = clipMessage(message);
     return this.#onSocket(socket, (go, number) => {
       if (bytes) go.call("receive", this.#handle, Date.now(), number, ...go.put(bytes));
       else go.call("receiveText", this.#handle, Date.now(), number);
     });
   }
 
-  async webSocketClose(socket, code) {
-    await this.#onSocket(socket, (go, number) => {
+  webSocketClose(socket, code) {
+    this.#onSocket(socket, (go, number) => {
       this.#sockets.delete(number);
       this.#draining.delete(number);
       go.call("disconnect", this.#handle, Date.now(), number, code);
@@ -184,30 +168,22 @@ export class Room extends DurableObject {
   }
 
   // #callRules calls Go for an event of a socket or of the whole room, and carries out the results. It first restores the
-  // room unless Go has it in memory. Requests of the API do not wait for that, since they hold places that all visitors
-  // share. If Go fails, only this room loses its connections. Other rooms are restored when they are needed next.
-  async #callRules(callback, socket) {
+  // room unless Go has it in memory. If Go fails, only this room loses its connections. Other rooms are restored when they
+  // are needed next.
+  #callRules(callback, socket) {
     let refusal;
     try {
-      while (refusal === undefined && !(this.#go === rules() && this.#go.call("has", this.#handle))) {
-        refusal = await (this.#restoration ??= this.#restoreOrFail().finally(() => (this.#restoration = null)));
-      }
+      if (this.#go !== rules() || !this.#go.call("has", this.#handle)) refusal = this.#restore();
       if (refusal === undefined) {
         callback(this.#go);
         return this.#flush(socket);
       }
     } catch (err) {
       if (!(err instanceof Trap)) throw err;
-      this.#fail((refusal = Closure.bug));
+      refusal = Closure.bug;
     }
+    this.#fail(refusal);
     if (socket?.readyState === WebSocket.OPEN) this.#closeSocket(socket, rules().closure(refusal)); // #fail misses a new one
-  }
-
-  // #restoreOrFail is #restore, and calls #fail once for all events that wait.
-  async #restoreOrFail() {
-    const refusal = await this.#restore().catch((err) => (err instanceof Trap ? Closure.bug : Promise.reject(err)));
-    if (refusal !== undefined) this.#fail(refusal);
-    return refusal;
   }
 
   // #fail closes the connections of a room that Go cannot run. Go cannot say when such a room is over, so a fixed time
@@ -225,46 +201,30 @@ export class Room extends DurableObject {
     else if (this.#alarmAt !== removeAt) this.ctx.storage.setAlarm((this.#alarmAt = removeAt));
   }
 
-  // #restore restores the room from the storage, in slices. If that fails, it returns the Closure for its connections.
-  async #restore() {
-    this.#waitingBytes = 0;
-    const sockets = this.ctx.getWebSockets(); // later, the runtime no longer lists a socket whose close event waits
+  // #restore restores the room from the storage. If that fails, it returns the Closure for its connections.
+  #restore() {
     const go = rules(), { kv } = this.ctx.storage;
     const id = kv.get("id");
     if (id === undefined) return Closure.noRoom;
-    const { parts, saved, first, memoryBytes = 0 } = kv.get("record");
+    const { parts, saved, first } = kv.get("record");
     const rest = Array.from({ length: parts - 1 }, (_, i) => kv.get("record" + (i + 1)));
-    const maker = kv.get("maker") ?? id; // an older room counts as a maker of its own
-    const [idSize, makerSize, ...partSizes] = go.put(id, maker, first, ...rest);
-    const recordSize = partSizes.reduce((sum, size) => sum + size), begunAt = Date.now();
-    const handle = go.call("beginRestore", begunAt, saved, memoryBytes, idSize, makerSize, recordSize);
-    let result;
-    while ((result = go.call("continueRestore", handle, Date.now())) < Restore.done) {
-      await scheduler.wait(result === Restore.waiting ? restorePollMs : 1);
-      if (go !== rules()) return Closure.restart; // Go has failed in another room
-      if (Date.now() > begunAt + restoreMaxMs) go.call("forget", handle);
-    }
-    switch (result) {
-      case Restore.dropped:
-        return Closure.noMemory;
-      case Restore.tooLarge:
-        return Closure.tooLarge;
-      case Restore.failed:
-        console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
-        return Closure.otherVersion;
-    }
+    const [idSize, makerSize, ...partSizes] = go.put(id, kv.get("maker"), first, ...rest);
+    const recordSize = partSizes.reduce((sum, size) => sum + size);
+    const handle = go.call("restore", Date.now(), saved, idSize, makerSize, recordSize);
+    if (handle === -Closure.otherVersion) console.error(`room ${id.slice(0, 6)} cannot be restored: ${go.text()}`);
+    if (handle < 0) return -handle;
     this.#go = go;
     this.#handle = handle;
-    this.#reattach(sockets);
+    this.#reattach();
     console.log(`room ${id.slice(0, 6)} restored, with ${this.#sockets.size} connections`);
     go.call("tick", handle, Date.now());
   }
 
   // #reattach passes its sockets to a room that was restored.
-  #reattach(sockets) {
+  #reattach() {
     this.#sockets.clear();
     this.#draining.clear();
-    for (const socket of sockets) {
+    for (const socket of this.ctx.getWebSockets()) {
       const attached = socket.deserializeAttachment();
       if (!attached) continue;
       const [number, attachment] = attached;
@@ -292,7 +252,7 @@ export class Room extends DurableObject {
     this.#updateAttachments(touched);
     if (go.call("isOver", handle, Date.now())) return this.#remove();
     this.#scheduleTick();
-    go.call("updateMemory", handle, Date.now());
+    go.call("account", handle, Date.now());
     go.logGrowth();
   }
 
@@ -363,8 +323,7 @@ export class Room extends DurableObject {
     const part = (i) => new Uint8Array(record.slice(i * partMax, (i + 1) * partMax));
     const parts = Math.max(1, Math.ceil(record.byteLength / partMax));
     for (let i = 1; i < parts; i++) kv.put("record" + i, part(i));
-    const memoryBytes = this.#go.call("memoryOf", this.#handle);
-    kv.put("record", { parts, saved: Date.now(), memoryBytes, first: part(0) }); // most records have one part
+    kv.put("record", { parts, saved: Date.now(), first: part(0) }); // most records have one part
   }
 
   // #scheduleTick sets the timer or the alarm. If nothing is due soon, the room rests: the runtime may evict the

@@ -50,7 +50,7 @@ func (v visitor) RoundTrip(r *http.Request) (*http.Response, error) {
 // newcomer returns a visitor that has made no room yet.
 func newcomer() visitor {
 	n := visitors.Add(1)
-	return visitor(fmt.Sprintf("%d.%d.0.1", 11+n>>8, n&0xff)) // networks have limits, too
+	return visitor(fmt.Sprintf("%d.%d.0.1", 11+n>>8, n&0xff))
 }
 
 // crowd makes each room as another visitor.
@@ -202,7 +202,6 @@ func TestTrap(t *testing.T) {
 		c.play(consensus.Second)
 		c.further(1, 200)
 	}
-	paused.further(1, 3*room.SliceEffort) // so it is restored in several slices
 	paused.do(0, frame.Conduct{Verb: frame.Pause})
 	for n := 1; n <= 2; n++ {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -384,9 +383,8 @@ func TestAClosingSocketIsRestored(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it starts a Worker of its own")
 	}
-	// A close finds the room dropped from memory, and its restoration takes several slices.
-	l := own(t, editedBuild(t, "room.mjs", `(?s)(async webSocketClose\(socket, code\) \{)(.*)(let result;)`,
-		"$1 this.#go = null; $2 await scheduler.wait(200); $3"))
+	// A close finds the room dropped from memory.
+	l := own(t, editedBuild(t, "room.mjs", `webSocketClose\(socket, code\) \{`, "$0 this.#go = null;"))
 	t.Parallel()
 	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, l.URL, "nodes 3\n")
 	if err != nil {

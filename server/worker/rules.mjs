@@ -8,10 +8,7 @@ import module from "./room.wasm";
 export class Trap extends Error {}
 
 // Closure has the reasons for closing a connection, as indexes of closures in room/main.go.
-export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOften: 4, tooLarge: 5, noMemory: 6 };
-
-// Restore has the results of continueRestore in room/restore.go.
-export const Restore = { unfinished: 0, waiting: 1, done: 2, dropped: 3, tooLarge: 4, failed: 5 };
+export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOften: 4, tooLarge: 5, noMemory: 6, tooBusy: 7 };
 
 // The indexes of the array output in room/main.go, and its length.
 const Output = { bytes: 0, length: 1, peer: 2, reportDrained: 3, queryPing: 4, close: 5, reason: 6, reasonLength: 7 };
@@ -114,12 +111,10 @@ class Rules {
     };
   }
 
-  // networksOf returns the networks around the visitor of a request, the widest first and the visitor last. A network may
-  // have quotaFactor times as much as one visitor.
-  networksOf(request) {
-    this.call("networks", ...this.put(addressOf(request)));
-    const lines = this.text().split("\n").reverse();
-    return lines.map((line) => line.split(",")).map(([name, factor]) => ({ name, quotaFactor: Number(factor) }));
+  // visitorOf returns a name for the visitor who sent a request: an IPv4 address, or an IPv6 /56 network.
+  visitorOf(request) {
+    this.call("visitor", ...this.put(addressOf(request)));
+    return this.text();
   }
 
   // logGrowth logs the size of the instance's memory when it has grown by logStepMiB. That memory never shrinks.

@@ -2,7 +2,7 @@
 // Durable Object. The HTTP API, which is written in Go (api/), answers everything else. Go also decides whether a
 // socket may be opened (room/).
 import { callAPI, refusal, withOrigin } from "./gate.mjs";
-import { addressOf, Closure, rules } from "./rules.mjs";
+import { Closure, rules } from "./rules.mjs";
 
 export { Room } from "./room.mjs";
 
@@ -22,21 +22,21 @@ export default {
       }
       // The API answers for a page that does not exist.
     }
+    const go = rules(), visitor = go.visitorOf(request);
     const id = /^\/rooms\/([^/]*)\/socket$/.exec(url.pathname)?.[1];
     if (id !== undefined && request.headers.get("Upgrade")?.toLowerCase() === "websocket") {
-      const go = rules();
       switch (go.call("checkSocket", ...go.put(id, request.headers.get("Origin") ?? "", url.host, env.ORIGINS ?? ""))) {
         case socketAllowed:
-          if (!(await isWithinLimit(env.SOCKET_LIMIT, limitKeys(request)))) return closedSocket(rules().closure(Closure.tooOften));
+          if (!(await isWithinLimit(env.SOCKET_LIMIT, visitor))) return closedSocket(rules().closure(Closure.tooOften));
           return env.ROOMS.get(env.ROOMS.idFromName(id)).fetch(request);
         case socketNoRoom:
           return closedSocket(go.closure(Closure.noRoom));
       }
     }
-    if (!(await isWithinLimit(request.body ? env.BODY_LIMIT : env.REQUEST_LIMIT, limitKeys(request)))) {
+    if (!(await isWithinLimit(request.body ? env.BODY_LIMIT : env.REQUEST_LIMIT, visitor))) {
       return refusal(request, 429, "Your network has asked this server for very much in a short time. Try again in a minute.");
     }
-    return callAPI(request, env, ctx, rules().networksOf(request).map(({ name }) => name));
+    return callAPI(request, env, ctx, visitor);
   },
 };
 
@@ -47,19 +47,9 @@ function fileOf(path) {
   return path === "/" ? "/index.html" : page && `/${page[1]}/${page[2] || "index"}.html`;
 }
 
-// limitKeys returns the keys of the rate limits for the visitor of a request, and then for the networks around them.
-function limitKeys(request) {
-  const go = rules();
-  go.call("rateLimitKeys", ...go.put(addressOf(request)));
-  return go.text().split("\n");
-}
-
-// isWithinLimit counts one use for each key, and returns whether a binding for rate limits allows all of them.
-async function isWithinLimit(binding, keys) {
-  for (const key of keys) {
-    if (!(await binding.limit({ key })).success) return false;
-  }
-  return true;
+// isWithinLimit counts one use by a visitor, and returns whether a binding for rate limits allows it.
+async function isWithinLimit(binding, visitor) {
+  return (await binding.limit({ key: visitor })).success;
 }
 
 // closedSocket answers with a socket that is closed at once, because a page cannot read why an upgrade was refused.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/syumai/workers/cloudflare"
 
-	"parley/server/limit"
 	"parley/server/visitor"
 )
 
@@ -20,17 +19,6 @@ type rateLimit struct{ binding string }
 // retryAfter is how long a visitor who has reached the limit should wait: the longest period of a binding.
 const retryAfter = time.Minute
 
-// Take counts one use, for the client and for the networks that contain its address. If the binding fails, the use
-// is allowed.
-func (l rateLimit) Take(client string) (wait time.Duration) {
-	for _, key := range limit.VisitorOf(client).CounterKeys() {
-		if wait = l.takeForKey(key); wait > 0 {
-			break
-		}
-	}
-	return wait
-}
-
 // runLimited calls f if the limit allows it; see links.Work. It counts requests, because a Worker cannot measure its
 // processor time.
 func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
@@ -40,8 +28,8 @@ func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
 	return wait
 }
 
-// takeForKey counts one use of the counter with this key.
-func (l rateLimit) takeForKey(key string) time.Duration {
+// Take counts one use by a client. If the binding fails, the use is allowed.
+func (l rateLimit) Take(client string) (wait time.Duration) {
 	limiter := cloudflare.GetBinding(l.binding)
 	if !limiter.Truthy() {
 		return 0
@@ -57,7 +45,7 @@ func (l rateLimit) takeForKey(key string) time.Duration {
 		return nil
 	})
 	defer onError.Release()
-	limiter.Call("limit", map[string]any{"key": key}).Call("then", onResult, onError)
+	limiter.Call("limit", map[string]any{"key": client}).Call("then", onResult, onError)
 	if <-allowed {
 		return 0
 	}

@@ -17,6 +17,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"runtime/debug"
 	"strconv"
 	"strings"
@@ -39,15 +40,15 @@ func init() {
 
 // hostedRoom is a room with the state that this command keeps for it.
 type hostedRoom struct {
-	*room.Room               // nil while it is being restored
-	restoration *restoration // nil unless it is being restored
-	maker       limit.Visitor
-	pendingOuts []room.Out // not yet passed to JavaScript
-	recordHash  uint64     // of the record that was output last
-	queueByPeer map[uint32]sendQueue
-	memoryBytes int     // see setMemory
-	lastUsedMs  float64 // when setMemory was called last
-	effortAccount
+	*room.Room    // nil while it is being restored
+	maker         limit.Visitor
+	pendingOuts   []room.Out // not yet passed to JavaScript
+	recordHash    uint64     // of the record that was output last
+	queueByPeer   map[uint32]sendQueue
+	hostEffort    int     // what Room.Effort does not count: receiving messages, and writing and reading records
+	chargedEffort int     // see chargeMaker
+	memoryBytes   int     // see setMemory
+	lastUsedMs    float64 // when setMemory was called last
 }
 
 var (
@@ -147,6 +148,52 @@ func createRoom(nowMs float64, idSize, makerSize, scriptSize, keySize int32) int
 	return handle
 }
 
+// restoreRoom restores a room. The input is its ID, its maker's address and its record. It returns the handle, or the
+// negated index of one of the closures. With closureOtherVersion, the output is the error.
+//
+//go:wasmexport restore
+func restoreRoom(nowMs, storedAtMs float64, idSize, makerSize, recordSize int32) int32 {
+	in := inputStrings(idSize, makerSize, recordSize)
+	id, maker, record := in[0], limit.VisitorOf(in[1]), in[2]
+	handle, r := registerRoom(maker)
+	if r.chargeMaker(toRealTime(nowMs)) > debtMax {
+		dropRoom(handle)
+		return -closureTooBusy
+	}
+	config, replayEffort := r.config(), 0
+	config.OnRestoreProgress = func(effort, memoryBytes int) bool {
+		replayEffort = effort
+		r.setMemory(memoryBytes, nowMs)
+		return hasRoom(handle)
+	}
+	r.hostEffort = len(record) / room.BytesPerEffort
+	var err error
+	if r.Room, err = room.Restore(config, id, []byte(record), toRealTime(storedAtMs)); err == nil {
+		return handle
+	}
+	r.hostEffort += replayEffort
+	r.chargeMaker(toRealTime(nowMs))
+	if !hasRoom(handle) {
+		return -closureNoMemory
+	}
+	dropRoom(handle)
+	if errors.Is(err, room.ErrTooLarge) {
+		return -closureTooLarge
+	}
+	setOutput([]byte(phrase.Of(err)))
+	return -closureOtherVersion
+}
+
+// dropRoom removes a room from memory, if it is there.
+//
+//go:wasmexport forget
+func dropRoom(handle int32) { delete(roomByHandle, handle) }
+
+// hasRoom reports whether a room is still in memory.
+//
+//go:wasmexport has
+func hasRoom(handle int32) bool { return roomByHandle[handle] != nil }
+
 // The results of checkSocket. worker.mjs has the same numbers.
 const (
 	socketAllowed = iota
@@ -170,23 +217,11 @@ func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 	return socketAllowed
 }
 
-// rateLimitKeys outputs the keys of the rate limits for the address in the input, one on each line.
+// outputVisitor outputs a name for the visitor whose address is the input. All addresses of one visitor have the same name.
 //
-//go:wasmexport rateLimitKeys
-func rateLimitKeys(addressSize int32) {
-	setOutput([]byte(strings.Join(limit.VisitorOf(inputStrings(addressSize)[0]).CounterKeys(), "\n")))
-}
-
-// outputNetworks outputs the networks that contain the address in the input, the widest last. Each line has a name, a
-// comma, and the limit.Network.QuotaFactor.
-//
-//go:wasmexport networks
-func outputNetworks(addressSize int32) {
-	var lines []string
-	for _, n := range limit.VisitorOf(inputStrings(addressSize)[0]).Networks() {
-		lines = append(lines, n.String()+","+strconv.Itoa(n.QuotaFactor()))
-	}
-	setOutput([]byte(strings.Join(lines, "\n")))
+//go:wasmexport visitor
+func outputVisitor(addressSize int32) {
+	setOutput(strconv.AppendUint(nil, uint64(limit.VisitorOf(inputStrings(addressSize)[0])), 36))
 }
 
 // describeRoom outputs the engine of a room, its number of nodes and its title, one on each line.
@@ -236,8 +271,14 @@ func outputAttachment(handle int32, peer uint32) bool {
 //
 //go:wasmexport receive
 func receive(handle int32, nowMs float64, peer uint32, size int32) {
-	failIfAsked(inputBuffer[:size])
-	roomByHandle[handle].receiveWithinRate(nowMs, peer, inputBuffer[:size])
+	r, message := roomByHandle[handle], inputBuffer[:size]
+	failIfAsked(message)
+	r.hostEffort += messageEffort
+	if hosting.IsPageFrame(message) && r.chargeMaker(toRealTime(nowMs)) > debtMax {
+		closeConn(r, nowMs, peer, room.CloseTooBusy)
+		return
+	}
+	r.Receive(toRealTime(nowMs), room.Peer(peer), message)
 }
 
 // onPing is called with the time of the last ping of a connection.
@@ -294,19 +335,16 @@ func closeConn(r *hostedRoom, nowMs float64, peer uint32, c *room.Closure) {
 	r.pendingOuts = append(r.pendingOuts, room.Out{Peer: room.Peer(peer), Close: c.Code, CloseReason: c.Reason})
 }
 
-// pieceLimits limits how fast each visitor downloads from the rooms of this isolate. A long run is sent in pieces.
-var pieceLimits limit.Table
-
-// onDrained is called when a piece was written to a connection. If the visitor has to wait for the next piece, it
+// onDrained is called when a piece was written to a connection. If the next piece has to wait, it
 // returns false and has to be called again.
 //
 //go:wasmexport drained
 func onDrained(handle int32, nowMs float64, peer uint32) bool {
-	r, p := roomByHandle[handle], room.Peer(peer)
-	if pieceLimits.Take(int64(toRealTime(nowMs)), r.VisitorOf(p), room.PieceRate, 1) > 0 {
+	r := roomByHandle[handle]
+	if r.chargeMaker(toRealTime(nowMs)) > debtMax {
 		return false
 	}
-	r.Drained(toRealTime(nowMs), p)
+	r.Drained(toRealTime(nowMs), room.Peer(peer))
 	return true
 }
 
@@ -342,10 +380,6 @@ func nextTickMs(handle int32) float64 {
 func prepareSending(handle int32) bool {
 	r := roomByHandle[handle]
 	record := r.TakeUnsavedRecord()
-	if r.chargeRecord != nil {
-		r.chargeRecord(len(record) / room.BytesPerEffort)
-		r.chargeRecord = nil
-	}
 	r.pendingOuts = append(r.pendingOuts, r.TakeOuts()...)
 	return setOutputRecord(r, record)
 }
@@ -366,6 +400,7 @@ func setOutputRecord(r *hostedRoom, record []byte) bool {
 		return false
 	}
 	r.recordHash = hash
+	r.hostEffort += len(record) / room.BytesPerEffort
 	setOutput(record)
 	return true
 }
@@ -410,10 +445,23 @@ func setOutputClosure(c *room.Closure) {
 	output[outputReasonAddress], output[outputReasonLength] = addressOf(outputReasonData), uint32(len(outputReasonData))
 }
 
-// closures are the reasons for closing that JavaScript selects by their index, see Closure in rules.mjs.
+// The indexes of closures. Closure in rules.mjs has the same numbers.
+const (
+	closureNoRoom = iota
+	closureBug
+	closureOtherVersion
+	closureRestart
+	closureTooOften
+	closureTooLarge
+	closureNoMemory
+	closureTooBusy
+)
+
+// closures are the reasons for closing that JavaScript selects by their index.
 var closures = [...]*room.Closure{
-	room.CloseNoRoom, room.CloseBug, room.CloseOtherVersion, room.CloseRestart, room.CloseTooOften, room.CloseTooLarge,
-	room.CloseNoMemory,
+	closureNoRoom: room.CloseNoRoom, closureBug: room.CloseBug, closureOtherVersion: room.CloseOtherVersion,
+	closureRestart: room.CloseRestart, closureTooOften: room.CloseTooOften, closureTooLarge: room.CloseTooLarge,
+	closureNoMemory: room.CloseNoMemory, closureTooBusy: room.CloseTooBusy,
 }
 
 // outputClosure outputs the code and the reason of one of the closures.

@@ -17,21 +17,19 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/hosting"
 	"parley/server/relay/bot"
 	"parley/server/room"
 )
 
-// checkNetworkLimit lets one person with an IPv6 network of 48 bits try something until it is refused. They may do twice as
-// much as one visitor, and a teacher can still do it.
-func checkNetworkLimit(t *testing.T, perMinute int, isAllowed func(from visitor) bool) {
+// checkLimit lets the addresses of one IPv6 /56 try something until it is refused. Another visitor can still do it.
+func checkLimit(t *testing.T, perMinute int, isAllowed func(from visitor) bool) {
 	t.Helper()
 	begun := time.Now()
-	for n := 0; isAllowed(visitor(fmt.Sprintf("2001:db8:7:%x00::1", n%256))); n++ {
+	for n := 0; isAllowed(visitor(fmt.Sprintf("2001:db8:7:%x::1", n%256))); n++ {
 		if time.Since(begun) > time.Minute {
 			t.Skip("this machine is too slow to reach the limit")
 		}
-		if n >= 2*2*perMinute { // the counters begin again once, with the next minute of the clock
+		if n >= 2*perMinute { // the counters begin again once, with the next minute of the clock
 			t.Fatalf("%d tries were allowed", n+1)
 		}
 	}
@@ -40,32 +38,15 @@ func checkNetworkLimit(t *testing.T, perMinute int, isAllowed func(from visitor)
 	}
 }
 
-func TestANetworkIsLimited(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it takes many requests; TestKeys of package limit has the rule")
-	}
+func TestNewRoomsAreLimited(t *testing.T) {
 	l := start(t)
 	t.Parallel()
-	t.Run("rooms", func(t *testing.T) {
-		checkNetworkLimit(t, 20, func(from visitor) bool {
-			r, body := ask(t, "POST", l.URL+"/rooms", "nodes 3\n", "CF-Connecting-IP", string(from))
-			if r.StatusCode != http.StatusCreated && r.StatusCode != http.StatusTooManyRequests {
-				t.Fatalf("%d %s", r.StatusCode, body)
-			}
-			return r.StatusCode == http.StatusCreated
-		})
-	})
-	t.Run("connections", func(t *testing.T) {
-		url := l.URL + "/rooms/" + room.NewID() + "/socket"
-		checkNetworkLimit(t, 600, func(from visitor) bool {
-			ws, _, err := websocket.Dial(t.Context(), url, &websocket.DialOptions{HTTPClient: &http.Client{Transport: from}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer func() { _ = ws.CloseNow() }()
-			_, _, err = ws.Read(t.Context())
-			return websocket.CloseStatus(err) == hosting.CloseNoRoom
-		})
+	checkLimit(t, 20, func(from visitor) bool {
+		r, body := ask(t, "POST", l.URL+"/rooms", "nodes 3\n", "CF-Connecting-IP", string(from))
+		if r.StatusCode != http.StatusCreated && r.StatusCode != http.StatusTooManyRequests {
+			t.Fatalf("%d %s", r.StatusCode, body)
+		}
+		return r.StatusCode == http.StatusCreated
 	})
 }
 
@@ -84,7 +65,7 @@ func TestPicturesAreLimited(t *testing.T) {
 		}
 	}
 	millis := 0
-	checkNetworkLimit(t, 2, func(from visitor) bool {
+	checkLimit(t, 2, func(from visitor) bool {
 		millis++
 		r, _ := ask(t, "GET", fmt.Sprintf("%s%s?t=%dms", l.URL, picture, millis), "", "CF-Connecting-IP", string(from))
 		return r.StatusCode == http.StatusOK
@@ -106,28 +87,26 @@ func openLarge(t *testing.T, url string, maker visitor, growth consensus.Time) *
 	return c
 }
 
-// A stranger fills the isolate with rooms that are each smaller than that of a class. That costs one of the stranger's rooms.
+// Large rooms fill the isolate. One of them is closed, and a class notices nothing.
 func TestLargeRoomsShareAnIsolate(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it plays long runs")
 	}
 	l := own(t, folder)
 	t.Parallel()
-	large, stranger := openLarge(t, l.URL, newcomer(), 2200*consensus.Millisecond), newcomer()
-	var strangers []*class
-	for range 3 {
-		strangers = append(strangers, openLarge(t, l.URL, stranger, 1700*consensus.Millisecond))
+	small := open(t, l.URL, 2)
+	small.play(10 * consensus.Millisecond)
+	var large []*class
+	for range 4 {
+		large = append(large, openLarge(t, l.URL, newcomer(), 1800*consensus.Millisecond))
 	}
 	wasDropped := func(c *class) bool { return c.bots[0].View().DisconnectCount > 0 }
-	for deadline := time.Now().Add(waitMax); !slices.ContainsFunc(strangers, wasDropped); time.Sleep(time.Second / 10) {
+	for deadline := time.Now().Add(waitMax); !slices.ContainsFunc(large, wasDropped); time.Sleep(time.Second / 10) {
 		if time.Now().After(deadline) {
-			t.Fatal("all rooms of the stranger are still open")
+			t.Fatal("all large rooms are still open")
 		}
 	}
-	large.do(0, frame.Conduct{Verb: frame.Pause})
-	if wasDropped(large) || strings.Contains(l.Log(), "room "+large.room[:6]+" restored") {
-		t.Error("the room of the class was dropped from memory")
-	}
+	small.undisturbed()
 }
 
 // Requests whose bodies never end start no instance of the API. So they take little memory, and keep nobody waiting.
@@ -194,7 +173,7 @@ func TestAClassCallsTheAPIAtOnce(t *testing.T) {
 	var pupils sync.WaitGroup
 	size := 60
 	if testing.Short() {
-		size = 8 // gate.mjs lets two in at once
+		size = 8 // gate.mjs lets three in at once
 	}
 	for range size {
 		pupils.Go(func() {
@@ -206,37 +185,12 @@ func TestAClassCallsTheAPIAtOnce(t *testing.T) {
 	pupils.Wait()
 }
 
-// Two networks keep all places of the API busy with slow requests. As soon as one place is free, a class keeps it.
-func TestSlowRequestsGoLast(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits for slow requests")
-	}
-	l := own(t, editedBuild(t, "gate.mjs", `const answer = await api`, `await scheduler.wait(request.url.endsWith("?slow") ? 5000 : 0);`+"\n$0"))
-	t.Parallel()
-	var strangers, pupils sync.WaitGroup
-	var answered atomic.Int32
-	for n := range 9 {
-		strangers.Go(func() {
-			ask(t, "GET", l.URL+"/healthz?slow", "", "CF-Connecting-IP", fmt.Sprint(1+n%2, ".0.0.1"))
-			answered.Add(1)
-		})
-	}
-	time.Sleep(time.Second)
-	for range 10 {
-		pupils.Go(func() { ask(t, "GET", l.URL+"/healthz", "", "CF-Connecting-IP", "192.0.2.1") })
-	}
-	if pupils.Wait(); answered.Load() > 6 {
-		t.Errorf("the class has waited for %d slow requests", answered.Load())
-	}
-	strangers.Wait()
-}
-
-// A stranger with a network of 48 bits keeps many requests waiting. A teacher's request does not wait for all of them.
-func TestNetworksTakeTurnsAtTheAPI(t *testing.T) {
+// A stranger keeps many requests waiting. A teacher's request does not wait for all of them.
+func TestOneVisitorDoesNotBlockTheAPI(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes many requests")
 	}
-	// Here all objects are in one process, which reads no new request while it has other work. So each turn pauses.
+	// Here all objects are in one process, which reads no new request while it has other work. So each request pauses.
 	l := own(t, editedBuild(t, "gate.mjs", `const answer = await api`, "await scheduler.wait(200);\n$0"))
 	t.Parallel()
 	const requests = 100
@@ -244,7 +198,7 @@ func TestNetworksTakeTurnsAtTheAPI(t *testing.T) {
 	var answered atomic.Int32
 	for n := range requests {
 		strangers.Go(func() {
-			ask(t, "GET", l.URL+"/r/"+room.NewID(), "", "CF-Connecting-IP", fmt.Sprintf("2001:db8:7:%x00::1", n))
+			ask(t, "GET", l.URL+"/r/"+room.NewID(), "", "CF-Connecting-IP", fmt.Sprintf("2001:db8:7:%x::1", n))
 			answered.Add(1)
 		})
 	}
@@ -291,34 +245,6 @@ func TestCostlyMessagesAreLimited(t *testing.T) {
 	}
 	if owners.Wait(); !wasClosed.Load() {
 		t.Error("no tab was closed")
-	}
-}
-
-// Many rooms in which little happens do not push a class out of memory between two of its messages.
-func TestRestingRoomsPushNoClassOut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it waits until rooms rest")
-	}
-	const restDelay, idleKeep = time.Second, 10 * time.Second // as in room.mjs and room/memory.go
-	l := own(t, folder)
-	t.Parallel()
-	others := make([]*class, 50)
-	for i := range others {
-		others[i] = open(t, l.URL, 1)
-	}
-	begun, c := time.Now(), open(t, l.URL, 1)
-	time.Sleep(2 * restDelay)
-	for _, other := range others {
-		other.do(0, frame.Conduct{Verb: frame.Rename, Text: "Eve"})
-	}
-	time.Sleep(2 * restDelay)
-	c.do(0, frame.Conduct{Verb: frame.Rename, Text: "Ada"})
-	if time.Since(begun) > idleKeep {
-		t.Skip("the machine is too slow: the class has rested long enough to be dropped")
-	}
-	time.Sleep(restDelay) // the log arrives later than the reply
-	if strings.Contains(l.Log(), "room "+c.room[:6]+" restored") {
-		t.Error("the room of the class was dropped from memory")
 	}
 }
 
@@ -369,7 +295,7 @@ func TestAMakersWorldsShareOneRate(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it plays long runs")
 	}
-	const burst, perSecond = 200_000, 50_000 // as in room/effort.go
+	const burst, perSecond = 200_000, 50_000 // as in room/limits.go
 	l := own(t, folder)
 	t.Parallel()
 	maker := newcomer()
@@ -392,41 +318,19 @@ func TestAMakersWorldsShareOneRate(t *testing.T) {
 	t.Logf("%d of %d", events, allowed)
 }
 
-// stoppedRoom returns the ID of a room with a run of several slices, and a Worker that has not restored it yet.
+// stoppedRoom returns the ID of a stored room, and a Worker that has not restored it yet.
 func stoppedRoom(t *testing.T, build string) (l *Local, id string) {
 	t.Helper()
 	options := Options{Folder: build, DataFolder: t.TempDir()}
 	first := ownWith(t, options)
 	c := open(t, first.URL, 1)
 	c.play(consensus.Second)
-	c.further(0, 3*room.SliceEffort)
+	c.further(0, 100)
 	c.do(0, frame.Conduct{Verb: frame.Pause})
 	if err := first.Kill(); err != nil {
 		t.Skip(err)
 	}
 	return ownWith(t, options), c.room
-}
-
-// A request for the page of a room holds a place that all visitors share. So it does not wait while the room is restored.
-func TestTheAPIDoesNotWaitForARestoration(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts two Workers")
-	}
-	t.Parallel()
-	l, id := stoppedRoom(t, editedBuild(t, "room.mjs", `restorePollMs : 1\)`, "restorePollMs : 3000)"))
-	ask(t, "GET", l.URL+"/healthz", "")
-	connected := make(chan error, 1)
-	go func() {
-		_, err := dialRaw(t, l.URL, id, newcomer())
-		connected <- err
-	}()
-	time.Sleep(time.Second) // the socket has woken the room
-	if r, _ := ask(t, "GET", l.URL+"/r/"+id, ""); r.StatusCode != http.StatusOK || len(connected) > 0 {
-		t.Errorf("the page has the status %d, or it came after the socket", r.StatusCode)
-	}
-	if err := <-connected; err != nil {
-		t.Error(err)
-	}
 }
 
 // A room whose record cannot be read is kept for a while, and then removed without anybody's visit.
@@ -454,32 +358,5 @@ func TestAFailedRoomIsRemoved(t *testing.T) {
 		if time.Now().After(deadline) {
 			t.Fatal("the room is still there")
 		}
-	}
-}
-
-// Messages wait in memory while their room is restored. So a socket that sends many of them meanwhile is closed.
-func TestFewMessagesWaitForARestoration(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts a Worker of its own")
-	}
-	// Each call finds the room dropped from memory, and its restoration takes longer than the test.
-	l := own(t, editedBuild(t, "room.mjs", `(?s)(#onSocket\(socket, callback\) \{)(.*#waitingBytes = 0;)`,
-		"$1 this.#go = null; $2 await scheduler.wait(600_000);"))
-	t.Parallel()
-	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, l.URL, "nodes 3\n")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ws, err := dialRaw(t, l.URL, made.ID, newcomer())
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), waitMax)
-	defer cancel()
-	for range 12 {
-		_ = ws.Write(ctx, websocket.MessageBinary, make([]byte, 30<<10))
-	}
-	if _, _, err := ws.Read(ctx); websocket.CloseStatus(err) != websocket.StatusServiceRestart {
-		t.Errorf("the connection ends with %v", err)
 	}
 }
