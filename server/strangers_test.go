@@ -101,12 +101,10 @@ func (s *stranger) text(most int) string {
 // answer is what a tab says about its nodes.
 func (s *stranger) answer() hosting.Frame {
 	at := hosting.Place{Node: s.node(), Boot: s.number(), Seq: s.number()}
-	switch s.random.IntN(4) {
+	switch s.random.IntN(3) {
 	case 0:
-		return hosting.WantDisk{Place: at}
-	case 1:
 		return hosting.ProbeReply{}
-	case 2:
+	case 1:
 		return hosting.Bye{}
 	}
 	return &hosting.Done{Place: at, Size: s.random.Uint32N(5 << 20), Effects: make([]byte, s.random.IntN(30_000))}

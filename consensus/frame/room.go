@@ -122,7 +122,7 @@ type (
 	ConnStatus struct {
 		State       ConnState
 		CloseCode   uint32 // if Closed: see package hosting; 0: the socket was never opened
-		Why         string // if Closed or Lost: the reason from the relay, or ""; if Connected: a problem in this browser, or ""
+		Why         string // if Closed or Lost: the reason from the relay, or ""
 		RetryMillis uint32 // if Lost: the time until the next attempt
 	}
 )
@@ -195,7 +195,7 @@ type Reason uint8
 const (
 	MemberRequest   Reason = iota // a member asked for it
 	TabGone                       // the node's tab was closed or reloaded
-	TabBack                       // the node's tab is back, with its disk
+	TabBack                       // the node's tab is back
 	SeatMoved                     // the node now runs somewhere else
 	WrongTabEffects               // the node's tab has sent wrong effects
 	RuleOverridden                // the member who runs the node chose an answer that the algorithm forbids

@@ -9,7 +9,7 @@ import (
 )
 
 // frameTypes lists the frames of this package. Their numbers begin at firstType.
-var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, WantDisk{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocking{}}
+var frameTypes = wire.Union{&Hello{}, &Work{}, &Done{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocking{}}
 
 const (
 	firstType  = 64

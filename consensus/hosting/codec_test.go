@@ -22,7 +22,6 @@ func examples() []hosting.Frame {
 		return &hosting.Work{Place: at, NoReply: true, At: 9, Input: in}
 	}
 	start := work(consensus.Input{Kind: consensus.InputStart, Disk: []byte("disk")})
-	start.Disk = hosting.Disk{Size: 4, Hash: 1 << 60, HasBytes: true}
 	start.Config = hosting.Config{Nodes: consensus.SetOf(1, 100), Seed: 1<<64 - 1, Settings: settings, Machine: "kv"}
 	return []hosting.Frame{
 		&hosting.Hello{
@@ -35,7 +34,6 @@ func examples() []hosting.Frame {
 		work(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: consensus.Client(1), Seq: 2, Command: []byte("get x")}}),
 		work(consensus.Input{Kind: consensus.InputConfigure, Settings: settings}),
 		&hosting.Done{Place: at, Size: 300, Offset: 200, Effects: []byte("effects")},
-		hosting.WantDisk{Place: at},
 		hosting.Forget{Node: 3},
 		hosting.Bye{},
 		hosting.Probe{},

@@ -3,7 +3,7 @@
 // input for one node (Work). The engine in the tab takes a step, and the tab answers with the
 // effects: messages, timers, answers to clients (Done). The World applies them:
 //
-//	World.NextWork -> Work -> tab: Engine.Step, disk -> Done -> World.Complete -> events to everybody
+//	World.NextWork -> Work -> tab: Engine.Step -> Done -> World.Complete -> events to everybody
 //
 // The relay takes the same step with a copy of the engine, and compares the effects. If they differ, it uses those of
 // the copy and takes the node from the tab. So a wrong answer of a tab cannot change the run.
@@ -33,8 +33,7 @@
 // not take the same step twice. If NoReply is set, the World has continued without the tab: the
 // engine takes the step, but the tab does not answer.
 //
-// The tab writes Effects.Write to its own storage before it sends Done. The Work that starts a node identifies the disk by
-// size and hash. If the tab does not have that disk, it asks for the bytes with WantDisk.
+// A tab stores nothing. The disks belong to the World, and the Work that starts a node carries its disk.
 //
 // All frames are binary messages. The only text messages are Ping, which a tab sends at the
 // interval that Joined gives, and Pong, the answer. They have no version and do not depend on the
@@ -79,13 +78,13 @@ const (
 	SizeMax = 32 << 10
 	// AlgorithmsMax is the largest number of algorithms in a Hello.
 	AlgorithmsMax = 16
-	// DiskMax is the largest size of a disk in a start, in bytes.
+	// DiskMax is the largest size of a disk in a start, in bytes. The relay runs a node whose disk is larger.
 	DiskMax = 3 << 20
 	// EffectsMax is the largest size of the effects of one step, in bytes. After a step with more, the relay runs the node.
 	EffectsMax = DiskMax + 1<<20
 )
 
-// Frame is *Hello, *Work, *Done, WantDisk, Forget, Bye, Probe, ProbeReply or Knocking.
+// Frame is *Hello, *Work, *Done, Forget, Bye, Probe, ProbeReply or Knocking.
 type Frame any
 
 type (
@@ -117,7 +116,6 @@ type (
 		At      consensus.Time // the time of the World, not of the node's clock
 		Input   consensus.Input
 		Config  Config // set only for a start
-		Disk    Disk   // set only for a start; with HasBytes, Input.Disk has the bytes
 	}
 	// Config describes a new engine.
 	Config struct {
@@ -127,12 +125,6 @@ type (
 		Settings consensus.Settings
 		Machine  string // the name of the state machine
 	}
-	// Disk identifies the durable bytes of a disk.
-	Disk struct {
-		Size     uint32
-		Hash     uint64 // the consensus.Hash of the bytes
-		HasBytes bool   // the bytes are sent with the work
-	}
 	// Done answers a Work with the effects of the step, as AppendEffects encodes them. A long answer takes several frames.
 	Done struct {
 		Place
@@ -140,8 +132,6 @@ type (
 		Offset  uint32 // how many bytes came in the frames before
 		Effects []byte
 	}
-	// WantDisk asks the relay to send the Work that starts a node again, this time with the bytes of the disk.
-	WantDisk struct{ Place }
 	// Forget reports that a node has crashed, so its engine is not needed any more.
 	Forget struct{ Node consensus.NodeID }
 	// Bye announces that the tab closes, so that the room does not wait for it.

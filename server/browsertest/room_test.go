@@ -1,7 +1,6 @@
 package browsertest
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/cdproto/storage"
 	"github.com/chromedp/chromedp"
 
 	"parley/consensus"
@@ -131,43 +129,6 @@ func (c *class) done(before int, deeds ...string) int {
 
 func deed(what string, why frame.Reason) string { return what + " " + strconv.Itoa(int(why)) }
 
-// disk returns what a tab keeps of a node's disk.
-func (s *seat) disk(room string, node consensus.NodeID) []byte {
-	s.t.Helper()
-	text := Eval[string](s.Page, `new Promise((resolve, reject) => {
-		const open = indexedDB.open("parley-rooms", 1);
-		open.onerror = () => reject(open.error);
-		open.onsuccess = () => {
-			const get = open.result.transaction("pieces").objectStore("pieces").getAll(IDBKeyRange.bound([`+quote(room)+`, `+strconv.Itoa(int(node))+`], [`+quote(room)+`, `+strconv.Itoa(int(node))+`, []]));
-			get.onsuccess = () => { open.result.close(); resolve(get.result.map(b => [...b].map(x => String.fromCharCode(x)).join("")).join("")); };
-			get.onerror = () => reject(get.error);
-		};
-	})`)
-	var b []byte
-	for _, r := range text {
-		b = append(b, byte(r))
-	}
-	return b
-}
-
-// remember stores a disk of another room in the tab, with the time at which that room was joined.
-func (s *seat) remember(room, when string) {
-	s.t.Helper()
-	s.Go("/example.html")
-	Eval[bool](s.Page, `new Promise((resolve, reject) => {
-		const open = indexedDB.open("parley-rooms", 1);
-		open.onupgradeneeded = () => { open.result.createObjectStore("pieces"); open.result.createObjectStore("rooms"); };
-		open.onerror = () => reject(open.error);
-		open.onsuccess = () => {
-			const transaction = open.result.transaction(["pieces", "rooms"], "readwrite");
-			transaction.objectStore("rooms").put(`+when+`, `+quote(room)+`);
-			transaction.objectStore("pieces").put(new Uint8Array(3), [`+quote(room)+`, 1, 0]);
-			transaction.oncomplete = () => { open.result.close(); resolve(true); };
-			transaction.onabort = () => reject(transaction.error);
-		};
-	})`)
-}
-
 // rest pauses the World. It returns the owner's view, and the World that the recording gives when it is run locally.
 func (c *class) rest() (bot.View, *sim.World) {
 	c.t.Helper()
@@ -219,10 +180,6 @@ func fiveTabs(t *testing.T, c *class) {
 	t.Cleanup(func() { cancel(); stop() })
 	for i := range 5 {
 		s := c.open(browser, chromedp.WithNewWindow(false))
-		if i == 0 {
-			s.remember("a room of long ago", "Date.now() - 8 * 24 * 3600 * 1000")
-			s.remember("a room of last week", "Date.now() - 6 * 24 * 3600 * 1000")
-		}
 		c.sit(s, "Tab "+strconv.Itoa(i+1))
 	}
 	front := newPage(t, c.server, browser, chromedp.WithNewWindow(false)) // hides the others
@@ -236,7 +193,7 @@ func fiveTabs(t *testing.T, c *class) {
 	c.on(600 * consensus.Millisecond)
 	n := c.done(0)
 
-	c.tabs[2].Reload() // is a restart from the disk that the tab keeps
+	c.tabs[2].Reload() // is a restart
 	n = c.done(n, deed("crash n3", frame.TabGone), deed("restart n3", frame.TabBack))
 	c.on(100 * consensus.Millisecond)
 
@@ -248,15 +205,6 @@ func fiveTabs(t *testing.T, c *class) {
 	c.until("tab 5 is back", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatInTab })
 	c.on(100 * consensus.Millisecond)
 	n = c.done(n)
-
-	v, w := c.rest()
-	for i, s := range c.tabs {
-		id := consensus.NodeID(i + 1)
-		if have, want := s.disk(c.room, id), w.Disk(id); len(want) == 0 || !bytes.HasPrefix(have, want) {
-			t.Errorf("tab %d keeps a disk of %d bytes, and the World one of %d that is not its beginning", i+1, len(have), len(want))
-		}
-	}
-	c.do(frame.Conduct{Verb: frame.Play})
 
 	if err := chromedp.Cancel(c.tabs[3].Context); err != nil { // is a crash
 		t.Fatal(err)
@@ -281,11 +229,7 @@ func fiveTabs(t *testing.T, c *class) {
 	c.on(300 * consensus.Millisecond)
 	c.done(n)
 
-	if old, young := c.tabs[0].disk("a room of long ago", 1), c.tabs[0].disk("a room of last week", 1); len(old) > 0 || len(young) != 3 {
-		t.Errorf("of a room of long ago %d bytes are kept, of one of last week %d", len(old), len(young))
-	}
-
-	v, w = c.rest()
+	v, w := c.rest()
 	if v.Head.EventCount < 1000 || len(v.Errors) > 0 {
 		t.Errorf("the room has %d events, and its conductor reports %q", v.Head.EventCount, v.Errors)
 	}
@@ -345,20 +289,14 @@ func (c *class) share(front *Page, v bot.View, w *sim.World) {
 	}
 }
 
-// TestRoomInOneTab runs two of three nodes in one tab whose storage fails. The room then uses the relay's copy of the
-// disks, and the page says so. Going to another page is a crash, and coming back is a restart. The inspector shows a
+// TestRoomInOneTab runs two of three nodes in one tab. Going to another page is a crash, and coming
+// back is a restart. The inspector shows a
 // node at the room's current moment. A second tab with the same token is refused, and continues as another member.
 // Leaving the room keeps the run.
 func TestRoomInOneTab(t *testing.T) {
 	c := newClass(t, "engine raft\nnodes 3\nseed 3\npace 20/s\n", serveWorker)
 	s := c.open(startBrowser(t), chromedp.WithNewBrowserContext())
 	s.focus()
-	s.Expect("a disk cannot be stored")
-	s.do("leave no room on the disk", chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
-		none := 1.0 // 0 lifts the bound
-		_, err := cdp.Call(ctx, tab, storage.OverrideQuotaForOrigin, storage.OverrideQuotaForOriginParams{Origin: s.Server.URL, QuotaSize: &none})
-		return err
-	}))
 	c.sit(s, "Ada")
 	s.Click("#room")
 	s.Click(`#rooming [data-seat="N2"] [data-act="take"]`)
@@ -366,7 +304,6 @@ func TestRoomInOneTab(t *testing.T) {
 	s.Click("#room-close")
 	c.do(frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
 	c.do(frame.Conduct{Verb: frame.Play})
-	s.WaitText("#notices", "only the server keeps the disk")
 	c.on(500 * consensus.Millisecond)
 	n := c.done(0)
 	s.WaitFor(leads)

@@ -58,16 +58,13 @@ func (s *seat) continueWithoutTab() {
 
 // keepInput keeps an input for a tab that has missed it, or that takes the node over later.
 func (r *Room) keepInput(s *seat, w *sim.Work) {
-	f := hosting.Work{Place: hosting.Place{Node: s.node, Boot: s.boot, Seq: s.seq}, NoReply: true, At: w.At, Input: w.Input}
 	if w.Input.Kind == consensus.InputStart {
 		s.catchUpInputs, s.catchUpBytes = nil, 0
 		if len(w.Input.Disk) > catchUpBytesMax {
 			return // a tab that has missed this start has to wait for the next one
 		}
-		f.Config = r.engineConfigOf(w)
-		f.Disk = hosting.Disk{Size: uint32(len(w.Input.Disk)), Hash: consensus.Hash(w.Input.Disk), HasBytes: true}
 	}
-	encoded := hosting.Append(nil, &f)
+	encoded := r.encodeWork(w, hosting.Place{Node: s.node, Boot: s.boot, Seq: s.seq}, true /* noReply */)
 	s.catchUpInputs = append(s.catchUpInputs, catchUpInput{s.seq, encoded})
 	s.catchUpBytes += len(encoded)
 	for s.catchUpBytes > catchUpBytesMax {

@@ -91,8 +91,6 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	switch f := f.(type) {
 	case *hosting.Done:
 		r.handleDone(now, c, f, len(message))
-	case hosting.WantDisk:
-		r.handleWantDisk(c, f)
 	case hosting.ProbeReply:
 	case hosting.Bye:
 		r.removeConn(now, c, connClosed)

@@ -338,22 +338,6 @@ func TestALostAnswerIsSentAgain(t *testing.T) {
 	l.same()
 }
 
-// A disk can be large, so a tab gets it only for the start that it has to answer, and only once.
-func TestADiskIsSentOnce(t *testing.T) {
-	l, tabs := heldClass(t)
-	eve := tabs[4]
-	for i, c := range []struct {
-		seq  uint32
-		sent int
-	}{{2, 0}, {1, 1}, {1, 0}} {
-		eve.missed = nil
-		eve.say(hosting.WantDisk{Place: hosting.Place{Node: 5, Boot: 1, Seq: c.seq}})
-		if l.pump(); len(eve.missed) != c.sent {
-			t.Errorf("request %d gets %d frames", i+1, len(eve.missed))
-		}
-	}
-}
-
 // A guest who reloads again and again stops making their node crash. That does not happen to an owner.
 func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
 	for who, reloads := range []int{crashRate.Burst + 2, crashRate.Burst} {
@@ -370,22 +354,15 @@ func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
 	}
 }
 
-// A slow tab answers, or asks for its disk, when the relay no longer has what it has missed. Its node starts again: in the
-// tab after an answer, and at the relay if the tab lacks the disk.
+// A slow tab answers when the relay no longer has what it has missed. Its node restarts in the tab.
 func TestASlowTabThatHasMissedTooMuch(t *testing.T) {
-	for _, where := range []string{"Eve", "-"} {
-		l, tabs := heldClass(t)
-		eve := tabs[4]
-		l.until(20 * Second)
-		s := l.room.seat(5)
-		if s.catchUpInputs = s.catchUpInputs[2:]; where == "-" {
-			eve.missed = nil
-			eve.say(hosting.WantDisk{Place: s.overdueTask.Place})
-		}
-		eve.mute = false
-		if l.until(Second); l.didSince(0) != "crash n5, restart n5" || l.whereNodesRun() != "Ada Ben Cleo Dan "+where {
-			t.Errorf("after %q the nodes run at %q", l.didSince(0), l.whereNodesRun())
-		}
+	l, tabs := heldClass(t)
+	l.until(20 * Second)
+	s := l.room.seat(5)
+	s.catchUpInputs = s.catchUpInputs[2:]
+	tabs[4].mute = false
+	if l.until(Second); l.didSince(0) != "crash n5, restart n5" || l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
+		t.Errorf("after %q the nodes run at %q", l.didSince(0), l.whereNodesRun())
 	}
 }
 
@@ -400,5 +377,26 @@ func TestANodeOnItsWayIsNotFree(t *testing.T) {
 	}
 	if l.until(Second); l.seatHolders() != "Ada Dan Ada Dan Eve" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
+	}
+}
+
+// A disk that fits into no frame stays at the relay, which gets the seat without another crash.
+func TestADiskThatIsTooLargeForATab(t *testing.T) {
+	for size, where := range map[int]string{hosting.DiskMax: "Ben", hosting.DiskMax + 1: "-"} {
+		l, tabs := class(t, "nodes 5\n", 86)
+		tabs[0].conduct(frame.Play, 0, 0)
+		l.until(Second)
+		tabs[0].act("crash n2")
+		l.rest(tabs[0])
+		r := l.room
+		r.restartNode(r.seat(2), nil, frame.MemberRequest)
+		start, _ := r.world.NextWork(r.world.Now())
+		start.Input.Disk = make([]byte, size) // Raft reads it as a torn write
+		r.dispatchWork(l.now, start)
+		l.until(Second)
+		want := "Ada " + where + " Cleo Dan Eve"
+		if l.didSince(0) != "crash n2, restart n2" || l.whereNodesRun() != want || l.seatHolders() != want {
+			t.Errorf("%d bytes: after %q the nodes run at %q, held by %q", size, l.didSince(0), l.whereNodesRun(), l.seatHolders())
+		}
 	}
 }

@@ -7,24 +7,15 @@ import (
 	"parley/consensus/phrase"
 )
 
-// seatForFrame returns the seat that a frame of a tab is about, or nil if the frame is to be ignored. It closes a tab that
-// has never held the seat.
-func (r *Room) seatForFrame(c *conn, place hosting.Place) *seat {
-	if !c.member.everHeldNodes.Has(place.Node) {
-		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("this is not the tab of {1}", place.Node.String()))
-		return nil
-	}
-	if place.Boot > 0 && place.Boot <= r.earlierBoots {
-		return nil // the frame belongs to an earlier run
-	}
-	return r.seat(place.Node)
-}
-
 // handleDone handles the effects that a tab has sent for its work, or a part of them.
 func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes int) {
-	s := r.seatForFrame(c, part.Place)
-	if s == nil {
+	if !c.member.everHeldNodes.Has(part.Node) {
+		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("this is not the tab of {1}", part.Node.String()))
 		return
+	}
+	s := r.seat(part.Node)
+	if s == nil || part.Boot > 0 && part.Boot <= r.earlierBoots {
+		return // the frame belongs to an earlier run
 	}
 	runsNode := s.tab() == c
 	isInvalid := part.Boot == 0 || part.Seq == 0
@@ -144,54 +135,4 @@ func (r *Room) updateLatency(now RealTime, s *seat, t *task) {
 		s.latencyMicros = uint32(((latencySmoothing-1)*uint64(s.latencyMicros) + uint64(microseconds)) / latencySmoothing)
 	}
 	r.latenciesChanged = true
-}
-
-// startDisk returns the disk with which the node started at input seq, and whether that input is still kept.
-func (s *seat) startDisk(seq uint32) ([]byte, bool) {
-	for _, kept := range s.catchUpInputs {
-		if kept.seq == seq {
-			in := decodeWork(kept.frame).Input
-			return in.Disk, in.Kind == consensus.InputStart
-		}
-	}
-	return nil, false
-}
-
-// decodeWork decodes work that the room has encoded itself.
-func decodeWork(b []byte) *hosting.Work {
-	f, err := hosting.Decode(b)
-	if err != nil {
-		panic("room: " + err.Error())
-	}
-	return f.(*hosting.Work)
-}
-
-// handleWantDisk sends the work that starts a node again, this time with the bytes of its disk.
-func (r *Room) handleWantDisk(c *conn, f hosting.WantDisk) {
-	s := r.seatForFrame(c, f.Place)
-	if s == nil {
-		return
-	}
-	t := s.currentTask
-	if s.overdueTask != nil {
-		t = s.overdueTask
-	}
-	isOpenStart := t != nil && t.Place == f.Place && t.isStart && !t.hasAllEffects
-	if s.tab() != c || !isOpenStart || t.diskSent {
-		return // the request is out of date, or was handled before
-	}
-	t.diskSent = true
-	work := decodeWork(t.frame)
-	disk, known := r.world.Disk(s.node), true
-	if t == s.overdueTask { // the relay's engine has continued without the tab, and may have changed the disk
-		disk, known = s.startDisk(t.Seq)
-	}
-	if !known || len(disk) > hosting.DiskMax {
-		r.markEngineLost(s, frame.SeatMoved) // the disk is not kept, or is too large for a frame, so the relay runs the node
-		r.queueForNode(operation{kind: opMove, node: s.node})
-		return
-	}
-	work.Disk.HasBytes = true
-	work.Input.Disk = disk
-	r.sendFrame(c, hosting.Append(nil, work))
 }

@@ -75,7 +75,6 @@ func TestHostilePeers(t *testing.T) {
 		"before any boot":   {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 0, 1)) }},
 		"a boot to come":    {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 9, 1)) }},
 		"before the first":  {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 1, 0)) }},
-		"a disk of others":  {code: 4006, member: func(l *lab, x *tab) { x.say(hosting.WantDisk{Place: work.Place}) }},
 		"a part too many": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
 			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 100, Offset: 9, Effects: []byte("part")})
@@ -174,7 +173,6 @@ func TestAnswersThatComeAgain(t *testing.T) {
 	ada.conduct(frame.Release, 5, 0)
 	l.until(2 * Second)
 	eve.sends(all[len(all)-1]) // the seat is not hers any more
-	eve.say(hosting.WantDisk{Place: hosting.Place{Node: 5, Boot: 1, Seq: 1}})
 	l.until(2 * Second)
 	l.rest(ada)
 	l.same()

@@ -96,7 +96,7 @@ func TestLoadInTheMiddle(t *testing.T) {
 			ada.conduct(frame.SetQuestionMode, 0, 0)
 		}
 		l.until(3*Second + RealTime(i*17)*Millisecond)
-		ben.say(hosting.WantDisk{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}})
+		ben.say(&hosting.Done{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}})
 		ada.act("crash n1")
 		ada.ask(frame.Load{Script: classScript})
 		ada.conduct(frame.Play, 0, 0)

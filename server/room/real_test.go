@@ -15,7 +15,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// pages are real tabs of package tab in a room. Their storage is slow, and their network loses connections.
+// pages are real tabs of package tab in a room. Their network loses connections.
 type pages struct {
 	*lab
 	list []*page
@@ -24,7 +24,6 @@ type pages struct {
 type page struct {
 	all    *pages
 	tab    *browser.Tab
-	disks  browser.Memory // outlives the page, as its token does
 	token  string
 	peer   Peer
 	socket uint32
@@ -69,7 +68,6 @@ func (p *page) Ping() {
 func (p *page) SetAlarm(after int) { p.alarm = p.all.now + max(RealTime(after), 1)*Millisecond }
 func (p *page) RandomBits() uint64 { return p.all.draw.Uint64() }
 func (p *page) Report(why string)  { p.all.t.Errorf("a tab reports: %s", why) }
-func (p *page) Discard(string)     {}
 func (p *page) Close(code int)     { p.gone(code == 1000) }
 func (p *page) shown(f frame.Frame, _ []byte) {
 	switch f := f.(type) {
@@ -93,28 +91,6 @@ func (p *page) shown(f frame.Frame, _ []byte) {
 	case frame.ConnStatus:
 		p.code = f.CloseCode
 	}
-}
-
-func (p *page) Load(ticket uint32, d browser.Disk) {
-	p.later(func() { p.tab.DiskLoaded(ticket, p.disks.Load(d), true) })
-}
-
-func (p *page) Store(ticket uint32, d browser.Disk, offset int, b []byte) {
-	b = bytes.Clone(b)
-	p.later(func() {
-		p.disks.Store(d, offset, b)
-		p.tab.DiskStored(ticket, true)
-	})
-}
-
-// later does something after a while, unless the page is loaded again before.
-func (p *page) later(f func()) {
-	t := p.tab
-	p.queue = append(p.queue, func() {
-		if p.tab == t {
-			f()
-		}
-	})
 }
 
 // gone ends the connection of a page, from its own side.

@@ -218,7 +218,6 @@ func FuzzReceive(f *testing.F) {
 	for _, b := range [][]byte{
 		hosting.Append(nil, hosting.Bye{}),
 		hosting.Append(nil, &hosting.Done{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}}),
-		hosting.Append(nil, hosting.WantDisk{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}}),
 		frame.Append(nil, 1, frame.Conduct{Verb: frame.Claim, Node: 3}),
 		frame.Append(nil, 1, frame.ActLine{Text: "crash n1"}),
 	} {
@@ -271,7 +270,7 @@ func FuzzLies(f *testing.F) {
 			case 0:
 				x.say(&hosting.Done{Place: at, Size: uint32(value), Offset: uint32(value >> 32), Effects: []byte(text)})
 			case 1:
-				x.say(hosting.WantDisk{Place: at})
+				x.say(hosting.ProbeReply{})
 			case 2:
 				x.ask(frame.ActLine{Text: text})
 			case 3:

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus/frame"
@@ -234,7 +235,11 @@ func (r *Room) memoryBytes() int {
 	size += len(r.openedFrame) + r.sourceBytes + 2*r.recordingBytes + actionBytes*len(r.world.Actions())
 	size += r.storedActions.encoded.Cap()
 	for i := range r.seats {
-		size += r.seats[i].catchUpBytes + catchUpInputOverhead*len(r.seats[i].catchUpInputs)
+		s := &r.seats[i]
+		size += s.catchUpBytes + catchUpInputOverhead*len(s.catchUpInputs)
+		if t := cmp.Or(s.currentTask, s.overdueTask); t != nil && t.isStart {
+			size += len(t.frame) // it has a copy of the disk
+		}
 	}
 	for i := range r.earlierRuns {
 		size += len(r.earlierRuns[i].Script)

@@ -47,7 +47,6 @@ type task struct {
 	sentAhead   bool     // the World has not handed it out yet
 	sentAt      RealTime // when it was last sent; 0: not yet, because the tab is away
 	neededAt    RealTime // when the World began to need the effects
-	diskSent    bool     // the tab was given the bytes of the disk
 
 	effects       []byte   // what the tab has sent so far
 	hasAllEffects bool     // effects is complete

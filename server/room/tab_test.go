@@ -83,8 +83,6 @@ type tab struct {
 	why      string
 
 	engines map[consensus.NodeID]*engine
-	disks   map[consensus.NodeID][]byte // its own storage, which outlives the tab
-	wants   int                         // disks it asked for
 	works   int
 	quiet   int
 	mute    bool                     // sleeps: does not answer work
@@ -133,13 +131,13 @@ type engine struct {
 }
 
 func (l *lab) newTab(name, token string) *tab {
-	x := &tab{l: l, name: name, token: token, disks: map[consensus.NodeID][]byte{}, answers: map[uint32]int{}}
+	x := &tab{l: l, name: name, token: token, answers: map[uint32]int{}}
 	l.tabs = append(l.tabs, x)
 	x.load()
 	return x
 }
 
-// load simulates opening or reloading the page. Only the token and the disks survive.
+// load simulates opening or reloading the page. Only the token survives.
 func (x *tab) load() {
 	x.instance = x.l.draw.Uint64()
 	x.engines = map[consensus.NodeID]*engine{}
@@ -306,21 +304,6 @@ func (x *tab) work(w *hosting.Work) {
 		return
 	}
 	if w.Input.Kind == consensus.InputStart {
-		disk := x.disks[w.Node]
-		size := int(w.Disk.Size)
-		switch {
-		case w.Disk.HasBytes:
-			if disk = w.Input.Disk; len(disk) != size || size > 0 && consensus.Hash(disk) != w.Disk.Hash {
-				x.l.t.Fatalf("%s gets a wrong disk for %v", x.name, w.Place)
-			}
-		case size <= len(disk) && consensus.Hash(disk[:size]) == w.Disk.Hash:
-			disk = disk[:size:size]
-		default:
-			x.wants++
-			x.say(hosting.WantDisk{Place: w.Place})
-			return
-		}
-		x.disks[w.Node], w.Input.Disk = disk, disk
 		e = &engine{boot: w.Boot, engine: x.newEngine(w)}
 		x.engines[w.Node] = e
 	}
@@ -330,10 +313,6 @@ func (x *tab) work(w *hosting.Work) {
 	var fx consensus.Effects
 	e.engine.Step(&w.Input, &fx)
 	e.seq++
-	if fx.Replace {
-		x.disks[w.Node] = nil
-	}
-	x.disks[w.Node] = append(x.disks[w.Node], fx.Write...)
 	if x.lie != nil {
 		x.lie(&fx)
 	}

@@ -154,23 +154,18 @@ func TestTheFirstAnswerClosesNoQuestionForAClass(t *testing.T) {
 	}
 }
 
-// A tab that has lost its storage asks for the disk of its node, and so late that the relay's engine has gone on. It gets
-// the disk as it was at the start.
-func TestADiskIsWantedLate(t *testing.T) {
+// A tab gets the start of its node so late that the relay's engine has already changed the disk. It still catches up.
+func TestALateStart(t *testing.T) {
 	l, tabs := class(t, classScript, 79)
-	ada, ben := tabs[0], tabs[1]
+	ada := tabs[0]
 	ada.conduct(frame.Play, 0, 0)
 	l.until(3 * Second)
 	l.lag = 600 * Millisecond
 	for range 5 {
 		ada.act("crash n2")
 		l.until(2 * Second)
-		ben.disks[2] = nil
 		ada.act("restart n2")
 		l.until(10 * Second)
-	}
-	if ben.wants == 0 {
-		t.Error("the tab has not asked for a disk")
 	}
 	l.lag = 0
 	if l.until(10 * Second); ada.room.Seats[1].State != frame.SeatInTab {

@@ -171,10 +171,10 @@ func (r *Room) dispatchWork(now RealTime, w *sim.Work) {
 		if int(w.Node) > r.script.Setup.Nodes { // the node was added during the run, so the tabs may not know its seat
 			r.stateChanged = true
 		}
-		r.assignEngine(s)
+		r.assignEngine(s, w)
 	}
 	if t := s.currentTask; t != nil { // it was sent ahead
-		if t.Boot != s.boot || t.Seq != s.seq || !bytes.Equal(t.frame, r.encodeWork(s, w, t.Place)) {
+		if t.Boot != s.boot || t.Seq != s.seq || !bytes.Equal(t.frame, r.encodeWork(w, t.Place, false /* noReply */)) {
 			panic("room: the work that was sent ahead for " + w.Node.String() + " did not come")
 		}
 		t.sentAhead, t.neededAt = false, now
@@ -195,11 +195,17 @@ func (r *Room) nextBootAndSeq(s *seat, w *sim.Work) (boot, seq uint32) {
 
 // assignEngine lets the holder of a seat run its node, which starts now. The running member does not change if the
 // start was sent ahead to a tab whose engine has been lost since.
-func (r *Room) assignEngine(s *seat) {
+func (r *Room) assignEngine(s *seat, start *sim.Work) {
 	if s.runningMember != s.holder && !s.engineLost {
 		s.runningMember, s.workerInstance = s.holder, 0
 	}
 	s.catchUpInputs, s.catchUpBytes = nil, 0
+	if s.runningMember != nil && len(start.Input.Disk) > hosting.DiskMax { // no frame can carry it, so the relay gets the seat
+		s.runningMember = nil
+		if !r.hasPendingMove(s) {
+			r.queueForNode(operation{kind: opMove, node: s.node, withoutCrash: true})
+		}
+	}
 	if s.runningMember != nil && s.tabClosed {
 		r.markEngineLost(s, frame.TabGone)
 	}
@@ -224,7 +230,7 @@ func (r *Room) sendWork(now RealTime, s *seat, w *sim.Work, early bool) {
 	} else {
 		t.Boot, t.Seq = s.boot, s.seq
 	}
-	t.frame = r.encodeWork(s, w, t.Place)
+	t.frame = r.encodeWork(w, t.Place, false /* noReply */)
 	s.currentTask = t
 	r.transmitTask(now, s)
 }
@@ -237,28 +243,19 @@ func (r *Room) transmitTask(now RealTime, s *seat) {
 			s.workerInstance = c.workerInstance
 			r.dirty = true
 		}
-		t.sentAt, t.diskSent = now, false
+		t.sentAt = now
 		c.frameBucket.Refund(r.config.Limits.frameRate(), 1)
 		r.sendFrame(c, t.frame)
 	}
 }
 
-// encodeWork encodes work as a frame. A start names the disk by its hash; a tab that does not have it
-// asks for the bytes.
-func (r *Room) encodeWork(s *seat, w *sim.Work, place hosting.Place) []byte {
-	f := hosting.Work{Place: place, At: w.At, Input: w.Input}
-	if w.Input.Kind == consensus.InputStart {
-		f.Config = r.engineConfigOf(w)
-		f.Disk = hosting.Disk{Size: uint32(len(w.Input.Disk)), Hash: consensus.Hash(w.Input.Disk)}
-		f.Input.Disk = nil
+// encodeWork encodes w as a frame for the tab. The argument place numbers it.
+func (r *Room) encodeWork(w *sim.Work, place hosting.Place, noReply bool) []byte {
+	f := hosting.Work{Place: place, NoReply: noReply, At: w.At, Input: w.Input}
+	if c := &w.Config; w.Input.Kind == consensus.InputStart {
+		f.Config = hosting.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
 	}
 	return hosting.Append(nil, &f)
-}
-
-// engineConfigOf returns the configuration with which a tab creates the engine of a node that starts.
-func (r *Room) engineConfigOf(w *sim.Work) hosting.Config {
-	c := &w.Config
-	return hosting.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
 }
 
 // completeWork completes the work that the World has handed out, unless a tab's effects are missing. It
@@ -362,7 +359,7 @@ func (r *Room) sendAhead(now RealTime) {
 		holderConnected := s.holder != nil && s.holder.conn != nil && !s.tabClosed
 		switch {
 		case s.currentTask != nil, r.currentWork != nil && r.currentWork.Node == w.Node: // the node has unfinished work
-		case isStart && holderConnected && !s.engineLost:
+		case isStart && holderConnected && !s.engineLost && len(w.Input.Disk) <= hosting.DiskMax:
 			s.runningMember = s.holder
 			r.sendWork(now, s, w, workAhead)
 		case !isStart && s.hasTabInSync():

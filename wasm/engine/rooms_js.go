@@ -48,18 +48,6 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 			away := args[0].Bool()
 			return func() { w.SetAway(away) }
 		}),
-		"loaded": newCallback(func(args []js.Value) func() {
-			ticket, ok := uint32Of(args[0]), !args[1].IsNull()
-			var b []byte
-			if ok {
-				b = bytesOf(args[1])
-			}
-			return func() { w.Tab().DiskLoaded(ticket, b, ok) }
-		}),
-		"stored": newCallback(func(args []js.Value) func() {
-			ticket, ok := uint32Of(args[0]), args[1].Bool()
-			return func() { w.Tab().DiskStored(ticket, ok) }
-		}),
 	})
 	if script.IsNull() {
 		return nil, errors.New("the code for live rooms could not be loaded: check your connection and try again")
@@ -81,13 +69,3 @@ func (p *platform) RandomBits() (n uint64) {
 	}
 	return consensus.Mix(n)
 }
-
-func (p *platform) Load(ticket uint32, d tab.Disk) {
-	p.script.Call("load", ticket, d.Room, int(d.Node))
-}
-
-func (p *platform) Store(ticket uint32, d tab.Disk, offset int, b []byte) {
-	p.script.Call("store", ticket, d.Room, int(d.Node), offset, arrayOf(b))
-}
-
-func (p *platform) Discard(room string) { p.script.Call("discard", room) }

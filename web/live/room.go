@@ -166,10 +166,6 @@ func (r *Room) Receive(f frame.Frame) bool {
 func (r *Room) handleConnection(f frame.ConnStatus) {
 	r.Connection = f
 	r.NeedsRenderNow = true
-	if f.State == frame.Connected && f.Why != "" { // the browser cannot store the disks of this tab's nodes
-		r.showInfoNotice(texts.Get("room.no-disk"))
-		return
-	}
 	if f.State == frame.Closed {
 		r.IsJoining = false
 		isTokenRefused := f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken

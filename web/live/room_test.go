@@ -511,10 +511,6 @@ func TestAnAcceptedActionEndsTheNoticeAboutARefusedOne(t *testing.T) {
 	r.Fail("No.")
 	r.Receive(frame.Acted{})
 	expect(t, "notices", len(r.List), 0)
-	r.Receive(frame.ConnStatus{State: frame.Connected, Why: "no storage"})
-	if len(r.List) != 1 || r.List[0].Text != texts.Get("room.no-disk") || !r.IsConnected() {
-		t.Errorf("without a disk the notices are %v", r.List)
-	}
 }
 
 func TestAQuestionWithoutAnswersIsKept(t *testing.T) {

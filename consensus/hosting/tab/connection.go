@@ -72,9 +72,6 @@ func (t *Tab) SocketClosed(socket uint32, code int, why string) {
 		return
 	}
 	if isFinalCloseCode(code) {
-		if code == hosting.CloseNoRoom || code == hosting.CloseEnded {
-			t.platform.Discard(t.joinCommand.Room)
-		}
 		t.leaveRoom(code, why)
 		return
 	}
@@ -268,7 +265,7 @@ func (t *Tab) handleHostingFrame(f hosting.Frame) {
 		t.startPings(f.PingMillis)
 		t.reportConnState(frame.ConnStatus{State: frame.Knocking})
 	case hosting.Probe:
-		t.send(hosting.Append(nil, hosting.ProbeReply{}))
+		t.platform.Send(hosting.Append(nil, hosting.ProbeReply{}))
 	default:
 		t.platform.Report("the relay sent a frame that only a tab may send")
 	}

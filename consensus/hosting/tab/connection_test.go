@@ -166,10 +166,6 @@ func TestCloseCodes(t *testing.T) {
 		if len(l) != 1 || l[0] != want || b.tab.InRoom() != (want.State == frame.Lost) {
 			t.Errorf("%d: the page is told %+v", code, l)
 		}
-		forgotten := len(b.disks.Load(b.disk(1))) == 0
-		if forgotten != (code == hosting.CloseNoRoom || code == hosting.CloseEnded) {
-			t.Errorf("%d: the disks are removed: %v", code, forgotten)
-		}
 		connects := b.connects
 		b.tab.Wake()
 		if (b.connects > connects) != (want.State == frame.Lost) {
@@ -338,7 +334,6 @@ func TestAnotherRoom(t *testing.T) {
 	b.enter()
 	b.say(opened())
 	b.tell(start(1, 1, nil))
-	b.slow = true
 	b.tell(timeout(1, 1, 2))
 	b.say(events(0, 3, 0, "x"))
 	b.sent = nil
@@ -346,7 +341,6 @@ func TestAnotherRoom(t *testing.T) {
 	if _, ok := b.took().(hosting.Bye); !ok || b.open {
 		t.Fatal("the room before was not left")
 	}
-	b.drain()
 	if h := b.connect(); h.Room != "q" || h.Token != "" || h.EventCount+h.TextCount != 0 || len(h.LastPlaces) > 0 || h.Instance == b.first || len(b.sent) > 0 {
 		t.Errorf("it says %+v, and %d things more", h, len(b.sent))
 	}
@@ -551,7 +545,7 @@ func TestAnotherEngine(t *testing.T) {
 // FuzzReceived checks that a tab does not panic and sends only valid frames, whatever a relay
 // sends.
 func FuzzReceived(f *testing.F) {
-	for _, e := range []hosting.Frame{start(1, 1, nil), given(start(1, 1, []byte("disk")), []byte("disk")), timeout(1, 1, 2), hosting.Forget{Node: 1}} {
+	for _, e := range []hosting.Frame{start(1, 1, nil), start(1, 1, []byte("disk")), timeout(1, 1, 2), hosting.Forget{Node: 1}} {
 		f.Add(hosting.Append(nil, e), uint8(1))
 	}
 	for _, e := range []frame.Frame{opened(), events(0, 2, 0, "x"), frame.Head{EventCount: 3}, frame.Wanted{}, frame.Joined{}, frame.Room{}} {
@@ -653,13 +647,5 @@ func TestNewTextsAndNewEventsArriveWithoutEachOther(t *testing.T) {
 	b.tab.Wake()
 	if h := b.connect(); h.EventCount != 4 || h.TextCount != 2 || b.log.Len() != 4 || !slices.Equal(b.log.Texts(), []string{"a", "b"}) {
 		t.Errorf("Hello is %+v; the page has %d events and the texts %q", h, b.log.Len(), b.log.Texts())
-	}
-}
-
-func TestTheEndOfARoomKeepsTheDisksOfOtherRooms(t *testing.T) {
-	b, other := running(t), tab.Disk{Room: "q", Node: 1}
-	b.disks.Store(other, 0, []byte("disk"))
-	if b.shut(hosting.CloseEnded, ""); string(b.disks.Load(other)) != "disk" {
-		t.Error("the disk is gone")
 	}
 }

@@ -28,8 +28,7 @@ func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 		t.dropEngines()
 		return
 	case frame.Opened:
-		t.handleOpened(f, encoded)
-		return
+		t.handleOpened(f)
 	case frame.Events:
 		t.handleEvents(request, f, encoded)
 		return
@@ -59,18 +58,14 @@ func (t *Tab) handleJoined(f frame.Joined) {
 
 // handleOpened handles the description of a run. The number of that run came in the last frame.Room. The relay
 // sends the trace from its beginning next.
-func (t *Tab) handleOpened(f frame.Opened, encoded []byte) {
+func (t *Tab) handleOpened(f frame.Opened) {
 	t.position = tracePosition{runNumber: t.runNumber}
-	t.runAlgorithm, t.isRunOpened = nil, true
+	t.runAlgorithm = nil
 	for i := range t.algorithms {
 		if t.algorithms[i].Name == f.Protocol.Name {
 			t.runAlgorithm = &t.algorithms[i]
 		}
 	}
-	t.deliverToPage(f, encoded)
-	early := t.earlyWork
-	t.earlyWork = nil
-	t.handleDelayedWork(early)
 }
 
 // handleEvents passes on new events and drops those that the tab already has.

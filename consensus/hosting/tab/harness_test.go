@@ -32,11 +32,6 @@ type bench struct {
 	said []frame.Frame // to the page, events and heads excepted
 	log  trace.Log     // what the page has of the trace
 	head frame.Head
-
-	disks   tab.Memory
-	slow    bool     // the storage answers when release is called
-	broken  bool     // the storage does not work
-	waiting []func() // answers of a slow storage
 }
 
 func newBench(t *testing.T) *bench {
@@ -103,43 +98,6 @@ func (b *bench) page(f frame.Frame, p []byte) {
 func (b *bench) SetAlarm(after int) { b.alarm = after }
 func (b *bench) RandomBits() uint64 { return b.draw.Uint64() }
 func (b *bench) Report(why string)  { b.reports = append(b.reports, why) }
-
-func (b *bench) Load(ticket uint32, d tab.Disk) {
-	b.later(func() {
-		if b.broken {
-			b.tab.DiskLoaded(ticket, nil, false)
-			return
-		}
-		b.tab.DiskLoaded(ticket, b.disks.Load(d), true)
-	})
-}
-
-func (b *bench) Store(ticket uint32, d tab.Disk, offset int, p []byte) {
-	p = bytes.Clone(p)
-	b.later(func() {
-		if !b.broken {
-			b.disks.Store(d, offset, p)
-		}
-		b.tab.DiskStored(ticket, !b.broken)
-	})
-}
-
-func (b *bench) Discard(room string) { b.disks.Discard(room) }
-
-func (b *bench) later(answer func()) {
-	if b.slow {
-		b.waiting = append(b.waiting, answer)
-	} else {
-		answer()
-	}
-}
-
-// release lets a slow storage answer once.
-func (b *bench) release() {
-	first := b.waiting[0]
-	b.waiting = b.waiting[1:]
-	first()
-}
 
 // enter joins the room and is let in.
 func (b *bench) enter() {
@@ -214,6 +172,3 @@ func opened() frame.Opened {
 	p := *raft.Algorithm().Protocol
 	return frame.Opened{Protocol: p, Script: "engine raft\nnodes 3\n"}
 }
-
-// disk names the disk of a node.
-func (b *bench) disk(node consensus.NodeID) tab.Disk { return tab.Disk{Room: "r", Node: node} }

@@ -1,23 +1,17 @@
 // Package tab is the tab's side of a live room: it follows the trace of the room, passes on the
 // commands of its page, and runs the engines of its nodes. It is a state machine. Everything that
 // happens to it is a method of [Tab], and everything that it does goes through its [Platform]: the
-// socket, the storage and the clock. So a browser, a bot and a test run the same tab.
+// socket and the clock. So a browser, a bot and a test run the same tab.
 //
 // # Nodes
 //
-// Work comes one input at a time. The engine takes a step, the tab writes to its storage, and when
-// that is durable, it sends the effects to the relay (Done). It keeps the last Done of
-// each node. If the same work comes again after a lost connection, it sends the same bytes, and the
-// engine does not take the step twice.
+// Work comes one input at a time. The engine takes a step, and the tab sends the effects to the relay
+// (Done). It keeps the last Done of each node. If the same work comes again after a lost connection,
+// it sends the same bytes, and the engine does not take the step twice.
 //
 // If the work does not fit what the tab knows, for example because the relay has restarted from an
 // older record, the tab drops its engines and connects as a new instance. For the room that is a
 // crash of its nodes, and never a wrong answer.
-//
-// The storage of a tab is only a copy. The work that starts a node identifies its disk. If the storage has that disk,
-// the node starts from there; bytes after its end were not durable when the node crashed, and are cut off.
-// Otherwise the tab asks the relay for the bytes. So a tab without a working storage can run nodes
-// too.
 //
 // # Connection
 //
@@ -36,8 +30,7 @@
 //	tab.go         Platform, Tab, and what a page can ask for
 //	connection.go  the connection: attempts, pings, incoming messages
 //	frames.go      frames from the relay, and how much of the trace the tab has
-//	work.go        nodes, their inputs and their disks
-//	memory.go      a storage in memory, for bots and tests
+//	work.go        nodes and their inputs
 package tab
 
 import (
@@ -49,8 +42,7 @@ import (
 	"parley/consensus/trace"
 )
 
-// Platform is what a tab needs from its browser. Its methods must not call back into the
-// tab, except Load and Store, which may answer at once.
+// Platform is what a tab needs from its browser. Its methods must not call back into the tab.
 type Platform interface {
 	// Connect opens a WebSocket to an address. The platform then calls SocketOpened or SocketClosed with
 	// the number of the socket. The previous socket is already closed.
@@ -69,21 +61,6 @@ type Platform interface {
 	RandomBits() uint64
 	// Report logs an error for developers.
 	Report(why string)
-
-	// Load reads a disk. The platform then calls DiskLoaded with the ticket, which identifies the request.
-	Load(ticket uint32, d Disk)
-	// Store appends bytes to a disk. The offset is the end of the disk, or 0 to replace the disk.
-	// The platform calls DiskStored when the bytes are durable. It must keep the order of calls, and
-	// must not keep the bytes.
-	Store(ticket uint32, d Disk, offset int, b []byte)
-	// Discard removes all disks of a room.
-	Discard(room string)
-}
-
-// Disk identifies the disk of a node in a storage, which also has the disks of other rooms.
-type Disk struct {
-	Room string
-	Node consensus.NodeID
 }
 
 // Algorithm makes the engines of one algorithm that a tab can run.
@@ -101,21 +78,17 @@ type Tab struct {
 	instanceID    uint64 // a random number that changes when the tab drops its engines
 	joinCommand   frame.Join
 
-	connState         connState
-	socketNumber      uint32
-	connectAttempts   int // since the last steady connection
-	pingTimer         pingTimer
-	pendingRequests   []uint32 // request numbers of the page that have no answer yet
-	isSuspended       bool     // between Suspend and Resume
-	reportedNoStorage bool     // the page has been informed that the storage does not work
+	connState       connState
+	socketNumber    uint32
+	connectAttempts int // since the last steady connection
+	pingTimer       pingTimer
+	pendingRequests []uint32 // request numbers of the page that have no answer yet
+	isSuspended     bool     // between Suspend and Resume
 
-	isRunOpened  bool       // frame.Opened has arrived
-	runAlgorithm *Algorithm // nil if this tab lacks the algorithm of the run
+	runAlgorithm *Algorithm // nil before frame.Opened, or if this tab lacks the algorithm of the run
 	runNumber    uint32
 	position     tracePosition
-	earlyWork    []*hosting.Work   // work that came before frame.Opened
-	nodes        []*node           // in the order of their first work
-	lastTicket   uint32            // the number of the last request to the storage
+	nodes        []*node           // in the order of their starts
 	effects      consensus.Effects // of the current step; kept here to reuse its memory
 }
 
@@ -187,9 +160,7 @@ func (t *Tab) Events() (int, trace.Digest) { return int(t.position.eventCount), 
 func (t *Tab) LastPlaces() []hosting.Place {
 	var list []hosting.Place
 	for _, n := range t.nodes {
-		if n.engine != nil {
-			list = append(list, n.lastPlace)
-		}
+		list = append(list, n.lastPlace)
 	}
 	return list
 }
@@ -229,14 +200,13 @@ func (t *Tab) removePending(request uint32) {
 // forgetRoom drops everything that belongs to the last room.
 func (t *Tab) forgetRoom() {
 	t.dropEngines()
-	t.isRunOpened, t.runAlgorithm = false, nil
+	t.runAlgorithm = nil
 	t.position = tracePosition{}
 	t.connectAttempts = 0
-	t.reportedNoStorage = false
 }
 
 // dropEngines drops the engines of all nodes. The tab is then another instance.
 func (t *Tab) dropEngines() {
 	t.instanceID = t.platform.RandomBits()
-	t.nodes, t.earlyWork = nil, nil
+	t.nodes = nil
 }

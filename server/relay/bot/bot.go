@@ -17,7 +17,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
 	"parley/consensus/hosting/tab"
@@ -35,9 +34,6 @@ type Config struct {
 	URL string
 	// Room is the ID of the room. Token comes from an earlier frame.Joined, or is the room's key; a newcomer has none.
 	Room, Token, Name string
-	// Disks are the bot's storage; nil means empty disks. A bot that gets the disks of an earlier bot acts like
-	// that tab after a reload.
-	Disks *tab.Memory
 	// Client makes the connections; nil: http.DefaultClient.
 	Client *http.Client
 }
@@ -56,7 +52,6 @@ type Bot struct {
 	ws                *websocket.Conn // nil if no socket is open
 	socketNumber      uint32          // the tab's number for the socket
 	alarm             *time.Timer
-	disks             *tab.Memory
 	lastRequestNumber uint32
 	isStopped         bool // the bot opens no more connections
 
@@ -89,12 +84,9 @@ func Join(config Config) *Bot {
 	if config.Client == nil {
 		config.Client = http.DefaultClient
 	}
-	if config.Disks == nil {
-		config.Disks = new(tab.Memory)
-	}
 	const queuedCallsMax = 64
 	b := &Bot{
-		config: config, disks: config.Disks, queuedCalls: make(chan func(), queuedCallsMax),
+		config: config, queuedCalls: make(chan func(), queuedCallsMax),
 		quit: make(chan struct{}), viewChanged: make(chan struct{}),
 		alarm: time.NewTimer(time.Hour), // the tab resets it
 	}
@@ -273,7 +265,7 @@ func (b *Bot) updateView(change func(*View)) {
 	b.viewChanged = make(chan struct{})
 }
 
-// platform gives the bot's tab what a browser would give it: a socket, a timer and disks.
+// platform gives the bot's tab what a browser would give it: a socket and a timer.
 type platform Bot
 
 // Connect opens a socket, and reads it.
@@ -433,18 +425,3 @@ func (p *platform) RandomBits() uint64 { return rand.Uint64() }
 func (p *platform) Report(why string) {
 	(*Bot)(p).updateView(func(v *View) { v.Errors = append(v.Errors, why) })
 }
-
-// diskOK is the result of every disk operation, since disks in memory cannot fail.
-const diskOK = true
-
-// Load reads a disk, at once.
-func (p *platform) Load(ticket uint32, d tab.Disk) { p.tab.DiskLoaded(ticket, p.disks.Load(d), diskOK) }
-
-// Store writes to a disk, at once.
-func (p *platform) Store(ticket uint32, d tab.Disk, offset int, data []byte) {
-	p.disks.Store(d, offset, data)
-	p.tab.DiskStored(ticket, diskOK)
-}
-
-// Discard removes the disks of a room.
-func (p *platform) Discard(room string) { p.disks.Discard(room) }

@@ -12,7 +12,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/frame"
-	"parley/consensus/hosting/tab"
 	"parley/server/relay/bot"
 	"parley/server/roomhttp"
 )
@@ -72,7 +71,6 @@ type classroom struct {
 	relay    Relay
 	room     roomhttp.Created
 	bots     []*bot.Bot
-	disks    []*tab.Memory
 	hasEnded []bool // by the index of the bot
 }
 
@@ -85,7 +83,7 @@ func (r Relay) openClassroom(t *testing.T, botCount int, script string) *classro
 	}
 	c := &classroom{
 		T: t, relay: r, room: created,
-		bots: make([]*bot.Bot, botCount), disks: make([]*tab.Memory, botCount), hasEnded: make([]bool, botCount),
+		bots: make([]*bot.Bot, botCount), hasEnded: make([]bool, botCount),
 	}
 	t.Cleanup(func() {
 		for i := range c.bots {
@@ -106,12 +104,9 @@ func (r Relay) openClassroom(t *testing.T, botCount int, script string) *classro
 // connectBot connects a bot. With the token of an earlier member, the bot returns as that member.
 func (c *classroom) connectBot(i int, token string) {
 	c.Helper()
-	if c.disks[i] == nil {
-		c.disks[i] = new(tab.Memory)
-	}
 	c.bots[i] = bot.Join(bot.Config{
 		URL: c.relay.URL, Client: c.relay.Client, Room: c.room.ID, Token: token,
-		Name: "Bot " + strconv.Itoa(i+1), Disks: c.disks[i],
+		Name: "Bot " + strconv.Itoa(i+1),
 	})
 	c.hasEnded[i] = false
 	c.waitUntil(i, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })
@@ -120,7 +115,7 @@ func (c *classroom) connectBot(i int, token string) {
 // addBot adds a bot without a node. If token is the room's key, the bot is an owner.
 func (c *classroom) addBot(token string) {
 	c.Helper()
-	c.bots, c.disks, c.hasEnded = append(c.bots, nil), append(c.disks, nil), append(c.hasEnded, false)
+	c.bots, c.hasEnded = append(c.bots, nil), append(c.hasEnded, false)
 	c.connectBot(len(c.bots)-1, token)
 }
 

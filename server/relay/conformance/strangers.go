@@ -231,9 +231,6 @@ var violations = []violation{
 	{"effects for a node that is not there", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		s.join().sendHosting(&hosting.Done{Place: hosting.Place{Node: 99, Boot: 1, Seq: 1}})
 	}},
-	{"the disk of another's node", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
-		s.join().sendHosting(hosting.WantDisk{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}})
-	}},
 	{"effects of work that was never given", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		p := s.takeSeat()
 		p.Seq += 1000
@@ -359,7 +356,7 @@ func (s *stranger) sendLie(random *rand.Rand, firstWork hosting.Place) {
 	p := hosting.Place{Node: firstWork.Node, Boot: pick(firstWork.Boot), Seq: pick(firstWork.Seq)}
 	switch random.IntN(6) {
 	case 0:
-		s.sendHosting(hosting.WantDisk{Place: p})
+		s.sendHosting(hosting.ProbeReply{})
 	case 1:
 		s.sendRequest(frame.Conduct{
 			Verb: 1 + frame.Verb(random.IntN(int(frame.SetQuestionMode))),
@@ -378,7 +375,7 @@ func (s *stranger) sendLie(random *rand.Rand, firstWork hosting.Place) {
 func testCorruptedFrames(t *testing.T, r Relay, c *classroom) {
 	random := rand.New(rand.NewPCG(1, 2))
 	frames := [][]byte{
-		hosting.Append(nil, hosting.Bye{}), hosting.Append(nil, hosting.WantDisk{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}}),
+		hosting.Append(nil, hosting.Bye{}),
 		hosting.Append(nil, &hosting.Done{Place: hosting.Place{Node: 1, Boot: 1, Seq: 9}}),
 		frame.Append(nil, 1, frame.Conduct{Verb: frame.Claim, Node: 1}), frame.Append(nil, 1, frame.ActLine{Text: "crash n2"}),
 	}

@@ -26,7 +26,6 @@ type page struct {
 	socket uint32
 	open   bool
 	queue  []func()
-	disks  tab.Memory
 
 	n       uint32
 	answers map[uint32]frame.Frame
@@ -83,14 +82,6 @@ func (p *page) Close(int) {
 func (p *page) SetAlarm(int)       {}
 func (p *page) RandomBits() uint64 { return uint64(p.now) }
 func (p *page) Report(why string)  { p.t.Errorf("reported: %s", why) }
-func (p *page) Discard(r string)   { p.disks.Discard(r) }
-
-func (p *page) Load(ticket uint32, d tab.Disk) { p.w.Tab().DiskLoaded(ticket, p.disks.Load(d), true) }
-
-func (p *page) Store(ticket uint32, d tab.Disk, offset int, b []byte) {
-	p.disks.Store(d, offset, b)
-	p.w.Tab().DiskStored(ticket, true)
-}
 
 // take handles a frame of the worker.
 func (p *page) take(b []byte) {
@@ -211,7 +202,7 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 	p.refused(frame.NewActLine(scenario.Action{Kind: scenario.Restart, Node: 1}), "already up")
 	p.refused(frame.Advance{Until: 1, EventLimit: 1}, "not possible in a room")
 	p.go_(5 * room.Second)
-	if len(p.w.Tab().LastPlaces()) != 1 || len(p.disks.Load(tab.Disk{Room: join.Room, Node: 1})) == 0 {
+	if len(p.w.Tab().LastPlaces()) != 1 {
 		t.Errorf("the nodes %+v run here", p.w.Tab().LastPlaces())
 	}
 

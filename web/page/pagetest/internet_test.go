@@ -146,7 +146,6 @@ type webWorker struct {
 	commandsLeft          int // then the worker takes for ever with each command
 	socket                *socket
 	alarm                 room.RealTime // 0: none
-	disks                 tab.Memory
 }
 
 func (n *internet) newWorker(receive func(f frame.Frame, request uint32)) *webWorker {
@@ -233,20 +232,9 @@ func (w workerPlatform) Ping() {
 	}
 }
 
-func (w workerPlatform) Close(code int)      { w.closeSocket(code == 1000 || code == 1001) }
-func (w workerPlatform) RandomBits() uint64  { return uint64(w.internet.random.Below(1 << 62)) }
-func (w workerPlatform) Report(why string)   { panic(fmt.Sprint("a tab reports: ", why)) }
-func (w workerPlatform) Discard(room string) { w.disks.Discard(room) }
-
+func (w workerPlatform) Close(code int)     { w.closeSocket(code == 1000 || code == 1001) }
+func (w workerPlatform) RandomBits() uint64 { return uint64(w.internet.random.Below(1 << 62)) }
+func (w workerPlatform) Report(why string)  { panic(fmt.Sprint("a tab reports: ", why)) }
 func (w workerPlatform) SetAlarm(delayMillis int) {
 	w.alarm = w.internet.now + room.RealTime(delayMillis)*room.Millisecond + 1
-}
-
-func (w workerPlatform) Load(ticket uint32, d tab.Disk) {
-	w.Tab().DiskLoaded(ticket, slices.Clone(w.disks.Load(d)), true /* ok */)
-}
-
-func (w workerPlatform) Store(ticket uint32, d tab.Disk, offset int, b []byte) {
-	w.disks.Store(d, offset, b)
-	w.inbox.add(func() { w.Tab().DiskStored(ticket, true /* ok */) })
 }
