@@ -134,7 +134,7 @@ type (
 	}
 	// Forget reports that a node has crashed, so its engine is not needed any more.
 	Forget struct{ Node consensus.NodeID }
-	// Bye announces that the tab closes, so that the room does not wait for it.
+	// Bye announces that the tab leaves, so that the room does not wait for it.
 	Bye struct{}
 	// Probe asks whether the tab is still there.
 	Probe struct{}

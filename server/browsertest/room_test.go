@@ -158,7 +158,7 @@ func (s *seat) hidden() bool {
 }
 
 // TestRoomOfFiveTabs is the main test of live rooms, and runs with both relays. Five hidden tabs, which the browser may
-// throttle, run the five nodes. One tab is reloaded, one is cut off, one is closed, and the relay is killed. The room's
+// throttle, run the five nodes. One tab is reloaded, one is cut off, one falls silent, one is closed, and the relay is killed. The room's
 // run equals the local run of its recording, and a link that a tab makes opens that run.
 func TestRoomOfFiveTabs(t *testing.T) {
 	t.Run("native", func(t *testing.T) { fiveTabs(t, newClass(t, lesson, serve)) })
@@ -206,7 +206,10 @@ func fiveTabs(t *testing.T, c *class) {
 	c.on(100 * consensus.Millisecond)
 	n = c.done(n)
 
-	if err := chromedp.Cancel(c.tabs[3].Context); err != nil { // is a crash
+	c.tabs[4].wire.muted.Store(true) // like a sleeping phone, which is no crash
+	c.until("tab 5 is silent", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatAway })
+	c.tabs[3].wire.muted.Store(true)
+	if err := chromedp.Cancel(c.tabs[3].Context); err != nil { // is a crash, although no close frame arrives
 		t.Fatal(err)
 	}
 	n = c.done(n, deed("crash n4", frame.TabGone))
@@ -217,6 +220,7 @@ func fiveTabs(t *testing.T, c *class) {
 
 	before := c.owner.View()
 	c.server.Kill() // and all come back
+	c.tabs[4].wire.muted.Store(false)
 	c.server = c.serve(t, c.data)
 	for _, s := range c.tabs {
 		s.wire.lead(c.server)

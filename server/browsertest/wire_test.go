@@ -4,6 +4,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 )
 
@@ -16,6 +17,8 @@ type wire struct {
 	to     string // host and port
 	conns  map[net.Conn]bool
 	broken bool
+
+	muted atomic.Bool // what the tab sends is lost, but the server still sees its connections end
 }
 
 // newWire starts a wire to a server. It ends with the test.
@@ -67,7 +70,7 @@ func (w *wire) carry(c net.Conn) {
 		return
 	}
 	var directions sync.WaitGroup
-	directions.Go(func() { forward(s, c) })
+	directions.Go(func() { forward(s, mutable{c, &w.muted}) })
 	directions.Go(func() { forward(c, s) })
 	directions.Wait()
 	_ = s.Close()
@@ -80,10 +83,24 @@ func (w *wire) carry(c net.Conn) {
 
 // forward carries one direction of a connection to its end. It leaves the other direction open, because the last bytes
 // of a closed tab may still be on their way.
-func forward(to, from net.Conn) {
+func forward(to net.Conn, from io.Reader) {
 	_, _ = io.Copy(to, from)
 	_ = to.(*net.TCPConn).CloseWrite()
 	_, _ = io.Copy(io.Discard, from)
+}
+
+// mutable is a reader that discards its bytes while muted is set.
+type mutable struct {
+	from  io.Reader
+	muted *atomic.Bool
+}
+
+func (m mutable) Read(b []byte) (int, error) {
+	n, err := m.from.Read(b)
+	if m.muted.Load() {
+		return 0, err
+	}
+	return n, err
 }
 
 func (w *wire) add(list ...net.Conn) bool {

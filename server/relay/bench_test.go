@@ -246,8 +246,8 @@ type fan struct {
 	outs  []room.Out
 }
 
-func (f *fan) Connect(_ room.RealTime, p room.Peer, _ room.Visitor) { f.peers[p] = true }
-func (f *fan) Disconnect(_ room.RealTime, p room.Peer, _ bool)      { delete(f.peers, p) }
+func (f *fan) Connect(_ room.RealTime, p room.Peer, _ room.Visitor)   { f.peers[p] = true }
+func (f *fan) Disconnect(_ room.RealTime, p room.Peer, _ room.Ending) { delete(f.peers, p) }
 func (f *fan) Receive(_ room.RealTime, _ room.Peer, b []byte) {
 	b = append([]byte(nil), b...)
 	for p := range f.peers {

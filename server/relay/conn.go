@@ -64,7 +64,7 @@ func (c *conn) serve() {
 	writer.Go(func() { c.writeLoop(readerDone) })
 	if c.runner.offerEvent(connEvent{kind: eventOpened, conn: c}) {
 		ending := c.readLoop()
-		c.runner.postEvent(connEvent{kind: ending, conn: c})
+		c.runner.postEvent(connEvent{kind: eventEnded, conn: c, ending: ending})
 	}
 	close(readerDone)
 	c.close(&room.Closure{}) // the client is gone, so no close frame is sent
@@ -151,12 +151,12 @@ func (c *conn) isClosing() bool {
 	return c.closure != nil
 }
 
-// abortAfter returns a timer that aborts the connection. The room gets eventBroken at once, while the client may still
+// abortAfter returns a timer that aborts the connection. The room gets eventEnded at once, while the client may still
 // take some time to read the reason.
 func (c *conn) abortAfter(delay time.Duration, closure *room.Closure) *time.Timer {
 	return time.AfterFunc(delay, func() {
 		c.abort(closure)
-		c.runner.postEvent(connEvent{kind: eventBroken, conn: c})
+		c.runner.postEvent(connEvent{kind: eventEnded, conn: c, ending: room.Dropped})
 	})
 }
 
@@ -291,21 +291,23 @@ func (c *conn) readMessage() (kind websocket.MessageType, data []byte, err error
 }
 
 // readLoop passes messages to the room until the connection ends, and returns how it has ended.
-func (c *conn) readLoop() eventKind {
+func (c *conn) readLoop() room.Ending {
 	timeout := c.relay.config.Limits.IdleTimeout
 	idleTimer := c.abortAfter(timeout, room.CloseIdle)
 	defer idleTimer.Stop()
 	for {
 		kind, data, err := c.readMessage()
-		switch code := websocket.CloseStatus(err); {
-		case code == websocket.StatusNormalClosure || code == websocket.StatusGoingAway:
-			return eventClosed
+		switch ending := room.EndingOf(int(websocket.CloseStatus(err))); {
+		case ending == room.Closed:
+			return ending
 		case errors.Is(err, websocket.ErrMessageTooBig):
 			// The close handshake reads the rest. With unread bytes, TCP would reset the connection and lose the close frame.
 			c.abort(room.CloseLargeFrame)
-			return eventBroken
-		case err != nil || c.isClosing():
-			return eventBroken
+			return room.Dropped
+		case c.isClosing():
+			return room.Dropped
+		case err != nil:
+			return ending
 		}
 		idleTimer.Reset(timeout)
 		c.relay.metrics.framesIn.Inc()
@@ -319,7 +321,7 @@ func (c *conn) readLoop() eventKind {
 			c.runner.offerEvent(connEvent{kind: eventPing, conn: c})
 		default:
 			c.abort(room.CloseText)
-			return eventBroken
+			return room.Dropped
 		}
 	}
 }

@@ -50,7 +50,7 @@ func TestRoom(t *testing.T) {
 	one.expect("one left")
 	three := b.enter(id, "abc")
 	_ = three.ws.CloseNow()
-	one.expect("one lost")
+	one.expect("one hung up")
 	four := b.enter(id, "abc")
 	four.say("!close")
 	four.expect("bye")

@@ -82,13 +82,9 @@ func (e *echo) Drained(_ room.RealTime, p room.Peer) {
 	e.outs = append(e.outs, room.Out{Peer: p, Frame: []byte("drained")})
 }
 
-func (e *echo) Disconnect(_ room.RealTime, p room.Peer, orderly bool) {
+func (e *echo) Disconnect(_ room.RealTime, p room.Peer, ending room.Ending) {
 	delete(e.peers, p)
-	if orderly {
-		e.all([]byte("one left"))
-	} else {
-		e.all([]byte("one lost"))
-	}
+	e.all([]byte(map[room.Ending]string{room.Closed: "one left", room.HungUp: "one hung up", room.Dropped: "one lost"}[ending]))
 }
 
 func (e *echo) Tick(now room.RealTime) {

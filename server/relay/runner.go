@@ -23,7 +23,7 @@ type rules interface {
 	Receive(now room.RealTime, p room.Peer, b []byte)
 	Pinged(now room.RealTime, p room.Peer, at room.RealTime)
 	Drained(now room.RealTime, p room.Peer)
-	Disconnect(now room.RealTime, p room.Peer, orderly bool)
+	Disconnect(now room.RealTime, p room.Peer, ending room.Ending)
 	Tick(now room.RealTime)
 	EndRun(now room.RealTime)
 	NextTickTime() (room.RealTime, bool)
@@ -72,9 +72,10 @@ type runner struct {
 
 // connEvent is something that has happened to a connection.
 type connEvent struct {
-	kind eventKind
-	conn *conn
-	data []byte // the message of an eventFrame
+	kind   eventKind
+	conn   *conn
+	data   []byte      // the message of an eventFrame
+	ending room.Ending // of eventEnded
 }
 
 type eventKind uint8
@@ -84,8 +85,7 @@ const (
 	eventFrame             // the client sent a binary message
 	eventPing              // the client sent a ping, which was answered
 	eventWritten           // a message with reportWritten was written
-	eventBroken            // the connection has failed or was aborted
-	eventClosed            // the client has closed the connection normally
+	eventEnded             // the connection has ended
 )
 
 // writeOverheadBytes is added to the size of each write to the store when effort is charged. Even a small write waits for
@@ -454,18 +454,15 @@ func (r *runner) handleEvent(e connEvent) {
 	case e.kind == eventWritten:
 		r.rules.Drained(now, c.peer)
 	default:
-		r.disconnect(c, e.kind == eventClosed)
+		r.disconnect(c, e.ending)
 	}
 }
 
-// notOrderly is the argument of disconnect for a connection that its client did not close.
-const notOrderly = false
-
 // disconnect removes a connection from the runner and from the rules.
-func (r *runner) disconnect(c *conn, orderly bool) {
+func (r *runner) disconnect(c *conn, ending room.Ending) {
 	delete(r.connByPeer, c.peer)
 	r.emptySince = time.Now()
-	r.rules.Disconnect(r.relay.now(), c.peer, orderly)
+	r.rules.Disconnect(r.relay.now(), c.peer, ending)
 }
 
 // saveAndSend stores the room if the rules ask for that, and then sends its frames. It returns nil if the room stays
@@ -502,7 +499,7 @@ func (r *runner) handleSaveError(err error) *room.Closure {
 	}
 	for _, c := range r.connByPeer {
 		c.close(closure)
-		r.disconnect(c, notOrderly)
+		r.disconnect(c, room.Dropped)
 	}
 	r.rules.TakeOuts() // discards the frames
 	return nil
@@ -518,7 +515,7 @@ func (r *runner) deliver(out room.Out) {
 		message := outgoingMessage{kind: websocket.MessageBinary, data: out.Frame, reportWritten: out.ReportDrained}
 		if enqueued := c.enqueue(message); !enqueued {
 			c.abort(room.CloseTooSlow)
-			r.disconnect(c, notOrderly)
+			r.disconnect(c, room.Dropped)
 			return
 		}
 	}

@@ -66,7 +66,7 @@ func (r *Room) sendClose(c *conn, code int, reason string) {
 // closeConn removes and closes a connection. The nodes of its tab crash.
 func (r *Room) closeConn(c *conn, code int, reason string) {
 	if r.connByPeer[c.peer] == c {
-		r.removeConn(r.now, c, connClosed)
+		r.removeConn(r.now, c, Closed)
 		r.sendClose(c, code, reason)
 	}
 }

@@ -93,7 +93,7 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 		r.handleDone(now, c, f, len(message))
 	case hosting.ProbeReply:
 	case hosting.Bye:
-		r.removeConn(now, c, connClosed)
+		r.removeConn(now, c, Closed)
 		r.sendClose(c, closeNormal, "")
 	default:
 		r.closeConn(c, hosting.CloseMalformed, "a relay says this, no tab does")

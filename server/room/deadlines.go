@@ -17,11 +17,16 @@ func (r *Room) NextTickTime() (RealTime, bool) {
 	return max(next.time, r.throttledUntil), next.found
 }
 
-// addConnDeadlines adds the time limits for Hello and for knocks, and the time at which an empty room expires.
+// addConnDeadlines adds the time limits for Hello, knocks and reconnecting, and the time at which an empty room expires.
 func (r *Room) addConnDeadlines(next *earliestTime) {
 	for _, c := range r.conns {
 		if c.member == nil {
 			next.add(c.deadline)
+		}
+	}
+	for _, m := range r.members {
+		if at, found := r.reconnectDeadline(m); found {
+			next.add(at)
 		}
 	}
 	if len(r.conns) == 0 {
@@ -85,10 +90,16 @@ func (e *earliestTime) add(t RealTime) {
 	}
 }
 
-// handleDeadlines closes the connections whose time is up, and marks the tabs whose effects are long overdue.
+// handleDeadlines closes the connections whose time is up, gives up on tabs that have not reconnected, and marks the
+// tabs whose effects are long overdue.
 func (r *Room) handleDeadlines(now RealTime) {
 	r.expireHellos(now)
 	r.closeSilentConns(now)
+	for _, m := range r.members {
+		if at, found := r.reconnectDeadline(m); found && now >= at {
+			r.handleClosedTab(m)
+		}
+	}
 	for i := range r.seats {
 		s := &r.seats[i]
 		if at, found := r.awayDeadline(s); found && now >= at {

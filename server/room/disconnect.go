@@ -8,14 +8,30 @@ import (
 	"parley/consensus/hosting"
 )
 
-// The values for the argument orderly of removeConn.
+// Ending is how a connection has ended. It decides whether the nodes of the tab crash.
+type Ending uint8
+
 const (
-	connClosed = true  // the tab or the room has closed the connection on purpose
-	connBroken = false // the connection was lost, and the tab may come back
+	// Dropped means that the relay gave up on the connection, for example because it was silent. No node crashes.
+	Dropped Ending = iota
+	// HungUp means that the other side ended the connection without saying that the tab is gone. A browser that closes a
+	// tab does not wait for its close frame to arrive, so this is often all that the relay sees. But a proxy or a change of
+	// network can cause it too. So the nodes crash only if the tab does not reconnect within Limits.ReconnectTimeout.
+	HungUp
+	// Closed means that the tab has left, or that the room has sent it away. Its nodes crash at once.
+	Closed
 )
 
+// EndingOf returns the Ending of a connection that the other side has ended with a close code, or without any.
+func EndingOf(closeCode int) Ending {
+	if closeCode == closeNormal || closeCode == closeGoingAway {
+		return Closed
+	}
+	return HungUp
+}
+
 // removeConn removes a connection, and disconnects its member if it has one.
-func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
+func (r *Room) removeConn(now RealTime, c *conn, ending Ending) {
 	if r.connByPeer[c.peer] != c {
 		return
 	}
@@ -26,13 +42,19 @@ func (r *Room) removeConn(now RealTime, c *conn, orderly bool) {
 		r.emptySince = now
 	}
 	if m := c.member; m != nil && m.conn == c {
-		r.disconnectMember(now, m, orderly)
+		r.disconnectMember(now, m, ending)
 	}
 }
 
-// disconnectMember marks a member as absent. After an orderly close their nodes crash, except in a lesson.
-// Otherwise the relay's engines continue, and the tab may catch up later.
-func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
+// disconnectMember marks a member as absent. Unless their nodes crash, the relay's engines continue, and the tab
+// may catch up later.
+func (r *Room) disconnectMember(now RealTime, m *member, ending Ending) {
+	// A tab that has missed a ping was asleep before its socket ended: the phone or a proxy has cleaned up after it.
+	limits := &r.config.Limits
+	wasAwake := now < m.conn.lastReceivedAt+limits.PingInterval+limits.ReconnectTimeout
+	if ending == HungUp && wasAwake {
+		m.hungUpWorker, r.dirty = m.conn.workerInstance, true
+	}
 	m.conn, m.disconnectedAt = nil, now
 	r.stateChanged = true
 	for i := range r.seats {
@@ -42,14 +64,31 @@ func (r *Room) disconnectMember(now RealTime, m *member, orderly bool) {
 		}
 		r.dirty = true
 		r.clearOverdue(s)
-		if orderly && !r.inLesson() {
-			r.crashWithTab(s, m)
-		}
+	}
+	if ending == Closed {
+		r.handleClosedTab(m)
 	}
 	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
 	if r.unattended {
 		r.unattendedSince, r.dirty = now, true
 		r.resetTarget()
+	}
+}
+
+// reconnectDeadline returns when the tab of a member counts as closed. It returns false unless the tab has hung up. While
+// nobody is connected, the fault may be near the relay, so that time does not count (see resumeIfUnattended).
+func (r *Room) reconnectDeadline(m *member) (RealTime, bool) {
+	return m.disconnectedAt + r.config.Limits.ReconnectTimeout, m.hungUpWorker != 0 && !r.unattended
+}
+
+// handleClosedTab lets the nodes of a member crash, except in a lesson.
+func (r *Room) handleClosedTab(m *member) {
+	m.hungUpWorker = 0
+	r.stateChanged, r.dirty = true, true
+	for i := range r.seats {
+		if s := &r.seats[i]; (s.holder == m || s.runningMember == m) && !r.inLesson() {
+			r.crashWithTab(s, m)
+		}
 	}
 }
 

@@ -33,6 +33,56 @@ func TestASeatShowsTheLatestWayOfLeaving(t *testing.T) {
 	}
 }
 
+// No close frame and no Bye arrives in any of these cases. Only a tab that has hung up and stays away crashes its node.
+func TestATabThatSaysNothing(t *testing.T) {
+	timeout := DefaultLimits().ReconnectTimeout
+	sleep := func(l *lab, x *tab, d RealTime) { x.mute, x.noPings = true, true; l.until(d) }
+	for name, c := range map[string]struct {
+		do   func(l *lab, ada, ben *tab)
+		did  string
+		seat frame.SeatState
+	}{
+		"closed":                  {func(_ *lab, _, ben *tab) { ben.end(HungUp) }, "crash n2", frame.SeatGone},
+		"closed while it is slow": {func(l *lab, _, ben *tab) { sleep(l, ben, 3*Second); ben.end(HungUp) }, "crash n2", frame.SeatGone},
+		"closed in a paused room that hibernates": {func(l *lab, ada, ben *tab) {
+			l.hibernates = true
+			l.rest(ada)
+			ben.end(HungUp)
+			l.pump()
+			l.forget(l.store)
+		}, "crash n2", frame.SeatGone},
+		"reloaded":                              {func(_ *lab, _, ben *tab) { ben.end(HungUp); ben.load(); ben.connect() }, "crash n2, restart n2", frame.SeatInTab},
+		"back in time":                          {func(l *lab, _, ben *tab) { ben.end(HungUp); l.until(timeout - Second); ben.connect() }, "", frame.SeatInTab},
+		"back too late":                         {func(l *lab, _, ben *tab) { ben.end(HungUp); l.until(timeout + Second); ben.connect() }, "crash n2, restart n2", frame.SeatInTab},
+		"asleep until the room cuts its socket": {func(l *lab, _, ben *tab) { sleep(l, ben, Minute) }, "", frame.SeatAway},
+		"asleep until a proxy cuts its socket":  {func(l *lab, _, ben *tab) { sleep(l, ben, 30*Second); ben.end(HungUp) }, "", frame.SeatAway},
+		"asleep while the relay restarts":       {func(l *lab, ada, _ *tab) { l.kill(); ada.connect() }, "", frame.SeatAway},
+		"cut off with everybody else": {func(l *lab, ada, ben *tab) {
+			ben.end(HungUp)
+			ada.end(HungUp)
+			l.until(Minute)
+			ada.connect()
+			l.until(timeout - Second)
+			ben.connect()
+		}, "", frame.SeatInTab},
+	} {
+		l, tabs := class(t, "nodes 3\n", 87)
+		ada := tabs[0]
+		for _, x := range tabs[2:] {
+			x.lose()
+		}
+		ada.conduct(frame.Play, 0, 0)
+		l.until(Second)
+		c.do(l, ada, tabs[1])
+		if l.until(timeout + Second); l.didSince(0) != c.did || ada.room.Seats[1].State != c.seat {
+			t.Errorf("%s: the actions are %q and the seat is in state %d, want %q and %d", name, l.didSince(0), ada.room.Seats[1].State, c.did, c.seat)
+		}
+		if len(l.room.actions) > 0 && l.room.actions[0].Why != frame.TabGone {
+			t.Errorf("%s: the reason of the crash is %d", name, l.room.actions[0].Why)
+		}
+	}
+}
+
 // heldClass returns a class whose run has just begun, and waits for Eve's tab. Operations are pending until time passes.
 func heldClass(t *testing.T) (*lab, []*tab) {
 	t.Helper()

@@ -33,8 +33,9 @@
 // its node crashes and restarts at the relay (takeOver). The crash and the restart are in the recording, so a recording
 // always replays as the same run.
 //
-// When a tab is closed, its node crashes. When a phone sleeps or loses its network, the node does not crash: the
-// relay's engine continues, and the tab gets what it has missed when it is back (catchUp).
+// When a tab is closed, its node crashes. The room infers that from how the socket ends (Ending). When a phone sleeps or
+// loses its network, the socket falls silent, and the node does not crash: the relay's engine continues, and the tab
+// gets what it has missed when it is back (catchUp).
 //
 // In a lesson, no node crashes for these reasons (inLesson). The relay's engine continues, and the
 // next holder of the node gets all inputs since the node's start (handOver).

@@ -38,7 +38,7 @@ func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
 		r.connectMember(now, c, m, hello)
 	case m.conn.workerInstance == hello.Instance:
 		old := m.conn
-		r.removeConn(now, old, connBroken)
+		r.removeConn(now, old, Dropped)
 		r.sendClose(old, hosting.CloseDuplicateTab, "this tab has connected anew")
 		r.connectMember(now, c, m, hello)
 	case r.secondTab(m) != nil:
@@ -70,6 +70,10 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.He
 	if m.name == defaultName { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
 	}
+	if m.hungUpWorker != 0 && m.hungUpWorker != hello.Instance { // the page was reloaded
+		r.handleClosedTab(m)
+	}
+	m.hungUpWorker = 0
 	c.member = m
 	c.workerInstance = hello.Instance
 	c.deadline, c.frameBucket = 0, 0

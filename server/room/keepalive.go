@@ -7,7 +7,7 @@ import (
 
 // When a computer falls asleep or loses its network, its socket may stay open. So each tab sends a ping every
 // Limits.PingInterval. If nothing has come from a tab for Limits.SilenceTimeout, the room closes the connection with
-// CloseIdle, as if it had broken. The same tab may come back. Meanwhile the relay's engine continues without it (catchup.go).
+// CloseIdle, and no node crashes. The same tab may come back. Meanwhile the relay's engine continues without it (catchup.go).
 //
 // A relay may reply to pings without calling Pinged: on Cloudflare a ping does not wake the room. So before the room
 // closes a connection, it asks the relay when the last ping came (Out.QueryPing). Pings that the relay reports count
@@ -20,7 +20,7 @@ import (
 const pingQueryTimeout = Second
 
 // Pinged is called when a ping came from a connection, now or earlier. A relay calls it for
-// each ping, or for the last one when it is asked.
+// each ping, or for the last one when it is asked and before Disconnect.
 func (r *Room) Pinged(now RealTime, p Peer, pingedAt RealTime) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
@@ -48,7 +48,7 @@ func (r *Room) closeSilentConns(now RealTime) {
 			c.pingQueriedAt = now
 			r.outs = append(r.outs, Out{Peer: c.peer, QueryPing: true})
 		case now >= c.pingQueriedAt+pingQueryTimeout:
-			r.removeConn(now, c, connBroken)
+			r.removeConn(now, c, Dropped)
 			r.sendClose(c, hosting.CloseIdle, "nothing was heard of this tab for too long")
 			i = -1 // the list has changed: begin again
 		}

@@ -20,6 +20,7 @@ type member struct {
 	tokenHash      tokenHash
 	conn           *conn // nil: not connected
 	disconnectedAt RealTime
+	hungUpWorker   uint64            // the worker of a tab that has hung up and may still reconnect (see HungUp); 0: none
 	everHeldNodes  consensus.NodeSet // late effects for one of these nodes are ignored, not punished
 	isOwner        bool              // may do everything
 

@@ -32,7 +32,7 @@ func durableOf(r *Room) durable {
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
 		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner,
-			Excused: m.isExcused, SkipsQuestions: m.skipsQuestions}
+			Excused: m.isExcused, HungUpWorker: m.hungUpWorker, SkipsQuestions: m.skipsQuestions}
 	}
 	for i := range r.seats[:min(len(r.seats), len(d.holders))] {
 		d.holders[i] = memberNumberOf(r.seats[i].holder)

@@ -68,7 +68,7 @@ func (p *page) Ping() {
 func (p *page) SetAlarm(after int) { p.alarm = p.all.now + max(RealTime(after), 1)*Millisecond }
 func (p *page) RandomBits() uint64 { return p.all.draw.Uint64() }
 func (p *page) Report(why string)  { p.all.t.Errorf("a tab reports: %s", why) }
-func (p *page) Close(code int)     { p.gone(code == 1000) }
+func (p *page) Close(code int)     { p.gone(EndingOf(code)) }
 func (p *page) shown(f frame.Frame, _ []byte) {
 	switch f := f.(type) {
 	case frame.Joined:
@@ -94,36 +94,35 @@ func (p *page) shown(f frame.Frame, _ []byte) {
 }
 
 // gone ends the connection of a page, from its own side.
-func (p *page) gone(orderly bool) {
+func (p *page) gone(ending Ending) {
 	if p.open {
-		if orderly {
+		if ending == Closed {
 			for _, b := range p.send { // what was said before the end arrives before it
 				p.all.lab.room.Receive(p.all.now, p.peer, b)
 			}
 		}
 		p.open, p.send = false, nil
-		p.all.lab.room.Disconnect(p.all.now, p.peer, orderly)
+		p.all.lab.room.Disconnect(p.all.now, p.peer, ending)
 	}
 }
 
 // lose breaks the connection of a page without a close frame.
 func (p *page) lose() {
 	if p.open {
-		p.gone(false)
+		p.gone(HungUp)
 		p.tab.SocketClosed(p.socket, 1006, "")
 	}
 }
 
 // reload loads a page again.
 func (p *page) reload() {
-	p.tab.Suspend()
-	p.gone(true)
+	p.gone(Closed)
 	p.start()
 }
 
 // crash ends a page without warning, and starts it again. Its engines are lost.
 func (p *page) crash() {
-	p.gone(false)
+	p.gone(HungUp)
 	p.start()
 }
 

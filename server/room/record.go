@@ -57,6 +57,7 @@ type memberRecord struct {
 	Owner  bool
 
 	Excused, SkipsQuestions bool
+	HungUpWorker            uint64
 }
 
 // seatRecord is the stored part of a seat.
@@ -161,7 +162,7 @@ func (r *Room) makeRecord() *roomRecord {
 		rec.Members = append(rec.Members, memberRecord{
 			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
 			Owner:          m.isOwner,
-			SkipsQuestions: m.skipsQuestions, Excused: m.isExcused,
+			SkipsQuestions: m.skipsQuestions, Excused: m.isExcused, HungUpWorker: m.hungUpWorker,
 		})
 	}
 	for i := range r.seats {

@@ -89,7 +89,7 @@ func (r *Room) restoreMembers(rec *roomRecord) {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
 			disconnectedAt: r.now, isOwner: m.Owner,
-			skipsQuestions: m.SkipsQuestions, isExcused: m.Excused,
+			skipsQuestions: m.SkipsQuestions, isExcused: m.Excused, hungUpWorker: m.HungUpWorker,
 		})
 	}
 	for _, number := range rec.Spare {

@@ -172,12 +172,11 @@ func (r *Room) VisitorOf(p Peer) Visitor {
 	return 0
 }
 
-// Disconnect is called when a connection has ended. The argument orderly is true if the tab closed it with the close
-// code 1000 or 1001, and false if it broke. An unknown peer is ignored.
-func (r *Room) Disconnect(now RealTime, p Peer, orderly bool) {
+// Disconnect is called when a connection has ended. An unknown peer is ignored.
+func (r *Room) Disconnect(now RealTime, p Peer, ending Ending) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil {
-		r.removeConn(now, c, orderly)
+		r.removeConn(now, c, ending)
 	}
 	r.update(now)
 }

@@ -187,20 +187,20 @@ func (x *tab) conduct(v frame.Verb, node consensus.NodeID, value uint64) {
 
 func (x *tab) act(line string) { x.ask(frame.ActLine{Text: line}) }
 
-// lose breaks the connection. Frames in flight are lost in both directions.
-func (x *tab) lose() {
+// end ends the connection. Frames in flight are lost in both directions.
+func (x *tab) end(ending Ending) {
 	if x.open {
 		x.open, x.send = false, nil
-		x.l.room.Disconnect(x.l.now, x.peer, false)
+		x.l.room.Disconnect(x.l.now, x.peer, ending)
 	}
 }
 
-// shut closes the tab.
+// lose makes the relay give up on the connection.
+func (x *tab) lose() { x.end(Dropped) }
+
+// shut closes the tab, and its close frame arrives.
 func (x *tab) shut() {
-	if x.open {
-		x.open, x.send = false, nil
-		x.l.room.Disconnect(x.l.now, x.peer, true)
-	}
+	x.end(Closed)
 	x.load()
 }
 

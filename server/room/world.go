@@ -330,7 +330,7 @@ func (r *Room) rejectTab(now RealTime, s *seat) {
 	tab := s.tab()
 	r.takeOver(s, frame.WrongTabEffects)
 	if tab != nil {
-		r.removeConn(now, tab, connClosed)
+		r.removeConn(now, tab, Closed)
 		r.sendClose(tab, hosting.CloseWrongEffects,
 			s.node.String()+"'s engine does not answer like this tab: the server runs the node now. Load the page again")
 	}

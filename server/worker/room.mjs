@@ -94,6 +94,7 @@ export class Room extends DurableObject {
     this.#onSocket(socket, (go, number) => {
       this.#sockets.delete(number);
       this.#draining.delete(number);
+      this.#reportLastPing(socket, number); // a tab that was asleep has not been closed
       go.call("disconnect", this.#handle, Date.now(), number, code);
     });
     try {
@@ -275,10 +276,7 @@ export class Room extends DurableObject {
       touched.add(out.peer);
       if (out.frame.byteLength > 0 && go.call("checkQueue", handle, Date.now(), out.peer, socket.bufferedAmount, 1)) socket.send(out.frame);
       if (out.reportDrained) this.#draining.add(out.peer);
-      if (out.queryPing) {
-        const last = this.ctx.getWebSocketAutoResponseTimestamp(socket);
-        if (last) go.call("pinged", handle, Date.now(), out.peer, last.getTime());
-      }
+      if (out.queryPing) this.#reportLastPing(socket, out.peer);
       if (out.close[0] !== 0) {
         this.#sockets.delete(out.peer);
         this.#draining.delete(out.peer);
@@ -286,6 +284,12 @@ export class Room extends DurableObject {
       }
     }
     return hasWork;
+  }
+
+  // #reportLastPing tells Go when the runtime last answered a ping of a socket.
+  #reportLastPing(socket, number) {
+    const last = this.ctx.getWebSocketAutoResponseTimestamp(socket);
+    if (last) this.#go.call("pinged", this.#handle, Date.now(), number, last.getTime());
   }
 
   // #checkQueues reports the unsent bytes of some sockets to Go. It returns whether Go may have new frames to send.

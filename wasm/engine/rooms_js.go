@@ -44,10 +44,6 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 		}),
 		"wake":   newCallback(func([]js.Value) func() { return w.Tab().Wake }),
 		"online": newCallback(func([]js.Value) func() { return w.Tab().NetworkRestored }),
-		"away": newCallback(func(args []js.Value) func() {
-			away := args[0].Bool()
-			return func() { w.SetAway(away) }
-		}),
 	})
 	if script.IsNull() {
 		return nil, errors.New("the code for live rooms could not be loaded: check your connection and try again")

@@ -71,7 +71,6 @@ globalThis.parleyRoomOf = function (tab) {
 
     return {
         connect, send, close,
-        away: (away) => tab.away(away),
         alarm: (after) => {
             clearTimeout(timer);
             timer = setTimeout(() => tab.wake(), after);

@@ -1,8 +1,7 @@
 // The engine's Web Worker. It loads wasm/engine and carries frames (package frame) between it and
 // the page.
 //
-// The page sends frames as ArrayBuffers, {away: true} when it closes or the browser puts it
-// aside, {away: false} when it is shown again, and {files} with the files of own engines. The page
+// The page sends frames as ArrayBuffers, and {files} with the files of own engines. The page
 // receives frames as ArrayBuffers, which the engine sends itself, and these objects:
 //
 //   {loaded}          bytes of the engine that have arrived
@@ -18,15 +17,14 @@ let printed = ""; // the last output of the engine: the text and the stack of a 
 const write = globalThis.fs.writeSync;
 
 // parleyRoom gives the engine what it needs for a live room, or null if that could not be loaded.
-let room = null;
 globalThis.parleyRoom = function (tab) {
     try {
         importScripts("/assets/room.js");
-        room = parleyRoomOf(tab);
+        return parleyRoomOf(tab);
     } catch (error) {
         console.warn("parley: " + error);
+        return null;
     }
-    return room;
 };
 
 globalThis.parleyGuests = guests;
@@ -34,10 +32,6 @@ globalThis.parleyGuests = guests;
 onmessage = function (event) {
     if ("files" in event.data) {
         guests.files = event.data.files;
-        return;
-    }
-    if ("away" in event.data) {
-        room?.away(event.data.away);
         return;
     }
     if (loading) {

@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/frame"
 	"parley/consensus/hosting"
-	"parley/consensus/hosting/tab"
 	"parley/consensus/trace"
 )
 
@@ -265,28 +264,24 @@ func TestPingsThatGoOften(t *testing.T) {
 	}
 }
 
-// The tab tells the relay when it leaves and when its page closes.
+// The tab tells the relay when it leaves.
 func TestLeaving(t *testing.T) {
-	for name, leave := range map[string]func(*tab.Tab){"leave": (*tab.Tab).Leave, "bye": (*tab.Tab).Suspend} { // any order: each is a test of its own
-		t.Run(name, func(t *testing.T) {
-			b := newBench(t)
-			leave(b.tab)
-			b.enter()
-			b.say(opened())
-			b.tell(start(1, 1, nil))
-			b.done()
-			leave(b.tab)
-			if _, ok := b.took().(hosting.Bye); !ok || b.open || b.code != 1000 || b.tab.InRoom() {
-				t.Fatalf("the socket is open: %v, it was closed with %d", b.open, b.code)
-			}
-			b.tell(timeout(1, 1, 2))
-			b.tab.Wake()
-			if len(b.sent) > 0 || b.connects > 1 {
-				t.Error("it goes on")
-			}
-		})
-	}
 	b := newBench(t)
+	b.tab.Leave()
+	b.enter()
+	b.say(opened())
+	b.tell(start(1, 1, nil))
+	b.done()
+	b.tab.Leave()
+	if _, ok := b.took().(hosting.Bye); !ok || b.open || b.code != 1000 || b.tab.InRoom() {
+		t.Fatalf("the socket is open: %v, it was closed with %d", b.open, b.code)
+	}
+	b.tell(timeout(1, 1, 2))
+	b.tab.Wake()
+	if len(b.sent) > 0 || b.connects > 1 {
+		t.Error("it goes on")
+	}
+	b = newBench(t)
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket"})
 	b.tab.Leave()
 	if b.code != 1000 || b.tab.InRoom() {
@@ -297,34 +292,6 @@ func TestLeaving(t *testing.T) {
 	b.tab.Leave()
 	if l, ok := b.last().(frame.ConnStatus); !ok || l.State != frame.Closed || l.CloseCode != 1000 || b.tab.InRoom() {
 		t.Errorf("it cannot leave while it waits: %#v", b.last())
-	}
-}
-
-// If a browser shows a closed page again, its tab continues as another instance.
-func TestAPageThatComesBack(t *testing.T) {
-	b := newBench(t)
-	b.tab.Resume()
-	b.enter()
-	b.say(opened())
-	b.tell(start(1, 1, nil))
-	b.say(events(0, 3, 0, "x"))
-	b.sent = nil
-	b.tab.Resume()
-	if b.connects != 1 {
-		t.Fatal("a page that was not away comes back")
-	}
-	b.tab.Suspend()
-	b.sent = nil
-	b.tab.Resume()
-	b.tab.Resume()
-	if h := b.connect(); b.connects != 2 || h.Token != "secret" || h.EventCount != 3 || len(h.LastPlaces) > 0 || h.Instance == b.first {
-		t.Errorf("it comes back with %+v", h)
-	}
-	b.tab.Suspend()
-	b.tab.Leave()
-	b.tab.Resume()
-	if b.connects != 2 {
-		t.Error("a room that was left is joined again")
 	}
 }
 
@@ -605,8 +572,6 @@ func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
 	}
 	b.tab.Leave()
 	b.cut()
-	b.tab.Suspend()
-	b.tab.Resume()
 	if b.tab.InRoom() {
 		t.Error("a tab that has left connects again")
 	}

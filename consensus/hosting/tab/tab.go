@@ -83,7 +83,6 @@ type Tab struct {
 	connectAttempts int // since the last steady connection
 	pingTimer       pingTimer
 	pendingRequests []uint32 // request numbers of the page that have no answer yet
-	isSuspended     bool     // between Suspend and Resume
 
 	runAlgorithm *Algorithm // nil before frame.Opened, or if this tab lacks the algorithm of the run
 	runNumber    uint32
@@ -110,41 +109,16 @@ func (t *Tab) Join(j frame.Join) {
 
 // Leave leaves the room and tells the relay, so that the room does not wait for this tab.
 func (t *Tab) Leave() {
-	t.isSuspended = false
-	if t.connState != connOutOfRoom {
-		t.closeWithBye()
-		t.leaveRoom(codeLeft, "")
-	}
-}
-
-// Suspend disconnects because the page closes, or may be closed soon. The nodes of the tab crash. Call Resume if
-// the page is shown again.
-func (t *Tab) Suspend() {
-	if t.connState != connOutOfRoom {
-		t.closeWithBye()
-		t.connState, t.isSuspended = connOutOfRoom, true
-		t.refusePending()
-		t.dropEngines()
-	}
-}
-
-// Resume connects again when the page is shown after Suspend.
-func (t *Tab) Resume() {
-	if t.isSuspended {
-		t.isSuspended, t.connectAttempts = false, 0
-		t.connect()
-	}
-}
-
-// closeWithBye closes the socket. If it is open, the relay gets a Bye first.
-func (t *Tab) closeWithBye() {
 	switch t.connState {
+	case connOutOfRoom:
+		return
 	case connHelloSent, connKnocking, connJoined:
 		t.platform.Send(hosting.Append(nil, hosting.Bye{}))
 		t.platform.Close(codeLeft)
 	case connOpening:
 		t.platform.Close(codeLeft)
 	}
+	t.leaveRoom(codeLeft, "")
 }
 
 // InRoom reports whether the tab is in a room or tries to connect to one.

@@ -213,9 +213,8 @@ func TestANodeStartsFromTheDiskThatItIsSent(t *testing.T) {
 
 func TestNodesAndCommandsEndWhenTheTabIsOut(t *testing.T) {
 	for name, end := range map[string]func(*bench){
-		"it leaves":       func(b *bench) { b.tab.Leave() },
-		"its page closes": func(b *bench) { b.tab.Suspend() },
-		"it is removed":   func(b *bench) { b.shut(hosting.CloseRemoved, "") },
+		"it leaves":     func(b *bench) { b.tab.Leave() },
+		"it is removed": func(b *bench) { b.shut(hosting.CloseRemoved, "") },
 	} {
 		b := running(t)
 		b.tell(start(1, 1, nil))

@@ -241,7 +241,7 @@ func (b *Bot) ReportOnline() { b.post(b.tab.NetworkRestored) }
 // Leave leaves the room with a normal close, and ends the bot.
 func (b *Bot) Leave() { b.shutDown(b.tab.Leave) }
 
-// Kill ends the bot as if its machine were switched off.
+// Kill ends the bot like a closed tab whose close frame is lost.
 func (b *Bot) Kill() { b.shutDown(func() {}) }
 
 // shutDown runs finalCall in the loop, breaks the connection, and waits for the goroutines of the bot.

@@ -51,6 +51,7 @@ func Run(t *testing.T, r Relay) {
 		{"a run that outgrows its room", testOversizedRun},
 		{"sent away", testRemovedMember},
 		{"five tabs", testFiveTabs},
+		{"hanging up", testHangingUp},
 		{"the end of a room", testEndingRoom},
 		{"misbehaving", testMisbehaving},
 		{"flooding", testFlooding},
@@ -127,7 +128,7 @@ func (c *classroom) leaveRoom(i int) {
 	}
 }
 
-// killBot stops a bot without an orderly close, and returns its token.
+// killBot stops a bot without a close frame, and returns its token.
 func (c *classroom) killBot(i int) (token string) {
 	token = c.bots[i].View().Joined.Token
 	c.hasEnded[i] = true

@@ -238,7 +238,7 @@ func testFiveTabs(t *testing.T, r Relay) {
 	token := c.killBot(secondGuest) // loaded again: a crash, and a restart from its disk
 	c.connectBot(secondGuest, token)
 	v := c.waitUntil(secondGuest, func(v *bot.View) bool { return len(v.Actions) >= 3 })
-	if v.Actions[1].Why != frame.SeatMoved || v.Actions[2].Why != frame.SeatMoved {
+	if v.Actions[1].Why != frame.TabGone || v.Actions[2].Why != frame.TabBack {
 		t.Errorf("the actions were %+v", v.Actions)
 	}
 	c.awaitMoreEvents(secondGuest, 500)
@@ -251,6 +251,23 @@ func testFiveTabs(t *testing.T, r Relay) {
 		if b.WorkCount() == 0 && i < tabCount {
 			t.Errorf("bot %d had nothing to do", i+1)
 		}
+	}
+}
+
+// testHangingUp checks that a node crashes when its tab ends the socket without a last message or a close frame. The node
+// of a tab that reconnects does not, and neither does that of a sleeping one, although both began earlier.
+func testHangingUp(t *testing.T, r Relay) {
+	c := r.openClassroom(t, 4, defaultScript)
+	c.playAtPace(100 * consensus.Millisecond)
+	c.awaitMoreEvents(ownerBot, 50)
+	wake := c.bots[firstGuest].Sleep()
+	defer wake()
+	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[firstGuest].State == frame.SeatAway })
+	c.bots[secondGuest].BreakConnection()
+	c.killBot(thirdGuest)
+	v := c.waitUntil(ownerBot, func(v *bot.View) bool { return len(v.Actions) > 0 && v.Room.Seats[thirdGuest].State == frame.SeatGone })
+	if len(v.Actions) != 1 || !strings.HasSuffix(v.Actions[0].Line, "crash n4") || v.Actions[0].Why != frame.TabGone {
+		t.Errorf("the actions were %+v", v.Actions)
 	}
 }
 

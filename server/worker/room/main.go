@@ -330,8 +330,7 @@ const stallTimeoutMs = 10_000
 
 // closeConn closes a connection for a reason that package room cannot detect.
 func closeConn(r *hostedRoom, nowMs float64, peer uint32, c *room.Closure) {
-	const orderly = false
-	r.Disconnect(toRealTime(nowMs), room.Peer(peer), orderly)
+	r.Disconnect(toRealTime(nowMs), room.Peer(peer), room.Dropped)
 	r.pendingOuts = append(r.pendingOuts, room.Out{Peer: room.Peer(peer), Close: c.Code, CloseReason: c.Reason})
 }
 
@@ -348,13 +347,12 @@ func onDrained(handle int32, nowMs float64, peer uint32) bool {
 	return true
 }
 
-// disconnect is called when a connection has ended with a close code.
+// disconnect is called when the other side has ended a connection. The code is 1006 if no close frame came.
 //
 //go:wasmexport disconnect
 func disconnect(handle int32, nowMs float64, peer uint32, code int32) {
-	const normal, goingAway = 1000, 1001
 	delete(roomByHandle[handle].queueByPeer, peer)
-	roomByHandle[handle].Disconnect(toRealTime(nowMs), room.Peer(peer), code == normal || code == goingAway)
+	roomByHandle[handle].Disconnect(toRealTime(nowMs), room.Peer(peer), room.EndingOf(int(code)))
 }
 
 // tick is called at the time that nextTickMs has returned.

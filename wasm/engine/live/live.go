@@ -117,17 +117,6 @@ func (w *Worker) leaveRoom() {
 	w.mirror = nil
 }
 
-// SetAway reports to the room that the page is closed or hidden (true), or that it is shown again (false).
-func (w *Worker) SetAway(away bool) {
-	switch {
-	case w.tab == nil:
-	case away:
-		w.tab.Suspend()
-	default:
-		w.tab.Resume()
-	}
-}
-
 func (w *Worker) refuse(request uint32, err error) {
 	w.send(request, runner.Refusal(err))
 }

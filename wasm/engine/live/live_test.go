@@ -76,7 +76,7 @@ func (p *page) Ping() {
 func (p *page) Close(int) {
 	peer := p.peer
 	p.open = false
-	p.queue = append(p.queue, func() { p.room.Disconnect(p.now, peer, true) })
+	p.queue = append(p.queue, func() { p.room.Disconnect(p.now, peer, room.Closed) })
 }
 
 func (p *page) SetAlarm(int)       {}
@@ -266,30 +266,6 @@ func TestLookingAtARoomThatWasLeft(t *testing.T) {
 	p.send(frame.Open{Script: "nodes 3\n"})
 	if a, ok := p.send(frame.ActLine{Text: "crash n1"}).(frame.Acted); !ok {
 		t.Errorf("ActLine was answered with %.300v", a)
-	}
-}
-
-// When the page closes, its nodes crash. When it is shown again, the tab comes back.
-func TestAway(t *testing.T) {
-	p := newPage(t)
-	p.w.SetAway(true)
-	p.w.Receive(frame.Append(nil, 0, join))
-	p.go_(0)
-	p.send(frame.Conduct{Verb: frame.Claim, Node: 1})
-	p.send(frame.Conduct{Verb: frame.Play})
-	p.go_(3 * room.Second)
-	p.w.SetAway(true)
-	p.go_(0)
-	if st := p.room.Stats(); st.Actions != 1 {
-		t.Errorf("the room is %+v", st)
-	}
-	p.w.SetAway(false)
-	p.go_(room.Second)
-	if len(p.dids) != 2 || !strings.HasSuffix(p.dids[0], " crash n1") || !strings.HasSuffix(p.dids[1], " restart n1") {
-		t.Errorf("done was %q", p.dids)
-	}
-	if len(p.w.Tab().LastPlaces()) != 1 {
-		t.Error("the node does not run here")
 	}
 }
 

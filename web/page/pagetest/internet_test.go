@@ -171,7 +171,7 @@ func (w *webWorker) Restart() {
 }
 
 func (w *webWorker) Stop() {
-	w.closeSocket(false /* orderly */)
+	w.closeSocket(room.HungUp)
 	w.Worker, w.alarm = nil, 0
 	*w.inbox, *w.outbox = nil, nil
 }
@@ -184,12 +184,12 @@ func (w *webWorker) post(b []byte) {
 	w.outbox.add(func() { w.receive(f, request) })
 }
 
-func (w *webWorker) closeSocket(orderly bool) {
+func (w *webWorker) closeSocket(ending room.Ending) {
 	if s := w.socket; s != nil {
 		w.socket = nil
 		s.toRoom(func(now room.RealTime) {
 			delete(s.room.sockets, s.peer)
-			s.room.Disconnect(now, s.peer, orderly)
+			s.room.Disconnect(now, s.peer, ending)
 		})
 	}
 }
@@ -197,7 +197,7 @@ func (w *webWorker) closeSocket(orderly bool) {
 // breakSocket ends the connection as a bad network does.
 func (w *webWorker) breakSocket() {
 	if s := w.socket; s != nil {
-		w.closeSocket(false /* orderly */)
+		w.closeSocket(room.HungUp)
 		w.inbox.add(func() { w.Tab().SocketClosed(s.number, 1006, "") })
 	}
 }
@@ -232,7 +232,7 @@ func (w workerPlatform) Ping() {
 	}
 }
 
-func (w workerPlatform) Close(code int)     { w.closeSocket(code == 1000 || code == 1001) }
+func (w workerPlatform) Close(code int)     { w.closeSocket(room.EndingOf(code)) }
 func (w workerPlatform) RandomBits() uint64 { return uint64(w.internet.random.Below(1 << 62)) }
 func (w workerPlatform) Report(why string)  { panic(fmt.Sprint("a tab reports: ", why)) }
 func (w workerPlatform) SetAlarm(delayMillis int) {

@@ -80,10 +80,6 @@ function newEngine(name) {
         };
     }
 
-    // A room does not wait for the nodes of a page that closes: they crash.
-    addEventListener("pagehide", () => worker?.postMessage({away: true}));
-    addEventListener("pageshow", (event) => event.persisted && worker?.postMessage({away: false}));
-
     return {
         start,
         stop,
