@@ -1,7 +1,6 @@
 package browsertest
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -225,7 +224,7 @@ func TestShareDialog(t *testing.T) {
 		pen.drawImage(image, 0, 0);
 		const pixels = pen.getImageData(0, 0, image.width, image.height).data;
 		const at = (module) => pixels[4 * (8 * module + 4) * (image.width + 1)];
-		return {Width: image.width, Modules: (await parley.outside.qr(document.querySelector("#qr").dataset.qr)).size, Corner: at(3), Finder: at(4)};
+		return {Width: image.width, Modules: document.querySelector("#qr svg").viewBox.baseVal.width - 8, Corner: at(3), Finder: at(4)};
 	})()`); code.Modules < 21 || code.Width != 8*(code.Modules+8) || code.Corner != 255 || code.Finder != 0 {
 		t.Errorf("the picture of the code is %+v", code)
 	}
@@ -340,16 +339,4 @@ func standsAlone(t *testing.T, s *Server, file string) {
 		t.Errorf("%s: opened by itself, %d shapes are to be seen", filepath.Base(file), shapes)
 	}
 	p.Leave()
-}
-
-// A code is as small as its text allows. A text that is too long has none.
-func TestQRCodes(t *testing.T) {
-	t.Parallel()
-	p := Open(t, "/")
-	p.Wait(ready)
-	for length, want := range map[int]int{14: 21, 300: 61, 2953: 177, 2954: 0} {
-		if size := Eval[int](p, fmt.Sprintf(`parley.outside.qr("x".repeat(%d)).then(code => code ? code.size : 0)`, length)); size != want {
-			t.Errorf("the code of %d bytes is %d modules wide, want %d", length, size, want)
-		}
-	}
 }

@@ -14,7 +14,7 @@ func asset(name, ext string) string { return "/assets/" + name + hash + ext }
 func site() fstest.MapFS {
 	files := fstest.MapFS{"licenses.txt": {Data: []byte("Do <as> you like --> really.")}}
 	for name, content := range map[string]string{
-		asset("boot", "js"):     `load("` + asset("worker", "js") + `", "` + asset("qr", "js") + `", "</script>")`,
+		asset("boot", "js"):     `load("` + asset("worker", "js") + `", "` + asset("draft", "js") + `", "</script>")`,
 		asset("worker", "js"):   `fetch("` + asset("engine", "wasm") + `")`,
 		asset("engine", "wasm"): "PRESENT",
 		asset("page", "css"):    "body{}",
@@ -45,7 +45,7 @@ func TestWhole(t *testing.T) {
 			t.Errorf("there is no %q in\n%s", want, page)
 		}
 	}
-	for _, not := range []string{`src="/`, `"` + asset("engine-raft-1.1", "wasm") + `":`, `"` + asset("qr", "js") + `":`, `"` + asset("boot", "js") + `":`} {
+	for _, not := range []string{`src="/`, `"` + asset("engine-raft-1.1", "wasm") + `":`, `"` + asset("draft", "js") + `":`, `"` + asset("boot", "js") + `":`} {
 		if strings.Contains(page, not) {
 			t.Errorf("there is %q in\n%s", not, page)
 		}

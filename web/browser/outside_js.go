@@ -46,7 +46,8 @@ func (o *outside) Copy(text string, done func(ok bool)) {
 }
 
 func (o *outside) CopyQRCode(text string, done func(ok bool)) {
-	o.callAsync("copyCode", func(args []js.Value) { done(args[0].Bool()) }, text)
+	width, path := share.QRCode(text)
+	o.callAsync("copyCode", func(args []js.Value) { done(args[0].Bool()) }, width, path)
 }
 
 func (o *outside) Shorten(code string, done func(id, why string)) {

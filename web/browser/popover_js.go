@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/web/page"
+	"parley/web/share"
 )
 
 // ringSurface returns the element in which the ring of the focused side is drawn.
@@ -178,6 +179,7 @@ func (b *browser) dialogFocusID(dialog string) string {
 func (b *browser) drawQRCode(elementID, text string) {
 	b.drawnQRText = text
 	if e := b.document.Call("getElementById", elementID); e.Truthy() {
-		b.outside.Call("draw", e, text)
+		width, path := share.QRCode(text)
+		b.outside.Call("draw", e, width, path)
 	}
 }

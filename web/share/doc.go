@@ -4,6 +4,7 @@
 //	share.go     the dialog
 //	origin.go    where a run came from, and the comparison with what was recorded
 //	links.go     what can be copied
+//	qr.go        QR codes of links
 //	site.go      the address under which others reach the site
 //	lesson.go    a step of a lesson, which is offered instead of a run
 //	file.go      pictures and traces as files

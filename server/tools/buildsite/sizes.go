@@ -11,10 +11,10 @@ import (
 // downloads: look for unnecessary imports before you raise one.
 var sizeBudgets = map[string]int{
 	"engine.wasm": 1_130_000,
-	"ui.wasm":     1_214_000,
+	"ui.wasm":     1_224_000,
 	"files.wasm":  759_000,   // for visitors who save a file, or make a figure
 	"sweeps.wasm": 996_000,   // for visitors who change or repeat an experiment
-	"traces.wasm": 1_200_000, // for visitors who open a trace or a journal
+	"traces.wasm": 1_075_000, // for visitors who open a trace or a journal
 }
 
 // hashPart matches the hash in the name of an asset, and the extension after it.

@@ -50,7 +50,6 @@ func writeLicenses() error {
 	if err != nil {
 		return err
 	}
-	modules["lean-qr 2.7.4"] = filepath.Join(moduleRoot, "web", "lean-qr") // not a Go module
 	components := []component{{"Parley", moduleRoot}, {"Go: the runtime and the standard library", goroot}}
 	for _, name := range slices.Sorted(maps.Keys(modules)) {
 		components = append(components, component{name, modules[name]})

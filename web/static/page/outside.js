@@ -18,29 +18,20 @@ export const outside = {
             .then(() => done(true), () => done(false));
     },
 
-    // qr returns the QR code of a text, see qr.js. It loads the script for that when it is first needed.
-    async qr(text) {
-        if (!window.parleyQR) {
-            await loadScript("/assets/qr.js");
-        }
-        return window.parleyQR(text);
-    },
-
-    // copyCode puts the QR code of a text on the clipboard as a picture, and calls done(whether
-    // it worked). It asks for the clipboard immediately, while the click still counts, and draws
-    // the picture meanwhile.
-    copyCode(text, done) {
+    // copyCode puts a QR code on the clipboard as a picture, and calls done(whether it worked). The code is size
+    // modules wide, and path has its dark modules. It asks for the clipboard immediately, while the click still
+    // counts, and draws the picture meanwhile.
+    copyCode(size, path, done) {
         const scale = 8, edge = 4; // pixels per module, modules around the code
         const draw = async () => {
-            const code = await this.qr(text);
             const canvas = document.createElement("canvas");
-            canvas.width = canvas.height = scale * (code.size + 2 * edge);
+            canvas.width = canvas.height = scale * (size + 2 * edge);
             const pen = canvas.getContext("2d");
             pen.fillStyle = "#fff";
             pen.fillRect(0, 0, canvas.width, canvas.height);
             pen.setTransform(scale, 0, 0, scale, scale * edge, scale * edge);
             pen.fillStyle = "#000";
-            pen.fill(new Path2D(code.path));
+            pen.fill(new Path2D(path));
             return new Promise((resolve, reject) => canvas.toBlob((blob) => blob ? resolve(blob) : reject()));
         };
         const put = async () => navigator.clipboard.write([new ClipboardItem({"image/png": draw()})]);
@@ -234,21 +225,17 @@ export const outside = {
         }
     },
 
-    // draw shows the QR code of a text in an element; "" empties the element.
-    async draw(element, text) {
-        const code = text ? await this.qr(text) : null;
-        if (element.dataset.qr !== text) {
-            return; // the text has changed meanwhile
-        }
+    // draw shows a QR code in an element (see copyCode). A size of 0 hides the element.
+    draw(element, size, path) {
         element.replaceChildren();
-        element.hidden = !code;
-        if (code) {
+        element.hidden = !size;
+        if (size) {
             const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
-            svg.setAttribute("viewBox", `-4 -4 ${code.size + 8} ${code.size + 8}`);
+            svg.setAttribute("viewBox", `-4 -4 ${size + 8} ${size + 8}`);
             svg.setAttribute("shape-rendering", "crispEdges");
-            const path = document.createElementNS(svg.namespaceURI, "path");
-            path.setAttribute("d", code.path);
-            svg.append(path);
+            const modules = document.createElementNS(svg.namespaceURI, "path");
+            modules.setAttribute("d", path);
+            svg.append(modules);
             element.append(svg);
         }
     },
