@@ -91,7 +91,7 @@ func (r *Room) handleHostingFrame(now RealTime, c *conn, message []byte) {
 	switch f := f.(type) {
 	case *hosting.Done:
 		r.handleDone(now, c, f, len(message))
-	case hosting.ProbeReply:
+	case hosting.ProbeReply: // it only shows that the tab is alive
 	case hosting.Bye:
 		r.removeConn(now, c, Closed)
 		r.sendClose(c, closeNormal, "")

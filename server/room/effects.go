@@ -68,7 +68,6 @@ func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameB
 		r.closeConn(c, hosting.CloseMalformed, "a part of an answer does not follow the one before")
 		return false
 	}
-	r.stats.EffectParts++
 	c.frameBucket.Refund(r.config.Limits.frameRate(), 1)
 	c.byteBucket.Refund(r.config.Limits.byteRate(), frameBytes)
 	t.effects = append(t.effects, part.Effects...)

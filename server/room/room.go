@@ -36,7 +36,6 @@ type Stats struct {
 	Digest  trace.Digest
 	// Since the room was made or restored:
 	TabSteps    int      // steps that tabs have done
-	EffectParts int      // messages with effects that the room was waiting for
 	SentAhead   int      // steps that were sent to tabs before their time
 	MemoryBytes int      // an estimate
 	Retention   RealTime // how long the room is kept while it is empty
