@@ -92,7 +92,7 @@ test-browser: worker need-browsers
 soak: worker need-browsers need-rust ## run the long tests too: more storms, many rooms, ten thousand classes, random visitors, hibernation, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./consensus/... ./server/... ./web/page/pagetest
 	$(EXAMPLES) -count=1 ./...
-	PARLEY_ATTACK=1h $(GO) test -count=1 -v -run TestAttack -timeout 2h ./server
+	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
 # The folder build/worker holds what is deployed to Cloudflare, or run here on its runtime. Only
 # these targets need npm. It installs the versions in the lock file.

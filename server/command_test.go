@@ -278,8 +278,6 @@ func TestBadCommands(t *testing.T) {
 		{[]string{"-rooms", "0"}, "", 2, "-rooms: it is a number from 1 to 1000000"},
 		{[]string{"-room-members", "1001"}, "", 2, "-room-members: it is a number from 1 to 1000"},
 		{[]string{"-room-idle", "1s"}, "", 2, "-room-idle: it is a time from 1m0s to 10000h"},
-		{[]string{"-room-every", "0"}, "", 2, "-room-every: it is a time from 1ns to 24h"},
-		{[]string{"-frame-rate", "-1"}, "", 2, "-frame-rate: it is a number from 1 to 100000"},
 		{[]string{"-origins", "https://a.example, b.example"}, "", 2, `-origins: "b.example" is not the beginning of an address`},
 		{[]string{"-metrics", "localhost"}, "", 2, `-metrics: it is not HOST:PORT`},
 		{[]string{"-metrics", "/a/b"}, "", 2, `-metrics: it is not a free path`},

@@ -7,13 +7,13 @@ import (
 
 func TestValuesThatFlagsOfServeTake(t *testing.T) {
 	for name, c := range map[string]struct{ taken, refused []string }{
-		"rooms":       {[]string{"1", "1000000"}, []string{"0", "1000001", "many"}},
-		"client-work": {[]string{"100ms", "1m"}, []string{"99ms", "61s", "5"}},
-		"addr":        {[]string{":0", "[::1]:65535"}, []string{"localhost", "localhost:65536", "localhost:http"}},
-		"url":         {[]string{"", "http://a.example", "https://a.example:8443"}, []string{"a.example", "ftp://a.example", "https://", "https://a.example/"}},
-		"origins":     {[]string{"https://a.example, https://b.example"}, []string{"a.example,https://b.example", "https://a.example,b.example"}},
-		"metrics":     {[]string{"", "localhost:9090", "/metrics-7f3a"}, []string{"metrics", "/", "/a/b", "/s", "/rooms", "/healthz"}},
-		"log-format":  {[]string{"text", "json"}, []string{"", "xml"}},
+		"rooms":      {[]string{"1", "1000000"}, []string{"0", "1000001", "many"}},
+		"room-idle":  {[]string{"1m", "10000h"}, []string{"59s", "10001h", "5"}},
+		"addr":       {[]string{":0", "[::1]:65535"}, []string{"localhost", "localhost:65536", "localhost:http"}},
+		"url":        {[]string{"", "http://a.example", "https://a.example:8443"}, []string{"a.example", "ftp://a.example", "https://", "https://a.example/"}},
+		"origins":    {[]string{"https://a.example, https://b.example"}, []string{"a.example,https://b.example", "https://a.example,b.example"}},
+		"metrics":    {[]string{"", "localhost:9090", "/metrics-7f3a"}, []string{"metrics", "/", "/a/b", "/s", "/rooms", "/healthz"}},
+		"log-format": {[]string{"text", "json"}, []string{"", "xml"}},
 	} {
 		for _, value := range slices.Concat(c.taken, c.refused) {
 			if err := newServeFlags(new(serveOptions)).Set(name, value); (err == nil) != slices.Contains(c.taken, value) {

@@ -144,10 +144,6 @@ func TestLinkFlags(t *testing.T) {
 		{"-url=parley.example", "is not the beginning of an address"},
 		{"-url=https://parley.example/", "is not the beginning of an address"},
 		{"-url=ftp://parley.example", "is not the beginning of an address"},
-		{"-client-work=2h", "-client-work: it is a time from 100ms to 1m"},
-		{"-http-connections=0", "-http-connections: it is a number from 1"},
-		{"-link-burst=0", "-link-burst: it is a number from 1"},
-		{"-link-every=0s", "-link-every: it is a time from"},
 		{"-link-space=0", "-link-space: it is a number from 1"},
 	} {
 		if r := parley("", "serve", c.flag); r.status != statusUsage || !strings.Contains(r.stderr, c.says) {

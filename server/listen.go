@@ -64,7 +64,7 @@ const (
 	readTimeout    = 15 * time.Second
 	writeTimeout   = 2 * time.Minute
 	idleTimeout    = 2 * time.Minute
-	headerBytesMax = 16 << 10
+	headerBytesMax = 8 << 10 // parsed, a head of tiny headers takes thirty times its size
 )
 
 // newServer returns an HTTP server with the bounds above.
@@ -90,7 +90,7 @@ func serveUntilDone(
 	ctx context.Context, l net.Listener, server *http.Server, log *slog.Logger, stopRooms func(context.Context) error,
 ) (err error) {
 	serveErr := make(chan error, 1)
-	go func() { serveErr <- server.Serve(guardConns(server, l)) }()
+	go func() { serveErr <- server.Serve(l) }()
 	log.Info("serving", "address", l.Addr().String())
 	select {
 	case err = <-serveErr:

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"log/slog"
 	"net"
 	"net/http"
@@ -13,7 +12,6 @@ import (
 	"github.com/felixge/httpsnoop"
 
 	"parley/server/answer"
-	"parley/server/limit"
 	"parley/server/visitor"
 )
 
@@ -25,17 +23,23 @@ const httpConnectionsMax = 5000
 
 // newPublicServer returns an HTTP server with the limits for each visitor.
 func (o *serveOptions) newPublicServer(h http.Handler, log *slog.Logger) *http.Server {
+	perVisitor := o.relayLimits.ConnsPerVisitor * 3 / 2                             // a page loads over several connections, and then keeps one socket
 	affordable := int(min(o.memoryBytes/8/httpConnectionBytes, httpConnectionsMax)) // within an eighth of the memory
-	connections := &visitor.Connections{PerVisitorMax: o.httpConnectionsMax, TotalMax: max(affordable, 2*o.httpConnectionsMax)}
+	connections := &visitor.Connections{PerVisitorMax: perVisitor, TotalMax: max(affordable, 2*perVisitor), Rate: o.newRequestLimit()}
 	if o.localOnly {
 		h = o.refuseOtherHosts(h)
 	}
-	s := newServer(o.siteAddress().WithHSTS(o.limitRequests(refuseImpossibleHosts(h))), log)
+	h = o.siteAddress().WithHSTS(o.limitRequests(refuseImpossibleHosts(h)))
 	if o.behindProxy {
-		o.limitProxiedConnections(s, connections)
-	} else {
-		s.ConnState = connections.TrackState
+		return newServer(o.limitProxiedConnections(h, connections), log)
 	}
+	s := newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !connections.MayKeepAlive(o.visitorOf(r)) {
+			w.Header().Set("Connection", "close")
+		}
+		h.ServeHTTP(w, r)
+	}), log)
+	s.ConnState = connections.TrackState
 	return s
 }
 
@@ -70,63 +74,50 @@ func (o *serveOptions) refuseOtherHosts(next http.Handler) http.Handler {
 
 // limitProxiedConnections counts a connection of the proxy against the limit of a visitor, for as long as the connection
 // carries a request of that visitor.
-func (o *serveOptions) limitProxiedConnections(s *http.Server, connections *visitor.Connections) {
-	type connKey struct{}
-	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
-		return context.WithValue(ctx, connKey{}, conn)
-	}
-	next := s.Handler
-	s.Handler = answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
-		conn := r.Context().Value(connKey{}).(net.Conn)
-		if !connections.Enter(conn, o.visitorOf(r)) {
+func (o *serveOptions) limitProxiedConnections(next http.Handler, connections *visitor.Connections) http.Handler {
+	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
+		client := o.visitorOf(r)
+		if !connections.Enter(client) {
 			closeAfterAnswer(w)
 			return &answer.Refusal{
 				Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute,
 			}
 		}
-		defer connections.Leave(conn)
+		defer connections.Leave(client)
 		next.ServeHTTP(w, r)
 		return nil
 	})
 }
 
 const (
-	// requestBurstTime sets the burst of the rate limit: a visitor may send the requests of this much time at once. So a
-	// lecture hall behind one address can open the site together.
-	requestBurstTime = 150 * time.Second
+	// requestBurstSeconds sets the burst of the request rate, so that a class behind one address can open the site together.
+	requestBurstSeconds = 25
+	// requestWaitMax is the longest that a request waits for the rate of its visitor.
+	requestWaitMax = 5 * time.Second
 	// responseBytesPerRequest is how many bytes of a response count as one more request.
 	responseBytesPerRequest = 128 << 10
 	// bodyBytesPerRequest is the same for the body of a request, of which net/http reads at most readBodyBytesMax.
 	bodyBytesPerRequest, readBodyBytesMax = 16 << 10, 256 << 10
 	// addressBytesPerRequest is the same for the path and the query, which handlers parse.
 	addressBytesPerRequest = 512
-	// refusalDelay is how long the server waits before it refuses a request. This slows down a flood of requests.
-	refusalDelay = time.Second
 )
 
-// limitRequests returns a handler that limits how often and how much each visitor fetches.
+func (o *serveOptions) newRequestLimit() *visitor.Limit {
+	return &visitor.Limit{Burst: o.requestRate * requestBurstSeconds, Every: time.Second / time.Duration(o.requestRate)}
+}
+
+// limitRequests returns a handler that limits how often and how much each visitor fetches. A request beyond the rate
+// waits, and is refused if the wait would be long.
 func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
-	rate := &visitor.Limit{
-		Burst: o.requestRate * int(requestBurstTime/time.Second),
-		Every: time.Second / time.Duration(o.requestRate),
-	}
-	pace := newRequestPace(o.requestRate)
+	rate := o.newRequestLimit()
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
 		client := o.visitorOf(r)
-		if wait := rate.Take(client); wait > 0 {
-			select {
-			case <-time.After(refusalDelay):
-			case <-r.Context().Done():
-			}
-			if r.ContentLength != 0 || r.Context().Err() != nil { // after a half-close, no refusal would be delayed
-				closeAfterAnswer(w)
-			}
-			return answer.OverGeneralLimit(wait)
+		if debt := rate.Spend(client, 0); debt > requestWaitMax {
+			time.Sleep(time.Second) // slows down a client that retries at once
+			closeAfterAnswer(w)
+			return answer.OverGeneralLimit(debt)
 		}
-		if waited := pace.wait(r.Context(), client, rate.RefillTimeFunc(client)()); !waited {
-			closeAfterAnswer(w) // the client has closed its side, and may have sent more requests before that
-			return answer.OverGeneralLimit(refusalDelay)
-		}
+		time.Sleep(rate.Spend(client, 1))
 		if r.ContentLength < 0 { // a body of tiny chunks costs as much as hundreds of requests, and no browser sends one
 			closeAfterAnswer(w)
 			http.Error(w, "Send the request again with a Content-Length.", http.StatusLengthRequired)
@@ -140,43 +131,6 @@ func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
 		rate.Spend(client, int(sentBytes/responseBytesPerRequest+bodyBytes/bodyBytesPerRequest)+len(r.RequestURI)/addressBytesPerRequest)
 		return nil
 	})
-}
-
-// requestPace spreads bursts of requests over time. Otherwise a few visitors could keep all processors busy for seconds,
-// within their limits. The requests of visitors who send fast wait in one queue, and leave it one by one.
-type requestPace struct {
-	withoutLine visitor.Limit // the requests of a visitor that need not wait
-	line        *limit.Queue
-	distance    time.Duration
-	start       time.Time
-}
-
-// newRequestPace returns the pace for a limit of so many requests a second for each visitor.
-func newRequestPace(requestRate int) *requestPace {
-	interval := time.Second / time.Duration(requestRate)
-	return &requestPace{
-		withoutLine: visitor.Limit{Burst: requestRate, Every: 2 * interval},
-		line:        limit.NewQueue(1),
-		distance:    interval / 5,
-		start:       time.Now(),
-	}
-}
-
-// wait returns when a request of a client may be handled, or false if ctx ends before that. usage is how many nanoseconds
-// the client's limit needs to recover. A request counts as if it had come that much later. So light clients go first,
-// but cannot overtake the others for ever.
-func (p *requestPace) wait(ctx context.Context, client string, usage int64) bool {
-	if p.withoutLine.Take(client) == 0 {
-		return true
-	}
-	const rank = 0
-	arrival := int64(time.Since(p.start)) + usage
-	if !p.line.Enter(func() int64 { return arrival }, rank, ctx.Done()) {
-		return false
-	}
-	defer p.line.Leave()
-	time.Sleep(p.distance)
-	return true
 }
 
 // closeAfterAnswer makes the server close the connection after its answer. Otherwise it would read the body of the request.

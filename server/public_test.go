@@ -1,16 +1,24 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"testing/fstest"
 	"testing/synctest"
 	"time"
+
+	"parley/server/relay/bot"
+	"parley/server/site"
 )
 
 // servePublic serves a handler with the limits for visitors, and returns its URL.
@@ -41,7 +49,7 @@ func fetchFrom(t *testing.T, url, visitor string, headers ...string) (*http.Resp
 // Behind a proxy, a visitor has no more unfinished requests than they could have connections.
 func TestConnectionsBehindAProxy(t *testing.T) {
 	o := defaults()
-	o.behindProxy, o.httpConnectionsMax = true, 2
+	o.behindProxy, o.relayLimits.ConnsPerVisitor = true, 2
 	begun, end := make(chan bool), make(chan bool)
 	url := servePublic(t, o, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/slow" {
@@ -50,12 +58,12 @@ func TestConnectionsBehindAProxy(t *testing.T) {
 		}
 	}))
 	var slow sync.WaitGroup
-	for range 2 {
+	for range 3 {
 		slow.Go(func() { fetchFrom(t, url+"/slow", "192.0.2.1") })
 		<-begun
 	}
 	if r, body := fetchFrom(t, url, "192.0.2.1"); r.StatusCode != http.StatusServiceUnavailable || !strings.Contains(body, "too many connections") {
-		t.Errorf("the third request gets %d %s", r.StatusCode, body)
+		t.Errorf("the fourth request gets %d %s", r.StatusCode, body)
 	}
 	if r, _ := fetchFrom(t, url, "198.51.100.1"); r.StatusCode != http.StatusOK {
 		t.Errorf("somebody else gets %d", r.StatusCode)
@@ -67,82 +75,137 @@ func TestConnectionsBehindAProxy(t *testing.T) {
 	}
 }
 
-// A lecture hall behind one router opens the site at once. Nobody fetches without end, whether the answers are small or large.
-func TestRequestsAreLimited(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // time stands still, unless a request waits
-		file := make([]byte, responseBytesPerRequest)
-		served := func(answerSize int) (n int) {
-			h := defaults().limitRequests(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-				for range answerSize / len(file) {
-					_, _ = w.Write(file)
-				}
-			}))
-			request := httptest.NewRequest("GET", "/", nil)
-			for ; n < 100_000; n++ {
-				w := &httptest.ResponseRecorder{Code: http.StatusOK} // it keeps no body
-				if h.ServeHTTP(w, request); w.Code == http.StatusTooManyRequests {
-					break
-				}
-			}
-			return n
+// Browsers keep six connections each. Those of a lecture hall behind one router are more than a visitor may have at once.
+func TestIdleConnectionsKeepNoClassOut(t *testing.T) {
+	url := servePublic(t, defaults(), http.NotFoundHandler())
+	for i := range 100 * 6 {
+		browser := new(http.Transport)
+		defer browser.CloseIdleConnections()
+		r, err := (&http.Client{Transport: browser}).Get(url)
+		if err != nil || r.StatusCode != http.StatusNotFound {
+			t.Fatalf("connection %d gets %v, %v", i, r, err)
 		}
-		if small, large := served(0), served(4<<20); small < 30_000 || small > 40_000 || large < 500 || large > 1000 {
-			t.Errorf("a visitor gets %d small answers at once, or %d of 4 MiB", small, large)
-		}
-	})
+		_, _ = io.Copy(io.Discard, r.Body)
+		_ = r.Body.Close()
+	}
 }
 
-// The bursts of several strangers together take their time. A class that opens the page does not wait behind them.
-func TestBurstsOfRequestsAreSpread(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := defaults().limitRequests(http.NotFoundHandler())
-		send := func(all *sync.WaitGroup, address string, connections, requests int) {
-			for range connections {
-				all.Go(func() {
-					for range requests {
-						h.ServeHTTP(httptest.NewRecorder(), requestFrom(address))
+// Thirty students behind one address load the page over six connections each, and join a room, all at once.
+func TestAClassJoinsAtOnce(t *testing.T) {
+	pages, err := site.New(fstest.MapFS{
+		"index.html": {Data: []byte(`<title></title><meta name="description" content="">`)}, "large.bin": {Data: make([]byte, 512<<10)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := defaults()
+	o.memoryBytes, o.relayLimits = memoryLimit<<20, o.relayLimits.FitToMemory(memoryLimit<<20)
+	rooms, roomPages, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = rooms.Stop(t.Context()) }()
+	url := servePublic(t, o, site.Handler(pages, rooms, roomPages))
+	made, err := bot.CreateRoom(http.DefaultClient, url, "nodes 5\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var class sync.WaitGroup
+	var tabs [30]*bot.Bot
+	for i := range tabs {
+		class.Go(func() {
+			browser := &http.Client{Transport: &http.Transport{MaxConnsPerHost: 6, MaxIdleConnsPerHost: 6}}
+			t.Cleanup(browser.CloseIdleConnections)
+			var files sync.WaitGroup
+			for range 6 {
+				files.Go(func() {
+					r, err := browser.Get(url + "/large.bin")
+					if err != nil || r.StatusCode != http.StatusOK {
+						t.Errorf("student %d gets %v, %v", i, r, err)
+						return
 					}
+					_, _ = io.Copy(io.Discard, r.Body)
+					_ = r.Body.Close()
 				})
 			}
+			files.Wait()
+			tabs[i] = bot.Join(bot.Config{URL: url, Client: browser, Room: made.ID, Name: fmt.Sprint("Student ", i)})
+			v, err := tabs[i].WaitUntil(ctx, func(v *bot.View) bool { return len(v.Room.Members) == len(tabs) })
+			if err != nil || v.DisconnectCount > 0 {
+				t.Errorf("student %d: %v, disconnected %d times", i, err, v.DisconnectCount)
+			}
+		})
+	}
+	class.Wait()
+	for _, tab := range tabs {
+		tab.Leave()
+	}
+}
+
+// Thirty students behind one address load a page of 30 files and 3 MiB without waiting. Nobody fetches without end, whether
+// the responses are small or large, and other visitors notice nothing.
+func TestRequestsAreLimited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // time stands still, unless a request waits
+		chunk := make([]byte, responseBytesPerRequest)
+		h := defaults().limitRequests(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			chunks, _ := strconv.Atoi(r.URL.RawQuery)
+			for range chunks {
+				_, _ = w.Write(chunk)
+			}
+		}))
+		send := func(address string, requests, bytes int) (status int, took time.Duration) {
+			r, begun := httptest.NewRequest("GET", fmt.Sprint("/?", bytes/len(chunk)), nil), time.Now()
+			r.RemoteAddr = address + ":1234"
+			for range requests {
+				w := &httptest.ResponseRecorder{Code: http.StatusOK} // it keeps no body
+				h.ServeHTTP(w, r)
+				status = w.Code
+			}
+			return status, time.Since(begun)
 		}
-		var strangers, class sync.WaitGroup
-		begun := time.Now()
-		for i := range 4 {
-			send(&strangers, fmt.Sprint(1+i, ".0.0.1"), 100, 50)
+		if status, took := send("198.51.100.1", 7000, 0); status != http.StatusOK || took != 10*time.Second {
+			t.Errorf("7000 small responses take %v, and end with %d", took, status)
 		}
-		time.Sleep(8 * time.Second)
-		send(&class, "192.0.2.1", 30, 20)
-		if class.Wait(); time.Since(begun) > 9*time.Second {
-			t.Errorf("the class has waited for %v", time.Since(begun)-8*time.Second)
+		if status, _ := send("198.51.100.1", 2, 200<<20); status != http.StatusTooManyRequests {
+			t.Errorf("a second huge response has the status %d", status)
 		}
-		if strangers.Wait(); time.Since(begun) < 10*time.Second || time.Since(begun) > 20*time.Second {
-			t.Errorf("20,000 requests have taken %v", time.Since(begun))
+		send("192.0.2.1", 30, 3<<20)
+		if status, took := send("192.0.2.1", 30*30, 0); status != http.StatusOK || took > 0 {
+			t.Errorf("a class waits for %v, and gets %d", took, status)
 		}
 	})
 }
 
-// Strangers keep the line full, but each of them sends too little to count as heavy. A class still gets its turn.
-func TestLightStrangersStarveNoClass(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := defaults().limitRequests(http.NotFoundHandler())
-		var strangers, class sync.WaitGroup
-		begun := time.Now()
-		for i := range 24 {
-			strangers.Go(func() {
-				for time.Since(begun) < 20*time.Second {
-					h.ServeHTTP(httptest.NewRecorder(), requestFrom(fmt.Sprint(1+i/2, ".0.0.1")))
-				}
-			})
+// The server neither waits for a body without a length nor reads it, and it reads no long head to its end.
+func TestUnboundedRequestsAreRefused(t *testing.T) {
+	url := servePublic(t, defaults(), http.NotFoundHandler())
+	for rest, status := range map[string]string{"Transfer-Encoding: chunked\r\n\r\n": "411", strings.Repeat("A:\n", 5000): "431"} {
+		conn, err := net.Dial("tcp", strings.TrimPrefix(url, "http://"))
+		if err != nil {
+			t.Fatal(err)
 		}
-		time.Sleep(8 * time.Second)
-		for range 30 * 15 {
-			class.Go(func() { h.ServeHTTP(httptest.NewRecorder(), requestFrom("192.0.2.1")) })
+		defer conn.Close()
+		_, _ = io.WriteString(conn, "GET / HTTP/1.1\r\nHost: parley\r\n"+rest)
+		if reply, _ := io.ReadAll(conn); !strings.HasPrefix(string(reply), "HTTP/1.1 "+status) {
+			t.Errorf("the reply is %q, want %s", reply, status)
 		}
-		if class.Wait(); time.Since(begun) > 12*time.Second {
-			t.Errorf("the class has waited for %v", time.Since(begun)-8*time.Second)
+	}
+}
+
+// Pages and refusals repeat the host of a request. So it has to be as short and plain as a real one.
+func TestOnlyRealHostsAreServed(t *testing.T) {
+	h := refuseImpossibleHosts(http.NotFoundHandler())
+	for host, isReal := range map[string]bool{
+		"parley.example": true, "my_Laptop-2.local:8080": true, "[fe80::1%25eth0]:80": true, "192.0.2.1": true, "": true,
+		strings.Repeat("a", 300): false, "a'b": false, "\u2068": false,
+	} {
+		w := httptest.NewRecorder()
+		if h.ServeHTTP(w, &http.Request{Host: host, URL: new(url.URL)}); (w.Code == http.StatusNotFound) != isReal {
+			t.Errorf("%q gets the status %d", host, w.Code)
 		}
-		strangers.Wait()
-	})
+	}
 }
 
 // net/http does nothing costly for a visitor that the limits would not count.

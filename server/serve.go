@@ -104,8 +104,8 @@ func (o *serveOptions) printAddresses(stdout io.Writer, listener net.Listener) {
 
 // tuneRuntime adapts Go's runtime to a server that may use memoryBytes. It returns a function that undoes this.
 func tuneRuntime(memoryBytes int64) (undo func()) {
-	// Heavy work uses at most half of the processors. But Go lets a busy goroutine run for 10 ms, and a room needs several
-	// goroutines to answer. With more threads than processors, the operating system switches to those goroutines at once.
+	// Go lets a busy goroutine run for 10 ms, and a room needs several goroutines to answer. With more threads than
+	// processors, the operating system switches to those goroutines at once.
 	const spareThreads = 3
 	oldThreads := runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + spareThreads)
 	// The heap grows up to the limit, and beyond it when much is allocated at once. So leave an eighth in reserve.
@@ -118,7 +118,7 @@ func tuneRuntime(memoryBytes int64) (undo func()) {
 
 // openLinks returns the handler of short links. Without a data folder no links are stored.
 func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
-	limiter := newWorkLimiter(o.cpuTimePerMinute, o.visitorOf)
+	limiter := newWorkLimiter(o.visitorOf)
 	config := links.Config{
 		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: site.Content, Gzip: site.Gzip,
 		Address: o.siteAddress(), ClientOf: o.visitorOf, CreateLimit: &o.newLinkLimit,
@@ -153,8 +153,9 @@ func (o *serveOptions) openRooms(
 	}
 	httpConfig := roomhttp.Config{
 		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
-		Address: o.siteAddress(), Client: o.visitorOf, CreateLimit: &o.newRoomLimit,
-		GuessLimit: &visitor.Limit{Burst: 100, Every: 10 * time.Second},
+		Address: o.siteAddress(), Client: o.visitorOf,
+		CreateLimit: &visitor.Limit{Burst: o.relayLimits.RoomsPerVisitor, Every: 30 * time.Second},
+		GuessLimit:  &visitor.Limit{Burst: 100, Every: 10 * time.Second},
 	}
 	h, err = roomhttp.New(httpConfig)
 	return rooms, h, err

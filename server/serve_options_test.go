@@ -104,19 +104,31 @@ func TestEachFlagSetsItsOwnLimit(t *testing.T) {
 		field *int
 		unit  int
 	}{
-		"http-connections": {&o.httpConnectionsMax, 1}, "link-burst": {&o.newLinkLimit.Burst, 1}, "link-space": {&o.linkSpaceBytes, 1 << 20},
-		"room-burst": {&o.newRoomLimit.Burst, 1}, "rooms": {&all.Rooms, 1}, "client-rooms": {&all.RoomsPerVisitor, 1}, "rooms-memory": {&all.RoomsMemoryBytes, 1 << 20},
-		"connections": {&all.Connections, 1}, "client-connections": {&all.ConnsPerVisitor, 1}, "room-members": {&room.Members, 1},
-		"room-client": {&room.ConnsPerVisitor, 1}, "room-memory": {&room.MemoryBytes, 1 << 20}, "frame-rate": {&room.FramesPerSecond, 1}, "byte-rate": {&room.BytesPerSecond, 1 << 10},
+		"request-rate": {&o.requestRate, 1}, "link-space": {&o.linkSpaceBytes, 1 << 20}, "room-members": {&room.Members, 1},
+		"rooms": {&all.Rooms, 1}, "client-rooms": {&all.RoomsPerVisitor, 1}, "client-events": {&all.EffortPerSecond, 1},
+		"connections": {&all.Connections, 1}, "client-connections": {&all.ConnsPerVisitor, 1},
 	} {
 		if err := flags.Set(name, "7"); err != nil || *c.field != 7*c.unit {
 			t.Errorf("-%s 7 sets %d, %v", name, *c.field, err)
 		}
 		*c.field = 0
 	}
-	err := flags.Parse(strings.Fields("-room-idle 1m -room-enter 2s -room-ban 3s -link-every 4s -room-every 5s -client-work 1m -rooms 1000000 -origins http://a,http://b"))
-	if got := fmt.Sprintf("%d %d %d %d %d %s", room.EmptyRetention/1e9, room.UnusedRetention/1e9, room.BanDuration/1e9, o.newLinkLimit.Every/1e9, o.newRoomLimit.Every/1e9, o.origins); err != nil || got != "60 2 3 4 5 [http://a http://b]" {
+	err := flags.Parse(strings.Fields("-room-idle 1m -origins http://a,http://b"))
+	if got := fmt.Sprint(time.Duration(room.EmptyRetention), o.origins); err != nil || got != "1m0s [http://a http://b]" {
 		t.Errorf("the flags set %s, %v", got, err)
+	}
+}
+
+func TestHelpOfServeFitsOnTwoScreens(t *testing.T) {
+	const linesMax, columnsMax = 48, 100
+	lines := strings.Split(strings.TrimSuffix(parley("", "help", "serve").stdout, "\n"), "\n")
+	if len(lines) < 10 || len(lines) > linesMax {
+		t.Errorf("the help has %d lines", len(lines))
+	}
+	for _, line := range lines {
+		if len(strings.Replace(line, "\t", "    ", 1)) > columnsMax { // the tab follows four spaces
+			t.Errorf("this line is too long: %s", line)
+		}
 	}
 }
 
@@ -144,7 +156,7 @@ func TestTheFlagsReachTheRooms(t *testing.T) {
 	}
 	for _, data := range []string{"", t.TempDir()} {
 		o := defaults()
-		o.dataDir, o.siteURL, o.origins, o.newRoomLimit.Burst, o.newRoomLimit.Every = data, "https://parley.example", []string{"https://friend.example"}, 2, time.Hour
+		o.dataDir, o.siteURL, o.origins, o.relayLimits.RoomsPerVisitor = data, "https://parley.example", []string{"https://friend.example"}, 2
 		rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)

@@ -8,7 +8,7 @@ FROM scratch
 COPY --from=build /parley/bin/parley /parley
 COPY --from=build --chown=65534:65534 /data /data
 USER 65534:65534
-ENV PARLEY_ADDR=0.0.0.0:8080 PARLEY_DATA=/data
+ENV PARLEY_ADDR=0.0.0.0:8080 PARLEY_DATA=/data GOMEMLIMIT=1GiB
 VOLUME /data
 EXPOSE 8080
 ENTRYPOINT ["/parley"]

@@ -1,11 +1,9 @@
-// Package limit has rate limits, and finds the visitor who uses the largest share of a scarce resource. The HTTP
-// handlers, the relay and the rooms all use it. It reads no clock: callers pass times as nanoseconds since a moment that
-// they choose, and these times must never decrease.
+// Package limit has the rates and caps that apply to each visitor. The HTTP handlers, the relay and the rooms all use it.
+// It reads no clock: callers pass times as nanoseconds since a moment that they choose, and these times must never decrease.
 //
 //	limit.go    rates: a Bucket for one user of a resource, and a Table with buckets for many visitors
-//	network.go  visitors, and the networks around them
-//	share.go    how much of a resource each visitor uses
-//	queue.go    which goroutine works next when processors are scarce
+//	usage.go    caps: how much of a resource each visitor holds
+//	visitor.go  what counts as one visitor
 package limit
 
 import "maps"
@@ -55,9 +53,9 @@ func (b *Bucket) afterTaking(now int64, r Rate, n int) Bucket {
 	return max(*b, Bucket(now)) + Bucket(int64(n)*r.Every)
 }
 
-// Table has a bucket for each visitor, and for each network around them. The zero value is ready to use.
+// Table has a bucket for each visitor. The zero value is ready to use.
 type Table struct {
-	buckets         map[Network]Bucket
+	buckets         map[Visitor]Bucket
 	sizeAfterShrink int
 }
 
@@ -68,50 +66,39 @@ const (
 	bucketsMax = 300_000
 )
 
-// Take takes n tokens for a visitor. If the visitor or a network has fewer, it takes nothing and returns how long to
-// wait.
+// Take takes n tokens for a visitor. If fewer are left, it takes nothing and returns how many nanoseconds to wait.
 func (t *Table) Take(now int64, v Visitor, r Rate, n int) (wait int64) {
-	for _, network := range v.Networks() {
-		b := t.buckets[network]
-		wait = max(wait, b.Take(now, network.rate(r), n))
-	}
-	if wait == 0 {
-		t.Spend(now, v, r, n)
+	b := t.buckets[v]
+	if wait = b.Take(now, r, n); wait == 0 {
+		t.put(now, v, b)
 	}
 	return wait
 }
 
-// Spend takes n tokens for a visitor, even if fewer are left. It returns the largest debt of the visitor and their
-// networks, in nanoseconds.
+// Spend is Bucket.Spend for the bucket of a visitor.
 func (t *Table) Spend(now int64, v Visitor, r Rate, n int) (debt int64) {
+	b := t.buckets[v]
+	debt = b.Spend(now, r, n)
+	t.put(now, v, b)
+	return debt
+}
+
+func (t *Table) put(now int64, v Visitor, b Bucket) {
 	if len(t.buckets) >= max(2*t.sizeAfterShrink, bucketsMin) {
 		t.shrink(now)
 	}
 	if t.buckets == nil {
-		t.buckets = map[Network]Bucket{}
+		t.buckets = map[Visitor]Bucket{}
 	}
-	for _, network := range v.Networks() {
-		b := t.buckets[network]
-		debt = max(debt, b.Spend(now, network.rate(r), n))
-		t.buckets[network] = b
-	}
-	return debt
+	t.buckets[v] = b
 }
 
 // shrink drops the full buckets. If more than half of bucketsMax remain, it drops all. Some visitors then get
 // tokens too early, but the table stays bounded.
 func (t *Table) shrink(now int64) {
-	maps.DeleteFunc(t.buckets, func(_ Network, b Bucket) bool { return int64(b) <= now })
+	maps.DeleteFunc(t.buckets, func(_ Visitor, b Bucket) bool { return int64(b) <= now })
 	if len(t.buckets) > bucketsMax/2 {
 		clear(t.buckets)
 	}
 	t.sizeAfterShrink = len(t.buckets)
-}
-
-// TimeUntilFull returns how many nanoseconds it takes until the buckets of a visitor and of their networks are full again.
-func (t *Table) TimeUntilFull(now int64, v Visitor) (longest int64) {
-	for _, network := range v.Networks() {
-		longest = max(longest, int64(t.buckets[network])-now)
-	}
-	return longest
 }

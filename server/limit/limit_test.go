@@ -28,61 +28,21 @@ func TestBucket(t *testing.T) {
 	}
 }
 
-// One person with a wide network may do a few times as much as one with an address, and not a thousand times. Others
-// notice nothing.
-func TestNetworks(t *testing.T) {
-	for name, c := range map[string]struct {
-		address func(i int) string
-		times   int
-	}{
-		"one address":   {func(int) string { return "192.0.2.1" }, 1},
-		"a household":   {func(i int) string { return fmt.Sprintf("2001:db8:0:%x::%x", i%256, i) }, 1},
-		"48 bits":       {func(i int) string { return fmt.Sprintf("2001:db8:0:%x::1", i%65536) }, 2},
-		"32 bits":       {func(i int) string { return fmt.Sprintf("2001:db8:%x:%x::/56", i%65536, i%7<<8) }, 8},
-		"256 addresses": {func(i int) string { return fmt.Sprintf("192.0.2.%d", i%256) }, 2},
-		"a whole /16":   {func(i int) string { return fmt.Sprintf("198.51.%d.%d", i%256, i/256%256) }, 8},
-	} {
-		var table Table
-		done := 0
-		for i := range 10_000 {
-			if table.Take(0, VisitorOf(c.address(i)), PerSecond(1, 10), 1) == 0 {
-				done++
-			}
-		}
-		if done != 10*c.times {
-			t.Errorf("%s: done %d times", name, done)
-		}
-		if table.Take(0, VisitorOf("203.0.113.7"), PerSecond(1, 10), 10) != 0 {
-			t.Errorf("%s: somebody else has to wait", name)
-		}
-	}
-}
-
-// Counters that know only keys bound a network in the same way. One visitor does not use up a counter of their neighbours.
-func TestKeys(t *testing.T) {
-	const most = 200
-	counts := map[string]int{}
-	take := func(address string) bool {
-		for _, key := range VisitorOf(address).CounterKeys() {
-			if counts[key]++; counts[key] > most {
-				return false
-			}
-		}
-		return true
-	}
-	allowed := 0
-	for i := range 100 * most {
-		take("192.0.2.1")
-		if take(fmt.Sprintf("2001:db8:%x::1", i)) {
+// A household with IPv6 has as much as one with IPv4, however many addresses it uses. Its neighbors notice nothing.
+func TestEachVisitorHasOneRate(t *testing.T) {
+	var table Table
+	r, allowed := PerSecond(1, 10), 0
+	for i := range 256 {
+		if table.Take(0, VisitorOf(fmt.Sprintf("2001:db8:0:%x::%x", i, i)), r, 1) == 0 {
 			allowed++
 		}
 	}
-	if allowed != 8*most {
-		t.Errorf("a network of 32 bits was allowed %d uses", allowed)
+	if allowed != r.Burst || table.Take(second, VisitorOf("2001:db8::1"), r, 1) != 0 {
+		t.Errorf("a /56 network was allowed %d uses, or its refusals have cost tokens", allowed)
 	}
-	for i := range 20 {
-		if neighbour := fmt.Sprint("192.0.2.", 2+i); !take(neighbour) {
-			t.Errorf("%s is refused because of a neighbour", neighbour)
+	for _, neighbor := range []string{"2001:db8:0:100::1", "192.0.2.1", "192.0.2.2"} {
+		if table.Take(second, VisitorOf(neighbor), r, r.Burst) != 0 {
+			t.Errorf("%s has to wait", neighbor)
 		}
 	}
 }
@@ -104,57 +64,28 @@ func TestVisitorOf(t *testing.T) {
 // Requests from very many addresses do not fill the memory.
 func TestManyVisitors(t *testing.T) {
 	var table Table
-	for i := range bucketsMax {
+	for i := range 2 * bucketsMax {
 		table.Take(0, VisitorOf(fmt.Sprint(i)), PerSecond(1, 1), 1) // all buckets stay in use
 	}
-	if len(table.buckets) > bucketsMax+len(levels) {
+	if len(table.buckets) > bucketsMax {
 		t.Errorf("%d buckets are there", len(table.buckets))
 	}
 }
 
-func TestShares(t *testing.T) {
-	var s Shares
-	teacher := VisitorOf("192.0.2.1")
-	s.Add(teacher, 3)
-	for i := range 200 { // each of these has less than the teacher
-		s.Add(VisitorOf(fmt.Sprintf("2001:db8:0:%x00::1", i)), 1)
-	}
-	stranger := VisitorOf("2001:db8:0:700::1")
-	if !s.HasMore(stranger, teacher) || s.HasMore(teacher, stranger) || s.HasMore(teacher, teacher) {
-		t.Error("a person with many addresses has not more than one with an address")
-	}
-	if s.AmountOf(stranger) != 100 || s.AmountOf(teacher) != 3 || s.AmountOf(VisitorOf("203.0.113.1")) != 0 {
-		t.Errorf("the stranger has %d, and the teacher %d", s.AmountOf(stranger), s.AmountOf(teacher))
-	}
-	s.Add(teacher, -3)
-	for i := range 200 {
-		s.Add(VisitorOf(fmt.Sprintf("2001:db8:0:%x00::1", i)), -1)
-	}
-	if len(s.amounts) != 0 {
-		t.Errorf("%d networks are left", len(s.amounts))
-	}
-}
-
-// A refusal costs nothing, neither for the visitor nor for their networks.
-func TestARefusalTakesNothing(t *testing.T) {
-	var table Table
-	r, ada, ben, cleo := PerSecond(1, 2), VisitorOf("192.0.2.1"), VisitorOf("192.0.2.2"), VisitorOf("192.0.2.3")
+func TestUsage(t *testing.T) {
+	var u Usage
+	const visitorMax, totalMax = 3, 5
 	for i, c := range []struct {
-		now        int64
-		who        Visitor
-		wait, used int64
-	}{
-		{0, ada, 0, 2 * second},
-		{0, ada, 2 * second, 2 * second},
-		{0, ben, 0, 2 * second},
-		{0, cleo, second, 2 * second}, // the network is used up, and fills twice as fast
-		{second - 1, cleo, 1, second + 1},
-		{second, cleo, 0, 2 * second},
-		{9 * second, ada, 0, 2 * second}, // tokens do not pile up
-	} {
-		if wait, used := table.Take(c.now, c.who, r, 2), table.TimeUntilFull(c.now, c.who); wait != c.wait || used != c.used {
-			t.Errorf("request %d waits for %d and has used %d, want %+v", i, wait, used, c)
+		who  Visitor
+		n    int
+		fits bool
+	}{{1, 4, false}, {1, 3, true}, {1, 1, false}, {2, 3, false}, {2, 2, true}, {3, 1, false}} {
+		if u.TryAdd(c.who, c.n, visitorMax, totalMax) != c.fits {
+			t.Errorf("step %d: want %+v", i, c)
 		}
+	}
+	if u.Add(1, -3); u.Of(1) != 0 || u.Of(2) != 2 || u.Total() != 2 || len(u.byVisitor) != 1 {
+		t.Errorf("%v is left, %d in total", u.byVisitor, u.Total())
 	}
 }
 
@@ -170,28 +101,18 @@ func TestAPartOfATokenIsNotLeft(t *testing.T) {
 
 // A full table forgets the buckets that have filled up, and keeps those in use.
 func TestAFullTableKeepsBusyVisitors(t *testing.T) {
-	table, busy := Table{buckets: map[Network]Bucket{}}, VisitorOf("192.0.2.1")
+	table, busy := Table{buckets: map[Visitor]Bucket{}}, VisitorOf("192.0.2.1")
 	table.Spend(0, busy, PerSecond(1, 1), 10)
 	for i := range uint64(bucketsMax) {
-		table.buckets[Network{hash: i}] = second
+		table.buckets[Visitor(i)] = second
 	}
 	table.Spend(second, VisitorOf("203.0.113.1"), PerSecond(1, 1), 1)
-	if used := table.TimeUntilFull(second, busy); used != 9*second || len(table.buckets) != 2*len(levels) {
+	if used := int64(table.buckets[busy]) - second; used != 9*second || len(table.buckets) != 2 {
 		t.Errorf("the busy visitor has used %d, and there are %d buckets", used, len(table.buckets))
 	}
 }
 
-func TestNeighboursAreAnonymous(t *testing.T) {
-	for pair, same := range map[[2]string]bool{
-		{"192.0.2.1", "192.0.2.200"}: true, {"192.0.2.1", "192.0.3.1"}: false, {"2001:db8:1:100::1", "2001:db8:1:200::1"}: true, {"2001:db8:1::1", "2001:db8:2::1"}: false,
-	} {
-		if a, b := VisitorOf(pair[0]), VisitorOf(pair[1]); a == b || (a.Anonymized() == b.Anonymized()) != same {
-			t.Errorf("%v are %x and %x", pair, a, b)
-		}
-	}
-}
-
-// Each room has tables, and a stranger can come from a new address twice a second all night.
+// A stranger can come from a new address twice a second all night.
 func TestATableForgetsVisitorsWhoAreGone(t *testing.T) {
 	var table Table
 	for i := range 10_000 {

@@ -61,9 +61,7 @@ type Handler struct {
 	recordingPost      answer.Post
 	pictures           pictureCache
 	offlinePrograms    func() ([]byte, error) // returns the script that all downloads of figures share
-
-	mu            sync.Mutex
-	bytesInFlight limit.Shares // of large answers that are being sent, see whileSending
+	bytesInFlight      limit.Usage            // of large answers that are being sent, see whileSending
 }
 
 // New returns a handler. The error says what is wrong with the pages.

@@ -43,7 +43,7 @@ const (
 type Store interface {
 	// Put keeps content under an ID. When it returns nil, the content survives a crash as far as the store can do that.
 	// If the ID has other content, Put returns ErrIDTaken. A full store may evict links, and returns ErrFull if it cannot
-	// make space. maker identifies the visitor, so that one visitor cannot evict the links of all others.
+	// make space. maker identifies the visitor, so that one visitor cannot take all the space.
 	Put(ctx context.Context, id string, content []byte, maker string) error
 	// Get returns the content of an ID, or ErrNotFound. The link then counts as opened. The caller
 	// may change the bytes.

@@ -15,11 +15,6 @@ const (
 	smallAnswerBytesMax = 64 << 10 // answers up to this size are not counted
 	visitorBytesMax     = 8 << 20
 	totalBytesMax       = 32 << 20
-	// guaranteedBytes is what a visitor gets even if others have used up totalBytesMax. It is enough
-	// for pages, pictures and downloads.
-	guaranteedBytes = 512 << 10
-	// reserveBytes is how much the guaranteed bytes of all visitors may add to totalBytesMax.
-	reserveBytes = 32 << 20
 )
 
 // compressedTypes are the media types that are sent with gzip.
@@ -64,22 +59,10 @@ func (h *Handler) compressIfAccepted(w http.ResponseWriter, r *http.Request, med
 func (h *Handler) whileSending(r *http.Request, size int, send func() error) error {
 	if size > smallAnswerBytesMax {
 		receiver := limit.VisitorOf(h.config.ClientOf(r))
-		defer h.addInFlight(receiver, -size)
-		if !h.addInFlight(receiver, size) {
+		if !h.bytesInFlight.TryAdd(receiver, size, visitorBytesMax, totalBytesMax) {
 			return busyRefusal(time.Minute)
 		}
+		defer h.bytesInFlight.Add(receiver, -size)
 	}
 	return send()
-}
-
-// addInFlight adds to the bytes that are on their way to a visitor, and reports whether they are within the limits.
-func (h *Handler) addInFlight(receiver limit.Visitor, bytes int) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.bytesInFlight.Add(receiver, bytes)
-	visitorBytes := h.bytesInFlight.AmountOf(receiver)
-	if visitorBytes <= guaranteedBytes {
-		return h.bytesInFlight.Total() <= totalBytesMax+reserveBytes
-	}
-	return visitorBytes <= visitorBytesMax && h.bytesInFlight.Total() <= totalBytesMax
 }

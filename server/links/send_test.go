@@ -9,7 +9,6 @@ import (
 	"testing/fstest"
 	"time"
 
-	"parley/server/limit"
 	"parley/server/visitor"
 )
 
@@ -49,18 +48,6 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 	requests.Wait()
 	if r, _ := ask(h, "GET", "/poster.svg", ""); r.StatusCode != 200 {
 		t.Errorf("afterwards: %d", r.StatusCode)
-	}
-}
-
-// Strangers who read nothing keep no page and no picture from others.
-func TestSmallSharesAreAlwaysSent(t *testing.T) {
-	var h Handler
-	h.addInFlight(1, totalBytesMax)
-	if pupil := limit.VisitorOf("192.0.2.1"); !h.addInFlight(pupil, guaranteedBytes) || h.addInFlight(pupil, 1) {
-		t.Error("when all is used up, a visitor does not get exactly their small share")
-	}
-	if h.addInFlight(2, reserveBytes); h.addInFlight(limit.VisitorOf("198.51.100.1"), 1) {
-		t.Error("the small shares of all visitors together have no bound")
 	}
 }
 

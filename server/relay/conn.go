@@ -18,21 +18,17 @@ import (
 type conn struct {
 	relay         *Relay
 	ws            *websocket.Conn
-	tcp           *meteredConn // the TCP connection below ws
+	tcp           *wire // the TCP connection below ws
 	clientAddress string
 	visitor       limit.Visitor
 	runner        *runner
 	peer          room.Peer // used by the runner only
 	wakeWriter    chan struct{}
-	evicted       chan struct{} // closed when the relay drops this connection to admit another one
-
-	partialPieceBytes int // written, but not yet charged (see throttle); used by the writer only
 
 	mu               sync.Mutex
 	queue            []outgoingMessage
 	removedSinceCopy int           // messages removed since the array of queue was last copied
 	queuedBytes      int           // including the message that is being written
-	backlogSince     time.Time     // when queuedBytes was 0 for the last time
 	closure          *room.Closure // the close code and reason; once set, the writer closes the socket after the queue
 }
 
@@ -49,11 +45,11 @@ const outgoingOverhead = 64
 // size returns roughly how many bytes of memory a message takes in a queue.
 func (o *outgoingMessage) size() int { return len(o.data) + outgoingOverhead }
 
-func newConn(r *Relay, ws *websocket.Conn, tcp *meteredConn, address string) *conn {
+func newConn(r *Relay, ws *websocket.Conn, tcp *wire, address string) *conn {
 	ws.SetReadLimit(hosting.SizeMax)
 	return &conn{
 		relay: r, ws: ws, tcp: tcp, clientAddress: address, visitor: limit.VisitorOf(address),
-		wakeWriter: make(chan struct{}, 1), evicted: make(chan struct{}),
+		wakeWriter: make(chan struct{}, 1),
 	}
 }
 
@@ -62,32 +58,34 @@ func (c *conn) serve() {
 	var writer sync.WaitGroup
 	readerDone := make(chan struct{})
 	writer.Go(func() { c.writeLoop(readerDone) })
-	if c.runner.offerEvent(connEvent{kind: eventOpened, conn: c}) {
-		ending := c.readLoop()
-		c.runner.postEvent(connEvent{kind: eventEnded, conn: c, ending: ending})
-	}
+	c.runner.postEvent(connEvent{kind: eventOpened, conn: c})
+	ending := c.readLoop()
+	c.runner.postEvent(connEvent{kind: eventEnded, conn: c, ending: ending})
 	close(readerDone)
 	c.close(&room.Closure{}) // the client is gone, so no close frame is sent
 	writer.Wait()
 	c.dropQueue()
 }
 
-// enqueue adds a message to the queue. It returns false if the queue is full. An empty queue takes a message of any size.
+// enqueue adds a message to the queue. It returns false if this queue is full, or those of the visitor or of all visitors
+// are. A single message may exceed Limits.QueueBytes.
 func (c *conn) enqueue(o outgoingMessage) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch {
-	case c.closure != nil: // the message is dropped
-	case c.queuedBytes > 0 && c.queuedBytes+o.size() > c.relay.config.Limits.QueueBytes:
+	limits, all := &c.relay.config.Limits, &c.relay.usage.queuedBytes
+	switch bytes := c.queuedBytes + o.size(); {
+	case c.closure != nil:
+		return true // the message is dropped
+	case c.queuedBytes > 0 && bytes > limits.QueueBytes:
 		return false
-	default:
-		if c.queuedBytes == 0 {
-			c.backlogSince = time.Now()
-		}
-		c.queue = append(c.queue, o)
-		c.addQueued(o.size())
-		notify(c.wakeWriter)
+	case bytes <= shortQueueBytes:
+		all.Add(c.visitor, o.size())
+	case !all.TryAdd(c.visitor, o.size(), limits.AllQueueBytes/2, limits.AllQueueBytes):
+		return false
 	}
+	c.queuedBytes += o.size()
+	c.queue = append(c.queue, o)
+	notify(c.wakeWriter)
 	return true
 }
 
@@ -115,16 +113,10 @@ func (c *conn) abort(closure *room.Closure) {
 	c.dropQueue()
 }
 
-// abortNow is like abort, but closes the TCP connection at once. The client gets no reason.
-func (c *conn) abortNow(closure *room.Closure) {
-	c.abort(closure)
-	_ = c.tcp.Close()
-}
-
-// addQueued changes the count of queued bytes, for the connection and for the relay. The caller holds c.mu.
-func (c *conn) addQueued(bytes int) {
-	c.queuedBytes += bytes
-	c.relay.queuedBytes.Add(int64(bytes))
+// release stops counting a message as queued. The caller holds c.mu.
+func (c *conn) release(o *outgoingMessage) {
+	c.queuedBytes -= o.size()
+	c.relay.usage.queuedBytes.Add(c.visitor, -o.size())
 }
 
 // dropQueue empties the queue of a connection that is closing. A message that is being written counts until the writer
@@ -133,16 +125,16 @@ func (c *conn) dropQueue() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range c.queue {
-		c.addQueued(-c.queue[i].size())
+		c.release(&c.queue[i])
 	}
 	c.queue = nil
 }
 
-// backlog returns how many bytes wait, and since when bytes have been waiting without a break.
-func (c *conn) backlog() (bytes int, since time.Time) {
+// backlog returns how many bytes are queued.
+func (c *conn) backlog() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.queuedBytes, c.backlogSince
+	return c.queuedBytes
 }
 
 func (c *conn) isClosing() bool {
@@ -211,16 +203,14 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 			return
 		}
 		slowTimer.Reset(timeout)
-		cost, err := c.writeMessage(message)
+		err := c.writeMessage(message)
 		slowTimer.Stop()
 		if err != nil {
 			c.awaitCloseFrame(readerDone)
 			return
 		}
-		message.data = nil // it no longer counts as queued, so it must not stay in memory during the wait
-		c.throttle(cost, readerDone)
 		if message.reportWritten {
-			go c.runner.offerEvent(connEvent{kind: eventWritten, conn: c})
+			go c.runner.postEvent(connEvent{kind: eventWritten, conn: c})
 		}
 	}
 }
@@ -234,45 +224,19 @@ func (c *conn) awaitCloseFrame(readerDone <-chan struct{}) {
 	}
 }
 
-// The smallest costs of writing, in bytes of a visitor's download rate. Tiny messages take more processor time than
-// their size suggests. At these costs, a hundred tabs of one visitor can still get 80 writes a second each.
-const (
-	messageCostMin    = 256
-	systemCallCostMin = 2 << 10
-)
-
 // writeMessage writes a message that dequeue has returned, and then stops counting it as queued. If more messages wait,
-// a small one is sent together with them. cost is the number of bytes to pass to throttle.
-func (c *conn) writeMessage(o outgoingMessage) (cost int, err error) {
-	queuedBytes, _ := c.backlog()
-	moreFollow := queuedBytes > o.size()
-	sent, err := c.tcp.batch(moreFollow, func() error { return c.ws.Write(context.Background(), o.kind, o.data) })
+// a small one is sent together with them.
+func (c *conn) writeMessage(o outgoingMessage) error {
+	moreFollow := c.backlog() > o.size()
+	err := c.tcp.batch(moreFollow, func() error { return c.ws.Write(context.Background(), o.kind, o.data) })
 	if err == nil {
 		c.relay.metrics.framesOut.Inc()
 		c.relay.metrics.bytesOut.Add(len(o.data))
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.addQueued(-o.size())
-	if sent {
-		return max(len(o.data), systemCallCostMin), err
-	}
-	return max(len(o.data), messageCostMin), err
-}
-
-// throttle counts bytes against the visitor's download rate. The rate is counted in pieces of room.PieceSize bytes.
-// When a piece is complete, throttle waits until the rate allows the next one, or until cancel is closed.
-func (c *conn) throttle(bytes int, cancel <-chan struct{}) {
-	c.partialPieceBytes += bytes
-	if c.partialPieceBytes < room.PieceSize {
-		return
-	}
-	wait := c.relay.spendPieces(c.visitor, c.partialPieceBytes/room.PieceSize)
-	c.partialPieceBytes %= room.PieceSize
-	select {
-	case <-time.After(wait):
-	case <-cancel:
-	}
+	c.release(&o)
+	return err
 }
 
 // closeHandshake sends the close frame and waits a short time for the answer. A client whose connection is cut at once
@@ -282,21 +246,13 @@ func (c *conn) closeHandshake(closure *room.Closure) {
 	_ = c.ws.Close(websocket.StatusCode(closure.Code), closure.ShortReason())
 }
 
-func (c *conn) readMessage() (kind websocket.MessageType, data []byte, err error) {
-	kind, message, err := c.ws.Reader(context.Background())
-	if err == nil {
-		data, err = c.tcp.readMessage(message)
-	}
-	return kind, data, err
-}
-
 // readLoop passes messages to the room until the connection ends, and returns how it has ended.
 func (c *conn) readLoop() room.Ending {
 	timeout := c.relay.config.Limits.IdleTimeout
 	idleTimer := c.abortAfter(timeout, room.CloseIdle)
 	defer idleTimer.Stop()
 	for {
-		kind, data, err := c.readMessage()
+		kind, data, err := c.ws.Read(context.Background())
 		switch ending := room.EndingOf(int(websocket.CloseStatus(err))); {
 		case ending == room.Closed:
 			return ending
@@ -310,15 +266,16 @@ func (c *conn) readLoop() room.Ending {
 			return ending
 		}
 		idleTimer.Reset(timeout)
+		c.tcp.creditMessage(len(data))
 		c.relay.metrics.framesIn.Inc()
 		c.relay.metrics.bytesIn.Add(len(data))
 		switch {
 		case kind == websocket.MessageBinary:
-			c.runner.offerEvent(connEvent{kind: eventFrame, conn: c, data: data})
+			c.runner.postEvent(connEvent{kind: eventFrame, conn: c, data: data})
 		case string(data) == hosting.Ping:
 			pong := outgoingMessage{kind: websocket.MessageText, data: []byte(hosting.Pong)}
 			c.enqueue(pong) // a full queue drops it, and the tab notices that
-			c.runner.offerEvent(connEvent{kind: eventPing, conn: c})
+			c.runner.postEvent(connEvent{kind: eventPing, conn: c})
 		default:
 			c.abort(room.CloseText)
 			return room.Dropped

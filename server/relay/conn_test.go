@@ -138,8 +138,8 @@ func TestTheLimitOfAQueue(t *testing.T) {
 			}
 			total += size
 		}
-		if c.enqueue(outgoingMessage{}) || r.queuedBytes.Load() != int64(total) {
-			t.Errorf("a queue of %d bytes takes more, or counts as %d", total, r.queuedBytes.Load())
+		if c.enqueue(outgoingMessage{}) || r.usage.queuedBytes.Total() != total {
+			t.Errorf("a queue of %d bytes takes more, or counts as %d", total, r.usage.queuedBytes.Total())
 		}
 		c.dropQueue()
 	}
@@ -157,26 +157,29 @@ func TestAQueueShrinks(t *testing.T) {
 	}
 }
 
-// A writer that waits for its visitor's rate has stopped counting its last message. So it must not hold that message.
-func TestAThrottledWriterHoldsNoMessage(t *testing.T) {
-	b := start(t, Config{})
-	tab := b.dial(b.create(), from("stranger"))
-	tab.expect("so far ")
-	b.relay.spendPieces(limit.VisitorOf("stranger"), 1_000_000)
-	data := make([]byte, room.PieceSize)
-	held := weak.Make(&data[0])
-	b.relay.mu.Lock()
-	for c := range b.relay.conns {
-		c.enqueue(outgoingMessage{kind: websocket.MessageBinary, data: data})
+// Clients that do not read fill at most half of all queues for each visitor. Tabs that keep up still get their messages.
+func TestOneVisitorTakesNotAllQueues(t *testing.T) {
+	r := &Relay{config: Config{Limits: Limits{QueueBytes: 1 << 20, AllQueueBytes: 4 << 20}}}
+	fits := func(v limit.Visitor, size int) bool {
+		return (&conn{relay: r, visitor: v}).enqueue(outgoingMessage{data: make([]byte, size-outgoingOverhead)})
 	}
-	b.relay.mu.Unlock()
-	tab.ws.SetReadLimit(-1)
-	if _, _, err := tab.ws.Read(t.Context()); err != nil {
-		t.Fatal(err)
+	var got []bool
+	for _, v := range []limit.Visitor{1, 1, 1, 2, 2, 3} {
+		got = append(got, fits(v, 1<<20))
 	}
-	for deadline := time.Now().Add(20 * time.Second); held.Value() != nil; runtime.GC() {
-		if time.Now().After(deadline) {
-			t.Fatal("the message is still in memory")
-		}
+	if !slices.Equal(got, []bool{true, true, false, true, true, false}) || !fits(1, shortQueueBytes) {
+		t.Errorf("large messages fit: %v; or a small one does not", got)
+	}
+}
+
+// The writer of an aborted connection holds its message until the client reads it or the time is over.
+func TestAMessageCountsUntilItIsWritten(t *testing.T) {
+	socket, _ := net.Pipe()
+	c := &conn{relay: &Relay{config: Config{Limits: DefaultLimits()}}, tcp: newWire(socket), wakeWriter: make(chan struct{}, 1)}
+	c.enqueue(outgoingMessage{data: make([]byte, 1000)})
+	c.enqueue(outgoingMessage{data: make([]byte, 50)})
+	beingWritten, _ := c.dequeue()
+	if c.abort(&room.Closure{}); c.relay.usage.queuedBytes.Total() != beingWritten.size() {
+		t.Errorf("%d bytes count, and the writer holds %d", c.relay.usage.queuedBytes.Total(), beingWritten.size())
 	}
 }

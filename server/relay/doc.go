@@ -1,6 +1,7 @@
 // Package relay connects the tabs of live rooms on one machine. It adds sockets, limits, a store and a clock to the
 // logic of package room ("the rules"). A visitor is a client's network address (limit.Visitor), and the maker of a room is
-// the visitor who has created it. Most limits apply to each visitor.
+// the visitor who has created it. Each resource has a cap for one visitor and a cap for all. At a cap,
+// the relay refuses whoever asks for more.
 //
 // # Goroutines
 //
@@ -22,14 +23,13 @@
 //	relay.go    starting and stopping
 //	rooms.go    the list of rooms: creating, finding and removing them
 //	runner.go   the goroutine of a room
-//	turns.go    the order in which rooms get a scarce processor
+//	effort.go   how much the rooms of one maker may compute
 //	socket.go   how a WebSocket is admitted or refused
 //	conn.go     the goroutines of a connection
-//	batch.go    how several small messages share a system call
-//	meter.go    limits for the traffic of a connection other than messages
+//	wire.go     the TCP connection below a WebSocket
 //	store.go    how rooms are stored
-//	limits.go   the limits, and the shares of processor time and traffic
-//	memory.go   limits for the estimated memory of rooms and queues
+//	limits.go   the limits and their defaults
+//	memory.go   caps on the estimated memory of rooms
 //	guard.go    evicting rooms when the measured memory runs out
 //	metrics.go  metrics for Prometheus
 package relay

@@ -18,6 +18,7 @@ type echo struct {
 	over   bool
 	effort int
 	title  string
+	code   string
 	due    room.RealTime // when it wants a Tick; 0: never
 	size   int           // what Stats tells beside the record
 	hoard  [][]byte      // of which Stats does not tell
@@ -105,7 +106,7 @@ func (e *echo) Stats() room.Stats {
 }
 func (e *echo) IsOver(now room.RealTime) bool { return e.over || e.enter != 0 && now >= e.enter }
 func (e *echo) About() room.About {
-	return room.About{Engine: "raft", Title: cmp.Or(e.title, "Echo"), Nodes: 3}
+	return room.About{Engine: "raft", Title: cmp.Or(e.title, "Echo"), Nodes: 3, Code: e.code}
 }
 
 func (e *echo) TakeUnsavedRecord() []byte {

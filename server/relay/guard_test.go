@@ -2,7 +2,6 @@ package relay
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"runtime"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/hosting"
 	"parley/server/room"
 )
 
@@ -40,8 +38,7 @@ func TestAHoarderEndsOneRoomOnly(t *testing.T) {
 			break
 		}
 		if _, _, err := one.ws.Read(context.Background()); err != nil {
-			// A room that grows slowly, as on a busy machine, is only suspected. So it is put to sleep.
-			if code := websocket.CloseStatus(err); code != hosting.CloseRunTooLarge && code != websocket.StatusTryAgainLater {
+			if websocket.CloseStatus(err) != websocket.StatusTryAgainLater {
 				t.Errorf("the connection ended with %v", err)
 			}
 			t.Logf("the room was ended with %d MiB", mib)
@@ -58,70 +55,17 @@ func TestAHoarderEndsOneRoomOnly(t *testing.T) {
 	}
 }
 
-// TestTheGuardSparesAClass has the figures of an attack. A small class was charged with what others had allocated while its
-// rules were at work.
-func TestTheGuardSparesAClass(t *testing.T) {
-	const mib = 1 << 20
-	r := newAwakeRooms(130 * mib)
-	open := func(address string, memory, allocated int) *runner {
-		awake := r.open(address, 1, memory)
-		awake.newAllocBytes.Store(int64(allocated))
-		return awake
+// The guard evicts one room at a time, the largest first. Recent allocations count, so a low estimate hides nothing.
+func TestTheGuardEvictsTheLargestRoom(t *testing.T) {
+	r := newAwakeRooms(1000)
+	class, large, hoarder := r.open("192.0.2.1", 10), r.open("192.0.2.2", 100), r.open("192.0.2.3", 1)
+	hoarder.newAllocBytes.Store(200)
+	if r.evictIfOverLimit(300, 300) != nil || r.lowOnMemory {
+		t.Error("the guard acts within the limit")
 	}
-	class := open("198.51.100.1", mib/2, 28*mib)
-	class.entry.connCount = 30
-	if r.evictIfOverLimit(303*mib, 300*mib) != nil {
-		t.Error("the only room is evicted for memory that is outside of rooms")
-	}
-	for i := range 10 {
-		open(fmt.Sprint("203.0.113.", i), 4*mib, 2*mib)
-	}
-	if r.evictIfOverLimit(303*mib, 300*mib) == nil || class.evictionClosure != nil {
-		t.Error("no room of the attackers is evicted")
-	}
-	hoarder := open("192.0.2.1", mib/2, 200*mib)
-	if r.evictIfOverLimit(303*mib, 300*mib); hoarder.evictionClosure != room.CloseTooLarge {
-		t.Error("the room that has allocated most of the memory is not ended")
-	}
-	for r.evictIfOverLimit(360*mib, 300*mib) != nil {
-	}
-	if class.evictionClosure != room.CloseNoMemory {
-		t.Errorf("when the program is close to its end, the class is told %v", class.evictionClosure)
-	}
-}
-
-// A stranger's room has slowly taken memory that its estimate misses. The guard evicts it, and not the larger room of a class.
-func TestTheGuardDoesNotTrustEstimates(t *testing.T) {
-	const mib = 1 << 20
-	r := newAwakeRooms(130 * mib)
-	class, hoarder := r.open("198.51.100.1", 30, 8*mib), r.open("192.0.2.1", 1, mib)
-	if r.evictIfOverLimit(303*mib, 300*mib); hoarder.evictionClosure == nil || class.evictionClosure != nil {
-		t.Errorf("the hoarder is told %v, and the class %v", hoarder.evictionClosure, class.evictionClosure)
-	}
-}
-
-// Strangers with large rooms do not look like a class by opening many connections.
-func TestConnectionsHideNoMemory(t *testing.T) {
-	const mib = 1 << 20
-	r := newAwakeRooms(133 * mib)
-	class := r.open("198.51.100.1", 30, 5*mib)
-	for n := range 10 {
-		r.open(fmt.Sprintf("%d.0.0.1", 1+n), 150, 12*mib)
-	}
-	if r.evictIfOverLimit(303*mib, 300*mib) == nil || class.evictionClosure != nil {
-		t.Errorf("no room is evicted, or the class is told %v", class.evictionClosure)
-	}
-}
-
-// Strangers have tiny rooms, and take the memory with their connections. One of their rooms sleeps, and not the class.
-func TestConnectionsCountAsMemory(t *testing.T) {
-	const mib = 1 << 20
-	r := newAwakeRooms(133 * mib)
-	class := r.open("198.51.100.1", 30, 6*mib)
-	for n := range 8 {
-		r.open(fmt.Sprintf("%d.0.0.1", 1+n), 200, mib)
-	}
-	if r.evictIfOverLimit(310*mib, 300*mib) == nil || class.evictionClosure != nil {
-		t.Errorf("no room is evicted, or the class is told %v", class.evictionClosure)
+	for i, victim := range []*runner{hoarder, large, class} {
+		if ended := r.evictIfOverLimit(301, 300); ended != victim.ended || victim.evictionClosure != room.CloseNoMemory || !r.lowOnMemory {
+			t.Errorf("room %d is not the next to sleep", i)
+		}
 	}
 }

@@ -15,7 +15,6 @@ type relayMetrics struct {
 	roomsExpired                           *metrics.Counter // sleeping rooms removed because their time was over
 	roomsFailed                            *metrics.Counter // panics while a room was created or running
 	roomsEvicted                           *metrics.Counter // rooms evicted because the relay was short of memory
-	roomsDisplaced                         *metrics.Counter // rooms removed to make space for a new room
 	framesIn, framesOut, bytesIn, bytesOut *metrics.Counter
 	storeDuration                          *metrics.PrometheusHistogram
 }
@@ -44,19 +43,18 @@ func newRelayMetrics(r *Relay) *relayMetrics {
 	addSumGauge("parley_events", func(e *roomEntry) int { return e.Events })
 	storeBuckets := metrics.ExponentialBuckets(0.0005, 2, 14) // from 0.5 ms to about 4 s
 	return &relayMetrics{
-		set:            set,
-		roomsCreated:   set.NewCounter("parley_rooms_created_total"),
-		roomsRestored:  set.NewCounter("parley_rooms_restored_total"),
-		roomsEnded:     set.NewCounter("parley_rooms_ended_total"),
-		roomsExpired:   set.NewCounter("parley_rooms_expired_total"),
-		roomsFailed:    set.NewCounter("parley_rooms_failed_total"),
-		roomsEvicted:   set.NewCounter("parley_rooms_shrunk_total"),
-		roomsDisplaced: set.NewCounter("parley_rooms_yielded_total"),
-		framesIn:       set.NewCounter("parley_frames_received_total"),
-		framesOut:      set.NewCounter("parley_frames_sent_total"),
-		bytesIn:        set.NewCounter("parley_bytes_received_total"),
-		bytesOut:       set.NewCounter("parley_bytes_sent_total"),
-		storeDuration:  set.NewPrometheusHistogramExt("parley_room_store_seconds", storeBuckets),
+		set:           set,
+		roomsCreated:  set.NewCounter("parley_rooms_created_total"),
+		roomsRestored: set.NewCounter("parley_rooms_restored_total"),
+		roomsEnded:    set.NewCounter("parley_rooms_ended_total"),
+		roomsExpired:  set.NewCounter("parley_rooms_expired_total"),
+		roomsFailed:   set.NewCounter("parley_rooms_failed_total"),
+		roomsEvicted:  set.NewCounter("parley_rooms_shrunk_total"),
+		framesIn:      set.NewCounter("parley_frames_received_total"),
+		framesOut:     set.NewCounter("parley_frames_sent_total"),
+		bytesIn:       set.NewCounter("parley_bytes_received_total"),
+		bytesOut:      set.NewCounter("parley_bytes_sent_total"),
+		storeDuration: set.NewPrometheusHistogramExt("parley_room_store_seconds", storeBuckets),
 	}
 }
 

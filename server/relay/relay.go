@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
-	"runtime"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 
 	"parley/server/limit"
 	"parley/server/room"
@@ -38,28 +38,22 @@ type Relay struct {
 	newRoom     func(c room.Config, id, script, key string, now room.RealTime) (rules, error)
 	restoreRoom func(c room.Config, id string, record []byte, now room.RealTime) (rules, error)
 
-	queuedBytes     atomic.Int64  // in the queues of all connections
-	throttledRooms  *limit.Queue  // the slots for which busy rooms wait, see turns.go
-	computingRooms  *limit.Queue  // the slots for long computations within a maker's share
-	pendingRefusals chan struct{} // a semaphore for refused sockets that are still in the close handshake
-	stopping        chan struct{} // closed by Stop, with mu held
+	creating        *semaphore.Weighted // rooms are created one at a time, because a script can be costly to load
+	pendingRefusals *semaphore.Weighted // refused sockets that are still in the close handshake
+	stopping        chan struct{}       // closed by Stop, with mu held
 	goroutines      sync.WaitGroup
 
-	mu             sync.Mutex
-	rooms          map[string]*roomEntry // by ID
-	conns          map[*conn]limit.Visitor
-	usage          usage
-	fairQueueClock int64 // the virtual clock of the fair queue, in nanoseconds; see turns.go
-	lowOnMemory    bool  // set by guardMemory
+	mu          sync.Mutex
+	rooms       map[string]*roomEntry // by ID
+	usage       usage
+	lowOnMemory bool // set by guardMemory
 }
 
 // usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
 type usage struct {
-	joins, refusals            limit.Table  // see joinRate
-	effort, pieces, writes     limit.Table  // see effortRate, room.PieceRate and writeRate
-	connections, rooms, memory limit.Shares // amounts; memory is in bytes
-	unthrottledRooms           limit.Shares // rooms that are at work without a slot
-	slotTime                   limit.Table  // how long their rooms have held slots, by fairQueueClock
+	joins, effort       limit.Table // see joinRate and effortRate; guarded by Relay.mu
+	connections, rooms  limit.Usage
+	memory, queuedBytes limit.Usage // bytes in rooms, and in the queues of connections
 }
 
 const (
@@ -70,10 +64,9 @@ const (
 // New starts a relay. It fails if the stored rooms cannot be listed.
 func New(config Config) (*Relay, error) {
 	r := &Relay{
-		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{}, conns: map[*conn]limit.Visitor{},
-		throttledRooms:  limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
-		computingRooms:  limit.NewQueue(max(1, runtime.GOMAXPROCS(0)/2)),
-		pendingRefusals: make(chan struct{}, refusedSocketsMax),
+		config: config, startedAt: time.Now(), rooms: map[string]*roomEntry{},
+		creating:        semaphore.NewWeighted(1),
+		pendingRefusals: semaphore.NewWeighted(refusedSocketsMax),
 		stopping:        make(chan struct{}),
 		newRoom: func(config room.Config, id, script, key string, now room.RealTime) (rules, error) {
 			return room.New(config, id, script, key, now)

@@ -13,7 +13,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/server/cputime"
 	"parley/server/room"
 )
 
@@ -43,31 +42,28 @@ type runner struct {
 	events chan connEvent // unbuffered, so each connection offers one message at most, and connections take turns
 	wake   chan struct{}  // signals that the room has lost a connection
 
+	workLock chan struct{} // full while a room of the same maker works; see effort.go
+
 	ended   chan struct{} // closed when the room is no longer awake
 	closure *room.Closure // how its connections are closed; set before ended is closed
 
-	// For the relay, when it removes the room or memory runs out.
+	// For the relay, when memory runs out.
 	evicted          chan struct{} // closed when the room has to free its memory
 	evictionClosure  *room.Closure // set before evicted is closed
 	newAllocBytes    atomic.Int64  // allocated by the program while the rules ran, since the last memory check
 	recentAllocBytes int           // a decaying sum of newAllocBytes; guarded by Relay.mu
 
 	// For the runner's goroutine only.
-	rules             rules
-	connByPeer        map[room.Peer]*conn
-	lastPeer          room.Peer // the number that the newest connection got
-	emptySince        time.Time // when the last connection ended
-	wasEntered        bool      // a room that nobody has entered is not stored, so it costs no disk
-	wasStored         bool
-	memoryStoreBytes  int           // the size of this room's record, if the store is a *Memory
-	chargedEffort     int           // rules.Effort at the last charge
-	unchargedBytes    int           // written to or read from the store since the last charge
-	unchargedCPUTime  time.Duration // used by the rules and for events since the last charge
-	lastTurnEffort    int
-	lastComputeEffort int       // lastTurnEffort without the bytes that were stored
-	isComputing       bool      // the last turn was long, and the room has more to do at once
-	writeBlockedUntil time.Time // the room does nothing until then, after large writes; see writeRate
-	turn              *turn     // nil while the room waits for something to do
+	rules            rules
+	connByPeer       map[room.Peer]*conn
+	lastPeer         room.Peer // the number that the newest connection got
+	emptySince       time.Time // when the last connection ended
+	wasEntered       bool      // a room that nobody has entered is not stored, so it costs no disk
+	wasStored        bool
+	memoryStoreBytes int    // the size of this room's record, if the store is a *Memory
+	chargedEffort    int    // rules.Effort at the last charge
+	unchargedEffort  int    // not counted by the rules, since the last charge
+	slice            *slice // nil unless the room holds workLock
 }
 
 // connEvent is something that has happened to a connection.
@@ -88,18 +84,6 @@ const (
 	eventEnded             // the connection has ended
 )
 
-// writeOverheadBytes is added to the size of each write to the store when effort is charged. Even a small write waits for
-// the disk, and delays the writes of other rooms.
-const writeOverheadBytes = 32 << 10
-
-// connEventTime is the processor time that an event of a connection takes outside the rules: system calls, and waking
-// the goroutines. It is charged for each event, so that a flood of tiny messages uses up the maker's share.
-const connEventTime = 30 * time.Microsecond
-
-// longTurnEffort is the effort from which a turn counts as a part of a long computation. It is less than a whole slice,
-// because a slice ends early on a busy machine.
-const longTurnEffort = room.SliceEffort / 3
-
 // batchEventsMax is how many events a room handles before it sends frames.
 const batchEventsMax = 64
 
@@ -107,19 +91,10 @@ const batchEventsMax = 64
 func (r *Relay) startRunner(e *roomEntry, rules rules) {
 	e.runner = &runner{
 		relay: r, entry: e, rules: rules, connByPeer: map[room.Peer]*conn{},
-		emptySince: time.Now(), memoryStoreBytes: e.memoryBytes,
+		emptySince: time.Now(), memoryStoreBytes: e.memoryBytes, workLock: r.workLockOf(e.Maker),
 		events: make(chan connEvent), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
 	}
 	r.goroutines.Go(e.runner.run)
-}
-
-// evict makes the runner end as soon as it can, even if it waits for its turn. Only the first call has an effect. The
-// caller holds Relay.mu.
-func (r *runner) evict(closure *room.Closure) {
-	if !isClosed(r.evicted) {
-		r.evictionClosure = closure
-		close(r.evicted)
-	}
 }
 
 // postEvent waits until the room takes an event, or has ended.
@@ -130,18 +105,6 @@ func (r *runner) postEvent(e connEvent) {
 	}
 }
 
-// offerEvent is postEvent for an event that may be dropped. It gives up and returns false if the relay evicts
-// the connection.
-func (r *runner) offerEvent(e connEvent) bool {
-	select {
-	case r.events <- e:
-	case <-r.ended:
-	case <-e.conn.evicted:
-		return false
-	}
-	return true
-}
-
 func (r *runner) log(level slog.Level, message string, args ...any) {
 	r.relay.config.Log.Log(context.Background(), level, message, append([]any{"room", shortID(r.entry.id)}, args...)...)
 }
@@ -150,7 +113,7 @@ func (r *runner) log(level slog.Level, message string, args ...any) {
 // room only. The next visitor restores the room from the store.
 func (r *runner) run() {
 	defer r.finish()
-	defer r.endTurn()
+	defer r.endSlice(0) // after a panic
 	defer func() {
 		if p := recover(); p != nil {
 			r.relay.metrics.roomsFailed.Inc()
@@ -160,31 +123,12 @@ func (r *runner) run() {
 	}()
 	if r.rules == nil {
 		r.closure = r.restore()
-		r.chargeMaker(r.chargedEffort)
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for r.closure == nil {
-		r.endTurn()
-		r.awaitWritePermit()
-		firstEvent := r.awaitWork(timer)
-		r.awaitTurn()
-		r.closure = r.step(firstEvent)
-		r.chargeMaker(r.rules.Effort())
-		wait := r.untilNextStep()
-		r.isComputing = wait <= 0 && r.lastComputeEffort >= longTurnEffort
-		timer.Reset(wait)
-	}
-}
-
-// awaitWritePermit waits until the room may write to the store again, or has to end.
-func (r *runner) awaitWritePermit() {
-	if wait := time.Until(r.writeBlockedUntil); wait > 0 {
-		select {
-		case <-time.After(wait):
-		case <-r.evicted:
-		case <-r.relay.stopping:
-		}
+		r.closure = r.step(r.awaitWork(timer))
+		timer.Reset(r.untilNextStep())
 	}
 }
 
@@ -201,51 +145,11 @@ func (r *runner) awaitWork(timer *time.Timer) *connEvent {
 	return nil
 }
 
-// chargeMaker charges the room's maker for the work since the last call. totalEffort is the present rules.Effort.
-func (r *runner) chargeMaker(totalEffort int) {
-	r.lastComputeEffort = max(totalEffort-r.chargedEffort, int(r.unchargedCPUTime/timePerEffort))
-	r.lastTurnEffort = r.lastComputeEffort + r.unchargedBytes/room.BytesPerEffort
-	r.chargedEffort = totalEffort
-	r.unchargedBytes, r.unchargedCPUTime = 0, 0
-	r.relay.spendEffort(r.entry.Maker, r.lastTurnEffort, r.turn != nil && r.turn.hasSlot)
-}
-
-// awaitTurn waits until the room may work, or is evicted.
-func (r *runner) awaitTurn() {
-	const needsSlot = false
-	r.turn = r.relay.beginTurn(r.entry.Maker, r.lastTurnEffort, needsSlot, r.evicted)
-	if r.isComputing {
-		r.relay.awaitComputingSlot(r.turn, r.evicted)
-	}
-}
-
-// endTurn lets the next throttled room work.
-func (r *runner) endTurn() {
-	if r.turn != nil {
-		r.relay.endTurn(r.turn)
-		r.turn = nil
-	}
-}
-
-// reportMemory records how many bytes the rules take. That may evict this room, or others.
-func (r *runner) reportMemory(bytes int) {
-	relay, e := r.relay, r.entry
-	relay.mu.Lock()
-	defer relay.mu.Unlock()
-	if !isClosed(r.evicted) {
-		relay.setMemory(e, bytes+r.memoryStoreBytes)
-		relay.enforceMemoryLimits(e.Maker)
-	}
-}
-
-// startMeasuring measures what the rules really cost: processor time, and the bytes that the program allocates
-// meanwhile. The function that it returns ends the measurement.
-func (r *runner) startMeasuring() (stop func()) {
-	allocated, watch := totalAllocated(), cputime.Start()
-	return func() {
-		r.unchargedCPUTime += watch.Stop()
-		r.newAllocBytes.Add(int64(totalAllocated() - allocated))
-	}
+// takeEffort returns the effort since the last call. total is the present rules.Effort.
+func (r *runner) takeEffort(total int) int {
+	effort := max(total-r.chargedEffort, 0) + r.unchargedEffort
+	r.chargedEffort, r.unchargedEffort = total, 0
+	return effort
 }
 
 // restoringBytesPerRecordByte is how much memory a room takes while it is restored, for each byte of its record. It
@@ -254,23 +158,22 @@ const restoringBytesPerRecordByte = 4
 
 // restore makes the rules from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
-	// When a room is evicted, it does not wait after its last write. So that write is charged, and waited for, now.
-	r.writeBlockedUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, r.entry.recordBytes))
-	r.awaitWritePermit()
-	// A room takes memory before it can report it. So only a few rooms are read at once, and small ones first.
-	r.unchargedBytes = r.entry.recordBytes
-	const needsSlot = true
-	r.turn = r.relay.beginTurn(r.entry.Maker, r.unchargedBytes/room.BytesPerEffort, needsSlot, r.evicted)
-	if isClosed(r.evicted) {
-		return r.evictionClosure
+	config := r.relay.roomConfig()
+	recordMemory := min(restoringBytesPerRecordByte*r.entry.recordBytes, config.Limits.MemoryBytes)
+	config.OnRestoreProgress = func(effort, memory int) bool {
+		r.endSlice(r.takeEffort(effort))
+		r.reportMemory(max(memory, recordMemory))
+		return r.beginSlice()
 	}
-	if isClosed(r.relay.stopping) {
-		return room.CloseRestart
+	r.unchargedEffort = r.entry.recordBytes / storedBytesPerEffort
+	if !config.OnRestoreProgress(0, 0) { // counts the record before it is read
+		return r.handleRestoreError(nil)
 	}
 	stored, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
-		err = r.replayRecord(record)
+		r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
 	}
+	r.endSlice(r.takeEffort(r.chargedEffort))
 	if err != nil {
 		return r.handleRestoreError(err)
 	}
@@ -280,27 +183,6 @@ func (r *runner) restore() *room.Closure {
 	r.relay.metrics.roomsRestored.Inc()
 	r.log(slog.LevelInfo, "room restored", "events", stored.Events)
 	return nil
-}
-
-// replayRecord sets r.rules from a record. While that is in progress, the room reports its memory and takes turns with
-// other rooms. It gives up if the room is evicted or the relay stops.
-func (r *runner) replayRecord(record []byte) (err error) {
-	config := r.relay.roomConfig()
-	stopMeasuring := r.startMeasuring()
-	recordMemory := min(restoringBytesPerRecordByte*len(record), config.Limits.MemoryBytes)
-	config.OnRestoreProgress = func(effort, memory int) bool {
-		stopMeasuring()
-		r.reportMemory(max(memory, recordMemory))
-		r.chargeMaker(effort)
-		r.endTurn()
-		r.isComputing = true
-		r.awaitTurn()
-		stopMeasuring = r.startMeasuring()
-		return !isClosed(r.evicted) && !isClosed(r.relay.stopping)
-	}
-	r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
-	stopMeasuring()
-	return err
 }
 
 // handleRestoreError logs an error that concerns the operator, and returns how to close the connections.
@@ -341,8 +223,9 @@ func (r *runner) untilNextStep() time.Duration {
 // step passes the waiting events to the rules, stores the room and sends its frames. It returns nil if the room
 // stays awake, and otherwise how to close its connections.
 func (r *runner) step(firstEvent *connEvent) *room.Closure {
-	if !isClosed(r.evicted) { // an evicted room has not waited for its turn
+	if r.beginSlice() {
 		r.runRules(firstEvent)
+		r.endSlice(r.takeEffort(r.rules.Effort()))
 		r.reportMemory(r.rules.Stats().MemoryBytes)
 	}
 	if isClosed(r.evicted) {
@@ -354,9 +237,9 @@ func (r *runner) step(firstEvent *connEvent) *room.Closure {
 	return r.endOrSleepIfDue()
 }
 
-// endEvicted stores an evicted room unless it was removed, and returns how to close its connections.
+// endEvicted stores an evicted room, and returns how to close its connections.
 func (r *runner) endEvicted() *room.Closure {
-	if r.evictionClosure == room.CloseNoRoom || !r.wasEntered { // a room that nobody has entered is never stored
+	if !r.wasEntered { // a room that nobody has entered is never stored
 		return r.end()
 	}
 	if r.evictionClosure == room.CloseTooLarge {
@@ -405,8 +288,6 @@ func (r *runner) hasSockets() bool {
 
 // runRules runs the rules for one time slice. It handles firstEvent, if any, then pending events, then a due tick.
 func (r *runner) runRules(firstEvent *connEvent) {
-	stopMeasuring := r.startMeasuring()
-	defer stopMeasuring()
 	effortLimit, deadline := r.rules.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
 	if firstEvent != nil {
 		r.handleEvent(*firstEvent)
@@ -438,7 +319,7 @@ func (r *runner) handlePendingEvent() bool {
 // handleEvent passes an event to the rules.
 func (r *runner) handleEvent(e connEvent) {
 	now, c := r.relay.now(), e.conn
-	r.unchargedCPUTime += connEventTime
+	r.unchargedEffort += socketEffort
 	switch {
 	case e.kind == eventOpened:
 		r.lastPeer++
@@ -482,7 +363,6 @@ func (r *runner) saveAndSend() *room.Closure {
 		for _, out := range outs {
 			r.deliver(out)
 		}
-		r.relay.enforceQueueLimit()
 	}
 }
 
@@ -512,6 +392,10 @@ func (r *runner) deliver(out room.Out) {
 		return
 	}
 	if out.Frame != nil {
+		r.unchargedEffort += len(out.Frame) / sentBytesPerEffort
+		if c.backlog() == 0 { // otherwise the frame shares a system call
+			r.unchargedEffort += socketEffort
+		}
 		message := outgoingMessage{kind: websocket.MessageBinary, data: out.Frame, reportWritten: out.ReportDrained}
 		if enqueued := c.enqueue(message); !enqueued {
 			c.abort(room.CloseTooSlow)
@@ -539,8 +423,7 @@ func (r *runner) save(record []byte) error {
 		return err
 	}
 	r.wasStored = true
-	r.unchargedBytes += len(record) + writeOverheadBytes
-	r.writeBlockedUntil = time.Now().Add(r.relay.spendWrite(r.entry.Maker, len(record)))
+	r.relay.spendEffort(r.entry.Maker, writeEffort+len(record)/storedBytesPerEffort)
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
 		r.memoryStoreBytes = len(record)
 	}
@@ -565,15 +448,12 @@ func (r *runner) saveBeforeSleep() bool {
 func (r *runner) finish() {
 	relay, e := r.relay, r.entry
 	relay.mu.Lock()
-	if r.closure == room.CloseNoRoom {
-		relay.removeRoom(e)
-	}
-	removed := relay.rooms[e.id] != e
 	e.runner = nil
 	e.tooLarge = r.closure == room.CloseTooLarge
-	if !removed {
-		relay.setMemory(e, r.memoryStoreBytes)
-		relay.enforceMemoryLimits(e.Maker)
+	relay.setMemory(e, r.memoryStoreBytes)
+	removed := r.closure == room.CloseNoRoom
+	if removed {
+		relay.removeRoom(e)
 	}
 	relay.mu.Unlock()
 	if removed {

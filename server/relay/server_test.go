@@ -18,6 +18,7 @@ import (
 	"github.com/coder/websocket"
 	"go.uber.org/goleak"
 
+	"parley/consensus/frame"
 	"parley/server/room"
 )
 
@@ -66,14 +67,14 @@ func start(t *testing.T, c Config) *bench {
 	if b.relay, err = New(c); err != nil {
 		t.Fatal(err)
 	}
-	b.relay.newRoom = func(c room.Config, _, script, _ string, now room.RealTime) (rules, error) {
+	b.relay.newRoom = func(c room.Config, id, script, _ string, now room.RealTime) (rules, error) {
 		switch script {
 		case "bad":
 			return nil, errors.New("it is bad")
 		case "panic":
 			panic("as it was told")
 		}
-		e := &echo{peers: map[room.Peer]bool{}}
+		e := &echo{peers: map[room.Peer]bool{}, code: frame.Code(id)}
 		if c.Limits.UnusedRetention < room.Second {
 			e.enter = now + c.Limits.UnusedRetention
 		}
@@ -86,7 +87,7 @@ func start(t *testing.T, c Config) *bench {
 		case "large":
 			return nil, room.ErrTooLarge
 		case "endless":
-			for memory := 0; c.OnRestoreProgress(memory, memory); memory += 1 << 20 {
+			for memory := 0; c.OnRestoreProgress(0, memory); memory += 1 << 20 {
 			}
 			return nil, room.ErrTooLarge
 		}

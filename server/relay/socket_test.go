@@ -3,19 +3,13 @@ package relay
 import (
 	"context"
 	"errors"
-	"net"
 	"net/http"
-	"runtime"
 	"strings"
 	"testing"
-	"time"
-	"weak"
 
 	"github.com/coder/websocket"
 
 	"parley/consensus/hosting"
-	"parley/server/limit"
-	"parley/server/room"
 	"parley/server/roomhttp"
 )
 
@@ -67,87 +61,25 @@ func TestEnteringIsLimited(t *testing.T) {
 	b.dial(id, from("198.51.100.1")).expect("so far ")
 }
 
-// When all connections are taken, a newcomer gets one of whoever has most, until all have the same number.
-func TestConnectionsAreShared(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.ConnsPerVisitor = 4, 8 })})
+func TestOneVisitorTakesNotAllSockets(t *testing.T) {
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.ConnsPerVisitor = 3, 2 })})
 	id := b.create()
-	for _, client := range []string{"stranger", "stranger", "stranger", "stranger"} {
-		b.dial(id, from(client)).expect("so far ")
-	}
-	b.dial(id, from("stranger")).closed(1013, "The server has as many connections")
-	b.dial(id, from("teacher")).expect("so far ")
-	b.dial(id, from("pupil")).expect("so far ")
-	b.dial(id, from("teacher")).closed(1013, "The server has as many connections")
-	b.dial(id, from("second pupil")).expect("so far ")
+	b.dial(id, from("stranger")).expect("so far ")
+	b.dial(id, from("stranger")).expect("so far ")
+	b.dial(id, from("stranger")).closed(1013, "Your network has as many connections")
+	teacher := b.dial(id, from("teacher"))
+	teacher.expect("so far ")
 	b.dial(id, from("late")).closed(1013, "The server has as many connections")
+	_ = teacher.ws.CloseNow()
+	b.until(func() bool { return b.relay.usage.connections.Total() == 2 })
+	b.dial(id, from("late")).expect("so far ")
 }
 
 // Refused clients that never read the reason keep only a bounded number of sockets open.
 func TestRefusalsAreBounded(t *testing.T) {
 	b := start(t, Config{})
-	for range refusedSocketsMax {
-		b.relay.pendingRefusals <- struct{}{}
-	}
+	b.relay.pendingRefusals.TryAcquire(refusedSocketsMax)
 	if _, _, err := b.dial("none", nil).ws.Read(t.Context()); websocket.CloseStatus(err) != -1 {
 		t.Errorf("one socket too many waits for its client: %v", err)
-	}
-}
-
-// Each handshake lets a client send frames that the relay has to parse. So a visitor gets few of them.
-func TestRefusalsHaveARate(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 1 })})
-	getsReason := func(visitor string) bool {
-		_, _, err := b.dial("none", from(visitor)).ws.Read(t.Context())
-		return websocket.CloseStatus(err) != -1
-	}
-	reasons := 0
-	for reasons < 1000 && getsReason("stranger") {
-		reasons++
-	}
-	if reasons < 2 || reasons == 1000 || !getsReason("teacher") {
-		t.Errorf("a stranger has got %d reasons, or another visitor none", reasons)
-	}
-}
-
-// No limit finds the queue of an evicted connection. So it is dropped at once, without waiting for the room.
-func TestAnEvictedConnectionDropsItsQueue(t *testing.T) {
-	r := &Relay{config: Config{Limits: DefaultLimits()}, conns: map[*conn]limit.Visitor{}}
-	for range 2 {
-		socket, _ := net.Pipe()
-		c := &conn{relay: r, tcp: &meteredConn{batchingConn: batchingConn{Conn: socket}}, visitor: limit.VisitorOf("stranger")}
-		c.runner, c.evicted = &runner{entry: new(roomEntry)}, make(chan struct{})
-		c.enqueue(outgoingMessage{data: make([]byte, 1000)})
-		r.conns[c] = c.visitor
-		r.usage.connections.Add(c.visitor, 1)
-	}
-	before := r.queuedBytes.Load()
-	if !r.evictConnection(&conn{visitor: limit.VisitorOf("teacher")}) || r.queuedBytes.Load() != before/2 {
-		t.Errorf("%d of %d bytes are still queued", r.queuedBytes.Load(), before)
-	}
-}
-
-// An evicted connection is no longer counted. So it has to end, even if its room takes no events for a long time.
-func TestAnEvictedConnectionDoesNotWaitForItsRoom(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections = 2 })})
-	busy := &runner{relay: b.relay, entry: new(roomEntry), closure: room.CloseNoRoom, ended: make(chan struct{})}
-	defer close(busy.ended)
-	id := b.create()
-	b.relay.mu.Lock()
-	b.relay.rooms["busy"] = &roomEntry{id: "busy", runner: busy}
-	b.relay.mu.Unlock()
-	b.dial("busy", from("stranger"))
-	b.dial("busy", from("stranger"))
-	var waiting []weak.Pointer[conn]
-	b.until(func() bool { return len(b.relay.conns) == 2 })
-	b.relay.mu.Lock()
-	for c := range b.relay.conns {
-		waiting = append(waiting, weak.Make(c))
-	}
-	b.relay.mu.Unlock()
-	b.dial(id, from("teacher")).expect("so far ")
-	for deadline := time.Now().Add(20 * time.Second); waiting[0].Value() != nil && waiting[1].Value() != nil; runtime.GC() {
-		if time.Now().After(deadline) {
-			t.Fatal("both connections of the stranger are still in memory")
-		}
 	}
 }

@@ -57,7 +57,7 @@ func (r *Relay) loadRoomList() error {
 	ids, err := r.config.Store.Names()
 	for _, id := range ids {
 		if s, record, err := r.readRoom(id); err == nil {
-			r.addRoom(&roomEntry{id: id, summary: s, recordBytes: len(record), wasEntered: true})
+			r.addRoom(&roomEntry{id: id, summary: s, recordBytes: len(record)})
 			r.clockStart = max(r.clockStart, s.Saved)
 		} else if !errors.Is(err, fs.ErrNotExist) {
 			r.config.Log.Error("a room cannot be read", "room", shortID(id), "error", err)

@@ -9,13 +9,11 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/coder/websocket"
 
 	"parley/consensus/hosting"
-	"parley/server/limit"
 	"parley/server/room"
 )
 
@@ -142,24 +140,6 @@ func TestAFullDisk(t *testing.T) {
 	two.expect("b")
 }
 
-// Many small writes keep the disk busy, so they use up the share of the room's maker.
-func TestWritesCountAsEffort(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := newAwakeRooms(1 << 20)
-		r.startedAt, r.throttledRooms, r.config.Store = time.Now(), limit.NewQueue(1), new(Memory)
-		awake, writes, isThrottled := r.open("192.0.2.1", 1, 1), 0, false
-		for awake.rules = new(echo); !isThrottled && writes < 10_000; writes++ {
-			_ = awake.save([]byte("x"))
-			awake.awaitTurnAfter(0)
-			isThrottled = awake.turn.hasSlot
-			awake.endTurn()
-		}
-		if writes < 500 || writes > 1000 {
-			t.Errorf("a room waits for others after %d writes", writes)
-		}
-	})
-}
-
 // flaky is a store whose files cannot be read at times.
 type flaky struct {
 	Memory
@@ -232,23 +212,4 @@ func TestARoomSleepsOnlyWhenItIsStored(t *testing.T) {
 	two.say("a")
 	two.closed(1011, "disk is full")
 	b.enter(id, "*")
-}
-
-// A room that writes large records again and again gets writeRate, and a room with small records never waits.
-func TestLargeWritesHaveARate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := newAwakeRooms(1 << 30)
-		r.startedAt, r.config.Store = time.Now(), new(Memory)
-		timeFor := func(writes, recordBytes int) time.Duration {
-			awake, begun := r.open("192.0.2.1", 1, 1), time.Now()
-			for awake.rules = new(echo); writes > 0; writes-- {
-				_ = awake.save(make([]byte, recordBytes))
-				awake.awaitWritePermit()
-			}
-			return time.Since(begun).Round(time.Second)
-		}
-		if large, small := timeFor(64+80, 1<<20), timeFor(200, smallRecordBytesMax); large != 10*time.Second || small != 0 {
-			t.Errorf("large records take %v, and small ones %v", large, small)
-		}
-	})
 }

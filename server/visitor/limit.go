@@ -28,8 +28,7 @@ func ForRequests(l Limiter, identify func(*http.Request) string) func(*http.Requ
 	return func(r *http.Request) time.Duration { return l.Take(identify(r)) }
 }
 
-// Limit is a Limiter with a rate for each client, and for the networks that contain its address. It is safe for
-// concurrent use.
+// Limit is a Limiter with a rate for each client. It is safe for concurrent use.
 type Limit struct {
 	// Burst is how many times a client may do something at once.
 	Burst int
@@ -49,21 +48,11 @@ func (l *Limit) Take(client string) (wait time.Duration) {
 	return time.Duration(l.buckets.Take(l.nowNanos(), limit.VisitorOf(client), l.rate(), 1))
 }
 
-// Spend counts any number of uses, and never refuses. Uses beyond the limit make the client's next wait longer.
-func (l *Limit) Spend(client string, uses int) {
+// Spend counts any number of uses, and never refuses. It returns how long it takes to earn those beyond the limit.
+func (l *Limit) Spend(client string, uses int) (debt time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.buckets.Spend(l.nowNanos(), limit.VisitorOf(client), l.rate(), uses)
-}
-
-// RefillTimeFunc returns a function that reports how many nanoseconds it takes until a client has their whole burst again.
-func (l *Limit) RefillTimeFunc(client string) func() int64 {
-	visitor := limit.VisitorOf(client)
-	return func() int64 {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		return l.buckets.TimeUntilFull(l.nowNanos(), visitor)
-	}
+	return time.Duration(l.buckets.Spend(l.nowNanos(), limit.VisitorOf(client), l.rate(), uses))
 }
 
 func (l *Limit) rate() limit.Rate { return limit.Rate{Burst: l.Burst, Every: int64(l.Every)} }
@@ -89,9 +78,6 @@ func ClientByForwardedFor(r *http.Request) string {
 	return clientOf(lastHeader[strings.LastIndexAny(lastHeader, ", ")+1:])
 }
 
-// householdPrefixBits is the longest IPv6 prefix that providers give to a household. It contains 256 networks of size /64.
-const householdPrefixBits = 56
-
 // clientOf returns the same name for all addresses that one client has. With IPv6, a client has a whole network.
 func clientOf(address string) string {
 	if host, _, err := net.SplitHostPort(address); err == nil {
@@ -101,8 +87,5 @@ func clientOf(address string) string {
 	if err != nil {
 		return "unknown"
 	}
-	if a = a.Unmap(); a.Is4() {
-		return a.String()
-	}
-	return netip.PrefixFrom(a, householdPrefixBits).Masked().String()
+	return limit.AddressOf(a)
 }

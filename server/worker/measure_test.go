@@ -79,7 +79,7 @@ func TestMeasure(t *testing.T) {
 func startNative(t *testing.T) relayUnder {
 	t.Helper()
 	begun := time.Now()
-	cmd := exec.Command(filepath.Join("..", "..", "bin", "parley"), "serve", "-addr", "127.0.0.1:0", "-data", t.TempDir(), "-room-burst", "10000", "-client-connections", "10000")
+	cmd := exec.Command(filepath.Join("..", "..", "bin", "parley"), "serve", "-addr", "127.0.0.1:0", "-data", t.TempDir(), "-client-rooms", "10000", "-client-connections", "10000")
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -1,16 +1,14 @@
-// Package filestore keeps each short link in a file of the data folder. When the space is used up, new links replace
-// old ones of the network whose links take most of it.
+// Package filestore keeps each short link in a file of the data folder. One visitor may use a tenth of the space. When all
+// of it is used, a new link replaces the oldest ones that nobody has opened. A link that was opened stays.
 package filestore
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
 	"path/filepath"
-	"slices"
 	"sync"
 
 	"parley/server/datadir"
@@ -22,7 +20,7 @@ import (
 type link struct {
 	id        string
 	sequence  int           // later links have higher numbers
-	maker     limit.Visitor // who made it, reduced to their network (limit.Visitor.Anonymous)
+	maker     limit.Visitor // see makerOf
 	diskBytes int
 	wasOpened bool
 }
@@ -37,28 +35,18 @@ func (l *link) fileName() string {
 // blockSize is the unit in which file systems give out space.
 const blockSize = 4096
 
-// unopenedFactor multiplies the weight of links that nobody has opened. So a visitor who floods the store with new links
-// loses their own links first.
-const unopenedFactor = 8
-
-// weight returns how much a link adds to its maker's share of the store.
-func (l *link) weight() int {
-	if l.wasOpened {
-		return l.diskBytes
-	}
-	return unopenedFactor * l.diskBytes
-}
+// makerOf returns who is charged for the links of a client. A link is kept for years, so its file has only 16 bits of the
+// visitor's hash, too few to recover an address.
+func makerOf(client string) limit.Visitor { return limit.VisitorOf(client) & 0xffff }
 
 // Store is a links.Store in a folder.
 type Store struct {
-	files    *datadir.Folder
-	bytesMax int
+	files                   *datadir.Folder
+	bytesMax, makerBytesMax int
 
 	mu           sync.Mutex
 	byID         map[string]*link
-	byMaker      map[limit.Visitor][]*link // the oldest first
-	weights      limit.Shares
-	totalBytes   int
+	diskBytes    limit.Usage
 	lastSequence int
 }
 
@@ -72,24 +60,19 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	var all []*link
+	s := &Store{files: files, bytesMax: bytesMax, makerBytesMax: bytesMax / 10, byID: map[string]*link{}}
 	for _, name := range names {
 		l := new(link)
 		if _, err := fmt.Sscanf(name, fileNameFormat, &l.sequence, &l.maker, &l.diskBytes, &l.wasOpened, &l.id); err == nil {
-			all = append(all, l)
+			s.addToIndex(l)
 		}
-	}
-	slices.SortFunc(all, func(a, b *link) int { return cmp.Compare(a.sequence, b.sequence) })
-	s := &Store{files: files, bytesMax: bytesMax, byID: map[string]*link{}, byMaker: map[limit.Visitor][]*link{}}
-	for _, l := range all {
-		s.addToIndex(l)
 	}
 	return s, nil
 }
 
 // Put implements links.Store. It evicts other links until the new one fits, and returns when the content is on the disk.
 func (s *Store) Put(_ context.Context, id string, content []byte, maker string) error {
-	l := &link{id: id, maker: limit.VisitorOf(maker).Anonymized()}
+	l := &link{id: id, maker: makerOf(maker)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch stored, err := s.read(l.id); {
@@ -100,7 +83,7 @@ func (s *Store) Put(_ context.Context, id string, content []byte, maker string) 
 	}
 	l.sequence = s.lastSequence + 1
 	l.diskBytes = (len(content)/blockSize + 1) * blockSize
-	if err := s.makeSpace(l.diskBytes); err != nil {
+	if err := s.makeSpace(l); err != nil {
 		return err
 	}
 	if err := s.files.Write(l.fileName(), content); err != nil {
@@ -110,13 +93,17 @@ func (s *Store) Put(_ context.Context, id string, content []byte, maker string) 
 	return nil
 }
 
-// makeSpace evicts links until neededBytes more fit. It returns links.ErrFull if they would not fit into an empty store.
-func (s *Store) makeSpace(neededBytes int) error {
-	if neededBytes > s.bytesMax {
+// makeSpace evicts unopened links until l fits. It returns links.ErrFull if there are not enough of them, or if the maker
+// of l has used up their part.
+func (s *Store) makeSpace(l *link) error {
+	if s.diskBytes.Of(l.maker)+l.diskBytes > s.makerBytesMax {
 		return links.ErrFull
 	}
-	for s.totalBytes+neededBytes > s.bytesMax {
-		victim := s.nextToEvict()
+	for s.diskBytes.Total()+l.diskBytes > s.bytesMax {
+		victim := s.oldestUnopened()
+		if victim == nil {
+			return links.ErrFull
+		}
 		if err := s.files.Remove(victim.fileName()); err != nil {
 			return err
 		}
@@ -140,11 +127,9 @@ func (s *Store) Get(_ context.Context, id string) ([]byte, error) {
 func (s *Store) markOpened(l *link) {
 	updated := *l
 	updated.wasOpened = true
-	if err := s.files.Rename(l.fileName(), updated.fileName()); err != nil {
-		return
+	if err := s.files.Rename(l.fileName(), updated.fileName()); err == nil {
+		l.wasOpened = true
 	}
-	s.weights.Add(l.maker, updated.weight()-l.weight())
-	l.wasOpened = true
 }
 
 // read returns the content of an ID. If the file is missing or damaged, the link leaves the index, so that it can be
@@ -162,37 +147,24 @@ func (s *Store) read(id string) ([]byte, error) {
 	return content, err
 }
 
-// nextToEvict returns the link to remove next. It is from the network whose links weigh most: the oldest one that
-// nobody has opened, or else the oldest one.
-func (s *Store) nextToEvict() *link {
-	var heaviest []*link
-	for maker, makerLinks := range s.byMaker {
-		if heaviest == nil || s.weights.HasMore(maker, heaviest[0].maker) {
-			heaviest = makerLinks
+// oldestUnopened returns the oldest link that nobody has opened, or nil.
+func (s *Store) oldestUnopened() (oldest *link) {
+	for _, l := range s.byID {
+		if !l.wasOpened && (oldest == nil || l.sequence < oldest.sequence) {
+			oldest = l
 		}
 	}
-	if i := slices.IndexFunc(heaviest, func(l *link) bool { return !l.wasOpened }); i >= 0 {
-		return heaviest[i]
-	}
-	return heaviest[0]
+	return oldest
 }
 
-// addToIndex adds a link to the index. Links are added in the order of their sequence numbers.
 func (s *Store) addToIndex(l *link) {
 	s.byID[l.id] = l
-	s.byMaker[l.maker] = append(s.byMaker[l.maker], l)
-	s.weights.Add(l.maker, l.weight())
-	s.totalBytes += l.diskBytes
-	s.lastSequence = l.sequence
+	s.diskBytes.Add(l.maker, l.diskBytes)
+	s.lastSequence = max(s.lastSequence, l.sequence)
 }
 
 // removeFromIndex removes a link from the index, but not from the disk.
 func (s *Store) removeFromIndex(l *link) {
 	delete(s.byID, l.id)
-	s.byMaker[l.maker] = slices.DeleteFunc(s.byMaker[l.maker], func(other *link) bool { return other == l })
-	if len(s.byMaker[l.maker]) == 0 {
-		delete(s.byMaker, l.maker)
-	}
-	s.weights.Add(l.maker, -l.weight())
-	s.totalBytes -= l.diskBytes
+	s.diskBytes.Add(l.maker, -l.diskBytes)
 }

@@ -25,6 +25,7 @@ func open(t *testing.T, dir string, space int) fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
+	s.makerBytesMax = s.bytesMax // so that the tests need few files
 	return fixture{t, s}
 }
 
@@ -59,31 +60,31 @@ func TestStore(t *testing.T) {
 	if err := s.Put(t.Context(), "x", make([]byte, 3*blockSize), ""); !errors.Is(err, links.ErrFull) {
 		t.Errorf("a link that is larger than the store: %v", err)
 	}
-	open(t, dir, 3).make("192.0.2.1", "d")
+	open(t, dir, 3).make("198.51.100.1", "d")
 	s = open(t, dir, 3)
 	s.has(false, "_b-_1", "A", "x")
 	s.has(true, "a", "c", "d")
-	s.make("192.0.2.1", "_e-_1")
-	s = open(t, dir, 3)
-	s.has(false, "a")
-	s.has(true, "c", "d", "_e-_1")
+	if err := s.Put(t.Context(), "e", nil, ""); !errors.Is(err, links.ErrFull) {
+		t.Errorf("a link beside three that were opened: %v", err)
+	}
 }
 
-// A stranger with many networks fills the store, and loses only their own links.
-func TestFull(t *testing.T) {
-	s := open(t, t.TempDir(), 30)
-	s.make("192.0.2.1", "opened", "new", "newer")
-	s.has(true, "opened")
-	for n := range 80 {
-		id := fmt.Sprint("junk", n)
-		s.make(fmt.Sprintf("2001:db8:%x::/56", n), id)
-		s.has(true, id)
+// One visitor gets a tenth of the space, also across a restart. Others keep their links, and can make more.
+func TestOneVisitorTakesNotAllSpace(t *testing.T) {
+	dir := t.TempDir()
+	open(t, dir, 30).make("192.0.2.1", "unopened")
+	open(t, dir, 30).make("2001:db8::1", "a", "b")
+	store, err := Open(dir, 30*blockSize, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
 	}
-	s.make("198.51.100.1", "student")
-	s.has(true, "opened", "new", "newer", "student")
-	if names, _ := s.files.Names(); len(names) != 30 {
-		t.Errorf("there are %d files", len(names))
+	s := fixture{t, store}
+	s.make("2001:db8:0:1::1", "c")
+	if err := s.Put(t.Context(), "d", nil, "2001:db8:0:2::1"); !errors.Is(err, links.ErrFull) {
+		t.Errorf("the fourth link of a visitor: %v", err)
 	}
+	s.make("192.0.2.2", "student")
+	s.has(true, "unopened", "student")
 }
 
 func TestADamagedLinkCanBeMadeAgain(t *testing.T) {
@@ -98,25 +99,15 @@ func TestADamagedLinkCanBeMadeAgain(t *testing.T) {
 	open(t, dir, 2).has(true, "a", "b")
 }
 
-// Links that people open outlast fewer links that nobody opens.
-func TestOpenedLinksCountLess(t *testing.T) {
-	s := open(t, t.TempDir(), 4)
-	s.make("192.0.2.1", "a", "b", "c")
-	s.has(true, "a", "b", "c")
-	s.make("198.51.100.1", "unopened", "next")
-	s.has(false, "unopened")
-	s.has(true, "a", "b", "c", "next")
-}
-
 // A link that is made after a restart is the newest one, however many links were removed before.
 func TestLinksKeepTheirAgeOverRestarts(t *testing.T) {
 	dir := t.TempDir()
-	open(t, dir, 2).make("192.0.2.1", "a", "b", "c", "d", "e")
-	open(t, dir, 2).make("192.0.2.1", "f")
+	for _, id := range []string{"a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l"} {
+		open(t, dir, 2).make(id, id)
+	}
 	s := open(t, dir, 2)
-	s.make("192.0.2.1", "g")
-	s.has(false, "e")
-	s.has(true, "f", "g")
+	s.has(false, "j")
+	s.has(true, "k", "l")
 }
 
 // Whatever is made, opened, evicted and damaged, a store knows the same as one that is opened anew from its files.
@@ -127,7 +118,7 @@ func TestAStoreEqualsItsFiles(t *testing.T) {
 		id := fmt.Sprint("link", random.IntN(9))
 		switch l := s.byID[id]; {
 		case l == nil:
-			s.make(fmt.Sprint("192.0.", random.IntN(3), ".1"), id)
+			_ = s.Put(t.Context(), id, []byte("run "+id), fmt.Sprint("192.0.2.", random.IntN(3))) // it may be full
 		case random.IntN(3) > 0:
 			s.has(true, id)
 		default:
@@ -136,14 +127,8 @@ func TestAStoreEqualsItsFiles(t *testing.T) {
 			}
 			s.has(false, id)
 		}
-		if anew := open(t, dir, 5); s.totalBytes != anew.totalBytes || !reflect.DeepEqual([]any{s.byID, s.byMaker, s.weights}, []any{anew.byID, anew.byMaker, anew.weights}) {
-			t.Fatalf("after step %d the store has %v and %d bytes, and its files say %v and %d", step, s.weights, s.totalBytes, anew.weights, anew.totalBytes)
+		if anew := open(t, dir, 5); !reflect.DeepEqual([]any{s.byID, &s.diskBytes}, []any{anew.byID, &anew.diskBytes}) {
+			t.Fatalf("after step %d the store has %v, and its files say %v", step, s.byID, anew.byID)
 		}
 	}
-}
-
-func TestOneLinkMayFillTheStore(t *testing.T) {
-	s := open(t, t.TempDir(), 1)
-	s.make("", "a", "b")
-	s.has(true, "b")
 }

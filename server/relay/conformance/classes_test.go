@@ -35,7 +35,9 @@ func TestClasses(t *testing.T) {
 	if !soaks {
 		rooms, bots, length, think = 2, 8, 3*time.Second, 100*time.Millisecond
 	}
-	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) { l.ConnsPerVisitor, l.RoomsPerVisitor = 2*rooms*bots, rooms })})
+	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
+		l.ConnsPerVisitor, l.RoomsPerVisitor, l.EffortPerSecond = 2*rooms*bots, rooms, rooms*l.EffortPerSecond
+	})})
 	ctx, cancel := context.WithTimeout(t.Context(), length+10*time.Minute)
 	defer cancel()
 	var ready, done sync.WaitGroup

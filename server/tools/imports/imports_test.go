@@ -90,8 +90,6 @@ var rules = []rule{
 	{pkg: "server/tools/...", mayImport: []string{"consensus/...", "server/tools/...", "server/experiments", "server/lessons", "server/poster", "server/site", "server/why", "wasm/engine/runner", "web/scene", "web/shell", "web/texts"}, foreign: []string{"github.com/andybalholm/brotli", "github.com/evanw/esbuild/pkg/api", "golang.org/x/sync/errgroup"}, because: "tools build and measure the programs; they are part of none"},
 
 	{pkg: "server/wasmhost/...", mayImport: []string{"consensus/...", "server/wasmhost/..."}, foreign: []string{"github.com/tetratelabs/wazero/..."}, because: "it executes WebAssembly and has no rules of its own"},
-	{pkg: "server/cputime", foreign: []string{"golang.org/x/sys/unix"}, because: "it only reads a clock"},
-	{pkg: "server/sendbuffer", foreign: []string{"golang.org/x/sys/unix"}, because: "it only deals with sockets"},
 	{pkg: "server/limit", because: "all limits for visitors are the same, in pure code and in handlers"},
 	{pkg: "server/room/...", mayImport: []string{"consensus/...", "server/limit"}, because: "the rules of a live room are compiled into two relays and know the sockets of neither"},
 	{pkg: "server/answer", mayImport: []string{"web/texts"}, because: "the form of an answer does not depend on the handler"},
@@ -105,7 +103,7 @@ var rules = []rule{
 	{pkg: "server/roomhttp", mayImport: []string{"consensus/frame", "server/answer", "server/visitor", "server/room"}, because: "the handler that creates and opens rooms works with every relay: it knows no socket and no store"},
 	{pkg: "server/relay/bot", mayImport: []string{"consensus/...", "server/roomhttp", "server/relay"}, foreign: []string{"github.com/coder/websocket", "go.uber.org/goleak"}, because: "a bot is a tab without a browser and knows of a relay what a browser knows (its tests start one)"},
 	{pkg: "server/relay/conformance", mayImport: []string{"consensus/...", "server/roomhttp", "server/relay/bot", "server/relay", "server/room"}, foreign: []string{"github.com/coder/websocket", "go.uber.org/goleak"}, because: "it tests a relay through its address alone (its own test starts the native one)"},
-	{pkg: "server/relay", mayImport: []string{"consensus/...", "server/answer", "server/cputime", "server/limit", "server/visitor", "server/roomhttp", "server/room"}, foreign: []string{"github.com/coder/websocket", "github.com/VictoriaMetrics/metrics", "go.uber.org/goleak"}, because: "the relay adds sockets, limits and metrics to the rules of rooms; it knows no rule and no file"},
+	{pkg: "server/relay", mayImport: []string{"consensus/...", "server/answer", "server/limit", "server/visitor", "server/roomhttp", "server/room"}, foreign: []string{"github.com/coder/websocket", "github.com/VictoriaMetrics/metrics", "go.uber.org/goleak", "golang.org/x/sync/semaphore", "golang.org/x/time/rate"}, because: "the relay adds sockets, limits and metrics to the rules of rooms; it knows no rule and no file"},
 	{pkg: "server/export", mayImport: []string{"consensus/...", "server/poster", "server/raster", "web/export", "web/scene", "web/texts", "web/view"}, because: "the command line exports files with the code of the page"},
 	{pkg: "server/lessons", mayImport: []string{"consensus/...", "server/poster", "server/raster", "web/lesson", "web/shell", "web/texts", "web/view"}, because: "lessons are checked by playing them"},
 	{pkg: "server/why", mayImport: []string{"consensus/...", "server/lessons", "server/poster", "server/raster", "web/lesson", "web/snippet", "web/texts"}, because: "a page under /why is a short lesson with figures"},
