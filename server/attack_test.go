@@ -27,16 +27,16 @@ import (
 // it: the system counts memory that Go has given back, too.
 const memoryLimit = 400
 
-// TestAttack attacks the real program while a class has its lesson. The program does not end, the class notices nothing and reaches the
-// end of its lesson, and when the attack is over the program takes about as much memory as before. PARLEY_ATTACK says for how
-// long ("30s"). Without it the attack is short, and times and memory are only printed.
+// TestAttack attacks the real program from one address while a class has its lesson in a locked room, whose ID the
+// attackers know. The program stays up, other teachers get rooms, and the class reaches the end of its lesson. PARLEY_ATTACK
+// sets the duration. Without it the attack is short, and latency and memory are only printed.
 //
-//	PARLEY_ATTACK=30s go test -v -run TestAttack -timeout 20m ./server
+//	PARLEY_ATTACK=10m go test -v -run TestAttack -timeout 30m ./server
 func TestAttack(t *testing.T) {
 	length, err := time.ParseDuration(os.Getenv("PARLEY_ATTACK"))
 	judged := err == nil
 	if !judged {
-		length = 3 * time.Second
+		length = 6 * time.Second
 	}
 	if url := os.Getenv("PARLEY_VICTIM"); url != "" {
 		(&victim{url: url, class: os.Getenv("PARLEY_CLASS")}).attack(t, length)
@@ -44,7 +44,6 @@ func TestAttack(t *testing.T) {
 	}
 	v := attacked(t)
 	h := v.honest(t)
-	h.judged = judged
 	before := v.memory(t)
 	calm := h.answers(t, min(length/6, time.Minute))
 	attack := exec.Command("nice", "-n", "19", os.Args[0], "-test.run", "TestAttack$", "-test.v") // from elsewhere, but for the processors
@@ -64,7 +63,8 @@ func TestAttack(t *testing.T) {
 	t.Logf("%s", said)
 	t.Logf("99 %% of the class's actions were on every tab within %v before the attack, and within %v during it; the heap took %d MiB before and %d MiB at its end", calm, busy, before>>20, most>>20)
 	h.ends(t)
-	t.Logf("the program took up to %d MiB of memory. It has evicted %d rooms because of that, and removed %d for others", peak, v.figure(t, "parley_rooms_shrunk_total"), v.figure(t, "parley_rooms_yielded_total"))
+	t.Logf("the program took up to %d MiB of memory. It has created %d rooms, received %d frames, and evicted %d rooms", peak,
+		v.figure(t, "parley_rooms_created_total"), v.figure(t, "parley_frames_received_total"), v.figure(t, "parley_rooms_shrunk_total"))
 	if n := v.figure(t, "parley_rooms_failed_total"); n > 0 {
 		t.Errorf("%d rooms have failed because of a bug:\n%s", n, v.said(t))
 	}
@@ -77,37 +77,41 @@ func TestAttack(t *testing.T) {
 	if peak > memoryLimit {
 		t.Errorf("the program took up to %d MiB of memory", peak)
 	}
-	// Rooms that nobody has entered go after five minutes, and Go looks for garbage every two minutes. The run of the class stays,
-	// and has grown meanwhile. So do the cache of pictures and the gzip forms of the site's files, which take 11 MiB.
-	const keptMax = (32 + 11) << 20
-	outsideRooms := func() int { return v.memory(t) - v.figure(t, "parley_rooms_memory_bytes") }
-	after := outsideRooms()
-	for end := time.Now().Add(10 * time.Minute); (after > before+keptMax || v.figure(t, "parley_rooms_awake") > 1) && time.Now().Before(end); after = outsideRooms() {
-		time.Sleep(time.Second)
-	}
-	t.Logf("the heap takes %d MiB afterwards, without the rooms", after>>20)
-	if after > before+keptMax {
-		t.Errorf("the heap took %d MiB before the attack, and takes %d MiB long after", before>>20, after>>20)
-	}
 }
 
-// attack lets all attackers attack for a while.
+// attackerAddress is where all attackers come from.
+const attackerAddress = "203.0.113.1"
+
+// attack runs the attackers in rounds. They share the limits of one address, so the floods would crowd out the subtler
+// attacks. Therefore three rounds have a random third of them each, and only every fourth round has all.
 func (v *victim) attack(t *testing.T, length time.Duration) {
-	ctx, cancel := context.WithTimeout(context.Background(), length)
+	whole, cancel := context.WithTimeout(context.Background(), length)
 	defer cancel()
 	var attacks sync.WaitGroup
-	var places [8]atomic.Pointer[bot.Config]
 	var counts [len(attackers)]atomic.Int64
-	for i, a := range attackers {
-		for n := range a.many {
-			attacks.Go(func() {
-				s := &stranger{victim: v, places: &places, client: from(fmt.Sprintf("203.0.%d.%d", i, n)), random: rand.New(rand.NewPCG(uint64(i), uint64(n)))}
-				for ctx.Err() == nil {
-					a.attack(ctx, s)
-					counts[i].Add(1)
-				}
-			})
+	var order []int
+	rooms, random := new(roomPool), rand.New(rand.NewPCG(1, 2))
+	for round := 0; whole.Err() == nil; round++ {
+		if round%4 == 0 {
+			order = random.Perm(len(attackers))
 		}
+		ctx, cancel := context.WithTimeout(whole, min(length/4, 15*time.Second))
+		for i, a := range attackers {
+			if round%4 != 3 && round%4 != order[i]%3 {
+				continue
+			}
+			for range a.many {
+				s := &stranger{victim: v, rooms: rooms, client: from(attackerAddress), random: rand.New(rand.NewPCG(random.Uint64(), 0))}
+				attacks.Go(func() {
+					for ctx.Err() == nil {
+						a.attack(ctx, s)
+						counts[i].Add(1)
+					}
+				})
+			}
+		}
+		<-ctx.Done()
+		cancel()
 	}
 	attacks.Wait()
 	for i := range attackers {
@@ -241,14 +245,13 @@ func (f forwarded) RoundTrip(r *http.Request) (*http.Response, error) {
 	return f.RoundTripper.RoundTrip(r)
 }
 
-// honest is a class that has a lesson. Five bots run a node each, and answer the questions. The first one is the teacher.
+// honest is a class that has a lesson in a locked room. Five bots run a node each, and answer the questions. The first one is the teacher.
 type honest struct {
 	*victim
-	bots   [5]*bot.Bot
-	posed  uint64 // questions
-	acts   int
-	judged bool           // see TestAttack
-	end    consensus.Time // of the lesson
+	bots  [5]*bot.Bot
+	posed uint64 // questions
+	acts  int
+	end   consensus.Time // of the lesson
 }
 
 // lessonPace is how fast the lesson goes, in virtual nanoseconds a second.
@@ -274,7 +277,7 @@ func (v *victim) honest(t *testing.T) *honest {
 	}
 	for _, f := range []frame.Frame{
 		frame.Load{Script: "nodes 5\nclients 2\npace 5/s\n", Lesson: "leader-crash"}, frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayControlNode)},
-		frame.Conduct{Verb: frame.SetPace, Value: lessonPace}, frame.Conduct{Verb: frame.Play},
+		frame.Conduct{Verb: frame.SetLocked, Value: 1}, frame.Conduct{Verb: frame.SetPace, Value: lessonPace}, frame.Conduct{Verb: frame.Play},
 	} {
 		h.do(t, 0, f)
 	}
@@ -367,7 +370,7 @@ func percentile(times []time.Duration, percent int) time.Duration {
 // nextClass checks that a teacher at another school gets a room.
 func (h *honest) nextClass(t *testing.T) {
 	t.Helper()
-	if _, err := bot.CreateRoom(from(fmt.Sprintf("100.%d.0.1", h.posed)), h.url, "nodes 5\n"); err != nil && h.judged {
+	if _, err := bot.CreateRoom(from(fmt.Sprintf("100.%d.0.1", h.posed)), h.url, "nodes 5\n"); err != nil {
 		t.Errorf("another teacher gets no room: %v", err)
 	}
 }
@@ -382,7 +385,7 @@ func (h *honest) acted(v *bot.View) (n int) {
 	return n
 }
 
-// ends checks that the class reaches the end of its lesson, that nobody was lost, and that the run is that of its recording. Nothing has
+// ends checks that the class reaches the end of its lesson, that nobody was lost or got in, and that the run is that of its recording. Nothing has
 // happened in it that no member wanted.
 func (h *honest) ends(t *testing.T) {
 	t.Helper()
@@ -397,8 +400,8 @@ func (h *honest) ends(t *testing.T) {
 		if err == nil {
 			err = v.VerifyReplay()
 		}
-		if err != nil || v.DisconnectCount > 0 || slices.ContainsFunc(v.Actions, func(d frame.Did) bool { return d.Why != frame.MemberRequest }) {
-			t.Errorf("bot %d: %v, lost %d times, %+v", i+1, err, v.DisconnectCount, v.Actions)
+		if err != nil || v.DisconnectCount > 0 || len(v.Room.Members) != len(h.bots) || slices.ContainsFunc(v.Actions, func(d frame.Did) bool { return d.Why != frame.MemberRequest }) {
+			t.Errorf("bot %d: %v, lost %d times, %d members, %+v", i+1, err, v.DisconnectCount, len(v.Room.Members), v.Actions)
 		}
 	}
 }

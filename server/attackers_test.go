@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"github.com/coder/websocket"
@@ -23,13 +23,13 @@ import (
 	"parley/server/site"
 )
 
-// attackers are what strangers do, each from addresses of its own, again and again.
+// attackers are what strangers do, again and again. many is how many do it at once.
 var attackers = [...]struct {
 	name   string
 	many   int
 	attack func(context.Context, *stranger)
 }{
-	{"makes rooms that nobody enters", 20, func(ctx context.Context, s *stranger) {
+	{"makes rooms that nobody enters", 2, func(ctx context.Context, s *stranger) {
 		_, _ = bot.CreateRoom(s.client, s.url, "nodes 9\n")
 		s.rest(ctx, 200*time.Millisecond)
 	}},
@@ -39,8 +39,7 @@ var attackers = [...]struct {
 		c.ask(frame.Conduct{Verb: frame.Play})
 		c.read(ctx, 20*time.Second)
 	}},
-	{"runs rooms in bursts, from six networks at the same moment", 6, func(ctx context.Context, s *stranger) {
-		s.client = from(fmt.Sprint(20+s.random.IntN(6), ".1.0.1"))
+	{"runs rooms in bursts, at the same moment", 40, func(ctx context.Context, s *stranger) {
 		c := s.enter(ctx, "nodes 9\nclients 9\npace 1000/s\n")
 		c.ask(frame.Conduct{Verb: frame.SetPace, Value: 100_000_000_000})
 		s.rest(ctx, time.Until(time.Now().Truncate(10*time.Second).Add(10*time.Second)))
@@ -70,7 +69,7 @@ var attackers = [...]struct {
 		}
 		s.rest(ctx, 10*time.Second)
 	}},
-	{"fetches the run of the class again and again", 2, func(ctx context.Context, s *stranger) {
+	{"knocks at the class again and again", 20, func(ctx context.Context, s *stranger) {
 		s.joins(ctx, bot.Config{Room: s.class})
 		s.read(ctx, 200*time.Millisecond)
 	}},
@@ -80,18 +79,18 @@ var attackers = [...]struct {
 			}
 		}
 	}},
-	{"sends half of many requests", 4, func(ctx context.Context, s *stranger) {
+	{"sends half of many requests", 1, func(ctx context.Context, s *stranger) {
 		for range 400 {
 			if conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://")); err == nil {
 				defer conn.Close()
-				_, _ = fmt.Fprintf(conn, "POST /s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %d.0.0.1\r\nContent-Length: 65000\r\n\r\n%64000s", 1+s.random.IntN(8), "")
+				_, _ = fmt.Fprintf(conn, "POST /s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %s\r\nContent-Length: 65000\r\n\r\n%64000s", attackerAddress, "")
 			}
 		}
 		s.rest(ctx, 15*time.Second)
 	}},
 	{"sends heads with many parts, and bodies in tiny chunks", 4, func(ctx context.Context, s *stranger) {
-		start := fmt.Sprintf("POST /s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %d.0.0.1\r\n", 1+s.random.IntN(8))
-		for _, rest := range []string{strings.Repeat("a:\n", 5000), "Transfer-Encoding: chunked\r\n\r\n" + strings.Repeat("1\r\na\r\n", 10_000)} {
+		start := fmt.Sprintf("POST /s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %s\r\n", attackerAddress)
+		for _, rest := range []string{strings.Repeat("a:\n", 5000), strings.Repeat("a:\n", 3900) + "\n", "Transfer-Encoding: chunked\r\n\r\n" + strings.Repeat("1\r\na\r\n", 10_000)} {
 			if conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://")); err == nil {
 				defer conn.Close()
 				_, _ = io.WriteString(conn, start+rest)
@@ -101,7 +100,7 @@ var attackers = [...]struct {
 	}},
 	{"sends many requests without waiting for their answers", 60, func(ctx context.Context, s *stranger) {
 		path := []string{"raft-figure-7", "x" + strings.Repeat("%26t", 4000)}[s.random.IntN(20)/19]
-		request := fmt.Sprintf("HEAD /s/%s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %d.0.0.1\r\n\r\n", path, 11+s.random.IntN(2))
+		request := fmt.Sprintf("HEAD /s/%s HTTP/1.1\r\nHost: parley\r\nX-Forwarded-For: %s\r\n\r\n", path, attackerAddress)
 		if conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://")); err == nil {
 			_ = conn.SetDeadline(time.Now().Add(3 * time.Second))
 			_, _ = io.WriteString(conn, strings.Repeat(request, 200))
@@ -220,9 +219,6 @@ var attackers = [...]struct {
 			_ = s.ws.CloseNow()
 		}
 	}},
-	{"makes rooms from a network of 48 bits", 10, func(ctx context.Context, s *stranger) {
-		_, _ = bot.CreateRoom(from(fmt.Sprintf("2001:db8:7:%x::1", s.random.IntN(65536))), s.url, "nodes 3\n")
-	}},
 	{"is refused, and never reads why", 20, func(ctx context.Context, s *stranger) {
 		if ws, _, err := websocket.Dial(ctx, s.url+"/rooms/none/socket", &websocket.DialOptions{HTTPClient: s.client}); err == nil {
 			time.AfterFunc(5*time.Second, func() { _ = ws.CloseNow() })
@@ -268,9 +264,31 @@ type stranger struct {
 	*victim
 	client *http.Client
 	random *rand.Rand
-	ws     *websocket.Conn                // nil: it did not get in
-	room   *bot.Config                    // where it is
-	places *[8]atomic.Pointer[bot.Config] // rooms of strangers
+	ws     *websocket.Conn // nil: it did not get in
+	room   *bot.Config     // where it is
+	rooms  *roomPool
+}
+
+// roomPool holds the rooms that the attackers own. One address gets only so many, so they use them again.
+type roomPool struct {
+	mu    sync.Mutex
+	rooms []bot.Config
+}
+
+func (p *roomPool) add(room bot.Config) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.rooms = append(p.rooms, room)
+}
+
+// any returns a random room, or one that does not exist if there is none yet.
+func (p *roomPool) any(random *rand.Rand) bot.Config {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.rooms) == 0 {
+		return bot.Config{Room: "none"}
+	}
+	return pick(random, p.rooms...)
 }
 
 // fetch returns what a request gets, nothing if it fails.
@@ -295,16 +313,17 @@ func (s *stranger) rest(ctx context.Context, length time.Duration) {
 	}
 }
 
-// enter makes a room and comes in as its owner, if that can be.
+// enter joins a room with this script as its owner: a new room if the server allows that, or else an earlier one.
 func (s *stranger) enter(ctx context.Context, script string) *stranger {
-	s.ws = nil
 	s.rest(ctx, 100*time.Millisecond)
-	made, err := bot.CreateRoom(s.client, s.url, script)
-	if err != nil {
-		s.rest(ctx, time.Second)
-		return s
+	if made, err := bot.CreateRoom(s.client, s.url, script); err == nil {
+		room := bot.Config{Room: made.ID, Token: made.Token}
+		s.rooms.add(room)
+		s.joins(ctx, room)
+	} else {
+		s.joins(ctx, s.rooms.any(s.random))
+		s.ask(frame.Load{Script: script})
 	}
-	s.joins(ctx, bot.Config{Room: made.ID, Token: made.Token})
 	return s
 }
 

@@ -20,7 +20,7 @@ import (
 )
 
 // A random stranger does whatever a frame allows, as often and as large as a connection may: as the owner of a room, as a guest
-// of others' rooms, and as a guest in the class whose lesson is going on. All that they send is well-formed.
+// of others' rooms, and at the door of the class. All that they send is well-formed.
 
 // visits makes a room, or goes to another one, and sends random frames for a while.
 func (s *stranger) visits(ctx context.Context) {
@@ -28,9 +28,9 @@ func (s *stranger) visits(ctx context.Context) {
 	if s.ws == nil {
 		return
 	}
-	if last := s.places[s.random.IntN(len(s.places))].Swap(s.room); s.random.IntN(2) == 0 && last != nil {
+	if s.random.IntN(2) == 0 {
 		_ = s.ws.CloseNow()
-		at := *last
+		at := s.rooms.any(s.random)
 		if s.random.IntN(5) > 0 {
 			at.Token = "" // as a guest
 		}
@@ -130,7 +130,7 @@ func (s *stranger) command() frame.Frame {
 			fmt.Sprintf("%s n%d", pick(s.random, "wipe", "add", "remove", "operator: add-voter", "operator: remove"), n), fmt.Sprintf("pause n%d 60s", n),
 			fmt.Sprintf("cut n%d > n%d", n, m), fmt.Sprintf("request c%d: set x %s", n, s.text(15<<10)), fmt.Sprintf("copy %d", s.number()), fmt.Sprintf("hold %d 3000s", s.number()), "pace 100000/s")}
 	}
-	c := frame.Conduct{Verb: frame.Verb(1 + s.random.IntN(int(frame.ExpectStep))), Node: s.node(), Member: s.number(), Value: uint64(s.number()), Millis: s.number() % (frame.ReadingMillisMax + 1), Text: s.text(frame.NameMax)}
+	c := frame.Conduct{Verb: frame.Verb(1 + s.random.IntN(int(frame.ChangeCode))), Node: s.node(), Member: s.number(), Value: uint64(s.number()), Millis: s.number() % (frame.ReadingMillisMax + 1), Text: s.text(frame.NameMax)}
 	switch c.Verb {
 	case frame.End, frame.Pause: // seldom, or little would happen
 		c.Verb = pick(s.random, c.Verb, frame.Play, frame.Play, frame.Play, frame.Play)
