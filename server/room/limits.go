@@ -107,13 +107,6 @@ func DefaultLimits() Limits {
 	}
 }
 
-// PieceSize is the unit of PieceRate, in bytes. It is roughly what a connection gets before each Out.ReportDrained.
-const PieceSize = 256 << 10
-
-// PieceRate is how many pieces a relay sends to a visitor, in all its rooms. So nobody can saturate the network by
-// requesting long runs again and again.
-var PieceRate = limit.PerSecond(64, 600)
-
 // Bounds of the pace, in virtual nanoseconds per second of real time.
 const (
 	PaceDefault = uint64(10 * consensus.Millisecond)

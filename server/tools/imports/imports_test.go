@@ -116,7 +116,7 @@ var rules = []rule{
 	{pkg: "server/site", mayImport: []string{"server/answer"}, foreign: []string{"github.com/andybalholm/brotli", "github.com/klauspost/compress/gzip"}, because: "it serves files, whatever is in them"},
 	{pkg: "server/offline", mayImport: []string{"web/snippet"}, because: "it packs the files of a site and knows no run"},
 	{pkg: "server/article", mayImport: []string{"consensus/...", "server/links", "server/poster", "web/view"}, foreign: []string{"golang.org/x/net/html"}, because: "it reads pages of others; what they say about runs is the language of links"},
-	{pkg: "server/...", mayImport: []string{"consensus/...", "docs", "server/...", "wasm/engine/runner", "web/export", "web/lesson", "web/plot", "web/snippet"}, foreign: []string{"golang.org/x/sync/errgroup", "github.com/VictoriaMetrics/metrics", "github.com/coder/websocket", "github.com/felixge/httpsnoop"}, because: "the server runs engines and serves the page as files; of the page's code it needs the export only, and a test compares its runs with those of the page's engine"},
+	{pkg: "server/...", mayImport: []string{"consensus/...", "docs", "server/...", "wasm/engine/runner", "web/export", "web/lesson", "web/plot", "web/snippet"}, foreign: []string{"golang.org/x/sync/semaphore", "golang.org/x/sync/errgroup", "github.com/VictoriaMetrics/metrics", "github.com/coder/websocket", "github.com/felixge/httpsnoop"}, because: "the server runs engines and serves the page as files; of the page's code it needs the export only, and a test compares its runs with those of the page's engine"},
 }
 
 func ruleOf(pkg string) (rule, bool) {
