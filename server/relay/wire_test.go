@@ -45,7 +45,7 @@ func TestEmptyFragmentsEndAConnection(t *testing.T) {
 	}
 	const first, continuation = "\x02\x80\x00\x00\x00\x00", "\x00\x80\x00\x00\x00\x00"
 	_, _ = io.WriteString(socket, first+strings.Repeat(continuation, readCreditMax/4))
-	other.expect("one lost")
+	other.expect("one hung up")
 }
 
 // recordingConn keeps what is written to it.
