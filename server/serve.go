@@ -153,7 +153,7 @@ func (o *serveOptions) openRooms(
 	}
 	httpConfig := roomhttp.Config{
 		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
-		Address: o.siteAddress(), Client: o.visitorOf,
+		Address: o.siteAddress(), Client: o.visitorOf, CreateKey: o.createKey,
 		CreateLimit: &visitor.Limit{Burst: o.relayLimits.RoomsPerVisitor, Every: 30 * time.Second},
 		GuessLimit:  &visitor.Limit{Burst: 100, Every: 10 * time.Second},
 	}

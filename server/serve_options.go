@@ -31,6 +31,7 @@ type serveOptions struct {
 	addr, siteURL, metricsAddr string
 	dataDir, lessonsDir        string // folders, or ""
 	origins                    []string
+	createKey                  string
 	behindProxy                bool
 	logFormat                  string
 	logLevel                   slog.Level
@@ -65,6 +66,7 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 	textFlag(f, &o.siteURL, "url", checkOrigin, "public `URL` of the site, such as https://parley.example, for links and their previews")
 	f.BoolVar(&o.behindProxy, "behind-proxy", false,
 		"trust X-Forwarded-For and X-Forwarded-Proto; only if all requests come through a proxy")
+	f.StringVar(&o.createKey, "create-key", "", "`KEY` that is needed to create a room; without it, anyone can create one")
 	f.Func("origins", "comma-separated `LIST` of other sites whose pages may use rooms: https://a.example", o.setOrigins)
 	textFlag(f, &o.metricsAddr, "metrics", checkMetrics,
 		"`WHERE` to serve Prometheus metrics: HOST:PORT, or a secret path such as /metrics-7f3a")

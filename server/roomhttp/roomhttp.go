@@ -8,6 +8,7 @@ import (
 	"errors"
 	"html"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -64,7 +65,9 @@ type Config struct {
 	Address visitor.Address
 	// Origins are other sites whose pages may make rooms here.
 	Origins []string
-	// CreateLimit limits how often a client may make a room; nil means no limit.
+	// CreateKey is the key that is needed to create a room, see CreateKeyHeader. If it is empty, anyone can create one.
+	CreateKey string
+	// CreateLimit limits how often a client may create a room or try a key; nil means no limit.
 	CreateLimit visitor.Limiter
 	// GuessLimit limits how often a client may try a short code; nil means no limit.
 	GuessLimit visitor.Limiter
@@ -95,16 +98,17 @@ func New(c Config) (*Handler, error) {
 	if c.Client == nil {
 		c.Client = visitor.ClientByConnection
 	}
-	h := &Handler{config: c, scriptPost: answer.Post{
-		BytesMax: ScriptMax, Throttle: visitor.ForRequests(c.CreateLimit, c.Client),
+	h := &Handler{config: c}
+	h.scriptPost = answer.Post{
+		BytesMax: ScriptMax, Throttle: h.throttleCreation,
 		WrongMethod:    "A script is sent to this address (POST) to make a room of it.",
 		ForeignOrigin:  "Rooms are made from the playground's own pages, not by another site in a visitor's name.",
 		TooLarge:       phrase.Format("The script of a room has at most {1} bytes.", ScriptMax),
 		IncompleteBody: "The script did not arrive whole.",
 		NotUTF8:        "A script is text (UTF-8), and this is not.",
 		EmptyBody:      `There is no script in the request. The shortest says how many nodes there are: "nodes 5".`,
-		TooOften:       "You have made many rooms in a short time. Try again in {1} seconds.",
-	}}
+		TooOften:       "Your network has made too many attempts to create a room. Try again in {1} seconds.",
+	}
 	err := h.scriptPost.TrustOrigins(c.Origins)
 	if err != nil {
 		return nil, err
@@ -123,8 +127,19 @@ func (h *Handler) Mount(mux *http.ServeMux) {
 
 // createRoom answers POST /rooms: the script in the body becomes a room.
 func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
+	if origin := r.Header.Get("Origin"); slices.Contains(h.config.Origins, origin) {
+		w.Header().Set("Access-Control-Allow-Origin", origin)
+		if r.Method == http.MethodOptions { // a browser asks before it sends the key to another site
+			w.Header().Set("Access-Control-Allow-Headers", "Content-Type, "+CreateKeyHeader)
+			w.WriteHeader(http.StatusNoContent)
+			return nil
+		}
+	}
 	script, err := h.scriptPost.Read(w, r)
 	if err != nil {
+		return err
+	}
+	if err := h.checkCreateKey(w, r); err != nil {
 		return err
 	}
 	created, err := h.config.Rooms.Create(r.Context(), h.config.Client(r), script)

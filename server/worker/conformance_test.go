@@ -2,6 +2,7 @@ package worker
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -44,4 +45,12 @@ func TestConformance(t *testing.T) {
 		},
 	})
 	knowsLink(t, link)
+}
+
+// The test sets the key as a variable. The Worker cannot tell that from a secret.
+func TestCreateKey(t *testing.T) {
+	variables := fmt.Sprintf(`"ORIGINS": %q, "CREATE_KEY": %q`, conformance.TrustedOrigin, conformance.CreateKey)
+	l := own(t, editedBuild(t, "wrangler.jsonc", `"ORIGINS": ""`, variables))
+	t.Parallel()
+	conformance.RunCreateKeyTests(t, conformance.Relay{URL: l.URL, Client: &http.Client{Transport: newcomer()}})
 }

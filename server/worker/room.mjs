@@ -132,7 +132,7 @@ export class Room extends DurableObject {
   async #registerCode(code) {
     const object = this.env.ROOMS.get(this.env.ROOMS.idFromName("code " + code));
     const { status } = await object.fetch("https://room/code", { method: "POST", body: this.ctx.storage.kv.get("id") });
-    if (status === 409) await this.#callRules((go) => go.call("shortCode", this.#handle, true));
+    if (status === 409) this.#callRules((go) => go.call("shortCode", this.#handle, true));
   }
 
   // #releaseCode frees a short code if its room has ended, and otherwise checks again later.

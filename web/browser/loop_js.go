@@ -48,6 +48,7 @@ type browser struct {
 	renderedLinkedOption string            // the option that the link of the run names
 	renderedOpenRule     consensus.RuleNumber
 	renderedReplayRule   string      // the rule whose replay buttons are shown
+	renderedAsksKey      bool        // the dialog for a new room has a field for the key
 	feedCursor           view.Cursor // the moment whose lines of the feed were scrolled into view
 	popoverKind          string      // "" if no popover is open
 

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/frame"
 	"parley/consensus/scenario"
 	"parley/web/callback"
+	"parley/web/page"
 	"parley/web/share"
 	"parley/web/texts"
 )
@@ -55,9 +56,13 @@ func (o *outside) Shorten(code string, done func(id, why string)) {
 	o.callAsync("shorten", onResult, code, texts.Get("share.short-failed"))
 }
 
-func (o *outside) CreateRoom(script string, done func(id, token, why string)) {
-	onResult := func(args []js.Value) { done(args[0].String(), args[1].String(), texts.Sentence(args[2].String())) }
-	o.callAsync("room", onResult, script, texts.Get("room.none-made"))
+func (o *outside) CreateRoom(script, createKey string, done func(page.CreatedRoom)) {
+	onResult := func(args []js.Value) {
+		done(page.CreatedRoom{
+			ID: args[0].String(), OwnerKey: args[1].String(), Problem: texts.Sentence(args[2].String()), NeedsKey: args[3].Bool(),
+		})
+	}
+	o.callAsync("room", onResult, script, createKey, texts.Get("room.none-made"))
 }
 
 func (o *outside) FetchSites(done func(sites []string)) {

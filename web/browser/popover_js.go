@@ -145,6 +145,11 @@ func (b *browser) updateDialog() {
 	if dialogID != b.openDialogID {
 		b.switchDialog(dialogID)
 	}
+	if asksKey := screen.Room.AsksKey; asksKey != b.renderedAsksKey {
+		if b.renderedAsksKey = asksKey; asksKey {
+			b.document.Call("getElementById", "room-key").Call("focus")
+		}
+	}
 	if qrText != b.drawnQRText {
 		b.drawQRCode(qrElementID, qrText)
 	}

@@ -22,6 +22,7 @@ type Rooms struct {
 	*page.Page
 	Kind, Title, Description   string // Kind: "create", "join", "wait", "knock", "lobby", "room", "results" or "closed"
 	AsksName                   bool   // the dialog has a field for the visitor's name
+	AsksKey                    bool   // and one for the key that the server wants for a new room
 	IsOwner                    bool
 	IsLocked                   bool
 	LockDescription            string
@@ -88,6 +89,7 @@ func newRooms(p *page.Page) Rooms {
 func (c *Rooms) fillCreate(p *page.Page) {
 	dialog, s := &p.RoomDialog, p.Side()
 	c.Description, c.AsksName = texts.Get("room.says-create"), true
+	c.AsksKey = dialog.AsksKey
 	if s.HasRun() {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)

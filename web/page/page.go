@@ -20,9 +20,8 @@ type Outside interface {
 	FetchLesson(name string, done func(files, why string))
 	// ToggleFullScreen enters or leaves full-screen mode.
 	ToggleFullScreen()
-	// CreateRoom asks the server for a live room with the setup of a script and returns its
-	// ID and its owner's token, or a sentence that says why there is none.
-	CreateRoom(script string, done func(id, token, why string))
+	// CreateRoom asks the server for a live room with the setup of a script. createKey is "" if the visitor has none.
+	CreateRoom(script, createKey string, done func(CreatedRoom))
 	// SetKeepAwake sets whether the screen is kept from going to sleep.
 	SetKeepAwake(on bool)
 	// OpenTab opens an address of this site, "#…", in another tab and reports whether the

@@ -28,6 +28,9 @@ type roomDialogState struct {
 	CopiedAddress  string // the address of the room that is in the clipboard
 	ShowsLargeCode bool   // the short code and the QR code fill the window
 
+	AsksKey   bool       // the server wants a key to create a room, and has not accepted the stored one
+	CreateKey view.Field // the stored key, or what is typed if AsksKey is set
+
 	ShowsResults bool // the members' answers to the room's questions
 }
 
@@ -36,6 +39,7 @@ func (d *RoomDialog) show() {
 	p := d.page
 	d.roomDialogState = roomDialogState{Open: true}
 	d.Name.Text = p.storage.Load(storageKeyName)
+	d.CreateKey.Text = p.storage.Load(storageKeyCreateKey)
 	if r := p.Room(); r != nil && r.HasStatus {
 		d.Name.Text = r.NameOf(r.MyNumber)
 	}
@@ -89,6 +93,13 @@ func (d *RoomDialog) checkName() bool {
 // The members without a node share the clients, and each client waits for one answer at a time.
 const roomClientsMin = 8
 
+// CreatedRoom is the server's answer to a request for a room.
+type CreatedRoom struct {
+	ID, OwnerKey string // "" if no room was created
+	Problem      string // why not
+	NeedsKey     bool   // the key for creating rooms was missing or wrong
+}
+
 // CreateRoom asks the server for a room with the setup of the run that is shown, from its
 // beginning, and enters it.
 func (d *RoomDialog) CreateRoom() {
@@ -103,14 +114,25 @@ func (d *RoomDialog) CreateRoom() {
 	}
 	setup := d.newRoomSetup()
 	d.IsCreating, d.Problem = true, ""
-	p.outside.CreateRoom(setup.Text(), func(id, key, why string) {
-		d.IsCreating, d.Problem = false, why
-		if id == "" || p.Room() != nil || !d.Open {
+	createKey := strings.TrimSpace(d.CreateKey.Text)
+	p.outside.CreateRoom(setup.Text(), createKey, func(created CreatedRoom) {
+		d.IsCreating = false
+		if created.NeedsKey {
+			p.storage.Store(storageKeyCreateKey, "")
+			d.AsksKey, d.CreateKey = true, view.Field{}
+			if createKey != "" { // the first request for the key is no error
+				d.CreateKey.Problem = created.Problem
+			}
 			return
 		}
-		p.outside.ShowAddress(roomAddress(id), newHistoryEntry)
-		live.StoreOwnerKey(p.storage, id, key)
-		p.EnterRoom(id)
+		d.Problem = created.Problem
+		if created.ID == "" || p.Room() != nil || !d.Open {
+			return
+		}
+		p.storage.Store(storageKeyCreateKey, createKey)
+		p.outside.ShowAddress(roomAddress(created.ID), newHistoryEntry)
+		live.StoreOwnerKey(p.storage, created.ID, created.OwnerKey)
+		p.EnterRoom(created.ID)
 		p.Room().WantsNode = d.CreatorRunsNode()
 		p.Room().JustCreated = true
 	})

@@ -32,7 +32,8 @@ const (
 	storageKeyHasActed = "broke" // the visitor has injected a fault, so hints are no longer shown
 	storageKeyName     = "name"  // the visitor's name in rooms
 
-	storageKeyRunsNode = "runs" // the visitor runs a node in the rooms that they create
+	storageKeyRunsNode  = "runs"       // the visitor runs a node in the rooms that they create
+	storageKeyCreateKey = "create-key" // the key with which the server last let the visitor create a room
 
 	storageKeyBeganLesson = "learns" // the visitor has begun a lesson, so the first one is no longer offered
 )

@@ -25,6 +25,12 @@ const page = `<title>Parley</title><meta name="description" content="A playgroun
 // start starts a native relay for a test, and returns the address of its site.
 func start(t *testing.T, c relay.Config) (*relay.Relay, string) {
 	t.Helper()
+	return startWith(t, c, roomhttp.Config{})
+}
+
+// startWith is like start, with settings for the HTTP endpoints.
+func startWith(t *testing.T, c relay.Config, endpoints roomhttp.Config) (*relay.Relay, string) {
+	t.Helper()
 	c.ClientAddress, c.Log = visitor.ClientByConnection, slog.New(slog.DiscardHandler)
 	if c.Store == nil {
 		c.Store = new(relay.Memory)
@@ -33,7 +39,8 @@ func start(t *testing.T, c relay.Config) (*relay.Relay, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, err := roomhttp.New(roomhttp.Config{Rooms: r, Page: []byte(page)})
+	endpoints.Rooms, endpoints.Page = r, []byte(page)
+	d, err := roomhttp.New(endpoints)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,6 +66,14 @@ func TestNative(t *testing.T) {
 		l.CloseTimeout, l.WriteTimeout, l.Room.PingInterval, l.Room.SilenceTimeout, l.Room.ProbeTimeout = 30*time.Second, 5*time.Second, 2*room.Second, 20*room.Second, 30*room.Second
 	})})
 	conformance.Run(t, conformance.Relay{URL: url})
+}
+
+func TestNativeCreateKey(t *testing.T) {
+	_, url := startWith(t, relay.Config{Limits: relay.DefaultLimits()}, roomhttp.Config{
+		CreateKey: conformance.CreateKey, Origins: []string{conformance.TrustedOrigin},
+		CreateLimit: &visitor.Limit{Burst: 10, Every: time.Hour},
+	})
+	conformance.RunCreateKeyTests(t, conformance.Relay{URL: url})
 }
 
 // limits returns the default limits with a change.

@@ -11,6 +11,7 @@ import (
 	"os"
 	"runtime/debug"
 	"strings"
+	"syscall/js"
 
 	"github.com/syumai/workers"
 	"github.com/syumai/workers/cloudflare"
@@ -22,7 +23,7 @@ import (
 	"parley/server/visitor"
 )
 
-// The names of the bindings and variables in wrangler.jsonc, and of the variables in which gate.mjs
+// The names of the bindings and variables in wrangler.jsonc, of the secret, and of the variables in which gate.mjs
 // passes two HTML pages.
 const (
 	bindingFiles      = "ASSETS"
@@ -34,6 +35,7 @@ const (
 	bindingJoinLimit  = "JOIN_LIMIT"
 	variableURL       = "SITE_URL"
 	variableOrigins   = "ORIGINS"
+	secretCreateKey   = "CREATE_KEY"
 	variableIndexPage = "PAGE_INDEX"
 	variableEmbedPage = "PAGE_EMBED"
 )
@@ -66,7 +68,7 @@ func newHandler() (http.Handler, error) {
 	origins := strings.Fields(strings.ReplaceAll(cloudflare.Getenv(variableOrigins), ",", " "))
 	roomPages, err := roomhttp.New(roomhttp.Config{
 		Rooms: durableRooms{bindingRooms}, Persistent: true, Page: []byte(cloudflare.Getenv(variableIndexPage)),
-		Address: siteAddress(), Origins: origins,
+		Address: siteAddress(), Origins: origins, CreateKey: createKey(),
 		CreateLimit: rateLimit{bindingRoomLimit}, GuessLimit: rateLimit{bindingJoinLimit},
 	})
 	if err != nil {
@@ -74,6 +76,16 @@ func newHandler() (http.Handler, error) {
 	}
 	refuseSockets := site.Route{Pattern: "/rooms/{id}/socket", Handler: roomhttp.RefuseSocket}
 	return site.Handler(site.NotFound, shortLinks, roomPages, refuseSockets), nil
+}
+
+// createKey returns the key that is needed to create a room, or "" if the secret is not set. cloudflare.Getenv would then
+// return "<undefined>".
+func createKey() string {
+	secret := cloudflare.GetBinding(secretCreateKey)
+	if secret.IsUndefined() {
+		return ""
+	}
+	return js.Global().Call("String", secret).String()
 }
 
 // siteAddress returns the origin under which visitors reach the site. adaptToWorkers sets X-Forwarded-Proto.

@@ -51,7 +51,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	if want := "nodes 3"; !strings.Contains(out.script, want) || strings.Contains(out.script, "crash") || strings.Contains(out.script, "at ") {
 		t.Errorf("the room was to be made of\n%s", out.script)
 	}
-	out.made("", "", "There are too many rooms.")
+	out.made(page.CreatedRoom{Problem: "There are too many rooms."})
 	if got := p.RoomDialog.Problem; got != "There are too many rooms." {
 		t.Errorf("that there is no room is told as %q", got)
 	}
@@ -60,7 +60,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	r.p, p.relay = p, r
 	r.me = 1
 	r.room.Members, r.room.Seats = []frame.Member{{Number: 1, Connected: true, Owner: true}}, make([]frame.Seat, 3)
-	p.acted(func() { out.made("xyz", "owner's", "") })
+	p.acted(func() { out.made(page.CreatedRoom{ID: "xyz", OwnerKey: "owner's"}) })
 
 	if out.address != "r/xyz" || len(r.joined) != 1 {
 		t.Fatalf("the address is %q, %d joined", out.address, len(r.joined))
@@ -110,7 +110,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		r.script, r.room.Seats = out.script, make([]frame.Seat, of.Setup.Nodes)
 		r.me = 1
 		r.p, p.relay = p, r
-		p.acted(func() { out.made("xyz", "owner's", "") })
+		p.acted(func() { out.made(page.CreatedRoom{ID: "xyz", OwnerKey: "owner's"}) })
 		press(t, p, "start")
 		r.run(second / 10)
 		if p.Player.Phase != player.Running || !p.IsLive() || p.Side().Head.EventCount == 0 {

@@ -508,7 +508,7 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 		p.RoomDialog.Submit()
 		expect(t, "a double click asks again", out.script, "")
 		p.RoomDialog.Toggle()
-		out.made("xyz", "key", "")
+		out.made(page.CreatedRoom{ID: "xyz", OwnerKey: "key"})
 		expect(t, "the room after the dialog was closed", p.Room(), nil)
 	}
 }

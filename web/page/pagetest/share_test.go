@@ -13,6 +13,7 @@ import (
 	"parley/consensus/scenario"
 	"parley/server/lessons"
 	"parley/web/lesson"
+	"parley/web/page"
 	"parley/web/player"
 	"parley/web/share"
 )
@@ -97,7 +98,7 @@ type outside struct {
 	copied         []string
 	short          func(url, why string)
 	script         string // of the room that was asked for
-	made           func(id, token, why string)
+	made           func(page.CreatedRoom)
 	opened         []string // in other tabs
 	blocked        bool     // the browser opens none
 	noClipboard    bool     // the browser copies nothing
@@ -124,7 +125,7 @@ func (o *outside) ReadTrace(name string, from consensus.Time) {
 	o.reading, o.trace, o.from = true, name, from
 }
 
-func (o *outside) CreateRoom(script string, done func(id, token, why string)) {
+func (o *outside) CreateRoom(script, _ string, done func(page.CreatedRoom)) {
 	o.script, o.made = script, done
 }
 

@@ -164,12 +164,12 @@ func (w *window) FetchExampleEngine(done func(name string, file []byte)) {
 	w.promises.add(func() { w.outside.FetchExampleEngine(done) })
 }
 
-func (w *window) CreateRoom(script string, done func(id, token, why string)) {
+func (w *window) CreateRoom(script, _ string, done func(page.CreatedRoom)) {
 	w.promises.add(func() {
 		if r, err := w.internet.createRoom(script); err != nil {
-			done("", "", err.Error())
+			done(page.CreatedRoom{Problem: err.Error()})
 		} else {
-			done(r.id, r.key, "")
+			done(page.CreatedRoom{ID: r.id, OwnerKey: r.key})
 		}
 	})
 }

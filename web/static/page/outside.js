@@ -50,14 +50,15 @@ export const outside = {
     },
 
     // room creates a live room on the server and calls done(its ID, the owner's token, why it
-    // failed).
-    async room(script, otherwise, done) {
+    // failed, whether the server wants another key).
+    async room(script, createKey, otherwise, done) {
         try {
-            const response = await fetch("/rooms", {method: "POST", body: script, headers: {"Content-Type": "text/plain", Accept: "application/json"}});
+            const headers = {"Content-Type": "text/plain", Accept: "application/json", "Parley-Create-Key": encodeURIComponent(createKey)};
+            const response = await fetch("/rooms", {method: "POST", body: script, headers});
             const answer = await response.json();
-            done(String(answer.id || ""), String(answer.token || ""), answer.id ? "" : String(answer.phrase || otherwise));
+            done(String(answer.id || ""), String(answer.token || ""), answer.id ? "" : String(answer.phrase || otherwise), response.status === 401);
         } catch {
-            done("", "", otherwise);
+            done("", "", otherwise, false);
         }
     },
 
