@@ -81,7 +81,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if r.WhyCannotPlay() == "" && !r.ShowsPast {
 		c.Buttons = playButtons(r)
 	}
-	if text := r.KnocksText(); text != "" {
+	if text := r.KnocksText(); text != "" && !p.RoomDialog.Open {
 		c.Buttons = append(c.Buttons, Button{Name: "knocks", Label: text, Class: "main", Do: p.RoomDialog.Toggle})
 	}
 	if n, all := p.NextRunNumber(); n > 0 && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
