@@ -183,7 +183,7 @@ func (r *Room) resumeIfUnattended(now RealTime, m *member) {
 		return
 	}
 	r.unattended = false
-	r.attendedSince, r.targetUpdatedAt = now, now
+	r.targetUpdatedAt = now
 	for _, other := range r.members {
 		if other != m && other.conn == nil {
 			other.disconnectedAt = max(other.disconnectedAt, now) // nobody could take their nodes meanwhile

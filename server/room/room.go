@@ -72,7 +72,6 @@ type Room struct {
 	connByPeer       map[Peer]*conn
 
 	unattended      bool     // no member is connected
-	attendedSince   RealTime // when a member came into the empty room
 	unattendedSince RealTime // when the last member left, or the room was restored
 	emptySince      RealTime // when the last connection ended
 	now             RealTime // the time of the present call
@@ -161,14 +160,6 @@ func (r *Room) Drained(now RealTime, p Peer) {
 		r.sendTrace(c)
 	}
 	r.update(now)
-}
-
-// VisitorOf returns where a connection comes from, 0 if the room does not have it.
-func (r *Room) VisitorOf(p Peer) Visitor {
-	if c := r.connByPeer[p]; c != nil {
-		return c.visitor
-	}
-	return 0
 }
 
 // Disconnect is called when a connection has ended. An unknown peer is ignored.
