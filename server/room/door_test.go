@@ -90,7 +90,7 @@ func TestALockedRoomKeepsItsMembers(t *testing.T) {
 		t.Fatalf("the new code is %q", code)
 	}
 	l.kill()
-	for range DefaultLimits().ConnsPerVisitor {
+	for range l.c.Limits.connsPerVisitor() {
 		if eve := l.enter("Eve", "", "192.0.2.1"); !eve.isAtDoor() {
 			t.Fatalf("a newcomer is not at the door: %d %s", eve.code, eve.why)
 		}

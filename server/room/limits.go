@@ -49,8 +49,6 @@ type Limits struct {
 	// Members is the largest number of members, at most frame.MembersMax. When a room is
 	// full, a newcomer replaces a member who is gone and holds no seat.
 	Members int
-	// ConnsPerVisitor is the largest number of connections from one address. A class often shares one address.
-	ConnsPerVisitor int
 	// Events is the number of events after which the run is over. It is also over when the room takes MemoryBytes.
 	Events, MemoryBytes int
 	// FramesPerSecond and BytesPerSecond bound what one connection sends, on average. Effects do not count.
@@ -83,6 +81,9 @@ type Limits struct {
 // connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
 func (l *Limits) connectionsMax() int { return 2 * l.Members }
 
+// connsPerVisitor returns the largest number of connections from one address. A whole lecture hall may share one.
+func (l *Limits) connsPerVisitor() int { return l.Members + l.Members/4 }
+
 func (l *Limits) pingMillis() uint32 { return uint32(l.PingInterval / Millisecond) }
 
 // frameRate returns the rate of frames of one connection. A burst is the amount of four seconds.
@@ -98,7 +99,7 @@ func (l *Limits) byteRate() limit.Rate {
 // DefaultLimits returns limits for a class.
 func DefaultLimits() Limits {
 	return Limits{
-		Members: 100, ConnsPerVisitor: 80, Events: 500_000, MemoryBytes: 48 << 20,
+		Members: 100, Events: 500_000, MemoryBytes: 48 << 20,
 		FramesPerSecond: 50, BytesPerSecond: 64 << 10,
 		EffectsTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,

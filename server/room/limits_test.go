@@ -303,7 +303,7 @@ func TestASlicedFlushLeavesNobodyBehind(t *testing.T) {
 // The limits for connections and frames allow exactly as much as they say.
 func TestExactLimits(t *testing.T) {
 	l := newLab(t, classScript, 95)
-	l.room.config.Limits.ConnsPerVisitor = 2
+	l.room.config.Limits.Members = 2
 	var tabs []*tab
 	for i, open := range []bool{true, true, false} {
 		x := l.newTab("Eve", "")

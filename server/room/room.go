@@ -144,7 +144,7 @@ func (r *Room) limitConns(c *conn) {
 	isOutside := func(other *conn) bool { return other.member == nil }
 	sameAddress := slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return other.visitor != c.visitor })
 	switch {
-	case c.visitor != 0 && len(sameAddress) > r.config.Limits.ConnsPerVisitor:
+	case c.visitor != 0 && len(sameAddress) > r.config.Limits.connsPerVisitor():
 		r.closeConn(find(sameAddress, isOutside), closeTryAgainLater,
 			"there are too many connections from your network to this room: close some tabs, or try again later")
 	case len(r.conns) > r.config.Limits.connectionsMax():

@@ -337,7 +337,7 @@ func TestAnyNode(t *testing.T) {
 // One address cannot take all places of a room.
 func TestOneAddressCannotTakeAllPlaces(t *testing.T) {
 	l := newLab(t, classScript, 12)
-	l.c.Limits.ConnsPerVisitor = 3
+	l.c.Limits.Members = 3
 	l.room, _ = New(l.c, roomID, classScript, l.owner, l.now)
 	var last *tab
 	for range 4 {

@@ -193,6 +193,10 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.NodesCrashWithTab() {
 		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(ownNodes))
 	}
+	isOtherOwner := func(m frame.Member) bool { return m.Owner && m.Number != r.MyNumber }
+	if isConfirming && c.IsOwner && r.OwnerKey == "" && !slices.ContainsFunc(r.Status.Members, isOtherOwner) {
+		leave.Label = texts.Get("room.sure-leave-owner")
+	}
 	c.Buttons = append(c.Buttons, leave)
 	if c.IsOwner {
 		if link := p.OwnersAddress(); link != "" {

@@ -44,25 +44,30 @@ type Room struct {
 	Results Results // the answers in all runs; only owners have them
 
 	tokenIsBorrowed bool   // Token belongs to another tab of this browser, which may still be open
+	keyIsOffered    bool   // OwnerKey comes from an owner link, and the relay has not accepted it yet
+	site            string // the argument of the latest Join
 	joinRequest     uint32 // the request number of the latest Join; 0 if none was sent yet
 	storage         player.Storage
 }
 
 // New returns the room with an ID. This tab has not joined it yet.
 func New(p *player.Player, storage player.Storage, id string) *Room {
-	return &Room{
-		Player:   p,
-		storage:  storage,
-		ID:       id,
-		Token:    storage.Load(tabTokenPrefix + id),
-		OwnerKey: findToken(storage, ownerKeyList, id),
-		Results:  decodeResults(storage.Load(resultsStorageKey), id),
+	r := &Room{Player: p, storage: storage, ID: id, Results: decodeResults(storage.Load(resultsStorageKey), id)}
+	r.loadCredentials()
+	return r
+}
+
+// loadCredentials reads the token and the key with which this tab joins. A key from an owner link is tried first.
+func (r *Room) loadCredentials() {
+	r.Token, r.OwnerKey = "", r.storage.Load(offeredKeyPrefix+r.ID)
+	if r.keyIsOffered = r.OwnerKey != ""; !r.keyIsOffered {
+		r.Token, r.OwnerKey = r.storage.Load(tabTokenPrefix+r.ID), findToken(r.storage, ownerKeyList, r.ID)
 	}
 }
 
 // BorrowToken lets a tab without a token use the token of a closed tab of this browser.
 func (r *Room) BorrowToken() {
-	if r.Token == "" {
+	if r.Token == "" && !r.keyIsOffered {
 		r.Token = findToken(r.storage, memberTokenList, r.ID)
 		r.tokenIsBorrowed = r.Token != ""
 	}
@@ -72,7 +77,7 @@ func (r *Room) BorrowToken() {
 // calls Join again later.
 func (r *Room) Join(site string) {
 	side := r.Sides[0]
-	r.IsJoining = true
+	r.IsJoining, r.site = true, site
 	r.Connection = frame.ConnStatus{}
 	if !side.WorkerReady || site == "" {
 		r.Phase = player.Waiting
@@ -138,6 +143,11 @@ func (r *Room) Receive(f frame.Frame) bool {
 		r.IsJoining, r.tokenIsBorrowed = false, false
 		r.Questions = frame.Questions{} // the room sends them again, unless it has stopped asking
 		r.Connection = frame.ConnStatus{State: frame.Connected}
+		if r.keyIsOffered {
+			r.keyIsOffered = false
+			r.storage.Store(offeredKeyPrefix+r.ID, "")
+			StoreOwnerKey(r.storage, r.ID, r.OwnerKey)
+		}
 		StoreToken(r.storage, r.ID, f.Token)
 	case frame.Room:
 		r.handleRoom(f)
@@ -168,6 +178,10 @@ func (r *Room) handleConnection(f frame.ConnStatus) {
 	r.NeedsRenderNow = true
 	if f.State == frame.Closed {
 		r.IsJoining = false
+		if r.keyIsOffered && f.CloseCode == hosting.CloseUnknownToken {
+			r.dropOfferedKey()
+			return
+		}
 		isTokenRefused := f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken
 		if r.tokenIsBorrowed && isTokenRefused {
 			r.dropBorrowedToken(f)
@@ -176,6 +190,15 @@ func (r *Room) handleConnection(f frame.ConnStatus) {
 		r.forgetInvalidTokens(f)
 	}
 	r.Announcement = r.StatusText()
+}
+
+// dropOfferedKey falls back to what this browser knew before the owner link was opened.
+func (r *Room) dropOfferedKey() {
+	r.storage.Store(offeredKeyPrefix+r.ID, "")
+	r.loadCredentials()
+	if r.BorrowToken(); r.Token != "" || r.OwnerKey != "" {
+		r.Join(r.site)
+	}
 }
 
 // dropBorrowedToken returns to the state before joining, so that the visitor is asked for a name.

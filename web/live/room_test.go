@@ -521,3 +521,21 @@ func TestAQuestionWithoutAnswersIsKept(t *testing.T) {
 	expect(t, "the results of the next visit", New(r.Player, kept, "abc").Results, r.Results)
 	expect(t, "their number", len(r.Results), 2)
 }
+
+func TestAnOwnerLinkReplacesNothingUntilItIsAccepted(t *testing.T) {
+	for reply, want := range map[frame.Frame][]string{
+		frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: {"token", "key"},
+		frame.Joined{Member: anna, Token: "new token"}:                              {"new token", "offered"},
+	} {
+		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
+		OfferOwnerKey(kept, "abc", "offered")
+		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
+		r.BorrowToken()
+		expect(t, "the first try", []string{r.Token, r.OwnerKey}, []string{"", "offered"})
+		r.Receive(reply)
+		reloaded := New(r.Player, kept, "abc")
+		reloaded.BorrowToken()
+		expect(t, "the token and the key", []string{r.Token, r.OwnerKey}, want)
+		expect(t, "after a reload", []string{reloaded.Token, reloaded.OwnerKey}, want)
+	}
+}

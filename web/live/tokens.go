@@ -9,9 +9,10 @@ import (
 // The storage keys for tokens. A token lets a tab rejoin a room as the same member. The two lists outlive the tab,
 // and have the form "ID TOKEN ID TOKEN", with the latest room first.
 const (
-	tabTokenPrefix  = "run.room." // followed by the ID of a room: the token of this tab
-	memberTokenList = "places"    // the tokens of all tabs of this browser
-	ownerKeyList    = "keys"      // the keys of the rooms that the visitor owns
+	tabTokenPrefix   = "run.room." // followed by the ID of a room: the token of this tab
+	offeredKeyPrefix = "run.key."  // followed by the ID of a room: see OfferOwnerKey
+	memberTokenList  = "places"    // the tokens of all tabs of this browser
+	ownerKeyList     = "keys"      // the keys of the rooms that the visitor owns
 )
 
 // roomsMax is the largest number of rooms in each list.
@@ -33,6 +34,14 @@ func StoreOwnerKey(storage player.Storage, roomID, ownerKey string) {
 		removeToken(storage, memberTokenList, roomID, findToken(storage, memberTokenList, roomID))
 	}
 	addToken(storage, ownerKeyList, roomID, ownerKey)
+}
+
+// OfferOwnerKey remembers a key from an owner link until the relay has checked it. The link may be outdated or forged, so
+// it must not replace a token or key that still works.
+func OfferOwnerKey(storage player.Storage, roomID, ownerKey string) {
+	if findToken(storage, ownerKeyList, roomID) != ownerKey {
+		storage.Store(offeredKeyPrefix+roomID, ownerKey)
+	}
 }
 
 // addToken puts a token at the beginning of a list, and removes an older one for that room.

@@ -41,7 +41,7 @@ func (p *Page) TakeOwnerKey(address string) string {
 	room, key, ok := strings.Cut(address, ownerKeySeparator)
 	isValidKey := key != "" && len(key) <= frame.TokenMax && !strings.ContainsAny(key, " \t\n")
 	if id := RoomIDOf(room); ok && id != "" && isValidKey {
-		live.StoreOwnerKey(p.storage, id, key)
+		live.OfferOwnerKey(p.storage, id, key)
 		return room
 	}
 	return address
