@@ -206,7 +206,7 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 		err := c.writeMessage(message)
 		slowTimer.Stop()
 		if err != nil {
-			c.awaitCloseFrame(readerDone)
+			c.awaitReader(readerDone)
 			return
 		}
 		if message.reportWritten {
@@ -215,9 +215,9 @@ func (c *conn) writeLoop(readerDone <-chan struct{}) {
 	}
 }
 
-// awaitCloseFrame gives the reader time to receive a close frame after a failed write. The write may have failed
-// just because the user closed the tab.
-func (c *conn) awaitCloseFrame(readerDone <-chan struct{}) {
+// awaitReader gives the reader time to find out how the connection has ended after a failed write. The write may
+// have failed just because the user closed the tab.
+func (c *conn) awaitReader(readerDone <-chan struct{}) {
 	if !c.isClosing() {
 		_ = c.tcp.SetReadDeadline(time.Now().Add(c.relay.config.Limits.CloseTimeout))
 		<-readerDone

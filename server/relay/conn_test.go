@@ -104,7 +104,7 @@ func TestSilence(t *testing.T) {
 }
 
 // TestTabClosesWhileTheRelayWrites closes a socket as a browser does for a closed tab: it sends the close frame and does not
-// wait. Bytes are unread, so the relay's next write fails. The room must still learn that the tab was closed on purpose.
+// wait. Bytes are unread, so the relay's next write fails. The room must still learn that the tab has hung up.
 func TestTabClosesWhileTheRelayWrites(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.CloseTimeout = time.Hour })})
 	const masked, goingAway = "\x00\x00\x00\x00", "\x03\xe9"
@@ -122,7 +122,7 @@ func TestTabClosesWhileTheRelayWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = socket.Close()
-		other.expect("one left")
+		other.expect("one hung up")
 	}
 }
 

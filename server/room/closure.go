@@ -9,7 +9,6 @@ import (
 // Close codes of RFC 6455. Package hosting has Parley's own.
 const (
 	closeNormal         = 1000
-	closeGoingAway      = 1001
 	closeTooBig         = 1009
 	closeInternalError  = 1011
 	closeServiceRestart = 1012

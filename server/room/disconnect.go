@@ -14,17 +14,18 @@ type Ending uint8
 const (
 	// Dropped means that the relay gave up on the connection, for example because it was silent. No node crashes.
 	Dropped Ending = iota
-	// HungUp means that the other side ended the connection without saying that the tab is gone. A browser that closes a
-	// tab does not wait for its close frame to arrive, so this is often all that the relay sees. But a proxy or a change of
-	// network can cause it too. So the nodes crash only if the tab does not reconnect within Limits.ReconnectTimeout.
+	// HungUp means that the other side ended the connection, as a browser does when a tab is closed. A proxy or a change of
+	// network can cause it too, so the nodes crash only if the tab does not reconnect within Limits.ReconnectTimeout.
 	HungUp
 	// Closed means that the tab has left, or that the room has sent it away. Its nodes crash at once.
 	Closed
 )
 
-// EndingOf returns the Ending of a connection that the other side has ended with a close code, or without any.
+// EndingOf returns the Ending of a connection that the other side has ended with a close code, or without any. The
+// code 1001 ("going away") proves nothing: it can be lost when a tab is closed, and Chromium also sends it when a frozen
+// page wakes up.
 func EndingOf(closeCode int) Ending {
-	if closeCode == closeNormal || closeCode == closeGoingAway {
+	if closeCode == closeNormal {
 		return Closed
 	}
 	return HungUp

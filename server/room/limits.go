@@ -103,7 +103,7 @@ func DefaultLimits() Limits {
 		FramesPerSecond: 50, BytesPerSecond: 64 << 10,
 		EffectsTimeout: 250 * Millisecond, ShowAwayAfter: 2 * Second,
 		HelloTimeout: 10 * Second, PingInterval: 20 * Second, SilenceTimeout: 45 * Second, ProbeTimeout: 3 * Second,
-		ReconnectTimeout: 5 * Second, SeatReservation: Minute, KnockTimeout: 5 * Minute,
+		ReconnectTimeout: 3 * Second, SeatReservation: Minute, KnockTimeout: 5 * Minute,
 		EmptyRetention: 24 * Hour, UnusedRetention: 5 * Minute, HorizonLead: Second,
 	}
 }

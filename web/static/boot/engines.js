@@ -80,6 +80,15 @@ function newEngine(name) {
         };
     }
 
+    // A page that the browser keeps for its back button is frozen with its socket open, so a room would take it for a
+    // sleeping phone. Stopping the worker ends the socket, as closing the tab does.
+    addEventListener("pagehide", (event) => {
+        if (event.persisted && worker && location.pathname.startsWith("/r/")) {
+            stop();
+            addEventListener("pageshow", () => location.reload(), {once: true});
+        }
+    });
+
     return {
         start,
         stop,
