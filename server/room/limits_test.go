@@ -31,46 +31,6 @@ func TestComingAndGoingIsLimited(t *testing.T) {
 	l.same()
 }
 
-func askBesideAStranger(t *testing.T, meanwhile func(*tab)) {
-	l, tabs := class(t, classScript, 91)
-	ada := tabs[0]
-	for _, x := range tabs {
-		x.from = limit.VisitorOf("198.51.100.1")
-	}
-	ada.ask(frame.Load{Script: "nodes 5\n", Lesson: "leader-crash"})
-	ada.conduct(frame.Play, 0, 0)
-	l.until(10 * Second) // the election is over
-	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
-	slow := 0
-	const questions = 20
-	for step := range questions {
-		mallory := l.newTab("Mallory", "")
-		mallory.from = limit.VisitorOf("192.0.2.1")
-		mallory.connect()
-		l.pump()
-		ada.conduct(frame.AskQuestion, 0, uint64(step+1))
-		begun := l.now
-		for l.until(Second / 4); ada.openQuestion(frame.QuestionFromLesson, 0).Number != 0; l.until(Second / 4) {
-			meanwhile(mallory)
-			for _, x := range tabs[1:] {
-				if q := x.openQuestion(frame.QuestionFromLesson, 0); !x.has(q) {
-					x.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
-				}
-			}
-		}
-		if given := ada.asked.List[len(ada.asked.List)-1].Given; len(given) != 4 {
-			t.Fatalf("question %d ended with the answers %v", step, given)
-		}
-		if l.now > begun+2*Second {
-			slow++
-		}
-		mallory.shut()
-	}
-	if slow != 1 {
-		t.Errorf("the class has waited long at %d of %d questions", slow, questions)
-	}
-}
-
 // A stranger answers as a newcomer again and again. Only the answers of those who are still members count.
 func TestReplacedMembersLeaveNoAnswers(t *testing.T) {
 	l, tabs := class(t, classScript, 93)
@@ -126,11 +86,6 @@ func TestLongListsAreNotDecoded(t *testing.T) {
 	if outs := l.room.TakeOuts(); allocations > 20 || len(outs) == 0 || outs[0].Close != hosting.CloseMalformed {
 		t.Errorf("after %.0f allocations the room answers %+v", allocations, outs)
 	}
-}
-
-// has reports whether a tab has answered a question.
-func (x *tab) has(q frame.Question) bool {
-	return slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == x.joined.Member })
 }
 
 // While a question is open, members see who has answered, and no answers but their own.

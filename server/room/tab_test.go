@@ -439,19 +439,6 @@ func (l *lab) kill() {
 	l.restart(l.store)
 }
 
-// stopAndReconnect is stop, after which the tabs that were open come back.
-func (l *lab) stopAndReconnect() {
-	open := slices.DeleteFunc(slices.Clone(l.tabs), func(x *tab) bool { return !x.open })
-	record := l.room.Stop(l.now)
-	l.store, l.stored = record, durableOf(l.room)
-	l.now -= Second // restart adds it again
-	l.restart(record)
-	for _, x := range open {
-		x.connect()
-	}
-	l.pump()
-}
-
 // stop shuts the relay down gracefully and starts it again.
 func (l *lab) stop() {
 	l.store, l.stored = l.room.Stop(l.now), durableOf(l.room)

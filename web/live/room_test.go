@@ -455,7 +455,7 @@ func TestAWallExcusesItselfFromAnswering(t *testing.T) {
 		me            uint32
 		wall, excused bool
 		want          []frame.Frame
-	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, []frame.Frame{frame.Choose{}}}, {anna, true, false, nil}, {cleo, false, false, nil}} {
+	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, nil}, {anna, true, false, nil}, {cleo, false, false, nil}} {
 		r, port := joined(c.me, storage{})
 		state := class()
 		r.IsProjector, state.Members[c.me-1].Excused = c.wall, c.excused

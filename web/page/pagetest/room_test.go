@@ -414,7 +414,7 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 		t.Error("the owner can send themselves away, or not one who is away")
 	}
 	a := act(1, "remove")
-	if a == nil || a.Label != "Remove" || !strings.Contains(a.Description, "Removes Ben from the room") {
+	if a == nil || a.Label != "Remove" || !strings.Contains(a.Description, "Removes Ben and locks the room") {
 		t.Fatalf("the owner can press %+v", a)
 	}
 	p.acted(a.Do)
@@ -425,7 +425,7 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 		t.Errorf("Anna's button says %q", a.Label)
 	}
 	a = act(1, "remove")
-	if a.Label != "Really remove Ben" {
+	if a.Label != "Remove Ben and lock" {
 		t.Errorf("the button says %q", a.Label)
 	}
 	p.acted(a.Do)
