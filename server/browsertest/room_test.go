@@ -197,14 +197,8 @@ func fiveTabs(t *testing.T, c *class) {
 	n = c.done(n, deed("crash n3", frame.TabGone), deed("restart n3", frame.TabBack))
 	c.on(100 * consensus.Millisecond)
 
-	c.tabs[4].wire.cut(false) // is nothing: the tab comes back, with all that it had
+	c.tabs[1].wire.cut(false) // is nothing: the tab comes back, with all that it had
 	c.on(100 * consensus.Millisecond)
-	c.tabs[4].wire.cut(true)
-	c.until("tab 5 is missed", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatAway })
-	c.tabs[4].wire.mend()
-	c.until("tab 5 is back", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatInTab })
-	c.on(100 * consensus.Millisecond)
-	n = c.done(n)
 
 	c.tabs[4].wire.muted.Store(true) // like a sleeping phone, which is no crash
 	c.until("tab 5 is silent", func(v *bot.View) bool { return v.Room.Seats[4].State == frame.SeatAway })

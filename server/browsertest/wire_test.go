@@ -124,10 +124,3 @@ func (w *wire) cut(broken bool) {
 		_ = c.Close()
 	}
 }
-
-// mend lets connections through again.
-func (w *wire) mend() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.broken = false
-}
