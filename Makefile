@@ -11,11 +11,11 @@ DATA ?= build/data
 WORKER_ADDR ?= localhost:8787
 
 # The packages that run in the browser. They are checked for js/wasm too.
-BROWSER := ./consensus/... ./web/... ./wasm/...
+BROWSER := ./consensus/... ./internal/frame ./internal/tab ./web/... ./wasm/...
 JS := GOOS=js GOARCH=wasm
 
 # The packages of the server that run as js/wasm on Cloudflare Workers.
-WORKER := ./server/worker/api ./server/links/kvstore
+WORKER := ./server/cloudflare/api ./server/links/kvstore
 
 # Tests for js/wasm run in Node, with two variables of the environment only: Go's wasm_exec
 # refuses more than 8 kB of them.
@@ -33,14 +33,14 @@ run: quick ## build everything and serve it on http://localhost:8080 (ADDR=host:
 	@bin/parley serve -addr $(ADDR) -data $(DATA)
 
 build: need-go build/generated ## build bin/parley with the site in it; PLAIN=1 leaves out what makes programs smaller
-	@$(GO) run ./server/tools/buildsite
-	@$(GO) build -ldflags='-s -w' -o bin/parley ./server
+	@$(GO) run ./internal/build/buildsite
+	@$(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
 
 # quick builds in seconds instead of a minute. It compresses lightly, except for files that an
 # earlier build has compressed well.
 quick: need-go build/generated
-	@$(GO) run ./server/tools/buildsite -quick
-	@$(GO) build -ldflags='-s -w' -o bin/parley ./server
+	@$(GO) run ./internal/build/buildsite -quick
+	@$(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
 
 PLATFORMS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
@@ -48,7 +48,7 @@ release: build ## build the program for the usual platforms into build/release, 
 	@rm -rf build/release && mkdir -p build/release
 	@for platform in $(PLATFORMS); do \
 		file=parley-$${platform%/*}-$${platform#*/}; [ $${platform%/*} != windows ] || file=$$file.exe; \
-		GOOS=$${platform%/*} GOARCH=$${platform#*/} $(GO) build -ldflags='-s -w' -o build/release/$$file ./server || exit 1; \
+		GOOS=$${platform%/*} GOARCH=$${platform#*/} $(GO) build -ldflags='-s -w' -o build/release/$$file ./cmd/parley || exit 1; \
 	done
 	@cd build/release && sha256sum parley-* >SHA256SUMS && cat SHA256SUMS
 
@@ -72,7 +72,7 @@ test-native: quick
 
 # What keeps live rooms is tested with the race detector, which needs a C compiler. A room itself
 # (server/room) starts no goroutine.
-RACE := ./server/relay/... ./server/roomhttp
+RACE := ./server/relay/... ./server/room/roomhttp
 
 test-race: need-go
 	@if command -v $${CC:-cc} >/dev/null; then \
@@ -82,15 +82,15 @@ test-race: need-go
 # As js/wasm run the tests that compare results with recorded ones: a run and its link are the
 # same on every platform. All other tests would only repeat what they do natively.
 test-js: need-go need-node
-	$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/replay/...
+	$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/sim/replay/...
 	node --test npm/figure.test.mjs
 
 # -count=1, because Go does not notice when a script or a page has changed.
 test-browser: worker need-browsers
-	$(TEST) -count=1 ./server/browsertest ./server/worker/...
+	$(TEST) -count=1 ./internal/e2e ./server/cloudflare/...
 
 soak: worker need-browsers need-rust ## run the long tests too: more storms, many rooms, ten thousand classes, random visitors, hibernation, an attack
-	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./consensus/... ./server/... ./web/page/pagetest
+	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./consensus/... ./server/... ./cmd/... ./internal/... ./web/app/page/pagetest
 	$(EXAMPLES) -count=1 ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
@@ -99,31 +99,31 @@ soak: worker need-browsers need-rust ## run the long tests too: more storms, man
 WRANGLER := WRANGLER_SEND_METRICS=false node node_modules/wrangler/bin/wrangler.js
 
 worker: quick need-node build/worker/node_modules/.package-lock.json ## build what runs on Cloudflare Workers
-	@$(GO) run ./server/tools/buildworker
+	@$(GO) run ./internal/build/buildworker
 
 worker-run: worker ## build it and run it on this machine, with workerd, on http://localhost:8787 (WORKER_ADDR=host:port)
 	@cd build/worker && node local.mjs --address $(WORKER_ADDR)
 
 measure: worker ## measure the native relay and the Worker side by side
-	@$(GO) test -count=1 -v -run '^TestMeasure$$' ./server/worker -measure -timeout 20m | grep '^|'
+	@$(GO) test -count=1 -v -run '^TestMeasure$$' ./server/cloudflare -measure -timeout 20m | grep '^|'
 
 worker-deploy: worker ## build it and deploy it to Cloudflare (see docs/workers.md)
 	@cd build/worker && $(WRANGLER) deploy
 
-build/worker/node_modules/.package-lock.json: server/worker/package-lock.json | need-npm
-	@mkdir -p build/worker && cp server/worker/package.json server/worker/package-lock.json build/worker/
+build/worker/node_modules/.package-lock.json: server/cloudflare/package-lock.json | need-npm
+	@mkdir -p build/worker && cp server/cloudflare/package.json server/cloudflare/package-lock.json build/worker/
 	@cd build/worker && npm ci --no-audit --no-fund --ignore-scripts --silent && touch node_modules/.package-lock.json
 
 lighthouse: quick need-node need-npm need-chromium ## judge the example article with Lighthouse, which npm installs
-	@mkdir -p build/lighthouse && cp server/browsertest/lighthouse/package*.json build/lighthouse/
+	@mkdir -p build/lighthouse && cp internal/e2e/lighthouse/package*.json build/lighthouse/
 	@cd build/lighthouse && npm ci --no-audit --no-fund --ignore-scripts --loglevel=error
-	PARLEY_LIGHTHOUSE=1 $(GO) test -count=1 -v -run '^TestLighthouse$$' ./server/browsertest
+	PARLEY_LIGHTHOUSE=1 $(GO) test -count=1 -v -run '^TestLighthouse$$' ./internal/e2e
 
 check: format tidy vet generated test size newest ## everything a reviewer runs: format, go.mod, vet, generated files, tests, sizes, the newest Go
 
 newest: need-go need-chromium build/generated ## build the site with the newest release of Go, and open it in a browser
 	@release=go$$($(GO) list -m -f '{{.Version}}' go@latest); \
-	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release $(GO) test -count=1 -run '^TestBuilds$$' ./server/browsertest; \
+	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release $(GO) test -count=1 -run '^TestBuilds$$' ./internal/e2e; \
 	else echo "The newest release of Go could not be downloaded: it was not tried."; fi
 
 format: need-go
@@ -135,8 +135,8 @@ vet: need-go
 	$(GO) vet ./...
 	$(GO) -C examples vet ./...
 	$(JS) $(GO) vet $(BROWSER) $(WORKER)
-	GOOS=wasip1 GOARCH=wasm $(GO) vet ./server/worker/room ./wasm/ours ./server/kits/go ./server/wasmhost/enginetest/faulty
-	GOOS=windows $(GO) build -o /dev/null ./server
+	GOOS=wasip1 GOARCH=wasm $(GO) vet ./server/cloudflare/room ./wasm/ours ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
+	GOOS=windows $(GO) build -o /dev/null ./cmd/parley
 	@# Code that Vugu generates is exempt. `go tool staticcheck` would build staticcheck for
 	@# js/wasm; so go tool only prints where the program is.
 	@staticcheck=$$($(GO) tool -n staticcheck) && \
@@ -157,28 +157,28 @@ tidy: need-go
 	done
 
 imports: need-go
-	$(GO) test ./server/tools/imports
+	$(GO) test ./internal/archtest
 
 BENCH ?= -bench .
 MEASURE = test -run '^$$' -benchmem $(BENCH)
 AS_DOWNLOADED = GOROOT=$$($(GO) env GOROOT) $(JS) $(GO)
-MEASURED := ./consensus/... ./web/view/... ./web/scene/...
+MEASURED := ./consensus/... ./web/render/view/... ./web/render/scene/...
 
 bench: quick need-node need-chromium ## measure: natively, as js/wasm, in Chromium (BENCH="-bench World" for a part)
-	@$(GO) build -o build/bench ./server/tools/bench
+	@$(GO) build -o build/bench ./internal/build/bench
 	$(GO) $(MEASURE) $(MEASURED)
 	$(AS_DOWNLOADED) $(MEASURE) -exec $(CURDIR)/build/bench $(MEASURED)
 	$(GO) -C examples $(MEASURE) ./bench/raft
 	$(AS_DOWNLOADED) -C examples $(MEASURE) -exec $(CURDIR)/build/bench ./bench/raft
 	$(GO) $(MEASURE) -benchtime 5x ./server/relay
-	$(GO) $(MEASURE) -benchtime 1x -count=1 ./server/browsertest
+	$(GO) $(MEASURE) -benchtime 1x -count=1 ./internal/e2e
 
 size: need-go build/generated ## print the sizes of the download; fail above a budget
-	@$(GO) run ./server/tools/buildsite -sizes
+	@$(GO) run ./internal/build/buildsite -sizes
 
 experiments: need-go ## run the sweeps in the folder experiments, and store their results for the site
-	@$(GO) build -o build/sweep ./server
-	@for file in experiments/*.txt; do build/sweep sweep -results experiments/results/$${file##*/} $$file >/dev/null || exit 1; done
+	@$(GO) build -o build/sweep ./cmd/parley
+	@for file in content/experiments/*.txt; do build/sweep sweep -results content/experiments/results/$${file##*/} $$file >/dev/null || exit 1; done
 
 # The built file is committed, so that the site and the examples need no Rust.
 raft-rust: need-rust ## build examples/raft-rust/raft.wasm again

@@ -49,4 +49,4 @@ require (
 	honnef.co/go/tools v0.7.0 // indirect
 )
 
-replace github.com/vugu/vjson => ./web/vjson
+replace github.com/vugu/vjson => ./web/internal/vjson

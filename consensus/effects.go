@@ -22,7 +22,7 @@ type Effects struct {
 	SelfProposed []Request
 	// Notes record, in order, which variables changed and which rules fired.
 	Notes []Note
-	// Failure says that the step could not be finished, because a user's engine failed (see package guest) or the
+	// Failure says that the step could not be finished, because a user's engine failed (see package plugin) or the
 	// state machine exceeded MachineWorkMax. Then the step has no other effects.
 	Failure Failure
 

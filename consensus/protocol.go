@@ -239,7 +239,7 @@ func (p *Protocol) LacksResult(answer string) bool {
 	return ok && p.NoResultAnswer != ""
 }
 
-// IsExplorable reports whether package explore can try every order of events. It cannot if nodes compare clocks. It
+// IsExplorable reports whether package modelcheck can try every order of events. It cannot if nodes compare clocks. It
 // cannot if they tolerate liars either, because such nodes forward every message.
 func (p *Protocol) IsExplorable() bool { return !p.ComparesClocks && !p.IsByzantine() }
 
@@ -252,7 +252,7 @@ func (p *Protocol) Defaults() []int64 {
 	return values
 }
 
-// Algorithm is what a host needs to run an engine. Only package registry and tests import
+// Algorithm is what a host needs to run an engine. Only package catalog and tests import
 // engines.
 type Algorithm struct {
 	Protocol *Protocol

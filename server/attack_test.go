@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"bufio"
@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 	"parley/server/relay/bot"
 )
 

@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"bytes"
@@ -17,8 +17,8 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/server/relay/bot"
 	"parley/server/site"
 )

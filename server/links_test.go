@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"encoding/json"
@@ -13,21 +13,21 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/registry"
-	"parley/consensus/replay/rerun"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
 	"parley/server/site"
 )
 
 // linkServer is what the server answers, with its links in a folder.
-func linkServer(t *testing.T, dir string, o *serveOptions) *httptest.Server {
+func linkServer(t *testing.T, dir string, o *Config) *httptest.Server {
 	t.Helper()
 	pages, err := site.Embedded()
 	if err != nil {
 		t.Skip(err)
 	}
-	o.dataDir = dir
+	o.DataDir = dir
 	short, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
@@ -37,8 +37,8 @@ func linkServer(t *testing.T, dir string, o *serveOptions) *httptest.Server {
 	return s
 }
 
-func defaults() *serveOptions {
-	var o serveOptions
+func defaults() *Config {
+	var o Config
 	newServeFlags(&o)
 	return &o
 }
@@ -69,7 +69,7 @@ func TestShortLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	config, err := registry.Config(script.Setup)
+	config, err := catalog.Config(script.Setup)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -213,9 +213,9 @@ func TestCard(t *testing.T) {
 // figure, unless the address names other parts.
 func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	aboutLogs := regexp.MustCompile(`(?m) mark .*\b(logs?|entry|entries|slots?)\b`)
-	for _, e := range library.All() {
-		_, script, _ := library.Find(e.Name)
-		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(library.DefaultView(e.Name), "logs") {
+	for _, e := range scenarios.All() {
+		_, script, _ := scenarios.Find(e.Name)
+		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(scenarios.DefaultView(e.Name), "logs") {
 			t.Errorf("a figure of %s does not show the logs", e.Name)
 		}
 	}

@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"context"
@@ -6,11 +6,11 @@ import (
 	"log/slog"
 	"time"
 
-	"parley/server/visitor"
+	"parley/server/internal/visitor"
 )
 
-// newLog returns the log of the server. The format is text or json.
-func newLog(w io.Writer, format string, level slog.Level) *slog.Logger {
+// NewLog returns the log of the server. The format is text or json.
+func NewLog(w io.Writer, format string, level slog.Level) *slog.Logger {
 	options := &slog.HandlerOptions{Level: level}
 	var h slog.Handler = slog.NewTextHandler(w, options)
 	if format == "json" {

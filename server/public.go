@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"log/slog"
@@ -11,8 +11,8 @@ import (
 
 	"github.com/felixge/httpsnoop"
 
-	"parley/server/answer"
-	"parley/server/visitor"
+	"parley/server/internal/answer"
+	"parley/server/internal/visitor"
 )
 
 // httpConnectionBytes is roughly how much memory a connection takes while its request is incomplete.
@@ -22,19 +22,19 @@ const httpConnectionBytes = 128 << 10
 const httpConnectionsMax = 5000
 
 // newPublicServer returns an HTTP server with the limits for each visitor.
-func (o *serveOptions) newPublicServer(h http.Handler, log *slog.Logger) *http.Server {
-	perVisitor := o.relayLimits.ConnsPerVisitor * 3 / 2                             // a page loads over several connections, and then keeps one socket
-	affordable := int(min(o.memoryBytes/8/httpConnectionBytes, httpConnectionsMax)) // within an eighth of the memory
-	connections := &visitor.Connections{PerVisitorMax: perVisitor, TotalMax: max(affordable, 2*perVisitor), Rate: o.newRequestLimit()}
-	if o.localOnly {
-		h = o.refuseOtherHosts(h)
+func (c *Config) newPublicServer(h http.Handler, log *slog.Logger) *http.Server {
+	perVisitor := c.RelayLimits.ConnsPerVisitor * 3 / 2                             // a page loads over several connections, and then keeps one socket
+	affordable := int(min(c.MemoryBytes/8/httpConnectionBytes, httpConnectionsMax)) // within an eighth of the memory
+	connections := &visitor.Connections{PerVisitorMax: perVisitor, TotalMax: max(affordable, 2*perVisitor), Rate: c.newRequestLimit()}
+	if c.LocalOnly {
+		h = c.refuseOtherHosts(h)
 	}
-	h = o.siteAddress().WithHSTS(o.limitRequests(refuseImpossibleHosts(h)))
-	if o.behindProxy {
-		return newServer(o.limitProxiedConnections(h, connections), log)
+	h = c.siteAddress().WithHSTS(c.limitRequests(refuseImpossibleHosts(h)))
+	if c.BehindProxy {
+		return newServer(c.limitProxiedConnections(h, connections), log)
 	}
 	s := newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !connections.MayKeepAlive(o.visitorOf(r)) {
+		if !connections.MayKeepAlive(c.visitorOf(r)) {
 			w.Header().Set("Connection", "close")
 		}
 		h.ServeHTTP(w, r)
@@ -60,8 +60,8 @@ func refuseImpossibleHosts(next http.Handler) http.Handler {
 
 // refuseOtherHosts returns a handler that answers only requests for an IP address, localhost or the host of -addr. Another
 // site can point its own name at this machine, and then the browser lets it use this server (DNS rebinding).
-func (o *serveOptions) refuseOtherHosts(next http.Handler) http.Handler {
-	ownHost, _, _ := net.SplitHostPort(o.addr)
+func (c *Config) refuseOtherHosts(next http.Handler) http.Handler {
+	ownHost, _, _ := net.SplitHostPort(c.Addr)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := (&url.URL{Host: r.Host}).Hostname()
 		if net.ParseIP(host) == nil && host != "localhost" && !strings.EqualFold(host, ownHost) {
@@ -74,9 +74,9 @@ func (o *serveOptions) refuseOtherHosts(next http.Handler) http.Handler {
 
 // limitProxiedConnections counts a connection of the proxy against the limit of a visitor, for as long as the connection
 // carries a request of that visitor.
-func (o *serveOptions) limitProxiedConnections(next http.Handler, connections *visitor.Connections) http.Handler {
+func (c *Config) limitProxiedConnections(next http.Handler, connections *visitor.Connections) http.Handler {
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
-		client := o.visitorOf(r)
+		client := c.visitorOf(r)
 		if !connections.Enter(client) {
 			closeAfterAnswer(w)
 			return &answer.Refusal{
@@ -102,16 +102,16 @@ const (
 	addressBytesPerRequest = 512
 )
 
-func (o *serveOptions) newRequestLimit() *visitor.Limit {
-	return &visitor.Limit{Burst: o.requestRate * requestBurstSeconds, Every: time.Second / time.Duration(o.requestRate)}
+func (c *Config) newRequestLimit() *visitor.Limit {
+	return &visitor.Limit{Burst: c.RequestRate * requestBurstSeconds, Every: time.Second / time.Duration(c.RequestRate)}
 }
 
 // limitRequests returns a handler that limits how often and how much each visitor fetches. A request beyond the rate
 // waits, and is refused if the wait would be long.
-func (o *serveOptions) limitRequests(next http.Handler) http.Handler {
-	rate := o.newRequestLimit()
+func (c *Config) limitRequests(next http.Handler) http.Handler {
+	rate := c.newRequestLimit()
 	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
-		client := o.visitorOf(r)
+		client := c.visitorOf(r)
 		if debt := rate.Spend(client, 0); debt > requestWaitMax {
 			time.Sleep(time.Second) // slows down a client that retries at once
 			closeAfterAnswer(w)

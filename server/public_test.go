@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"context"
@@ -22,7 +22,7 @@ import (
 )
 
 // servePublic serves a handler with the limits for visitors, and returns its URL.
-func servePublic(t *testing.T, o *serveOptions, h http.Handler) string {
+func servePublic(t *testing.T, o *Config, h http.Handler) string {
 	s := httptest.NewUnstartedServer(nil)
 	s.Config = o.newPublicServer(h, slog.New(slog.DiscardHandler))
 	s.Start()
@@ -49,7 +49,7 @@ func fetchFrom(t *testing.T, url, visitor string, headers ...string) (*http.Resp
 // Behind a proxy, a visitor has no more unfinished requests than they could have connections.
 func TestConnectionsBehindAProxy(t *testing.T) {
 	o := defaults()
-	o.behindProxy, o.relayLimits.ConnsPerVisitor = true, 2
+	o.BehindProxy, o.RelayLimits.ConnsPerVisitor = true, 2
 	begun, end := make(chan bool), make(chan bool)
 	url := servePublic(t, o, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/slow" {
@@ -99,7 +99,7 @@ func TestAClassJoinsAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := defaults()
-	o.memoryBytes, o.relayLimits = memoryLimit<<20, o.relayLimits.FitToMemory(memoryLimit<<20)
+	o.MemoryBytes, o.RelayLimits = memoryLimit<<20, o.RelayLimits.FitToMemory(memoryLimit<<20)
 	rooms, roomPages, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"context"
@@ -13,68 +13,63 @@ import (
 	"strings"
 	"time"
 
-	"parley/server/datadir"
+	"parley/server/internal/datadir"
+	"parley/server/internal/visitor"
 	"parley/server/links"
 	"parley/server/links/filestore"
 	"parley/server/relay"
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 	"parley/server/site"
-	"parley/server/visitor"
 )
 
-func (o *serveOptions) run(ctx context.Context, inv *invocation) error {
-	if err := setFromEnvironment(inv.flags); err != nil {
-		return wrongUsage(err)
-	}
-	return o.serve(ctx, newLog(inv.stderr, o.logFormat, o.logLevel), inv.stdout)
-}
-
-// serve answers requests until ctx ends. It prints the address of the site to stdout when it is ready.
-func (o *serveOptions) serve(ctx context.Context, log *slog.Logger, stdout io.Writer) error {
+// Serve answers requests until ctx ends. It prints the address of the site to stdout when it is ready.
+func (c *Config) Serve(ctx context.Context, log *slog.Logger, stdout io.Writer) error {
 	pages, err := site.Embedded()
 	if err != nil {
 		return err
 	}
-	pages = pages.WithOrigin(o.siteURL)
-	files, err := o.withLessons(ctx, pages, stdout)
-	if err != nil {
-		return err
+	pages = pages.WithOrigin(c.SiteURL)
+	var files http.Handler = pages
+	if c.WrapSite != nil {
+		if files, err = c.WrapSite(pages); err != nil {
+			return err
+		}
 	}
-	if o.dataDir != "" {
-		unlock, err := datadir.Lock(o.dataDir)
+	if c.DataDir != "" {
+		unlock, err := datadir.Lock(c.DataDir)
 		if err != nil {
 			return err
 		}
 		defer unlock()
 	}
-	listener, err := listenAt(o.addr, "-addr")
+	listener, err := listenAt(c.Addr, "-addr")
 	if err != nil {
 		return err
 	}
 	defer listener.Close()
-	shortLinks, err := o.openLinks(pages, log)
+	shortLinks, err := c.openLinks(pages, log)
 	if err != nil {
 		return err
 	}
-	rooms, roomPages, err := o.openRooms(pages, func() []string { return urlsForOtherDevices(listener) }, log)
+	rooms, roomPages, err := c.openRooms(pages, func() []string { return urlsForOtherDevices(listener) }, log)
 	if err != nil {
 		return err
 	}
 	metrics := newMetricsHandler(rooms.WriteMetrics, log)
-	parts := append(o.extraParts, shortLinks, rooms, roomPages)
-	if strings.HasPrefix(o.metricsAddr, "/") {
-		parts = append(parts, site.Route{Pattern: "GET " + o.metricsAddr, Handler: metrics})
-	} else if o.metricsAddr != "" {
-		metricsListener, err := serveMetricsAt(o.metricsAddr, metrics, log)
+	parts := append(c.ExtraParts, shortLinks, rooms, roomPages)
+	if strings.HasPrefix(c.MetricsAddr, "/") {
+		parts = append(parts, site.Route{Pattern: "GET " + c.MetricsAddr, Handler: metrics})
+	} else if c.MetricsAddr != "" {
+		metricsListener, err := serveMetricsAt(c.MetricsAddr, metrics, log)
 		if err != nil {
 			return err
 		}
 		defer metricsListener.Close()
 	}
-	undoTuning := tuneRuntime(o.memoryBytes)
+	undoTuning := tuneRuntime(c.MemoryBytes)
 	defer undoTuning()
-	o.printAddresses(stdout, listener)
-	server := o.newPublicServer(metrics.instrument(site.Handler(files, parts...)), log)
+	c.printAddresses(stdout, listener)
+	server := c.newPublicServer(metrics.instrument(site.Handler(files, parts...)), log)
 	return serveUntilDone(ctx, listener, server, log, rooms.Stop)
 }
 
@@ -91,9 +86,9 @@ func serveMetricsAt(address string, metrics http.Handler, log *slog.Logger) (net
 }
 
 // printAddresses prints where this machine and other devices find the site.
-func (o *serveOptions) printAddresses(stdout io.Writer, listener net.Listener) {
-	if url := localURL(o.addr, listener); o.printURL != nil {
-		o.printURL(url)
+func (c *Config) printAddresses(stdout io.Writer, listener net.Listener) {
+	if url := localURL(c.Addr, listener); c.PrintURL != nil {
+		c.PrintURL(url)
 	} else {
 		fmt.Fprintf(stdout, "Parley is at %s/ (Ctrl-C stops it)\n", url)
 	}
@@ -117,16 +112,16 @@ func tuneRuntime(memoryBytes int64) (undo func()) {
 }
 
 // openLinks returns the handler of short links. Without a data folder no links are stored.
-func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
-	limiter := newWorkLimiter(o.visitorOf)
+func (c *Config) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
+	limiter := newWorkLimiter(c.visitorOf)
 	config := links.Config{
 		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: site.Content, Gzip: site.Gzip,
-		Address: o.siteAddress(), ClientOf: o.visitorOf, CreateLimit: &o.newLinkLimit,
-		LongWork: limiter.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), o.memoryBytes)), ShortWork: limiter.withSlots(1),
+		Address: c.siteAddress(), ClientOf: c.visitorOf, CreateLimit: &visitor.Limit{Burst: 20, Every: 30 * time.Second},
+		LongWork: limiter.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), c.MemoryBytes)), ShortWork: limiter.withSlots(1),
 		OnError: func(err error) { log.Error("a request failed", "error", err) },
 	}
-	if o.dataDir != "" {
-		if config.Store, err = filestore.Open(o.dataDir, o.linkSpaceBytes, log); err != nil {
+	if c.DataDir != "" {
+		if config.Store, err = filestore.Open(c.DataDir, c.LinkSpaceBytes, log); err != nil {
 			return nil, fmt.Errorf("open the short links: %w", err)
 		}
 	}
@@ -134,27 +129,27 @@ func (o *serveOptions) openLinks(pages *site.Site, log *slog.Logger) (h *links.H
 }
 
 // openRooms starts the relay, and returns it with the handler of its pages. Without a data folder, rooms are in memory.
-func (o *serveOptions) openRooms(
+func (c *Config) openRooms(
 	pages *site.Site, siteURLs func() []string, log *slog.Logger,
 ) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
 	relayConfig := relay.Config{
-		Store: new(relay.Memory), Limits: o.relayLimits, Origins: o.origins, ClientAddress: o.visitorOf, Log: log,
+		Store: new(relay.Memory), Limits: c.RelayLimits, Origins: c.Origins, ClientAddress: c.visitorOf, Log: log,
 	}
-	if o.siteURL != "" { // behind a proxy, the host of a request may differ from the site's origin
-		relayConfig.Origins = append(relayConfig.Origins, o.siteURL)
+	if c.SiteURL != "" { // behind a proxy, the host of a request may differ from the site's origin
+		relayConfig.Origins = append(relayConfig.Origins, c.SiteURL)
 	}
-	if o.dataDir == "" {
+	if c.DataDir == "" {
 		log.Warn("live rooms are only in memory and end with the server. Use -data to keep them")
-	} else if relayConfig.Store, err = datadir.OpenPairs(filepath.Join(o.dataDir, "rooms"), log); err != nil {
+	} else if relayConfig.Store, err = datadir.OpenPairs(filepath.Join(c.DataDir, "rooms"), log); err != nil {
 		return nil, nil, fmt.Errorf("open the rooms: %w", err)
 	}
 	if rooms, err = relay.New(relayConfig); err != nil {
 		return nil, nil, err
 	}
 	httpConfig := roomhttp.Config{
-		Rooms: rooms, Persistent: o.dataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
-		Address: o.siteAddress(), Client: o.visitorOf, CreateKey: o.createKey,
-		CreateLimit: &visitor.Limit{Burst: o.relayLimits.RoomsPerVisitor, Every: 30 * time.Second},
+		Rooms: rooms, Persistent: c.DataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
+		Address: c.siteAddress(), Client: c.visitorOf, CreateKey: c.CreateKey,
+		CreateLimit: &visitor.Limit{Burst: c.RelayLimits.RoomsPerVisitor, Every: 30 * time.Second},
 		GuessLimit:  &visitor.Limit{Burst: 100, Every: 10 * time.Second},
 	}
 	h, err = roomhttp.New(httpConfig)

@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"bufio"
@@ -124,7 +124,7 @@ func TestStrict(t *testing.T) {
 		{false, "https://parley.example", "", true}, {false, "http://parley.example", "https", false},
 	} {
 		o := defaults()
-		o.behindProxy, o.siteURL = c.behindProxy, c.url
+		o.BehindProxy, o.SiteURL = c.behindProxy, c.url
 		w, _ := fetchFrom(t, servePublic(t, o, http.NotFoundHandler()), "192.0.2.1", "X-Forwarded-Proto", c.proto)
 		if got := w.Header.Get("Strict-Transport-Security"); (got != "") != c.strict {
 			t.Errorf("%+v: Strict-Transport-Security %q", c, got)

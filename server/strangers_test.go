@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"context"
@@ -12,10 +12,10 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -50,7 +50,7 @@ func (s *stranger) joins(ctx context.Context, at bot.Config) {
 	s.ws = ws
 	s.room = &at
 	h := &hosting.Hello{Room: at.Room, Token: at.Token, Name: "Stranger", Instance: s.random.Uint64()}
-	for _, a := range registry.TabAlgorithms() {
+	for _, a := range catalog.TabAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	s.tell(h)
@@ -145,7 +145,7 @@ func (s *stranger) command() frame.Frame {
 // script returns a script for a large and busy room.
 func (s *stranger) script() string {
 	b := fmt.Sprintf("engine %s\nnodes %d\nclients %d\nseed %d\npace %d/s\nlatency %dms jitter %dms\n",
-		pick(s.random, registry.TabAlgorithms()...).Algorithm.Name, 1+s.random.IntN(9), s.random.IntN(9), s.random.Uint32(), pick(s.random, 1, 100, 10_000), s.random.IntN(2000), s.random.IntN(60_000))
+		pick(s.random, catalog.TabAlgorithms()...).Algorithm.Name, 1+s.random.IntN(9), s.random.IntN(9), s.random.Uint32(), pick(s.random, 1, 100, 10_000), s.random.IntN(2000), s.random.IntN(60_000))
 	for range pick(s.random, 0, 10, 300) {
 		b += fmt.Sprintf("at %dms crash n1\n", s.random.IntN(10_000))
 	}

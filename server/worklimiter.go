@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"context"
@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"parley/server/internal/visitor"
 	"parley/server/links"
-	"parley/server/visitor"
 )
 
 // workLimiter limits the requests that need much processor time: how many run at once, and for how long those of one

@@ -1,4 +1,4 @@
-package main
+package server
 
 import (
 	"math"
@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/server/visitor"
+	"parley/server/internal/visitor"
 )
 
 func requestFrom(address string) *http.Request { return &http.Request{RemoteAddr: address + ":1234"} }

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // The invariants of a Blocks, by their IDs in Protocol.Invariants.

@@ -5,7 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // Four nodes decide blocks. A quorum is three of them.

@@ -7,7 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // The words of these stories: what a node notes.

@@ -1,5 +1,5 @@
 // Package check checks the invariants of a run while it happens. A [Checker] checks Raft, a
-// [Slots] checks Paxos, a [Blocks] checks Tendermint, and a [Copies] checks package copying. They only read
+// [Slots] checks Paxos, a [Blocks] checks Tendermint, and a [Copies] checks package primarybackup. They only read
 // the events of a trace and never call an engine. So they work in a World, on a recording and on a trace from another
 // system. A node "notes" a change when its engine reports it as a consensus.Note, which becomes an event of the trace.
 //
@@ -11,7 +11,7 @@
 //	hash.go    hashes of their states, for package explore
 //	vector.go  lists that are cheap to copy
 //
-// Two subpackages check that the answers to clients are linearizable: package answers during a run, and package
+// Two subpackages check that the answers to clients are linearizable: package linearizability during a run, and package
 // linear after it.
 package check
 
@@ -20,7 +20,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // The invariants of a Checker, by their IDs in Protocol.Invariants: Raft's safety properties

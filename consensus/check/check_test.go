@@ -7,7 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 
 	"pgregory.net/rapid"
 )

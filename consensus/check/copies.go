@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // The invariants of a Copies, by their IDs in Protocol.Invariants: what people expect of a

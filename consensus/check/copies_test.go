@@ -6,7 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // Three nodes copy the writes of C1, whose number as a node is 128. Request i is at index i.

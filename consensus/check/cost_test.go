@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // Four nodes lock one block in 2000 rounds, and then rightly prevote for another one in 2000 more. To search all votes

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // course is a course of events with the violations that it causes, see describe.

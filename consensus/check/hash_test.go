@@ -6,7 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/paxos"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 type summer interface {

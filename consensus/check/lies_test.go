@@ -8,7 +8,7 @@ import (
 	"parley/consensus/check"
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // lies are what the node of a hostile tab can note: each is well-formed and goes on for as

@@ -5,7 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // protocol is as much of Raft's as a Checker reads. The invariants stand in an order of

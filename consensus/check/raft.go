@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // setRole handles a new role of a node, and checks the election if the node becomes a leader.

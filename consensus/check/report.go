@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // ReportsMax is the largest number of violations that a Checker or a Slots reports. One mistake can cause many.

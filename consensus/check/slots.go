@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // The invariants of a Slots, by their IDs in Protocol.Invariants: the safety properties of

@@ -12,9 +12,9 @@ import (
 	"parley/consensus/check"
 	"parley/consensus/machine/kv"
 	"parley/consensus/paxos"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // c1 is a client; ballot is a ballot of a round and a node.

@@ -10,9 +10,9 @@ import (
 	"parley/consensus/check"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // storm makes a run of a small Raft cluster with many faults: nodes crash, restart, time
@@ -156,7 +156,7 @@ func TestEachRuleProtectsItsInvariant(t *testing.T) {
 		if !rule.Switchable || rule.Protects == "" || rule.Protects == "raft.linearizability" {
 			continue
 		}
-		if rule.Operation != "" || rule.ID == "raft.keep-vote" { // storms have no operator and little luck; see package search
+		if rule.Operation != "" || rule.ID == "raft.keep-vote" { // storms have no operator and little luck; see package fuzz
 			continue
 		}
 		const seeds = 3000

@@ -17,7 +17,7 @@
 //     also implement consensus.Timed; see Leases. If clients get locks or leases,
 //     MachineInfo.Service describes the outside service at which they use them. A command that visits
 //     many rows counts them with AnswerBuffer.AddWork.
-//  4. Add its Type to the end of the list in registry/machines.go. The tests of package registry then run
+//  4. Add its Type to the end of the list in registry/machines.go. The tests of package catalog then run
 //     it under faults. Package machinetest helps to test its answers.
 //  5. Translate its sentences in web/texts/zh.txt. "go test ./web/texts" prints the lines
 //     to add.

@@ -1,6 +1,6 @@
 package machine
 
-import "parley/consensus/wire"
+import "parley/internal/wire"
 
 // Save appends the state of a machine to b. The state is in the exported fields of the struct that m points to.
 func Save(b []byte, m any) []byte {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"parley/consensus/wire"
+	"parley/internal/wire"
 )
 
 // Table holds a value for each key, in ascending order of the keys. The zero value is empty.

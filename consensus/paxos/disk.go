@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"parley/consensus"
-	"parley/consensus/record"
+	"parley/internal/record"
 )
 
 // Disk is the persistent state of a node: what an acceptor needs to keep its promises after

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/record"
+	"parley/internal/record"
 )
 
 func someDisks() []Disk {

@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // commonState returns the part of Inspect that is the same in both algorithms.

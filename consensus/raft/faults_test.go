@@ -10,8 +10,8 @@ import (
 	"parley/consensus/check/linear"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // faults makes a short run from a seed: two to seven servers and three busy clients. The

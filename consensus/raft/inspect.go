@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // Inspect returns the state that the page and the tests see.

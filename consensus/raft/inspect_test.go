@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // fieldsText returns fields as people read them, with a line for each group.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // outcomeOf returns why a server refuses an operation. If it does not, it returns the configuration after the operation.

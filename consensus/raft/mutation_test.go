@@ -175,7 +175,7 @@ func TestEachRuleProtectsItsInvariant(t *testing.T) {
 	}
 }
 
-// The library has the courses for the rules of mechanism_rules.go; package search tests them.
+// The library has the courses for the rules of mechanism_rules.go; package fuzz tests them.
 func TestEachProtectingSwitchHasItsCourse(t *testing.T) {
 	for _, r := range basicRules {
 		found := false

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // The operations, as positions in Protocol.Operations. Those up to opAddWitness add a member. Those up to opRemove

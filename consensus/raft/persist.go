@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/record"
+	"parley/internal/record"
 )
 
 // Disk is the persistent state of a server (Figure 2). With it a server can crash at any

@@ -2,7 +2,7 @@ package raft
 
 import (
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // progress is a leader's view of one follower.

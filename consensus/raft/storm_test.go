@@ -9,8 +9,8 @@ import (
 	"parley/consensus/check/linear"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 const ms = consensus.Millisecond

@@ -12,9 +12,9 @@ import (
 	"parley/consensus/check"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 var update = flag.Bool("update", false, "rewrite the transcripts in testdata")

@@ -6,9 +6,9 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // performer carries out a prepared action. cause is the number of that action, from 1. Events store it in their ID.

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // An action happens after everything else at its time, live and in a recording.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 )
 
 // waitingActionsMax is the largest number of actions that wait for a message at the same time. Each of them

@@ -10,9 +10,9 @@ import (
 	"parley/consensus/machine/kv"
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // loaded is a cluster of five nodes whose clients are always busy.

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // headerBytes is the overhead of a message on the wire: about the headers of Ethernet, IP and TCP.

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // N1 sends N2 two messages of 1,000 bytes on the wire when it starts. The latency is 10 ms.

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // PendingMax is the largest number of commands that wait at a busy client.

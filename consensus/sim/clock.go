@@ -2,7 +2,7 @@ package sim
 
 import (
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // clock is a node's own clock. The zero value shows the World's time.

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // Timers use the clock of their node. If it is too fast, they expire early. After a change of the

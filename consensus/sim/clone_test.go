@@ -11,10 +11,10 @@ import (
 	"parley/consensus/check"
 	"parley/consensus/machine/lock"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 	"parley/consensus/tendermint"
-	"parley/consensus/trace"
 )
 
 // mischief are actions that reach every part of a World. N and M stand for two nodes, and C for a client.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // pendingWrite is a write that is not durable yet. Its bytes are in node.unsynced.

@@ -3,7 +3,7 @@ package sim
 import (
 	"cmp"
 
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // Epoch is the behaviour epoch of the World. Increase it when the same recording gives another

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // eventBuffer is the end of a World's trace: the events that were not drained yet, and the number and

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
 )
 
 var update = flag.Bool("update", false, "write the golden digests anew")

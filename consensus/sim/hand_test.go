@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // hand is a World in which the test plays the engines: it takes each input and returns any effects.

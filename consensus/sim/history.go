@@ -5,9 +5,9 @@ import (
 	"sort"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // Bounds of a History.

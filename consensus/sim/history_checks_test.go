@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 
 	"pgregory.net/rapid"
 )

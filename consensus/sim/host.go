@@ -2,7 +2,7 @@ package sim
 
 import (
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // Work is one input for the engine of one node.

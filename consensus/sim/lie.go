@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // A liar runs its engine like any other node, and the World changes its messages. A changed message still has the liar

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // load is the built-in load. It gives commands to idle clients at an even pace.

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // Lookahead appends to list the work that NextWork will return later, up to time until. That is the next input of each

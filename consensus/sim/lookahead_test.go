@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
 )
 
 // input is a copy of the part of an input that its kind uses.

@@ -8,12 +8,12 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check"
-	"parley/consensus/copying"
 	"parley/consensus/paxos"
+	"parley/consensus/primarybackup"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // glutton makes a run grow. Each of its ways is one that a stranger could use.
@@ -27,7 +27,7 @@ type glutton struct {
 
 func gluttonous(t *testing.T, seed uint64) *glutton {
 	g := &glutton{r: consensus.Rand(seed)}
-	algorithms := []consensus.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod(), copying.Algorithm()}
+	algorithms := []consensus.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod(), primarybackup.Algorithm()}
 	alg := algorithms[seed%uint64(len(algorithms))]
 	s := scenario.Defaults()
 	s.Engine, s.Seed = alg.Protocol.Name, seed

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // link is one direction between two endpoints.

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // A message needs the latency. If a cut stops it, it is lost halfway.

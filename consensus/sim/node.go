@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // A key is an entry of World.queue: something that will happen at a certain time. Its sequence number (seq) identifies it.

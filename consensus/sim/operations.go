@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // prepareNodePause prepares to pause a node's process or to wake it up.

@@ -5,9 +5,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // A message reaches N1 at 10 ms and its timer expires at 15 ms, while N1 is paused until 50 ms.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // prepareClientPause prepares to pause a client or to wake it up.

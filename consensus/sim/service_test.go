@@ -6,9 +6,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine/lock"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // A paused client reads no answer, keeps its patience, and starts nothing new. Then it goes on where

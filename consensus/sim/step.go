@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // never is the time of something that will not happen.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // Bounds of a run; see also HeldMax and package scenario.

@@ -7,7 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine/lock"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 func (n *node) request(client int, seq uint32) {

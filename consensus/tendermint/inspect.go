@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // notedState is the state that the notes of a node have reported so far. Notes use the concepts that all algorithms

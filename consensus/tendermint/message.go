@@ -2,7 +2,7 @@ package tendermint
 
 import (
 	"parley/consensus"
-	"parley/consensus/wire"
+	"parley/internal/wire"
 )
 
 // The kinds of messages. The first three carry one statement of their sender, and have its term.

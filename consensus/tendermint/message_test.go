@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // signed returns a statement of N1 at height 1.

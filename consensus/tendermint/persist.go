@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"parley/consensus"
-	"parley/consensus/record"
+	"parley/internal/record"
 )
 
 // The paper has no restarts. A node that forgot its votes or its lock in a crash would act like a liar. So it writes

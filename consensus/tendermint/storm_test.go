@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
-	"parley/consensus/search"
-	"parley/consensus/trace"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 var eventsWanted = flag.Int("events", 0, "TestStorms runs until it has seen so many events")
@@ -32,7 +32,7 @@ func storm(seed uint64, nodes, liars int) (scenario.Script, consensus.NodeSet) {
 		return consensus.Duration(r.Below(int64(most) >> r.Below(5)))
 	}
 	node := func() consensus.NodeID { return consensus.NodeID(1 + r.Below(int64(nodes))) }
-	machines := registry.Known().Machines
+	machines := catalog.Known().Machines
 	s := scenario.Script{Setup: scenario.Defaults(), Duration: calm + terminates + consensus.Second}
 	s.Setup.Engine, s.Setup.Machine, s.Setup.Seed = "tendermint", machines[r.Below(int64(len(machines)))].Name, seed
 	s.Setup.Nodes, s.Setup.Clients = nodes, 1+int(r.Below(4))
@@ -93,13 +93,13 @@ func storm(seed uint64, nodes, liars int) (scenario.Script, consensus.NodeSet) {
 }
 
 // play runs a script, and passes each event to observe until that returns false. It returns the checker of the answers.
-func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *search.AnswerChecker {
+func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *fuzz.AnswerChecker {
 	t.Helper()
-	w, err := registry.Start(s)
+	w, err := catalog.Start(s)
 	if err != nil {
 		t.Fatal(err)
 	}
-	checker := search.NewAnswerChecker(w)
+	checker := fuzz.NewAnswerChecker(w)
 	for done := false; !done; {
 		done = w.RunUntil(s.Duration, 4096) || w.Full()
 		first, events := w.Drain()
@@ -200,7 +200,7 @@ func TestMoreLiarsAreFoundOut(t *testing.T) {
 }
 
 // Each of these runs stops without a rule, and goes on with it. The search finds such runs too, also for the valid value
-// (search.TestStalls).
+// (fuzz.TestStalls).
 func TestProgressNeedsItsRules(t *testing.T) {
 	for rule, script := range map[string]string{
 		// N1 shows its block to N2 and N3 only, and then falls silent. N4 never gets the block, and is needed from now on.
@@ -209,7 +209,7 @@ func TestProgressNeedsItsRules(t *testing.T) {
 		"tendermint.growing-timeouts": "latency 200ms\nat 0s request c1 via n2: set x 1\nat 0s request c1 via n2: set x 2",
 	} {
 		for _, off := range []string{"", "off " + rule + "\n"} {
-			s, err := scenario.ParseFor("engine tendermint\nnodes 4\nclients 2\njitter 0s patience 2s\nfor 8s\n"+off+script, registry.Known())
+			s, err := scenario.ParseFor("engine tendermint\nnodes 4\nclients 2\njitter 0s patience 2s\nfor 8s\n"+off+script, catalog.Known())
 			if err != nil {
 				t.Fatal(err)
 			}

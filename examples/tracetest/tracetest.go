@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/foreign"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/trace"
+	"parley/consensus/lab/logimport"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // Run is a trace after Parley has read it.
@@ -28,7 +28,7 @@ func Read(t *testing.T, file []byte) *Run {
 	run := &Run{File: file, CountByKind: map[trace.Kind]int{}, Violations: map[string][]string{}}
 	var protocol consensus.Protocol
 	var err error
-	run.Source, err = foreign.Read(bytes.NewReader(file), foreign.Options{}, func(f frame.Frame) {
+	run.Source, err = logimport.Read(bytes.NewReader(file), logimport.Options{}, func(f frame.Frame) {
 		switch f := f.(type) {
 		case frame.Opened:
 			protocol, run.FinalState = f.Protocol, trace.NewState(f.Setup.Nodes, 0)

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"net/http"
 
-	"parley/consensus/phrase"
-	"parley/server/answer"
-	"parley/server/offline"
-	"parley/server/poster"
+	"parley/internal/phrase"
+	"parley/server/internal/answer"
+	"parley/server/picture/offline"
+	"parley/server/picture/poster"
 )
 
 // The widths of the two pictures of a figure, in CSS pixels.

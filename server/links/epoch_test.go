@@ -3,10 +3,10 @@ package links
 import (
 	"testing"
 
-	"parley/consensus/registry/registrytest"
+	"parley/consensus/catalog/catalogtest"
 )
 
-func init() { registrytest.KeepEarlierRaft() }
+func init() { catalogtest.KeepEarlierRaft() }
 
 // The picture of a short link shows the run of the link's own epoch.
 func TestThePictureOfAnEarlierEpoch(t *testing.T) {
@@ -27,7 +27,7 @@ func TestThePictureOfAnEarlierEpoch(t *testing.T) {
 		}
 		return string(png)
 	}
-	if picture(registrytest.EarlierEngine) == picture("") {
+	if picture(catalogtest.EarlierEngine) == picture("") {
 		t.Error("the picture shows the run of the present engine")
 	}
 }

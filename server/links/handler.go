@@ -10,12 +10,12 @@ import (
 	"sync"
 	"time"
 
-	"parley/consensus/phrase"
-	"parley/server/answer"
-	"parley/server/limit"
-	"parley/server/offline"
-	"parley/server/poster"
-	"parley/server/visitor"
+	"parley/internal/phrase"
+	"parley/server/internal/answer"
+	"parley/server/internal/limit"
+	"parley/server/internal/visitor"
+	"parley/server/picture/offline"
+	"parley/server/picture/poster"
 )
 
 // Config configures a Handler.

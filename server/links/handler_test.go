@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/server/visitor"
+	"parley/server/internal/visitor"
 )
 
 // TestKeepAndShow makes a link and fetches each of its forms.

@@ -12,9 +12,9 @@ import (
 	"sync"
 	"testing"
 
-	"parley/server/answer"
-	"parley/server/poster"
-	"parley/server/visitor"
+	"parley/server/internal/answer"
+	"parley/server/internal/visitor"
+	"parley/server/picture/poster"
 )
 
 // memory is a Store for tests.

@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus/phrase"
-	"parley/consensus/replay"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
-	"parley/server/poster"
-	"parley/web/snippet"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+	"parley/internal/phrase"
+	"parley/server/picture/poster"
+	"parley/web/render/snippet"
 )
 
 // Look holds the URL parameters that choose how a run is shown: those of a figure, and the width of its picture.
@@ -118,7 +118,7 @@ func (l Look) WithLinkDefaults(a replay.Address) Look {
 
 // WithScenarioView returns the look with an empty View set to the parts that the run's scenario needs.
 func (l Look) WithScenarioView(run *Run) Look {
-	l.View = cmp.Or(l.View, library.DefaultView(run.scenarioName()))
+	l.View = cmp.Or(l.View, scenarios.DefaultView(run.scenarioName()))
 	return l
 }
 

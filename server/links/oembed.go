@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus/phrase"
-	"parley/consensus/replay"
-	"parley/server/answer"
-	"parley/server/poster"
+	"parley/consensus/sim/replay"
+	"parley/internal/phrase"
+	"parley/server/internal/answer"
+	"parley/server/picture/poster"
 )
 
 // The sizes of an embedded figure in CSS pixels. Its height is what its parts need, unless the request asks for less.

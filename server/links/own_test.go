@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // A server does not have the file of an own engine. Its link still has a page and pictures, but no figure.

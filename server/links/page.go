@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/server/answer"
-	"parley/server/raster"
+	"parley/server/internal/answer"
+	"parley/server/picture/raster"
 )
 
 var (

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"parley/consensus/phrase"
-	"parley/server/answer"
-	"parley/server/poster"
+	"parley/internal/phrase"
+	"parley/server/internal/answer"
+	"parley/server/picture/poster"
 )
 
 // pictureTypes are the media types of pictures, by their extension.

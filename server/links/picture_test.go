@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/web/snippet"
+	"parley/web/render/snippet"
 )
 
 // No picture is drawn of a run that this engine would play differently.

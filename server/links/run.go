@@ -9,14 +9,14 @@ import (
 	"sync"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
-	"parley/server/answer"
-	"parley/server/poster"
-	"parley/server/raster"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+	"parley/internal/phrase"
+	"parley/server/internal/answer"
+	"parley/server/picture/poster"
+	"parley/server/picture/raster"
 	"parley/web/texts"
 )
 
@@ -66,11 +66,11 @@ func Read(text string) (Run, error) {
 	if err != nil {
 		return Run{}, err
 	}
-	algorithm, err := registry.Algorithm(rec.Script.Setup.Engine)
+	algorithm, err := catalog.Algorithm(rec.Script.Setup.Engine)
 	if err != nil {
 		return Run{}, err
 	}
-	hasSameEpoch := registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	hasSameEpoch := catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
 	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, algorithm.Protocol))
 	return Run{
 		Title: title, Description: describeRun(&rec, algorithm.Protocol), Engine: algorithm.Protocol.Name, Link: link,
@@ -82,7 +82,7 @@ func Read(text string) (Run, error) {
 // FindScenario returns a scenario that comes with Parley, and whether there is one with this name.
 func FindScenario(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
-	entry, _, ok := library.Find(name)
+	entry, _, ok := scenarios.Find(name)
 	// The library ignores the suffix of some names, so also check that the link gives back the same name.
 	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name {
 		return Run{}, false
@@ -110,7 +110,7 @@ var scenarioScripts sync.Map
 func scenarioScript(name string) scenario.Script {
 	script, found := scenarioScripts.Load(name)
 	if !found {
-		script, _ = library.Script(name, registry.Known())
+		script, _ = scenarios.Script(name, catalog.Known())
 		scenarioScripts.Store(name, script)
 	}
 	return script.(scenario.Script)
@@ -126,7 +126,7 @@ func readRecording(text string) (rec replay.Recording, link string, err error) {
 
 // readRecordingText reads the text of a recording, and makes its link.
 func readRecordingText(text string) (rec replay.Recording, link string, err error) {
-	rec, isRecording, err := replay.ReadTextFor(text, registry.Known())
+	rec, isRecording, err := replay.ReadTextFor(text, catalog.Known())
 	switch {
 	case err != nil:
 		return rec, "", err
@@ -154,9 +154,9 @@ func readRecordingLink(text string) (rec replay.Recording, link string, err erro
 	if rec, err = replay.ReadLink(a.Code); err != nil {
 		return rec, "", err
 	}
-	registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
 	// The names in a link (engine, rules, options) may not be known here.
-	_, err = scenario.ParseFor(rec.Script.String(), registry.Known())
+	_, err = scenario.ParseFor(rec.Script.String(), catalog.Known())
 	return rec, a.Code, err
 }
 
@@ -204,7 +204,7 @@ func recordingJSON(rec *replay.Recording, title, link string) []byte {
 	}{
 		jsonFormatVersion, title, s.Setup.Engine, rec.Epochs.Engine, rec.Epochs.World, s.Setup.Nodes, s.Setup.Clients,
 		strconv.FormatUint(s.Setup.Seed, 10), len(s.Actions), int64(rec.End), rec.Digest.String(), markers, link,
-		rec.TextFor(registry.Known()),
+		rec.TextFor(catalog.Known()),
 	})
 }
 
@@ -222,7 +222,7 @@ func drawPoster(ctx context.Context, run Run, l Look) ([]byte, error) {
 
 // drawCard draws the picture that chats show for a run. If the run cannot be drawn, the picture has its title.
 func drawCard(ctx context.Context, run Run, look Look) ([]byte, error) {
-	algorithm, err := registry.Algorithm(run.Engine)
+	algorithm, err := catalog.Algorithm(run.Engine)
 	if err != nil {
 		return nil, err
 	}

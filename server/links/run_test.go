@@ -13,27 +13,27 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
-	"parley/server/offline"
-	"parley/server/poster"
-	"parley/web/snippet"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/content/scenarios"
+	"parley/internal/phrase"
+	"parley/server/picture/offline"
+	"parley/server/picture/poster"
+	"parley/web/render/snippet"
 	"parley/web/texts"
 )
 
 // recorded runs a script and returns its recording.
 func recorded(t *testing.T, text string) replay.Recording {
 	t.Helper()
-	s, err := scenario.ParseFor(text, registry.Known())
+	s, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := registry.Config(s.Setup)
+	c, err := catalog.Config(s.Setup)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,7 +190,7 @@ func TestReadRefuses(t *testing.T) {
 
 // Each scenario that comes with Parley has an address and a moment for its picture.
 func TestNamed(t *testing.T) {
-	for _, e := range library.All() {
+	for _, e := range scenarios.All() {
 		run, ok := FindScenario(e.Name)
 		if !ok || run.Title != e.Title || run.Description != e.Summary || run.Engine != e.Engine || run.Link != "s="+e.Name || !json.Valid(run.JSON()) {
 			t.Errorf("%s: %+v, %t", e.Name, run, ok)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"parley/server/answer"
-	"parley/server/limit"
+	"parley/server/internal/answer"
+	"parley/server/internal/limit"
 )
 
 // An answer stays in memory until its visitor has read it, which may take minutes. So the bytes of large answers that

@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 	"time"
 
-	"parley/server/visitor"
+	"parley/server/internal/visitor"
 )
 
 // stalled is a visitor who reads nothing until the test ends.

@@ -23,7 +23,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/server/limit"
+	"parley/server/internal/limit"
 
 	"parley/server/room"
 )

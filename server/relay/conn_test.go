@@ -13,8 +13,8 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/hosting"
-	"parley/server/limit"
+	"parley/internal/hosting"
+	"parley/server/internal/limit"
 	"parley/server/room"
 )
 

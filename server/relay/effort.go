@@ -3,7 +3,7 @@ package relay
 import (
 	"time"
 
-	"parley/server/limit"
+	"parley/server/internal/limit"
 )
 
 // The rooms of one maker work one at a time, in short slices, and share one rate (Limits.EffortPerSecond). The unit is

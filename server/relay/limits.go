@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"parley/server/limit"
+	"parley/server/internal/limit"
 	"parley/server/room"
 )
 

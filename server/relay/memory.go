@@ -3,7 +3,7 @@ package relay
 import (
 	"log/slog"
 
-	"parley/server/limit"
+	"parley/server/internal/limit"
 	"parley/server/room"
 )
 

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"parley/consensus/hosting"
-	"parley/server/limit"
+	"parley/internal/hosting"
+	"parley/server/internal/limit"
 	"parley/server/room"
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 )
 
 // awakeRooms is a relay without goroutines, whose rooms take as much memory as a test says.

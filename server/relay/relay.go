@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"parley/server/limit"
+	"parley/server/internal/limit"
 	"parley/server/room"
 )
 

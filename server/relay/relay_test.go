@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/hosting"
-	"parley/server/roomhttp"
+	"parley/internal/hosting"
+	"parley/server/room/roomhttp"
 )
 
 // TestAPanicEndsOneRoomOnly has a room fail: it is put in order, and no other one notices.

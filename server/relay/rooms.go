@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"runtime/debug"
 
-	"parley/consensus/frame"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/server/internal/limit"
 	"parley/server/room"
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 )
 
 // roomEntry is a room in the list of the relay. Relay.mu guards its fields, but id and Maker never change.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/server/room"
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 )
 
 // TestABadScriptTakesNoRoom checks that a refused script is not counted.

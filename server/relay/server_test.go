@@ -18,7 +18,7 @@ import (
 	"github.com/coder/websocket"
 	"go.uber.org/goleak"
 
-	"parley/consensus/frame"
+	"parley/internal/frame"
 	"parley/server/room"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/server/room"
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 )
 
 // refusedSocketsMax is how many refused sockets may stay open while their clients read the reason. No other limit

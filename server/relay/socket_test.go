@@ -9,8 +9,8 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/hosting"
-	"parley/server/roomhttp"
+	"parley/internal/hosting"
+	"parley/server/room/roomhttp"
 )
 
 // TestWhoIsNotLetIn checks the code for each reason why one does not come in.

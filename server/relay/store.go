@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"sync"
 
-	"parley/server/limit"
+	"parley/server/internal/limit"
 	"parley/server/room"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/hosting"
+	"parley/internal/hosting"
 	"parley/server/room"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"parley/consensus/hosting"
+	"parley/internal/hosting"
 )
 
 // hijacker remembers the connection below a WebSocket, so that the relay can set deadlines on it. Without deadlines,

@@ -10,7 +10,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/hosting"
+	"parley/internal/hosting"
 )
 
 // Pings of WebSocket are answered, but a flood of them ends the connection.

@@ -3,9 +3,9 @@ package room
 import (
 	"slices"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/wire"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/wire"
 )
 
 // An attachment is the state of a connection that a relay keeps while the room is not in memory. Cloudflare's Durable

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/wire"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/wire"
 )
 
 // forget drops the room and restores it from a record, while connections stay open and frames are in flight.

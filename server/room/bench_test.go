@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // BenchmarkWork measures one piece of work in a room of five tabs, from the World and back. That includes the tabs'

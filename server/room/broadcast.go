@@ -1,10 +1,10 @@
 package room
 
 import (
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/phrase"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/phrase"
+	"parley/server/internal/limit"
 )
 
 const (

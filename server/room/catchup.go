@@ -2,8 +2,8 @@ package room
 
 import (
 	"parley/consensus"
-	"parley/consensus/hosting"
 	"parley/consensus/sim"
+	"parley/internal/hosting"
 )
 
 // catchUpBytesMax is how many bytes of inputs a seat keeps for a tab that is behind.

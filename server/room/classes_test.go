@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // TestRandomClasses plays random classes, each of which can be an hour long, without waiting: members join, answer in
@@ -55,7 +55,7 @@ func TestRandomClasses(t *testing.T) {
 
 // raftLessons returns the scripts of all runs of lessons that use Raft, as the tabs of these tests do.
 func raftLessons(t *testing.T) (scripts []string) {
-	files, err := filepath.Glob("../../lessons/*/*.txt")
+	files, err := filepath.Glob("../../content/lessons/*/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func raftLessons(t *testing.T) (scripts []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(string(b), "\nengine raft\n") && filepath.Base(filepath.Dir(name)) != "why" {
+		if strings.Contains(string(b), "\nengine raft\n") {
 			scripts = append(scripts, string(b))
 		}
 	}

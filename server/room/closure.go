@@ -3,7 +3,7 @@ package room
 import (
 	"strings"
 
-	"parley/consensus/hosting"
+	"parley/internal/hosting"
 )
 
 // Close codes of RFC 6455. Package hosting has Parley's own.

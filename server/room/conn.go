@@ -1,9 +1,9 @@
 package room
 
 import (
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/server/internal/limit"
 )
 
 // conn is the connection of one tab.

@@ -1,6 +1,6 @@
 package room
 
-import "parley/consensus/hosting"
+import "parley/internal/hosting"
 
 // NextTickTime returns when Tick has to be called. It returns false if nothing is due.
 func (r *Room) NextTickTime() (RealTime, bool) {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // Ending is how a connection has ended. It decides whether the nodes of the tab crash.

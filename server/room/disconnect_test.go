@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
 	"parley/consensus/sim"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // The others see how a member has left this time. How they left before does not matter.

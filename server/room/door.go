@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // Anybody who has the address of an open room can join it. A locked room lets in only its members and whoever has the

@@ -3,8 +3,8 @@ package room
 import (
 	"testing"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // lockedRoom returns a locked room with its owner and one member.

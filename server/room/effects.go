@@ -2,9 +2,9 @@ package room
 
 import (
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/phrase"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/phrase"
 )
 
 // handleDone handles the effects that a tab has sent for its work, or a part of them.

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // heapInUse returns the bytes of all objects that are alive.

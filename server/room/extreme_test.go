@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/server/scripttest"
+	"parley/internal/frame"
+	"parley/internal/scripttest"
 )
 
 // Whatever script an owner loads, the room does not fail, it can be restored, and its run is that of its recording.

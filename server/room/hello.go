@@ -3,9 +3,9 @@ package room
 import (
 	"slices"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
 	"parley/consensus/sim"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // handleHello lets a tab in, or closes its connection with the reason.

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
 	"parley/consensus/sim"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // stranger is a connection that says whatever a test wants.

@@ -1,8 +1,8 @@
 package room
 
 import (
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // When a computer falls asleep or loses its network, its socket may stay open. So each tab sends a ping every

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 var silence = DefaultLimits().SilenceTimeout // 45 s

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // The relay does not know the content of lessons. An owner's page sends it the time of the lesson's next step, and the

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // The World stands still while the class reads, in each way of asking. Two texts at one moment come one after the other.

@@ -2,9 +2,9 @@ package room
 
 import (
 	"parley/consensus"
-	"parley/consensus/hosting"
-	"parley/consensus/scenario"
-	"parley/server/limit"
+	"parley/consensus/sim/scenario"
+	"parley/internal/hosting"
+	"parley/server/internal/limit"
 )
 
 // RealTime is a time in nanoseconds since a start that the relay chooses. It never goes back.

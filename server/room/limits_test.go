@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/server/internal/limit"
 )
 
 // A guest who closes the tab and comes back again and again does not fill the recording with crashes and restarts.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // A room has one run at a time. When an owner loads another run, all members stay. Each keeps the node with the same

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // ran runs the recording of an earlier run locally, and checks that it equals the run that the room had.

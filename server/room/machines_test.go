@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // Whatever an owner does to the machines, and whenever the relay is killed, the room does not fail and its run is that of its recording.

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/server/internal/limit"
 )
 
 // member is a person in a room. A token identifies them when they come back.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/frame"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/server/internal/limit"
 )
 
 // guest lets somebody join without a node.

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/phrase"
 )
 
 // operation is a change of the run. It waits until all work that was sent ahead is done.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // durable is the part of a room that no restart may change. The lab checks after each call that the room stores

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // quiet returns a room whose nodes the relay runs, with one viewer.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // A room can ask its members what happens next (frame.Questions). The events of the run raise the questions: a

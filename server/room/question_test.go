@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // openQuestion returns the open question of a kind. Its number is 0 if there is none.

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	browser "parley/consensus/hosting/tab"
-	"parley/consensus/registry"
-	"parley/consensus/scenario/library"
-	"parley/consensus/trace"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/trace"
+	"parley/content/scenarios"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	browser "parley/internal/tab"
 
 	"pgregory.net/rapid"
 )
@@ -128,7 +128,7 @@ func (p *page) crash() {
 
 func (p *page) start() {
 	p.queue, p.alarm = nil, 0
-	p.tab = browser.New(p, p.shown, registry.TabAlgorithms())
+	p.tab = browser.New(p, p.shown, catalog.TabAlgorithms())
 	p.tab.Join(frame.Join{Address: "ws://relay", Room: roomID, Token: p.token, Name: "P"})
 }
 
@@ -337,8 +337,8 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 // Every run can become a room: with rules that are off, logs on the disks, any algorithm and machine, a
 // service and paused clients. Its tabs get the run at once and keep their connections.
 func TestEveryScenarioAsARoom(t *testing.T) {
-	for _, e := range library.All() {
-		_, script, _ := library.Find(e.Name)
+	for _, e := range scenarios.All() {
+		_, script, _ := scenarios.Find(e.Name)
 		a := &pages{lab: newLab(t, script, 7)}
 		setup := &a.lab.room.script.Setup
 		for i := range setup.Nodes {

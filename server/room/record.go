@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"parley/consensus"
-	"parley/consensus/frame"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // roomRecord is a room as it is stored, encoded with package gob. It holds no trace: the run is computed again from

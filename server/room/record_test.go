@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // A record holds all of a room: the restored room is stored as the same bytes. A part of a record is refused.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // handleConduct carries out a frame.Conduct: a member's request to change the room. The error is the reason for a refusal.

@@ -7,9 +7,9 @@ import (
 	"sort"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
 )
 
 // ErrTooLarge means that a room cannot be restored within its limits.

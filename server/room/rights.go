@@ -4,9 +4,9 @@ import (
 	"cmp"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // Owners may do everything. An owner has come with the room's key, or was appointed by another owner. The key is in the

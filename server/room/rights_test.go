@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // The owners decide what the others may do: watch, act on their own node, send requests as clients, or everything. Only

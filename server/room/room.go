@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/consensus/frame"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
-	"parley/server/limit"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/server/internal/limit"
 )
 
 // Visitor identifies the address that a connection comes from, and is 0 if the relay does not know it. A class behind one

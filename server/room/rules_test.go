@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // said returns the last refusal of a tab, and forgets all.

@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // run is the current run of a room: one World, its trace, and where its nodes run. An owner can load
@@ -82,7 +82,7 @@ func (h *host) Crash(id consensus.NodeID) {
 
 // newRun makes the run of a script, at its beginning. The error describes what is wrong with the script.
 func (r *Room) newRun(number uint32, script string) (*run, error) {
-	parsed, err := scenario.ParseFor(script, registry.Known())
+	parsed, err := scenario.ParseFor(script, catalog.Known())
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	if parsed.Setup.Engine == scenario.OwnEngine {
 		return nil, errors.New("a live room cannot run an own engine: choose one of Parley's algorithms")
 	}
-	config, err := registry.Config(parsed.Setup)
+	config, err := catalog.Config(parsed.Setup)
 	if err != nil {
 		return nil, err
 	}

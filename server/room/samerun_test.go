@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
 )
 
 // Without any actions, a room of five tabs has the same run as its script has locally. Several tabs work at once.
@@ -21,11 +21,11 @@ func TestARoomOfFiveTabs(t *testing.T) {
 	l.until(30 * Second)
 	l.rest(tabs[0])
 	l.same()
-	s, err := scenario.ParseFor(classScript+"at 1s crash n2\nat 1.5s restart n2\n", registry.Known())
+	s, err := scenario.ParseFor(classScript+"at 1s crash n2\nat 1.5s restart n2\n", catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, _ := registry.Config(s.Setup)
+	c, _ := catalog.Config(s.Setup)
 	w, _ := sim.New(c)
 	if err := w.Schedule(s.Actions); err != nil {
 		t.Fatal(err)

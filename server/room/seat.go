@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 // seat assigns a node to the member whose tab runs it, and tracks the work that was sent to that tab.

@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/phrase"
 )
 
 // tb is what the lab needs of a test.
@@ -328,7 +328,7 @@ func (x *tab) work(w *hosting.Work) {
 
 // newEngine makes the engine for a start.
 func (x *tab) newEngine(w *hosting.Work) consensus.Engine {
-	c, err := registry.Config(scenario.Setup{Engine: x.algorithm, Machine: w.Config.Machine, Nodes: w.Config.Nodes.Len()})
+	c, err := catalog.Config(scenario.Setup{Engine: x.algorithm, Machine: w.Config.Machine, Nodes: w.Config.Nodes.Len()})
 	if err != nil {
 		x.l.t.Fatal(err)
 	}
@@ -471,11 +471,11 @@ func (l *lab) restart(b []byte) {
 // alone runs a recording locally up to a time, and returns its World.
 func (l *lab) alone(script string, until consensus.Time) *sim.World {
 	l.t.Helper()
-	s, err := scenario.ParseFor(script, registry.Known())
+	s, err := scenario.ParseFor(script, catalog.Known())
 	if err != nil {
 		l.t.Fatal(err)
 	}
-	c, err := registry.Config(s.Setup)
+	c, err := catalog.Config(s.Setup)
 	if err != nil {
 		l.t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // A latecomer gets a long trace in pieces, each after the previous one was written. A tab that reconnects gets only

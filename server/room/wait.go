@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/server/limit"
+	"parley/internal/frame"
+	"parley/server/internal/limit"
 )
 
 // When the World waits, everybody in the room waits with it. It waits for tabs that run a node, for members who

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 const lessonScript = "nodes 5\nclients 1\nseed 1\nlatency 10ms jitter 10ms patience 150ms\nat 400ms request c1: set x 1\nat 600ms crash n3\nat 1.3s restart n3\n"

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // The World waits for the start of N1. Other tabs get their starts meanwhile, if these are certain to come.

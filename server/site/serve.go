@@ -14,7 +14,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"parley/server/answer"
+	"parley/server/internal/answer"
 )
 
 // Part is a component of the server that registers its own routes.

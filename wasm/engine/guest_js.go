@@ -7,8 +7,8 @@ import (
 	"syscall/js"
 	"unsafe"
 
-	"parley/consensus/guest"
-	"parley/consensus/scenario"
+	"parley/consensus/plugin"
+	"parley/consensus/sim/scenario"
 )
 
 // browserRuntime runs own engines (engines that a visitor supplies as a file) with the WebAssembly of the browser,
@@ -21,7 +21,7 @@ type browserRuntime struct{}
 func guestsScript() js.Value { return js.Global().Get("parleyGuests") }
 
 // findFile returns the file of an own engine that the page has given to its workers, or nil.
-func findFile(digest uint64) (guest.Runtime, []byte) {
+func findFile(digest uint64) (plugin.Runtime, []byte) {
 	file := guestsScript().Call("file", scenario.FormatFileDigest(digest))
 	if file.IsNull() {
 		return nil, nil
@@ -32,7 +32,7 @@ func findFile(digest uint64) (guest.Runtime, []byte) {
 // lastError returns the last exception that guests.js has caught.
 func lastError() error { return errors.New(guestsScript().Get("error").String()) }
 
-func (browserRuntime) Compile(binary []byte, _ []guest.Import) (guest.Program, error) {
+func (browserRuntime) Compile(binary []byte, _ []plugin.Import) (plugin.Program, error) {
 	module := guestsScript().Call("compile", arrayOf(binary))
 	if module.IsNull() {
 		return nil, lastError()
@@ -42,7 +42,7 @@ func (browserRuntime) Compile(binary []byte, _ []guest.Import) (guest.Program, e
 
 type program struct{ module js.Value }
 
-func (p program) Instantiate(host guest.Host) (guest.Instance, error) {
+func (p program) Instantiate(host plugin.Host) (plugin.Instance, error) {
 	id := int32(guestsScript().Call("instantiate", p.module).Int())
 	if id == 0 {
 		return nil, lastError()
@@ -52,7 +52,7 @@ func (p program) Instantiate(host guest.Host) (guest.Instance, error) {
 
 type instance struct {
 	id   int32 // the number of the instance in guests.js
-	host guest.Host
+	host plugin.Host
 }
 
 // Calls of engines are never nested, so all instances can share these variables.

@@ -13,9 +13,9 @@ import (
 	"runtime"
 	"syscall/js"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting/tab"
-	"parley/consensus/registry"
+	"parley/consensus/catalog"
+	"parley/internal/frame"
+	"parley/internal/tab"
 	"parley/wasm/engine/live"
 )
 
@@ -23,7 +23,7 @@ import (
 const queueSize = 256
 
 func main() {
-	registry.FindFile = findFile
+	catalog.FindFile = findFile
 	defer reportPanic()
 	queue := make(chan func(), queueSize) // One goroutine does all the work.
 	w := live.New(post, func(w *live.Worker) (tab.Platform, error) { return loadRoomScript(w, queue) })

@@ -7,8 +7,8 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
-	"parley/consensus/hosting"
-	"parley/consensus/hosting/tab"
+	"parley/internal/hosting"
+	"parley/internal/tab"
 	"parley/wasm/engine/live"
 )
 

@@ -16,9 +16,9 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 	"parley/wasm/files/maker"
-	"parley/web/draft"
+	"parley/web/render/draft"
 	"parley/web/texts"
 )
 

@@ -13,9 +13,9 @@ import (
 	"unsafe"
 
 	"parley/consensus"
-	"parley/consensus/guest"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
+	"parley/consensus/plugin"
+	"parley/consensus/sim/scenario"
 )
 
 var (
@@ -54,13 +54,13 @@ func onStart(self, nodeCount, seed, diskSize uint32) {
 	disk := readInput(diskSize)
 	machineName := string(readInput(prepareMachineName()))
 	lines := "engine " + algorithm + "\nmachine " + machineName + "\n" + strings.NewReplacer(";", "\n", "_", " ").Replace(setup)
-	config := must(registry.Config(must(scenario.Parse(lines)).Setup))
+	config := must(catalog.Config(must(scenario.Parse(lines)).Setup))
 	nodeID = consensus.NodeID(self)
 	protocol = config.Algorithm.Protocol
 	const firstRaftKind = 1
 	kindOffset = firstRaftKind
 	if protocol.HasSlots {
-		kindOffset = registry.FirstPaxosKind
+		kindOffset = catalog.FirstPaxosKind
 	}
 	engine = config.Algorithm.New(consensus.Config{
 		ID: nodeID, Nodes: consensus.FirstNodes(int(nodeCount)), Seed: consensus.Mix(uint64(seed)),
@@ -172,13 +172,13 @@ func reportState(notes []consensus.Note) {
 func roleOf(r consensus.RoleInfo) uint32 {
 	switch {
 	case r.IsLeader:
-		return guest.Leader
+		return plugin.Leader
 	case r.IsPreVote:
-		return guest.PreCandidate
+		return plugin.PreCandidate
 	case r.CollectsVotes:
-		return guest.Candidate
+		return plugin.Candidate
 	}
-	return guest.Follower
+	return plugin.Follower
 }
 
 // changeLog applies a note to the copy of the log that note_log gets.

@@ -14,9 +14,9 @@ import (
 	"math"
 	"syscall/js"
 
-	"parley/consensus/replay"
-	"parley/consensus/sweep"
-	"parley/web/plot"
+	"parley/consensus/lab/sweep"
+	"parley/consensus/sim/replay"
+	"parley/web/render/plot"
 	"parley/web/texts"
 )
 

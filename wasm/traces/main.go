@@ -15,14 +15,14 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
-	"parley/consensus/foreign"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
+	"parley/consensus/lab/logimport"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 func main() {
 	script := js.Global().Get("parleyTrace")
-	options := foreign.Options{
+	options := logimport.Options{
 		From: consensus.Time(script.Get("from").Float()), Size: int64(script.Get("size").Float()),
 		Growing: script.Get("growing").Bool(),
 	}
@@ -32,14 +32,14 @@ func main() {
 		return nil
 	})
 	var encoded []byte
-	source, err := foreign.Read(reader, options, func(f frame.Frame) {
+	source, err := logimport.Read(reader, options, func(f frame.Frame) {
 		encoded = frame.Append(encoded[:0], 0 /* no request */, f)
 		array := js.Global().Get("Uint8Array").New(len(encoded))
 		js.CopyBytesToJS(array, encoded)
 		script.Call("show", array)
 	})
 	if err != nil && !source.Done { // If the source is done, its last frame has already reported the error.
-		isKnownFormat := !errors.Is(err, foreign.ErrFormat)
+		isKnownFormat := !errors.Is(err, logimport.ErrFormat)
 		script.Call("refuse", phrase.Of(err), isKnownFormat)
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
-	"parley/web/view"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 )
 
 // Evaluator follows a run from the beginning of a step and evaluates a fact about it.

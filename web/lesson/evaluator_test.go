@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
-	"parley/consensus/trace"
-	"parley/web/view"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/content/scenarios"
+	"parley/web/render/view"
 )
 
 // After a fork, the evaluator forgets the events that were replaced, and sees the new ones.
@@ -192,7 +192,7 @@ func TestEachBrokenPromiseHasItsOwnFact(t *testing.T) {
 		"raft-lock-paused":             "an old write was taken, no answer was wrong",
 		"raft-lock-fenced":             "an old write was refused, no answer was wrong",
 	} {
-		_, script, _ := library.Find(name)
+		_, script, _ := scenarios.Find(name)
 		run, end := play(t, script)
 		var got []string
 		for _, text := range facts {

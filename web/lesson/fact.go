@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
-	"parley/web/view"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/view"
 )
 
 // Fact is something that is true or false at a moment of a run: "n2 is leader and a client got 1".

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // Files are the files of a lesson, by name: lesson.txt, run.txt, en.txt.

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // Values are the numbers and names from a run that fill the placeholders of a text.

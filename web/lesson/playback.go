@@ -2,8 +2,8 @@ package lesson
 
 import (
 	"parley/consensus"
-	"parley/consensus/trace"
-	"parley/web/view"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 )
 
 // How a run is played between two steps.

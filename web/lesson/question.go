@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // Question is a question in words, as a lesson, the quiz and a live room ask it.

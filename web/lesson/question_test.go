@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/trace"
-	"parley/web/view"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 )
 
 const ms = consensus.Millisecond

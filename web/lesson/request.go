@@ -2,9 +2,9 @@ package lesson
 
 import (
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // Request is a request from one node to another that was answered with yes or no. The reader

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/scenario"
 )
 
 // defaultLength is the length of a run whose script has no line "for".

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // Bounds of a story.

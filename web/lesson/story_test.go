@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/check/jury"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/jury"
 	"parley/consensus/sim"
-	"parley/web/view"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+	"parley/web/render/view"
 )
 
 func must(t *testing.T, err error) {
@@ -23,9 +23,9 @@ func must(t *testing.T, err error) {
 // play plays a script to its end, and checks the answers of its clients.
 func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	t.Helper()
-	script, err := scenario.ParseFor(text, registry.Known())
+	script, err := scenario.ParseFor(text, catalog.Known())
 	must(t, err)
-	config, err := registry.Config(script.Setup)
+	config, err := catalog.Config(script.Setup)
 	must(t, err)
 	w, err := sim.New(config)
 	must(t, err)
@@ -78,7 +78,7 @@ func TestOutlinesOfStories(t *testing.T) {
 	must(t, err)
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n\n") {
 		name, want, _ := strings.Cut(paragraph, "\n")
-		_, script, _ := library.Find(name)
+		_, script, _ := scenarios.Find(name)
 		if got := outline(t, script); got != want {
 			t.Errorf("%s\n%s\nwant\n%s", name, got, want)
 		}

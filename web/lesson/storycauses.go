@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // decisiveSkippedChecks returns the skipped checks that led to the outcome, as a set of event indexes. A node skips a

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
 	"parley/web/texts"
-	"parley/web/view"
 )
 
 // The weights of titles, from the least to the most important. A step gets the title with the highest weight.

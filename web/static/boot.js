@@ -2,7 +2,7 @@
 // the visitor chose, starts the downloads of the page's program (wasm/ui), of an engine and of the texts, and shows
 // their progress. A first visitor sees a run that was recorded when the site was built, so its engine comes last.
 //
-// The build puts the addresses and sizes of files into these scripts as the object site (server/tools/buildsite).
+// The build puts the addresses and sizes of files into these scripts as the object site (internal/build/buildsite).
 //
 // Only the page's program uses window.parley:
 //

@@ -156,7 +156,7 @@ async function copy(id) {
 }
 
 // save offers the figure as a file that needs no server, and shows the HTML for an article that the file has in its
-// first comment (server/offline).
+// first comment (server/picture/offline).
 async function save() {
     await last;
     now.whole || await keep();

@@ -36,7 +36,7 @@ function paint(theme) {
 paint(options.theme);
 
 // An iframe that is sandboxed without an origin cannot start a worker, unless the figure has all its
-// files in itself (server/offline).
+// files in itself (server/picture/offline).
 const alone = self.origin === "null" && !self.parleyFiles;
 const framed = parent !== self;
 let around = ""; // the origin of the surrounding page, after its first message

@@ -20,9 +20,9 @@ var rejected = map[string]string{
 
 // TestOneChineseWordForOneThing reads the texts of the page, the lessons, the example article and the README.
 func TestOneChineseWordForOneThing(t *testing.T) {
-	files, _ := filepath.Glob("../../lessons/*/zh.txt")
-	questions, _ := filepath.Glob("../../lessons/why/*.txt")
-	for _, file := range append(append(files, questions...), "../../server/why/zh.txt", "../../experiments/texts/zh.txt", "zh.txt", "../static/root/example.zh.html", "../../README.zh.md") {
+	files, _ := filepath.Glob("../../content/lessons/*/zh.txt")
+	questions, _ := filepath.Glob("../../content/questions/*.txt")
+	for _, file := range append(append(files, questions...), "../../server/site/why/zh.txt", "../../content/experiments/texts/zh.txt", "zh.txt", "../static/root/example.zh.html", "../../README.zh.md") {
 		b, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

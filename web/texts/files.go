@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 //go:embed *.txt

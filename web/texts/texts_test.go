@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 func TestFill(t *testing.T) {
@@ -284,7 +284,7 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 		}
 		return nil
 	}
-	if err := errors.Join(filepath.WalkDir("..", look), filepath.WalkDir("../../index.html", look), filepath.WalkDir("../../server/lessons", look)); err != nil {
+	if err := errors.Join(filepath.WalkDir("..", look), filepath.WalkDir("../../index.html", look), filepath.WalkDir("../../server/site/lessons", look)); err != nil {
 		t.Fatal(err)
 	}
 	for key := range texts {

@@ -3,7 +3,7 @@ package texts
 import (
 	"strconv"
 
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // Say translates an English text of an algorithm, a machine or a script. A text without a translation stays English.

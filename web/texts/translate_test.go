@@ -16,9 +16,9 @@ import (
 	"unicode"
 
 	"parley/consensus"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
 )
 
 // TestLanguagesSayEverything finds every English text of an engine, a machine, a scenario or the
@@ -59,7 +59,7 @@ func said(t *testing.T) (all []string) {
 			all = append(all, s)
 		}
 	}
-	known := registry.Known()
+	known := catalog.Known()
 	for _, p := range append(known.Protocols, known.OwnProtocol) {
 		described(reflect.ValueOf(*p), add)
 	}
@@ -69,8 +69,8 @@ func said(t *testing.T) (all []string) {
 	for _, d := range scenario.DialTable {
 		add(d.Description)
 	}
-	for _, e := range library.All() {
-		s, ok := library.Script(e.Name, known)
+	for _, e := range scenarios.All() {
+		s, ok := scenarios.Script(e.Name, known)
 		if !ok {
 			t.Fatal("there is no scenario", e.Name)
 		}
@@ -85,13 +85,13 @@ func said(t *testing.T) (all []string) {
 	for _, status := range []int{400, 403, 404, 405, 413, 422, 426, 429, 500, 501, 503, 507} {
 		add(http.StatusText(status))
 	}
-	for _, m := range registry.Known().Machines {
+	for _, m := range catalog.Known().Machines {
 		spoken(t, "../../consensus/machine/"+m.Name, add)
 	}
 	for _, dir := range speakers {
 		spoken(t, "../../"+dir, add)
 	}
-	scripts, _ := filepath.Glob("../../server/worker/*.mjs")
+	scripts, _ := filepath.Glob("../../server/cloudflare/*.mjs")
 	for _, name := range scripts {
 		src, err := os.ReadFile(name)
 		if err != nil {
@@ -142,11 +142,11 @@ func prose(s string) bool {
 
 // speakers are the folders whose code makes sentences that visitors read, apart from those of state machines.
 var speakers = []string{
-	"consensus/explore", "consensus/foreign", "consensus/guest", "consensus/hosting/tab", "consensus/journal", "consensus/judge", "consensus/machine",
-	"consensus/paxos", "consensus/raft", "consensus/copying", "consensus/tendermint",
-	"consensus/registry", "consensus/replay", "consensus/scenario", "consensus/sim",
-	"server/answer", "server/links", "server/room", "server/roomhttp", "server/site",
-	"wasm/engine", "wasm/engine/live", "wasm/engine/runner", "wasm/files/maker", "web/scene", "web/view",
+	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "internal/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/machine",
+	"consensus/paxos", "consensus/raft", "consensus/primarybackup", "consensus/tendermint",
+	"consensus/catalog", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
+	"server/internal/answer", "server/links", "server/room", "server/room/roomhttp", "server/site",
+	"wasm/engine", "wasm/engine/live", "wasm/engine/runner", "wasm/files/maker", "web/render/scene", "web/render/view",
 }
 
 var (

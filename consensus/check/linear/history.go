@@ -2,14 +2,14 @@
 // order of their operations explains all answers, with each operation at some moment between
 // its request and its answer (Herlihy and Wing, "Linearizability: a correctness condition for
 // concurrent objects", 1990). Porcupine does the search. This package checks runs of real processes. Tests use
-// it as an oracle, including those of package answers.
+// it as an oracle, including those of package linearizability.
 package linear
 
 import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
 )
 
 // Op is one operation of a client.

@@ -9,9 +9,9 @@ import (
 	"parley/consensus/check/linear"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
-	"parley/consensus/scenario"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 
 	"pgregory.net/rapid"
 )

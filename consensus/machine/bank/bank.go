@@ -8,7 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // Bounds of the bank.

@@ -10,7 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine"
-	"parley/consensus/phrase"
+	"parley/internal/phrase"
 )
 
 // Bounds of the file system.

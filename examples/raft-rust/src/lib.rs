@@ -2,22 +2,22 @@
 
 pub mod raft;
 
-#[path = "../../../server/kits/rust/src/disk.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/disk.rs"]
 pub mod disk;
-#[path = "../../../server/kits/rust/src/json.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/json.rs"]
 pub mod json;
-#[path = "../../../server/kits/rust/src/messages.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/messages.rs"]
 pub mod messages;
-#[path = "../../../server/kits/rust/src/parley.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/parley.rs"]
 pub mod parley;
 
 #[cfg(target_arch = "wasm32")]
-#[path = "../../../server/kits/rust/src/glue.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/glue.rs"]
 mod glue;
 
 #[cfg(test)]
-#[path = "../../../server/kits/rust/src/cluster.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/cluster.rs"]
 mod cluster;
 #[cfg(test)]
-#[path = "../../../server/kits/rust/src/tests.rs"]
+#[path = "../../../cmd/parley/templates/rust/src/tests.rs"]
 mod tests;

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"sync"
 
-	"parley/server/datadir"
-	"parley/server/limit"
+	"parley/server/internal/datadir"
+	"parley/server/internal/limit"
 	"parley/server/links"
 )
 

@@ -17,12 +17,12 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/hosting/tab"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/trace"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/internal/phrase"
+	"parley/internal/tab"
 )
 
 // closeBroken is the code that a browser reports for a connection that ended without a close frame.
@@ -91,7 +91,7 @@ func Join(config Config) *Bot {
 		alarm: time.NewTimer(time.Hour), // the tab resets it
 	}
 	b.view.answerByRequest = map[uint32]frame.Frame{}
-	b.tab = tab.New((*platform)(b), b.recordFrame, registry.TabAlgorithms())
+	b.tab = tab.New((*platform)(b), b.recordFrame, catalog.TabAlgorithms())
 	b.goroutines.Go(b.loop)
 	b.post(func() {
 		b.tab.Join(frame.Join{

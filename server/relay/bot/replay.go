@@ -8,11 +8,11 @@ import (
 	"sort"
 	"strings"
 
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
-	"parley/server/roomhttp"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/server/room/roomhttp"
 )
 
 // CreateRoom creates a room at the site with the address url. A nil client means http.DefaultClient.
@@ -41,7 +41,7 @@ func (v *View) Replay() (*sim.World, error) {
 	if err != nil {
 		return nil, err
 	}
-	config, err := registry.Config(script.Setup)
+	config, err := catalog.Config(script.Setup)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func (v *View) VerifyReplay() error {
 
 // Script returns the script of the run: the initial one, with the actions that the bot has received since then.
 func (v *View) Script() (scenario.Script, error) {
-	script, err := scenario.ParseFor(v.Opened.Script, registry.Known())
+	script, err := scenario.ParseFor(v.Opened.Script, catalog.Known())
 	if err != nil {
 		return script, err
 	}

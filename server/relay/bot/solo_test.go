@@ -4,20 +4,20 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
 )
 
 // TestSoloCanFail checks that VerifyReplay knows the recording that it is shown, and no other.
 func TestSoloCanFail(t *testing.T) {
 	const text, line = "nodes 3\nseed 7\nat 300ms crash n1\n", "at 400ms restart n1"
-	s, err := scenario.ParseFor(text+line+"\n", registry.Known())
+	s, err := scenario.ParseFor(text+line+"\n", catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := registry.Config(s.Setup)
+	c, err := catalog.Config(s.Setup)
 	if err != nil {
 		t.Fatal(err)
 	}

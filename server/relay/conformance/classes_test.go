@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 	"parley/server/relay"
 	"parley/server/relay/bot"
 )

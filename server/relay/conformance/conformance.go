@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 	"parley/server/relay/bot"
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 )
 
 // Relay is a relay that is tested.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/server/roomhttp"
+	"parley/server/room/roomhttp"
 )
 
 // The settings of a relay for RunCreateKeyTests.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/trace"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"go.uber.org/goleak"
 
+	"parley/server/internal/visitor"
 	"parley/server/relay"
 	"parley/server/relay/conformance"
 	"parley/server/room"
-	"parley/server/roomhttp"
-	"parley/server/visitor"
+	"parley/server/room/roomhttp"
 )
 
 // TestMain fails if anything still runs when all tests have ended.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/server/datadir"
+	"parley/internal/frame"
+	"parley/server/internal/datadir"
 	"parley/server/relay"
 	"parley/server/relay/bot"
 )

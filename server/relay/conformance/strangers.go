@@ -15,9 +15,9 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/registry"
+	"parley/consensus/catalog"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -73,7 +73,7 @@ func (s *stranger) sendRequest(f frame.Frame)   { s.sendBytes(frame.Append(nil, 
 // hello returns a valid Hello.
 func (s *stranger) hello() *hosting.Hello {
 	h := &hosting.Hello{Room: s.roomID, Token: s.token, Name: "Stranger", Instance: rand.Uint64()}
-	for _, a := range registry.TabAlgorithms() {
+	for _, a := range catalog.TabAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	return h

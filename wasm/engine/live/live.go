@@ -6,9 +6,9 @@ package live
 import (
 	"errors"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting/tab"
-	"parley/consensus/registry"
+	"parley/consensus/catalog"
+	"parley/internal/frame"
+	"parley/internal/tab"
 	"parley/wasm/engine/runner"
 )
 
@@ -103,7 +103,7 @@ func (w *Worker) joinRoom(request uint32, f frame.Join) {
 			w.refuse(request, err)
 			return
 		}
-		w.tab = tab.New(p, w.forwardToPage, registry.TabAlgorithms())
+		w.tab = tab.New(p, w.forwardToPage, catalog.TabAlgorithms())
 	}
 	w.mirror = nil
 	w.tab.Join(f)

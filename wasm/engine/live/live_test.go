@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/hosting/tab"
-	"parley/consensus/phrase"
-	"parley/consensus/replay"
-	"parley/consensus/scenario"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+	"parley/internal/tab"
 	"parley/server/room"
 )
 

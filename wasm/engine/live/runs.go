@@ -3,11 +3,11 @@ package live
 import (
 	"errors"
 
-	"parley/consensus/frame"
-	"parley/consensus/hosting"
-	"parley/consensus/registry"
-	"parley/consensus/replay/rerun"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/hosting"
 	"parley/wasm/engine/runner"
 )
 
@@ -33,11 +33,11 @@ func (w *Worker) loadRun(request uint32, f frame.Load) {
 
 // linkToPastRun makes a link to an earlier run of the room. It runs the script once, and compares the digests.
 func linkToPastRun(past frame.Past) frame.Frame {
-	script, err := scenario.ParseFor(past.Script, registry.Known())
+	script, err := scenario.ParseFor(past.Script, catalog.Known())
 	if err != nil {
 		return runner.Refusal(err)
 	}
-	config, err := registry.Config(script.Setup)
+	config, err := catalog.Config(script.Setup)
 	if err != nil {
 		return runner.Refusal(err)
 	}

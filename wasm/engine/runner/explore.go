@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"parley/consensus"
-	"parley/consensus/explore"
-	"parley/consensus/frame"
+	"parley/consensus/lab/modelcheck"
+	"parley/internal/frame"
 )
 
 const (
@@ -17,11 +17,11 @@ const (
 
 // exploreBounds returns the limits of an exploration. An algorithm without a leader needs two requests, so that two
 // nodes can propose different values.
-func exploreBounds(p *consensus.Protocol) explore.Bounds {
+func exploreBounds(p *consensus.Protocol) modelcheck.Bounds {
 	if p.Leaderless {
-		return explore.Bounds{Timeouts: 1, Requests: 2, Crashes: 1, States: statesMax}
+		return modelcheck.Bounds{Timeouts: 1, Requests: 2, Crashes: 1, States: statesMax}
 	}
-	return explore.Bounds{Timeouts: 2, Requests: 1, Crashes: 1, States: statesMax}
+	return modelcheck.Bounds{Timeouts: 2, Requests: 1, Crashes: 1, States: statesMax}
 }
 
 // explore starts an exploration of all states if the command has a script. Otherwise it continues the last one.
@@ -54,6 +54,6 @@ func (r *Runner) beginExploration(scriptText string) error {
 	if err != nil {
 		return err
 	}
-	r.explorer, err = explore.New(script.Setup, exploreBounds(config.Algorithm.Protocol))
+	r.explorer, err = modelcheck.New(script.Setup, exploreBounds(config.Algorithm.Protocol))
 	return err
 }

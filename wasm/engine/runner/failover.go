@@ -2,11 +2,11 @@ package runner
 
 import (
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // The times of a measurement.
@@ -34,11 +34,11 @@ type failoverMeter struct {
 
 // measureFailover returns the measured times, and a script that repeats the run. It takes some tens of milliseconds.
 func measureFailover(f frame.MeasureFailover) (frame.Frame, error) {
-	script, err := scenario.ParseFor(f.Script, registry.Known())
+	script, err := scenario.ParseFor(f.Script, catalog.Known())
 	if err != nil {
 		return nil, err
 	}
-	world, err := registry.Start(scenario.Script{Setup: script.Setup})
+	world, err := catalog.Start(scenario.Script{Setup: script.Setup})
 	if err != nil {
 		return nil, err
 	}

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 func TestAMeasurementTellsTheStagesOfAnOutageInTheirOrder(t *testing.T) {
@@ -16,7 +16,7 @@ func TestAMeasurementTellsTheStagesOfAnOutageInTheirOrder(t *testing.T) {
 	if got.CrashAt != earliestCrash || got.UntilElection <= 0 || got.UntilLeader <= got.UntilElection || got.UntilAnswer <= got.UntilLeader {
 		t.Errorf("the trial is %+v", got)
 	}
-	s, err := scenario.ParseFor(got.Script, registry.Known())
+	s, err := scenario.ParseFor(got.Script, catalog.Known())
 	if err != nil || len(s.Actions) != 1 || s.Actions[0].At != got.CrashAt || s.Duration != got.CrashAt+got.UntilAnswer+failoverTail {
 		t.Errorf("%v; the script of %+v", err, got)
 	}
@@ -28,7 +28,7 @@ func TestAMeasurementGivesUpOnAClusterThatDoesNotAnswer(t *testing.T) {
 		if got.UntilAnswer >= 0 || got.UntilLeader >= 0 || (got.CrashAt >= 0) != crashes || got.Script == "" || strings.Contains(got.Script, " crash ") != crashes {
 			t.Errorf("%q: the trial is %+v", setup, got)
 		}
-		if s, _ := scenario.ParseFor(got.Script, registry.Known()); crashes && s.Duration != got.CrashAt+failoverTimeout {
+		if s, _ := scenario.ParseFor(got.Script, catalog.Known()); crashes && s.Duration != got.CrashAt+failoverTimeout {
 			t.Errorf("%q: the script ends at %v, and does not show the wait", setup, s.Duration)
 		}
 	}

@@ -1,10 +1,10 @@
 package runner
 
 import (
-	"parley/consensus/frame"
-	"parley/consensus/judge"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/judge"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
 )
 
 // examiner runs the tasks that test an engine. It caches the judge of the last engine, because creating a judge
@@ -16,7 +16,7 @@ type examiner struct {
 
 func (e *examiner) examine(task frame.Examine) (frame.Frame, error) {
 	if e.judge == nil || e.engineScript != task.Engine {
-		script, err := scenario.ParseFor(task.Engine, registry.Known())
+		script, err := scenario.ParseFor(task.Engine, catalog.Known())
 		if err != nil {
 			return nil, err
 		}

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"strings"
 
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
-	"parley/consensus/replay/rerun"
-	"parley/consensus/scenario/library"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
+	"parley/content/scenarios"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // VerifyEventsMax bounds the work for one Verify, so that the worker can soon handle the next command.
@@ -27,7 +27,7 @@ func ReadLink(link string) (rec replay.Recording, linked frame.Linked, err error
 
 // readRunText is ReadLink for the text of a recording or script.
 func readRunText(text string) (rec replay.Recording, linked frame.Linked, err error) {
-	rec, linked.IsRecording, err = replay.ReadTextFor(text, registry.Known())
+	rec, linked.IsRecording, err = replay.ReadTextFor(text, catalog.Known())
 	if !linked.IsRecording && rec.Script.Duration > 0 {
 		rec.Script.Duration = rec.Script.End() // A script does not end before its last line.
 	}
@@ -46,7 +46,7 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 		rec, err = replay.ReadLink(address.Code)
 		linked.IsRecording = true
 		linked.End = rec.End
-	} else if script, ok := library.Script(address.Scenario, registry.Known()); ok {
+	} else if script, ok := scenarios.Script(address.Scenario, catalog.Known()); ok {
 		rec.Script = script
 		linked.End = script.Duration
 		linked.Until = cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
@@ -67,7 +67,7 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 	if err != nil {
 		return nil, err
 	}
-	linked.OtherEpoch = !registry.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	linked.OtherEpoch = !catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
 	opened, err := newRun(rec.Script.String())
 	var check *rerun.Check
 	if err == nil && linked.IsRecording {
@@ -94,7 +94,7 @@ func (r *Runner) verify(f frame.Verify) (frame.Frame, error) {
 
 // listLibrary lists the scenarios.
 func listLibrary() (f frame.Library) {
-	for _, e := range library.All() {
+	for _, e := range scenarios.All() {
 		f.Entries = append(f.Entries, frame.LibraryEntry(e))
 	}
 	return f

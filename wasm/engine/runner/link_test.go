@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
-	"parley/consensus/replay/rerun"
-	"parley/consensus/scenario"
-	"parley/consensus/scenario/library"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+	"parley/internal/frame"
 )
 
 // advance runs up to a moment.
@@ -133,7 +133,7 @@ func TestLinksOfEachMoment(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := registry.Config(rec.Script.Setup)
+		c, err := catalog.Config(rec.Script.Setup)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -257,7 +257,7 @@ func TestALinkOfABillionEvents(t *testing.T) {
 		t.Fatal(err)
 	}
 	v := newViewer(t)
-	rec := replay.Recording{Epochs: replay.Epochs{Engine: registry.Known().Protocols[0].Epoch, World: replay.WorldEpochs}, Script: s, End: scenario.RunMax, KnownDigits: replay.DigestDigits}
+	rec := replay.Recording{Epochs: replay.Epochs{Engine: catalog.Known().Protocols[0].Epoch, World: replay.WorldEpochs}, Script: s, End: scenario.RunMax, KnownDigits: replay.DigestDigits}
 	code, err := rec.Link()
 	if err != nil {
 		t.Fatal(err)
@@ -283,7 +283,7 @@ func TestALinkOfABillionEvents(t *testing.T) {
 func TestLibrary(t *testing.T) {
 	v := newViewer(t)
 	f, ok := v.send(frame.GetLibrary{}).(frame.Library)
-	if !ok || len(f.Entries) != len(library.All()) {
+	if !ok || len(f.Entries) != len(scenarios.All()) {
 		t.Fatalf("%.300v", v.last)
 	}
 	for _, e := range f.Entries {
@@ -312,7 +312,7 @@ func setupOf(t *testing.T, script string) string {
 }
 
 func TestALinkCanNameEachCaption(t *testing.T) {
-	s, _ := library.Script("raft-lock-fenced", registry.Known())
+	s, _ := scenarios.Script("raft-lock-fenced", catalog.Known())
 	for marker := 1; marker <= len(s.Markers)+1; marker++ {
 		_, linked, err := ReadLink(replay.Address{Scenario: "raft-lock-fenced", Marker: marker}.String())
 		if exists := marker <= len(s.Markers); err != nil || linked.HasAt != exists || exists && linked.At != s.Markers[marker-1].At {

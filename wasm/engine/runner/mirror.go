@@ -4,11 +4,11 @@ import (
 	"math"
 
 	"parley/consensus"
-	"parley/consensus/check/jury"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/catalog/jury"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // Mirror repeats the run of a live room. The World of the room is at the relay, so the Mirror

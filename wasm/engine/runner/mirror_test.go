@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 
 	"pgregory.net/rapid"
 )
@@ -30,7 +30,7 @@ func newRoom(t *testing.T) *room {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := registry.Config(s.Setup)
+	c, err := catalog.Config(s.Setup)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,7 @@ package runner
 
 import (
 	"parley/consensus"
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 // Record runs a script up to a moment, and returns the frames that a page and a worker would exchange for that: Ready,

@@ -5,12 +5,12 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // noEventLimit makes RunUntil run to the given time, however many events that takes.
@@ -25,11 +25,11 @@ type run struct {
 
 // parseScript reads a script, and returns it with the configuration of its World.
 func parseScript(script string) (scenario.Script, sim.Config, error) {
-	s, err := scenario.ParseFor(script, registry.Known())
+	s, err := scenario.ParseFor(script, catalog.Known())
 	if err != nil {
 		return s, sim.Config{}, err
 	}
-	c, err := registry.Config(s.Setup)
+	c, err := catalog.Config(s.Setup)
 	return s, c, err
 }
 
@@ -114,5 +114,5 @@ func (r *run) makeLink(f frame.GetLink) (frame.Frame, error) {
 // LinkOf returns a valid recording as the code of a link and as text.
 func LinkOf(rec *replay.Recording) frame.Link {
 	code, err := rec.Link()
-	return frame.Link{Code: code, FitsInLink: err == nil, Text: rec.TextFor(registry.Known())}
+	return frame.Link{Code: code, FitsInLink: err == nil, Text: rec.TextFor(catalog.Known())}
 }

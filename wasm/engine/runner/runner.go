@@ -13,15 +13,15 @@ import (
 	"strconv"
 
 	"parley/consensus"
-	"parley/consensus/check/jury"
-	"parley/consensus/explore"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/replay/rerun"
-	"parley/consensus/scenario"
-	"parley/consensus/search"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/jury"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 const (
@@ -39,8 +39,8 @@ type Runner struct {
 	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
 	jury           jury.Jury
 	examiner       examiner
-	currentHunt    *search.Hunt      // nil: no hunt has begun
-	explorer       *explore.Explorer // nil: no exploration has begun
+	currentHunt    *fuzz.Hunt           // nil: no hunt has begun
+	explorer       *modelcheck.Explorer // nil: no exploration has begun
 
 	sentEvents, sentTexts int // how many events and texts the page has received
 }
@@ -50,7 +50,7 @@ func New(post func([]byte)) *Runner { return &Runner{post: post} }
 
 // Ready reports to the page that the worker has started, and which algorithms and machines it has.
 func (r *Runner) Ready() {
-	ready, known := frame.Ready{Build: "parley"}, registry.Known()
+	ready, known := frame.Ready{Build: "parley"}, catalog.Known()
 	for _, p := range known.Protocols {
 		ready.Build += " " + p.Name + "/" + strconv.FormatUint(uint64(p.Epoch), 10)
 		if p.IsByzantine() {
@@ -102,7 +102,7 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 	case frame.Examine:
 		return r.examiner.examine(f)
 	case frame.LoadFile:
-		_, err := registry.FindModule(f.Digest)
+		_, err := catalog.FindModule(f.Digest)
 		return f, err
 	case frame.CheckAnswers:
 		return r.jury.CheckAnswers(f)
@@ -137,7 +137,7 @@ func (r *Runner) openScript(request uint32, f frame.Open) (frame.Frame, error) {
 // missing, the answer has the script, so that the page can ask for the file and try again.
 func refuseRun(err error, script string, until consensus.Time) frame.Refused {
 	refused := Refusal(err)
-	if _, missing := errors.AsType[*registry.MissingFileError](err); missing {
+	if _, missing := errors.AsType[*catalog.MissingFileError](err); missing {
 		refused.Script, refused.Until = script, until
 	}
 	return refused

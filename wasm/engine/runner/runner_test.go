@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/consensus/registry"
-	"parley/consensus/replay"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/phrase"
 )
 
 // viewer is the page of a Runner: it keeps the events and texts.
@@ -303,7 +303,7 @@ func TestReadyListsAlgorithmsAndMachines(t *testing.T) {
 	if !ok || len(said) != 1 {
 		t.Fatalf("said %v", said)
 	}
-	known := registry.Known()
+	known := catalog.Known()
 	if want := "parley raft/1 multipaxos/2 synod/1 tendermint/1 copying/1"; ready.Build != want || len(ready.Machines) != len(known.Machines) {
 		t.Errorf("the build is %q with %d machines, want %q with %d", ready.Build, len(ready.Machines), want, len(known.Machines))
 	}

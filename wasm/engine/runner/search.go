@@ -4,10 +4,10 @@ import (
 	"errors"
 	"slices"
 
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
-	"parley/consensus/search"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
 )
 
 // eventsPerAnswer is the number of events after which a hunt answers, so that the worker can handle other commands.
@@ -36,19 +36,19 @@ func (r *Runner) hunt(f frame.Hunt) (frame.Frame, error) {
 // beginHunt replaces the current hunt. The new one has the Byzantine nodes (liars) of the script, and wipes disks if
 // the script does.
 func (r *Runner) beginHunt(f frame.Hunt) error {
-	script, err := scenario.ParseFor(f.Script, registry.Known())
+	script, err := scenario.ParseFor(f.Script, catalog.Known())
 	if err != nil {
 		return err
 	}
-	newHunt := search.NewHunt
+	newHunt := fuzz.NewHunt
 	if f.FindStalls {
-		newHunt = search.NewStallHunt
+		newHunt = fuzz.NewStallHunt
 	}
 	r.currentHunt, err = newHunt(script.Setup, script.Setup.Seed)
 	if err != nil {
 		return err
 	}
-	if err := r.currentHunt.SetLiars(search.LiarsOf(&script)); err != nil {
+	if err := r.currentHunt.SetLiars(fuzz.LiarsOf(&script)); err != nil {
 		return err
 	}
 	if slices.ContainsFunc(script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
@@ -58,7 +58,7 @@ func (r *Runner) beginHunt(f frame.Hunt) error {
 }
 
 // huntProgress returns the counters of a hunt, and its best run so far.
-func huntProgress(h *search.Hunt) frame.Hunted {
+func huntProgress(h *fuzz.Hunt) frame.Hunted {
 	answer := frame.Hunted{RunCount: uint64(h.RunCount), EventCount: uint64(h.EventCount), RulePairCount: uint64(h.CoveredPairs()), Done: h.Done}
 	if best := h.Best; best != nil {
 		answer.Script = best.Script.String()

@@ -3,7 +3,7 @@ package runner
 import (
 	"testing"
 
-	"parley/consensus/frame"
+	"parley/internal/frame"
 )
 
 func TestAHuntGoesOnInStepsAndBeginsAgainWithAScript(t *testing.T) {

@@ -2,10 +2,10 @@ package runner
 
 import (
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
-	"parley/consensus/trace"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 )
 
 // The times and the load of the runs of variants.
@@ -17,7 +17,7 @@ const (
 	variantClients        = 2
 )
 
-// The positions of the algorithms in registry.Known().Protocols.
+// The positions of the algorithms in catalog.Known().Protocols.
 const raftIndex, multiPaxosIndex = 0, 1
 
 // variants are the algorithms that are compared under a partial partition.
@@ -36,7 +36,7 @@ var variants = [...]struct {
 func tryVariants(f frame.TryVariants) (frame.Frame, error) {
 	answer := frame.VariantsTried{At: variantFaultAt}
 	for _, v := range variants {
-		protocol := registry.Known().Protocols[v.protocolIndex]
+		protocol := catalog.Known().Protocols[v.protocolIndex]
 		s := partialFaultScript(protocol.Name, f)
 		var run frame.VariantRun
 		for _, purpose := range v.enabledOptions {
@@ -71,7 +71,7 @@ func partialFaultScript(engine string, f frame.TryVariants) scenario.Script {
 // measureOutage runs a script. It stores in run the longest time without an answer after the fault, the number of new
 // leaders, and whether the cluster still serves clients at the end.
 func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
-	w, err := registry.Start(*s)
+	w, err := catalog.Start(*s)
 	if err != nil {
 		return err
 	}

@@ -6,11 +6,11 @@ import (
 	"errors"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/phrase"
-	"parley/web/export"
-	"parley/web/scene"
-	"parley/web/view"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+	"parley/web/render/export"
+	"parley/web/render/scene"
+	"parley/web/render/view"
 )
 
 // Order describes the file to make.

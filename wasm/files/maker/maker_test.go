@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/frame"
-	"parley/consensus/registry"
-	"parley/consensus/scenario"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
-	"parley/consensus/trace"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
 	"parley/wasm/files/maker"
-	"parley/web/view"
+	"parley/web/render/view"
 )
 
 const script = "nodes 3\nclients 1\nseed 7\nat 400ms request c1: set x 1\nat 600ms crash n1\n"
@@ -23,7 +23,7 @@ func run(t *testing.T) (frames [][]byte, events int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := registry.Config(s.Setup)
+	c, err := catalog.Config(s.Setup)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func run(t *testing.T) (frames [][]byte, events int) {
 	for i := range w.TextCount() {
 		log.AddText(w.Text(uint32(i)))
 	}
-	a, err := registry.Algorithm(s.Setup.Engine)
+	a, err := catalog.Algorithm(s.Setup.Engine)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-// What the page's program (web/browser) needs from the browser and the server: the clipboard,
+// What the page's program (web/app/browser) needs from the browser and the server: the clipboard,
 // short links, live rooms, files. The page sends and fetches nothing else.
 import {loadScript} from "../shared/script.js";
 import {exampleEngine, findEngine, giveEngine, isEngine, isExample, keepEngine, readEngine} from "./enginefiles.js";

@@ -1,0 +1,340 @@
+package article
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/lab/sweep"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/server/links"
+	"parley/server/picture/poster"
+	"parley/web/render/view"
+)
+
+// Checker replays the runs that pages mention, each run once, and finds the mistakes in those pages. The zero value
+// is ready to use. It is not safe for concurrent use.
+type Checker struct {
+	DefaultSite string                                // used for pages that name no site
+	Captions    io.Writer                             // receives the caption of the moment that each Goto names; may be nil
+	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
+	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
+
+	runCache map[string]*Run // by the code of the recording, or the name of the scenario
+}
+
+// Run is a run that a page shows.
+type Run struct {
+	links.Run
+	Look links.Look
+
+	end        consensus.Time // where the recording or the scenario ends; 0: it has no end
+	err        error          // why the run cannot be shown
+	simulation *poster.Run    // is advanced only as far as the checks need
+}
+
+// Mistake is something in a page that is wrong.
+type Mistake struct {
+	Page string
+	Line int
+	Err  error // a sentence without a full stop
+}
+
+func (m *Mistake) Error() string { return formatAtLine(m.Page, m.Line, m.Err.Error()) }
+
+// messageRunesMax is the length at which formatAtLine truncates a text.
+const messageRunesMax = 1000
+
+// formatAtLine returns a message about a line of a page. It collapses line breaks, because the text may quote
+// an untrusted page or site.
+func formatAtLine(page string, line int, text string) string {
+	text = strings.Join(strings.Fields(text), " ")
+	if runes := []rune(text); len(runes) > messageRunesMax {
+		text = string(runes[:messageRunesMax]) + "…"
+	}
+	return fmt.Sprintf("%s:%d: %s", page, line, text)
+}
+
+// ErrDiffers means that a recording gives a run that differs from the recorded one.
+var ErrDiffers = errors.New("the run is not the one that was recorded")
+
+// mentionsMax is the largest number of Mentions and Gotos that are checked in one page.
+const mentionsMax = 1000
+
+// Check returns the mistakes of a page in the order of their lines. It removes the mentions that turn out to be foreign.
+func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Mistake) {
+	p.Mentions = slices.DeleteFunc(p.Mentions, func(m Mention) bool { return c.isForeign(p, &m) })
+	addMistake := func(line int, err error) {
+		if err != nil {
+			mistakes = append(mistakes, Mistake{p.Name, line, err})
+		}
+	}
+	if n := len(p.Mentions) + len(p.Gotos); n > mentionsMax {
+		addMistake(1, fmt.Errorf("the page mentions runs %d times, and at most %d are checked", n, mentionsMax))
+		return mistakes
+	}
+	figures := map[string]*Run{} // by ID; nil for a figure whose run cannot be checked
+	for i := range p.Mentions {
+		m := &p.Mentions[i]
+		run, err := c.checkMention(ctx, p, m)
+		addMistake(m.Line, err)
+		if m.Element == "parley-play" {
+			if _, isDuplicate := figures[m.ID]; isDuplicate && m.ID != "" {
+				addMistake(m.Line, fmt.Errorf("another figure has the id %q", m.ID))
+			}
+			figures[m.ID] = run
+		}
+		if run != nil && m.isFigure() && c.OnFigure != nil {
+			addMistake(m.Line, c.OnFigure(p.Name, m.ID, run))
+		}
+	}
+	for _, link := range p.Gotos {
+		addMistake(link.Line, c.checkGoto(ctx, p, link, figures))
+	}
+	slices.SortStableFunc(mistakes, func(a, b Mistake) int { return a.Line - b.Line })
+	return mistakes
+}
+
+// isForeign reports whether a mention only looks like a short link. Many other sites have pages under /s/ too.
+func (c *Checker) isForeign(p *Page, m *Mention) bool {
+	site, id := m.address.Site, m.address.ID
+	if m.isFigure() || id == "" || links.IsUsualID(id) {
+		return false
+	}
+	isOwnSite := site == "" || strings.HasPrefix(p.Name, site+"/")
+	isParleySite := p.isOnParleySite && isOwnSite || site == p.parleySite || site == c.DefaultSite
+	_, isScenario := links.FindScenario(id)
+	return !isParleySite && !isScenario
+}
+
+// checkGoto returns an error unless a link leads to a moment of one of the figures. It writes the caption of that moment
+// to c.Captions.
+func (c *Checker) checkGoto(ctx context.Context, p *Page, link Goto, figures map[string]*Run) error {
+	run, ok := figures[link.Figure]
+	switch {
+	case !ok:
+		return fmt.Errorf("data-parley-goto names the figure %q, and no parley-play has that id", link.Figure)
+	case link.Moment == "":
+		return errors.New("data-parley-goto is written as figure#moment, and there is no moment")
+	case run == nil: // the figure cannot be checked
+		return nil
+	}
+	caption, err := run.captionAt(ctx, link.Moment)
+	if err == nil && c.Captions != nil {
+		fmt.Fprintln(c.Captions, formatAtLine(p.Name, link.Line, link.Figure+"#"+link.Moment+": "+caption))
+	}
+	return err
+}
+
+// checkMention returns the run that a mention refers to, or nil if it refers to something else, such as a lesson.
+// The error describes the mistake in the mention.
+func (c *Checker) checkMention(ctx context.Context, p *Page, m *Mention) (*Run, error) {
+	if m.embedsPage() {
+		run, err := c.checkEmbeddedPage(ctx, p, m)
+		if errors.Is(err, errNotFigure) && m.Element == "iframe" {
+			err = nil // an iframe may show any page
+		}
+		return run, err
+	}
+	address := m.address
+	address.Site = cmp.Or(address.Site, p.parleySite, c.DefaultSite)
+	query := url.Values{}
+	maps.Copy(query, address.Look)
+	maps.Copy(query, m.look) // the attributes of a figure override its address
+	look, err := links.ParseLook(query)
+	if err != nil {
+		return nil, err
+	}
+	link, err := address.Resolve(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.checkLink(ctx, link, look)
+}
+
+// errNotFigure means that an embedded page is not one of Parley's figures. Its text follows the address of that page.
+var errNotFigure = errors.New("is neither the address of a run nor a page that parley export has made")
+
+// lessonPath is where a site has its lessons.
+const lessonPath = "/learn/"
+
+// checkEmbeddedPage checks a figure that shows another page: a lesson, an experiment, or a page that `parley export` has made.
+func (c *Checker) checkEmbeddedPage(ctx context.Context, p *Page, m *Mention) (*Run, error) {
+	u, err := url.Parse(m.RawAddress)
+	if err != nil || m.RawAddress == "" {
+		return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
+	}
+	switch {
+	case strings.HasPrefix(u.Path, lessonPath):
+		return nil, c.checkLessonExists(u.Path)
+	case strings.HasPrefix(u.Path, "/experiments/") && path.Base(u.Path) == "figure.html":
+		return nil, checkSweepCode(u.Fragment)
+	case path.Ext(u.Path) == ".html" && u.Host == "":
+		return c.checkExportedPage(ctx, p, u.Path, m.look)
+	}
+	return nil, fmt.Errorf("src=%q %w", m.RawAddress, errNotFigure)
+}
+
+func (c *Checker) checkLessonExists(urlPath string) error {
+	name, _, _ := strings.Cut(strings.TrimPrefix(urlPath, lessonPath), "/")
+	if c.HasLesson != nil && !c.HasLesson(name) {
+		return fmt.Errorf("there is no lesson %q", name)
+	}
+	return nil
+}
+
+// checkSweepCode returns an error unless code is the encoded script of an experiment.
+func checkSweepCode(code string) error {
+	text, err := replay.ReadTextCode(code)
+	if err == nil {
+		_, err = sweep.Parse(text)
+	}
+	return err
+}
+
+// checkExportedPage checks the run in a page that `parley export` has made. urlPath is relative to p. look has
+// the attributes of the figure that shows the page.
+func (c *Checker) checkExportedPage(ctx context.Context, p *Page, urlPath string, look url.Values) (*Run, error) {
+	exported, err := Load(ctx, resolveReference(p.Name, urlPath))
+	if err != nil {
+		return nil, fmt.Errorf("read the figure: %w", err)
+	}
+	for _, mention := range exported.Mentions {
+		if mention.Element == "meta" {
+			mention.look = look
+			return c.checkMention(ctx, p, &mention)
+		}
+	}
+	return nil, fmt.Errorf("%s %w", urlPath, errNotFigure)
+}
+
+// checkLink replays a link unless that was done before, and checks that the moments in look exist in the run.
+func (c *Checker) checkLink(ctx context.Context, link string, look links.Look) (*Run, error) {
+	address, err := replay.ParseAddress(link)
+	if err != nil {
+		return nil, err
+	}
+	cached := c.openOnce(ctx, &address)
+	if cached.err != nil {
+		return nil, cached.err
+	}
+	run := *cached
+	run.Look = look.WithLinkDefaults(address)
+	for _, moment := range []string{run.Look.T, run.Look.Until} {
+		if moment != "" {
+			if _, err := run.captionAt(ctx, moment); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return &run, nil
+}
+
+// openOnce returns the run of an address from the cache, or else opens it and adds it to the cache.
+func (c *Checker) openOnce(ctx context.Context, address *replay.Address) *Run {
+	key := address.Code + address.Scenario
+	if run := c.runCache[key]; run != nil {
+		return run
+	}
+	run := new(Run)
+	run.err = run.open(ctx, address)
+	if c.runCache == nil {
+		c.runCache = map[string]*Run{}
+	}
+	c.runCache[key] = run
+	return run
+}
+
+// open prepares the run of a link. It runs a recording again, and returns an error if the result differs.
+func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
+	if a.Scenario != "" {
+		var ok bool
+		if r.Run, ok = links.FindScenario(a.Scenario); !ok {
+			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", a.Scenario)
+		}
+		r.end = r.Script.Duration
+	} else {
+		rec, err := replay.ReadLink(a.Code)
+		if err != nil {
+			return err
+		}
+		if r.Run, err = links.Read(a.Code); err != nil {
+			return err
+		}
+		r.end = rec.End
+		rec.Script = r.Script // r.Script selects the engine version that made the recording
+		if err := checkUnchanged(ctx, &rec); err != nil {
+			return err
+		}
+	}
+	r.simulation, err = poster.Open(&r.Script, poster.LocalBudget)
+	return err
+}
+
+// checkUnchanged returns an error unless a recording gives the run that was recorded.
+func checkUnchanged(ctx context.Context, rec *replay.Recording) error {
+	verdict, currentEpochs, err := Replay(ctx, rec, poster.LocalBudget.Events)
+	if err != nil {
+		return err
+	}
+	switch verdict.State {
+	case rerun.Running:
+		return ctx.Err()
+	case rerun.Differs:
+		return fmt.Errorf("%w: %s; it was recorded with %s, and this program has %s",
+			ErrDiffers, verdict.Sentence(), rec.Epochs, currentEpochs)
+	case rerun.Stopped:
+		return errors.New(verdict.Sentence())
+	}
+	return nil
+}
+
+// captionAt returns the author's caption at a moment, if there is one. It fails if the run does not have that moment.
+func (r *Run) captionAt(ctx context.Context, moment string) (caption string, err error) {
+	named, err := view.ParseNamedMoment(moment, r.Script.Markers)
+	if err != nil {
+		return "", err
+	}
+	t, err := r.timeOf(ctx, named)
+	if err != nil {
+		return "", err
+	}
+	if r.endsBefore(t) {
+		return "", fmt.Errorf("the run ends at %s, before %s", scenario.FormatSpan(r.end), moment)
+	}
+	for _, m := range r.Script.Markers {
+		if m.At == t {
+			caption = m.Caption
+		}
+	}
+	return caption, nil
+}
+
+// timeOf returns the time of a moment. If the moment is given as an event, it plays the run up to that event. If the run
+// ends first, it returns a time after the end.
+func (r *Run) timeOf(ctx context.Context, moment view.NamedMoment) (consensus.Time, error) {
+	if moment.Event < 0 { // the moment is given as a time
+		return moment.T, nil
+	}
+	hasReachedEvent := func() bool { return r.simulation.View.Includes(moment, r.simulation.World.Now()) }
+	shouldStop := func() bool { return hasReachedEvent() || r.endsBefore(r.simulation.World.Now()) }
+	if err := r.simulation.AdvanceUntil(ctx, shouldStop); err != nil {
+		return 0, err
+	}
+	if !hasReachedEvent() {
+		return r.end + 1, nil
+	}
+	return r.simulation.View.Cursor(moment).T, nil
+}
+
+func (r *Run) endsBefore(t consensus.Time) bool { return r.end > 0 && t > r.end }

@@ -1,0 +1,241 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"parley/cmd/parley/article"
+	"parley/server/picture/poster"
+	"parley/server/picture/raster"
+	"parley/server/site"
+	"parley/server/site/lessons"
+	"parley/server/site/why"
+	"parley/web/lesson"
+)
+
+const checkUsage = `usage: parley check [flags] PAGE|DIR…
+
+Finds what is no longer true in articles and lessons, and prints each mistake with its file and line.
+
+PAGE is a file (HTML or Markdown) or the address of a page. DIR stands for all such files in it.
+
+Each run that a page shows or leads to is run again: figures, links, pictures, and pages that parley
+export has made. It must be the recorded one, and have the moments that the page names. Short links are
+looked up at their site.
+
+If DIR has lessons, they are played: a step that the run never reaches, an answer that the run
+contradicts, a task that its solution does not solve and a missing text are mistakes. docs/lessons.md
+describes how to write a lesson, and docs/why.md how to write a page for /why.
+
+exit status: 0 no mistakes, 4 a run is not the recorded one, 2 other mistakes, 1 a page cannot be read
+`
+
+// checkOptions are the flags of parley check, and the state that it keeps from one page to the next.
+type checkOptions struct {
+	verbose            bool
+	siteURL, posterDir string
+
+	usedPosterNames map[string]bool // in lower case
+}
+
+func newCheckFlags(o *checkOptions) *flag.FlagSet {
+	f := newFlags("check")
+	f.BoolVar(&o.verbose, "v", false,
+		"also print what readers see: the captions at the moments that a page names, and the texts of lessons")
+	f.StringVar(&o.siteURL, "site", "", "`URL` of the site with the short links of pages that name no site")
+	f.StringVar(&o.posterDir, "posters", "", "`DIR` for a picture of each figure, as SVG and as PNG")
+	return f
+}
+
+func (o *checkOptions) run(ctx context.Context, c *invocation) error {
+	if c.flags.NArg() == 0 {
+		return wrongUsage(errors.New("takes pages, or the folder of pages or lessons"))
+	}
+	worstStatus := statusOK
+	o.usedPosterNames = map[string]bool{}
+	for _, arg := range c.flags.Args() {
+		err := o.checkArgument(ctx, arg, terminalWriter{c.stdout})
+		worstStatus = max(worstStatus, reportError(c.stderr, "check", err))
+	}
+	return &exitError{status: worstStatus}
+}
+
+// checkArgument checks a page or a folder, and prints its mistakes. After a completed check it returns an
+// *exitError with the status, even if that is statusOK.
+func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.Writer) error {
+	var transcript io.Writer // gets the captions and texts that readers see; nil without -v
+	if o.verbose {
+		transcript = stdout
+	}
+	status := statusOK
+	folder, err := readLessons(arg)
+	hasLessons := err == nil
+	if hasLessons {
+		status = folder.check(ctx, stdout, transcript)
+	}
+	switch pages, err := o.readPages(ctx, arg); {
+	case err != nil:
+		return err
+	case len(pages) > 0:
+		status = max(status, checkPages(ctx, o.newChecker(ctx, transcript), pages, stdout))
+	case !hasLessons:
+		return fmt.Errorf("%s has no pages (.html, .md) and no lessons (lesson.txt)", arg)
+	}
+	return &exitError{status: status}
+}
+
+// checkPages prints the mistakes of the pages, and returns the exit status.
+func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
+	var mentionCount, mistakeCount int
+	for _, p := range pages {
+		for _, m := range checker.Check(ctx, p) {
+			mistakeCount++
+			fmt.Fprintln(stdout, m.Error())
+			status = max(status, statusUsage)
+			if errors.Is(m.Err, article.ErrDiffers) {
+				status = statusDiffers
+			}
+		}
+		mentionCount += len(p.Mentions)
+	}
+	printSummary(stdout, formatCount(mentionCount, "figure or link", "figures and links"), mistakeCount)
+	return status
+}
+
+// lessonFolder holds the lessons of a folder, and its pages for /why.
+type lessonFolder struct {
+	lessons  map[string]lesson.Files
+	whyPages *why.Folder
+}
+
+// readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why.
+func readLessons(dir string) (f lessonFolder, err error) {
+	if absolute, err := filepath.Abs(dir); err == nil { // so that "." has a name
+		dir = absolute
+	}
+	if f.whyPages, err = why.Read(os.DirFS(dir)); err != nil {
+		return f, err
+	}
+	f.lessons, err = lessons.Read(os.DirFS(dir), filepath.Base(dir))
+	if len(f.whyPages.Pages) > 0 {
+		return f, nil // such a folder needs no lessons
+	}
+	return f, err
+}
+
+// check prints the mistakes of the folder, and returns the exit status. If transcript is not nil, it gets the texts
+// that readers see.
+func (f lessonFolder) check(ctx context.Context, stdout, transcript io.Writer) (status int) {
+	mistakes := append(lessons.Check(ctx, f.lessons, transcript), f.whyPages.Check(ctx, transcript)...)
+	for _, m := range mistakes {
+		fmt.Fprintln(stdout, m)
+		status = statusUsage
+	}
+	printSummary(stdout, formatCount(len(f.lessons)+len(f.whyPages.Pages), "lesson", "lessons"), len(mistakes))
+	return status
+}
+
+// printSummary prints a line such as "3 lessons, 2 mistakes".
+func printSummary(stdout io.Writer, checked string, mistakeCount int) {
+	if mistakeCount == 0 {
+		fmt.Fprintf(stdout, "%s, no mistakes\n", checked)
+	} else {
+		fmt.Fprintf(stdout, "%s, %s\n", checked, formatCount(mistakeCount, "mistake", "mistakes"))
+	}
+}
+
+// formatCount returns a number with its noun, such as "1 lesson" or "3 lessons".
+func formatCount(n int, singular, plural string) string {
+	if n == 1 {
+		return "1 " + singular
+	}
+	return fmt.Sprint(n, " ", plural)
+}
+
+// readPages reads the pages that an argument names.
+func (o *checkOptions) readPages(ctx context.Context, arg string) (all []*article.Page, err error) {
+	if filepath.Ext(arg) == ".txt" {
+		return nil, fmt.Errorf("%s is not a page. To check a lesson, name its folder", arg)
+	}
+	names := []string{arg}
+	if info, err := os.Stat(arg); err == nil && info.IsDir() {
+		if names, err = pagesIn(arg); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range names {
+		page, err := article.Load(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, page)
+	}
+	return all, nil
+}
+
+// pagesIn returns the names of the pages in a folder.
+func pagesIn(dir string) (names []string, err error) {
+	err = filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && name != dir && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules"):
+			return fs.SkipDir
+		case !d.IsDir() && article.IsPage(name):
+			names = append(names, name)
+		}
+		return nil
+	})
+	return names, err
+}
+
+// newChecker returns an article.Checker with the options of the command.
+func (o *checkOptions) newChecker(ctx context.Context, transcript io.Writer) *article.Checker {
+	c := &article.Checker{DefaultSite: strings.TrimSuffix(o.siteURL, "/"), Captions: transcript}
+	if o.posterDir != "" {
+		c.OnFigure = func(page, id string, run *article.Run) error { return o.writePosters(ctx, page, id, run) }
+	}
+	if pages, err := site.Embedded(); err == nil {
+		c.HasLesson = func(name string) bool { return pages.File("learn/"+name+".html") != nil }
+	}
+	return c
+}
+
+// writePosters writes the pictures of a figure, as SVG and as PNG.
+func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *article.Run) error {
+	look := run.Look.PosterOptions()
+	svg, err := poster.Draw(ctx, &run.Script, look, poster.LocalBudget)
+	if err != nil {
+		return err
+	}
+	moment, err := poster.FindMoment(ctx, &run.Script, look, poster.LocalBudget)
+	if err != nil {
+		return err
+	}
+	png, err := raster.Poster(moment)
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(o.posterDir, claimFileName(o.usedPosterNames, posterName(page, id, run.Title)))
+	return errors.Join(
+		os.MkdirAll(o.posterDir, 0o755),
+		os.WriteFile(file+".svg", svg, 0o644),
+		os.WriteFile(file+".png", png, 0o644),
+	)
+}
+
+// posterName joins the name of a page and the id of a figure in it. A figure without an id is named by its title.
+func posterName(page, id, title string) string {
+	id = strings.NewReplacer("/", "-", `\`, "-").Replace(id) // an id must not lead outside the folder of the posters
+	pageName := strings.TrimSuffix(path.Base(filepath.ToSlash(page)), path.Ext(page))
+	return pageName + "-" + cmp.Or(id, fileNameOf(title))
+}

@@ -1,0 +1,166 @@
+package main
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"unicode"
+)
+
+// TestCheckArticles checks the example that every site has, pages that parley export has made, and a page
+// with a run that is not true.
+func TestCheckArticles(t *testing.T) {
+	linkServer(t, "", defaults()) // skips the test if the site was not built
+	posters := t.TempDir()
+	r := parley("", "check", "-v", "-posters", posters, "../../web/static/root/example.html", "../../web/static/root/example.zh.html")
+	if r.status != 0 || !strings.Contains(r.stdout, "figures and links, no mistakes") || !strings.Contains(r.stdout, "crash#m3: N3 crashes.") {
+		t.Errorf("%+v", r)
+	}
+	if files, err := filepath.Glob(filepath.Join(posters, "example-crash.*")); err != nil || len(files) != 2 {
+		t.Errorf("of the figure there is %q, %v", files, err)
+	}
+
+	dir := filepath.Join(t.TempDir(), "figures")
+	if r := parley("", "export", "-format", "html", "-dir", dir, "#s=raft-minority"); r.status != 0 {
+		t.Fatal(r.stderr)
+	}
+	article := filepath.Join(filepath.Dir(dir), "article.html")
+	text := parley("", "link", shortRunLink(t)).stdout
+	untrue := strings.TrimSpace(parley(strings.Replace(text, "seed 7", "seed 8", 1), "link", "-").stdout)
+	for _, c := range []struct {
+		page   string
+		status int
+		says   string
+	}{
+		{`<script src="figures/embed.js"></script><parley-play id="a" src="figures/raft-minority.html"></parley-play><a data-parley-goto="a#m2">x</a>`, 0, "2 figures and links, no mistakes"},
+		{`<script src="figures/embed.js"></script><parley-play id="a" src="figures/raft-minority.html"></parley-play><a data-parley-goto="a#m99">x</a>`, 2, "article.html:1: the run has markers"},
+		{`<iframe src="figures/raft-minority.html"></iframe><iframe src="article.html"></iframe><iframe src="https://video.example/a.html"></iframe>`, 0, "4 figures and links, no mistakes"},
+		{`<a href="https://parley.example/` + untrue + `">x</a>`, 4, "article.html:1: the run is not the one that was recorded"},
+	} {
+		if err := os.WriteFile(article, []byte(c.page), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if r := parley("", "check", filepath.Dir(dir)); r.status != c.status || !strings.Contains(r.stdout, c.says) {
+			t.Errorf("%.60s: %+v", c.page, r)
+		}
+	}
+	if r := parley("", "check", filepath.Join(dir, "nowhere")); r.status != 1 || !strings.Contains(r.stderr, "nowhere") {
+		t.Errorf("a missing folder: %+v", r)
+	}
+}
+
+// TestForeignTextStaysText checks a site that sends terminal codes and lines of its own wherever it can.
+func TestForeignTextStaysText(t *testing.T) {
+	const evil = "\x1b]0;owned\x07\x1b[2J\u009b1m\u202e\r\nforged line"
+	var address string
+	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		answer, _ := json.Marshal(map[string]string{"error": evil + strings.Repeat("x", 1<<20)})
+		switch {
+		case strings.HasSuffix(r.URL.Path, ".json"):
+			_, _ = w.Write(answer)
+		case r.URL.Path == "/away":
+			w.Header().Set("Location", "http://\x1b[2J/")
+			w.WriteHeader(http.StatusFound)
+		default:
+			_, _ = io.WriteString(w, `<script src="`+address+`/embed.js"></script>`)
+			for _, attribute := range []string{"id", "src", "t", "until", "view", "theme", "lang"} {
+				_, _ = io.WriteString(w, `<parley-play src="/s/raft-figure-8" `+attribute+`="`+evil+`"></parley-play>`)
+				_, _ = io.WriteString(w, `<parley-play `+attribute+`="`+evil+`" src="/s/abcdefghijk"></parley-play>`)
+			}
+			_, _ = io.WriteString(w, `<a data-parley-goto="`+evil+`#m1">x</a><a data-parley-goto="`+evil+`">x</a><a href="/s/raft-figure-8?t=`+evil+`">x</a>`)
+		}
+	}))
+	defer site.Close()
+	address = site.URL
+	for _, name := range []string{"/", "/page", "/away", "/" + evil} {
+		r := parley("", "check", "-v", address+name)
+		if name == "/" && !strings.Contains(r.stdout, `look up the short link: \x1b]0;owned\a`) {
+			t.Errorf("the site is not heard: %.1000s", r.stdout+r.stderr)
+		}
+		for text := range strings.Lines(r.stdout + r.stderr) {
+			text = strings.TrimSuffix(text, "\n")
+			if strings.HasPrefix(text, "forged") || len(text) > 8000 || strings.ContainsFunc(text, func(c rune) bool { return !unicode.IsGraphic(c) }) {
+				t.Errorf("%s: it prints %.200q", name, text)
+			}
+		}
+	}
+}
+
+func TestCheckFindsThePagesOfAFolder(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), ".blog")
+	good, bad := &fstest.MapFile{Data: []byte(`<parley-play src="/s/raft-minority">`)}, &fstest.MapFile{Data: []byte(`<parley-play src="/s/raft-minority" t="m99">`)}
+	if err := os.CopyFS(dir, fstest.MapFS{"a.html": good, "posts/b.MD": bad, "c.txt": bad, ".git/d.html": bad, "node_modules/e.html": bad}); err != nil {
+		t.Fatal(err)
+	}
+	r := parley("", "check", dir, filepath.Join(dir, "a.html")) // the worst result counts, not the last one
+	if r.status != statusUsage || !strings.Contains(r.stdout, "b.MD:1: ") || !strings.HasSuffix(r.stdout, "\n2 figures and links, 1 mistake\n1 figure or link, no mistakes\n") {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestCheckReadsTheLessonsAndThePagesOfAFolder(t *testing.T) {
+	dir := t.TempDir()
+	if r := parley("", "check", dir); r.status != statusFailed || !strings.Contains(r.stderr, "has no pages") {
+		t.Errorf("an empty folder: %+v", r)
+	}
+	if err := os.CopyFS(filepath.Join(dir, "mine"), os.DirFS("../../content/lessons/leader-crash")); err != nil {
+		t.Fatal(err)
+	}
+	if r := parley("", "check", dir); r.status != statusOK || r.stdout != "1 lesson, no mistakes\n" {
+		t.Errorf("only a lesson: %+v", r)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "a.html"), []byte(`<parley-play src="#s=telepathy">`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if r := parley("", "check", dir); r.status != statusUsage || !strings.Contains(r.stdout, "1 lesson") || !strings.Contains(r.stdout, "a.html:1: ") {
+		t.Errorf("a lesson and a page: %+v", r)
+	}
+}
+
+func TestFileNames(t *testing.T) {
+	for title, want := range map[string]string{"Two leaders, ../one term?": "two-leaders-one-term", "a" + strings.Repeat("选", 20): "a" + strings.Repeat("选", 19)} {
+		if got := fileNameOf(title); got != want {
+			t.Errorf("the file of %q is %q", title, got)
+		}
+	}
+}
+
+// The pictures of figures are named after their page and their id or title. No id leads out of the folder.
+func TestTheNamesOfPosters(t *testing.T) {
+	dir := t.TempDir()
+	page := filepath.Join(dir, "post.html")
+	figures := `<parley-play src="/s/raft-leader-crash"></parley-play><parley-play id="/../../out" src="/s/raft-leader-crash" t="m3"></parley-play>`
+	if err := os.WriteFile(page, []byte(figures), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	r := parley("", "check", "-posters", filepath.Join(dir, "posters"), page)
+	for name, link := range map[string]string{"post-the-leader-crashes.svg": "/s/raft-leader-crash", "post--..-..-out.svg": "/s/raft-leader-crash?t=m3"} {
+		if svg, err := os.ReadFile(filepath.Join(dir, "posters", name)); string(svg) != parley("", "export", link).stdout {
+			t.Errorf("%s is not the picture of %s: %v, %+v", name, link, err, r)
+		}
+	}
+}
+
+// Figures that would have the same name get a number, also if they are in different pages.
+func TestNoPosterReplacesAnother(t *testing.T) {
+	dir, posters := t.TempDir(), t.TempDir()
+	figure := func(moment string) string {
+		return `<parley-play src="/s/raft-leader-crash" t="` + moment + `"></parley-play>`
+	}
+	if err := os.CopyFS(dir, fstest.MapFS{"a/index.html": {Data: []byte(figure("m1") + figure("m2"))}, "b/index.html": {Data: []byte(figure("m3"))}}); err != nil {
+		t.Fatal(err)
+	}
+	r := parley("", "check", "-posters", posters, filepath.Join(dir, "a"), filepath.Join(dir, "b"))
+	for number, moment := range map[string]string{"": "m1", "-2": "m2", "-3": "m3"} {
+		name := "index-the-leader-crashes" + number + ".svg"
+		if svg, err := os.ReadFile(filepath.Join(posters, name)); string(svg) != parley("", "export", "/s/raft-leader-crash?t="+moment).stdout {
+			t.Errorf("%s is not the picture of %s: %v, %+v", name, moment, err, r)
+		}
+	}
+}

@@ -1,0 +1,508 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/docs"
+)
+
+var update = flag.Bool("update", false, "write what the commands print into testdata, to be read in review")
+
+type result struct {
+	status         int
+	stdout, stderr string
+}
+
+// parley carries out a command line.
+func parley(stdin string, args ...string) result {
+	var stdout, stderr bytes.Buffer
+	status := runCommandLine(context.Background(), args, strings.NewReader(stdin), &stdout, &stderr)
+	return result{status, stdout.String(), stderr.String()}
+}
+
+// golden compares what was printed with a file of testdata.
+func golden(t *testing.T, name, got string) {
+	t.Helper()
+	file := filepath.Join("testdata", name)
+	if *update {
+		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got == string(want) {
+		return
+	}
+	gotLines, wantLines := strings.Split(got, "\n"), strings.Split(string(want), "\n")
+	for i := range gotLines {
+		if i >= len(wantLines) || gotLines[i] != wantLines[i] {
+			t.Errorf("%s:%d: got %q; if that is right, run the test with -update and read the difference", file, i+1, gotLines[i])
+			return
+		}
+	}
+	t.Errorf("%s: %d lines are missing at the end", file, len(wantLines)-len(gotLines))
+}
+
+// TestHelp checks what the program says of itself.
+func TestHelp(t *testing.T) {
+	for name, args := range map[string][]string{
+		"help.txt": {"help"}, "help-serve.txt": {"help", "serve"}, "help-run.txt": {"help", "run"}, "help-events.txt": {"help", "events"},
+		"help-replay.txt": {"help", "replay"}, "help-link.txt": {"help", "link"}, "help-export.txt": {"help", "export"}, "help-scenarios.txt": {"help", "scenarios"},
+		"help-judge.txt": {"help", "judge"}, "help-new.txt": {"help", "new", "engine"}, "help-check.txt": {"help", "check"}, "help-open.txt": {"help", "open"}, "help-maelstrom.txt": {"help", "maelstrom"},
+	} {
+		r := parley("", args...)
+		if r.status != 0 || r.stderr != "" {
+			t.Errorf("parley %q: %d, %q", args, r.status, r.stderr)
+		}
+		golden(t, name, r.stdout)
+	}
+	for _, args := range [][]string{{"-h"}, {"--help"}, {"help", "version"}} {
+		if r := parley("", args...); r.status != 0 || r.stdout != usage {
+			t.Errorf("parley %q: %d, %q", args, r.status, r.stdout)
+		}
+	}
+	for _, name := range []string{"serve", "run", "replay", "link", "export", "scenarios", "check"} {
+		if r, help := parley("", name, "-h"), parley("", "help", name); r != help {
+			t.Errorf("parley %s -h: %v", name, r)
+		}
+	}
+	help := parley("", "help", "machines").stdout
+	for _, m := range catalog.Known().Machines {
+		for _, c := range m.Commands {
+			if !strings.Contains(help, m.Name+": "+m.Title) || !strings.Contains(help, c.Usage()+"\n          "+c.Description) {
+				t.Errorf("parley help machines does not describe %s of %s", c.Name, m.Name)
+			}
+		}
+	}
+	if r := parley("", "help", "script"); r.status != 0 || r.stdout != docs.Scripts {
+		t.Errorf("parley help script: %v", r)
+	}
+	if r := parley("", "version"); r.status != 0 || !strings.HasPrefix(r.stdout, "parley, ") || !strings.Contains(r.stdout, "go1.") {
+		t.Errorf("parley version: %v", r)
+	}
+	if r := parley("", "licenses"); r.status != 0 && !strings.Contains(r.stderr, "not built") || r.status == 0 && !strings.Contains(r.stdout, "\ngithub.com/coder/websocket v") {
+		t.Errorf("parley licenses: %v", r)
+	}
+}
+
+// TestRun prints a short run as text and as JSON: an election of three nodes in which
+// one crashes, a request, and an action that cannot be done.
+func TestRun(t *testing.T) {
+	script, err := os.ReadFile("testdata/short.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, format := range []string{"text", "json"} {
+		r := parley("", "run", "-script", "testdata/short.txt", "-format", format)
+		if r.status != 0 || r.stderr != "" {
+			t.Fatalf("parley run: %d, %q", r.status, r.stderr)
+		}
+		golden(t, "short."+format, r.stdout)
+		if again := parley(string(script), "run", "-script", "-", "-format", format); again != r {
+			t.Errorf("the same script through standard input prints something else")
+		}
+	}
+}
+
+// Refused operations and promises that are gone stand apart from the events. They change no exit status.
+func TestRunNotes(t *testing.T) {
+	const leases = "option lease-reads on\n"
+	for actions, want := range map[string]string{
+		"at 1s operator: add-learner n2": `"at 1s operator: add-learner n2" was refused: N2 is a member already.`,
+		"at 1s wipe n2":                  "Safety is not promised. A disk was wiped: N2.",
+		"at 1s operator: force-new-cluster n2\nat 1s remove n1\nat 1s remove n3": "Safety is not promised. The operator has overruled",
+		"option local-reads on":                            "Not promised: Linearizability.",
+		leases + "at 1s clock n1 offset 0s drift 50000ppm": "that of N1 drifts more than allowed",
+		leases + "at 1s clock n1 offset 0s drift 200ppm":   "",
+		"at 1s add n4\nat 1s operator: add-learner n4":     "",
+	} {
+		r := parley("nodes 3\nfor 2s\n"+actions+"\n", "run", "-script", "-")
+		if r.status != 0 || !strings.Contains(r.stderr, want) || want == "" && r.stderr != "" {
+			t.Errorf("%q: %d, %q, want %q", actions, r.status, r.stderr, want)
+		}
+	}
+}
+
+// The manual of scripts names each option and each operation of Raft.
+func TestScriptsManualNamesMechanisms(t *testing.T) {
+	a, err := catalog.Algorithm("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, o := range a.Protocol.Options {
+		names = append(names, o.Name)
+	}
+	for _, o := range a.Protocol.Operations {
+		names = append(names, o.Name)
+	}
+	manual := parley("", "help", "script").stdout
+	for _, name := range names {
+		if !strings.Contains(manual, "`"+name) {
+			t.Errorf("docs/scripts.md lacks %s", name)
+		}
+	}
+}
+
+// TestRunJSON reads every line back, and checks that both formats describe the same run.
+func TestRunJSON(t *testing.T) {
+	text := parley("", "run", "-for", "2s", "-nodes", "4", "-seed", "7")
+	r := parley("", "run", "-for", "2s", "-nodes", "4", "-seed", "7", "-format", "json")
+	if r.status != 0 || text.status != 0 {
+		t.Fatalf("%v %v", text.stderr, r.stderr)
+	}
+	lines := strings.Split(strings.TrimSuffix(r.stdout, "\n"), "\n")
+	last := -1
+	var end map[string]any
+	for i, line := range lines {
+		var o map[string]any
+		if err := json.Unmarshal([]byte(line), &o); err != nil {
+			t.Fatalf("line %d: %v: %s", i+1, err, line)
+		}
+		switch o["kind"] {
+		case "begin":
+			script, err := scenario.ParseFor(o["script"].(string), catalog.Known())
+			if err != nil || i != 0 || script.Setup.Nodes != 4 || script.Setup.Seed != 7 || script.Duration != 2*consensus.Second {
+				t.Errorf("line %d: the script in it is %+v, %v", i+1, script, err)
+			}
+		case "end":
+			end = o
+		default:
+			if n := int(o["event"].(float64)); n != last+1 {
+				t.Errorf("line %d: event %d after %d", i+1, n, last)
+			}
+			last++
+		}
+	}
+	if end == nil || int(end["events"].(float64)) != last+1 || int(end["time"].(float64)) != 2e9 {
+		t.Errorf("the end says %v after %d events", end, last+1)
+	}
+	if want := "\ndigest " + end["digest"].(string) + "\n"; !strings.HasSuffix(text.stdout, want) {
+		t.Errorf("the text does not end with %q", want)
+	}
+}
+
+// A flag that is given overrides the script. A flag that is not given changes nothing.
+func TestFlagsOverride(t *testing.T) {
+	const script = "engine raft\nnodes 3\nseed 9\nfor 20ms\nlatency 5ms\n"
+	head := func(args ...string) string {
+		r := parley(script, append([]string{"run", "-script", "-"}, args...)...)
+		if r.status != 0 {
+			t.Fatalf("%q: %s", args, r.stderr)
+		}
+		var head []string
+		for line := range strings.Lines(r.stdout) {
+			for _, word := range []string{"# nodes", "# seed", "# for", "# engine", "# latency 5ms"} {
+				if strings.HasPrefix(line, word) {
+					head = append(head, strings.TrimSpace(strings.TrimPrefix(line, "# ")))
+				}
+			}
+		}
+		return strings.Join(head, ", ")
+	}
+	for _, c := range []struct {
+		args []string
+		want string
+	}{
+		{nil, "engine raft, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
+		{[]string{"-nodes", "5"}, "engine raft, nodes 5, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
+		{[]string{"-seed", "1"}, "engine raft, nodes 3, seed 1, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
+		{[]string{"-for", "30ms"}, "engine raft, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 30ms"},
+		{[]string{"-engine", "synod"}, "engine synod, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
+		{[]string{"-engine", "raft"}, "engine raft, nodes 3, seed 9, latency 5ms jitter 10ms loss 0% copies 0% reorder 0%, for 20ms"},
+	} {
+		if got := head(c.args...); got != c.want {
+			t.Errorf("%q: %s, want %s", c.args, got, c.want)
+		}
+	}
+}
+
+// Each mistake gets its own message, no standard output, and the exit status that says whose fault it is.
+func TestBadCommands(t *testing.T) {
+	dir := t.TempDir()
+	broken := filepath.Join(dir, "broken.txt")
+	if err := os.WriteFile(broken, []byte("nodes 3\n\nat 1s crash n9\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	blocked := filepath.Join(dir, "file")
+	if err := os.WriteFile(blocked, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args   []string
+		stdin  string
+		status int
+		says   string
+	}{
+		{[]string{"dance"}, "", 2, `there is no command "dance"`},
+		{[]string{"help", "dance"}, "", 2, `there is no command "dance"`},
+		{[]string{"run", "-machine", "abacus"}, "", 2, `there is no machine "abacus"; the machines are kv, bank`},
+		{[]string{"new"}, "", 2, "say what to make"},
+		{[]string{"new", "engine"}, "", 2, "name one folder"},
+		{[]string{"new", "engine", "-lang", "cobol", "x"}, "", 2, "the languages are go and rust"},
+		{[]string{"new", "engine", "-lang", "rust", "kits/rust"}, "", 2, "Cargo.toml exists already, so nothing was written"},
+		{[]string{"version", "now"}, "", 2, `takes flags only, not "now"`},
+
+		{[]string{"-adr", "x"}, "", 2, "flag provided but not defined: -adr"},
+		{[]string{"-addr"}, "", 2, "flag needs an argument: -addr"},
+		{[]string{"-addr", "8080"}, "", 2, `"8080" for flag -addr: it is not HOST:PORT, for example localhost:8080`},
+		{[]string{"serve", "-addr", "localhost:http"}, "", 2, "the port is a number from 0 to 65535"},
+		{[]string{"serve", "-addr", "localhost:65536"}, "", 2, "the port is a number from 0 to 65535"},
+		{[]string{"serve", "-addr", "localhost:0", "now"}, "", 2, `takes flags only, not "now"`},
+
+		{[]string{"run", "-nodes", "many"}, "", 2, `invalid value "many" for flag -nodes`},
+		{[]string{"run", "-nodes", "0"}, "", 2, "1 to 100"},
+		{[]string{"run", "-nodes", "101"}, "", 2, "1 to 100"},
+		{[]string{"run", "-seed", "-1"}, "", 2, `invalid value "-1" for flag -seed`},
+		{[]string{"run", "-for", "soon"}, "", 2, "-for: "},
+		{[]string{"run", "-for", "0s"}, "", 2, "-for is more than 0 and at most 3600s"},
+		{[]string{"run", "-for", "4000s"}, "", 2, "-for is more than 0 and at most 3600s"},
+		{[]string{"-rooms", "0"}, "", 2, "-rooms: it is a number from 1 to 1000000"},
+		{[]string{"-room-members", "1001"}, "", 2, "-room-members: it is a number from 1 to 1000"},
+		{[]string{"-room-idle", "1s"}, "", 2, "-room-idle: it is a time from 1m0s to 10000h"},
+		{[]string{"-origins", "https://a.example, b.example"}, "", 2, `-origins: "b.example" is not the beginning of an address`},
+		{[]string{"-metrics", "localhost"}, "", 2, `-metrics: it is not HOST:PORT`},
+		{[]string{"-metrics", "/a/b"}, "", 2, `-metrics: it is not a free path`},
+		{[]string{"-metrics", "/rooms"}, "", 2, `-metrics: it is not a free path`},
+		{[]string{"run", "-script", "-", "-for", "1s"}, "at 2s crash n1\n", 2, `-for 1s ends the run before its last action, "at 2s crash n1"`},
+		{[]string{"search", "-format", "link"}, "", 2, `-format is text or json, not "link"`},
+		{[]string{"explore", "-options", "heartbeat"}, "", 2, `write "heartbeat" like pre-vote=on`},
+		{[]string{"explore", "-engine", "synod", "-off", "raft.vote-once"}, "", 2, "raft.vote-once"},
+		{[]string{"export", "-dir", dir, "#s=raft-minority"}, "", 2, "-dir and -site are for -format html"},
+		{[]string{"export", "-site", "https://parley.example", "#s=raft-minority"}, "", 2, "-dir and -site are for -format html"},
+		{[]string{"export", "-format", "html", "-height", "300", "#s=raft-minority"}, "", 2, "as large as its window"},
+		{[]string{"sweep", "a", "b"}, "", 2, "name one file or link"},
+		{[]string{"check"}, "", 2, "takes pages"},
+		{[]string{"search", "-for", "0"}, "", 2, "-for is more than 0"},
+		{[]string{"run", "-format", "xml"}, "", 2, `-format is text, json or link, not "xml"`},
+		{[]string{"run", "-engine", "zab"}, "", 2, `there is no engine "zab"`},
+		{[]string{"run", "extra"}, "", 2, `takes flags only, not "extra"`},
+		{[]string{"run", "-script", filepath.Join(dir, "none.txt")}, "", 1, "cannot read " + filepath.Join(dir, "none.txt") + ": no such file"},
+		{[]string{"run", "-script", dir}, "", 1, "is a directory"},
+
+		{[]string{"run", "-script", broken}, "", 2, broken + `:3: "at 1s crash n9": `},
+		{[]string{"run", "-script", "-"}, "fly\n", 2, `standard input:1: "fly": `},
+		{[]string{"run", "-script", "-"}, "nodes 3\noption warp 9\n", 2, `standard input:2: `},
+		{[]string{"run", "-script", "-"}, "off raft.gravity\n", 2, `standard input:1: `},
+		{[]string{"run", "-script", "-"}, "engine zab\n", 2, `standard input:1: `},
+		{[]string{"run", "-script", "-"}, "at 2s crash n1\nat 1s crash n2\n", 2, `standard input:2: `},
+		{[]string{"run", "-script", "-"}, strings.Repeat("# nothing\n", 1<<17), 2, "standard input: "},
+		{[]string{"run", "-script", "-"}, "at 1s request c1: \"\xff\n", 2, "standard input:1: "},
+		{[]string{"run", "-script", "-", "-nodes", "2"}, "nodes 3\nat 1s crash n3\n", 2, "action 1: there are 2 nodes"},
+	} {
+		r := parley(c.stdin, c.args...)
+		if r.status != c.status || !strings.Contains(r.stderr, c.says) || r.stdout != "" {
+			t.Errorf("parley %q: status %d, %q, %q; want %d and %q", c.args, r.status, r.stderr, r.stdout, c.status, c.says)
+		}
+		if n := strings.Count(r.stderr, "\n"); n != 1 {
+			t.Errorf("parley %q: %d lines on standard error, want one sentence: %q", c.args, n, r.stderr)
+		}
+	}
+}
+
+// A run ends when its context is cancelled.
+func TestRunStops(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	var stdout, stderr bytes.Buffer
+	status := runCommandLine(ctx, []string{"run", "-for", "3600s"}, nil, &stdout, &stderr)
+	if status != 1 || !strings.Contains(stderr.String(), "stopped at 0s of 3600s") {
+		t.Errorf("a run that was told to stop: %d, %q", status, stderr.String())
+	}
+	status = runCommandLine(context.Background(), []string{"run", "-for", "3600s"}, nil, full{}, &stderr)
+	if status != 1 || !strings.Contains(stderr.String(), "no space left") {
+		t.Errorf("a run into a full disk: %d, %q", status, stderr.String())
+	}
+}
+
+type full struct{}
+
+func (full) Write([]byte) (int, error) { return 0, errors.New("no space left") }
+
+// TestSearch looks for what a rule is for, and runs what it finds.
+func TestSearch(t *testing.T) {
+	var stdout, stderr bytes.Buffer
+	if status := runCommandLine(t.Context(), []string{"search", "-off", "raft.vote-once", "-format", "json"}, nil, &stdout, &stderr); status != statusViolated {
+		t.Fatalf("status %d, %s%s", status, &stdout, &stderr)
+	}
+	var s searchResult
+	if err := json.Unmarshal(stdout.Bytes(), &s); err != nil || s.Broke != "raft.election-safety" || s.Runs == 0 || s.Events == 0 {
+		t.Fatalf("%+v, %v", s, err)
+	}
+	stdout.Reset()
+	if status := runCommandLine(t.Context(), []string{"run", "-script", s.Link}, nil, &stdout, &stderr); status != statusViolated {
+		t.Errorf("the run that was found has status %d: %s", status, &stderr)
+	}
+	if status := runCommandLine(t.Context(), []string{"search", "-for", "100ms"}, nil, &stdout, &stderr); status != statusOK {
+		t.Errorf("with all rules on: status %d, %s%s", status, &stdout, &stderr)
+	}
+	stdout.Reset()
+	if status := runCommandLine(t.Context(), []string{"search", "-stalls", "-off", "synod.back-off"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "interrupt each other") {
+		t.Errorf("a duel: status %d, %s%s", status, &stdout, &stderr)
+	}
+	for _, c := range []struct{ off, why string }{{"raft.nonsense", "no rule"}, {"raft.backtrack-fast", "no promise needs"}, {"raft.match-index", "cannot be switched off"}} {
+		stderr.Reset()
+		if status := runCommandLine(t.Context(), []string{"search", "-off", c.off}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), c.why) {
+			t.Errorf("%s: status %d, %s", c.off, status, &stderr)
+		}
+	}
+}
+
+// TestExplore looks at all states of a small cluster, with a rule and without it.
+func TestExplore(t *testing.T) {
+	var stdout, stderr bytes.Buffer
+	if status := runCommandLine(t.Context(), []string{"explore", "-timeouts", "1", "-requests", "1"}, nil, &stdout, &stderr); status != statusOK || stdout.String() != "All 1573 states are safe.\n" {
+		t.Errorf("status %d, %s%s", status, &stdout, &stderr)
+	}
+	stdout.Reset()
+	if status := runCommandLine(t.Context(), []string{"explore", "-states", "1000"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "There are more") {
+		t.Errorf("status %d, %s%s", status, &stdout, &stderr)
+	}
+	stdout.Reset()
+	if status := runCommandLine(t.Context(), []string{"explore", "-off", "raft.vote-once", "-format", "json"}, nil, &stdout, &stderr); status != statusViolated {
+		t.Fatalf("status %d, %s%s", status, &stdout, &stderr)
+	}
+	var e exploreResult
+	if err := json.Unmarshal(stdout.Bytes(), &e); err != nil || e.Broke != "raft.election-safety" || e.Depth != 5 {
+		t.Fatalf("%+v, %v", e, err)
+	}
+	if status := runCommandLine(t.Context(), []string{"run", "-script", e.Link}, nil, &stdout, &stderr); status != statusViolated {
+		t.Errorf("the run that was found has status %d: %s", status, &stderr)
+	}
+	if status := runCommandLine(t.Context(), []string{"explore", "-nodes", "6"}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), "at most 5") {
+		t.Errorf("status %d, %s", status, &stderr)
+	}
+}
+
+// TestRunReportsViolations runs a cluster whose elections need no majority. The trace and the exit status say that.
+func TestRunReportsViolations(t *testing.T) {
+	r := parley("off raft.majority-wins\nat 0s partition n1 n2 | n3 n4 n5\n", "run", "-script", "-", "-for", "1s")
+	if r.status != 3 || !strings.Contains(r.stdout, "raft.election-safety") {
+		t.Errorf("status %d, errors %q; want status 3 and raft.election-safety in the trace", r.status, r.stderr)
+	}
+}
+
+// An action that is never done does not make a recording wrong, and does not hide a broken invariant.
+func TestTheStatusOfAnIncompleteRun(t *testing.T) {
+	const waits = "at 999ms drop next RequestVote n1 > n2\n"
+	link := parley("for 1s\n"+waits, "run", "-script", "-", "-format", "link").stdout
+	if r := parley(link, "replay", "-"); r.status != statusOK {
+		t.Errorf("replay: %+v", r)
+	}
+	r := parley("off raft.majority-wins\nfor 1s\nat 0s partition n1 n2 | n3 n4 n5\n"+waits, "run", "-script", "-")
+	if r.status != statusViolated || !strings.Contains(r.stderr, "was never done") {
+		t.Errorf("run: status %d, %q", r.status, r.stderr)
+	}
+}
+
+// TestNoActionVanishes runs scripts whose last action is after their end, or waits for a message that never comes.
+func TestNoActionVanishes(t *testing.T) {
+	for _, script := range []string{"nodes 1\nfor 1s\nat 2s crash n1\n", "nodes 1\nat 12s crash n1\n"} {
+		link := strings.TrimSpace(parley(script, "run", "-script", "-", "-format", "link").stdout)
+		for _, args := range [][]string{{"run", "-script", "-", "-format", "json"}, {"export", "-format", "json", "-"}, {"export", "-format", "json", link}} {
+			if r := parley(script, args...); r.status != 0 || !strings.Contains(r.stdout, `{"kind":"crash"`) {
+				t.Errorf("parley %q has no crash of\n%s%s", args, script, r.stderr)
+			}
+		}
+	}
+	r := parley("clients 0\nfor 1s\nat 500ms drop next RequestVote n1 > n2\n", "run", "-script", "-")
+	if r.status != 2 || !strings.Contains(r.stderr, `"at 500ms drop next RequestVote n1 > n2" was never done`) {
+		t.Errorf("an action whose message never comes: %d, %q", r.status, r.stderr)
+	}
+}
+
+// TestNoFlagIsNegative gives a negative value to each flag that takes a number or a time.
+func TestNoFlagIsNegative(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel() // a command that takes the value ends at once, with another status
+	tried := 0
+	for _, name := range []string{"serve", "run", "export", "search", "explore", "check"} {
+		sub, _ := findSubcommand(name)
+		sub.flags.VisitAll(func(f *flag.Flag) {
+			if f.DefValue == "" || !unicode.IsDigit(rune(f.DefValue[0])) {
+				return
+			}
+			for _, value := range []string{"-1", "-3s"} {
+				tried++
+				var stderr bytes.Buffer
+				if status := runCommandLine(ctx, []string{name, "-" + f.Name, value}, nil, io.Discard, &stderr); status != 2 || !strings.Contains(stderr.String(), "-"+f.Name) {
+					t.Errorf("parley %s -%s %s: %d, %q", name, f.Name, value, status, &stderr)
+				}
+			}
+		})
+	}
+	if tried < 40 {
+		t.Errorf("only %d values were tried", tried)
+	}
+}
+
+// The text shows commands, not their bytes or the numbers of requests.
+func TestTextShowsCommands(t *testing.T) {
+	r := parley("nodes 3\nlog n1: 1 set y 2\nfor 1s\nat 0s timeout n1\nat 400ms request c1: set x 1\n", "run", "-script", "-")
+	for _, want := range []string{"# log n1 term 1: 1 set y 2\n", "index 1, term 1, C9: set y 2\n", "index 3, term 2, C1: set x 1\n", `"set x 1" by N1: ok`} {
+		if !strings.Contains(r.stdout, want) {
+			t.Errorf("the text lacks %q", want)
+		}
+	}
+}
+
+// TestWrongAnswers runs a cluster that tells a client an old value. Run and replay find that, as search does.
+func TestWrongAnswers(t *testing.T) {
+	const script = `nodes 3
+clients 1
+seed 882383
+latency 10ms jitter 20ms loss 1% copies 25% reorder 50%
+patience 37ms
+off raft.apply-once
+for 677ms
+at 210ms request c1: set d 22
+at 210ms request c1: set d 27
+at 210ms request c1: get d
+`
+	says := "raft.linearizability is broken: at 676.087898ms"
+	if r := parley(script, "run", "-script", "-"); r.status != 3 || !strings.Contains(r.stderr, says) || !strings.Contains(r.stdout, ", 1 violations, ") {
+		t.Errorf("run: status %d, %q", r.status, r.stderr)
+	}
+	link := strings.TrimSpace(parley(script, "run", "-script", "-", "-format", "link").stdout)
+	if r := parley("", "replay", link); r.status != 3 || !strings.Contains(r.stderr, says) {
+		t.Errorf("replay: status %d, %q", r.status, r.stderr)
+	}
+}
+
+// The engine follows from the rules that are off, unless a flag names one.
+func TestFlagsDescribeTheCluster(t *testing.T) {
+	o := clusterOptions{machine: "bank", nodes: 3, format: "text", disabledRules: "synod.back-off"}
+	if s, err := o.setup(); err != nil || s.Engine != "synod" || s.Machine != "bank" || s.Nodes != 3 || !slices.Equal(s.RulesOff, []string{"synod.back-off"}) {
+		t.Errorf("the cluster is %+v, %v", s, err)
+	}
+	o.disabledRules, o.engineOptions = "raft.vote-once,raft.majority-wins", "pre-vote=on,heartbeat=20ms"
+	want := []scenario.Option{{Name: "pre-vote", Value: 1}, {Name: "heartbeat", Value: int64(20 * consensus.Millisecond)}}
+	if s, err := o.setup(); err != nil || s.Engine != "raft" || len(s.RulesOff) != 2 || !slices.Equal(s.Options, want) {
+		t.Errorf("the cluster is %+v, %v", s, err)
+	}
+}
+
+func TestARunMayEndWithItsLastAction(t *testing.T) {
+	r := parley("machine bank\nnodes 1\nat 1s crash n1\n", "run", "-script", "-", "-for", "1s")
+	if r.status != 0 || !strings.Contains(r.stdout, "# machine bank\n") || !strings.Contains(r.stdout, "until 1s\n") {
+		t.Errorf("%+v", r)
+	}
+}

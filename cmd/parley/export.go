@@ -1,0 +1,118 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"slices"
+	"strings"
+
+	"parley/consensus/sim/replay/rerun"
+	"parley/server/links"
+	"parley/server/picture/export"
+	"parley/server/picture/poster"
+)
+
+const exportUsage = `usage: parley export [flags] LINK|FILE
+       parley export -format html -dir DIR [flags] LINK|FILE…
+
+Writes a run to standard output for other programs: as a picture (svg or png), a Mermaid sequence diagram,
+a journal (json, see "parley help events"), or a page that runs without a server (html).
+LINK is a link to a run or to a scenario, in any form: '#s=raft-figure-8', /s/raft-figure-8, or a whole
+address. FILE holds a link, a recording, a script, or the JSON that parley run prints; - is standard input.
+
+The page is the figure that a site shows in articles, with everything that it needs. It opens from a disk
+and loads nothing from a network. The address of the LINK says how it looks: /embed?s=NAME&mode=play. With
+-dir, several figures share the programs in one folder. Without it, a comment at the beginning of the page has
+the HTML for your article.
+
+Without a size, the picture is the same that a server shows at /s/ID.svg. With -until, the ring becomes
+a moving picture, and the diagram shows the time from -t to -until. For the other formats, -t and -until
+select a part of the run. A journal always begins at the start, because its digest covers all events.
+
+A recording that gives another run here (see "parley help replay") is not exported, since the result
+would show what did not happen. Then the exit status is 4.
+`
+
+// exportOptions are the flags of parley export.
+type exportOptions struct {
+	export.Options
+	dir, siteURL string
+}
+
+func newExportFlags(o *exportOptions) *flag.FlagSet {
+	f := newFlags("export")
+	formats := slices.Concat(export.Formats, []string{formatPage})
+	f.StringVar(&o.Format, "format", "svg", "`FORM`: "+strings.Join(formats, ", "))
+	f.StringVar(&o.From, "t", "",
+		"`MOMENT` to show: 1.84s, e40 (event 40) or m2 (marker 2). Without it, a typical moment of the run, or the beginning")
+	f.StringVar(&o.Until, "until", "", "`MOMENT` at which the exported part ends")
+	f.StringVar(&o.View, "view", "", "`VIEW` of a picture: "+strings.Join(export.Views, ", "))
+	f.StringVar(&o.Theme, "theme", "", "`THEME` of a picture: "+strings.Join(export.Themes, ", "))
+	f.StringVar(&o.dir, "dir", "", "`DIR` for the pages (html) of several runs")
+	f.StringVar(&o.siteURL, "site", "",
+		"`URL` of a site with the playground, for the link in a page (html). Without it, the page has no such link")
+	f.IntVar(&o.Width, "width", 0, "`PIXELS` that a picture is wide")
+	f.IntVar(&o.Height, "height", 0, "`PIXELS` that a picture is high")
+	return f
+}
+
+func (o *exportOptions) run(ctx context.Context, c *invocation) error {
+	if o.Format == formatPage {
+		return o.exportPages(ctx, c)
+	}
+	if o.dir != "" || o.siteURL != "" {
+		return wrongUsage(errors.New("-dir and -site are for -format html"))
+	}
+	if err := o.Check(); err != nil {
+		return wrongUsage(err)
+	}
+	src, err := c.readOneSource(ctx)
+	if err != nil {
+		return err
+	}
+	if err := src.checkReproducible(ctx); err != nil {
+		return err
+	}
+	o.applyLinkDefaults(src.look)
+	exported, err := export.Make(ctx, &src.recording.Script, src.endTime(), o.Options)
+	switch {
+	case err == nil:
+		_, err = c.stdout.Write(exported)
+	case ctx.Err() == nil: // it was not interrupted, so the input is wrong
+		err = wrongInput(err)
+	}
+	return err
+}
+
+// applyLinkDefaults takes an option from the link if no flag has set it.
+func (o *exportOptions) applyLinkDefaults(look links.Look) {
+	if o.From != "" { // the end of the link belongs to its own beginning
+		look.Until = ""
+	}
+	o.From, o.Theme, o.Lang = cmp.Or(o.From, look.T), cmp.Or(o.Theme, look.Theme), look.Lang
+	for v := range strings.SplitSeq(look.View, ",") {
+		if o.View == "" && slices.Contains(export.Views, v) {
+			o.View = v
+		}
+	}
+	isPicture := o.Format == "svg" || o.Format == "png"
+	canMove := o.Format == "svg" && o.From != ""
+	if !isPicture || canMove || o.View == "diagram" { // other pictures show only one moment
+		o.Until = cmp.Or(o.Until, look.Until)
+	}
+}
+
+// checkReproducible returns an error if the source is a recording that this program replays differently. That can happen
+// if it was recorded with another epoch (version of the behaviour), and a picture would not show the difference.
+func (s *source) checkReproducible(ctx context.Context) error {
+	if !s.isRecorded {
+		return nil
+	}
+	state, text, err := verifyRecording(ctx, &s.recording, poster.LocalBudget.Events)
+	if state == rerun.Differs {
+		return &exitError{status: statusDiffers, err: errors.New("nothing was exported: " + text)}
+	}
+	return err
+}

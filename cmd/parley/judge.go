@@ -1,0 +1,285 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/lab/judge"
+	"parley/consensus/lab/judge/report"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+)
+
+const judgeUsage = `usage: parley judge [flags] FILE
+       parley judge -engine NAME [flags]
+
+Puts an own engine through trials: elections, replication, persistence, partitions, figures 7 and 8 of the
+Raft paper, snapshots, linearizable answers and random storms. It prints what holds. For each fault it prints a
+short run, in words and as a link, and what such a fault usually comes from.
+
+  parley judge raft.wasm
+  parley judge -effort 10 raft.wasm
+  parley judge -off raft.keep-vote
+
+To watch a run, start "parley serve", open the link, and give the page the same file. The result depends only on the
+file and the flags. The exit status is 3 if there is a fault, and otherwise 0. "parley help engines" has more.
+`
+
+// judgeOptions are the flags of parley judge.
+type judgeOptions struct {
+	clusterOptions
+	effort  int
+	siteURL string
+}
+
+func newJudgeFlags(o *judgeOptions) *flag.FlagSet {
+	f := newFlags("judge")
+	defaultSetup := scenario.Defaults()
+	o.machine, o.nodes = defaultSetup.Machine, defaultSetup.Nodes
+	o.effort = 1
+	o.siteURL = "http://localhost:8080"
+	o.addEngineFlags(f)
+	const effortUnit, effortMax = 1, 1000
+	numberFlag(f, &o.effort, "effort", effortUnit, effortMax,
+		"do `N` times as many runs, and shorten them for N times as long")
+	textFlag(f, &o.siteURL, "site", checkOrigin, "`ADDRESS` of the Parley that links open")
+	return f
+}
+
+// judgement is the output of parley judge.
+type judgement struct {
+	Trials []judgedTrial
+	Faults []judgedFault
+}
+
+// judgedTrial is the result of one trial.
+type judgedTrial struct {
+	ID, Name, Description string
+	Verdict               report.Verdict
+	Why                   string `json:",omitempty"` // why the trial was skipped, or why no run reached its situation
+	Runs, Reached         int    // Reached counts the runs that got into the situation of the trial
+	Fault                 int    `json:",omitempty"` // position in judgement.Faults, from 1; 0: no fault
+}
+
+// judgedFault is a fault of the engine, with a short run that shows it.
+type judgedFault struct {
+	Title        string
+	Broke        string // the kind of fault, such as the ID of the broken invariant
+	Story        []storyLine
+	Output       string `json:",omitempty"` // the output of the engine's panic
+	Advice       string
+	Script, Link string
+}
+
+// storyLine is a sentence about one moment of the run that shows a fault.
+type storyLine struct {
+	At, Text string
+	Matters  bool `json:",omitempty"` // the line is marked as a cause of the fault
+}
+
+func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
+	if err := o.setEngineFromArgs(c.flags); err != nil {
+		return wrongUsage(err)
+	}
+	setup, err := o.setup()
+	if err != nil {
+		return wrongUsage(err)
+	}
+	j, err := judge.New(setup)
+	if err != nil {
+		return err
+	}
+	r := report.New(setup.Text(), uint32(o.effort))
+	if err := completeReport(ctx, r, j, newProgressLine(c.stderr)); err != nil {
+		return err
+	}
+	result, err := o.judgementOf(r)
+	if err != nil {
+		return err
+	}
+	return o.printJudgement(c.stdout, result)
+}
+
+// setEngineFromArgs makes the argument FILE the engine. Without a FILE, the flags must select an engine.
+func (o *judgeOptions) setEngineFromArgs(flags *flag.FlagSet) error {
+	file := flags.Arg(0)
+	hasEngineFlags := o.engine != "" || o.disabledRules != "" || o.engineOptions != ""
+	hasSeveralEngines := flags.NArg() > 1 || file != "" && o.engine != ""
+	hasNoEngine := file == "" && !hasEngineFlags
+	switch {
+	case hasSeveralEngines, hasNoEngine:
+		return errors.New("takes one FILE, behind its flags, or else -engine")
+	case file != "" && !isEngineFile(file):
+		o.engine = "./" + file // otherwise it would be the name of an algorithm
+	case file != "":
+		o.engine = file
+	}
+	return nil
+}
+
+// printJudgement prints a judgement as text or json. If it has a fault, the error has statusViolated.
+func (o *judgeOptions) printJudgement(out io.Writer, result judgement) error {
+	brokenInvariant := ""
+	if len(result.Faults) > 0 {
+		brokenInvariant = result.Faults[0].Broke
+	}
+	if o.format == "text" { // The answers and the panics of an engine can have any bytes.
+		out = terminalWriter{out}
+	}
+	return o.printResult(out, result, result.text(), brokenInvariant)
+}
+
+// completeReport runs the tasks of a report in parallel, one for each processor, and records their results in r.
+func completeReport(ctx context.Context, r *report.Report, j *judge.Judge, showProgress func(string)) error {
+	type outcome struct {
+		task   frame.Examine
+		result frame.Examined
+		err    error
+	}
+	defer showProgress("")
+	outcomes := make(chan outcome, runtime.GOMAXPROCS(0))
+	runningTasks := 0
+	for !r.Done() {
+		for runningTasks < cap(outcomes) {
+			task, ok := r.Next()
+			if !ok {
+				break
+			}
+			runningTasks++
+			go func() {
+				result, err := j.Do(task)
+				outcomes <- outcome{task, result, err}
+			}()
+		}
+		select {
+		case <-ctx.Done():
+			return errors.New("stopped before the end")
+		case o := <-outcomes:
+			runningTasks--
+			if o.err != nil {
+				return o.err
+			}
+			r.Record(o.task, o.result)
+		}
+		if done, total := r.Progress(); done < total {
+			showProgress(fmt.Sprintf("%d of %d runs", done, total))
+		} else {
+			showProgress("shortening the runs with faults")
+		}
+	}
+	return nil
+}
+
+// newProgressLine returns a function that replaces the last line of a terminal. If stderr is not a terminal, the
+// function writes nothing.
+func newProgressLine(stderr io.Writer) func(string) {
+	if t, ok := stderr.(terminalWriter); ok {
+		if file, ok := t.Writer.(*os.File); ok {
+			if info, err := file.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
+				return func(line string) { fmt.Fprintf(file, "\r%-40s\r", line) }
+			}
+		}
+	}
+	return func(string) {}
+}
+
+// judgementOf returns a finished report in English, with a link for each fault.
+func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
+	result := judgement{Faults: []judgedFault{}}
+	for _, t := range r.Trials {
+		verdict, why := t.Verdict()
+		runs, reached, _ := t.Tally()
+		result.Trials = append(result.Trials, judgedTrial{
+			ID: t.ID, Name: t.Name, Description: t.Description, Verdict: verdict, Why: phrase.English(why),
+			Runs: runs, Reached: reached, Fault: t.FaultNumber,
+		})
+	}
+	for _, f := range r.Faults {
+		fault, err := o.describeFault(f)
+		if err != nil {
+			return result, err
+		}
+		result.Faults = append(result.Faults, fault)
+	}
+	return result, nil
+}
+
+// describeFault returns a fault in English, with the link of its run.
+func (o *judgeOptions) describeFault(f frame.Fault) (judgedFault, error) {
+	script, err := f.MarkedScript(phrase.English)
+	if err != nil {
+		return judgedFault{}, err
+	}
+	link, err := linkOf(script)
+	if err != nil {
+		return judgedFault{}, err
+	}
+	// link[1:] drops the "#". The link opens at the first marker, if there is one.
+	address := replay.Address{Code: link[1:], Marker: min(1, len(script.Markers))}
+	fault := judgedFault{
+		Title: script.Title, Broke: f.Kind, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
+		Script: script.String(), Link: o.siteURL + "/" + address.String(),
+	}
+	for _, line := range f.Story {
+		at := fmt.Sprintf("%.3f s", float64(line.At)/float64(consensus.Second))
+		fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Important})
+	}
+	return fault, nil
+}
+
+// text returns the judgement for a terminal: a line for each trial, and then the faults.
+func (j *judgement) text() string {
+	var b strings.Builder
+	for _, t := range j.Trials {
+		t.print(&b)
+	}
+	for i, f := range j.Faults {
+		f.print(&b, i+1)
+	}
+	if len(j.Faults) == 0 {
+		return b.String() + "\nNo fault was found. That is no proof: a larger -effort tries more runs."
+	}
+	return b.String() + "\nTo watch a run, start \"parley serve\" and open its link."
+}
+
+func (t judgedTrial) print(w io.Writer) {
+	remark := t.Why
+	switch {
+	case t.Fault > 0:
+		remark = fmt.Sprintf("see fault %d", t.Fault)
+	case t.Verdict == report.Fails:
+		remark = "perhaps for the same reason; mend the faults below first"
+	case t.Verdict == report.Holds && t.Reached < t.Runs:
+		remark = fmt.Sprintf("in %d runs, of which %d reached their situation", t.Runs, t.Reached)
+	}
+	verdict := strings.ReplaceAll(string(t.Verdict), "-", " ")
+	if t.Verdict == report.Fails {
+		verdict = "FAILS"
+	}
+	fmt.Fprintf(w, "%-21s %-12s %s\n", t.Name, verdict, cmp.Or(remark, fmt.Sprintf("in %d runs", t.Runs)))
+}
+
+func (f judgedFault) print(w io.Writer, number int) {
+	fmt.Fprintf(w, "\nFault %d: %s\n\n", number, f.Title)
+	for _, line := range f.Story {
+		mark := " "
+		if line.Matters {
+			mark = ">"
+		}
+		fmt.Fprintf(w, "%s %9s  %s\n", mark, line.At, line.Text)
+	}
+	if f.Output != "" {
+		fmt.Fprintf(w, "\n    %s\n", strings.ReplaceAll(f.Output, "\n", "\n    "))
+	}
+	fmt.Fprintf(w, "\n%s\n\n%s\n", f.Advice, f.Link)
+}

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"parley/cmd/parley/wasmhost/enginetest"
+	"parley/consensus/lab/judge/report"
+)
+
+// TestJudgePasses judges complete engines as files. Only make soak has the time for those from Go; with -short, package
+// wasmhost gives them one run of each trial.
+func TestJudgePasses(t *testing.T) {
+	files, effort := []string{"../../examples/raft-rust/raft.wasm"}, "1"
+	if !testing.Short() {
+		files, effort = append(files, enginetest.BuildAlgorithm(t, "raft", "option snapshot-every 50"), enginetest.BuildAlgorithm(t, "multipaxos")), "5"
+	}
+	for i, file := range files {
+		r := parley("", "judge", "-effort", effort, "-format", "json", file)
+		var result judgement
+		if err := json.Unmarshal([]byte(r.stdout), &result); err != nil || r.status != statusOK || len(result.Trials) == 0 {
+			t.Fatalf("%s: %v, %v", file, err, r)
+		}
+		for _, trial := range result.Trials {
+			if isPaxos := i == 2; trial.Verdict != report.Holds && !(isPaxos && (trial.ID == "snapshots" || strings.HasPrefix(trial.ID, "figure"))) {
+				t.Errorf("%s: %+v", file, trial)
+			}
+		}
+	}
+}
+
+// TestJudgeFails prints a fault, and its link repeats it.
+func TestJudgeFails(t *testing.T) {
+	r := parley("", "judge", "-off", "raft.vote-up-to-date", "-site", "https://parley.example")
+	if r.status != statusViolated || r.stderr != "" {
+		t.Fatal(r)
+	}
+	before, link, _ := strings.Cut(r.stdout, "https://parley.example/#")
+	link, after, _ := strings.Cut(link, "\n")
+	golden(t, "judge.txt", before+"LINK\n"+after)
+	if again := parley("", "replay", link); !strings.HasSuffix(link, "&t=m1") || again.status != statusViolated {
+		t.Errorf("%s: %v", link, again)
+	}
+	for _, args := range [][]string{{"judge"}, {"judge", "a.wasm", "-effort", "2"}, {"judge", "-engine", "raft", "a.wasm"}, {"judge", "missing"}} {
+		if r := parley("", args...); r.status != statusUsage {
+			t.Errorf("%q: %v", args, r)
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/scripttest"
+	"parley/server/links"
+	"parley/server/picture/poster"
+	"parley/wasm/engine/runner"
+)
+
+// TestALargeRunEndsEverywhereAtTheSameEvent opens a short link to a run that would take gigabytes: in the
+// engine of the page, for a picture, and on the command line.
+func TestALargeRunEndsEverywhereAtTheSameEvent(t *testing.T) {
+	link := "#" + scripttest.LinkWithCopies(t)
+	if len(link) > 16<<10 {
+		t.Fatalf("the link has %d bytes", len(link))
+	}
+	var head frame.Head
+	page := runner.New(func(b []byte) {
+		switch _, f, err := frame.Decode(b); f := f.(type) {
+		case frame.Head:
+			head = f
+		case frame.Refused:
+			t.Fatal(f.Why, err)
+		}
+	})
+	page.Do(1, frame.OpenLink{Link: link})
+	for head.State == frame.Running {
+		page.Do(1, frame.Advance{Until: scenario.RunMax, EventLimit: frame.EventsMax})
+	}
+	if head.State != frame.TooLarge || head.EventCount > 20_000 {
+		t.Fatalf("the run ends with %+v", head)
+	}
+
+	run, err := links.Read(link[1:])
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, budget := range []poster.Budget{poster.LocalBudget, poster.ServerBudget} {
+		picture, err := poster.Open(&run.Script, budget)
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = picture.AdvanceUntil(t.Context(), func() bool { return false })
+		w := picture.World
+		if budget == poster.ServerBudget {
+			if !errors.Is(err, poster.ErrBudget) || w.HeldBytes() > 2*budget.Bytes {
+				t.Errorf("a picture for a stranger holds %d MB: %v", w.HeldBytes()/1e6, err)
+			}
+		} else if err != nil || uint64(w.Digest()) != head.Digest || w.EventCount() != int(head.EventCount) {
+			t.Errorf("for a picture it has %d events, in the page %d: %v", w.EventCount(), head.EventCount, err)
+		}
+	}
+
+	r := parley("", "run", "-script", link)
+	if end := fmt.Sprintf("# %d events, 0 violations, until %s\ndigest %016x\n", head.EventCount, scenario.FormatSpan(head.Time), head.Digest); r.status != statusFailed ||
+		!strings.HasSuffix(r.stdout, end) || !strings.Contains(r.stderr, "its messages and disks take more than 64 MiB") {
+		t.Errorf("on the command line it ends with %s%s, in the page with %s", r.stdout[max(0, len(r.stdout)-100):], r.stderr, end)
+	}
+}

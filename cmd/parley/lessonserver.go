@@ -1,0 +1,158 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/server/site"
+	"parley/server/site/lessons"
+)
+
+// lessonServer serves the site with the lessons of a folder, for their author. It makes their pages again when a file
+// changes.
+type lessonServer struct {
+	dir      string
+	baseSite *site.Site
+	stdout   io.Writer       // for the mistakes of the lessons
+	stopping <-chan struct{} // closed when the server stops
+
+	mu              sync.Mutex
+	siteWithLessons *site.Site
+	version         string // see folderVersion
+}
+
+// reloadScript loads the page again when a file has changed. The server answers its request only after a change.
+const reloadScript = `(function wait() {
+    const again = () => setTimeout(wait, 1000);
+    fetch("/learn/changes").then((r) => r.ok ? location.reload() : again(), again);
+})();
+`
+
+// changePollInterval is how often the files are checked while a page waits for a change.
+const changePollInterval = 300 * time.Millisecond
+
+// withLessons returns the handler of the site's files. If the flag -lessons is set, it also serves those lessons.
+func (o *serveOptions) withLessons(ctx context.Context, pages *site.Site, stdout io.Writer) (http.Handler, error) {
+	if o.lessonsDir == "" {
+		return pages, nil
+	}
+	s := &lessonServer{dir: o.lessonsDir, baseSite: pages, siteWithLessons: pages, stdout: stdout, stopping: ctx.Done()}
+	return s, s.reloadIfChanged(ctx)
+}
+
+// reloadIfChanged makes the pages again if a file has changed, and prints the mistakes of the lessons.
+func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	version, err := folderVersion(s.dir)
+	if err != nil || version == s.version {
+		return err
+	}
+	s.version = version
+	folder, err := readLessons(s.dir)
+	if err != nil {
+		return err
+	}
+	folder.check(ctx, s.stdout, nil)
+	files, err := s.buildFiles(ctx, folder)
+	if err != nil {
+		return err
+	}
+	addReloadScript(files)
+	s.siteWithLessons = s.baseSite.WithFiles(files)
+	return nil
+}
+
+// buildFiles returns the files that the site has for the lessons and the /why pages of a folder, by their paths.
+func (s *lessonServer) buildFiles(ctx context.Context, folder lessonFolder) (map[string][]byte, error) {
+	files, err := folder.whyPages.BuildSite(ctx)
+	if err != nil {
+		return nil, err
+	}
+	lessonFiles, err := lessons.Site(ctx, folder.lessons, string(s.baseSite.File("index.html")))
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(files, lessonFiles)
+	return files, nil
+}
+
+// addReloadScript adds reloadScript to the files, and makes each page load it.
+func addReloadScript(files map[string][]byte) {
+	for name, content := range files {
+		if filepath.Ext(name) == ".html" {
+			files[name] = append(content, `<script src="/learn/reload.js"></script>`...)
+		}
+	}
+	files["learn/reload.js"] = []byte(reloadScript)
+}
+
+// folderVersion returns a text that changes when a file in a folder is changed, added or removed.
+func folderVersion(dir string) (version string, err error) {
+	err = filepath.WalkDir(dir, func(file string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		info, err := d.Info()
+		if err == nil {
+			version += file + info.ModTime().String()
+		}
+		return err
+	})
+	return version, err
+}
+
+// ServeHTTP answers requests for files. A request for /learn/changes is a long poll, which ends when a file has changed.
+func (s *lessonServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	// The page "not found" does not poll for changes. So each request for a page looks for them, too.
+	if strings.Contains(r.Header.Get("Accept"), "text/html") {
+		s.reloadAndReport(r.Context())
+	}
+	s.mu.Lock()
+	currentSite, version := s.siteWithLessons, s.version
+	s.mu.Unlock()
+	if r.URL.Path != "/learn/changes" {
+		currentSite.ServeHTTP(w, r)
+		return
+	}
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // an author may think for a long time
+	if !s.waitForChange(r.Context(), version) {
+		w.WriteHeader(http.StatusServiceUnavailable) // so that the page does not reload
+	}
+}
+
+// reloadAndReport is reloadIfChanged for a request. It prints its error, and goes on if the request ends.
+func (s *lessonServer) reloadAndReport(ctx context.Context) {
+	if err := s.reloadIfChanged(context.WithoutCancel(ctx)); err != nil {
+		fmt.Fprintln(s.stdout, err)
+	}
+}
+
+// waitForChange polls and reloads the folder until it no longer has the given version. It returns false if ctx
+// ends or the server stops first.
+func (s *lessonServer) waitForChange(ctx context.Context, version string) bool {
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-s.stopping:
+			return false
+		case <-time.After(changePollInterval):
+		}
+		s.reloadAndReport(ctx)
+		s.mu.Lock()
+		changed := s.version != version
+		s.mu.Unlock()
+		if changed {
+			return true
+		}
+	}
+}

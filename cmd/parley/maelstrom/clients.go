@@ -1,0 +1,220 @@
+package maelstrom
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"time"
+
+	"parley/consensus/lab/logimport"
+	"parley/consensus/machine/kv"
+)
+
+// The clients change to a new key when the current one reaches one of these bounds. That keeps the check for
+// linearizability short: its time is exponential in the number of open requests.
+const (
+	keyRequestsMax = 40 // requests that were not refused
+	keyOpenMax     = 8  // requests that wait for their answer, and writes or cas that have an unknown outcome
+)
+
+// requestsMax bounds the requests of a run.
+const requestsMax = 100_000
+
+// workload is the state of the clients and of their requests.
+type workload struct {
+	History
+	random  *rand.Rand
+	clients []*client
+	// currentKey gets the requests. Some reads go to previousKey, to detect writes that were lost later.
+	currentKey, previousKey *key
+	eventCount              int  // the number of requests and answers so far
+	isDraining              bool // the time limit has passed; clients only wait for their last answers
+}
+
+// client is a simulated client. It sends all its requests to the same node, as in Maelstrom.
+type client struct {
+	name      string
+	node      *node
+	pendingOp *operation // nil while the client is idle
+}
+
+// key is a key of the store.
+type key struct {
+	number                  int
+	confirmedValue          int // of the last write or cas that succeeded, or 0
+	requestCount, openCount int // see keyRequestsMax and keyOpenMax
+}
+
+// operation is a request and its outcome. Its number is both its msg_id and the value that it writes. So each value is
+// written once, and the result of a read identifies the write.
+type operation struct {
+	number        int
+	kind          string // read, write or cas
+	key           *key
+	expectedValue int // only for cas
+
+	clientName, nodeName   string
+	answer                 logimport.Answer
+	requestTime, endTime   time.Time
+	requestEvent, endEvent int // workload.eventCount at these two times
+}
+
+// command returns the operation as a command of the machine kv. Keys get the prefix k, to distinguish them from values.
+func (o *operation) command() string {
+	switch o.kind {
+	case "read":
+		return fmt.Sprint("get k", o.key.number)
+	case "write":
+		return fmt.Sprint("set k", o.key.number, o.number)
+	}
+	return fmt.Sprint("cas k", o.key.number, o.expectedValue, o.number)
+}
+
+func (o *operation) body() object {
+	body := object{"type": o.kind, "msg_id": o.number, "key": o.key.number}
+	switch o.kind {
+	case "write":
+		body["value"] = o.number
+	case "cas":
+		body["from"], body["to"] = o.expectedValue, o.number
+	}
+	return body
+}
+
+// clientNamed returns nil if there is no such client.
+func (r *run) clientNamed(name string) *client {
+	if i := slices.IndexFunc(r.workload.clients, func(c *client) bool { return c.name == name }); i >= 0 {
+		return r.workload.clients[i]
+	}
+	return nil
+}
+
+// nextOperation returns a random operation. Of ten operations, two are cas, three are writes, one reads the previous
+// key, and four read the current key.
+func (w *workload) nextOperation() *operation {
+	if w.currentKey == nil {
+		w.currentKey = &key{number: 1}
+	} else if w.currentKey.requestCount >= keyRequestsMax || w.currentKey.openCount >= keyOpenMax {
+		w.currentKey, w.previousKey = &key{number: w.currentKey.number + 1}, w.currentKey
+	}
+	o := &operation{number: len(w.operations) + 1, kind: "read", key: w.currentKey}
+	switch choice := w.random.IntN(10); {
+	case choice < 2 && w.currentKey.confirmedValue != 0:
+		o.kind, o.expectedValue = "cas", w.currentKey.confirmedValue
+	case choice < 5:
+		o.kind = "write"
+	case choice == 5 && w.previousKey != nil && w.previousKey.openCount <= keyOpenMax:
+		o.key = w.previousKey
+	}
+	return o
+}
+
+// generateRequest makes a random idle client send a request, and schedules its own next call.
+func (r *run) generateRequest() {
+	w := &r.workload
+	if w.isDraining {
+		return
+	}
+	if len(w.operations) == requestsMax {
+		r.stop(fmt.Errorf("the clients have sent %d requests, which is the limit. Choose a lower -rate or -time-limit",
+			requestsMax))
+		return
+	}
+	gapSeconds := 2 * w.random.Float64() / r.Rate // uniform, with the mean 1/Rate
+	r.schedule(time.Duration(gapSeconds*float64(time.Second)), r.generateRequest)
+	idle := slices.DeleteFunc(slices.Clone(w.clients), func(c *client) bool { return c.pendingOp != nil })
+	if len(idle) == 0 {
+		return
+	}
+	c := idle[w.random.IntN(len(idle))]
+	r.beginRequest(c, w.nextOperation())
+}
+
+// beginRequest sends the request of a client to its node, and schedules its timeout.
+func (r *run) beginRequest(c *client, op *operation) {
+	w := &r.workload
+	w.eventCount++
+	op.clientName, op.nodeName = c.name, c.node.name
+	op.requestTime, op.requestEvent = r.wallTime(), w.eventCount
+	op.answer.Unknown = true
+	op.key.requestCount++
+	op.key.openCount++
+	c.pendingOp = op
+	w.operations = append(w.operations, op)
+	r.writeRecord(logimport.Record{Node: c.name, Request: &logimport.Request{To: op.nodeName, Command: op.command()}})
+	r.tryEnqueue(c.node, newMessage(c.name, op.nodeName, op.body()).line)
+	r.schedule(r.Timeout, func() {
+		if c.pendingOp == op {
+			r.endRequest(c, logimport.Answer{Unknown: true})
+		}
+	})
+}
+
+// handleAnswer handles a message to a client, from any node or service. Late and repeated answers are ignored.
+func (r *run) handleAnswer(c *client, from string, m *message) {
+	id, ok := wholeNumber(m.Body["in_reply_to"])
+	if !ok {
+		r.fail(from, `has sent %s the answer %s. Put the msg_id of the request into "in_reply_to"`, c.name, clip(toJSON(m.Body)))
+		return
+	}
+	op := c.pendingOp
+	if op == nil || id != uint64(op.number) {
+		return
+	}
+	answer := logimport.Answer{From: from}
+	code, _ := wholeNumber(m.Body["code"])
+	switch kind := m.kind(); {
+	case kind == "error" && code == codeNoKey && op.kind == "read":
+		answer.Result = kv.NoKey
+	case kind == "error" && definiteErrors[code] != "":
+		answer.Refused, answer.Result = true, definiteErrors[code]
+	case kind == "error":
+		answer.Unknown, answer.Result = true, "error "+strconv.FormatUint(code, 10)
+	case kind != op.kind+"_ok":
+		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`,
+			op.kind, clip(toJSON(m.Body)))
+		return
+	case op.kind == "read":
+		answer.Result = readResult(m.Body["value"])
+	default:
+		answer.Result = kv.OK
+		op.key.confirmedValue = op.number
+	}
+	r.endRequest(c, answer)
+}
+
+// readResult returns the value of a read_ok as the machine kv would answer it.
+func readResult(value any) string {
+	if value == nil {
+		return kv.NoKey
+	}
+	if n, ok := wholeNumber(value); ok {
+		return strconv.FormatUint(n, 10)
+	}
+	return clip(toJSON(value))
+}
+
+// endRequest records the outcome of a client's pending request, and makes the client idle.
+func (r *run) endRequest(c *client, answer logimport.Answer) {
+	o := c.pendingOp
+	c.pendingOp = nil
+	r.workload.eventCount++
+	o.answer = answer
+	o.endTime, o.endEvent = r.wallTime(), r.workload.eventCount
+	if !answer.Unknown || o.kind == "read" {
+		o.key.openCount--
+	}
+	if answer.Refused {
+		o.key.requestCount--
+	}
+	r.writeRecord(logimport.Record{Node: c.name, Answer: &answer})
+	r.stopIfDrained()
+}
+
+// stopIfDrained ends the run if its time is over and no client waits.
+func (r *run) stopIfDrained() {
+	if r.workload.isDraining && !slices.ContainsFunc(r.workload.clients, func(c *client) bool { return c.pendingOp != nil }) {
+		r.stop(errRunOver)
+	}
+}

@@ -1,0 +1,100 @@
+package maelstrom
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"parley/consensus/lab/logimport"
+)
+
+func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
+	for name, c := range map[string]struct {
+		answer logimport.Answer
+		counts func(*operation) bool
+		want   int // how many requests that count go to the first key; 0: it stays
+	}{
+		"answered": {logimport.Answer{}, func(*operation) bool { return true }, keyRequestsMax},
+		"unknown":  {logimport.Answer{Unknown: true}, func(o *operation) bool { return o.kind != "read" }, keyOpenMax},
+		"refused":  {logimport.Answer{Refused: true}, func(*operation) bool { return false }, 0},
+	} {
+		r, counted := idleRun(t, 1), 0
+		for range 2 * keyRequestsMax {
+			if r.generateRequest(); r.workload.currentKey.number > 1 {
+				break
+			}
+			if c.counts(r.workload.clients[0].pendingOp) {
+				counted++
+			}
+			r.endRequest(r.workload.clients[0], c.answer)
+		}
+		if stays := r.workload.currentKey.number == 1; counted != c.want || stays != (c.want == 0) {
+			t.Errorf("%s: %d requests, want %d; the key stays: %t", name, counted, c.want, stays)
+		}
+	}
+}
+
+func TestACasExpectsTheLastConfirmedValue(t *testing.T) {
+	r := idleRun(t, 1)
+	c, confirmed, swaps, lateReads := r.workload.clients[0], map[*key]int{}, 0, 0
+	for i := range 300 {
+		r.generateRequest()
+		o := c.pendingOp
+		if o.kind == "cas" {
+			if swaps++; o.expectedValue == 0 || o.expectedValue != confirmed[o.key] {
+				t.Fatalf("%s, but the value is %d", o.command(), confirmed[o.key])
+			}
+		}
+		if o.key != r.workload.currentKey {
+			if lateReads++; o.kind != "read" || o.key.number != r.workload.currentKey.number-1 {
+				t.Fatalf("%s, but the key is %d", o.command(), r.workload.currentKey.number)
+			}
+		}
+		fields := `"type": "error", "code": 11`
+		if i%3 != 0 {
+			if fields = `"type": "` + o.kind + `_ok"`; o.kind != "read" {
+				confirmed[o.key] = o.number
+			}
+		}
+		r.handleAnswer(c, "n1", parse(t, "n1", "c1", fmt.Sprintf(`{%s, "in_reply_to": %d}`, fields, o.number)))
+	}
+	if swaps == 0 || lateReads == 0 {
+		t.Errorf("%d cas, and %d reads of the key before", swaps, lateReads)
+	}
+}
+
+func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
+	r := idleRun(t, 1)
+	c := r.workload.clients[0]
+	r.generateRequest()
+	r.endRequest(c, logimport.Answer{})
+	firstTasks := r.tasks
+	r.tasks = nil
+	r.generateRequest()
+	secondTasks := r.tasks
+	r.tasks, r.workload.isDraining = firstTasks, true
+	if r.doTasks(); c.pendingOp == nil {
+		t.Fatal("the timeout of the first request has ended the second")
+	}
+	r.tasks = secondTasks
+	if r.doTasks(); c.pendingOp != nil || !r.workload.operations[1].answer.Unknown {
+		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].answer)
+	}
+}
+
+func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
+	r := idleRun(t, 2)
+	for range 3 {
+		r.generateRequest()
+	}
+	if n := len(r.workload.operations); n != 2 || r.nodes[0].takeInbox() == "" || r.nodes[1].takeInbox() == "" {
+		t.Fatalf("two clients have sent %d requests, or not each to its own node", n)
+	}
+	r.workload.isDraining = true
+	for i, want := range []error{nil, errRunOver} {
+		r.endRequest(r.workload.clients[i], logimport.Answer{})
+		if r.generateRequest(); context.Cause(r.ctx) != want {
+			t.Errorf("after answer %d: %v", i+1, context.Cause(r.ctx))
+		}
+	}
+}

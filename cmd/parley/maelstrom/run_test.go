@@ -1,0 +1,252 @@
+package maelstrom
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"parley/consensus/lab/logimport"
+	"parley/consensus/machine/kv"
+	"parley/internal/frame"
+)
+
+// configFor returns a configuration for one of the programs. No time in it ends a run, however slow the machine is.
+func configFor(t *testing.T, program string, nodes int) Config {
+	dir := t.TempDir()
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Config{
+		Command: []string{self, "node", program, dir}, LogDir: dir, Nodes: nodes, Clients: 2 * nodes, Rate: 100,
+		TimeLimit: time.Hour, Timeout: time.Hour, InitTimeout: time.Hour, Distribution: "constant", Seed: 1,
+		Trace: io.Discard, OnProgress: func(string) {}, OnReady: func() {},
+	}
+}
+
+// recordWriter passes each record of a trace to a function.
+type recordWriter func(logimport.Record)
+
+func (w recordWriter) Write(line []byte) (int, error) {
+	var r logimport.Record
+	err := json.Unmarshal(line, &r)
+	w(r)
+	return len(line), err
+}
+
+// runUntil runs a cluster until enough has happened, and returns the verdict with its words. The page must agree.
+func runUntil(t *testing.T, c Config, enough func(logimport.Record) bool) (string, error) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var trace bytes.Buffer
+	c.Trace = io.MultiWriter(&trace, recordWriter(func(r logimport.Record) {
+		if enough(r) {
+			cancel()
+		}
+	}))
+	history, err := Run(ctx, c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var words strings.Builder
+	err = history.Check(&words)
+	source, unread := logimport.Read(&trace, logimport.Options{}, nil)
+	broken := slices.ContainsFunc(source.Checks, func(c frame.Check) bool { return c.Violation != nil })
+	if unread != nil || broken != (err == ErrNotLinearizable) {
+		t.Errorf("the verdict is %v, but the page says %v, %+v", err, unread, source.Checks)
+	}
+	return words.String(), err
+}
+
+// afterAnswers returns a condition for runUntil.
+func afterAnswers(n int) func(logimport.Record) bool {
+	return func(r logimport.Record) bool {
+		if r.Answer != nil {
+			n--
+		}
+		return n <= 0
+	}
+}
+
+// TestRaft runs Parley's own Raft through each fault. Writes must succeed after its end.
+func TestRaft(t *testing.T) {
+	for fault := range Faults {
+		t.Run(fault, func(t *testing.T) {
+			if fault == "pause" && !CanPause {
+				t.Skip("this system cannot pause a process")
+			}
+			t.Parallel()
+			c := configFor(t, "raft", 3)
+			c.Faults, c.FaultInterval, c.Timeout = []string{fault}, 700*time.Millisecond, 2*time.Second
+			c.Rate, c.Latency, c.Distribution = 30, 2*time.Millisecond, "exponential"
+			var changes, writes int
+			c.OnProgress = func(string) { changes++ } // the beginning, the fault, its end, …
+			words, err := runUntil(t, c, func(r logimport.Record) bool {
+				if changes >= 3 && r.Answer != nil && r.Answer.Result == kv.OK {
+					writes++
+				}
+				return writes >= 3
+			})
+			if err != nil {
+				t.Errorf("%v\n%s", err, words)
+			}
+		})
+	}
+}
+
+// TestPartition checks that no message crosses a partition, and that messages do cross after it.
+func TestPartition(t *testing.T) {
+	c := configFor(t, "raft", 2)
+	c.Faults, c.FaultInterval, c.Rate = []string{"partition"}, 400*time.Millisecond, 1
+	var parted bool
+	var lost int
+	runUntil(t, c, func(r logimport.Record) bool {
+		switch {
+		case r.Partition != nil:
+			parted = len(*r.Partition) > 0
+		case parted && r.Sent != nil:
+			lost++
+		case parted && r.Received != nil:
+			t.Errorf("%s has received a message from %s", r.Node, r.Received.From)
+		}
+		return lost > 0 && r.Received != nil
+	})
+}
+
+func TestVerdictsOfPrograms(t *testing.T) {
+	for program, want := range map[string]error{"forward": nil, "proxy": nil, "alone": ErrNotLinearizable, "refuse": errNoSuccess} {
+		t.Run(program, func(t *testing.T) {
+			c := configFor(t, program, 2)
+			c.Rate = 500
+			// The run goes on until both nodes have done a part of the work.
+			byNode, enough := map[string]int{}, afterAnswers(200)
+			words, err := runUntil(t, c, func(r logimport.Record) bool {
+				if r.Request != nil {
+					byNode[r.Request.To]++
+				}
+				return min(byNode["n1"], byNode["n2"]) > 50 && enough(r)
+			})
+			if err != want {
+				t.Errorf("got %v, want %v\n%s", err, want, words)
+			}
+		})
+	}
+}
+
+// TestTimeLimit lets a run end by itself. Its one request gets no answer, and that is no success.
+func TestTimeLimit(t *testing.T) {
+	c := configFor(t, "mute", 1)
+	c.TimeLimit, c.Timeout, c.Clients, c.Rate = 0, time.Millisecond, 1, 0.01
+	words, err := runUntil(t, c, func(logimport.Record) bool { return false })
+	if want := "Requests: 1. Succeeded: 0. Refused: 0. Outcome unknown: 1.\n"; words != want || err != errNoSuccess {
+		t.Errorf("%v\n%s", err, words)
+	}
+}
+
+func TestMisbehaviour(t *testing.T) {
+	defer func(lines int) { outputLinesMax = lines }(outputLinesMax)
+	outputLinesMax = 1000
+	for program, want := range map[string]string{
+		"no init_ok":  "n1 has not answered init in 1ms",
+		"exit":        "n1 has ended by itself (exit status 7)",
+		"no JSON":     `n1 has written "Listening…", which is not JSON`,
+		"no message":  "which is not a message",
+		"long line":   "n1 has written more than 4 MiB without a line break",
+		"flood":       "n1 has written 1000 lines",
+		"wrong type":  `_ok" or "error"`,
+		"no reply id": `Put the msg_id of the request into "in_reply_to"`,
+		"stranger":    `n1 has sent a message to "seq-kv", which does not exist`,
+		"n0":          "-from-zero",
+	} {
+		t.Run(program, func(t *testing.T) {
+			c := configFor(t, program, 1)
+			if program == "no init_ok" {
+				c.InitTimeout = time.Millisecond
+			}
+			if _, err := Run(t.Context(), c); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("got %v, want %s", err, want)
+			}
+		})
+	}
+}
+
+func TestMissingProgram(t *testing.T) {
+	c := configFor(t, "", 2)
+	c.Command = []string{filepath.Join(c.LogDir, "missing.exe")}
+	if _, err := Run(t.Context(), c); err == nil || !strings.Contains(err.Error(), "Name a file that can be run") {
+		t.Error(err)
+	}
+}
+
+func TestNodeThatNeverReads(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	c, told := configFor(t, "deaf", 1), ""
+	c.OnProgress = func(sentence string) {
+		told = sentence
+		cancel()
+	}
+	if _, err := Run(ctx, c); err != nil || !strings.Contains(told, "n1 reads its standard input too slowly or not at all") {
+		t.Errorf("%v, %q", err, told)
+	}
+}
+
+func TestLogIsBounded(t *testing.T) {
+	defer func(size int) { logBytesMax = size }(logBytesMax)
+	logBytesMax = 3
+	c := configFor(t, "chatty", 1)
+	_, err := Run(t.Context(), c)
+	file := filepath.Join(c.LogDir, "n1.log")
+	log, _ := os.ReadFile(file)
+	if err == nil || !strings.Contains(err.Error(), file) || !strings.HasPrefix(string(log), "xxx\nparley: this log is full") || len(log) > 100 {
+		t.Errorf("%v, %.200q", err, log)
+	}
+}
+
+// TestNoProcessIsLeft gives a node a child that holds a connection. It closes only when the child ends.
+func TestNoProcessIsLeft(t *testing.T) {
+	for _, program := range []string{"parent", "parent leaves"} {
+		t.Run(program, func(t *testing.T) {
+			if program == "parent leaves" && runtime.GOOS == "windows" {
+				t.Skip("see killOrphans")
+			}
+			listener, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer listener.Close()
+			c := configFor(t, program, 1)
+			c.Command[3] = listener.Addr().String()
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			ended := make(chan error, 1)
+			go func() {
+				_, err := Run(ctx, c)
+				ended <- err
+			}()
+			conn, err := listener.Accept()
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			if program == "parent" {
+				interrupt()
+			}
+			<-ended
+			_ = conn.SetReadDeadline(time.Now().Add(2 * time.Minute))
+			if _, err := conn.Read(make([]byte, 1)); errors.Is(err, os.ErrDeadlineExceeded) {
+				t.Error("the child still runs")
+			}
+		})
+	}
+}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"parley/server/site"
+)
+
+const twoLeadersTrace = `{"time":"2026-01-31T12:03:07.100Z","node":"b","term":2,"vote":"a"}
+{"time":"2026-01-31T12:03:07.110Z","node":"a","term":2,"role":"leader"}
+{"time":"2026-01-31T12:03:07.200Z","node":"b","vote":"c"}
+{"time":"2026-01-31T12:03:07.218Z","node":"c","term":2,"role":"leader"}
+`
+
+func TestOpenPrintsVerdicts(t *testing.T) {
+	manual, err := os.ReadFile("../../docs/traces.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example := regexp.MustCompile("(?s)```json\n(.*?)```").FindSubmatch(manual)[1]
+	verdict := regexp.MustCompile(`(?s)Election Safety broke.*?\n\n`).Find(manual)
+	journal := parley("", "run", "-format", "json").stdout
+	for _, c := range []struct {
+		name, trace string
+		status      int
+		says        string
+	}{
+		{"the example of the manual", string(example), statusOK, "Log Matching holds."},
+		{"two leaders", twoLeadersTrace, statusViolated, strings.ReplaceAll(strings.TrimSpace(string(verdict)), "\n    ", "\n")},
+		{"a wrong line", string(example) + "{]\n", statusUsage, "standard input: line 9: it is not a JSON object"},
+		{"a script", "nodes 3\n", statusUsage, "not a trace"},
+		{"a journal", journal, statusOK, "Format: journal."},
+		{"a changed journal", strings.Replace(journal, `"node":"N2"`, `"node":"N3"`, 1), statusOK, "outside Parley"},
+	} {
+		r := parley(c.trace, "open", "-check", "-")
+		if r.status != c.status || !strings.Contains(r.stdout+r.stderr, c.says) || c.trace == journal && strings.Contains(r.stdout, "outside") {
+			t.Errorf("%s: status %d\n%s%s", c.name, r.status, r.stdout, r.stderr)
+		}
+	}
+}
+
+// A page gets each line when it is written. A page that is opened later gets all of them.
+func TestOpenServesATraceWhileItGrows(t *testing.T) {
+	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
+		t.Skip(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	stdin, trace := io.Pipe()
+	printed, stdout := io.Pipe()
+	status := make(chan int, 1)
+	go func() {
+		status <- runCommandLine(ctx, []string{"open", "-no-browser", "-addr", "127.0.0.1:0", "-"}, stdin, stdout, stdout)
+		stdout.Close()
+	}()
+	first, _ := bufio.NewReader(printed).ReadString('\n')
+	go io.Copy(io.Discard, printed)
+	defer func() {
+		if stop(); <-status != statusOK {
+			t.Error("parley open has failed")
+		}
+	}()
+	address := regexp.MustCompile(`(http://\S+)/#trace=(\w{20,})`).FindStringSubmatch(first)
+	if address == nil {
+		t.Fatalf("it prints %q", first)
+	}
+	fetch := func(name string) *http.Response {
+		r, err := http.Get(address[1] + "/traces/" + name + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { r.Body.Close() })
+		return r
+	}
+	growing := fetch(address[2])
+	lines := bufio.NewReader(growing.Body)
+	for line := range strings.Lines(twoLeadersTrace) {
+		_, _ = io.WriteString(trace, line)
+		if got, err := lines.ReadString('\n'); got != line || growing.Header.Get("Parley-Growing") == "" {
+			t.Fatalf("got %q, %v, with the headers %v", got, err, growing.Header)
+		}
+	}
+	trace.Close()
+	if _, err := lines.ReadByte(); err != io.EOF {
+		t.Errorf("after the last line: %v", err)
+	}
+	later := fetch(address[2])
+	if all, _ := io.ReadAll(later.Body); string(all) != twoLeadersTrace || later.Header.Get("Parley-Growing") != "" {
+		t.Errorf("a later page gets %q with the headers %v", all, later.Header)
+	}
+	if other := fetch("other"); other.StatusCode != http.StatusNotFound {
+		t.Errorf("another name gets the status %d", other.StatusCode)
+	}
+	for host, want := range map[string]int{"localhost:1": 200, "[::1]:1": 200, "192.0.2.1": 200, "evil.example:1": 403, "localhost.evil.example": 403} {
+		r, _ := http.NewRequest("HEAD", address[1], nil)
+		r.Host = host
+		if got, err := http.DefaultClient.Do(r); err != nil || got.StatusCode != want {
+			t.Errorf("a request for the host %s: %v, %v", host, got, err)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
+	"parley/content/scenarios"
+)
+
+const replayUsage = `usage: parley replay LINK|FILE
+
+Runs a recording again and says whether the result is the recorded run. LINK is a link to a run, or
+the part of it after the #. A short link (https://parley.example/s/ID) is looked up at its site. FILE
+holds such a link, the text of a recording, or the JSON that parley run prints; - is standard input.
+
+exit status: 0 the same run, 3 the same run and it breaks a promise, 4 another run, 2 the recording is
+wrong or has too many events
+`
+
+const linkUsage = `usage: parley link LINK|FILE
+
+Prints the other form of a recording: the text of a link, or the link of a text or of the JSON that
+parley run prints. For a scenario that comes with Parley, such as '#s=raft-figure-8', it prints the
+script. To record a script, use parley run -script FILE -format link.
+`
+
+const scenariosUsage = `usage: parley scenarios
+
+Lists the scenarios that come with Parley, each with its name first. parley link '#s=NAME' prints the
+script, and /#s=NAME opens the scenario on the site.
+`
+
+// replayCommand runs a recording again, and prints whether it gives the recorded run.
+func replayCommand(ctx context.Context, c *invocation) error {
+	s, err := c.readOneSource(ctx)
+	if err != nil {
+		return err
+	}
+	if !s.isRecorded {
+		return notRecordedError(s)
+	}
+	state, text, err := verifyRecording(ctx, &s.recording, defaultEventLimit)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.stdout, text)
+	switch state {
+	case rerun.Differs:
+		return &exitError{status: statusDiffers}
+	case rerun.Stopped:
+		return &exitError{status: statusUsage}
+	}
+	s.recording.Script.Duration = s.recording.End
+	// verifyRecording does not check the invariants, so run the script once more. It may be incomplete, as it was when
+	// it was recorded.
+	_, err = runAndPrint(ctx, s.recording.Script, "text", io.Discard, c.stderr)
+	return err
+}
+
+// notRecordedError refuses a script where a recording is needed.
+func notRecordedError(s *source) error {
+	return wrongInput(fmt.Errorf("%s is a script, which does not say what came of it: "+
+		"parley run -script FILE -format link records it", s.displayName))
+}
+
+// linkCommand converts a recording from a link to text, or from text to a link.
+func linkCommand(ctx context.Context, c *invocation) error {
+	s, err := c.readOneSource(ctx)
+	var text string
+	switch {
+	case err != nil:
+		return err
+	case s.isLink && s.isRecorded:
+		text = s.recording.TextFor(catalog.Known())
+	case s.isLink:
+		_, text, _ = scenarios.Find(s.address.Scenario)
+	case !s.isRecorded:
+		return notRecordedError(s)
+	default:
+		code, err := s.recording.Link()
+		if err != nil {
+			return wrongInput(err)
+		}
+		text = replay.Address{Code: code}.String() + "\n"
+	}
+	_, err = io.WriteString(c.stdout, text)
+	return err
+}
+
+// scenariosCommand lists the scenarios of the library.
+func scenariosCommand(_ context.Context, c *invocation) error {
+	for _, e := range scenarios.All() {
+		fmt.Fprintf(c.stdout, "%-22s %s\n    %s\n", e.Name, e.Title, e.Summary)
+	}
+	return nil
+}

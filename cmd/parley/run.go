@@ -1,0 +1,299 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/journal"
+	"parley/internal/phrase"
+)
+
+const runUsage = `usage: parley run [flags]
+
+Runs a cluster without a browser, and prints all events and the digest of the run. The same flags and
+the same script give the same digest on every machine. Flags override the script. "parley help script"
+explains scripts, and "parley help events" explains the output.
+
+The run lasts at least until the last line of its script. After it, standard error tells which requests
+of an operator were refused, and which promises the algorithm no longer makes, for example after a wiped disk.
+`
+
+// runOptions are the flags of parley run. Only those that are given override the script.
+type runOptions struct {
+	engine     string
+	machine    string
+	nodes      int
+	seed       uint64
+	duration   string
+	scriptFile string
+	format     string
+}
+
+func newRunFlags(o *runOptions) *flag.FlagSet {
+	f := newFlags("run")
+	defaultSetup := scenario.Defaults()
+	f.StringVar(&o.engine, "engine", defaultSetup.Engine, "`NAME` of the algorithm, or the file of an own engine: my.wasm")
+	f.StringVar(&o.machine, "machine", defaultSetup.Machine, "`NAME` of the state machine, see \"parley help machines\"")
+	f.IntVar(&o.nodes, "nodes", defaultSetup.Nodes, "number of nodes, 1 to "+strconv.Itoa(consensus.NodesMax))
+	f.Uint64Var(&o.seed, "seed", defaultSetup.Seed, "seed of all that is random")
+	f.StringVar(&o.duration, "for", scenario.DurationDefault.String(), "`TIME` to run, in the cluster's own time: 500ms, 10s")
+	f.StringVar(&o.scriptFile, "script", "", "`FILE` with what to do, - for standard input")
+	f.StringVar(&o.format, "format", "text", "text, json (an object a line), or link: the link of the run")
+	return f
+}
+
+func (o *runOptions) run(ctx context.Context, c *invocation) error {
+	if o.format != "text" && o.format != "json" && o.format != "link" {
+		return wrongUsage(fmt.Errorf("-format is text, json or link, not %q", o.format))
+	}
+	script, err := o.buildScript(ctx, c)
+	if err != nil {
+		return err
+	}
+	if o.format != "link" {
+		incomplete, err := runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
+		return errors.Join(err, incomplete) // the first exit status counts
+	}
+	link, err := linkOf(script)
+	if err == nil {
+		_, err = fmt.Fprintln(c.stdout, link)
+	}
+	return err
+}
+
+// buildScript returns the script of -script, or else the default one, with the other flags applied to it.
+func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.Script, error) {
+	given := givenFlags(c.flags)
+	if !given["engine"] {
+		o.engine = "" // the default of the flag must not replace the engine of the script
+	}
+	s := &source{}
+	s.recording.Script.Setup = scenario.Defaults()
+	if o.scriptFile != "" {
+		var err error
+		if s, err = c.readSource(ctx, o.scriptFile, o.engine); err != nil {
+			return scenario.Script{}, err
+		}
+	}
+	script := s.recording.Script
+	script.Duration = cmp.Or(s.endTime(), script.End())
+	if err := o.overrideScript(&script, given); err != nil {
+		return scenario.Script{}, wrongUsage(err)
+	}
+	return script, nil
+}
+
+// overrideScript applies the given flags to a script, and checks the result.
+func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (err error) {
+	if err := chooseEngine(&s.Setup, o.engine); err != nil {
+		return err
+	}
+	if given["machine"] {
+		s.Setup.Machine = o.machine
+	}
+	if given["nodes"] {
+		s.Setup.Nodes = o.nodes
+	}
+	if given["seed"] {
+		s.Setup.Seed = o.seed
+	}
+	if given["for"] {
+		if s.Duration, err = scenario.ParseSpan(o.duration); err != nil {
+			return fmt.Errorf("-for: %w", err)
+		}
+		if s.Duration <= 0 || s.Duration > scenario.RunMax {
+			return fmt.Errorf("-for is more than 0 and at most %s, not %s", scenario.RunMax, s.Duration)
+		}
+		if n := len(s.Actions); n > 0 && s.Actions[n-1].At > s.Duration {
+			return fmt.Errorf("-for %s ends the run before its last action, %q", s.Duration, s.Actions[n-1])
+		}
+	}
+	return checkScript(s)
+}
+
+// checkScript returns an error if this program cannot run a script.
+func checkScript(s *scenario.Script) error {
+	config, err := catalog.Config(s.Setup)
+	if err != nil {
+		return err
+	}
+	if err := s.Validate(); err != nil {
+		return err
+	}
+	return s.ValidateFor(config.Algorithm.Protocol)
+}
+
+// eventsPerBatch is the number of events after which a run prints them, and checks whether it should stop.
+const eventsPerBatch = 4096
+
+// runAndPrint runs a script until s.Duration. It prints the trace as text or json, and then the runNotes. If the run
+// breaks an invariant, err has statusViolated. incomplete is the result of checkComplete.
+func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
+	world, err := catalog.Start(s)
+	if err != nil {
+		return nil, wrongInput(err)
+	}
+	p := newPrinter(world, format)
+	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
+	out.Write(p.header(s))
+	observer := runObserver{answerChecker: fuzz.NewAnswerChecker(world)}
+	for done := false; !done; {
+		if ctx.Err() != nil {
+			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
+		}
+		done = world.RunUntil(s.Duration, eventsPerBatch) || world.Full()
+		firstEvent, events := world.Drain()
+		for i := range events {
+			observer.observe(&events[i], uint32(firstEvent+i))
+			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
+		}
+		if err := out.Flush(); err != nil {
+			return nil, err
+		}
+	}
+	violations, verdict := observer.verdict()
+	out.Write(p.footer(violations))
+	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr)); err != nil {
+		return nil, err
+	}
+	if violations > 0 {
+		err = &exitError{status: statusViolated, err: verdict}
+	}
+	return checkComplete(world, s.Duration), err
+}
+
+// runObserver collects from the events of a run what is reported at its end.
+type runObserver struct {
+	notes           runNotes
+	answerChecker   *fuzz.AnswerChecker
+	violationEvents int
+}
+
+func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
+	if e.Kind == trace.Violation {
+		o.violationEvents++
+	}
+	o.notes.observe(e)
+	o.answerChecker.Observe(e, eventNumber)
+}
+
+// verdict returns the number of violations, and an error that describes them, or nil if there are none. All wrong
+// answers to clients together count as one violation.
+func (o *runObserver) verdict() (violations int, description error) {
+	if promise, event, at := o.answerChecker.BrokenPromise(); promise != nil {
+		return o.violationEvents + 1, fmt.Errorf(
+			"%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
+	}
+	if o.violationEvents > 0 {
+		return o.violationEvents, fmt.Errorf("invariants broke %d times", o.violationEvents)
+	}
+	return 0, nil
+}
+
+// checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
+// for the message that triggers it.
+func checkComplete(w *sim.World, end consensus.Time) error {
+	switch waiting := w.WaitingActions(); {
+	case w.HaltReason() != "":
+		return fmt.Errorf("the run ends at %s: %s", w.Now(), phrase.English(w.HaltReason()))
+	case w.HoldsTooMuch():
+		return fmt.Errorf("the run is full at %s: its messages and disks take more than %d MiB; "+
+			"a shorter run (-for), or one with fewer and smaller messages, prints all of it", w.Now(), sim.HeldMax>>20)
+	case w.Now() < end:
+		return fmt.Errorf("the run is full at %s: it has %d events; a shorter run (-for) or a lighter load prints all of it",
+			w.Now(), w.EventCount())
+	case len(waiting) > 0:
+		return wrongInput(fmt.Errorf("%q was never done: no such message was sent until %s", waiting[0], end))
+	}
+	return nil
+}
+
+// printer makes the lines of a trace in some format.
+type printer interface {
+	header(scenario.Script) []byte
+	Event(line []byte, e *trace.Event) []byte // appends to line
+	footer(violations int) []byte
+}
+
+func newPrinter(w *sim.World, format string) printer {
+	if format == "json" {
+		return jsonPrinter{journal.NewWriter(w.Protocol(), w.Text), w}
+	}
+	return newTextPrinter(w)
+}
+
+// textPrinter makes a line for each event, for people and for grep.
+type textPrinter struct {
+	world            *sim.World
+	eventPrinter     trace.Printer
+	commandByRequest map[requestID]string // the text of each request so far
+}
+
+// requestID identifies a command of a client.
+type requestID struct {
+	client consensus.NodeID
+	seq    uint32
+}
+
+func newTextPrinter(w *sim.World) *textPrinter {
+	p := &textPrinter{world: w, commandByRequest: map[requestID]string{}}
+	w.Setup().VisitStoredCommands(func(client consensus.NodeID, seq uint32, command string) {
+		p.commandByRequest[requestID{client, seq}] = command
+	})
+	p.eventPrinter = trace.Printer{
+		Protocol: w.Protocol(),
+		Command:  func(client consensus.NodeID, seq uint32) string { return p.commandByRequest[requestID{client, seq}] },
+		Dial: func(d uint8, v int64) (name, text string) {
+			return scenario.Dial(d).String(), scenario.FormatDial(scenario.Dial(d), v)
+		},
+	}
+	return p
+}
+
+// header returns the script as a comment, so that the output shows how to repeat the run.
+func (p *textPrinter) header(s scenario.Script) (text []byte) {
+	for line := range strings.Lines(s.StringFor(catalog.Known())) {
+		text = append(text, "# "+line...)
+	}
+	return text
+}
+
+func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
+	for i := len(p.eventPrinter.Texts); i < p.world.TextCount(); i++ {
+		p.eventPrinter.Texts = append(p.eventPrinter.Texts, p.world.Text(uint32(i)))
+	}
+	if e.Kind == trace.Invoke {
+		p.commandByRequest[requestID{e.Node, e.B}] = p.eventPrinter.Texts[e.D]
+	}
+	return append(p.eventPrinter.Append(line, e), '\n')
+}
+
+func (p *textPrinter) footer(violations int) []byte {
+	w := p.world
+	return fmt.Appendf(nil, "# %d events, %d violations, until %s\ndigest %s\n", w.EventCount(), violations, w.Now(), w.Digest())
+}
+
+// jsonPrinter makes a journal, for programs.
+type jsonPrinter struct {
+	*journal.Writer
+	world *sim.World
+}
+
+func (p jsonPrinter) header(s scenario.Script) []byte { return p.Begin(nil, s.String()) }
+
+func (p jsonPrinter) footer(violations int) []byte {
+	return p.End(nil, p.world.Now(), violations, p.world.Digest())
+}

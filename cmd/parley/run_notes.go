@@ -1,0 +1,49 @@
+package main
+
+import (
+	"fmt"
+	"io"
+
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
+	"parley/server/picture/poster"
+)
+
+// runNotes collects what is easy to miss among the many events of a run: operations that were refused, and guarantees
+// that no longer apply, for example after a wiped disk.
+type runNotes struct {
+	events []trace.Event // only those that these notes depend on
+}
+
+// observe keeps an event if the notes depend on it.
+func (n *runNotes) observe(e *trace.Event) {
+	switch e.Kind {
+	case trace.Boot, trace.Crash, trace.Role, trace.Term, trace.Added,
+		trace.Wipe, trace.Operate, trace.Option, trace.Clock, trace.Refused:
+		n.events = append(n.events, *e)
+	case trace.TimerFire:
+		if e.ID != 0 { // an action of the script has fired the timer
+			n.events = append(n.events, *e)
+		}
+	}
+}
+
+// print prints a line for each note.
+func (n *runNotes) print(world *sim.World, out io.Writer) error {
+	for _, e := range n.events {
+		if e.Kind != trace.Refused {
+			continue
+		}
+		if action := world.Actions()[e.ID-1]; action.Kind == scenario.Operate { // e.ID counts the actions from 1
+			reason := phrase.English(world.Text(e.D))
+			fmt.Fprintf(out, "%q was refused: %s.\n", action, reason)
+		}
+	}
+	lost, err := poster.LostPromises(world, n.events)
+	for _, sentences := range lost {
+		fmt.Fprintln(out, sentences)
+	}
+	return err
+}

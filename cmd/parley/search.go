@@ -1,0 +1,256 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"runtime"
+	"strings"
+	"sync"
+	"time"
+
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim/scenario"
+)
+
+const searchUsage = `usage: parley search [flags]
+
+Tries one run after the other, with other faults each time, until a promise of the algorithm breaks.
+Then it leaves out whatever is not needed for that, and prints the link of the shortest run. Switch a
+rule off to see what it is for:
+
+  parley search -off raft.commit-only-current-term
+
+Or let nodes lie. An algorithm that tolerates liars always gets as many as it tolerates, unless -liars says otherwise:
+
+  parley search -lie bluff
+  parley search -engine tendermint -nodes 4 -liars 2
+
+It also switches mechanisms on and lets an operator change the members. It never gives up a promise, unless you ask:
+
+  parley search -wipes
+  parley search -options local-reads=on
+
+With -stalls, it looks for a run in which clients get no answer, although a majority runs and no message is lost:
+
+  parley search -stalls -off synod.back-off
+
+Then only those rules stay off that progress needs. What it finds is a warning and breaks no promise. The
+exit status is 3 if a promise broke, and otherwise 0.
+`
+
+// stallSentences describe the ways in which a cluster makes no progress.
+var stallSentences = map[string]string{
+	fuzz.NoLeader:   "Nodes stand for election again and again, and nobody wins.",
+	fuzz.Duel:       "Nodes interrupt each other's proposals again and again.",
+	fuzz.Unanswered: "A node works on a request and never finishes.",
+}
+
+// clusterOptions are the flags that parley search, explore and judge share.
+type clusterOptions struct {
+	engine, machine, disabledRules, engineOptions, format string
+	nodes                                                 int
+}
+
+// addFlags adds -machine and the flags of addEngineFlags.
+func (o *clusterOptions) addFlags(f *flag.FlagSet) {
+	f.StringVar(&o.machine, "machine", scenario.Defaults().Machine, "`NAME` of the state machine, see \"parley help machines\"")
+	o.addEngineFlags(f)
+}
+
+// addEngineFlags adds the flags that choose the algorithm, its rules and options, and the format of the result.
+func (o *clusterOptions) addEngineFlags(f *flag.FlagSet) {
+	defaults := scenario.Defaults()
+	f.StringVar(&o.engine, "engine", "",
+		"`NAME` of the algorithm, or the file of an own engine (default: that of the rules in -off, or "+defaults.Engine+")")
+	f.StringVar(&o.disabledRules, "off", "", "`RULES` that are switched off, with commas between them")
+	f.StringVar(&o.engineOptions, "options", "", "`VALUES` of options, with commas between them: pre-vote=on,heartbeat=20ms")
+	f.StringVar(&o.format, "format", "text", "text or json")
+}
+
+// setup returns the cluster that the flags describe.
+func (o *clusterOptions) setup() (scenario.Setup, error) {
+	s := scenario.Defaults()
+	if o.format != "text" && o.format != "json" {
+		return s, fmt.Errorf("-format is text or json, not %q", o.format)
+	}
+	engineOfRules, _, _ := strings.Cut(o.disabledRules, ".")
+	s.Machine, s.Nodes = o.machine, o.nodes
+	if err := chooseEngine(&s, cmp.Or(o.engine, engineOfRules)); err != nil {
+		return s, err
+	}
+	if o.disabledRules != "" {
+		s.RulesOff = strings.Split(o.disabledRules, ",")
+	}
+	for option := range strings.FieldsFuncSeq(o.engineOptions, func(r rune) bool { return r == ',' }) {
+		a, err := scenario.ParseAction("at 0s option "+strings.Replace(option, "=", " ", 1), &s)
+		if err != nil {
+			return s, fmt.Errorf("-options: write %q like pre-vote=on or heartbeat=20ms", option)
+		}
+		s.Options = append(s.Options, scenario.Option{Name: a.Text, Value: a.Value})
+	}
+	return s, checkScript(&scenario.Script{Setup: s})
+}
+
+// finding describes the run that a command has found. It is empty if there is none.
+type finding struct {
+	Broke   string `json:",omitempty"` // ID of the broken invariant
+	Actions int    `json:",omitempty"`
+	Link    string `json:",omitempty"`
+}
+
+// describeRun fills in f from the run that was found. It returns one text with the script, the sentence and the link.
+func (f *finding) describeRun(script scenario.Script, sentence string) (text string, err error) {
+	f.Actions = len(script.Actions)
+	f.Link, err = linkOf(script)
+	return script.StringFor(catalog.Known()) + sentence + "\n" + f.Link, err
+}
+
+// printResult prints result as json, or else text. If brokenInvariant is not empty, the error has statusViolated.
+func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenInvariant string) (err error) {
+	if o.format == "json" {
+		err = json.NewEncoder(stdout).Encode(result)
+	} else {
+		_, err = fmt.Fprintln(stdout, text)
+	}
+	if err == nil && brokenInvariant != "" {
+		return &exitError{status: statusViolated}
+	}
+	return err
+}
+
+// searchOptions are the flags of parley search.
+type searchOptions struct {
+	clusterOptions
+	seed       uint64
+	timeLimit  time.Duration
+	findStalls bool
+	liars      fuzz.Liars
+	allowWipes bool
+}
+
+func newSearchFlags(o *searchOptions) *flag.FlagSet {
+	f := newFlags("search")
+	o.addFlags(f)
+	f.IntVar(&o.nodes, "nodes", scenario.Defaults().Nodes, "largest number of nodes")
+	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "`TIME` after which the search gives up")
+	f.BoolVar(&o.findStalls, "stalls", false, "look for runs in which nobody makes progress, not for broken promises")
+	f.IntVar(&o.liars.Count, "liars", 0, "number of nodes that lie")
+	f.Func("lie", "`NAME` of a lie that they tell; without it they tell all, and with it at least one node lies", o.addLie)
+	f.BoolVar(&o.allowWipes, "wipes", false, "also erase disks, after which no algorithm keeps its promises")
+	f.Uint64Var(&o.seed, "seed", 1, "seed of the search")
+	return f
+}
+
+// addLie adds a value of -lie, and makes sure that at least one node lies.
+func (o *searchOptions) addLie(name string) error {
+	lie, err := scenario.ParseLie(name)
+	o.liars.Lies = append(o.liars.Lies, lie)
+	o.liars.Count = max(o.liars.Count, 1)
+	return err
+}
+
+// searchResult is what parley search prints as json.
+type searchResult struct {
+	Runs, Events int
+	Stalled      string `json:",omitempty"` // why the cluster makes no progress
+	finding
+}
+
+func (o *searchOptions) run(ctx context.Context, c *invocation) error {
+	if o.timeLimit == 0 {
+		return wrongUsage(errors.New("-for is more than 0"))
+	}
+	hunts, err := o.newHunts(givenFlags(c.flags))
+	if err != nil {
+		return wrongUsage(err)
+	}
+	if err := o.runHunts(ctx, hunts); err != nil {
+		return err
+	}
+	result, text, err := o.summarizeHunts(hunts)
+	if err != nil {
+		return err
+	}
+	if err := o.printResult(c.stdout, result, text, result.Broke); err != nil || ctx.Err() == nil {
+		return err
+	}
+	return errors.New("it was stopped")
+}
+
+// summarizeHunts returns the totals of all hunts and the shortest run that they have found, for the formats json and text.
+func (o *searchOptions) summarizeHunts(hunts []*fuzz.Hunt) (result searchResult, text string, err error) {
+	var best *fuzz.Finding
+	for _, h := range hunts {
+		result.Runs += h.RunCount
+		result.Events += h.EventCount
+		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
+			best = h.Best
+		}
+	}
+	switch {
+	case best == nil && o.findStalls:
+		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", result.Runs, result.Events)
+	case best == nil:
+		text = fmt.Sprintf("No promise broke in %d runs with %d events.", result.Runs, result.Events)
+	case best.InvariantNumber == 0: // no invariant is broken, so the run has stalled
+		result.Stalled = best.Failure
+		const warning = "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "
+		text, err = result.describeRun(best.Script, warning+stallSentences[result.Stalled])
+	default:
+		result.Broke = best.Failure
+		sentence := fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Failure, best.At, result.Runs)
+		text, err = result.describeRun(best.Script, sentence)
+	}
+	return result, text, err
+}
+
+// newHunts returns a hunt (an independent search) for each processor, each with its own seed.
+func (o *searchOptions) newHunts(given map[string]bool) ([]*fuzz.Hunt, error) {
+	setup, err := o.setup()
+	if err != nil {
+		return nil, err
+	}
+	newHunt := fuzz.NewHunt
+	if o.findStalls {
+		newHunt = fuzz.NewStallHunt
+	}
+	hunts := make([]*fuzz.Hunt, runtime.GOMAXPROCS(0))
+	for i := range hunts {
+		if hunts[i], err = newHunt(setup, o.seed+uint64(i)); err != nil {
+			return nil, err
+		}
+		if given["liars"] && o.liars.Count == 0 {
+			hunts[i].ForbidLiars()
+		} else if err := hunts[i].SetLiars(o.liars); err != nil {
+			return nil, err
+		}
+		if o.allowWipes {
+			hunts[i].AllowWipes()
+		}
+	}
+	return hunts, nil
+}
+
+// runHunts runs the hunts in parallel, until one of them is done or the time is up.
+func (o *searchOptions) runHunts(ctx context.Context, hunts []*fuzz.Hunt) error {
+	ctx, cancel := context.WithTimeout(ctx, o.timeLimit)
+	defer cancel()
+	errs := make([]error, len(hunts))
+	var workers sync.WaitGroup
+	for i, h := range hunts {
+		workers.Go(func() {
+			for ctx.Err() == nil && errs[i] == nil && !h.Done {
+				errs[i] = h.Next()
+			}
+			cancel()
+		})
+	}
+	workers.Wait()
+	return errors.Join(errs...)
+}

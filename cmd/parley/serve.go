@@ -1,0 +1,110 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"log/slog"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/internal/frame"
+	"parley/server"
+	"parley/server/site"
+)
+
+const serveUsage = `usage: parley [serve] [flags]
+
+Serves the site until it is stopped (Ctrl-C, SIGTERM). Tabs in live rooms reconnect after a restart.
+Every flag is also an environment variable: PARLEY_ROOM_IDLE sets -room-idle. The flag wins.
+A client is an IPv4 address or an IPv6 /56 network, so a class behind one router is one client.
+GOMEMLIMIT sets the memory limit. SECURITY.md explains how to deploy on the internet.
+`
+
+// serveOptions are the flags of parley serve.
+type serveOptions struct {
+	server.Config
+	lessonsDir string
+	logFormat  string
+	logLevel   slog.Level
+}
+
+func (o *serveOptions) run(ctx context.Context, inv *invocation) error {
+	if err := setFromEnvironment(inv.flags); err != nil {
+		return wrongUsage(err)
+	}
+	o.WrapSite = func(pages *site.Site) (http.Handler, error) { return o.withLessons(ctx, pages, inv.stdout) }
+	return o.Serve(ctx, server.NewLog(inv.stderr, o.logFormat, o.logLevel), inv.stdout)
+}
+
+// newServeFlags sets the options to their defaults, and returns the flags that change them.
+func newServeFlags(o *serveOptions) *flag.FlagSet {
+	const mib, million = 1 << 20, 1_000_000
+	*o = serveOptions{Config: server.DefaultConfig(), logFormat: "text"}
+	allRooms, room := &o.RelayLimits, &o.RelayLimits.Room
+
+	f := newFlags("serve")
+	textFlag(f, &o.Addr, "addr", checkAddress, "`HOST:PORT` to listen on; 0.0.0.0:8080 lets other devices connect")
+	f.StringVar(&o.DataDir, "data", "", "`DIR` that stores short links and rooms; without it, no short links, and rooms are not saved")
+	f.StringVar(&o.lessonsDir, "lessons", "", "`DIR` with lessons that you are writing; the page reloads when a file changes")
+	textFlag(f, &o.SiteURL, "url", checkOrigin, "public `URL` of the site, such as https://parley.example, for links and their previews")
+	f.BoolVar(&o.BehindProxy, "behind-proxy", false,
+		"trust X-Forwarded-For and X-Forwarded-Proto; only if all requests come through a proxy")
+	f.StringVar(&o.CreateKey, "create-key", "", "`KEY` that is needed to create a room; without it, anyone can create one")
+	f.Func("origins", "comma-separated `LIST` of other sites whose pages may use rooms: https://a.example", o.setOrigins)
+	textFlag(f, &o.MetricsAddr, "metrics", checkMetrics,
+		"`WHERE` to serve Prometheus metrics: HOST:PORT, or a secret path such as /metrics-7f3a")
+	textFlag(f, &o.logFormat, "log-format", checkLogFormat, "`FORMAT` of the log on standard error: text or json")
+	f.TextVar(&o.logLevel, "log-level", slog.LevelInfo, "lowest `LEVEL` to log: debug (every request), info, warn or error")
+
+	numberFlag(f, &o.RequestRate, "request-rate", 1, million,
+		"`NUMBER` of requests per second for one client; 128 KiB sent count as one more")
+	numberFlag(f, &o.LinkSpaceBytes, "link-space", mib, million, "`MiB` of disk for short links; one client may use a tenth")
+	numberFlag(f, &allRooms.Rooms, "rooms", 1, million, "maximum `NUMBER` of live rooms, including empty ones")
+	numberFlag(f, &allRooms.RoomsPerVisitor, "client-rooms", 1, million, "maximum `NUMBER` of rooms that one client has created")
+	numberFlag(f, &allRooms.Connections, "connections", 1, million, "maximum `NUMBER` of tabs in all rooms")
+	numberFlag(f, &allRooms.ConnsPerVisitor, "client-connections", 1, million, "maximum `NUMBER` of tabs of one client in all rooms")
+	numberFlag(f, &allRooms.EffortPerSecond, "client-events", 1, 100*million,
+		"`NUMBER` of events per second that the rooms of one client may simulate")
+	numberFlag(f, &room.Members, "room-members", 1, frame.MembersMax, "maximum `NUMBER` of members of a room")
+	durationFlag(f, &room.EmptyRetention, "room-idle", time.Minute, 10_000*time.Hour, "`TIME` after which an empty room is removed")
+	return f
+}
+
+// setOrigins reads the value of -origins.
+func (o *serveOptions) setOrigins(list string) (err error) {
+	o.Origins = strings.Fields(strings.ReplaceAll(list, ",", " "))
+	for _, origin := range o.Origins {
+		err = cmp.Or(err, checkOrigin(origin))
+	}
+	return err
+}
+
+func checkLogFormat(s string) error {
+	if s != "text" && s != "json" {
+		return errors.New("it is text or json")
+	}
+	return nil
+}
+
+// simplePath matches a path with one segment.
+var simplePath = regexp.MustCompile(`^/[\w-]+$`)
+
+// reservedPaths are the simple paths that have a handler already.
+var reservedPaths = []string{"/rooms", "/join", "/s", "/embed", "/oembed", "/healthz"}
+
+// checkMetrics accepts HOST:PORT, or a path that no handler uses.
+func checkMetrics(s string) error {
+	switch {
+	case s == "":
+	case !strings.HasPrefix(s, "/"):
+		return checkAddress(s)
+	case !simplePath.MatchString(s) || slices.Contains(reservedPaths, s):
+		return errors.New("it is not a free path: it needs a / and then letters, digits, - and _")
+	}
+	return nil
+}

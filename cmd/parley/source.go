@@ -1,0 +1,246 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"unicode"
+
+	"parley/cmd/parley/article"
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace/journal"
+	"parley/content/scenarios"
+	"parley/server/links"
+)
+
+// source is what a LINK|FILE on the command line holds: a recording or a script.
+type source struct {
+	displayName string // for messages
+	recording   replay.Recording
+	isRecorded  bool // false: recording holds only a script, and no digests
+	isLink      bool
+	address     replay.Address // only if isLink
+	look        links.Look     // the view, theme and moment that a link selects
+}
+
+// endTime returns the time until which the source runs.
+func (s *source) endTime() consensus.Time {
+	if s.isRecorded {
+		return s.recording.End
+	}
+	return s.recording.Script.End()
+}
+
+// scriptError is a mistake in a script, with the name of its file.
+type scriptError struct {
+	file string
+	err  error
+}
+
+// Error returns "FILE:LINE: what is wrong", without the line if it is not known.
+func (e *scriptError) Error() string {
+	var lineErr *scenario.Error
+	if errors.As(e.err, &lineErr) && lineErr.Line > 0 {
+		return fmt.Sprintf("%s:%d: %v", e.file, lineErr.Line, &scenario.Error{Text: lineErr.Text, Why: lineErr.Why})
+	}
+	return e.file + ": " + e.err.Error()
+}
+
+// readSources reads each LINK|FILE after the flags.
+func (inv *invocation) readSources(ctx context.Context, allowSeveral bool) (all []*source, err error) {
+	switch n := inv.flags.NArg(); {
+	case n == 0:
+		return nil, wrongUsage(errors.New("takes a LINK or a FILE"))
+	case n > 1 && !allowSeveral:
+		return nil, wrongUsage(fmt.Errorf("takes one LINK or FILE, behind its flags, and not %q too", inv.flags.Arg(1)))
+	}
+	for _, arg := range inv.flags.Args() {
+		s, err := inv.readSource(ctx, arg, "" /* no engine override */)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}
+
+// readOneSource reads the one LINK|FILE after the flags.
+func (inv *invocation) readOneSource(ctx context.Context) (*source, error) {
+	const allowSeveral = false
+	all, err := inv.readSources(ctx, allowSeveral)
+	if err != nil {
+		return nil, err
+	}
+	return all[0], nil
+}
+
+// readSource reads a link, or a file with a link, a script, a recording or a journal. engineOverride is the
+// engine that the caller will use instead of the script's own, or "". readSource does not replace the engine itself.
+func (inv *invocation) readSource(ctx context.Context, arg, engineOverride string) (*source, error) {
+	s := &source{displayName: "the link"}
+	content := []byte(arg)
+	if !looksLikeLink(arg) {
+		var err error
+		if s.displayName, content, err = inv.readFile(arg); err != nil {
+			return nil, fmt.Errorf("cannot read %s: %w", s.displayName, withoutPath(err))
+		}
+	}
+	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), engineOverride); err != nil {
+		return nil, wrongInput(&scriptError{s.displayName, err})
+	}
+	if engineOverride == "" {
+		catalog.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
+	}
+	return s, nil
+}
+
+// parse fills in s from a journal, a link, a recording or a script. For engineOverride, see readSource.
+func (s *source) parse(ctx context.Context, text, engineOverride string) (err error) {
+	switch trimmed := strings.TrimSpace(text); {
+	case strings.HasPrefix(trimmed, "{"):
+		err = s.readJournal([]byte(text))
+	case looksLikeLink(trimmed):
+		err = s.readLink(ctx, trimmed)
+	case engineOverride != "" && engineOverride != scenario.EngineOf(text):
+		s.recording, s.isRecorded, err = replay.ReadText(text)
+	default:
+		s.recording, s.isRecorded, err = replay.ReadTextFor(text, catalog.Known())
+	}
+	return err
+}
+
+// readFile returns the name of a file for messages, and its content; - is standard input. If the file is too long, it
+// reads just enough for the parser to refuse it.
+func (inv *invocation) readFile(name string) (displayName string, content []byte, err error) {
+	displayName, input := "standard input", inv.stdin
+	if name != "-" {
+		f, err := os.Open(name)
+		if err != nil {
+			return name, nil, err
+		}
+		defer f.Close()
+		displayName, input = name, f
+	}
+	content, err = io.ReadAll(io.LimitReader(input, 2*replay.TextMax))
+	if err == nil && looksLikeJournal(content) { // a journal may be far longer than a script
+		content, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(content), input), journal.SizeMax+1))
+	}
+	return displayName, content, err
+}
+
+// looksLikeJournal reports whether a file begins with a JSON object.
+func looksLikeJournal(content []byte) bool {
+	const byteOrderMarkBytes = 3 // such a mark may come first
+	return bytes.Contains(content[:min(len(content), byteOrderMarkBytes+1)], []byte("{"))
+}
+
+// looksLikeLink reports whether a text is a link of any kind, or the code of one. Other texts are scripts or names of files.
+func looksLikeLink(text string) bool {
+	if strings.ContainsFunc(text, unicode.IsSpace) {
+		return false
+	}
+	_, isAddress := article.ParseAddress(text)
+	isCode := len(text) >= linkCodeLengthMin && unicode.IsDigit(rune(text[0])) && !strings.ContainsAny(text, "./")
+	return isAddress || isCode || strings.Contains(text, "#")
+}
+
+// linkCodeLengthMin is the length from which a word that begins with a digit counts as the code of a link.
+const linkCodeLengthMin = 16
+
+// readLink reads a link of any kind. It looks up a short link at its site.
+func (s *source) readLink(ctx context.Context, link string) (err error) {
+	s.isLink = true
+	if a, ok := article.ParseAddress(link); ok {
+		if s.look, err = links.ParseLook(a.Look); err != nil {
+			return err
+		}
+		if link, err = a.Resolve(ctx); err != nil {
+			return err
+		}
+	}
+	if s.address, err = replay.ParseAddress(link); err != nil {
+		return err
+	}
+	s.look = s.look.WithLinkDefaults(s.address)
+	if name := s.address.Scenario; name != "" {
+		var ok bool
+		if s.recording.Script, ok = scenarios.Script(name, catalog.Known()); !ok {
+			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", name)
+		}
+		return nil
+	}
+	s.isRecorded = true
+	s.recording, err = replay.ReadLink(s.address.Code)
+	return err
+}
+
+// readJournal makes a recording of the JSON that parley run prints. A journal has no digests of single actions, so
+// readJournal computes them. The epoch and the digest of the whole run come from the journal, for verifyRecording.
+func (s *source) readJournal(content []byte) error {
+	j, err := journal.Read(content, func(engine string) *consensus.Protocol {
+		a, _ := catalog.Algorithm(engine) // Read reports an engine that is missing
+		return a.Protocol
+	})
+	if err == nil {
+		err = j.Check()
+	}
+	if err != nil {
+		return err
+	}
+	script, err := scenario.ParseFor(j.Script, catalog.Known())
+	if err != nil {
+		return fmt.Errorf("its script: %v", err) // not wrapped, since the script's line is not a line of the file
+	}
+	s.recording, err = recordScript(script, j.End.Time)
+	s.recording.Epochs.Engine = j.Epoch
+	s.recording.Digest = j.Digest
+	s.isRecorded = true
+	return err
+}
+
+// defaultEventLimit selects the limit that applies to every run, and no lower one.
+const defaultEventLimit = 0
+
+// recordScript runs a script until a time, and returns the recording.
+func recordScript(script scenario.Script, end consensus.Time) (replay.Recording, error) {
+	config, err := catalog.Config(script.Setup)
+	if err != nil {
+		return replay.Recording{}, err
+	}
+	return rerun.Record(script, config, end, defaultEventLimit)
+}
+
+// linkOf runs a script to its end, and returns its link without the address of a site.
+func linkOf(script scenario.Script) (string, error) {
+	rec, err := recordScript(script, script.Duration)
+	if err != nil {
+		return "", err
+	}
+	code, err := rec.Link()
+	return replay.Address{Code: code}.String(), err
+}
+
+// verifyRecording runs a recording again, for at most maxEvents events. It returns whether the run is the recorded
+// one, as a state and as a sentence.
+func verifyRecording(ctx context.Context, rec *replay.Recording, maxEvents int) (rerun.State, string, error) {
+	verdict, currentEpochs, err := article.Replay(ctx, rec, maxEvents)
+	if err != nil {
+		return 0, "", wrongInput(err)
+	}
+	if verdict.State == rerun.Running {
+		return 0, "", fmt.Errorf("stopped at %s of %s", verdict.At, rec.End)
+	}
+	text := verdict.Sentence()
+	if currentEpochs != rec.Epochs {
+		text += fmt.Sprintf("; it was recorded with %s, and this program has %s", rec.Epochs, currentEpochs)
+	}
+	return verdict.State, text, nil
+}

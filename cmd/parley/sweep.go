@@ -1,0 +1,127 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"strings"
+	"text/tabwriter"
+
+	"golang.org/x/sync/errgroup"
+
+	"parley/consensus/lab/sweep"
+	"parley/consensus/sim/replay"
+	"parley/web/render/plot"
+)
+
+const sweepUsage = `usage: parley sweep [flags] LINK|FILE
+
+Runs an experiment on all cores and prints a table for each measure:
+
+  parley sweep -svg plot.svg -csv runs.csv content/experiments/raft-spread.txt
+
+`
+
+// sweepOptions are the flags of parley sweep.
+type sweepOptions struct {
+	csvFile, svgFile, resultsFile string
+	plotWidth, seedCount          int
+}
+
+func newSweepFlags(o *sweepOptions) *flag.FlagSet {
+	f := newFlags("sweep")
+	f.StringVar(&o.csvFile, "csv", "", "write a line for each run to this `file`")
+	f.StringVar(&o.svgFile, "svg", "", "write the plot to this `file`")
+	f.StringVar(&o.resultsFile, "results", "",
+		"write all values to this `file`, in the form from which the site makes its finished pictures")
+	f.IntVar(&o.plotWidth, "width", 720, "width of the plot in pixels")
+	f.IntVar(&o.seedCount, "seeds", 0, "number of seeds, if not that of the sweep")
+	return f
+}
+
+func (o *sweepOptions) run(ctx context.Context, inv *invocation) error {
+	if inv.flags.NArg() != 1 {
+		return wrongUsage(errors.New("name one file or link, after the flags"))
+	}
+	name, text, err := inv.readSweep(inv.flags.Arg(0))
+	if err != nil {
+		return wrongInput(err)
+	}
+	if o.seedCount > 0 {
+		text += fmt.Sprintln("\nseeds", o.seedCount)
+	}
+	s, err := sweep.Parse(text)
+	if err != nil {
+		return wrongInput(&scriptError{name, err})
+	}
+	results, err := runSweep(ctx, s)
+	if ctx.Err() != nil {
+		return errors.New("it was stopped")
+	}
+	if err != nil {
+		return wrongInput(&scriptError{name, err})
+	}
+	printTables(terminalWriter{inv.stdout}, results)
+	return o.writeFiles(results)
+}
+
+// writeFiles writes the files that the flags name.
+func (o *sweepOptions) writeFiles(results sweep.Results) (err error) {
+	outputs := []struct{ name, content string }{
+		{o.csvFile, results.CSV()},
+		{o.svgFile, plot.SVG(results, o.plotWidth)},
+		{o.resultsFile, results.String()},
+	}
+	for _, f := range outputs {
+		if f.name != "" {
+			err = errors.Join(err, os.WriteFile(f.name, []byte(f.content), 0o644))
+		}
+	}
+	return err
+}
+
+// readSweep returns the text of a sweep, and its name for messages.
+func (inv *invocation) readSweep(arg string) (name, text string, err error) {
+	if _, fragment, isLink := strings.Cut(arg, "#"); isLink {
+		code, _, _ := strings.Cut(fragment, "&")
+		text, err = replay.ReadTextCode(code)
+		return "the link", text, err
+	}
+	name, content, err := inv.readFile(arg)
+	return name, string(content), err
+}
+
+// runSweep does all runs of a sweep, on all cores.
+func runSweep(ctx context.Context, s *sweep.Sweep) (sweep.Results, error) {
+	results := sweep.NewResults(s)
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for run := 0; run < s.RunCount() && ctx.Err() == nil; run++ {
+		group.Go(func() error { return results.MeasureRun(run) })
+	}
+	return results, group.Wait()
+}
+
+// printTables prints a table for each measure, and then the advice.
+func printTables(w io.Writer, r sweep.Results) {
+	for m, measure := range r.Measures {
+		fmt.Fprintln(w, measure.Label)
+		const padding = 2
+		columns := tabwriter.NewWriter(w, 0, 0, padding, ' ', tabwriter.AlignRight)
+		for _, row := range plot.Table(r, m) {
+			for _, field := range row {
+				fmt.Fprint(columns, strings.ReplaceAll(field.Text, "\u00a0", " "), "\t")
+			}
+			fmt.Fprintln(columns)
+		}
+		_ = columns.Flush() // as with Fprintln, a closed output is no failure
+		fmt.Fprintln(w)
+	}
+	for _, paragraph := range plot.Advice(r) {
+		fmt.Fprintln(w, paragraph)
+	}
+}

@@ -1,0 +1,48 @@
+package catalog
+
+import (
+	"slices"
+
+	"parley/consensus/paxos"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
+)
+
+// Earlier has the algorithms of earlier epochs. Old links run them, but users cannot choose them. For a small
+// change, keep the old behaviour inside the engine. Before a large change, copy the engine's folder, for example to
+// consensus/earlier/raft1, and list the copy in ARCHITECTURE.md.
+var Earlier = []Row{
+	{paxos.MultiPaxosEpoch1, WatchSlots},
+}
+
+// findRowAtEpochs returns the row of an algorithm with these epochs, or its current row if the epochs are zero.
+func findRowAtEpochs(name string, epochs scenario.Epochs) (Row, error) {
+	current, err := findRow(name)
+	if err != nil || epochs == (scenario.Epochs{}) {
+		return current, err
+	}
+	for _, row := range slices.Concat(Earlier, []Row{current}) {
+		if p := row.Algorithm().Protocol; p.Name == name && p.Epoch == epochs.Engine && epochs.World <= sim.Epoch {
+			return row, nil
+		}
+	}
+	return Row{}, phrase.Errorf("this recording needs a later version of Parley, with {1}", epochs.String())
+}
+
+// PinEpochs makes a setup run with the epochs of its recording. It returns false if this program does not have
+// these epochs. Then the setup keeps the current epochs, and its run may differ from the recorded one. A plain
+// script has zero epochs, which leave the setup unchanged.
+func PinEpochs(setup *scenario.Setup, recorded scenario.Epochs) bool {
+	current, err := Algorithm(setup.Engine)
+	if err != nil {
+		return false
+	}
+	if _, err := findRowAtEpochs(setup.Engine, recorded); err != nil {
+		return false
+	}
+	if recorded.Engine != 0 && recorded != (scenario.Epochs{Engine: current.Protocol.Epoch, World: sim.Epoch}) {
+		setup.EarlierEpochs = recorded
+	}
+	return true
+}

@@ -1,0 +1,216 @@
+// Package catalog lists all algorithms and state machines for the programs that run them: the
+// Web Worker and the server. No other Go code of these programs knows an engine or a machine by
+// name. To add an algorithm, add a row here. To add a machine, add its Type to the list in machines.go.
+package catalog
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/check"
+	"parley/consensus/paxos"
+	"parley/consensus/primarybackup"
+	"parley/consensus/raft"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/tendermint"
+	"parley/internal/phrase"
+)
+
+// Row is an algorithm, with the function that creates the checker of its invariants.
+type Row struct {
+	Algorithm func() consensus.Algorithm
+	Watch     func(p *consensus.Protocol, nodes int) trace.Watcher
+}
+
+// rows has the algorithms in the order in which the page offers them.
+var rows = []Row{
+	{raft.Algorithm, WatchLogs},
+	{paxos.MultiPaxos, WatchSlots},
+	{paxos.Synod, WatchSlots},
+	{tendermint.Algorithm, WatchBlocks},
+	{primarybackup.Algorithm, WatchCopies},
+}
+
+// WatchLogs returns the checker for an algorithm whose logs are copies of the leader's.
+func WatchLogs(p *consensus.Protocol, nodes int) trace.Watcher { return check.New(p, nodes) }
+
+// WatchSlots returns the checker for an algorithm that decides each slot independently (Protocol.HasSlots).
+func WatchSlots(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewSlots(p, nodes) }
+
+// WatchBlocks returns the checker for an algorithm that tolerates liars (Protocol.Byzantine).
+func WatchBlocks(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewBlocks(p, nodes) }
+
+// WatchCopies returns the checker for an algorithm without consensus.
+func WatchCopies(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewCopies(p, nodes) }
+
+// Algorithms returns all algorithms, the default first.
+func Algorithms() []consensus.Algorithm {
+	var list []consensus.Algorithm
+	for _, r := range rows {
+		list = append(list, r.Algorithm())
+	}
+	return list
+}
+
+// Algorithm returns the algorithm with the given name. For an unknown name, the error lists
+// the known ones. For scenario.OwnEngine it returns OwnAlgorithm, which cannot run; Config finds the file.
+func Algorithm(name string) (consensus.Algorithm, error) {
+	r, err := findRow(name)
+	if err != nil {
+		return consensus.Algorithm{}, err
+	}
+	return r.Algorithm(), nil
+}
+
+func findRow(name string) (Row, error) {
+	if name == scenario.OwnEngine {
+		return ownRow, nil
+	}
+	var knownNames []string
+	for _, r := range rows {
+		a := r.Algorithm()
+		if a.Protocol.Name == name {
+			return r, nil
+		}
+		knownNames = append(knownNames, a.Protocol.Name)
+	}
+	return Row{}, phrase.Errorf("there is no engine {1}; the engines are {2}",
+		strconv.Quote(name), strings.Join(knownNames, ", "))
+}
+
+// Known returns the catalog of the algorithms and state machines that a script may use.
+func Known() scenario.Catalog {
+	catalog := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
+	for _, m := range machines {
+		catalog.Machines = append(catalog.Machines, m().Info)
+	}
+	for _, a := range Algorithms() {
+		catalog.Protocols = append(catalog.Protocols, a.Protocol)
+	}
+	for _, r := range Earlier {
+		catalog.EarlierProtocols = append(catalog.EarlierProtocols, r.Algorithm().Protocol)
+	}
+	return catalog
+}
+
+func encodeDisk(engine string, d consensus.Disk) ([]byte, error) {
+	a, err := Algorithm(engine)
+	if err != nil {
+		return nil, err
+	}
+	return a.EncodeDisk(d)
+}
+
+// inspectDisk starts a node from a disk and returns what the node has read. It returns the zero Disk for a disk that
+// Config refuses.
+func inspectDisk(engine string, disk []byte) consensus.Disk {
+	a, err := Algorithm(engine)
+	m := machines[0]()
+	if err != nil || checkDisk(a, m, disk) != nil {
+		return consensus.Disk{}
+	}
+	state := startAlone(a, &initialStateOnly{Saver: m.New().(consensus.Saver)}, m.Info, disk, new(consensus.Effects)).Inspect()
+	return consensus.Disk{Term: state.Term, Vote: state.Vote, Log: state.Entries}
+}
+
+// startAlone starts a node from a disk, without a cluster.
+func startAlone(
+	a consensus.Algorithm, m consensus.Machine, info *consensus.MachineInfo, disk []byte, out *consensus.Effects,
+) consensus.Engine {
+	e := a.New(consensus.Config{ID: 1, Nodes: consensus.SetOf(1), Machine: m, Info: info})
+	e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: disk}, out)
+	return e
+}
+
+// storedIndexMax is the highest log index on a disk in a setup. The size limit of such a disk allows no more entries.
+const storedIndexMax = 4096
+
+// checkDisksSupported returns an error if the algorithm accepts no initial disks, because its engine does not validate
+// what it reads. The EncodeDisk of such an algorithm refuses every disk, even an empty one.
+func checkDisksSupported(a consensus.Algorithm) error {
+	_, err := a.EncodeDisk(consensus.Disk{})
+	return err
+}
+
+// checkDisk returns an error if this disk is not allowed in a setup. A snapshot on it may hold only the machine's initial
+// state. Its indexes must be small, because showing a run costs memory for each index, even in a snapshot or in a gap.
+func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
+	if err := checkDisksSupported(a); err != nil {
+		return err
+	}
+	if paxos.IsSparse(disk) {
+		return phrase.Errorf("a stored log has at most {1} empty slots", paxos.AheadMax)
+	}
+	var out consensus.Effects
+	machine := &initialStateOnly{Saver: m.New().(consensus.Saver)}
+	startAlone(a, machine, m.Info, disk, &out)
+	if machine.refusedState {
+		return errors.New("a stored snapshot holds the first state of its machine, or none")
+	}
+	for _, note := range out.Notes {
+		switch note.Kind {
+		case consensus.NoteEntry, consensus.NoteCompact, consensus.NoteChosen, consensus.NoteTerm:
+			if index := note.A; index > storedIndexMax {
+				return phrase.Errorf("a stored log ends at index {1} at the latest", storedIndexMax)
+			}
+		}
+	}
+	return nil
+}
+
+// initialStateOnly is a state machine that stays in its initial state, and loads no other. Another state could break the
+// invariants on which the machine relies.
+type initialStateOnly struct {
+	consensus.Saver
+	refusedState bool
+}
+
+// Apply does nothing. A node of Paxos applies its chosen commands when it starts, and they can be costly.
+func (m *initialStateOnly) Apply([]byte) []byte { return nil }
+
+// Load accepts only the state that the machine has already. After one refusal it accepts no state.
+func (m *initialStateOnly) Load(state []byte) bool {
+	m.refusedState = m.refusedState || string(state) != string(m.Save(nil))
+	return !m.refusedState
+}
+
+// Config returns the configuration of a World for the setup, with the checks of its algorithm. The error names an
+// unknown engine or machine, says why a disk is refused, or is a *MissingFileError.
+func Config(setup scenario.Setup) (sim.Config, error) {
+	row, err := findRowAtEpochs(setup.Engine, setup.EarlierEpochs)
+	if err != nil {
+		return sim.Config{}, err
+	}
+	machine, err := Machine(setup.Machine)
+	if err != nil {
+		return sim.Config{}, err
+	}
+	algorithm, err := withModule(row.Algorithm(), &setup)
+	if err != nil {
+		return sim.Config{}, err
+	}
+	for _, disk := range setup.Disks { // any order: the error names no disk
+		if err := checkDisk(algorithm, machine, disk); err != nil {
+			return sim.Config{}, err
+		}
+	}
+	watcher := row.Watch(algorithm.Protocol, setup.Nodes)
+	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: watcher}, nil
+}
+
+// Start returns a World at time 0 that will carry out the actions of a script.
+func Start(s scenario.Script) (*sim.World, error) {
+	c, err := Config(s.Setup)
+	if err != nil {
+		return nil, err
+	}
+	w, err := sim.New(c)
+	if err != nil {
+		return nil, err
+	}
+	return w, w.Schedule(s.Actions)
+}

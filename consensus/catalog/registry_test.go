@@ -1,0 +1,72 @@
+package catalog_test
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/check"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+)
+
+// TestEveryAlgorithmRuns makes a World of each algorithm with each machine.
+func TestEveryAlgorithmRuns(t *testing.T) {
+	known := catalog.Known()
+	if len(known.Protocols) == 0 || len(known.Machines) == 0 {
+		t.Fatalf("nothing is known: %v", known)
+	}
+	for _, p := range known.Protocols {
+		a, err := catalog.Algorithm(p.Name)
+		if err != nil || a.Protocol.Name != p.Name {
+			t.Errorf("Algorithm(%q): %v", p.Name, err)
+		}
+		for _, m := range known.Machines {
+			s := scenario.Defaults()
+			s.Engine, s.Machine = p.Name, m.Name
+			c, err := catalog.Config(s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if _, slots := c.Watch.(*check.Slots); slots != p.HasSlots {
+				t.Errorf("%s is watched by a %T, and Protocol.Slots is %v", p.Name, c.Watch, p.HasSlots)
+			}
+			w, err := sim.New(c)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if w.RunUntil(consensus.Second, 0); w.EventCount() < 100 {
+				t.Errorf("%s with %s: %d events in a second", p.Name, m.Name, w.EventCount())
+			}
+		}
+	}
+}
+
+// TestEveryRuleHasATitle checks the names that people read. Switches and the feed have room for 40
+// characters.
+func TestEveryRuleHasATitle(t *testing.T) {
+	for _, p := range catalog.Known().Protocols {
+		titles := map[string]bool{}
+		for i := range p.Rules {
+			r := &p.Rules[i]
+			if r.Title == "" || len([]rune(r.Title)) > 40 || titles[r.Title] || strings.HasSuffix(r.Title, ".") {
+				t.Errorf("%s has the title %q: a rule needs a title of its own, of at most 40 characters", r.ID, r.Title)
+			}
+			titles[r.Title] = true
+		}
+	}
+}
+
+func TestUnknownNames(t *testing.T) {
+	s := scenario.Defaults()
+	s.Engine = "zab"
+	if _, err := catalog.Config(s); err == nil || !strings.Contains(err.Error(), `there is no engine "zab"; the engines are raft`) {
+		t.Errorf("an engine that there is not: %v", err)
+	}
+	s = scenario.Defaults()
+	s.Machine = "abacus"
+	if _, err := catalog.Config(s); err == nil || !strings.Contains(err.Error(), "kv") {
+		t.Errorf("a machine that there is not: %v", err)
+	}
+}

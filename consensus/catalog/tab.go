@@ -1,0 +1,40 @@
+package catalog
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim"
+	"parley/internal/hosting"
+	"parley/internal/phrase"
+	"parley/internal/tab"
+)
+
+// TabAlgorithms returns all algorithms of this program, for a tab that runs nodes.
+func TabAlgorithms() []tab.Algorithm {
+	var list []tab.Algorithm
+	for _, algorithm := range Algorithms() {
+		p := algorithm.Protocol
+		list = append(list, tab.Algorithm{
+			Algorithm: hosting.Algorithm{Name: p.Name, Epoch: p.Epoch, WorldEpoch: sim.Epoch},
+			New: func(id consensus.NodeID, config hosting.Config) (consensus.Engine, error) {
+				return newEngine(algorithm, id, config)
+			},
+		})
+	}
+	return list
+}
+
+// newEngine returns the engine of one node.
+func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config hosting.Config) (consensus.Engine, error) {
+	mayRun := config.Nodes.Has(id) || len(algorithm.Protocol.Operations) > 0 // An operator can add a node later.
+	if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
+		return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)
+	}
+	machine, err := Machine(config.Machine)
+	if err != nil {
+		return nil, err
+	}
+	return algorithm.New(consensus.Config{
+		ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed, Settings: config.Settings,
+		Machine: machine.New(), Info: machine.Info,
+	}), nil
+}

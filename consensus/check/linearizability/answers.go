@@ -1,0 +1,386 @@
+// Package linearizability checks during a run that the answers to clients are linearizable: a single machine that carries out
+// one command after the other could have given them. Package linear checks the same after a run, with a library.
+//
+// A [Checker] takes requests and answers in their order, and checks them with CheckPending. First it tries the order
+// in which nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
+// Otherwise the Checker keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
+// calls this just-in-time linearization). When an answer fits none of them, the Checker looks for an explanation: which
+// acknowledged commands must have been lost, or whether an answer was stale.
+//
+// search.go keeps the states, and this file has the explanations.
+package linearizability
+
+import "parley/consensus"
+
+// Checker checks one run. Make one with New.
+type Checker struct {
+	// Anomalies are the answers that no single machine gives, in the order in which they were found. A later answer can
+	// change the explanation of an earlier anomaly.
+	Anomalies []Anomaly
+	// GaveUp says that there were too many possible states or anomalies. Some later answers were not checked.
+	GaveUp bool
+
+	machineType    consensus.MachineType
+	hasSinglePart  bool                     // the state has no independent parts
+	parts          map[string]*part         // by name, see consensus.MachineInfo.Part
+	openByClient   map[consensus.NodeID]*op // the command whose answer the client waits for
+	latestByClient map[consensus.NodeID]*op
+	clockOpsBySeq  map[uint32]*op // the commands that a leader proposes at a deadline; their client is consensus.Clock
+	uncheckedSteps []step         // the steps since the last CheckPending
+	workSpent      int            // the cost of explanations so far, minus the refunds; see workMax
+}
+
+// Anomaly is an answer that no single machine gives. Its fields hold the event numbers that the caller passed in.
+type Anomaly struct {
+	AnswerEvent uint32 // the wrong answer
+	// Contradicted are the answers of acknowledged commands that explain the anomaly. If Lost is set, the answer is as if
+	// these commands had never happened. Otherwise it is stale: it shows the state before them. Without Contradicted, nothing
+	// explains the answer.
+	Contradicted []uint32
+	Lost         bool
+}
+
+// op is a command of a client.
+type op struct {
+	command       string
+	isRead        bool
+	client        consensus.NodeID
+	seq           uint32
+	hasResult     bool // may be true before CheckPending reaches the step of the answer
+	result        string
+	endEvent      uint32 // the event of its answer or refusal
+	clockOpEnded  bool   // it is a command of the clock, and has taken effect
+	unconstrained bool   // any result is accepted: the client got no answer, or the answer is an anomaly
+	assumedLost   bool   // it was acknowledged, but an explanation assumes that it never happened
+	wasRefused    bool   // its client got the reply that it will never happen
+	part          *part
+
+	wasApplied    bool   // it has taken effect in part.applyOrderMachine
+	appliedResult string // its answer in part.applyOrderMachine
+}
+
+// part is an independent part of the state, such as one key. It has its own history.
+type part struct {
+	search // not used while applyOrderMachine explains the answers
+	// applyOrderMachine follows the order in which nodes applied the commands. It is nil if that order gave a wrong answer.
+	applyOrderMachine consensus.Machine
+	unappliedCount    int    // commands that have not taken effect in applyOrderMachine, and still may
+	steps             []step // its history since search.baseMachine
+	lastAnomalyNumber int    // the position in Checker.Anomalies, from 1
+	lastAnomalyOp     *op
+	lostOps           []*op // the commands whose loss explains the last anomaly
+}
+
+// step is the beginning or the end of a command, or the moment when a node first applied it.
+type step struct {
+	op   *op
+	kind stepKind
+}
+
+type stepKind uint8
+
+const (
+	stepBegin stepKind = iota
+	stepApply
+	stepEnd
+)
+
+const (
+	// lostOpsMax bounds how many acknowledged commands may be lost at once for an explanation.
+	lostOpsMax = 12
+	// replayStepsMax bounds a history that is searched again for an explanation.
+	replayStepsMax = 2000
+	// anomaliesMax is the largest number of anomalies. After that, the Checker gives up.
+	anomaliesMax = 256
+	// workMax bounds the work for explanations. Each checked step refunds a little of it. Beyond the bound, anomalies
+	// get no explanation. The bound is needed in a live room, where another member's engine can give any answers and the
+	// Checker shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
+	workMax, workRefundPerStep = 1 << 26, 1 << 12
+)
+
+// New returns a Checker of the answers of a machine.
+func New(m consensus.MachineType) *Checker {
+	c := &Checker{
+		machineType: m, parts: map[string]*part{}, clockOpsBySeq: map[uint32]*op{},
+		openByClient: map[consensus.NodeID]*op{}, latestByClient: map[consensus.NodeID]*op{},
+	}
+	for i := range m.Info.Commands {
+		c.hasSinglePart = c.hasSinglePart || m.Info.Commands[i].Part == ""
+	}
+	return c
+}
+
+// Invoke records a request. A client has at most one open request at a time.
+func (c *Checker) Invoke(client consensus.NodeID, seq uint32, command string) {
+	if client == consensus.Clock && c.clockOpsBySeq[seq] != nil {
+		return // Several leaders may propose the same command.
+	}
+	p := c.findOrAddPart(command)
+	o := &op{client: client, seq: seq, command: command, isRead: c.machineType.Info.IsRead(command), part: p}
+	if client == consensus.Clock {
+		c.clockOpsBySeq[seq] = o
+	} else {
+		c.openByClient[client], c.latestByClient[client] = o, o
+	}
+	c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepBegin})
+}
+
+// findOrAddPart returns the part of the state that a command uses.
+func (c *Checker) findOrAddPart(command string) *part {
+	name := ""
+	if !c.hasSinglePart {
+		name = c.machineType.Info.Part(command)
+	}
+	p := c.parts[name]
+	if p == nil {
+		p = &part{search: newSearch(c.machineType.New()), applyOrderMachine: c.machineType.New()}
+		c.parts[name] = p
+	}
+	return p
+}
+
+// Apply records that a node has applied a command. A call for the first such node is enough. A command of consensus.Clock
+// has no answer, so it ends here.
+func (c *Checker) Apply(client consensus.NodeID, seq uint32) {
+	if client != consensus.Clock {
+		if o := c.latestByClient[client]; o != nil && o.seq == seq {
+			c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepApply})
+		}
+	} else if o := c.clockOpsBySeq[seq]; o != nil && !o.clockOpEnded {
+		o.clockOpEnded = true
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
+	}
+}
+
+// Answer records an answer and the number of its event.
+func (c *Checker) Answer(client consensus.NodeID, seq uint32, result string, event uint32) {
+	o := c.takeOpen(client, seq)
+	if o != nil {
+		o.hasResult, o.result = true, result
+		o.endEvent = event
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
+	}
+}
+
+// Abandon records that a client has stopped waiting. Its command may have happened, or may still do so.
+func (c *Checker) Abandon(client consensus.NodeID, seq uint32) {
+	if o := c.takeOpen(client, seq); o != nil {
+		o.unconstrained = true
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
+	}
+}
+
+// Refuse records a reply that the command will never happen, and the number of its event. If an earlier answer shows
+// the effect of the command, the refusal is the anomaly.
+func (c *Checker) Refuse(client consensus.NodeID, seq uint32, event uint32) {
+	if o := c.takeOpen(client, seq); o != nil {
+		o.wasRefused, o.endEvent = true, event
+		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
+	}
+}
+
+// CheckPending checks the steps since its last call. The check is faster if most requests already have their answers,
+// so call it seldom.
+func (c *Checker) CheckPending() {
+	for _, next := range c.uncheckedSteps {
+		p := next.op.part
+		c.workSpent = max(c.workSpent-workRefundPerStep, 0)
+		c.checkStep(next)
+		c.GaveUp = c.GaveUp || p.gaveUp
+		p.resumeApplyOrderIfSettled()
+		p.compactLongHistory()
+	}
+	c.uncheckedSteps = c.uncheckedSteps[:0]
+}
+
+// checkStep follows the order in which nodes applied the commands. When that order gives a wrong answer, the search
+// takes over, beginning with the whole history of the part.
+func (c *Checker) checkStep(next step) {
+	p := next.op.part
+	if p.applyOrderMachine == nil {
+		c.searchStep(next)
+		return
+	}
+	if fits := p.followApplyOrder(next); fits {
+		p.steps = append(p.steps, next)
+		return
+	}
+	history := append(p.steps, next)
+	p.search = newSearch(p.baseMachine)
+	p.applyOrderMachine, p.steps = nil, nil
+	for _, earlier := range history {
+		c.searchStep(earlier)
+	}
+}
+
+// resumeApplyOrderIfSettled ends the search when only one state is possible and no command is open.
+func (p *part) resumeApplyOrderIfSettled() {
+	if p.applyOrderMachine == nil && p.isSettled() {
+		p.applyOrderMachine = p.possibleStates[0].machine.Clone()
+		p.unappliedCount = 0
+	}
+}
+
+// compactLongHistory replaces a long history by its final state. Later answers can then no longer change its order.
+func (p *part) compactLongHistory() {
+	if p.applyOrderMachine != nil && p.unappliedCount == 0 && len(p.steps) > replayStepsMax/2 {
+		p.baseMachine = p.applyOrderMachine.Clone()
+		p.steps, p.lastAnomalyOp = nil, nil
+	}
+}
+
+// searchStep passes a step to the search. If an answer fits none of the possible states, it reports an anomaly.
+func (c *Checker) searchStep(next step) {
+	p := next.op.part
+	p.steps = append(p.steps, next)
+	switch {
+	case next.op.assumedLost || next.kind == stepApply: // The search skips these steps.
+	case next.kind == stepBegin:
+		p.beginOp(next.op)
+	default:
+		if fits := p.endOp(next.op); !fits {
+			c.explainAnomaly(next.op)
+		}
+	}
+}
+
+// followApplyOrder takes a step in the order in which nodes applied the commands. It returns false if that order
+// contradicts the answer that the client got.
+func (p *part) followApplyOrder(next step) bool {
+	o := next.op
+	if next.kind == stepBegin {
+		p.unappliedCount++
+		return true
+	}
+	if o.wasRefused {
+		p.unappliedCount--
+		return !o.wasApplied && next.kind == stepEnd
+	}
+	mayHappenLater := next.kind != stepApply && o.unconstrained && !o.isRead // a write whose client has stopped waiting
+	if !o.wasApplied && !mayHappenLater {
+		o.wasApplied, o.appliedResult = true, string(p.applyOrderMachine.Apply([]byte(o.command)))
+		p.unappliedCount--
+	}
+	resultMustMatch := next.kind != stepApply && !o.unconstrained && o.client != consensus.Clock
+	return !resultMustMatch || o.appliedResult == o.result
+}
+
+// takeOpen returns the open request of a client and closes it. It returns nil if that request is not open.
+func (c *Checker) takeOpen(client consensus.NodeID, seq uint32) *op {
+	o := c.openByClient[client]
+	if o == nil || o.seq != seq {
+		return nil
+	}
+	delete(c.openByClient, client)
+	return o
+}
+
+// explainAnomaly reports a wrong answer with its explanation. It changes the history so that later answers can still
+// be checked.
+func (c *Checker) explainAnomaly(o *op) {
+	p := o.part
+	if len(c.Anomalies) == anomaliesMax {
+		c.GaveUp, p.gaveUp = true, true
+		return
+	}
+	if len(p.steps) <= replayStepsMax {
+		if explained := c.explainAsStale(p); explained {
+			return
+		}
+		if explained := c.explainAsLost(o); explained {
+			return
+		}
+	}
+	o.unconstrained = true
+	p.endOp(o)
+	c.reportAnomaly(o, nil)
+}
+
+// explainAsStale tries a new explanation for the last anomaly of a part: that answer was only stale, and no command was
+// lost. It keeps the explanation and returns true if all answers fit then.
+func (c *Checker) explainAsStale(p *part) bool {
+	if p.lastAnomalyOp == nil || len(p.lostOps) == 0 {
+		return false
+	}
+	p.lastAnomalyOp.unconstrained = true
+	setLost(p.lostOps, false)
+	if c.replayHistory(p) {
+		c.Anomalies[p.lastAnomalyNumber-1].Lost = false
+		p.lostOps = nil
+		return true
+	}
+	p.lastAnomalyOp.unconstrained = false
+	setLost(p.lostOps, true)
+	return false
+}
+
+// explainAsLost reports an anomaly and returns true if the answer is right without some acknowledged commands. It tries
+// groups of commands that were answered one after the other, the smallest and latest groups first.
+func (c *Checker) explainAsLost(o *op) bool {
+	p := o.part
+	writes := p.losableWritesBefore(o)
+	for groupSize := 1; groupSize <= len(writes); groupSize++ {
+		for from := 0; from+groupSize <= len(writes); from++ {
+			lostOps := writes[from : from+groupSize]
+			setLost(lostOps, true)
+			if c.replayHistory(p) {
+				c.reportAnomaly(o, lostOps)
+				return true
+			}
+			setLost(lostOps, false)
+		}
+	}
+	return false
+}
+
+// losableWritesBefore returns the last writes before o that can be lost, the latest first.
+func (p *part) losableWritesBefore(o *op) (writes []*op) {
+	for i := len(p.steps) - 1; i >= 0 && len(writes) < lostOpsMax; i-- {
+		if w := p.steps[i].op; p.steps[i].kind == stepEnd && w != o && w.canBeLost() {
+			writes = append(writes, w)
+		}
+	}
+	return writes
+}
+
+// canBeLost reports whether the command is an acknowledged write that no explanation has used yet.
+func (o *op) canBeLost() bool { return o.hasResult && !o.isRead && !o.unconstrained && !o.assumedLost }
+
+func setLost(ops []*op, lost bool) {
+	for _, o := range ops {
+		o.assumedLost = lost
+	}
+}
+
+// reportAnomaly adds an anomaly, with the lost commands that explain it, if there are any.
+func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
+	anomaly := Anomaly{AnswerEvent: o.endEvent, Lost: len(lostOps) > 0}
+	for _, w := range lostOps {
+		anomaly.Contradicted = append(anomaly.Contradicted, w.endEvent)
+	}
+	c.Anomalies = append(c.Anomalies, anomaly)
+	o.part.lastAnomalyNumber, o.part.lastAnomalyOp = len(c.Anomalies), o
+	o.part.lostOps = lostOps
+}
+
+// replayHistory searches the history again. If all answers fit now, it replaces the search of the part and returns
+// true. It gives up at workMax.
+func (c *Checker) replayHistory(p *part) bool {
+	s := newSearch(p.baseMachine)
+	defer func() { c.workSpent += s.workSpent }()
+	for _, next := range p.steps {
+		switch {
+		case c.workSpent+s.workSpent >= workMax:
+			return false
+		case next.op.assumedLost || next.kind == stepApply:
+		case next.kind == stepBegin:
+			s.beginOp(next.op)
+		default:
+			if fits := s.endOp(next.op); !fits || s.gaveUp {
+				return false
+			}
+		}
+	}
+	p.search = s
+	return true
+}

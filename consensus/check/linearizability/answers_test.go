@@ -1,0 +1,308 @@
+package linearizability_test
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability"
+	"parley/consensus/machine/kv"
+)
+
+// server plays a random history for a Checker. Each command takes effect at some moment after its request, or never.
+// The server sometimes gives a wrong answer, and the order of Apply may be wrong too.
+type server struct {
+	rand    consensus.Rand
+	checker *linearizability.Checker
+	machine kv.KV
+	ops     []linear.Op // what clients have seen
+	open    []*command  // commands that have no answer, or may still take effect
+}
+
+type command struct {
+	op         int // its index in server.ops
+	done, left bool
+	result     string
+}
+
+var commands = []string{"set x 1", "set x 2", "set y 1", "get x", "get x", "get y", "cas x 1 2", "delete x"}
+
+// step lets a client ask, or does the next thing with an open command.
+func (s *server) step(now int) {
+	client := []consensus.NodeID{consensus.Client(1), consensus.Client(2), consensus.Client(3), consensus.Clock}[s.rand.Below(4)]
+	waits := func(c *command) bool { return s.ops[c.op].Client == client && !c.left }
+	if s.rand.Below(3) == 0 && !slices.ContainsFunc(s.open, waits) || len(s.open) == 0 {
+		o := linear.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
+		s.checker.Invoke(o.Client, o.Seq, o.Command)
+		s.ops, s.open = append(s.ops, o), append(s.open, &command{op: len(s.ops)})
+		return
+	}
+	i := int(s.rand.Below(int64(len(s.open))))
+	if s.advance(s.open[i], now) {
+		s.open = slices.Delete(s.open, i, i+1)
+	}
+}
+
+// advance does the next thing with a command, and reports whether that was the last.
+func (s *server) advance(c *command, now int) bool {
+	o := &s.ops[c.op]
+	switch draw := s.rand.Below(12); {
+	case draw == 0 && !o.IsClockOp:
+		c.left = true
+		s.checker.Abandon(o.Client, o.Seq)
+		s.checker.Answer(o.Client, o.Seq, "too late", 0)
+	case draw == 1 && !o.IsClockOp && !c.left:
+		s.checker.Refuse(o.Client, o.Seq, 0)
+		o.Command = "get x" // A read without an answer changes nothing, like a refused command.
+		return true
+	case draw < 4 && !o.IsClockOp:
+		s.checker.Apply(o.Client, o.Seq)
+	case !c.done:
+		c.done, c.result = true, string(s.machine.Apply([]byte(o.Command)))
+	case o.IsClockOp:
+		o.ReturnPosition = now
+		s.checker.Apply(o.Client, o.Seq)
+		return true
+	case c.left:
+		return true
+	default:
+		if o.HasAnswer, o.Result, o.ReturnPosition = true, c.result, now; draw == 4 {
+			o.Result = []string{"1", "2", "ok", "no such key"}[s.rand.Below(4)]
+		}
+		s.checker.Answer(o.Client, o.Seq-1, "for an earlier request", 0)
+		s.checker.Answer(o.Client, o.Seq, o.Result, 0)
+		return true
+	}
+	return false
+}
+
+// Porcupine and the Checker agree about every history, however often the Checker runs, and with or without parts.
+func TestJudgeAgreesWithPorcupine(t *testing.T) {
+	whole := kv.Type()
+	info := *whole.Info
+	info.Commands = slices.Clone(info.Commands)
+	info.Commands[0].Part = ""
+	whole.Info = &info
+	const histories = 3000
+	broken := 0
+	for seed := range histories {
+		m := []consensus.MachineType{kv.Type(), whole}[seed%2]
+		s := server{rand: consensus.Rand(seed), checker: linearizability.New(m)}
+		for now := 1; now <= 50; now++ {
+			if s.step(now); now%[]int{1, 7, 50}[seed%3] == 0 {
+				s.checker.CheckPending()
+			}
+		}
+		s.checker.CheckPending()
+		want := linear.Check(s.ops, linear.ModelOf(m)).Outcome == linear.Broken
+		if len(s.checker.Anomalies) > 0 != want || s.checker.GaveUp {
+			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.checker.Anomalies, want, s.ops)
+		}
+		if want {
+			broken++
+		}
+	}
+	if broken < histories/5 || broken > histories*4/5 {
+		t.Errorf("%d of %d histories are broken: they prove little", broken, histories)
+	}
+}
+
+// explained returns what a Checker says about a history that has one command after the other: "client command > answer".
+func explained(history string) string {
+	lines := strings.Split(history, ", ")
+	j := linearizability.New(kv.Type())
+	for i, line := range lines {
+		client, seq := consensus.Client(int(line[0]-'0')), uint32(i+1)
+		command, result, answered := strings.Cut(line[2:], " > ")
+		j.Invoke(client, seq, command)
+		if answered {
+			j.Answer(client, seq, result, uint32(i))
+		}
+		j.Abandon(client, seq)
+		j.CheckPending()
+	}
+	var all []string
+	for _, a := range j.Anomalies {
+		text := lines[a.AnswerEvent][2:]
+		if a.Lost {
+			text += " lost"
+		} else if len(a.Contradicted) > 0 {
+			text += " older than"
+		}
+		for _, other := range a.Contradicted {
+			command, _, _ := strings.Cut(lines[other][2:], " > ")
+			text += " [" + command + "]"
+		}
+		all = append(all, text)
+	}
+	return strings.Join(all, "; ")
+}
+
+func TestExplanations(t *testing.T) {
+	for _, c := range []struct{ name, history, want string }{
+		{"a lost write", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1", "get x > 1 lost [set x 2]"},
+		{"it stays lost", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 1, 1 set x 3 > ok, 2 get x > 3", "get x > 1 lost [set x 2]"},
+		{"a read that was out of date", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2", "get x > 1 older than [set x 2]"},
+		{"several lost writes", "1 set x 1 > ok, 1 set x 2 > ok, 1 set x 3 > ok, 2 get x > no such key", "get x > no such key lost [set x 3] [set x 2] [set x 1]"},
+		{"a lost write before one that is not", "1 set x 1 > ok, 1 delete x > ok, 1 set x 2 > ok, 1 get y > 4, 2 get x > 2", "get y > 4"},
+		{"twelve lost writes", strings.Repeat("1 set x 1 > ok, ", 12) + "2 get x > no such key", "get x > no such key lost" + strings.Repeat(" [set x 1]", 12)},
+		{"thirteen are too many", strings.Repeat("1 set x 1 > ok, ", 13) + "2 get x > no such key", "get x > no such key"},
+		{"after a long history", strings.Repeat("1 set x 1 > ok, 1 get x > 1, ", 600) + "1 set x 2 > ok, 2 get x > 1", "get x > 1 lost [set x 2]"},
+		{"each key has its own last anomaly", "1 set x 1 > ok, 1 set y 1 > ok, 2 get x > no such key, 2 get y > no such key, 2 get x > 1", "get x > no such key older than [set x 1]; get y > no such key lost [set y 1]"},
+		{"a write that was read is not lost", "1 set x 1 > ok, 1 set x 2 > ok, 1 get x > 2, 2 get x > 1", "get x > 1"},
+		{"commands without an answer do not count among the twelve", "1 set x 1 > ok, 1 set x 2 > ok, " + strings.Repeat("1 get x, 1 cas x 8 9, ", 12) + "2 get x > 1", "get x > 1 lost [set x 2]"},
+		{"a second loss", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 1 set x 3 > ok, 2 get x > 1", "get x > 1 lost [set x 2]; get x > 1 lost [set x 3]"},
+		{"a loss stays after a wrong answer", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 7, 1 set x 3 > ok, 2 get x > 1", "get x > 1 lost [set x 2]; get x > 7; get x > 1 lost [set x 3]"},
+		{"a loss after a stale read", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2, 1 set x 3 > ok, 2 get x > 2", "get x > 1 older than [set x 2]; get x > 2 lost [set x 3]"},
+		{"nothing explains it", "1 set x 1 > ok, 2 get x > 7, 2 get x > 1", "get x > 7"},
+		{"two at different times", "1 set x 1 > ok, 2 get x > no such key, 1 set y 1 > ok, 2 get y > no such key", "get x > no such key lost [set x 1]; get y > no such key lost [set y 1]"},
+	} {
+		if got := explained(c.history); got != c.want {
+			t.Errorf("%s: %s\nwant %s", c.name, got, c.want)
+		}
+	}
+}
+
+// transcript gives a Checker steps such as "1 ask set x 1", "1 apply", "1 answer ok", "1 refuse" and "1 leave". The first
+// word is a client or "clock", and the number of an event is that of its step, from 0.
+func transcript(steps string, runOften bool) *linearizability.Checker {
+	j, seq := linearizability.New(kv.Type()), map[consensus.NodeID]uint32{}
+	for i, line := range strings.Split(steps, ", ") {
+		who, rest, _ := strings.Cut(line, " ")
+		client := consensus.Clock
+		if n, err := strconv.Atoi(who); err == nil {
+			client = consensus.Client(n)
+		}
+		switch verb, text, _ := strings.Cut(rest, " "); verb {
+		case "ask":
+			seq[client]++
+			j.Invoke(client, seq[client], text)
+		case "repeat":
+			j.Invoke(client, seq[client], text)
+		case "apply":
+			j.Apply(client, seq[client])
+		case "answer":
+			j.Answer(client, seq[client], text, uint32(i))
+		case "refuse":
+			j.Refuse(client, seq[client], uint32(i))
+		case "leave":
+			j.Abandon(client, seq[client])
+		}
+		if runOften {
+			j.CheckPending()
+		}
+	}
+	j.CheckPending()
+	return j
+}
+
+// Commands without an answer: those of the clock, refused ones, and those that a client has given up.
+func TestCommandsWithoutAnAnswer(t *testing.T) {
+	const set, one, none = "1 ask set x 1, 1 answer ok, ", "2 ask get x, 2 answer 1", "2 ask get x, 2 answer no such key"
+	for name, c := range map[string]struct {
+		steps string
+		wrong []uint32
+	}{
+		"the clock has not deleted it yet": {set + "clock ask delete x, " + one, nil},
+		"the clock may have deleted it":    {set + "clock ask delete x, " + none + ", clock apply, " + none, nil},
+		"the clock has deleted it":         {set + "clock ask delete x, clock apply, " + one, []uint32{5}},
+		"it deletes only once":             {set + "clock ask delete x, clock apply, clock repeat delete x, " + set + "clock apply, " + none, []uint32{9}},
+		"a refused write is seen later":    {"1 ask set x 1, 1 refuse, " + one, []uint32{3}},
+		"a refused write was applied":      {"1 ask set x 1, 1 apply, 1 refuse, " + none + ", " + one, []uint32{6}},
+		"a write happens long after":       {"1 ask set x 1, 1 leave, " + strings.Repeat(none+", ", 600) + one, nil},
+		"it happens only once":             {"1 ask set x 1, 1 leave, " + one + ", 2 ask delete x, 2 answer ok, " + one, []uint32{7}},
+		"a second answer is ignored":       {set + "1 answer no, 1 refuse, " + one, nil},
+	} {
+		for _, runOften := range []bool{false, true} {
+			var wrong []uint32
+			for _, a := range transcript(c.steps, runOften).Anomalies {
+				wrong = append(wrong, a.AnswerEvent)
+			}
+			if !slices.Equal(wrong, c.wrong) {
+				t.Errorf("%s: the wrong answers are %v, want %v", name, wrong, c.wrong)
+			}
+		}
+	}
+}
+
+// Twelve writes at once have too many orders to keep. A right answer is still never called wrong.
+func TestManyWritesAtOnce(t *testing.T) {
+	var asks, answers string
+	for i := 1; i <= 12; i++ {
+		asks += fmt.Sprintf("%d ask set x %d, ", i, i)
+		answers += fmt.Sprintf("%d answer ok, ", i)
+	}
+	for _, last := range []string{"1", "6", "12"} {
+		j := transcript(asks+answers+"1 ask get x, 1 answer "+last, false)
+		if len(j.Anomalies) > 0 || last == "12" && j.GaveUp {
+			t.Errorf("the last write is %s: %+v, gave up: %v", last, j.Anomalies, j.GaveUp)
+		}
+	}
+}
+
+// A Checker says when it has stopped checking: after 256 anomalies, or with more than 64 writes that may still happen.
+func TestAJudgeSaysThatItGaveUp(t *testing.T) {
+	const wrong, open = "2 ask get x, 2 answer 7", "1 ask set x 1, 1 leave, "
+	for _, c := range []struct {
+		steps     string
+		anomalies int
+		gaveUp    bool
+	}{
+		{strings.Repeat(wrong+", ", 255) + wrong, 256, false},
+		{strings.Repeat(wrong+", ", 256) + wrong + ", 1 ask get y, 1 answer no such key", 256, true},
+		{strings.Repeat(open, 64) + wrong, 0, true},
+		{strings.Repeat("1 ask get x, 1 leave, ", 70) + wrong, 1, false},
+	} {
+		if j := transcript(c.steps, false); len(j.Anomalies) != c.anomalies || j.GaveUp != c.gaveUp {
+			t.Errorf("%.30s: %d anomalies, gave up: %v", c.steps, len(j.Anomalies), j.GaveUp)
+		}
+	}
+}
+
+// A stranger's engine answers correctly for long, and then gives wrong answers that nothing explains. Allocations stand for
+// the time.
+func TestWrongAnswersCostLittle(t *testing.T) {
+	allocations := func(wrong int) float64 {
+		return testing.AllocsPerRun(1, func() {
+			j := linearizability.New(kv.Type())
+			for n := range uint32(400 + wrong) {
+				command, result := "set a "+strconv.Itoa(int(n)), "ok"
+				if n >= 400 {
+					command, result = "get a", "never written"
+				}
+				j.Invoke(consensus.ClientFirst, n+1, command)
+				j.Answer(consensus.ClientFirst, n+1, result, n)
+			}
+			if j.CheckPending(); len(j.Anomalies) != wrong {
+				t.Errorf("%d of %d wrong answers are found", len(j.Anomalies), wrong)
+			}
+		})
+	}
+	if few, many := allocations(4), allocations(40); many > 3*few {
+		t.Errorf("4 wrong answers take %.0f allocations, and 40 take %.0f", few, many)
+	}
+}
+
+// BenchmarkJudge checks 200 operations of four clients that always wait for something.
+func BenchmarkJudge(b *testing.B) {
+	for b.Loop() {
+		j, m := linearizability.New(kv.Type()), new(kv.KV)
+		var results [4]string
+		for i := range uint32(200) {
+			client, command := consensus.Client(int(i%4+1)), "set x "+string(rune('0'+i%10))
+			if i%3 == 0 {
+				command = "get x"
+			}
+			j.Answer(client, i-3, results[i%4], i)
+			j.Invoke(client, i+1, command)
+			results[i%4] = string(m.Apply([]byte(command)))
+		}
+		if j.CheckPending(); len(j.Anomalies) > 0 || j.GaveUp {
+			b.Fatalf("%+v", j.Anomalies)
+		}
+	}
+}

@@ -1,6 +1,0 @@
-package explore
-
-// BrokenInvariant returns the ID of the invariant that breaks.
-func (w *Way) BrokenInvariant() string {
-	return w.config.Algorithm.Protocol.Invariants[w.brokenInvariant-1].ID
-}

@@ -1,0 +1,86 @@
+package fuzz
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+)
+
+// fault adds the actions of one kind of fault to a script. Each run has only some kinds, because a run with all of them
+// never reaches rare states (Groce et al., "Swarm testing", 2012).
+type fault func(s *Search, at consensus.Time, run *scenario.Script)
+
+// commonFaults are the faults for all algorithms.
+var commonFaults = [...]fault{crashNode, expireTimer, partitionNodes, cutLink, slowLink, pauseNode, setClock}
+
+// faultsWithoutClockSkew are commonFaults without setClock, which must be the last of them.
+var faultsWithoutClockSkew = commonFaults[:len(commonFaults)-1]
+
+// faultSpanMax is the longest time that a fault lasts.
+const faultSpanMax = 800 * ms
+
+// crashNode crashes a node, and restarts it soon.
+func crashNode(s *Search, at consensus.Time, run *scenario.Script) {
+	n := s.drawNode(run)
+	run.Actions = append(run.Actions,
+		scenario.Action{At: at, Kind: scenario.Crash, Node: n},
+		scenario.Action{At: at + s.drawSpan(faultSpanMax), Kind: scenario.Restart, Node: n})
+}
+
+// expireTimer lets the first timer of a node expire early.
+func expireTimer(s *Search, at consensus.Time, run *scenario.Script) {
+	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(run)})
+}
+
+// partitionNodes cuts off one or two nodes for a while.
+func partitionNodes(s *Search, at consensus.Time, run *scenario.Script) {
+	group := consensus.SetOf(s.drawNode(run))
+	if run.Setup.Nodes > 3 { // Among three nodes, cutting off two is the same as cutting off the third.
+		group.Add(s.drawNode(run))
+	}
+	run.Actions = append(run.Actions,
+		scenario.Action{At: at, Kind: scenario.Partition, Groups: []consensus.NodeSet{group}},
+		scenario.Action{At: at + s.drawSpan(faultSpanMax), Kind: scenario.Heal})
+}
+
+// cutLink cuts one direction of a link for a while.
+func cutLink(s *Search, at consensus.Time, run *scenario.Script) {
+	from, to := s.drawLink(run)
+	run.Actions = append(run.Actions,
+		scenario.Action{At: at, Kind: scenario.Cut, Node: from, Peer: to},
+		scenario.Action{At: at + s.drawSpan(faultSpanMax), Kind: scenario.Heal, Node: from, Peer: to})
+}
+
+// slowLink delays the messages that one node sends to another during a short time.
+func slowLink(s *Search, at consensus.Time, run *scenario.Script) {
+	latency := 50*ms + s.drawTime(faultSpanMax)
+	slow := scenario.Action{At: at, Kind: scenario.SetDial, Dial: scenario.Latency, Value: int64(latency)}
+	slow.Node, slow.Peer = s.drawLink(run)
+	restore := slow
+	restore.At = at + s.drawSpan(80*ms)
+	restore.Value = run.Setup.Dials[scenario.Latency]
+	run.Actions = append(run.Actions, slow, restore)
+}
+
+// pauseNode pauses the process of a node.
+func pauseNode(s *Search, at consensus.Time, run *scenario.Script) {
+	run.Actions = append(run.Actions,
+		scenario.Action{At: at, Kind: scenario.Pause, Node: s.drawNode(run), Value: int64(ms + s.drawSpan(faultSpanMax))})
+}
+
+// setClock sets the clock of a node ahead by up to a second.
+func setClock(s *Search, at consensus.Time, run *scenario.Script) {
+	run.Actions = append(run.Actions,
+		scenario.Action{At: at, Kind: scenario.SetClock, Node: s.drawNode(run), Value: int64(s.drawTime(consensus.Second))})
+}
+
+// wipeDisk erases the disk of a node.
+func wipeDisk(s *Search, at consensus.Time, run *scenario.Script) {
+	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Wipe, Node: s.drawNode(run)})
+}
+
+// AllowWipes lets the search erase disks. No algorithm keeps its promises then, so the search shows how they break.
+// Call it before the first run, and after SetLiars.
+func (s *Search) AllowWipes() {
+	s.faults = append(s.faults, wipeDisk)
+	s.usesWalker = false // An modelcheck.Walker cannot erase disks.
+}

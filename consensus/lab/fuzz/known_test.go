@@ -1,0 +1,152 @@
+package fuzz
+
+import (
+	"cmp"
+	"flag"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+)
+
+var find = flag.Int("find", 0, "try so many runs for each rule, and keep shorter ones in the library")
+
+var seeds = flag.Uint64("seeds", 3, "with -find: search at most so often for each rule")
+
+// known is the folder of the library with the shortest run for each rule.
+const known = "../../../content/scenarios/"
+
+// wanted returns the setups that the library has a run for, by name: each algorithm without each rule that a
+// promise needs. If only clients notice that, each machine can have a run of its own. The default machine must
+// have one; -find looks for the others.
+func wanted() map[string]scenario.Setup {
+	list := map[string]scenario.Setup{}
+	for _, a := range catalog.Algorithms() {
+		for _, r := range a.Protocol.Rules {
+			if r.Protects == "" || !r.Switchable {
+				continue
+			}
+			s := scenario.Defaults()
+			s.Engine, s.RulesOff = a.Protocol.Name, []string{r.ID}
+			name := strings.Replace(r.ID, ".", "-without-", 1)
+			if !isAboutAnswers(r.Protects) {
+				list[name] = s
+				continue
+			}
+			for _, m := range catalog.Known().Machines {
+				s.Machine = m.Name
+				if _, err := os.Stat(known + name + "-" + m.Name + ".txt"); err == nil || *find > 0 || m.Name == scenario.Defaults().Machine {
+					list[name+"-"+m.Name] = s
+				}
+			}
+		}
+	}
+	return list
+}
+
+// TestKnown plays the runs of the library: each breaks a promise without its rule, and none with it.
+// With -find it looks for shorter ones.
+func TestKnown(t *testing.T) {
+	for name, setup := range wanted() {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			x := shortest(t, name, setup, Liars{})
+			x.Setup.RulesOff = nil
+			if with, err := runScript(x, false); err != nil || with.finding != nil {
+				t.Errorf("with the rule: %+v, %v", with.finding, err)
+			}
+		})
+	}
+}
+
+// TestKnownLies plays the library's run for each lie of the algorithms that promise agreement and believe every
+// message. One liar breaks a promise. Nothing breaks without it, or with the same liar in an algorithm that tolerates
+// it. Silence breaks nothing: it is the same as lost messages.
+func TestKnownLies(t *testing.T) {
+	for _, a := range catalog.Algorithms() {
+		p := a.Protocol
+		for _, info := range p.Lies {
+			if !p.IsBrokenBy(info.Lie) {
+				continue
+			}
+			name := p.Name + "-lie-" + info.Lie.String()
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				setup := scenario.Defaults()
+				setup.Engine = p.Name
+				x := shortest(t, name, setup, Liars{1, []consensus.Lie{info.Lie}})
+				honest, tolerant := x, x
+				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Liar })
+				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
+				tolerant.Duration += consensus.Second
+				for _, other := range []scenario.Script{honest, tolerant} {
+					if r, err := runScript(other, false); err != nil || r.finding != nil {
+						t.Errorf("%+v, %v", r.finding, err)
+					}
+				}
+			})
+		}
+	}
+}
+
+// shortest returns the library's run with a name, and fails unless that breaks a promise. With -find it first looks for
+// a shorter one.
+func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scenario.Script {
+	file := known + name + ".txt"
+	text, _ := os.ReadFile(file)
+	x, err := scenario.ParseFor(string(text), catalog.Known())
+	var best *Finding
+	if err == nil {
+		if r, err := runScript(x, false); err == nil {
+			best = r.finding
+		}
+	}
+	for s := NewShrinker(*cmp.Or(best, &Finding{})); *find > 0 && best != nil && s.Next(); best = &s.Best {
+	}
+	for seed, runs := uint64(1), 0; runs < *find && seed <= *seeds; seed++ {
+		h, err := NewHunt(setup, seed)
+		if err == nil {
+			err = h.SetLiars(liars)
+		}
+		for err == nil && (!h.Done && runs+h.RunCount < *find || h.IsShortening()) {
+			err = h.Next()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		runs += h.RunCount
+		if h.Best != nil && (best == nil || h.Best.Size() < best.Size()) {
+			best = h.Best
+			t.Logf("%s with %d actions after %d events, in %d runs", best.Failure, len(best.Script.Actions), best.EventCount, runs)
+			if err := os.WriteFile(file, written(best.Script, liars), 0o644); err != nil {
+				t.Error(err)
+			}
+		}
+	}
+	if best == nil {
+		t.Fatalf("the library has no run that breaks a promise, %v", err)
+	}
+	if n := len(best.Script.Actions); n > actionsMax {
+		t.Errorf("the run has %d actions", n)
+	}
+	return best.Script
+}
+
+// written returns a run as the library has it: it is called like its rule or its lie, and about what happens then.
+func written(x scenario.Script, liars Liars) []byte {
+	a, _ := catalog.Algorithm(x.Setup.Engine)
+	var about string
+	if liars.Count > 0 {
+		lie := a.Protocol.LieInfo(liars.Lies[0])
+		x.Title, about = lie.Title, lie.Description
+	} else {
+		r, _ := a.Protocol.Rule(x.Setup.RulesOff[0])
+		x.Title, about = a.Protocol.Rules[r-1].Title, a.Protocol.Rules[r-1].WhenOff
+	}
+	x.Duration = (x.Duration/1e6 + 1) * 1e6
+	return []byte("# " + about + "\n" + x.String())
+}

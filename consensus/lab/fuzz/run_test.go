@@ -1,0 +1,76 @@
+package fuzz
+
+import (
+	"maps"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/content/scenarios"
+)
+
+// runScript tells which promise broke first and when. With a rule off, it ignores what the algorithm never promised.
+func TestWhatARunFinds(t *testing.T) {
+	const twoLeaders = "nodes 3\njitter 0s\ndisk 0s\nfor 100ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
+	known := func(name string, off ...string) scenario.Script {
+		x, _ := scenarios.Script(name, catalog.Known())
+		x.Setup.RulesOff = append(x.Setup.RulesOff, off...)
+		return x
+	}
+	for name, c := range map[string]struct {
+		script scenario.Script
+		broke  string
+		other  bool
+	}{
+		"all rules":                {parse(t, twoLeaders), "", false},
+		"the promise of the rule":  {parse(t, "off raft.majority-wins\n"+twoLeaders), "raft.election-safety", false},
+		"a wrong answer":           {known("raft-without-apply-once-kv"), "raft.linearizability", false},
+		"no rule is off":           {known("raft-liar"), "raft.log-matching", false},
+		"another promise":          {known("raft-liar", "raft.vote-once"), "raft.log-matching", true},
+		"what people expect":       {known("copying-two-primaries"), "copying.one-primary", false},
+		"it is not about the rule": {known("copying-two-primaries", "copying.once"), "", false},
+	} {
+		run, err := runScript(c.script, false)
+		f := run.finding
+		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedPromise != c.other) {
+			t.Errorf("%s: %+v, %v", name, f, err)
+		} else if f != nil {
+			wantFoundAt(t, f)
+		}
+	}
+}
+
+func TestLossesAndLiesAreNoFiredRules(t *testing.T) {
+	var run runResult
+	for i, kind := range []trace.Kind{trace.Rule, trace.Loss, trace.Send, trace.Rule} {
+		run.observeRule(&trace.Event{Kind: kind, Node: 1, Rule: consensus.RuleNumber(i + 1)})
+	}
+	if got := run.firedPairs.firstTimes; !maps.Equal(got, map[rulePair]consensus.Time{{0, 1}: 0, {1, 4}: 0}) {
+		t.Errorf("the pairs are %v", got)
+	}
+}
+
+// wantFoundAt plays a run that was found, and checks that its promise breaks at the event and the time that it tells.
+func wantFoundAt(t *testing.T, f *Finding) {
+	t.Helper()
+	w, err := catalog.Start(f.Script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	j := NewAnswerChecker(w)
+	w.RunUntil(f.Script.Duration, 0)
+	_, events := w.Drain()
+	for i := range events {
+		j.Observe(&events[i], uint32(i))
+	}
+	e := events[f.EventCount]
+	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
+	if promise, event, at := j.BrokenPromise(); isAboutAnswers(f.Failure) {
+		shown = promise != nil && promise.ID == f.Failure && int(event) == f.EventCount && at == f.At
+	}
+	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {
+		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.EventCount, e)
+	}
+}

@@ -1,0 +1,416 @@
+package judge
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
+)
+
+type node = consensus.NodeID
+
+const n1, n2, n3, n4, n5 node = 1, 2, 3, 4, 5
+
+const (
+	clientCount = 8
+	keysMax     = 22 // the keys are the letters from e to z
+	// hopTime is the longest time that a message takes, together with one write to a disk.
+	hopTime = 15 * ms
+	// fastPace is a value for the dial Pace: 200 requests per second.
+	fastPace = 200_000
+)
+
+// driver controls one run by acting on its events. When a step of a play fails, the driver skips the remaining steps. So
+// a play is a plain list of steps.
+type driver struct {
+	*run
+	setup       scenario.Setup // a play can change it before it calls start
+	variant     int            // see choose
+	rand        consensus.Rand
+	writtenKeys []string
+	missReason  string // why the play has stopped before it reached its situation
+	doubtReason string // why a play that ran to its end may have missed its situation
+	err         error
+}
+
+// newDriver returns a driver whose clients wait for a minute before they ask again.
+// So each request goes where the play sends it.
+func (j *Judge) newDriver(variant int, seed uint64) *driver {
+	d := &driver{run: &run{judge: j}, setup: j.setup, variant: variant, rand: consensus.Rand(consensus.Mix(seed))}
+	d.setup.Seed, d.setup.Clients = seed, clientCount
+	d.setup.Dials[scenario.Jitter], d.setup.Dials[scenario.Patience] = 0, int64(scenario.PatienceMax)
+	return d
+}
+
+// choose returns a number below n, which it takes from the variant. So the variants of a play cover all combinations of
+// its choices.
+func (d *driver) choose(n int) int {
+	choice := d.variant % n
+	d.variant /= n
+	return choice
+}
+
+// chooseClusterSize returns 3 or 5, depending on the variant.
+func (d *driver) chooseClusterSize() int { return 3 + 2*d.choose(2) }
+
+func (d *driver) start(nodeCount int) {
+	d.setup.Nodes = nodeCount
+	if r, err := d.judge.newRun(scenario.Script{Setup: d.setup}); err != nil {
+		d.err = err
+	} else {
+		d.run = r
+	}
+	d.wait(ms)
+}
+
+// startWithLeader starts the cluster with N1 as its leader. All nodes have the same log.
+func (d *driver) startWithLeader(nodeCount int) {
+	d.start(nodeCount)
+	d.elect(n1)
+	d.wait(2 * hopTime)
+}
+
+// isStopped reports whether the steps of the play are skipped.
+func (d *driver) isStopped() bool { return d.err != nil || d.missReason != "" || d.isOver() }
+
+// require ends the play unless a step has succeeded. why is the phrase for the report.
+func (d *driver) require(succeeded bool, why string) {
+	if !succeeded && d.missReason == "" {
+		d.missReason = why
+	}
+}
+
+// waitUntil waits until done returns true, and reports whether that happened in time.
+func (d *driver) waitUntil(timeout consensus.Duration, done func() bool) bool {
+	return !d.isStopped() && d.advance(min(d.world.Now()+max(timeout, 0), scenario.RunMax), done)
+}
+
+func (d *driver) wait(span consensus.Duration) { d.waitUntil(span, nil) }
+
+// act does an action. It ignores an impossible one, such as the expiry of a timer that is not running.
+func (d *driver) act(a scenario.Action) {
+	if !d.isStopped() {
+		_ = d.world.Act(a)
+		d.wait(0)
+	}
+}
+
+func (d *driver) actOnEach(kind scenario.ActionKind, nodes []node) {
+	for _, n := range nodes {
+		d.act(scenario.Action{Kind: kind, Node: n})
+	}
+}
+
+func (d *driver) crash(nodes ...node)   { d.actOnEach(scenario.Crash, nodes) }
+func (d *driver) restart(nodes ...node) { d.actOnEach(scenario.Restart, nodes) }
+
+// reboot crashes nodes and restarts them at once.
+func (d *driver) reboot(nodes ...node) {
+	d.crash(nodes...)
+	d.restart(nodes...)
+	d.wait(ms)
+}
+
+// ticksMax is the number of ticks after which the election timeout of an engine must be over.
+const ticksMax = 50
+
+// expireTimers lets the election timers of nodes expire. An engine that counts ticks gets ticks until it sends or writes.
+func (d *driver) expireTimers(nodes ...node) {
+	// An early timeout would break a lease. At the beginning, no node has a lease.
+	if !d.judge.allowsEarlyTimeouts && d.now() > ms {
+		return
+	}
+	isSendOrWrite := func(e trace.Event) bool { return e.Kind == trace.Send || e.Kind == trace.Write }
+	for _, n := range nodes {
+		for range ticksMax {
+			firstNewEvent := len(d.events)
+			d.act(scenario.Action{Kind: scenario.Timeout, Node: n})
+			if !d.judge.countsTicks || slices.ContainsFunc(d.events[firstNewEvent:], isSendOrWrite) {
+				break
+			}
+		}
+	}
+}
+
+func (d *driver) allNodes() []node { return consensus.FirstNodes(d.setup.Nodes).Members() }
+
+// connectOnly lets these nodes reach each other. It isolates each of the other nodes.
+func (d *driver) connectOnly(nodes ...node) {
+	groups := []consensus.NodeSet{consensus.SetOf(nodes...)}
+	for _, n := range d.allNodes() {
+		if !groups[0].Has(n) {
+			groups = append(groups, consensus.SetOf(n))
+		}
+	}
+	d.act(scenario.Action{Kind: scenario.Partition, Groups: groups})
+}
+
+func (d *driver) cut(from, to node) { d.act(scenario.Action{Kind: scenario.Cut, Node: from, Peer: to}) }
+func (d *driver) heal()             { d.act(scenario.Action{Kind: scenario.Heal}) }
+
+// setDial sets a dial of a link, of a node (to is None), or everywhere (both are None).
+func (d *driver) setDial(dial scenario.Dial, from, to node, value int64) {
+	d.act(scenario.Action{Kind: scenario.SetDial, Dial: dial, Node: from, Peer: to, Value: value})
+}
+
+func (d *driver) setGlobalDial(dial scenario.Dial, value int64) {
+	d.setDial(dial, consensus.None, consensus.None, value)
+}
+
+// delayNextMessage delays the next message from one node to another, so that later ones overtake it.
+func (d *driver) delayNextMessage(from, to node, span consensus.Duration) (arrival consensus.Time) {
+	d.waitForSend(from, to)
+	if d.isStopped() {
+		return 0
+	}
+	for _, f := range slices.Backward(d.state.Messages) {
+		if f.From == from && f.To == to {
+			d.act(scenario.Action{Kind: scenario.Hold, Message: f.ID, Value: int64(span)})
+			return f.Due + span
+		}
+	}
+	return 0
+}
+
+func (d *driver) now() consensus.Time {
+	if d.err != nil {
+		return 0
+	}
+	return d.world.Now()
+}
+
+// waitForEvent waits for an event, and reports whether it came in time.
+func (d *driver) waitForEvent(timeout consensus.Duration, isWanted func(trace.Event) bool) bool {
+	seen := len(d.events)
+	return d.waitUntil(timeout, func() bool {
+		newEvents := d.events[seen:]
+		seen = len(d.events)
+		return slices.ContainsFunc(newEvents, isWanted)
+	})
+}
+
+// waitForSend waits until a node sends a message to another one.
+func (d *driver) waitForSend(from, to node) {
+	sent := d.waitForEvent(3*d.judge.electionTime, func(e trace.Event) bool {
+		return e.Kind == trace.Send && e.Node == from && e.Peer == to
+	})
+	d.require(sent, phrase.Format("{1} sent no message to {2}", from.String(), to.String()))
+}
+
+// isLeader reports whether a node leads, and no node that it reaches has a later term.
+func (d *driver) isLeader(n node) bool {
+	return d.leaders.Has(n) && !slices.ContainsFunc(d.state.Nodes, func(other trace.Node) bool {
+		return other.Up && !d.state.Partitioned(n, other.ID) && d.terms[other.ID] > d.terms[n]
+	})
+}
+
+// Numbers of attempts for campaign.
+const (
+	quickAttempts = 3
+	electAttempts = 30
+)
+
+// campaign lets the timer of a node expire until it leads, and reports whether it does. It returns as soon as the node leads.
+// The first attempts are quick, because the node may only be some terms behind. Later attempts wait longer, because voters
+// may ignore candidates for a while after they have heard from a leader.
+func (d *driver) campaign(n node, attempts int) bool {
+	isLeader := func() bool { return d.isLeader(n) }
+	for attempt := range attempts {
+		if d.isStopped() || d.isLeader(n) {
+			break
+		}
+		if !d.leaders.Has(n) {
+			d.expireTimers(n)
+		}
+		waitTime := 3 * hopTime
+		if attempt >= quickAttempts {
+			waitTime = max(5*hopTime, d.judge.electionTime/8)
+		}
+		hasWon := d.waitUntil(waitTime, isLeader)
+		if !hasWon && !d.isStopped() && d.isNewCandidate(n) { // With PreVote, the election itself has only just begun.
+			d.waitUntil(2*hopTime, isLeader)
+		}
+	}
+	return !d.isStopped() && d.isLeader(n)
+}
+
+// isNewCandidate reports whether a node is known to be a candidate whose votes cannot have arrived yet.
+func (d *driver) isNewCandidate(n node) bool {
+	if !d.judge.reportsRole {
+		return false
+	}
+	role := d.judge.protocol.Roles[d.state.Node(n).Role]
+	return role.CollectsVotes && !role.IsPreVote && d.now()-d.lastTermChange(n) < 2*hopTime
+}
+
+// lastTermChange returns when a node last changed its term.
+func (d *driver) lastTermChange(n node) consensus.Time {
+	for _, e := range slices.Backward(d.events) {
+		if e.Kind == trace.Term && e.Node == n {
+			return e.T
+		}
+	}
+	return 0
+}
+
+// elect makes a node the leader. If voters are given, it first connects the node to them only.
+func (d *driver) elect(n node, voters ...node) {
+	if len(voters) > 0 {
+		d.connectOnly(append(voters, n)...)
+	}
+	d.require(d.campaign(n, electAttempts), phrase.Format("{1} did not become the leader when the trial needed it", n.String()))
+}
+
+// sendCommand gives a command to an idle client, and returns that client, or None if there is none. via is the
+// node that the client asks first. With None, the client chooses.
+func (d *driver) sendCommand(via node, command string) node {
+	if d.isStopped() {
+		return consensus.None
+	}
+	idleIndex := slices.IndexFunc(d.state.Clients, func(c trace.ClientState) bool {
+		return !c.HasRequest && !c.Pause.IsSet()
+	})
+	if idleIndex < 0 {
+		return consensus.None
+	}
+	client := consensus.Client(idleIndex + 1)
+	d.act(scenario.Action{Kind: scenario.Request, Node: client, Peer: via, Text: command})
+	return client
+}
+
+// isClientIdle reports whether a client waits for no answer.
+func (d *driver) isClientIdle(client node) bool {
+	return client == consensus.None || !d.state.Client(client).HasRequest
+}
+
+// submitWrite asks a node to write a new key, and waits until the request has arrived.
+func (d *driver) submitWrite(via node) (client node) {
+	key := string(rune('e' + len(d.writtenKeys)%keysMax)) // The built-in load has the keys before these.
+	d.writtenKeys = append(d.writtenKeys, key)
+	client = d.sendCommand(via, "set "+key+" "+strconv.Itoa(len(d.writtenKeys)))
+	d.waitForEvent(2*hopTime, func(e trace.Event) bool { return e.Kind == trace.Deliver && e.Peer == client })
+	return client
+}
+
+// lastKey returns the key of the last write.
+func (d *driver) lastKey() string { return d.writtenKeys[len(d.writtenKeys)-1] }
+
+func (d *driver) awaitAnswer(client node) {
+	isAnswered := d.waitUntil(3*d.judge.electionTime, func() bool { return d.isClientIdle(client) })
+	d.require(isAnswered, phrase.Format("a request got no answer when the trial needed it"))
+}
+
+// writeAndWait writes a new key, and waits for the answer.
+func (d *driver) writeAndWait(via node) { d.awaitAnswer(d.submitWrite(via)) }
+
+// writeUntil keeps a client writing until done returns true, and reports whether that happened in time.
+func (d *driver) writeUntil(timeout consensus.Duration, done func() bool) bool {
+	for end := d.now() + timeout; !d.isStopped() && d.now() < end; {
+		client := d.sendCommand(consensus.None, "set a 0")
+		isDoneOrAnswered := func() bool { return done() || client != consensus.None && d.isClientIdle(client) }
+		if d.waitUntil(end-d.now(), isDoneOrAnswered) && done() {
+			return true
+		}
+	}
+	return false
+}
+
+// shortenPatience makes clients try another node after one election time without an answer. It affects only new requests.
+func (d *driver) shortenPatience() {
+	patience := trace.SettingChange{Setting: uint8(scenario.Patience), Value: int64(d.judge.electionTime)}
+	if !d.isStopped() && !slices.Contains(d.state.Dials, patience) {
+		d.setGlobalDial(scenario.Patience, patience.Value)
+	}
+}
+
+// expectProgress waits until the cluster answers a request, or has a leader if the engine cannot answer requests yet. If
+// that takes too long, the run has a fault.
+func (d *driver) expectProgress() {
+	if d.isStopped() {
+		return
+	}
+	if !d.judge.answersRequests {
+		d.waitUntil(2*d.stallLimit(), func() bool { return d.leaders.Len() > 0 })
+		return
+	}
+	d.expectAnswer()
+}
+
+// expectAnswer sends requests until one is answered. If that takes too long, the run has a fault.
+func (d *driver) expectAnswer() {
+	d.shortenPatience()
+	answersBefore := d.answerCount
+	d.writeUntil(3*d.stallLimit(), func() bool { return d.answerCount > answersBefore })
+}
+
+// leader returns the node that leads the latest term, or N1 if none leads.
+func (d *driver) leader() node {
+	leader := n1
+	for _, n := range d.leaders.Members() {
+		if !d.leaders.Has(leader) || d.terms[n] > d.terms[leader] {
+			leader = n
+		}
+	}
+	return leader
+}
+
+// readAllKeys reads each key that was written, so that a lost write shows as a wrong answer.
+func (d *driver) readAllKeys() {
+	d.expectProgress()
+	for _, key := range d.writtenKeys[:min(len(d.writtenKeys), keysMax)] {
+		client := d.sendCommand(d.leader(), "get "+key)
+		d.waitUntil(3*d.judge.electionTime, func() bool { return d.isClientIdle(client) })
+	}
+}
+
+// finish ends all disturbances, also after a play that has missed its situation. Then the cluster must work, and
+// have all writes.
+func (d *driver) finish() {
+	if d.err != nil {
+		return
+	}
+	missReason := d.missReason
+	d.missReason = "" // Otherwise the following steps would be skipped.
+	d.endDisturbances()
+	d.readAllKeys()
+	d.checkAnswers()
+	d.missReason = cmp.Or(missReason, d.doubtReason)
+	d.require(!d.isOver(), phrase.Format("the run had too many events"))
+}
+
+// endDisturbances heals the network, restarts all nodes, and resets the dials of the network and the disks.
+func (d *driver) endDisturbances() {
+	d.heal()
+	d.restart(d.allNodes()...)
+	for _, change := range slices.Clone(d.state.Dials) {
+		if dial := scenario.Dial(change.Setting); d.isDisturbingDial(change) && dial != scenario.Patience {
+			d.setDial(dial, change.From, change.To, d.setup.Dials[dial])
+		}
+	}
+}
+
+// snapshotRequests is the number of requests within which an engine must make a snapshot. Otherwise the judge skips
+// the trial of snapshots.
+const snapshotRequests = 300
+
+// loadUntilSnapshot lets all clients send requests until a node has a new snapshot, and reports whether it has. For an
+// engine that reports no log, a disk that shrinks by more than a quarter counts as a snapshot.
+func (d *driver) loadUntilSnapshot(n node) bool {
+	d.setGlobalDial(scenario.Pace, fastPace)
+	d.nodesWithSnapshot.Remove(n)
+	const shrinkMarginBytes = 32 // A tiny disk can shrink without a snapshot.
+	answersBefore := d.answerCount
+	largestSize, hasSnapshot := 0, false
+	d.waitUntil(100*min(d.judge.electionTime, electionTimeMin), func() bool {
+		size := len(d.world.Disk(n))
+		largestSize = max(largestSize, size)
+		hasSnapshot = d.nodesWithSnapshot.Has(n) || !d.judge.reportsLog && size < largestSize*3/4-shrinkMarginBytes
+		return hasSnapshot || d.answerCount > answersBefore+snapshotRequests
+	})
+	d.setGlobalDial(scenario.Pace, 0)
+	return hasSnapshot
+}

@@ -1,0 +1,230 @@
+// Package judge puts an engine through trials: elections, replication, persistence and so on. For each fault it returns a
+// short run, and a story of what happened in that run.
+//
+// It knows nothing about the disk or the messages of an engine. A driver watches the events of a run and acts on them: it
+// cuts links, crashes nodes, sends requests and lets timers expire. Its actions are an ordinary script, so a link repeats
+// the run.
+//
+// A fault is a mistake of the engine: a broken invariant or a lack of progress. A disturbance is what the driver does to
+// the cluster, such as a crash. A play is a list of steps that leads to a critical situation. If it misses that
+// situation, this is reported, but is no fault.
+//
+// A [Judge] does one task at a time, and the result depends on nothing but the task. Package report hands out the
+// tasks and collects the results.
+//
+//	judge.go   the tasks, and what is measured before them
+//	trials.go  the table of trials
+//	plays.go   how the driver reaches each situation; storms.go: random disturbances
+//	driver.go  the steps that a play is made of
+//	run.go     one run, until something is wrong
+//	story.go   a fault in words
+//	clues.go   mistakes that can be seen in the notes of an engine
+package judge
+
+import (
+	"errors"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/check"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+)
+
+const ms = consensus.Millisecond
+
+// firstTimerID is the timer that the judge takes for the election timer of an engine, or for its tick.
+const firstTimerID = 0
+
+// Judge tests one engine. It is safe for concurrent use.
+type Judge struct {
+	setup               scenario.Setup // the engine, with its options and the rules that are off
+	protocol            *consensus.Protocol
+	isLikeRaft          bool // the engine has the invariants of Raft
+	allowsEarlyTimeouts bool // its invariants hold even if timers expire early
+
+	// What the engine has shown in a run without disturbances.
+	electionTime    consensus.Duration // about how long an election takes
+	answersRequests bool
+	reportsRole     bool // with a consensus.Note
+	reportsLog      bool // with a consensus.Note
+	setsFlagYes     bool // on its positive replies
+	makesSnapshots  bool
+	countsTicks     bool  // its first timer is a periodic tick, from which it derives its timeouts
+	heartbeatKind   uint8 // the kind of message that an idle leader sends when its timer expires
+}
+
+// New returns a judge for the engine of a setup, with its options and the rules that are off. It measures the engine
+// in a first run.
+func New(s scenario.Setup) (*Judge, error) {
+	j := &Judge{setup: scenario.Defaults()}
+	j.setup.Engine, j.setup.File, j.setup.EarlierEpochs = s.Engine, s.File, s.EarlierEpochs
+	j.setup.Options, j.setup.RulesOff = s.Options, s.RulesOff
+	config, err := catalog.Config(j.setup)
+	if err != nil {
+		return nil, err
+	}
+	j.protocol = config.Algorithm.Protocol
+	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool {
+		return i.ID == check.ElectionSafety
+	})
+	j.allowsEarlyTimeouts = !s.NeedsAccurateClocks(j.protocol)
+	return j, j.measureEngine()
+}
+
+// Bounds of Judge.electionTime.
+const (
+	electionTimeMin  = 300 * ms
+	electionTimeMax  = 10 * consensus.Second
+	electionTimeStep = 100 * ms // the time is rounded up to a multiple of this
+)
+
+// measureEngine watches a run without disturbances. The waits of the trials are multiples of the election time in that run.
+func (j *Judge) measureEngine() error {
+	j.electionTime = electionTimeMax // so that nothing counts as a stall
+	const variant, seed, nodeCount = 0, 1, 3
+	d := j.newDriver(variant, seed)
+	d.setup.Dials[scenario.Patience] = int64(electionTimeMin)
+	d.start(nodeCount)
+	if d.err != nil {
+		return d.err
+	}
+	electionTime := d.measureElectionTime()
+	j.answersRequests = d.writeUntil(10*electionTime, func() bool { return d.answerCount > 0 })
+	d.wait(2 * electionTime)
+	expiries := j.detectFeatures(d.events)
+	const expiriesPerElectionMax = 8 // An election timer expires far less often.
+	j.countsTicks = expiries > expiriesPerElectionMax*(int(d.world.Now()/electionTime)+1)
+	j.makesSnapshots = j.answersRequests && d.loadUntilSnapshot(n1)
+	j.electionTime = electionTime
+	return nil
+}
+
+// measureElectionTime waits for the first leader or answer. It returns that time or the longest election timer,
+// whichever is longer.
+func (d *driver) measureElectionTime() consensus.Duration {
+	hasProgress := func() bool { return d.answerCount > 0 || d.leaders.Len() > 0 }
+	d.writeUntil(3*electionTimeMax, hasProgress)
+	timeout := electionTimeMin
+	if hasProgress() {
+		timeout = max(timeout, d.world.Now())
+	}
+	for i := range d.events {
+		if e := &d.events[i]; e.Kind == trace.TimerSet && e.Sub == firstTimerID {
+			timeout = max(timeout, consensus.Duration(trace.Wide(e.C, e.D)))
+		}
+	}
+	return min(timeout+electionTimeStep-1, electionTimeMax) / electionTimeStep * electionTimeStep
+}
+
+// detectFeatures finds out which notes the engine reports, and which flags and kinds its messages have.
+// It returns how often the first timer has expired.
+func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
+	var firedNode consensus.NodeID // the node whose timer began the current step
+	for i := range events {
+		switch e := &events[i]; e.Kind {
+		case trace.Role:
+			j.reportsRole = true
+		case trace.Entry:
+			j.reportsLog = true
+		case trace.TimerFire:
+			firedNode = e.Node
+			if e.Sub == firstTimerID {
+				expiries++
+			}
+		case trace.Deliver:
+			firedNode = consensus.None
+			j.setsFlagYes = j.setsFlagYes || isYesReply(e)
+		case trace.Send:
+			if e.Node == firedNode && j.answersRequests {
+				j.heartbeatKind = e.Sub
+			}
+		}
+	}
+	return expiries
+}
+
+// Do lists the trials, plays one run of a trial, or shortens the run of a fault, depending on the task.
+func (j *Judge) Do(task frame.Examine) (frame.Examined, error) {
+	effort := int(max(task.Effort, 1))
+	switch {
+	case task.Task == frame.ListTrials:
+		return frame.Examined{Trials: j.listTrials(effort)}, nil
+	case task.Task == frame.ShortenRun:
+		return j.shortenRun(task.Script, effort)
+	case int(task.TrialIndex) >= len(trials):
+		return frame.Examined{}, errors.New("there is no such trial")
+	}
+	d := j.performRun(&trials[task.TrialIndex], int(task.RunIndex))
+	if d.err != nil {
+		return frame.Examined{}, d.err
+	}
+	result := frame.Examined{MissReason: d.missReason}
+	if d.fault != nil {
+		result.Fault = d.faultSummary()
+	}
+	return result, nil
+}
+
+// The budget for shortening one run, for each unit of effort.
+const (
+	shortenRunsMax   = 150
+	shortenEventsMax = 400_000
+)
+
+// shortenRun makes the run of a fault short, and returns the fault with its story.
+func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
+	script, err := scenario.ParseFor(text, catalog.Known())
+	if err != nil {
+		return frame.Examined{}, err
+	}
+	r, err := j.replay(script)
+	if err != nil {
+		return frame.Examined{}, err
+	}
+	if r.fault == nil {
+		return frame.Examined{}, phrase.Errorf("the run that showed a fault did not show it a second time")
+	}
+	r, err = j.replay(j.shrinkScript(r, len(script.Setup.Options), effort))
+	if err != nil {
+		return frame.Examined{}, err
+	}
+	return frame.Examined{Fault: r.faultWithStory()}, nil
+}
+
+// shrinkScript searches, within its budget, for the shortest script that has the same fault as a run. The script keeps all
+// of its optionCount options, because the engine would behave differently without one of them.
+func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Script {
+	shrinker := fuzz.NewShrinkerWith(*faulty.faultForShrinker(), func(candidate scenario.Script) (*fuzz.Finding, int, error) {
+		if len(candidate.Setup.Options) < optionCount {
+			return nil, 0, nil
+		}
+		r, err := j.replay(candidate)
+		if err != nil {
+			return nil, 0, err
+		}
+		return r.faultForShrinker(), len(r.events), nil
+	})
+	runsLeft := shortenRunsMax * effort
+	if faulty.fault.id == faultNoLeader || faulty.fault.id == faultUnanswered { // Each such run is long.
+		runsLeft /= 5
+	}
+	for runsLeft > 0 && shrinker.EventCount < shortenEventsMax*effort && shrinker.Next() {
+		runsLeft--
+	}
+	return shrinker.Best.Script
+}
+
+// replay runs a script to its end, or until something is wrong.
+func (j *Judge) replay(script scenario.Script) (*run, error) {
+	r, err := j.newRun(script)
+	if err == nil {
+		r.advance(script.Duration, nil)
+		r.checkAnswers()
+	}
+	return r, err
+}

@@ -1,0 +1,367 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/check"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+)
+
+const (
+	// contextLines is the number of lines that a story keeps up to and including an important line.
+	contextLines = 24
+	// gapLine is the line that replaces the lines that are left out.
+	gapLine = "…"
+)
+
+// brokenInvariant returns the invariant that the fault breaks, or nil.
+func (r *run) brokenInvariant() *consensus.Invariant {
+	invariants := r.judge.protocol.Invariants
+	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == r.fault.id }); i >= 0 {
+		return &invariants[i]
+	}
+	return nil
+}
+
+// findClue returns the likely cause of a broken invariant, or nil.
+func (r *run) findClue() *clue {
+	if r.brokenInvariant() == nil || r.fault.id == check.NoTrap {
+		return nil
+	}
+	if c := r.firstClue(); c != nil {
+		return c
+	}
+	return r.answerClue()
+}
+
+// panicText returns the message of the panic, or "" if the fault is not a panic.
+func (r *run) panicText() string {
+	for _, e := range slices.Backward(r.events[:r.fault.eventIndex+1]) {
+		if e.Kind == trace.Crash && e.Sub == trace.CrashTrapped && r.fault.id == check.NoTrap {
+			return r.world.Text(e.D)
+		}
+	}
+	return ""
+}
+
+// panicKey returns a key that distinguishes panics: their first line without its digits, which are often values.
+func (r *run) panicKey() string {
+	line, _, _ := strings.Cut(r.panicText(), "\n")
+	return strings.Join(strings.FieldsFunc(line, func(c rune) bool { return c >= '0' && c <= '9' }), "")
+}
+
+// faultSummary returns the fault without its story. All broken invariants without a clue have the same key, because one
+// mistake can break each of them.
+func (r *run) faultSummary() frame.Fault {
+	found := r.faultForShrinker()
+	f := frame.Fault{Key: found.Failure, Kind: r.fault.id, Script: found.Script.String(), Size: uint32(found.Size())}
+	f.Title, _, _ = r.describeFault()
+	if c := r.findClue(); c != nil {
+		f.Key = c.id
+	} else if r.brokenInvariant() != nil && f.Kind != check.NoTrap {
+		f.Key = frame.Unexplained
+	}
+	return f
+}
+
+// faultWithStory returns the fault with its story.
+func (r *run) faultWithStory() frame.Fault {
+	result := r.faultSummary()
+	cause := r.findClue()
+	result.Story = abridge(append(r.narrate(cause), r.faultLine()))
+	result.Output = r.panicText()
+	_, _, result.Advice = r.describeFault()
+	if cause != nil {
+		result.Advice = cause.advice
+	}
+	return result
+}
+
+// narrate returns the lines for the events up to the fault, with an important line for its cause. cause may be nil.
+func (r *run) narrate(cause *clue) (story []frame.StoryLine) {
+	lastIndex := r.fault.eventIndex
+	if cause != nil {
+		lastIndex = max(lastIndex, cause.eventIndex)
+	}
+	storyNarrator := narrator{run: r, stateBefore: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
+	for i := range r.events[:lastIndex+1] {
+		e := &r.events[i]
+		text := storyNarrator.sentence(e)
+		storyNarrator.observe(e)
+		isRepeated := len(story) > 0 && story[len(story)-1].Text == text
+		if text != "" && !isRepeated {
+			story = append(story, frame.StoryLine{At: e.T, Text: text})
+		}
+		if cause != nil && cause.eventIndex == i {
+			story = append(story, frame.StoryLine{At: e.T, Text: cause.text, Important: true})
+		}
+	}
+	return story
+}
+
+// faultLine returns the last line of the story, which describes the fault.
+func (r *run) faultLine() frame.StoryLine {
+	line := frame.StoryLine{At: r.fault.time, Important: true}
+	_, line.Text, _ = r.describeFault()
+	if r.brokenInvariant() != nil {
+		e := &r.events[r.fault.eventIndex]
+		line.Node, line.Peer, line.Term, line.A, line.B = e.Node, e.Peer, e.Term, e.A, e.B
+	}
+	if missed := r.missedWrite(); missed != "" {
+		line.Text = phrase.Format("No single machine gives this answer. It ignores \"{1}\", which was answered before.", missed)
+	}
+	return line
+}
+
+// missedWrite returns a command that a wrong answer ignores, or "".
+func (r *run) missedWrite() string {
+	if len(r.answerChecker.Anomalies) == 0 {
+		return ""
+	}
+	anomaly := r.answerChecker.Anomalies[0]
+	if int(anomaly.AnswerEvent) != r.fault.eventIndex || len(anomaly.Contradicted) == 0 {
+		return ""
+	}
+	answer := &r.events[anomaly.Contradicted[0]]
+	for _, e := range r.events {
+		if e.Kind == trace.Invoke && e.Node == answer.Node && e.B == answer.B {
+			return r.world.Text(e.D)
+		}
+	}
+	return ""
+}
+
+// abridge keeps the important lines and those shortly before them. It replaces each sequence of other lines
+// by gapLine.
+func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
+	for i, line := range story {
+		window := story[i:min(i+contextLines, len(story))]
+		if slices.ContainsFunc(window, func(l frame.StoryLine) bool { return l.Important }) {
+			short = append(short, line)
+		} else if len(short) == 0 || short[len(short)-1].Text != gapLine {
+			short = append(short, frame.StoryLine{At: line.At, Text: gapLine})
+		}
+	}
+	return short
+}
+
+// describeFault returns the name of the fault, the last sentence of its story, and advice about its usual cause.
+func (r *run) describeFault() (title, sentence, advice string) {
+	stallTime := r.stallLimit().String()
+	switch r.fault.id {
+	case faultNoLeader:
+		return phrase.Format("No leader"),
+			phrase.Format("A majority runs and is connected, but after {1} it still has no leader.", stallTime),
+			phrase.Format("Each node needs a running election timer, with a new random time whenever it is set. Restart it only for a message of the leader or a vote that is granted, and take over each newer term (section 5.2).")
+	case faultUnanswered:
+		title = phrase.Format("No answer")
+		sentence = phrase.Format("A majority runs and is connected, but clients have asked in vain for {1}.", stallTime)
+		if !r.judge.answersRequests {
+			return title, sentence, r.unfinishedEngineAdvice()
+		}
+		return title, sentence, phrase.Format("Look at the end of the run. Does the leader send lost entries again, and go back when a follower rejects them? Does a new leader reset nextIndex? Does a node set its timers after a restart? Is a repeated request answered?")
+	case faultUnstableLeader:
+		return phrase.Format("No stable leader"),
+			phrase.Format("Nothing is broken, but {1} leaders were elected one after the other.", electionsMax+1),
+			phrase.Format("The leader must send heartbeats more often than the election timeout, and each of them must restart the election timer of the follower (section 5.2).")
+	case faultFlood:
+		return phrase.Format("Too many messages"), phrase.Format("More than {1} messages are in flight.", inFlightMax),
+			phrase.Format("Look for a message that causes several others, whose replies do the same.")
+	case faultHalted:
+		return phrase.Format("A step does not end"), r.world.HaltReason(),
+			phrase.Format("The last message or timer of that node shows which input it was.")
+	}
+	invariant := r.brokenInvariant()
+	if r.fault.id == check.NoTrap {
+		return phrase.Format("Panic"), invariant.Violation,
+			phrase.Format("Messages can be late or doubled, so an index in them may be outside the log. After a crash, the disk can end with half a record.")
+	}
+	return phrase.Format("{1} is broken", invariant.Name), invariant.Violation, r.usualCauseAdvice()
+}
+
+// unfinishedEngineAdvice is the advice for an engine that has never answered.
+func (r *run) unfinishedEngineAdvice() string {
+	hasCommitted := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Commit && e.A > 0 })
+	switch {
+	case !r.judge.reportsRole:
+		return phrase.Format("Begin with elections (section 5.2), and note the role of each node, so that the judge can try them.")
+	case !r.judge.reportsLog:
+		return phrase.Format("Build the log next (section 5.3). The leader appends each request, and sends new entries with AppendEntries. When a majority has an entry, the leader commits it, applies it and answers the client. Other nodes refuse requests, and name the leader.")
+	case !hasCommitted:
+		return phrase.Format("The log grows, but nothing is committed. Let followers confirm entries, keep matchIndex for each, and commit what a majority has (Figure 2, Leaders).")
+	}
+	return phrase.Format("Entries are committed, but no client hears of it. Apply each committed entry, and let the leader answer with the client and the number of its request.")
+}
+
+// usualCauseAdvice is the advice for a broken invariant without a clue.
+func (r *run) usualCauseAdvice() string {
+	switch {
+	case !r.judge.isLikeRaft:
+		return r.brokenInvariant().Description
+	case r.fault.id == check.ElectionSafety:
+		return phrase.Format("Usually a node has voted twice in a term, perhaps after a restart, or a candidate has counted a vote twice or from an older term (section 5.2).")
+	case !r.judge.reportsLog:
+		return phrase.Format("Usually something was not written before a reply, or a late reply was counted. If the engine notes its state and its log, the judge can find the step that went wrong.")
+	case r.events[r.fault.eventIndex].Kind == trace.Answer:
+		return phrase.Format("The logs agree, so look at how entries are applied and answered: in order, each once, and again after a restart or from a snapshot.")
+	}
+	return phrase.Format("Usually an index is off by one, or a node that has stepped down still acts as the leader. Compare the logs just before the end of the run (section 5.3).")
+}
+
+// narrator turns events into the sentences of a story.
+type narrator struct {
+	*run
+	stateBefore       *trace.State      // the state before the event that is being described
+	restoringNodes    consensus.NodeSet // the nodes that have had no input since their start
+	delayedMessageIDs []uint32
+	lastInput         *trace.Event // the last input of any node
+}
+
+// observe updates the narrator with an event. Call it after sentence, which needs the state before the event.
+func (nr *narrator) observe(e *trace.Event) {
+	if isInput(e) {
+		nr.lastInput = e
+	}
+	switch e.Kind {
+	case trace.Boot:
+		nr.restoringNodes.Add(e.Node)
+	case trace.Deliver, trace.TimerFire:
+		nr.restoringNodes.Remove(e.Node)
+	case trace.Delay:
+		nr.delayedMessageIDs = append(nr.delayedMessageIDs, e.ID)
+	}
+	nr.stateBefore.Apply(e)
+}
+
+// isIsolated reports whether a partition separates a node from all others.
+func (nr *narrator) isIsolated(id node) bool {
+	return !slices.ContainsFunc(nr.stateBefore.Nodes, func(n trace.Node) bool { return n.ID != id && !nr.stateBefore.Partitioned(id, n.ID) })
+}
+
+// sentence returns the line for an event, or "" if the story leaves the event out.
+func (nr *narrator) sentence(e *trace.Event) string {
+	name, peer := e.Node.String(), e.Peer.String()
+	switch e.Kind {
+	case trace.Crash:
+		if e.Sub != trace.CrashTrapped {
+			return phrase.Format("{1} crashes.", name)
+		}
+		if input := nr.lastInput; input.Kind == trace.Deliver && input.Peer.IsNode() {
+			return phrase.Format("{1} gets a message of term {2} from {3}: {4}.",
+				name, int(input.Term), input.Peer.String(), nr.messageName(input))
+		}
+	case trace.WriteLost:
+		if isTornWrite(e) {
+			return phrase.Format("{1} was writing {2} bytes. Only the first {3} are on its disk.", name, int(e.A), int(e.B))
+		}
+	case trace.Deliver:
+		if slices.Contains(nr.delayedMessageIDs, e.ID) {
+			return phrase.Format("The delayed message from {1} reaches {2}.", peer, name)
+		}
+	case trace.Boot:
+		if isCausedByAction := e.ID != 0; isCausedByAction {
+			return phrase.Format("{1} restarts.", name)
+		}
+	case trace.Pause:
+		return phrase.Format("{1} stands still for a while.", name)
+	case trace.Cut:
+		return phrase.Format("Messages from {1} to {2} are lost from now on.", name, peer)
+	case trace.Heal, trace.Partition:
+		return nr.networkSentence(e)
+	case trace.Delay:
+		return phrase.Format("A message from {1} to {2} is delayed: {3}.", name, peer, nr.messageName(e))
+	case trace.Dial:
+		return nr.dialSentence(e)
+	case trace.Vote:
+		return nr.voteSentence(e)
+	case trace.Role:
+		if nr.judge.protocol.Roles[e.Sub].IsLeader {
+			return phrase.Format("{1} becomes the leader of term {2}.", name, int(nr.stateBefore.Node(e.Node).Term))
+		}
+	case trace.TimerFire:
+		if isCausedByAction := e.ID != 0; isCausedByAction && !nr.judge.reportsRole {
+			return phrase.Format("The election timer of {1} expires.", name)
+		}
+	case trace.Commit:
+		if nr.judge.protocol.Roles[nr.stateBefore.Node(e.Node).Role].IsLeader {
+			return phrase.Format("{1} commits up to index {2}.", name, int(e.A))
+		}
+	case trace.Send:
+		if c := nr.stateBefore.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
+			return phrase.Format("{1} sends \"{2}\" to {3}.", name, nr.world.Text(c.CommandTextID), peer)
+		}
+	case trace.Answer:
+		return phrase.Format("{1} gets the answer \"{2}\" to \"{3}\" from {4}.",
+			name, nr.world.Text(e.D), nr.world.Text(nr.stateBefore.Client(e.Node).CommandTextID), peer)
+	}
+	return ""
+}
+
+// voteSentence describes a new vote. It returns "" if the story leaves the vote out.
+func (nr *narrator) voteSentence(e *trace.Event) string {
+	name, peer := e.Node.String(), e.Peer.String()
+	switch n := nr.stateBefore.Node(e.Node); {
+	case nr.restoringNodes.Has(e.Node): // The node has read the vote from its disk.
+	case e.Peer == e.Node && nr.judge.protocol.Roles[n.Role].CollectsVotes && nr.isIsolated(e.Node):
+		// An isolated node campaigns again and again.
+	case e.Peer == e.Node:
+		return phrase.Format("{1} stands for election in term {2}.", name, int(n.Term))
+	case e.Peer != consensus.None:
+		return phrase.Format("{1} votes for {2} in term {3}.", name, peer, int(n.Term))
+	}
+	return ""
+}
+
+// messageName returns the name of the kind of a message between nodes.
+func (nr *narrator) messageName(e *trace.Event) string {
+	for _, m := range nr.judge.protocol.Messages {
+		if m.Kind == consensus.MessageKind(e.Sub) {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// networkSentence describes the action behind a Heal or a Partition, which can have several events.
+func (nr *narrator) networkSentence(e *trace.Event) string {
+	a := &nr.world.Actions()[e.ID-1] // e.ID is the number of the action, from 1
+	switch {
+	case a.Kind == scenario.Partition:
+		var groups []string
+		rest := consensus.FirstNodes(len(nr.stateBefore.Nodes))
+		for _, g := range a.Groups {
+			groups = append(groups, g.String())
+			rest = rest.Minus(g)
+		}
+		if rest.Len() > 0 {
+			groups = append(groups, rest.String())
+		}
+		return phrase.Format("The network is partitioned: {1}.", strings.Join(groups, " | "))
+	case a.AppliesEverywhere():
+		return phrase.Format("All nodes reach each other again.")
+	}
+	return phrase.Format("Messages from {1} to {2} arrive again.", e.Node.String(), e.Peer.String())
+}
+
+// dialSentence describes a changed setting. It returns "" for the settings of clients.
+func (nr *narrator) dialSentence(e *trace.Event) string {
+	dial := scenario.Dial(e.Sub)
+	value := scenario.FormatDial(dial, trace.Wide(e.A, e.B))
+	switch {
+	case dial == scenario.Patience, dial == scenario.Pace:
+		return ""
+	case dial == scenario.Latency && e.Peer != consensus.None:
+		return phrase.Format("Messages from {1} to {2} take {3} from now on.", e.Node.String(), e.Peer.String(), value)
+	case dial == scenario.Copies && e.Peer != consensus.None:
+		return phrase.Format("{1} of the messages from {2} to {3} arrive twice from now on.",
+			value, e.Node.String(), e.Peer.String())
+	case dial == scenario.DiskTime && e.Node != consensus.None:
+		return phrase.Format("A write of {1} takes {2} from now on.", e.Node.String(), value)
+	}
+	return phrase.Format("The setting {1} is {2} from now on.", dial.String(), value)
+}

@@ -1,0 +1,184 @@
+package logimport
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
+)
+
+// checkedRequestsMax is the largest number of requests whose answers are checked.
+const checkedRequestsMax = 100_000
+
+// requestsPerCheck is the number of requests between two checks of the answers. A growing trace is checked at each answer.
+const requestsPerCheck = 256
+
+// clientTable keeps each client of a trace in a slot. The number of slots is fixed when the trace begins. A client that
+// appears later takes the slot of an idle one.
+type clientTable struct {
+	names             []string
+	slots             []*client
+	machine           *consensus.MachineInfo // nil: answers are not checked
+	answerChecker     *linearizability.Checker
+	requestCount      int
+	hasDroppedRequest bool // a request found no free slot
+	hasClippedText    bool // a command or a result was changed by clip
+
+	endedRequests []*client // answerChecker gets the index in this list as the event number of an answer
+}
+
+// client is a client with its current or last request.
+type client struct {
+	id             consensus.NodeID
+	name           string
+	seq            uint32
+	isWaiting      bool
+	isRequestShown bool // the request is in the part that is shown
+	server         consensus.NodeID
+	command        string
+	answer         Answer
+	endedAt        consensus.Time
+}
+
+// addName registers a client before the trace begins.
+func (c *clientTable) addName(name string) {
+	if !slices.Contains(c.names, name) && len(c.names) < consensus.ClientsMax && len(name) <= nameBytesMax {
+		c.names = append(c.names, name)
+	}
+}
+
+func (c *clientTable) createSlots(machine string) {
+	for i := range c.names {
+		c.slots = append(c.slots, &client{id: consensus.Client(i + 1)})
+	}
+	if m, err := catalog.Machine(machine); err == nil && machine != "" {
+		c.machine, c.answerChecker = m.Info, linearizability.New(m)
+	}
+}
+
+// takeIdleSlot gives a new client the slot of an idle one. It returns the slot, or -1 if all clients are waiting.
+func (c *clientTable) takeIdleSlot(name string) int {
+	slot := slices.IndexFunc(c.slots, func(other *client) bool { return !other.isWaiting })
+	if slot >= 0 {
+		c.names[slot] = name
+	} else {
+		c.hasDroppedRequest = true
+	}
+	return slot
+}
+
+// isChecking reports whether answerChecker has seen every request so far.
+func (c *clientTable) isChecking() bool {
+	return c.answerChecker != nil && !c.hasDroppedRequest && !c.hasClippedText && c.requestCount <= checkedRequestsMax
+}
+
+// applyToClient makes the events of a client's record.
+func (b *builder) applyToClient(r *Record) {
+	slot := slices.Index(b.clients.names, r.Node)
+	if slot < 0 && r.Request != nil {
+		slot = b.clients.takeIdleSlot(r.Node)
+	}
+	if slot < 0 {
+		return
+	}
+	if r.Request != nil {
+		b.endRequest(slot, Answer{Unknown: true}) // The previous request may have had no answer.
+		b.beginRequest(slot, r.Request)
+	}
+	if r.Answer != nil {
+		b.endRequest(slot, *r.Answer)
+	}
+}
+
+// clipText clips a command or a result, and records whether that changed it.
+func (c *clientTable) clipText(text string) string {
+	clipped := clip(text, textCharsMax)
+	c.hasClippedText = c.hasClippedText || clipped != text
+	return clipped
+}
+
+// beginRequest begins a request of the client in the given slot.
+func (b *builder) beginRequest(slot int, r *Request) {
+	table, previous := &b.clients, b.clients.slots[slot]
+	c := &client{
+		id: previous.id, name: table.names[slot], seq: previous.seq + 1, isWaiting: true, isRequestShown: b.part.isOpen(),
+		server: b.nodeID(r.To), command: table.clipText(r.Command),
+	}
+	table.slots[slot] = c
+	table.requestCount++
+	if table.isChecking() {
+		table.answerChecker.Invoke(c.id, c.seq, c.command)
+	}
+	b.emit(trace.Event{Kind: trace.Invoke, Node: c.id, Peer: c.server, B: c.seq, D: b.part.textNumber(c.command)})
+	if c.server != consensus.None {
+		request := trace.Event{Node: c.id, Peer: c.server, Sub: uint8(consensus.KindRequest), Flags: consensus.FlagPayload}
+		b.emitDeliver(b.emitSend(request))
+	}
+}
+
+// endRequest ends the request of the client in the given slot, if it has one.
+func (b *builder) endRequest(slot int, answer Answer) {
+	table, c := &b.clients, b.clients.slots[slot]
+	if !c.isWaiting {
+		return
+	}
+	from := cmp.Or(b.nodeID(answer.From), c.server)
+	c.isWaiting, c.endedAt = false, b.now
+	c.answer = Answer{Result: table.clipText(answer.Result), Unknown: answer.Unknown, Refused: answer.Refused}
+	if table.isChecking() {
+		table.reportOutcome(c)
+	}
+	if b.options.Growing || table.requestCount%requestsPerCheck == 0 {
+		b.checkAnswers()
+	}
+	if c.isRequestShown {
+		b.showAnswer(c, from)
+	}
+}
+
+// showAnswer shows how the request of a client has ended. from is the node that has answered, or None.
+func (b *builder) showAnswer(c *client, from consensus.NodeID) {
+	if from != consensus.None && !c.answer.Unknown {
+		reply := trace.Event{Node: from, Peer: c.id, Sub: uint8(consensus.KindReply), Flags: consensus.FlagReply}
+		b.emitDeliver(b.emitSend(reply))
+	}
+	e := trace.Event{Kind: trace.Answer, Node: c.id, Peer: from, B: c.seq, D: b.part.textNumber(c.answer.Result)}
+	if c.answer.Refused {
+		e.Kind = trace.GiveUp
+	} else if c.answer.Unknown {
+		e.Kind, e.A = trace.GiveUp, 1 // A is the number of attempts.
+	}
+	b.emit(e)
+}
+
+// reportOutcome passes an ended request to answerChecker.
+func (c *clientTable) reportOutcome(ended *client) {
+	switch number := uint32(len(c.endedRequests)); {
+	case ended.answer.Refused:
+		c.answerChecker.Refuse(ended.id, ended.seq, number)
+	case ended.answer.Unknown:
+		c.answerChecker.Abandon(ended.id, ended.seq)
+	default:
+		c.answerChecker.Answer(ended.id, ended.seq, ended.answer.Result, number)
+	}
+	c.endedRequests = append(c.endedRequests, ended)
+}
+
+// checkAnswers looks for the first answer that is not linearizable.
+func (b *builder) checkAnswers() {
+	table := &b.clients
+	if table.answerChecker == nil || b.invariants.firstViolations[linearizability] != nil {
+		return
+	}
+	table.answerChecker.CheckPending()
+	if len(table.answerChecker.Anomalies) > 0 {
+		wrong := table.endedRequests[table.answerChecker.Anomalies[0].AnswerEvent]
+		explanation := phrase.Format("{1} asked “{2}” and got “{3}”. No order of the requests explains that.",
+			shownName(wrong.name, "C"), wrong.command, wrong.answer.Result)
+		b.invariants.firstViolations[linearizability] = &violation{wrong.endedAt, []string{explanation}}
+	}
+}

@@ -1,0 +1,121 @@
+package logimport
+
+import (
+	"bytes"
+	"io"
+	"regexp"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/journal"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+)
+
+// journalBytesMax bounds a journal, because the whole file is read into memory.
+const journalBytesMax = 64 << 20
+
+var journalFirstLine = regexp.MustCompile(`^\s*\{[^\n]*"kind"\s*:\s*"begin"`)
+
+func isJournal(head []byte) bool { return journalFirstLine.Match(head) }
+
+// readJournal is Read for a journal. If the journal is incomplete or was changed, it marks the source as foreign and
+// checks the invariants itself.
+func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err error) {
+	text, err := readJournalText(r)
+	if err != nil {
+		return source, err
+	}
+	parsed, err := journal.Read(text, func(engine string) *consensus.Protocol {
+		a, _ := catalog.Algorithm(engine) // journal.Read reports an engine that is missing
+		return a.Protocol
+	})
+	if err != nil {
+		return source, err
+	}
+	if show != nil && parsed.Setup.Nodes > scenario.ShownNodesMax {
+		return source, phrase.Errorf("the page shows at most {1} nodes, and this journal has {2}",
+			scenario.ShownNodesMax, parsed.Setup.Nodes)
+	}
+	config, err := catalog.ConfigWithoutFile(parsed.Setup)
+	if err != nil {
+		return source, err
+	}
+	script, _ := scenario.Parse(parsed.Script) // journal.Read has parsed it too
+	source = frame.Source{Format: "journal", Title: script.Title, HasRoles: true, Done: true, PercentRead: 100}
+	events := parsed.Log.Events(0, parsed.Log.Len())
+	if parsed.Check() != nil {
+		source.Foreign = true
+		source.Missing = []string{
+			phrase.Format("The journal has no digest that fits its events. So it was written or changed outside Parley."),
+		}
+		events = recomputeViolations(events, parsed.Setup.Nodes, config.Watch)
+	}
+	if len(events) > 0 {
+		source.Length = events[len(events)-1].T
+	}
+	if parsed.End != nil {
+		source.Length = min(max(source.Length, parsed.End.Time), scenario.RunMax)
+	}
+	source.Until = source.Length
+	source.Checks = journalVerdicts(parsed.Protocol, events)
+	if show != nil {
+		show(frame.Opened{
+			Protocol: *parsed.Protocol, Machine: *config.Machine.Info, Script: parsed.Script, Setup: script.Setup,
+			Title: script.Title, Duration: script.Duration, Markers: script.Markers,
+		})
+		show(source)
+		new(frameSender).sendEvents(show, events, parsed.Log.Texts())
+		show(frame.Head{Time: source.Length, EventCount: uint32(len(events)), Digest: uint64(parsed.Digest), State: frame.Idle})
+	}
+	return source, nil
+}
+
+func readJournalText(r io.Reader) ([]byte, error) {
+	var text bytes.Buffer
+	if _, err := text.ReadFrom(io.LimitReader(r, journalBytesMax+1)); err != nil {
+		return nil, err
+	}
+	if text.Len() > journalBytesMax {
+		return nil, phrase.Errorf("a journal has at most {1} MiB", journalBytesMax>>20)
+	}
+	return text.Bytes(), nil
+}
+
+// recomputeViolations replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
+// event, it adds one for each node at the beginning.
+func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watcher) (checked []trace.Event) {
+	if !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Boot }) {
+		for _, id := range consensus.FirstNodes(nodeCount).Members() {
+			checked = append(checked, trace.Event{Kind: trace.Boot, Node: id})
+		}
+	}
+	for _, e := range events {
+		if e.Kind != trace.Violation {
+			checked = append(checked, e)
+			checks.Observe(&e, func(violation trace.Event) {
+				violation.Kind, violation.T = trace.Violation, e.T
+				checked = append(checked, violation)
+			})
+		}
+	}
+	return checked
+}
+
+// journalVerdicts returns the verdict on each invariant, according to the Violation events.
+func journalVerdicts(p *consensus.Protocol, events []trace.Event) (verdicts []frame.Check) {
+	for i, invariant := range p.Invariants {
+		verdict := frame.Check{Name: invariant.Name}
+		violationAt := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && int(e.Sub) == i })
+		if violationAt >= 0 {
+			verdict.ViolatedAt, verdict.Violation = events[violationAt].T, []string{events[violationAt].Sentence(p)}
+		}
+		if violationAt >= 0 || invariant.Name != linearizability { // Events do not show that answers are linearizable.
+			verdicts = append(verdicts, verdict)
+		}
+	}
+	return verdicts
+}

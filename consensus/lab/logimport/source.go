@@ -1,0 +1,162 @@
+package logimport
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+)
+
+// traceProtocol returns the description of Raft without the parts that a trace lacks, such as rules, timers and options.
+func traceProtocol() consensus.Protocol {
+	raft, _ := catalog.Algorithm("raft")
+	p := *raft.Protocol
+	p.Rules, p.Pseudocode, p.Timers, p.Options, p.Presets, p.Lies = nil, nil, nil, nil, nil, nil
+	p.Roles = slices.Clone(p.Roles)
+	for i := range p.Roles {
+		p.Roles[i].WaitSentence, p.Roles[i].CommitDelayRule = "", ""
+	}
+	return p
+}
+
+// nodeName returns the name that the page shows for a node.
+func (b *builder) nodeName(id consensus.NodeID) string {
+	if id == consensus.None {
+		return id.String()
+	}
+	return shownName(b.nodeNames[id-1], "N")
+}
+
+const (
+	shownNameCharsMax    = 24
+	shortNumberDigitsMax = 3
+)
+
+// shownName returns a name for the page. A short number gets the prefix, so that it is not mistaken for a term.
+func shownName(name, prefix string) string {
+	if len(name) <= shortNumberDigitsMax && strings.Trim(name, "0123456789") == "" {
+		return prefix + name
+	}
+	return clip(name, shownNameCharsMax)
+}
+
+// wallClockMin is a time in 1973. An earlier time is not a date, but counts from the beginning of a run.
+const wallClockMin = 1e8 * consensus.Second
+
+// setWallClock stores in b.source the date and the time of day at which the trace begins.
+func (b *builder) setWallClock() {
+	if b.startTime >= wallClockMin {
+		t := time.Unix(0, int64(b.startTime)).In(b.timeZone)
+		hour, minute, second := t.Clock()
+		b.source.StartTimeOfDay = consensus.Time(hour*3600+minute*60+second)*consensus.Second + consensus.Time(t.Nanosecond())
+		b.source.Date = t.Format("2006-01-02") + " UTC" + strings.TrimPrefix(t.Format("Z07:00"), "Z")
+	}
+}
+
+// describeSource returns what is known about the trace so far.
+func (b *builder) describeSource() frame.Source {
+	b.setWallClock()
+	s, p := b.source, &b.part
+	for _, n := range b.nodes {
+		s.Nodes = append(s.Nodes, b.nodeName(n.id))
+	}
+	for _, name := range b.clients.names {
+		s.Clients = append(s.Clients, shownName(name, "C"))
+	}
+	s.HasRoles = b.has.roles
+	s.Messages = slices.Clone(b.network.messageKinds)
+	s.Latency = b.network.averageLatency
+	s.From, s.Until = p.startTime, p.endTime
+	s.Truncated = p.isTruncated
+	s.Length = b.now
+	s.IndexShift = int64(p.emitter.indexShift)
+	if b.options.Size > 0 {
+		s.PercentRead = uint8(min(100*b.bytesRead/b.options.Size, 100))
+	}
+	s.Checks, s.Missing = b.verdicts(), b.describeGaps()
+	return s
+}
+
+// verdicts returns the verdict on each invariant.
+func (b *builder) verdicts() (checks []frame.Check) {
+	reasonUnless := func(isAvailable bool, reason string) string {
+		if isAvailable {
+			return ""
+		}
+		return reason
+	}
+	// Each of these is a reason why an invariant cannot be checked, or "".
+	noRoles := reasonUnless(b.has.roles, phrase.Format("the trace has no roles"))
+	noTerms := reasonUnless(b.has.terms, phrase.Format("the trace has no terms"))
+	noLogs := reasonUnless(b.has.logs, phrase.Format("the trace has no logs"))
+	noCommits := reasonUnless(b.has.commits, phrase.Format("the trace has no commit indexes"))
+	noEntryTerms := reasonUnless(b.has.entryTerms, phrase.Format("the trace has no terms of entries"))
+	noTerms = cmp.Or(noTerms, reasonUnless(!b.about.Guessed, phrase.Format("roles and logs are only guessed")))
+	clients := &b.clients
+	noAnswers := cmp.Or(
+		reasonUnless(clients.requestCount > 0, phrase.Format("the trace has no requests of clients")),
+		reasonUnless(clients.answerChecker != nil, phrase.Format("the trace names no state machine")),
+		reasonUnless(!clients.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
+		reasonUnless(clients.isChecking() && !clients.answerChecker.GaveUp, phrase.Format("there are too many requests")))
+	for _, check := range []frame.Check{
+		{Name: electionSafety, SkipReason: cmp.Or(noRoles, noTerms)},
+		{Name: leaderAppendOnly, SkipReason: cmp.Or(noLogs, noRoles, noTerms)},
+		{Name: logMatching, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms)},
+		{Name: leaderCompleteness, SkipReason: cmp.Or(noLogs, noRoles, noTerms, noCommits)},
+		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
+		{Name: linearizability, SkipReason: noAnswers},
+	} {
+		if firstViolation := b.invariants.firstViolations[check.Name]; firstViolation != nil {
+			check.SkipReason, check.ViolatedAt, check.Violation = "", firstViolation.brokenAt, firstViolation.sentences
+		}
+		checks = append(checks, check)
+	}
+	return checks
+}
+
+// describeGaps returns sentences that explain what the trace lacks, and what the page draws instead.
+func (b *builder) describeGaps() (sentences []string) {
+	addIf := func(applies bool, sentence string) {
+		if applies {
+			sentences = append(sentences, sentence)
+		}
+	}
+	var unrecordedNodes []string
+	for _, n := range b.nodes {
+		if b.merger.queuesByName[n.name] == nil {
+			unrecordedNodes = append(unrecordedNodes, b.nodeName(n.id))
+		}
+	}
+	var skew consensus.Duration
+	for _, q := range b.merger.queues {
+		skew = max(skew, q.clockOffset/consensus.Millisecond*consensus.Millisecond) // in whole milliseconds
+	}
+	has := b.has
+	addIf(!b.merger.hasTimestamps, phrase.Format("The trace has no times. Its records are drawn at equal distances."))
+	addIf(skew > 0, phrase.Format(
+		"The clocks of the nodes differ. Times were moved by up to {1}, so that no message arrives before it is sent.",
+		skew.String()))
+	addIf(len(unrecordedNodes) > 0,
+		phrase.Format("The trace has no records of {1}. Their state is unknown.", strings.Join(unrecordedNodes, ", ")))
+	addIf(has.tooManyNodes,
+		phrase.Format("The trace has more than {1} nodes. The others are neither shown nor checked.", len(b.nodes)))
+	addIf(has.roles && b.about.Guessed,
+		phrase.Format("Roles, terms and logs are guessed from the messages that a node sends. So they can be late or wrong."))
+	addIf(!has.roles, phrase.Format("The trace has no roles, so no node is drawn as a leader."))
+	addIf(!has.logs, phrase.Format("The trace has no logs."))
+	addIf(has.logs && !has.entryTerms, phrase.Format("The trace has only the lengths of the logs."))
+	addIf(has.entryTerms && !has.entryData, phrase.Format("The trace has no commands. Entries are compared by their terms."))
+	addIf(!has.sentMessages && !has.receivedMessages, phrase.Format("The trace has no messages."))
+	addIf(has.sentMessages && !has.receivedMessages,
+		phrase.Format("The trace does not say when messages arrive. All are drawn as if they did."))
+	addIf(b.network.unmatchedArrivals > 0,
+		phrase.Format("Messages whose sending is not in the trace: {1}. They are drawn without a delay.",
+			b.network.unmatchedArrivals))
+	addIf(b.clients.hasDroppedRequest, phrase.Format("Some requests are left out, because too many clients were waiting."))
+	return sentences
+}

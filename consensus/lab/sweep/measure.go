@@ -1,0 +1,292 @@
+package sweep
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
+)
+
+// Never is the value of a run that ended before the measured thing had happened. It is larger than all other values,
+// and JavaScript can hold it exactly.
+const Never = 1 << 52
+
+// Measure is a quantity that can be measured in a run. Name is its word in the text of a sweep.
+type Measure struct {
+	Name, Label, Unit string
+	compute           func(*run, window) Point
+}
+
+// Measures lists all measures. docs/experiments.md defines them.
+var Measures = []*Measure{
+	{"leaderless", "Time without a leader", "ms", (*run).leaderlessTime},
+	{"elections", "Changes of leader", "", (*run).electionCount},
+	{"split-votes", "Split votes", "%", (*run).splitVotePercent},
+	{"election-bytes", "Bytes in elections", "", (*run).electionBytes},
+	{"commit", "Time to commit", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Apply, 50) }},
+	{"latency", "Time to the answer", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Answer, 50) }},
+	{"tail", "Time to the answer, 99th percentile", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Answer, 99) }},
+	{"outage", "Longest time without an answer", "ms", (*run).longestOutage},
+	{"progress", "Runs that go on", "%", (*run).progressPercent},
+	{"answered", "Requests answered", "%", (*run).answeredPercent},
+	{"throughput", "Throughput", "/s", (*run).throughput},
+	{"messages", "Messages for an entry", "", (*run).messagesPerAnswer},
+}
+
+func findMeasure(name string) (*Measure, error) {
+	if i := slices.IndexFunc(Measures, func(m *Measure) bool { return m.Name == name }); i >= 0 {
+		return Measures[i], nil
+	}
+	return nil, phrase.Errorf("there is no measure {1}; the measures are {2}", strconv.Quote(name), measureNames())
+}
+
+func measureNames() string {
+	var names []string
+	for _, m := range Measures {
+		names = append(names, m.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+func (r *run) eventsIn(w window) []trace.Event {
+	first := sort.Search(len(r.events), func(i int) bool { return r.events[i].T >= w.from })
+	end := sort.Search(len(r.events), func(i int) bool { return r.events[i].T > w.to })
+	return r.events[first:end]
+}
+
+// countEvents returns how many events of a window match, and the time of the first match. Without a match, that time is
+// the beginning of the window.
+func (r *run) countEvents(w window, matches func(*trace.Event) bool) (count int64, firstAt consensus.Time) {
+	firstAt = w.from
+	events := r.eventsIn(w)
+	for i := len(events) - 1; i >= 0; i-- {
+		if matches(&events[i]) {
+			count++
+			firstAt = events[i].T
+		}
+	}
+	return count, firstAt
+}
+
+func isAnswer(e *trace.Event) bool { return e.Kind == trace.Answer }
+
+func isSentBetweenNodes(e *trace.Event) bool {
+	return e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
+}
+
+// leaderlessTime adds up the periods in which no leader reaches a quorum. Point.At is the beginning of the longest period.
+// The value is Never if the window ends without such a leader.
+func (r *run) leaderlessTime(w window) Point {
+	quorum := r.decisionQuorum()
+	state := trace.NewState(r.script.Setup.Nodes, r.script.Setup.Clients)
+	total := Point{At: w.from}
+	var longest consensus.Duration
+	periodStart := w.from // of the present period without a leader; never before the window
+	hadLeader := false
+	for _, e := range r.eventsIn(window{0, w.to}) {
+		if !affectsLeadership(e.Kind) {
+			continue
+		}
+		state.Apply(&e)
+		hasLeader := r.hasWorkingLeader(state, quorum)
+		switch {
+		case hadLeader && !hasLeader:
+			periodStart = max(e.T, w.from)
+		case !hadLeader && hasLeader && e.T > w.from:
+			period := e.T - periodStart
+			total.Value += int64(period)
+			if period > longest {
+				longest, total.At = period, periodStart
+			}
+		}
+		hadLeader = hasLeader
+	}
+	if !hadLeader {
+		return Point{Never, periodStart}
+	}
+	return total
+}
+
+// decisionQuorum returns the number of nodes that a decision needs, with the options of the setup and all rules on.
+func (r *run) decisionQuorum() int {
+	setup, protocol := &r.script.Setup, r.world.Protocol()
+	optionValue := func(i int) int64 { return setup.OptionValue(protocol, protocol.Options[i].Name) }
+	return protocol.Quorums(setup.Nodes, optionValue, consensus.RuleSet(0)).DecisionSize
+}
+
+// affectsLeadership reports whether an event of this kind can change the result of hasWorkingLeader.
+func affectsLeadership(kind trace.Kind) bool {
+	switch kind {
+	case trace.Role, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Added, trace.Pause, trace.Wake:
+		return true
+	}
+	return false
+}
+
+// hasWorkingLeader reports whether some leader can exchange messages with a quorum, itself included.
+func (r *run) hasWorkingLeader(state *trace.State, quorum int) bool {
+	for i := range state.Nodes {
+		n := &state.Nodes[i]
+		if isRunning(n) && r.world.Protocol().Roles[n.Role].IsLeader && countReachable(state, n.ID) >= quorum {
+			return true
+		}
+	}
+	return false
+}
+
+// countReachable counts the running nodes that can exchange messages with a node.
+func countReachable(state *trace.State, from consensus.NodeID) (count int) {
+	for i := range state.Nodes {
+		to := state.Nodes[i].ID
+		connected := !state.Partitioned(from, to) && !state.Cuts[from].Has(to) && !state.Cuts[to].Has(from)
+		if isRunning(&state.Nodes[i]) && connected {
+			count++
+		}
+	}
+	return count
+}
+
+func isRunning(n *trace.Node) bool { return n.Up && !n.Pause.IsSet() }
+
+// electionCount counts how often a node becomes the leader.
+func (r *run) electionCount(w window) Point {
+	n, firstAt := r.countEvents(w, r.isElection)
+	return Point{n * One, firstAt}
+}
+
+// splitVotePercent returns 100% if no node wins the first term that begins in the window, and otherwise 0%.
+func (r *run) splitVotePercent(w window) Point {
+	p := Point{At: w.from}
+	var firstTerm consensus.Term
+	var terms [consensus.NodesMax + 1]consensus.Term // by node
+	for _, e := range r.eventsIn(w) {
+		if e.Kind == trace.Term {
+			terms[e.Node] = e.Term
+			if firstTerm == 0 && e.Term > 0 {
+				firstTerm = e.Term
+				p = Point{100 * One, e.T}
+			}
+		} else if r.isElection(&e) && terms[e.Node] == firstTerm {
+			return Point{0, p.At}
+		}
+	}
+	return p
+}
+
+// electionBytes adds up the sizes of the messages from and to candidates.
+func (r *run) electionBytes(w window) Point {
+	p := Point{At: w.from}
+	var isCandidate [consensus.NodesMax + 1]bool
+	for _, e := range r.eventsIn(w) {
+		switch {
+		case e.Kind == trace.Role:
+			isCandidate[e.Node] = r.world.Protocol().Roles[e.Sub].CollectsVotes && !r.isElection(&e)
+		case e.Kind == trace.Crash:
+			isCandidate[e.Node] = false
+		case isSentBetweenNodes(&e) && (isCandidate[e.Node] || isCandidate[e.Peer]):
+			p.Value += int64(e.C) * One // C is the size of the message.
+		}
+	}
+	return p
+}
+
+// waitPercentile returns a percentile of requestWaits, or Never if there are none.
+func (r *run) waitPercentile(w window, endKind trace.Kind, percent int) Point {
+	waits := r.requestWaits(w, endKind)
+	if len(waits) == 0 {
+		return Point{Never, w.from}
+	}
+	slices.SortStableFunc(waits, func(a, b Point) int { return cmp.Compare(a.Value, b.Value) })
+	return waits[Rank(len(waits), percent)]
+}
+
+// requestWaits returns the time from each request of the window to its first event of endKind, which is Apply or Answer.
+// It leaves out requests that have no such event before the run ends.
+func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
+	var openRequests [consensus.ClientsMax]*trace.Event // by client: its Invoke
+	events := r.eventsIn(window{w.from, r.script.Duration})
+	for i := range events {
+		e, client := &events[i], events[i].Node
+		if e.Kind == trace.Apply {
+			client = e.Peer
+		}
+		if !client.IsClient() {
+			continue
+		}
+		clientIndex := client - consensus.ClientFirst
+		switch request := openRequests[clientIndex]; {
+		case e.Kind == trace.Invoke && e.T <= w.to:
+			openRequests[clientIndex] = e
+		case e.Kind == endKind && request != nil && request.B == e.B: // B is the number of the request.
+			waits = append(waits, Point{int64(e.T - request.T), request.T})
+			openRequests[clientIndex] = nil
+		}
+	}
+	return waits
+}
+
+// Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
+func Rank(n, percent int) int { return max((n*percent+99)/100-1, 0) }
+
+// longestOutage returns the longest time between two answers. It is Never if the second half of the window has no answer.
+func (r *run) longestOutage(w window) Point {
+	longest, gapStart := Point{At: w.from}, w.from
+	endGap := func(t consensus.Time) {
+		if int64(t-gapStart) > longest.Value {
+			longest = Point{int64(t - gapStart), gapStart}
+		}
+		gapStart = t
+	}
+	for _, e := range r.eventsIn(w) {
+		if isAnswer(&e) {
+			endGap(e.T)
+		}
+	}
+	if gapStart < (w.from+w.to)/2 {
+		return Point{Never, gapStart}
+	}
+	endGap(w.to)
+	return longest
+}
+
+// progressPercent is 100% if the second half of the window has an answer, and otherwise 0%.
+func (r *run) progressPercent(w window) Point {
+	p := r.longestOutage(w)
+	if p.Value == Never {
+		return Point{0, p.At}
+	}
+	return Point{100 * One, p.At}
+}
+
+// answeredPercent returns the answers as a share of the requests that the load should have made. The load may have made
+// fewer, because it waits while all clients are busy.
+func (r *run) answeredPercent(w window) Point {
+	answers, _ := r.countEvents(w, isAnswer)
+	requestsMade, _ := r.countEvents(w, func(e *trace.Event) bool { return e.Kind == trace.Invoke && e.Node.IsClient() })
+	const pacePeriod = 1000 * int64(consensus.Second) // The dial Pace counts thousandths of a request per second.
+	requestsDue := mulDiv(r.script.Setup.Dials[scenario.Pace], int64(w.to-w.from), pacePeriod)
+	percent := mulDiv(answers, 100*One, max(requestsMade, requestsDue, 1))
+	return Point{min(percent, 100*One), r.longestOutage(w).At}
+}
+
+// throughput returns the number of answers per second.
+func (r *run) throughput(w window) Point {
+	answers, firstAt := r.countEvents(w, isAnswer)
+	return Point{mulDiv(answers*One, int64(consensus.Second), int64(w.to-w.from)), firstAt}
+}
+
+// messagesPerAnswer divides the messages between nodes by the answered requests.
+func (r *run) messagesPerAnswer(w window) Point {
+	answers, firstAt := r.countEvents(w, isAnswer)
+	if answers == 0 {
+		return Point{Never, firstAt}
+	}
+	sent, _ := r.countEvents(w, isSentBetweenNodes)
+	return Point{sent * One / answers, firstAt}
+}

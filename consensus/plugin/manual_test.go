@@ -1,0 +1,57 @@
+package plugin
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/docs"
+)
+
+// TestManualHasTheInterface compares the functions in docs/engines.md with those of this package.
+func TestManualHasTheInterface(t *testing.T) {
+	var want, got []string
+	for _, e := range engineExports {
+		want = append(want, fmt.Sprint(e.name, " ", e.params, " 0"))
+	}
+	for _, f := range parleyFunctions {
+		want = append(want, fmt.Sprint(f.name, " ", f.paramCount, " ", f.resultCount))
+	}
+	for _, row := range regexp.MustCompile("\n\\| `(\\w+)\\((.*?)\\)(.*?)` \\|").FindAllStringSubmatch(docs.Engines, -1) {
+		got = append(got, fmt.Sprint(row[1], " ", len(strings.Fields(row[2])), " ", len(strings.Fields(row[3]))))
+	}
+	slices.Sort(want)
+	if slices.Sort(got); !slices.Equal(got, want) {
+		t.Errorf("the names, parameters and results in the manual are\n%q, want\n%q", got, want)
+	}
+}
+
+func TestManualHasTheNumbers(t *testing.T) {
+	want := []string{
+		fmt.Sprintf("| The file | %d MiB", FileMax>>20),
+		fmt.Sprintf("of a node | %d MiB", MemoryMax>>20),
+		fmt.Sprintf("an answer | %d MiB", consensus.MessageMax>>20),
+		fmt.Sprintf("A command | %d bytes", consensus.CommandMax),
+		fmt.Sprintf("of the log | %d |", indexLimit-1),
+		fmt.Sprintf("to imports | %d MiB", StepBytesMax>>20),
+		fmt.Sprintf("| %d units", StepFuel),
+		fmt.Sprintf("| %d calls", CallsMax),
+		fmt.Sprintf("its start | %d MiB", TapeBytesMax>>20),
+		fmt.Sprintf("| timers | 0 to %d.", consensus.TimersMax-1),
+		fmt.Sprintf("to %d have no names", KindsMax),
+		fmt.Sprintf("C1 is client %d.", consensus.ClientFirst),
+		fmt.Sprintf("%d follower, %d candidate, %d leader, %d pre-candidate", Follower, Candidate, Leader, PreCandidate),
+		fmt.Sprintf("%d a reply, %d it says yes, %d it says no, %d it carries", consensus.FlagReply, consensus.FlagYes, consensus.FlagNo, consensus.FlagPayload),
+	}
+	for _, f := range wasiFunctions {
+		want = append(want, "`"+f.name+"`")
+	}
+	for _, text := range want {
+		if !strings.Contains(docs.Engines, text) {
+			t.Errorf("the manual does not say %q", text)
+		}
+	}
+}

@@ -1,0 +1,129 @@
+package replay
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+)
+
+// Address is the part of a link after the #: a run, and how to show it.
+//
+//	#1eJx…                      a recording, see Recording.Link
+//	#s=first-election           a scenario of the library
+//	#1eJx…&t=1.84s&until=3s     show this moment first, and stop at that one
+//	#1eJx…&t=m3                 show the third marker first
+//	#1eJx…&view=ring,logs       show only these parts of the page
+//
+// Unknown parameters are ignored, because later versions may add some.
+type Address struct {
+	Code     string         // the code of a recording; "" for a scenario
+	Scenario string         // name of a scenario of the library; "" for a recording
+	At       consensus.Time // the moment that is shown first
+	HasAt    bool           // At is given; 0 is a valid time
+	Marker   int            // the marker that is shown first, from 1; 0: none
+	Until    consensus.Time // 0: not given
+	View     []string       // some of scenario.Views, each at most once; nil: not given
+}
+
+// ParseAddress reads an address, or a whole link. An error is an *Error.
+func ParseAddress(link string) (Address, error) {
+	if _, fragment, ok := strings.Cut(link, "#"); ok {
+		link = fragment
+	}
+	var address Address
+	link = strings.TrimSpace(link)
+	if len(link) > CodeMax {
+		// Keep the whole text as the code, so that ReadLink reports that it is too long.
+		return Address{Code: link}, nil
+	}
+	run, params, _ := strings.Cut(link, "&")
+	if name, isScenario := strings.CutPrefix(run, "s="); !isScenario {
+		address.Code = run
+	} else if isScenarioName(name) {
+		address.Scenario = name
+	}
+	if address.Code == "" && address.Scenario == "" {
+		return Address{}, &Error{Empty, ""}
+	}
+	const paramBytesMax = 1024 // the rest is ignored; each wrong parameter costs time
+	for param := range strings.SplitSeq(params[:min(len(params), paramBytesMax)], "&") {
+		key, value, _ := strings.Cut(param, "=")
+		address.setParameter(key, value)
+	}
+	return address, nil
+}
+
+// setParameter applies one parameter of a link. It ignores an unknown key and an invalid time.
+func (a *Address) setParameter(key, value string) {
+	switch key {
+	case "t": // a time or a marker; the last one counts
+		if t, ok := parseMoment(value); ok {
+			a.At, a.HasAt = t, true
+			a.Marker = 0
+		} else if n, ok := parseMarker(value); ok {
+			a.At, a.HasAt = 0, false
+			a.Marker = n
+		}
+	case "until":
+		if t, ok := parseMoment(value); ok {
+			a.Until = t
+		}
+	case "view":
+		a.View = parseView(value)
+	}
+}
+
+// String returns the address with its #.
+func (a Address) String() string {
+	s := "#" + a.Code
+	if a.Scenario != "" {
+		s = "#s=" + a.Scenario
+	}
+	if a.HasAt {
+		s += "&t=" + scenario.FormatSpan(a.At)
+	}
+	if a.Marker > 0 {
+		s += "&t=m" + strconv.Itoa(a.Marker)
+	}
+	if a.Until > 0 {
+		s += "&until=" + scenario.FormatSpan(a.Until)
+	}
+	if len(a.View) > 0 {
+		s += "&view=" + strings.Join(a.View, ",")
+	}
+	return s
+}
+
+// parseMoment reads a time, and reports whether it is valid and within the longest run.
+func parseMoment(s string) (consensus.Time, bool) {
+	t, err := scenario.ParseSpan(s)
+	return t, err == nil && t >= 0 && t <= scenario.RunMax
+}
+
+// parseMarker reads the number of a marker, such as "m3".
+func parseMarker(s string) (n int, ok bool) {
+	if len(s) < len("m1") || len(s) > len("m999") || s[0] != 'm' {
+		return 0, false
+	}
+	n, err := strconv.Atoi(s[1:])
+	return n, err == nil && n > 0
+}
+
+// parseView returns the known parts of the page in a list such as "ring,logs", in their order on the page.
+func parseView(s string) (views []string) {
+	named := strings.Split(s, ",")
+	for _, value := range scenario.Views {
+		if slices.Contains(named, value) {
+			views = append(views, value)
+		}
+	}
+	return views
+}
+
+// isScenarioName reports whether s has the form of a scenario name. The scenario need not exist.
+func isScenarioName(s string) bool {
+	return s != "" && len(s) <= scenario.NameMax && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
+}

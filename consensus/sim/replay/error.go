@@ -1,0 +1,45 @@
+package replay
+
+import "parley/internal/phrase"
+
+// Problem is the kind of an Error.
+type Problem uint8
+
+// The problems that a link or a recording can have.
+const (
+	Truncated Problem = iota + 1 // the end of the link is missing
+	Altered                      // some characters of the link have changed
+	TooLong
+	UnknownEncoding // the first character, the version of the encoding, is unknown
+	TooNew          // a later version of Parley made the recording
+	Malformed       // the checksum is right, but the content is invalid
+	Empty
+)
+
+// Error describes why a link or a recording cannot be read or written.
+type Error struct {
+	Problem Problem
+	Detail  string // the value that the message names, such as a length; may be empty
+}
+
+// Error returns the problem and its remedy in English, without a full stop.
+func (e *Error) Error() string { return phrase.English(e.Phrase()) }
+
+// Phrase returns the message in a form that can be translated; see package phrase.
+func (e *Error) Phrase() string {
+	switch e.Problem {
+	case Truncated:
+		return "the end of the link is missing: copy the whole link; some programs cut long lines"
+	case Altered:
+		return "the link is damaged: some of its characters have changed"
+	case TooLong:
+		return phrase.Format("the recording is too long for a link ({1}): send it as a file", e.Detail)
+	case UnknownEncoding:
+		return phrase.Format("the link begins with {1}: it is damaged, or it needs a later version of Parley", e.Detail)
+	case TooNew:
+		return phrase.Format("this recording needs a later version of Parley, with {1}", e.Detail)
+	case Empty:
+		return "the link has no recording"
+	}
+	return phrase.Format("the recording is malformed: {1}", e.Detail)
+}

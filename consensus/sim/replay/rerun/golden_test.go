@@ -1,0 +1,183 @@
+package rerun_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+)
+
+var update = flag.Bool("update", false, "write the golden recordings of the present epochs that are missing; it never changes one")
+
+const howToBump = `
+
+The same setup and the same actions give another run than they did, so old links would change. If that is
+not meant, it is a bug. If it is meant:
+  1. Keep the old behaviour. For an engine, copy its folder as it was to consensus/earlier, and add it to
+     registry.Earlier. The World keeps it in a branch on Config.Epochs.
+  2. Raise the epoch: Epoch in the engine's protocol.go, or sim.Epoch with a new row of defaults in
+     replay/epoch.go.
+  3. Run this test with -update, which adds recordings of the new epoch. The old ones go on being run.`
+
+// scripts returns the runs with golden recordings: every scenario of the library, and random runs
+// of each algorithm.
+func scripts() map[string]scenario.Script {
+	all := map[string]scenario.Script{}
+	for _, e := range scenarios.All() {
+		all[e.Name], _ = scenarios.Script(e.Name, catalog.Known())
+	}
+	for _, p := range catalog.Known().Protocols {
+		for seed := range uint64(4) {
+			all[p.Name+"-random-"+strconv.FormatUint(seed+1, 10)] = random(p, seed+1)
+		}
+	}
+	return all
+}
+
+// random returns a run with all kinds of actions.
+func random(p *consensus.Protocol, seed uint64) scenario.Script {
+	r := consensus.Rand(seed)
+	below := func(n int) int { return int(r.Below(int64(n))) }
+	s := scenario.Script{Title: "Random run " + strconv.FormatUint(seed, 10), Setup: scenario.Defaults(), Duration: 4 * consensus.Second}
+	s.Setup.Engine, s.Setup.Seed = p.Name, seed
+	s.Setup.Nodes, s.Setup.Clients = 3+2*below(2), 2
+	s.Setup.Dials[scenario.LossRate] = int64(below(3)) * 10_000
+	s.Setup.Dials[scenario.Copies] = int64(below(3)) * 10_000
+	s.Setup.Dials[scenario.Reorder] = int64(below(3)) * 10_000
+	s.Setup.Dials[scenario.TornTail] = int64(below(3)) * 300_000
+	s.Setup.Dials[scenario.Pace] = int64(below(3)) * 20_000
+	var rules []string
+	for _, rule := range p.Rules {
+		if rule.Switchable {
+			rules = append(rules, rule.ID)
+		}
+	}
+	node := func() consensus.NodeID { return consensus.NodeID(1 + below(s.Setup.Nodes)) }
+	message := uint32(1)
+	for at := consensus.Time(0); at < s.Duration-500*consensus.Millisecond; at += consensus.Time(below(200)) * consensus.Millisecond {
+		message += uint32(below(15))
+		a := scenario.Action{At: at}
+		switch kind := scenario.ActionKind(1 + below(int(scenario.SwitchOn))); kind {
+		case scenario.Crash, scenario.Restart, scenario.Timeout:
+			a.Kind, a.Node = kind, node()
+		case scenario.Cut:
+			a.Kind, a.Node = kind, node()
+			a.Peer = a.Node%consensus.NodeID(s.Setup.Nodes) + 1
+		case scenario.Heal:
+			a.Kind = kind
+		case scenario.Partition:
+			side := consensus.SetOf(node(), node())
+			a.Kind, a.Groups = kind, []consensus.NodeSet{side}
+		case scenario.Drop, scenario.Copy:
+			a.Kind, a.Message = kind, message
+		case scenario.Hold:
+			a.Kind, a.Message, a.Value = kind, message, int64(20*consensus.Millisecond)
+		case scenario.SetDial:
+			a.Kind, a.Dial, a.Value = kind, scenario.Latency, int64(5+below(20))*int64(consensus.Millisecond)
+		case scenario.SetClock:
+			a.Kind, a.Node, a.Value, a.Drift = kind, node(), int64(below(100))*int64(consensus.Millisecond), int32(below(2000)-1000)
+		case scenario.SetOption:
+			o := p.Options[below(len(p.Options))]
+			a.Kind, a.Text, a.Value = kind, o.Name, min(max(o.Default/2, o.Min), o.Max)
+		case scenario.SwitchOff, scenario.SwitchOn:
+			a.Kind, a.Text = kind, rules[below(len(rules))]
+		default:
+			a.Kind, a.Node, a.Text = scenario.Request, consensus.Client(1+below(2)), "set x "+strconv.Itoa(below(100))
+		}
+		s.Actions = append(s.Actions, a)
+	}
+	return s
+}
+
+// goldenFile returns the file with the recording of a run.
+func goldenFile(name string, e replay.Epochs) string {
+	return filepath.Join("testdata", "golden", name+"."+strconv.FormatUint(uint64(e.Engine), 10)+"."+strconv.FormatUint(uint64(e.World), 10)+".txt")
+}
+
+// Each algorithm has recordings of its present epochs. -update also records the scenarios of the library that have none.
+func TestThePresentEpochsAreRecorded(t *testing.T) {
+	for name, s := range scripts() {
+		c := config(t, &s)
+		file := goldenFile(name, c.Epochs())
+		switch _, err := os.Stat(file); {
+		case err == nil:
+		case *update:
+			r, err := rerun.Record(s, c, s.Duration, 0)
+			if err == nil {
+				err = os.WriteFile(file, []byte(r.Text()), 0o644)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		case strings.Contains(name, "-random-"):
+			t.Errorf("%v%s", err, howToBump)
+		}
+	}
+}
+
+// playsAsRecorded fails unless a recording gives the same run with the engine of its epoch.
+func playsAsRecorded(t *testing.T, name string, r replay.Recording) {
+	t.Helper()
+	if !catalog.PinEpochs(&r.Script.Setup, r.Epochs) {
+		t.Errorf("%s: the engine of %s is not kept%s", name, r.Epochs, howToBump)
+	} else if v := verify(t, &r); v.State != rerun.Equal {
+		t.Errorf("%s: %s%s", name, v.Sentence(), howToBump)
+	}
+}
+
+// Every golden recording of every epoch plays as it did. Its link has the same recording.
+func TestGoldenRecordings(t *testing.T) {
+	files, err := filepath.Glob("testdata/golden/*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("there are no golden recordings: %v", err)
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, recorded, err := replay.ReadText(string(text))
+		if err != nil || !recorded || r.Text() != string(text) {
+			t.Errorf("%s is no longer read as it was: %v", file, err)
+			continue
+		}
+		playsAsRecorded(t, file, r)
+		code, _ := r.Link()
+		linked, err := replay.ReadLink(code)
+		if want := r.TrimChecks(linked.KnownDigits); err != nil || linked.Text() != want.Text() {
+			t.Errorf("%s has changed in a link: %v", file, err)
+		}
+	}
+}
+
+// Links that earlier versions of Parley have written are still read, and play as they did.
+func TestGoldenLinks(t *testing.T) {
+	codes, err := os.ReadFile("testdata/links.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, code := range strings.Fields(string(codes)) {
+		r, err := replay.ReadLink(code)
+		if err != nil {
+			t.Fatalf("link %d: %v", i+1, err)
+		}
+		playsAsRecorded(t, "link "+strconv.Itoa(i+1), r)
+	}
+}
+
+// The present epoch of the World has a row of defaults.
+func TestTheEpochsFit(t *testing.T) {
+	if sim.Epoch != replay.WorldEpochs {
+		t.Errorf("the World has epoch %d; the last row of frozen defaults is of epoch %d", sim.Epoch, replay.WorldEpochs)
+	}
+}

@@ -1,0 +1,286 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/phrase"
+)
+
+// recordSetting records that the current line defines a setting. It returns an error if an earlier line has defined it.
+func (p *parser) recordSetting(setting string) error {
+	if earlier, ok := p.settingLines[setting]; ok {
+		return phrase.Errorf("{1} is already set in line {2}", setting, earlier.number)
+	}
+	p.settingLines[setting] = sourceLine{p.lineNumber, clip(p.lineText)}
+	return nil
+}
+
+// settingWords are the words with which a line of the setup can begin, apart from the names of dials.
+var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "seed", "option", "off", "stored", "log", "for"}
+
+// parseSetting reads the rest of a line that begins with one of settingWords.
+func (p *parser) parseSetting(word string, s *scanner) (err error) {
+	script, setup := &p.script, &p.script.Setup
+	var count uint64
+	switch word {
+	case "stored":
+		return p.parseStored(s)
+	case "log":
+		return p.collectLogLine(s)
+	case "title":
+		script.Title, err = parseText(s.takeRest(), word)
+		err = cmp.Or(err, checkTitle(script.Title))
+	case "engine":
+		err = setup.parseEngine(s)
+	case "machine":
+		setup.Machine = s.next()
+		err = checkName(setup.Machine, word)
+	case "nodes":
+		count, err = parseCount(s.next(), word, 1, consensus.NodesMax)
+		setup.Nodes = int(count)
+	case "clients":
+		count, err = parseCount(s.next(), word, 0, consensus.ClientsMax)
+		setup.Clients = int(count)
+	case "seed":
+		setup.Seed, err = parseCount(s.next(), word, 0, math.MaxUint64)
+	case "for":
+		if script.Duration, err = ParseSpan(s.next()); err == nil && script.Duration == 0 {
+			return errors.New("the time must be longer than 0s; leave the line out if it does not matter")
+		}
+		err = cmp.Or(err, checkTime(script.Duration))
+	case "option":
+		o := Option{Name: s.next()}
+		o.Value, err = parseOptionValue(s.next())
+		setup.Options = append(setup.Options, o)
+		return cmp.Or(checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
+	case "off":
+		rule := s.next()
+		setup.RulesOff = append(setup.RulesOff, rule)
+		return cmp.Or(checkName(rule, "rule"), s.expectEnd(), p.recordSetting("off "+rule))
+	}
+	return cmp.Or(p.recordSetting(word), err, s.expectEnd())
+}
+
+// parseEngine reads the rest of an "engine" line: the name, the file of an own engine, and optional epochs.
+func (s *Setup) parseEngine(line *scanner) (err error) {
+	s.Engine = line.next()
+	if s.Engine == OwnEngine {
+		s.File, err = parseFileDigest(line.next())
+	}
+	if err == nil && line.peek() == "epoch" {
+		s.EarlierEpochs, err = ParseEpochs(strings.Fields(line.takeRest()))
+	}
+	return cmp.Or(checkName(s.Engine, "engine"), err)
+}
+
+// parseStored reads a "stored" line, and appends its bytes to the disk of the node.
+func (p *parser) parseStored(s *scanner) error {
+	id, err := parseEndpoint(s.next())
+	if err != nil {
+		return err
+	}
+	if !id.IsNode() {
+		return errors.New("clients have no disk")
+	}
+	setup := &p.script.Setup
+	data, err := parseHex(s)
+	if err != nil {
+		return err
+	}
+	disk := append(setup.Disks[id], data...)
+	if len(disk) > DiskMax {
+		return phrase.Errorf("a disk has at most {1} bytes at the beginning", DiskMax)
+	}
+	setup.setDisk(id, disk)
+	p.settingLines["stored "+endpointName(id)] = sourceLine{p.lineNumber, clip(p.lineText)}
+	return nil
+}
+
+// parseHex reads one or more words of hexadecimal digits, up to the end of the line.
+func parseHex(s *scanner) (data []byte, err error) {
+	for {
+		digits := s.next()
+		if len(digits) == 0 || len(digits)%2 != 0 {
+			return nil, errors.New("write bytes as pairs of hexadecimal digits: stored n1 0a1b2c3d")
+		}
+		for i := 0; i < len(digits); i += 2 {
+			b, err := strconv.ParseUint(digits[i:i+2], 16, 8)
+			if err != nil {
+				return nil, phrase.Errorf("{1} is not a pair of hexadecimal digits", quote(digits[i:i+2]))
+			}
+			data = append(data, byte(b))
+		}
+		if s.rest == "" {
+			return data, nil
+		}
+	}
+}
+
+func (s *Setup) setDisk(id consensus.NodeID, disk []byte) {
+	if s.Disks == nil {
+		s.Disks = map[consensus.NodeID][]byte{}
+	}
+	s.Disks[id] = disk
+}
+
+// dialSetting returns the dial that a SetDial sets, with its node or link: "disk n3".
+func (a *Action) dialSetting() string { return a.formatField(FieldDial) + a.formatField(FieldLink) }
+
+// parseDials reads the rest of a line of dials. d is the first of them.
+func (p *parser) parseDials(d Dial, s *scanner) error {
+	for {
+		if err := p.parseOneDial(d, s); err != nil {
+			return err
+		}
+		if s.rest == "" {
+			return nil
+		}
+		word := s.next()
+		nextDial, ok := DialNamed(word)
+		if !ok {
+			return phrase.Errorf("there is no dial {1}; the dials are {2}", quote(word), dialNames())
+		}
+		d = nextDial
+	}
+}
+
+// parseOneDial reads what follows the name of a dial. A value for one node or link becomes an action at time 0.
+func (p *parser) parseOneDial(d Dial, s *scanner) error {
+	a := Action{Kind: SetDial, Dial: d}
+	if err := a.parseLink(s); err != nil {
+		return err
+	}
+	if err := a.parseField(FieldDialValue, s); err != nil {
+		return err
+	}
+	if err := p.recordSetting(a.dialSetting()); err != nil {
+		return err
+	}
+	if !a.AppliesEverywhere() {
+		return p.addAction(a)
+	}
+	p.script.Setup.Dials[d] = a.Value
+	return nil
+}
+
+// finishSetup does the checks that need the complete setup, and builds the disks of the log lines. Later calls do nothing.
+func (p *parser) finishSetup() error {
+	if p.setupDone {
+		return nil
+	}
+	p.setupDone = true
+	if err := p.validateSetup(); err != nil {
+		return err
+	}
+	if len(p.logLines) > 0 && (p.catalog == nil || p.catalog.EncodeDisk == nil) {
+		return p.errorAtSetting("log "+endpointName(p.logLines[0].node),
+			"a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
+	}
+	if p.catalog == nil {
+		return nil
+	}
+	if err := p.checkAgainstCatalog(); err != nil {
+		return err
+	}
+	return p.buildDisks()
+}
+
+// validateSetup does the checks that need no catalog. The only actions so far are the dials of single nodes and links.
+func (p *parser) validateSetup() error {
+	setup := &p.script.Setup
+	for id := consensus.NodeID(setup.Nodes + 1); id <= consensus.NodesMax; id++ {
+		if len(setup.Disks[id]) > 0 {
+			return p.errorAtSetting("stored "+endpointName(id), existingNodesText(setup.Nodes))
+		}
+	}
+	if err := setup.Validate(); err != nil {
+		return &Error{Why: phrase.Of(err)}
+	}
+	for _, a := range p.script.Actions {
+		if err := a.Validate(setup); err != nil {
+			return p.errorAtSetting(a.dialSetting(), phrase.Of(err))
+		}
+	}
+	return nil
+}
+
+// checkAgainstCatalog checks the setup against the algorithms and state machines of the program.
+func (p *parser) checkAgainstCatalog() error {
+	if err := cmp.Or(p.resolveProtocol(), p.checkMachine()); err != nil {
+		return err
+	}
+	setup := &p.script.Setup
+	for _, o := range setup.Options {
+		if err := checkProtocolOption(p.protocol, o.Name, o.Value); err != nil {
+			return p.errorAtSetting("option "+o.Name, phrase.Of(err))
+		}
+	}
+	for _, r := range setup.RulesOff {
+		if err := checkSwitchableRule(p.protocol, r); err != nil {
+			return p.errorAtSetting("off "+r, phrase.Of(err))
+		}
+	}
+	return nil
+}
+
+func (p *parser) buildDisks() error {
+	for _, l := range p.logLines {
+		if err := p.buildDisk(l); err != nil {
+			return p.errorAtSetting("log "+endpointName(l.node), phrase.Of(err))
+		}
+	}
+	return nil
+}
+
+// resolveProtocol sets p.protocol to the algorithm of the setup. If there is none, the error lists the available ones.
+func (p *parser) resolveProtocol() error {
+	setup := &p.script.Setup
+	names := ""
+	for _, protocol := range p.catalog.Protocols {
+		names += " " + protocol.Name
+		if protocol.Name == setup.Engine {
+			p.protocol = protocol
+		}
+	}
+	for _, protocol := range p.catalog.EarlierProtocols {
+		if protocol.Name == setup.Engine && protocol.Epoch == setup.EarlierEpochs.Engine {
+			p.protocol = protocol
+		}
+	}
+	if setup.Engine == OwnEngine {
+		p.protocol = p.catalog.OwnProtocol
+	}
+	if p.protocol == nil {
+		return p.errorAtSetting("engine", phrase.Format("there is no engine {1}; the engines are{2}", quote(setup.Engine), names))
+	}
+	return nil
+}
+
+// checkMachine returns an error if the program does not have the state machine, or if the setup needs a service that
+// this machine does not use.
+func (p *parser) checkMachine() error {
+	setup := &p.script.Setup
+	names := ""
+	for _, m := range p.catalog.Machines {
+		if m.Name != setup.Machine {
+			names += " " + m.Name
+			continue
+		}
+		if setup.Dials[Service] != ServiceNone && m.Service.Name == "" {
+			return p.errorAtSetting("service", phrase.Format("clients of the machine {1} write to no service", setup.Machine))
+		}
+		return nil
+	}
+	return p.errorAtSetting("machine", phrase.Format("there is no machine {1}; the machines are{2}", quote(setup.Machine), names))
+}
+
+// errorAtSetting returns an error that points to the line that defined a setting, such as "nodes".
+func (p *parser) errorAtSetting(setting, why string) error {
+	source := p.settingLines[setting]
+	return &Error{Line: source.number, Text: source.text, Why: why}
+}

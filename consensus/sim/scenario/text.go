@@ -1,0 +1,254 @@
+package scenario
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/phrase"
+)
+
+// Script is a whole scenario: a Setup, the actions, the captions, and how long to watch. docs/scripts.md
+// describes its text form, which `parley help script` prints.
+//
+// A script gives the initial disk of a node either as hexadecimal "stored" lines or as a readable "log" line. A Script
+// keeps only the bytes. Converting a log line needs the engine, so only ParseFor and StringFor handle log lines.
+type Script struct {
+	Title    string
+	Setup    Setup
+	Duration consensus.Duration // 0: not given
+	Actions  []Action           // in the order of time
+	Markers  []Marker           // in the order of time
+}
+
+// CutAfter removes the actions and markers after a time.
+func (s *Script) CutAfter(end consensus.Time) {
+	for n := len(s.Actions); n > 0 && s.Actions[n-1].At > end; n-- {
+		s.Actions = s.Actions[:n-1]
+	}
+	for n := len(s.Markers); n > 0 && s.Markers[n-1].At > end; n-- {
+		s.Markers = s.Markers[:n-1]
+	}
+}
+
+// End returns the time until which the script runs: Duration, or its last action or marker if that is later.
+// Without a Duration, it runs for DurationDefault, and at least until a second after its last line.
+func (s *Script) End() consensus.Time {
+	var lastTime consensus.Time
+	if n := len(s.Actions); n > 0 {
+		lastTime = s.Actions[n-1].At
+	}
+	if n := len(s.Markers); n > 0 {
+		lastTime = max(lastTime, s.Markers[n-1].At)
+	}
+	if s.Duration == 0 {
+		return min(max(DurationDefault, lastTime+consensus.Second), RunMax)
+	}
+	return max(s.Duration, lastTime)
+}
+
+// DurationDefault is how long a script runs if it has no "for" line.
+const DurationDefault = 10 * consensus.Second
+
+// Error describes what is wrong in a script, and what to write instead.
+type Error struct {
+	Line int    // from 1; 0 if the error belongs to no line of a script
+	Text string // the line, shortened; empty if the error belongs to no line
+	Why  string // a phrase without a full stop
+}
+
+// Error returns, for example, `line 4: "at 1s crash n9": there are 5 nodes, n1 to n5`.
+func (e *Error) Error() string { return phrase.English(e.Phrase()) }
+
+// Phrase returns the message in a form that can be translated.
+func (e *Error) Phrase() string {
+	switch {
+	case e.Line > 0 && e.Text != "":
+		return phrase.Format("line {1}: {2}: {3}", e.Line, quote(e.Text), e.Why)
+	case e.Line > 0:
+		return phrase.Format("line {1}: {2}", e.Line, e.Why)
+	case e.Text != "":
+		return phrase.Format("{1}: {2}", quote(e.Text), e.Why)
+	}
+	return e.Why
+}
+
+// Parse reads a script. An error is an *Error.
+func Parse(text string) (Script, error) { return parse(text, nil) }
+
+// Catalog lists the algorithms and state machines that a program has.
+type Catalog struct {
+	Protocols        []*consensus.Protocol
+	EarlierProtocols []*consensus.Protocol // the algorithms as they were in earlier epochs
+	OwnProtocol      *consensus.Protocol   // the description that all own engines share; may be nil
+	Machines         []*consensus.MachineInfo
+	// EncodeDisk encodes the disk that a log line describes. If it is nil, log lines are refused. DecodeDisk is its
+	// inverse, for StringFor.
+	EncodeDisk func(engine string, d consensus.Disk) ([]byte, error)
+	DecodeDisk func(engine string, disk []byte) consensus.Disk
+}
+
+// ParseFor reads a script like Parse. It also returns an error if the script uses an engine,
+// machine, option, rule or timer that does not exist.
+func ParseFor(text string, catalog Catalog) (Script, error) { return parse(text, &catalog) }
+
+func parse(text string, catalog *Catalog) (Script, error) {
+	if len(text) > TextMax {
+		return Script{}, &Error{Why: phrase.Format("the script has {1} bytes, at most {2} are allowed", len(text), TextMax)}
+	}
+	p := parser{script: Script{Setup: Defaults()}, catalog: catalog, settingLines: map[string]sourceLine{}}
+	for line := range strings.Lines(TrimByteOrderMark(text)) {
+		p.lineNumber++
+		line = trimLine(line)
+		if line == "" || line[0] == '#' {
+			continue
+		}
+		if err := p.parseLine(line); err != nil {
+			if e, ok := err.(*Error); ok { // the error already names its line
+				return Script{}, e
+			}
+			return Script{}, &Error{Line: p.lineNumber, Text: clip(line), Why: phrase.Of(err)}
+		}
+	}
+	if err := p.finishSetup(); err != nil {
+		return Script{}, err
+	}
+	if n := len(p.script.String()); n > TextMax {
+		return Script{}, &Error{Why: phrase.Format(
+			"the script is too long: in its canonical form it has {1} bytes, at most {2} are allowed", n, TextMax)}
+	}
+	return p.script, nil
+}
+
+// TrimByteOrderMark removes the mark that some editors put at the beginning of a file.
+func TrimByteOrderMark(text string) string { return strings.TrimPrefix(text, "\ufeff") }
+
+// parser reads a script line by line.
+type parser struct {
+	script        Script
+	lineNumber    int // of the current line, from 1
+	lineText      string
+	setupDone     bool
+	lastTime      consensus.Time        // the time of the last action or marker
+	settingLines  map[string]sourceLine // by setting: "nodes", "option heartbeat"
+	logLines      []logLine
+	lastAddedNode int                 // the highest node that an Add has created; 0: none
+	catalog       *Catalog            // nil: any names are allowed
+	protocol      *consensus.Protocol // the algorithm of the setup; nil before the setup is complete, or without a catalog
+}
+
+// sourceLine is a line of the script. The parser keeps it so that an error that is found later can point to it.
+type sourceLine struct {
+	number int
+	text   string
+}
+
+// parseLine reads a line that is neither empty nor a comment.
+func (p *parser) parseLine(line string) error {
+	p.lineText = line
+	s := scanner{rest: line}
+	word := s.next()
+	if word == "at" {
+		return p.parseTimedLine(line)
+	}
+	isSetting := slices.Contains(settingWords, word)
+	dial, isDial := DialNamed(word)
+	switch {
+	case isSetting && p.setupDone:
+		return errors.New("write settings before the first action; only options, rules and dials can change later, for example: at 1s off raft.vote-once")
+	case isSetting:
+		return p.parseSetting(word, &s)
+	case isDial && p.setupDone:
+		return phrase.Errorf("write settings before the first action; to change a dial during the run, add a time: at 1s {1}",
+			clip(line))
+	case isDial:
+		return p.parseDials(dial, &s)
+	case actionNamed(word) != 0 || word == "mark":
+		return phrase.Errorf("an action needs a time: at 1s {1}", clip(line))
+	}
+	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})",
+		quote(word), strings.Join(settingWords, ", "), dialNames())
+}
+
+// parseTimedLine reads an action or a marker. The first such line ends the setup.
+func (p *parser) parseTimedLine(line string) error {
+	if err := p.finishSetup(); err != nil {
+		return err
+	}
+	m, isMarker, err := parseMarker(line)
+	switch {
+	case err != nil:
+		return err
+	case isMarker:
+		return p.addMarker(m)
+	}
+	return p.parseAndAddAction(line)
+}
+
+// parseAndAddAction reads an action line. The action may name nodes that earlier actions have added.
+func (p *parser) parseAndAddAction(line string) error {
+	grownSetup := p.script.Setup
+	grownSetup.Nodes = max(grownSetup.Nodes, p.lastAddedNode)
+	a, err := parseAction(line, &grownSetup)
+	if err != nil {
+		return err
+	}
+	if a.Kind == Add {
+		p.lastAddedNode = max(p.lastAddedNode, int(a.Node))
+	}
+	if p.protocol != nil {
+		if err := a.ValidateFor(p.protocol); err != nil {
+			return err
+		}
+	}
+	return p.addAction(a)
+}
+
+// addAction adds an action, unless there are too many.
+func (p *parser) addAction(a Action) error {
+	if len(p.script.Actions) == ActionsMax {
+		return phrase.Errorf("a script has at most {1} actions", ActionsMax)
+	}
+	p.script.Actions = append(p.script.Actions, a)
+	return p.advanceTime(a.At)
+}
+
+// addMarker adds a marker, unless there are too many.
+func (p *parser) addMarker(m Marker) error {
+	if len(p.script.Markers) == MarkersMax {
+		return phrase.Errorf("a script has at most {1} markers", MarkersMax)
+	}
+	p.script.Markers = append(p.script.Markers, m)
+	return p.advanceTime(m.At)
+}
+
+// advanceTime records the time of the current line. It returns an error if the line above has a later time.
+func (p *parser) advanceTime(t consensus.Time) error {
+	if t < p.lastTime {
+		return phrase.Errorf("the line above is later, at {1}; put lines in the order of time", FormatSpan(p.lastTime))
+	}
+	p.lastTime = t
+	return nil
+}
+
+// defaultEngine is the engine of a script that names none.
+const defaultEngine = "raft"
+
+// AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For an own engine, the
+// result also has the digest of its file, in the form that OwnAlgorithm returns.
+func AlgorithmOf(text string) string {
+	for line := range strings.Lines(TrimByteOrderMark(text)) {
+		s := scanner{rest: trimLine(line)}
+		switch s.next() {
+		case "engine":
+			if engine := s.next(); engine != OwnEngine {
+				return engine
+			}
+			return OwnEngine + " " + s.next()
+		case "at":
+			return defaultEngine
+		}
+	}
+	return defaultEngine
+}

@@ -1,0 +1,330 @@
+package trace
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"parley/consensus"
+	"parley/internal/phrase"
+)
+
+// Printer writes events as lines of text, for terminals, transcripts and tests. The zero value
+// writes numbers instead of names.
+type Printer struct {
+	Protocol *consensus.Protocol
+	Texts    []string
+	// Command returns the command of a client's request, or "" if it is not known. Without a command, a line has the
+	// number of the request. The function may be nil.
+	Command func(client consensus.NodeID, seq uint32) string
+	// Dial returns the name and value of a dial: "loss", "20%". The function may be nil.
+	Dial func(dial uint8, value int64) (name, text string)
+}
+
+// Print returns one event as a line without a newline. p may be nil.
+func Print(e *Event, p *consensus.Protocol, texts []string) string {
+	return string((&Printer{Protocol: p, Texts: texts}).Append(nil, e))
+}
+
+// Append adds one event as a line without a newline: the time in seconds, where it happened, the
+// kind, and what happened.
+//
+//	0.150234567s  N2    rule          raft.election-timeout: N2 heard no leader …
+func (p Printer) Append(b []byte, e *Event) []byte {
+	if p.Protocol == nil {
+		p.Protocol = new(consensus.Protocol)
+	}
+	nodeName := "-"
+	if e.Node != consensus.None {
+		nodeName = e.Node.String()
+	}
+	const nodeColumn, kindColumn, detailsColumn = 14, 20, 34
+	line := padRight(formatSeconds(e.T), nodeColumn) + nodeName
+	line = padRight(line, kindColumn) + e.Kind.String()
+	line = padRight(line, detailsColumn) + strings.TrimLeft(p.describe(e), " ")
+	return append(b, strings.TrimRight(line, " ")...)
+}
+
+// describe returns the last column of a line: the details of the event.
+func (p *Printer) describe(e *Event) string {
+	switch e.Kind {
+	case Send, Deliver, Loss, Duplicate, Delay, Lie:
+		return p.describeMessage(e) + describeDelivery(e)
+	case TimerSet:
+		return p.timerName(e.Sub) + ": expires " + formatWideSeconds(e.A, e.B) +
+			", after " + consensus.Duration(Wide(e.C, e.D)).String()
+	case TimerCancel, TimerFire:
+		return p.timerName(e.Sub)
+	case Write:
+		return itoa(e.A) + " bytes, durable " + formatWideSeconds(e.B, e.C)
+	case Sync:
+		return itoa(e.A) + " bytes"
+	case WriteLost:
+		return itoa(e.A) + " bytes, of which " + itoa(e.B) + " survived"
+	case Invoke, Retry, Answer, Refuse, GiveUp:
+		// An Invoke shows both the number and the command, because the sentences of rules name a request by its
+		// number. The other kinds show the command alone, if it is known.
+		if command := p.commandText(e.Node, e.B); command != "" && e.Kind != Invoke {
+			return strconv.Quote(command) + p.describeRequest(e)
+		}
+		return "request " + itoa(e.B) + p.describeRequest(e)
+	case Served:
+		return p.requestText(e.Peer, e.B) + ": " + p.text(e.D) +
+			textIf(e.Sub == ServedStale, ", without exclusion") + textIf(e.Sub == ServedRefused, ", refused")
+	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused,
+		Pause, Wake, Wipe, Added, Removed, Operate, Liar:
+		return p.describeAction(e) + textIf(e.ID != 0, " (action "+itoa(e.ID)+")")
+	case Remark:
+		return p.text(e.D)
+	case Rule:
+		if sentence := e.Sentence(p.Protocol); sentence != "" {
+			return p.ruleName(e.Rule) + ": " + sentence
+		}
+		return p.ruleName(e.Rule) + " outcome " + itoa(e.Sub)
+	case Violation:
+		if int(e.Sub) < len(p.Protocol.Invariants) {
+			return p.Protocol.Invariants[e.Sub].ID + ": " + e.Sentence(p.Protocol)
+		}
+		return "invariant " + itoa(e.Sub)
+	}
+	return p.describeNote(e)
+}
+
+// describeDelivery returns the other end of a message, and when it arrives or why it was lost.
+func describeDelivery(e *Event) string {
+	to, from := " to "+e.Peer.String(), " from "+e.Peer.String()
+	switch e.Kind {
+	case Send:
+		return to + ", " + itoa(e.C) + " bytes, arrives " + formatWideSeconds(e.A, e.B) +
+			textIf(e.Rule != 0, ", a lie: "+consensus.Lie(e.Rule).String())
+	case Loss:
+		return from + ": " + Cause(e.Rule).Description()
+	case Duplicate:
+		return to + ", a copy of #" + itoa(e.A) + ", arrives " + formatWideSeconds(e.B, e.C)
+	case Lie:
+		return to + ", the opposite of what the rules say"
+	case Delay:
+		return to + ", now arrives " + formatWideSeconds(e.A, e.B)
+	}
+	return from
+}
+
+// describeNote returns the new value of the engine's variable that has changed.
+func (p *Printer) describeNote(e *Event) string {
+	index := cmp.Or(p.Protocol.IndexWord, "index") + " " + itoa(e.A)
+	switch e.Kind {
+	case Role:
+		if int(e.Sub) < len(p.Protocol.Roles) {
+			return p.Protocol.Roles[e.Sub].Name
+		}
+		return itoa(e.Sub)
+	case Term:
+		return p.Protocol.TermText(e.Term) + textIf(e.A != 0, ", "+index)
+	case Vote:
+		return e.Peer.String() + " in " + p.termText(e.Term)
+	case Tally:
+		return nodeList(e.NodeSet())
+	case Leader:
+		return e.Peer.String()
+	case Entry, Apply:
+		return index + ", " + p.termText(e.Term) + ", " + p.describeEntry(e) +
+			textIf(e.Sub == ApplyRepeated && e.Kind == Apply, ", repeated") +
+			textIf(e.Sub == EntryLearned && e.Kind == Entry, ", learned")
+	case Truncate:
+		return "from " + index
+	case Commit, Compact:
+		return "up to " + index
+	case Chosen:
+		return index
+	case Members:
+		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
+		return setName + " " + cmp.Or(nodeList(e.NodeSet()), "none")
+	case Progress:
+		return e.Peer.String() + " next " + itoa(e.A) + ", match " + itoa(e.B)
+	}
+	return ""
+}
+
+// describeEntry returns the contents of the entry in an Entry or Apply event.
+func (p *Printer) describeEntry(e *Event) string {
+	switch {
+	case e.Peer != consensus.None:
+		return p.requestText(e.Peer, e.B)
+	case e.B == consensus.SeqRed:
+		return consensus.Red
+	case e.B == consensus.SeqNoOp:
+		return "no-op"
+	}
+	return textIf(e.B == consensus.SeqJoint, "joint ") + "configuration"
+}
+
+// commandText returns the command of a request, or "" if it is not known.
+func (p *Printer) commandText(client consensus.NodeID, seq uint32) string {
+	if p.Command == nil {
+		return ""
+	}
+	return p.Command(client, seq)
+}
+
+// requestText returns a client with its command, "C1: set x 1", or else with the number of its request.
+func (p *Printer) requestText(client consensus.NodeID, seq uint32) string {
+	if command := p.commandText(client, seq); command != "" {
+		return client.String() + ": " + quoteIfUnprintable(command)
+	}
+	return client.String() + " request " + itoa(seq)
+}
+
+// describeRequest returns the details of an event of a client's request.
+func (p *Printer) describeRequest(e *Event) string {
+	switch e.Kind {
+	case Retry:
+		return " to " + e.Peer.String() + ", attempt " + itoa(e.A+1)
+	case Answer:
+		return " by " + e.Peer.String() + ": " + p.text(e.D)
+	case Refuse:
+		return " by " + e.Peer.String() + ": " + consensus.Status(e.Sub).String() +
+			textIf(e.A != 0, ", try "+consensus.NodeID(e.A).String())
+	case GiveUp:
+		return " after " + itoa(e.A) + " attempt" + textIf(e.A != 1, "s")
+	}
+	return ": " + p.text(e.D)
+}
+
+// describeAction returns the details of a fault, a repair or a changed setting.
+func (p *Printer) describeAction(e *Event) string {
+	value := Wide(e.A, e.B)
+	switch e.Kind {
+	case Boot:
+		if e.Sub == 0 {
+			return "for the first time"
+		}
+		return "from " + itoa(e.A) + " bytes on disk"
+	case Crash:
+		return textIf(e.Sub == CrashTrapped, "by an error of its engine: "+p.text(e.D))
+	case Liar:
+		return consensus.Lie(e.Sub).String() + textIf(e.NodeSet().Len() > 0, " to "+nodeList(e.NodeSet()))
+	case Cut, Heal:
+		return "link to " + e.Peer.String()
+	case Partition:
+		if e.NodeSet().Len() == 0 {
+			return "ends"
+		}
+		return "group " + itoa(int64(e.Sub)+1) + ": " + nodeList(e.NodeSet())
+	case Clock:
+		return "offset " + consensus.Duration(value).String() + ", drift " + itoa(int32(e.C)) + "ppm"
+	case Dial:
+		name, text := "dial "+itoa(e.Sub), itoa(value)
+		if p.Dial != nil {
+			name, text = p.Dial(e.Sub, value)
+		}
+		return name + textIf(e.Peer != consensus.None, " "+e.Node.String()+" > "+e.Peer.String()) + " " + text
+	case Option:
+		return p.describeOption(e.Sub, value)
+	case Switch:
+		return p.ruleName(e.Rule) + textIf(e.Sub == SwitchedOff, " off") + textIf(e.Sub != SwitchedOff, " on")
+	case Refused, Operate:
+		return p.text(e.D)
+	case Pause:
+		return "until " + formatWideSeconds(e.A, e.B)
+	}
+	return ""
+}
+
+// describeMessage returns the send number, the kind and the term of a message.
+func (p *Printer) describeMessage(e *Event) string {
+	sign := textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-")
+	return "#" + itoa(e.ID) + " " + p.messageName(e.Sub) + sign + textIf(e.Term != 0, " "+p.termText(e.Term))
+}
+
+func (p *Printer) messageName(kind uint8) string {
+	name := "kind " + itoa(kind)
+	clientMessages := []consensus.MessageInfo{
+		{Kind: consensus.KindRequest, Name: "Request"},
+		{Kind: consensus.KindReply, Name: "Reply"},
+	}
+	for _, m := range append(clientMessages, p.Protocol.Messages...) {
+		if uint8(m.Kind) == kind {
+			name = m.Name
+		}
+	}
+	return name
+}
+
+func (p *Printer) describeOption(i uint8, value int64) string {
+	if int(i) >= len(p.Protocol.Options) {
+		return "option " + itoa(i) + " " + itoa(value)
+	}
+	o := &p.Protocol.Options[i]
+	if o.Unit == "ms" {
+		return o.Name + " " + consensus.Duration(value).String()
+	}
+	return o.Name + " " + itoa(value)
+}
+
+func (p *Printer) timerName(i uint8) string {
+	if int(i) < len(p.Protocol.Timers) {
+		return p.Protocol.Timers[i].Name
+	}
+	return "timer " + itoa(i)
+}
+
+func (p *Printer) ruleName(id consensus.RuleNumber) string {
+	if id >= 1 && int(id) <= len(p.Protocol.Rules) {
+		return p.Protocol.Rules[id-1].ID
+	}
+	return "rule " + itoa(id)
+}
+
+// termText returns a term with the protocol's word for it: "term 7", "ballot 2.N3".
+func (p *Printer) termText(t consensus.Term) string {
+	return cmp.Or(p.Protocol.TermWord, "term") + " " + p.Protocol.TermText(t)
+}
+
+// text returns a text of the trace.
+func (p *Printer) text(i uint32) string {
+	if uint64(i) >= uint64(len(p.Texts)) {
+		return "text " + itoa(i)
+	}
+	return quoteIfUnprintable(phrase.English(p.Texts[i]))
+}
+
+// quoteIfUnprintable quotes a text that cannot be printed on one line.
+func quoteIfUnprintable(s string) string {
+	if !utf8.ValidString(s) || strings.ContainsFunc(s, unicode.IsControl) || strings.ContainsAny(s, "\u2028\u2029") {
+		return strconv.Quote(s)
+	}
+	return s
+}
+
+// textIf returns the text if the condition is true, otherwise "".
+func textIf(condition bool, text string) string {
+	if condition {
+		return text
+	}
+	return ""
+}
+
+func itoa[T ~uint8 | ~uint16 | ~uint32 | ~int32 | ~int64](n T) string {
+	return strconv.FormatInt(int64(n), 10)
+}
+
+// nodeList returns the names of nodes with spaces between them, or "" for an empty set.
+func nodeList(s consensus.NodeSet) string {
+	return textIf(s.Len() > 0, strings.ReplaceAll(s.String(), ",", ""))
+}
+
+// formatWideSeconds formats a time that an event holds in two halves.
+func formatWideSeconds(lo, hi uint32) string { return formatSeconds(consensus.Time(Wide(lo, hi))) }
+
+// formatSeconds returns a time with nine decimals, so that times are aligned.
+func formatSeconds(t consensus.Time) string {
+	nanos, second := consensus.Magnitude(int64(t)), uint64(consensus.Second)
+	decimals := strconv.FormatUint(nanos%second, 10)
+	decimals = strings.Repeat("0", 9-len(decimals)) + decimals
+	return textIf(t < 0, "-") + strconv.FormatUint(nanos/second, 10) + "." + decimals + "s"
+}
+
+// padRight adds spaces up to a width, and at least one.
+func padRight(s string, width int) string { return s + strings.Repeat(" ", max(1, width-len(s))) }

@@ -1,0 +1,40 @@
+package archtest
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// SECURITY.md names tests for each promise. They must exist, in the packages that it names.
+func TestPromisesHaveTests(t *testing.T) {
+	text, err := os.ReadFile("../../SECURITY.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(text), "\n| Promise | Test |\n|---|---|\n")
+	table, _, _ := strings.Cut(section, "\n\n")
+	mention := regexp.MustCompile("((?:`\\w+`,? )+)in (?:`([a-z/]+)`|the conformance suite)")
+	for _, promise := range strings.Split(table, "\n") {
+		mentions := mention.FindAllStringSubmatch(promise, -1)
+		if mentions == nil {
+			t.Errorf("no test is named in %q", promise)
+		}
+		for _, m := range mentions {
+			files, _ := filepath.Glob(filepath.Join("../..", cmp.Or(m[2], "server/relay/conformance"), "*.go"))
+			source := ""
+			for _, file := range files {
+				b, _ := os.ReadFile(file)
+				source += string(b)
+			}
+			for _, name := range strings.Fields(strings.NewReplacer("`", "", ",", "").Replace(m[1])) {
+				if !strings.Contains(source, "\nfunc "+name+"(") {
+					t.Errorf("SECURITY.md names %s, which is not in %q", name, m[2])
+				}
+			}
+		}
+	}
+}

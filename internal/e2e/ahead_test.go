@@ -1,0 +1,162 @@
+package e2e
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// without returns a server like s that holds back all programs with a prefix until they are released.
+func without(t *testing.T, programs string, s *Server) (held *Server, asked <-chan struct{}, release func()) {
+	t.Helper()
+	to, err := url.Parse(s.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wanted, released := make(chan struct{}, 1), make(chan struct{})
+	proxy := httputil.NewSingleHostReverseProxy(to)
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/assets/"+programs) {
+			wanted <- struct{}{}
+			<-released
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	release = sync.OnceFunc(func() { close(released) })
+	t.Cleanup(func() {
+		release()
+		front.Close()
+	})
+	return &Server{URL: front.URL}, wanted, release
+}
+
+// While the engine is held back, the first run plays, steps and jumps. Actions are applied when the engine has loaded.
+func TestFirstRunNeedsNoEngine(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "engine.", Serve(t))
+	p := New(t, s)
+	p.Go("/")
+	p.Wait(drawn)
+	<-asked
+	p.WaitFor(leads)
+	const at = `Number(document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow"))`
+	p.Click("#play")
+	led := Eval[float64](p, at)
+	p.Click("#step-back")
+	p.Wait(fmt.Sprint(at, " < ", led))
+	p.Click(ByTest("timeline")) // its middle is before the election
+	p.Wait(`document.querySelector(` + quote(leads) + `) === null`)
+	p.Click("#live")
+	p.WaitFor(leads)
+	p.Click(`[data-act="crash-leader"]`)
+	p.WaitText(".notices", "still loading")
+	if Eval[bool](p, `document.querySelector('[data-role="down"]') !== null`) {
+		t.Error("a node is down without an engine")
+	}
+	release()
+	p.WaitFor(`[data-role="down"]`)
+	p.Wait(`!document.querySelector(".notices").textContent.includes("still loading")`)
+}
+
+// While the page's program is held back, the first run plays, pauses and jumps. The program continues from there, and
+// handles the buttons that were pressed.
+func TestPageWithoutItsProgram(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "ui.", Serve(t))
+	p := New(t, s)
+	p.Go("/")
+	<-asked
+	const now, at = `document.querySelector(".now").textContent`, `Number(document.querySelector("#timeline input").value)`
+	p.WaitFor("#ring .live")
+	begun := Eval[float64](p, at)
+	p.Wait(fmt.Sprint(at, " > 5 + ", begun)) // the run moves
+	p.Click("#play")
+	p.WaitFor("#play.i-play")
+	paused := Eval[float64](p, at)
+	p.Click("#step-back")
+	p.Wait(fmt.Sprint(at, " < ", paused))
+	p.Click("#timeline input") // its middle is before the picture begins
+	p.Wait(fmt.Sprint(at, " <= ", begun))
+	first := Eval[float64](p, at)
+	p.Click("#step-on")
+	p.Wait(fmt.Sprint(at, " > ", first))
+	p.Click(`[data-act="new"]`)
+	p.WaitFor(`[data-act="new"][aria-busy]`)
+	left := Eval[string](p, now)
+	const places = `Object.fromEntries([...document.querySelectorAll(".page button")].filter(b => b.checkVisibility() && (b.id || b.dataset.act)).map(b => {
+		const {x, y, width, height} = b.getBoundingClientRect();
+		return [b.id || b.dataset.act, [x, y, width, height].map(Math.round).join()];
+	}))`
+	before := Eval[map[string]string](p, places)
+	release()
+	p.Wait(drawn)
+	p.WaitFor(`[data-act="new"][aria-expanded="true"]`)
+	if got := Eval[string](p, now); got != left {
+		t.Errorf("the page goes on at %s, and the visitor was at %s", got, left)
+	}
+	after := Eval[map[string]string](p, places)
+	for name, at := range before {
+		if after[name] != at {
+			t.Errorf("the button %s stood at %s, and the program moves it to %s", name, at, after[name])
+		}
+	}
+	p.WaitFor("#play.i-play")
+	p.Press(" ")
+	p.WaitFor("#play.i-pause")
+}
+
+func TestADroppedFileWaitsForTheProgram(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "ui.", Serve(t))
+	p := New(t, s)
+	p.Go("/")
+	<-asked
+	p.drop("web/static/root/traces/etcd.txt")
+	release()
+	p.WaitText("#trace-checks", "Election Safety holds")
+	p.WaitText("#live", "End")
+}
+
+// TestTheRingStaysInPlace compares where the nodes stand in the first picture and in the ring that replaces it.
+func TestTheRingStaysInPlace(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "ui.", Serve(t))
+	p := New(t, s)
+	p.Go("/")
+	<-asked
+	p.WaitFor("#ring .live")
+	// box goes through the middles of the outer nodes. In the picture, the first ten lines end there.
+	const box = `(() => {
+		const all = (selector) => [...document.querySelectorAll(selector)].map((e) => e.getBoundingClientRect());
+		const points = [
+			...all("#ring .static line").slice(0, 10).flatMap((r) => [[r.left, r.top], [r.right, r.bottom]]),
+			...all("#ring [data-role] > circle:first-of-type").map((r) => [r.x + r.width / 2, r.y + r.height / 2]),
+		];
+		return [Math.min, Math.max].flatMap((edge) => [0, 1].map((axis) => edge(...points.map((p) => p[axis]))));
+	})()`
+	sizes := [][2]int{{1440, 900}, {1366, 650}, {1920, 1080}, {390, 664}}
+	var before [][]float64
+	for _, size := range sizes {
+		p.Size(size[0], size[1])
+		before = append(before, Eval[[]float64](p, box))
+	}
+	release()
+	p.Wait(drawn)
+	for i, size := range sizes {
+		p.Size(size[0], size[1])
+		p.Wait(allDrawn)
+		after := Eval[[]float64](p, box)
+		for edge := range after {
+			if math.Abs(after[edge]-before[i][edge]) > 3 {
+				t.Errorf("at %v the ring moves from %.0f to %.0f", size, before[i], after)
+				break
+			}
+		}
+	}
+}

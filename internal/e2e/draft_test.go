@@ -1,0 +1,69 @@
+package e2e
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+// TestAuthor makes a figure of a run by hand, puts it into an article on another site, which a phone shows,
+// and plays it to the end.
+func TestAuthor(t *testing.T) {
+	t.Parallel()
+	p := sendable(t)
+	p.Click("#draft")
+	p.WaitFor("#draft-preview iframe.ready")
+	p.Type("#draft-title", "Twice\t")
+	p.Click(`[data-do="part logs"]`)
+	p.Click(`[data-do="suggest"]`)
+	p.WaitFor("#draft-caption-2")
+	const first = "This leader will not last."
+	p.Click("#draft-caption-0")
+	Eval[bool](p, `(document.getElementById("draft-caption-0").select(), true)`)
+	p.Type("#draft-caption-0", first)
+
+	// The caption is in what is copied, though the field was left by the click.
+	Eval[bool](p, `(navigator.clipboard.write = async (items) => { window.copied = await (await items[0].getType("text/plain")).text(); }, true)`)
+	p.Click(`[data-page="copy draft-snippet"]`)
+	p.Wait(`window.copied !== undefined`)
+	snippet := Eval[string](p, `copied`)
+	if !strings.Contains(snippet, `<parley-play id="twice" src="`+p.Server.URL+`/s/`) || strings.Contains(snippet, " t=") {
+		t.Fatalf("the article gets\n%s", snippet)
+	}
+	p.Click(`[data-page="copy draft-links"]`)
+	p.Wait(`copied.startsWith("<a ")`)
+	links := Eval[string](p, `copied`)
+
+	// The figure is also a file that needs no server.
+	Eval[bool](p, `(parley.outside.save = async (name, type, file) => { window.saved = [name, type, file]; }, true)`)
+	p.Click(`[data-page="save"]`)
+	p.Wait(`window.saved?.[0].endsWith(".html") && saved[1] === "text/html" && saved[2].startsWith("<!doctype html>") && saved[2].includes("<title>Twice")`)
+	p.Wait(`document.querySelector("#draft-saved")?.value.includes("href='" + saved[0] + "'")`)
+
+	// The preview shows the figure as readers get it.
+	p.Wait(`document.querySelector("#draft-preview iframe.ready").contentDocument.querySelector("#name").textContent === "Twice"`)
+
+	// When the editor is closed, the page has the run with its captions.
+	p.Press(kb.Escape)
+	p.Wait(`document.querySelector(".draft") === null`)
+	p.WaitFor(tick)
+
+	q := New(t, p.Server)
+	q.Expect("inline style") // that article allows none; embed.js gives the figure its height
+	q.Expect("style-src-attr")
+	q.Size(320, 640)
+	q.visit(elsewhere(t, p.Server, snippet+links))
+	q.Wait(`document.getElementById("twice")?.shadowRoot && document.querySelector("parley-play img").naturalWidth > 0`)
+	Eval[bool](q, `(() => {`+hearFigures+`; return true })()`)
+	q.Click(`[data-parley-goto="twice#m1"]`)
+	told := heard("twice", "marker")
+	q.Wait(told + `.at(-1)?.caption === ` + quote(first))
+	// The figure begins at its first marker and plays, so it may tell of a marker again after the jump.
+	last := strconv.Itoa(strings.Count(links, "\n"))
+	q.Wait(told + `.at(-1).marker === ` + last + ` || (document.getElementById("twice").send({type: "play"}), false)`)
+	if heard := Eval[string](q, `String(new Set(`+told+`.map(m => m.marker)).size)`); heard != last {
+		t.Errorf("the figure has told of %s of its %s markers", heard, last)
+	}
+}

@@ -1,0 +1,32 @@
+package e2e
+
+import "testing"
+
+// TestExperiments repeats a figure of a paper in workers, changes an experiment, and opens one of its runs.
+func TestExperiments(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/experiments/flexible-cost")
+	p.Wait(`!performance.getEntriesByType("resource").some((r) => r.name.includes(".wasm"))`)
+	p.Wait(`window.finished = document.querySelector(".tables").textContent`)
+	p.Click(`.controls [data-action="run"]`)
+	p.WaitText(`[data-part="count"]`, "400 / 400")
+	p.Wait(`document.querySelector(".tables").textContent === finished`) // js/wasm has computed what was stored natively
+
+	p.Wait(`document.querySelector("textarea[data-part]").value = "seeds 1000000\nmeasure leaderless from 1s\nuntil elected\nat 1s crash leader"`)
+	p.Click(`.controls [data-action="run"]`)
+	p.WaitText(`[data-part="count"]`, "/ 1000000")
+	p.Click(`[data-action="pause"]`)
+	p.WaitFor(`[data-state="paused"]`)
+	p.Wait(`window.open = (address) => { window.opened = address }`)
+	p.Wait(`document.querySelector("[data-same]").hash === location.hash`)
+	// The picture may still be replaced, so the script finds a point and clicks it in one step.
+	p.Wait(`(() => {
+		const point = document.querySelector("circle[data-run]"), {x, y} = point?.getBoundingClientRect() ?? {};
+		for (const type of ["pointerdown", "click"]) {
+			point?.dispatchEvent(new PointerEvent(type, {bubbles: true, pointerType: "mouse", clientX: x, clientY: y}));
+		}
+		return window.opened && (location.href = opened);
+	})()`)
+	p.WaitText("#origin", "Same as recorded")
+	p.WaitText("#headline", "No leader")
+}

@@ -1,0 +1,88 @@
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"parley/consensus/catalog"
+	"parley/content/scenarios"
+	"parley/server/picture/poster"
+)
+
+// surfaces are where the parts of a figure are shown.
+var surfaces = map[string]string{
+	"ring": "#ring", "logs": "#logs", "diagram": "#diagram", "feed": "#feed", "inspector": "#panel", "pseudocode": "#panel .code",
+}
+
+// TestFiguresAreComplete shows figures in the height that an article reserves for them: at every width, all
+// parts and the longest caption can be seen.
+func TestFiguresAreComplete(t *testing.T) {
+	t.Parallel()
+	const name = "raft-figure-8"
+	script, _ := scenarios.Script(name, catalog.Known())
+	longest := 0
+	for i, m := range script.Markers {
+		if len(m.Caption) > len(script.Markers[longest].Caption) {
+			longest = i
+		}
+	}
+	s := Serve(t)
+	p := New(t, s)
+	for _, view := range []string{"ring", "ring,logs", "diagram,feed", "ring,logs,diagram,feed,inspector,pseudocode"} {
+		p.Go(fmt.Sprintf("/embed?s=%s&view=%s&t=m1", name, view))
+		p.Wait(ready)
+		for range longest {
+			p.Press(kb.PageDown)
+		}
+		p.Wait(`document.getElementById("caption").textContent === ` + quote(script.Markers[longest].Caption))
+		for _, width := range []int{280, 320, 480, 559, 560, 640, 900} {
+			p.Size(width, poster.FigureHeight(&script, view, false, width))
+			p.Wait(`innerWidth === ` + fmt.Sprint(width))
+			for _, part := range append([]string{"caption"}, strings.Split(view, ",")...) {
+				selector, least := surfaces[part], 100
+				if part == "caption" {
+					selector, least = "#caption", 20
+				}
+				p.Wait(fmt.Sprintf(`(() => {
+					const e = document.querySelector(%q), box = e.getBoundingClientRect(), time = document.querySelector(".time").getBoundingClientRect();
+					return %t || box.height >= %d && box.top >= 28 && box.bottom <= time.top + 1 && (e.id !== "caption" || e.scrollHeight <= e.clientHeight);
+				})()`, selector, part == "pseudocode", least))
+			}
+		}
+	}
+}
+
+// TestFigureFollowsItsPage switches the theme of an article while a figure runs, and prints it.
+func TestFigureFollowsItsPage(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/example.html")
+	p.Wait(`customElements.get("parley-play") && document.getElementById("election").shadowRoot`)
+	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
+	Eval[bool](p, `(`+startButton("election")+`.click(), true)`)
+	p.Wait(heard("election", "ready") + `.length === 1`)
+	ground := inFigure("election", `getComputedStyle(root.body).backgroundColor`)
+	light := Eval[string](p, ground)
+	Eval[bool](p, `(document.documentElement.style.colorScheme = "dark", true)`)
+	p.Wait(ground + ` !== ` + quote(light))
+	Eval[bool](p, `(document.documentElement.style.colorScheme = "light", true)`)
+	p.Wait(ground + ` === ` + quote(light))
+	Eval[bool](p, `(document.getElementById("election").setAttribute("theme", "dark"), true)`)
+	p.Wait(ground + ` !== ` + quote(light))
+
+	p.do("print", chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		_, err := cdp.Call(ctx, tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: "print"})
+		return err
+	}))
+	p.Wait(`(() => {
+		const figure = document.getElementById("election"), image = figure.querySelector("img");
+		const hidden = [...figure.shadowRoot.querySelectorAll("iframe, button")].every(e => getComputedStyle(e).display === "none");
+		return hidden && image.checkVisibility() && image.offsetHeight === figure.offsetHeight && getComputedStyle(image).colorScheme === "light";
+	})()`)
+}

@@ -1,0 +1,84 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/emulation"
+)
+
+// preferLanguage sets the languages of the browser, as in the header Accept-Language.
+func (p *Page) preferLanguage(tags string) {
+	p.t.Helper()
+	agent := Eval[string](p, `navigator.userAgent`)
+	p.do("prefer "+tags, command(emulation.SetUserAgentOverride, emulation.SetUserAgentOverrideParams{UserAgent: agent, AcceptLanguage: tags}))
+}
+
+// TestOtherLanguage opens each kind of page that has an address for each language, with a browser that prefers the
+// other one. Such a page leaves while its head is read, so the rest of its script runs in a document without a body.
+// That must write no error to the console.
+func TestOtherLanguage(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	follow := func(language, from, to string) {
+		t.Helper()
+		p.preferLanguage(language)
+		p.Go(from)
+		p.Wait(`location.pathname === ` + quote(to) + ` && document.querySelector("h1")`)
+	}
+	for _, paths := range []struct{ english, chinese string }{
+		{"/learn", "/learn/zh"},
+		{"/why", "/why/zh"},
+		{"/why/stale-read", "/why/zh/stale-read"},
+		{"/experiments", "/experiments/zh"},
+		{"/experiments/flexible-cost", "/experiments/zh/flexible-cost"},
+		{"/papers", "/papers/zh"},
+	} {
+		follow("zh", paths.english, paths.chinese)
+		follow("en", paths.chinese, paths.english)
+	}
+	follow("zh", "/example.html", "/example.zh.html")
+	follow("zh", "/why#read-index", "/why/zh/stale-read") // a link from the playground
+}
+
+// TestLanguage opens the page with a Chinese browser and chooses English in the menu. Each time the page
+// downloads the texts of one language only, and remembers the choice.
+func TestLanguage(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.preferLanguage("zh-CN,zh")
+	holds := func(language, button string) {
+		t.Helper()
+		p.Wait(`document.documentElement?.lang === ` + quote(language) + ` && document.documentElement.dataset.ready === "yes" &&
+			document.querySelector("[data-act=request]").textContent === ` + quote(button) + ` && document.getElementById("language").value === ` + quote(language))
+		loaded := Eval[[]string](p, `performance.getEntriesByType("resource").map(r => r.name.split("/").at(-1)).filter(name => /^[a-z]{2}\.[0-9a-f]+\.txt$/.test(name))`)
+		if len(loaded) != 1 || !strings.HasPrefix(loaded[0], language+".") {
+			t.Errorf("the page in %q has loaded the texts %q", language, loaded)
+		}
+	}
+	p.Go("/")
+	holds("zh", "发送请求")
+	if unsaid := Eval[string](p, `document.body.innerText.match(/‹.*?›/)?.[0] || ""`); unsaid != "" {
+		t.Errorf("the page lacks the text %s", unsaid)
+	}
+	if page := Eval[string](p, `fetch("/nothing", {headers: {Accept: "text/html"}}).then(response => response.text())`); !strings.Contains(page, `<html lang="zh">`) || !strings.Contains(page, "找不到") {
+		t.Errorf("the server answers a Chinese browser with %s", page)
+	}
+	p.Expect("404")
+
+	// A lesson speaks Chinese before its program runs, and a phone has the menu, too.
+	p.Size(390, 664)
+	p.Go("/learn/leader-crash")
+	p.Wait(`document.querySelector(".card h2")?.checkVisibility() === false && document.querySelector("#card-on").innerText === "继续"`)
+	if says := Eval[string](p, `document.getElementById("app").innerText`); !strings.Contains(says, "N3 是领导者") || strings.Contains(says, "Continue") || strings.Contains(says, "heartbeat") {
+		t.Errorf("the lesson says %q", says)
+	}
+	if !Eval[bool](p, `document.querySelector(".language").checkVisibility() && document.getElementById("language").value === "zh" && !document.documentElement.dataset.ready`) {
+		t.Error("the lesson has no menu with its language")
+	}
+	p.Go("/")
+	Eval[bool](p, `(document.getElementById("language").value = "en", document.getElementById("language").dispatchEvent(new Event("change", {bubbles: true})))`)
+	holds("en", "Send a request")
+	p.Go("/")
+	holds("en", "Send a request")
+}

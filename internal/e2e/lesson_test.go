@@ -1,0 +1,102 @@
+package e2e
+
+import (
+	"testing"
+
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp/kb"
+)
+
+// still waits until the run of a lesson has arrived at a step that says something.
+func (p *Page) still(says string) {
+	p.t.Helper()
+	p.Wait(`document.querySelector("#app")?.dataset.phase === "running" && document.querySelector("#card-text")?.dataset.moving === "false"`)
+	p.WaitText("#card", says)
+}
+
+// begin touches the page of a lesson, which starts its program.
+func (p *Page) begin() {
+	p.t.Helper()
+	p.WaitFor("#card-on")
+	p.ClickAt(5, 300)
+}
+
+// TestLessons takes a lesson with the mouse, one with the keyboard, and solves a challenge with a finger.
+func TestLessons(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/learn")
+	p.Click(`[data-lesson="leader-election"]`)
+	p.Click("#card-on") // begins the program, too
+	p.still("Each node waits for a leader")
+	p.Click("#card-on")
+	p.Click(`[data-key="n1"]`) // is wrong
+	p.WaitFor(`[data-key="n1"][data-state="wrong"] .because`)
+	p.WaitFor(`[data-key="n3"][data-state="right"]`)
+	p.Click("#card-on")
+	p.Click(`[data-key="yes"]`)
+	p.WaitFor(`[data-key="yes"][data-state="right"] .because`)
+	p.Click("#card-on")
+	p.Click(`[data-key="three"]`)
+	p.WaitFor(`[data-key="three"][data-state="right"]`)
+	p.Click("#card-on")
+	p.still("heartbeat")
+	p.Click("#card-on")
+	p.Click(`[data-act="crash-leader"]`)
+	p.WaitFor(".done")
+	p.Click("#card-on")
+	p.still("What you know now")
+	p.Go("/learn")
+	p.WaitText(`[data-lesson="leader-election"] .state`, "Done")
+
+	// The keys are those of a presenter's remote.
+	p.Go("/learn/leader-crash/1")
+	p.begin()
+	p.still("N3 is the leader")
+	p.Press(kb.PageDown)
+	p.still("A value is safe")
+	p.Press(kb.PageDown)
+	p.still("N3 has crashed")
+	p.Press(kb.PageUp)
+	p.still("A value is safe")
+	p.Wait(`location.pathname === "/learn/leader-crash/2"`)
+	p.Click("#explore")
+	p.WaitFor("#play")
+	p.Back()
+	p.still("A value is safe")
+
+	p.Size(390, 664)
+	p.fingers()
+	p.Go("/learn/stop")
+	p.begin()
+	p.still("Stop the cluster")
+	for _, node := range []string{"node-1", "node-2", "node-3"} {
+		p.WaitFor(ByTest(node)) // the page is ready before it has painted
+		p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(ByTest(node)+" circle"))
+		p.touch(input.DispatchTouchEventTypeTouchEnd)
+		p.Click(`#pop [data-act="crash"]`)
+		p.Wait(`document.querySelector("#pop") === null`)
+	}
+	p.Click(`[data-act="request"]`)
+	p.WaitText(".done", "Solved with 4 actions")
+	p.Size(390, 520) // the text no longer fits
+	p.Wait(`document.querySelector(".card .ways").getBoundingClientRect().bottom <= innerHeight`)
+	p.Size(664, 360) // sideways, the text and the cluster are both in sight
+	p.Wait(`[".card .text", ".rings"].map(s => document.querySelector(s).getBoundingClientRect())
+		.every(box => box.top >= 0 && box.height > 100 && box.bottom <= innerHeight)`)
+}
+
+// TestAChallengeKeepsItsAnswer: nothing invites the reader to go on before they have tried, also while the page loads.
+func TestAChallengeKeepsItsAnswer(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "ui.", Serve(t))
+	p := New(t, s)
+	p.Size(390, 664)
+	p.Go("/learn/stop")
+	<-asked // without a touch
+	p.WaitFor(".card h2")
+	if Eval[bool](p, `document.querySelector("#card-on").checkVisibility()`) {
+		t.Error("the reader can go on before the task is there")
+	}
+	release()
+	p.WaitText("#card-on", "Skip this task")
+}

@@ -1,0 +1,23 @@
+package e2e
+
+import "testing"
+
+// TestWhy searches a question, predicts wrongly, waits for the run's answer, and takes the run apart. A link from the
+// playground then leads to the page about its option.
+func TestWhy(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/why")
+	p.Type("#search", "split brain")
+	p.Wait(`document.querySelectorAll(".groups li:not([hidden])").length === 1`)
+	p.Click(".groups li:not([hidden]) a")
+	p.WaitText("h1", "Two leaders at once")
+	p.Click(".choice:not(.right) label")
+	p.WaitFor(".answer[open]")
+	p.Wait(`document.querySelector(".choice.right p").checkVisibility()`)
+	p.Wait(`document.querySelector(".apart").hash.endsWith("&t=510000000ns")`)
+	p.Click(".apart")
+	p.WaitText("#headline", "N3")
+
+	p.Go("/why#read-index")
+	p.WaitText("h1", "Is a read from the leader current?")
+}

@@ -1,0 +1,90 @@
+package frame
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+)
+
+// The frames of package judge, which tests an engine for mistakes. Their texts are encoded by package phrase.
+type (
+	// Examine is one task of the judge.
+	Examine struct {
+		Engine               string // a script with the engine, its options and the rules that are off
+		Script               string // for ShortenRun: the Script of a Fault
+		Task                 ExamineTask
+		TrialIndex, RunIndex uint32 // for TryRun; both count from 0
+		Effort               uint32 // multiplies the number of runs; at least 1
+	}
+	// Examined answers Examine.
+	Examined struct {
+		Trials     []Trial // for ListTrials
+		MissReason string  // why the run did not reach the situation of its trial; "": it did
+		Fault      Fault
+	}
+)
+
+// ExamineTask is the kind of work that an Examine asks for.
+type ExamineTask uint8
+
+// The tasks of the judge.
+const (
+	ListTrials ExamineTask = iota
+	TryRun                 // execute one run of a trial
+	ShortenRun             // shrink the run of a Fault, and explain it
+)
+
+// Trial is a group of runs that test an engine in one kind of situation.
+type Trial struct {
+	ID, Name, Description string
+	RunCount              uint32
+	SkipReason            string // why the trial has no runs; "" if it has some
+}
+
+// Fault is a run in which an engine does something wrong. The zero value is no fault.
+type Fault struct {
+	Key    string // equal for faults that seem to have the same cause
+	Kind   string // the ID of an invariant, or of another kind of fault
+	Title  string
+	Script string
+	Size   uint32 // grows with the events and actions of the run; a smaller run is easier to understand
+
+	// The following fields are set only after ShortenRun.
+	Story  []StoryLine // the last line describes the violation
+	Output string      // what the engine printed when it panicked, and where that was
+	Advice string      // the usual cause of such a fault
+}
+
+// Unexplained is the Key of a violated invariant whose cause is unknown.
+const Unexplained = "unexplained"
+
+// StoryLine is a sentence about a moment of a run.
+type StoryLine struct {
+	At        consensus.Time
+	Text      string
+	Important bool // the line shows the mistake or the violation
+
+	// The values for the placeholders in Text, if it describes an invariant; see consensus.SentenceValues.
+	Node, Peer consensus.NodeID
+	Term       consensus.Term
+	A, B       uint32
+}
+
+// Sentence returns the translated line, with its placeholders filled in.
+func (l *StoryLine) Sentence(translate func(string) string) string {
+	values := consensus.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B}
+	return consensus.FillSentence(translate(l.Text), values)
+}
+
+// MarkedScript returns the script of the run, with a marker for each important line of the story. The first marker is
+// the moment to show. The error is that of scenario.Parse.
+func (f *Fault) MarkedScript(translate func(string) string) (scenario.Script, error) {
+	script, err := scenario.Parse(f.Script)
+	script.Title = translate(f.Title)
+	for _, line := range f.Story {
+		marker := scenario.Marker{At: line.At, Caption: line.Sentence(translate)}
+		if line.Important && marker.Validate() == nil {
+			script.Markers = append(script.Markers, marker)
+		}
+	}
+	return script, err
+}

@@ -1,0 +1,341 @@
+// Package frame is the protocol between a program that runs a World and one that shows it: commands
+// in one direction, events in the other. The page uses it with the engine in the Web Worker, and in
+// a live room the relay uses it with every tab. A frame is one encoded message.
+//
+// An own engine is an engine that a user has written (package plugin). A phrase is a text that can be translated
+// (package phrase).
+//
+// # Where to look
+//
+//	frame.go     the frames of a run in a worker
+//	action.go    the frame for an action
+//	examine.go   the frames of the judge
+//	source.go    the frame that describes a trace from a file
+//	room.go      the frames of live rooms
+//	question.go  the questions that a room asks
+//	rights.go    which actions a member may do
+//	shortcode.go the short code of a room
+//	codec.go     the encoding; bounds.go has what Decode checks
+//	list.go      files of frames
+//
+// # Encoding
+//
+//	byte 0     Version
+//	byte 1     type: its position in the list in codec.go
+//	bytes 2-5  request number, little-endian: chosen for each command and repeated in its
+//	           answers; 0 in frames that answer nothing
+//	rest       the fields of the type, as wire.Coder.Value encodes them
+//
+// So a new field needs no encoding code. It does need a new Version, because a page that was loaded yesterday may
+// talk to the relay of today. Decode does not know the run: the receiver has to check, for example, that
+// the node of an action exists.
+//
+// # Conversation
+//
+// The worker begins with one Ready. The answers to commands are:
+//
+//	Open              Opened, Events (the first ones), Head
+//	OpenLink          Linked, then as for Open
+//	Advance           any number of Events, then one Head
+//	ActLine           Acted, Events, Head
+//	Inspect           Detail
+//	GetLink           Link
+//	GetLibrary        Library
+//	Verify            Verdict
+//	CheckAnswers      AnswersChecked
+//	MeasureFailover   Failover
+//	TryVariants       VariantsTried
+//	Hunt              Hunted
+//	Explore           Explored
+//	Examine           Examined
+//	LoadFile          LoadFile
+//	GetRun            Link
+//
+// Each command can also be answered by Refused, with the reason. Failed can come at
+// any time and is the last frame of a worker.
+//
+// OpenLink opens a link or the text of a recording. The worker then runs the recording a second
+// time, in pieces, to compare it with the digests in the link: send Verify again as long as the
+// Verdict is Checking.
+//
+// Join enters a live room, whose World runs at the relay. The answers are ConnStatus whenever the
+// connection changes, Wanted if the room needs another engine, or Joined and Room and then the
+// frames of Open. After that, the relay sends Events and Head as time goes on, Room after each
+// change of the room, and Did for each action, before the events that follow from it. A room has no
+// Advance and no Verify. An ActLine happens when it arrives, whatever its At, and is
+// answered by Acted or Refused. Conduct and Load are answered by Room or Refused. After Load, the
+// frames of Open begin again. The relay sends Questions after each change of them. Choose is answered by
+// Questions or Refused.
+package frame
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+)
+
+// Version is the version of the protocol. Decode refuses all others.
+const Version = 30
+
+// Bounds of a frame.
+const (
+	// SizeMax is the largest size of a frame in bytes.
+	SizeMax = 4 << 20
+	// EventsMax is the largest number of events, and of texts, in one Events frame.
+	EventsMax = 16_384
+	// TextMax is the largest size of the text of an action in bytes.
+	TextMax = 16 << 10
+	// RecordingMax is the largest size of a recording as text in bytes, and of a link.
+	RecordingMax = 2 << 20
+)
+
+// Frame is one of the commands and answers of this package.
+type Frame any
+
+// Commands.
+type (
+	// Open starts the run that Script describes (package scenario's text form).
+	Open struct{ Script string }
+	// Advance runs the World up to the virtual time Until, but for at most EventLimit events.
+	Advance struct {
+		Until      consensus.Time
+		EventLimit uint32
+	}
+	// Inspect asks for all fields of a node or of a message in flight (one of them is set), after
+	// the first AfterEvents events.
+	Inspect struct {
+		AfterEvents uint32
+		Node        consensus.NodeID
+		MessageID   uint32
+	}
+	// OpenLink starts the run of a link, or of the text of a recording.
+	OpenLink struct{ Link string }
+	// Verify continues the comparison of the opened run with the digests in its link, for about
+	// EventLimit events.
+	Verify struct{ EventLimit uint32 }
+	// GetLink asks for a link to the run up to a moment, with this title and these markers.
+	GetLink struct {
+		Until   consensus.Time
+		Title   string
+		Markers []scenario.Marker
+	}
+	// CheckAnswers asks whether a single machine could have given the answers that clients got. ClientEvents has the events
+	// since the last CheckAnswers. If FromStart is set, it has those from the beginning of the run.
+	CheckAnswers struct {
+		Machine      string
+		FromStart    bool
+		ClientEvents []ClientEvent
+	}
+	// MeasureFailover asks how long clients wait when the node that serves them crashes. The worker measures that in a
+	// separate run with the setup of Script. The open run does not change.
+	MeasureFailover struct{ Script string }
+	// TryVariants runs several variants of algorithms under the same fault, in runs of their own.
+	TryVariants struct {
+		Fault scenario.PartialFault
+		Seed  uint64
+	}
+	// Explore visits states of a small cluster with this setup, for some hundredths of a second. With an empty
+	// Script, it continues the last search.
+	Explore struct{ Script string }
+	// Hunt looks for a run with the setup of Script that violates an invariant. If FindStalls is set, it looks for a run
+	// without progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
+	// search. The runs have Byzantine nodes or wiped disks if Script has them.
+	Hunt struct {
+		Script     string
+		FindStalls bool
+	}
+	// GetLibrary asks for the scenarios that come with Parley.
+	GetLibrary struct{}
+)
+
+// Answers.
+type (
+	// Ready reports that the worker has started. Build names its algorithms with their epochs, the default first:
+	// "parley raft/1 synod/1". Machines are its state machines.
+	Ready struct {
+		Build              string
+		ByzantineAlgorithm string
+		Machines           []consensus.MachineInfo
+	}
+	// Opened begins a run. It has the descriptions of the algorithm and the machine, and the script
+	// in its canonical form. The other fields repeat the contents of the script, except for its actions.
+	Opened struct {
+		Protocol consensus.Protocol
+		Machine  consensus.MachineInfo
+		Script   string
+		Title    string
+		Setup    scenario.Setup
+		Duration consensus.Duration // 0: not given
+		Markers  []scenario.Marker
+	}
+	// Events has the events First, First+1, … of the trace, and the texts FirstText, … that they
+	// refer to. After a fork, First is smaller than before: drop the old events from there on.
+	Events struct {
+		First     uint32
+		Events    EventList
+		FirstText uint32
+		Texts     []string
+	}
+	// Head reports how far the World has run.
+	Head struct {
+		Time       consensus.Time
+		EventCount uint32
+		Digest     uint64
+		State      HeadState
+		HaltReason string // a phrase, set if an engine has ended the run; State is then Full
+	}
+	// Acted reports that an action is now part of the recording. Line is the action as a line of a script.
+	// Forked is set if later events or actions were dropped.
+	Acted struct {
+		Line   string
+		Forked bool
+	}
+	// Refused explains why a command was not carried out, in a sentence.
+	Refused struct {
+		Why string
+		// Script is set if an Open or OpenLink failed only because the file of an own engine is missing. For a
+		// recording, Until is then its end.
+		Script string
+		Until  consensus.Time
+	}
+	// LoadFile asks the worker to compile the file of an own engine, which it got from the page. The worker
+	// answers with a LoadFile too.
+	LoadFile struct{ Digest uint64 }
+	// Detail answers Inspect.
+	Detail struct {
+		AfterEvents uint32
+		Node        consensus.NodeID
+		MessageID   uint32
+		Fields      []consensus.Field
+	}
+	// Failed reports that the worker has ended because of a bug. The page writes the details to the browser's console.
+	Failed struct{ Why, Stack string }
+	// Wanted names the engine that a room needs, if the tab does not have it.
+	Wanted struct {
+		Engine                  string
+		EngineEpoch, WorldEpoch uint32
+	}
+	// Linked describes the link whose run is opened next.
+	Linked struct {
+		IsRecording bool           // it is a recording, which Verify can check; otherwise a scenario
+		OtherEpoch  bool           // this program does not have the epochs of the recording, so the run may differ
+		End         consensus.Time // end of the recording, or how long to watch the scenario
+		At          consensus.Time // the moment to show first
+		HasAt       bool
+		Until       consensus.Time // where to stop; 0: not given
+		View        []string       // the parts of the page to show; empty: not given
+	}
+	// Verdict answers Verify. It reports whether the run is still the same as when it was recorded.
+	Verdict struct {
+		State      VerdictState
+		Action     uint32         // if Differs: the first action with another digest, from 1; 0: after the last action
+		At         consensus.Time // if Differs: the time of that action; otherwise the time compared so far
+		SameUntil  consensus.Time // up to this time, the run is the same
+		EventCount uint32         // number of events in the comparison
+	}
+	// AnswersChecked answers CheckAnswers with all anomalies so far. If GaveUp is set, there were too many possible
+	// states, and some answers were not checked.
+	AnswersChecked struct {
+		Anomalies []Anomaly
+		GaveUp    bool
+	}
+	// Failover answers MeasureFailover. Its durations count from the crash, and -1 means that this did not happen.
+	Failover struct {
+		Script        string // the run
+		CrashAt       consensus.Time
+		UntilElection consensus.Duration // until another node started an election or became leader
+		UntilLeader   consensus.Duration // until another node became leader
+		UntilRequest  consensus.Duration // until a client sent its request to the node that then answered
+		UntilAnswer   consensus.Duration // until that client had the answer
+	}
+	// VariantsTried answers TryVariants. At is when the fault begins.
+	VariantsTried struct {
+		At   consensus.Time
+		Runs []VariantRun
+	}
+	// Explored answers Explore.
+	Explored struct {
+		StateCount uint32         // the states that were visited
+		Depth      uint32         // the largest number of events on the way to a visited state
+		Done       bool           // the search has ended
+		Exhausted  bool           // every reachable state was visited
+		Script     string         // a shortest run that violates an invariant; "": none was found
+		MoveCount  uint32         // the moves in that run
+		At         consensus.Time // when that run ends
+	}
+	// Hunted answers Hunt.
+	Hunted struct {
+		RunCount, EventCount uint64         // number of runs that were tried, and of their events
+		RulePairCount        uint64         // number of pairs of rules that followed each other on a node
+		Done                 bool           // the search has ended
+		Script               string         // the shortest run in which something goes wrong; "": none was found yet
+		BrokenInvariant      uint8          // the invariant that this run violates, from 1; 0: none
+		StallReason          string         // why this run makes no progress
+		At                   consensus.Time // when this run goes wrong
+		ActionCount          uint32         // number of actions in this run
+	}
+	// Link is a recording, as the code of a link and as text. Unless FitsInLink is set, the page offers the text
+	// as a file. Code is empty if it is too long even to be stored behind a short link.
+	Link struct {
+		Code       string
+		FitsInLink bool
+		Text       string
+	}
+	// Library lists the scenarios. The address of a scenario is #s=Name.
+	Library struct{ Entries []LibraryEntry }
+)
+
+// ClientEvent is an event in the life of a command: trace.Invoke, Answer or GiveUp of a client, or Invoke and Apply
+// of consensus.Clock. trace.Refuse ends a command that certainly never happens.
+type ClientEvent struct {
+	Kind       trace.Kind
+	Client     consensus.NodeID
+	Seq        uint32 // the number of the command
+	EventIndex uint32 // the position of the event in the trace
+	Text       string // the command or its answer
+}
+
+// Anomaly is an answer that no single machine could give. Contradicted has the acknowledged commands that it contradicts.
+// If Lost is set, the answer ignores these commands. Otherwise the answer is stale: it shows the state before them.
+type Anomaly struct {
+	AnswerEvent  uint32
+	Contradicted []uint32
+	Lost         bool
+}
+
+// VariantRun is the run of one variant of an algorithm under a fault.
+type VariantRun struct {
+	Script        string
+	Options       []string           // the labels of the options that are on
+	StillServes   bool               // clients got answers in the last third of the run
+	Outage        consensus.Duration // the longest time without an answer
+	LeaderChanges uint32             // how often a node became the leader after the fault
+}
+
+// LibraryEntry is a scenario that comes with Parley.
+type LibraryEntry struct{ Name, Engine, Machine, Title, Summary string }
+
+// VerdictState is the result of running a recording again.
+type VerdictState uint8
+
+// The results.
+const (
+	Checking VerdictState = iota // the same so far
+	Equal                        // the same, event by event
+	Differs                      // the runs differ from some moment on
+	Stopped                      // the recording has more events than this program runs
+)
+
+// HeadState shows whether a run can continue.
+type HeadState uint8
+
+// The states of a run.
+const (
+	Running  HeadState = iota // more will happen
+	Idle                      // nothing more happens without an action
+	Full                      // the run has reached its bound of events or time
+	TooLarge                  // the run is full because its messages, disks and texts are too large
+)
+
+// IsFull reports whether the run has reached one of its bounds.
+func (s HeadState) IsFull() bool { return s >= Full }

@@ -1,0 +1,149 @@
+// Package hosting is the protocol between the World of a live room, which runs at a relay, and the
+// tabs that run its nodes. It uses the same WebSocket as package frame. The relay sends a tab one
+// input for one node (Work). The engine in the tab takes a step, and the tab answers with the
+// effects: messages, timers, answers to clients (Done). The World applies them:
+//
+//	World.NextWork -> Work -> tab: Engine.Step -> Done -> World.Complete -> events to everybody
+//
+// The relay takes the same step with a copy of the engine, and compares the effects. If they differ, it uses those of
+// the copy and takes the node from the tab. So a wrong answer of a tab cannot change the run.
+//
+// The World gets the effects in the order in which it created the work, and each action has a
+// virtual time. So the recording of a room gives the same digest when it runs in a single tab.
+//
+// hosting.go has the types of frames, codec.go their encoding, and effects.go the encoding of effects. Package tab is
+// the tab's side.
+//
+// # Encoding
+//
+// A frame has the Version in byte 0 and the type in byte 1. The body has the encoding of package
+// frame. Types below 64 are frames of that package, which the worker passes on to the page.
+//
+// # Conversation
+//
+// A tab begins with Hello. The relay answers with Joined, Room and the part of the trace that the
+// tab does not have; or with Wanted if the tab lacks the room's algorithm; or it closes the socket
+// with one of the codes below. Opened comes before the trace if the tab has no part of the trace (TextCount
+// is 0), or if its counts do not fit this room. A tab that connects again reports how much of the trace
+// it has, and the Place of each of its nodes. If Instance is the same as before, the tab still has their engines,
+// and the World continues.
+//
+// Boot counts the starts of a node, and Seq its inputs since the last start. The start itself has Seq 1. After a
+// lost connection, the relay sends the unanswered work again, and the tab repeats its last Done. The engine does
+// not take the same step twice. If NoReply is set, the World has continued without the tab: the
+// engine takes the step, but the tab does not answer.
+//
+// A tab stores nothing. The disks belong to the World, and the Work that starts a node carries its disk.
+//
+// All frames are binary messages. The only text messages are Ping, which a tab sends at the
+// interval that Joined gives, and Pong, the answer. They have no version and do not depend on the
+// room. So a proxy can answer them while the relay sleeps.
+package hosting
+
+import (
+	"parley/consensus"
+	"parley/internal/frame"
+)
+
+// The codes with which a relay closes a socket. It also uses those of RFC 6455: 1000 the tab has
+// left the room, 1001 the relay stops, 1009 a frame is too large, 1012 the relay restarts, 1013 the
+// relay or the room is full, or the tab is too slow.
+const (
+	CloseMalformed    = 4000
+	CloseBadHello     = 4001 // no Hello in time, or a second one
+	CloseVersion      = 4002 // the page has another version: reload it
+	CloseNoRoom       = 4004 // the room does not exist (any more)
+	CloseUnknownToken = 4005
+	CloseWrongSeat    = 4006 // an answer for a node that this tab does not run
+	CloseWrongEffects = 4007 // an answer with other effects than the relay's engine has
+	CloseRateLimit    = 4008 // too many frames or bytes in a short time
+	CloseDuplicateTab = 4009 // another tab has connected with the same token
+	CloseIdle         = 4010 // the tab was silent for too long; it may connect again
+	CloseEnded        = 4011 // the owner has ended the room
+	CloseRemoved      = 4012 // the owner has removed this member
+	CloseRunTooLarge  = 4013 // the run needs more memory than the server has, and was ended
+	CloseRefused      = 4014 // the room is locked, and an owner has refused the newcomer
+	CloseLocked       = 4015 // the room is locked, and no owner has answered the knock in time
+)
+
+// The text messages that keep a connection alive.
+const (
+	Ping = "ping"
+	Pong = "pong"
+)
+
+// Bounds of the protocol.
+const (
+	// SizeMax is the largest size of a frame from a tab in bytes.
+	SizeMax = 32 << 10
+	// AlgorithmsMax is the largest number of algorithms in a Hello.
+	AlgorithmsMax = 16
+	// DiskMax is the largest size of a disk in a start, in bytes. The relay runs a node whose disk is larger.
+	DiskMax = 3 << 20
+	// EffectsMax is the largest size of the effects of one step, in bytes. After a step with more, the relay runs the node.
+	EffectsMax = DiskMax + 1<<20
+)
+
+// Frame is *Hello, *Work, *Done, Forget, Bye, Probe, ProbeReply or Knocking.
+type Frame any
+
+type (
+	// Hello is the first frame of a tab.
+	Hello struct {
+		Room, Token, Name string // Token is "" for a new member
+		Instance          uint64 // random; a new one means that the old engines are lost
+		Algorithms        []Algorithm
+		RunNumber         uint32
+		EventCount        uint32 // the counts describe the part of that run that the tab has
+		TextCount         uint32
+		ActionCount       uint32  // one for each frame.Did
+		LastPlaces        []Place // one for each node that runs in the tab
+	}
+	// Algorithm names an algorithm that a tab can run, with its behaviour epochs.
+	Algorithm struct {
+		Name              string
+		Epoch, WorldEpoch uint32
+	}
+	// Place identifies one input of a node: Boot counts the starts of the node, Seq its inputs since the last start.
+	Place struct {
+		Node      consensus.NodeID
+		Boot, Seq uint32
+	}
+	// Work is one input for one node.
+	Work struct {
+		Place
+		NoReply bool           // the World has continued without the tab, so the tab must not answer
+		At      consensus.Time // the time of the World, not of the node's clock
+		Input   consensus.Input
+		Config  Config // set only for a start
+	}
+	// Config describes a new engine.
+	Config struct {
+		Nodes    consensus.NodeSet
+		Wiped    bool
+		Seed     uint64
+		Settings consensus.Settings
+		Machine  string // the name of the state machine
+	}
+	// Done answers a Work with the effects of the step, as AppendEffects encodes them. A long answer takes several frames.
+	Done struct {
+		Place
+		Size    uint32 // the size of all effects, in bytes
+		Offset  uint32 // how many bytes came in the frames before
+		Effects []byte
+	}
+	// Forget reports that a node has crashed, so its engine is not needed any more.
+	Forget struct{ Node consensus.NodeID }
+	// Bye announces that the tab leaves, so that the room does not wait for it.
+	Bye struct{}
+	// Probe asks whether the tab is still there.
+	Probe struct{}
+	// ProbeReply answers Probe.
+	ProbeReply struct{}
+	// Knocking answers the Hello of a newcomer if the room is locked. The tab sends only pings, at this interval, until it
+	// gets frame.Joined or is closed.
+	Knocking struct{ PingMillis uint32 }
+)
+
+// Version is the version of the protocol, the same as that of package frame.
+const Version = frame.Version

@@ -1,0 +1,53 @@
+//go:build js
+
+package main
+
+import (
+	"net/http"
+	"syscall/js"
+	"time"
+
+	"github.com/syumai/workers/cloudflare"
+
+	"parley/server/internal/visitor"
+)
+
+// rateLimit is a visitor.Limiter that uses a rate-limit binding of Cloudflare. wrangler.jsonc has the numbers.
+// Cloudflare counts in the data centre near the visitor, so all instances in that data centre share the limit.
+type rateLimit struct{ binding string }
+
+// retryAfter is how long a visitor who has reached the limit should wait: the longest period of a binding.
+const retryAfter = time.Minute
+
+// runLimited calls f if the limit allows it; see links.Work. It counts requests, because a Worker cannot measure its
+// processor time.
+func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
+	if wait = l.Take(visitor.ClientByConnection(r)); wait == 0 {
+		f()
+	}
+	return wait
+}
+
+// Take counts one use by a client. If the binding fails, the use is allowed.
+func (l rateLimit) Take(client string) (wait time.Duration) {
+	limiter := cloudflare.GetBinding(l.binding)
+	if !limiter.Truthy() {
+		return 0
+	}
+	allowed := make(chan bool, 1)
+	onResult := js.FuncOf(func(_ js.Value, args []js.Value) any {
+		allowed <- args[0].Get("success").Bool()
+		return nil
+	})
+	defer onResult.Release()
+	onError := js.FuncOf(func(js.Value, []js.Value) any {
+		allowed <- true
+		return nil
+	})
+	defer onError.Release()
+	limiter.Call("limit", map[string]any{"key": client}).Call("then", onResult, onError)
+	if <-allowed {
+		return 0
+	}
+	return retryAfter
+}

@@ -1,0 +1,127 @@
+//go:build js
+
+// Command api is the HTTP API on Cloudflare Workers. It has the handlers of the native server, with
+// different storage. Each request starts its own instance, which ends after the response, so everything
+// that has to last is in the Worker's bindings.
+package main
+
+import (
+	"log"
+	"net/http"
+	"os"
+	"runtime/debug"
+	"strings"
+	"syscall/js"
+
+	"github.com/syumai/workers"
+	"github.com/syumai/workers/cloudflare"
+
+	"parley/server/internal/visitor"
+	"parley/server/links"
+	"parley/server/links/kvstore"
+	"parley/server/room/roomhttp"
+	"parley/server/site"
+)
+
+// The names of the bindings and variables in wrangler.jsonc, of the secret, and of the variables in which gate.mjs
+// passes two HTML pages.
+const (
+	bindingFiles      = "ASSETS"
+	bindingLinks      = "LINKS"
+	bindingLinkLimit  = "LINK_LIMIT"
+	bindingWorkLimit  = "WORK_LIMIT"
+	bindingRooms      = "ROOMS"
+	bindingRoomLimit  = "ROOM_LIMIT"
+	bindingJoinLimit  = "JOIN_LIMIT"
+	variableURL       = "SITE_URL"
+	variableOrigins   = "ORIGINS"
+	secretCreateKey   = "CREATE_KEY"
+	variableIndexPage = "PAGE_INDEX"
+	variableEmbedPage = "PAGE_EMBED"
+)
+
+func main() {
+	log.SetFlags(0)
+	h, err := newHandler()
+	if err != nil {
+		log.Print(err)
+		os.Exit(1)
+	}
+	workers.Serve(adaptToWorkers(h))
+}
+
+// newHandler returns the handler for all requests that worker.mjs passes on.
+func newHandler() (http.Handler, error) {
+	namespace, err := kvstore.Workers(bindingLinks)
+	if err != nil {
+		return nil, err
+	}
+	shortLinks, err := links.New(links.Config{
+		Store: kvstore.Store{Namespace: namespace}, ReadSiteFile: readSiteFile,
+		PlaygroundHTML: []byte(cloudflare.Getenv(variableIndexPage)), EmbedHTML: []byte(cloudflare.Getenv(variableEmbedPage)),
+		Address: siteAddress(), CreateLimit: rateLimit{bindingLinkLimit},
+		LongWork: rateLimit{bindingWorkLimit}.runLimited, ShortWork: rateLimit{bindingWorkLimit}.runLimited,
+	})
+	if err != nil {
+		return nil, err
+	}
+	origins := strings.Fields(strings.ReplaceAll(cloudflare.Getenv(variableOrigins), ",", " "))
+	roomPages, err := roomhttp.New(roomhttp.Config{
+		Rooms: durableRooms{bindingRooms}, Persistent: true, Page: []byte(cloudflare.Getenv(variableIndexPage)),
+		Address: siteAddress(), Origins: origins, CreateKey: createKey(),
+		CreateLimit: rateLimit{bindingRoomLimit}, GuessLimit: rateLimit{bindingJoinLimit},
+	})
+	if err != nil {
+		return nil, err
+	}
+	refuseSockets := site.Route{Pattern: "/rooms/{id}/socket", Handler: roomhttp.RefuseSocket}
+	return site.Handler(site.NotFound, shortLinks, roomPages, refuseSockets), nil
+}
+
+// createKey returns the key that is needed to create a room, or "" if the secret is not set. cloudflare.Getenv would then
+// return "<undefined>".
+func createKey() string {
+	secret := cloudflare.GetBinding(secretCreateKey)
+	if secret.IsUndefined() {
+		return ""
+	}
+	return js.Global().Call("String", secret).String()
+}
+
+// siteAddress returns the origin under which visitors reach the site. adaptToWorkers sets X-Forwarded-Proto.
+func siteAddress() visitor.Address {
+	return visitor.Address{Origin: cloudflare.Getenv(variableURL), TrustsProxy: true}
+}
+
+// adaptToWorkers makes the requests of package workers look like those of net/http. Package workers splits the values of
+// headers at commas, and has the host only in the URL. The returned handler also handles two cases that the
+// package does not: a response to HEAD that has a Content-Length, and a panic.
+func adaptToWorkers(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for name, parts := range r.Header {
+			r.Header[name] = []string{strings.Join(parts, ",")}
+		}
+		r.Host = r.URL.Host
+		r.Header.Set("X-Forwarded-Proto", r.URL.Scheme)
+		if r.Body == nil {
+			r.Body = http.NoBody
+		}
+		defer func() {
+			if recovered := recover(); recovered != nil {
+				log.Printf("%s %s: %v\n%s", r.Method, r.URL.Path, recovered, debug.Stack())
+				http.Error(w, "The server could not answer, because of a fault in it. Try again.", http.StatusInternalServerError)
+			}
+		}()
+		if r.Method == http.MethodHead {
+			w = bodylessWriter{w}
+			defer w.Header().Del("Content-Length") // there would have to be a body of that length
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// bodylessWriter discards the body of a response.
+type bodylessWriter struct{ http.ResponseWriter }
+
+// Write writes nothing.
+func (bodylessWriter) Write(b []byte) (int, error) { return len(b), nil }

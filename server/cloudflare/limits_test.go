@@ -1,0 +1,362 @@
+package cloudflare
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/server/relay/bot"
+	"parley/server/room"
+)
+
+// checkLimit lets the addresses of one IPv6 /56 try something until it is refused. Another visitor can still do it.
+func checkLimit(t *testing.T, perMinute int, isAllowed func(from visitor) bool) {
+	t.Helper()
+	begun := time.Now()
+	for n := 0; isAllowed(visitor(fmt.Sprintf("2001:db8:7:%x::1", n%256))); n++ {
+		if time.Since(begun) > time.Minute {
+			t.Skip("this machine is too slow to reach the limit")
+		}
+		if n >= 2*perMinute { // the counters begin again once, with the next minute of the clock
+			t.Fatalf("%d tries were allowed", n+1)
+		}
+	}
+	if !isAllowed(newcomer()) {
+		t.Error("a teacher is refused")
+	}
+}
+
+func TestNewRoomsAreLimited(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	checkLimit(t, 20, func(from visitor) bool {
+		r, body := ask(t, "POST", l.URL+"/rooms", "nodes 3\n", "CF-Connecting-IP", string(from))
+		if r.StatusCode != http.StatusCreated && r.StatusCode != http.StatusTooManyRequests {
+			t.Fatalf("%d %s", r.StatusCode, body)
+		}
+		return r.StatusCode == http.StatusCreated
+	})
+}
+
+// The test lowers the limit, because a thousand pictures take too long.
+func TestPicturesAreLimited(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts a Worker of its own")
+	}
+	l := own(t, editedBuild(t, "wrangler.jsonc", `("WORK_LIMIT".*"limit": )\d+`, "${1}2"))
+	t.Parallel()
+	const picture = "/s/raft-leader-crash.svg"
+	_, first := ask(t, "GET", l.URL+picture, "")
+	for range 5 { // the cache answers
+		if r, again := ask(t, "GET", l.URL+picture, ""); r.StatusCode != http.StatusOK || again != first {
+			t.Fatalf("the same picture again has the status %d, and %d of %d bytes", r.StatusCode, len(again), len(first))
+		}
+	}
+	millis := 0
+	checkLimit(t, 2, func(from visitor) bool {
+		millis++
+		r, _ := ask(t, "GET", fmt.Sprintf("%s%s?t=%dms", l.URL, picture, millis), "", "CF-Connecting-IP", string(from))
+		return r.StatusCode == http.StatusOK
+	})
+}
+
+// openLarge returns a room of a maker whose run takes about 11 MiB for each second of growth. Then it goes on quietly.
+func openLarge(t *testing.T, url string, maker visitor, growth consensus.Time) *class {
+	t.Helper()
+	c := openAs(t, url, maker, 1)
+	c.do(0, frame.Conduct{Verb: frame.Release, Node: 1})
+	// Most of the memory is for messages that do not arrive.
+	const script = "nodes 3\nclients 32\npace 100000/s\nlatency 60s jitter 0ms patience 1ms\nat %v pace 0/s\n"
+	c.do(0, frame.Load{Script: fmt.Sprintf(script, growth)})
+	c.play(consensus.Second)
+	if v := c.until(0, func(v *bot.View) bool { return v.Head.Time > growth || v.DisconnectCount > 0 }); v.DisconnectCount == 0 {
+		c.play(consensus.Millisecond)
+	}
+	return c
+}
+
+// Large rooms fill the isolate. One of them is closed, and a class notices nothing.
+func TestLargeRoomsShareAnIsolate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it plays long runs")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	small := open(t, l.URL, 2)
+	small.play(10 * consensus.Millisecond)
+	var large []*class
+	for range 4 {
+		large = append(large, openLarge(t, l.URL, newcomer(), 1800*consensus.Millisecond))
+	}
+	wasDropped := func(c *class) bool { return c.bots[0].View().DisconnectCount > 0 }
+	for deadline := time.Now().Add(waitMax); !slices.ContainsFunc(large, wasDropped); time.Sleep(time.Second / 10) {
+		if time.Now().After(deadline) {
+			t.Fatal("all large rooms are still open")
+		}
+	}
+	small.undisturbed()
+}
+
+// Requests whose bodies never end start no instance of the API. So they take little memory, and keep nobody waiting.
+func TestSlowBodiesTakeLittleMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it measures memory")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	ask(t, "GET", l.URL+"/healthz", "")
+	before := resident(t, l)
+	for range 60 {
+		conn, err := net.Dial("tcp", strings.TrimPrefix(l.URL, "http://"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		fmt.Fprintf(conn, "POST /s HTTP/1.1\r\nHost: parley\r\nCF-Connecting-IP: %s\r\nContent-Length: 99\r\n\r\nnodes", newcomer())
+	}
+	time.Sleep(2 * time.Second)
+	if r, body := ask(t, "POST", l.URL+"/rooms", "nodes 3\n"); r.StatusCode != http.StatusCreated {
+		t.Errorf("a teacher gets %d %s", r.StatusCode, body)
+	}
+	if more := resident(t, l) - before; more > 128<<20 {
+		t.Errorf("the requests take %d MiB", more>>20)
+	}
+}
+
+// Large answers that nobody reads are refused before they fill the isolate, and rooms are still made.
+func TestUnreadAnswersAreBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it makes many large files")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	const path = "/s/raft-leader-crash.html"
+	var unread []io.Closer
+	for status := http.StatusOK; status != http.StatusServiceUnavailable; {
+		request, _ := http.NewRequestWithContext(t.Context(), "GET", l.URL+path, nil)
+		request.Header.Set("Accept-Encoding", "identity")
+		r, err := newcomer().RoundTrip(request)
+		if err != nil || len(unread) > 20 {
+			t.Fatalf("%d answers are unread: %v", len(unread), err)
+		}
+		status, unread = r.StatusCode, append(unread, r.Body)
+	}
+	open(t, l.URL, 1)
+	for _, body := range unread {
+		_ = body.Close()
+	}
+	for deadline := time.Now().Add(waitMax); ; time.Sleep(time.Second) {
+		if r, _ := ask(t, "GET", l.URL+path, ""); r.StatusCode == http.StatusOK {
+			break
+		} else if time.Now().After(deadline) {
+			t.Fatalf("after the readers have left, the file has the status %d", r.StatusCode)
+		}
+	}
+}
+
+// The requests of a class wait for each other, and all are answered.
+func TestAClassCallsTheAPIAtOnce(t *testing.T) {
+	l := start(t) // not in parallel: on a busy machine, the last requests would give up
+	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
+	var pupils sync.WaitGroup
+	size := 60
+	if testing.Short() {
+		size = 8 // gate.mjs lets three in at once
+	}
+	for range size {
+		pupils.Go(func() {
+			if r, body := ask(t, "GET", page, "", "CF-Connecting-IP", string(school)); r.StatusCode != http.StatusOK {
+				t.Errorf("a pupil gets %d %.200s", r.StatusCode, body)
+			}
+		})
+	}
+	pupils.Wait()
+}
+
+// A stranger keeps many requests waiting. A teacher's request does not wait for all of them.
+func TestOneVisitorDoesNotBlockTheAPI(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it takes many requests")
+	}
+	// Here all objects are in one process, which reads no new request while it has other work. So each request pauses.
+	l := own(t, editedBuild(t, "gate.mjs", `const answer = await api`, "await scheduler.wait(200);\n$0"))
+	t.Parallel()
+	const requests = 100
+	var strangers sync.WaitGroup
+	var answered atomic.Int32
+	for n := range requests {
+		strangers.Go(func() {
+			ask(t, "GET", l.URL+"/r/"+room.NewID(), "", "CF-Connecting-IP", fmt.Sprintf("2001:db8:7:%x::1", n))
+			answered.Add(1)
+		})
+	}
+	for answered.Load() < 8 {
+		time.Sleep(time.Millisecond)
+	}
+	before := answered.Load()
+	r, _ := ask(t, "GET", l.URL+"/healthz", "", "CF-Connecting-IP", string(newcomer()))
+	if waitedFor := answered.Load() - before; r.StatusCode != http.StatusOK || waitedFor > requests/2 {
+		t.Errorf("the teacher gets %d after %d requests of the stranger", r.StatusCode, waitedFor)
+	}
+	strangers.Wait()
+}
+
+// An owner with many tabs loads long scripts as often as each tab may. Together they are too much for the isolate.
+func TestCostlyMessagesAreLimited(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it floods a room")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	stranger := &http.Client{Transport: newcomer()}
+	made, err := bot.CreateRoom(stranger, l.URL, "nodes 3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	script := frame.Load{Script: "nodes 3\n" + strings.Repeat("# "+strings.Repeat("x", 98)+"\n", 300)}
+	var owners sync.WaitGroup
+	var wasClosed atomic.Bool
+	for range 60 {
+		b := bot.Join(bot.Config{URL: l.URL, Room: made.ID, Token: made.Token, Client: stranger})
+		t.Cleanup(b.Leave)
+		owners.Go(func() {
+			for range 20 {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second/2)
+				_, _ = b.Do(ctx, script)
+				<-ctx.Done() // so the tab stays within the limits of its connection
+				cancel()
+				if b.View().DisconnectCount > 0 {
+					wasClosed.Store(true)
+				}
+			}
+		})
+	}
+	if owners.Wait(); !wasClosed.Load() {
+		t.Error("no tab was closed")
+	}
+}
+
+// dialRaw opens a socket to a room. Its client never answers a close frame, because it reads nothing.
+func dialRaw(t *testing.T, url, id string, from visitor) (*websocket.Conn, error) {
+	ws, _, err := websocket.Dial(t.Context(), url+"/rooms/"+id+"/socket", &websocket.DialOptions{HTTPClient: &http.Client{Transport: from}})
+	if err == nil {
+		t.Cleanup(func() { _ = ws.CloseNow() })
+	}
+	return ws, err
+}
+
+// A stranger ignores that the room has closed their sockets. These still count, and the class goes on.
+func TestClosedSocketsCount(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	c, stranger, opened := open(t, l.URL, 2), newcomer(), 0
+	for ; opened <= 300; opened++ {
+		ws, err := dialRaw(t, l.URL, c.room, stranger)
+		if err != nil {
+			break
+		}
+		_ = ws.Write(t.Context(), websocket.MessageText, []byte("a text makes the room close the socket"))
+	}
+	if opened != 200 {
+		t.Errorf("the stranger has opened %d sockets", opened)
+	}
+	if _, err := dialRaw(t, l.URL, c.room, newcomer()); err != nil {
+		t.Errorf("somebody else is refused: %v", err)
+	}
+	c.play(consensus.Second)
+	c.further(1, 100)
+	c.undisturbed()
+}
+
+func TestLongHeadsAreRefused(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	for size, want := range map[int]int{15 << 10: http.StatusOK, 16 << 10: http.StatusRequestHeaderFieldsTooLarge} {
+		if r, _ := ask(t, "GET", l.URL+"/healthz", "", "Cookie", strings.Repeat("x", size)); r.StatusCode != want {
+			t.Errorf("a cookie of %d bytes gets %d", size, r.StatusCode)
+		}
+	}
+}
+
+// Two rooms of one maker play as fast as they can. Together they make no more events than the maker's rate allows.
+func TestAMakersWorldsShareOneRate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it plays long runs")
+	}
+	const burst, perSecond = 200_000, 50_000 // as in room/limits.go
+	l := own(t, folder)
+	t.Parallel()
+	maker := newcomer()
+	rooms := []*class{openAs(t, l.URL, maker, 1), openAs(t, l.URL, maker, 1)}
+	for _, c := range rooms {
+		c.do(0, frame.Conduct{Verb: frame.Release, Node: 1})
+		c.do(0, frame.Load{Script: "nodes 9\nclients 0\noption heartbeat 1ms\n"})
+	}
+	begun, events := time.Now(), 0
+	for _, c := range rooms {
+		c.play(100 * consensus.Second)
+	}
+	for _, c := range rooms {
+		events += int(c.until(0, func(v *bot.View) bool { return v.Head.EventCount > burst*3/2 }).Head.EventCount)
+	}
+	allowed := burst + 2*room.SliceEffort + int(time.Since(begun).Seconds()*perSecond)
+	if events > allowed {
+		t.Errorf("the rooms have made %d events, and %d were allowed", events, allowed)
+	}
+	t.Logf("%d of %d", events, allowed)
+}
+
+// stoppedRoom returns the ID of a stored room, and a Worker that has not restored it yet.
+func stoppedRoom(t *testing.T, build string) (l *Local, id string) {
+	t.Helper()
+	options := Options{Folder: build, DataFolder: t.TempDir()}
+	first := ownWith(t, options)
+	c := open(t, first.URL, 1)
+	c.play(consensus.Second)
+	c.further(0, 100)
+	c.do(0, frame.Conduct{Verb: frame.Pause})
+	if err := first.Kill(); err != nil {
+		t.Skip(err)
+	}
+	return ownWith(t, options), c.room
+}
+
+// A room whose record cannot be read is kept for a while, and then removed without anybody's visit.
+func TestAFailedRoomIsRemoved(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts two Workers")
+	}
+	t.Parallel()
+	l, id := stoppedRoom(t, editedBuild(t, "room.mjs", `(?s)(failedKeepMs = )[^;]*(.*first: part\(0\))`, "${1}10_000${2}.slice(1)"))
+	ws, err := dialRaw(t, l.URL, id, newcomer())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := ws.Read(t.Context()); websocket.CloseStatus(err) != websocket.StatusCode(room.CloseOtherVersion.Code) {
+		t.Errorf("the connection ends with %v", err)
+	}
+	exists := func() bool {
+		r, _ := ask(t, "GET", l.URL+"/r/"+id, "", "CF-Connecting-IP", string(newcomer()))
+		return r.StatusCode != http.StatusNotFound
+	}
+	if !exists() {
+		t.Fatal("the room was removed at its first failure")
+	}
+	for deadline := time.Now().Add(waitMax); exists(); time.Sleep(time.Second) {
+		if time.Now().After(deadline) {
+			t.Fatal("the room is still there")
+		}
+	}
+}

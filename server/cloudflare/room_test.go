@@ -1,0 +1,406 @@
+package cloudflare
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/server/relay/bot"
+	"parley/server/room"
+
+	"github.com/coder/websocket"
+)
+
+// waitMax is a timeout that is reached only on a very busy machine.
+const waitMax = 2 * time.Minute
+
+// visitors counts those that make rooms.
+var visitors atomic.Uint32
+
+// class is a room with a bot at each of its first nodes; the first bot owns it.
+type class struct {
+	*testing.T
+	room string
+	bots []*bot.Bot
+}
+
+// visitor is a client with its own address, as the edge reports it. Each may make a few rooms a minute.
+type visitor string
+
+// RoundTrip adds the address to a request.
+func (v visitor) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set("CF-Connecting-IP", string(v))
+	return http.DefaultTransport.RoundTrip(r)
+}
+
+// newcomer returns a visitor that has made no room yet.
+func newcomer() visitor {
+	n := visitors.Add(1)
+	return visitor(fmt.Sprintf("%d.%d.0.1", 11+n>>8, n&0xff))
+}
+
+// crowd makes each room as another visitor.
+type crowd struct{}
+
+func (crowd) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method == http.MethodPost {
+		return newcomer().RoundTrip(r)
+	}
+	return visitor("10.1.1.1").RoundTrip(r)
+}
+
+func open(t *testing.T, url string, bots int) *class {
+	t.Helper()
+	return openAs(t, url, newcomer(), bots)
+}
+
+func openAs(t *testing.T, url string, maker visitor, bots int) *class {
+	t.Helper()
+	made, err := bot.CreateRoom(&http.Client{Transport: maker}, url, "nodes 5\nclients 2\nseed 7\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &class{T: t, room: made.ID}
+	for i := range bots {
+		token := ""
+		if i == 0 {
+			token = made.Token
+		}
+		b := bot.Join(bot.Config{URL: url, Room: made.ID, Token: token, Name: "Bot " + strconv.Itoa(i+1)})
+		t.Cleanup(b.Leave)
+		c.bots = append(c.bots, b)
+		c.until(i, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })
+		c.do(i, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+	}
+	return c
+}
+
+func (c *class) until(i int, is func(*bot.View) bool) bot.View {
+	c.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), waitMax)
+	defer cancel()
+	v, err := c.bots[i].WaitUntil(ctx, is)
+	if err != nil {
+		c.Fatal(err)
+	}
+	return v
+}
+
+func (c *class) do(i int, f frame.Frame) {
+	c.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), waitMax)
+	defer cancel()
+	if why, err := c.bots[i].Do(ctx, f); why != "" || err != nil {
+		c.Fatalf("%+v: %s, %v", f, why, err)
+	}
+}
+
+func (c *class) play(pace consensus.Duration) {
+	c.Helper()
+	c.do(0, frame.Conduct{Verb: frame.SetPace, Value: uint64(pace)})
+	c.do(0, frame.Conduct{Verb: frame.Play})
+}
+
+// further waits until a bot has received a number of new events.
+func (c *class) further(i int, events uint32) {
+	c.Helper()
+	begin := c.bots[i].View().Head.EventCount
+	c.until(i, func(v *bot.View) bool { return v.Head.EventCount > begin+events })
+}
+
+// undisturbed pauses the room. It checks that no connection was lost, that there was no action, and that the run is
+// that of the recording.
+func (c *class) undisturbed() {
+	c.Helper()
+	c.do(0, frame.Conduct{Verb: frame.Pause})
+	owner := c.until(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
+	for i := range c.bots {
+		v := c.until(i, func(v *bot.View) bool {
+			return v.Room.State == frame.Paused && v.Head.EventCount >= owner.Head.EventCount
+		})
+		if err := v.VerifyReplay(); err != nil {
+			c.Errorf("bot %d: %v", i+1, err)
+		}
+		if v.DisconnectCount > 0 || len(v.Actions) > 0 || len(v.Errors) > 0 || v.OpenCount != 1 {
+			c.Errorf("bot %d lost its connection %d times, was told of %+v, opened the run %d times, and reports %q", i+1, v.DisconnectCount, v.Actions, v.OpenCount, v.Errors)
+		}
+	}
+}
+
+// rounds is how often a room hibernates in the test: each time takes as long as idle.
+const rounds = 1
+
+// idle is how long the runtime keeps an unused object. The runtime does not report evictions, and a busy machine can
+// delay them. So a test that waits in vain waits longer the next time.
+const idle = 11 * time.Second
+
+// pings has all bots send pings, much more often than they are asked to.
+func (c *class) pings(ctx context.Context) {
+	go func() {
+		for ctx.Err() == nil {
+			for _, b := range c.bots {
+				b.Ping()
+			}
+			time.Sleep(idle / 10)
+		}
+	}()
+}
+
+// A paused room is evicted again and again, although its sockets are open and pings keep arriving. It wakes up
+// unchanged, and no member notices.
+func TestHibernation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it waits until an object is evicted; TestTrap restores rooms with open sockets too")
+	}
+	l := start(t)
+	t.Parallel()
+	c := open(t, l.URL, 3)
+	c.pings(t.Context())
+	c.play(consensus.Second)
+	c.further(1, 300)
+	c.do(0, frame.Conduct{Verb: frame.Pause})
+	restored := "room " + c.room[:6] + " restored, with 3 connections"
+	for n := 1; n <= rounds; n++ {
+		for wait := idle; strings.Count(l.Log(), restored) < n; wait += idle / 2 {
+			if wait > 6*idle {
+				t.Fatalf("the object was not evicted within %s; the Worker says\n%s", wait, l.Log())
+			}
+			time.Sleep(wait)
+			c.do(1, frame.Conduct{Verb: frame.Rename, Text: fmt.Sprint("Ben ", n)})
+		}
+		c.do(0, frame.Conduct{Verb: frame.Play})
+		c.further(2, 300)
+		c.do(0, frame.Conduct{Verb: frame.Pause})
+	}
+	c.do(0, frame.Conduct{Verb: frame.Play})
+	c.further(2, 100)
+	c.undisturbed()
+}
+
+// TestTrap makes Go fail in one room. Its connections are closed with code 1011, and reconnect to the same run. The
+// other rooms of the isolate lose their program too, but their members do not notice.
+func TestTrap(t *testing.T) {
+	_ = start(t) // or skip
+	t.Parallel()
+	l := own(t, failing(t))
+	fails, playing, paused := open(t, l.URL, 2), open(t, l.URL, 5), open(t, l.URL, 2)
+	for _, c := range []*class{fails, playing, paused} {
+		c.play(consensus.Second)
+		c.further(1, 200)
+	}
+	paused.do(0, frame.Conduct{Verb: frame.Pause})
+	for n := 1; n <= 2; n++ {
+		ctx, cancel := context.WithCancel(t.Context())
+		go func() { // it has no answer
+			_, _ = fails.bots[1].Do(ctx, frame.Conduct{Verb: frame.Rename, Text: "fail, please"})
+		}()
+		for i := range fails.bots {
+			v := fails.until(i, func(v *bot.View) bool { return v.DisconnectCount >= n && v.Connection.State == frame.Connected })
+			if len(v.Actions) > 0 {
+				t.Errorf("a failure was an action: %+v", v.Actions)
+			}
+		}
+		cancel()
+		fails.further(0, 200)
+		playing.further(1, 200)
+	}
+	paused.do(0, frame.Conduct{Verb: frame.Play})
+	paused.further(1, 200)
+	playing.undisturbed()
+	paused.undisturbed()
+	fails.do(0, frame.Conduct{Verb: frame.Pause})
+	v := fails.until(0, func(v *bot.View) bool { return v.Room.State == frame.Paused })
+	if err := v.VerifyReplay(); err != nil {
+		t.Error(err)
+	}
+	if !strings.Contains(l.Log(), "it was asked for") {
+		t.Error("nothing has failed")
+	}
+}
+
+// failing returns a copy of the build whose program fails on request.
+func failing(t *testing.T) string {
+	t.Helper()
+	copied := copyOfBuild(t)
+	build := exec.Command("go", "build", "-buildmode=c-shared", "-trimpath", "-ldflags=-s -w", "-tags=trap", "-o", filepath.Join(copied, "room.wasm"), "./room")
+	build.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build the rules that fail: %v\n%s", err, out)
+	}
+	return copied
+}
+
+// copyOfBuild returns a folder with the built Worker, which a test may change.
+func copyOfBuild(t *testing.T) string {
+	t.Helper()
+	if _, err := os.Stat(folder); err != nil {
+		t.Skip(ErrNotBuilt)
+	}
+	whole, err := filepath.Abs(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	copied := t.TempDir()
+	err = fs.WalkDir(os.DirFS(whole), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case name == "node_modules" || name == "site":
+			return errorsOf(os.Symlink(filepath.Join(whole, name), filepath.Join(copied, name)), fs.SkipDir)
+		case name == "state":
+			return fs.SkipDir
+		case d.IsDir():
+			return os.MkdirAll(filepath.Join(copied, name), 0o755)
+		}
+		b, err := os.ReadFile(filepath.Join(whole, name))
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(copied, name), b, 0o644)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return copied
+}
+
+// editedBuild returns a copy of the build in which a pattern in one file is replaced. So a test can lower a limit.
+func editedBuild(t *testing.T, name, pattern, replacement string) string {
+	t.Helper()
+	copied := copyOfBuild(t)
+	file, matcher := filepath.Join(copied, name), regexp.MustCompile(pattern)
+	text, err := os.ReadFile(file)
+	if err != nil || !matcher.Match(text) {
+		t.Fatalf("%s has no %s: %v", name, pattern, err)
+	}
+	if err := os.WriteFile(file, matcher.ReplaceAll(text, []byte(replacement)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return copied
+}
+
+// errorsOf returns the first error that there is, or what comes then.
+func errorsOf(err, then error) error {
+	if err != nil {
+		return err
+	}
+	return then
+}
+
+// A hundred playing rooms need at most half of an isolate's 128 MB. The test weighs the memory of Go. What workerd takes is
+// only logged, because most of it is outside of the isolate: databases, compiled code, and sockets.
+func TestAHundredRooms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it measures memory under load")
+	}
+	l := own(t, folder)
+	t.Parallel()
+	if r, _ := ask(t, "GET", l.URL+"/healthz", ""); r.StatusCode != 200 {
+		t.Fatalf("the Worker answers with %d", r.StatusCode)
+	}
+	before := resident(t, l)
+	const rooms, limitMiB, logStepMiB = 100, 64, 8 // see rules.mjs
+	all := make([]*class, rooms)
+	for i := range all {
+		all[i] = open(t, l.URL, 1)
+	}
+	for _, c := range all {
+		c.do(0, frame.Conduct{Verb: frame.Play})
+	}
+	for _, c := range all {
+		c.until(0, func(v *bot.View) bool { return v.Head.EventCount > 200 })
+	}
+	workerdMiB := (resident(t, l) - before) >> 20
+	all[0].undisturbed()
+	all[rooms-1].undisturbed()
+	goMiB := 0
+	for _, line := range regexp.MustCompile(`the rooms of this isolate take (\d+) MiB`).FindAllStringSubmatch(l.Log(), -1) {
+		goMiB, _ = strconv.Atoi(line[1])
+	}
+	t.Logf("%d rooms that play take %d to %d MiB in Go, and workerd grows by %d MiB", rooms, goMiB, goMiB+logStepMiB, workerdMiB)
+	if goMiB < rooms/10 || goMiB+logStepMiB > limitMiB {
+		t.Errorf("the log says that %d rooms take %d MiB", rooms, goMiB)
+	}
+}
+
+// resident is how much memory workerd has in use, in bytes.
+func resident(t *testing.T, l *Local) int {
+	t.Helper()
+	pid, err := l.WorkerdPID()
+	if err != nil {
+		t.Skip(err)
+	}
+	n, err := residentOf(pid)
+	if err != nil {
+		t.Skip(err)
+	}
+	return n
+}
+
+// TestConnectionsAreLimited opens connections until the visitor has to wait, and then one from somewhere else.
+func TestConnectionsAreLimited(t *testing.T) {
+	l := start(t)
+	t.Parallel()
+	url := "ws" + strings.TrimPrefix(l.URL, "http") + "/rooms/" + room.NewID() + "/socket"
+	opened := func(client string) websocket.StatusCode {
+		ws, _, err := websocket.Dial(t.Context(), url, &websocket.DialOptions{HTTPHeader: http.Header{"Cf-Connecting-Ip": {client}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { _ = ws.CloseNow() }()
+		_, _, err = ws.Read(t.Context())
+		return websocket.CloseStatus(err)
+	}
+	// The limit is 600 in each minute of the clock. The first connections may fall into the end of a minute.
+	for n := 1; ; n++ {
+		if code := opened("203.0.113.9"); code == websocket.StatusTryAgainLater {
+			break
+		} else if code != hosting.CloseNoRoom || n > 3*600 {
+			t.Fatalf("connection %d was closed with %d", n, code)
+		}
+	}
+	if code := opened("198.51.100.9"); code != hosting.CloseNoRoom {
+		t.Errorf("somebody else's connection was closed with %d", code)
+	}
+}
+
+// The closing of its last tab wakes a room. The room gets that connection back, and so learns that it was not empty until now.
+func TestAClosingSocketIsRestored(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts a Worker of its own")
+	}
+	// A close finds the room dropped from memory.
+	l := own(t, editedBuild(t, "room.mjs", `webSocketClose\(socket, code\) \{`, "$0 this.#go = null;"))
+	t.Parallel()
+	made, err := bot.CreateRoom(&http.Client{Transport: newcomer()}, l.URL, "nodes 3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ws, err := dialRaw(t, l.URL, made.ID, newcomer())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = ws.Close(websocket.StatusGoingAway, "")
+	for deadline := time.Now().Add(waitMax); !strings.Contains(l.Log(), "restored, with"); time.Sleep(time.Second / 10) {
+		if time.Now().After(deadline) {
+			t.Fatal("the room was not restored")
+		}
+	}
+	if !strings.Contains(l.Log(), "restored, with 1 connections") || strings.Contains(l.Log(), "Error") {
+		t.Error("the connection was lost, or the object has failed")
+	}
+}

@@ -1,0 +1,208 @@
+// Package export writes a run as a file, without a browser: as a picture, a diagram or a journal.
+// Articles and the builds of documentation use it. It draws what the page would draw.
+package export
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/server/picture/poster"
+	"parley/server/picture/raster"
+	web "parley/web/render/export"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Formats are the forms in which a run can be exported.
+var Formats = []string{"svg", "png", "mermaid", "json"}
+
+// Views are the parts of the page that can be drawn as svg or png.
+var Views = []string{"ring", "logs", "diagram"}
+
+// Themes are the colours of a picture; auto has both, and the reader's system chooses.
+var Themes = []string{"auto", "light", "dark"}
+
+// Options select what to export. Every field but Format may be empty.
+type Options struct {
+	Format string // one of Formats
+	From   string // the moment, or the beginning of the time range: see view.ParseNamedMoment
+	Until  string // the end of the time range
+	View   string // one of Views; "": ring
+	Theme  string // one of Themes; "": auto
+	Lang   string // of a picture, such as "zh"; "": English
+	Width  int    // of a picture, in pixels; 0: a size that suits the view
+	Height int    // like Width
+}
+
+// Check returns an error if an option is invalid. The error is a sentence without a full stop.
+func (o *Options) Check() error {
+	if !slices.Contains(Formats, o.Format) {
+		return fmt.Errorf("-format is one of %s, not %q", strings.Join(Formats, ", "), o.Format)
+	}
+	if o.View != "" && !slices.Contains(Views, o.View) {
+		return fmt.Errorf("-view is one of %s, not %q", strings.Join(Views, ", "), o.View)
+	}
+	if _, ok := poster.Schemes[o.Theme]; !ok {
+		return fmt.Errorf("-theme is one of %s, not %q", strings.Join(Themes, ", "), o.Theme)
+	}
+	for _, n := range []int{o.Width, o.Height} {
+		if n != 0 && (n < web.SizeMin || n > web.SizeMax) {
+			return fmt.Errorf("pictures are %d to %d pixels wide and high, not %d", int(web.SizeMin), int(web.SizeMax), n)
+		}
+	}
+	return nil
+}
+
+// Make runs a script up to end, or further if the options ask for that, and returns the exported file. The error
+// is a sentence without a full stop.
+func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Options) ([]byte, error) {
+	if err := o.Check(); err != nil {
+		return nil, err
+	}
+	isStillSVG := o.Format == "svg" && o.Until == ""
+	hasDefaultSize := o.Width == 0 && o.Height == 0
+	if isStillSVG && hasDefaultSize {
+		look := poster.Options{Moment: o.From, View: o.View, Theme: o.Theme, Lang: o.Lang}
+		return poster.Draw(ctx, script, look, poster.LocalBudget)
+	}
+	from, err := parseOptionalMoment(o.From, script.Markers)
+	if err != nil {
+		return nil, err
+	}
+	until, err := parseOptionalMoment(o.Until, script.Markers)
+	if err != nil {
+		return nil, err
+	}
+	moments := []*view.NamedMoment{from, until}
+	for _, moment := range moments {
+		if moment != nil && moment.Event < 0 { // the moment is given as a time
+			end = max(end, moment.T)
+		}
+	}
+	run, err := playPast(ctx, script, end, moments)
+	if err != nil {
+		return nil, err
+	}
+	return o.encode(run, script, from, until, min(end, run.World.Now()))
+}
+
+// parseOptionalMoment returns nil for an empty text.
+func parseOptionalMoment(text string, markers []scenario.Marker) (*view.NamedMoment, error) {
+	if text == "" {
+		return nil, nil
+	}
+	moment, err := view.ParseNamedMoment(text, markers)
+	if err != nil {
+		return nil, err
+	}
+	return &moment, nil
+}
+
+// playPast runs a script a little past end, and further if one of the moments comes later. It ignores nil moments.
+func playPast(
+	ctx context.Context, script *scenario.Script, end consensus.Time, moments []*view.NamedMoment,
+) (*poster.Run, error) {
+	run, err := poster.Open(script, poster.LocalBudget)
+	if err != nil {
+		return nil, err
+	}
+	if err := run.AdvanceToTime(ctx, min(end+poster.Lookahead, scenario.RunMax)); err != nil {
+		return nil, err
+	}
+	for _, moment := range moments {
+		if moment != nil {
+			if err := run.AdvanceTo(ctx, *moment); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return run, nil
+}
+
+// encode returns the file for a run that has been played to its end. from and until are nil if their option is empty.
+func (o *Options) encode(
+	r *poster.Run, script *scenario.Script, from, until *view.NamedMoment, end consensus.Time,
+) ([]byte, error) {
+	run := &r.View
+	cursor := run.FigureStart(script.Markers)
+	timeRange := web.Range{Until: end}
+	if from != nil {
+		cursor = run.Cursor(*from)
+		timeRange = web.Range{From: cursor.T, Until: max(cursor.T, end)}
+	}
+	if until != nil {
+		timeRange.Until = run.Cursor(*until).T
+	}
+	switch {
+	case timeRange.Until < timeRange.From:
+		return nil, errors.New("-until is before -t")
+	case o.Format == "mermaid":
+		return web.Mermaid(run, timeRange, web.Annotations{Title: script.Title, Markers: script.Markers}), nil
+	case o.Format == "json":
+		return web.Journal(run, script.String(), timeRange.Until), nil
+	}
+	return o.drawPicture(r, cursor, timeRange, from != nil, until != nil)
+}
+
+// drawPicture draws the run at a cursor. If hasUntil is set, the diagram shows the time range, and the ring is animated.
+func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool) ([]byte, error) {
+	run := &r.View
+	defer poster.UseLanguage(o.pictureLanguage(run, cursor))()
+	viewName := cmp.Or(o.View, "ring")
+	scheme := poster.Schemes[o.Theme]
+	picture := r.Scene(cursor)
+	picture.Dark = o.Theme == "dark"
+	size := o.pictureSize(viewName, run)
+	switch {
+	case !hasUntil || viewName == "logs": // a still picture at the cursor
+	case viewName == "diagram":
+		if !hasFrom {
+			timeRange.From = max(0, timeRange.Until-picture.DiagramSpan)
+		}
+		picture.DiagramStart = timeRange.From
+		picture.DiagramSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
+		// With the cursor at its end, the whole range is drawn as past.
+		picture.Cursor, picture.Frontier = run.CursorAt(timeRange.Until), timeRange.Until
+	case o.Format == "png":
+		return nil, errors.New("only an svg can move: leave out -until for a png")
+	case !hasFrom:
+		return nil, errors.New("a moving picture needs -t as well as -until")
+	default:
+		return web.MovingPicture(picture, timeRange, size, scheme)
+	}
+	if o.Format == "png" {
+		return raster.PNG(scene.Draw(viewName, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
+	}
+	return web.Picture(viewName, picture, size, scheme), nil
+}
+
+// pictureLanguage returns o.Lang, or English for a png if the fonts lack the letters of that language.
+func (o *Options) pictureLanguage(run *view.Run, cursor view.Cursor) string {
+	defer poster.UseLanguage(o.Lang)()
+	if o.Format == "png" && !raster.HasGlyphs(run.Headline(cursor)) {
+		return texts.English
+	}
+	return o.Lang
+}
+
+// The default size of the diagram, in pixels.
+const diagramWidth, diagramHeight = 800, 400
+
+// pictureSize returns the size that the options give. A missing width or height gets the default of the view.
+func (o *Options) pictureSize(viewName string, run *view.Run) web.Size {
+	w, h := poster.Width, poster.Height
+	switch viewName {
+	case "logs":
+		h = int(scene.LogsHeight(run))
+	case "diagram":
+		w, h = diagramWidth, diagramHeight
+	}
+	return web.Size{W: float64(cmp.Or(o.Width, w)), H: float64(cmp.Or(o.Height, h))}
+}

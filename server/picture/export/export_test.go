@@ -1,0 +1,72 @@
+package export
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	web "parley/web/render/export"
+)
+
+func TestWhatTheOptionsSelect(t *testing.T) {
+	script, err := scenario.Parse("nodes 3\nat 100ms crash n1\nat 200ms crash n2\nat 2.5s crash n3\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		options    Options
+		has, lacks string // in the file, or in the error
+	}{
+		{Options{Format: "mermaid"}, "N2 crashes", "N3 crashes"},
+		{Options{Format: "mermaid", From: "150ms"}, "N2 crashes", "N1 crashes"},
+		{Options{Format: "mermaid", Until: "150ms"}, "N1 crashes", "N2 crashes"},
+		{Options{Format: "mermaid", Until: "3s"}, "N3 crashes", "ends before"},
+		{Options{Format: "json", Until: "150ms"}, `"kind":"end","time":150000000`, `"time":200000000`},
+		{Options{Format: "svg", Width: 500}, `width="500" height="480"`, "<animate"},
+		{Options{Format: "svg", From: "2s", Width: 500}, `width="500"`, "is before"}, // a moment after the end
+		{Options{Format: "svg", View: "diagram", Height: 300, Theme: "dark"}, `width="800" height="300"`, "prefers-color-scheme"},
+		{Options{Format: "svg", From: "2s", Until: "1s"}, "-until is before -t", "<svg"},
+		{Options{Format: "svg", Until: "1s"}, "needs -t", "<svg"},
+		{Options{Format: "png", From: "0s", Until: "1s"}, "only an svg can move", "PNG"},
+		{Options{Format: "svg", Width: web.SizeMin, Height: web.SizeMax}, "<svg", "pixels wide"},
+		{Options{Format: "svg", Width: web.SizeMin - 1}, "pixels wide and high", "<svg"},
+		{Options{Format: "svg", Width: web.SizeMax + 1}, "pixels wide and high", "<svg"},
+		{Options{Format: "svg", View: "feed"}, "-view is one of", "<svg"},
+		{Options{Format: "svg", Theme: "pink"}, "-theme is one of", "<svg"},
+		{Options{Format: "gif"}, "-format is one of", "<svg"},
+		{Options{Format: "svg", View: "logs", From: "0s", Until: "1s"}, "<svg", "<animate"},
+		{Options{Format: "mermaid", From: "100ms", Until: "100ms"}, "N1 crashes", "N2 crashes"},
+		{Options{Format: "svg", Height: 1}, "pixels wide and high, not 1", "<svg"},
+	} {
+		file, err := Make(t.Context(), &script, consensus.Second, c.options)
+		got := string(file)
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, c.has) || strings.Contains(got, c.lacks) {
+			t.Errorf("%+v should have %q and lack %q: %.300s", c.options, c.has, c.lacks, got)
+		}
+	}
+}
+
+// Without -t, the diagram shows the time just before -until. The moment and the theme reach a picture of any size.
+func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
+	script, err := scenario.Parse("nodes 3\nat 100ms crash n1\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := map[string]Options{}
+	for _, o := range []Options{
+		{Format: "svg", View: "diagram", Until: "900ms"}, {Format: "svg", View: "diagram", Until: "800ms"},
+		{Format: "svg", View: "diagram", From: "0s", Until: "900ms"}, {Format: "svg", View: "diagram", From: "100ms", Until: "900ms"},
+		{Format: "svg", Width: 300, From: "50ms"}, {Format: "svg", Width: 300, From: "150ms"}, {Format: "svg", Width: 300, From: "150ms", View: "logs"},
+		{Format: "png", Width: 300, Height: 300, Theme: "light"}, {Format: "png", Width: 300, Height: 300, Theme: "dark"},
+	} {
+		picture, err := Make(t.Context(), &script, consensus.Second, o)
+		if other, twice := seen[string(picture)]; err != nil || twice {
+			t.Errorf("%+v gives the same picture as %+v, or %v", o, other, err)
+		}
+		seen[string(picture)] = o
+	}
+}

@@ -1,0 +1,284 @@
+// Package poster draws a moment of a run as SVG, without a browser. It runs the script up to that
+// moment (run.go), and the painters of the page draw the trace. A Budget bounds what that costs.
+package poster
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+const (
+	// nodesMax is the largest cluster that is drawn.
+	nodesMax = 16
+	// Lookahead is how far the run continues beyond the drawn moment. The position of a message in flight depends on
+	// its time of arrival.
+	Lookahead = consensus.Second
+	// defaultLength is how far the run goes if the options name no moment.
+	defaultLength = 2 * consensus.Second
+	// diagramSpan is the length of time that a diagram shows.
+	diagramSpan = 160 * consensus.Millisecond
+)
+
+// Width and Height are the size of a poster in pixels. As SVG it can be shown in any size.
+const (
+	Width  = 640
+	Height = 480
+)
+
+// Options select what a poster shows.
+type Options struct {
+	Moment string // see view.ParseNamedMoment; "" for the moment at which a figure begins
+	View   string // the parts to show, separated by commas; posters support "ring" (the default), "logs" and "diagram"
+	Theme  string // "light", "dark", or "" for both: the reader's system chooses
+	Lang   string // a language code, such as "zh"; English if there is no such language
+	// Width is the width in pixels of a figure in an article. If it is set, the whole figure is drawn with all its parts
+	// and the caption, see scene.FigureSVG. If it is 0, only one part is drawn.
+	Width       int
+	Interactive bool // the figure has controls with which its reader can act
+}
+
+// languageLock is locked while a picture is drawn, because package texts has one language at a time.
+var languageLock sync.Mutex
+
+// UseLanguage makes lang the language of package texts, or English if there is no such language. It holds languageLock
+// until the caller calls release.
+func UseLanguage(lang string) (release func()) {
+	languageLock.Lock()
+	if !slices.Contains(texts.Codes(), lang) {
+		lang = texts.English
+	}
+	if lang != texts.Language() {
+		texts.Use(lang, texts.File(lang))
+	}
+	return languageLock.Unlock
+}
+
+// OptionsError reports a mistake in the Options. The run itself may be valid.
+type OptionsError struct{ Err error }
+
+// Error returns a sentence without a full stop.
+func (e *OptionsError) Error() string { return e.Err.Error() }
+
+// Draw returns the poster of a run. The error is a sentence without a full stop: an
+// *OptionsError if the options are wrong, or an error that wraps ErrBudget.
+func Draw(ctx context.Context, script *scenario.Script, options Options, budget Budget) ([]byte, error) {
+	r, at, err := runToMoment(ctx, script, options, budget)
+	if err != nil {
+		return nil, err
+	}
+	return r.draw(script, options, at)
+}
+
+// runToMoment runs a script up to the moment that the options name.
+func runToMoment(
+	ctx context.Context, script *scenario.Script, options Options, budget Budget,
+) (r *Run, at view.Cursor, err error) {
+	if script.Setup.Nodes > nodesMax {
+		return nil, at, fmt.Errorf("%w: it has %d nodes, and pictures have room for %d", ErrBudget, script.Setup.Nodes, nodesMax)
+	}
+	if options.Moment == "" {
+		return runToFigureStart(ctx, script, budget)
+	}
+	moment, err := view.ParseNamedMoment(options.Moment, script.Markers)
+	if err != nil {
+		return nil, at, &OptionsError{err}
+	}
+	if r, err = Open(script, budget); err != nil {
+		return nil, at, err
+	}
+	if err := r.AdvanceTo(ctx, moment); err != nil {
+		return nil, at, err
+	}
+	if err := r.AdvanceToTime(ctx, r.View.Cursor(moment).T+Lookahead); err != nil {
+		return nil, at, err
+	}
+	return r, r.View.Cursor(moment), nil
+}
+
+// runToFigureStart runs a script up to the moment at which its figure begins.
+func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budget) (r *Run, at view.Cursor, err error) {
+	if r, err = Open(script, budget); err != nil {
+		return nil, at, err
+	}
+	until := defaultLength
+	if len(script.Markers) > 0 {
+		until = script.Markers[0].At + Lookahead
+	}
+	if err := r.AdvanceToTime(ctx, until); err != nil {
+		return nil, at, err
+	}
+	return r, r.View.FigureStart(script.Markers), nil
+}
+
+// draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
+func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
+	defer UseLanguage(options.Lang)()
+	s := r.Scene(at)
+	part, err := r.choosePart(options, &s)
+	if err != nil {
+		return nil, err
+	}
+	picture := scene.Picture{
+		Title: r.World.Protocol().Title + ", the cluster at " + view.FormatTime(at.T), Description: r.View.Headline(at),
+		Scheme: Schemes[options.Theme],
+	}
+	if options.Width > 0 {
+		picture.Title = texts.Say(script.Title)
+		f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
+		return scene.FigureSVG(s, f, options.Width, script.Markers, picture), nil
+	}
+	return scene.SVG(part, s, Width, Height, picture), nil
+}
+
+// RingSVG draws the cluster at a moment, as lessons show it: without the settings of single network links. If showNames
+// is set, nodes show their names instead of their terms.
+func (r *Run) RingSVG(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
+	defer UseLanguage(lang)()
+	s := r.Scene(at)
+	s.Simplified = showNames
+	s.HidesOverrides = true
+	return scene.SVG("ring", s, width, height, scene.Picture{Title: r.World.Protocol().Title, Description: r.View.Headline(at)})
+}
+
+// AnimateBeginning returns an animated SVG of how a run begins on the page, at the default speed. The animation lasts for
+// view.PosterLoopDuration, and the caller must have advanced the run that far. boot.js adds the SVG and its controls
+// to the page.
+func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
+	defer UseLanguage(lang)()
+	at := r.View.Opening()
+	return scene.AnimateRing(r.Scene(at), width, height, scene.MovingPicture{
+		Picture: scene.Picture{Title: r.World.Protocol().Title, Scheme: Schemes[theme], Transparent: true},
+		From:    at.T, Until: at.T + view.SpeedDefault.VirtualDuration(view.PosterLoopDuration),
+		Duration: view.PosterLoopDuration, PageControlled: true,
+	})
+}
+
+// FigureHeight returns the height of a figure of a run in an article, in pixels.
+func FigureHeight(script *scenario.Script, parts string, interactive bool, width int) int {
+	run := view.Run{Protocol: new(consensus.Protocol), Setup: script.Setup}
+	if a, err := catalog.Algorithm(script.Setup.Engine); err == nil {
+		run.Protocol = a.Protocol
+	}
+	languageLock.Lock()
+	defer languageLock.Unlock()
+	f := scene.FigureOf(&run, script.Markers, parts, interactive)
+	for _, a := range script.Actions {
+		if a.Kind == scenario.Add {
+			f.NodeCount++
+		}
+	}
+	return f.Height(width)
+}
+
+// choosePart returns the first part in options.View that posters support, or else "ring". The error wraps ErrBudget if
+// a diagram with too many events would be drawn. A figure draws all its parts.
+func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
+	parts := strings.Split(options.View, ",")
+	first := "ring"
+	if i := slices.IndexFunc(parts, func(part string) bool { return part == "ring" || part == "logs" || part == "diagram" }); i >= 0 {
+		first = parts[i]
+	}
+	if first == "diagram" || options.Width > 0 && slices.Contains(parts, "diagram") {
+		return first, r.checkDiagramBudget(s.DiagramStart)
+	}
+	return first, nil
+}
+
+// checkDiagramBudget returns an error if a diagram that begins at start has more events than the budget allows.
+func (r *Run) checkDiagramBudget(start consensus.Time) error {
+	eventCount := r.View.CountEventsUntil(start+diagramSpan) - r.View.CountEventsUntil(start-1)
+	if eventCount > r.budget.DiagramEvents {
+		return fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d",
+			ErrBudget, eventCount, scenario.FormatSpan(diagramSpan), r.budget.DiagramEvents)
+	}
+	return nil
+}
+
+// Scene returns the scene of a moment. In a diagram, the moment is at three quarters of the width.
+func (r *Run) Scene(at view.Cursor) view.Scene {
+	nothing := view.Pick{T: -1} // -1 means no time
+	return view.Scene{
+		Run: &r.View, Cursor: at, Frontier: at.T, Motionless: true,
+		Selected: nothing, Hover: nothing,
+		DiagramSpan: diagramSpan, DiagramStart: max(0, at.T-diagramSpan*3/4),
+	}
+}
+
+// Moment is a moment of a run, for pictures in other formats than SVG.
+type Moment struct {
+	Title       string // of the run; "" if it has none
+	Description string // the caption at this moment, or else a sentence about the state of the cluster
+	Scene       view.Scene
+	Part        string // "ring", "logs" or "diagram"
+
+	lang string
+}
+
+// Draw draws the moment on w by h pixels.
+func (m *Moment) Draw(w, h float64) scene.Drawing {
+	defer UseLanguage(m.lang)()
+	return scene.Draw(m.Part, m.Scene, w, h)
+}
+
+// Moment returns a moment of the run, in English.
+func (r *Run) Moment(at view.Cursor, title, description string) *Moment {
+	return &Moment{Title: title, Description: description, Scene: r.Scene(at), Part: "ring"}
+}
+
+// FindMoment runs a script and returns the moment that the options name. It returns the same errors as Draw.
+func FindMoment(ctx context.Context, script *scenario.Script, options Options, budget Budget) (*Moment, error) {
+	if options.Moment == "" && len(script.Markers) > 0 {
+		options.Moment = "m1" // the picture shows the caption of the first marker
+	}
+	r, at, err := runToMoment(ctx, script, options, budget)
+	if err != nil {
+		return nil, err
+	}
+	defer UseLanguage(options.Lang)()
+	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: options.Lang}
+	m.Scene.Dark = options.Theme == "dark"
+	m.Description = cmp.Or(view.CaptionAt(script.Markers, at.T), m.Description)
+	m.Part, err = r.choosePart(options, &m.Scene)
+	return m, err
+}
+
+// runDefaultElection returns a new cluster in the middle of its first election.
+func runDefaultElection() (*Run, view.Cursor) {
+	r, at, err := runToMoment(context.Background(), &scenario.Script{Setup: scenario.Defaults()}, Options{}, LocalBudget)
+	if err != nil {
+		panic(err) // the default setup always runs
+	}
+	return r, at
+}
+
+// PlaceholderMoment returns a moment that shows no particular run, for a run that cannot be drawn.
+func PlaceholderMoment(title, description string) *Moment {
+	r, at := runDefaultElection()
+	return r.Moment(at, title, description)
+}
+
+// Schemes are the colour schemes, by the names that Options.Theme may have.
+var Schemes = map[string]scene.Scheme{"": scene.Both, "auto": scene.Both, "light": scene.Light, "dark": scene.Dark}
+
+// PlaceholderSVG returns a picture that shows no particular run.
+func PlaceholderSVG() []byte {
+	r, at := runDefaultElection()
+	const showNames = false
+	return r.RingSVG(at, texts.English, showNames, Width, Height)
+}
+
+// TitleSVG returns a picture with a title and nothing else, for a run that costs too much.
+func TitleSVG(title, theme string) []byte {
+	return scene.TitleSVG(title, Width, Height, Schemes[theme])
+}

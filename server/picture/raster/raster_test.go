@@ -1,0 +1,124 @@
+package raster
+
+import (
+	"bytes"
+	"context"
+	"image"
+	"image/color"
+	"image/png"
+	"strings"
+	"testing"
+
+	"parley/consensus/catalog"
+	"parley/content/scenarios"
+	"parley/server/picture/poster"
+	"parley/web/render/scene"
+)
+
+func moment(t testing.TB, name string, l poster.Options) *poster.Moment {
+	t.Helper()
+	script, ok := scenarios.Script(name, catalog.Known())
+	if !ok {
+		t.Fatal(name)
+	}
+	m, err := poster.FindMoment(context.Background(), &script, l, poster.ServerBudget)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+func decoded(t *testing.T, b []byte, err error) image.Image {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+	i, err := png.Decode(bytes.NewReader(b))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return i
+}
+
+// TestEveryShapeIsWhereItBelongs compares pixels with the shapes of each view.
+func TestEveryShapeIsWhereItBelongs(t *testing.T) {
+	for _, part := range []string{"ring", "logs", "diagram"} {
+		m := moment(t, "raft-leader-crash", poster.Options{Moment: "m3", View: part})
+		d := m.Draw(640, 480)
+		b, err := PNG(d, 640, 480, 2)
+		picture := decoded(t, b, err)
+		if picture.Bounds().Dx() != 1280 || picture.Bounds().Dy() != 960 {
+			t.Errorf("%s: it is %v", part, picture.Bounds())
+		}
+		discs, inked, texts := 0, 0, 0
+		for _, s := range d.Shapes {
+			switch {
+			case s.Op == scene.OpCircle && s.Style.Fill != 0 && s.Operands[2] > 3 && s.Alpha == 1:
+				discs++
+				x, y := int(2*s.Operands[0]), int(2*(s.Operands[1]+s.Operands[2]-1.5)) // near the edge, where nothing else is
+				if color.NRGBAModel.Convert(picture.At(x, y)) == withAlpha(s.Style.Fill, 1) {
+					inked++
+				}
+			case s.Op == scene.OpLabel:
+				texts++
+			}
+		}
+		if discs < 4 || inked < discs/2 || texts < 5 {
+			t.Errorf("%s: of %d discs %d have their colour; %d texts", part, discs, inked, texts)
+		}
+	}
+}
+
+// TestCard checks the preview picture of a run, with any title.
+func TestCard(t *testing.T) {
+	m := moment(t, "raft-leader-crash", poster.Options{Moment: "m3"})
+	card := func(title string) string {
+		t.Helper()
+		m.Title = title
+		b, err := Card(m, "Raft")
+		if size := decoded(t, b, err).Bounds(); size.Dx() != CardWidth || size.Dy() != CardHeight {
+			t.Errorf("the card is %v", size)
+		}
+		return string(b)
+	}
+	plain := card("Raft")
+	if plain == card("The leader crashes") {
+		t.Error("the title is not on the card")
+	}
+	for _, title := range []string{"", "\U0010fffd\U0010fffd"} { // no font has this character
+		if card(title) != plain {
+			t.Errorf("%q does not give way to a title that can be read", title)
+		}
+	}
+	card(strings.Repeat("W", 120))
+	card(strings.Repeat("很长的标题，", 20))
+}
+
+func TestWrap(t *testing.T) {
+	var w textDrawer
+	most := w.measureText("one two t", 20, typeface{})
+	for text, want := range map[string]string{"one two three": "one two|three", "": "", "one": "one"} {
+		if got := strings.Join(w.wrap(text, 20, typeface{}, most), "|"); got != want {
+			t.Errorf("%q: %q, want %q", text, got, want)
+		}
+	}
+	long := strings.Repeat("mi", 40)
+	lines := w.wrap(long, 20, typeface{}, most)
+	for _, line := range lines {
+		if w.measureText(line, 20, typeface{}) > most {
+			t.Errorf("%q is too wide", line)
+		}
+	}
+	if strings.Join(lines, "") != long {
+		t.Errorf("of %q there is %q", long, lines)
+	}
+}
+
+func BenchmarkCard(b *testing.B) {
+	m := moment(b, "raft-leader-crash", poster.Options{Moment: "m3"})
+	for b.Loop() {
+		if _, err := Card(m, "Raft"); err != nil {
+			b.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,81 @@
+package roomhttp
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"parley/internal/frame"
+	"parley/server/internal/visitor"
+)
+
+// TestJoin checks that a short code leads to its room, however it is typed.
+func TestJoin(t *testing.T) {
+	h := mounted(t, Config{})
+	code := frame.Code(testID)
+	for _, c := range []struct {
+		typed  string
+		status int
+		says   string
+	}{
+		{"", 200, `name="code"`},
+		{code, 303, ""},
+		{strings.ToLower(code[:3]) + "+" + code[3:], 303, ""},
+		{"BBBBBB", 404, "No room has this code now"},
+		{"%3Cb%3E", 404, "it has six letters"},
+	} {
+		w := ask(h, "GET", "/join?code="+c.typed, "", "Accept", "text/html")
+		if w.Code != c.status || !strings.Contains(w.Body.String(), c.says) || c.status != 303 && !strings.Contains(w.Body.String(), "<form>") {
+			t.Errorf("%q: %d %s; want %d and %q", c.typed, w.Code, w.Body, c.status, c.says)
+		}
+		if c.status == 303 && (w.Header().Get("Location") != "/r/"+testID || w.Header().Get("Cache-Control") != "no-store") { // tomorrow the code is another room's
+			t.Errorf("%q has the header %v", c.typed, w.Header())
+		}
+	}
+	if w := ask(h, "GET", "/join", "", "Accept-Language", "zh-CN"); !strings.Contains(w.Body.String(), `lang="zh"`) || strings.Contains(w.Body.String(), "Code of the room") {
+		t.Errorf("in Chinese the page is %s", w.Body)
+	}
+}
+
+// A client can try only a few short codes. After that, not even the right one is confirmed, but other clients still join.
+func TestGuessing(t *testing.T) {
+	now := func() time.Time { return time.Unix(0, 0) }
+	h := mounted(t, Config{Client: visitor.ClientByForwardedFor, GuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now}})
+	for _, c := range []struct {
+		client, code string
+		status       int
+	}{{"192.0.2.1", "BBBBBB", 404}, {"203.0.113.3", frame.Code(testID), 303}} {
+		for i := range 30 {
+			if w := ask(h, "GET", "/join?code="+c.code, "", "X-Forwarded-For", c.client); w.Code != c.status {
+				t.Fatalf("try %d of %s: %d", i+1, c.client, w.Code)
+			}
+		}
+		w := ask(h, "GET", "/join?code="+frame.Code(testID), "", "X-Forwarded-For", c.client)
+		if w.Code != 429 || w.Header().Get("Retry-After") != "60" {
+			t.Errorf("one try too many of %s: %d", c.client, w.Code)
+		}
+	}
+}
+
+// TestSites checks that other devices are never sent to an address that only this machine finds.
+func TestSites(t *testing.T) {
+	for _, c := range []struct {
+		host, client, origin, others, want string
+	}{
+		{"localhost:8080", "127.0.0.1", "", "http://192.0.2.7:8080", `["http://192.0.2.7:8080"]`},
+		{"127.0.0.1:8080", "127.0.0.1", "", "http://192.0.2.7:8080", `["http://192.0.2.7:8080"]`},
+		{"[::1]:8080", "::1", "", "http://192.0.2.7:8080", `["http://192.0.2.7:8080"]`},
+		{"localhost:8080", "127.0.0.1", "", "", `[]`},
+		{"localhost:8080", "192.0.2.9", "", "http://192.0.2.7:8080", `[]`}, // a stranger, who has invented the host
+		{"localhost:8080", "127.0.0.1", "https://parley.example", "", `["https://parley.example"]`},
+		{"parley.example", "192.0.2.9", "", "", `["http://parley.example"]`},
+		{"localhost.example", "192.0.2.9", "", "", `["http://localhost.example"]`},
+	} {
+		others := func() []string { return strings.Fields(c.others) }
+		h := mounted(t, Config{Sites: others, Address: visitor.Address{Origin: c.origin}, Client: visitor.ClientByForwardedFor})
+		w := ask(h, "GET", "http://"+c.host+"/join/sites", "", "X-Forwarded-For", c.client)
+		if !strings.Contains(w.Body.String(), `"sites":`+c.want) {
+			t.Errorf("%s from %s, -url %q: %s", c.host, c.client, c.origin, w.Body)
+		}
+	}
+}

@@ -1,0 +1,222 @@
+// Package roomhttp answers the HTTP requests for live rooms: POST /rooms makes a room of a script, GET /r/ID is the
+// page that joins one, and GET /join finds a room by its short code. It has no sockets, so it works with every relay that
+// implements [Rooms].
+package roomhttp
+
+import (
+	"context"
+	"errors"
+	"html"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"parley/internal/phrase"
+	"parley/server/internal/answer"
+	"parley/server/internal/visitor"
+	"parley/server/room"
+)
+
+// ScriptMax is the largest size of a room's script, in bytes.
+const ScriptMax = 64 << 10
+
+// Rooms creates and finds the rooms of a relay. It is safe for concurrent use.
+type Rooms interface {
+	// Create makes a room from a script, and counts it as a room of the client (Config.Client). The error is one of those
+	// below, or a *ScriptError. Any other error is the server's fault.
+	Create(ctx context.Context, client, script string) (Created, error)
+	// Find returns what a page needs before it joins a room, or ErrNotFound if no room has this ID.
+	Find(ctx context.Context, id string) (room.About, error)
+	// FindByCode returns the ID of the room with that short code (room.About.Code). It finds only rooms that are in use, and
+	// otherwise returns ErrNotFound.
+	FindByCode(ctx context.Context, code string) (id string, err error)
+}
+
+// Created is a new room.
+type Created struct {
+	ID    string
+	Token string // the key, which makes its holder an owner
+}
+
+// The errors that Rooms may return.
+var (
+	ErrNotFound    = errors.New("there is no such room")
+	ErrFull        = errors.New("there are as many rooms as there may be")
+	ErrClientQuota = errors.New("this client has as many rooms as one may have")
+	ErrStopping    = errors.New("the relay is about to stop")
+)
+
+// ScriptError describes what is wrong with a script.
+type ScriptError struct{ Err error }
+
+// Error returns a sentence without a full stop.
+func (e *ScriptError) Error() string { return e.Err.Error() }
+
+// Config configures a Handler.
+type Config struct {
+	Rooms Rooms
+	// Persistent is true if rooms survive a restart of the server.
+	Persistent bool
+	// Page is the HTML of the playground.
+	Page []byte
+	// Address is how the site is reached.
+	Address visitor.Address
+	// Origins are other sites whose pages may make rooms here.
+	Origins []string
+	// CreateKey is the key that is needed to create a room, see CreateKeyHeader. If it is empty, anyone can create one.
+	CreateKey string
+	// CreateLimit limits how often a client may create a room or try a key; nil means no limit.
+	CreateLimit visitor.Limiter
+	// GuessLimit limits how often a client may try a short code; nil means no limit.
+	GuessLimit visitor.Limiter
+	// Sites returns the addresses of the site for other devices. It is called when a visitor has used an address that
+	// only this machine can reach. It may be nil.
+	Sites func() []string
+	// Client identifies the visitor who sent a request, for the limits. If it is nil, the connection's address is used.
+	Client func(*http.Request) string
+}
+
+// Handler serves the HTTP endpoints of rooms. Mount adds it to a mux.
+type Handler struct {
+	config     Config
+	page       answer.Page
+	scriptPost answer.Post
+}
+
+// pageSlots are the places in the playground that are filled: the title, the description, and a place for more elements
+// before the first script.
+var pageSlots = []answer.Slot{
+	{Before: "<title>", After: "</title>"},
+	{Before: `<meta name="description" content="`, After: `"`},
+	{Before: ">"},
+}
+
+// New returns a handler. The error describes what is wrong with the page or with an origin.
+func New(c Config) (*Handler, error) {
+	if c.Client == nil {
+		c.Client = visitor.ClientByConnection
+	}
+	h := &Handler{config: c}
+	h.scriptPost = answer.Post{
+		BytesMax: ScriptMax, Throttle: h.throttleCreation,
+		WrongMethod:    "A script is sent to this address (POST) to make a room of it.",
+		ForeignOrigin:  "Rooms are made from the playground's own pages, not by another site in a visitor's name.",
+		TooLarge:       phrase.Format("The script of a room has at most {1} bytes.", ScriptMax),
+		IncompleteBody: "The script did not arrive whole.",
+		NotUTF8:        "A script is text (UTF-8), and this is not.",
+		EmptyBody:      `There is no script in the request. The shortest says how many nodes there are: "nodes 5".`,
+		TooOften:       "Your network has made too many attempts to create a room. Try again in {1} seconds.",
+	}
+	err := h.scriptPost.TrustOrigins(c.Origins)
+	if err != nil {
+		return nil, err
+	}
+	h.page, err = answer.ParsePage("the playground", c.Page, pageSlots...)
+	return h, err
+}
+
+// Mount adds the handler's addresses to a mux.
+func (h *Handler) Mount(mux *http.ServeMux) {
+	mux.Handle("/rooms", answer.Handler(h.createRoom))
+	mux.Handle("/r/{id}", answer.ReadOnly(h.serveRoomPage))
+	mux.Handle("/join", answer.ReadOnly(h.serveJoin))
+	mux.Handle("/join/sites", answer.ReadOnly(h.listSites))
+}
+
+// createRoom answers POST /rooms: the script in the body becomes a room.
+func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
+	if origin := r.Header.Get("Origin"); slices.Contains(h.config.Origins, origin) {
+		w.Header().Set("Access-Control-Allow-Origin", origin)
+		if r.Method == http.MethodOptions { // a browser asks before it sends the key to another site
+			w.Header().Set("Access-Control-Allow-Headers", "Content-Type, "+CreateKeyHeader)
+			w.WriteHeader(http.StatusNoContent)
+			return nil
+		}
+	}
+	script, err := h.scriptPost.Read(w, r)
+	if err != nil {
+		return err
+	}
+	if err := h.checkCreateKey(w, r); err != nil {
+		return err
+	}
+	created, err := h.config.Rooms.Create(r.Context(), h.config.Client(r), script)
+	if err != nil {
+		return creationRefusal(err)
+	}
+	address := h.config.Address.OriginOf(r) + "/r/" + created.ID
+	w.Header().Set("Location", address)
+	answer.Send(w, r, http.StatusCreated, answer.MustJSON(struct {
+		ID    string `json:"id"`
+		Token string `json:"token"`
+		URL   string `json:"url"`
+		Kept  bool   `json:"kept"` // the room survives a restart of the server
+	}{created.ID, created.Token, address, h.config.Persistent}))
+	return nil
+}
+
+// creationRefusal turns an error of Rooms.Create into the answer for the visitor.
+func creationRefusal(err error) error {
+	var problem *ScriptError
+	switch {
+	case errors.As(err, &problem):
+		return answer.Refuse(http.StatusUnprocessableEntity,
+			phrase.Format("There can be no room of this script: {1}.", problem.Err))
+	case errors.Is(err, ErrFull):
+		return answer.Refuse(http.StatusInsufficientStorage,
+			"The server has no place for another room now. Try again later, or use the playground without a room.")
+	case errors.Is(err, ErrClientQuota):
+		return answer.Refuse(http.StatusTooManyRequests,
+			"Your network has as many rooms as the server allows. End one that you do not need.")
+	case errors.Is(err, ErrStopping):
+		return &answer.Refusal{
+			Status: http.StatusServiceUnavailable, Reason: "The server restarts. Try again in a few seconds.",
+			RetryAfter: 5 * time.Second,
+		}
+	}
+	return answer.Refuse(http.StatusInternalServerError, "The server could not make the room. Try again.")
+}
+
+// serveRoomPage answers GET /r/ID: the playground, with the room's ID and number of nodes in a meta element.
+func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
+	id := r.PathValue("id")
+	if !room.ValidID(id) {
+		return answer.Refuse(http.StatusNotFound,
+			"This is not the address of a room: after /r/ it has 26 letters and digits. It may have been cut off.")
+	}
+	about, err := h.config.Rooms.Find(r.Context(), id)
+	switch {
+	case errors.Is(err, ErrNotFound):
+		return answer.Refuse(http.StatusNotFound,
+			"There is no room at this address: it has ended, nobody was in it for long, or the address was mistyped. In the playground you can open another one.")
+	case err != nil:
+		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
+	}
+	const description = "" // an empty text keeps the default of its slot
+	title := ""
+	if about.Title != "" {
+		title = html.EscapeString(about.Title) + " – Parley"
+	}
+	// Anybody who knows the address can enter the room, so search engines must not list it.
+	head := "\n" + answer.Tag("meta", "name", "robots", "content", "noindex") +
+		answer.Tag("meta", "name", "parley-room", "content", id,
+			"data-nodes", strconv.Itoa(about.Nodes), "data-kept", strconv.FormatBool(h.config.Persistent))
+	answer.Serve(w, r, answer.HTML, h.page.Fill(title, description, head), "no-cache")
+	return nil
+}
+
+// IsUpgrade reports whether a request asks for a WebSocket.
+func IsUpgrade(r *http.Request) bool { return strings.EqualFold(r.Header.Get("Upgrade"), "websocket") }
+
+// RefuseSocket answers the requests for a room's socket that a relay does not accept: they do not ask for a WebSocket,
+// or come from a page that may not open one (room.AllowsOrigin).
+var RefuseSocket answer.Handler = func(w http.ResponseWriter, r *http.Request) error {
+	if IsUpgrade(r) {
+		return answer.Refuse(http.StatusForbidden, "Pages of this origin may not come into the rooms of this server.")
+	}
+	w.Header().Set("Upgrade", "websocket")
+	return answer.Refuse(http.StatusUpgradeRequired,
+		"This is the address of a room's socket. A person goes to /r/ and the room's ID.")
+}

@@ -1,0 +1,414 @@
+package lessons
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	_ "embed"
+	"fmt"
+	"html/template"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+	"parley/server/picture/poster"
+	"parley/server/picture/raster"
+	"parley/web/lesson"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Site returns the files that a site has for lessons, by their paths:
+//
+//	learn/list.en.txt, list.zh.txt     a line for each lesson: its name, its part of the course and its title
+//	learn/index.html, learn/zh.html    the catalogue in each language
+//	learn/leader-crash.html            the page of a lesson, with its first step in all languages
+//	learn/leader-crash.zh.txt          the texts and scripts that this page downloads
+//	learn/leader-crash.svg, .zh.svg    its picture in each language
+//	learn/leader-crash.png             its link preview; parley.png is the preview of all other pages
+//	learn/leader-crash.first.zh.svg    the cluster at the first step, also first-narrow for phones
+//
+// indexHTML is the site's index.html. The page of each lesson is a modified copy of it.
+func Site(ctx context.Context, lessons map[string]lesson.Files, indexHTML string) (map[string][]byte, error) {
+	site := map[string][]byte{}
+	title, about := between(indexHTML, "<title>", "</title>"), between(indexHTML, `<meta name="description" content="`, `">`)
+	preview, err := raster.Card(poster.PlaceholderMoment(title, about), "")
+	if err != nil {
+		return nil, err
+	}
+	site["learn/parley.png"] = preview
+	momentsFiles := map[string]string{} // the content of lesson.MomentsFile, by the name of the lesson
+	for _, lang := range texts.Codes() {
+		course := parseCourse(lessons, lang)
+		for i, l := range course {
+			files := lessons[l.Name]
+			if lang == texts.English {
+				if momentsFiles[l.Name], err = Moments(ctx, l, files); err == nil {
+					err = addPages(ctx, site, newLessonRuns(l, files), indexHTML)
+				}
+				if err != nil {
+					return nil, fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
+				}
+			}
+			site["learn/"+l.Name+"."+lang+".txt"] = bundleLesson(l, files, lang, momentsFiles[l.Name], course[i+1:])
+		}
+		if err := addCatalogue(site, course, lang); err != nil {
+			return nil, err
+		}
+	}
+	return site, nil
+}
+
+// bundleLesson returns the file that the page of a lesson downloads. moments is the content of lesson.MomentsFile.
+func bundleLesson(l *lesson.Lesson, files lesson.Files, lang, moments string, laterLessons []*lesson.Lesson) []byte {
+	bundle := lesson.Files{lang + ".txt": files[l.Text.File], lesson.MomentsFile: moments}
+	for name, text := range files { // add the files that all languages share
+		if !slices.Contains(files.Languages(), strings.TrimSuffix(name, ".txt")) {
+			bundle[name] = text
+		}
+	}
+	if len(laterLessons) > 0 {
+		next := laterLessons[0]
+		bundle[lesson.NextFile] = next.Name + "\n" + next.Text.Title
+	}
+	return []byte(lesson.Bundle(bundle))
+}
+
+// addCatalogue adds the list of all lessons in a language, as a text file and as a page.
+func addCatalogue(site map[string][]byte, course []*lesson.Lesson, lang string) error {
+	list := ""
+	for _, l := range course {
+		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
+	}
+	site["learn/list."+lang+".txt"] = []byte(list)
+	page, err := cataloguePage(course, lang)
+	if err != nil {
+		return err
+	}
+	name := "index"
+	if lang != texts.English {
+		name = lang
+	}
+	site["learn/"+name+".html"] = page
+	return nil
+}
+
+// parseCourse returns the lessons in a language, in the order of the course. It leaves out lessons that cannot be parsed;
+// Check reports their mistakes.
+func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
+	for _, name := range Names(lessons) {
+		if l, problems := lesson.Parse(name, lessons[name], lang); len(problems) == 0 && len(l.Steps) > 0 {
+			course = append(course, l)
+		}
+	}
+	slices.SortStableFunc(course, func(a, b *lesson.Lesson) int {
+		return cmp.Or(slices.Index(lesson.Parts, a.Part)-slices.Index(lesson.Parts, b.Part), a.Number-b.Number)
+	})
+	return course
+}
+
+// addPages adds the page of a lesson and its pictures in all languages.
+func addPages(ctx context.Context, site map[string][]byte, runs *lessonRuns, indexHTML string) error {
+	l := runs.lesson
+	basePath := "learn/" + l.Name
+	if err := addCover(ctx, site, basePath, runs); err != nil {
+		return err
+	}
+	r, places, err := runs.locateUpTo(ctx, 0)
+	if err != nil {
+		return err
+	}
+	for _, lang := range texts.Codes() {
+		for _, size := range firstStepSizes {
+			file := basePath + ".first" + size.name + "." + lang + ".svg"
+			site[file] = r.RingSVG(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
+		}
+	}
+	site[basePath+".html"], err = lessonPage(l, indexHTML, runs.files, r, places)
+	return err
+}
+
+// addCover adds the pictures that represent a lesson in the catalogue and in link previews.
+func addCover(ctx context.Context, site map[string][]byte, basePath string, runs *lessonRuns) error {
+	l := runs.lesson
+	step := coverStep(l)
+	r, places, err := runs.locateUpTo(ctx, step)
+	if err != nil {
+		return err
+	}
+	isSimplified := l.Steps[step].Simplified
+	cursor := cursorAfter(r, places, 0)
+	if l.Steps[step].Kind == lesson.Do {
+		const delay = 4 * consensus.Millisecond // by then the messages no longer hide the nodes in the picture
+		cursor = cursorAfter(r, places, delay)
+	}
+	for _, lang := range texts.Codes() {
+		file := basePath + "." + lang + ".svg"
+		if lang == texts.English {
+			file = basePath + ".svg"
+		}
+		site[file] = r.RingSVG(cursor, lang, isSimplified, poster.Width, poster.Height)
+	}
+	preview := r.Moment(cursor, l.Text.Title, l.Text.About)
+	preview.Scene.Simplified = isSimplified
+	preview.Scene.HidesOverrides = true
+	site[basePath+".png"], err = raster.Card(preview, "")
+	return err
+}
+
+// cursorAfter returns the moment that is delay after the start of the last step in places. Without places, it returns the
+// beginning of the run.
+func cursorAfter(r *poster.Run, places []lesson.Place, delay consensus.Duration) view.Cursor {
+	if len(places) == 0 {
+		return view.Cursor{}
+	}
+	return r.View.CursorAt(places[len(places)-1].Start + delay)
+}
+
+// Bold converts a text to HTML, in which the words between ** and ** are bold.
+func Bold(text string) template.HTML {
+	var b strings.Builder
+	for i, part := range strings.Split(template.HTMLEscapeString(text), "**") {
+		if isBold := i%2 == 1; isBold {
+			part = `<span class="bold">` + part + `</span>`
+		}
+		b.WriteString(part)
+	}
+	return template.HTML(b.String())
+}
+
+// firstStepSizes are the sizes of the picture of the first step: for a laptop and for a phone.
+var firstStepSizes = []struct {
+	name          string
+	width, height float64
+}{{"", 960, 600}, {"-narrow", 390, 226}}
+
+// lessonPage returns index.html with the title and the first step of the lesson. The page has these
+// texts in all languages, and the style sheet shows only the reader's language. So the page is in the right language
+// even before any JavaScript runs.
+func lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
+	var versions []firstStepText
+	titleByLanguage := map[string]string{}
+	for _, lang := range texts.Codes() {
+		translated, _ := lesson.Parse(l.Name, files, lang)
+		versions = append(versions, newFirstStepText(translated, lang, r, places))
+		titleByLanguage[lang] = translated.Text.Title
+	}
+	var card bytes.Buffer
+	isTask := l.Steps[0].Kind == lesson.Do // a task hides the buttons, because continuing would reveal the answer
+	if err := templates.ExecuteTemplate(&card, "card", map[string]any{"Versions": versions, "Task": isTask}); err != nil {
+		return nil, err
+	}
+	return adaptIndex(indexHTML, l, card.String(), titleByLanguage, isTask)
+}
+
+// firstStepText is the first step of a lesson in one language, for the template "card".
+type firstStepText struct {
+	Lang, Number, Title string
+	Paragraphs          []template.HTML
+}
+
+// newFirstStepText fills the placeholders of the first step with the values of the run.
+func newFirstStepText(l *lesson.Lesson, lang string, r *poster.Run, places []lesson.Place) firstStepText {
+	fill := func(text string) string {
+		if len(places) == 0 {
+			return lesson.BlankPlaceholders(text)
+		}
+		v := lesson.ValuesAt(&r.View, l.Steps, places, 0, beforeAnswer)
+		text, _ = v.Fill(text)
+		return text
+	}
+	title := strings.ReplaceAll(fill(l.Steps[0].Text.Title), "**", "")
+	step := firstStepText{Lang: lang, Number: numberLabel(l, lang), Title: title}
+	for _, p := range l.Steps[0].Text.Paragraphs {
+		step.Paragraphs = append(step.Paragraphs, Bold(fill(p)))
+	}
+	return step
+}
+
+// adaptIndex turns index.html into the page of a lesson. card is the HTML of the first step.
+func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage map[string]string, isTask bool) ([]byte, error) {
+	escape := template.HTMLEscapeString
+	page := translateElements(indexHTML)
+	lessonMeta := `<meta name="parley-lesson" content="` + l.Name + `" data-task="` + strconv.FormatBool(isTask) + `">`
+	headline := inAllLanguages(func(lang string) string { return titleByLanguage[lang] })
+	for _, change := range [][2]string{
+		{between(page, "<title>", "</title>"), escape(l.Text.Title) + " · Parley"},
+		{between(page, `<meta name="description" content="`, `">`), escape(l.Text.About)},
+		{`"/learn/parley.png"`, `"/learn/` + l.Name + `.png"`},
+		{`<script src=`, lessonMeta + "\n    <script src="},
+		{`data-mode=""`, `data-lesson data-mode="lesson"`},
+		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + headline},
+		{`<aside class="panels"`, card + `<aside class="panels"`},
+		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), firstStepPicture(l.Name)},
+	} {
+		original, replacement := change[0], change[1]
+		if original == "" || !strings.Contains(page, original) {
+			return nil, fmt.Errorf("make the page of a lesson: index.html has no %q", replacement)
+		}
+		page = strings.ReplaceAll(page, original, replacement)
+	}
+	return []byte(page), nil
+}
+
+// firstStepPicture returns the element that shows the cluster at the first step of a lesson. It has a CSS variable
+// with the address of the picture for each language and size.
+func firstStepPicture(lessonName string) string {
+	style := ""
+	for _, lang := range texts.Codes() {
+		for _, size := range firstStepSizes {
+			style += "--" + lang + size.name + ":url(/learn/" + lessonName + ".first" + size.name + "." + lang + ".svg);"
+		}
+	}
+	return `<i class="static first" style="` + style + `"></i>`
+}
+
+// translateElements gives each translatableElement its text in all languages.
+func translateElements(indexHTML string) string {
+	return translatableElement.ReplaceAllStringFunc(indexHTML, func(element string) string {
+		m := translatableElement.FindStringSubmatch(element)
+		tagStart, key, otherAttributes := m[1], m[2], m[3]
+		return tagStart + otherAttributes + ">" + inAllLanguages(func(lang string) string { return lookupText(lang, key) })
+	})
+}
+
+// translatableElement matches the elements of index.html whose texts boot.js translates.
+var translatableElement = regexp.MustCompile(`(<[a-z][^>]*) data-text="([^"]+)"([^>]*)>[^<]*`)
+
+// inAllLanguages returns HTML with a text in all languages. The style sheet shows one of them.
+func inAllLanguages(text func(lang string) string) (all string) {
+	for _, lang := range texts.Codes() {
+		all += `<span data-in="` + lang + `">` + template.HTMLEscapeString(text(lang)) + "</span>"
+	}
+	return all
+}
+
+// numberLabel returns a label such as "Lesson 7 · Raft".
+func numberLabel(l *lesson.Lesson, lang string) string {
+	key := "learn.lesson"
+	if l.IsChallenge {
+		key = "learn.challenge"
+	}
+	return lookupText(lang, key, "n", l.Number, "part", lookupText(lang, "learn.part."+l.Part))
+}
+
+// between returns the part of text between the first prefix and the next suffix.
+func between(text, prefix, suffix string) string {
+	_, rest, _ := strings.Cut(text, prefix)
+	inside, _, _ := strings.Cut(rest, suffix)
+	return inside
+}
+
+// coverStep returns the index of the step whose picture shows what the lesson is about: the first question, but no
+// earlier than the second step, if there is one.
+func coverStep(l *lesson.Lesson) int {
+	step := slices.IndexFunc(l.Steps, func(s lesson.Step) bool { return s.Kind == lesson.Predict })
+	return max(step, min(1, len(l.Steps)-1), 0)
+}
+
+// lessonRuns caches the runs of a lesson, so that each is played only once.
+type lessonRuns struct {
+	lesson    *lesson.Lesson
+	files     lesson.Files
+	runByName map[string]*poster.Run
+}
+
+func newLessonRuns(l *lesson.Lesson, files lesson.Files) *lessonRuns {
+	return &lessonRuns{lesson: l, files: files, runByName: map[string]*poster.Run{}}
+}
+
+// locateUpTo returns the run of a step, and the places (times) of that run's steps, up to and including the given step.
+func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []lesson.Place, error) {
+	steps := lr.lesson.Steps
+	name := steps[step].Run
+	text := lr.files[name+".txt"]
+	end := lesson.ScriptLength(text)
+	if lr.runByName[name] == nil {
+		script, err := scenario.ParseFor(text, catalog.Known())
+		if err != nil {
+			return nil, nil, err
+		}
+		if lr.runByName[name], err = Play(ctx, script, end); err != nil {
+			return nil, nil, err
+		}
+	}
+	r := lr.runByName[name]
+	firstStep := step
+	for firstStep > 0 && steps[firstStep-1].Run == name {
+		firstStep--
+	}
+	places, _ := lesson.Locate(steps[firstStep:step+1], &r.View, end)
+	return r, places, nil
+}
+
+// Moments plays the runs of a lesson, and returns the content of its lesson.MomentsFile: a line for each step, with the
+// name of its run, its start and its end.
+func Moments(ctx context.Context, l *lesson.Lesson, files lesson.Files) (moments string, err error) {
+	steps, runs := l.Steps, newLessonRuns(l, files)
+	for i, step := range steps {
+		if isLastOfRun := i+1 == len(steps) || steps[i+1].Run != step.Run; !isLastOfRun {
+			continue
+		}
+		_, places, err := runs.locateUpTo(ctx, i)
+		if err != nil {
+			return "", err
+		}
+		for _, place := range places {
+			moments += step.Run + " " + scenario.FormatSpan(place.Start) + " " + scenario.FormatSpan(place.End) + "\n"
+		}
+	}
+	return moments, nil
+}
+
+//go:embed pages.html
+var pagesTemplate string
+
+var templates = template.Must(template.New("").Funcs(template.FuncMap{
+	"say": lookupText, "translate": translateTitle, "name": func(lang string) string { return languageNames[lang] },
+}).Parse(pagesTemplate))
+
+// languageNames are the names of the languages, each in its own language.
+var languageNames = map[string]string{"en": "English", "zh": "中文"}
+
+// lookupText returns the text with a key in a language, or the key if there is no such text. The values are pairs: the
+// name of a placeholder, and its replacement.
+func lookupText(lang, key string, values ...any) string {
+	text := cmp.Or(between("\n"+texts.File(lang), "\n"+key+" = ", "\n"), key)
+	args := make([]string, len(values))
+	for i, v := range values {
+		args[i] = fmt.Sprint(v)
+	}
+	return texts.Fill(text, args...)
+}
+
+// translateTitle returns the title of a scenario in a language.
+func translateTitle(lang, english string) string {
+	title, _ := texts.Translate(lang, english)
+	return title
+}
+
+// cataloguePage returns the page that lists all lessons and scenarios.
+func cataloguePage(course []*lesson.Lesson, lang string) ([]byte, error) {
+	type part struct {
+		Name    string
+		Lessons []*lesson.Lesson
+	}
+	var parts []part
+	for _, l := range course {
+		if n := len(parts); n == 0 || parts[n-1].Name != l.Part {
+			parts = append(parts, part{Name: l.Part})
+		}
+		last := &parts[len(parts)-1]
+		last.Lessons = append(last.Lessons, l)
+	}
+	var page bytes.Buffer
+	err := templates.ExecuteTemplate(&page, "catalogue", map[string]any{
+		"Lang": lang, "Languages": texts.Codes(), "Parts": parts, "Scenarios": scenarios.All(),
+	})
+	return page.Bytes(), err
+}

@@ -1,0 +1,62 @@
+package why
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+)
+
+// firstScriptPart is the part of a page's file with the script of the first run.
+const firstScriptPart = "run.txt"
+
+// deriveVariants replaces each part that lists changes by the first script with these changes. "- LINE" removes a
+// line, and "+ LINE" adds one. So a variant has the same faults as the first run, except for the listed changes.
+func (p *Page) deriveVariants() {
+	for _, part := range slices.Sorted(maps.Keys(p.parts)) {
+		changes := statementsOf(p.parts[part])
+		isVariant := len(changes) > 0 && (strings.HasPrefix(changes[0], "+ ") || strings.HasPrefix(changes[0], "- "))
+		if !isVariant {
+			continue
+		}
+		p.parts[part] = p.applyChanges(part, changes)
+		p.changesByPart[part] = changes
+	}
+}
+
+// applyChanges returns the first script with the changes that a part lists. It records invalid changes as mistakes.
+func (p *Page) applyChanges(part string, changes []string) string {
+	script := statementsOf(p.parts[firstScriptPart])
+	for _, change := range changes {
+		sign, line, _ := strings.Cut(change, " ")
+		switch i := slices.Index(script, line); {
+		case sign == "+":
+			script = append(script, line)
+		case sign == "-" && i >= 0:
+			script = slices.Delete(script, i, i+1)
+		default:
+			p.addMistake(p.firstLineByPart[part],
+				`"`+change+`" neither adds a line nor removes one that `+firstScriptPart+" has")
+		}
+	}
+	slices.SortStableFunc(script, func(a, b string) int { return cmp.Compare(timeOf(a), timeOf(b)) })
+	return strings.Join(script, "\n") + "\n"
+}
+
+// statementsOf returns the lines of a script, without empty lines and comments.
+func statementsOf(script string) []string {
+	return slices.DeleteFunc(strings.Split(script, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+}
+
+// timeOf returns the time of a line of a script. For a line that describes the cluster, it returns -1, so
+// that the line is sorted before all actions.
+func timeOf(line string) consensus.Time {
+	if words := strings.Fields(line); len(words) > 1 && words[0] == "at" {
+		t, _ := scenario.ParseSpan(words[1]) // the parser of scripts reports a wrong time
+		return t
+	}
+	return -1
+}

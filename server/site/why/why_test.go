@@ -1,0 +1,174 @@
+package why
+
+import (
+	"html"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"parley/consensus/raft"
+	"parley/consensus/sim/replay"
+	"parley/web/texts"
+)
+
+// published returns the pages of the repository.
+func published(t *testing.T) *Folder {
+	t.Helper()
+	f, err := Read(os.DirFS("../../../content/questions"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+// TestPages plays every page in every language.
+func TestPages(t *testing.T) {
+	for _, m := range published(t).Check(t.Context(), nil) {
+		t.Error("lessons/why/" + m.Error())
+	}
+}
+
+// People have pasted these addresses into issues and chats. Add new ones, and never change one.
+func TestAddressesStay(t *testing.T) {
+	f := published(t)
+	for name := range strings.FieldsSeq(`not-committed two-leaders timed-out returning-node fsync odd disk-first stale-read wipe
+		add-node remove-leader joint removed-node snapshot lost-quorum cloudflare slow-disk deaf-leader prevote-alone kafka wiped-disk`) {
+		if f.pageByName(name) == nil {
+			t.Errorf("/why/%s is gone", name)
+		}
+	}
+}
+
+// The playground links each rule, option and operation of Raft to /why#ID. The overview passes the reader on.
+func TestEachPartOfRaftHasAPage(t *testing.T) {
+	explained := []string{"raft.malformed-ignored", "raft.time-through-log"} // these are not about Raft; the reader stays at the overview
+	for _, p := range published(t).Pages {
+		explained = append(explained, p.Explains...)
+	}
+	var all []string
+	protocol := raft.Algorithm().Protocol
+	for _, r := range protocol.Rules {
+		all = append(all, r.ID)
+	}
+	for _, o := range protocol.Options {
+		all = append(all, o.Name)
+	}
+	for _, o := range protocol.Operations {
+		all = append(all, o.Name)
+	}
+	for _, id := range all {
+		if !slices.Contains(explained, id) {
+			t.Errorf(`no page has the line "explains %s"`, id)
+		}
+	}
+}
+
+// changed returns a folder with one page of the repository, in which a text is replaced once.
+func changed(t *testing.T, name, old, replacement string) (f *Folder, line int) {
+	t.Helper()
+	content, err := os.ReadFile("../../../content/questions/" + name + ".txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := regexp.MustCompile(`(?m)^see .*`).ReplaceAllString(string(content), "see "+name)
+	before, _, found := strings.Cut(text, old)
+	if !found {
+		t.Fatalf("the page %s has no %q", name, old)
+	}
+	if f, err = Read(fstest.MapFS{name + ".txt": {Data: []byte(strings.Replace(text, old, replacement, 1))}}); err != nil {
+		t.Fatal(err)
+	}
+	return f, 1 + strings.Count(before, "\n")
+}
+
+// TestMistakes changes a line of a page, and expects a message. If here is true, the message names that line.
+func TestMistakes(t *testing.T) {
+	for _, c := range []struct {
+		old, new, message string
+		here              bool
+	}{
+		{"nodes 4\n", "nodes 5\n", "neither adds a line nor removes one", false},
+		{"right stops: c1 waits", "right stops: c1 got", "this answer is not right", true},
+		{"at 110ms request", "at 110ms requests", "requests", true},
+		{"+ nodes 5", "+ nodes 4", "the run never shows the answer", false},
+		{"=== five.txt\n- nodes 4\n+ nodes 5", "=== five.txt\n- nodes 4\n+ nudes 5", "nudes", true},
+		{"question 6 operating", "question 6 sailing", "the readers of a question are", true},
+		{"question 6", "quest 6", "a page begins with lines such as", true},
+		{"question 6 operating learning", "warning 6", `each failure has a run "cure"`, false},
+		{"source https", "# https", `a line "source https://… its name" is missing`, false},
+		{"see odd", "see even", "there is no page even", false},
+		{"explains add-witness", "explains add-judge", "no rule, option or operation add-judge", false},
+		{"advice: An even number is fine", "words: An even number is fine", `differ in their number of lines "advice:"`, false},
+		{"=== zh.txt", "=== chinese.txt", `zh.txt has no line "words:"`, false},
+	} {
+		f, line := changed(t, "odd", c.old, c.new)
+		mistakes, found := f.Check(t.Context(), nil), false
+		for _, m := range mistakes {
+			found = found || m.File == "odd.txt" && strings.Contains(m.Why, c.message) && (!c.here || m.Line == line)
+		}
+		if !found {
+			t.Errorf("%q instead of %q in line %d: want %q, got %v", c.new, c.old, line, c.message, mistakes)
+		}
+	}
+}
+
+// TestSite makes the files of one failure. Its HTML has everything that a reader without JavaScript needs.
+func TestSite(t *testing.T) {
+	f, _ := changed(t, "kafka", "title: Kafka's", "title: <Kafka>'s")
+	f.glossaryText = "page | en | zh | Kafka\ntable | Things | 概念 | https://kafka.example\nkafka | Term | 任期 | leader epoch\n"
+	site, err := f.BuildSite(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, parts := range map[string][]string{
+		"why/kafka.html": {
+			"<h1>&lt;Kafka&gt;&#39;s", `content="/why/kafka.png"`, `hreflang="zh" href="/why/zh/kafka"`, "A warning by maintainers",
+			"Does N2 have m2 when it takes over?", "It removed m2", `<span class="bold">leader epochs</span>`, "What you would see",
+			"<del>option truncate-to-watermark on</del>", "What if N1 does not crash?", "What we simplify", "&amp;show=copying.watermark",
+			`href="#answer"`, `id="answer"`,
+		},
+		"why/zh/kafka.html": {`<html lang="zh">`, "N2 接管时，还有 m2 吗？", ">截断到高水位</a>", `src="/why/zh/kafka.run.640.svg"`},
+		"why/index.html":    {`href="/why/kafka"`, "KIP-101", `data-explains="truncate-to-watermark `},
+		"why/zh.html":       {`href="/why/zh/kafka"`, `href="/why/zh/words"`, `href="/experiments/zh/my-timeout"`, `href="/learn/generals"`},
+		"why/zh/words.html": {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`},
+		"why/zh/kafka.png":  {"PNG"},
+	} {
+		for _, part := range parts {
+			if !strings.Contains(string(site[name]), part) {
+				t.Errorf("%s has no %q", name, part)
+			}
+		}
+	}
+	page := html.UnescapeString(string(site["why/kafka.html"]))
+	for _, picture := range regexp.MustCompile(`"/(why/[^"]*\.svg)"`).FindAllStringSubmatch(page, -1) {
+		if site[picture[1]] == nil {
+			t.Errorf("the picture %s is missing", picture[1])
+		}
+	}
+	_, apart, _ := strings.Cut(page, `class="apart" href="`)
+	apart, _, _ = strings.Cut(apart, `"`)
+	address, err := replay.ParseAddress(apart)
+	if err != nil || address.At.String() != "196ms" {
+		t.Fatalf("“Take this apart” leads to %s: %v", apart, err)
+	}
+	if recording, err := replay.ReadLink(address.Code); err != nil || len(recording.Script.Markers) != 4 {
+		t.Errorf("its run has the markers %v: %v", recording.Script.Markers, err)
+	}
+}
+
+// Each language has the labels of the English file, and the words file names no other label.
+func TestLabels(t *testing.T) {
+	english, _ := embedded.ReadFile("en.txt")
+	keys := regexp.MustCompile(`(?m)^(\S+) = `).FindAllStringSubmatch(string(english), -1)
+	keys = append(keys, regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).glossaryText, -1)...)
+	for _, lang := range texts.Codes() {
+		for _, key := range keys {
+			if pageLabel(lang, key[1]) == "" {
+				t.Errorf("%s.txt has no label %s", lang, key[1])
+			}
+		}
+	}
+}

@@ -1,0 +1,149 @@
+package browser
+
+import (
+	"strconv"
+	"strings"
+	"syscall/js"
+
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/internal/callback"
+	"parley/web/texts"
+)
+
+// openInitialAddress opens the room, the lesson or the run of the address with which the page was loaded.
+func (b *browser) openInitialAddress() {
+	b.connectOutside()
+	b.initialPath = js.Global().Get("location").Get("pathname").String()
+	b.shownAddress = b.currentAddress()
+	b.readRoomSize()
+	b.takeOwnerKey()
+	b.page.StartWith(b.shownAddress)
+}
+
+// readRoomSize passes to the page the size of the room, which the server has put into a meta element.
+func (b *browser) readRoomSize() {
+	if meta := b.document.Call("querySelector", "meta[name=parley-room]"); meta.Truthy() {
+		nodeCount, _ := strconv.Atoi(meta.Get("dataset").Get("nodes").String())
+		b.page.SetRoomSize(meta.Get("content").String(), min(nodeCount, consensus.NodesMax))
+	}
+}
+
+// takeOwnerKey moves the key of a room's owner from the address bar to the page, if the address has such a key.
+func (b *browser) takeOwnerKey() {
+	fullAddress := b.shownAddress + js.Global().Get("location").Get("hash").String()
+	if withoutKey := b.page.TakeOwnerKey(fullAddress); withoutKey != fullAddress {
+		b.outside.ShowAddress(withoutKey, true /* replace */)
+	}
+}
+
+// listenFiles passes the files that the visitor opens to the page.
+func (b *browser) listenFiles() {
+	b.outside.Call("files", callback.Func(func(args []js.Value) {
+		switch kind := args[0].String(); kind {
+		case "text":
+			b.page.OpenText(args[1].String())
+		case "engine":
+			b.page.EngineDialog.OpenFile(args[1].String(), engineFileOf(args[2]))
+		case "large engine":
+			b.page.EngineDialog.RefuseFile(args[1].String(), texts.Get("own.large"))
+		case "reading":
+			b.page.Traces.BeginReading()
+		case "frame":
+			b.receiveTrace(args[1])
+			b.requestFrame()
+			return
+		case "refused":
+			b.page.Traces.Refuse(texts.Sentence(args[1].String()))
+		default:
+			b.page.Traces.Refuse(texts.Get("link.file." + kind))
+		}
+		b.afterInput()
+	}))
+}
+
+// currentAddress returns the address of the room, the lesson or the run that the address bar shows. The address of a
+// run follows the #. For a short link, the server has put the run into a meta element.
+func (b *browser) currentAddress() string {
+	location := js.Global().Get("location")
+	path := location.Get("pathname").String()
+	switch {
+	case len(path) > 1 && page.RoomIDOf(path[1:]) != "":
+		return path[1:]
+	case len(path) > 1 && page.IsLesson(path[1:]):
+		return path[1:] + location.Get("hash").String() // the fragment may hold the solution of a task
+	}
+	if hash := location.Get("hash").String(); len(hash) > 1 && isRunAddress(hash[1:]) {
+		return hash[1:]
+	}
+	meta := b.document.Call("querySelector", "meta[name=parley-recording]")
+	if !meta.Truthy() || path != b.initialPath {
+		return ""
+	}
+	address := meta.Get("content").String()
+	query := js.Global().Get("URLSearchParams").New(location.Get("search"))
+	for _, name := range [...]string{"t", "until", "view"} {
+		if v := query.Call("get", name); v.Truthy() {
+			address += "&" + name + "=" + v.String()
+		}
+	}
+	return address
+}
+
+// listenAddress opens the new address when the visitor edits the address bar, or presses Back or Forward.
+func (b *browser) listenAddress() {
+	js.Global().Call("addEventListener", "popstate", callback.Func(func([]js.Value) { b.onAddressChange() }))
+}
+
+func (b *browser) onAddressChange() {
+	address := b.currentAddress()
+	state := js.Global().Get("history").Get("state")
+	hasSavedRun := state.Truthy() && state.Get("script").Truthy()
+	if address == b.shownAddress && !hasSavedRun {
+		return
+	}
+	b.shownAddress = address
+	if hasSavedRun {
+		b.restoreSavedRun(address, state)
+	} else {
+		b.page.RestoreHistoryEntry(address, "" /* no script */, 0 /* cursor */, 0 /* frontier */)
+	}
+	b.afterInput()
+}
+
+// restoreSavedRun opens the run that saveHistoryEntry has stored in state.
+func (b *browser) restoreSavedRun(address string, state js.Value) {
+	script := state.Get("script").String()
+	if address == "" {
+		address = state.Get("origin").String()
+	}
+	cursor, frontier := state.Get("cursor").Float(), state.Get("frontier").Float()
+	b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
+}
+
+// savedScriptBytesMax bounds the script in an entry of the browser's history.
+const savedScriptBytesMax = 200_000
+
+// saveHistoryEntry stores the current run in the current entry of the history, so that Back restores it.
+func (b *browser) saveHistoryEntry() {
+	origin, script, cursor, frontier := b.page.HistoryEntry()
+	if script == "" || len(script) > savedScriptBytesMax {
+		return
+	}
+	js.Global().Get("history").Call("replaceState", map[string]any{
+		"origin": origin, "script": script, "cursor": float64(cursor), "frontier": float64(frontier),
+	}, "")
+}
+
+// clearStaleAddress removes the address of a run from the address bar when the page shows another run.
+func (b *browser) clearStaleAddress() {
+	if b.embedded == nil && b.shownAddress != "" && b.page.HasNoAddress() {
+		b.outside.ShowAddress("", true /* replace */)
+	}
+}
+
+// isRunAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
+func isRunAddress(fragment string) bool {
+	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
+	return strings.HasPrefix(fragment, "s=") || page.IsTraceAddress(fragment) || startsWithDigit
+}

@@ -1,0 +1,116 @@
+package browser
+
+import (
+	"strconv"
+	"strings"
+	"syscall/js"
+
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/internal/callback"
+	"parley/web/render/scene"
+	"parley/web/render/snippet"
+)
+
+// isEmbedded reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
+func isEmbedded() bool { return js.Global().Get("parleyFrame").Truthy() }
+
+// embeddedContent is a figure or a lesson that exchanges messages with the article around it.
+type embeddedContent interface {
+	Report()
+	Command(name, value string)
+}
+
+// listenArticle carries out the commands that the article sends.
+func (b *browser) listenArticle(bridge js.Value) {
+	bridge.Call("listen", callback.Func(func(args []js.Value) {
+		if name, value := args[0].String(), args[1].String(); name == "theme" {
+			b.page.SetTheme(value)
+		} else {
+			b.embedded.Command(name, value)
+		}
+		b.afterInput()
+	}))
+}
+
+// articleSender returns a function that sends messages to the article.
+func articleSender(bridge js.Value) func(page.Message) {
+	return func(message page.Message) {
+		object := make(map[string]any, len(message))
+		for name, value := range message {
+			if v, ok := value.(int64); ok {
+				value = float64(v) // exact, because times fit in 53 bits
+			}
+			object[name] = value
+		}
+		bridge.Call("tell", object)
+	}
+}
+
+// tryEmbedLesson makes the page a lesson in an article. It returns false if the address does not ask for a lesson.
+func (b *browser) tryEmbedLesson() bool {
+	bridge := js.Global().Get("parleyFrame")
+	name := bridge.Get("options").Get("lesson").String()
+	if name == "" {
+		return false
+	}
+	b.connectOutside()
+	b.embedded = b.page.EnterFramedLesson(name, articleSender(bridge))
+	b.listenArticle(bridge)
+	return true
+}
+
+// embedFigure makes the page the figure that its address asks for.
+func (b *browser) embedFigure() {
+	bridge := js.Global().Get("parleyFrame")
+	options := bridge.Get("options")
+	var look snippet.Look
+	for _, f := range look.Fields() {
+		*f.Value = options.Get(f.Name).String()
+	}
+	b.figure = b.page.EnterFigure(bridge.Get("code").String(), look, articleSender(bridge))
+	b.embedded = b.figure
+	b.figure.OnEdit = func(code string) {
+		b.document.Call("getElementById", "open").Set("href", "/#"+code)
+	}
+	b.figure.OnFail = func(why string) {
+		b.html.Get("dataset").Set("failed", "link")
+		b.document.Call("getElementById", "boot-text").Set("textContent", why)
+	}
+	b.html.Get("dataset").Set("mode", b.figure.Mode())
+	b.updateFigureStyle()
+	b.listenArticle(bridge)
+}
+
+// updateFigureStyle sets the attributes that the style sheet reads: the visible parts of the figure, whether the current
+// moment has a caption, and the layout.
+func (b *browser) updateFigureStyle() {
+	f, data := b.figure, b.html.Get("dataset")
+	if views := strings.Join(f.Parts(), " "); views != data.Get("view").String() {
+		data.Set("view", views)
+	}
+	if hasCaption := strconv.FormatBool(f.CaptionMarker() >= 0); hasCaption != data.Get("said").String() {
+		data.Set("said", hasCaption)
+	}
+	style := b.html.Get("style")
+	if b.page.Player.Phase == player.Running && style.Call("getPropertyValue", "--wide").String() == "" {
+		parts := scene.FigureOf(&b.page.Side().Run, b.page.Player.Markers, f.Look.View, f.Mode() == "play")
+		style.Call("setProperty", "--narrow", parts.Grid(false /* wide */))
+		style.Call("setProperty", "--wide", parts.Grid(true /* wide */))
+	}
+}
+
+// reportIntervalMs is the shortest time between two reports while a figure plays.
+const reportIntervalMs = 100
+
+// reportToArticle sends the changes to the article. now is the time of the animation frame, in ms.
+func (b *browser) reportToArticle(now float64) {
+	if b.embedded == nil || b.page.Player.Playing && now-b.reportedAtMs < reportIntervalMs {
+		return
+	}
+	b.reportedAtMs = now
+	if b.figure != nil {
+		b.updateFigureStyle()
+	}
+	b.embedded.Report()
+}

@@ -1,0 +1,97 @@
+package browser
+
+import (
+	"strings"
+	"syscall/js"
+
+	"parley/web/app/page"
+	"parley/web/internal/callback"
+)
+
+// ctrlShortcuts maps a key that is pressed with Ctrl or Command to the name under which the page receives it.
+var ctrlShortcuts = map[string]string{"z": "Undo", "y": "Redo"}
+
+// listenKeys passes keys to the page, unless the field or button with the focus needs them.
+func (b *browser) listenKeys() {
+	b.document.Call("addEventListener", "keydown", callback.Func(func(args []js.Value) { b.onKeyDown(args[0]) }))
+	b.document.Call("addEventListener", "keyup", callback.Func(func(args []js.Value) {
+		if b.handledKey != "" && args[0].Get("key").String() == b.handledKey {
+			b.handledKey = ""
+			args[0].Call("preventDefault") // otherwise the button that has the focus would be pressed
+		}
+	}))
+	b.document.Call("addEventListener", "pointerdown", callback.Func(func([]js.Value) {
+		b.usesPointer = true
+	}), true /* capture */)
+}
+
+func (b *browser) onKeyDown(event js.Value) {
+	key, target := keyName(event), event.Get("target")
+	if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() || b.targetUsesKey(target, key) {
+		return
+	}
+	if key == "Tab" {
+		b.usesPointer = false
+	}
+	if (key == "ArrowLeft" || key == "ArrowRight") && target.Call("matches", "[role=tab]").Bool() {
+		b.selectAdjacentTab(target, key == "ArrowRight")
+		event.Call("preventDefault")
+		return
+	}
+	if b.page.PressKey(page.Key{Name: key, Shift: event.Get("shiftKey").Bool()}) {
+		event.Call("preventDefault")
+		b.handledKey = key
+		b.afterInput()
+	}
+}
+
+// keyName returns the name under which the page receives the key of an event, or "" for an unknown shortcut.
+func keyName(event js.Value) string {
+	if event.Get("key").Type() != js.TypeString { // Chrome sends such a keydown when it fills in a field
+		return ""
+	}
+	key := event.Get("key").String()
+	if !event.Get("ctrlKey").Bool() && !event.Get("metaKey").Bool() {
+		return key
+	}
+	shortcut := ctrlShortcuts[strings.ToLower(key)]
+	if shortcut == "Undo" && event.Get("shiftKey").Bool() {
+		return "Redo"
+	}
+	return shortcut
+}
+
+// targetUsesKey reports whether a key is for the element that has the focus, and not for the page.
+func (b *browser) targetUsesKey(target js.Value, key string) bool {
+	if target.Call("matches", "input, select, textarea").Bool() && fieldUsesKey(target, key) && key != "Escape" {
+		return true
+	}
+	// Space presses the button that has the focus. If the button got the focus by a click, Space plays or pauses instead.
+	return key == " " && !b.usesPointer && target.Call("matches", "button, [role=button], a").Bool()
+}
+
+// fieldUsesKey reports whether a form field reacts to a key itself.
+func fieldUsesKey(field js.Value, key string) bool {
+	switch field.Get("type").String() {
+	case "range":
+		return len(key) > 1 // named keys, such as ArrowLeft
+	case "checkbox":
+		return key == " "
+	}
+	return true
+}
+
+// selectAdjacentTab selects the next or the previous tab, as the arrow keys do in a tab list.
+func (b *browser) selectAdjacentTab(tab js.Value, forward bool) {
+	sibling := "previousElementSibling"
+	if forward {
+		sibling = "nextElementSibling"
+	}
+	for tab = tab.Get(sibling); tab.Truthy(); tab = tab.Get(sibling) {
+		if tab.Call("matches", "[role=tab]").Bool() {
+			tab.Call("focus")
+			tab.Call("click")
+			return
+		}
+	}
+}

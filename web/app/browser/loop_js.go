@@ -1,0 +1,305 @@
+package browser
+
+import (
+	"strings"
+	"syscall/js"
+
+	"parley/consensus"
+	"parley/web/app/components"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/internal/callback"
+	"parley/web/internal/dom"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// renderIntervalMs is the shortest time between two renders, unless the visitor has done something.
+const renderIntervalMs = 100
+
+// browser connects a page.Page to the document, and drives it with animation frames. To render is to update the
+// components in the DOM. To paint is to draw the animated scene, which is done far more often.
+type browser struct {
+	page     *page.Page
+	embedded embeddedContent // nil: the page is not in an article
+	figure   *page.Figure    // nil unless the page is a figure
+	outside  *outside        // nil in a figure
+	screen   *components.Screen
+	renderer *dom.Renderer
+	document js.Value
+	html     js.Value
+	painters painters
+
+	frameCallback  js.Func // for requestAnimationFrame
+	frameRequested bool
+	lastFrameAtMs  float64 // the time of the last animation frame, in ms; 0 after an idle period
+	renderedAtMs   float64 // the time of the last render, in ms
+	paintSkipped   bool    // the last animation frame rendered, and left painting to the next one
+	reportedAtMs   float64 // the time of the last report to the article, in ms
+
+	renderedSituation page.Situation // for which the controls on the screen were made
+
+	// The state at the last render. afterRender scrolls or moves the focus only when the page differs from it.
+	renderedFolds        string // the parts of the page that are collapsed
+	renderedTab          string
+	renderedCardKey      string
+	renderedHighlights   string            // the highlighted lines of the pseudocode
+	renderedTopRules     consensus.RuleSet // the rules that are at the top of the list
+	renderedLinkedOption string            // the option that the link of the run names
+	renderedOpenRule     consensus.RuleNumber
+	renderedReplayRule   string      // the rule whose replay buttons are shown
+	renderedAsksKey      bool        // the dialog for a new room has a field for the key
+	feedCursor           view.Cursor // the moment whose lines of the feed were scrolled into view
+	popoverKind          string      // "" if no popover is open
+
+	popoverOpener  js.Value // the element that had the focus when the popover was opened
+	handledKey     string   // the last key that the page handled
+	usesPointer    bool     // the pointer was used more recently than the Tab key
+	shownAddress   string   // the address of the run that the address bar showed last
+	initialPath    string   // the path with which the page was loaded
+	openDialogID   string   // "sharing", "rooming", "loader" or ""
+	loaderOpenerID string   // the element that had the focus when "loader", the dialog for own engines, was opened
+	drawnQRText    string   // the text of the QR code that was drawn last
+}
+
+// Run starts the page and does not return.
+func Run() {
+	callback.Do(start)
+	select {} // everything else happens in callbacks
+}
+
+// start shows the page. That takes several tenths of a second on a phone, so it yields to the browser several times.
+func start() {
+	boot := js.Global().Get("parley")
+	b := &browser{document: js.Global().Get("document")}
+	b.html = b.document.Get("documentElement")
+	callback.Yield()
+	texts.Use(boot.Get("language").String(), boot.Get("texts").String())
+	b.translateTitle()
+	workers, ports := b.newWorkers(boot.Get("engines").Length())
+	b.page = page.New(ports, storage{})
+	b.page.Fold = page.ParseFolds(b.html.Get("dataset").Get("fold").String()) // boot.js has set it
+	b.openContent()
+	b.screen = new(components.Screen)
+	b.watchPreferences()
+	b.page.OnThemeChange = b.applyTheme
+
+	b.frameCallback = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
+	callback.Yield()
+	if prerecordedRun := boot.Get("prerecordedRun"); prerecordedRun.Truthy() {
+		b.page.PlayPrerecorded(bytesOf(prerecordedRun))
+		callback.Yield()
+	}
+	b.renderFirst()
+	b.listenKeys()
+	b.listenPageHide()
+	if b.embedded == nil {
+		b.listenAddress()
+	}
+	if previewPosition := boot.Get("previewPosition"); previewPosition.Truthy() {
+		b.continuePlayback(previewPosition)
+	}
+	for _, w := range workers {
+		w.listen()
+	}
+	b.requestFrame()
+}
+
+// translateTitle translates the name of a run in the document's title. Package server/links has put it there.
+func (b *browser) translateTitle() {
+	if run, ok := strings.CutSuffix(b.document.Get("title").String(), " – Parley"); ok {
+		b.document.Set("title", texts.Say(run)+" – Parley")
+	}
+}
+
+// newWorkers returns the workers, and the same workers as ports for the player.
+func (b *browser) newWorkers(count int) ([]*worker, []player.Port) {
+	workers := make([]*worker, count)
+	ports := make([]player.Port, count)
+	for i := range workers {
+		workers[i] = newWorker(b, i)
+		ports[i] = workers[i]
+	}
+	return workers, ports
+}
+
+// openContent opens what the address asks for: on the site itself, or as a lesson or a figure in an article.
+func (b *browser) openContent() {
+	if !isEmbedded() {
+		b.openInitialAddress()
+		b.listenFiles()
+		return
+	}
+	isLesson := b.tryEmbedLesson()
+	if !isLesson {
+		b.embedFigure()
+	}
+}
+
+// continuePlayback continues the run at the position of the preview. The preview is the animated picture that is shown
+// while the program loads.
+func (b *browser) continuePlayback(previewPosition js.Value) {
+	secondsField := func(name string) consensus.Duration {
+		return consensus.Duration(previewPosition.Get(name).Float() * float64(consensus.Second))
+	}
+	latestSeen, current := secondsField("seen"), secondsField("at")
+	b.page.ContinueFrom(latestSeen, current, previewPosition.Get("playing").Bool())
+}
+
+// onEvent handles an event of a component, unless the component was rendered for another situation.
+func (b *browser) onEvent(runHandlers func()) {
+	if b.page.Situation() == b.renderedSituation {
+		runHandlers()
+	}
+	b.afterInput()
+}
+
+// afterInput is called after an input of the visitor. The next animation frame renders the result.
+func (b *browser) afterInput() {
+	p := b.page.Player
+	p.NeedsRenderNow, p.NeedsPaint = true, true
+	b.requestFrame()
+}
+
+// requestFrame schedules onFrame, unless it is already scheduled.
+func (b *browser) requestFrame() {
+	if !b.frameRequested {
+		b.frameRequested = true
+		js.Global().Call("requestAnimationFrame", b.frameCallback)
+	}
+}
+
+// onFrame advances the run, renders and paints. It requests the next animation frame while there is something to do.
+// now is the time of this animation frame, in ms.
+func (b *browser) onFrame(now float64) {
+	b.frameRequested = false
+	p := b.page.Player
+	b.advanceTime(now)
+	rendered := b.renderIfDue(now)
+	if rendered && !p.Playing {
+		b.page.StoreRun()
+	}
+	// Creating the first painter is slow, so it waits for the next animation frame. It waits only once, because a
+	// slow device renders in every frame.
+	hasNoPainterYet := b.painters.sides[0].ring == nil
+	b.paintSkipped = rendered && hasNoPainterYet && !b.paintSkipped
+	if p.NeedsPaint && !b.paintSkipped {
+		mayLackPainters := b.paint() // each call creates at most one painter
+		p.NeedsPaint = mayLackPainters
+	}
+	b.reportToArticle(now)
+	needsNextFrame := p.NeedsPaint || b.page.IsAnimating() || p.NeedsRender || b.page.HasFadingNotices()
+	if needsNextFrame {
+		b.requestFrame()
+	} else {
+		b.lastFrameAtMs = 0
+	}
+}
+
+// advanceTime passes to the page the time since the last animation frame.
+func (b *browser) advanceTime(now float64) {
+	elapsed := consensus.Duration((now - b.lastFrameAtMs) * float64(consensus.Millisecond))
+	if b.lastFrameAtMs == 0 {
+		elapsed = 0
+	}
+	b.lastFrameAtMs = now
+	b.page.Tick(elapsed)
+}
+
+// renderIfDue renders if a render is due, and reports whether it did.
+func (b *browser) renderIfDue(now float64) bool {
+	p := b.page.Player
+	ignoresEvents := b.page.Situation() != b.renderedSituation
+	isDue := p.NeedsRenderNow || ignoresEvents || p.NeedsRender && now-b.renderedAtMs >= renderIntervalMs
+	if !isDue {
+		return false
+	}
+	p.NeedsRender, p.NeedsRenderNow = false, false
+	b.renderedAtMs = now
+	b.render()
+	return true
+}
+
+// render updates the document to the state of the page.
+func (b *browser) render() {
+	b.renderComponents()
+	b.afterRender()
+}
+
+// renderComponents computes the components from the state of the page, and renders them.
+func (b *browser) renderComponents() {
+	*b.screen = components.Show(b.page)
+	b.renderer.Render(b.screen)
+	// Removed elements can cause events. Those are waiting already, and still belong to the situation before.
+	situation := b.page.Situation()
+	callback.Do(func() { b.renderedSituation = situation })
+}
+
+// afterRender updates what the components cannot: scroll positions, the focus, the title and the address.
+func (b *browser) afterRender() {
+	b.applyFolds()
+	hasContent := b.page.Player.Phase == player.Running || b.page.Room() != nil
+	if hasContent && b.html.Get("dataset").Get("ready").IsUndefined() {
+		js.Global().Get("parley").Call("ready")
+	}
+	b.clearStaleAddress()
+	b.updatePopover()
+	b.updateDialog()
+	if tab := string(b.page.VisibleTab()); tab != b.renderedTab {
+		b.renderedTab = tab
+		b.document.Call("getElementById", "panel").Set("scrollTop", 0)
+	}
+	b.scrollRules()
+	if screen := b.screen; screen.Mode != "" {
+		b.document.Set("title", screen.Top.Headline+" · "+texts.Get("page.name"))
+	}
+	b.updateCard()
+	b.scrollToHighlights()
+	b.scrollFeed()
+}
+
+// renderFirst replaces the static page, which was shown while the program was loading, with the first render.
+func (b *browser) renderFirst() {
+	placeholder := b.document.Call("getElementById", "app")
+	var err error
+	if b.renderer, err = dom.New(b.document.Get("body"), b.onEvent); err != nil {
+		panic(err)
+	}
+	b.renderComponents()
+	js.Global().Get("parley").Call("shown", placeholder)
+	b.renderedTab = string(b.page.VisibleTab())
+	b.afterRender()
+}
+
+// applyFolds writes the list of collapsed parts to the root element, where the style sheets read them.
+func (b *browser) applyFolds() {
+	if fold := b.page.Fold.String(); fold != b.renderedFolds {
+		b.renderedFolds = fold
+		b.html.Get("dataset").Set("fold", fold)
+	}
+}
+
+// watchPreferences passes to the page the system's theme, the width of the window, and the preference for reduced
+// motion.
+func (b *browser) watchPreferences() {
+	watch := func(query string, set func(matches bool)) {
+		list := js.Global().Call("matchMedia", query)
+		set(list.Get("matches").Bool())
+		list.Call("addEventListener", "change", callback.Func(func(args []js.Value) {
+			set(args[0].Get("matches").Bool())
+			b.afterInput()
+		}))
+	}
+	watch("(prefers-color-scheme: dark)", b.page.SetSystemDark)
+	watch("(prefers-reduced-motion: reduce)", func(reduced bool) { b.page.Player.ReducedMotion = reduced })
+	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
+}
+
+// applyTheme writes the theme that the visitor has chosen to the root element. "" means the system's theme.
+func (b *browser) applyTheme(theme string) {
+	if theme == "" {
+		b.html.Get("dataset").Delete("theme")
+	} else {
+		b.html.Get("dataset").Set("theme", theme)
+	}
+}

@@ -1,0 +1,159 @@
+package browser
+
+import (
+	"strings"
+	"syscall/js"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/app/page"
+	"parley/web/app/share"
+	"parley/web/internal/callback"
+	"parley/web/texts"
+)
+
+// outside implements page.Outside: the clipboard, files, the server and the address bar. Most methods call outside.js.
+type outside struct {
+	js.Value // outside.js
+	browser  *browser
+}
+
+// connectOutside creates b.outside and gives it to the page.
+func (b *browser) connectOutside() {
+	b.outside = &outside{js.Global().Get("parley").Get("outside"), b}
+	b.page.SetOutside(b.outside)
+}
+
+func (o *outside) Site() string { return js.Global().Get("location").Get("origin").String() }
+
+func (o *outside) ShowAddress(address string, replace bool) {
+	if isEmbedded() { // the author has chosen the address of the iframe, so only the link to Parley changes
+		o.browser.document.Call("getElementById", "open").Set("href", "/"+address)
+		return
+	}
+	history := js.Global().Get("history")
+	if replace {
+		history.Call("replaceState", js.Null(), "", "/"+address)
+	} else {
+		o.browser.saveHistoryEntry()
+		history.Call("pushState", js.Null(), "", "/"+address)
+	}
+	o.browser.shownAddress = o.browser.currentAddress()
+}
+
+func (o *outside) Copy(text string, done func(ok bool)) {
+	o.callAsync("copy", func(args []js.Value) { done(args[0].Bool()) }, text)
+}
+
+func (o *outside) CopyQRCode(text string, done func(ok bool)) {
+	width, path := share.QRCode(text)
+	o.callAsync("copyCode", func(args []js.Value) { done(args[0].Bool()) }, width, path)
+}
+
+func (o *outside) Shorten(code string, done func(id, why string)) {
+	onResult := func(args []js.Value) { done(args[0].String(), texts.Sentence(args[1].String())) }
+	o.callAsync("shorten", onResult, code, texts.Get("share.short-failed"))
+}
+
+func (o *outside) CreateRoom(script, createKey string, done func(page.CreatedRoom)) {
+	onResult := func(args []js.Value) {
+		done(page.CreatedRoom{
+			ID: args[0].String(), OwnerKey: args[1].String(), Problem: texts.Sentence(args[2].String()), NeedsKey: args[3].Bool(),
+		})
+	}
+	o.callAsync("room", onResult, script, createKey, texts.Get("room.none-made"))
+}
+
+func (o *outside) FetchSites(done func(sites []string)) {
+	o.callAsync("sites", func(args []js.Value) { done(strings.Fields(args[0].String())) }, o.Site())
+}
+
+func (o *outside) FetchLesson(name string, done func(files, why string)) {
+	if preloaded := js.Global().Get("parley").Get("lesson"); preloaded.Truthy() && preloaded.Get("name").String() == name {
+		done(preloaded.Get("files").String(), "")
+		return
+	}
+	onResult := func(args []js.Value) { done(args[0].String(), args[1].String()) }
+	o.callAsync("lesson", onResult, name, texts.Language(), texts.Get("learn.none"))
+}
+
+func (o *outside) OpenTab(address string) bool           { return o.Call("open", "/"+address).Bool() }
+func (o *outside) SetKeepAwake(on bool)                  { o.Call("awake", on) }
+func (o *outside) ToggleFullScreen()                     { o.Call("enlarge") }
+func (o *outside) Reload()                               { js.Global().Get("location").Call("reload") }
+func (o *outside) SaveFile(name, mediaType, text string) { o.Call("save", name, mediaType, text) }
+
+func (o *outside) ChooseFile() { o.Call("chooseFile") }
+func (o *outside) ReadTrace(name string, from consensus.Time) {
+	o.Call("readTrace", name, float64(from))
+}
+func (o *outside) StopTrace() { o.Call("stopTrace") }
+
+func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done func(why string)) {
+	onResult := func(args []js.Value) { done(texts.Sentence(args[0].String())) }
+	o.callAsync("make", onResult, arraysOf(frames), map[string]any{
+		"kind": request.Format, "from": request.From, "until": request.Until, "at": int64(request.Scene.Cursor.T),
+		"events": request.Scene.Cursor.Events, "frontier": int64(request.Scene.Frontier), "dark": request.Scene.Dark,
+	}, request.FileName, request.MediaType, texts.Get("boot.load"))
+}
+
+func (o *outside) OpenFigureEditor(frames [][]byte, site, linkCode, scenarioName string, isOwnRun bool) {
+	o.Call("draft", arraysOf(frames), site, linkCode, scenarioName, isOwnRun, map[string]any{
+		"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close"),
+	})
+}
+
+func (o *outside) SendEngine(digest uint64, name string, file []byte) {
+	o.Call("giveEngine", scenario.FormatFileDigest(digest), name, arrayOf(file))
+}
+
+func (o *outside) StoreEngine(digest uint64) { o.Call("keepEngine", scenario.FormatFileDigest(digest)) }
+
+func (o *outside) FindEngine(digest uint64, done func(name string)) {
+	o.callAsync("findEngine", func(args []js.Value) { done(args[0].String()) }, scenario.FormatFileDigest(digest))
+}
+
+func (o *outside) FetchExampleEngine(done func(name string, file []byte)) {
+	o.callAsync("exampleEngine", func(args []js.Value) { done(args[0].String(), engineFileOf(args[1])) })
+}
+
+func (o *outside) IsExample(digest uint64) bool {
+	return o.Call("isExample", scenario.FormatFileDigest(digest)).Bool()
+}
+
+// engineFileOf copies the Uint8Array with the file of an own engine. Unlike bytesOf, it has no size limit.
+func engineFileOf(array js.Value) []byte {
+	file := make([]byte, array.Length())
+	js.CopyBytesToGo(file, array)
+	return file
+}
+
+// arraysOf returns frames as an array of Uint8Arrays.
+func arraysOf(frames [][]byte) []any {
+	list := make([]any, len(frames))
+	for i, b := range frames {
+		list[i] = arrayOf(b)
+	}
+	return list
+}
+
+// callAsync calls a function of outside.js with args and a callback. The function must call back exactly once.
+func (o *outside) callAsync(name string, done func(args []js.Value), args ...any) {
+	var f js.Func
+	f = callback.Func(func(args []js.Value) {
+		done(args)
+		f.Release()
+		o.browser.afterInput()
+	})
+	o.Call(name, append(args, f)...)
+}
+
+// receiveTrace passes to the page a frame from the worker that reads trace files (wasm/traces).
+func (b *browser) receiveTrace(array js.Value) {
+	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
+		b.page.ReportMalformed(err)
+	} else {
+		b.page.Traces.Receive(f)
+	}
+}

@@ -1,0 +1,153 @@
+package browser
+
+import (
+	"slices"
+	"syscall/js"
+
+	"parley/consensus"
+	"parley/web/app/components"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/internal/callback"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+)
+
+// offRing is the value of both coordinates for a selection that has no position on the ring.
+const offRing = -1
+
+// painters draw the animated parts of the page. Each has a surface, which is an element that the components leave
+// empty.
+type painters struct {
+	sides           [2]sidePainters
+	timeline        *scene.TimelinePainter
+	lastPress       scene.Point // where the ring was pressed last, on its surface
+	pickedByPointer bool        // the last selection was made with a pointer, not with a key
+}
+
+// sidePainters are the painters of one side. The page has two sides while it compares two runs.
+type sidePainters struct {
+	ring    *scene.RingPainter
+	logs    *scene.LogsPainter
+	diagram *scene.DiagramPainter
+}
+
+// clearSurface removes the static picture from the element with an ID, and returns the element.
+func (b *browser) clearSurface(id string) js.Value {
+	surface := b.document.Call("getElementById", id)
+	surface.Call("replaceChildren")
+	return surface
+}
+
+// createNextPainter creates one missing painter, and reports whether any was missing. It is called once per
+// animation frame, because a phone needs a whole frame to create a painter.
+func (b *browser) createNextPainter() bool {
+	for side := range b.page.Player.Sides {
+		sidePainter, suffix := &b.painters.sides[side], [...]string{"", "-beside"}[side]
+		switch {
+		case sidePainter.ring == nil:
+			sidePainter.ring = b.newRing(side, b.clearSurface("ring"+suffix))
+		case sidePainter.logs == nil && b.page.IsPanelVisible(page.TabLogs):
+			sidePainter.logs = scene.NewLogs(b.clearSurface("logs"+suffix), b.inputHandlers(side))
+		case sidePainter.diagram == nil && b.page.IsPanelVisible(page.TabDiagram):
+			sidePainter.diagram = scene.NewDiagram(b.clearSurface("diagram"+suffix), b.inputHandlers(side))
+		default:
+			continue
+		}
+		return true
+	}
+	if b.painters.timeline == nil {
+		b.painters.timeline = scene.NewTimeline(b.clearSurface("timeline"), scene.Events{Seek: b.inputHandlers(0).Seek})
+		return true
+	}
+	return false
+}
+
+// inputHandlers returns the handlers for the visitor's input on the surfaces of a side.
+func (b *browser) inputHandlers(side int) scene.Events {
+	p := b.page
+	return scene.Events{
+		Pick:   func(pick view.Pick) { p.ChooseOnSide(side, pick, offRing, offRing); b.afterInput() },
+		Hover:  func(pick view.Pick) { p.HoverOnSide(side, pick); b.requestFrame() },
+		Window: func(left, span consensus.Time) { p.ShowWindow(left, span); b.requestFrame() },
+		Seek:   func(t consensus.Time) { p.JumpTo(t); b.afterInput() },
+	}
+}
+
+// newRing returns the painter of a ring. A click on its surface opens the popover at that position.
+func (b *browser) newRing(side int, surface js.Value) *scene.RingPainter {
+	p := b.page
+	events := b.inputHandlers(side)
+	events.Pick = func(pick view.Pick) {
+		at := scene.Point{X: offRing, Y: offRing}
+		if b.painters.pickedByPointer {
+			at = b.painters.lastPress
+		}
+		b.painters.pickedByPointer = false // the next selection may be made with a key
+		p.ChooseOnSide(side, pick, at.X, at.Y)
+		b.afterInput()
+	}
+	toSurface := func(x, y float64) scene.Point {
+		box := surface.Call("getBoundingClientRect")
+		return scene.Point{X: x - box.Get("left").Float(), Y: y - box.Get("top").Float()}
+	}
+	events.Menu = func(pick view.Pick, x, y float64) {
+		at := toSurface(x, y)
+		p.ChooseOnSide(side, pick, at.X, at.Y)
+		p.Popover.SymbolExplanation = b.painters.sides[side].ring.Tooltip(at)
+		b.afterInput()
+	}
+	surface.Call("addEventListener", "pointerdown", callback.Func(func(args []js.Value) {
+		b.painters.lastPress = toSurface(args[0].Get("clientX").Float(), args[0].Get("clientY").Float())
+		b.painters.pickedByPointer = true
+	}), true /* capture */)
+	return scene.NewRing(surface, events)
+}
+
+// paint draws the current moment with all visible painters. It reports whether it must be called again, because more
+// painters may be missing.
+func (b *browser) paint() bool {
+	p := b.page
+	lacksRun := slices.ContainsFunc(p.Player.Sides, func(s *player.Side) bool { return !s.HasRun() })
+	if phase := p.Player.Phase; lacksRun || phase == player.Opening || phase == player.Waiting {
+		return false
+	}
+	createdPainter := b.createNextPainter()
+	milestones := components.Milestones(p)
+	for i, side := range p.Player.Sides {
+		s, title := p.Scene(side), p.Player.SideTitle(side)
+		sidePainter := &b.painters.sides[i]
+		if ring := sidePainter.ring; ring != nil {
+			ring.ForProjector = p.Room() != nil && p.Room().IsProjector
+			ring.Title = title
+			ring.Seats = components.SeatStatuses(p)
+			ring.Paint(s)
+		}
+		if logs := sidePainter.logs; logs != nil && p.IsPanelVisible(page.TabLogs) {
+			logs.Title = title
+			logs.Paint(s)
+		}
+		if diagram := sidePainter.diagram; diagram != nil && p.IsPanelVisible(page.TabDiagram) {
+			isLastSide := i == len(p.Player.Sides)-1
+			diagram.Title = title
+			diagram.HideTimeAxis = !isLastSide
+			diagram.Milestones = milestones[i]
+			diagram.Paint(s)
+		}
+	}
+	b.paintTimeline()
+	return createdPainter
+}
+
+func (b *browser) paintTimeline() {
+	p, timeline := b.page, b.painters.timeline
+	if timeline == nil {
+		return
+	}
+	timeline.OtherRuns = nil
+	for _, side := range p.Player.Sides[1:] {
+		timeline.OtherRuns = append(timeline.OtherRuns, &side.Run)
+	}
+	timeline.Markers = p.Player.Markers
+	timeline.Paint(p.Scene(p.Player.Sides[0]))
+}

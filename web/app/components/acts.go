@@ -1,0 +1,163 @@
+package components
+
+import (
+	"cmp"
+	"strconv"
+
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/texts"
+)
+
+// Acts is the toolbar below the ring.
+type Acts struct {
+	*page.Page
+	Title               string // the title of the run; "" if it has none
+	Caption             string // a hint, the latest event, or a caption of the author
+	IsAuthorCaption     bool
+	HasCaptions         bool
+	NextCaptionLabel    string // "" if there is no next caption
+	Sequel, SequelTitle string // the scenario that follows one that has ended; "" if there is none
+
+	CannotAct          bool // this member of a live room may not act now
+	HidesClusterFaults bool
+	IsTrace            bool   // the run is a trace from a file
+	TaskButtons        string // the buttons that a task needs, with spaces between them; "" for all
+	OpenMenu           string // the kind of the menu that is open, as in Popover.Kind
+
+	// Which buttons are enabled.
+	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart, CanQuiz bool
+
+	RequestHint, SplitHint    string
+	RequestBadge              string // how many requests wait for a client; "" for none
+	CrashLabel, CrashHint     string // the label and tooltip of the button that crashes the leader
+	OwnNodeLabel, OwnNodeHint string // the label and tooltip of the button for the member's own node
+}
+
+// SplitMinority separates a minority, with the leader in it, from the others.
+func (c *Acts) SplitMinority() { c.PartitionBy(player.SplitMinority) }
+
+// CrashOwnNode crashes or restarts the node that this member of a live room runs.
+func (c *Acts) CrashOwnNode() { c.CrashOrRestart(c.Room().MyNode()) }
+
+func newActs(p *page.Page) Acts {
+	s := p.Side()
+	c := Acts{
+		Page: p, Caption: caption(p), HasCaptions: len(p.Player.Markers) > 0, IsAuthorCaption: p.CaptionMarker() >= 0,
+		RequestHint: texts.Get("acts.request.says"),
+		CrashLabel:  texts.Get(leaderlessKey(s, "acts.crash-leader")),
+		CrashHint:   texts.Get(leaderlessKey(s, "acts.crash-leader.none")),
+	}
+	if n := p.Requests.WaitingCount(); n > 0 {
+		c.RequestBadge = texts.Count("acts.waiting", n)
+	}
+	if !isLessonOrFigure(p) && !p.Share.IsRunChanged() {
+		c.Title = p.RunTitle(p.Share.Title)
+	}
+	if s.IsTrace {
+		c.adaptToTrace()
+	}
+	if p.Player.Phase == player.Running {
+		c.offerNext(p)
+		c.enableButtons(p)
+	}
+	return c
+}
+
+// offerNext offers the author's next caption or, after the last one, the next scenario.
+func (c *Acts) offerNext(p *page.Page) {
+	if next := p.Player.AdjacentMarker(1); next >= 0 && !isLessonOrFigure(p) {
+		c.NextCaptionLabel = texts.Get("acts.next", "n", strconv.Itoa(next+1), "all", strconv.Itoa(len(p.Player.Markers)))
+	}
+	isSingleRunInPlayground := p.Traits().HasCompareButton && !p.Player.IsComparing()
+	if c.NextCaptionLabel == "" && isSingleRunInPlayground {
+		c.Sequel, c.SequelTitle = sequel(p)
+	}
+}
+
+// enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
+func (c *Acts) enableButtons(p *page.Page) {
+	s := p.Side()
+	c.CanQuiz = p.Quiz.CanStart()
+	c.CanRequest = len(s.State().Clients) > 0
+	c.CanDuel = p.CanDuel()
+	if !c.CanRequest {
+		c.RequestHint = texts.Get("acts.request.none")
+	}
+	if id := s.Leader(); id != consensus.None {
+		c.CanCrash, c.CrashHint = true, texts.Get(leaderlessKey(s, "acts.crash-leader.says"), "node", id.String())
+	}
+	if g := s.Groups(player.SplitMinority); g != nil {
+		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", formatGroups(g[0]))
+	}
+	c.CanHeal, c.CanRestart = p.CanHeal(), p.CanRestartAll()
+}
+
+// sequels names the scenarios whose story continues in another part of the library.
+var sequels = map[string]string{"raft-liar": "tendermint-liar"}
+
+// sequel returns the name and the title of the scenario that follows the open one in the library.
+func sequel(p *page.Page) (name, title string) {
+	current := p.Share.ScenarioName()
+	next, hasFixedSequel := sequels[current]
+	for i := 1; i < len(p.Library); i++ {
+		if p.Library[i].Name == next || !hasFixedSequel && p.Library[i-1].Name == current {
+			_, title = scenarioTitles(p, p.Library[i])
+			return p.Library[i].Name, title
+		}
+	}
+	return "", ""
+}
+
+// caption returns the text below the ring: the author's caption for this moment, or else the latest event, or else a
+// hint for a new visitor.
+func caption(p *page.Page) string {
+	s := p.Side()
+	if i := p.CaptionMarker(); i >= 0 && p.Player.Markers[i].Caption != "" {
+		return texts.Say(p.Player.Markers[i].Caption)
+	}
+	if s.HasRun() && !needsHint(p) {
+		return cmp.Or(s.Run.LastSentence(s.Cursor), visitorHint(p))
+	}
+	return visitorHint(p)
+}
+
+// needsHint reports whether the visitor has yet to act, in a run without captions. The side must have a run.
+func needsHint(p *page.Page) bool {
+	if p.HasActed || len(p.Player.Markers) > 0 {
+		return false
+	}
+	return !lacksStableLeader(p.Side()) || p.Side().RequestCount() == 0
+}
+
+// visitorHint suggests what a new visitor can do first.
+func visitorHint(p *page.Page) string {
+	s := p.Side()
+	switch f := p.Figure(); {
+	case f != nil && f.Mode() == "watch": // the reader cannot follow the hints
+		return ""
+	case s.IsLeaderless():
+		return texts.Get("acts.hint-leaderless")
+	case s.HasRun() && s.Run.Protocol.IsByzantine():
+		return texts.Get("acts.hint-liars")
+	case p.Narrow:
+		return texts.Get("acts.hint-tap")
+	case !p.Traits().OwnsRun: // there is no Undo
+		return texts.Get("acts.hint-click")
+	}
+	return texts.Get("acts.hint")
+}
+
+// lacksStableLeader reports whether the algorithm has no leader, or one that rotates. The side must have a run.
+func lacksStableLeader(s *player.Side) bool { return s.IsLeaderless() || s.Run.Protocol.IsByzantine() }
+
+// leaderlessKey returns the key of a text, or that of its variant for algorithms without a stable leader. The empty
+// feed is an exception: it keeps its usual text if the leader rotates.
+func leaderlessKey(s *player.Side, key string) string {
+	leaderRotates := s.HasRun() && s.Run.Protocol.IsByzantine()
+	if s.IsLeaderless() || leaderRotates && key != "why.empty" {
+		return "leaderless." + key
+	}
+	return key
+}

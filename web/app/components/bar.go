@@ -1,0 +1,143 @@
+package components
+
+import (
+	"strconv"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/web/app/live"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Bar is the strip with the state of a live room.
+type Bar struct {
+	*page.Page
+	Shown                    bool
+	State                    string // "live", "wait", "lost" or "closed"
+	StatusText               string
+	OwnNodesLabel            string
+	RefusalText, RefusalHint string // the latest refusal by one of this member's nodes
+	RefusalEvent             int
+	LatestAction             string
+	Buttons                  []Button
+	Seats                    []SeatRow
+}
+
+// adaptToRoom adapts the screen to a live room, and adds the strip.
+func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
+	c.Top.CanOpenRoom, c.Top.RoomHint = true, texts.Get("room.button.inside")
+	if r.HasStatus && r.Status.State == frame.Lobby && p.Side().HasRun() {
+		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
+	}
+	c.restrictActions(p, r)
+	if text := p.LessonStatus(); text != "" {
+		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
+	}
+	c.Transport.adaptToRoom(r)
+	if r.HasStatus {
+		c.Bar = newBar(p, r)
+	}
+}
+
+func lobbyHeadline(p *page.Page, r *live.Room, runTitle string) string {
+	key := "room.headline"
+	if runTitle != "" {
+		key = "room.headline-titled"
+	}
+	return texts.Get(key, "title", runTitle, "algorithm", p.Side().Title(), "n", strconv.Itoa(len(r.Status.Seats)))
+}
+
+// restrictActions disables what this member may not do now. The caption explains why, or what an action would cause.
+func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
+	switch why := r.WhyCannotAct(); {
+	case r.Phase != player.Running: // there is nothing to act on
+	case r.ShowsPast:
+		c.Acts.Caption = texts.Get("room.fork-hint")
+	case why != "":
+		c.Acts = Acts{Page: p, CannotAct: true, Caption: why, CrashLabel: c.Acts.CrashLabel, CrashHint: why, SplitHint: why}
+		c.Popover.disableAll(why)
+	case !r.IsOwner() && r.Status.Rights < frame.MayAct:
+		c.Acts.restrictToRights(p, r)
+		c.Popover.restrictToRights(p, r)
+	}
+}
+
+func newBar(p *page.Page, r *live.Room) Bar {
+	c := Bar{
+		Page: p, Shown: true, State: barState(r), StatusText: r.StatusText(),
+		LatestAction: r.LastActionText, OwnNodesLabel: texts.Get("room.you-watch"),
+	}
+	for i := range r.Status.Seats {
+		c.Seats = append(c.Seats, seatRow(r, i))
+	}
+	if ownNodes := r.NodesOf(r.MyNumber); ownNodes.Len() > 0 {
+		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(ownNodes))
+		c.fillRefusal(p.Side(), ownNodes)
+	}
+	if r.WhyCannotPlay() == "" && !r.ShowsPast {
+		c.Buttons = playButtons(r)
+	}
+	if text := r.KnocksText(); text != "" && !p.RoomDialog.Open {
+		c.Buttons = append(c.Buttons, Button{Name: "knocks", Label: text, Class: "main", Do: p.RoomDialog.Toggle})
+	}
+	if n, all := p.NextRunNumber(); n > 0 && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
+		label := texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
+		c.Buttons = append(c.Buttons, Button{Name: "next-run", Label: label, Class: "main", Do: p.StartNextRun})
+	}
+	return c
+}
+
+// barState returns the value of Bar.State.
+func barState(r *live.Room) string {
+	switch {
+	case r.Connection.State == frame.Closed:
+		return "closed"
+	case r.Connection.State != frame.Connected:
+		return "lost"
+	case r.Status.State != frame.Playing || r.ShowsPast:
+		return "wait"
+	}
+	return "live"
+}
+
+// fillRefusal fills in the latest refusal by one of the nodes, if there is one.
+func (c *Bar) fillRefusal(s *player.Side, nodes consensus.NodeSet) {
+	line, ok := s.Run.LastRefusal(s.Cursor, nodes)
+	if !ok || !s.HasRun() {
+		return
+	}
+	c.RefusalEvent = line.Event
+	c.RefusalText = texts.Get("room.refused", "text", line.Text)
+	c.RefusalHint = texts.Get("why.jump")
+	if line.Rule != 0 {
+		c.RefusalHint = texts.Get("why.rule", "says", s.Run.RuleDescription(line.Rule), "source", line.Source)
+	}
+}
+
+// SeatStatuses returns the labels of the nodes in a live room: who runs each node, and whether their tab is connected. It
+// returns nil outside a room.
+func SeatStatuses(p *page.Page) []scene.SeatStatus {
+	r := p.Room()
+	if r == nil || !r.HasStatus {
+		return nil
+	}
+	marks := make([]scene.SeatStatus, len(r.Status.Seats))
+	for i, s := range r.Status.Seats {
+		mark := &marks[i]
+		mark.IsLocal = s.Member == r.MyNumber
+		if s.Member != 0 {
+			mark.PersonName = r.NameOrYou(s.Member)
+		}
+		if !r.ShowsPast && s.State == frame.SeatAway {
+			mark.AwayLabel = texts.Get("room.mark-away")
+		}
+		if !r.ShowsPast && s.State == frame.SeatGone {
+			mark.GoneLabel = texts.Get("room.mark-gone")
+		}
+	}
+	return marks
+}

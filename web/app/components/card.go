@@ -1,0 +1,277 @@
+package components
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/lesson"
+	"parley/web/texts"
+)
+
+// Card shows a step of a lesson, or a question of the quiz or of a live room.
+type Card struct {
+	*page.Page
+	Open        bool
+	IsAdvancing bool   // the run is playing to the next step or to an answer
+	ContentKey  string // identifies the content, so that a change of it can be detected
+
+	// The header.
+	Heading      string   // names the lesson and its part
+	LeaveLabel   string   // the label of the button that leaves a story (a lesson about a run that a search found), or ""
+	ProgressText string   // the current step and the number of steps, as a sentence
+	StepStates   []string // for each step: "done", "now" or ""
+
+	// The text and the question.
+	Title        string
+	Paragraphs   [][]Span
+	RoomURL      string // the address for joining a room; set only before the room's run begins
+	Question     string
+	Table        [][3]string // the facts for a question, or the answers of a class
+	Answers      []Answer
+	AwaitsAnswer bool
+
+	// The task.
+	HasTask, HasMoreHints bool
+	CanRestart, CanSolve  bool
+	Hints                 []string
+	ResultText            []Span // the text after the task is solved, or the number of answers
+	Verdict               string // compares the solution of a challenge with the shortest known one
+	CopyLabel             string // the label of the button that copies a link to the solution
+
+	// The end of a lesson or a story.
+	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
+	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
+
+	// The buttons at the bottom.
+	BackLabel, NextLabel string
+	CanGoBack, CanGoNext bool
+	HidesNext            bool
+}
+
+// Span is a part of a paragraph that has one style.
+type Span struct{ Text, Class string }
+
+// Answer is an answer that can be chosen.
+type Answer struct {
+	Key, Text        string
+	Explanation      []Span
+	State            string // "right" or "wrong" once the run has shown it, otherwise ""
+	Chosen, Disabled bool
+	Count, Total     int // the members who gave this answer, and all who answered; Total is 0 while that is hidden
+}
+
+// adaptToLesson adapts the screen to a lesson.
+func (c *Screen) adaptToLesson(p *page.Page, l *page.Lesson) {
+	c.Mode = "lesson"
+	if l.HasTask() {
+		c.Mode = "task"
+	}
+	c.Card = Card{
+		Page: p, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"),
+		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
+	}
+	card := &c.Card
+	if l.Plan == nil {
+		return
+	}
+	c.Top.Headline = l.Plan.Text.Title
+	card.fillLesson(p, l)
+	if l.Failure == "" && l.StepIndex < len(l.Plan.Steps) {
+		c.Acts.TaskButtons = strings.Join(l.Plan.Steps[l.StepIndex].Buttons, " ")
+		card.fillStep(l, &l.Plan.Steps[l.StepIndex])
+	}
+}
+
+// fillLesson fills in the fields that all steps share, and the summary after the last step.
+func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
+	plan, stepCount := l.Plan, len(l.Plan.Steps)
+	key := "learn.lesson"
+	if plan.IsChallenge {
+		key = "learn.challenge"
+	}
+	c.Heading = texts.Get(key, "n", strconv.Itoa(plan.Number), "part", texts.Get("learn.part."+plan.Part))
+	if isStory := l.Name == ""; isStory {
+		c.LeaveLabel = texts.Get("story.back")
+	}
+	c.ContentKey = strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + strconv.Itoa(l.HintsShown)
+	c.fillProgress(l.StepIndex, stepCount)
+	c.fillNavigation(l)
+	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
+		c.CompareLabel = storyCompareLabel(l)
+	}
+	if l.StepIndex == stepCount {
+		c.fillSummary(p, l)
+	}
+}
+
+func (c *Card) fillProgress(stepIndex, stepCount int) {
+	stepNumber := min(stepIndex+1, stepCount) // the summary counts as the last step
+	c.ProgressText = texts.Get("learn.progress", "n", strconv.Itoa(stepNumber), "all", strconv.Itoa(stepCount))
+	for i := range stepCount {
+		state := ""
+		switch {
+		case i < stepIndex:
+			state = "done"
+		case i == stepIndex:
+			state = "now"
+		}
+		c.StepStates = append(c.StepStates, state)
+	}
+}
+
+// fillNavigation sets the buttons that lead to the previous and the next step.
+func (c *Card) fillNavigation(l *page.Lesson) {
+	c.CanGoNext = l.Phase == player.Running
+	c.CanGoBack = c.CanGoNext && l.StepIndex > 0
+	c.IsAdvancing, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
+	if c.IsAdvancing {
+		c.NextLabel = texts.Get("learn.skip")
+	} else if c.AwaitsAnswer {
+		c.NextLabel = texts.Get("learn.show")
+	}
+}
+
+// storyCompareLabel returns the label of the button that compares the run of a story with a safe run, or "" if there is none.
+func storyCompareLabel(l *page.Lesson) string {
+	switch rulesOff, tolerant := l.DisabledRuleCount(), l.TolerantAlgorithm(); {
+	case rulesOff > 1:
+		return texts.Get("story.compare.all")
+	case rulesOff == 1:
+		return texts.Get("story.compare")
+	case tolerant != "":
+		return texts.Get("story.compare.liar", "algorithm", player.AlgorithmTitle(tolerant))
+	}
+	return ""
+}
+
+// fillSummary fills in the card after the last step.
+func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
+	plan := l.Plan
+	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Summary)}
+	if plan.Text.PaperSection != "" {
+		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
+	}
+	_, next := l.NextLesson()
+	c.NextLabel = texts.Get("learn.next", "title", next)
+	c.HidesNext = next == "" && l.Name != ""
+	if c.LeaveLabel != "" {
+		c.NextLabel = c.LeaveLabel
+	}
+}
+
+// fillStep fills in the text, the question or the task of the current step.
+func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
+	text := &s.Text
+	c.Title = l.Fill(text.Title)
+	for _, paragraph := range text.Paragraphs {
+		c.addParagraph(l.Fill(paragraph))
+	}
+	if l.Place() == nil {
+		return
+	}
+	switch s.Kind {
+	case lesson.Predict, lesson.Decide:
+		c.fillQuestion(l.Question(), l.AnswerByStep[l.StepIndex], !l.AnswerRevealed && !c.IsAdvancing)
+	case lesson.Do:
+		c.fillTask(l, s)
+	}
+}
+
+// fillTask fills in the hints and the buttons of a task, and the verdict once it is solved.
+func (c *Card) fillTask(l *page.Lesson, s *lesson.Step) {
+	text := &s.Text
+	c.HasTask = true
+	c.HasMoreHints = l.HintsShown < len(text.Hints) && !l.AnswerRevealed
+	for _, h := range text.Hints[:l.HintsShown] {
+		c.Hints = append(c.Hints, l.Fill(h))
+	}
+	if !l.AnswerRevealed && !c.IsAdvancing {
+		c.NextLabel, c.AwaitsAnswer = texts.Get("learn.skip-task"), true
+	}
+	c.CanRestart = l.AnswerRevealed || l.ActionsUsed > 0
+	c.CanSolve = !c.HasMoreHints && !l.AnswerRevealed || l.Solution != ""
+	if l.AnswerRevealed {
+		c.ResultText = parseSpans(l.FillRevealed(text.SolvedText))
+	}
+	if l.AnswerRevealed && l.Plan.IsChallenge {
+		c.fillVerdict(l.ActionsUsed, len(s.Solution))
+		c.CopyLabel = texts.Get("learn.copy")
+		if l.SolutionCopied {
+			c.CopyLabel = texts.Get("share.copied")
+		}
+	}
+}
+
+// fillVerdict compares the number of actions of a solution with that of the shortest one that is known.
+func (c *Card) fillVerdict(actions, fewestActions int) {
+	key := "learn.best.same"
+	switch {
+	case actions > fewestActions:
+		key = "learn.best.longer"
+	case actions < fewestActions:
+		key = "learn.best.shorter"
+	}
+	c.Verdict = texts.Join(texts.Count("learn.actions", actions), texts.Get(key, "n", strconv.Itoa(fewestActions)))
+}
+
+// fillQuestion shows a question. chosen is the key of the visitor's answer. Once the right answer is known, the
+// card explains the chosen answer, or the right one if none was chosen.
+func (c *Card) fillQuestion(q lesson.Question, chosen string, canAnswer bool) {
+	c.Question, c.Table = q.Text, q.Table
+	explainedKey := cmp.Or(q.Option(chosen).Key, q.RightKey)
+	for _, o := range q.Options {
+		a := Answer{Key: o.Key, Text: o.Text, Chosen: o.Key == chosen, Disabled: !canAnswer}
+		if q.RightKey != "" && o.Key == explainedKey {
+			a.State, a.Explanation = "wrong", parseSpans(o.Why)
+		}
+		if o.Key == q.RightKey {
+			a.State = "right"
+		}
+		if o.Key == q.RightKey && a.Chosen && o.Why != "" {
+			a.Explanation = parseSpans(texts.Join("**"+texts.Get("learn.right")+"**", o.Why))
+		}
+		c.Answers = append(c.Answers, a)
+	}
+}
+
+// adaptToQuiz shows the question of the quiz.
+func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
+	c.HasQuizLayout = true
+	c.Card = Card{
+		Page: p, Open: true,
+		Heading: texts.Get("learn.title"), Title: texts.Get("quiz.title"),
+		CanGoBack: true, BackLabel: texts.Get("quiz.end"),
+		CanGoNext: q.Revealed, NextLabel: texts.Get("quiz.next"),
+		ContentKey: strconv.Itoa(q.TotalAnswers) + " " + strconv.FormatBool(q.IsAsking) + strconv.FormatBool(q.Revealed),
+	}
+	card := &c.Card
+	if q.TotalAnswers > 0 {
+		card.Title = texts.Get("quiz.score", "n", strconv.Itoa(q.RightAnswers), "all", strconv.Itoa(q.TotalAnswers))
+	}
+	if !q.IsAsking {
+		card.Paragraphs = [][]Span{parseSpans(texts.Get("quiz.wait"))}
+		return
+	}
+	card.IsAdvancing = q.ChosenAnswer != "" && !q.Revealed
+	card.fillQuestion(q.Request.Question(&p.Side().Run, "", q.Revealed), q.ChosenAnswer, q.ChosenAnswer == "")
+}
+
+// addParagraph adds a paragraph. Its parts between ** are bold.
+func (c *Card) addParagraph(text string) { c.Paragraphs = append(c.Paragraphs, parseSpans(text)) }
+
+// parseSpans returns the parts of a paragraph. Those between ** are bold.
+func parseSpans(text string) (parts []Span) {
+	for i, part := range strings.Split(text, "**") {
+		class := ""
+		if i%2 == 1 {
+			class = "bold"
+		}
+		if part != "" {
+			parts = append(parts, Span{part, class})
+		}
+	}
+	return parts
+}

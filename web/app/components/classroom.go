@@ -1,0 +1,329 @@
+package components
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/app/live"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// How many items the card lists at most.
+const (
+	maxAwaitedNames = 6 // members who have not answered yet
+	maxWritesShown  = 3 // the member's latest writes
+)
+
+// adaptToClass shows the questions of a room. Members see their choices. The teacher and the wall (the
+// view for a projector) see everybody's answers.
+func (c *Screen) adaptToClass(p *page.Page, r *live.Room) {
+	role := r.Role()
+	if role == live.RoleNone || !p.Side().HasRun() || r.Phase != player.Running {
+		return
+	}
+	c.RoomPart = string(role)
+	c.HasQuizLayout = role != live.RoleTeacher || p.Narrow // the card has the layout of the quiz
+	c.Card = Card{Page: p, Open: true, Heading: texts.Get("learn.title"), HidesNext: true}
+	c.adaptToRole(p, r)
+	if role.AnswersQuestions() && r.Status.State == frame.Lobby {
+		c.Card.fillLobby(p, r)
+	} else {
+		c.Card.fillClass(p, r)
+	}
+}
+
+// adaptToRole adds what only the wall shows, or only a member who runs a node.
+func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
+	card := &c.Card
+	switch r.Role() {
+	case live.RoleProjector:
+		c.WallShowsLogs = p.ShowsLogs()
+		card.Title = c.Top.Headline
+		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
+	case live.RoleNode:
+		card.CanGoBack, card.BackLabel = true, texts.Get("play.cluster")
+		if p.SeesCluster {
+			card.BackLabel = texts.Get("play.node")
+		}
+		c.Mine = newMine(p, r.MyNode())
+		c.Mine.Shown = !p.SeesCluster
+	}
+}
+
+// fillClass fills in the current question or the status of the lesson. Below it follows the overview of the class, or
+// what the member can do.
+func (c *Card) fillClass(p *page.Page, r *live.Room) {
+	role, q := r.Role(), r.ShownQuestion()
+	if q != nil && (hasLessonCaption(p, r) || !p.YieldsToLessonText(q)) {
+		c.ContentKey = strconv.Itoa(int(q.Number)) + strconv.FormatBool(q.Open)
+		c.fillRoomQuestion(p, r, q)
+	} else if status := p.LessonStatus(); status != "" {
+		c.addParagraph(status)
+	} else if !r.IsProjector {
+		c.addParagraph(texts.Get("play.nothing." + string(role)))
+	}
+	if !role.AnswersQuestions() {
+		c.addClassOverview(p, r)
+	} else if !p.IsLessonRunning() && !owesAnswer(r, q) {
+		c.addMemberActions(p, r)
+	}
+}
+
+// hasLessonCaption reports whether the text of a lesson stands below the cluster. Otherwise the card has to show it.
+func hasLessonCaption(p *page.Page, r *live.Room) bool {
+	return r.Role() == live.RoleTeacher && !p.Narrow
+}
+
+// owesAnswer reports whether q is open and this member has not answered it. q may be nil.
+func owesAnswer(r *live.Room, q *frame.Question) bool {
+	return q != nil && q.Open && live.ChoiceOf(q, r.MyNumber) == 0
+}
+
+// fillLobby explains to a member what the room waits for, and what their role will be.
+func (c *Card) fillLobby(p *page.Page, r *live.Room) {
+	c.Title = r.StatusText()
+	if id := r.MyNode(); id != consensus.None {
+		c.addParagraph(texts.Get("play.lobby.node", "node", id.String()))
+		if r.Status.Lesson == "" {
+			c.addParagraph(texts.Get("play.lobby.stay", "node", id.String()))
+		}
+		return
+	}
+	c.addParagraph(texts.Get("play.lobby.student"))
+	if _, next := p.MemberWrites(); next != "" {
+		c.addParagraph(texts.Get("play.lobby.writes", "command", p.Side().Run.Machine.Short(next)))
+	}
+}
+
+// addSplitVote gives the answer to the last question about an election, if nobody has won it. That question is decided
+// by the next election, whose question q takes its place at once.
+func (c *Card) addSplitVote(run *view.Run, r *live.Room, q *frame.Question) {
+	if q.Kind != frame.QuestionWhoLeads || !q.Open {
+		return
+	}
+	for _, before := range r.Questions.List {
+		if before.Kind == frame.QuestionWhoLeads && before.Right == frame.No {
+			c.addParagraph(texts.Get("play.nobody-won", "termword", run.TermWord(), "term", run.TermText(before.Term)))
+		}
+	}
+}
+
+// fillRoomQuestion fills in a question of the room.
+func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
+	if q.Open && r.Questions.MillisLeft > 0 {
+		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
+	}
+	if intro := p.QuestionIntro(q); intro != "" && (!hasLessonCaption(p, r) || intro != p.LessonStatus()) {
+		c.addParagraph(intro)
+	}
+	c.addSplitVote(&p.Side().Run, r, q)
+	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))
+	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Role().AnswersQuestions() && r.IsForMe(q))
+	if chosen != "" || !q.Open {
+		c.Table = nil // the facts are needed only to answer
+	}
+	c.addAnswerCounts(r, q)
+}
+
+// addAnswerCounts shows the number of answers while a question is open, and their distribution afterwards.
+func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
+	switch {
+	case q.Open && !r.Role().AnswersQuestions():
+		c.ResultText = parseSpans(texts.Count("play.answered", len(q.Given)))
+	case !q.Open && q.Kind != frame.QuestionWillAccept:
+		c.addDistribution(q)
+	}
+}
+
+// addDistribution shows how many members gave each answer, and how many were right.
+func (c *Card) addDistribution(q *frame.Question) {
+	rightCount := -1 // stays negative if the right answer is not known
+	for i := range c.Answers {
+		a := &c.Answers[i]
+		for _, g := range q.Given {
+			if page.ChoiceKey(g.Choice) == a.Key {
+				a.Count++
+			}
+		}
+		a.Total = len(q.Given)
+		if a.State == "right" {
+			rightCount = a.Count
+		}
+	}
+	if rightCount < 0 {
+		return
+	}
+	// Hide the wrong answers that nobody has chosen.
+	c.Answers = slices.DeleteFunc(c.Answers, func(a Answer) bool { return a.Count == 0 && a.State == "" })
+	if len(q.Given) > 0 {
+		c.ResultText = parseSpans(texts.Count("play.right", rightCount, "all", strconv.Itoa(len(q.Given))))
+	}
+}
+
+// addClassOverview adds the overview for the teacher and the wall. Before the run it shows how to join. During the run it
+// shows the answers that were given for the nodes, and who has not answered yet. Between questions it shows what
+// clients saw.
+func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
+	run := &p.Side().Run
+	c.addJoinAddress(p, r)
+	q := r.ShownQuestion()
+	if !p.IsLessonRunning() && (q == nil || !q.Open) {
+		for _, violation := range run.Violations(p.Side().Cursor, 1) { // perhaps because a node has lied
+			c.addParagraph("**" + violation.Name + "**: " + violation.Text)
+		}
+	}
+	c.addNodeAnswers(run, r, q)
+	if names := r.AwaitedNames(); r.Questions.MillisLeft > 0 && len(names) > 0 {
+		c.addAwaitedNames(names)
+		return
+	}
+	c.addTeacherButton(p, r)
+	if c.Question == "" && !p.IsLessonRunning() {
+		c.addClientTotals(p.Side())
+	}
+}
+
+// addTeacherButton offers the teacher the next run, or else the results.
+func (c *Card) addTeacherButton(p *page.Page, r *live.Room) {
+	if r.Role() != live.RoleTeacher {
+		return
+	}
+	if n, all := p.NextRunNumber(); n > 0 {
+		c.enableNext(texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all)))
+	} else if len(r.Results) > 0 && !p.IsLessonRunning() {
+		c.enableNext(texts.Get("room.results"))
+	}
+}
+
+// addClientTotals sums up what clients saw, if they have sent requests.
+func (c *Card) addClientTotals(s *player.Side) {
+	metrics := s.Run.Metrics(s.Cursor)
+	if metrics.Answered+metrics.LostWrites+metrics.GivenUp > 0 {
+		c.Hints = []string{
+			texts.Get("play.acknowledged", "n", strconv.Itoa(metrics.Answered)),
+			texts.Get("play.lost", "n", strconv.Itoa(metrics.LostWrites)),
+			texts.Get("play.outage", "time", view.FormatDurationTruncated(metrics.LongestOutage)),
+		}
+	}
+}
+
+// addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules require.
+func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Question) {
+	if cardQuestion != nil && cardQuestion.Open && (cardQuestion.Kind == frame.QuestionFromLesson || len(c.Table) > 0) {
+		return // an open question of the lesson needs the space, and one for a node needs the table
+	}
+	for i := range r.Questions.List {
+		q := &r.Questions.List[i]
+		if q.Kind != frame.QuestionWillAccept || q.Right == frame.Undecidable || q.Open {
+			continue
+		}
+		given := frame.Choice(0)
+		if len(q.Given) > 0 {
+			given = q.Given[0].Choice
+		}
+		if len(c.Table) == 0 {
+			c.Table = append(c.Table, nodeAnswersHeading(run, q))
+		}
+		position := len(c.Table)
+		if given != 0 && given != q.Right { // a projector may cut off the last rows, so mistakes come first
+			position = 1 // below the heading
+		}
+		row := [3]string{r.NodeWithMemberName(q.Node), choiceLabel(given), choiceLabel(q.Right)}
+		c.Table = slices.Insert(c.Table, position, row)
+	}
+}
+
+// nodeAnswersHeading returns the first row of the table of answers. It names the message that q is about.
+func nodeAnswersHeading(run *view.Run, q *frame.Question) [3]string {
+	message := ""
+	if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
+		message = run.MessageName(run.Event(sent).Sub)
+	}
+	return [3]string{message, texts.Get("play.people"), texts.Get("play.rules")}
+}
+
+// choiceLabel returns the word for yes or no, or a dash for no answer.
+func choiceLabel(c frame.Choice) string {
+	if c == 0 {
+		return "–"
+	}
+	return texts.Get("decide." + page.ChoiceKey(c))
+}
+
+// addAwaitedNames lists the members who have not answered yet.
+func (c *Card) addAwaitedNames(names []string) {
+	if more := len(names) - maxAwaitedNames; more > 1 {
+		names = append(names[:maxAwaitedNames:maxAwaitedNames], texts.Get("play.more", "n", strconv.Itoa(more)))
+	}
+	list := names[0]
+	for _, name := range names[1:] {
+		list = texts.Get("list.comma", "before", list, "next", name)
+	}
+	sentence := texts.Get("list.sentences", "before", "", "next", texts.Get("play.missing", "who", list))
+	c.ResultText = append(c.ResultText, parseSpans(sentence)...)
+}
+
+// addJoinAddress shows the address of the room before its run begins, or why nobody can open it.
+func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
+	if r.Status.State != frame.Lobby {
+		return
+	}
+	if why := p.Share.WhyUnreachable(); why != "" {
+		c.addParagraph(why)
+		return
+	}
+	address, code := joinAddressAndCode(p, r)
+	c.addParagraph(texts.Get("play.join", "address", address, "code", strings.ReplaceAll(code, " ", "\u00a0"))) // on one line
+	c.RoomURL = p.RoomAddress()
+}
+
+// addMemberActions offers what members can do besides answering.
+func (c *Card) addMemberActions(p *page.Page, r *live.Room) {
+	if id := r.MyNode(); id != consensus.None {
+		c.addNodeButton(p, r, id)
+	} else {
+		c.addOwnWrites(p, r)
+	}
+}
+
+// addNodeButton adds the button that crashes or restarts the member's node.
+func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
+	n := p.Side().Node(id)
+	if n == nil || r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id}) != "" {
+		return
+	}
+	labelKey := "pop.restart.mine"
+	if n.Up {
+		labelKey = "pop.crash.mine"
+	}
+	c.enableNext(texts.Get(labelKey, "node", id.String()))
+}
+
+// enableNext shows and enables the main button of the card.
+func (c *Card) enableNext(label string) { c.HidesNext, c.CanGoNext, c.NextLabel = false, true, label }
+
+// addOwnWrites shows what the member has written, and offers to write more.
+func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
+	writes, nextCommand := p.MemberWrites()
+	if nextCommand == "" {
+		return
+	}
+	run := &p.Side().Run
+	for _, op := range writes[max(0, len(writes)-maxWritesShown):] {
+		key := "play.write." + string(op.State)
+		if op.Lost {
+			key = "play.write.lost"
+		}
+		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
+	}
+	c.CanGoNext = r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.NextClient()}) == ""
+	c.HidesNext = !c.CanGoNext
+	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(nextCommand))
+}

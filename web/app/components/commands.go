@@ -1,0 +1,161 @@
+package components
+
+import (
+	"strconv"
+
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Commands is the panel that sends commands to the replicated state machine. It also shows the machine's contents and
+// the latest requests of clients.
+type Commands struct {
+	*page.Page
+	CanSend          bool
+	Machines         []Choice
+	Description      string   // what the machine is for
+	Scenarios        []Button // scenarios that are about the machine
+	Commands         []Choice
+	Params           []Param
+	IsFreeText       bool     // the visitor types a whole command, in place of filling in Params
+	CommandHelp      string   // what the command does, and what it refuses
+	ReadModes        []Choice // the ways in which the algorithm can answer reads
+	ReadModeTradeoff string
+	ContentsTitle    string // the heading of Contents, which names the node
+	Contents         []view.RowGroup
+	Ops              []Operation
+}
+
+// Param is a parameter of the command.
+type Param struct {
+	ID, Label, Description, Placeholder string
+	IsFlag                              bool
+	*view.Field
+}
+
+// ButtonLabel returns the label of a command's button.
+func (c *Commands) ButtonLabel(o Choice) string {
+	if o.Name == page.FreeTextCommand {
+		return o.Title
+	}
+	return o.Name
+}
+
+func newCommands(p *page.Page) Commands {
+	s := p.Side()
+	machine, chosen := s.Run.Machine, p.ChosenCommand()
+	c := Commands{
+		Page: p, CanSend: p.Player.Phase == player.Running && len(s.State().Clients) > 0,
+		Machines: machineChoices(p), Description: texts.Say(machine.Description),
+	}
+	c.addScenarios(p)
+	c.addCommandChoices(machine, chosen)
+	c.IsFreeText = chosen == nil
+	if c.IsFreeText {
+		c.CommandHelp = texts.Or("store.other.says."+s.Run.Protocol.Name, texts.Get("store.other.says"))
+	} else {
+		c.fillForm(p, chosen)
+	}
+	c.addReadModes(s)
+	c.fillContents(s)
+	c.Ops = lastOperations(p, maxOpsBelowForm)
+	return c
+}
+
+// addScenarios lists the scenarios of the library that are about the run's machine.
+func (c *Commands) addScenarios(p *page.Page) {
+	for _, e := range p.Library {
+		if e.Machine == p.Side().Run.Machine.Name && p.Player.Offers(e.Engine) {
+			c.Scenarios = append(c.Scenarios, Button{
+				Name: e.Name, Label: player.AlgorithmTitle(e.Engine), Description: texts.Say(e.Summary),
+			})
+		}
+	}
+}
+
+// addCommandChoices lists the commands that a client can send, and last the choice to type one. chosen is nil for that choice.
+func (c *Commands) addCommandChoices(machine *consensus.MachineInfo, chosen *consensus.CommandInfo) {
+	for i := range machine.Commands {
+		if command := &machine.Commands[i]; !command.FromClock {
+			c.Commands = append(c.Commands, Choice{command.Name, command.Usage(), command == chosen})
+		}
+	}
+	c.Commands = append(c.Commands, Choice{page.FreeTextCommand, texts.Get("store.other"), chosen == nil})
+}
+
+// fillForm fills in the help and the parameters of a command.
+func (c *Commands) fillForm(p *page.Page, command *consensus.CommandInfo) {
+	c.CommandHelp = texts.Say(command.Description)
+	if command.Refusals != "" {
+		c.CommandHelp = texts.Get("store.refuses", "says", c.CommandHelp, "what", texts.Say(command.Refusals))
+	}
+	for i := range command.Params {
+		info := &command.Params[i]
+		param := Param{
+			ID: "param-" + info.Name, Label: view.Capitalize(texts.Say(info.Name)), Description: texts.Say(info.Description),
+			IsFlag: info.Kind == consensus.ParamFlag, Field: p.Forms.Param(info),
+		}
+		if info.Keyword != "" {
+			param.Placeholder = texts.Get("store.optional")
+		}
+		c.Params = append(c.Params, param)
+	}
+}
+
+// fillContents asks the worker for the contents of the shown node's machine, and fills in its latest reply.
+func (c *Commands) fillContents(s *player.Side) {
+	id := s.ShownNode()
+	if id == consensus.None {
+		return
+	}
+	s.RequestDetail(id, 0) // the reply is shown with the next render
+	if s.Detail.Node == id {
+		c.ContentsTitle = texts.Get("store.holds", "node", id.String())
+		c.Contents = s.Run.MachineState(&s.Detail)
+	}
+}
+
+// addReadModes lists the read modes. The name of each choice is the index of its option. Reads through the log need no
+// option, and have the name "".
+func (c *Commands) addReadModes(s *player.Side) {
+	if s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeReadMode) < 0 {
+		return
+	}
+	chosenMode := s.Run.ReadOption(s.State())
+	c.ReadModes = []Choice{{"", texts.Get("store.reads.log"), chosenMode < 0}}
+	c.ReadModeTradeoff = texts.Get("store.reads.log.says")
+	for i, o := range s.Run.Protocol.Options {
+		if o.Purpose == consensus.PurposeReadMode {
+			c.ReadModes = append(c.ReadModes, Choice{strconv.Itoa(i), texts.Say(o.Label), i == chosenMode})
+		}
+		if i == chosenMode {
+			c.ReadModeTradeoff = texts.Say(o.Tradeoff)
+		}
+	}
+}
+
+// ChooseReadMode chooses how reads are answered from now on.
+func (c *Commands) ChooseReadMode(name string) {
+	s := c.Side()
+	option, value := parseIndex(s.Run.Protocol.Options, name), int64(1)
+	if name == "" {
+		option, value = s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeReadMode), 0
+	}
+	c.SetOptions(s.Run.OptionsWith(s.State(), option, value))
+}
+
+// machineChoices returns the state machines that can be chosen.
+func machineChoices(p *page.Page) (list []Choice) {
+	current := p.Side().Run.Machine
+	if p.Room() != nil || len(p.Player.Machines) == 0 {
+		return []Choice{{current.Name, texts.Say(current.Title), true}}
+	}
+	for i := range p.Player.Machines {
+		machine := &p.Player.Machines[i]
+		list = append(list, Choice{machine.Name, texts.Say(machine.Title), machine.Name == current.Name})
+	}
+	return list
+}

@@ -1,0 +1,148 @@
+package components
+
+import (
+	"cmp"
+	"strings"
+
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// adaptToComparison adapts the screen to a comparison of two runs.
+func (c *Screen) adaptToComparison(p *page.Page) {
+	c.PartnersHint = texts.Get("compare.with", "side", p.Player.Sides[0].Title())
+	c.Partners = partnerChoices(p.Player)
+	if headlines := sideHeadlines(p.Player); headlines != nil {
+		c.Top.Headline = strings.Join(headlines, "\n")
+	}
+	for _, s := range p.Player.Sides {
+		if p.Player.Phase == player.Running && s.Leader() != consensus.None {
+			c.Acts.CanCrash, c.Acts.CrashHint = true, texts.Get("compare.crash.says")
+		}
+	}
+}
+
+// partnerChoices returns the algorithms with which the first run can be compared.
+func partnerChoices(p *player.Player) (list []Choice) {
+	first, second := p.Sides[0], p.Sides[1]
+	if second.Algorithm() == first.Algorithm() {
+		list = append(list, Choice{second.Algorithm(), second.Title(), true})
+	}
+	for _, name := range p.Algorithms() {
+		if name != first.Algorithm() {
+			list = append(list, Choice{name, p.Title(name), name == second.Algorithm()})
+		}
+	}
+	return list
+}
+
+// sideHeadlines returns a short headline for each side that has a run.
+func sideHeadlines(p *player.Player) (headlines []string) {
+	for _, s := range p.Sides {
+		if s.HasRun() {
+			headlines = append(headlines, p.WithSideTitle(s, firstSentence(s.Run.Headline(s.Cursor))))
+		}
+	}
+	return headlines
+}
+
+// firstSentence returns the first sentence of a text. It shortens headlines that have little space.
+func firstSentence(sentences string) string {
+	fullStop := texts.Get("list.stop")
+	for i := range sentences {
+		// A full stop ends a sentence only if joining both parts restores the text. The one in the ballot 2.N3 does not.
+		rest, ok := strings.CutPrefix(sentences[i:], fullStop)
+		if ok && texts.Join(sentences[:i]+fullStop, strings.TrimLeft(rest, " ")) == sentences {
+			return sentences[:i+len(fullStop)]
+		}
+	}
+	return sentences
+}
+
+// Numbers is the panel that shows the metrics of two runs side by side.
+type Numbers struct {
+	*page.Page
+	Difference              string // how the two runs differ, in one sentence
+	Verdict                 string
+	FirstTitle, SecondTitle string
+	Outages                 Outages
+	Metrics                 []view.Comparison
+}
+
+func newNumbers(p *page.Page) Numbers {
+	a, b := p.Player.Sides[0], p.Player.Sides[1]
+	c := Numbers{Page: p, FirstTitle: a.Title(), SecondTitle: b.Title()}
+	if a.HasRun() && b.HasRun() {
+		one, other := a.Run.Metrics(a.Cursor), b.Run.Metrics(b.Cursor)
+		c.Verdict = comparisonVerdict(c.FirstTitle, c.SecondTitle, one, other)
+		c.Metrics = view.Compare(one, other)
+		c.Difference = describeDifference(a, b)
+		c.Outages = newOutages(p, [2]string{c.FirstTitle, c.SecondTitle}, &one, &other)
+	}
+	return c
+}
+
+// describeDifference explains how two runs with the same faults and requests differ.
+func describeDifference(a, b *player.Side) string {
+	one, other := a.Run.Protocol.Name, b.Run.Protocol.Name
+	if a.HasOwnEngine() || b.HasOwnEngine() {
+		return texts.Get("compare.own-engine", "one", a.Title(), "other", b.Title())
+	}
+	if one == other {
+		return texts.Get("compare.same", "algorithm", player.AlgorithmTitle(one))
+	}
+	return texts.Get("compare.differs", "one", a.Title(), "way", texts.Get("algorithm."+one+".way"),
+		"other", b.Title(), "otherway", texts.Get("algorithm."+other+".way"))
+}
+
+// describeRulesOff lists the rules that are off in the runs that are compared.
+func describeRulesOff(p *player.Player) (text string) {
+	for _, s := range p.Sides {
+		for _, rule := range s.DisabledRules() {
+			text = texts.Join(text, p.WithSideTitle(s, texts.Get("compare.off", "rule", rule.Name)))
+		}
+	}
+	return cmp.Or(text, texts.Get("compare.all-on"))
+}
+
+// Milestones returns the moments that the diagrams of a comparison mark: the first leader and the first answer since the
+// last fault, or since the beginning. Each diagram shows the moments of both sides.
+func Milestones(p *page.Page) (byDiagram [2][]scene.Milestone) {
+	if !p.Player.IsComparing() {
+		return byDiagram
+	}
+	var bySide [2][]scene.Milestone
+	for i, s := range p.Player.Sides {
+		bySide[i] = sideMilestones(s)
+	}
+	for i := range bySide {
+		byDiagram[i] = bySide[i]
+		for _, milestone := range bySide[1-i] {
+			milestone.InOtherRun = true
+			byDiagram[i] = append(byDiagram[i], milestone)
+		}
+	}
+	return byDiagram
+}
+
+// sideMilestones returns the milestones that one side has reached.
+func sideMilestones(s *player.Side) (list []scene.Milestone) {
+	metrics := s.Run.Metrics(s.Cursor)
+	addMilestone := func(delay consensus.Time, start consensus.Time, key string) {
+		if delay >= 0 && start >= 0 {
+			list = append(list, scene.Milestone{T: start + delay, Text: texts.Get(key)})
+		}
+	}
+	if metrics.FaultAt >= 0 {
+		addMilestone(metrics.LeaderAfter, metrics.FaultAt, "compare.mark-leader")
+		addMilestone(metrics.ServedAfter, metrics.FaultAt, "compare.mark-answer")
+	} else {
+		addMilestone(metrics.FirstLeaderAt, 0, "compare.mark-leader")
+		addMilestone(metrics.FirstDecisionAt, 0, "compare.mark-decided")
+	}
+	return list
+}

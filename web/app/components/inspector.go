@@ -1,0 +1,93 @@
+package components
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/app/page"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Inspector shows every field of what is selected.
+type Inspector struct {
+	*page.Page
+	view.Inspection
+	HasSelection bool
+	Lists        []PickList
+}
+
+// PickList is a list of nodes or messages that can be selected.
+type PickList struct {
+	Title    string
+	Footnote string // notes that the list is empty or shortened; "" otherwise
+	Buttons  []Button
+}
+
+// maxFlightsShown is how many messages in flight the inspector lists.
+const maxFlightsShown = 10
+
+func newInspector(p *page.Page) Inspector {
+	s := p.Side()
+	// The engine's previous answer is shown until its answer for this moment arrives.
+	detail := s.Detail
+	detail.AfterEvents = uint32(s.Cursor.Events)
+	inspection := s.Run.Inspect(s.Cursor, s.Selected, &detail)
+	c := Inspector{Page: p, Inspection: inspection, HasSelection: inspection.Kind != view.PickNothing}
+	if !c.HasSelection {
+		c.Lists = []PickList{nodeList(p), flightList(p, consensus.None)}
+	} else if n := s.Node(s.Selected.Node); n != nil && inspection.Kind == view.PickNode {
+		c.Lists = []PickList{flightList(p, n.ID)}
+	}
+	return c
+}
+
+// nodeList lists all nodes with their roles.
+func nodeList(p *page.Page) PickList {
+	s := p.Side()
+	list := PickList{Title: texts.Get("inspect.nodes")}
+	st := s.State()
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		button := Button{
+			Name: "node", Label: s.Run.Name(n.ID), SecondaryText: texts.Get("scene.down"), Do: func() { p.ChooseNode(n.ID) },
+		}
+		if n.Up {
+			button.SecondaryText = texts.Get("inspect.role", "role", s.Run.RoleName(n.Role),
+				"termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
+		}
+		if n.Up && n.Term == 0 && s.Run.LacksRoles() {
+			button.SecondaryText = s.Run.RoleName(n.Role)
+		}
+		list.Buttons = append(list.Buttons, button)
+	}
+	return list
+}
+
+// flightList lists the messages in flight to a node, or all of them if to is None.
+func flightList(p *page.Page, to consensus.NodeID) PickList {
+	s := p.Side()
+	list := PickList{Title: texts.Get("inspect.flights")}
+	flights := s.State().Messages
+	if to != consensus.None {
+		list.Title = texts.Get("inspect.inbox", "node", s.Run.Name(to))
+		flights = slices.DeleteFunc(slices.Clone(flights), func(f trace.Flight) bool { return f.To != to })
+	}
+	for i := range flights {
+		f := &flights[i]
+		if i == maxFlightsShown {
+			list.Footnote = texts.Count("inspect.flights-more", len(flights)-maxFlightsShown)
+			break
+		}
+		id := f.ID
+		list.Buttons = append(list.Buttons, Button{
+			Name: "message", Label: s.Run.MessageName(f.Kind), Do: func() { p.ChooseMessage(id) },
+			SecondaryText: texts.Get("inspect.way", "from", s.Run.Name(f.From), "to", s.Run.Name(f.To)),
+		})
+	}
+	if len(flights) == 0 {
+		list.Footnote = texts.Get("inspect.flights-none")
+	}
+	return list
+}

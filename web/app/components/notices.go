@@ -1,0 +1,96 @@
+package components
+
+import (
+	"cmp"
+
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Notices are the messages that appear over the scene.
+type Notices struct{ All []Notice }
+
+// Notice is a message over the scene. If it has a button, ButtonLabel is its text and Do is its action.
+type Notice struct {
+	Kind, AriaRole, Text, ButtonLabel string
+	CanClose                          bool // if false, the notice stays as long as its cause does
+	Do, Close                         func()
+	KeepOpen                          func(on bool) // stops or resumes the fading of the notice; may be nil
+}
+
+// noticeKindNames holds the value of Notice.Kind for each kind of player.Notice.
+var noticeKindNames = [...]string{"note", "fork", "wrong"}
+
+func newNotices(p *page.Page) (list []Notice) {
+	if notice, ok := statusNotice(p); ok {
+		list = append(list, notice)
+	}
+	for _, s := range p.Player.Sides {
+		if !s.HasRun() {
+			continue
+		}
+		if violation, ok := p.Alarm(s); ok {
+			list = append(list, violationNotice(p, s, violation))
+		}
+	}
+	if cure, ok := p.SuggestedCure(); ok {
+		list = append(list, Notice{
+			Kind: "cure", AriaRole: "status", Text: cure.Text, ButtonLabel: cure.Label, Do: func() { p.ApplyCure(cure) },
+			CanClose: true, Close: func() { p.DeclineCure(cure) },
+		})
+	}
+	for i, n := range p.Player.List {
+		list = append(list, Notice{
+			Kind: noticeKindNames[n.Kind], AriaRole: "status", Text: n.Text,
+			ButtonLabel: n.Label, Do: n.OnClick, CanClose: true, Close: func() { p.Player.Dismiss(i) },
+			KeepOpen: func(on bool) { p.Player.SetHovered(i, on) },
+		})
+	}
+	return list
+}
+
+// statusNotice returns the notice that is shown while the run is loading, or after its worker was lost.
+func statusNotice(p *page.Page) (notice Notice, ok bool) {
+	isOpening := p.Player.Phase == player.Opening
+	switch {
+	case p.Player.Phase == player.Lost:
+		return Notice{
+			Kind: "lost", AriaRole: "alert", Text: texts.Join(texts.Get("lost."+p.LossReason), texts.Get("lost.kept")),
+			ButtonLabel: texts.Get("lost.again"), Do: p.StartAgain,
+		}, true
+	case p.Traces.AwaitsPart:
+		return Notice{
+			Kind: "note", AriaRole: "status", Text: readingPercentText(p.Traces.PercentRead),
+			CanClose: true, Close: p.Traces.StopReading,
+		}, true
+	case p.Player.WaitsForWorker(), isOpening && p.Player.Sides[0].IsLoading():
+		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.coming")}, true
+	case isOpening && p.Player.Goal != nil && p.Player.Goal.Frontier > 0:
+		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.restoring")}, true
+	}
+	return Notice{}, false
+}
+
+// violationNotice reports a broken invariant, and offers to jump to that moment.
+func violationNotice(p *page.Page, s *player.Side, violation view.Breach) Notice {
+	jumpLabel := ""
+	if s.Cursor.T != violation.T {
+		jumpLabel = texts.Get("notice.jump")
+	}
+	text := texts.Get("notice.violation", "name", violation.Name, "text", violation.Text, "time", s.Run.FormatTime(violation.T))
+	return Notice{
+		Kind: "violation", AriaRole: "alert",
+		Text:        p.Player.WithSideTitle(s, cmp.Or(violation.Trap.Sentence, text)),
+		ButtonLabel: jumpLabel, Do: func() { p.JumpToEvent(s.Number, violation.Event) },
+		CanClose: true, Close: func() { p.CloseAlarm(s) }, KeepOpen: func(on bool) { p.SetAlarmHovered(s, on) },
+	}
+}
+
+// SetHovered keeps the notice open while the pointer is on it.
+func (n Notice) SetHovered(on bool) {
+	if n.KeepOpen != nil {
+		n.KeepOpen(on)
+	}
+}

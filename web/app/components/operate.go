@@ -1,0 +1,163 @@
+package components
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/app/page"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// addNodeTabs divides a node's menu into faults and operations, if the algorithm has operations.
+func (c *Popover) addNodeTabs(p *page.Page) {
+	if len(p.Side().Run.Protocol.Operations) == 0 || p.Lesson() != nil {
+		return
+	}
+	onFaultsPage := p.Popover.Kind == page.PopoverNode
+	showFaults := func() { p.ShowPopoverPage(page.PopoverNode) }
+	showOperations := func() { p.ShowPopoverPage(page.PopoverOperations) }
+	c.Tabs = []Button{
+		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: onFaultsPage, Do: showFaults},
+		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !onFaultsPage, Do: showOperations},
+	}
+}
+
+// beginOperatorPage fills in the title and the tabs of a page of the operator's menu. It reports whether the
+// selected node exists at this moment.
+func (c *Popover) beginOperatorPage(p *page.Page, kind string) bool {
+	s := p.Side()
+	c.Open = s.Node(s.Selected.Node) != nil
+	if c.Open {
+		c.Kind, c.Title = kind, page.NodeTitle(s, s.Selected.Node)
+		c.addNodeTabs(p)
+		c.QuestionLink = questionLink(p, questionIDByPage[kind])
+	}
+	return c.Open
+}
+
+// questionIDByPage holds the target of the link below each page of operations (see [QuestionLink]).
+var questionIDByPage = map[string]string{"operate": "operating", "add": "add-learner", "voters": "leave-joint"}
+
+// addOperation adds the button for an operation of the algorithm.
+func (c *Popover) addOperation(kind int, id consensus.NodeID) *Button {
+	p := c.Page
+	info := &p.Side().Run.Protocol.Operations[kind]
+	b := Button{
+		Name: info.Name, Label: texts.Say(info.Label),
+		SecondaryText: texts.Say(info.Description), Description: texts.Say(info.Source),
+		Do: func() { p.Operate(consensus.Operation{Kind: uint8(kind), Node: id}) },
+	}
+	if info.Unsafe {
+		b.Class = "danger"
+	}
+	c.Buttons = append(c.Buttons, b)
+	return &c.Buttons[len(c.Buttons)-1]
+}
+
+// fillOperations lists what an operator can do with the selected node, and with the cluster.
+func (c *Popover) fillOperations(p *page.Page) {
+	if !c.beginOperatorPage(p, "operate") {
+		return
+	}
+	s := p.Side()
+	id, members, operations := s.Selected.Node, s.Run.Members(s.State()), s.Run.Protocol.Operations
+	addMatching := func(matches func(*consensus.OperationInfo) bool) {
+		for i := range operations {
+			if matches(&operations[i]) && slices.Contains(operations[i].AppliesTo, members.Kind(id)) {
+				c.addOperation(i, id)
+			}
+		}
+	}
+	for i := range operations {
+		switch {
+		case len(operations[i].AppliesTo) == 0 && members.IsJoint():
+			c.addOperation(i, consensus.None)
+		case operations[i].MakesLeader && members.Kind(id) != consensus.NonMember: // also for a learner: the refusal explains why
+			to := transferTarget(p, id, members)
+			b := c.addOperation(i, to)
+			b.Label = texts.Get("pop.hand-over", "label", b.Label, "node", to.String())
+		}
+	}
+	c.addButton("add", "", func() { p.ShowPopoverPage(page.PopoverAddNode) }).SecondaryText = texts.Get("pop.add.says")
+	c.addButton("voters", "", func() { p.ShowPopoverPage(page.PopoverVoters) }).SecondaryText = texts.Get("pop.voters.says")
+	addMatching(func(o *consensus.OperationInfo) bool { return o.ChangesMembers })
+	addMatching(func(o *consensus.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
+}
+
+// transferTarget returns the node to which the menu of a node offers to transfer the leadership. That is the node itself,
+// or the next voter if the node leads already.
+func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Membership) consensus.NodeID {
+	if id != p.Side().Leader() {
+		return id
+	}
+	nodes := p.Side().State().Nodes
+	for i := range nodes {
+		n := &nodes[(int(id)+i)%len(nodes)] // IDs begin at 1, so the search begins with the node after id
+		if view.IsRunning(n) && members.Kind(n.ID) == consensus.Voter {
+			return n.ID
+		}
+	}
+	return id
+}
+
+// fillAddNode asks what a new node should be.
+func (c *Popover) fillAddNode(p *page.Page) {
+	if !c.beginOperatorPage(p, "add") {
+		return
+	}
+	id := p.SpareNode()
+	c.Title = texts.Get("pop.add.title", "node", id.String())
+	for i, o := range p.Side().Run.Protocol.Operations {
+		if slices.Contains(o.AppliesTo, consensus.NonMember) {
+			c.addOperation(i, id)
+		}
+	}
+}
+
+// fillVoters lets the visitor choose the new voters, among the nodes that exist and those that can be added.
+func (c *Popover) fillVoters(p *page.Page) {
+	if !c.beginOperatorPage(p, "voters") {
+		return
+	}
+	c.Title, c.Description = texts.Get("pop.voters.title"), texts.Get("pop.voters.how")
+	c.addVoterToggles(p)
+	changes := p.VoterChanges()
+	b := c.addButton("change-now", "", func() { p.Operate(changes...) })
+	b.Class, b.Disabled = "main", len(changes) == 0
+	c.addLeaveJointSetting(p)
+}
+
+// addVoterToggles adds a button for each node that can become a voter.
+func (c *Popover) addVoterToggles(p *page.Page) {
+	s := p.Side()
+	// The list offers at least two new nodes, and always one more than are chosen.
+	existing := len(s.State().Nodes)
+	chosenNew := p.Popover.ChosenNodes.Minus(consensus.FirstNodes(existing)).Len()
+	offered := existing + max(2, chosenNew+1)
+	for _, id := range consensus.FirstNodes(min(offered, scenario.GrownNodesMax)).Members() {
+		b := Button{
+			Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.ChosenNodes.Has(id),
+			Do: func() { p.ToggleChosenNode(id) },
+		}
+		b.Disabled = s.State().Removed.Has(id) && !b.Pressed
+		if s.Node(id) == nil {
+			b.Label = "+" + b.Label
+		}
+		c.Buttons = append(c.Buttons, b)
+	}
+}
+
+// addLeaveJointSetting adds the option that decides how a joint configuration ends, if the algorithm has it.
+func (c *Popover) addLeaveJointSetting(p *page.Page) {
+	s := p.Side()
+	if i := s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeAutoLeaveJoint); i >= 0 {
+		label, description := s.Run.OptionLabel(i)
+		const on, off = 1, 0
+		addSetting(c, "option", []int64{on, off}, s.Option(i), func(v int64) (string, scenario.Action) {
+			return s.Run.FormatOption(i, v),
+				scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: v}
+		}, "label", label, "says", description)
+	}
+}

@@ -1,0 +1,204 @@
+package components
+
+import (
+	"slices"
+	"strconv"
+
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Popover is the floating panel for a clicked object or button. Each kind fills only the fields that it needs.
+type Popover struct {
+	*page.Page
+	Open bool
+	// Kind selects the layout: "node", "message", "link", "link-to", "partition", "lie", "looked" (a description of the
+	// selected object), "operate", "add", "voters", "variants", "new", "branches", "scenarios", "traces", "help" or "legend".
+	Kind               string
+	Title, Description string
+	Details            []string // lines below Description: what the selected object waits for, or stores
+	Tabs               []Button // the pages of a node's menu
+	Buttons            []Button
+	Sections           []Section
+	Settings           []Setting
+	VariantRows        []VariantRow
+	Findings           []string // the sentences below VariantRows
+	Shortcuts          []page.KeyHelp
+	QuestionLink       QuestionLink // the link to a /why page, shown below a node's operations
+	Legend             []scene.LegendRow
+}
+
+// Section is a part of a long list of buttons.
+type Section struct {
+	Heading string
+	Buttons []Button
+}
+
+// formNodesMax is the largest cluster that the form offers. The template cannot import the constant.
+const formNodesMax = scenario.ShownNodesMax
+
+func newPopover(p *page.Page) Popover {
+	c := Popover{Page: p}
+	if p.Player.Phase != player.Running && p.Popover.Kind != page.PopoverHelp {
+		return c
+	}
+	c.Open = true
+	switch p.Popover.Kind {
+	case page.PopoverNode:
+		c.fillNode(p)
+	case page.PopoverOperations:
+		c.fillOperations(p)
+	case page.PopoverAddNode:
+		c.fillAddNode(p)
+	case page.PopoverVoters:
+		c.fillVoters(p)
+	case page.PopoverClient:
+		c.fillClient(p)
+	case page.PopoverService:
+		c.fillService(p)
+	case page.PopoverEntry:
+		c.fillEntry(p)
+	case page.PopoverMessage:
+		c.fillMessage(p)
+	case page.PopoverNetworkLink:
+		c.fillNetworkLink(p)
+	case page.PopoverPeerChoice:
+		c.fillPeerChoice(p)
+	case page.PopoverPartition:
+		c.fillPartition(p)
+	case page.PopoverLie:
+		c.fillLie(p)
+	case page.PopoverVariants:
+		c.fillVariants(p)
+	case page.PopoverNewRun:
+		c.Kind, c.Title, c.Description = "new", texts.Get("setup.title"), texts.Get("setup.says", "seed", seedText(p))
+	case page.PopoverBranches:
+		c.fillBranches(p)
+	case page.PopoverScenarios:
+		c.fillScenarios(p)
+	case page.PopoverTraces:
+		c.fillTraces(p)
+	case page.PopoverHelp:
+		c.Kind, c.Title, c.Description, c.Shortcuts = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
+	case page.PopoverLegend:
+		c.fillLegend(p)
+	default:
+		c.Open = false
+	}
+	if p.Popover.SymbolExplanation != "" {
+		c.Description = p.Popover.SymbolExplanation
+	}
+	return c
+}
+
+// fillLegend lists what the symbols on the scene mean, and adds buttons for the glossary and the keyboard help.
+func (c *Popover) fillLegend(p *page.Page) {
+	s := p.Scene(p.Side())
+	c.Kind, c.Title, c.Description = "legend", texts.Get("legend.title"), texts.Get("legend.says")
+	c.Legend = scene.Legend(&s, p.IsPanelVisible(page.TabLogs))
+	if p.Traits().HasGlossary {
+		c.Buttons = append(c.Buttons, Button{
+			Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"),
+			Do: func() { p.LookUpWords("") },
+		})
+	}
+	if l := p.Lesson(); l == nil || l.HasTask() {
+		c.Buttons = append(c.Buttons, Button{
+			Name: "keys", Label: texts.Get("help.title"), Description: texts.Get("help.says"),
+			Do: func() { p.TogglePopover(page.PopoverHelp) },
+		})
+	}
+}
+
+// seedText returns the seed of the run that is shown.
+func seedText(p *page.Page) string { return strconv.FormatUint(p.Side().Run.Setup.Seed, 10) }
+
+// addButton adds a button whose label is the text pop.NAME and whose explanation is the text pop.NAME.says.
+// placeholders has the names and values for these texts, in turn.
+func (c *Popover) addButton(name, shortcut string, do func(), placeholders ...string) *Button {
+	c.Buttons = append(c.Buttons, Button{
+		Name: name, Label: texts.Get("pop."+name, placeholders...), Description: texts.Get("pop."+name+".says", placeholders...),
+		Shortcut: shortcut, Do: do,
+	})
+	return &c.Buttons[len(c.Buttons)-1]
+}
+
+// addAction is addButton for a button that applies an action, and has no shortcut.
+func (c *Popover) addAction(name string, a scenario.Action, placeholders ...string) *Button {
+	p := c.Page
+	return c.addButton(name, "", func() { p.Act(a) }, placeholders...)
+}
+
+// disableAll disables all buttons and settings that would change the run. It leaves the Inspect button and the
+// buttons in Sections enabled. It does nothing in the legend, or in a popover that has nothing to disable.
+func (c *Popover) disableAll(reason string) {
+	hasActions := slices.ContainsFunc(c.Buttons, func(b Button) bool { return b.Name != "inspect" })
+	if !hasActions || c.Legend != nil {
+		return
+	}
+	c.Description = reason
+	c.disableSettings(reason)
+	for i := range c.Buttons {
+		if button := &c.Buttons[i]; button.Name != "inspect" {
+			button.Disabled, button.Description = true, reason
+		}
+	}
+}
+
+// fillEntry describes a log entry. There are no actions on entries.
+func (c *Popover) fillEntry(p *page.Page) {
+	c.describeSelection(p)
+	c.addButton("inspect", "", p.Inspect)
+}
+
+// describeSelection fills in the inspector's description of the selected object, and returns it.
+func (c *Popover) describeSelection(p *page.Page) view.Inspection {
+	inspection := p.Side().Run.Inspect(p.Side().Cursor, p.Side().Selected, nil)
+	c.Kind, c.Title, c.Description, c.Details = "looked", inspection.Title, inspection.Description, inspection.Waits
+	return inspection
+}
+
+// fillBranches lists the branches of the run.
+func (c *Popover) fillBranches(p *page.Page) {
+	c.Kind, c.Title, c.Description = "branches", texts.Get("acts.branches"), texts.Get("acts.branches.says")
+	for i, b := range p.History.Branches() {
+		c.Buttons = append(c.Buttons, Button{
+			Name: "branch", Label: texts.Get("acts.branch", "n", strconv.Itoa(i+1), "time", formatRoundedDuration(b.Frontier)),
+			SecondaryText: b.LastAction, Pressed: b.IsShown, Do: func() { p.History.OpenBranch(i) },
+		})
+	}
+}
+
+// fillScenarios lists the scenarios of the library, in sections.
+func (c *Popover) fillScenarios(p *page.Page) {
+	c.Kind, c.Title, c.Description = "scenarios", texts.Get("acts.scenarios"), texts.Get("acts.scenarios.says")
+	c.Buttons = []Button{{Name: "traces", Label: texts.Get("trace.invite"), Do: func() { p.TogglePopover(page.PopoverTraces) }}}
+	for _, e := range p.Library {
+		heading, label := scenarioTitles(p, e)
+		if len(c.Sections) == 0 || c.Sections[len(c.Sections)-1].Heading != heading {
+			c.Sections = append(c.Sections, Section{Heading: heading})
+		}
+		section := &c.Sections[len(c.Sections)-1]
+		section.Buttons = append(section.Buttons, Button{
+			Name: e.Name, Label: label, SecondaryText: texts.Say(e.Summary),
+			Pressed: e.Name == p.Share.ScenarioName(), Do: func() { p.OpenScenario(e.Name) },
+		})
+	}
+}
+
+// scenarioTitles returns the heading under which a scenario is listed, and its title there. The heading is the
+// machine that the scenario is about, or else its algorithm.
+func scenarioTitles(p *page.Page, e frame.LibraryEntry) (heading, title string) {
+	algorithm, title := player.AlgorithmTitle(e.Engine), texts.Say(e.Title)
+	for i := range p.Player.Machines {
+		if machine := &p.Player.Machines[i]; machine.Name == e.Machine {
+			return texts.Say(machine.Title), texts.Get("list.value", "name", algorithm, "value", title)
+		}
+	}
+	return algorithm, title
+}

@@ -1,0 +1,19 @@
+package components
+
+import (
+	"parley/web/app/page"
+	"parley/web/texts"
+)
+
+// QuestionLink leads to the page under /why that explains a rule, an option or an operation.
+type QuestionLink struct {
+	Label string
+	ID    string // follows "/why#" in the address
+}
+
+// questionLink returns the link for the ID of a rule, or for the name of an option or operation. Its label is "" if
+// there is no such page. The overview under /why redirects from the ID to the page, so the playground needs no table.
+func questionLink(p *page.Page, id string) QuestionLink {
+	label := texts.Or("question."+id, texts.Or("question."+p.Side().Run.Protocol.Name, ""))
+	return QuestionLink{label, id}
+}

@@ -1,0 +1,86 @@
+package components
+
+import (
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/app/live"
+	"parley/web/app/page"
+	"parley/web/texts"
+)
+
+// In a live room, some members may act on their own node only. The page shows what they may do, and explains why the
+// rest is disabled.
+
+// restrictToRights reduces the toolbar to what a member may do, and adds a button for their own node.
+func (c *Acts) restrictToRights(p *page.Page, r *live.Room) {
+	c.HidesClusterFaults = true
+	c.CanRequest = c.CanRequest && r.Status.Rights >= frame.MayRequest
+	id := r.MyNode()
+	n := p.Side().Node(id)
+	if n == nil {
+		return
+	}
+	labelKey := "pop.crash"
+	if !n.Up {
+		labelKey = "pop.restart"
+	}
+	c.OwnNodeLabel = texts.Get(labelKey+".mine", "node", id.String())
+	c.OwnNodeHint = texts.Get(labelKey+".says", "node", id.String())
+}
+
+// restrictToRights disables the buttons and settings that a member may not use, and shows the reason.
+func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
+	action, ok := popoverAction(p)
+	if !ok {
+		return
+	}
+	whyForbidden := func(kind scenario.ActionKind) string {
+		return r.WhyForbidden(scenario.Action{Kind: kind, Node: action.Node, Peer: action.Peer})
+	}
+	if why := whyForbidden(scenario.SetDial); why != "" {
+		c.disableSettings(why)
+	}
+	for i := range c.Buttons {
+		button := &c.Buttons[i]
+		kind := action.Kind
+		switch button.Name {
+		case "inspect": // it changes nothing
+			continue
+		case "request":
+			kind = scenario.Request
+		case "wipe", "destroy":
+			kind = scenario.Wipe
+		case "lie":
+			kind = scenario.Liar
+		}
+		if why := whyForbidden(kind); why != "" {
+			button.Disabled, button.Description = true, why
+			c.Description = why
+		}
+	}
+}
+
+// popoverAction returns an action that needs the same rights as most buttons of the open popover. ok is false if rights
+// do not restrict that popover.
+func popoverAction(p *page.Page) (action scenario.Action, ok bool) {
+	selected := p.Side().Selected
+	switch p.Popover.Kind {
+	case page.PopoverNode:
+		return scenario.Action{Kind: scenario.Crash, Node: selected.Node}, true
+	case page.PopoverClient:
+		return scenario.Action{Kind: scenario.Request, Node: selected.Node}, true
+	case page.PopoverNetworkLink:
+		return scenario.Action{Kind: scenario.Cut, Node: selected.NetworkLink[0], Peer: selected.NetworkLink[1]}, true
+	case page.PopoverPeerChoice:
+		return scenario.Action{Kind: scenario.Cut, Node: p.Popover.Node}, true
+	case page.PopoverMessage:
+		return scenario.Action{Kind: scenario.Drop, Node: selected.Node}, true
+	case page.PopoverPartition:
+		return scenario.Action{Kind: scenario.Partition, Node: selected.Node}, true
+	case page.PopoverService:
+		return scenario.Action{Kind: scenario.SetDial, Node: selected.Node}, true
+	case page.PopoverOperations, page.PopoverAddNode, page.PopoverVoters:
+		return scenario.Action{Kind: scenario.Operate}, true
+	}
+	return scenario.Action{}, false
+}

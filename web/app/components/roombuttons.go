@@ -1,0 +1,56 @@
+package components
+
+import (
+	"strconv"
+
+	"parley/internal/frame"
+	"parley/web/app/live"
+	"parley/web/app/page"
+	"parley/web/texts"
+)
+
+// roomButton returns a button whose label is the text room.NAME and whose explanation is the text room.NAME.says.
+func roomButton(name, class string, do func(), args ...string) Button {
+	return Button{
+		Name: name, Label: texts.Get("room."+name, args...), Description: texts.Or("room."+name+".says", "", args...),
+		Class: class, Do: do,
+	}
+}
+
+// playButtons returns the buttons that start, pause and step the room's run.
+func playButtons(r *live.Room) []Button {
+	play := func() { r.SetPlaying(true) }
+	pause := func() { r.SetPlaying(false) }
+	step := func() { r.SendRequest(frame.Conduct{Verb: frame.Step}) }
+	switch r.Status.State {
+	case frame.Lobby:
+		return []Button{{
+			Name: "start", Label: texts.Count("room.start", r.PresentCount()), Description: texts.Get("room.start.says"),
+			Class: "main", Do: play,
+		}}
+	case frame.Playing:
+		if r.Questions.MillisLeft > 0 {
+			return []Button{roomButton("go-on", "main", play, "n", strconv.Itoa(r.SecondsLeft()))}
+		}
+		if r.WaitsForLesson() {
+			return []Button{roomButton("pause", "", pause), roomButton("read-on", "main", r.EndReading)}
+		}
+		return []Button{roomButton("pause", "", pause), roomButton("step", "", step)}
+	case frame.Paused:
+		return []Button{roomButton("play", "main", play), roomButton("step", "", step)}
+	}
+	return nil
+}
+
+// confirmingButton returns a button that has to be pressed twice. id distinguishes buttons with the same name.
+func confirmingButton(p *page.Page, name, id string, do func(), args ...string) Button {
+	if p.RoomDialog.ConfirmKey != id {
+		return roomButton(name, "", func() { p.RoomDialog.ConfirmKey = id }, args...)
+	}
+	button := roomButton("sure-"+name, "danger", func() {
+		p.RoomDialog.ConfirmKey = ""
+		do()
+	}, args...)
+	button.Name = name
+	return button
+}

@@ -1,0 +1,107 @@
+package components
+
+import (
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Rules is the panel with the rules of the algorithm and their switches.
+type Rules struct {
+	*page.Page
+	Rows []RuleRow
+}
+
+// RuleRow is a rule of the algorithm.
+type RuleRow struct {
+	view.RuleView
+	Question               QuestionLink
+	SwitchHint             string
+	AppliesNow, IsExpanded bool
+	SwitchedNote           string // notes that the rule was switched during the run; "" if no replay is possible
+	ReplayLabel            string // the label of the button that replays the same faults
+	IsUnused               bool   // the rule belongs to a mechanism that the run does not use
+	EnableHint             string // for an unused rule: what would make it apply
+	CanCompareReplay       bool   // the replay can be shown beside the original run
+}
+
+// ruleRows returns the rules that the run uses, and the unused ones that the visitor has asked to see.
+func ruleRows(p *page.Page) (rows []RuleRow) {
+	s := p.Side()
+	applied := s.Run.LastFiredRules(s.Cursor, s.Selected.Node)
+	for _, id := range p.Rules.Order(s.Run.Protocol) {
+		isUsed, isExpanded := s.Run.IsRuleInUse(s.State(), id), id == p.Rules.OpenRule
+		if !isUsed && !p.Rules.ShowsUnused && !isExpanded {
+			continue
+		}
+		row := RuleRow{RuleView: s.Run.RuleView(s.Cursor, id), AppliesNow: applied.Has(id), IsExpanded: isExpanded}
+		row.Question = questionLink(p, row.Key)
+		if !isUsed {
+			row.IsUnused, row.EnableHint = true, enableHint(&s.Run, id)
+		}
+		if row.Protects != "" {
+			row.Source = texts.Get("rules.protects", "name", row.Protects, "source", row.Source)
+		}
+		if p.Replay.CanStart(id) {
+			row.offerReplay(p)
+		}
+		row.describeSwitch()
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// enableHint explains what would make an unused rule apply: an option, or else an operation.
+func enableHint(run *view.Run, id consensus.RuleNumber) string {
+	option := run.OptionIndex(run.Protocol.Rules[id-1].Option)
+	if option < 0 {
+		return texts.Get("rules.needs-operator")
+	}
+	label, _ := run.OptionLabel(option)
+	return texts.Get("rules.needs", "option", label)
+}
+
+// offerReplay offers to replay the same faults, for a rule that was switched during the run.
+func (row *RuleRow) offerReplay(p *page.Page) {
+	state := "on"
+	if row.Off {
+		state = "off"
+	}
+	row.SwitchedNote = texts.Get("rules.since." + state)
+	row.ReplayLabel = texts.Get("rules.replay." + state)
+	row.CanCompareReplay = !p.Player.IsComparing()
+}
+
+// describeSwitch fills in the tooltip of the rule's switch, and what happens without the rule.
+func (row *RuleRow) describeSwitch() {
+	if !row.Switchable {
+		row.SwitchHint = texts.Get("rules.always", "name", row.Name)
+		row.EffectWhenOff = texts.Get("rules.no-switch")
+		return
+	}
+	hintKey := "rules.off"
+	if row.Off {
+		hintKey = "rules.on"
+	}
+	row.SwitchHint = texts.Get(hintKey, "name", row.Name)
+	row.EffectWhenOff = texts.Get("rules.without", "without", row.EffectWhenOff)
+}
+
+// moreRulesLabel returns the label of the button that shows or hides the mechanisms that the run does not use. It
+// returns "" if there are none.
+func moreRulesLabel(p *page.Page) string {
+	s, unused := p.Side(), 0
+	for i := range s.Run.Protocol.Rules {
+		if !s.Run.IsRuleInUse(s.State(), consensus.RuleNumber(i+1)) {
+			unused++
+		}
+	}
+	switch {
+	case unused == 0:
+		return ""
+	case p.Rules.ShowsUnused:
+		return texts.Get("rules.fewer")
+	}
+	return texts.Count("rules.more", unused)
+}

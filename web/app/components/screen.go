@@ -1,0 +1,226 @@
+package components
+
+import (
+	"strconv"
+
+	"github.com/vugu/vugu"
+
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Screen is the root component, which contains everything that is shown.
+type Screen struct {
+	*page.Page
+	Mode          string // "lesson", "task" (of a lesson) or ""
+	HasQuizLayout bool
+	RoomPart      string   // the live.Role of this tab in a room that asks questions
+	WallShowsLogs bool     // the wall is a room's view for a projector
+	Panel         page.Tab // the panel beside the scene; "" for none
+	Partners      []Choice // the algorithms with which the first run can be compared
+	PartnersHint  string   // the tooltip of that list
+
+	Top            Top
+	Bar            Bar
+	Card           Card
+	Mine           Mine
+	Acts           Acts
+	Popover        Popover
+	Notices        []Notice
+	Why            Why
+	Inspector      Inspector
+	Trace          Trace
+	Engine         Engine
+	Rules          []RuleRow
+	Hunt           Hunt
+	Judging        Judging
+	Code           []view.CodeBlock
+	MoreRulesLabel string // of the button below the rules and the pseudocode; "" hides it
+	Commands       Commands
+	Clients        Clients
+	Comparison     Numbers
+	Glossary       Glossary
+	Dials          Dials
+	Transport      Transport
+	Sharing        Sharing
+	Room           Rooms
+	Loader         Loader
+}
+
+// These constants are repeated for the templates, which cannot import packages.
+const (
+	popoverActs      = page.PopoverActs
+	popoverBranches  = page.PopoverBranches
+	popoverLegend    = page.PopoverLegend
+	popoverNewRun    = page.PopoverNewRun
+	popoverPartition = page.PopoverPartition
+	popoverScenarios = page.PopoverScenarios
+	popoverTraces    = page.PopoverTraces
+)
+
+// sliderValue returns the position of the slider that has raised an event.
+func sliderValue(event vugu.DOMEvent) int {
+	position, _ := strconv.Atoi(event.PropString("target", "value"))
+	return position
+}
+
+// sliderSpeed is sliderValue for the slider of a speed.
+func sliderSpeed(event vugu.DOMEvent) view.Speed { return view.Speed(sliderValue(event)) }
+
+// omitEmpty returns the value of an attribute, or nil if it is empty. Vugu omits an attribute only if its value is nil.
+func omitEmpty(value string) any {
+	if value == "" {
+		return nil
+	}
+	return value
+}
+
+var phaseNames = [...]string{"waiting", "opening", "running", "lost"} // by player.Phase
+
+// Show returns the components for the current state of the page. It does not fill in those that are hidden.
+func Show(p *page.Page) Screen {
+	panel := p.VisibleTab()
+	requestWorkerData(p, panel)
+	c := Screen{
+		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p},
+		Transport: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
+		Trace: Trace{Page: p}, // its slider may report a change when it is removed during a drag
+	}
+	c.Acts.OpenMenu = c.Popover.Kind
+	if p.Side().HasRun() {
+		c.fillPanels(p, panel)
+	}
+	if p.Player.IsComparing() {
+		c.adaptToComparison(p)
+	}
+	if r := p.Room(); r != nil {
+		c.adaptToRoom(p, r)
+		c.adaptToClass(p, r)
+	}
+	if l := p.Lesson(); l != nil {
+		c.adaptToLesson(p, l)
+	}
+	if p.Quiz.IsRunning {
+		c.adaptToQuiz(p, &p.Quiz)
+	}
+	return c
+}
+
+// requestWorkerData asks the workers for the details of the selection, and for their verdicts on what clients saw. The
+// replies are shown with the next render.
+func requestWorkerData(p *page.Page, panel page.Tab) {
+	if p.Player.Phase != player.Running {
+		return
+	}
+	if panel == page.TabInspect {
+		s := p.Side()
+		s.RequestDetail(s.Selected.Node, s.Selected.Message)
+	}
+	for _, s := range p.Player.Sides {
+		if s.HasRun() {
+			s.RequestVerdict()
+		}
+	}
+}
+
+// Loading returns the static screen that is shown while the program loads. Buttons that will soon work are already
+// enabled: boot.js records a click, and repeats it when the program runs.
+func Loading(p *page.Page) Screen {
+	p.Narrow = true // a phone has more tabs, which the style sheet hides elsewhere
+	c := Show(p)
+	c.Top.CanCompare, c.Top.CanOpenRoom, c.Top.CanShare = true, true, true
+	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit, c.Acts.CanQuiz = true, true, true, true
+	c.Acts.Caption, c.Why.Notice = texts.Get("acts.hint"), texts.Get("page.about")
+	c.Top.Algorithms, c.Top.Machines = []Choice{{Title: "Raft"}}, []Choice{{Title: "Key-value store"}}
+	return c
+}
+
+// fillPanels fills in the visible panels beside the scene.
+func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
+	panelsVisible := p.Narrow || !p.Fold.Panels
+	dialsInTab := p.Narrow && panel == page.TabDials
+	dialsInDrawer := !p.Narrow && !p.Fold.Drawer
+	if dialsInTab || dialsInDrawer {
+		c.Dials = newDials(p)
+	}
+	if !p.Narrow && panelsVisible || panel == page.TabWhy {
+		c.Why = newWhy(p)
+	}
+	if !panelsVisible {
+		return
+	}
+	c.Panel = panel
+	if panel == page.TabCode || p.ShowsCode() {
+		s := p.Side()
+		c.Code = s.Run.Pseudocode(s.Cursor, s.Run.LastFiredRules(s.Cursor, s.Selected.Node), p.Rules.ShowsUnused)
+	}
+	if panel == page.TabCode || panel == page.TabRules {
+		c.MoreRulesLabel = moreRulesLabel(p)
+	}
+	switch panel {
+	case page.TabInspect:
+		c.Inspector = newInspector(p)
+	case page.TabEngine:
+		c.Engine = newEngine(p)
+	case page.TabTrace:
+		c.Trace = newTrace(p)
+	case page.TabRules:
+		c.Rules, c.Hunt, c.Judging = ruleRows(p), newHunt(p), newJudging(p)
+	case page.TabStore:
+		c.Commands = newCommands(p)
+	case page.TabClients:
+		c.Clients = newClients(p)
+	case page.TabCompare:
+		c.Comparison = newNumbers(p)
+	case page.TabGlossary:
+		c.Glossary = newGlossary(p)
+	}
+}
+
+// isLessonOrFigure reports whether the page shows a lesson, or a figure in an article. Both lack the features that belong
+// to a run which can be shared, such as its title and its origin.
+func isLessonOrFigure(p *page.Page) bool { return !p.Traits().HasShareButton }
+
+// tabIndex lets the keyboard reach the chosen tab only. Arrow keys lead to the others.
+func tabIndex(chosen bool) int {
+	if chosen {
+		return 0
+	}
+	return -1
+}
+
+// foldLabel returns the label of the button that folds or unfolds a part of the page.
+func foldLabel(folded bool, titleKey string) string {
+	if folded {
+		return texts.Get("page.unfold", "part", texts.Get(titleKey))
+	}
+	return texts.Get("page.fold", "part", texts.Get(titleKey))
+}
+
+// T returns a text of the catalogue.
+func T(key string) string { return texts.Get(key) }
+
+// ariaBool formats a boolean for an ARIA attribute.
+func ariaBool(on bool) string { return strconv.FormatBool(on) }
+
+// Choice is an option in a list.
+type Choice struct {
+	Name, Title string
+	Chosen      bool
+}
+
+// ChoiceGroup is a part of a long list of choices.
+type ChoiceGroup struct {
+	Title   string
+	Choices []Choice
+}
+
+// Button is an item of a list of buttons that is computed from the state of the run or room. SecondaryText is a smaller
+// text beside the label, and Description is the tooltip.
+type Button struct {
+	Name, Label, SecondaryText, Description, Shortcut, Class string
+	Pressed, Disabled                                        bool
+	Do                                                       func()
+}

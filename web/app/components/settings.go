@@ -1,0 +1,93 @@
+package components
+
+import (
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Setting is a value of one node or network link in the popover, with the values that it can be set to.
+type Setting struct {
+	Name, Label, Description string
+	Choices                  []Choice
+	Disabled                 bool
+	Set                      func(choice string)
+}
+
+// clockChoice is a setting for a node's clock.
+type clockChoice struct {
+	offsetNanos int64
+	driftPPM    int32
+}
+
+var clockChoices = []clockChoice{
+	{},
+	{offsetNanos: 100e6}, {offsetNanos: 1e9}, {offsetNanos: 10e9},
+	{offsetNanos: -100e6}, {offsetNanos: -1e9}, {offsetNanos: -10e9},
+	{driftPPM: 10_000}, {driftPPM: scenario.DriftMax}, {driftPPM: -10_000}, {driftPPM: -scenario.DriftMax},
+}
+
+// addNodeSettings adds the settings of a node: its latency to the others, its disk, and its clock.
+func (c *Popover) addNodeSettings(id consensus.NodeID) {
+	n := c.Side().Node(id)
+	if len(c.Side().State().Nodes) > 1 {
+		c.addDialSetting("distance", scenario.Latency, id, consensus.None)
+	}
+	c.addDialSetting("disk", scenario.DiskTime, id, consensus.None)
+	current := clockChoice{int64(n.ClockOffset), n.ClockDriftPPM}
+	addSetting(c, "clock", clockChoices, current, func(choice clockChoice) (string, scenario.Action) {
+		return view.FormatSkew(consensus.Duration(choice.offsetNanos), choice.driftPPM),
+			scenario.Action{Kind: scenario.SetClock, Node: id, Value: choice.offsetNanos, Drift: choice.driftPPM}
+	}, "node", id.String())
+}
+
+// addNetworkSettings adds the dials of both directions of a network link.
+func (c *Popover) addNetworkSettings(a, b consensus.NodeID) {
+	for _, d := range [...]scenario.Dial{scenario.Latency, scenario.Jitter, scenario.LossRate} {
+		c.addDialSetting("way", d, a, b)
+		c.addDialSetting("way", d, b, a)
+	}
+}
+
+// addDialSetting adds the setting for a dial of a network link, or of a node if to is None.
+func (c *Popover) addDialSetting(name string, d scenario.Dial, from, to consensus.NodeID) {
+	label, description := view.DialLabel(d)
+	current := c.Side().Run.Dial(c.Side().State(), d, from, to)
+	addSetting(c, name, dialStops(d), current, func(value int64) (string, scenario.Action) {
+		return view.FormatDial(d, value), scenario.Action{Kind: scenario.SetDial, Dial: d, Node: from, Peer: to, Value: value}
+	}, "node", from.String(), "peer", to.String(), "dial", label, "says", description)
+}
+
+// addSetting adds a setting whose label is pop.NAME and whose explanation is pop.NAME.says. It offers some values and
+// the current one. describe returns the title of a value, and the action that sets it. Lessons have no settings.
+func addSetting[T comparable](
+	c *Popover, name string, values []T, current T, describe func(T) (string, scenario.Action), args ...string,
+) {
+	p := c.Page
+	if p.Lesson() != nil {
+		return
+	}
+	if !slices.Contains(values, current) {
+		values = append([]T{current}, values...)
+	}
+	s := Setting{Name: name, Label: texts.Get("pop."+name, args...), Description: texts.Get("pop."+name+".says", args...)}
+	var actions []scenario.Action
+	for i, value := range values {
+		title, action := describe(value)
+		s.Choices = append(s.Choices, Choice{Name: strconv.Itoa(i), Title: title, Chosen: value == current})
+		actions = append(actions, action)
+	}
+	s.Set = func(choice string) { p.ActInPopover(actions[parseIndex(actions, choice)]) }
+	c.Settings = append(c.Settings, s)
+}
+
+// disableSettings disables all settings, and shows the reason in their tooltips.
+func (c *Popover) disableSettings(why string) {
+	for i := range c.Settings {
+		c.Settings[i].Disabled, c.Settings[i].Description = true, why
+	}
+}

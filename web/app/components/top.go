@@ -1,0 +1,176 @@
+package components
+
+import (
+	"cmp"
+	"strings"
+
+	"parley/internal/frame"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/texts"
+)
+
+// Top is the bar at the top.
+type Top struct {
+	*page.Page
+	Algorithms, Machines []Choice
+	IsAlgorithmFixed     bool
+	LessonSwitchLabel    string // of the button that switches between lesson and playground; "" without a lesson
+	Headline             string
+	Warning, WarningHint string // names the rules that are off, or a guarantee (promise) that is lost; "" for none
+	lostPromisesReason   string // why promises are lost, other than by rules that are off
+	Origin               Origin
+	CanCompare, CanShare bool
+	CompareHint          string
+	CanOpenRoom          bool
+	RoomHint             string
+	ThemeLabel, Language string
+}
+
+// ShowRules shows which rules are switched off, and explains why other promises are lost.
+func (c *Top) ShowRules() {
+	if c.lostPromisesReason != "" {
+		c.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: c.lostPromisesReason})
+	}
+	if c.Side().State().RulesOff != 0 {
+		c.ShowTab(page.TabRules)
+	}
+}
+
+// ToggleLesson opens the playground from a lesson, or returns to the lesson.
+func (c *Top) ToggleLesson() {
+	if l := c.Lesson(); l != nil {
+		l.OpenPlayground()
+	} else {
+		c.BackToLesson()
+	}
+}
+
+func newTop(p *page.Page) Top {
+	s, traits := p.Side(), p.Traits()
+	running := p.Player.Phase == player.Running
+	mayChoose := traits.OwnsRun || p.Room() != nil && p.Room().IsOwner()
+	canPairRun := !p.Player.Sides[0].IsTrace && len(p.Player.OfferedAlgorithms) > 1
+	c := Top{
+		Page:              p,
+		Algorithms:        algorithmChoices(p),
+		IsAlgorithmFixed:  s.IsTrace || !mayChoose,
+		LessonSwitchLabel: lessonSwitchLabel(p),
+		Headline:          headline(s),
+		Origin:            newOrigin(p),
+		CanCompare:        running && traits.HasCompareButton && canPairRun,
+		CompareHint:       compareHint(p),
+		CanShare:          running && (traits.HasShareButton || p.Lesson() != nil),
+		CanOpenRoom:       running && traits.HasRoomButton,
+		RoomHint:          texts.Get("room.button.says"),
+		ThemeLabel:        themeLabel(p),
+		Language:          texts.Language(),
+	}
+	if s.HasRun() {
+		c.Machines = machineChoices(p)
+		c.fillWarning(s)
+	}
+	return c
+}
+
+// algorithmChoices returns the algorithms that can be chosen. The last choice may be to load an own engine.
+func algorithmChoices(p *page.Page) (list []Choice) {
+	current := p.Player.Sides[0].Algorithm()
+	offered := p.Player.Algorithms()
+	if len(offered) == 0 { // the worker is still being loaded
+		offered = []string{current}
+	}
+	for _, name := range offered {
+		list = append(list, Choice{name, p.Player.Title(name), name == current && !p.EngineDialog.Open})
+	}
+	if p.Traits().OwnsRun {
+		list = append(list, Choice{page.OwnEngineChoice, texts.Get("own.entry"), p.EngineDialog.Open})
+	}
+	return list
+}
+
+func lessonSwitchLabel(p *page.Page) string {
+	switch {
+	case p.Lesson() != nil:
+		return texts.Get("learn.explore")
+	case p.PausedLesson() != nil:
+		return texts.Get("learn.return")
+	}
+	return ""
+}
+
+// headline describes the state of the cluster at the cursor, or why the run has ended there.
+func headline(s *player.Side) string {
+	switch {
+	case !s.HasRun():
+		return texts.Get("status.starting")
+	case s.HaltReason() != "" && s.Cursor.T >= s.Head.Time:
+		return firstSentence(s.HaltReason())
+	}
+	return s.Run.Headline(s.Cursor)
+}
+
+// compareHint returns the tooltip of the button that begins or ends a comparison.
+func compareHint(p *page.Page) string {
+	switch s := p.Side(); {
+	case s.HasRun() && s.IsTrace:
+		return texts.Get("trace.only")
+	case s.HasRun() && !p.Player.IsComparing():
+		return texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm()))
+	}
+	return texts.Get("compare.off.says")
+}
+
+func themeLabel(p *page.Page) string {
+	if p.Dark {
+		return texts.Get("top.to-light")
+	}
+	return texts.Get("top.to-dark")
+}
+
+// fillWarning names the rules that are off, or else the first promise that is lost for another reason. The tooltip
+// lists all of them.
+func (c *Top) fillWarning(s *player.Side) {
+	var hints []string
+	if rules := s.DisabledRules(); len(rules) > 0 {
+		c.Warning = texts.Count("top.rules-off", len(rules), "name", rules[0].Name)
+		for _, rule := range rules {
+			hints = append(hints, rule.Name)
+			if rule.Protects != "" {
+				hints = append(hints, texts.Get("promise.one", "name", rule.Protects))
+			}
+		}
+		hints = append(hints, texts.Get("top.rules-off.says"))
+	}
+	for _, lost := range s.Run.LostPromises(s.Cursor) {
+		c.Warning = cmp.Or(c.Warning, lost.Label)
+		c.lostPromisesReason = texts.Join(c.lostPromisesReason, lost.Why)
+		hints = append(hints, lost.Why)
+	}
+	c.WarningHint = strings.Join(hints, "\n")
+}
+
+// Origin is the badge that shows whether the run still matches the link or file that it came from.
+type Origin struct {
+	State, Label, Description string // State: "", "same", "differs", "changed"
+	CanReturn                 bool
+}
+
+func newOrigin(p *page.Page) (origin Origin) {
+	o, phase := p.Share.Origin, p.Player.Phase
+	switch {
+	case o == nil || isLessonOrFigure(p): // there is no origin to show
+	case !p.Side().HasRun() || phase == player.Opening: // the run is not known yet
+	case p.Share.IsRunChanged():
+		origin = Origin{State: "changed", Label: texts.Get("link.changed"), Description: texts.Get("link.changed.says")}
+		origin.CanReturn = phase == player.Running
+		if o.Title != "" {
+			origin.Label = texts.Get("link.changed-titled", "title", texts.Say(o.Title))
+		}
+	case o.Verdict.State == frame.Equal:
+		origin = Origin{State: "same", Label: texts.Get("link.same"), Description: texts.Get("link.same.says")}
+	case o.Verdict.State == frame.Differs:
+		origin = Origin{State: "differs", Label: texts.Get("link.differs"), Description: texts.Get("link.differs.says")}
+	}
+	return origin
+}

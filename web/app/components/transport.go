@@ -1,0 +1,84 @@
+package components
+
+import (
+	"parley/internal/frame"
+	"parley/web/app/live"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Transport is the bar that controls time: play, step, scrub and speed.
+type Transport struct {
+	*page.Page
+	PlayLabel, PlayHint, PlayIcon string
+	TimeText                      string
+	Speed                         view.Speed
+	SpeedHint                     string
+	SpeedDisabled                 bool
+	AtEnd                         bool   // the cursor follows the latest moment
+	ToEndLabel, ToEndHint         string // of the button that jumps to the latest moment
+	SeedLabel                     string // "" in a live room
+	PaceLabel, PaceHint           string // how fast a figure plays, "" for none
+}
+
+// The default and the maximum of the slider for the speed.
+const speedDefault, speedMax = int(view.SpeedDefault), int(view.SpeedMax)
+
+func newTransport(p *page.Page) Transport {
+	c := Transport{
+		Page: p, PlayLabel: texts.Get("time.play"), PlayHint: texts.Get("time.play.says"), PlayIcon: "i-play",
+		TimeText: p.Side().Run.FormatTime(p.Player.T()),
+		Speed:    p.Player.Speed, SpeedHint: texts.Get("time.speed.says"),
+		AtEnd:      p.IsLive() && p.Player.Phase == player.Running && p.Side().Head.State == frame.Running,
+		ToEndLabel: texts.Get("time.live"), ToEndHint: texts.Get("time.live.says"),
+	}
+	if s := p.Side(); s.IsTrace && !s.Run.Source.Growing {
+		c.ToEndLabel, c.ToEndHint = texts.Get("time.end"), texts.Get("time.end.says")
+	}
+	if f := p.Figure(); f != nil {
+		c.PaceLabel = f.SpeedLabel()
+		c.PaceHint = texts.Get("time.pace.now", "speed", c.PaceLabel)
+	}
+	if p.Side().HasRun() && p.Traits().OwnsRun && !p.Side().IsTrace {
+		c.SeedLabel = texts.Get("time.seed", "seed", seedText(p))
+	}
+	if p.Player.Playing {
+		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"
+	}
+	return c
+}
+
+// adaptToRoom adapts the bar to a live room. While a member follows the room, play and speed apply to everybody. While they
+// look at the past, play and speed apply to them alone.
+func (c *Transport) adaptToRoom(r *live.Room) {
+	c.AtEnd = !r.ShowsPast && r.Phase == player.Running
+	c.ToEndHint = texts.Get("room.live-says")
+	c.PlayHint = roomPlayHint(r)
+	if r.ShowsPast || !r.HasStatus {
+		return
+	}
+	c.Speed, c.SpeedHint = view.SpeedOf(r.Status.Pace), texts.Get("room.speed-all")
+	if why := r.WhyOwnersOnly(); why != "" {
+		c.SpeedDisabled, c.SpeedHint = true, why
+	}
+}
+
+// roomPlayHint returns the tooltip of the play button in a live room.
+func roomPlayHint(r *live.Room) string {
+	why := r.WhyCannotPlay()
+	switch playing := r.Status.State == frame.Playing; {
+	case r.ShowsPast && r.Playing:
+		return texts.Get("room.pause-own")
+	case r.ShowsPast:
+		return texts.Get("room.play-own")
+	case why == "" && playing:
+		return texts.Get("room.pause-all")
+	case why == "":
+		return texts.Get("room.play-all")
+	case playing:
+		return texts.Get("room.freeze-own")
+	}
+	return why
+}

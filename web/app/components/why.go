@@ -1,0 +1,145 @@
+package components
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// The numbers of lines that the feed shows at once.
+const (
+	feedLines         = 18 // about events up to the cursor
+	feedLinesAhead    = 3  // about later events, when the cursor is in the past
+	feedLinesCompared = 10 // in place of feedLines when runs are compared: their lines are longer
+)
+
+// Why is the panel "Why". It holds the feed, which lists what happened, and by which rule.
+type Why struct {
+	*page.Page
+	Lines    []FeedRow
+	Notice   string // a text that is shown in place of the lines, or above them
+	HasOlder bool
+}
+
+// FeedRow is a line of the feed.
+type FeedRow struct {
+	Side, Event                              int
+	SideTitle                                string // names the side when runs are compared
+	Timing                                   string // "now", "later" or "", relative to the cursor
+	Class, Time, Text, RuleName, Description string
+}
+
+// ShowLine shows the moment after the event of a line. It pins the feed, so that the lines do not move.
+func (c *Why) ShowLine(line FeedRow) {
+	c.JumpToEvent(line.Side, line.Event)
+	laterCount := 0
+	for _, l := range c.Lines {
+		if l.Event >= c.Player.Sides[l.Side].Cursor.Events {
+			laterCount++
+		}
+	}
+	c.Page.PinFeed(laterCount)
+}
+
+func newWhy(p *page.Page) Why {
+	lines, hasOlder := visibleFeed(p)
+	c := Why{Page: p, HasOlder: hasOlder}
+	if len(lines) == 0 && p.Player.Phase == player.Running {
+		c.Notice = emptyFeedNotice(p)
+	} else if p.Narrow && p.OffersFirstLesson() {
+		c.Notice = texts.Get("page.about") // a phone has no space for this text beside the ring
+	}
+	for i := len(lines) - 1; i >= 0; i-- {
+		c.Lines = append(c.Lines, newFeedRow(p, &lines[i]))
+	}
+	return c
+}
+
+// visibleFeed returns the page of the feed that the visitor has turned to, the oldest line first.
+func visibleFeed(p *page.Page) (lines []sideLine, hasOlder bool) {
+	pageSize := feedLines
+	if p.Player.IsComparing() {
+		pageSize = feedLinesCompared
+	}
+	maxPast, maxFuture := pageSize, max(feedLinesAhead, p.PinnedLines())
+	if p.FeedPagesBack > 0 {
+		maxPast, maxFuture = pageSize*(p.FeedPagesBack+1), 0
+	}
+	lines = mergedFeed(p, view.FeedQuery{
+		LinesBefore: maxPast + 1, // one extra line shows whether older lines exist
+		LinesAfter:  maxFuture,
+		Level:       p.Player.Level,
+		Until:       p.Player.Frontier,
+	})
+	pastCount := 0
+	for pastCount < len(lines) && !lines[pastCount].AfterCursor {
+		pastCount++
+	}
+	futureCount := min(len(lines)-pastCount, maxFuture)
+	lines = lines[max(0, pastCount-maxPast) : pastCount+futureCount]
+	newerPages := min(p.FeedPagesBack, max(0, pastCount-1)/pageSize) // an earlier moment has fewer pages
+	return lines[:len(lines)-pageSize*newerPages], pastCount > maxPast
+}
+
+// emptyFeedNotice explains why the feed has no lines.
+func emptyFeedNotice(p *page.Page) string {
+	if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
+		return r.StatusText()
+	}
+	return texts.Get(leaderlessKey(p.Side(), "why.empty"))
+}
+
+// sideLine is a line of a side's feed.
+type sideLine struct {
+	view.Line
+	side *player.Side
+}
+
+// mergedFeed returns the lines of all sides around the cursor, in the order of time. Lines about events after the cursor come
+// last.
+func mergedFeed(p *page.Page, q view.FeedQuery) []sideLine {
+	var all []sideLine
+	for _, s := range p.Player.Sides {
+		if s.HasRun() {
+			for _, l := range s.Run.Feed(s.Cursor, q) {
+				all = append(all, sideLine{l, s})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b sideLine) int {
+		if a.AfterCursor != b.AfterCursor {
+			if b.AfterCursor {
+				return -1
+			}
+			return 1
+		}
+		return cmp.Compare(a.T, b.T)
+	})
+	return all
+}
+
+func newFeedRow(p *page.Page, l *sideLine) FeedRow {
+	line := FeedRow{
+		Side: l.side.Number, Event: l.Event, Class: l.Class.String(), Time: l.TimeText, Text: l.Text,
+		RuleName: l.RuleName, SideTitle: p.Player.SideTitle(l.side),
+	}
+	switch {
+	case l.AfterCursor:
+		line.Timing = "later"
+	case l.InCurrentStep:
+		line.Timing = "now"
+	}
+	if l.MergedLines > 1 {
+		line.Text = texts.Join(line.Text, texts.Get("why.times", "n", strconv.Itoa(l.MergedLines)))
+	}
+	line.Description = texts.Get("why.jump")
+	if l.Rule != 0 {
+		line.Description = texts.Get("why.rule", "says", l.side.Run.RuleDescription(l.Rule), "source", l.Source)
+	}
+	return line
+}

@@ -1,0 +1,212 @@
+package live
+
+import (
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// The relay reports its time about twenty times a second. The cursor follows at the room's pace and stays
+// a little behind, so that messages move smoothly.
+const (
+	// followLag is how far behind the relay the cursor is kept, in real time. It is enough to hide
+	// two late reports.
+	followLag = 120 * consensus.Millisecond
+	// lagCorrectionTime is the real time in which the cursor corrects most of a difference from that lag.
+	lagCorrectionTime = 250 * consensus.Millisecond
+)
+
+// relayTime returns the time that the relay has reached.
+func (r *Room) relayTime() consensus.Time { return r.Sides[0].Head.Time }
+
+// Tick lets the cursor follow the relay, or replays the past for this viewer alone.
+func (r *Room) Tick(elapsed consensus.Duration) {
+	if r.Phase != player.Running {
+		return
+	}
+	r.tickQuestions(elapsed)
+	r.Frontier = max(r.Frontier, r.T())
+	if r.ShowsPast {
+		r.Frontier = max(r.Frontier, r.relayTime())
+		if r.Playing {
+			r.playPast(elapsed)
+		}
+		return
+	}
+	r.followRelay(elapsed)
+}
+
+// followRelay moves the cursor towards the relay's time: smoothly, or in steps if motion is reduced.
+func (r *Room) followRelay(elapsed consensus.Duration) {
+	gap := r.relayTime() - r.T()
+	switch {
+	case gap <= 0:
+		return
+	case !r.ReducedMotion:
+		// Floating point is needed, because a pace times a time can exceed 64 bits.
+		pace := float64(r.Status.Pace) / float64(consensus.Second)
+		excessLag := float64(gap) - pace*float64(followLag)
+		move := pace*float64(elapsed) + excessLag*float64(elapsed)/float64(lagCorrectionTime)
+		r.Show(r.T() + min(gap, max(consensus.Time(move), 1)))
+	default:
+		if !r.DelayStep(elapsed) {
+			r.Show(r.T() + gap)
+		}
+	}
+}
+
+// playPast advances the cursor through the past. When the cursor reaches the relay's time, it follows the relay again.
+func (r *Room) playPast(elapsed consensus.Duration) {
+	if t := r.T() + max(r.VirtualSpan(elapsed), 1); t < r.relayTime() {
+		r.Show(t)
+	} else {
+		r.GoLive()
+	}
+}
+
+// handleHead updates the cursor after the relay has reported a new time. The first report starts the run on the page.
+func (r *Room) handleHead() {
+	switch {
+	case r.Phase == player.Running && r.ShowsPast:
+		r.Frontier = max(r.Frontier, r.relayTime())
+	case r.Phase == player.Running:
+		if r.T() >= r.relayTime() { // actions add events even while the run is paused
+			r.showNewEvents()
+		}
+	case r.Sides[0].HasRun() && r.Phase != player.Lost:
+		r.startShowingRun()
+	}
+}
+
+// showNewEvents moves the cursor to the relay's time, and announces the events that it passes.
+func (r *Room) showNewEvents() {
+	s := r.Sides[0]
+	eventsBefore := s.Cursor.Events
+	r.Show(r.relayTime())
+	if s.Cursor.Events > eventsBefore {
+		r.Announcement = s.Run.Announcement(eventsBefore, s.Cursor.Events)
+	}
+}
+
+// startShowingRun shows a newly received run at the relay's time.
+func (r *Room) startShowingRun() {
+	r.Phase = player.Running
+	r.ShowsPast = false
+	r.LastActionText = ""
+	r.Playing = r.Status.State == frame.Playing
+	r.Show(r.relayTime())
+	r.FollowsCursor, r.NeedsRenderNow = true, true
+}
+
+// updateFollowing must be called after the viewer has moved the cursor. At the relay's time, the cursor follows the
+// relay again. At any earlier moment, it stops following.
+func (r *Room) updateFollowing() {
+	if r.Phase != player.Running {
+		return
+	}
+	s := r.Sides[0]
+	if r.T() >= r.relayTime() && s.Cursor.Events >= int(s.Head.EventCount) {
+		r.ShowsPast = false
+		r.Playing = r.Status.State == frame.Playing
+	} else if !r.ShowsPast {
+		r.stopFollowing()
+	}
+	r.Frontier = max(r.Frontier, r.relayTime())
+}
+
+// stopFollowing leaves the cursor where it is while the room's run goes on.
+func (r *Room) stopFollowing() {
+	r.ShowsPast, r.Playing = true, false
+	r.Announcement = texts.Get("room.looks-back")
+}
+
+// IsLive reports whether the cursor follows the relay.
+func (r *Room) IsLive() bool { return !r.ShowsPast }
+
+// IsAnimating reports whether the next animation frame changes the picture, because the cursor moves or the time for
+// answers runs down.
+func (r *Room) IsAnimating() bool {
+	if r.Phase != player.Running {
+		return false
+	}
+	countsDown := r.Questions.MillisLeft > countdownMinMillis
+	playsPast := r.ShowsPast && r.Playing
+	catchesUp := !r.ShowsPast && r.T() < r.relayTime()
+	return countsDown || playsPast || catchesUp
+}
+
+// End returns the time that the room's run has reached.
+func (r *Room) End() consensus.Time { return r.relayTime() }
+
+// GoLive follows the relay again.
+func (r *Room) GoLive() {
+	r.Frontier = r.relayTime()
+	r.Player.GoLive()
+	r.updateFollowing()
+}
+
+// JumpTo shows a moment of the past.
+func (r *Room) JumpTo(t consensus.Time) {
+	r.Player.JumpTo(t)
+	r.updateFollowing()
+}
+
+// JumpToEvent shows the moment after event i.
+func (r *Room) JumpToEvent(side, i int) {
+	r.Player.JumpToEvent(side, i)
+	r.updateFollowing()
+}
+
+// Step advances the room to its next interesting event. A step back, or a step in the past, moves only this
+// viewer.
+func (r *Room) Step(steps int) {
+	if r.ShowsPast || steps < 0 {
+		r.TryStep(steps)
+		r.updateFollowing()
+	} else if why := r.WhyCannotPlay(); why != "" {
+		r.Fail(why)
+	} else {
+		r.SendRequest(frame.Conduct{Verb: frame.Step})
+	}
+}
+
+// Toggle plays or pauses. It does so for everybody if this member follows the room and is an owner. Otherwise it
+// affects this viewer alone.
+func (r *Room) Toggle() {
+	why, playing := r.WhyCannotPlay(), r.Status.State == frame.Playing
+	switch {
+	case r.Phase != player.Running:
+	case r.ShowsPast:
+		r.Playing = !r.Playing
+	case why == "":
+		r.SetPlaying(!playing)
+	case playing:
+		r.stopFollowing()
+	default:
+		r.Fail(why)
+	}
+}
+
+// SetSpeed sets the speed of the room. While the viewer watches the past, it sets only their own speed.
+func (r *Room) SetSpeed(s view.Speed) {
+	if r.ShowsPast {
+		r.Player.SetSpeed(s)
+	} else {
+		r.SetPace(s)
+	}
+}
+
+// SetSkipQuietTime sets whether the room skips quiet stretches, for everybody.
+func (r *Room) SetSkipQuietTime(on bool) {
+	if !r.HasStatus {
+		r.Player.SetSkipQuietTime(on)
+		return
+	}
+	request := frame.Conduct{Verb: frame.SetSkipIdle}
+	if on {
+		request.Value = 1
+	}
+	r.sendAsOwner(request)
+}

@@ -1,0 +1,205 @@
+package live
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/internal/frame"
+)
+
+// IsForMe reports whether a question is for this tab's member.
+func (r *Room) IsForMe(q *frame.Question) bool {
+	return r.isForMember(q, r.MyNumber)
+}
+
+// isForMember reports whether a question is for a member. Predictions are for the members without a node.
+func (r *Room) isForMember(q *frame.Question, member uint32) bool {
+	nodes := r.NodesOf(member)
+	switch q.Kind {
+	case frame.QuestionWillAccept:
+		return nodes.Has(q.Node)
+	case frame.QuestionFromLesson:
+		return true
+	}
+	return nodes == consensus.NodeSet{}
+}
+
+// awaitsAnswer reports whether a question is open, is for a member, and has no answer from that member.
+func (r *Room) awaitsAnswer(q *frame.Question, member uint32) bool {
+	return q.Open && r.isForMember(q, member) && ChoiceOf(q, member) == 0
+}
+
+// AwaitedNames returns the members whose answers the run waits for: first those with a node ("N3 Ada"), then the
+// others. Owners without a node need not answer, nor do members who are excused from all questions.
+func (r *Room) AwaitedNames() []string {
+	var nodeNames, otherNames []string
+	for i := range r.Status.Members {
+		m := &r.Status.Members[i]
+		for j := range r.Questions.List {
+			q := &r.Questions.List[j]
+			if !m.Connected || m.Excused || !r.awaitsAnswer(q, m.Number) {
+				continue
+			}
+			if q.Kind == frame.QuestionWillAccept {
+				nodeNames = append(nodeNames, r.NodeWithMemberName(q.Node))
+			} else if !m.Owner && !slices.Contains(otherNames, m.Name) {
+				otherNames = append(otherNames, m.Name)
+			}
+		}
+	}
+	return append(nodeNames, otherNames...)
+}
+
+// ChoiceOf returns what a member has answered, 0 for nothing.
+func ChoiceOf(q *frame.Question, member uint32) frame.Choice {
+	for _, answer := range q.Given {
+		if answer.Member == member {
+			return answer.Choice
+		}
+	}
+	return 0
+}
+
+// hidesNodeQuestions reports whether the projector and the teacher show q instead of the questions for single nodes. A
+// question for the whole class is preferred, unless it is closed and the room waits for other answers.
+func (r *Room) hidesNodeQuestions(q frame.Question) bool {
+	return q.Kind != frame.QuestionWillAccept && (q.Open || r.Questions.MillisLeft == 0)
+}
+
+// ShownQuestion returns the question that this tab shows, or nil. A question that this member still has to answer
+// comes first, then the latest open one, then the latest one. The projector and the teacher prefer questions for the
+// whole class.
+func (r *Room) ShownQuestion() *frame.Question {
+	var best *frame.Question
+	isAnswering := r.Role().AnswersQuestions()
+	for i := range r.Questions.List {
+		q := &r.Questions.List[i]
+		if !isAnswering && q.Kind == frame.QuestionWillAccept && slices.ContainsFunc(r.Questions.List, r.hidesNodeQuestions) {
+			continue
+		}
+		if isAnswering && !r.IsForMe(q) && !r.IsOwner() { // an owner with a node also sees the questions for others
+			continue
+		}
+		if isAnswering && r.awaitsAnswer(q, r.MyNumber) {
+			return q
+		}
+		if best == nil || takesPrecedence(q, best) {
+			best = q
+		}
+	}
+	return best
+}
+
+// takesPrecedence reports whether q is shown rather than other. Open questions come first, and then later ones.
+func takesPrecedence(q, other *frame.Question) bool {
+	if q.Open != other.Open {
+		return q.Open
+	}
+	return q.Number > other.Number
+}
+
+// LastAskedStep returns the last lesson step whose question the room has asked, counted from 1, or 0 if there is none.
+func (r *Room) LastAskedStep() (step int) {
+	for i := range r.Questions.List {
+		if q := &r.Questions.List[i]; q.Kind == frame.QuestionFromLesson {
+			step = max(step, int(q.Index))
+		}
+	}
+	return step
+}
+
+// WaitsForLesson reports whether the run is paused so that the members can read a text of its lesson.
+func (r *Room) WaitsForLesson() bool { return r.Questions.LessonWait != frame.NoLessonWait }
+
+// EndReading lets the lesson go on after the text that is shown. Unlike Play, it cannot close a question that has just come.
+func (r *Room) EndReading() {
+	if step := r.Questions.LessonStep; step > 0 {
+		r.sendAsOwner(frame.Conduct{Verb: frame.ShowStep, Value: uint64(step), Millis: 0})
+	}
+}
+
+// AnswerQuestion answers the question that is shown.
+func (r *Room) AnswerQuestion(c frame.Choice) {
+	if q := r.ShownQuestion(); q != nil && q.Open && r.IsConnected() {
+		r.Sides[0].Send(frame.Choose{QuestionNumber: q.Number, Choice: c})
+	}
+}
+
+// SetQuestionMode sets how the room asks questions.
+func (r *Room) SetQuestionMode(mode frame.QuestionMode) {
+	r.sendAsOwner(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(mode)})
+}
+
+// Role is the part that a tab plays in a room that asks questions.
+type Role string
+
+// The roles. An owner without a node is a teacher.
+const (
+	RoleNone      Role = "" // the room asks nothing, or the owner has not begun the run
+	RoleProjector Role = "wall"
+	RoleTeacher   Role = "lead"
+	RoleNode      Role = "node"
+	RolePupil     Role = "student" // without a node
+)
+
+// AnswersQuestions reports whether the member answers questions.
+func (r Role) AnswersQuestions() bool { return r == RoleNode || r == RolePupil }
+
+// Role returns the role of this tab.
+func (r *Room) Role() Role {
+	switch {
+	case r.IsProjector:
+		return RoleProjector
+	case !r.HasStatus || r.Questions.Mode == frame.AsksNever:
+		return RoleNone
+	case r.MyNode() != consensus.None:
+		return RoleNode
+	case !r.IsOwner():
+		return RolePupil
+	case r.Status.State == frame.Lobby:
+		return RoleNone
+	}
+	return RoleTeacher
+}
+
+// NextClient returns the client that sends this member's next request, and prefers an idle one. It returns None if the
+// run has no clients, or if the member runs a node.
+func (r *Room) NextClient() consensus.NodeID {
+	clients := r.Sides[0].State().Clients
+	if len(clients) == 0 || r.MyNumber == 0 || r.MyNode() != consensus.None {
+		return consensus.None
+	}
+	first := int(r.MyNumber) % len(clients)
+	for i := range clients {
+		if n := (first + i) % len(clients); !clients[n].HasRequest {
+			return consensus.Client(n + 1)
+		}
+	}
+	return consensus.Client(first + 1)
+}
+
+const (
+	millisPerSecond = 1000
+	// countdownMinMillis is the value at which the countdown for answers stops. Only the relay sets it to 0.
+	countdownMinMillis = 1
+)
+
+func secondsRoundedUp(millis uint32) int {
+	return int((millis + millisPerSecond - 1) / millisPerSecond)
+}
+
+// SecondsLeft returns the remaining time for answers, rounded up to whole seconds.
+func (r *Room) SecondsLeft() int { return secondsRoundedUp(r.Questions.MillisLeft) }
+
+// tickQuestions counts down the time for answers.
+func (r *Room) tickQuestions(elapsed consensus.Duration) {
+	before := r.Questions.MillisLeft
+	if before == 0 {
+		return
+	}
+	after := before - min(before-countdownMinMillis, uint32((elapsed+consensus.Millisecond/2)/consensus.Millisecond))
+	r.Questions.MillisLeft = after
+	if after/millisPerSecond != before/millisPerSecond {
+		r.NeedsRenderNow = true
+	}
+}

@@ -1,0 +1,367 @@
+package live
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/web/app/player"
+	"parley/web/texts"
+)
+
+// ProjectorName is the member name of a tab that shows the room on a projector. The relay always has this English
+// name, and each tab translates it.
+const ProjectorName = "Projector view"
+
+// Room is a live room that the page is in, or is about to enter.
+type Room struct {
+	*player.Player // plays the room's run, which has one side
+
+	ID          string
+	Token       string           // lets this tab rejoin as the same member; "" until it is a member
+	OwnerKey    string           // makes the visitor an owner; "" if they have none
+	VisitorName string           // the visitor joins under this name
+	NodeCount   int              // how many nodes there are to choose from when joining; 0: not known
+	WantedNode  consensus.NodeID // the node that the visitor wants to run; None: any
+	WantsNode   bool             // the visitor wants to run a node
+	JustCreated bool             // the visitor has just made the room, so this tab switches its questions on
+
+	IsJoining bool // the visitor wants to be a member, and is not one yet
+	HasStatus bool // the relay has sent the state of the room (Status)
+	ShowsPast bool // the cursor does not follow the relay
+
+	MyNumber        uint32     // the member number of this tab
+	Status          frame.Room // the latest state that the relay has sent
+	Connection      frame.ConnStatus
+	Questions       frame.Questions
+	IsProjector     bool   // this tab shows the room on a projector
+	LastActionText  string // describes the latest action, and names its member
+	LockedByRemoval string // tells an owner why the room is locked; "" unless a member was removed
+
+	Results Results // the answers in all runs; only owners have them
+
+	tokenIsBorrowed bool   // Token belongs to another tab of this browser, which may still be open
+	keyIsOffered    bool   // OwnerKey comes from an owner link, and the relay has not accepted it yet
+	site            string // the argument of the latest Join
+	joinRequest     uint32 // the request number of the latest Join; 0 if none was sent yet
+	storage         player.Storage
+}
+
+// New returns the room with an ID. This tab has not joined it yet.
+func New(p *player.Player, storage player.Storage, id string) *Room {
+	r := &Room{Player: p, storage: storage, ID: id, Results: decodeResults(storage.Load(resultsStorageKey), id)}
+	r.loadCredentials()
+	return r
+}
+
+// loadCredentials reads the token and the key with which this tab joins. A key from an owner link is tried first.
+func (r *Room) loadCredentials() {
+	r.Token, r.OwnerKey = "", r.storage.Load(offeredKeyPrefix+r.ID)
+	if r.keyIsOffered = r.OwnerKey != ""; !r.keyIsOffered {
+		r.Token, r.OwnerKey = r.storage.Load(tabTokenPrefix+r.ID), findToken(r.storage, ownerKeyList, r.ID)
+	}
+}
+
+// BorrowToken lets a tab without a token use the token of a closed tab of this browser.
+func (r *Room) BorrowToken() {
+	if r.Token == "" && !r.keyIsOffered {
+		r.Token = findToken(r.storage, memberTokenList, r.ID)
+		r.tokenIsBorrowed = r.Token != ""
+	}
+}
+
+// Join asks the relay to make this tab a member. If the worker is not ready, Join only sets IsJoining, and the page
+// calls Join again later.
+func (r *Room) Join(site string) {
+	side := r.Sides[0]
+	r.IsJoining, r.site = true, site
+	r.Connection = frame.ConnStatus{}
+	if !side.WorkerReady || site == "" {
+		r.Phase = player.Waiting
+		return
+	}
+	r.Reset(side)
+	if rest, found := strings.CutPrefix(site, "http"); found {
+		site = "ws" + rest
+	}
+	address := site + "/rooms/" + r.ID + "/socket"
+	token := cmp.Or(r.Token, r.OwnerKey)
+	r.joinRequest = side.Send(frame.Join{Address: address, Room: r.ID, Token: token, Name: r.VisitorName})
+}
+
+// Rejoin joins again after the connection was closed.
+func (r *Room) Rejoin(site string) {
+	r.HasStatus = false
+	r.Join(site)
+}
+
+// JoinStage returns how far this tab has come in joining: "join" (it has not asked to join), "wait", "knock" (the room
+// is locked), "lobby" (the run has not started), "room" or "closed".
+func (r *Room) JoinStage() string {
+	switch {
+	case r.Connection.State == frame.Closed:
+		return "closed"
+	case r.Connection.State == frame.Knocking:
+		return "knock"
+	case r.HasStatus && r.Status.State == frame.Lobby:
+		return "lobby"
+	case r.HasStatus:
+		return "room"
+	case r.IsJoining:
+		return "wait"
+	}
+	return "join"
+}
+
+// SetWantedNode sets the node that the visitor wants to run, by its name. "" means any node.
+func (r *Room) SetWantedNode(name string) {
+	r.WantedNode = consensus.None
+	for id := consensus.NodeID(1); int(id) <= r.NodeCount; id++ {
+		if id.String() == name {
+			r.WantedNode = id
+		}
+	}
+}
+
+// AcceptsFrame reports whether a frame belongs to this room, and not to a run that was open before. request is the
+// number of the request that the frame answers, or 0 if it answers none.
+func (r *Room) AcceptsFrame(request uint32) bool {
+	return r.joinRequest != 0 && (request == 0 || request >= r.joinRequest)
+}
+
+// Receive handles the frames that only rooms have, and those that have another meaning in a room. It reports whether it
+// has handled the frame.
+func (r *Room) Receive(f frame.Frame) bool {
+	switch f := f.(type) {
+	case frame.ConnStatus:
+		r.handleConnection(f)
+	case frame.Joined:
+		r.MyNumber, r.Token = f.Member, f.Token
+		r.IsJoining, r.tokenIsBorrowed = false, false
+		r.Questions = frame.Questions{} // the room sends them again, unless it has stopped asking
+		r.Connection = frame.ConnStatus{State: frame.Connected}
+		if r.keyIsOffered {
+			r.keyIsOffered = false
+			r.storage.Store(offeredKeyPrefix+r.ID, "")
+			StoreOwnerKey(r.storage, r.ID, r.OwnerKey)
+		}
+		StoreToken(r.storage, r.ID, f.Token)
+	case frame.Room:
+		r.handleRoom(f)
+	case frame.Questions:
+		r.Questions = f
+		r.NeedsRenderNow = true
+	case frame.Did:
+		r.LastActionText = r.describeAction(f)
+		if f.Member != r.MyNumber {
+			r.Announcement = r.LastActionText
+		}
+	case frame.Head:
+		r.Sides[0].Head = f
+		r.handleHead()
+	case frame.Acted: // an action has succeeded, so an earlier error is out of date
+		r.DropNotices(player.NoticeError)
+	case frame.Wanted: // this page has the algorithm, but another version of it
+		r.handleConnection(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseVersion})
+	default:
+		return false
+	}
+	return true
+}
+
+// handleConnection records the new state of the connection, and forgets tokens that the relay has refused.
+func (r *Room) handleConnection(f frame.ConnStatus) {
+	r.Connection = f
+	r.NeedsRenderNow = true
+	if f.State == frame.Closed {
+		r.IsJoining = false
+		if r.keyIsOffered && f.CloseCode == hosting.CloseUnknownToken {
+			r.dropOfferedKey()
+			return
+		}
+		isTokenRefused := f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken
+		if r.tokenIsBorrowed && isTokenRefused {
+			r.dropBorrowedToken(f)
+			return
+		}
+		r.forgetInvalidTokens(f)
+	}
+	r.Announcement = r.StatusText()
+}
+
+// dropOfferedKey falls back to what this browser knew before the owner link was opened.
+func (r *Room) dropOfferedKey() {
+	r.storage.Store(offeredKeyPrefix+r.ID, "")
+	r.loadCredentials()
+	if r.BorrowToken(); r.Token != "" || r.OwnerKey != "" {
+		r.Join(r.site)
+	}
+}
+
+// dropBorrowedToken returns to the state before joining, so that the visitor is asked for a name.
+func (r *Room) dropBorrowedToken(closed frame.ConnStatus) {
+	if closed.CloseCode == hosting.CloseUnknownToken {
+		removeToken(r.storage, memberTokenList, r.ID, r.Token)
+	}
+	r.Token, r.tokenIsBorrowed = "", false
+	r.Connection = frame.ConnStatus{}
+}
+
+// forgetInvalidTokens forgets the token and the owner's key if the close code shows that they are no longer valid.
+func (r *Room) forgetInvalidTokens(closed frame.ConnStatus) {
+	switch closed.CloseCode {
+	case hosting.CloseRemoved:
+		r.forgetOwnerKey()
+		r.removeStoredToken()
+	case hosting.CloseUnknownToken:
+		if r.Token == "" { // a tab without a token has joined with the owner's key
+			r.forgetOwnerKey()
+		}
+		r.removeStoredToken()
+	}
+}
+
+func (r *Room) removeStoredToken() {
+	removeToken(r.storage, memberTokenList, r.ID, r.Token)
+	StoreToken(r.storage, r.ID, "")
+}
+
+// forgetOwnerKey forgets the room's key, which becomes invalid when an owner is removed.
+func (r *Room) forgetOwnerKey() {
+	removeToken(r.storage, ownerKeyList, r.ID, r.OwnerKey)
+	r.OwnerKey = ""
+}
+
+// handleRoom stores the new state of the room, and reacts to what has changed.
+func (r *Room) handleRoom(f frame.Room) {
+	before, isFirstState := r.Status, !r.HasStatus
+	r.Status, r.HasStatus = f, true
+	if !isFirstState && f.RunNumber != before.RunNumber {
+		r.Questions = frame.Questions{Mode: r.Questions.Mode} // the rest belongs to the previous run
+	}
+	if r.hasLostOwner(before.Members) {
+		r.forgetOwnerKey()
+	}
+	r.cleanNames()
+	if !isFirstState && r.IsOwner() {
+		r.announceDoor(&before)
+	}
+	if isFirstState {
+		r.sendFirstRequests()
+	}
+	if r.IsProjector {
+		r.optOutOfQuestions()
+	}
+	if f.State != before.State {
+		r.Announcement = r.StatusText()
+		r.NeedsRenderNow = true
+	}
+	if !r.ShowsPast {
+		r.Playing = f.State == frame.Playing
+	}
+}
+
+// announceDoor tells an owner that somebody has begun to knock, or that removing a member has locked the room.
+func (r *Room) announceDoor(before *frame.Room) {
+	if len(r.Status.Knocks) > len(before.Knocks) {
+		r.Announcement = r.KnocksText()
+	}
+	if r.Status.Locked == before.Locked {
+		return
+	}
+	r.LockedByRemoval = ""
+	if i := slices.IndexFunc(before.Members, func(m frame.Member) bool { return r.findMember(m.Number) == nil }); i >= 0 && r.Status.Locked {
+		r.LockedByRemoval = texts.Get("room.lock.removed", "who", before.Members[i].Name)
+		r.showInfoNotice(r.LockedByRemoval)
+	}
+}
+
+// hasLostOwner reports whether an owner among the earlier members is no longer a member.
+func (r *Room) hasLostOwner(earlier []frame.Member) bool {
+	return slices.ContainsFunc(earlier, func(m frame.Member) bool { return m.Owner && r.findMember(m.Number) == nil })
+}
+
+// sendFirstRequests asks the relay for what the visitor chose before joining: a node, and questions in a new room.
+func (r *Room) sendFirstRequests() {
+	if r.WantsNode {
+		r.requestNode()
+	}
+	if r.JustCreated {
+		r.SetQuestionMode(frame.AsksAndWaits)
+	}
+	r.WantsNode, r.JustCreated = false, false
+}
+
+// optOutOfQuestions asks the relay not to wait for this member's answers.
+func (r *Room) optOutOfQuestions() {
+	if me := r.findMember(r.MyNumber); me != nil && !me.Owner && !me.Excused {
+		r.Sides[0].Send(frame.Choose{Choice: frame.SkipQuestions})
+	}
+}
+
+// cleanNames makes the names of members safe to show, and translates ProjectorName.
+func (r *Room) cleanNames() {
+	for i := range r.Status.Knocks {
+		r.Status.Knocks[i].Name = cleanName(r.Status.Knocks[i].Name)
+	}
+	for i := range r.Status.Members {
+		member := &r.Status.Members[i]
+		member.Name = cleanName(member.Name)
+		if member.Name == ProjectorName {
+			member.Name = texts.Get("room.wall")
+		}
+	}
+}
+
+// NodesOf returns the nodes that a member runs.
+func (r *Room) NodesOf(member uint32) (set consensus.NodeSet) {
+	for i, s := range r.Status.Seats {
+		if s.Member == member && member != 0 {
+			set.Add(consensus.NodeID(i + 1))
+		}
+	}
+	return set
+}
+
+// MyNode returns the first node that this tab runs, None if it runs none.
+func (r *Room) MyNode() consensus.NodeID {
+	if mine := r.NodesOf(r.MyNumber); mine.Len() > 0 {
+		return mine.Members()[0]
+	}
+	return consensus.None
+}
+
+// PresentCount returns how many members are connected, without owners and projectors.
+func (r *Room) PresentCount() (n int) {
+	for _, m := range r.Status.Members {
+		if m.Connected && !m.Owner && m.Name != texts.Get("room.wall") {
+			n++
+		}
+	}
+	return n
+}
+
+// NodesCrashWithTab reports whether a node crashes when its tab is closed, or when it moves to another tab. Nodes do not
+// crash in the lobby, or during a lesson, whose run must follow its plan.
+func (r *Room) NodesCrashWithTab() bool {
+	return r.Status.State != frame.Lobby && r.Status.Lesson == ""
+}
+
+// Leave ends this tab's membership of the room. In the lobby, its nodes become free again. After the start they may
+// crash, because their tab is gone.
+func (r *Room) Leave() {
+	side := r.Sides[0]
+	if r.IsConnected() && r.Status.State == frame.Lobby {
+		for _, id := range r.NodesOf(r.MyNumber).Members() {
+			side.Send(frame.Conduct{Verb: frame.Release, Node: id})
+		}
+	}
+	if r.joinRequest != 0 {
+		side.Send(frame.Leave{})
+	}
+	r.removeStoredToken()
+	side.DropRequests()
+}

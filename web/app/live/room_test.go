@@ -1,0 +1,541 @@
+package live
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/web/app/player"
+	"parley/web/texts"
+)
+
+// relay records the frames that a room sends.
+type relay struct {
+	player.Port
+	sent []frame.Frame
+}
+
+func (r *relay) Send(f frame.Frame) uint32 {
+	r.sent = append(r.sent, f)
+	return uint32(len(r.sent))
+}
+
+// The members of the class. Anna owns the room, Ben runs N2, and Cleo runs no node.
+const anna, ben, cleo = 1, 2, 3
+
+func class() frame.Room {
+	return frame.Room{
+		RunNumber: 1, State: frame.Playing, Seats: []frame.Seat{{}, {Member: ben}, {}},
+		Members: []frame.Member{{Number: anna, Name: "Anna", Connected: true, Owner: true}, {Number: ben, Name: "Ben", Connected: true}, {Number: cleo, Name: "Cleo", Connected: true}},
+	}
+}
+
+// joined returns the room of the class, as the tab of a member knows it.
+func joined(me uint32, kept storage) (*Room, *relay) {
+	port := new(relay)
+	r := New(player.New([]player.Port{port}), kept, "abc")
+	r.Receive(frame.Joined{Member: me, Token: "token"})
+	r.Receive(class())
+	r.Phase = player.Running
+	return r, port
+}
+
+func TestWhoMayAct(t *testing.T) {
+	ownersOnly, ownNodeOnly := texts.Get("room.not-allowed", "who", "Anna"), texts.Get("room.own-only", "who", "Anna")
+	for _, c := range []struct {
+		me                uint32
+		rights            frame.Rights
+		atAll, onN1, onN2 string
+	}{
+		{anna, frame.MayWatch, "", "", ""},
+		{ben, frame.MayWatch, ownersOnly, ownersOnly, ownersOnly},
+		{ben, frame.MayControlNode, "", ownNodeOnly, ""},
+		{cleo, frame.MayControlNode, ownersOnly, ownersOnly, ownersOnly},
+		{cleo, frame.MayRequest, "", ownersOnly, ownersOnly},
+		{cleo, frame.MayAct, "", "", ""},
+	} {
+		r, _ := joined(c.me, storage{})
+		r.Status.Rights = c.rights
+		crash := func(id consensus.NodeID) string {
+			return r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id})
+		}
+		if got := [3]string{r.WhyCannotAct(), crash(1), crash(2)}; got != [3]string{c.atAll, c.onN1, c.onN2} {
+			t.Errorf("member %d with rights %d reads %q", c.me, c.rights, got)
+		}
+	}
+	r, _ := joined(anna, storage{})
+	if r.Status.State = frame.Lobby; r.WhyCannotAct() != texts.Get("room.not-started") || r.WhyCannotPlay() != "" {
+		t.Errorf("in the lobby the owner reads %q and %q", r.WhyCannotAct(), r.WhyCannotPlay())
+	}
+}
+
+func TestOthersAreSentToAnOwnerWhoIsHere(t *testing.T) {
+	for _, c := range []struct {
+		annaHere, benHere bool
+		want              uint32
+	}{{true, true, anna}, {false, true, ben}, {false, false, anna}} {
+		r, _ := joined(cleo, storage{})
+		r.Status.Members[0].Connected, r.Status.Members[1].Connected, r.Status.Members[1].Owner = c.annaHere, c.benHere, true
+		if r.OwnerNumber() != c.want {
+			t.Errorf("%+v: the owner is member %d", c, r.OwnerNumber())
+		}
+	}
+}
+
+func TestWhatTheRelayIsAskedFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		me   uint32
+		do   func(*Room)
+		want frame.Frame // nil: a notice says why nothing is sent
+	}{
+		"give":            {anna, func(r *Room) { r.AssignNode(1, "3") }, frame.Conduct{Verb: frame.GiveSeat, Node: 1, Member: cleo}},
+		"give to nobody":  {anna, func(r *Room) { r.AssignNode(2, "0") }, frame.Conduct{Verb: frame.Release, Node: 2}},
+		"hurry":           {anna, func(r *Room) { r.SetSkipQuietTime(true) }, frame.Conduct{Verb: frame.SetSkipIdle, Value: 1}},
+		"no hurry":        {anna, func(r *Room) { r.SetSkipQuietTime(false) }, frame.Conduct{Verb: frame.SetSkipIdle}},
+		"speed":           {anna, func(r *Room) { r.SetSpeed(99) }, frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Second)}},
+		"pause":           {anna, (*Room).Toggle, frame.Conduct{Verb: frame.Pause}},
+		"play":            {anna, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, frame.Conduct{Verb: frame.Play}},
+		"a guest plays":   {ben, func(r *Room) { r.Status.State = frame.Paused; r.Toggle() }, nil},
+		"a guest's speed": {ben, func(r *Room) { r.SetSpeed(1) }, nil},
+		"a guest's quiz":  {ben, func(r *Room) { r.SetQuestionMode(frame.AsksWithoutWaiting) }, nil},
+		"load offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.Load("nodes 3") }, nil},
+		"give offline":    {anna, func(r *Room) { r.Connection.State = frame.Lost; r.AssignNode(1, "3") }, nil},
+		"a step":          {anna, func(r *Room) { r.Step(1) }, frame.Conduct{Verb: frame.Step}},
+		"a guest's step":  {ben, func(r *Room) { r.Step(1) }, nil},
+		"a lesson again":  {anna, func(r *Room) { r.Status.Lesson, r.Sides[0].Script = "stop", "nodes 3"; r.Restart() }, frame.Load{Script: "nodes 3", Lesson: "stop"}},
+		"an earlier run":  {ben, func(r *Room) { r.RequestRunLink(7, nil) }, frame.GetRun{Number: 7}},
+		"leave the lobby": {ben, func(r *Room) { r.Status.State = frame.Lobby; r.Leave() }, frame.Conduct{Verb: frame.Release, Node: 2}},
+	} {
+		r, port := joined(c.me, storage{})
+		c.do(r)
+		if c.want == nil && (len(port.sent) != 0 || len(r.List) != 1) || c.want != nil && !reflect.DeepEqual(port.sent, []frame.Frame{c.want}) {
+			t.Errorf("%s: the relay got %+v, and the notices are %v", name, port.sent, r.List)
+		}
+	}
+}
+
+func TestWhichQuestionATabShows(t *testing.T) {
+	closed := frame.Question{Number: 9, Kind: frame.QuestionWhoLeads}
+	forClass := frame.Question{Number: 2, Kind: frame.QuestionWhoLeads, Open: true}
+	forBen := frame.Question{Number: 3, Kind: frame.QuestionWillAccept, Node: 2, Open: true}
+	answered := frame.Question{Number: 4, Kind: frame.QuestionFromLesson, Open: true, Given: []frame.MemberAnswer{{Member: ben, Choice: 1}}}
+	for _, c := range []struct {
+		me    uint32
+		asked []frame.Question
+		want  uint32 // 0: none
+	}{
+		{ben, []frame.Question{forClass}, 0},
+		{cleo, []frame.Question{forBen}, 0},
+		{ben, []frame.Question{answered, forBen}, 3},
+		{ben, []frame.Question{answered}, 4},
+		{cleo, []frame.Question{answered, forClass}, 4}, // Ben's answer is not hers
+		{cleo, []frame.Question{closed}, 9},
+		{anna, []frame.Question{forBen}, 3},
+		{anna, []frame.Question{forBen, forClass, closed}, 2},
+		{anna, []frame.Question{answered, forClass}, 4},
+		{anna, []frame.Question{forClass, answered}, 4},
+		{anna, []frame.Question{closed, forClass}, 2},
+		{cleo, []frame.Question{closed, forClass}, 2},
+	} {
+		r, _ := joined(c.me, storage{})
+		r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: c.asked})
+		got := uint32(0)
+		if q := r.ShownQuestion(); q != nil {
+			got = q.Number
+		}
+		if got != c.want {
+			t.Errorf("member %d sees question %d of %+v, want %d", c.me, got, c.asked, c.want)
+		}
+	}
+}
+
+func TestWhoHasYetToAnswer(t *testing.T) {
+	for want, change := range map[string]func(r *Room){
+		"[N2 Ben Ben Cleo]": func(*Room) {},
+		"[N2 Ben Ben]":      func(r *Room) { r.Status.Members[2].Connected = false },
+		"[Cleo]":            func(r *Room) { r.Status.Members[1].Excused = true },
+		"[Ben Cleo]":        func(r *Room) { r.Questions.List[2].Open = false },
+		"[N2 Ben Cleo]":     func(r *Room) { r.Questions.List[1].Given = []frame.MemberAnswer{{Member: ben, Choice: 1}} },
+	} {
+		r, _ := joined(anna, storage{})
+		r.Questions.List = []frame.Question{{Kind: frame.QuestionWhoLeads, Open: true}, {Kind: frame.QuestionFromLesson, Open: true}, {Kind: frame.QuestionWillAccept, Node: 2, Open: true}}
+		if change(r); fmt.Sprint(r.AwaitedNames()) != want {
+			t.Errorf("the run waits for %v, want %s", r.AwaitedNames(), want)
+		}
+	}
+}
+
+func TestQuestionsEndWithTheirRun(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{{Kind: frame.QuestionWhoLeads}}})
+	next := class()
+	for next.RunNumber = 1; next.RunNumber <= 2; next.RunNumber++ {
+		if r.Receive(next); (r.ShownQuestion() != nil) != (next.RunNumber == 1) {
+			t.Errorf("run %d has the question %v", next.RunNumber, r.ShownQuestion())
+		}
+	}
+}
+
+func TestOnlyTheRelayEndsTheTimeForAnswers(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	r.Questions.MillisLeft = 1500
+	for _, want := range []uint32{500, 1, 1} {
+		if r.tickQuestions(consensus.Second); r.Questions.MillisLeft != want {
+			t.Errorf("%d ms are left, want %d", r.Questions.MillisLeft, want)
+		}
+	}
+}
+
+func TestThePartOfEachMember(t *testing.T) {
+	for _, c := range []struct {
+		me     uint32
+		asking frame.QuestionMode
+		state  frame.RoomState
+		want   Role
+	}{
+		{anna, frame.AsksWithoutWaiting, frame.Playing, RoleTeacher}, {anna, frame.AsksWithoutWaiting, frame.Lobby, RoleNone}, {ben, frame.AsksWithoutWaiting, frame.Lobby, RoleNode},
+		{cleo, frame.AsksWithoutWaiting, frame.Lobby, RolePupil}, {ben, frame.AsksNever, frame.Playing, RoleNone},
+	} {
+		r, _ := joined(c.me, storage{})
+		if r.Questions.Mode, r.Status.State = c.asking, c.state; r.Role() != c.want {
+			t.Errorf("%+v: the part is %q", c, r.Role())
+		}
+	}
+}
+
+// The relay replaces the key of a room when it removes an owner.
+func TestWhenTheKeyOfARoomIsForgotten(t *testing.T) {
+	without := func(member int) frame.Room {
+		room := class()
+		room.Members = append(room.Members[:member-1], room.Members[member:]...)
+		return room
+	}
+	for name, c := range map[string]struct {
+		received   frame.Frame
+		key, token string
+	}{
+		"a guest is removed":  {without(ben), "key", "token"},
+		"an owner is removed": {without(anna), "", "token"},
+		"this tab is removed": {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseRemoved}, "", ""},
+		"the token is stale":  {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}, "key", ""},
+		"a second tab":        {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}, "key", "token"},
+	} {
+		kept := storage{ownerKeyList: "xyz other abc key"}
+		r, _ := joined(cleo, kept)
+		r.Receive(c.received)
+		again := New(r.Player, kept, "abc")
+		if again.BorrowToken(); again.OwnerKey != c.key || again.Token != c.token || findToken(kept, ownerKeyList, "xyz") != "other" {
+			t.Errorf("%s: the browser keeps %v", name, kept)
+		}
+	}
+}
+
+func TestTheBrowserKeepsThePlaceOfItsFirstTab(t *testing.T) {
+	kept := storage{}
+	StoreToken(kept, "abc", "first")
+	StoreToken(kept, "abc", "second")
+	removeToken(kept, memberTokenList, "abc", "second")
+	if got := findToken(kept, memberTokenList, "abc"); got != "first" || kept[tabTokenPrefix+"abc"] != "second" {
+		t.Errorf("the browser keeps %v", kept)
+	}
+}
+
+func TestFramesOfAnEarlierRunAreNotAccepted(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	if r.AcceptsFrame(0) {
+		t.Error("a frame is accepted before the tab has joined")
+	}
+	if r.joinRequest = 5; !r.AcceptsFrame(0) || r.AcceptsFrame(4) || !r.AcceptsFrame(5) {
+		t.Error("the frames that are accepted do not begin with the answer to Join")
+	}
+}
+
+func TestWhatTheRoomSaysAboutItself(t *testing.T) {
+	for want, change := range map[string]func(r *Room){
+		"Not connected: Too busy.":             func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, Why: "Too busy."} },
+		texts.Count("room.lost", 1):            func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, RetryMillis: 1000} },
+		texts.Count("room.lost", 2):            func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Lost, RetryMillis: 1001} },
+		texts.Get("room.closed.4002"):          func(r *Room) { r.Receive(frame.Wanted{}) },
+		texts.Get("room.closed"):               func(r *Room) { r.Connection = frame.ConnStatus{State: frame.Closed, CloseCode: 77} },
+		texts.Get("room.connecting"):           func(r *Room) { r.HasStatus = false },
+		texts.Get("room.lobby", "who", "Anna"): func(r *Room) { r.Status.State = frame.Lobby },
+		texts.Get("room.lobby-owner"):          func(r *Room) { r.MyNumber, r.Status.State = anna, frame.Lobby },
+		texts.Get("room.paused"):               func(r *Room) { r.MyNumber, r.Status.State = anna, frame.Paused },
+		texts.Get("room.over"):                 func(r *Room) { r.Status.State = frame.Over },
+		texts.Get("room.waits"):                func(r *Room) { r.Questions.MillisLeft = 1 },
+		texts.Get("room.looks-back"):           func(r *Room) { r.Status.State, r.ShowsPast = frame.Paused, true },
+	} {
+		r, _ := joined(cleo, storage{})
+		if change(r); r.StatusText() != want {
+			t.Errorf("the room says %q, want %q", r.StatusText(), want)
+		}
+	}
+}
+
+func TestOnlyTheActionsOfOthersAreSpoken(t *testing.T) {
+	for member, want := range map[uint32]string{ben: "Ben: heal", cleo: ""} {
+		r, _ := joined(cleo, storage{})
+		r.Announcement = ""
+		if r.Receive(frame.Did{Member: member, Line: "at 1s heal"}); r.Announcement != want {
+			t.Errorf("%q is spoken, want %q", r.Announcement, want)
+		}
+	}
+}
+
+func TestTheLongestName(t *testing.T) {
+	if longest := strings.Repeat("x", frame.NameMax); CheckName(longest) != "" || CheckName(longest+"x") == "" {
+		t.Errorf("names do not end at %d bytes", frame.NameMax)
+	}
+}
+
+func TestResultsBelongToMembersAndToTheirRoom(t *testing.T) {
+	kept := storage{}
+	r, _ := joined(anna, kept)
+	r.RecordResult(Result{Run: 1, Number: 1, Answers: []Answer{{ben, "Ben", "yes"}, {cleo, "ada", "no"}}})
+	r.RecordResult(Result{Run: 2, Number: 1, RightAnswer: "no", Answers: []Answer{{ben, "Bob", "yes"}, {4, "Bob", "no"}}})
+	r.RecordResult(Result{Run: 1, Number: 1, RightAnswer: "yes"})
+	if got := fmt.Sprint(New(r.Player, kept, "abc").Results.Pupils()); got != "[{3 ada {0 1}} {2 Bob {1 2}} {4 Bob {1 1}}]" {
+		t.Errorf("the pupils are %s", got)
+	}
+	if other := New(r.Player, kept, "ab").Results; other != nil {
+		t.Errorf("another room has the results %v", other)
+	}
+}
+
+func TestWhichNodeANewcomerAsksFor(t *testing.T) {
+	first, anyNode := []frame.Frame{frame.Conduct{Verb: frame.Claim, Node: 1}}, []frame.Frame{frame.Conduct{Verb: frame.Claim}}
+	taken, full := texts.Get("room.seat-taken", "node", "N2", "who", "Ben"), []frame.Seat{{Member: ben}}
+	for name, c := range map[string]struct {
+		place  consensus.NodeID
+		change func(*frame.Room)
+		want   []frame.Frame
+		note   string
+	}{
+		"a free node":              {1, func(*frame.Room) {}, first, ""},
+		"a taken node":             {2, func(*frame.Room) {}, nil, taken},
+		"a taken one in the lobby": {2, func(f *frame.Room) { f.State = frame.Lobby }, anyNode, taken},
+		"any node":                 {0, func(*frame.Room) {}, nil, texts.Get("room.late")},
+		"any node in a lesson":     {0, func(f *frame.Room) { f.Lesson = "stop" }, anyNode, ""},
+		"a node that is gone":      {4, func(f *frame.Room) { f.State = frame.Lobby }, anyNode, ""},
+		"a full room":              {0, func(f *frame.Room) { f.Seats = full }, nil, texts.Get("room.all-taken")},
+		"a full lesson":            {0, func(f *frame.Room) { f.Seats, f.Lesson = full, "stop" }, nil, ""},
+	} {
+		port, state := new(relay), class()
+		r := New(player.New([]player.Port{port}), storage{}, "abc")
+		r.WantsNode, r.WantedNode = true, c.place
+		c.change(&state)
+		r.Receive(frame.Joined{Member: cleo})
+		r.Receive(state)
+		r.Receive(state) // it asks only once
+		note := ""
+		for _, n := range r.List {
+			note += n.Text
+		}
+		if !reflect.DeepEqual(port.sent, c.want) || note != c.note {
+			t.Errorf("%s: the relay got %+v, and the note is %q", name, port.sent, note)
+		}
+	}
+}
+
+// A tab that has borrowed the token of another one asks for a name if the token is in use or stale. It forgets only a stale one.
+func TestABorrowedToken(t *testing.T) {
+	for line, listed := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: ""} {
+		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
+		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
+		r.BorrowToken()
+		r.IsJoining = true
+		r.Receive(line)
+		if r.JoinStage() != "join" || r.Token != "" || r.OwnerKey != "key" || findToken(kept, memberTokenList, "abc") != listed {
+			t.Errorf("after the code %d the stage is %s, and the browser keeps %v", line.CloseCode, r.JoinStage(), kept)
+		}
+	}
+}
+
+func TestOnlyANewKeyEndsTheOldPlace(t *testing.T) {
+	for key, token := range map[string]string{"old": "token", "new": ""} {
+		kept := storage{memberTokenList: "abc token", tabTokenPrefix + "abc": "token", ownerKeyList: "abc old"}
+		StoreOwnerKey(kept, "abc", key)
+		if kept[tabTokenPrefix+"abc"] != token || findToken(kept, memberTokenList, "abc") != token || kept[ownerKeyList] != "abc "+key {
+			t.Errorf("with the %s key the browser keeps %v", key, kept)
+		}
+	}
+}
+
+func TestResultsAsATable(t *testing.T) {
+	all := Results{
+		{Question: "Who?", RightAnswer: "N1", Answers: []Answer{{ben, `Ben "B"`, "N1"}, {cleo, "=1;+2", "N2"}}},
+		{Question: "And then?", Answers: []Answer{{ben, `Ben "B"`, "yes"}}},
+	}
+	_, rows, _ := strings.Cut(all.CSV(), `,"Who?","And then?"`+"\r\n")
+	want := `"` + texts.Get("results.right-answer") + `","","","N1",""` + "\r\n" + `"'=1;'+2","0","1","N2",""` + "\r\n" + `"Ben ""B""","1","1","N1","yes"` + "\r\n"
+	if rows != want || all[0].Score() != (Score{Correct: 1, Total: 2}) {
+		t.Errorf("the table is\n%swant\n%s", rows, want)
+	}
+}
+
+func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
+	defer texts.Use(texts.English, texts.File(texts.English))
+	for _, language := range []string{texts.English, "zh"} {
+		texts.Use(language, texts.File(language))
+		r, _ := joined(anna, storage{})
+		state := class()
+		state.Members = append(state.Members, frame.Member{Number: 4, Name: ProjectorName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
+		if r.Receive(state); r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
+			t.Errorf("%s: %d people are there, and the wall is called %q", language, r.PresentCount(), r.NameOf(4))
+		}
+	}
+}
+
+func TestTheStagesOfJoining(t *testing.T) {
+	port, lobby := new(relay), class()
+	lobby.State = frame.Lobby
+	r := New(player.New([]player.Port{port}), storage{ownerKeyList: "abc key"}, "abc")
+	r.VisitorName = "Anna"
+	const site = "http://parley.example"
+	for _, c := range []struct {
+		name string
+		do   func()
+		want string
+	}{
+		{"the page opens", func() {}, "join"},
+		{"the worker is not ready", func() { r.Join(site) }, "wait"},
+		{"the site is not known", func() { r.Sides[0].WorkerReady = true; r.Join("") }, "wait"},
+		{"it asks", func() { r.Join(site) }, "wait"},
+		{"it is a member", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}) }, "join"},
+		{"the lobby", func() { r.Receive(lobby) }, "lobby, connected, owner"},
+		{"the run", func() { r.Receive(class()); open(t, r) }, "room, connected, owner"},
+		{"the end", func() { r.Receive(frame.ConnStatus{State: frame.Closed, CloseCode: 1006}) }, "closed, owner"},
+		{"it asks again", func() { r.Rejoin(site) }, "wait"},
+		{"it is back", func() { r.Receive(frame.Joined{Member: anna, Token: "token"}); r.Receive(class()) }, "room, connected, owner"},
+	} {
+		c.do()
+		got := r.JoinStage()
+		if r.IsConnected() {
+			got += ", connected"
+		}
+		if r.IsOwner() {
+			got += ", owner"
+		}
+		expect(t, c.name, got, c.want)
+	}
+	join := func(token string) frame.Frame {
+		return frame.Join{Address: "ws://parley.example/rooms/abc/socket", Room: "abc", Token: token, Name: "Anna"}
+	}
+	expect(t, "the requests", port.sent, []frame.Frame{join("key"), join("token")})
+	expect(t, "what is left of the run before", []any{r.Phase, r.End()}, []any{player.Opening, consensus.Time(0)})
+}
+
+func TestOnlyANodeOfTheRoomCanBeChosen(t *testing.T) {
+	r := &Room{NodeCount: 3}
+	for name, want := range map[string]consensus.NodeID{"N1": 1, "N3": 3, "N4": consensus.None, "": consensus.None} {
+		r.SetWantedNode("N2")
+		r.SetWantedNode(name)
+		expect(t, "the node for "+name, r.WantedNode, want)
+	}
+}
+
+func TestOnlyAChangeOfTheRoomsStateIsSpokenAndDrawnAtOnce(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	paused := class()
+	paused.State = frame.Paused
+	for _, want := range []string{texts.Get("room.paused"), ""} {
+		r.Announcement, r.NeedsRenderNow = "", false
+		r.Receive(paused)
+		expect(t, "spoken and drawn", []any{r.Announcement, r.NeedsRenderNow}, []any{want, want != ""})
+	}
+}
+
+func TestAWallExcusesItselfFromAnswering(t *testing.T) {
+	for _, c := range []struct {
+		me            uint32
+		wall, excused bool
+		want          []frame.Frame
+	}{{cleo, true, false, []frame.Frame{frame.Choose{}}}, {cleo, true, true, nil}, {anna, true, false, nil}, {cleo, false, false, nil}} {
+		r, port := joined(c.me, storage{})
+		state := class()
+		r.IsProjector, state.Members[c.me-1].Excused = c.wall, c.excused
+		r.HasStatus = false
+		r.Receive(state)
+		state.Members[c.me-1].Excused = true
+		r.Receive(state) // it says so only once
+		expect(t, fmt.Sprintf("%+v", c), port.sent, c.want)
+	}
+}
+
+func TestAnOwnerWithANodeAnswersOnlyOpenQuestionsAndTheirOwnFirst(t *testing.T) {
+	r, port := joined(ben, storage{})
+	r.Status.Members[ben-1].Owner = true
+	forClass, forBen := frame.Question{Number: 5, Kind: frame.QuestionWhoLeads, Open: true}, frame.Question{Number: 3, Kind: frame.QuestionWillAccept, Node: 2, Open: true}
+	r.Receive(frame.Questions{Mode: frame.AsksWithoutWaiting, List: []frame.Question{forClass, forBen}})
+	r.AnswerQuestion(2)
+	r.Questions.List[1].Open = false
+	expect(t, "the question after their own", r.ShownQuestion().Number, 5)
+	r.Questions.List[0].Open = false
+	r.AnswerQuestion(1)
+	expect(t, "the answers", port.sent, []frame.Frame{frame.Choose{QuestionNumber: 3, Choice: 2}})
+}
+
+func TestRoles(t *testing.T) {
+	for _, c := range []struct {
+		me     uint32
+		change func(*Room)
+		want   Role
+	}{
+		{ben, func(r *Room) { r.IsProjector = true }, RoleProjector},
+		{ben, func(r *Room) { r.HasStatus = false }, RoleNone},
+		{anna, func(r *Room) { r.Status.Seats[0].Member = anna }, RoleNode},
+	} {
+		r, _ := joined(c.me, storage{})
+		r.Questions.Mode = frame.AsksWithoutWaiting
+		c.change(r)
+		expect(t, fmt.Sprint("the part of member ", c.me), r.Role(), c.want)
+	}
+}
+
+func TestAKeyThatIsRefusedIsNotTriedAgain(t *testing.T) {
+	for code, want := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
+		kept := storage{ownerKeyList: "abc key"}
+		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
+		r.Receive(code)
+		expect(t, "the key of the tab and of the browser", []string{r.OwnerKey, findToken(kept, ownerKeyList, "abc")}, []string{want, want})
+	}
+}
+
+func TestAnAcceptedActionEndsTheNoticeAboutARefusedOne(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	r.Fail("No.")
+	r.Receive(frame.Acted{})
+	expect(t, "notices", len(r.List), 0)
+}
+
+func TestAQuestionWithoutAnswersIsKept(t *testing.T) {
+	kept := storage{}
+	r, _ := joined(anna, kept)
+	r.RecordResult(Result{Run: 1, Number: 2, Question: "Who?", RightAnswer: "N1"})
+	r.RecordResult(Result{Run: 1, Number: 3, Question: "Why?", Answers: []Answer{{ben, "Ben", "yes"}}})
+	expect(t, "the results of the next visit", New(r.Player, kept, "abc").Results, r.Results)
+	expect(t, "their number", len(r.Results), 2)
+}
+
+func TestAnOwnerLinkReplacesNothingUntilItIsAccepted(t *testing.T) {
+	for reply, want := range map[frame.Frame][]string{
+		frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: {"token", "key"},
+		frame.Joined{Member: anna, Token: "new token"}:                              {"new token", "offered"},
+	} {
+		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
+		OfferOwnerKey(kept, "abc", "offered")
+		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
+		r.BorrowToken()
+		expect(t, "the first try", []string{r.Token, r.OwnerKey}, []string{"", "offered"})
+		r.Receive(reply)
+		reloaded := New(r.Player, kept, "abc")
+		reloaded.BorrowToken()
+		expect(t, "the token and the key", []string{r.Token, r.OwnerKey}, want)
+		expect(t, "after a reload", []string{reloaded.Token, reloaded.OwnerKey}, want)
+	}
+}

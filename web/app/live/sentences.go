@@ -1,0 +1,144 @@
+package live
+
+import (
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// NameOf returns the name of a member.
+func (r *Room) NameOf(member uint32) string {
+	if m := r.findMember(member); m != nil {
+		return m.Name
+	}
+	return texts.Get("room.somebody")
+}
+
+// NameOrYou returns the name of a member, or "You" for this tab's member.
+func (r *Room) NameOrYou(member uint32) string {
+	if member == r.MyNumber {
+		return texts.Get("room.you")
+	}
+	return r.NameOf(member)
+}
+
+// NodeWithMemberName returns the names of a node and of the member who runs it: "N3 Ada".
+func (r *Room) NodeWithMemberName(id consensus.NodeID) string {
+	if i := int(id) - 1; i >= 0 && i < len(r.Status.Seats) && r.Status.Seats[i].Member != 0 {
+		return id.String() + " " + r.NameOf(r.Status.Seats[i].Member)
+	}
+	return id.String()
+}
+
+// cleanName removes invisible characters from a name, so that it is safe to use in a sentence.
+func cleanName(name string) string {
+	name = strings.Map(func(r rune) rune {
+		if isInvisible(r) {
+			return -1
+		}
+		return r
+	}, name)
+	if name = strings.TrimSpace(name); name == "" {
+		return texts.Get("room.somebody")
+	}
+	return name
+}
+
+// isInvisible reports whether a rune is invisible, or changes how other characters are shown.
+func isInvisible(r rune) bool {
+	switch {
+	case r < ' ', r >= 0x7f && r <= 0x9f: // control characters
+	case r == 0xad, r == 0x200b, r == 0xfeff: // soft hyphen, zero-width space, byte order mark
+	case r == 0x200e, r == 0x200f, r >= 0x2028 && r <= 0x202e: // direction controls, line and paragraph separators
+	case r >= 0x2060 && r <= 0x206f: // word joiner, invisible operators, direction isolates
+	case r >= 0xfff9 && r <= 0xfffd: // annotation and replacement characters
+	default:
+		return false
+	}
+	return true
+}
+
+// CheckName returns what is wrong with the name that a visitor has typed, or "" if it is valid.
+func CheckName(name string) string {
+	switch {
+	case name == "":
+		return texts.Get("room.name-empty")
+	case len(name) > frame.NameMax:
+		return texts.Get("room.name-long", "max", strconv.Itoa(frame.NameMax))
+	case strings.ContainsFunc(name, isInvisible):
+		return texts.Get("room.name-odd")
+	}
+	return ""
+}
+
+// describeAction returns a sentence about an action on the run, and about its cause.
+func (r *Room) describeAction(action frame.Did) string {
+	words := strings.Fields(action.Line)
+	if len(words) > 2 && words[0] == "at" { // drop the time: "at 2s crash n3"
+		words = words[2:]
+	}
+	if len(words) == 0 {
+		return ""
+	}
+	if action.Why == frame.MemberRequest {
+		return texts.Get("room.did", "who", r.NameOrYou(action.Member), "line", strings.Join(words, " "))
+	}
+	if action.Why == frame.RuleOverridden {
+		return texts.Get("room.did-against", "who", r.NameOrYou(action.Member))
+	}
+	key := [...]string{
+		frame.TabGone:         "room.did-gone",
+		frame.TabBack:         "room.did-back",
+		frame.SeatMoved:       "room.did-moved",
+		frame.WrongTabEffects: "room.did-wrong",
+	}[action.Why]
+	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
+}
+
+// KnocksText tells an owner who waits at the door, and is "" if nobody does.
+func (r *Room) KnocksText() string {
+	switch knocks := r.Status.Knocks; len(knocks) {
+	case 0:
+		return ""
+	case 1:
+		return texts.Get("room.knocks-one", "who", knocks[0].Name)
+	default:
+		return texts.Get("room.knocks-many", "n", strconv.Itoa(len(knocks)))
+	}
+}
+
+// StatusText describes the state of the connection or of the room in one sentence.
+func (r *Room) StatusText() string {
+	switch {
+	case r.Connection.State == frame.Closed:
+		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.CloseCode)), texts.Get("room.closed"))
+	case r.Connection.State == frame.Lost && r.Connection.Why != "":
+		return texts.Get("room.not-let-in", "why", texts.Sentence(r.Connection.Why))
+	case r.Connection.State == frame.Lost:
+		return texts.Count("room.lost", secondsRoundedUp(r.Connection.RetryMillis))
+	case r.Connection.State == frame.Knocking:
+		return texts.Get("room.knocking")
+	case !r.HasStatus || r.Connection.State == frame.Connecting:
+		return texts.Get("room.connecting")
+	case r.Status.State == frame.Lobby && r.IsOwner():
+		return texts.Get("room.lobby-owner")
+	case r.Status.State == frame.Lobby:
+		return texts.Get("room.lobby", "who", r.NameOf(r.OwnerNumber()))
+	case r.ShowsPast && r.Phase == player.Running:
+		return texts.Get("room.looks-back")
+	case r.Status.State == frame.Paused:
+		return texts.Get("room.paused")
+	case r.Status.State == frame.Over:
+		return texts.Get("room.over")
+	case r.Questions.MillisLeft > 0:
+		return texts.Get("room.waits")
+	case r.WaitsForLesson():
+		return texts.Get("room.reads")
+	}
+	return texts.Get("room.playing", "speed", view.SpeedOf(r.Status.Pace).String())
+}

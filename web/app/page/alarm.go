@@ -1,0 +1,62 @@
+package page
+
+import (
+	"parley/consensus"
+	"parley/web/app/live"
+	"parley/web/app/player"
+	"parley/web/render/view"
+)
+
+// alarm is the notice that a run has broken an invariant. It can fade like other notices, because the
+// headline and the feed keep reporting the violation.
+type alarm struct {
+	eventPlusOne int                // identifies the violation's event; 0: there is no violation
+	age          consensus.Duration // how long the notice has been shown, in real time
+	isHovered    bool               // the pointer is on the notice, so it does not age
+}
+
+// Alarm returns the violation that the notice reports, if there is one. Lessons and rooms that ask questions have no
+// such notice: their card reports the violation, and often asks the reader to predict it.
+func (p *Page) Alarm(s *player.Side) (violation view.Breach, ok bool) {
+	r := p.Room()
+	roomHasCard := r != nil && (p.IsLessonRunning() || r.Role() != live.RoleNone)
+	if p.Lesson() != nil || roomHasCard {
+		return violation, false
+	}
+	violation, ok = s.Run.AlarmingBreach(s.Cursor)
+	a := &p.alarms[s.Number]
+	if !ok {
+		*a = alarm{}
+		return violation, false
+	}
+	if violation.Event+1 != a.eventPlusOne {
+		*a = alarm{eventPlusOne: violation.Event + 1}
+	}
+	return violation, a.age < player.NoticeLifetimeLong
+}
+
+// CloseAlarm removes the notice of a side.
+func (p *Page) CloseAlarm(s *player.Side) { p.alarms[s.Number].age = player.NoticeLifetimeLong }
+
+// SetAlarmHovered records whether the pointer is on the notice of a side, which keeps the notice open.
+func (p *Page) SetAlarmHovered(s *player.Side, hovered bool) { p.alarms[s.Number].isHovered = hovered }
+
+// fadeNotices ages all notices by the real time that has elapsed.
+func (p *Page) fadeNotices(elapsed consensus.Duration) {
+	p.Player.AgeNotices(elapsed)
+	for i := range p.alarms {
+		if a := &p.alarms[i]; a.isFading() {
+			a.age += elapsed
+			p.Player.NeedsRender = p.Player.NeedsRender || a.age >= player.NoticeLifetimeLong
+		}
+	}
+}
+
+func (a *alarm) isFading() bool {
+	return a.eventPlusOne > 0 && !a.isHovered && a.age < player.NoticeLifetimeLong
+}
+
+// HasFadingNotices reports whether a notice will disappear by itself.
+func (p *Page) HasFadingNotices() bool {
+	return p.Player.HasExpiringNotice() || p.alarms[0].isFading() || p.alarms[1].isFading()
+}

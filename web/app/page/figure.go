@@ -1,0 +1,304 @@
+package page
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/app/share"
+	"parley/web/render/snippet"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Figure is the page inside an iframe of an article. It shows the parts of a run that the author has chosen. Both the
+// reader and the article can move through the run. docs/embed.md describes the messages to and from the article, which
+// embedded.js carries.
+type Figure struct {
+	playground
+	Look   snippet.Look
+	OnEdit func(code string) // gets the link of the run when the reader has changed it; may be nil
+	OnFail func(why string)  // gets the reason why there is nothing to show; may be nil
+
+	player         *player.Player
+	authorLink     string // the author's run, as a link without #
+	sendToArticle  func(Message)
+	authorScript   string // the author's run as a script, once it is open
+	pacer          *pacer
+	startMoment    *view.NamedMoment // nil: the figure begins at view.Run.FigureStart
+	startCursor    view.Cursor       // where the figure begins, once that is known
+	stopMoment     *view.NamedMoment // where playing stops; may be nil
+	editedByReader bool              // the reader has changed the run
+	opensPaused    bool              // the article sent "seek" before the run was open
+	playsAfterSeek bool              // the run plays once it has reached seekTarget
+	seekTarget     *view.NamedMoment // nil: no seek is in progress
+
+	// The state that was last reported to the article.
+	readySent            bool
+	lastTimeMessage      Message
+	lastMarker           int // may be noMarker
+	lastVerdict          frame.VerdictState
+	lastViolationPlusOne int // identifies the violation's event; 0: none
+}
+
+// noMarker is the index of a marker when there is none.
+const noMarker = -1
+
+// Parts returns the parts that the figure shows.
+func (f *Figure) Parts() []string { return parseFigureParts(f.Look.View) }
+
+// ShowsCode reports whether the page is a figure that shows the pseudocode. A figure can show it below another panel.
+func (p *Page) ShowsCode() bool {
+	f := p.Figure()
+	return f != nil && slices.Contains(f.Parts(), "pseudocode")
+}
+
+// EnterFigure turns the page into a figure. code is the link of the run, without the #. send sends messages to the article.
+func (p *Page) EnterFigure(code string, look snippet.Look, send func(Message)) *Figure {
+	f := &Figure{
+		playground: playground{p}, player: p.Player,
+		authorLink: code, Look: look, sendToArticle: send, lastMarker: noMarker,
+	}
+	f.pacer = &pacer{Player: p.Player, figure: f, lastMarker: noMarker}
+	p.enterMode(f, f.pacer)
+	p.SetSpeed(parseSpeed(look.Speed))
+	p.Fold = Folds{Drawer: true}
+	p.Tab = TabCode
+	p.showFigureParts(look.View)
+	p.SetTheme(look.Theme)
+	p.HasActed = true // the author's captions replace the hints
+	p.Player.OnFail = f.sendError
+	return f
+}
+
+// Traits returns the features of a figure: the reader owns the run.
+func (f *Figure) Traits() Traits { return Traits{OwnsRun: true} }
+
+// Mode returns what the reader may do: "watch" or "play".
+func (f *Figure) Mode() string {
+	if f.Look.Mode == "play" {
+		return "play"
+	}
+	return "watch"
+}
+
+// readerMayAct reports whether the reader may change the run, and not only watch it.
+func (f *Figure) readerMayAct() bool { return f.Mode() == "play" }
+
+// ApplyAct carries out an act of the reader, unless the figure is only for watching.
+func (f *Figure) ApplyAct(a Act) {
+	if f.readerMayAct() {
+		f.playground.ApplyAct(a)
+	}
+}
+
+// OpenFirstRun opens the author's run. If why is not empty, opening has failed, and OnFail gets that reason.
+func (f *Figure) OpenFirstRun(s *player.Side, why string) {
+	switch {
+	case why == "" && s.Script != "":
+		f.playground.OpenFirstRun(s, "")
+		return
+	case why == "" && f.authorLink != "":
+		f.page.pendingOrigin = &share.Origin{Address: f.authorLink}
+		f.page.openPendingOrigin()
+		return
+	case why == "":
+		why = texts.Get("figure.nothing")
+		f.sendError(why)
+	}
+	if f.OnFail != nil {
+		f.OnFail(why)
+	}
+}
+
+// HandleFrame handles a frame from the worker.
+func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber uint32) {
+	request, valid := s.MatchRequest(received, requestNumber)
+	if !valid {
+		return
+	}
+	phase, goal := f.player.Phase, f.player.Goal
+	f.page.handleRunFrame(s, received, request)
+	switch received := received.(type) {
+	case frame.Linked:
+		f.player.Goal = goal // the figure, not the link, decides the first moment
+	case frame.Opened:
+		f.handleOpened(s)
+	case frame.Head:
+		f.updateStop(s)
+		if phase != player.Running && f.player.Phase == player.Running {
+			f.showStart()
+		}
+		f.continueSeek()
+	case frame.Acted:
+		f.handleActed(received, request.ActionTime())
+	}
+}
+
+// updateStop makes the player stop at stopMoment, once the run has been computed that far.
+func (f *Figure) updateStop(s *player.Side) {
+	f.player.Stops.ActivityEnd = 0
+	if f.stopMoment != nil && s.Run.Includes(*f.stopMoment, s.Head.Time) {
+		f.player.Stops.ActivityEnd = s.Run.Cursor(*f.stopMoment).T
+	}
+}
+
+// handleOpened resets the figure for a run that was opened. The first run is the author's, and supplies the defaults.
+func (f *Figure) handleOpened(s *player.Side) {
+	f.seekTarget = nil
+	f.lastViolationPlusOne = 0
+	f.lastMarker = noMarker
+	f.editedByReader = f.authorScript != "" && s.Script != f.authorScript
+	origin := f.page.Share.Origin
+	if origin != nil && !f.editedByReader && f.player.Goal == nil {
+		// The author's whole run is computed at once, so that the reader can drag the timeline.
+		f.player.Goal = &player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true}
+	}
+	if f.authorScript != "" {
+		return
+	}
+	f.authorScript = s.Script
+	f.startMoment, f.stopMoment = f.parseMoment(f.Look.T), f.parseMoment(f.Look.Until)
+	if origin != nil {
+		f.takeDefaultsFrom(origin)
+	}
+}
+
+// takeDefaultsFrom takes the start, the stop and the parts from the author's link, where the figure's own address
+// leaves them out.
+func (f *Figure) takeDefaultsFrom(origin *share.Origin) {
+	if f.Look.T == "" && origin.LinkInfo.HasAt {
+		f.startMoment = momentAtTime(origin.LinkInfo.At)
+	}
+	switch {
+	case f.Look.Until != "":
+	case origin.LinkInfo.Until > 0:
+		f.stopMoment = momentAtTime(origin.LinkInfo.Until)
+	case !f.readerMayAct(): // the reader has nothing to do after the end of the run
+		f.stopMoment = momentAtTime(origin.LinkInfo.End)
+	}
+	if f.Look.View == "" {
+		f.Look.View = strings.Join(origin.LinkInfo.View, ",")
+	}
+	f.page.showFigureParts(f.Look.View)
+}
+
+// momentAtTime returns a moment that is named by its time, and not by an event.
+func momentAtTime(t consensus.Time) *view.NamedMoment { return &view.NamedMoment{T: t, Event: -1} }
+
+// parseMoment parses a moment that the address or the article names. If the text is not valid, it reports the error and
+// returns nil.
+func (f *Figure) parseMoment(text string) *view.NamedMoment {
+	if text == "" {
+		return nil
+	}
+	moment, err := view.ParseNamedMoment(text, f.player.Markers)
+	if err != nil {
+		f.player.Fail(texts.Error(err))
+		return nil
+	}
+	return &moment
+}
+
+// showStart moves to the first moment of the figure, as soon as the opened run can be shown.
+func (f *Figure) showStart() {
+	switch {
+	case f.editedByReader:
+		return
+	case f.startMoment != nil:
+		f.player.Playing = false
+		f.playsAfterSeek = !f.opensPaused
+		f.seekTarget = f.startMoment
+	default:
+		s := f.player.Sides[0]
+		start, end := s.Run.FigureStart(f.player.Markers), f.player.Stops.ActivityEnd
+		if end == 0 || start.T < end {
+			f.player.ShowAt(s, start)
+		}
+		f.page.resetWindow()
+	}
+	f.startCursor = f.player.Sides[0].Cursor
+}
+
+const (
+	// seekSpan is how much virtual time one request to the worker searches for an event.
+	seekSpan = 2 * consensus.Second
+	// seekMax is how far beyond the frontier the figure searches for an event.
+	seekMax = 60 * consensus.Second
+)
+
+// continueSeek advances the run towards seekTarget, and shows that moment once it is computed.
+func (f *Figure) continueSeek() {
+	if f.seekTarget == nil || f.player.Phase != player.Running {
+		return
+	}
+	s := f.player.Sides[0]
+	isComputed := s.Run.Includes(*f.seekTarget, s.Head.Time) || s.Head.State != frame.Running
+	switch {
+	case isComputed && f.seekTarget.Event >= s.Run.Len():
+		f.reportMissingEvent(s)
+	case isComputed:
+		f.finishSeek(s)
+	case f.seekTarget.Event < 0: // the target is a time
+		s.Advance(f.seekTarget.T)
+	case s.Head.Time > f.player.Frontier+seekMax:
+		f.reportMissingEvent(s)
+	default:
+		s.Advance(s.Head.Time + seekSpan)
+	}
+}
+
+// finishSeek shows seekTarget, or the end of the run if that is earlier.
+func (f *Figure) finishSeek(s *player.Side) {
+	cursor := s.Run.Cursor(*f.seekTarget)
+	cursor.T = min(cursor.T, s.Head.Time)
+	f.seekTarget = nil
+	f.player.FollowsCursor, f.player.NeedsRenderNow = true, true
+	f.player.ShowAt(s, cursor)
+	f.player.Playing = f.playsAfterSeek
+	if f.playsAfterSeek {
+		f.startCursor = cursor
+		f.playsAfterSeek = false
+	}
+}
+
+// reportMissingEvent reports that the run does not have the event of seekTarget, and ends the seek.
+func (f *Figure) reportMissingEvent(s *player.Side) {
+	sought, last := "e"+strconv.Itoa(f.seekTarget.Event), "e"+strconv.Itoa(s.Run.Len()-1)
+	f.player.Fail(texts.Get("figure.no-event", "event", sought, "last", last, "time", view.FormatTime(s.Head.Time)))
+	f.seekTarget, f.playsAfterSeek = nil, false
+}
+
+// handleActed reports a confirmed action of the reader to the article, and offers to return to the author's run.
+func (f *Figure) handleActed(acted frame.Acted, at consensus.Time) {
+	f.sendToArticle(Message{"type": "action", "line": acted.Line, "t": int64(at), "forked": acted.Forked})
+	f.editedByReader = true
+	if f.OnEdit != nil {
+		f.makeLink(f.OnEdit)
+	}
+	f.player.Notify(player.Notice{
+		Kind: player.NoticeFork, Text: texts.Get("figure.own"),
+		Label: texts.Get("figure.back"), OnClick: f.RestoreAuthorRun,
+	})
+}
+
+// makeLink makes a link of the run up to the latest moment that was shown.
+func (f *Figure) makeLink(done func(code string)) {
+	f.page.Share.RequestLink(f.player.Frontier, func(l frame.Link) { done(l.Code) }, nil)
+}
+
+// RestoreAuthorRun discards the reader's changes and opens the author's run again.
+func (f *Figure) RestoreAuthorRun() {
+	if f.authorScript == "" {
+		return
+	}
+	f.editedByReader = false
+	f.player.DropNotices(player.NoticeFork)
+	if f.OnEdit != nil {
+		f.OnEdit(f.authorLink)
+	}
+	f.page.openScript(f.player.Sides[0], f.authorScript)
+}

@@ -1,0 +1,152 @@
+package page
+
+import (
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Forms holds what the visitor has typed into the forms for settings and for commands.
+type Forms struct {
+	Nodes, Seed view.Field // the size and the seed of a new run; an empty seed asks for a random one
+	Dials       [len(scenario.DialTable)]view.Field
+	Options     []view.Field
+
+	CommandName  string                 // the command whose form is shown; "": the first command of the state machine
+	Params       map[string]*view.Field // its parameters; see Param
+	TypedCommand view.Field             // a command that is typed as free text
+	Problem      string                 // why the command was not sent
+}
+
+// FreeTextCommand is the value of Forms.CommandName when the visitor types the whole command as free text.
+const FreeTextCommand = "*"
+
+// reset fills the forms for a run.
+func (f *Forms) reset(setup scenario.Setup, protocol *consensus.Protocol) {
+	*f = Forms{CommandName: f.CommandName, Params: f.Params, TypedCommand: f.TypedCommand}
+	f.Nodes.Text = strconv.Itoa(min(setup.Nodes, scenario.ShownNodesMax))
+	if protocol != nil {
+		f.Options = make([]view.Field, len(protocol.Options))
+	}
+}
+
+// applyField handles a typed value. If it could not be parsed, it shows err beside the field. Otherwise it applies
+// the action, provided that the value has changed.
+func (p *Page) applyField(field *view.Field, text string, err error, changed bool, action scenario.Action) {
+	if err != nil {
+		*field = view.Field{Text: text, Dirty: true, Problem: err.Error()}
+		return
+	}
+	*field = view.Field{}
+	if changed {
+		p.actWithOptions(action, Act{OnRefusal: showRefusalAt(field)})
+	}
+}
+
+// showRefusalAt returns a function that shows a refusal beside a field.
+func showRefusalAt(f *view.Field) func(why string) { return func(why string) { f.Problem = why } }
+
+// TurnDial sets a dial to what was typed.
+func (p *Page) TurnDial(d scenario.Dial, text string) {
+	value, err := view.ParseDial(d, text)
+	action := scenario.Action{Kind: scenario.SetDial, Dial: d, Value: value}
+	p.applyField(&p.Forms.Dials[d], text, err, value != p.Side().Dial(d), action)
+}
+
+// SetOption sets an option of the algorithm to what was typed.
+func (p *Page) SetOption(i int, text string) {
+	s := p.Side()
+	value, err := s.Run.ParseOption(i, text)
+	action := scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: value}
+	p.applyField(&p.Forms.Options[i], text, err, value != s.Option(i), action)
+}
+
+// ChosenCommand returns the command whose form is shown, or nil if the command is typed as free text.
+func (p *Page) ChosenCommand() *consensus.CommandInfo {
+	commands := p.Side().Run.Machine.Commands
+	for i := range commands {
+		if commands[i].Name == p.Forms.CommandName {
+			return &commands[i]
+		}
+	}
+	if p.Forms.CommandName == FreeTextCommand || len(commands) == 0 {
+		return nil
+	}
+	return &commands[0]
+}
+
+// ChooseCommand shows the form of a command.
+func (p *Page) ChooseCommand(name string) { p.Forms.CommandName, p.Forms.Problem = name, "" }
+
+// Param returns the field of a parameter. Commands share the fields of parameters that have the
+// same name and example: you can write a key and then read it.
+func (f *Forms) Param(param *consensus.ParamInfo) *view.Field {
+	key := param.Name + " " + param.Keyword + " " + param.Example
+	field := f.Params[key]
+	if field == nil {
+		field = &view.Field{}
+		if param.Keyword == "" {
+			field.Text = param.Example
+		}
+		if f.Params == nil {
+			f.Params = map[string]*view.Field{}
+		}
+		f.Params[key] = field
+	}
+	return field
+}
+
+// CommandLine returns the command of the form as a client sends it.
+func (p *Page) CommandLine() string {
+	command := p.ChosenCommand()
+	if command == nil {
+		return strings.TrimSpace(p.Forms.TypedCommand.Text)
+	}
+	values := make([]string, len(command.Params))
+	for i := range command.Params {
+		values[i] = strings.TrimSpace(p.Forms.Param(&command.Params[i]).Text)
+	}
+	return command.Format(values)
+}
+
+// checkParams shows the problem of each parameter beside its field, and reports whether all parameters are valid.
+func (p *Page) checkParams() bool {
+	command := p.ChosenCommand()
+	if command == nil {
+		return true
+	}
+	valid := true
+	for i := range command.Params {
+		param := &command.Params[i]
+		field := p.Forms.Param(param)
+		field.Problem = view.ParamProblem(param, strings.TrimSpace(field.Text))
+		valid = valid && field.Problem == ""
+	}
+	return valid
+}
+
+// SendCommand lets a client send the command of the form to the selected node. The form checks each parameter. The
+// state machine refuses other mistakes, and the form shows its reason.
+func (p *Page) SendCommand() {
+	forms := &p.Forms
+	valid := p.checkParams()
+	line := p.CommandLine()
+	forms.Problem = ""
+	switch {
+	case line == "":
+		forms.Problem = texts.Get("store.command-empty")
+	case len(line) > consensus.CommandMax:
+		limit := strconv.Itoa(consensus.CommandMax)
+		forms.Problem = texts.Get("form.word-long", "what", texts.Get("store.command-name"), "max", limit)
+	case valid:
+		node := p.Side().Selected.Node
+		if !node.IsNode() {
+			node = consensus.None
+		}
+		p.Requests.sendCommand(line, node, func(why string) { forms.Problem = why })
+	}
+}

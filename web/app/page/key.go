@@ -1,0 +1,189 @@
+package page
+
+import (
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Key is a key that was pressed while no field had the focus. The system's key combinations for undo and redo
+// arrive under the names "Undo" and "Redo".
+type Key struct {
+	Name  string // "ArrowLeft", " ", "c"
+	Shift bool
+}
+
+// KeyHelp is a line of the table of keys.
+type KeyHelp struct{ Keys, Text string }
+
+// shiftSteps is the number of steps that an arrow key moves with Shift.
+const shiftSteps = 10
+
+// shortcut is what a key of the keyboard does.
+type shortcut struct {
+	browserNames string // the names of the key in a browser's events, separated by spaces; "" for a row of the help only
+	helpLabel    string // how the help shows the key; "" if another row of the help covers it
+	helpTextID   string // the explanation is the text "keys."+helpTextID
+	run          func(p *Page, shift bool)
+}
+
+// shortcuts is in the order of the help. PressKey handles the digits itself.
+var shortcuts = []shortcut{
+	{"Space", "Space", "play", func(p *Page, _ bool) { p.TogglePlay() }},
+	{"ArrowRight", "← →", "step", func(p *Page, shift bool) { p.Step(arrowSteps(shift)) }},
+	{"ArrowLeft", "", "", func(p *Page, shift bool) { p.Step(-arrowSteps(shift)) }},
+	{"", "⇧← ⇧→", "leap", nil},
+	{"End", "End", "live", func(p *Page, _ bool) { p.GoLive() }},
+	{"Home", "", "", func(p *Page, _ bool) { p.Player.Playing = false; p.JumpTo(0) }},
+	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.jumpToMarker(1) }},
+	{"PageUp", "", "", func(p *Page, _ bool) { p.jumpToMarker(-1) }},
+	{"+ =", "+ −", "speed", func(p *Page, _ bool) { p.changeSpeed(1) }},
+	{"- _", "", "", func(p *Page, _ bool) { p.changeSpeed(-1) }},
+	{"", "1 … 9", "node", nil},
+	{"c C", "c", "crash", func(p *Page, _ bool) { p.CrashOrRestart(p.selectedNodeOrLeader()) }},
+	{"t T", "t", "timeout", func(p *Page, _ bool) { p.ExpireTimer(p.selectedNodeOrLeader()) }},
+	{"r R", "r", "request", func(p *Page, _ bool) { p.Requests.SendWrite(p.Side().Selected.Node) }},
+	{"x X", "x", "cut", func(p *Page, _ bool) { p.handleCutKey() }},
+	{"p P", "p", "partition", func(p *Page, _ bool) { p.TogglePopover(PopoverPartition) }},
+	{"h H", "h", "heal", func(p *Page, _ bool) { p.Heal() }},
+	{"m M", "m", "message", func(p *Page, shift bool) { p.cycleMessage(!shift) }},
+	{"d D Delete", "d", "drop", func(p *Page, _ bool) { p.dropSelectedMessage() }},
+	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.History.Undo() }},
+	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.History.Redo() }},
+	{"n N", "n", "new", func(p *Page, _ bool) { p.TogglePopover(PopoverNewRun) }},
+	{"s S", "s", "share", func(p *Page, _ bool) { p.ToggleShare() }},
+	{"Escape", "Esc", "dismiss", func(p *Page, _ bool) { p.handleEscapeKey() }},
+	{"?", "?", "help", func(p *Page, _ bool) { p.ToggleLegend() }},
+}
+
+// arrowSteps returns the number of steps that an arrow key moves.
+func arrowSteps(shift bool) int {
+	if shift {
+		return shiftSteps
+	}
+	return 1
+}
+
+// jumpToMarker shows the next marker, or the previous one when dir is negative.
+func (p *Page) jumpToMarker(dir int) {
+	if i := p.Player.AdjacentMarker(dir); i >= 0 {
+		p.JumpTo(p.Player.Markers[i].At)
+	}
+}
+
+// changeSpeed changes the speed that the slider shows by a number of steps.
+func (p *Page) changeSpeed(steps view.Speed) {
+	speed := p.Player.Speed
+	if r := p.Room(); r != nil && r.HasStatus && r.IsLive() {
+		speed = view.SpeedOf(r.Status.Pace)
+	}
+	p.SetSpeed(speed + steps)
+}
+
+// KeyHelpRows returns the table of keys that the help shows.
+func KeyHelpRows() (rows []KeyHelp) {
+	for _, k := range shortcuts {
+		if k.helpTextID != "" {
+			rows = append(rows, KeyHelp{k.helpLabel, texts.Get("keys." + k.helpTextID)})
+		}
+	}
+	return rows
+}
+
+// PressKey handles a key, and reports whether the key has a meaning.
+func (p *Page) PressKey(k Key) bool {
+	if l := p.Lesson(); l != nil {
+		handled := l.handleKey(k.Name)
+		if handled || !l.HasTask() { // the keys of the playground work only in a task
+			return handled
+		}
+	}
+	name := k.Name
+	if name == " " {
+		name = "Space"
+	}
+	if len(name) == 1 && name[0] >= '1' && name[0] <= '9' {
+		p.handleDigitKey(consensus.NodeID(name[0] - '0'))
+		return true
+	}
+	for _, key := range shortcuts {
+		if slices.Contains(strings.Fields(key.browserNames), name) {
+			key.run(p, k.Shift)
+			return true
+		}
+	}
+	return false
+}
+
+// handleDigitKey selects a node. If the popover asks for the other end of a network link, the node becomes that end.
+func (p *Page) handleDigitKey(id consensus.NodeID) {
+	if p.Popover.Kind == PopoverPeerChoice && p.Side().Node(id) != nil && id != p.Popover.Node {
+		p.ChoosePeer(id)
+	} else {
+		p.ChooseNode(id)
+	}
+}
+
+// handleEscapeKey closes the topmost dialog or panel. If none is open, it clears the selection.
+func (p *Page) handleEscapeKey() {
+	switch {
+	case p.EngineDialog.Open:
+		p.EngineDialog.Toggle()
+	case p.Share.IsOpen:
+		p.ToggleShare()
+	case p.RoomDialog.ShowsLargeCode:
+		p.RoomDialog.ToggleLargeCode()
+	case p.RoomDialog.Open:
+		p.RoomDialog.Toggle()
+	case p.Popover.Kind == PopoverNone && !p.Narrow && !p.Fold.Drawer:
+		p.ToggleFold("drawer")
+	default:
+		p.Dismiss()
+	}
+}
+
+func (p *Page) dropSelectedMessage() {
+	if id := p.Side().Selected.Message; id != 0 {
+		p.DropMessage(id)
+	}
+}
+
+// selectedNodeOrLeader returns the node that is selected, or else the leader.
+func (p *Page) selectedNodeOrLeader() consensus.NodeID {
+	if id := p.Side().Selected.Node; id.IsNode() {
+		return id
+	}
+	return p.Side().Leader()
+}
+
+// handleCutKey cuts or heals the selected link. If no link is selected, it asks the visitor to choose one.
+func (p *Page) handleCutKey() {
+	if networkLink := p.Side().Selected.NetworkLink; networkLink != [2]consensus.NodeID{} {
+		p.ToggleNetworkLink(networkLink[0], networkLink[1])
+	} else if id := p.selectedNodeOrLeader(); id != consensus.None {
+		p.Popover.X, p.Popover.Y = noPosition, noPosition // a key has no position on the screen
+		p.AskForPeer(id)
+	}
+}
+
+// cycleMessage selects the next or the previous message in flight.
+func (p *Page) cycleMessage(forward bool) {
+	s := p.Side()
+	flights := s.State().Messages
+	if len(flights) == 0 {
+		return
+	}
+	current := slices.IndexFunc(flights, func(f trace.Flight) bool { return f.ID == s.Selected.Message })
+	next := current - 1
+	if forward {
+		next = (current + 1) % len(flights)
+	} else if next < 0 {
+		next = len(flights) - 1
+	}
+	p.ChooseMessage(flights[next].ID)
+	p.announceSelection()
+}

@@ -1,0 +1,318 @@
+package page
+
+import (
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/lesson"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Lesson is the page as a lesson. The run goes from step to step, and a card explains each step.
+// In a task the reader acts on a run of their own, which begins at the step. A story is a lesson without files: it
+// explains a run that a search has found.
+type Lesson struct {
+	playground
+	*player.Player // moves the run of a task; Lesson itself moves the run between two steps
+
+	Name           string         // the name of the lesson's folder; "" for a story
+	Plan           *lesson.Lesson // nil while it is loading
+	Failure        string         // why the lesson cannot be shown; "" if it can
+	StepIndex      int            // the step that the card shows, from 0; len(Plan.Steps) is the end
+	AnswerRevealed bool           // the run has shown the answer of this step, or the task is solved
+	HintsShown     int            // in the current task
+	ActionsUsed    int            // in the current task
+	AnswerByStep   map[int]string // the key of the reader's answer, "yes" or "no"
+	Solution       string         // a solution from the address: "for" and a time, then one line for each action
+	SolutionCopied bool           // the reader has copied the solution's link
+
+	files             lesson.Files
+	locatedRun        string         // the name of the open run once its steps are located; otherwise ""
+	firstStep         int            // the index of the first step of that run
+	stepPlaces        []lesson.Place // where the steps of that run begin, from firstStep on
+	legs              []lesson.Leg   // the stretches of time that are left to play until the next step
+	onArrival         func()         // is called at the end of the last leg
+	awaitsVerdict     bool           // the worker is checking the clients' answers in the opened run
+	announcedEvents   int            // how many events a screen reader has been given
+	task              *task          // the task that the reader works on; may be nil
+	playgroundFolds   Folds          // restored when the lesson is left
+	playgroundHistory []version      // in a story: the undo history of the visitor's own run
+	violationTime     consensus.Time // in a story: when an invariant is broken; 0 if none is
+	stepCursors       []view.Cursor  // in a story: the moment of each step
+}
+
+func (l *Lesson) isStory() bool { return l.Name == "" }
+
+// lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
+var lessonFolds = Folds{Drawer: true, Panels: true, Logs: true, Diagram: true}
+
+// lessonPath begins the address of a lesson.
+const lessonPath = "learn/"
+
+// AnswerShown is recorded in place of an answer when the reader asks to see the right answer.
+const AnswerShown = "shown"
+
+// lessonProgressPrefix, followed by the name of a lesson, is the storage key of the visitor's progress. The value is
+// the number of a step, or "done". The catalogue of lessons reads it.
+const lessonProgressPrefix = "lesson."
+
+// Lesson returns the open lesson, or nil if the page is in another mode.
+func (p *Page) Lesson() *Lesson {
+	l, _ := p.Mode.(*Lesson)
+	return l
+}
+
+// IsLesson reports whether an address is that of a lesson.
+func IsLesson(address string) bool { return strings.HasPrefix(address, lessonPath) }
+
+// EnterLesson opens the lesson of an address, such as learn/leader-crash/3. Without a step, it continues
+// where the visitor left the lesson.
+func (p *Page) EnterLesson(address string) {
+	address, solution, _ := strings.Cut(address, "#")
+	name, step, _ := strings.Cut(strings.TrimPrefix(address, lessonPath), "/")
+	solution = lesson.Unescape(solution)
+	if l := p.Lesson(); l != nil && l.Name == name && l.Plan != nil {
+		l.StepIndex, l.Solution = parseStepIndex(step), solution
+		l.GoTo(l.StepIndex)
+		return
+	}
+	if p.pausedLesson != nil && p.pausedLesson.Name == name && solution == "" {
+		p.BackToLesson()
+		return
+	}
+	l := p.newLesson(name)
+	l.Solution = solution
+	if step == "" {
+		step = p.storage.Load(lessonProgressPrefix + name)
+	}
+	p.outside.FetchLesson(name, func(text, why string) {
+		if p.Mode == l {
+			l.handleFiles(text, why, parseStepIndex(step))
+		}
+	})
+}
+
+// newLesson enters a lesson that has no steps yet. name is "" for a story.
+func (p *Page) newLesson(name string) *Lesson {
+	p.leaveRun()
+	p.pendingOrigin, p.Share.Origin = nil, nil
+	l := &Lesson{
+		playground: playground{p}, Player: p.Player,
+		Name: name, AnswerByStep: map[int]string{}, playgroundFolds: p.Fold,
+	}
+	p.enterMode(l, l)
+	l.resetPage()
+	return l
+}
+
+// firstLesson is for visitors who have never heard of consensus.
+const firstLesson = "two-copies"
+
+// OffersFirstLesson reports whether the page offers the first lesson. It does so until the visitor has injected a fault
+// or begun a lesson.
+func (p *Page) OffersFirstLesson() bool {
+	_, inPlayground := p.Mode.(playground)
+	isNewVisitor := !p.HasActed && p.storage.Load(storageKeyBeganLesson) == ""
+	isDefaultRun := !p.Side().IsTrace && p.ownEngineSide() == nil && p.Share.Origin == nil
+	return inPlayground && isNewVisitor && isDefaultRun
+}
+
+// StartLearning opens the first lesson.
+func (p *Page) StartLearning() { p.openLesson(firstLesson) }
+
+// openLesson opens a lesson at an address of its own.
+func (p *Page) openLesson(name string) {
+	address := lessonPath + name + "/1"
+	p.outside.ShowAddress(address, newHistoryEntry)
+	p.EnterLesson(address)
+}
+
+// ToggleFullScreen enters or leaves full-screen mode.
+func (p *Page) ToggleFullScreen() { p.outside.ToggleFullScreen() }
+
+// parseStepIndex converts the number of a step in an address, which counts from 1, to an index.
+func parseStepIndex(text string) int {
+	n, _ := strconv.Atoi(text)
+	return max(0, n-1)
+}
+
+// resetPage resets the history, the folds and the speed for the lesson.
+func (l *Lesson) resetPage() {
+	p := l.page
+	p.History.clear()
+	p.Popover = Popover{}
+	p.pausedLesson = nil
+	p.Fold = lessonFolds
+	l.SetSpeed(view.SpeedDefault)
+	l.SkipsQuietTime, l.NeedsRenderNow = true, true
+}
+
+// handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
+func (l *Lesson) handleFiles(bundle, why string, step int) {
+	l.NeedsRenderNow = true
+	l.files = lesson.Unbundle(bundle)
+	if why == "" && l.files["lesson.txt"] == "" {
+		why = texts.Get("learn.none")
+	}
+	l.Failure = why
+	if why != "" {
+		return
+	}
+	l.Plan, _ = parseLessonBundle(l.Name, bundle)
+	l.StepIndex = min(step, len(l.Plan.Steps))
+	l.showParts()
+	if s := l.Sides[0]; s.WorkerReady || s.Script != "" { // otherwise OpenFirstRun would open the script of the run before
+		l.GoTo(l.StepIndex)
+	}
+}
+
+// Traits returns the features of a lesson: the reader owns the run.
+func (l *Lesson) Traits() Traits { return Traits{OwnsRun: true} }
+
+// OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.
+func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
+	l.awaitsVerdict = false // the worker that was asked is gone
+	switch {
+	case why != "":
+		l.Failure = why
+	case l.Plan == nil:
+	case s.Script != "":
+		l.page.openScript(s, s.Script) // the worker is ready now
+	default:
+		l.GoTo(l.StepIndex)
+	}
+}
+
+// ApplyAct applies an act at the beginning of the task, or later. An earlier one would remove the actions that prepare the task.
+func (l *Lesson) ApplyAct(a Act) {
+	if l.task != nil && l.Phase == player.Running {
+		if start := l.placeOfStep(l.StepIndex).Start; l.T() < start {
+			l.Show(start)
+		}
+	}
+	l.playground.ApplyAct(a)
+}
+
+// HandleFrame handles a frame from the worker. When a run has been opened and checked, it shows the step.
+func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
+	wasOpening := l.Phase != player.Running
+	l.playground.HandleFrame(s, f, requestNumber)
+	if _, ok := f.(frame.Acted); ok && l.task != nil {
+		l.legs = nil
+		// A run stops when nothing more happens in it. An action lets it go on.
+		l.Playing = l.Playing || s.Head.State == frame.Idle
+		if !l.AnswerRevealed { // what the reader does after solving the task does not count
+			l.ActionsUsed = l.usedActions()
+		}
+	}
+	isOpen := l.Phase == player.Running || l.awaitsVerdict
+	if l.Plan == nil || !wasOpening || !isOpen {
+		return
+	}
+	// The worker must first check the answers that clients got, because steps can depend on the result.
+	_, _, l.awaitsVerdict = s.Run.NextAnswerCheck()
+	if l.awaitsVerdict {
+		l.Phase = player.Opening
+		s.RequestVerdict()
+		return
+	}
+	l.Phase = player.Running
+	l.handleOpened(s)
+}
+
+// handleOpened starts the task in the run that was opened, or else locates the steps in it and shows the current one.
+func (l *Lesson) handleOpened(s *player.Side) {
+	l.NeedsRenderNow = true
+	if l.StepIndex == len(l.Plan.Steps) {
+		return
+	}
+	if l.task != nil {
+		l.handleTaskOpened(s)
+		return
+	}
+	l.locateSteps(s)
+	if l.StepIndex-l.firstStep >= len(l.stepPlaces) {
+		l.Failure = texts.Get("learn.broken")
+		return
+	}
+	l.GoTo(l.StepIndex)
+}
+
+// handleTaskOpened begins to evaluate the run of the task, or plays the solution if the reader has asked for it.
+func (l *Lesson) handleTaskOpened(s *player.Side) {
+	l.task.evaluator = l.newEvaluator(s)
+	l.ActionsUsed, l.AnswerRevealed = l.usedActions(), false // Undo may have taken the solution back
+	if l.task.showsSolution {
+		l.playSolution(s)
+		return
+	}
+	l.checkGoal()
+	l.Playing = l.Playing || l.Solution == "" // Undo pauses, and a lesson has no button to play
+	if l.Solution != "" && !l.AnswerRevealed && !l.Playing {
+		l.Fail(texts.Get("learn.unsolved"))
+	}
+}
+
+// locateSteps finds where each step begins in the open run, for the consecutive steps that share the current step's run.
+func (l *Lesson) locateSteps(s *player.Side) {
+	l.locatedRun, l.firstStep = l.Plan.Steps[l.StepIndex].Run, l.StepIndex
+	for l.firstStep > 0 && l.Plan.Steps[l.firstStep-1].Run == l.locatedRun {
+		l.firstStep--
+	}
+	end := l.firstStep
+	for end < len(l.Plan.Steps) && l.Plan.Steps[end].Run == l.locatedRun {
+		end++
+	}
+	l.stepPlaces, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
+}
+
+// OpenPlayground opens the playground at the moment that is shown. BackToLesson returns to the lesson.
+func (l *Lesson) OpenPlayground() {
+	if l.Phase != player.Running {
+		return
+	}
+	l.Frontier = l.T()
+	l.page.exitLesson()
+	if l.isStory() {
+		l.page.History.offerUndo(texts.Get("story.explore"))
+	}
+	l.page.outside.ShowAddress("", newHistoryEntry)
+}
+
+// exitLesson switches to the playground if a lesson is open. It keeps the run. After a story, Undo leads to the
+// visitor's own run.
+func (p *Page) exitLesson() {
+	l := p.Lesson()
+	if l == nil {
+		return
+	}
+	l.legs, l.task = nil, nil
+	l.locatedRun = ""
+	l.Playing = false
+	p.enterMode(playground{p}, p.Player)
+	p.Fold = l.playgroundFolds
+	if l.isStory() {
+		p.History.undoStack = l.playgroundHistory
+	} else if l.Plan != nil {
+		p.pausedLesson = l
+	}
+}
+
+// PausedLesson returns the lesson from which the playground was opened, nil for none.
+func (p *Page) PausedLesson() *Lesson { return p.pausedLesson }
+
+// BackToLesson returns from the playground to the lesson.
+func (p *Page) BackToLesson() {
+	l := p.pausedLesson
+	if l == nil {
+		return
+	}
+	p.leaveRun()
+	p.enterMode(l, l)
+	l.resetPage()
+	l.GoTo(l.StepIndex)
+}

@@ -1,0 +1,126 @@
+package page
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"parley/web/app/player"
+	"parley/web/lesson"
+	"parley/web/texts"
+)
+
+// requestedParts returns the parts of the page that the steps so far have asked for.
+func (l *Lesson) requestedParts() (parts []string) {
+	p := l.page
+	for i := range l.Plan.Steps[:min(l.StepIndex+1, len(l.Plan.Steps))] {
+		// A narrow screen has little space, so it does not keep the parts of earlier steps.
+		if requested := l.Plan.Steps[i].VisiblePanels; requested != nil || p.Narrow && !l.isStory() {
+			parts = requested
+		}
+	}
+	if p.Narrow && l.StepIndex == len(l.Plan.Steps) {
+		return nil
+	}
+	return parts
+}
+
+// showParts shows the requested parts of the page, and folds the others away.
+func (l *Lesson) showParts() {
+	p := l.page
+	p.Fold = lessonFolds
+	for _, part := range l.requestedParts() {
+		switch part {
+		case "logs":
+			p.Fold.Logs = false
+		case "diagram":
+			p.Fold.Diagram = false
+		case "nothing":
+		default:
+			p.Fold.Panels, p.Tab = false, Tab(part)
+		}
+	}
+}
+
+// announceText announces the new events and the text of the step to a screen reader.
+func (l *Lesson) announceText() {
+	s := l.Sides[0]
+	speech := ""
+	if l.Phase == player.Running && l.announcedEvents < s.Cursor.Events {
+		speech = s.Run.Announcement(l.announcedEvents, s.Cursor.Events) + " "
+	}
+	l.announcedEvents = s.Cursor.Events
+	if l.StepIndex < len(l.Plan.Steps) {
+		text := &l.Plan.Steps[l.StepIndex].Text
+		sentences := slices.Concat([]string{text.Title + "."}, text.Paragraphs, []string{text.Question})
+		speech += l.Fill(strings.Join(sentences, " "))
+	}
+	l.Announcement = strings.ReplaceAll(speech, "**", "")
+}
+
+// Fill replaces the placeholders in a text of this step with the values from the beginning of the step.
+func (l *Lesson) Fill(text string) string { return l.fillPlaceholders(text, false /* revealed */) }
+
+// FillRevealed is Fill for a text that is read once the answer can be seen, or the task is solved.
+func (l *Lesson) FillRevealed(text string) string {
+	return l.fillPlaceholders(text, true /* revealed */)
+}
+
+// fillPlaceholders replaces the placeholders in a text. If revealed is true, it uses the values from after the answer
+// or the solution.
+func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
+	if l.Place() == nil {
+		return lesson.BlankPlaceholders(text)
+	}
+	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.stepPlaces)]
+	values := lesson.ValuesAt(&l.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, revealed)
+	if l.task != nil && revealed {
+		values.Now, values.Node = l.task.solvedAt, l.task.evaluator.LastActor
+		values.ActionCount, values.BestActionCount = l.ActionsUsed, len(steps[l.StepIndex-l.firstStep].Solution)
+	}
+	filled, _ := values.Fill(text)
+	return filled
+}
+
+// HasPlainLabels reports whether the ring labels nodes with their names instead of their terms.
+func (l *Lesson) HasPlainLabels() bool {
+	return l.Plan != nil && l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Simplified
+}
+
+// NextLesson returns the name and the title of the next lesson, "" if there is none.
+func (l *Lesson) NextLesson() (name, title string) {
+	name, title, _ = strings.Cut(strings.TrimSpace(l.files[lesson.NextFile]), "\n")
+	return name, title
+}
+
+// AwaitsAnswer reports whether the step waits for an answer.
+func (l *Lesson) AwaitsAnswer() bool {
+	if l.Place() == nil || l.AnswerRevealed || l.IsMoving() {
+		return false
+	}
+	kind := l.Plan.Steps[l.StepIndex].Kind
+	return kind == lesson.Predict || kind == lesson.Decide
+}
+
+// submitAnswer records the reader's answer. The run then plays on and shows which answer is right.
+func (l *Lesson) submitAnswer(key string) {
+	if l.Phase != player.Running || l.legs != nil || l.AnswerRevealed {
+		return
+	}
+	l.AnswerByStep[l.StepIndex] = key
+	l.playTo(l.placeOfStep(l.StepIndex).End, func() {
+		l.AnswerRevealed, l.NeedsRenderNow = true, true
+		q := l.Question()
+		verdict := texts.Get("learn.right")
+		if key != q.RightKey {
+			verdict = texts.Get("learn.answer", "answer", q.Option(q.RightKey).Text)
+		}
+		l.Announcement = texts.Join(verdict, cmp.Or(q.Option(key).Why, q.Option(q.RightKey).Why))
+	})
+}
+
+// Question returns the question of this step.
+func (l *Lesson) Question() lesson.Question {
+	steps := l.Plan.Steps[l.firstStep:]
+	return lesson.StepQuestion(&l.Sides[0].Run, steps, l.stepPlaces, l.StepIndex-l.firstStep, l.AnswerRevealed)
+}

@@ -1,0 +1,434 @@
+package pagetest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/app/components"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+)
+
+// ledByN4 is a run in which N4 leads at 100 ms.
+const ledByN4 = "engine raft\nnodes 5\nclients 2\nat 1ms timeout n4\n"
+
+// keys presses keys whose names are separated by spaces.
+func (p *visitor) keys(names string) {
+	for name := range strings.FieldsSeq(names) {
+		p.acted(func() { p.PressKey(page.Key{Name: name}) })
+	}
+}
+
+func TestWhatEachControlAddsToTheRecording(t *testing.T) {
+	for _, c := range []struct {
+		want string
+		do   func(p *visitor)
+	}{
+		{"crash n4", func(p *visitor) { p.keys("c") }},
+		{"crash n2; crash n5; restart n2; restart n5", func(p *visitor) { p.keys("2 c 5 c"); p.RestartAll() }},
+		{"timeout n2", func(p *visitor) { p.keys("2 t") }},
+		{"crash n2", func(p *visitor) { p.keys("2 c t") }},
+		{"crash n2", func(p *visitor) { p.keys("2 6 c") }},
+		{"crash n2", func(p *visitor) { p.keys("2 c z y") }},
+		{"cut n2 > n3; heal n2 > n3", func(p *visitor) { p.keys("2 x 3 x x") }},
+		{"cut n2 > n3; cut n3 > n2", func(p *visitor) { p.keys("2 x 3 x 3 x 2 x") }},
+		{"partition n4 n5 | n1 n2 n3", func(p *visitor) { p.PartitionBy(player.SplitMinority) }},
+		{"partition n1 n4 n5 | n2 n3", func(p *visitor) { p.PartitionBy(player.SplitHalves) }},
+		{"partition n4 n5 | n1 n2 | n3", func(p *visitor) { p.PartitionBy(player.SplitThirds) }},
+		{"partition n4 | n1 n2 n3 n5", func(p *visitor) { p.PartitionBy(player.SplitLeader) }},
+		{"partition n1 n4 | n2 n3 n5", func(p *visitor) { p.keys("p"); p.ToggleChosenNode(5); p.ToggleChosenNode(1); p.PartitionGroups() }},
+		{"", func(p *visitor) { p.keys("p"); p.ToggleChosenNode(4); p.ToggleChosenNode(5); p.PartitionGroups() }},
+		{"pause c2 1s; wake c2", func(p *visitor) {
+			p.acted(func() { p.Act(scenario.Action{Kind: scenario.Pause, Node: consensus.Client(2), Value: int64(second)}) })
+			p.Act(scenario.Action{Kind: scenario.Wake, Node: consensus.Client(2)})
+		}},
+		{"", func(p *visitor) { p.TurnDial(scenario.Latency, "10") }}, // its present value
+		{"", func(p *visitor) { p.SwitchRule(0, true); p.CrashOrRestart(6) }},
+	} {
+		p := pausedAt(t, ledByN4, 100*ms)
+		p.acted(func() { c.do(p) })
+		expect(t, "the actions", strings.TrimPrefix(strings.TrimPrefix(p.actionsOf(0), "timeout n4"), "; "), c.want)
+	}
+}
+
+func TestWhatThePopoverButtonsAddToTheRecording(t *testing.T) {
+	for _, c := range []struct {
+		pick          view.Pick
+		buttons, want string
+	}{
+		{view.Pick{Node: 2}, "pause wake", "pause n2 3s; wake n2"},
+		{view.Pick{Node: consensus.Client(2)}, "pause wake", "pause c2 1s; wake c2"},
+		{view.Pick{Message: 2}, "duplicate delay", "copy 2; hold 2 50ms"},
+		{view.Pick{Node: consensus.Service}, "fencing fencing", "service fenced; service open"},
+	} {
+		p := pausedAt(t, "machine lock\nservice open\n"+ledByN4, 3*ms)
+		c.pick.T = -1
+		for name := range strings.FieldsSeq(c.buttons) {
+			p.Deselect()
+			p.Choose(c.pick, 0, 0)
+			buttons := p.Screen().Popover.Buttons
+			if i := slices.IndexFunc(buttons, func(b components.Button) bool { return b.Name == name }); i >= 0 {
+				p.acted(buttons[i].Do)
+			}
+		}
+		expect(t, "the actions", p.actionsOf(0), "timeout n4; "+c.want)
+	}
+}
+
+func TestTheLargestMinority(t *testing.T) {
+	for nodes, want := range map[int]int{1: 0, 2: 1, 3: 1, 4: 1, 6: 2, 7: 3} {
+		got := 0
+		if groups := pausedAt(t, fmt.Sprintf("nodes %d\n", nodes), 0).Side().Groups(player.SplitMinority); groups != nil {
+			got = groups[0].Len()
+		}
+		expect(t, fmt.Sprint("the minority of ", nodes), got, want)
+	}
+}
+
+func TestActionsOnMessages(t *testing.T) {
+	p := pausedAt(t, ledByN4, 3*ms)
+	flights := p.Side().State().Messages
+	first, last := flights[0].ID, flights[len(flights)-1].ID
+	p.keys("m m")
+	expect(t, "the second message", p.Side().Selected.Message, flights[1].ID)
+	for _, want := range []uint32{first, last} {
+		p.PressKey(page.Key{Name: "M", Shift: true})
+		expect(t, "the previous message", p.Side().Selected.Message, want)
+	}
+	p.acted(func() { p.Act(scenario.Action{Kind: scenario.Copy, Message: first}) })
+	p.acted(func() { p.Act(scenario.Action{Kind: scenario.Hold, Message: first, Value: int64(50 * ms)}) })
+	p.keys("d")
+	expect(t, "the actions", p.actionsOf(0), fmt.Sprintf("timeout n4; copy %d; hold %d 50ms; drop %d", first, first, last))
+}
+
+func TestWhichActionsGoToBothRuns(t *testing.T) {
+	p := pausedAt(t, "nodes 3\n", 100*ms)
+	p.acted(p.ToggleCompare)
+	p.FocusSide(1)
+	p.acted(func() { p.ActLine("crash n1") })
+	p.acted(func() { p.ActLine("timeout n2") })
+	p.acted(func() { p.ExpireTimer(3) })
+	p.acted(p.RestartAll)
+	expect(t, "the first run", p.actionsOf(0), "crash n1; restart n1")
+	expect(t, "the second run", p.actionsOf(1), "crash n1; timeout n2; timeout n3; restart n1")
+
+	p.ChooseOnSide(0, view.Pick{Node: 2, T: -1}, 0, 0)
+	expect(t, "the side that was clicked has the focus", p.Player.FocusedIndex, 0)
+	expect(t, "the node on the other side", p.Player.Sides[1].Selected.Node, 2)
+	p.ChooseOnSide(0, view.Pick{Node: 2, Entry: 1, T: -1}, 0, 0)
+	expect(t, "an entry on the other side", p.Player.Sides[1].Selected, player.NoSelection)
+
+	p.acted(func() { p.ChooseAlgorithm("multipaxos") })
+	expect(t, "the algorithms change places", p.Player.Sides[0].Title()+", "+p.Player.Sides[1].Title(), "Multi-Paxos, Raft")
+	p.FocusSide(1)
+	p.acted(p.ToggleCompare)
+	expect(t, "the run that stays", p.Side().Title(), "Multi-Paxos")
+}
+
+func TestWhatAClickOpens(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	for _, c := range []struct {
+		pick view.Pick
+		want page.PopoverKind
+	}{
+		{view.Pick{Node: 1}, page.PopoverNode},
+		{view.Pick{Node: 2}, page.PopoverNode},
+		{view.Pick{Node: 2}, page.PopoverNone}, // a second click
+		{view.Pick{Node: 2}, page.PopoverNode},
+		{view.Pick{Node: 2, Entry: 1}, page.PopoverEntry},
+		{view.Pick{Node: consensus.Client(1)}, page.PopoverClient},
+		{view.Pick{Message: 1}, page.PopoverMessage},
+		{view.Pick{Message: 2}, page.PopoverMessage},
+		{view.Pick{NetworkLink: [2]consensus.NodeID{1, 2}}, page.PopoverNetworkLink},
+		{view.Pick{NetworkLink: [2]consensus.NodeID{2, 1}}, page.PopoverNetworkLink},
+		{view.Pick{}, page.PopoverNone},
+	} {
+		c.pick.T = -1
+		p.Choose(c.pick, 1, 1)
+		expect(t, fmt.Sprintf("the panel of %+v", c.pick), p.Popover.Kind, c.want)
+	}
+	p.AskForPeer(3)
+	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
+	expect(t, "the link", p.Side().Selected.NetworkLink, [2]consensus.NodeID{3, 1})
+	p.Choose(view.Pick{T: 40 * ms}, 1, 1)
+	expect(t, "a click on the diagram's background", p.Player.T(), 40*ms)
+	p.ShowRoutineEvents(true)
+	p.Choose(view.Pick{Event: 20, T: -1}, 1, 1)
+	expect(t, "a click on an event", p.Side().Cursor.Events, 20)
+}
+
+func TestEscapeClosesOneThingAtATime(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.SetOutside(&outside{})
+	p.ToggleFold("drawer")
+	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
+	p.Share.IsOpen, p.RoomDialog.Open, p.RoomDialog.ShowsLargeCode = true, true, true
+	for closed := 1; closed <= 6; closed++ {
+		p.keys("Escape")
+		for i, open := range []bool{p.Share.IsOpen, p.RoomDialog.ShowsLargeCode, p.RoomDialog.Open, p.Popover.Kind != page.PopoverNone, !p.Fold.Drawer, p.Side().Selected.Node == 1} {
+			expect(t, fmt.Sprintf("after %d presses, thing %d is open", closed, i+1), open, i >= closed)
+		}
+	}
+}
+
+func TestKeysForTimeAndSpeed(t *testing.T) {
+	p, other := pausedAt(t, ledByN4, 0), pausedAt(t, ledByN4, 0)
+	p.PressKey(page.Key{Name: "ArrowRight", Shift: true})
+	other.keys(strings.Repeat("ArrowRight ", 11) + "ArrowLeft")
+	expect(t, "the keys have moved the run", p.Player.T() > 0, true)
+	expect(t, "a long step", p.Side().Cursor, other.Side().Cursor)
+	p.keys("+ = + -")
+	expect(t, "the speed", p.Player.Speed, view.SpeedDefault+2)
+	expect(t, "the speed after a reload", open(t, p).Player.Speed, view.SpeedDefault+2)
+	p.keys("End ?")
+	expect(t, "the run plays behind the legend", p.Player.Playing, false)
+}
+
+func TestRequestsGoToTheSelectedNodeFromAnIdleClient(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.ShowTab(page.TabStore)
+	p.ChooseNode(2)
+	p.command("set", " x ", "1")
+	p.Choose(view.Pick{Node: consensus.Client(1), T: -1}, 1, 1)
+	p.ChooseCommand(page.FreeTextCommand)
+	p.acted(p.SendCommand)
+	expect(t, "an empty command is refused", p.Forms.Problem != "", true)
+	p.Forms.TypedCommand.Edit(" get x ")
+	p.acted(p.SendCommand)
+	expect(t, "the refusal after a valid command", p.Forms.Problem, "")
+	expect(t, "the actions", p.actionsOf(0), "timeout n4; request c1 via n2: set x 1; request c2: get x")
+	p.acted(func() { p.Requests.SendWrite(0) })
+	p.acted(p.RestartWithSameSeed)
+	expect(t, "the requests that wait in a new run", p.Requests.WaitingCount(), 0)
+}
+
+func TestAPausedClientSendsNothing(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nclients 2\nat 1ms pause c1 1s\n", 100*ms)
+	p.acted(func() { p.Requests.SendWrite(0) })
+	expect(t, "C2 sends the request", strings.HasPrefix(p.actionsOf(0), "pause c1 1s; request c2:"), true)
+}
+
+func TestOnlyFaultsEndTheHints(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.acted(func() { p.Requests.SendWrite(0) })
+	expect(t, "a request counts as a fault", p.HasActed, false)
+	p.acted(p.CrashLeader)
+	expect(t, "the fault is remembered after a reload", open(t, p).HasActed, true)
+}
+
+func TestAnActionAtThePresentChangesNoPast(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.acted(p.CrashLeader)
+	expect(t, "the notices", p.notices(), "")
+	expect(t, "the run has branches", p.History.HasBranches(), false)
+	p.acted(func() { p.CrashOrRestart(1) })
+	p.acted(p.RestartAll) // two actions
+	p.acted(p.History.Undo)
+	expect(t, "the actions after Undo", p.actionsOf(0), "timeout n4; crash n4; crash n1")
+}
+
+// The moment of an action is rounded, unless that would move it past an event or a marker.
+func TestTheMomentOfAnActionIsRounded(t *testing.T) {
+	for _, c := range []struct {
+		script   string
+		at, want consensus.Time
+	}{
+		{"", 5_123_456, 5_100_000},
+		{"", 5_123_000, 5_123_000},
+		{"at 5.11ms crash n2\n", 5_123_456, 5_200_000},
+		{"at 5.11ms mark A\nat 5.15ms mark B\n", 5_123_456, 5_120_000},
+	} {
+		p := pausedAt(t, "nodes 3\n"+c.script, c.at)
+		p.Player.RoundCursor()
+		expect(t, fmt.Sprintf("%d in %q", c.at, c.script), p.Player.T(), c.want)
+	}
+}
+
+func TestWhoseMachineIsShown(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	for _, c := range []struct {
+		keys string
+		want consensus.NodeID
+	}{{"", 4}, {"2", 2}, {"c", 4}, {"4 c", 1}, {"1 c", 3}} {
+		p.keys(c.keys)
+		expect(t, "after the keys "+c.keys, p.Side().ShownNode(), c.want)
+	}
+}
+
+func TestAnActionReachesTheOtherRunOnlyIfItHasAnEffectThere(t *testing.T) {
+	c1 := consensus.Client(1)
+	crash, restart := scenario.Action{Kind: scenario.Crash, Node: 1}, scenario.Action{Kind: scenario.Restart, Node: 1}
+	pause := func(id consensus.NodeID) scenario.Action {
+		return scenario.Action{Kind: scenario.Pause, Node: id, Value: int64(second)}
+	}
+	wake := func(id consensus.NodeID) scenario.Action { return scenario.Action{Kind: scenario.Wake, Node: id} }
+	for _, c := range []struct {
+		first, other string // what has happened in the two runs; the other one has only three nodes
+		action       scenario.Action
+		reaches      bool
+	}{
+		{"heal all", "heal all", crash, true},
+		{"heal all", "crash n1", crash, false},
+		{"crash n1", "crash n1", restart, true},
+		{"crash n1", "heal all", restart, false},
+		{"crash n1", "remove n1", restart, false},
+		{"heal all", "crash n1", scenario.Action{Kind: scenario.Wipe, Node: 1}, true},
+		{"heal all", "remove n1", scenario.Action{Kind: scenario.Wipe, Node: 1}, false},
+		{"heal all", "heal all", pause(1), true},
+		{"heal all", "crash n1", pause(1), false},
+		{"heal all", "pause n1 1s", pause(1), false},
+		{"pause n1 1s", "pause n1 1s", wake(1), true},
+		{"pause n1 1s", "heal all", wake(1), false},
+		{"pause c1 1s", "pause c1 1s", wake(c1), true},
+		{"pause c1 1s", "heal all", wake(c1), false},
+		{"heal all", "heal all", scenario.Action{Kind: scenario.Cut, Node: 1, Peer: 3}, true},
+		{"heal all", "heal all", scenario.Action{Kind: scenario.Cut, Node: 1, Peer: 4}, false},
+		{"heal all", "heal all", scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(1, 4)}}, false},
+	} {
+		p := comparedAt(t, "nodes 4\nat 1ms "+c.first+"\n", "nodes 3\nat 1ms "+c.other+"\n", 10*ms)
+		p.acted(func() { p.Act(c.action) })
+		if !strings.Contains(p.actionsOf(0), ";") || strings.Contains(p.actionsOf(1), ";") != c.reaches || p.notices() != "" {
+			t.Errorf("%s: the runs have %q and %q, and the page says %q", c.action.String(), p.actionsOf(0), p.actionsOf(1), p.notices())
+		}
+	}
+}
+
+func TestAnActClosesTheSmallPanelAndEndsTheLaterCaptions(t *testing.T) {
+	p := pausedAt(t, "at 10ms mark One\nat 20ms mark Two\n", 15_123_456)
+	p.TogglePopover(page.PopoverActs)
+	p.acted(func() { p.CrashOrRestart(1) })
+	expect(t, "the small panel", p.Popover.Kind, page.PopoverNone)
+	expect(t, "the captions", len(p.Player.Markers), 1)
+	expect(t, "the hints have ended", p.HasActed, true)
+	contains(t, "the recording", p.Side().Script, "at 15.1ms crash n1\n")
+}
+
+func TestIsolatingANodeKeepsTheGroups(t *testing.T) {
+	p := pausedAt(t, "nodes 5\nat 1ms partition n1 | n2 n3 | n4 n5\n", 10*ms)
+	for _, c := range []struct {
+		node consensus.NodeID
+		want string
+	}{{1, "partition n1 | n2 n3 | n4 n5"}, {2, "partition n2 | n1 | n3 | n4 n5"}} {
+		p.acted(func() { p.Isolate(c.node) })
+		contains(t, "the recording", p.Side().Script, "at 10ms "+c.want+"\n")
+	}
+}
+
+func TestWhatKeysOpen(t *testing.T) {
+	for keys, want := range map[string]page.PopoverKind{
+		"n": page.PopoverNewRun, "n n": page.PopoverNone, "p": page.PopoverPartition, "?": page.PopoverLegend,
+		"x": page.PopoverNone, "1 x": page.PopoverPeerChoice, "1 x 9": page.PopoverNetworkLink, "1 x 1": page.PopoverNone,
+		"m d 9 Escape": page.PopoverNone, // no message is in flight
+	} {
+		p := pausedAt(t, "nodes 9\n", 0)
+		p.keys(keys)
+		if p.Popover.Kind != want || p.History.CanUndo() || p.notices() != "" {
+			t.Errorf("%q opens panel %d, want %d; the page says %q after %q", keys, p.Popover.Kind, want, p.notices(), p.actionsOf(0))
+		}
+	}
+	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
+	p.keys("s")
+	expect(t, "s shares", p.Share.IsOpen, true)
+	p.EngineDialog.Toggle()
+	p.keys("Escape")
+	expect(t, "a dialog is open after Escape", p.EngineDialog.Open || p.Share.IsOpen, false)
+	p.keys("End Home")
+	expect(t, "Home", p.moment(), "0 of 100, paused")
+	p.keys("? Space ?")
+	expect(t, "the run plays when the legend is closed", p.Player.Playing, true)
+	for _, k := range page.KeyHelpRows() {
+		expect(t, "a row of the table of keys is empty", k.Keys == "" || k.Text == "", false)
+	}
+}
+
+// On the diagram, each object is under the pointer together with a time.
+func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
+	p := comparedAt(t, ledByN4, ledByN1, 100*ms)
+	for _, pick := range []view.Pick{{Node: 1}, {Message: 1}, {Node: 2, Entry: 1}, {NetworkLink: view.NetworkLink{1, 2}}, {Node: consensus.Client(1)}} {
+		pick.T = 40 * ms
+		p.ChooseOnSide(0, pick, 1, 1)
+		p.HoverOnSide(1, pick)
+		expect(t, "the moment", p.Player.T(), 100*ms)
+		expect(t, "the selection", p.Side().Selected, pick)
+		expect(t, "the node of the other side", p.Player.Sides[1].Selected.Node == 1, pick.Node == 1)
+		expect(t, "what is under the pointer", [2]view.Pick{p.Side().Hover, p.Player.Sides[1].Hover}, [2]view.Pick{player.NoSelection, pick})
+	}
+	expect(t, "a client is selected on the other side", p.Player.Sides[1].Selected, player.NoSelection)
+	p.ChooseNode(3)
+	expect(t, "the other side after a key", p.Player.Sides[1].Selected.Node, 3)
+	for _, other := range []consensus.NodeID{3, consensus.Client(1)} { // neither is the other end of a link
+		p.Deselect()
+		p.AskForPeer(3)
+		p.Choose(view.Pick{Node: other, T: -1}, 1, 1)
+		expect(t, "the selection", p.Side().Selected, view.Pick{Node: other, T: -1})
+	}
+}
+
+func TestOneDialogIsOpenAtATime(t *testing.T) {
+	p, _ := pausedAt(t, ledByN4, 100*ms).connect()
+	toggles := []func(){p.ToggleShare, p.RoomDialog.Toggle, p.EngineDialog.Toggle}
+	for _, i := range []int{0, 1, 2, 0, 2, 1, 0} {
+		p.TogglePopover(page.PopoverHelp)
+		p.acted(toggles[i])
+		open := [4]bool{p.Share.IsOpen, p.RoomDialog.Open, p.EngineDialog.Open, p.Popover.Kind != page.PopoverNone}
+		expect(t, "what is open", open, [4]bool{i == 0, i == 1, i == 2, false})
+	}
+}
+
+func TestWaitingRequestsLeaveInTheirOrderAndCloseNoMenu(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nclients 1\nat 1ms timeout n1\n", 100*ms)
+	p.ChooseCommand(page.FreeTextCommand)
+	for _, command := range []string{"set x 1", "set x 2", "get x"} {
+		p.Forms.TypedCommand.Edit(command)
+		p.SendCommand() // the worker has not confirmed the first one yet
+	}
+	p.pump()
+	p.keys("2 c") // an act at the present drops none of them
+	p.TogglePopover(page.PopoverHelp)
+	p.SetSpeed(8)
+	p.TogglePlay()
+	p.until("all requests", func() bool { return p.Requests.WaitingCount() == 0 })
+	expect(t, "the actions", p.actionsOf(0), "timeout n1; request c1: set x 1; crash n2; request c1: set x 2; request c1: get x")
+	expect(t, "the menu", p.Popover.Kind, page.PopoverHelp)
+}
+
+func TestADuelNeedsTwoNodesThatAreUp(t *testing.T) {
+	const synod = "engine synod\nnodes 3\nclients 2\nat 0s crash n1\n"
+	for script, want := range map[string]string{synod: "c1 via n2, c2 via n3, ", synod + "at 0s crash n2\n": "", "nodes 3\nclients 2\n": ""} {
+		p, got := pausedAt(t, script, 10*ms), ""
+		p.acted(p.StartDuel)
+		for _, request := range strings.Split(p.actionsOf(0), "request ")[1:] {
+			got += request[:len("c1 via n1")] + ", "
+		}
+		expect(t, script, got, want)
+	}
+}
+
+func TestClicksOnASideThatIsGoneAreIgnored(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	want := p.state()
+	p.HoverOnSide(1, view.Pick{Node: 1, T: -1})
+	p.ChooseOnSide(1, view.Pick{Node: 1, T: -1}, 1, 1)
+	expectState(t, "the page", p.state(), want)
+}
+
+func TestOnAPhoneEscapeLeavesTheDrawerAlone(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	p.Narrow, p.Fold.Drawer = true, false
+	p.keys("1 Escape")
+	expect(t, "the selection", p.Side().Selected, player.NoSelection)
+}
+
+func TestAPartitionNeedsTwoGroups(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	for _, group := range []consensus.NodeSet{{}, consensus.FirstNodes(5)} {
+		p.Popover.ChosenNodes = group
+		p.acted(p.PartitionGroups)
+		expect(t, "the actions and the notices", p.actionsOf(0)+p.notices(), "timeout n4")
+	}
+}

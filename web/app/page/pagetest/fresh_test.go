@@ -1,0 +1,106 @@
+package pagetest
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+
+	"parley/consensus/sim/scenario"
+	"parley/web/app/page"
+	"parley/web/app/player"
+)
+
+// spoil changes everything that a new run must not keep.
+func (p *visitor) spoil() {
+	p.t.Helper()
+	p.acted(func() { p.TurnDial(scenario.Latency, "25") })
+	p.acted(func() { p.SetOption(0, "99") })
+	id, _ := p.Side().Run.Protocol.Rule("raft.vote-once")
+	p.acted(func() { p.SwitchRule(id, true) })
+	p.acted(func() { p.CrashOrRestart(2) })
+}
+
+func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
+	for name, begin := range map[string]func(p *visitor){
+		"New run":            func(p *visitor) { p.NewRun() },
+		"another algorithm":  func(p *visitor) { p.ChooseAlgorithm("multipaxos") },
+		"another machine":    func(p *visitor) { p.ChooseMachine("queue") },
+		"New run, next time": func(p *visitor) { p.acted(p.NewRun); p.NewRun() },
+	} {
+		p := open(t, nil)
+		p.until("a leader", p.leads)
+		p.spoil()
+		old := p.Side().Setup()
+		p.acted(func() { begin(p) })
+		now, want := p.Side().Setup(), scenario.Defaults()
+		if strings.HasPrefix(name, "New run") { // in the same network
+			want.Dials = old.Dials
+		}
+		if now.Seed == old.Seed || now.Dials != want.Dials || now.RulesOff != nil || now.Options != nil || now.Nodes != want.Nodes || p.Side().Run.Setup.Nodes != 5 {
+			t.Errorf("%s: %+v after %+v", name, now, old)
+		}
+		if says := p.notices(); !strings.Contains(says, "seed "+strconv.FormatUint(now.Seed, 10)) {
+			t.Errorf("%s: the notice is %q", name, says)
+		}
+		if got := p.Screen().Transport.SeedLabel; !strings.HasSuffix(got, " "+strconv.FormatUint(now.Seed, 10)) {
+			t.Errorf("%s: the seed is shown as %q", name, got)
+		}
+		p.acted(p.History.Undo)
+		if now := p.Side().Setup(); name != "New run, next time" && (now.Seed != old.Seed || len(now.RulesOff) != 1) {
+			t.Errorf("%s, undone: %+v", name, now)
+		}
+	}
+}
+
+func TestTheSameSeedAgainIsTheSameRunFromTheBeginning(t *testing.T) {
+	p := open(t, nil)
+	p.acted(func() { p.OpenAddress("s=raft-figure-7") })
+	leader := p.Side().Run.State(1).Nodes[0].LastIndex()
+	old := p.Side().Run.Setup
+	p.acted(p.RestartWithSameSeed)
+	now := p.Side().Run.Setup
+	if now.Seed != old.Seed || now.Nodes != old.Nodes || now.Dials != old.Dials || len(now.Disks) != len(old.Disks) || len(now.Disks) == 0 {
+		t.Errorf("it begins with %+v, want %+v", now, old)
+	}
+	if got := p.Side().Run.State(1).Nodes[0].LastIndex(); got != leader {
+		t.Errorf("N1 has %d entries at first, had %d", got, leader)
+	}
+}
+
+func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
+	p := open(t, nil)
+	p.acted(p.NewRun)
+	p.play(4 * second)
+	if p.notices() == "" || !p.Player.HasExpiringNotice() {
+		t.Fatal("the notice of a new run was gone after 4 seconds")
+	}
+	p.Screen().Notices[0].SetHovered(true)
+	p.play(20 * second)
+	if p.notices() == "" {
+		t.Error("the notice left while the pointer was on it")
+	}
+	p.Screen().Notices[0].SetHovered(false)
+	p.play(12 * second)
+	if says := p.notices(); says != "" || p.Player.HasExpiringNotice() {
+		t.Errorf("there is still %q", says)
+	}
+	if p.TogglePlay(); !p.History.CanUndo() {
+		t.Error("there is no other way back")
+	}
+	p.TogglePopover(page.PopoverNewRun)
+	if v := p.Screen().Popover; v.Forms.Seed.Text != "" || v.Forms.Nodes.Text != "5" || !strings.Contains(v.Description, p.Screen().Transport.SeedLabel[len("Seed "):]) {
+		t.Errorf("the form has %+v", v)
+	}
+}
+
+// An algorithm that is chosen while the first run is being opened is not forgotten. Otherwise a new room would have the
+// wrong algorithm.
+func TestAnEarlyChoiceCounts(t *testing.T) {
+	p := newVisitor(t, storage{})
+	p.ChooseAlgorithm("synod")
+	p.engines[0].Restart()
+	p.pump()
+	if p.Player.Phase != player.Running || p.Side().Run.Protocol.Name != "synod" {
+		t.Errorf("in phase %d there is a run of %s", p.Player.Phase, p.Side().Run.Protocol.Name)
+	}
+}

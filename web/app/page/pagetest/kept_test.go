@@ -1,0 +1,231 @@
+package pagetest
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/render/view"
+)
+
+// The visitor's own run survives a story: the page may be loaded again while the story is told, and the way back
+// still leads to the own run.
+func TestAStoryKeepsTheOwnRun(t *testing.T) {
+	own := func(t *testing.T, p *visitor) {
+		t.Helper()
+		if n := p.Side().Run.Setup.Nodes; p.Lesson() != nil || n != 5 || p.broken(0) != "" || !p.Side().State().RulesOff.Has(p.current()) {
+			t.Errorf("a run of %d nodes is open that breaks %q, not the own one", n, p.broken(0))
+		}
+	}
+	for name, look := range map[string]func(*visitor){
+		"": func(p *visitor) { p.Hunter.Start(false) },
+		"s=raft-without-commit-only-current-term": func(p *visitor) { p.OpenScenario(p.Hunter.ShortestScenario()) },
+	} {
+		p := open(t, nil)
+		p.SetOutside(&outside{})
+		p.until("a leader", p.leads)
+		p.acted(func() { p.SwitchRule(p.current(), true) })
+		p.ShowTab(page.TabRules)
+		p.acted(func() { look(p) })
+		told := func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil }
+		p.until("the story", told)
+		p.story()
+		p.StoreRun()
+
+		again := newVisitor(t, p.store)
+		again.SetOutside(&outside{})
+		again.StartWith(name)
+		again.engines[0].Restart()
+		again.pump()
+		if p.acted(p.Lesson().Leave); p.notices() != "" {
+			t.Errorf("after the story the page still says %q", p.notices())
+		}
+		own(t, p)
+		if p = again; name != "" {
+			p.until("the story again", told)
+			p.acted(p.Lesson().Leave)
+		}
+		own(t, p)
+	}
+}
+
+// A visitor who continues the run of a story can still return to their own run after a reload.
+func TestTheRunBeforeThisOneIsKept(t *testing.T) {
+	p := open(t, nil)
+	p.SetOutside(&outside{})
+	p.until("a leader", p.leads)
+	p.acted(func() { p.SwitchRule(p.current(), true) })
+	left := p.Side().Script
+	p.acted(func() { p.OpenScenario(p.Hunter.ShortestScenario()) })
+	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
+	p.acted(p.Lesson().OpenPlayground)
+	p.acted(func() { p.CrashOrRestart(1) })
+	p = open(t, p)
+	if n := p.Side().Run.Setup.Nodes; n != 3 {
+		t.Fatalf("the run that is open has %d nodes", n)
+	}
+	if p.acted(p.History.Undo); p.Side().Script != left {
+		t.Errorf("the way back leads to\n%s\nnot to\n%s", p.Side().Script, left)
+	}
+	if p = open(t, p); p.History.CanUndo() || p.Side().Script != left {
+		t.Error("the own run is not kept")
+	}
+}
+
+// current returns the rule of section 5.4.2 of the Raft paper.
+func (p *visitor) current() consensus.RuleNumber {
+	r, _ := p.rule("raft.commit-only-current-term")
+	return r.ID
+}
+
+// After its program has crashed, the page comes back with the visitor's actions. At most a second of playing is lost.
+func TestACrashedPageKeepsTheRun(t *testing.T) {
+	p := open(t, nil)
+	p.until("a leader", p.leads)
+	p.play(2 * consensus.Second)
+	leader := p.leader()
+	p.acted(p.CrashLeader)
+	crashed := p.Player.T()
+	again := load(t, maps.Clone(p.store))
+	if again.Player.T() != crashed || again.Side().Node(leader).Up {
+		t.Errorf("after a crash the page shows %v; N%d had just been stopped at %v", again.Player.T(), leader, crashed)
+	}
+	p.play(2 * consensus.Second)
+	seen := p.Player.T()
+	p.play(consensus.Second + consensus.Second/60)
+	again = load(t, maps.Clone(p.store))
+	if back := again.Player.T(); back < seen || !again.Player.Playing {
+		t.Errorf("after a crash at %v the page shows %v; %v was there more than a second before", p.Player.T(), back, seen)
+	}
+}
+
+// Going back and doing something else loses no branch of a run.
+func TestBranches(t *testing.T) {
+	p := open(t, nil)
+	p.until("a leader", p.leads)
+	p.Pause()
+	down := func() (list string) {
+		for _, n := range p.Side().State().Nodes {
+			if !n.Up {
+				list += n.ID.String()
+			}
+		}
+		return list
+	}
+	p.acted(func() { p.CrashOrRestart(1) })
+	p.acted(p.History.Undo)
+	p.acted(p.History.Redo)
+	if down() != "N1" || p.History.CanRedo() {
+		t.Errorf("after Undo and Redo %q is down", down())
+	}
+	if p.History.HasBranches() {
+		t.Error("Undo and Redo have made a branch")
+	}
+	p.acted(p.History.Undo)
+	p.acted(func() { p.CrashOrRestart(2) }) // branch 2, after Undo
+	fork := p.Player.T()
+	p.acted(func() { p.Step(20) })
+	p.acted(func() { p.CrashOrRestart(3) })
+	end := p.Player.T()
+	p.JumpTo((fork + end) / 2)
+	p.acted(func() { p.CrashOrRestart(4) }) // branch 3, in the past
+	for range 40 {                          // more than can be undone
+		p.acted(func() { p.CrashOrRestart(5) })
+	}
+	for _, c := range []struct {
+		branch     int
+		down, last string
+	}{{0, "N1", "N1 crashes"}, {2, "N2N4", "N5 restarts"}, {1, "N2N3", "N3 crashes"}, {0, "N1", "N1 crashes"}} {
+		p.acted(func() { p.History.OpenBranch(c.branch) })
+		all := p.History.Branches()
+		if down() != c.down || len(all) != 3 || !all[c.branch].IsShown || !strings.Contains(all[c.branch].LastAction, c.last) {
+			t.Fatalf("in branch %d %q is down, want %q; the branches are %v", c.branch+1, down(), c.down, all)
+		}
+	}
+	if p.acted(p.History.Undo); down() != "N2N3" || p.Player.T() != end {
+		t.Errorf("Undo leads to a run in which %q is down, at %v", down(), p.Player.T())
+	}
+	if p.acted(p.NewRun); p.History.HasBranches() {
+		t.Error("a new run has the branches of the old one")
+	}
+	if p.acted(p.History.Undo); len(p.History.Branches()) != 3 {
+		t.Errorf("after the way back from a new run, the branches are %v", p.History.Branches())
+	}
+}
+
+// Requests wait visibly for an idle client. Looking at the past does not send them.
+func TestRequestsWait(t *testing.T) {
+	p := open(t, nil)
+	p.until("a leader", p.leads)
+	for range 12 {
+		p.acted(func() { p.Requests.SendWrite(0) })
+	}
+	if got := p.Screen().Acts.RequestBadge; got != "11 waiting" {
+		t.Errorf("the button says %q", got)
+	}
+	p.Pause()
+	p.JumpTo(0)
+	if p.play(consensus.Second); p.Requests.WaitingCount() != 11 {
+		t.Errorf("%d requests wait after a look at the past", p.Requests.WaitingCount())
+	}
+	p.SetSpeed(view.SpeedDefault + 4)
+	p.GoLive()
+	p.until("all requests", func() bool { return p.Side().RequestCount() == 12 })
+	if p.Screen().Acts.RequestBadge != "" || p.History.HasBranches() {
+		t.Errorf("the button says %q, and the branches are %v", p.Screen().Acts.RequestBadge, p.History.Branches())
+	}
+}
+
+// While a minute without events passes, the page says so. That minute takes little room on the timeline.
+func TestQuietTime(t *testing.T) {
+	p := open(t, nil)
+	p.acted(func() {
+		p.OpenText("nodes 3\noption election-timeout-min 60s\noption election-timeout-max 60s\noption heartbeat 50s\nat 10ms timeout n1\n")
+	})
+	p.GoLive()
+	if p.until("a leader", p.leads); p.Player.IsSkipping() {
+		t.Error("the page says that it skips the election")
+	}
+	p.until("skipping", p.Player.IsSkipping)
+	story := p.Player.T()
+	p.until("the next heartbeat", func() bool { return len(p.Side().State().Messages) > 0 })
+	now := p.Player.T()
+	scale := view.NewScale(now, &p.Side().Run)
+	if now < 50*consensus.Second || p.Player.IsSkipping() || scale.Compress(story) < scale.Compress(now)/2 {
+		t.Errorf("at %v the story until %v has %v of %v", now, story, scale.Compress(story), scale.Compress(now))
+	}
+	for _, at := range []consensus.Time{story / 2, 30 * consensus.Second, now} {
+		if back := scale.Expand(scale.Compress(at)); max(back-at, at-back) > 10*consensus.Microsecond {
+			t.Errorf("a click at %v leads to %v", at, back)
+		}
+	}
+}
+
+func TestARequestThatWaitsOnlyForTheWorkerNeedsNoNotice(t *testing.T) {
+	p := open(t, nil)
+	p.Pause()
+	p.CrashOrRestart(1) // which the worker has not confirmed yet
+	if p.Requests.SendWrite(0); p.Requests.WaitingCount() != 1 || strings.Contains(p.notices(), "All clients wait") {
+		t.Errorf("%d requests wait, and the page says %q", p.Requests.WaitingCount(), p.notices())
+	}
+}
+
+// Requests that wait belong to their branch.
+func TestWaitingRequestsStayBehind(t *testing.T) {
+	p := open(t, nil)
+	p.until("a leader", p.leads)
+	p.Pause()
+	led := p.Player.T()
+	p.acted(func() { p.Step(4) })
+	p.acted(func() { p.Requests.SendWrite(0) })
+	p.acted(func() { p.Requests.SendWrite(0) })
+	p.JumpTo(led)
+	if p.Requests.WaitingCount() != 1 {
+		t.Fatalf("%d requests wait", p.Requests.WaitingCount())
+	}
+	if p.acted(p.CrashLeader); p.Requests.WaitingCount() != 0 {
+		t.Error("a request waits in a branch in which nobody has asked for it")
+	}
+}

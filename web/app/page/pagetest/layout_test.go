@@ -1,0 +1,149 @@
+package pagetest
+
+import (
+	"fmt"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/snippet"
+)
+
+func TestTheThemeFollowsTheSystemUnlessAnotherIsChosen(t *testing.T) {
+	p := newVisitor(t, storage{})
+	for _, c := range []struct {
+		do   func()
+		dark bool
+		kept string
+	}{
+		{p.ToggleTheme, true, "dark"},
+		{p.ToggleTheme, false, ""},
+		{func() { p.SetSystemDark(true) }, true, ""},
+		{p.ToggleTheme, false, "light"},
+		{func() { p.SetSystemDark(true) }, false, "light"},
+	} {
+		c.do()
+		expect(t, "dark", p.Dark, c.dark)
+		expect(t, "the theme after a reload", newVisitor(t, p.store).Theme, c.kept)
+	}
+}
+
+func TestFoldsAndTheTabAreKept(t *testing.T) {
+	p := newVisitor(t, storage{})
+	for _, c := range [][2]string{{"logs", "drawer logs"}, {"drawer", "logs"}, {"logs", "none"}, {"room", "room"}, {"diagram", "diagram room"}, {"panels", "panels diagram room"}} {
+		p.ToggleFold(c[0])
+		expect(t, "the folds", p.store["fold"], c[1])
+		expect(t, "the folds that are read", page.ParseFolds(c[1]), p.Fold)
+	}
+	p.ShowTab(page.TabRules)
+	expect(t, "the panels are folded behind a tab that was chosen", p.Fold.Panels, false)
+	expect(t, "the tab after a reload", newVisitor(t, p.store).Tab, page.TabRules)
+	expect(t, "an unknown tab", newVisitor(t, storage{"tab": "cinema"}).Tab, "")
+}
+
+func TestWhichPanelIsShown(t *testing.T) {
+	for _, c := range []struct{ chosen, wide, narrow page.Tab }{
+		{"", page.TabCode, page.TabWhy},
+		{page.TabLogs, page.TabCode, page.TabLogs},
+		{page.TabDials, page.TabCode, page.TabDials},
+		{page.TabRules, page.TabRules, page.TabRules},
+		{page.TabCompare, page.TabInspect, page.TabInspect}, // nothing is compared
+	} {
+		p := newVisitor(t, storage{})
+		p.Tab, p.Fold.Logs = c.chosen, true
+		expect(t, "on a wide screen", fmt.Sprint(p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram)), fmt.Sprint(c.wide, false, true))
+		p.Narrow = true
+		expect(t, "on a narrow screen", fmt.Sprint(p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram)), fmt.Sprint(c.narrow, c.chosen == page.TabLogs, false))
+	}
+}
+
+func TestAnAddressChoosesTheParts(t *testing.T) {
+	for _, c := range []struct {
+		view, folds string
+		tab         page.Tab
+	}{
+		{"ring", "drawer panels logs diagram", page.TabCode},
+		{"logs,feed", "drawer diagram", page.TabCode},
+		{"diagram,pseudocode,inspector", "drawer logs", page.TabInspect},
+	} {
+		p := loadAt(t, leaderCrash+"&view="+c.view, storage{})
+		expect(t, "the folds of "+c.view, p.Fold.String(), c.folds)
+		expect(t, "the panel of "+c.view, p.VisibleTab(), c.tab)
+	}
+	expect(t, "the order of parts", fmt.Sprint((&page.Figure{Look: snippet.Look{View: "feed,log,ring"}}).Parts()), "[ring feed]")
+}
+
+func TestASecondClickClosesWhatTheFirstOpened(t *testing.T) {
+	p := newVisitor(t, storage{})
+	for _, c := range []struct {
+		click int
+		want  string
+	}{{1, "1 1 1"}, {2, "2 2 2"}, {2, "0  0"}} {
+		p.Rules.ToggleText(consensus.RuleNumber(c.click))
+		p.ToggleExplanation(fmt.Sprint(c.click))
+		p.TogglePopover(page.PopoverKind(c.click))
+		expect(t, "the rule, the metric and the panel", fmt.Sprintf("%d %s %d", p.Rules.OpenRule, p.ExplainedKey, p.Popover.Kind), c.want)
+	}
+}
+
+func TestTheFeedTurnsWithinItsPages(t *testing.T) {
+	p := newVisitor(t, storage{})
+	for _, c := range [][2]int{{2, 2}, {-3, 0}, {25, 24}, {-1, 23}} {
+		p.TurnFeedPage(c[0])
+		expect(t, "the page of the feed", p.FeedPagesBack, c[1])
+	}
+	p.ShowRoutineEvents(true)
+	expect(t, "the page of a feed with other lines", p.FeedPagesBack, 0)
+}
+
+func TestTheDiagramFollowsOnlyACursorInItsWindow(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	for left, follows := range map[consensus.Time]bool{79 * ms: false, 80 * ms: true, 100 * ms: true, 101 * ms: false} {
+		p.ShowWindow(left, 20*ms)
+		expect(t, fmt.Sprint("the window from ", left, " follows"), p.Player.FollowsCursor, follows)
+	}
+}
+
+func TestTheAlarmFadesUnlessItIsHeld(t *testing.T) {
+	p := pausedAt(t, withoutMajority+twoCandidates, 100*ms)
+	for _, c := range []struct {
+		after string
+		do    func()
+		shown bool
+	}{
+		{"the violation", func() {}, true},
+		{"a long time under the pointer", func() { p.SetAlarmHovered(p.Side(), true); p.wait(2 * player.NoticeLifetimeLong) }, true},
+		{"a short time", func() { p.SetAlarmHovered(p.Side(), false); p.wait(player.NoticeLifetimeLong - second) }, true},
+		{"a long time", func() { p.wait(2 * second) }, false},
+		{"a look at the past", func() { p.JumpTo(0) }, false},
+		{"the return to the violation", func() { p.JumpTo(100 * ms) }, true},
+		{"a click on its cross", func() { p.CloseAlarm(p.Side()) }, false},
+	} {
+		c.do()
+		_, shown := p.Alarm(p.Side())
+		expect(t, "the alarm after "+c.after, shown, c.shown)
+	}
+}
+
+func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
+	p := pausedAt(t, ledByN4, 0)
+	p.SetSkipQuietTime(false)
+	p.TogglePlay()
+	p.Tick(60 * second)
+	expect(t, "the moment", p.Player.T(), p.Player.Speed.VirtualDuration(second/10))
+}
+
+func TestTheDiagramKeepsItsZoomAndFollowsTheRun(t *testing.T) {
+	p := pausedAt(t, ledByN4, 500*ms)
+	shows := func() string { w := p.Window(); return fmt.Sprint(w.Start/ms*ms, " to ", (w.Start+w.Span)/ms*ms) }
+	expect(t, "the window at first", shows(), "460ms to 620ms")
+	p.ZoomDiagram(2)
+	expect(t, "the window after a zoom around the cursor", shows(), "480ms to 560ms")
+	p.ShowWindow(0, 80*ms)
+	expect(t, "the window after it was moved away", shows(), "0s to 80ms")
+	p.JumpTo(300 * ms)
+	if w := p.Window(); w.Start > 300*ms || w.Start+w.Span < 300*ms || w.Span != 80*ms {
+		t.Errorf("after a jump to 300ms the window is %s", shows())
+	}
+}

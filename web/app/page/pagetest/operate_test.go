@@ -1,0 +1,357 @@
+package pagetest
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/app/components"
+	"parley/web/app/page"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+const ledByN1 = "nodes 3\nclients 2\nat 1ms timeout n1\n"
+
+// click presses buttons of the small panel, one after the other. Each is given by its name or its label.
+func (p *visitor) click(names ...string) {
+	p.t.Helper()
+	for _, name := range names {
+		menu := p.Screen().Popover
+		all := slices.Concat(menu.Tabs, menu.Buttons)
+		for _, s := range menu.Sections {
+			all = append(all, s.Buttons...)
+		}
+		i := slices.IndexFunc(all, func(b components.Button) bool { return !b.Disabled && (b.Name == name || b.Label == name) })
+		if i < 0 {
+			p.t.Fatalf("the menu %q has no button %q, only %q", menu.Title, name, enabled(all))
+		}
+		p.acted(all[i].Do)
+	}
+}
+
+// onNode opens the menu of a node, and presses buttons.
+func (p *visitor) onNode(id consensus.NodeID, names ...string) {
+	p.t.Helper()
+	p.Deselect()
+	p.Choose(view.Pick{Node: id, T: -1}, 1, 1)
+	p.click(names...)
+}
+
+// pass lets virtual time pass.
+func (p *visitor) pass(d consensus.Duration) {
+	p.t.Helper()
+	end := p.Player.T() + d
+	p.SetSpeed(12)
+	p.Player.Playing = true
+	p.until("the time passing", func() bool { return p.Player.T() >= end })
+	p.Player.Playing = false
+}
+
+// members returns the configuration in force.
+func (p *visitor) members() string { return p.Side().Run.Members(p.Side().State()).String() }
+
+func TestAnOperatorUsesTheMenuOfANode(t *testing.T) {
+	p := pausedAt(t, ledByN1, 200*ms)
+	for _, step := range []struct {
+		node    consensus.NodeID
+		clicks  string
+		members string
+	}{
+		{2, "add add-learner", "voters: N1, N2, N3; learners: N4"},
+		{4, "promote", "voters: N1, N2, N3, N4"},
+		{1, "add add-witness", "voters: N1, N2, N3, N4, N5; witnesses: N5"},
+		{3, "demote", "voters: N1, N2, N4, N5; learners: N3; witnesses: N5"},
+		{1, "voters N3 +N6 change-now", "voters: N1, N2, N3, N4, N5, N6; witnesses: N5"},
+	} {
+		p.onNode(step.node, strings.Fields("operate "+step.clicks)...)
+		p.pass(200 * ms)
+		expect(t, step.clicks, p.members(), step.members)
+	}
+	p.onNode(1, "operate", "transfer")
+	p.pass(100 * ms)
+	expect(t, "the leader after it has handed over", p.leader(), 2)
+	p.onNode(4, "operate", "transfer")
+	p.pass(100 * ms)
+	expect(t, "the leader after a follower was chosen", p.leader(), 4)
+	p.onNode(6, "operate", "snapshot")
+	p.pass(10 * ms)
+	expect(t, "N6 has a snapshot", p.Side().Node(6).SnapshotIndex > 0, true)
+
+	p.acted(p.ToggleCompare)
+	expect(t, "a grown cluster can be compared", p.Player.IsComparing() && p.Player.Sides[1].HasRun(), true)
+}
+
+func TestAJointConfigurationCanWaitForTheOperator(t *testing.T) {
+	p := pausedAt(t, ledByN1, 200*ms)
+	p.onNode(1, "operate", "voters", "N2", "N3", "+N4", "+N5")
+	p.acted(func() { p.Screen().Popover.Settings[0].Set("1") })
+	p.click("change-now")
+	p.pass(300 * ms)
+	expect(t, "the configuration", p.members(), "voters: N1, N4, N5; outgoing: N1, N2, N3")
+	expect(t, "the headline", p.Screen().Top.Headline, "N1 leads term 1. In this joint configuration it needs two majorities.")
+
+	p.onNode(4, "crash")
+	p.onNode(5, "crash")
+	expect(t, "three of five nodes are not enough", p.Screen().Top.Headline, "2 of 5 nodes are down: the joint configuration lacks one of its two majorities.")
+	p.onNode(1, "request")
+	p.pass(100 * ms)
+	p.onNode(1)
+	expect(t, "what the leader waits for", p.Screen().Popover.Details[0], "N1 needs two majorities. Of the old voters it has 3 and needs 2. Of the new voters it has 1 and needs 2.")
+
+	p.acted(p.RestartAll)
+	p.pass(100 * ms)
+	p.onNode(2, "operate", "leave-joint")
+	p.pass(50 * ms)
+	expect(t, "the configuration in the end", p.members(), "voters: N1, N4, N5")
+}
+
+func TestRefusalsStandBesideTheControl(t *testing.T) {
+	for _, c := range []struct {
+		script string
+		node   consensus.NodeID
+		clicks string
+		why    string
+	}{
+		{"nodes 1\nat 1ms timeout n1\n", 1, "remove", "at least one voter"},
+		{ledByN1 + "at 100ms operator: demote n3\n", 3, "transfer", "N3 is a learner"},
+		{ledByN1 + "at 199ms operator: demote n3\n", 2, "remove", "only one change can be under way"},
+		{ledByN1 + "at 199ms crash n1\n", 2, "add add-voter", "there is none now"},
+	} {
+		p := pausedAt(t, c.script, 200*ms)
+		p.onNode(c.node, strings.Fields("operate "+c.clicks)...)
+		if !p.Screen().Popover.Open || !strings.Contains(p.Popover.Problem, c.why) {
+			t.Errorf("%s: the menu says %q, want %q", c.clicks, p.Popover.Problem, c.why)
+		}
+		expect(t, "a machine whose addition was refused is used the next time", int(p.SpareNode()), p.Side().Run.Setup.Nodes+1)
+	}
+}
+
+// cure returns the notice that offers a cure.
+func (p *visitor) cure() (n components.Notice) {
+	for _, notice := range p.Screen().Notices {
+		if notice.Kind == "cure" {
+			n = notice
+		}
+	}
+	return n
+}
+
+// The page names the cure for each known trouble, and after one click the same faults do no harm.
+func TestCures(t *testing.T) {
+	answered := func(p *visitor) bool { return p.Side().IsClientIdle(0) && p.Side().IsClientIdle(1) }
+	for _, c := range []struct {
+		script, label string
+		at            consensus.Time
+		cured         func(p *visitor) bool
+	}{
+		{ledByN1 + "at 500ms cut n1 > n3\nat 500ms cut n2 > n3\n", "Switch on “PreVote”", 520 * ms, func(p *visitor) bool {
+			return p.Side().Node(1).Term == 1 && p.Screen().Top.Headline == "N1 leads term 1."
+		}},
+		{ledByN1 + "at 500ms cut n2 > n1\nat 500ms cut n3 > n1\nat 700ms request c1: set x 1\n", "Switch on “CheckQuorum”", 600 * ms, func(p *visitor) bool {
+			return p.Side().Node(2).Term > 1
+		}},
+		{"option local-reads on\n" + ledByN1 + "at 200ms request c1: set x old\nat 300ms partition n1\nat 800ms request c1 via n2: set x new\nat 1s request c2 via n1: get x\n",
+			"Switch on “ReadIndex”", 1100 * ms, func(p *visitor) bool {
+				_, broken := p.Side().Run.FirstBreach()
+				return !broken && answered(p) && p.Screen().Top.Warning == ""
+			}},
+		{ledByN1 + "at 500ms disk n1 3s\nat 600ms request c1 via n1: set x 1\n", "Switch on “Leader writes while it sends”", 1200 * ms, func(p *visitor) bool {
+			return p.Side().Node(2).Term == 1 && answered(p)
+		}},
+		{ledByN1 + "at 200ms request c1: set x 1\nat 300ms remove n1\nat 300ms remove n3\n", "Force a new cluster", 400 * ms, func(p *visitor) bool {
+			return p.leader() == 2 && p.Screen().Top.Warning == "Safety is not promised"
+		}},
+	} {
+		for _, apply := range []bool{false, true} {
+			p := pausedAt(t, c.script, c.at)
+			p.acted(func() { p.Screen() }) // the worker checks the answers
+			cure := p.cure()
+			if cure.ButtonLabel != c.label {
+				t.Fatalf("the page offers %q, want %q", cure.ButtonLabel, c.label)
+			}
+			if apply {
+				p.acted(cure.Do)
+			} else {
+				cure.Close()
+				expect(t, "a notice that was closed", p.cure().ButtonLabel, "")
+			}
+			p.pass(1500 * ms)
+			p.acted(func() { p.Screen() })
+			expect(t, c.label+", clicked: "+strconv.FormatBool(apply), c.cured(p), apply)
+		}
+	}
+	for _, harmless := range []string{"crash n1", "partition n1", "partition n2", "pause n1 1s", "remove n2"} {
+		p := pausedAt(t, ledByN1+"at 200ms "+harmless+"\n", 200*ms)
+		for range 10 {
+			p.pass(50 * ms)
+			expect(t, "the cure for "+harmless, p.cure().ButtonLabel, "")
+		}
+	}
+}
+
+func TestThePageSaysWhichPromiseIsGone(t *testing.T) {
+	const leases = "option lease-reads on\n" + ledByN1
+	for script, why := range map[string]string{
+		ledByN1 + "at 100ms pause n1 1s\nat 100ms remove n2\nat 100ms clock n3 offset 1s drift 0ppm\n": "",
+		ledByN1 + "at 100ms wipe n2\n":                           "A disk was wiped: N2",
+		ledByN1 + "at 100ms operator: force-new-cluster n2\n":    "Force a new cluster (N2)",
+		"option local-reads on\n" + ledByN1:                      "“Linearizability” is not promised while",
+		"off raft.vote-once\n" + ledByN1:                         "Not promised: Election Safety",
+		leases + "at 100ms clock n2 offset 0s drift 10000ppm\n":  "",
+		leases + "at 300ms clock n2 offset 0s drift 20000ppm\n":  "",
+		leases + "at 100ms clock n2 offset 0s drift -20000ppm\n": "that of N2 drifts more",
+		leases + "at 100ms clock n2 offset 1s drift 0ppm\n":      "that of N2 has jumped",
+		leases + "at 100ms timeout n3\n":                         "one of N3 was made to expire early",
+	} {
+		p := pausedAt(t, script, 200*ms)
+		expect(t, "the script was opened", p.Side().Run.Setup.Nodes, 3)
+		top := p.Screen().Top
+		if !strings.Contains(top.WarningHint, why) || (top.Warning == "") != (why == "") {
+			t.Errorf("%sThe page says %q and %q, want %q", script, top.Warning, top.WarningHint, why)
+		}
+	}
+}
+
+func TestPresetsAndKindsOfReads(t *testing.T) {
+	p := pausedAt(t, ledByN1, 200*ms)
+	p.ToggleFold("drawer")
+	p.ShowTab(page.TabStore)
+	shown := func() (preset, preVote string) {
+		for _, g := range p.Screen().Dials.Groups {
+			for _, b := range g.Presets {
+				if b.Pressed {
+					preset = b.Name
+				}
+			}
+			for _, d := range g.Dials {
+				if d.ID == "option-pre-vote" {
+					preVote = strconv.FormatBool(d.IsOn) + ", " + d.Source
+				}
+			}
+		}
+		return preset, preVote
+	}
+	groups := p.Screen().Dials.Groups
+	presets := groups[slices.IndexFunc(groups, func(g components.DialGroup) bool { return g.Presets != nil })].Presets
+	for i, want := range []string{"false, Ongaro's thesis, section 9.6", "true, As etcd: --pre-vote=true", "true, As hashicorp/raft: Config.PreVoteDisabled: false"} {
+		p.acted(presets[i].Do)
+		preset, preVote := shown()
+		expect(t, "the preset", preset, presets[i].Name)
+		expect(t, "PreVote and its source", preVote, want)
+	}
+	for _, kind := range slices.Backward(p.Screen().Commands.ReadModes) {
+		form := p.Screen().Commands
+		p.acted(func() { form.ChooseReadMode(kind.Name) })
+		expect(t, "the kind of reads", chosen(p.Screen().Commands.ReadModes), kind.Name)
+	}
+	preset, _ := shown()
+	expect(t, "the preset with reads through the log again", preset, "hashicorp")
+}
+
+func TestRulesOfUnusedMechanismsAreHidden(t *testing.T) {
+	p := pausedAt(t, ledByN1, 200*ms)
+	shows := func(rule, line string) bool {
+		p.ShowTab(page.TabRules)
+		listed := slices.ContainsFunc(p.Screen().Rules, func(r components.RuleRow) bool { return r.Key == rule })
+		p.ShowTab(page.TabCode)
+		expect(t, "the pseudocode has "+line, slices.ContainsFunc(p.Screen().Code, func(b view.CodeBlock) bool { return b.Title == line }), listed)
+		return listed
+	}
+	expect(t, "PreVote at first", shows("raft.pre-vote", "Stable leaders"), false)
+	expect(t, "the rule of 2015 at first", shows("raft.change-after-commit", "Membership"), false)
+	p.onNode(3, "operate", "remove")
+	p.pass(10 * ms)
+	expect(t, "the rule of 2015 after a change", shows("raft.change-after-commit", "Membership"), true)
+	p.Rules.ToggleUnused()
+	expect(t, "PreVote among all rules", shows("raft.pre-vote", "Stable leaders"), true)
+}
+
+// A visitor presses any buttons in the menus of nodes. The page understands everything that the engine answers.
+func TestRandomOperators(t *testing.T) {
+	pressed := map[string]bool{}
+	for seed := range uint64(6) {
+		random := consensus.Rand(seed)
+		p := pausedAt(t, ledByN1, 200*ms)
+		for range 150 {
+			menu := p.Screen().Popover
+			all := slices.Concat(menu.Tabs, menu.Buttons)
+			if len(all) == 0 {
+				p.pass(consensus.Duration(random.Below(100)) * ms)
+				p.onNode(consensus.NodeID(1+random.Below(int64(len(p.Side().State().Nodes)))), "operate")
+			} else if b := all[random.Below(int64(len(all)))]; !b.Disabled {
+				p.acted(b.Do)
+				pressed[b.Name] = true
+			}
+			if shown := p.notices() + p.Screen().Top.Headline; strings.Contains(shown, "ignored a message") || strings.ContainsAny(shown, "{‹") {
+				t.Fatalf("%sThe page says %q", p.Side().Script, shown)
+			}
+		}
+		expect(t, "the script after a reload", open(t, p).Side().Script, p.Side().Script)
+	}
+	expect(t, "most buttons were pressed", len(pressed) > 18, true)
+}
+
+func TestTheMenuOfANodeSaysIfItIsNoVoter(t *testing.T) {
+	for _, c := range []struct {
+		script string
+		node   consensus.NodeID
+		title  string
+	}{
+		{ledByN1, 3, "N3: follower, term 1"},
+		{ledByN1 + "at 100ms operator: demote n3\n", 3, "N3: learner, term 1"},
+		{ledByN1 + "at 100ms operator: demote n3\n", 1, "N1: leader, term 1"},
+	} {
+		p := pausedAt(t, c.script, 200*ms)
+		if p.onNode(c.node); p.Screen().Popover.Title != c.title {
+			t.Errorf("the menu is called %q, want %q", p.Screen().Popover.Title, c.title)
+		}
+	}
+}
+
+// The inspector of a leader shows the state of each follower, in the visitor's language.
+func TestInspectorShowsTheProgressOfFollowers(t *testing.T) {
+	defer texts.Use(texts.English, texts.File(texts.English))
+	for lang, rows := range map[string][]string{
+		"en": {"progress[N2] replicate", "progress[N3] probe"}, "zh": {"复制状态[N2] 复制", "复制状态[N3] 探测"},
+	} {
+		texts.Use(lang, texts.File(lang))
+		p := pausedAt(t, "nodes 3\nat 0s crash n3\nat 1ms timeout n1\n", 200*ms)
+		p.acted(func() { p.ChooseNode(1) })
+		p.ShowTab(page.TabInspect)
+		p.Screen() // asks the engine
+		p.pump()
+		shown := fmt.Sprint(p.Screen().Inspector.Groups)
+		for _, row := range rows {
+			if !strings.Contains(shown, row) {
+				t.Errorf("the inspector lacks %q: %s", row, shown)
+			}
+		}
+	}
+}
+
+func TestWhichMachineBecomesTheNewMember(t *testing.T) {
+	for actions, want := range map[string]consensus.NodeID{
+		"at 100ms add n4\n":                                              4,
+		"at 100ms add n4\nat 110ms crash n4\n":                           5,
+		"at 100ms operator: remove n3\n":                                 4, // N3 still has its log
+		"at 100ms wipe n3\nat 100ms partition n3\nat 110ms restart n3\n": 4, // N3 is still a member
+	} {
+		p := pausedAt(t, ledByN1+actions, 200*ms)
+		expect(t, actions+"the notices", len(p.Player.List), 0)
+		expect(t, actions+"the machine", p.SpareNode(), want)
+	}
+}
+
+// A node that has just installed a snapshot has a log, although it has never seen its entries.
+func TestTheInspectorKnowsASnapshot(t *testing.T) {
+	p := loadAt(t, "s=raft-snapshot&t=410ms", storage{})
+	p.ChooseNode(3)
+	p.ShowTab(page.TabInspect)
+	if shown := fmt.Sprint(p.Screen().Inspector.Groups); !strings.Contains(shown, "in the snapshot") {
+		t.Errorf("the inspector shows %s", shown)
+	}
+}

@@ -1,0 +1,44 @@
+package pagetest
+
+import (
+	"testing"
+
+	"parley/web/app/page"
+)
+
+// The pages under /why link to a rule or an option in the playground, and these link back.
+func TestLinksToAndFromQuestions(t *testing.T) {
+	p := open(t, nil)
+	show := func(address string) {
+		p.acted(func() { p.OpenAddress(address) })
+		p.until("the run", func() bool { return p.NamedByLink != "" })
+	}
+	show("s=raft-figure-8&show=raft.vote-once")
+	expect(t, "the panel", p.VisibleTab(), page.TabRules)
+	link := ""
+	for _, r := range p.Screen().Rules {
+		if r.IsExpanded && r.Question.Label != "" {
+			link = "/why#" + r.Question.ID
+		}
+	}
+	expect(t, "the link of the open rule", link, "/why#raft.vote-once")
+
+	p = open(t, nil)
+	show("s=raft-figure-8&show=pre-vote")
+	expect(t, "the drawer is folded", p.Fold.Drawer, false)
+	for _, g := range p.Screen().Dials.Groups {
+		for _, d := range g.Dials {
+			if d.ID == "option-pre-vote" && g.HasLinkedOption {
+				link = "/why#" + d.Question.ID
+			}
+		}
+	}
+	expect(t, "the link of the option in the open group", link, "/why#pre-vote")
+
+	p = open(t, nil)
+	show("s=multipaxos-gap&show=multipaxos.stable-leader")
+	expect(t, "the panel", p.VisibleTab(), page.TabRules)
+	for _, r := range p.Screen().Rules {
+		expect(t, "the link of a rule that no page explains", r.Question.Label, "")
+	}
+}

@@ -1,0 +1,479 @@
+package pagetest
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/content/scenarios"
+	"parley/internal/frame"
+	"parley/internal/hosting"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+)
+
+func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
+	p := open(t, nil)
+	out := &outside{}
+	p.SetOutside(out)
+	p.Forms.Nodes.Edit("3")
+	p.acted(p.NewRun)
+	p.until("a leader", p.leads)
+	p.acted(p.CrashLeader)
+	p.play(second)
+
+	p.RoomDialog.Toggle()
+	v := p.Screen().Room
+	if v.Kind != "create" || !strings.Contains(v.Description, "Raft, 3 nodes") || !p.RoomDialog.Open {
+		t.Fatalf("the dialog is %+v", v)
+	}
+	for _, c := range []struct{ name, wrong string }{
+		{"", "enter a name"},
+		{"  ", "enter a name"},
+		{strings.Repeat("é", 33), "at most 64 bytes"},
+		{"An\u202ena", "invisible"},
+		{"An\nna", "invisible"},
+	} {
+		p.RoomDialog.Name.Edit(c.name)
+		press(t, p, "create")
+		if got := p.RoomDialog.Name.Problem; !strings.Contains(got, c.wrong) || out.made != nil {
+			t.Errorf("%q: the form says %q, want something with %q", c.name, got, c.wrong)
+		}
+	}
+	p.RoomDialog.Name.Edit(" Cleo ")
+	p.RoomDialog.SetCreatorRunsNode(true)
+	press(t, p, "create")
+	if want := "nodes 3"; !strings.Contains(out.script, want) || strings.Contains(out.script, "crash") || strings.Contains(out.script, "at ") {
+		t.Errorf("the room was to be made of\n%s", out.script)
+	}
+	out.made(page.CreatedRoom{Problem: "There are too many rooms."})
+	if got := p.RoomDialog.Problem; got != "There are too many rooms." {
+		t.Errorf("that there is no room is told as %q", got)
+	}
+	press(t, p, "create")
+	r := newRelay()
+	r.p, p.relay = p, r
+	r.me = 1
+	r.room.Members, r.room.Seats = []frame.Member{{Number: 1, Connected: true, Owner: true}}, make([]frame.Seat, 3)
+	p.acted(func() { out.made(page.CreatedRoom{ID: "xyz", OwnerKey: "owner's"}) })
+
+	if out.address != "r/xyz" || len(r.joined) != 1 {
+		t.Fatalf("the address is %q, %d joined", out.address, len(r.joined))
+	}
+	want := frame.Join{Address: "wss://parley.example/rooms/xyz/socket", Room: "xyz", Token: "owner's", Name: "Cleo"}
+	if r.joined[0] != want {
+		t.Errorf("it joined with %+v, want %+v", r.joined[0], want)
+	}
+	if got := r.verbs(); !slices.Equal(got, []frame.Verb{frame.Claim, frame.SetQuestionMode}) {
+		t.Errorf("it asked for %v, want a seat, and questions to the class", got)
+	}
+	if v := p.Screen().Room; v.Kind != "lobby" || v.Link != "https://parley.example/r/xyz" || v.QRAddress != v.Link || v.Seats[0].MemberName != "You" {
+		t.Errorf("the lobby is %+v", v)
+	}
+	press(t, p, "start")
+	if s := p.Screen(); s.RoomDialog.Open || !s.Bar.Shown || !strings.Contains(s.Bar.StatusText, "1/100") {
+		t.Errorf("after the start the dialog is open: %v; the strip is %+v", s.RoomDialog.Open, s.Bar)
+	}
+	if p.store["run.room.xyz"] != "secret" || p.store["name"] != "Cleo" {
+		t.Errorf("kept is %v", p.store)
+	}
+}
+
+// A new room gets the whole setup of the run that is shown: rules that are off, logs, options and dials.
+func TestARoomOfEveryScenario(t *testing.T) {
+	for _, e := range scenarios.All() {
+		p := open(t, nil)
+		out := &outside{}
+		p.SetOutside(out)
+		p.acted(func() { p.OpenScenario(e.Name) })
+		p.acted(p.RoomDialog.Toggle)
+		p.RoomDialog.Name.Edit("Cleo")
+		press(t, p, "create")
+		of, _ := scenarios.Script(e.Name, catalog.Known())
+		got, err := scenario.ParseFor(out.script, catalog.Known())
+		protocol := p.Side().Run.Protocol
+		of.Setup.Options = slices.DeleteFunc(of.Setup.Options, func(o scenario.Option) bool {
+			return slices.ContainsFunc(protocol.Options, func(d consensus.OptionInfo) bool { return d.Name == o.Name && d.Default == o.Value })
+		})
+		if got.Setup.Options = append([]scenario.Option{}, got.Setup.Options...); len(of.Setup.Options) == 0 {
+			of.Setup.Options = got.Setup.Options[:0]
+		}
+		if err != nil || !reflect.DeepEqual(got.Setup, of.Setup) {
+			t.Errorf("%s: the room starts from\n%s\n%v", e.Name, out.script, err)
+		}
+		r := newRelay()
+		r.script, r.room.Seats = out.script, make([]frame.Seat, of.Setup.Nodes)
+		r.me = 1
+		r.p, p.relay = p, r
+		p.acted(func() { out.made(page.CreatedRoom{ID: "xyz", OwnerKey: "owner's"}) })
+		press(t, p, "start")
+		r.run(second / 10)
+		if p.Player.Phase != player.Running || !p.IsLive() || p.Side().Head.EventCount == 0 {
+			t.Errorf("%s: in the room the page is in phase %d", e.Name, p.Player.Phase)
+		}
+	}
+}
+
+func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
+	r := newRelay()
+	p, _ := visit(t, r, nil)
+	if v := p.Screen().Room; v.Kind != "join" || !p.RoomDialog.Open || len(r.joined) != 0 {
+		t.Fatalf("the dialog is %+v, and %d joined", v, len(r.joined))
+	}
+	p.acted(p.RoomDialog.Submit)
+	if p.RoomDialog.Name.Problem == "" || len(r.joined) != 0 {
+		t.Error("nobody joins without a name")
+	}
+	p.RoomDialog.Name.Edit("Cleo")
+	p.acted(p.RoomDialog.Submit)
+	if len(r.joined) != 1 || r.joined[0].Token != "" || r.joined[0].Name != "Cleo" {
+		t.Fatalf("joined: %+v", r.joined)
+	}
+	// Any that is free: N1.
+	if !slices.Equal(r.asked, []frame.Conduct{{Verb: frame.Claim}}) {
+		t.Errorf("it asked for %+v", r.asked)
+	}
+	if p.RoomDialog.Open {
+		t.Error("the dialog hides what the member waits for")
+	}
+	p.acted(p.RoomDialog.Toggle)
+	v := p.Screen()
+	if v.Room.Kind != "lobby" || !strings.Contains(v.Bar.StatusText, "Anna") || v.Bar.OwnNodesLabel != "You are N1" {
+		t.Errorf("the lobby is %+v, the strip %+v", v.Room, v.Bar)
+	}
+	if s := v.Room.Seats[1]; s.MemberName != "Ben" || s.State != "here" || !strings.HasPrefix(s.Aside, "12") || len(s.Buttons) != 0 || len(s.Assignees) != 0 {
+		t.Errorf("Ben's seat is %+v", s)
+	}
+	if s := v.Room.Seats[2]; s.State != "relay" || len(s.Buttons) != 1 || s.Buttons[0].Name != "take" {
+		t.Errorf("the free seat is %+v", s)
+	}
+	// The start closes the dialog and shows one's own node.
+	r.change(func(room *frame.Room) { room.State = frame.Playing })
+	if v := p.Screen(); v.RoomDialog.Open || !strings.HasPrefix(v.Inspector.Title, "N1") {
+		t.Errorf("after the start the dialog is open: %v, and the inspector shows %q", v.RoomDialog.Open, v.Inspector.Title)
+	}
+	// Which one can be chosen; one that is taken is not got.
+	for _, c := range []struct {
+		seat  string
+		state frame.RoomState
+		asked []frame.Conduct
+		note  string
+	}{
+		{"N3", frame.Lobby, []frame.Conduct{{Verb: frame.Claim, Node: 3}}, ""},
+		{"N3", frame.Playing, []frame.Conduct{{Verb: frame.Claim, Node: 3}}, ""},
+		{"N2", frame.Lobby, []frame.Conduct{{Verb: frame.Claim}}, "Ben already runs N2."},
+		{"N2", frame.Playing, nil, "Ben already runs N2."},
+		{"N4", frame.Lobby, []frame.Conduct{{Verb: frame.Claim}}, ""}, // there is none
+	} {
+		chosen := newRelay()
+		chosen.room.State = c.state
+		p, _ := visit(t, chosen, map[string]string{"name": "Eve"})
+		if n := len(p.Screen().Room.SeatChoices); n != 4 {
+			t.Fatalf("%d places are offered for three nodes", n)
+		}
+		p.Room().SetWantedNode(c.seat)
+		p.acted(p.RoomDialog.Submit)
+		if !slices.Equal(chosen.asked, c.asked) {
+			t.Errorf("who wants %s asks for %+v", c.seat, chosen.asked)
+		}
+		var said []string
+		for _, n := range p.Screen().Notices {
+			said = append(said, n.Text)
+		}
+		if got := strings.Join(said, " "); got != c.note {
+			t.Errorf("who wants %s reads %q, want %q", c.seat, got, c.note)
+		}
+	}
+	// Who comes when all nodes are taken is not asked to choose one.
+	full := newRelay()
+	full.room.State = frame.Playing
+	for i := range full.room.Seats {
+		full.room.Seats[i] = frame.Seat{Member: 2, State: frame.SeatInTab}
+	}
+	q, _ := visit(t, full, map[string]string{"name": "Dora"})
+	q.acted(q.RoomDialog.Submit)
+	if v := q.Screen(); len(full.asked) != 0 || strings.Contains(v.Room.Description, "Choose a node") || len(v.Notices) != 1 || !strings.Contains(v.Notices[0].Text, "All nodes are taken") {
+		t.Errorf("who comes to a full room reads %q and %+v", v.Room.Description, v.Notices)
+	}
+	// Once it plays nobody is moved without being asked.
+	late := newRelay()
+	late.room.State = frame.Playing
+	q, _ = visit(t, late, map[string]string{"name": "Dora"})
+	q.acted(q.RoomDialog.Submit)
+	if len(late.asked) != 0 || q.RoomDialog.Open || !strings.Contains(q.Screen().Notices[0].Text, "already running") || q.Screen().Bar.OwnNodesLabel != "You watch" {
+		t.Errorf("who is late asked for %+v; the strip is %+v", late.asked, q.Screen().Bar)
+	}
+	// In a lesson no node crashes when it moves, so who is late gets one and sees the lesson.
+	late = newRelay()
+	late.room.State, late.room.Lesson = frame.Playing, "leader-crash"
+	q, _ = visit(t, late, map[string]string{"name": "Dora"})
+	q.acted(q.RoomDialog.Submit)
+	if q.RoomDialog.Open || q.Room().MyNode() != 1 {
+		t.Errorf("who is late for a lesson runs %v; the dialog is open: %v", q.Room().MyNode(), q.RoomDialog.Open)
+	}
+}
+
+func TestAReloadComesBackToItsPlace(t *testing.T) {
+	r := newRelay()
+	p, _ := inRoom(t, r)
+	r.run(second)
+	store := p.store
+	again := newRelay()
+	again.room, again.now = r.room, r.now
+	q, _ := visit(t, again, store)
+	if len(again.joined) != 1 || again.joined[0].Token != "secret" || q.Player.Phase != player.Running || q.RoomDialog.Open {
+		t.Fatalf("joined: %+v, phase %d, the dialog is open: %v", again.joined, q.Player.Phase, q.RoomDialog.Open)
+	}
+	if q.Side().Cursor.T != r.now || q.Player.Frontier != r.now {
+		t.Errorf("it is at %d, the room at %d", q.Side().Cursor.T, r.now)
+	}
+	// A worker that dies is replaced, and joins again.
+	q.LoseSideWorker("stopped")
+	q.acted(q.StartAgain)
+	if len(again.joined) != 2 || again.joined[1].Token != "secret" || q.Player.Phase != player.Running || q.Side().Cursor.T != r.now {
+		t.Errorf("with another engine: joined %+v, phase %d", again.joined, q.Player.Phase)
+	}
+	// A place that the room does not know any more is not tried for ever.
+	again.say(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken})
+	if store["run.room.abc"] != "" {
+		t.Error("the token is still kept")
+	}
+}
+
+// A browser gets its place back after its tab was closed. A second tab beside the first one is another member.
+func TestAClosedTabComesBack(t *testing.T) {
+	r := newRelay()
+	p, _ := inRoom(t, r)
+	closed := func() storage { // what is left of the tab
+		kept := storage{}
+		for key, value := range p.store {
+			if !strings.HasPrefix(key, "run.") {
+				kept[key] = value
+			}
+		}
+		return kept
+	}
+	again := newRelay()
+	again.room = r.room
+	q, _ := visit(t, again, closed())
+	if len(again.joined) != 1 || again.joined[0].Token != "secret" || q.Player.Phase != player.Running {
+		t.Fatalf("joined: %+v, phase %d", again.joined, q.Player.Phase)
+	}
+	for _, code := range []uint32{hosting.CloseDuplicateTab, hosting.CloseUnknownToken} {
+		other := newRelay()
+		other.refuses = code
+		q, _ = visit(t, other, closed())
+		if v := q.Screen().Room; v.Kind != "join" || v.Page.RoomDialog.Name.Text != "Cleo" {
+			t.Fatalf("after %d the dialog is %+v", code, v)
+		}
+		other.refuses = 0
+		q.acted(q.RoomDialog.Submit)
+		if n := len(other.joined); n != 2 || other.joined[1].Token != "" {
+			t.Errorf("after %d: joined %+v", code, other.joined)
+		}
+	}
+	p.acted(p.LeaveRoom)
+	if kept := closed(); strings.Contains(kept["places"], "secret") {
+		t.Errorf("a place that was given up is kept: %v", kept)
+	}
+}
+
+// The key of a room makes any visitor an owner, and is removed from the address.
+func TestTheOwnerLink(t *testing.T) {
+	r := newRelay()
+	p, _ := inRoom(t, r)
+	if p.OwnersAddress() != "" {
+		t.Errorf("a guest has the owner link %q", p.OwnersAddress())
+	}
+	again := newRelay()
+	q := newVisitor(t, p.store)
+	q.relay, again.p = again, q
+	q.SetOutside(&outside{})
+	for address, want := range map[string]string{"r/abc#owner=k3y": "r/abc", "r/abc#owner=": "r/abc#owner=", "r/abc#owner=a b": "r/abc#owner=a b", "#owner=k": "#owner=k", "s=x": "s=x"} {
+		if got := q.TakeOwnerKey(address); got != want {
+			t.Errorf("of %q stays %q", address, got)
+		}
+	}
+	q.StartWith("r/abc")
+	q.engines[0].Restart()
+	q.pump()
+	if len(again.joined) != 1 || again.joined[0].Token != "k3y" || again.joined[0].Name != "Cleo" {
+		t.Fatalf("joined: %+v", again.joined)
+	}
+	if got := q.OwnersAddress(); got != "https://parley.example/r/abc#owner=k3y" {
+		t.Errorf("the owner link is %q", got)
+	}
+	// A reload comes back as the same member.
+	if q.TakeOwnerKey("r/abc#owner=k3y"); q.store["run.room.abc"] != "secret" {
+		t.Errorf("the place is given up: %v", q.store)
+	}
+}
+
+// In a room, the menus of the page load runs into the room.
+func TestAnOwnerLoadsRuns(t *testing.T) {
+	r := newRelay()
+	p, _ := inRoom(t, r)
+	r.owns()
+	for _, act := range []func(){
+		func() { p.ChooseAlgorithm("synod") }, func() { p.ChooseMachine("bank") }, func() { p.OpenScenario("raft-minority") }, func() { p.LoadNextRun("raft-figure-7") },
+		func() { p.LoadNextRun(page.NextSameRun) }, func() { p.OpenText("nodes 4") }, func() { p.LoadNextRun("") },
+	} {
+		p.acted(act)
+	}
+	want := []string{"engine synod", "machine bank", "s=raft-minority", "s=raft-figure-7", "nodes 3", "nodes 4"}
+	if len(r.loads) != len(want) || p.notices() != "" {
+		t.Fatalf("loaded was %q; %q", r.loads, p.notices())
+	}
+	for i, script := range r.loads {
+		if !strings.Contains(script, want[i]) {
+			t.Errorf("%q was loaded, not %q", script, want[i])
+		}
+	}
+	if p.Screen().Top.IsAlgorithmFixed {
+		t.Error("the owner cannot choose an algorithm")
+	}
+}
+
+// An owner can load a lesson. All pages show each of its texts when the run reaches it.
+func TestALessonInARoom(t *testing.T) {
+	owner := newRelay()
+	p, _ := inRoom(t, owner)
+	owner.owns()
+	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "leader-crash") })
+	if owner.lesson != "leader-crash" || !strings.Contains(owner.loads[0], "crash n3") {
+		t.Fatalf("loaded was %q of %q; %q", owner.loads, owner.lesson, p.notices())
+	}
+	r := newRelay()
+	r.script, r.room.Lesson = owner.loads[0], "leader-crash"
+	r.room.Seats = make([]frame.Seat, 5)
+	p, _ = inRoom(t, r)
+	r.owns()
+	if p.acted(func() { p.LoadNextRun(page.NextSameRun) }); r.lesson != "leader-crash" || r.loads[0] != r.p.Side().Script || !strings.Contains(r.loads[0], "crash n3") {
+		t.Errorf("the same lesson again is %q of %q", r.loads, r.lesson)
+	}
+	said := []string{}
+	for range 1500 { // each text stays until people have read it
+		r.run(5 * ms)
+		p.play(second / 100)
+		if says := p.Screen().Acts.Caption; p.Screen().Acts.IsAuthorCaption && !slices.Contains(said, says) {
+			said = append(said, says)
+		}
+	}
+	if len(said) < 6 || !strings.HasPrefix(said[0], "N3 is the leader. The other nodes are its followers. It sends them a heartbeat every 50") ||
+		!strings.Contains(said[2], "Which node will start an election? The timer of N4 ran out first") || !strings.HasPrefix(said[len(said)-1], "A leader leads only while") {
+		t.Errorf("the page has said %q", said)
+	}
+}
+
+// TestOnesOwnNode checks what the page offers to members who may act on their own node.
+func TestOnesOwnNode(t *testing.T) {
+	r := newRelay()
+	r.room.Rights = frame.MayControlNode
+	r.room.Seats[0] = frame.Seat{Member: 3, State: frame.SeatInTab}
+	p, _ := inRoom(t, r)
+	r.run(second)
+	p.play(2 * second)
+	if a := p.Screen().Acts; a.OwnNodeLabel != "Crash my N1" || a.CanRequest || !a.HidesClusterFaults {
+		t.Errorf("the buttons are %+v", a)
+	}
+	may := func(id consensus.NodeID) (names string) {
+		p.Choose(view.Pick{Node: id, T: -1}, 1, 1)
+		for _, a := range p.Screen().Popover.Buttons {
+			if !a.Disabled {
+				names += a.Name + " "
+			}
+		}
+		for _, s := range p.Screen().Popover.Settings {
+			if !s.Disabled {
+				names += s.Name + " "
+			}
+		}
+		return names
+	}
+	if own, other := may(1), may(2); own != "crash pause timeout cut-to isolate inspect distance disk clock " || other != "inspect " {
+		t.Errorf("it may %q its own node, and %q another one", own, other)
+	}
+	if p.acted(func() { p.CrashOrRestart(2) }); !strings.Contains(p.notices(), "your own node only") {
+		t.Errorf("the notices are %q", p.notices())
+	}
+	p.acted(func() { p.Isolate(1) })
+	p.play(second)
+	if cuts := p.Side().State().Cuts; cuts[1].Len() != 2 || !cuts[2].Has(1) || !cuts[3].Has(1) {
+		t.Errorf("N1 is cut off as %v", cuts)
+	}
+	p.acted(func() { p.CrashOrRestart(1) })
+	if a := p.Screen().Acts; a.OwnNodeLabel != "Restart my N1" {
+		t.Errorf("after the crash the buttons are %+v", a)
+	}
+}
+
+// The invitation has an address that phones can reach, or says that there is none.
+func TestPhonesGetAnAddress(t *testing.T) {
+	r := newRelay()
+	p, out := inRoom(t, r)
+	r.owns()
+	for _, c := range []struct {
+		sites               []string
+		choose, at, qr      string
+		choices, impossible int
+	}{
+		{[]string{"https://parley.example"}, "", "parley.example/join", "https://parley.example/r/abc", 0, 0},
+		{[]string{"http://10.0.0.7:8080", "http://[2001:db8::7]:8080"}, "", "10.0.0.7:8080/join", "http://10.0.0.7:8080/r/abc", 2, 0},
+		{[]string{"http://10.0.0.7:8080", "http://10.9.9.9:8080"}, "http://10.9.9.9:8080", "10.9.9.9:8080/join", "http://10.9.9.9:8080/r/abc", 2, 0},
+		{[]string{}, "", "", "", 0, 1},
+	} {
+		out.sites, p.Share.Sites, p.Share.ChosenSite = c.sites, nil, c.choose
+		p.acted(p.RoomDialog.Toggle)
+		v := p.Screen().Room
+		if v.JoinAddress != c.at || v.QRAddress != c.qr || len(v.ServerAddresses) != c.choices || (v.UnreachableReason != "") != (c.impossible > 0) {
+			t.Errorf("%v: the invitation is %+v", c.sites, v)
+		}
+		p.acted(p.RoomDialog.Toggle)
+	}
+}
+
+// A phone does not sleep while its room plays.
+func TestTheScreenStaysOn(t *testing.T) {
+	r := newRelay()
+	p, out := inRoom(t, r)
+	for _, state := range []frame.RoomState{frame.Playing, frame.Paused, frame.Playing} {
+		r.change(func(room *frame.Room) { room.State = state })
+		if out.awake != (state == frame.Playing) {
+			t.Errorf("in state %d the screen is kept on: %v", state, out.awake)
+		}
+	}
+	p.acted(p.LeaveRoom)
+	if out.awake {
+		t.Error("the screen is kept on after the room was left")
+	}
+}
+
+// The page refuses a room whose engine has another epoch.
+func TestARoomOfAnotherVersion(t *testing.T) {
+	r := newRelay()
+	p, _ := visit(t, r, map[string]string{"name": "Cleo"})
+	r.p.relay = nil // it does not let the page in
+	p.RoomDialog.JoinRoom(false)
+	r.say(frame.Wanted{Engine: "synod", EngineEpoch: 2, WorldEpoch: 1})
+	if v := p.Screen().Room; v.Kind != "closed" || !strings.Contains(v.Description, "different versions") {
+		t.Errorf("an engine of another epoch is told as %+v", v)
+	}
+}
+
+// An owner who was removed can join again as a new member.
+func TestARemovedOwnerJoinsAgain(t *testing.T) {
+	r := newRelay()
+	r.refuses = 4005 // nobody has this token
+	p, _ := visit(t, r, storage{"keys": "abc old", "name": "Eve"})
+	r.refuses = 0
+	p.acted(p.JoinAsNewMember)
+	p.acted(func() { p.RoomDialog.JoinRoom(false) })
+	if len(r.joined) != 2 || r.joined[0].Token != "old" || r.joined[1].Token != "" {
+		t.Errorf("with a void key the page joins as %+v", r.joined)
+	}
+}

@@ -1,0 +1,90 @@
+package pagetest
+
+import (
+	"strings"
+	"testing"
+
+	"parley/web/app/page"
+)
+
+// The page counts what a system loses without consensus. The Raft that a visitor opens beside it loses
+// nothing.
+func TestRaftBesideAStoryLosesNothing(t *testing.T) {
+	for name, counts := range map[string]struct{ requests, lost int }{
+		"copying-bank-lost-transfer": {2, 1}, "copying-cache-lost-writes": {4, 2}, "copying-queue-lost-message": {2, 1}, "copying-files-two-leases": {5, 1},
+		"copying-lock-two-holders": {4, 1},
+	} {
+		p := open(t, nil)
+		p.acted(func() { p.OpenAddress("s=" + name) })
+		p.acted(p.ToggleCompare)
+		if title := p.Player.Sides[1].Title(); title != "Raft" {
+			t.Fatalf("%s is compared with %s", name, title)
+		}
+		p.Player.Markers = nil // playing would stop there
+		p.SetSpeed(8)
+		p.Screen() // has the answers checked
+		without, raft := p.Player.Sides[0], p.Player.Sides[1]
+		p.until("answers", func() bool {
+			return without.Run.Metrics(without.Cursor).Answered == counts.requests && raft.Run.Metrics(raft.Cursor).Answered == counts.requests
+		})
+		if seen := raft.Run.ClientHistory(raft.Cursor, 10); len(seen.WrongAnswers) > 0 || seen.LostWrites > 0 {
+			t.Errorf("%s: of Raft the page says: %s %v", name, seen.Verdict, seen.WrongAnswers)
+		}
+		if seen := without.Run.ClientHistory(without.Cursor, 10); len(seen.WrongAnswers) == 0 || seen.LostWrites != counts.lost {
+			t.Errorf("%s: without consensus the page says: %s, and that %d writes are lost", name, seen.Verdict, seen.LostWrites)
+		}
+		p.ShowTab(page.TabCompare)
+		if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "lost. Raft: no acknowledged write is lost. ") {
+			t.Errorf("%s: the comparison says: %s", name, says)
+		}
+	}
+}
+
+// The new primary answers with the index of the write that was lost. That answer counts.
+func TestAnswerAfterALostWriteCounts(t *testing.T) {
+	p := open(t, nil)
+	p.acted(func() { p.OpenAddress("s=copying-queue-lost-message&t=255ms") })
+	p.acted(p.ToggleCompare)
+	p.ShowTab(page.TabCompare)
+	if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "at 85\u202fms. No consensus answered a client 163\u202fms later") {
+		t.Errorf("the comparison says: %s", says)
+	}
+}
+
+// Raft is compared with no consensus when the run is about a system.
+func TestPartnerOfASystem(t *testing.T) {
+	p := open(t, nil)
+	if p.acted(func() { p.OpenAddress("s=raft-queue-same-faults") }); p.SecondAlgorithm() != "copying" {
+		t.Errorf("Raft's queue is compared with %q", p.SecondAlgorithm())
+	}
+}
+
+func TestScenariosStandUnderHeadings(t *testing.T) {
+	p := open(t, nil)
+	p.until("a leader", p.leads)
+	p.TogglePopover(page.PopoverScenarios)
+	first := map[string]string{}
+	for _, s := range p.Screen().Popover.Sections {
+		if first[s.Heading] != "" {
+			t.Errorf("the heading %q is there twice", s.Heading)
+		}
+		first[s.Heading] = s.Buttons[0].Label
+	}
+	if first["Raft"] != "The first election" || first["Message queue"] != "No consensus: The new primary lacks a message" {
+		t.Errorf("the sections begin with %q", first)
+	}
+}
+
+// The next scenario is offered when the last caption is reached.
+func TestNextScenario(t *testing.T) {
+	for address, want := range map[string]string{
+		"s=raft-figure-8&t=250ms": "", "s=raft-figure-8&t=300ms": "raft-figure-8-broken",
+		"s=copying-queue-lost-message&t=255ms": "raft-queue-same-faults", "s=raft-liar&t=2s": "tendermint-liar",
+	} {
+		p := open(t, nil)
+		p.until("a leader", p.leads)
+		if p.acted(func() { p.OpenAddress(address) }); p.Screen().Acts.Sequel != want {
+			t.Errorf("%s offers %q, want %q", address, p.Screen().Acts.Sequel, want)
+		}
+	}
+}

@@ -1,0 +1,293 @@
+package pagetest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/lab/logimport"
+	"parley/internal/frame"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/export"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// readTrace does the work of the worker that reads a trace.
+func (p *visitor) readTrace(file string, from consensus.Time) {
+	p.t.Helper()
+	if _, err := logimport.Read(strings.NewReader(file), logimport.Options{From: from}, p.Traces.Receive); err != nil {
+		p.t.Fatal(err)
+	}
+	p.pump()
+}
+
+func (p *visitor) dropTrace(file string) {
+	p.t.Helper()
+	p.Traces.BeginReading()
+	p.readTrace(file, 0)
+}
+
+// The example has no state machine. A new run after it gets the usual one.
+func TestANewRunAfterATrace(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(exampleTrace(t))
+	p.acted(p.NewRun)
+	expect(t, "a trace is shown", p.Side().IsTrace, false)
+	expect(t, "the machine", p.Side().Run.Machine.Name, "kv")
+}
+
+// No worker can compute a trace again. So the page keeps it until the run that replaces it is open.
+func TestATraceStaysIfTheNextRunIsRefused(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(exampleTrace(t))
+	events := p.Side().Run.Len()
+	p.acted(func() { p.ChooseMachine("unknown") })
+	p.play(second)
+	expect(t, "a trace is shown", p.Side().IsTrace, true)
+	expect(t, "its events", p.Side().Run.Len(), events)
+}
+
+// exampleTrace returns the trace of etcd's raft that comes with the site. Its nodes are called srv-1 to srv-5.
+func exampleTrace(t *testing.T) string {
+	file, err := os.ReadFile("../../../static/root/traces/" + page.ExampleTrace + ".txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return regexp.MustCompile(`"([1-5])"`).ReplaceAllString(string(file), `"srv-$1"`)
+}
+
+const twoLeaders = `{"about":{"note":"A test has written this."}}
+{"time":"2026-01-31T12:03:07.100Z","node":"bea","term":2,"vote":"al"}
+{"time":"2026-01-31T12:03:07.110Z","node":"al","term":2,"role":"leader"}
+{"time":"2026-01-31T14:03:07.200Z","node":"bea","vote":"cy"}
+{"time":"2026-01-31T14:03:07.218Z","node":"cy","term":2,"role":"leader"}
+`
+
+func TestARealTraceIsShownWithItsOwnNames(t *testing.T) {
+	p := open(t, nil)
+	p.dropTrace(exampleTrace(t))
+	run, ours := &p.Side().Run, regexp.MustCompile(`.{0,80}\bN[1-5]\b.{0,40}`)
+	for i := range run.Len() {
+		at, e := run.CursorAfter(i+1), run.Event(i)
+		said := fmt.Sprint(run.Sentence(i), run.Headline(at), run.Inspect(at, view.Pick{Node: e.Node}, nil),
+			run.Inspect(at, view.Pick{Message: e.ID}, nil), run.Inspect(at, view.Pick{Node: e.Node, Entry: consensus.Index(e.A)}, nil))
+		if wrong := ours.FindString(said); wrong != "" {
+			t.Fatalf("at event %d the page says %q", i, wrong)
+		}
+	}
+	p.Choose(view.Pick{Node: 1, T: -1}, 0, 0)
+	if c := p.Screen(); c.Popover.Open || !strings.HasPrefix(c.Inspector.Title, "srv-1") || !c.Acts.HidesClusterFaults || c.Transport.SeedLabel != "" {
+		t.Errorf("a click on a node shows %q and %q", c.Popover.Title, c.Inspector.Title)
+	}
+}
+
+func TestAServiceInATraceIsCalledAService(t *testing.T) {
+	p := open(t, nil)
+	p.dropTrace(`{"about":{"nodes":["n1"],"services":["lin-kv"]}}
+{"node":"n1","sent":{"to":"lin-kv"}}
+`)
+	run := &p.Side().Run
+	end := run.State(run.Len())
+	if label, _ := run.Symbol(run.MembershipSymbol(end, end.Node(2))); label != "service" || run.MembershipSymbol(end, end.Node(1)) != "" {
+		t.Errorf("lin-kv has the label %q, and n1 the symbol %q", label, run.MembershipSymbol(end, end.Node(1)))
+	}
+}
+
+func TestTheDiagramFitsTheLatencyOfATrace(t *testing.T) {
+	p := open(t, nil)
+	usual := p.Window().Span
+	p.dropTrace(`{"time":"2026-01-31T12:03:07.100Z","node":"al","sent":{"id":"1","to":"bea","kind":"ping"}}
+{"time":"2026-01-31T12:03:07.101Z","node":"bea","received":{"id":"1","from":"al","kind":"ping"}}
+`)
+	expect(t, "the span for a latency of 1 ms", p.Window().Span, 10*consensus.Millisecond)
+	p.acted(p.Traces.Close)
+	expect(t, "the span after the trace", p.Window().Span, usual)
+}
+
+// A slider that is removed during a drag may report its change afterwards, to the component of the new render.
+func TestTheSliderOfATraceMayBeRemovedDuringADrag(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(twoLeaders)
+	p.ShowTab(page.TabGlossary)
+	hidden := p.Screen().Trace
+	hidden.SlidePart("0")
+	expect(t, "a part is read", p.Traces.AwaitsPart, true)
+}
+
+func TestAViolationInAnotherPartIsShownWithItsVotes(t *testing.T) {
+	p, browser := open(t, nil), &outside{}
+	p.SetOutside(browser)
+	p.dropTrace(twoLeaders)
+	c := p.Screen().Trace
+	if c.Checks[0].Verdict != "Election Safety broke at 14:03:07.218." || c.PartText == "" || c.Note != "A test has written this." {
+		t.Fatalf("the panel says %+v", c)
+	}
+	p.Traces.ShowAt(c.Checks[0].BrokenAt)
+	p.readTrace(twoLeaders, browser.from)
+	const votes = "bea voted for al at 12:03:07.100 and for cy at 14:03:07.200."
+	if now := p.Screen().Transport.TimeText; now != "14:03:07.218" || p.Player.Playing || !strings.Contains(p.notices(), votes) {
+		t.Errorf("at %s the page says %q", now, p.notices())
+	}
+}
+
+func TestLargeIndexesAreShownAsTheyAre(t *testing.T) {
+	p := open(t, nil)
+	p.dropTrace(`{"node":"a","term":1,"role":"leader","entries":[{"index":7000000001,"term":1}],"commit":7000000001}
+{"node":"b","term":2,"role":"leader","last":{"index":7000000000,"term":1}}
+`)
+	p.JumpTo(p.Side().Head.Time)
+	p.Choose(view.Pick{Node: 1, T: -1}, 0, 0)
+	c := p.Screen()
+	said := strings.ReplaceAll(fmt.Sprint(c.Top.Headline, c.Why.Lines, c.Inspector.Groups, p.notices()), "\u202f", "")
+	if strings.Count(said, "7000000001") < 5 || regexp.MustCompile(`\b500\d\b`).MatchString(said) {
+		t.Error(said)
+	}
+}
+
+// The trace of `parley open` may be there before the engine, and may go on after the visitor has left it.
+func TestATraceThatGrows(t *testing.T) {
+	p, browser := newVisitor(t, storage{}), &outside{}
+	p.SetOutside(browser)
+	p.StartWith("trace=abc")
+	var frames []frame.Frame
+	_, _ = logimport.Read(strings.NewReader(exampleTrace(t)), logimport.Options{}, func(f frame.Frame) { frames = append(frames, f) })
+	for _, f := range frames[:len(frames)-1] {
+		p.Traces.Receive(f)
+	}
+	p.Traces.Receive(frame.Head{Time: 5 * ms})
+	p.load()
+	p.SetSpeed(view.SpeedMax)
+	for range 5 {
+		p.Tick(100 * ms)
+		p.pump()
+	}
+	if browser.trace != "abc" || p.Player.Phase != player.Running || p.Player.T() != 5*ms || !p.Player.Playing || p.HasNoAddress() {
+		t.Fatalf("the page is in phase %d at %s: %q", p.Player.Phase, p.Player.T(), p.notices())
+	}
+	p.acted(p.Traces.Close)
+	p.Traces.Receive(frame.Head{Time: 6 * ms, State: frame.Idle})
+	if browser.reading || p.Side().IsTrace || p.Side().Head.State != frame.Running || !p.HasNoAddress() {
+		t.Errorf("the trace is still read: %t, or shown: %t", browser.reading, p.Side().IsTrace)
+	}
+}
+
+// A refused request has certainly not happened. So it is not counted as unknown, and nobody may read its value.
+func TestRefusedRequestsOfATrace(t *testing.T) {
+	p := open(t, nil)
+	p.dropTrace(`{"about":{"machine":"kv","nodes":["a"]}}
+{"time":1,"node":"ann","request":{"to":"a","command":"set x 1"}}
+{"time":2,"node":"ann","answer":{"refused":true,"result":"no leader"}}
+{"time":3,"node":"bob","request":{"to":"a","command":"get x"}}
+{"time":4,"node":"bob","answer":{"result":"1"}}
+{"time":5,"node":"a","pause":2}
+{"time":6,"node":"a","note":"the end"}
+`)
+	p.JumpTo(p.Side().Head.Time)
+	p.Tab = page.TabClients
+	p.Screen() // it asks the worker for the verdict
+	p.pump()
+	s := p.Side()
+	history := s.Run.ClientHistory(s.Cursor, 10)
+	if word := history.Lanes[0].Bars[0].Outcome; word != "refused: no leader" || history.GivenUp != 0 || len(history.WrongAnswers) == 0 {
+		t.Errorf("%+v", history)
+	}
+	if verdict := p.Screen().Clients.Verdict; verdict != history.Verdict {
+		t.Errorf("the tab says %q", verdict)
+	}
+	if due := s.State().Nodes[0].Pause.Due; due != 6*consensus.Second {
+		t.Errorf("the pause ends at %s", due)
+	}
+}
+
+// A trace may say anything: that logs shrink, that terms fall, or that nodes vote for strangers.
+func TestThePageShowsRandomTraces(t *testing.T) {
+	parts := []string{
+		`"term":#`, `"commit":#`, `"snapshot":#`, `"role":"leader"`, `"role":"candidate"`, `"role":"pre-candidate"`, `"vote":"n#"`, `"leader":"n#"`,
+		`"voters":["n#"]`, `"start":true`, `"crash":true`, `"note":"#"`, `"partition":[["n#"],["n#","n#"]]`, `"partition":[]`,
+		`"entries":[{"index":#,"term":#,"data":"#"},{"index":#}]`, `"last":{"index":#}`, `"last":{"index":#0#,"term":#}`,
+		`"sent":{"to":"n#"}`, `"received":{"from":"n#"}`, `"sent":{"to":"n#","kind":"RequestVote reply","term":#,"ok":true}`,
+		`"node":"c#","request":{"to":"n#","command":"set x #"}`, `"node":"c#","answer":{"result":"#"}`, `"node":"c#","answer":{"refused":true}`,
+	}
+	p := open(t, nil)
+	for seed := range uint64(8) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		file := `{"about":{"machine":"kv"}}` + "\n"
+		for i := range 200 {
+			file += fmt.Sprintf(`{"time":%d.#,"node":"n#",%s,%s}`+"\n", i/20, parts[random.IntN(len(parts))], parts[random.IntN(len(parts))])
+		}
+		p.Traces.BeginReading()
+		p.readTrace(strings.Map(func(r rune) rune {
+			if r == '#' {
+				return '1' + random.Int32N(6)
+			}
+			return r
+		}, file), consensus.Time(seed%2)*4*second)
+		for at := consensus.Time(0); at <= p.Side().Head.Time; at += second {
+			p.JumpTo(at)
+			p.Choose(view.Pick{Node: 1, Entry: consensus.Index(random.IntN(2)), T: -1}, 0, 0)
+			for _, tab := range p.Tabs() {
+				p.ShowTab(tab)
+				p.Screen()
+			}
+			for _, picture := range []string{"ring", "logs", "diagram"} {
+				export.Picture(picture, p.Scene(p.Side()), export.Size{W: 600, H: 400}, scene.Light)
+			}
+		}
+	}
+}
+
+func TestATraceOfTheServerHasAnAddress(t *testing.T) {
+	p, out := pausedAt(t, ledByN4, 100*ms).connect()
+	p.TogglePlay()
+	p.Traces.Open("abc")
+	p.Traces.Receive(frame.Source{PercentRead: 40})
+	expect(t, "while it is read", fmt.Sprint(out.address, " ", out.trace, " ", p.Traces.PercentRead, " ", p.moment()), "#trace=abc abc 40 100 of 100, paused")
+	p.readTrace(twoLeaders, 0)
+	_, script, _, _ := p.HistoryEntry()
+	expect(t, "the panel, and the script for Back", string(p.VisibleTab())+script, "trace")
+	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[trace inspect words]")
+
+	p.SetSpeed(view.SpeedMax)
+	p.acted(func() { p.RestoreHistoryEntry("", "", 0, 0) })
+	expect(t, "the run after Back", p.actionsOf(0)+" at "+p.moment(), "timeout n4 at 100 of 100, paused")
+	expect(t, "its speed", p.Player.Speed, view.SpeedDefault)
+	p.RestoreHistoryEntry("trace=xyz", "", 0, 0)
+	expect(t, "the trace that Forward reads", out.trace, "xyz")
+	p.acted(func() { p.OpenAddress(figure8) })
+	expect(t, "it is read although a link was opened", out.reading || p.Traces.AwaitsPart, false)
+}
+
+func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
+	p, out := open(t, nil).connect()
+	p.dropTrace(twoLeaders)
+	const late = 2*3600*second + 100*ms
+	for _, c := range []struct {
+		at    consensus.Time
+		reads bool
+		now   string
+	}{{10 * ms, false, "12:03:07.110"}, {0, false, "12:03:07.100"}, {late, true, "14:03:07.200"}, {late + 18*ms, false, "14:03:07.218"}, {10 * ms, true, "12:03:07.110"}} {
+		p.Traces.ShowAt(c.at)
+		if expect(t, "another part is read for "+c.now, p.Traces.AwaitsPart, c.reads); p.Traces.AwaitsPart {
+			p.readTrace(twoLeaders, out.from)
+		}
+		expect(t, "the moment", fmt.Sprint(p.Screen().Transport.TimeText, " ", p.Player.Playing), c.now+" false")
+	}
+	p.JumpTo(0)
+	p.Traces.Receive(p.Side().Head)
+	expect(t, "the moment after more of the trace has come", p.Player.T(), 0)
+}
+
+func TestATraceCannotBecomeARoom(t *testing.T) {
+	p, _ := open(t, nil).connect()
+	p.dropTrace(twoLeaders)
+	p.RoomDialog.Name.Edit("Anna")
+	p.RoomDialog.CreateRoom()
+	expect(t, "a room of a trace", p.RoomDialog.Problem, texts.Get("room.no-trace"))
+}

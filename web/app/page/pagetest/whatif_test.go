@@ -1,0 +1,300 @@
+package pagetest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/app/components"
+	"parley/web/app/page"
+	"parley/web/app/player"
+)
+
+// rule returns the row of a rule.
+func (p *visitor) rule(id string) (row components.RuleRow, place int) {
+	p.t.Helper()
+	p.ShowTab(page.TabRules)
+	for i, r := range p.Screen().Rules {
+		if r.Key == id {
+			return r, i
+		}
+	}
+	p.t.Fatalf("there is no rule %s", id)
+	return row, 0
+}
+
+// switchRule switches a rule at the moment that is shown, and replays the same faults with the new setting.
+func (p *visitor) switchRule(id string, off, beside bool) {
+	p.t.Helper()
+	row, _ := p.rule(id)
+	p.acted(func() { p.SwitchRule(row.ID, off) })
+	if row, _ = p.rule(id); row.Off != off || row.ReplayLabel == "" || !row.CanCompareReplay {
+		p.t.Fatalf("%s: the row is %+v", id, row)
+	}
+	p.acted(func() { p.Replay.Start(row.ID, beside) })
+	p.Screen() // has the answers checked
+	p.pump()
+}
+
+// broken returns the promise that a side breaks.
+func (p *visitor) broken(side int) string {
+	b, _ := p.Player.Sides[side].Run.FirstBreach()
+	return b.Name
+}
+
+// The faults of the library's scenarios break what a rule protects when that rule is off, and nothing
+// when it is on.
+func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
+	for _, c := range []struct{ scenario, rule, breaks string }{
+		{"raft-figure-8", "raft.commit-only-current-term", "Leader Completeness"},
+		{"raft-figure-8-broken", "raft.commit-only-current-term", "Leader Completeness"},
+		{"raft-double-vote", "raft.persist-before-reply", "Election Safety"},
+		{"raft-split-vote", "raft.vote-once", "Election Safety"},
+		{"raft-split-vote", "raft.majority-wins", "Election Safety"},
+		{"raft-minority", "raft.truncate-conflict", "Log Matching"},
+		{"raft-minority", "raft.commit-majority", "Leader Completeness"},
+		{"raft-figure-7", "raft.consistency-check", "Log Matching"},
+		{"raft-retried-request", "raft.apply-once", "Linearizability"},
+		{"synod-duelling", "synod.keep-promise", "Promise Monotonicity"},
+		{"multipaxos-gap", "multipaxos.chosen-by-quorum", "Agreement"},
+	} {
+		p := open(t, nil)
+		p.acted(func() { p.OpenAddress("s=" + c.scenario) })
+		if row, _ := p.rule(c.rule); row.Off { // it is about this run without the rule
+			p.switchRule(c.rule, false, false)
+		}
+		if got := p.broken(0); got != "" {
+			t.Errorf("%s breaks %q although %s is on", c.scenario, got, c.rule)
+		}
+		p.switchRule(c.rule, true, false)
+		if got := p.broken(0); got != c.breaks {
+			t.Errorf("%s without %s breaks %q, want %q", c.scenario, c.rule, got, c.breaks)
+		}
+	}
+}
+
+func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
+	p := open(t, nil)
+	p.acted(func() { p.OpenAddress("s=raft-figure-8") })
+	p.switchRule("raft.commit-only-current-term", true, false)
+	if p.Player.T() != 0 || !p.Player.Playing {
+		t.Errorf("it begins at %v", p.Player.T())
+	}
+	p.until("a broken promise", func() bool { return !p.Player.Playing })
+	b, _ := p.Side().Run.FirstBreach()
+	if p.Player.T() != b.T || !strings.Contains(p.notices(), "“Leader Completeness” no longer holds") {
+		t.Errorf("it stopped at %v and says %q, want %v", p.Player.T(), p.notices(), b.T)
+	}
+	p.acted(p.TogglePlay)
+	p.play(second)
+	if p.Player.T() == b.T {
+		t.Error("it does not play on")
+	}
+	p.acted(p.History.Undo) // to the run in which the rule was switched off from some moment on
+	if row, _ := p.rule("raft.commit-only-current-term"); !row.Off || row.ReplayLabel == "" {
+		t.Errorf("undone, the rule is %+v", row)
+	}
+	p.acted(p.History.Undo)
+	if row, _ := p.rule("raft.commit-only-current-term"); row.Off {
+		t.Error("undone twice, the rule is still off")
+	}
+}
+
+// What a visitor did is replayed too, also what came after the moment at which the rule was switched.
+func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
+	p := open(t, nil)
+	if row, _ := p.rule("raft.vote-once"); row.ReplayLabel != "" {
+		t.Error("a run without faults can be replayed")
+	}
+	p.until("a leader", p.leads)
+	p.acted(p.CrashLeader)
+	down := p.Player.T()
+	p.acted(func() { p.JumpTo(down / 2) })
+	p.switchRule("raft.vote-once", true, false)
+	if s := p.Side(); !strings.Contains(s.Script, " crash n") || !strings.Contains(s.Script, "\noff raft.vote-once\n") {
+		t.Errorf("the replay is of\n%s", s.Script)
+	}
+	if !strings.Contains(p.Screen().Top.Warning, "Rule off: One vote per term") {
+		t.Error("the page does not say that a rule is off")
+	}
+}
+
+func TestBothFuturesStandSideBySide(t *testing.T) {
+	p := open(t, nil)
+	p.acted(func() { p.OpenAddress("s=raft-figure-8") })
+	p.switchRule("raft.commit-only-current-term", true, true)
+	sides := p.Player.Sides
+	if len(sides) != 2 || sides[0].Title() != "Rule on" || sides[1].Title() != "Rule off" {
+		t.Fatalf("the sides are %+v", sides)
+	}
+	if p.broken(0) != "" || p.broken(1) != "Leader Completeness" {
+		t.Errorf("the sides break %q and %q", p.broken(0), p.broken(1))
+	}
+	if c := p.Screen().Partners[0]; !c.Chosen || c.Title != "Rule off" {
+		t.Errorf("the menu of partners begins with %+v", c)
+	}
+	p.until("a broken promise", func() bool { return !p.Player.Playing })
+	if b, _ := p.Player.Sides[1].Run.FirstBreach(); p.Player.T() != b.T {
+		t.Errorf("it stopped at %v, want %v", p.Player.T(), b.T)
+	}
+	q := open(t, p)
+	if sides := q.Player.Sides; len(sides) != 2 || sides[1].Title() != "Rule off" {
+		t.Errorf("after a reload the sides are %+v", sides)
+	}
+}
+
+// order returns the names of the rules in the order of the list, and marks those that are open.
+func (p *visitor) order() (rows []string) {
+	for _, r := range p.Screen().Rules {
+		row := r.Name
+		if r.IsExpanded {
+			row += " (open)"
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func TestTheListOfRulesStandsStill(t *testing.T) {
+	p := open(t, nil)
+	row, place := p.rule("raft.vote-once")
+	if row.Name != "One vote per term" || place == 0 {
+		t.Errorf("the rule is called %q and has place %d", row.Name, place)
+	}
+	before, lit := p.order(), 0
+	for range 60 {
+		p.play(second / 10)
+		if now := p.order(); !slices.Equal(now, before) {
+			t.Fatalf("the list changed from\n%q to\n%q", before, now)
+		}
+		for _, r := range p.Screen().Rules {
+			if r.AppliesNow {
+				lit++
+			}
+		}
+	}
+	if lit == 0 {
+		t.Error("no rule is marked when it fires")
+	}
+
+	// A row stays under the pointer when its switch was clicked, and then goes to the top.
+	p.acted(func() { p.SwitchRule(row.ID, true) })
+	if r := p.Screen().Rules[place]; r.ID != row.ID || !r.Off {
+		t.Errorf("another rule stands under the pointer: %+v", r)
+	}
+	p.ArrangeRules()
+	if r := p.Screen().Rules[0]; r.ID != row.ID {
+		t.Errorf("on top stands %q", r.Name)
+	}
+
+	// On a phone it goes there at once, to the button that finds out what the rule is for.
+	p.Narrow = true
+	other := p.Screen().Rules[place]
+	for !other.Switchable || other.Off {
+		place++
+		other = p.Screen().Rules[place]
+	}
+	p.acted(func() { p.SwitchRule(other.ID, true) })
+	if top := p.Screen().Rules[:2]; top[0].ID != other.ID && top[1].ID != other.ID {
+		t.Errorf("on top of a phone stand %q and %q", top[0].Name, top[1].Name)
+	}
+}
+
+func TestAReplayAnnouncesItsOutcomeOnce(t *testing.T) {
+	const breaks = "“Election Safety” after"
+	for _, c := range []struct {
+		script, rule string
+		off          bool
+		want         string
+	}{
+		{"", "raft.majority-wins", true, "Without this rule, the same faults break " + breaks},
+		{"", "raft.backtrack-fast", true, "Without this rule, the same faults break no promise in this run."},
+		{withoutMajority, "raft.majority-wins", false, "With this rule, the same faults break no promise."},
+		{withoutMajority + "off raft.vote-once\n", "raft.vote-once", false, "With this rule, the same faults still break " + breaks},
+	} {
+		for side := range 2 {
+			p := pausedAt(t, c.script+twoCandidates, 10*ms)
+			p.switchRule(c.rule, c.off, side == 1)
+			p.Tick(0)
+			contains(t, "the notice", p.notices(), c.want)
+			expect(t, "the side that is shown", p.Player.FocusedIndex, side)
+			expect(t, "the moment", p.moment(), "0 of 0, playing")
+			p.Player.Dismiss(0)
+			p.Tick(0)
+			expect(t, "the notices after it was closed", p.notices(), "")
+		}
+	}
+}
+
+func TestTheAnnouncementOfAReplayLeadsToTheViolation(t *testing.T) {
+	replay := func() *visitor {
+		p := pausedAt(t, twoCandidates, 10*ms)
+		p.switchRule("raft.majority-wins", true, false)
+		p.play(second / 30)
+		return p
+	}
+	p := replay()
+	p.pressNotice("Show this moment")
+	p.Tick(0)
+	expect(t, "the moment", p.moment(), "50 of 50, paused")
+	expect(t, "the notices beside the alarm", len(p.Player.List), 0)
+	p.Player.Notify(player.Notice{Text: "Something else."})
+	p.Tick(0)
+	contains(t, "a later notice", p.notices(), "Something else.")
+
+	p = replay()
+	p.acted(p.Heal)
+	p.Tick(0)
+	expect(t, "the stop of a replay that was changed", p.Player.Stops.Violation, 0)
+}
+
+func TestWhenAReplayIsOffered(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nat 50ms crash n1\n", 10*ms)
+	once, _ := p.rule("raft.vote-once")
+	other, _ := p.rule("raft.majority-wins")
+	for _, c := range []struct {
+		after   string
+		do      func()
+		offered bool
+	}{
+		{"nothing", func() { p.Replay.Start(once.ID, false) }, false},
+		{"a switch before the crash", func() { p.SwitchRule(once.ID, true) }, true},
+		{"the switch of another rule", func() { p.SwitchRule(other.ID, true) }, true},
+		{"Undo", p.History.Undo, true},
+		{"the switch back", func() { p.SwitchRule(once.ID, false) }, false},
+		{"a switch in a run without faults", func() { p.acted(p.RestartWithSameSeed); p.SwitchRule(once.ID, true) }, false},
+	} {
+		p.acted(c.do)
+		expect(t, "a replay after "+c.after, p.Replay.CanStart(once.ID), c.offered)
+	}
+	expect(t, "the rule that is explained", p.Rules.OpenRule, once.ID)
+}
+
+func TestOpeningTheListOfRulesSortsIt(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	row, place := p.rule("raft.vote-once")
+	for _, want := range []int{0, place} {
+		p.acted(func() { p.SwitchRule(row.ID, want == 0) })
+		_, now := p.rule("raft.vote-once")
+		expect(t, "the place of the rule", now, want)
+	}
+}
+
+// A replay refers to sides, so it ends when their number changes.
+func TestAReplayEndsWhenAComparisonBeginsOrEnds(t *testing.T) {
+	p := pausedAt(t, "nodes 3\nat 50ms crash n1\n", 10*ms)
+	p.switchRule("raft.vote-once", true, true)
+	p.acted(p.ToggleCompare)
+	p.play(second / 10)
+	expect(t, "the sides", len(p.Player.Sides), 1)
+
+	once, _ := p.rule("raft.vote-once")
+	p.acted(func() { p.SwitchRule(once.ID, true) })
+	p.acted(p.ToggleCompare)
+	p.FocusSide(1)
+	for rule := range consensus.RuleNumber(10) {
+		p.acted(func() { p.SwitchRule(rule, true) })
+		p.Replay.CanStart(rule)
+	}
+}

@@ -1,0 +1,140 @@
+package page
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Replay begins a run again with the same faults and other rules, or another file of an own engine, and shows the outcome.
+type Replay struct {
+	page            *Page
+	originalScripts []string     // the scripts before rules were switched; nil unless the last act switched a rule
+	current         *replayState // nil: the run that is open is not a replay
+}
+
+// replayState is the state of a replay.
+type replayState struct {
+	side             int    // the side that was changed
+	changeKey        string // what was changed, as a part of the keys of texts: "on" or "off" for a rule, or "file"
+	outcomeAnnounced bool
+	violationReached bool
+}
+
+// replayAhead is how far a replay is computed beyond the latest moment that the visitor has seen.
+const replayAhead = 2 * consensus.Second
+
+// cancel ends the replay. It is called when the run is changed or replaced.
+func (r *Replay) cancel() { r.originalScripts, r.current = nil, nil }
+
+// scriptsToReplay returns the scripts as they were before the visitor last switched rules. Switching a rule in the past
+// discards the later actions, but these scripts still have them.
+func (r *Replay) scriptsToReplay() []string {
+	if r.originalScripts != nil {
+		return r.originalScripts
+	}
+	return r.page.scripts()
+}
+
+// CanStart reports whether the run can be replayed with a rule in its current state. That needs a rule that was switched
+// during the run, and a run with faults.
+func (r *Replay) CanStart(rule consensus.RuleNumber) bool {
+	p := r.page
+	s := p.Side()
+	isOwnSimulation := p.Player.Phase == player.Running && p.Traits().OwnsRun && !s.IsTrace
+	if !isOwnSimulation || rule == 0 || int(rule) > len(s.Run.Protocol.Rules) {
+		return false
+	}
+	offAtStart := slices.Contains(s.Run.Setup.RulesOff, s.Run.Protocol.Rules[rule-1].ID)
+	return offAtStart != s.State().RulesOff.Has(rule) && player.HasFaults(r.scriptsToReplay()[s.Number])
+}
+
+// Start runs the same faults again from the beginning, with the current rules. The run stops when a promise breaks. If
+// besideOriginal is true, the original run is shown beside the replay.
+func (r *Replay) Start(rule consensus.RuleNumber, besideOriginal bool) {
+	p := r.page
+	if !r.CanStart(rule) || !p.checkCanReplace() {
+		return
+	}
+	s, scripts := p.Side(), slices.Clone(r.scriptsToReplay())
+	state := &replayState{side: s.Number, changeKey: "on"}
+	if s.State().RulesOff.Has(rule) {
+		state.changeKey = "off"
+	}
+	changed := player.WithRulesOff(scripts[s.Number], s.Setup().RulesOff)
+	if besideOriginal && len(scripts) == 1 {
+		original := player.WithRulesOff(scripts[0], s.Run.Setup.RulesOff)
+		scripts = []string{original, changed}
+		state.side = 1
+	} else {
+		scripts[s.Number] = changed
+	}
+	latestSeen := r.latestSeenTime()
+	p.replaceRuns(scripts)
+	p.Player.Goal = &player.Goal{Playing: true, ComputeUntil: min(latestSeen+replayAhead, scenario.RunMax)}
+	r.current = state
+}
+
+// latestSeenTime returns the latest moment that the visitor has seen, in this run or in one that Undo restores.
+func (r *Replay) latestSeenTime() consensus.Time {
+	latest := r.page.Player.Frontier
+	for _, earlier := range r.page.History.undoStack {
+		latest = max(latest, earlier.goal.Frontier)
+	}
+	return latest
+}
+
+// startWithFile runs scripts from the beginning, with another file for the own engine of one side. The runs are
+// computed beyond latestSeen before they are shown.
+func (r *Replay) startWithFile(scripts []string, side int, digest uint64, latestSeen consensus.Time) {
+	p := r.page
+	scripts[side] = withEngineFile(scripts[side], digest)
+	p.replaceRuns(scripts)
+	p.Player.Goal = &player.Goal{Playing: true, AtOpening: true, ComputeUntil: min(latestSeen+replayAhead, scenario.RunMax)}
+	r.current = &replayState{side: side, changeKey: "file"}
+}
+
+// trackOutcome announces the outcome of a replay, and stops it where a promise breaks.
+func (r *Replay) trackOutcome() {
+	runPlayer, state := r.page.Player, r.current
+	runPlayer.Stops.Violation = 0
+	if state == nil || runPlayer.Phase != player.Running {
+		return
+	}
+	s := runPlayer.Sides[state.side]
+	breach, hasBreach := s.Run.FirstBreach()
+	if hasBreach {
+		runPlayer.Stops.Violation = breach.T
+	}
+	isAtViolation := hasBreach && runPlayer.T() >= breach.T
+	switch {
+	case !state.outcomeAnnounced && (hasBreach || s.Run.AllAnswersChecked()):
+		state.outcomeAnnounced = true
+		r.page.FocusSide(state.side)
+		runPlayer.Notify(r.outcomeNotice(breach, hasBreach))
+	case state.outcomeAnnounced && !state.violationReached && isAtViolation:
+		state.violationReached = true
+		runPlayer.NeedsRender = true
+		runPlayer.DropNotices(player.NoticeInfo) // removes the notice about the outcome
+	}
+}
+
+// outcomeNotice returns the notice that reports whether a promise breaks in the replay, and when.
+func (r *Replay) outcomeNotice(breach view.Breach, hasBreach bool) player.Notice {
+	side, key := r.current.side, "replay."+r.current.changeKey
+	s := r.page.Player.Sides[side]
+	switch {
+	case !hasBreach && s.HaltReason() != "":
+		return player.Notice{Kind: player.NoticeError, Text: s.HaltReason()}
+	case !hasBreach:
+		return player.Notice{Text: texts.Get(key+".holds", "file", s.FileName)}
+	}
+	return player.Notice{
+		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", breach.Name, "time", view.FormatDuration(breach.T)),
+		Label: texts.Get("notice.jump"), OnClick: func() { r.page.JumpToEvent(side, breach.Event) },
+	}
+}

@@ -1,0 +1,279 @@
+package player
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// These durations control how far the World is computed ahead of the cursor, and how fast quiet stretches pass.
+const (
+	// lookaheadMin is the minimum virtual time by which the World is computed ahead. It is long enough to see the end of
+	// a quiet stretch.
+	lookaheadMin = 2 * consensus.Second
+	// lookaheadRealTime is how long, in real time, playing must be able to go on without new events from the World.
+	lookaheadRealTime = consensus.Second / 2
+	// quietSkipTime is the real time in which most of a quiet stretch passes.
+	quietSkipTime = 350 * consensus.Millisecond
+	// openingLookahead is how far a run is computed before it is shown.
+	openingLookahead = consensus.Second
+	// stepInterval is the real time between two steps when motion is reduced.
+	stepInterval = 900 * consensus.Millisecond
+)
+
+// Tick advances the run by a span of real time. It asks the worker for more events before they are needed.
+func (p *Player) Tick(elapsed consensus.Duration) {
+	if p.Phase != Running || p.WaitsForWorker() {
+		return
+	}
+	defer p.ComputeAhead()
+	if !p.Playing {
+		return
+	}
+	if p.ReducedMotion {
+		p.playInSteps(elapsed)
+	} else {
+		p.playSmoothly(elapsed)
+	}
+}
+
+// playInSteps takes one step in each stepInterval.
+func (p *Player) playInSteps(elapsed consensus.Duration) {
+	if p.DelayStep(elapsed) {
+		return
+	}
+	from := p.T()
+	if moved := p.stepOnce(1); !moved {
+		p.showEnd()
+	}
+	if t := p.pauseAtFirstStop(from, p.T()); t < p.T() {
+		p.Show(t)
+	}
+}
+
+// playSmoothly moves the cursor by the virtual time that has passed, but not beyond the computed part of the run.
+func (p *Player) playSmoothly(elapsed consensus.Duration) {
+	from := p.T()
+	t := from + p.VirtualSpan(elapsed)
+	if end, ended := p.computedUntil(); t > end {
+		t = end
+		if ended {
+			p.pauseAtEnd()
+		}
+	}
+	if t > from {
+		p.Show(p.pauseAtFirstStop(from, t))
+	}
+}
+
+// DelayStep adds elapsed to the real time since the last step, and reports whether the next step must still wait. It
+// is used when motion is reduced.
+func (p *Player) DelayStep(elapsed consensus.Duration) bool {
+	p.timeSinceStep += elapsed
+	if p.timeSinceStep < stepInterval {
+		return true
+	}
+	p.timeSinceStep = 0
+	return false
+}
+
+// computedUntil returns how far playing may go, which is the head of the slowest World. Idle Worlds
+// do not count. ended is true if all Worlds are idle, or if one has reached its limit.
+func (p *Player) computedUntil() (t consensus.Time, ended bool) {
+	var slowest, furthest consensus.Time = noTime, 0
+	reachedLimit := false
+	for _, s := range p.Sides {
+		furthest = max(furthest, s.Head.Time)
+		if s.Head.State == frame.Idle {
+			continue
+		}
+		reachedLimit = reachedLimit || s.Head.State.IsFull()
+		if slowest == noTime || s.Head.Time < slowest {
+			slowest = s.Head.Time
+		}
+	}
+	if slowest == noTime {
+		return furthest, true
+	}
+	return slowest, reachedLimit
+}
+
+// VirtualSpan returns the virtual time that passes in a span of real time. If SkipsQuietTime is set and no
+// message is in flight, time passes quickly, and slows down before the next event.
+func (p *Player) VirtualSpan(elapsed consensus.Duration) consensus.Duration {
+	base := p.Speed.VirtualDuration(elapsed)
+	if !p.SkipsQuietTime || !p.allSides(func(s *Side) bool { return len(s.State().Messages) == 0 }) {
+		return base
+	}
+	next, _ := p.computedUntil()
+	for _, s := range p.Sides {
+		if i, ok := s.nextVisibleEvent(); ok {
+			next = min(next, s.Run.Event(i).T)
+		}
+	}
+	return max(base, (next-p.T())*elapsed/quietSkipTime)
+}
+
+// IsSkipping reports whether a quiet stretch is passing quickly.
+func (p *Player) IsSkipping() bool {
+	if !p.IsAnimating() || !p.SkipsQuietTime || p.ReducedMotion {
+		return false
+	}
+	return p.allSides(func(s *Side) bool {
+		scale := view.NewScale(s.Head.Time, &s.Run)
+		return scale.IsQuiet(p.T())
+	})
+}
+
+// nextVisibleEvent returns the next event that is worth slowing down for.
+func (s *Side) nextVisibleEvent() (event int, ok bool) {
+	for i := s.Cursor.Events; i < s.Run.Len(); i++ {
+		switch s.Run.Event(i).Kind {
+		case trace.TimerSet, trace.TimerCancel, trace.Write, trace.Sync, trace.Progress:
+		default:
+			return i, true
+		}
+	}
+	return 0, false
+}
+
+// ComputeAhead asks the Worlds for more events when the cursor comes near the end of what they have computed.
+func (p *Player) ComputeAhead() {
+	ahead := max(lookaheadMin, p.Speed.VirtualDuration(lookaheadRealTime))
+	for _, s := range p.Sides {
+		if s.Head.State == frame.Running && s.Head.Time < s.Cursor.T+ahead {
+			s.Advance(s.Cursor.T + 2*ahead)
+		}
+	}
+}
+
+// Advance asks the World to compute the run up to a time, unless such a request is already pending.
+func (s *Side) Advance(until consensus.Time) {
+	if !s.advancePending && !s.IsTrace {
+		s.advancePending = true
+		s.Send(frame.Advance{Until: until, EventLimit: frame.EventsMax})
+	}
+}
+
+// PausedMarker returns the index of the marker at which the run is paused, or -1. Of several markers at one moment, it
+// returns the last.
+func (p *Player) PausedMarker() int {
+	if p.Playing {
+		return -1
+	}
+	return p.MarkerAt(p.T())
+}
+
+// MarkerAt returns the index of the last marker at a moment, -1 if there is none.
+func (p *Player) MarkerAt(t consensus.Time) int { return p.LastMarkerBetween(t, t) }
+
+// LastMarkerBetween returns the index of the last marker in a time range, which includes both ends; -1 if there is none.
+func (p *Player) LastMarkerBetween(from, until consensus.Time) int {
+	for i, marker := range slices.Backward(p.Markers) {
+		if marker.At >= from && marker.At <= until {
+			return i
+		}
+	}
+	return -1
+}
+
+// AdjacentMarker returns the index of the next marker after the moment that is shown, or of the previous one when dir is
+// negative; -1 if there is none.
+func (p *Player) AdjacentMarker(dir int) int {
+	before := -1
+	for i := range p.Markers { // they are in the order of time
+		if dir > 0 && p.Markers[i].At > p.T() {
+			return i
+		}
+		if dir < 0 && p.Markers[i].At < p.T() {
+			before = i
+		}
+	}
+	return before
+}
+
+// pauseAtFirstStop pauses the run if a marker or one of p.Stops lies in the interval (from, to]. It returns the moment
+// of the first one, or the end of the interval if there is none.
+func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
+	stop := to
+	pauseAt := func(at consensus.Time) {
+		if at > from && at <= stop {
+			stop = at
+			p.Playing, p.NeedsRenderNow = false, true
+		}
+	}
+	for i := range p.Markers {
+		pauseAt(p.Markers[i].At)
+	}
+	for _, at := range p.Stops.All() {
+		pauseAt(at)
+	}
+	return stop
+}
+
+// pauseAtEnd pauses a run that has ended, and shows a notice with the reason.
+func (p *Player) pauseAtEnd() {
+	p.Playing, p.NeedsRenderNow = false, true
+	notice := Notice{Kind: NoticeInfo, Text: texts.Get(p.endReasonKey())}
+	for _, s := range p.Sides {
+		if why := s.HaltReason(); why != "" {
+			notice = Notice{Kind: NoticeError, Text: p.WithSideTitle(s, why)}
+		}
+	}
+	p.Notify(notice)
+}
+
+// endReasonKey returns the key of the text that explains why the run has ended.
+func (p *Player) endReasonKey() string {
+	anySideIs := func(state frame.HeadState) bool {
+		return slices.ContainsFunc(p.Sides, func(s *Side) bool { return s.Head.State == state })
+	}
+	switch first := p.Sides[0]; {
+	case anySideIs(frame.TooLarge):
+		return "notice.heavy"
+	case anySideIs(frame.Full):
+		return "notice.full"
+	case first.IsTrace && first.Run.Source.Truncated:
+		return "trace.end-of-part"
+	case first.IsTrace:
+		return "trace.end"
+	}
+	return "notice.quiet"
+}
+
+// IsAnimating reports whether the next animation frame shows another moment.
+func (p *Player) IsAnimating() bool { return p.Phase == Running && p.Playing && !p.WaitsForWorker() }
+
+// Toggle plays or pauses.
+func (p *Player) Toggle() {
+	p.Playing = !p.Playing
+	p.timeSinceStep = stepInterval
+}
+
+// SetSpeed sets how fast virtual time runs.
+func (p *Player) SetSpeed(s view.Speed) { p.Speed = max(0, min(s, view.SpeedMax)) }
+
+// SetSkipQuietTime sets whether quiet stretches are skipped.
+func (p *Player) SetSkipQuietTime(on bool) { p.SkipsQuietTime = on }
+
+// DropMarkersAfter drops the markers after a moment, because an action there changes the run that they describe.
+func (p *Player) DropMarkersAfter(after consensus.Time) {
+	p.Markers = slices.DeleteFunc(slices.Clone(p.Markers), func(marker scenario.Marker) bool { return marker.At > after })
+}
+
+// Stops are the moments at which the page wants playing to stop. 0 means no stop.
+type Stops struct {
+	LinkEnd     consensus.Time // the end time in the link that the run was opened from
+	ActivityEnd consensus.Time // the end of a figure, or the next question of the quiz
+	Violation   consensus.Time // the broken promise that is being replayed
+}
+
+// All returns the moments as a list.
+func (s Stops) All() [3]consensus.Time {
+	return [...]consensus.Time{s.LinkEnd, s.ActivityEnd, s.Violation}
+}

@@ -1,0 +1,237 @@
+package player
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Phase is how far the page has come in opening a run.
+type Phase uint8
+
+// The phases.
+const (
+	Waiting Phase = iota // a worker is not ready yet
+	Opening              // the worker opens the run, and computes it up to the Goal
+	Running              // there is a run to look at
+	Lost                 // the worker is gone
+)
+
+// Player plays one run, or two that are compared. Both always show the same moment.
+type Player struct {
+	Notices
+	Sides        []*Side
+	FocusedIndex int // the index of the side that the panels for a single run show
+
+	OfferedAlgorithms  []string                // the algorithms that can be chosen
+	ByzantineAlgorithm string                  // the algorithm that tolerates liars; "" until a worker is ready
+	Machines           []consensus.MachineInfo // the state machines that can be chosen
+	fileNameByDigest   map[uint64]string       // the files of own engines that the workers have
+	lastFileDigest     uint64                  // the file that was added last; 0: none
+
+	Phase            Phase
+	Frontier         consensus.Time // the latest moment that was shown; the World is computed ahead of it
+	Playing          bool
+	Speed            view.Speed
+	SkipsQuietTime   bool              // stretches in which nothing happens pass quickly
+	ReducedMotion    bool              // the visitor prefers reduced motion
+	Level            view.Level        // the events that a step counts
+	Markers          []scenario.Marker // the markers of the first run; playing stops at each
+	Stops            Stops             // playing stops here too
+	Goal             *Goal             // the moment to show when the run is open; nil: the usual first moment
+	OpeningEventsMax uint32            // opening computes ahead only until the run has this many events; 0: no limit
+
+	NeedsPaint     bool // the scene must be painted again
+	NeedsRender    bool // the components must be rendered again within a tenth of a second
+	NeedsRenderNow bool // the components must be rendered again at once
+	FollowsCursor  bool // the time range of the diagram moves with the cursor
+
+	ports         []Port             // the ports of the workers of the sides
+	timeSinceStep consensus.Duration // real time since the last step, when motion is reduced
+}
+
+// Goal is the state to which the player moves once a run has been opened.
+type Goal struct {
+	Cursor, Frontier consensus.Time
+	ComputeUntil     consensus.Time // the run is computed up to this time before it is shown
+	Playing          bool
+	AtOpening        bool // ignore Cursor, and show the usual first moment of a new run
+}
+
+// New returns a player whose first worker is still loading. The ports lead to the workers of the two sides.
+func New(ports []Port) *Player {
+	return &Player{
+		ports: ports, fileNameByDigest: map[uint64]string{}, Sides: []*Side{newSide(ports[0], 0)},
+		Speed: view.SpeedDefault, SkipsQuietTime: true, Playing: true, FollowsCursor: true,
+	}
+}
+
+// Side returns the side that has the focus.
+func (p *Player) Side() *Side { return p.Sides[p.FocusedIndex] }
+
+// T returns the moment that is shown. It is the same on both sides.
+func (p *Player) T() consensus.Time { return p.Sides[0].Cursor.T }
+
+// CurrentGoal returns a goal that leads back to the moment that is shown.
+func (p *Player) CurrentGoal(playing bool) *Goal {
+	return &Goal{Cursor: p.T(), Frontier: p.Frontier, Playing: playing}
+}
+
+// IsComparing reports whether two runs are played.
+func (p *Player) IsComparing() bool { return len(p.Sides) > 1 }
+
+// SideTitle names the algorithm of a side when two runs are compared; "" when there is one.
+func (p *Player) SideTitle(s *Side) string {
+	if !p.IsComparing() {
+		return ""
+	}
+	return s.Title()
+}
+
+// WithSideTitle puts the title of a side before a sentence, when two runs are compared.
+func (p *Player) WithSideTitle(s *Side, text string) string {
+	if side := p.SideTitle(s); side != "" {
+		return texts.Get("compare.headline", "side", side, "headline", text)
+	}
+	return text
+}
+
+// AddSecondSide opens the run of a script beside the first one.
+func (p *Player) AddSecondSide(script string) {
+	s := newSide(p.ports[1], 1)
+	s.Script = script
+	p.Sides = append(p.Sides, s)
+	p.restartWorker(s)
+}
+
+// DropSecondSide ends a comparison and keeps the first run. If that run was waiting for the second one to open, it
+// stops waiting.
+func (p *Player) DropSecondSide() {
+	p.FocusedIndex = 0
+	p.Sides[0].TitleKey = ""
+	p.Sides[1].Stop()
+	p.Sides = p.Sides[:1]
+	if p.Phase != Running {
+		p.Sides[0].reachedGoal = false
+	}
+}
+
+// Open sends the command that opens a script on a side. If the worker is not ready, it only stores the script. onRefusal
+// gets the reason for a refusal.
+func (p *Player) Open(s *Side, script string, command frame.Frame, onRefusal func(why string)) {
+	s.Script = script
+	p.Reset(s)
+	if s.WorkerReady {
+		s.Request(Request{Command: command, OnRefusal: onRefusal})
+	}
+	p.Phase = Waiting
+	if p.allSides(func(s *Side) bool { return s.WorkerReady }) {
+		p.Phase = Opening
+	}
+}
+
+// Reset makes a side forget its previous run.
+func (p *Player) Reset(s *Side) {
+	p.RestartIfLost()
+	s.DropRequests()
+	s.reachedGoal, s.IsTrace = false, false
+	s.Head = frame.Head{}
+	p.Phase = Opening
+}
+
+// allSides reports whether a condition holds for every side.
+func (p *Player) allSides(holds func(*Side) bool) bool {
+	for _, s := range p.Sides {
+		if !holds(s) {
+			return false
+		}
+	}
+	return true
+}
+
+// ReceiveHead handles a frame that reports how far a World has run, in answer to command. It reports whether the runs that
+// were being opened are now ready to be shown.
+func (p *Player) ReceiveHead(s *Side, f frame.Head, command frame.Frame) bool {
+	s.Head = f
+	switch command.(type) {
+	case frame.Advance:
+		s.advancePending = false
+		p.showConsequences(s)
+	case frame.ActLine:
+		p.showAction(s)
+	}
+	return p.AdvanceToGoal(s)
+}
+
+// showAction shows the events of an action that was just done.
+func (p *Player) showAction(s *Side) {
+	from := s.Cursor.Events
+	p.Show(p.T())
+	if !p.Playing {
+		p.Announcement = s.Run.Announcement(min(from, s.Cursor.Events), s.Cursor.Events)
+	}
+	s.lastActionTime = p.T()
+	p.NeedsRenderNow = true
+	p.ComputeAhead()
+}
+
+// showConsequences shows the events that follow an action at the same moment. For example, a restarted node boots only
+// when the World advances.
+func (p *Player) showConsequences(s *Side) {
+	if s.lastActionTime == s.Cursor.T && !p.Playing {
+		p.Show(s.Cursor.T)
+		p.NeedsRenderNow = true
+	}
+	if s.Head.Time > s.lastActionTime {
+		s.lastActionTime = noTime
+	}
+}
+
+// AdvanceToGoal moves a newly opened run to its goal, and reports whether all runs have now reached it.
+func (p *Player) AdvanceToGoal(s *Side) bool {
+	isOpening := p.Phase != Running && p.Phase != Lost
+	if !isOpening || s.advancePending || s.reachedGoal || !s.HasRun() {
+		return false
+	}
+	goal := Goal{Playing: true, AtOpening: true}
+	if p.Goal != nil {
+		goal = *p.Goal
+	}
+	// A new run is computed ahead before it is shown, so that the beginning of its synopsis is known.
+	until := max(goal.Frontier, goal.ComputeUntil, openingLookahead)
+	tooManyEvents := p.OpeningEventsMax > 0 && s.Head.EventCount >= p.OpeningEventsMax
+	canAdvance := s.Head.State == frame.Running && !s.IsTrace && !tooManyEvents
+	if s.Head.Time < until && canAdvance {
+		s.Advance(until)
+		return false
+	}
+	s.reachedGoal = true
+	if !p.allSides(func(s *Side) bool { return s.reachedGoal }) {
+		return false
+	}
+	p.finishOpening(s, goal)
+	return true
+}
+
+// finishOpening shows the moment of a goal, once all runs are computed up to it. s is the side that was ready last.
+func (p *Player) finishOpening(s *Side, goal Goal) {
+	end, _ := p.computedUntil()
+	at := goal.Cursor
+	if goal.AtOpening {
+		at = s.Run.Opening().T
+		for _, other := range p.Sides {
+			at = min(at, other.Run.Opening().T)
+		}
+	} else {
+		at = min(at, end)
+	}
+	p.Goal = nil
+	p.Phase = Running
+	p.Playing = goal.Playing
+	p.Frontier = min(goal.Frontier, end)
+	p.Show(at)
+	p.FollowsCursor, p.NeedsRenderNow = true, true
+	p.ComputeAhead()
+}

@@ -1,0 +1,219 @@
+package player
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// noTime marks a time that is not set.
+const noTime consensus.Time = -1
+
+// NoSelection is the empty selection.
+var NoSelection = view.Pick{T: noTime}
+
+// Side is one run: its worker, its trace, and the moment that is shown.
+type Side struct {
+	*Worker
+	Number   int // its index in Player.Sides
+	Script   string
+	Run      view.Run
+	Cursor   view.Cursor
+	Head     frame.Head // how far the World has computed the run
+	Selected view.Pick
+	Hover    view.Pick
+	Detail   frame.Detail // the worker's latest answer to RequestDetail
+	IsTrace  bool         // the run is a trace from a file, which can only be watched
+
+	TitleKey       string   // the key of its title, when it is compared with a run of the same algorithm
+	VariantOptions []string // the labels of the options that are on here, and off in the run that it is compared with
+	FileName       string   // the file of its own engine; "" if it has none
+	WorkerReady    bool     // the worker has started
+
+	detailQuery         frame.Inspect  // the last query of RequestDetail
+	detailRequest       uint32         // the number of that request
+	verdictRequest      uint32         // the number of the last frame.CheckAnswers request
+	lastRecordedRequest uint32         // the last request that PlayPrerecorded has answered; 0 once the worker has caught up
+	advancePending      bool           // an Advance request is pending
+	reachedGoal         bool           // the run that was opened has been computed up to its goal
+	lastActionTime      consensus.Time // the moment of the last action, until its consequences are shown; or noTime
+}
+
+func newSide(port Port, number int) *Side {
+	return &Side{Worker: NewWorker(port), Number: number, lastActionTime: noTime, Selected: NoSelection, Hover: NoSelection}
+}
+
+// HasRun reports whether the side has a run to show. That remains true when its worker is lost.
+func (s *Side) HasRun() bool { return s.Run.Protocol != nil }
+
+// State returns the state of the cluster at the moment that is shown.
+func (s *Side) State() *trace.State { return s.Run.State(s.Cursor.Events) }
+
+// Title returns the name of the algorithm. If both runs of a comparison have the same algorithm, the title describes
+// how this one differs.
+func (s *Side) Title() string {
+	if s.TitleKey != "" {
+		return texts.Get(s.TitleKey)
+	}
+	if s.FileName != "" {
+		return s.FileName
+	}
+	if s.HasRun() {
+		return VariantTitle(s.Run.Protocol.Name, s.VariantOptions)
+	}
+	return AlgorithmTitle(scenario.EngineOf(s.Script))
+}
+
+// AlgorithmTitle returns the title of an algorithm.
+func AlgorithmTitle(name string) string { return texts.Or("algorithm."+name, name) }
+
+// VariantTitle returns the title of an algorithm with some options: "Raft + PreVote".
+func VariantTitle(name string, options []string) string {
+	title := AlgorithmTitle(name)
+	for _, label := range options {
+		title += " + " + texts.Say(label)
+	}
+	return title
+}
+
+// HandleOpened starts to show a run that the worker has opened.
+func (s *Side) HandleOpened(f frame.Opened) {
+	s.Run.Open(&f.Protocol, &f.Machine, f.Setup)
+	s.Script, s.FileName = f.Script, ""
+	s.Cursor = view.Cursor{}
+	s.Selected, s.Hover = NoSelection, NoSelection
+	s.Detail, s.detailQuery = frame.Detail{}, frame.Inspect{}
+	s.TitleKey, s.VariantOptions = "", nil
+}
+
+// Node returns a node at the moment that is shown, nil if there is none.
+func (s *Side) Node(id consensus.NodeID) *trace.Node {
+	if !id.IsNode() {
+		return nil
+	}
+	return s.State().Node(id)
+}
+
+// Leader returns the node that leads in the latest term, None if none does.
+func (s *Side) Leader() consensus.NodeID {
+	if !s.HasRun() {
+		return consensus.None
+	}
+	_, leader := s.Run.Leader(s.State())
+	return leader
+}
+
+// ShownNode returns the node whose state machine is shown: the selected one, else the leader, else the first
+// that is up. It returns None if all are down.
+func (s *Side) ShownNode() consensus.NodeID {
+	for _, id := range []consensus.NodeID{s.Selected.Node, s.Leader()} {
+		if n := s.Node(id); n != nil && n.Up {
+			return id
+		}
+	}
+	for i := range s.State().Nodes {
+		if n := &s.State().Nodes[i]; n.Up {
+			return n.ID
+		}
+	}
+	return consensus.None
+}
+
+// IsLeaderless reports whether the algorithm has no stable leader.
+func (s *Side) IsLeaderless() bool { return s.HasRun() && s.Run.Protocol.Leaderless }
+
+// IsClientIdle reports whether client i, counted from 0, can send a request: it is neither busy nor paused.
+func (s *Side) IsClientIdle(i int) bool {
+	clients := s.State().Clients
+	return i < len(clients) && !clients[i].HasRequest && !clients[i].Pause.IsSet()
+}
+
+// RequestCount returns how many commands clients have sent so far.
+func (s *Side) RequestCount() int {
+	n := 0
+	for _, c := range s.State().Clients {
+		n += int(c.Seq)
+	}
+	return n
+}
+
+// RunningTimer returns a running timer of a node, if there is one. It prefers a timer that is drawn as an arc.
+func (s *Side) RunningTimer(n *trace.Node) (consensus.TimerID, bool) {
+	found, running := consensus.TimerID(0), false
+	for i := range n.Timers {
+		if n.Timers[i].Due == 0 {
+			continue
+		}
+		if i < len(s.Run.Protocol.Timers) && s.Run.Protocol.Timers[i].DrawnAsArc {
+			return consensus.TimerID(i), true
+		}
+		if !running {
+			found, running = consensus.TimerID(i), true
+		}
+	}
+	return found, running
+}
+
+// Dial returns the value of a dial for the whole cluster, at the moment that is shown.
+func (s *Side) Dial(d scenario.Dial) int64 {
+	return s.Run.Dial(s.State(), d, consensus.None, consensus.None)
+}
+
+// Option returns the value of an option of the algorithm at the moment that is shown.
+func (s *Side) Option(i int) int64 { return s.Run.Option(s.State(), i) }
+
+// Setup returns the setup of the run, logs included, with dials, options and rules as they are at the
+// moment that is shown.
+func (s *Side) Setup() scenario.Setup {
+	setup := s.Run.Setup
+	for d := range setup.Dials {
+		setup.Dials[d] = s.Dial(scenario.Dial(d))
+	}
+	setup.Options = s.changedOptions()
+	setup.RulesOff = nil
+	for _, rule := range s.DisabledRules() {
+		setup.RulesOff = append(setup.RulesOff, rule.Key)
+	}
+	setup.EarlierEpochs = scenario.Epochs{} // a new run uses the current engine
+	return setup
+}
+
+// changedOptions returns the options that differ from their defaults at the moment that is shown.
+func (s *Side) changedOptions() (options []scenario.Option) {
+	for i, option := range s.Run.Protocol.Options {
+		if v := s.Option(i); v != option.Default {
+			options = append(options, scenario.Option{Name: option.Name, Value: v})
+		}
+	}
+	return options
+}
+
+// DisabledRules returns the rules that are off at the moment that is shown.
+func (s *Side) DisabledRules() (rules []view.RuleView) {
+	for i := range s.Run.Protocol.Rules {
+		if id := consensus.RuleNumber(i + 1); s.State().RulesOff.Has(id) {
+			rules = append(rules, s.Run.RuleView(s.Cursor, id))
+		}
+	}
+	return rules
+}
+
+// LiarLines returns script lines that describe how the nodes lie at the moment that is shown. In a new run, these lines
+// make the nodes lie in the same way from the beginning.
+func (s *Side) LiarLines() (lines string) {
+	st := s.State()
+	for _, id := range view.Liars(st).Members() {
+		n := st.Node(id)
+		for lie := consensus.Honest + 1; int(lie) < len(consensus.LieNames); lie++ {
+			audience := view.LieAudience(st, n, lie)
+			inventsForClients := lie == consensus.Invent && n.Lies.To(consensus.None) == lie
+			if audience.Len() > 0 || inventsForClients {
+				lines += scenario.NewLiar(id, lie, audience).String() + "\n"
+			}
+		}
+	}
+	return lines
+}

@@ -1,0 +1,192 @@
+package player
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/internal/frame"
+	"parley/web/texts"
+)
+
+// Port carries commands to the worker that runs a World.
+type Port interface {
+	// Send sends a command and returns its request number, which is never 0.
+	Send(f frame.Frame) uint32
+	// Restart replaces the worker with a new one. The new one sends frame.Ready.
+	Restart()
+	// Stop ends the worker. No more frames arrive from it.
+	Stop()
+}
+
+// Request is a command that was sent, with the callbacks for its answer.
+type Request struct {
+	Command   frame.Frame
+	OnAnswer  func(answer frame.Frame) // nil: the page handles the answer
+	OnRefusal func(why string)         // gets the reason for a refusal; nil: a notice shows it
+}
+
+// ActionTime returns the time of the action that the request asks for, 0 if it asks for something else.
+func (r Request) ActionTime() consensus.Time {
+	act, _ := r.Command.(frame.ActLine)
+	return act.At
+}
+
+// Dispatch passes an answer to OnAnswer or OnRefusal. It reports false if that function is nil: then the page handles the
+// answer.
+func (r Request) Dispatch(answer frame.Frame) bool {
+	if refused, ok := answer.(frame.Refused); ok {
+		if r.OnRefusal != nil {
+			r.OnRefusal(texts.Sentence(refused.Why))
+		}
+		return r.OnRefusal != nil
+	}
+	if r.OnAnswer != nil {
+		r.OnAnswer(answer)
+	}
+	return r.OnAnswer != nil
+}
+
+// Worker is a Web Worker behind a port, with the requests that it has not answered yet.
+type Worker struct {
+	port    Port
+	pending map[uint32]Request // by request number
+}
+
+// NewWorker returns the worker behind a port.
+func NewWorker(port Port) *Worker { return &Worker{port, map[uint32]Request{}} }
+
+// Send sends a command whose answer the page handles.
+func (w *Worker) Send(f frame.Frame) uint32 { return w.Request(Request{Command: f}) }
+
+// Request sends a command and stores its callbacks until the answer arrives. It returns the request number.
+func (w *Worker) Request(r Request) uint32 {
+	n := w.port.Send(r.Command)
+	w.pending[n] = r
+	return n
+}
+
+// IsPending reports whether the answer to a request is still to come.
+func (w *Worker) IsPending(request uint32) bool {
+	_, ok := w.pending[request]
+	return ok
+}
+
+// DropRequest drops a request, if it is pending. Its answer or refusal is then ignored.
+func (w *Worker) DropRequest(request uint32) { delete(w.pending, request) }
+
+// IsBusy reports whether the answer to any request is still to come.
+func (w *Worker) IsBusy() bool { return len(w.pending) > 0 }
+
+// MatchRequest returns the request that a frame answers, and whether that request was pending. The last frame of an
+// answer removes the request.
+func (w *Worker) MatchRequest(f frame.Frame, number uint32) (Request, bool) {
+	r, ok := w.pending[number]
+	switch f.(type) {
+	case frame.Opened, frame.Events, frame.Acted, frame.Linked: // more will follow
+	default:
+		delete(w.pending, number)
+	}
+	return r, ok
+}
+
+// Stop ends the worker. No more frames arrive from it.
+func (w *Worker) Stop() { w.port.Stop() }
+
+// Ask sends a command to a worker, and calls onAnswer with its answer. onRefusal gets the reason for a refusal.
+// If onRefusal is nil, a notice shows the reason.
+func Ask[Answer frame.Frame](
+	worker interface{ Request(Request) uint32 }, command frame.Frame, onAnswer func(Answer), onRefusal func(why string),
+) uint32 {
+	onFrame := func(f frame.Frame) {
+		if answer, ok := f.(Answer); ok {
+			onAnswer(answer)
+		}
+	}
+	return worker.Request(Request{Command: command, OnAnswer: onFrame, OnRefusal: onRefusal})
+}
+
+// RequestVerdict asks the worker to check the new answers to clients, and stores the verdict. Only one such request is
+// pending at a time.
+func (s *Side) RequestVerdict() {
+	// The answers in a real system's logs can be checked only if its state machine is known.
+	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
+		return
+	}
+	command, progress, hasNewAnswers := s.Run.NextAnswerCheck()
+	if !hasNewAnswers {
+		return
+	}
+	forkCount := s.Run.Forks()
+	s.verdictRequest = Ask(s, command, func(f frame.AnswersChecked) {
+		if s.Run.Forks() == forkCount { // otherwise the verdict is about events that a fork has dropped
+			s.Run.StoreVerdict(f, progress)
+		}
+	}, IgnoreRefusal)
+}
+
+// IgnoreRefusal is a Request.OnRefusal for refusals that do not matter.
+func IgnoreRefusal(string) {}
+
+// DropRequests forgets all pending requests. Their answers are about a run that is no longer open, or will
+// never come.
+func (s *Side) DropRequests() {
+	clear(s.pending)
+	s.advancePending = false
+}
+
+// RequestDetail asks the worker for every field of a node or a message, unless it was asked for this
+// moment already. Only one such request is pending at a time.
+func (s *Side) RequestDetail(node consensus.NodeID, message uint32) {
+	query := frame.Inspect{AfterEvents: uint32(s.Cursor.Events), Node: node, MessageID: message}
+	isNewQuery := (node.IsNode() || message != 0) && query != s.detailQuery
+	if s.IsPending(s.detailRequest) || s.IsTrace || !isNewQuery {
+		return
+	}
+	s.detailQuery = query
+	// A refusal means that the moment or the message is gone. The inspector then shows the data of the trace.
+	s.detailRequest = Ask(s, query, func(d frame.Detail) { s.Detail = d }, IgnoreRefusal)
+}
+
+// restartWorker replaces the worker of a side. The page opens the side's script again when the worker is ready.
+func (p *Player) restartWorker(s *Side) {
+	s.DropRequests()
+	s.WorkerReady, s.lastRecordedRequest = false, 0
+	p.Phase = Waiting
+	s.port.Restart()
+}
+
+// Restart replaces all workers. The page opens its runs again when they are ready.
+func (p *Player) Restart() {
+	for _, s := range p.Sides {
+		s.reachedGoal = false
+		p.restartWorker(s)
+	}
+}
+
+// RestartIfLost replaces the workers if one was lost. It is called before another run is opened, which would otherwise wait
+// for a dead worker.
+func (p *Player) RestartIfLost() {
+	if p.Phase == Lost {
+		p.Restart()
+	}
+}
+
+// HandleReady records that a worker has started. It reads the worker's algorithms from the name of its build: "parley raft/1"
+// offers raft.
+func (p *Player) HandleReady(s *Side, f frame.Ready) {
+	if len(f.Machines) > 0 {
+		p.Machines = f.Machines
+	}
+	s.WorkerReady = true
+	p.ByzantineAlgorithm = cmp.Or(f.ByzantineAlgorithm, p.ByzantineAlgorithm)
+	for word := range strings.FieldsSeq(f.Build) {
+		if name, _, ok := strings.Cut(word, "/"); ok && !p.Offers(name) {
+			p.OfferedAlgorithms = append(p.OfferedAlgorithms, name)
+		}
+	}
+}
+
+// Offers reports whether an algorithm can be chosen.
+func (p *Player) Offers(algorithm string) bool { return slices.Contains(p.Algorithms(), algorithm) }

@@ -1,0 +1,366 @@
+package search
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/web/app/player"
+)
+
+const ms = consensus.Millisecond
+
+// link records requests. The tests write the answers.
+type link struct {
+	sent    []frame.Frame
+	running bool
+}
+
+func (l *link) Send(f frame.Frame) uint32 {
+	l.sent = append(l.sent, f)
+	return uint32(len(l.sent))
+}
+func (l *link) Restart() { l.running = true }
+func (l *link) Stop()    { l.running = false }
+
+var toy = consensus.Protocol{Name: "toy", Rules: []consensus.Rule{
+	{ID: "toy.fast"}, {ID: "toy.live", NeededForLiveness: true},
+	{ID: "toy.safe", Protects: "toy.agreement"}, {ID: "toy.fresh", Protects: "toy.linearizability"},
+}}
+
+// fixture is a page with two workers for runs and two for searches.
+type fixture struct {
+	*player.Player
+	ports    [4]link
+	workers  *Workers
+	hunter   *Hunter
+	explorer *Explorer
+	own      bool
+	shown    []Found
+}
+
+// newFixture returns a page whose run has some rules of toy switched off.
+func newFixture(t *testing.T, off ...consensus.RuleNumber) *fixture {
+	f := &fixture{own: true}
+	ports := []player.Port{&f.ports[0], &f.ports[1], &f.ports[2], &f.ports[3]}
+	f.Player = player.New(ports)
+	own, show := func() bool { return f.own }, func(found Found) { f.shown = append(f.shown, found) }
+	f.workers = NewWorkers(f.Player, ports, own, show)
+	f.hunter, f.explorer = &Hunter{Workers: f.workers}, &Explorer{Workers: f.workers}
+	f.open(t, 0, off...)
+	return f
+}
+
+// open shows a new run on a side.
+func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleNumber) {
+	if side == len(f.Sides) {
+		f.AddSecondSide("")
+	}
+	s, setup := f.Sides[side], scenario.Defaults()
+	setup.Engine, setup.Nodes, setup.Seed = "toy", 1, 77
+	s.HandleOpened(frame.Opened{Protocol: toy, Setup: setup, Script: "first"})
+	var events []trace.Event
+	for _, rule := range off {
+		events = append(events, trace.Event{Kind: trace.Switch, Rule: rule, Sub: 1})
+	}
+	if err := s.Run.AddEvents(0, events, 0, nil); err != nil {
+		t.Fatal(err)
+	}
+	s.Cursor.Events, f.Phase = len(events), player.Running
+}
+
+// answer answers the last request to a worker.
+func (f *fixture) answer(worker int, answer frame.Frame) {
+	number := uint32(len(f.ports[worker].sent))
+	if worker >= FirstWorker {
+		f.workers.Receive(worker, answer, number)
+	} else {
+		f.answerRequest(worker, number, answer)
+	}
+}
+
+// answerRequest answers a request to the worker of a side.
+func (f *fixture) answerRequest(side int, number uint32, answer frame.Frame) {
+	if r, open := f.Sides[side].MatchRequest(answer, number); open {
+		r.Dispatch(answer)
+	}
+}
+
+// last returns the last request to a worker.
+func (f *fixture) last(worker int) frame.Frame {
+	sent := f.ports[worker].sent
+	return sent[len(sent)-1]
+}
+
+func expect[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%s: got %+v, want %+v", what, got, want)
+	}
+}
+
+func TestShortestRunOfTheLibrary(t *testing.T) {
+	for want, off := range map[string][]consensus.RuleNumber{"": {1, 2}, "toy-without-safe": {1, 3, 4}, "toy-without-fresh-kv": {4}} {
+		expect(t, "name", newFixture(t, off...).hunter.ShortestScenario(), want)
+	}
+}
+
+func TestOnlyTheVisitorsOwnRunIsSearched(t *testing.T) {
+	f := newFixture(t, 3)
+	f.own = false
+	f.hunter.Start(false)
+	f.explorer.Start()
+	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestScenario() != "" || f.ports[2].running {
+		t.Error("a search is offered or was started")
+	}
+}
+
+func TestHuntAddsCountsAndKeepsTheShortestRun(t *testing.T) {
+	f := newFixture(t, 3)
+	f.hunter.Start(false)
+	if script := f.last(3).(frame.Hunt).Script; !strings.Contains(script, "nodes 3") || !strings.Contains(script, "seed 2") {
+		t.Errorf("the second worker begins with\n%s", script)
+	}
+	for _, step := range []struct {
+		worker       int
+		answer, want frame.Hunted
+	}{
+		{2, frame.Hunted{RunCount: 10, EventCount: 100, RulePairCount: 7}, frame.Hunted{RunCount: 10, EventCount: 100, RulePairCount: 7}},
+		{3, frame.Hunted{RunCount: 5, EventCount: 50, RulePairCount: 6, Script: "b", ActionCount: 4}, frame.Hunted{RunCount: 15, EventCount: 150, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Hunted{RunCount: 11, EventCount: 110}, frame.Hunted{RunCount: 16, EventCount: 160, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Hunted{RunCount: 12, EventCount: 120, Script: "a", ActionCount: 5}, frame.Hunted{RunCount: 17, EventCount: 170, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Hunted{RunCount: 13, EventCount: 130, Script: "a", ActionCount: 3}, frame.Hunted{RunCount: 18, EventCount: 180, RulePairCount: 7, Script: "a", ActionCount: 3}},
+	} {
+		f.answer(step.worker, step.answer)
+		expect(t, "combined result", f.hunter.Hunt().Hunted, step.want)
+	}
+	f.answer(3, frame.Hunted{Done: true, Script: "b", ActionCount: 4, At: 9, StallReason: "no leader"})
+	expect(t, "shown", f.shown, []Found{{Script: "b", End: 9, StallReason: "no-leader"}})
+	f.answer(2, frame.Hunted{Done: true, Script: "too late"})
+	expect(t, "result after a late answer", f.hunter.Hunt().Script, "b")
+}
+
+func TestAResultIsNotShownUnasked(t *testing.T) {
+	for what, interrupt := range map[string]func(*fixture){
+		"stopped":             func(f *fixture) { f.hunter.Stop() },
+		"other rules":         func(f *fixture) { f.open(t, 0, 4) },
+		"another search":      func(f *fixture) { f.explorer.Start() },
+		"somebody else's run": func(f *fixture) { f.own = false },
+	} {
+		f := newFixture(t, 3)
+		f.hunter.Start(false)
+		interrupt(f)
+		f.answer(3, frame.Hunted{Done: true, Script: "found", BrokenInvariant: 1})
+		if len(f.shown) > 0 || f.hunter.hunt.Running {
+			t.Errorf("%s: shown %+v, running: %t", what, f.shown, f.hunter.hunt.Running)
+		}
+	}
+}
+
+func TestAStoppedHuntContinuesOnlyWithTheSameGoal(t *testing.T) {
+	for _, stalls := range []bool{false, true} {
+		f := newFixture(t, 2, 3)
+		f.hunter.Start(false)
+		f.hunter.Stop()
+		f.answer(2, frame.Hunted{RunCount: 10})
+		expect(t, "requests while it is stopped", len(f.ports[2].sent), 1)
+		f.hunter.Start(stalls)
+		request := f.last(2).(frame.Hunt)
+		if continues := f.hunter.Hunt().RunCount == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
+			t.Errorf("stalls %t: the hunt is %+v after the request %+v", stalls, f.hunter.Hunt(), request)
+		}
+	}
+}
+
+func TestExplorationBeginsAgainAfterAHuntUsedItsWorker(t *testing.T) {
+	f := newFixture(t, 3)
+	f.explorer.Start()
+	first := f.last(2)
+	f.answer(2, frame.Explored{StateCount: 5})
+	expect[frame.Frame](t, "next request", f.last(2), frame.Explore{})
+	f.hunter.Start(false)
+	expect(t, "running during the hunt", f.explorer.Exploration().Running, false)
+	f.explorer.Start()
+	expect(t, "request after the hunt", f.last(2), first)
+	expect(t, "the other worker runs", f.ports[3].running, false)
+
+	f.answer(2, frame.Explored{Done: true, Script: "found", At: 9})
+	requests := len(f.ports[2].sent)
+	f.explorer.Start()
+	expect(t, "requests after the end", len(f.ports[2].sent), requests)
+	f.explorer.Open()
+	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, BreaksPromise: true}})
+}
+
+func TestFailoversOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
+	f := newFixture(t)
+	f.open(t, 1, 1)
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	f.answer(0, frame.Failover{Script: "left 1", CrashAt: 300 * ms})
+	f.answer(0, frame.Failover{Script: "left 2"})
+	f.answer(1, frame.Failover{Script: "right 1", CrashAt: 100 * ms})
+	if script := f.last(1).(frame.MeasureFailover).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "clients 2") || !strings.Contains(script, "toy.fast") {
+		t.Errorf("the second trial of the right side is\n%s", script)
+	}
+	failovers.Pick(5)
+	expect(t, "picked", failovers.Results().PickedIndex, 0)
+	for _, seed := range []int{-1, 1} {
+		if scripts, _ := failovers.Open(seed); scripts != nil || !failovers.Results().Running {
+			t.Errorf("seed %d opens %q, or stops the trials", seed, scripts)
+		}
+	}
+	scripts, goal := failovers.Open(0)
+	expect(t, "scripts", scripts, []string{"left 1", "right 1"})
+	expect(t, "goal", *goal, player.Goal{Cursor: 80 * ms, Frontier: 80 * ms, ComputeUntil: 1300 * ms, Playing: true})
+	expect(t, "running", failovers.Results().Running, false)
+}
+
+// Measurements stop when a setting changes. They go on with the next seed when it is as before.
+func TestFailoversDoNotMixSettings(t *testing.T) {
+	f := newFixture(t)
+	f.open(t, 1, 1)
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	f.open(t, 1, 2)
+	f.answer(1, frame.Failover{Script: "right 1"})
+	expect(t, "requests with another setting", len(f.ports[1].sent), 1)
+	expect(t, "results of another setting", *failovers.Results(), FailoverResults{})
+	f.open(t, 1, 1)
+	failovers.Start()
+	if script := f.last(1).(frame.MeasureFailover).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "toy.fast") {
+		t.Errorf("the second trial of the right side is\n%s", script)
+	}
+}
+
+// The visitor chooses another fault while the worker tries the first one.
+func TestVariantsAreSummedUpForTheirOwnFault(t *testing.T) {
+	f, v := newFixture(t), new(Variants)
+	v.Show(f.Side(), 0)
+	v.Show(f.Side(), 1)
+	f.answer(0, frame.VariantsTried{At: 1, Runs: []frame.VariantRun{{}}})
+	for seed := range uint32(VariantSeeds) {
+		expect[frame.Frame](t, "request", f.last(0), frame.TryVariants{Fault: 1, Seed: uint64(seed + 1)})
+		f.answer(0, frame.VariantsTried{At: 2, Runs: []frame.VariantRun{{Outage: consensus.Duration(9-seed) * ms, LeaderChanges: seed * 3 % 10 * 2, StillServes: seed < 3}}})
+	}
+	expect(t, "requests", len(f.ports[0].sent), 1+VariantSeeds)
+	first := frame.VariantRun{Outage: 9 * ms, StillServes: true}
+	expect(t, "results", v.Results(), []VariantResult{{FirstRun: first, FaultTime: 2, ServingRuns: 3, TotalRuns: 10, MedianOutage: 5 * ms, MedianElections: 10}})
+}
+
+// control starts a search, and says whether it runs.
+type control struct {
+	start func()
+	runs  func() bool
+}
+
+// searches returns the controls of all searches, by name.
+func (f *fixture) searches() map[string]control {
+	judge := &Judge{Workers: f.workers}
+	return map[string]control{
+		"hunt":    {func() { f.hunter.Start(false) }, func() bool { return f.hunter.hunt.Running }},
+		"explore": {f.explorer.Start, func() bool { return f.explorer.exploration.Running }},
+		"judge":   {judge.Start, func() bool { return judge.Running }},
+	}
+}
+
+func TestASearchThatFailsSaysSoAndBeginsAgain(t *testing.T) {
+	for _, name := range []string{"hunt", "explore", "judge"} {
+		for _, failure := range []frame.Frame{frame.Refused{Why: "no"}, frame.Failed{}} {
+			f := newFixture(t, 3)
+			search := f.searches()[name]
+			f.Phase = player.Opening
+			search.start()
+			expect(t, name+" starts before the run is open", search.runs(), false)
+			f.Phase = player.Running
+			search.start()
+			first := f.last(2)
+			f.answer(2, failure)
+			if _, lost := failure.(frame.Failed); lost && name == "hunt" {
+				expect(t, "a hunt goes on with its other worker", search.runs(), true)
+				f.answer(3, failure)
+			}
+			f.workers.HandleLoss(2, "stopped") // the task has ended already
+			expect(t, name+" after its failure", []any{search.runs(), len(f.List)}, []any{false, 1})
+			search.start()
+			expect(t, name+" again", []any{search.runs(), len(f.ports[2].sent), f.last(2)}, []any{true, 2, first})
+		}
+	}
+}
+
+func TestAReportBelongsToItsRules(t *testing.T) {
+	f := newFixture(t, 3)
+	judge := &Judge{Workers: f.workers}
+	judge.Start()
+	f.open(t, 0, 4)
+	f.answer(2, frame.Examined{})
+	r, ok := judge.Report()
+	expect(t, "with other rules", []bool{r != nil, ok, judge.Running}, []bool{false, true, false})
+	f.own = false
+	_, ok = judge.Report()
+	expect(t, "the run of somebody else can be judged", ok, false)
+}
+
+func TestAnExplorationHasThreeNodesAndStopsWithOtherRules(t *testing.T) {
+	f := newFixture(t, 3)
+	f.explorer.Start()
+	expect(t, "three nodes", strings.Contains(f.last(2).(frame.Explore).Script, "nodes 3"), true)
+	f.open(t, 0, 4)
+	f.answer(2, frame.Explored{})
+	f.open(t, 0, 3)
+	expect(t, "running", f.explorer.Exploration().Running, false)
+	f.explorer.Start()
+	f.answer(2, frame.Explored{Done: true})
+	expect(t, "after the end", []bool{f.explorer.Exploration().Running, f.ports[2].running}, []bool{false, false})
+}
+
+func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
+	wipe, lie := trace.Event{Kind: trace.Wipe, Node: 1}, trace.Event{Kind: trace.Liar, Node: 1, Sub: uint8(consensus.Invent)}
+	for i, c := range []struct {
+		events       []trace.Event
+		hunts, wipes bool
+	}{
+		{nil, false, false}, {[]trace.Event{wipe}, true, true}, {[]trace.Event{wipe, lie}, true, false},
+		{[]trace.Event{wipe, {Kind: trace.Switch, Rule: 3, Sub: 1}}, true, false},
+	} {
+		f := newFixture(t)
+		_ = f.Side().Run.AddEvents(0, c.events, 0, nil)
+		f.Show(0)
+		if hunts, wipes := f.hunter.Hunt() != nil, f.hunter.WipesDisks(); hunts != c.hunts || wipes != c.wipes {
+			t.Errorf("case %d: it hunts: %t, and wipes: %t", i, hunts, wipes)
+		}
+	}
+}
+
+func TestAnswersForDiscardedResultsAreIgnored(t *testing.T) {
+	f := newFixture(t)
+	f.open(t, 1, 1)
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	f.open(t, 1, 2)
+	failovers.Start()
+	f.answerRequest(1, 1, frame.Failover{Script: "earlier"})
+	f.answerRequest(1, 2, frame.Failover{Script: "current"})
+	expect(t, "failovers", failovers.Results().Runs[1], []frame.Failover{{Script: "current"}})
+}
+
+func TestFailoversEndWithTheLastSeedOrARefusal(t *testing.T) {
+	f := newFixture(t)
+	f.open(t, 1, 1)
+	failovers := NewFailovers(f.Player)
+	failovers.Start()
+	expect(t, "clients have work", strings.Contains(f.last(0).(frame.MeasureFailover).Script, "pace 50/s"), true)
+	f.answer(0, frame.Refused{Why: "no"})
+	expect(t, "after a refusal", []any{failovers.Results().Running, len(f.List)}, []any{false, 1})
+	failovers.Start()
+	expect(t, "requests to the side that has not answered", len(f.ports[1].sent), 1)
+	for range SeedsMax {
+		f.answer(0, frame.Failover{})
+		f.answer(1, frame.Failover{})
+	}
+	expect(t, "in the end", []any{failovers.Results().Running, len(failovers.Results().Runs[0]), len(failovers.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
+}

@@ -1,0 +1,67 @@
+package share
+
+import (
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// ExportFormats are the formats in which a run can be exported, in the order of the dialog. Each has a name,
+// a file name and a media type.
+var ExportFormats = [...]struct{ Name, File, Type string }{
+	{"ring", "parley-ring.svg", "image/svg+xml"},
+	{"diagram", "parley-diagram.svg", "image/svg+xml"},
+	{"moving", "parley-moving.svg", "image/svg+xml"},
+	{"mermaid", "parley.mmd", "text/plain"},
+	{"json", "parley.jsonl", "application/json"},
+}
+
+// ExportRequest describes a file to export.
+type ExportRequest struct {
+	Format, FileName, MediaType string // from an element of ExportFormats
+	Scene                       view.Scene
+	From, Until                 int64 // the time range of the diagram, in ns
+}
+
+// Export offers the run as a file in the format with this name. Depending on the format, the file has the current moment,
+// the time range of the diagram, or the run as far as the visitor has seen it.
+func (s *Share) Export(name string, scene view.Scene) {
+	if s.Outside == nil || scene.Run.Protocol == nil {
+		return
+	}
+	for _, format := range ExportFormats {
+		if format.Name != name {
+			continue
+		}
+		s.ExportStatus = texts.Get("export.making")
+		s.Outside.ExportFile(s.EncodeRun(s.player.Side()), ExportRequest{
+			Format: format.Name, FileName: format.File, MediaType: format.Type, Scene: scene,
+			From: max(0, int64(scene.DiagramStart)), Until: int64(min(scene.DiagramStart+scene.DiagramSpan, scene.Frontier)),
+		}, func(why string) {
+			s.ExportStatus = ""
+			if why != "" {
+				s.ExportStatus = texts.Get("export.wrong", "why", why)
+			}
+		})
+	}
+}
+
+// EncodeRun encodes a run as the frames that a worker would send for it.
+func (s *Share) EncodeRun(side *player.Side) [][]byte {
+	opened := frame.Opened{
+		Protocol: *side.Run.Protocol, Machine: *side.Run.Machine, Script: side.Script, Setup: side.Run.Setup,
+		Title: s.Title, Markers: s.player.Markers,
+	}
+	const noRequest = 0 // the frames answer no request
+	frames := [][]byte{frame.Append(nil, noRequest, opened)}
+	if side.IsTrace {
+		frames = append(frames, frame.Append(nil, noRequest, side.Run.Source))
+	}
+	return append(frames, view.EncodeFrames(side.Run.Trace())...)
+}
+
+// SaveRecording offers the recording as a file.
+func (s *Share) SaveRecording() {
+	s.whenRenewed(func() { s.Outside.SaveFile("parley.txt", "text/plain", s.Link.Text) })
+}

@@ -1,0 +1,68 @@
+package share
+
+import (
+	"slices"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// downloads is a browser that notes the files and drafts that it is asked for.
+type downloads struct {
+	*browser
+	given []string
+	order ExportRequest
+	done  func(why string)
+}
+
+func (d *downloads) SaveFile(_, _, text string) { d.given = append(d.given, text) }
+
+func (d *downloads) OpenFigureEditor(_ [][]byte, _, code, _ string, _ bool) {
+	d.given = append(d.given, code)
+}
+
+func (d *downloads) ExportFile(_ [][]byte, order ExportRequest, done func(why string)) {
+	d.order, d.done = order, done
+}
+
+func newDownloads() (*Share, *downloads) {
+	s, b := newShare()
+	d := &downloads{browser: b}
+	s.Outside = d
+	s.player.Sides[0].Run.Open(&consensus.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults())
+	return s, d
+}
+
+func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
+	s, d := newDownloads()
+	for _, c := range []struct {
+		left        consensus.Time
+		from, until int64
+		why, status string
+	}{{-10, 0, 90, "too long", texts.Get("export.wrong", "why", "too long")}, {50, 50, 120, "", ""}} {
+		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, DiagramStart: c.left, DiagramSpan: 100, Frontier: 120})
+		if o := d.order; o.FileName != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
+			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.FileName, o.From, o.Until, s.ExportStatus)
+		}
+		if d.done(c.why); s.ExportStatus != c.status {
+			t.Errorf("the dialog says %q, want %q", s.ExportStatus, c.status)
+		}
+	}
+}
+
+func TestARecordingAndADraftWaitForTheLink(t *testing.T) {
+	s, d := newDownloads()
+	s.OpenForRun(0, true)
+	for range 2 {
+		s.SaveRecording()
+		s.OpenFigureEditor(true)
+		answer(s, 1, frame.Link{Code: "code", Text: "text"})
+	}
+	if !slices.Equal(d.given, []string{"text", "code"}) || s.IsOpen {
+		t.Errorf("the browser got %q; the dialog is open: %t", d.given, s.IsOpen)
+	}
+}

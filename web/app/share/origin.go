@@ -1,0 +1,165 @@
+package share
+
+import (
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// The keys under which this tab stores the origin of its run.
+const (
+	AddressKey = "run.address" // the part of the run's link after the #; "" for a new run
+	ChangedKey = "run.changed" // "yes" if the run was changed after it was opened
+)
+
+// Origin is what a run was opened from: a link, a file, or a scenario that comes with Parley.
+// The worker runs it again and compares what happens with what was recorded.
+type Origin struct {
+	Address             string // the part of a link after the #, or the text of a recording
+	IsFile              bool   // Address is the text of a recording
+	ChangedBeforeReload bool
+
+	LinkInfo frame.Linked // what the worker has read from Address
+	Script   string       // the script of the unchanged run; "" until it is open
+	Title    string
+	Verdict  frame.Verdict
+
+	fromAddressBar bool // the visitor made the run, and Address is the link that was created to share it
+	isVerifying    bool // a request to verify is pending
+}
+
+// eventsPerVerifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
+const eventsPerVerifyStep = 20_000
+
+// RecordOpenedRun stores the title of the run that has just been opened, and its script if it is the unchanged origin.
+func (s *Share) RecordOpenedRun(title string) {
+	s.Title = title
+	if o := s.Origin; o != nil && o.Script == "" && !o.ChangedBeforeReload {
+		o.Script, o.Title = s.player.Sides[0].Script, title
+	}
+}
+
+// IsRunChanged reports whether the run differs from its origin.
+func (s *Share) IsRunChanged() bool {
+	o := s.Origin
+	return o != nil && (o.ChangedBeforeReload || o.Script != s.player.Sides[0].Script)
+}
+
+// StoreOrigin stores for this tab where the run came from, and whether it was changed since then. It writes only
+// new values, because writing is slow.
+func (s *Share) StoreOrigin() {
+	address, changed := "", ""
+	if s.Origin != nil && !s.Origin.IsFile {
+		address = s.Origin.Address
+	}
+	if s.IsRunChanged() {
+		changed = "yes"
+	}
+	if values := [2]string{address, changed}; s.storedOrigin == nil || *s.storedOrigin != values {
+		s.storedOrigin = &values
+		s.storage.Store(AddressKey, address)
+		s.storage.Store(ChangedKey, changed)
+	}
+}
+
+// OpenCommand returns the command that opens a script as the player's first run. An unchanged recording is
+// opened by its link, so that the worker verifies it again.
+func (s *Share) OpenCommand(script string) frame.Frame {
+	if o := s.Origin; o != nil && script == o.Script && o.LinkInfo.IsRecording {
+		o.Verdict, o.isVerifying = frame.Verdict{}, false
+		return frame.OpenLink{Link: o.Address}
+	}
+	return frame.Open{Script: script}
+}
+
+// Verify checks the next events of the run against the recording, and repeats that until there is a verdict.
+func (s *Share) Verify() {
+	o := s.Origin
+	if o == nil || s.player.Phase != player.Running || o.isVerifying {
+		return
+	}
+	isUnverified := o.LinkInfo.IsRecording && o.Verdict.State == frame.Checking
+	if !isUnverified || s.IsRunChanged() {
+		return
+	}
+	o.isVerifying = true
+	player.Ask(s.player.Sides[0], frame.Verify{EventLimit: eventsPerVerifyStep}, func(v frame.Verdict) {
+		if s.Origin == o && !s.IsRunChanged() {
+			o.isVerifying, o.Verdict = false, v
+			if v.State == frame.Checking {
+				s.Verify()
+			} else {
+				s.reportVerdict(o)
+			}
+		}
+	}, player.IgnoreRefusal) // a refusal means that the visitor has changed the run
+}
+
+// reportVerdict shows a notice if the run differs from its recording, or if the verification has stopped early.
+func (s *Share) reportVerdict(o *Origin) {
+	v := o.Verdict
+	at, until := view.FormatTime(v.At), view.FormatTime(v.SameUntil)
+	switch v.State {
+	case frame.Differs:
+		text := texts.Get("link.differs.end", "until", until)
+		if v.Action > 0 {
+			text = texts.Get("link.differs.action", "n", strconv.Itoa(int(v.Action)), "time", at, "until", until)
+		}
+		if o.LinkInfo.OtherEpoch {
+			text = texts.Join(text, texts.Get("link.epoch"))
+		}
+		s.player.Fail(text)
+	case frame.Stopped:
+		s.player.Fail(texts.Get("link.stopped", "time", at))
+	}
+}
+
+// StopTime returns the moment at which playing stops, or 0 for no stop. That is the end that the link names, or the last
+// moment at which the run matches its recording. A comparison has no stop, because the other run may need longer.
+func (s *Share) StopTime() consensus.Time {
+	switch o := s.Origin; {
+	case o == nil || s.IsRunChanged() || s.player.IsComparing():
+		return 0
+	case o.Verdict.State == frame.Differs:
+		return o.Verdict.SameUntil
+	default:
+		return o.LinkInfo.Until
+	}
+}
+
+// ScenarioName returns the name of the open scenario if it comes with Parley and is unchanged, otherwise "".
+func (s *Share) ScenarioName() string {
+	o := s.Origin
+	isUnchanged := o != nil && !s.IsRunChanged() && s.Title == o.Title
+	if isUnchanged && !o.LinkInfo.IsRecording {
+		if name, ok := strings.CutPrefix(o.Address, "s="); ok {
+			name, _, _ = strings.Cut(name, "&")
+			return name
+		}
+	}
+	return ""
+}
+
+// linkFragment returns the part of the full link after the site's address.
+func (s *Share) linkFragment() string {
+	code := s.Link.Code
+	if name := s.ScenarioName(); name != "" {
+		code = "s=" + name // a name is easier to read than a code
+	}
+	return "#" + code + "&t=" + scenario.FormatSpan(s.player.T())
+}
+
+// recordAddressBar records that the address bar shows the link of the current run. That link becomes the origin,
+// unless the run still equals the link or file that it was opened from.
+func (s *Share) recordAddressBar(address string) {
+	if o := s.Origin; o == nil || s.IsRunChanged() || o.fromAddressBar {
+		s.Origin = &Origin{Address: address, fromAddressBar: true, Script: s.player.Sides[0].Script, Title: s.Title}
+	}
+	s.StoreOrigin()
+}

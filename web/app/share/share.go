@@ -1,0 +1,236 @@
+package share
+
+import (
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Outside is the dialog's access to the browser and the server. Slow operations call done when they have finished.
+type Outside interface {
+	// Site returns the base URL of the site, such as "https://parley.example".
+	Site() string
+	// FetchSites asks the server for its addresses that other devices reach, the best one first.
+	FetchSites(done func(sites []string))
+	// ShowAddress puts an address, "#…" or "r/…", in the browser's address bar. If replace is true, it replaces the current
+	// entry of the history. Otherwise it adds an entry, so Back returns to the current one.
+	ShowAddress(address string, replace bool)
+	// Copy puts a text on the clipboard.
+	Copy(text string, done func(ok bool))
+	// CopyQRCode puts the QR code of a text on the clipboard, as a picture.
+	CopyQRCode(text string, done func(ok bool))
+	// Shorten stores a recording on the server. done gets the ID of the short link, or the reason for a failure.
+	Shorten(code string, done func(id, why string))
+	// SaveFile offers a file for download.
+	SaveFile(name, mediaType, text string)
+	// ExportFile makes a file of the run in the frames, and offers it for download. done gets the reason
+	// for a failure, or "".
+	ExportFile(frames [][]byte, request ExportRequest, done func(why string))
+	// OpenFigureEditor opens the editor of figures (package draft) with a run. scenarioName is "" unless the run is in
+	// the library of scenarios. If isOwnRun is true, the page opens the run with its new captions when the editor is
+	// closed. The figure's addresses begin with siteURL.
+	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun bool)
+}
+
+// Share is the dialog that offers the run to others. It also holds the origin of the run.
+type Share struct {
+	Outside        Outside // nil: nothing is copied, saved or shown in the address bar
+	Origin         *Origin // nil if the run was not opened from a link, a file or a scenario
+	IsOpen         bool
+	Lesson         *Lesson    // the lesson that is offered instead of the run; nil: none
+	Title          string     // the title of the run
+	TitleField     view.Field // the title as it is being typed
+	Link           frame.Link
+	HasLink        bool // Link is ready
+	LinkError      string
+	ShortLink      string
+	ShortLinkError string
+	IsShortening   bool   // the server was asked for a short link
+	CopiedItem     string // the name of the Item that was copied last
+	CopyError      string // why nothing was copied
+	ExportStatus   string // a text while a file is being made, or the reason why that failed
+
+	Sites      []string // the addresses of the server that other devices reach, the best one first; nil: not known yet
+	ChosenSite string   // one of them; "" for the first
+
+	player       *player.Player
+	storage      player.Storage
+	storedOrigin *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
+	isRenewing   bool       // the title has changed, and the links are being made again
+	afterRenewal func()     // what the visitor has asked for meanwhile; nil: nothing
+}
+
+// New returns the dialog for the run of a player. It is closed at first.
+func New(p *player.Player, storage player.Storage) *Share { return &Share{player: p, storage: storage} }
+
+const titleBytesMax = 120
+
+// OpenForRun opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
+// bar shows the link.
+func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
+	s.IsOpen = true
+	s.Lesson = nil
+	s.HasLink = false
+	s.TitleField = view.Field{Text: texts.Say(s.Title)}
+	s.FindSites(func() { s.makeLink(until, isOwnRun, firstLink) })
+}
+
+// The values for the parameter isRenewal of makeLink.
+const firstLink, renewedLink = false, true
+
+// makeLink asks the worker for the link. A renewal makes the link again after the title has changed, and keeps the old
+// link in the dialog meanwhile. A click on a button also submits the title, and that button must not disappear.
+func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
+	s.CopiedItem, s.CopyError, s.afterRenewal = "", "", nil
+	s.isRenewing = isRenewal && s.HasLink
+	if !s.isRenewing {
+		s.clearLinks()
+	}
+	if s.player.Sides[0].IsTrace {
+		s.LinkError = texts.Get("trace.no-link")
+		return
+	}
+	title := s.Title
+	s.RequestLink(until, func(f frame.Link) {
+		if s.Title != title {
+			return // another link is being made
+		}
+		s.Link, s.HasLink = f, true
+		s.IsShortening = false
+		if s.Outside != nil && f.FitsInLink && isOwnRun {
+			s.showLinkInAddressBar(isRenewal)
+		}
+		if s.isRenewing && s.ShortLink != "" {
+			s.shorten()
+		} else {
+			s.finishRenewal()
+		}
+	}, func(why string) {
+		s.LinkError = why
+		s.HasLink, s.isRenewing = false, false
+	})
+}
+
+func (s *Share) clearLinks() {
+	s.Link, s.HasLink = frame.Link{}, false
+	s.LinkError, s.ShortLink, s.ShortLinkError = "", "", ""
+	s.IsShortening = false
+}
+
+func (s *Share) showLinkInAddressBar(replace bool) {
+	address := s.linkFragment()
+	s.Outside.ShowAddress(address, replace)
+	s.recordAddressBar(address[1:]) // without the #
+}
+
+// finishRenewal does what has waited for the new title. It is called when all links have that title.
+func (s *Share) finishRenewal() {
+	waiting := s.afterRenewal
+	s.isRenewing, s.afterRenewal = false, nil
+	if waiting != nil {
+		waiting()
+	}
+}
+
+// whenRenewed calls use as soon as the links have the title that was typed.
+func (s *Share) whenRenewed(use func()) {
+	switch {
+	case s.Outside == nil || !s.HasLink:
+	case s.isRenewing:
+		s.afterRenewal = use
+	default:
+		use()
+	}
+}
+
+// RequestLink asks the worker for a link of the first run up to a moment. onRefusal gets the reason for a refusal.
+// If onRefusal is nil, a notice shows the reason.
+func (s *Share) RequestLink(until consensus.Time, onLink func(frame.Link), onRefusal func(why string)) {
+	player.Ask(s.player.Sides[0], frame.GetLink{Until: until, Title: s.Title, Markers: s.player.Markers}, onLink, onRefusal)
+}
+
+// SetTitle sets the title that was typed, and makes the link again.
+func (s *Share) SetTitle(text string, until consensus.Time, isOwnRun bool) {
+	s.TitleField.Edit(text)
+	if len(text) > titleBytesMax || strings.ContainsAny(text, "\n\r\t") {
+		s.TitleField.Problem = texts.Get("share.title.wrong", "n", strconv.Itoa(titleBytesMax))
+		return
+	}
+	s.Title = strings.TrimSpace(text)
+	s.makeLink(until, isOwnRun, renewedLink)
+}
+
+// MakeShortLink asks the server for a short link.
+func (s *Share) MakeShortLink() { s.whenRenewed(s.shorten) }
+
+func (s *Share) shorten() {
+	if s.IsShortening {
+		return
+	}
+	code := s.Link.Code
+	done := func(id, why string) {
+		if s.Link.Code != code {
+			return // another link was made meanwhile
+		}
+		s.IsShortening = false
+		s.ShortLink, s.ShortLinkError = "", why
+		if id != "" {
+			s.ShortLink = s.Site() + "/s/" + id + "?t=" + scenario.FormatSpan(s.player.T())
+		}
+		s.finishRenewal()
+	}
+	if name := s.ScenarioName(); name != "" {
+		done(name, "") // the name of a scenario is already the ID of a short link
+		return
+	}
+	s.IsShortening, s.ShortLinkError = true, ""
+	s.Outside.Shorten(code, done)
+}
+
+// OpenFigureEditor opens the editor of figures, and closes the dialog.
+func (s *Share) OpenFigureEditor(isOwnRun bool) {
+	s.whenRenewed(func() {
+		s.IsOpen = false
+		s.Outside.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code, s.ScenarioName(), isOwnRun)
+	})
+}
+
+// Copy copies an item of the dialog. If the title has just changed, it waits until the item has the new title.
+func (s *Share) Copy(name, text string) {
+	if s.Outside == nil {
+		return
+	}
+	if s.isRenewing {
+		s.afterRenewal = func() { s.copyItem(name) }
+		return
+	}
+	copyText := s.Outside.Copy
+	if name == "qr" {
+		copyText = s.Outside.CopyQRCode
+	}
+	copyText(text, func(ok bool) {
+		if ok {
+			s.CopiedItem, s.CopyError = name, ""
+			s.player.Announcement = texts.Get("share.copied")
+		} else {
+			s.CopiedItem, s.CopyError = "", texts.Get("share.not-copied")
+			s.player.Announcement = ""
+		}
+	})
+}
+
+// copyItem copies the present text of the item with a name.
+func (s *Share) copyItem(name string) {
+	items, best := s.Items()
+	for _, item := range append(items, Item{"qr", best}) {
+		if item.Name == name {
+			s.Copy(item.Name, item.Text)
+		}
+	}
+}

@@ -1,0 +1,61 @@
+// Package export writes a run in formats for other programs: pictures and moving pictures (SVG), Mermaid sequence
+// diagrams, and journals (JSON). It needs only a trace and no browser, so the page and the commands
+// of the server write the same files. It escapes untrusted texts, so that they never become markup.
+package export
+
+import (
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/journal"
+	"parley/web/render/view"
+)
+
+// Range is a time range of a run, including both ends.
+type Range struct{ From, Until consensus.Time }
+
+// Annotations holds an author's title and captions for a run.
+type Annotations struct {
+	Title   string
+	Markers []scenario.Marker // in the order of time
+}
+
+// Journal returns the journal of the run up to a moment. script is the text of the recording. The
+// last line has the digest of the journal.
+func Journal(run *view.Run, script string, until consensus.Time) []byte {
+	eventCount := run.CountEventsUntil(until)
+	w := journal.NewWriter(run.Protocol, run.Text)
+	b := w.Begin(nil, script)
+	var digest trace.Digest
+	violations := 0
+	for i := range eventCount {
+		e := run.Event(i)
+		if e.Kind == trace.Violation {
+			violations++
+		}
+		digest = digest.Add(e)
+		b = w.Event(b, e)
+	}
+	return w.End(b, until, violations, digest)
+}
+
+// oneLine replaces line breaks and other control characters with spaces.
+func oneLine(text string) string {
+	return strings.Map(func(c rune) rune {
+		const asciiDelete = 0x7f
+		if c < ' ' || c == asciiDelete {
+			return ' '
+		}
+		return c
+	}, text)
+}
+
+// String returns the range as "12.3 ms – 1.2 s".
+func (r Range) String() string { return view.FormatTime(r.From) + " – " + view.FormatTime(r.Until) }
+
+// eventRange returns the events of a time range, as a half-open range of their numbers.
+func (r Range) eventRange(run *view.Run) (first, end int) {
+	return run.CountEventsUntil(r.From - 1), run.CountEventsUntil(r.Until)
+}

@@ -1,0 +1,298 @@
+package export_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/consensus/sim/trace/journal"
+	"parley/content/scenarios"
+	"parley/web/render/export"
+	"parley/web/render/view"
+)
+
+// storm is a run with copies, delays, losses, faults, and commands that contain markup.
+const storm = `engine raft
+nodes 3
+clients 2
+seed 4
+loss 8% copies 6% reorder 6% pace 30/s
+at 5ms request c1: set "end; #35; <b>" "a%%b {\n} \\ ` + "`" + `"
+at 220ms crash n1
+at 260ms cut n2 > n3
+at 330ms heal all
+at 340ms restart n1
+at 360ms partition n1 | n2 n3
+at 420ms heal all
+at 430ms off raft.vote-once
+`
+
+// run runs a script for some time, and returns its whole trace.
+func run(t testing.TB, script string, length consensus.Time) (*view.Run, *trace.Log, *sim.World, scenario.Script) {
+	t.Helper()
+	s, err := scenario.ParseFor(script, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := catalog.Config(s.Setup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, err := sim.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := w.Schedule(s.Actions); err != nil {
+		t.Fatal(err)
+	}
+	log := new(trace.Log)
+	for done := false; !done; {
+		done = w.RunUntil(length, 4096) || w.Full()
+		_, events := w.Drain()
+		for i := range events {
+			log.Append(events[i])
+		}
+	}
+	for i := range w.TextCount() {
+		log.AddText(w.Text(uint32(i)))
+	}
+	run, err := load(w.Protocol(), w.Machine(), s.Setup, log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run, log, w, s
+}
+
+const ms = consensus.Millisecond
+
+// story has characters that are special in Mermaid.
+var annotations = export.Annotations{Title: "A <b>storm</b>; #1", Markers: []scenario.Marker{{At: 220 * ms, Caption: "N1 crashes: {why}?"}}}
+
+// These expressions follow Mermaid's grammar (packages/mermaid, sequenceDiagram.jison). Each statement is one line. A
+// text extends to the end of its line, and contains # and ; only in entity codes, which are replaced before parsing. %%
+// begins a comment.
+var (
+	mermaidEntity = regexp.MustCompile(`#\w+;`)
+	mermaidText   = `[^#;%\n<>{}"\\` + "`" + `]+`
+	mermaidLine   = regexp.MustCompile(`^ {4}(title ` + mermaidText + `|participant N\d+|actor C\d+|[NC]\d+(-\)|--\)|-x|--x)[NC]\d+: ` + mermaidText + `|Note over [NC]\d+(,[NC]\d+)?: ` + mermaidText + `)$`)
+)
+
+func TestMermaidIsInItsGrammar(t *testing.T) {
+	for _, script := range []string{storm, strings.NewReplacer("engine raft", "engine synod", "off raft.vote-once", "off synod.nack").Replace(storm), strings.NewReplacer("engine raft", "engine multipaxos", "off raft.vote-once", "off multipaxos.nack").Replace(storm)} {
+		run, _, _, _ := run(t, script, 600*ms)
+		for _, r := range []export.Range{{0, 150 * ms}, {200 * ms, 300 * ms}, {300 * ms, 450 * ms}, {0, 600 * ms}, {100 * ms, 99 * ms}, {700 * ms, 800 * ms}} {
+			text := string(export.Mermaid(run, r, annotations))
+			lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+			if lines[0] != "sequenceDiagram" {
+				t.Fatalf("it begins with %q", lines[0])
+			}
+			known, signals := map[string]bool{}, 0
+			for _, line := range lines[1:] {
+				plain := mermaidEntity.ReplaceAllString(line, "e")
+				m := mermaidLine.FindStringSubmatch(plain)
+				if m == nil {
+					t.Fatalf("%v: not a statement: %q", r, line)
+				}
+				words := strings.Fields(plain)
+				switch words[0] {
+				case "participant", "actor":
+					known[words[1]] = true
+				case "title":
+				default:
+					signals++
+					for _, name := range regexp.MustCompile(`[NC]\d+`).FindAllString(plain[:strings.Index(plain, ":")], -1) {
+						if !known[name] {
+							t.Errorf("%v: %s takes part and is not declared: %q", r, name, line)
+						}
+					}
+				}
+			}
+			if signals > export.MermaidMax+1 || r.Until > r.From && r.From < 600*ms && signals == 0 {
+				t.Errorf("%v: %d messages and notes", r, signals)
+			}
+		}
+	}
+}
+
+// Each message that was sent in the range is an arrow. It ends in a cross if the message was lost in the range.
+func TestMermaidTellsEachMessage(t *testing.T) {
+	run, log, _, _ := run(t, storm, 600*ms)
+	r := export.Range{From: 100 * ms, Until: 450 * ms}
+	text := string(export.Mermaid(run, r, annotations))
+	sent, lost := 0, 0
+	gone := map[uint32]bool{}
+	for i := range log.Len() {
+		if e := log.At(i); e.Kind == trace.Loss && e.T <= r.Until {
+			gone[e.ID] = true
+		}
+	}
+	for i := range log.Len() {
+		if e := log.At(i); e.Kind == trace.Send && e.T >= r.From && e.T <= r.Until {
+			sent++
+			if gone[e.ID] {
+				lost++
+			}
+		}
+	}
+	arrows, crosses := len(regexp.MustCompile(`(?m)^ {4}[NC]\d+--?[)x]`).FindAllString(text, -1)), len(regexp.MustCompile(`(?m)^ {4}[NC]\d+--?x`).FindAllString(text, -1))
+	if arrows != sent || crosses != lost || lost == 0 {
+		t.Errorf("%d arrows and %d crosses for %d messages of which %d were lost", arrows, crosses, sent, lost)
+	}
+	for _, want := range []string{"title A #60;b#62;storm#60;/b#62;#59; #35;1\n", "disk.\n    Note over N1,N3: N1 crashes: #123;why#125;?\n"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("there is no %q in\n%s", want, text)
+		}
+	}
+}
+
+// What is committed has the name of its command, and not only an index.
+func TestEntriesHaveNames(t *testing.T) {
+	run, _, _, _ := run(t, "engine raft\nnodes 3\nseed 7\nat 400ms request c1: set x 1", 600*ms)
+	text := string(export.Mermaid(run, export.Range{Until: 600 * ms}, export.Annotations{}))
+	if !strings.Contains(text, "is committed. (set x 1)\n") || !strings.Contains(text, "title Raft, ") {
+		t.Errorf("the command has no name in\n%s", text)
+	}
+}
+
+// A journal can be read back completely, and a page can show it.
+func TestJournalOfAPageIsReadBack(t *testing.T) {
+	run, _, w, s := run(t, storm, 500*ms)
+	known := func(string) *consensus.Protocol { return w.Protocol() }
+	for _, until := range []consensus.Time{0, 123 * ms, 500 * ms} {
+		j, err := journal.Read(export.Journal(run, s.String(), until), known)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := j.Check(); err != nil || j.Log.Len() != run.CountEventsUntil(until) {
+			t.Errorf("until %v: %v, %d events of %d", until, err, j.Log.Len(), run.CountEventsUntil(until))
+		}
+		if until == 500*ms && j.Digest != w.Digest() {
+			t.Errorf("the digest is %v, want %v", j.Digest, w.Digest())
+		}
+		again, err := load(j.Protocol, nil, j.Setup, &j.Log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a, b := run.State(run.CountEventsUntil(until)), again.State(again.Len())
+		if len(a.Messages) != len(b.Messages) || a.Nodes[0].Term != b.Nodes[0].Term || a.Nodes[1].Commit != b.Nodes[1].Commit {
+			t.Errorf("until %v the page would show something else", until)
+		}
+		if n := again.Len(); n > 0 && again.Sentence(n-1) != run.Sentence(n-1) {
+			t.Errorf("until %v: %q, want %q", until, again.Sentence(n-1), run.Sentence(n-1))
+		}
+	}
+}
+
+// Control characters of a command stay in one line.
+func TestNothingBreaksALine(t *testing.T) {
+	run, _, _, _ := run(t, storm, 60*ms)
+	for i, c := range export.Mermaid(run, export.Range{Until: 60 * ms}, annotations) {
+		if c < ' ' && c != '\n' {
+			t.Errorf("the diagram has the character %q at %d", c, i)
+		}
+	}
+}
+
+// load returns a run that holds a trace.
+func load(p *consensus.Protocol, m *consensus.MachineInfo, setup scenario.Setup, log *trace.Log) (*view.Run, error) {
+	s := new(view.Run)
+	s.Open(p, m, setup)
+	if err := s.AddEvents(0, log.Events(0, log.Len()), 0, log.Texts()); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func TestMermaidOfAShortRange(t *testing.T) {
+	run, _, _, _ := run(t, "engine raft\nnodes 3\nclients 1\nlatency 10ms jitter 0s disk 1ms\nat 1ms cut n2 > n3\nat 2ms timeout n2\n", 100*ms)
+	markers := []scenario.Marker{{At: 0, Caption: "too early"}, {At: ms, Caption: "first"}, {At: 15 * ms, Caption: "last"}, {At: 16 * ms, Caption: "too late"}}
+	const want = `sequenceDiagram
+    title Raft, 1.000 ms – 15.000 ms
+    participant N1
+    participant N2
+    participant N3
+    actor C1
+    Note over N2,N3: 1.000 ms · The link from N2 to N3 is cut.
+    Note over N1,N3: first
+    Note over N2: 3.000 ms · N2 has a new role: candidate.
+    N2-)N1: RequestVote, term 1
+    N2-xN3: RequestVote, term 1 (the link is cut)
+    N1--)N2: RequestVote reply, term 1
+    Note over N1,N3: last
+`
+	got := string(export.Mermaid(run, export.Range{From: ms, Until: 15 * ms}, export.Annotations{Markers: markers}))
+	if !slices.Equal(strings.Fields(got), strings.Fields(want)) { // times contain non-breaking spaces
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestAddedMachinesAreExported(t *testing.T) {
+	run, _, _, _ := run(t, "nodes 3\nat 1ms timeout n1\nat 100ms add n4\nat 100ms operator: add-voter n4\n", 200*ms)
+	all := export.Range{Until: 200 * ms}
+	if !strings.Contains(string(export.Mermaid(run, all, export.Annotations{})), "participant N4") {
+		t.Error("the diagram lacks N4")
+	}
+}
+
+// calm has N1 as its leader from 20 ms on.
+const calm = "nodes 3\nclients 4\nlatency 10ms jitter 0s disk 0s\nat 0s timeout n1\n"
+
+func TestMermaidNotesEachChangeOnce(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 100ms cut n2 > n3\nat 110ms heal n2 > n3\nat 120ms request c1 via n1: get a\n", 300*ms)
+	note := regexp.MustCompile(`Note over (\S+): (\d+)`)
+	for from, want := range map[consensus.Time]string{
+		0:        "N1 0, N1 20, N1 40, N2,N3 100, N2,N3 110, C1 120, N1 150, C1 160", // candidate, leader, commit, cut, heal, request, commit, answer
+		151 * ms: "C1 160",                                                           // the followers learn of a commit before the range
+	} {
+		var notes []string
+		text := string(export.Mermaid(run, export.Range{From: from, Until: 300 * ms}, export.Annotations{Markers: []scenario.Marker{{At: 200 * ms}}}))
+		for _, m := range note.FindAllStringSubmatch(text, -1) {
+			notes = append(notes, m[1]+" "+m[2])
+		}
+		if got := strings.Join(notes, ", "); got != want || strings.Count(text, "Note over") != len(notes) {
+			t.Errorf("from %v the notes are %s, want %s, in\n%s", from, got, want, text)
+		}
+	}
+}
+
+func TestALongMermaidDiagramSaysWhatItLeavesOut(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 0s pace 200/s\n", 2*consensus.Second)
+	_, body, _ := strings.Cut(string(export.Mermaid(run, export.Range{Until: 2 * consensus.Second}, export.Annotations{})), "actor C4\n")
+	lines := slices.Collect(strings.Lines(body))
+	if last := lines[len(lines)-1]; len(lines) != export.MermaidMax+1 || !strings.HasPrefix(last, "    Note over N1,N3: … ") {
+		t.Errorf("%d lines end with %q", len(lines), last)
+	}
+}
+
+func TestMermaidCrossesOnlyWhatIsLostWithinItsRange(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 5ms crash n3\n", 20*ms)
+	for until, want := range map[consensus.Time]string{10*ms - 1: "N1-)N3", 10 * ms: "N1-xN3"} {
+		if text := string(export.Mermaid(run, export.Range{Until: until}, export.Annotations{})); !strings.Contains(text, want) {
+			t.Errorf("until %v there is no %s in\n%s", until, want, text)
+		}
+	}
+}
+
+func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
+	s, _ := scenarios.Script("raft-lock-fenced", catalog.Known())
+	run, log, _, _ := run(t, s.String(), s.Duration)
+	i := slices.IndexFunc(log.Events(0, log.Len()), func(e trace.Event) bool { return e.Kind == trace.Served })
+	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}
+	if text := string(export.Mermaid(run, r, export.Annotations{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {
+		t.Errorf("the service takes no part in\n%s", text)
+	}
+}
+
+func TestControlCharactersOfATitleBecomeSpaces(t *testing.T) {
+	run, _, _, _ := run(t, "nodes 1\n", ms)
+	annotations := export.Annotations{Title: "a\nb\x1fc\x7fd", Markers: []scenario.Marker{{Caption: "alone"}}}
+	if text := string(export.Mermaid(run, export.Range{Until: ms}, annotations)); !strings.Contains(text, "title a b c d\n") || !strings.Contains(text, "over N1: alone\n") {
+		t.Errorf("the diagram is\n%s", text)
+	}
+}

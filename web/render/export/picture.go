@@ -1,0 +1,44 @@
+package export
+
+import (
+	"parley/web/render/scene"
+	"parley/web/render/view"
+)
+
+// Size is the size of a picture in pixels. An SVG can be shown in any other size too.
+type Size struct{ W, H float64 }
+
+// Bounds of a picture's width and height, in pixels.
+const (
+	SizeMin = 200.
+	SizeMax = 4000.
+)
+
+// clamped returns the size with both sides between SizeMin and SizeMax.
+func (s Size) clamped() Size {
+	return Size{max(SizeMin, min(s.W, SizeMax)), max(SizeMin, min(s.H, SizeMax))}
+}
+
+// describePicture returns the title and the colours of a picture.
+func describePicture(s *view.Scene, scheme scene.Scheme, timeLabel string) scene.Picture {
+	return scene.Picture{Title: s.Run.Protocol.Title + ", " + timeLabel, Scheme: scheme}
+}
+
+// Picture returns a part of the page ("ring", "logs" or "diagram") as a standalone SVG file. The ring and the logs show the
+// scene's moment, and the diagram shows the scene's time range.
+func Picture(part string, s view.Scene, size Size, scheme scene.Scheme) []byte {
+	size = size.clamped()
+	timeLabel := s.Run.FormatTime(s.Cursor.T)
+	if part == "diagram" {
+		timeLabel = Range{s.DiagramStart, s.DiagramStart + s.DiagramSpan}.String()
+	}
+	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
+}
+
+// MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a
+// script. The error is a sentence without a full stop.
+func MovingPicture(s view.Scene, r Range, size Size, scheme scene.Scheme) ([]byte, error) {
+	size = size.clamped()
+	picture := describePicture(&s, scheme, r.String())
+	return scene.AnimateRing(s, size.W, size.H, scene.MovingPicture{Picture: picture, From: r.From, Until: r.Until})
+}

@@ -1,0 +1,56 @@
+package scene_test
+
+import (
+	"strconv"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/render/scene"
+	"parley/web/render/view"
+)
+
+// Nine nodes under load, on a small laptop: all rows of the logs are seen, and a diagram of some seconds
+// has a bar for each node instead of thousands of lines.
+func TestNineNodesUnderLoadStayLegible(t *testing.T) {
+	const end = 5 * consensus.Second
+	run := real(t, "engine raft\nnodes 9\nclients 9\nseed 3\npace 200/s\n", end)
+	draw := func(p interface {
+		Draw(*scene.List, float64, float64, *view.Scene)
+	}, w, h float64, span consensus.Time) []scene.Shape {
+		s := view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, DiagramStart: end - span, DiagramSpan: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+		var list scene.List
+		list.Begin()
+		p.Draw(&list, w, h, &s)
+		return list.Shapes()
+	}
+	names := 0
+	for _, shape := range draw(&scene.Logs{}, 440, 124, 0) {
+		if shape.Op == scene.OpLabel && shape.Text == "N"+strconv.Itoa(names+1) {
+			if names++; shape.Operands[1] > 124 {
+				t.Errorf("%s stands below the logs, at %v", shape.Text, shape.Operands)
+			}
+		}
+	}
+	if names != 9 {
+		t.Errorf("%d of 9 rows are seen", names)
+	}
+
+	count := func(span consensus.Time) (lines int, bars map[float64]int) {
+		bars = map[float64]int{}
+		for _, shape := range draw(&scene.Diagram{EventIndex: new(scene.EventIndex)}, 620, 124, span) {
+			switch shape.Op {
+			case scene.OpLine:
+				lines++
+			case scene.OpRect:
+				bars[shape.Operands[1]+shape.Operands[3]/2]++
+			}
+		}
+		return lines, bars
+	}
+	if lines, bars := count(4 * consensus.Second); lines > 200 || len(bars) < 9 {
+		t.Errorf("4 s have %d lines, and bars on %d lanes", lines, len(bars))
+	}
+	if lines, bars := count(20 * consensus.Millisecond); lines < 20 || len(bars) > 8 {
+		t.Errorf("20 ms have %d lines, and bars on %d lanes", lines, len(bars))
+	}
+}

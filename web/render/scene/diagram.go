@@ -1,0 +1,399 @@
+package scene
+
+import (
+	"math"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+)
+
+// Diagram is Lamport's space-time diagram: a lane for each node and client, time from left to
+// right, and a line for each message from where it was sent to where it arrived or was lost
+// (Lamport, "Time, clocks, and the ordering of events in a distributed system", 1978).
+type Diagram struct {
+	Title        string // in the corner; "" for none
+	HideTimeAxis bool   // for a diagram that is above another one with the same time range
+	Milestones   []Milestone
+	EventIndex   *EventIndex // must not be nil; diagrams of the same run may share it
+
+	axes        axes
+	lines       []messageLine // messages that can be pointed at
+	eventMarks  []eventMark
+	lineBatches []lineBatch // kept between drawings to reuse their memory
+}
+
+// eventMark is an event with its position.
+type eventMark struct {
+	eventNumber int
+	position    Point
+}
+
+// Bounds of one drawing, so that it costs the same however much happened. Above drawnLinesMax only
+// every second, fourth, … message is drawn; above drawnEventsMax the lanes are drawn without the
+// marks of events.
+const (
+	drawnLinesMax  = 3000
+	drawnEventsMax = 24_000
+	lineBatchesMax = 64 // above it, the batches are not reused
+)
+
+// diagramDrawing is one drawing of a Diagram.
+type diagramDrawing struct {
+	drawing
+	*axes
+	*Diagram
+	latestSeen      consensus.Time // nothing later is shown
+	showsDetail     bool           // there is space for arrowheads and labels
+	isBundled       bool           // bars show the number of messages, in place of their lines
+	lastCommitMarks []commitMark   // by NodeID-1
+}
+
+// commitMark holds where the last commit tick on a lane is, and where the last commit label ends.
+type commitMark struct{ tickX, labelEndX float64 }
+
+// Draw adds the diagram to a list that was begun.
+func (d *Diagram) Draw(l *List, w, h float64, s *view.Scene) {
+	d.EventIndex.CatchUp(s.Run)
+	st := s.Run.State(s.Cursor.Events)
+	d.axes = d.newAxes(w, h, s, st)
+	d.clearLastDrawing()
+	painter := diagramDrawing{
+		drawing: drawing{l, panelTheme(s.Dark), s, s.Run}, axes: &d.axes, Diagram: d,
+		latestSeen: latestSeen(s),
+	}
+	for range st.Nodes {
+		painter.lastCommitMarks = append(painter.lastCommitMarks, commitMark{math.Inf(-1), math.Inf(-1)})
+	}
+	l.Layer(0)
+	painter.drawTicks()
+	l.Clip(painter.gutter, 0, w-painter.gutter, h)
+	painter.drawMessages()
+	painter.drawHighlight(s.Hover.Message, painter.Accent.withAlpha(.5))
+	painter.drawHighlight(s.Selected.Message, painter.Accent)
+	painter.drawLanes()
+	painter.drawPauses()
+	painter.drawEvents()
+	painter.drawMilestones()
+	painter.drawCursor()
+	l.Unclip()
+	painter.drawNames(st)
+	if d.Title != "" {
+		title := shorten(d.Title, w/3, 11, sansFont)
+		l.Label(Style{Fill: painter.Text, Stroke: painter.Paper, Width: 3, FontSize: 11, Bold: true}, 6, 12, title)
+	}
+}
+
+// clearLastDrawing forgets the lines and marks of the last drawing, but keeps their memory.
+func (d *Diagram) clearLastDrawing() {
+	d.lines, d.eventMarks = d.lines[:0], d.eventMarks[:0]
+	if len(d.lineBatches) > lineBatchesMax {
+		d.lineBatches = nil
+	}
+	for i := range d.lineBatches {
+		d.lineBatches[i].lines = d.lineBatches[i].lines[:0]
+	}
+}
+
+func (d *diagramDrawing) drawLanes() {
+	for i := range d.nodeLaneCount {
+		d.drawNodeLane(consensus.NodeID(i + 1))
+	}
+	for i := range d.clientLaneCount {
+		d.drawClientLane(consensus.Client(i + 1))
+	}
+	if y, ok := d.y(consensus.Service); ok {
+		d.Line(Style{Stroke: d.Faint, Width: 4}, d.x(max(0, d.Start)), y, d.x(d.rightEdgeTime()), y)
+	}
+}
+
+// drawEvents draws the marks of the events in the window, unless there are too many.
+func (d *diagramDrawing) drawEvents() {
+	first, end := d.run.CountEventsUntil(d.Start-1), d.run.CountEventsUntil(d.rightEdgeTime())
+	if end-first > drawnEventsMax {
+		return
+	}
+	for i := first; i < end; i++ {
+		d.drawEvent(i, d.run.Event(i))
+	}
+}
+
+// rightEdgeTime returns the latest moment that is drawn.
+func (d *diagramDrawing) rightEdgeTime() consensus.Time { return min(d.latestSeen, d.Start+d.Span) }
+
+// drawClientLane draws the lane of a client. The lane is thick while the client waits for an answer.
+func (d *diagramDrawing) drawClientLane(id consensus.NodeID) {
+	y, _ := d.y(id)
+	d.Line(Style{Stroke: d.Faint, Width: 1.5}, d.x(max(0, d.Start)), y, d.x(d.rightEdgeTime()), y)
+	for _, wait := range d.run.Waits(id, d.Start, d.rightEdgeTime()) {
+		colour := d.Faint
+		if wait.Incorrect {
+			colour = d.Danger
+		}
+		d.Line(Style{Stroke: colour, Width: 6}, d.x(wait.From), y, d.x(wait.To), y)
+	}
+}
+
+// drawTicks draws the time axis.
+func (d *diagramDrawing) drawTicks() {
+	const tickDistanceMin = 84 // in pixels
+	step := tickStep(d.Span, d.w-d.gutter, tickDistanceMin)
+	gridLine := Style{Stroke: d.Faint.withAlpha(.6), Width: 1}
+	label := Style{Fill: d.Dim, FontSize: 10, Mono: true, Align: Middle}
+	axisY := d.h - d.timeAxisHeight
+	for t := firstTickFrom(d.run, max(0, d.Start), step); t <= d.Start+d.Span; t += step {
+		x := math.Round(d.x(t)) + .5
+		if t < d.Start || x < d.gutter {
+			continue
+		}
+		d.Line(gridLine, x, 0, x, axisY+4)
+		if d.HideTimeAxis {
+			continue
+		}
+		text := clockTickLabel(d.run, t, step)
+		if half := textWidth(text, 10, monoFont) / 2; x-half > d.gutter && x+half < d.w {
+			d.Label(label, x, d.h-6, text)
+		}
+	}
+	if d.HideTimeAxis {
+		return
+	}
+	d.Line(Style{Stroke: d.Faint, Width: 1}, d.gutter, axisY+.5, d.w, axisY+.5)
+	if d.run.Source.Date == "" {
+		d.Label(Style{Fill: d.Dim, FontSize: 10, Align: End}, d.gutter-6, d.h-6, "ms")
+	}
+}
+
+// drawNames writes the lanes' names in the gutter, which is the column to their left.
+func (d *diagramDrawing) drawNames(st *trace.State) {
+	d.Line(Style{Stroke: d.Faint, Width: 1}, d.gutter-.5, 0, d.gutter-.5, d.h)
+	iconX := (d.gutter - d.extraNameWidth) * .26
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		y, _ := d.y(n.ID)
+		d.drawRowName(n, Point{iconX, y}, d.laneHeight, d.w)
+	}
+	for i := range d.clientLaneCount {
+		id := consensus.Client(i + 1)
+		y, _ := d.y(id)
+		d.Rect(Style{Stroke: d.Dim, Width: 1.25}, iconX-3.5, y-3.5, 7, 7, 1)
+		d.Label(Style{Fill: d.Dim, FontSize: 12}, iconX+10, y+4, rowLabel(d.run, id, d.w))
+	}
+	if y, ok := d.y(consensus.Service); ok {
+		first, rest, _ := strings.Cut(d.run.ServiceName(), " ")
+		style := Style{Fill: d.Dim, FontSize: 10}
+		if rest != "" {
+			d.Label(style, 4, y+9, rest)
+			y -= 5
+		}
+		d.Label(style, 4, y+4, first)
+	}
+}
+
+// drawNodeLane draws a node's lane in the colour of its term: thick while the node leads, dashed while it
+// asks for votes, with a gap while it is down.
+func (d *diagramDrawing) drawNodeLane(id consensus.NodeID) {
+	y, _ := d.y(id)
+	changes := d.EventIndex.nodeChanges[id-1]
+	right := d.rightEdgeTime()
+	labelEnd := math.Inf(-1) // the right end of the last label
+	for i := max(0, d.EventIndex.changeIndexAt(id, d.Start)); i < len(changes) && changes[i].since <= right; i++ {
+		change := changes[i]
+		until := right
+		if i+1 < len(changes) {
+			until = min(until, changes[i+1].since)
+		}
+		start := Point{d.x(max(change.since, d.Start)), y}
+		beginsInWindow := change.since >= d.Start
+		if !change.isUp {
+			if isCrash := i > 0 && changes[i-1].isUp; isCrash && beginsInWindow {
+				d.Cross(Style{Stroke: d.Danger, Width: 1.75, RoundEnds: true}, start, 4)
+			}
+			dotted := Style{Stroke: d.Dim.withAlpha(.45), Width: 1, DashOn: 1, DashOff: 6, RoundEnds: true}
+			d.Line(dotted, start.X+8, y, d.x(until), y)
+			continue
+		}
+		if endX := d.x(until); endX > start.X {
+			d.Line(d.upLaneStyle(change), start.X, y, endX, y)
+		}
+		if beginsInWindow {
+			labelEnd = d.drawChangeMarks(changes, i, start, labelEnd)
+		}
+	}
+}
+
+// upLaneStyle returns the style of the lane of a node that is up.
+func (d *diagramDrawing) upLaneStyle(change nodeChange) Style {
+	fill, _ := d.termColours(change.term)
+	switch role := d.run.Role(change.role); {
+	case role.IsLeader:
+		return Style{Stroke: fill, Width: 6}
+	case role.CollectsVotes:
+		return Style{Stroke: fill, Width: 4, DashOn: 3, DashOff: 3}
+	}
+	return Style{Stroke: fill, Width: 2}
+}
+
+// drawChangeMarks draws a mark at p if changes[i] is a new leadership, a new term or a restart. labelEnd is the right end
+// of the last term label on the lane, and the result is its new value.
+func (d *diagramDrawing) drawChangeMarks(changes []nodeChange, i int, p Point, labelEnd float64) float64 {
+	change := changes[i]
+	fill, _ := d.termColours(change.term)
+	ledBefore := i > 0 && changes[i-1].isUp && d.run.Role(changes[i-1].role).IsLeader
+	if d.run.Role(change.role).IsLeader && !ledBefore {
+		d.Circle(Style{Fill: fill}, p, 5)
+	}
+	isNewTerm := i == 0 || changes[i-1].term != change.term
+	labelFits := d.laneHeight >= 22 && p.X > labelEnd
+	if isNewTerm && change.term > 0 && labelFits {
+		text := d.run.ShortTermText(change.term)
+		d.Label(Style{Fill: fill, Stroke: d.Paper, Width: 3, FontSize: 10, Mono: true, Bold: true}, p.X+3, p.Y-5, text)
+		labelEnd = p.X + 4 + textWidth(text, 10, monoFont)
+	}
+	if isRestart := i > 0 && !changes[i-1].isUp; isRestart {
+		d.Circle(Style{Fill: d.Paper, Stroke: fill, Width: 1.75}, p, 3.5)
+	}
+	return labelEnd
+}
+
+// drawEvent draws the mark of an event, if that kind of event has one.
+func (d *diagramDrawing) drawEvent(eventNumber int, e *trace.Event) {
+	y, ok := d.y(e.Node)
+	if !ok || d.isBundled && e.Kind != trace.Violation {
+		return
+	}
+	p := Point{d.x(e.T), y}
+	size := clamp(d.laneHeight/4, 3, 6)
+	switch e.Kind {
+	case trace.Commit, trace.Chosen:
+		if !d.drawCommit(e, p, size) {
+			return
+		}
+	case trace.TimerFire:
+		if int(e.Sub) >= len(d.run.Protocol.Timers) || !d.run.Protocol.Timers[e.Sub].DrawnAsArc {
+			return
+		}
+		d.Circle(Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}, p, min(size, 4))
+		d.Line(Style{Stroke: d.Text, Width: 1.25}, p.X, y, p.X, y-min(size, 4)+1)
+	case trace.Invoke:
+		d.Rect(Style{Fill: d.Text}, p.X-3, y-3, 6, 6, 1)
+	case trace.Answer:
+		d.Rect(Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}, p.X-3, y-3, 6, 6, 1)
+	case trace.Served:
+		d.drawServiceWrite(e, p)
+	case trace.GiveUp:
+		d.Cross(Style{Stroke: d.Danger, Width: 1.5}, p, 3)
+	case trace.Violation:
+		d.Line(Style{Stroke: d.Danger, Width: 2}, p.X, 0, p.X, d.h-d.timeAxisHeight)
+	case trace.Wipe:
+		d.Cross(Style{Stroke: d.Danger, Width: 2.5}, p, size+1)
+	case trace.Crash, trace.Boot, trace.Role, trace.Term:
+		// drawNodeLane has drawn these
+	default:
+		return
+	}
+	d.eventMarks = append(d.eventMarks, eventMark{eventNumber, p})
+	if d.scene.Selected.Event == eventNumber+1 { // Pick.Event counts from 1
+		d.Circle(Style{Stroke: d.Accent, Width: 2}, p, 8)
+	}
+}
+
+// drawCommit draws the mark of a commit, with its index if there is space. It draws nothing and
+// returns false when the mark would cover the one before.
+func (d *diagramDrawing) drawCommit(e *trace.Event, p Point, size float64) bool {
+	if !e.Node.IsNode() {
+		return false
+	}
+	previous := &d.lastCommitMarks[e.Node-1]
+	tick := Style{Stroke: d.Text, Width: 2}
+	if !d.showsDetail {
+		tick = Style{Stroke: d.Dim, Width: 1}
+		size *= .7
+		if p.X-previous.tickX < 3 {
+			return false
+		}
+	}
+	previous.tickX = p.X
+	d.Line(tick, p.X, p.Y+1, p.X, p.Y+1+size)
+	text := indexLabel(d.run, consensus.Index(e.A))
+	half := textWidth(text, 9, monoFont) / 2
+	labelFits := d.laneHeight >= 24 && p.X-half > previous.labelEndX+2
+	if d.showsDetail && labelFits {
+		previous.labelEndX = p.X + half
+		d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 9, Mono: true, Align: Middle}, p.X, p.Y+10+size, text)
+	}
+	return true
+}
+
+// drawCursor draws the current moment, and fades what comes after it.
+func (d *diagramDrawing) drawCursor() {
+	x := d.x(d.scene.Cursor.T)
+	if x < d.w && d.latestSeen > d.scene.Cursor.T {
+		from := max(x, d.gutter)
+		d.Rect(Style{Fill: d.Paper.withAlpha(.62)}, from, 0, d.w-from, d.h-d.timeAxisHeight, 0)
+	}
+	if x >= d.gutter-1 && x <= d.w {
+		d.Line(Style{Stroke: d.Accent, Width: 1.5}, x, 0, x, d.h-d.timeAxisHeight+3)
+		if d.HideTimeAxis {
+			return
+		}
+		d.Poly(Style{Fill: d.Accent}, closedPoly,
+			Point{x - 5, d.h - d.timeAxisHeight + 7}, Point{x + 5, d.h - d.timeAxisHeight + 7}, Point{x, d.h - d.timeAxisHeight})
+	}
+}
+
+// Pick returns what is at a point: the node of a name, an event or a message within reach, or else the moment.
+func (d *Diagram) Pick(p Point, reach float64, s *view.Scene) view.Pick {
+	if p.X < d.axes.gutter {
+		return view.Pick{Node: d.axes.nodeAtY(p.Y), T: noTime}
+	}
+	mark, markDistance := d.nearestMark(p, reach)
+	line, lineDistance := d.nearestLine(p, reach)
+	const markRadius = 8 // within it, a mark has priority over the lines that end at the mark
+	prefersLine := mark == nil || markDistance > markRadius && lineDistance < markDistance
+	switch {
+	case line != nil && prefersLine:
+		return line.pickNearerEnd(p, s)
+	case mark != nil:
+		e := s.Run.Event(mark.eventNumber)
+		return view.Pick{Node: e.Node, Event: mark.eventNumber + 1, T: e.T} // Pick.Event counts from 1
+	case p.Y <= d.axes.h:
+		return view.Pick{T: max(0, min(d.axes.timeAt(p.X), latestSeen(s)))}
+	}
+	return view.Pick{T: noTime}
+}
+
+// nearestMark returns the mark that is nearest to p, or nil if none is within reach. In a tie the later event wins.
+func (d *Diagram) nearestMark(p Point, reach float64) (mark *eventMark, distance float64) {
+	distance = reach
+	for i := len(d.eventMarks) - 1; i >= 0; i-- {
+		if gap := p.distanceTo(d.eventMarks[i].position); gap < distance {
+			mark, distance = &d.eventMarks[i], gap
+		}
+	}
+	return mark, distance
+}
+
+// nearestLine returns the line that is nearest to p, or nil if none is within reach.
+func (d *Diagram) nearestLine(p Point, reach float64) (line *messageLine, distance float64) {
+	distance = reach
+	for i := range d.lines {
+		if gap := distanceToSegment(p, d.lines[i].from, d.lines[i].to); gap < distance {
+			line, distance = &d.lines[i], gap
+		}
+	}
+	return line, distance
+}
+
+// pickNearerEnd selects the message of a line, and the event at the end of the line that is nearer to p.
+func (l *messageLine) pickNearerEnd(p Point, s *view.Scene) view.Pick {
+	event, endEvent := s.Run.MessageEvents(l.id)
+	if endEvent >= 0 && p.distanceTo(l.to) < p.distanceTo(l.from) && s.Run.Event(endEvent).T <= s.Frontier {
+		event = endEvent
+	}
+	if event < 0 {
+		return view.Pick{Message: l.id, T: noTime}
+	}
+	return view.Pick{Message: l.id, Event: event + 1, T: s.Run.Event(event).T}
+}

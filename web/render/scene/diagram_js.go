@@ -1,0 +1,119 @@
+package scene
+
+import (
+	"math"
+	"slices"
+	"syscall/js"
+
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// redrawIntervalMs is the longest time between two drawings while a run plays.
+const redrawIntervalMs = 100
+
+// DiagramPainter draws the space-time diagram on a surface of the page.
+type DiagramPainter struct {
+	*surface
+	Diagram
+	drawnInputs     diagramInputs
+	drawnMilestones []Milestone
+	drawnAtMs       float64
+}
+
+// diagramInputs holds the inputs of a drawing besides its scene and its milestones.
+type diagramInputs struct {
+	title        string
+	hideTimeAxis bool
+}
+
+// Paint draws a scene. It keeps the last drawing when the difference would not be seen.
+func (d *DiagramPainter) Paint(s view.Scene) {
+	now := js.Global().Get("performance").Call("now").Float()
+	inputs := diagramInputs{d.Title, d.HideTimeAxis}
+	unchanged := d.isCurrent() && inputs == d.drawnInputs && slices.Equal(d.Milestones, d.drawnMilestones)
+	if unchanged && now-d.drawnAtMs < redrawIntervalMs && looksSame(&d.scene, &s, d.axes.timePerPixel(d.pixelRatio)) {
+		return
+	}
+	d.drawnInputs = inputs
+	d.drawnMilestones = append(d.drawnMilestones[:0], d.Milestones...)
+	d.drawnAtMs = now
+	d.surface.Paint(s)
+}
+
+// NewDiagram makes a space-time diagram on a surface of the page. It calls Events.Window when a
+// visitor moves or zooms it; the page sets Scene.DiagramStart and Scene.DiagramSpan accordingly.
+func NewDiagram(element js.Value, events Events) *DiagramPainter {
+	d := &DiagramPainter{surface: newSurface(element, "pan-y", events, "canvas"), Diagram: Diagram{EventIndex: new(EventIndex)}}
+	d.drawScene = func() { d.Diagram.Draw(&d.list, d.w, d.h, &d.scene) }
+	d.pickAt = func(p Point, reach float64) view.Pick { return d.Diagram.Pick(p, reach, &d.scene) }
+	d.explainAt = func(p Point) string { // the sentence of the event at p
+		if e := d.Diagram.Pick(p, reachMouse, &d.scene).Event; e > 0 {
+			return d.scene.Run.Sentence(e - 1)
+		}
+		return ""
+	}
+	d.Drag = func(from, to Point) { d.setWindow(d.window().Pan((from.X - to.X) / d.lanesWidth())) }
+	d.Pinch = func(middle Point, factor float64) { d.setWindow(d.window().Zoom(d.fractionAt(middle), factor)) }
+	d.listen("wheel", d.handleWheel)
+	d.makeFocusable("img", texts.Get("diagram.says"), d.keyActions())
+	return d
+}
+
+// handleWheel zooms around the pointer. A sideways movement, or one with the shift key, moves the window instead.
+func (d *DiagramPainter) handleWheel(e js.Value) {
+	dx, dy := wheelDelta(e)
+	window := d.window().Zoom(d.fractionAt(d.eventPoint(e)), wheelZoomFactor(dy))
+	if math.Abs(dx) > math.Abs(dy) || e.Get("shiftKey").Bool() {
+		window = d.window().Pan((dx + dy) / d.lanesWidth())
+	}
+	if window != d.window() { // otherwise the page scrolls
+		e.Call("preventDefault")
+		d.setWindow(window)
+	}
+}
+
+// keyActions returns the handlers of the keys that zoom and move the window.
+func (d *DiagramPainter) keyActions() map[string]func() {
+	const zoomStep, arrowStep, pageStep = 1.5, .1, .9 // a factor, and two fractions of the window
+	zoom := func(factor float64) func() { return func() { d.zoomAroundCursor(factor) } }
+	pan := func(fraction float64) func() { return func() { d.setWindow(d.window().Pan(fraction)) } }
+	return map[string]func(){
+		"+": zoom(zoomStep), "=": zoom(zoomStep), "-": zoom(1 / zoomStep), "_": zoom(1 / zoomStep),
+		"ArrowLeft": pan(-arrowStep), "ArrowRight": pan(arrowStep), "PageUp": pan(-pageStep), "PageDown": pan(pageStep),
+		"Home": func() { d.setWindow(Window{Span: d.window().Span}) },
+		"End":  func() { d.setWindow(d.window().ScrollTo(latestSeen(&d.scene))) },
+	}
+}
+
+// zoomAroundCursor zooms around the cursor. If the cursor is outside the window, it zooms around the nearer edge.
+func (d *DiagramPainter) zoomAroundCursor(factor float64) {
+	anchor := float64(d.scene.Cursor.T-d.scene.DiagramStart) / float64(max(1, d.scene.DiagramSpan))
+	d.setWindow(d.window().Zoom(clamp(anchor, 0, 1), factor))
+}
+
+// window returns the time range that is shown.
+func (d *DiagramPainter) window() Window {
+	return Window{d.scene.DiagramStart, max(d.scene.DiagramSpan, SpanMin)}
+}
+
+// lanesWidth returns the width of the lanes in pixels.
+func (d *DiagramPainter) lanesWidth() float64 { return max(1, d.w-d.axes.gutter) }
+
+// fractionAt returns the horizontal position of a point in the window, from 0 to 1.
+func (d *DiagramPainter) fractionAt(p Point) float64 {
+	return clamp((p.X-d.axes.gutter)/d.lanesWidth(), 0, 1)
+}
+
+// setWindow shows another time range, and reports it to the page.
+func (d *DiagramPainter) setWindow(window Window) {
+	d.scene.DiagramStart, d.scene.DiagramSpan = window.Start, window.Span
+	d.events.Window(window.Start, window.Span)
+	d.repaint()
+}
+
+// wheelZoomFactor converts the movement of a mouse wheel to a zoom factor.
+func wheelZoomFactor(delta float64) float64 {
+	const pixelsMax, zoomPerPixel = 240, .0025
+	return math.Exp(clamp(-delta, -pixelsMax, pixelsMax) * zoomPerPixel)
+}

@@ -1,0 +1,192 @@
+package scene
+
+import (
+	"math"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// messageLine is a message with the ends of its line.
+type messageLine struct {
+	id       uint32
+	from, to Point
+}
+
+// lineBatch holds the lines of one style, which are drawn together.
+type lineBatch struct {
+	style Style
+	lines []messageLine
+}
+
+// opaqueLinesMax is the number of lines above which they are transparent, so that crowded places look darker.
+const opaqueLinesMax = 300
+
+// drawMessages draws the messages of the window, as lines or as bundles. Their number also decides showsDetail and
+// isBundled for the rest of the drawing.
+func (d *diagramDrawing) drawMessages() {
+	first, end := d.EventIndex.sendsBetween(d.Start, d.rightEdgeTime())
+	stride := uint32(1) // only messages whose send number is a multiple of it are drawn
+	for (end-first)/stride > drawnLinesMax {
+		stride *= 2
+	}
+	lineCount := (end - first) / stride
+	const pixelsPerDetailedLine, barsMin = 6, 10
+	width := d.w - d.gutter
+	d.showsDetail = float64(lineCount) < width/pixelsPerDetailedLine
+	d.isBundled = width > barsMin*barWidthMin && float64(end-first) > width*messagesPerPixelMax
+	if d.isBundled {
+		d.drawBundles()
+		return
+	}
+	for id := (first + stride - 1) / stride * stride; id < end; id += stride {
+		d.addMessage(id)
+	}
+	d.drawBatches(lineCount)
+	if d.showsDetail {
+		d.drawLabels()
+	}
+}
+
+// drawBatches draws the collected lines. The higher lineCount is, the more transparent they are.
+func (d *diagramDrawing) drawBatches(lineCount uint32) {
+	for i := range d.lineBatches {
+		batch := &d.lineBatches[i]
+		if len(batch.lines) == 0 {
+			continue
+		}
+		if lineCount > opaqueLinesMax {
+			d.Alpha(clamp(opaqueLinesMax/float64(lineCount), .3, 1))
+		}
+		for _, l := range batch.lines {
+			d.Line(batch.style, l.from.X, l.from.Y, l.to.X, l.to.Y)
+		}
+		d.Alpha(1)
+	}
+}
+
+// lineOf returns the line of a message, the event that sent it and the event that ended it (nil
+// while the message is in flight). It returns false for a message that is not in the window.
+func (d *diagramDrawing) lineOf(id uint32) (line messageLine, send, ending *trace.Event, ok bool) {
+	sendIndex, endIndex := d.run.MessageEvents(id)
+	if sendIndex < 0 {
+		return line, nil, nil, false
+	}
+	send = d.run.Event(sendIndex)
+	senderY, senderHasLane := d.y(send.Node)
+	receiverY, receiverHasLane := d.y(send.Peer)
+	if !senderHasLane || !receiverHasLane || send.T > d.rightEdgeTime() {
+		return line, nil, nil, false
+	}
+	drawnUntil, arrival := d.latestSeen, arrivalTime(send)
+	if endIndex >= 0 && d.run.Event(endIndex).T <= d.latestSeen {
+		ending = d.run.Event(endIndex)
+		drawnUntil = ending.T
+		if ending.Kind == trace.Deliver {
+			arrival = drawnUntil
+		}
+	}
+	if drawnUntil < d.Start {
+		return line, nil, nil, false
+	}
+	line.id = id
+	line.from = Point{d.x(send.T), senderY}
+	line.to = Point{d.x(arrival), receiverY}
+	if drawnUntil < arrival {
+		line.to = lerp(line.from, line.to, float64(drawnUntil-send.T)/float64(arrival-send.T))
+	} else if ending == nil && arrival < d.latestSeen { // delayed, or waiting at a busy node
+		line.to.X = d.x(drawnUntil)
+	}
+	return line, send, ending, true
+}
+
+// addMessage adds the line of a message to its batch, with a cross if it was lost or an arrowhead if it arrived.
+func (d *diagramDrawing) addMessage(id uint32) {
+	line, send, ending, ok := d.lineOf(id)
+	if !ok {
+		return
+	}
+	d.lines = append(d.lines, line)
+	style := d.messageLineStyle(send)
+	if ending == nil {
+		style.DashOn, style.DashOff = 2, 3
+	}
+	d.addToBatch(style, line)
+	if ending != nil && ending.Kind == trace.Loss {
+		d.addLossCross(line.to)
+	} else if ending != nil && d.showsDetail {
+		direction := line.to.sub(line.from).unit()
+		d.Arrowhead(style.Stroke, line.to.sub(direction.times(3)), direction)
+	}
+}
+
+// messageLineStyle returns the style of a line: thin for a reply, thick with a payload, grey for a client's message.
+func (d *diagramDrawing) messageLineStyle(send *trace.Event) Style {
+	fill, _ := d.termColours(send.Term)
+	style := Style{Stroke: fill.withAlpha(.85), Width: 1.25}
+	if send.Flags&consensus.FlagReply != 0 {
+		style.Stroke, style.Width = fill.withAlpha(.6), 1
+	}
+	if send.Flags&consensus.FlagPayload != 0 {
+		style.Stroke, style.Width = fill, 1.75
+	}
+	if send.Node.IsClient() || send.Peer.IsClient() {
+		style.Stroke = d.Dim.withAlpha(.8)
+	}
+	return style
+}
+
+// addLossCross adds the two lines of a cross at p to their batch.
+func (d *diagramDrawing) addLossCross(p Point) {
+	r := 3.5
+	if !d.showsDetail {
+		r = 2.5
+	}
+	cross := Style{Stroke: d.Danger, Width: 1.5, RoundEnds: true}
+	d.addToBatch(cross, messageLine{from: Point{p.X - r, p.Y - r}, to: Point{p.X + r, p.Y + r}})
+	d.addToBatch(cross, messageLine{from: Point{p.X - r, p.Y + r}, to: Point{p.X + r, p.Y - r}})
+}
+
+// addToBatch adds a line to those of the same style.
+func (d *diagramDrawing) addToBatch(s Style, l messageLine) {
+	for i := range d.lineBatches {
+		if d.lineBatches[i].style == s {
+			d.lineBatches[i].lines = append(d.lineBatches[i].lines, l)
+			return
+		}
+	}
+	d.lineBatches = append(d.lineBatches, lineBatch{s, []messageLine{l}})
+}
+
+// drawLabels writes the kinds of messages where there is space.
+func (d *diagramDrawing) drawLabels() {
+	const labelsMax = 40
+	const laneHeightMin, lineLengthMin, labelWidth, labelHeight = 18, 40, 22, 11 // in pixels
+	if d.laneHeight < laneHeightMin || len(d.lines) > labelsMax {
+		return
+	}
+	style := Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Mono: true, Align: Middle}
+	var labelPositions []Point
+	for _, l := range d.lines {
+		i, _ := d.run.MessageEvents(l.id)
+		name := shortMessageName(d.run, d.run.Event(i).Sub)
+		p := lerp(l.from, l.to, .3)
+		fits := name != "" && l.from.distanceTo(l.to) > lineLengthMin && p.X > d.gutter+8
+		for _, q := range labelPositions {
+			fits = fits && (math.Abs(p.X-q.X) > labelWidth || math.Abs(p.Y-q.Y) > labelHeight)
+		}
+		if fits {
+			labelPositions = append(labelPositions, p)
+			d.Label(style, p.X, p.Y+3.5, name)
+		}
+	}
+}
+
+// drawHighlight draws one message again, above the others.
+func (d *diagramDrawing) drawHighlight(id uint32, c RGBA) {
+	if l, _, _, ok := d.lineOf(id); id != 0 && ok {
+		d.Line(Style{Stroke: c, Width: 2.5}, l.from.X, l.from.Y, l.to.X, l.to.Y)
+		d.Arrowhead(c, l.to, l.to.sub(l.from).unit())
+		d.Circle(Style{Fill: c}, l.from, 3)
+	}
+}

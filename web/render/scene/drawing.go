@@ -1,0 +1,76 @@
+package scene
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+)
+
+// narrowWidth is the width in pixels below which a surface counts as narrow, as on a phone.
+const narrowWidth = 480
+
+// noTime is the view.Pick.T of a pick that selects no moment.
+const noTime = -1
+
+// latestSeen returns the latest moment that the visitor has seen. Painters show nothing after it.
+func latestSeen(s *view.Scene) consensus.Time { return max(s.Frontier, s.Cursor.T) }
+
+// drawing holds what all painters need: the display list, the colours and the scene.
+type drawing struct {
+	*List
+	*Theme
+	scene *view.Scene
+	run   *view.Run
+}
+
+// termColours returns the colour of a term (fill), and that of the text on it (ink).
+func (d *drawing) termColours(term consensus.Term) (fill, ink RGBA) {
+	return d.coloursOfHue(d.run.HueIndex(term))
+}
+
+// drawRowName writes a node's name at the beginning of its row or lane, beside a disc in the colour of its term.
+func (d *drawing) drawRowName(n *trace.Node, p Point, rowHeight, surfaceWidth float64) {
+	fill, _ := d.termColours(n.Term)
+	style := Style{Fill: d.Text, FontSize: 12, Bold: n.Up && d.run.Role(n.Role).IsLeader}
+	if n.Up {
+		d.Circle(Style{Fill: fill}, p, 4)
+	} else {
+		style.Fill = d.Dim
+		d.Circle(Style{Stroke: d.Dim, Width: 1, DashOn: 2, DashOff: 2}, p, 4)
+	}
+	if style.Bold {
+		d.Circle(Style{Stroke: fill, Width: 1.25}, p, 6.5)
+	}
+	if rowHeight < 14 {
+		style.FontSize = 10
+	}
+	d.Label(style, p.X+10, p.Y+float64(style.FontSize)/3, rowLabel(d.run, n.ID, surfaceWidth))
+}
+
+// rowLabel returns the name of a node or a client for its row. It keeps the end of a long name,
+// because the names of a cluster usually differ there.
+func rowLabel(run *view.Run, id consensus.NodeID, surfaceWidth float64) string {
+	name, lettersMax := []rune(run.Name(id)), 16
+	if surfaceWidth < narrowWidth {
+		lettersMax = 7
+	}
+	if len(name) > lettersMax {
+		return "…" + string(name[len(name)-lettersMax+1:])
+	}
+	return string(name)
+}
+
+// extraNameWidth returns how many more pixels the names of a real system need in a row than "N1" does.
+func extraNameWidth(run *view.Run, surfaceWidth float64) (extra float64) {
+	const safetyFactor, usualNameWidth = 1.25, 22
+	extraFor := func(id consensus.NodeID) float64 {
+		return safetyFactor*textWidth(rowLabel(run, id, surfaceWidth), 12, sansFont) - usualNameWidth
+	}
+	for i := range run.Source.Nodes {
+		extra = max(extra, extraFor(consensus.NodeID(i+1)))
+	}
+	for i := range run.Source.Clients {
+		extra = max(extra, extraFor(consensus.Client(i+1)))
+	}
+	return extra
+}

@@ -1,0 +1,179 @@
+package scene
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// FigureSVG returns a figure at one moment as a picture, as it looks in an article before it runs. The
+// picture has the height of the figure. markers are those of the run, and p.Title is that of the figure.
+func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p Picture) []byte {
+	return renderThemes(float64(width), float64(f.Height(width)), p, func(out *svgPrinter, dark bool) {
+		s.Dark = dark
+		for _, sec := range f.sections(width) {
+			d := sec.draw(&s, markers, p.Title)
+			if sec.w == float64(width) && !p.Transparent {
+				out.printBackground(-sec.w, sec.y, 3*sec.w, sec.h, d.Theme.Paper)
+			}
+			out.text("<svg").attribute("x", sec.x).attribute("y", sec.y)
+			out.attribute("width", sec.w).attribute("height", sec.h).text(">\n")
+			out.printDrawing(sec.w, sec.h, d, p.Transparent)
+			out.text("</svg>\n")
+		}
+	})
+}
+
+// section is the rectangle of one part of a figure. The part is one of Figure.View, or "head", "name", "caption",
+// "time" (the background of the timeline) or "bar" (the timeline itself).
+type section struct {
+	part       string
+	namedPart  string // in a "name" section: the part that it names
+	x, y, w, h float64
+}
+
+// startButtonWidth is the width that the start button needs in the lower left corner of a picture.
+const startButtonWidth = 56
+
+// sections returns the rectangles of all parts, as embed.css arranges them. A picture has no buttons, so the
+// timeline takes their place. It leaves space for the start button that the article adds.
+func (f *Figure) sections(width int) []section {
+	wide := width >= FigureWide
+	w, bottom := float64(width), float64(f.Height(width))
+	timelineHeight := float64(narrowTimelineHeight)
+	if wide {
+		timelineHeight = wideTimelineHeight
+	}
+	captionTop := bottom - timelineHeight - float64(f.captionHeight(wide))
+	fixedSections := []section{
+		{part: "head", w: w, h: titleBarHeight},
+		{part: "caption", y: captionTop, w: w, h: float64(f.captionHeight(wide))},
+		{part: "time", y: bottom - timelineHeight, w: w, h: timelineHeight},
+		{part: "bar", x: startButtonWidth, y: bottom - wideTimelineHeight/2 - 20, w: w - startButtonWidth, h: 40},
+	}
+	return append(fixedSections, f.partSections(w, captionTop, wide)...)
+}
+
+// partSections divides the space between the title bar and the caption among the parts of Figure.View.
+func (f *Figure) partSections(w, captionTop float64, wide bool) (sections []section) {
+	rows := f.rows()
+	left, top := 0., float64(titleBarHeight)
+	if wide && rows[0].part == "ring" {
+		if len(rows) > 1 {
+			left = w / 2
+		}
+		sections = append(sections, section{part: "ring", y: top, w: w - left, h: captionTop - top})
+		rows = rows[1:]
+	}
+	totalHeight := 0
+	for _, r := range rows {
+		totalHeight += r.height
+	}
+	for _, r := range rows {
+		h := (captionTop - float64(titleBarHeight)) * float64(r.height) / float64(totalHeight)
+		sec := section{part: r.part, x: left, y: top, w: w - left, h: h}
+		if r.showsName {
+			sections = append(sections, section{part: "name", namedPart: r.part, x: left, y: top, w: sec.w, h: partNameHeight})
+			sec.y, sec.h = top+partNameHeight, h-partNameHeight
+		}
+		sections = append(sections, sec)
+		top += h
+	}
+	return sections
+}
+
+// partNameKeys maps a part to the key of its name in package texts.
+var partNameKeys = map[string]string{"logs": "logs.title", "diagram": "diagram.title", "feed": "why.title"}
+
+// draw returns the shapes of the section. title is that of the figure.
+func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string) Drawing {
+	theme := panelTheme(s.Dark)
+	switch sec.part {
+	case "ring", "logs", "diagram":
+		return Draw(sec.part, *s, sec.w, sec.h)
+	case "caption":
+		theme = pageTheme(s.Dark)
+	}
+	return newDrawing(theme, func(l *List) {
+		w := textWriter{list: l, theme: theme, w: sec.w, h: sec.h}
+		switch sec.part {
+		case "head":
+			l.Label(Style{Fill: theme.Dim, FontSize: 12}, 12, 18, shorten(title, sec.w-24, 12, sansFont))
+		case "name":
+			name := texts.Get(partNameKeys[sec.namedPart])
+			l.Label(Style{Fill: theme.Text, FontSize: captionFontSize, Bold: true}, 12, 18, name)
+		case "caption":
+			w.writeCaption(s, markers)
+		case "time":
+			l.Line(Style{Stroke: theme.Faint, Width: 1}, 0, .5, sec.w, .5)
+		case "bar": // the run so far
+			(&Timeline{Markers: markers}).Draw(l, sec.w, sec.h, s)
+		case "feed":
+			w.writeFeed(s)
+		case "inspector":
+			for _, line := range describeNodes(s) {
+				w.writeWrapped(line, 12, Style{Fill: theme.Text, FontSize: captionFontSize})
+			}
+		case "pseudocode":
+			w.writeCode(s)
+		}
+	})
+}
+
+// textWriter writes texts below one another, as long as there is space.
+type textWriter struct {
+	list  *List
+	theme *Theme
+	w, h  float64
+	y     float64 // the bottom of the last line
+}
+
+// writeWrapped writes a text from x on, on as many lines as it needs.
+func (w *textWriter) writeWrapped(text string, x float64, style Style) {
+	for _, line := range wrap(text, w.w-x-12, float64(style.FontSize), style.Mono) {
+		w.y += captionLineHeight
+		if w.y < w.h {
+			w.list.Label(style, x, w.y-2, line)
+		}
+	}
+	w.y += 4
+}
+
+// writeCaption writes the caption of the marker at this moment, or else the last line of the feed.
+func (w *textWriter) writeCaption(s *view.Scene, markers []scenario.Marker) {
+	text := cmp.Or(view.CaptionAt(markers, s.Cursor.T), s.Run.LastSentence(s.Cursor))
+	lines := wrap(text, w.w-captionPaddingX, captionFontSize, sansFont)
+	style := Style{Fill: w.theme.Text, FontSize: captionFontSize, Align: Middle}
+	for i, line := range lines {
+		w.list.Label(style, w.w/2, w.h/2+captionLineHeight*(float64(i)-float64(len(lines))/2)+captionLineHeight-5, line)
+	}
+}
+
+// writeFeed writes the last lines of the feed, the latest first.
+func (w *textWriter) writeFeed(s *view.Scene) {
+	for _, line := range slices.Backward(s.Run.Feed(s.Cursor, view.FeedQuery{LinesBefore: 12})) {
+		w.list.Label(Style{Fill: w.theme.Dim, FontSize: 11, Mono: true, Align: End}, 64, w.y+18, line.TimeText)
+		w.writeWrapped(line.Text, 74, Style{Fill: w.theme.Text, FontSize: captionFontSize})
+	}
+}
+
+// writeCode writes the pseudocode, beginning with the first block in which a rule has just fired.
+func (w *textWriter) writeCode(s *view.Scene) {
+	const withUnusedRules = false
+	blocks := s.Run.Pseudocode(s.Cursor, s.Run.LastFiredRules(s.Cursor, consensus.None), withUnusedRules)
+	blocks = blocks[max(0, slices.IndexFunc(blocks, func(b view.CodeBlock) bool { return b.Highlighted })):]
+	for _, b := range blocks {
+		w.writeWrapped(b.Title, 12, Style{Fill: w.theme.Dim, FontSize: 12, Bold: true})
+		for _, line := range b.Lines {
+			fill := w.theme.Text
+			if line.Highlighted {
+				fill = w.theme.Accent
+			}
+			w.writeWrapped(line.Text, 12+12*float64(line.Indent), Style{Fill: fill, FontSize: 12, Mono: true})
+		}
+	}
+}

@@ -1,0 +1,116 @@
+package scene
+
+import (
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+)
+
+// TooltipAt returns what the symbol at a point means, in a sentence; "" when there is none.
+func (l *Logs) TooltipAt(p Point, w, h float64, s *view.Scene) string {
+	if p.X > l.grid.gutter && p.Y < logsHeaderHeight {
+		return "" // rows that are scrolled away lie under the header
+	}
+	return explainSymbolAt(s.Run, l.prepare(new(List), w, h, s).symbols(), p)
+}
+
+// symbols returns the symbols in the visible columns of the logs, the small ones first.
+func (d *logsDrawing) symbols() (all []symbol) {
+	if d.hasSlots {
+		all = d.tallySymbols()
+	}
+	for row := range d.state.Nodes {
+		all = append(all, d.rowSymbols(&d.state.Nodes[row], d.y(row))...)
+	}
+	return all
+}
+
+// tallySymbols returns the symbols in the row that shows how many nodes have accepted in each slot.
+func (d *logsDrawing) tallySymbols() (all []symbol) {
+	quorums := d.run.Quorums(d.state)
+	first, lastVisible := d.visibleIndexes()
+	for i := first; i <= min(lastVisible, d.lastIndex); i++ {
+		if choice := d.acceptances.Choice(i, d.scene.Cursor.Events, quorums); choice.Ballot > 0 {
+			all = append(all, symbol{
+				name: "tally", centre: Point{d.x(i) + d.cellWidth/2, logsHeaderHeight + quorumRowHeight/2},
+				halfSize: Point{d.cellWidth / 2, quorumRowHeight / 2},
+				placeholders: []string{
+					"have", strconv.Itoa(choice.Acceptors.Len()), "nodes", strconv.Itoa(quorums.Acceptors.Len()),
+					"need", strconv.Itoa(quorums.DecisionSize), "termword", d.run.TermWord(),
+				},
+			})
+		}
+	}
+	return all
+}
+
+// rowSymbols returns the symbols in the row of a node, whose top is at y. The area of each symbol is a little
+// larger than its drawing, so that a pointer hits it easily.
+func (d *logsDrawing) rowSymbols(node *trace.Node, y float64) (all []symbol) {
+	_, leaderID := d.run.Leader(d.state)
+	addSymbol := func(name string, centre, halfSize Point, term consensus.Term) {
+		all = append(all, symbol{name: name, centre: centre, halfSize: halfSize, placeholders: []string{
+			"node", d.run.Name(node.ID), "leader", d.run.Name(leaderID),
+			"termword", d.run.TermWord(), "term", d.run.TermText(term), "indexword", d.run.IndexWord(),
+		}})
+	}
+	d.addMarkSymbols(addSymbol, node, leaderID, y)
+	d.addCellSymbols(addSymbol, node, y)
+	return all
+}
+
+// symbolAdder adds a symbol to those of a row. term is 0 for a symbol that belongs to no term.
+type symbolAdder func(name string, centre, halfSize Point, term consensus.Term)
+
+// addMarkSymbols adds the marks of a row: the node's promise, the leader's next and match index, and the commit line.
+func (d *logsDrawing) addMarkSymbols(addSymbol symbolAdder, node *trace.Node, leaderID consensus.NodeID, y float64) {
+	middle := y + d.rowHeight/2
+	if d.hasPromiseForAllSlots(node) {
+		addSymbol("promise", Point{d.gutter - 20, middle}, Point{16, 7}, node.Term)
+	}
+	leader := d.state.Node(leaderID)
+	isPeerOfLeader := leader != nil && leaderID != node.ID && int(node.ID) <= len(leader.Peers)
+	if isPeerOfLeader && !d.scene.Simplified {
+		peerProgress := leader.Peers[node.ID-1]
+		if peerProgress.Next > 0 && !d.hasSlots {
+			addSymbol("next", Point{d.x(peerProgress.Next) + d.cellWidth/2 - 1, y + 3}, Point{6, 4}, 0)
+		}
+		if peerProgress.Match > 0 {
+			addSymbol("match", Point{d.x(peerProgress.Match) + d.cellWidth/2 - 1, y + d.rowHeight - 3}, Point{6, 4}, 0)
+		}
+	}
+	if node.Up && node.Commit > 0 {
+		addSymbol("bar", Point{d.x(node.Commit+1) - 1, middle}, Point{3, d.rowHeight / 2}, 0)
+	}
+}
+
+// addCellSymbols adds the snapshot of a row and its visible cells.
+func (d *logsDrawing) addCellSymbols(addSymbol symbolAdder, node *trace.Node, y float64) {
+	middle := y + d.rowHeight/2
+	first, last := d.visibleIndexes()
+	if node.SnapshotIndex > 0 {
+		centre := Point{(d.x(1) + d.x(node.SnapshotIndex+1)) / 2, middle}
+		addSymbol("compacted", centre, Point{float64(node.SnapshotIndex) * d.cellWidth / 2, d.rowHeight / 2}, 0)
+	}
+	for i := max(first, node.SnapshotIndex+1); i <= min(last, node.LastIndex()); i++ {
+		cell := node.At(i)
+		centre := Point{d.x(i) + d.cellWidth/2, middle}
+		symbolName := "open"
+		switch {
+		case i <= node.Commit || cell.Chosen:
+			symbolName = "committed"
+		case cell.PromisedBallot > cell.Term && cell.HasEntry: // the promise is to the right of the value
+			addSymbol("promise", Point{d.x(i+1) - 20, middle}, Point{20, 7}, cell.PromisedBallot)
+		case cell.PromisedBallot > cell.Term:
+			addSymbol("promise", centre, Point{20, 7}, cell.PromisedBallot)
+		}
+		if cell.HasEntry && i <= node.Applied && d.fitsAppliedMark() {
+			addSymbol("applied", Point{d.x(i+1) - 8, y + d.cellMargin() + 4}, Point{6, 5}, 0)
+		}
+		if cell.HasEntry {
+			addSymbol(symbolName, centre, Point{d.cellWidth / 2, d.rowHeight / 2}, cell.Term)
+		}
+	}
+}

@@ -1,0 +1,226 @@
+package scene
+
+import (
+	"math"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Layers of the ring. Everything that moves is on a canvas. The nodes are SVG elements above it, so
+// that they can have the focus, a name for screen readers, and attributes for tests.
+const (
+	ringCanvasLayer = iota
+	ringNodeLayer
+)
+
+// Ring draws the cluster at one moment: nodes on a circle, messages on their lanes, cuts and
+// partitions.
+type Ring struct {
+	Title        string           // in the corner; "" for none
+	Seats        []SeatStatus     // one for each node, N1 first; nil outside live rooms
+	ForProjector bool             // the labels show the names of people instead of the roles
+	Focus        consensus.NodeID // the node that has the keyboard focus
+
+	nodeCountMin int // a moving picture reserves positions for nodes that are added later
+	layout       Layout
+	layoutKey    [4]float64 // the width, height, node count and client count for which layout was computed
+}
+
+// Layout returns the positions for a surface of that size.
+func (r *Ring) Layout(w, h float64, st *trace.State) *Layout {
+	key := [4]float64{w, h, float64(len(st.Nodes)), float64(len(st.Clients))}
+	if key != r.layoutKey || r.ForProjector != (r.layout.labelling == labelsWithPeople) {
+		r.layout = newLayout(w, h, len(st.Nodes), len(st.Clients), r.ForProjector)
+		r.layoutKey = key
+	}
+	return &r.layout
+}
+
+// ringDrawing is one drawing of a Ring.
+type ringDrawing struct {
+	drawing
+	*Layout
+	seats       []SeatStatus
+	state       *trace.State
+	overrides   view.Overrides       // nodes and links with settings of their own
+	members     consensus.Membership // the current configuration
+	shownSlot   consensus.Index      // the slot whose accepted values are shown on the nodes; 0: none
+	now         consensus.Time       // the moment that is shown
+	focusedNode consensus.NodeID
+	isAnimated  bool // timer arcs and accepted values are left out: a moving picture prints them separately
+}
+
+// prepare returns a drawing of a scene, ready to add shapes to l.
+func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ringDrawing {
+	st := s.Run.State(s.Cursor.Events)
+	for len(st.Nodes) < r.nodeCountMin {
+		st = st.Clone()
+		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
+	}
+	d := &ringDrawing{
+		drawing: drawing{l, pageTheme(s.Dark), s, s.Run}, Layout: r.Layout(w, h, st), seats: r.Seats,
+		state: st, now: s.Cursor.T, focusedNode: r.Focus,
+	}
+	d.overrides = s.Run.Overrides(st, s.HidesOverrides)
+	d.addLiarNotes()
+	d.members = s.Run.Members(st)
+	d.shownSlot = currentSlot(st, d.run.Protocol)
+	return d
+}
+
+// Draw adds the ring to l. The caller must call l.Begin first.
+func (r *Ring) Draw(l *List, w, h float64, s *view.Scene) {
+	d := r.prepare(l, w, h, s)
+	d.Layer(ringCanvasLayer)
+	d.drawTitle(r.Title)
+	d.drawLinks()
+	d.drawWalls()
+	d.drawSelectedPaths()
+	d.drawMessages()
+	d.drawLosses()
+	d.drawLinkNotes() // after the messages, so that no message covers a note
+	for i := range d.Nodes {
+		d.drawHaloAndTimer(&d.state.Nodes[i], d.Nodes[i])
+	}
+	for i := range d.Clients {
+		d.drawPauseArc(d.state.Clients[i].Pause, d.Clients[i], d.ClientHalfSide+8)
+	}
+	d.drawJointQuorums()
+	d.Layer(ringNodeLayer)
+	for i := range d.Nodes {
+		d.drawNode(&d.state.Nodes[i], d.Nodes[i])
+	}
+	for i := range d.Clients {
+		d.drawClient(i)
+	}
+	d.drawService()
+}
+
+// noteHeight is the height of a note, in pixels. A note is a red label, such as a setting that differs for one node.
+const noteHeight = 12
+
+// drawNotes writes the notes of a node or link, and keeps them inside the surface.
+func (rg *ringDrawing) drawNotes(notes []string, at Point, align Align, lineHeight float64) {
+	for i, note := range notes {
+		width := textWidth(note, 10, sansFont)
+		leftOfAnchor := width * [...]float64{Start: 0, Middle: .5, End: 1}[align]
+		x := clamp(at.X, leftOfAnchor+2, rg.W-2-width+leftOfAnchor)
+		rg.Label(Style{Fill: rg.Danger, Stroke: rg.Paper, Width: 4, FontSize: 10, Align: align}, x, at.Y+float64(i)*lineHeight, note)
+	}
+}
+
+// Clients are labelled only if they have enough space. Both limits are in pixels.
+const (
+	clientLabelGapMin      = 36 // between the centres of two clients
+	clientLabelHalfSizeMin = 7  // half the side of a client's square
+)
+
+// drawClient draws a client and its current request.
+func (rg *ringDrawing) drawClient(i int) {
+	p := rg.Clients[i]
+	id := consensus.Client(i + 1)
+	client := &rg.state.Clients[i]
+	activity := ""
+	if client.HasRequest {
+		activity = rg.run.Machine.Short(rg.run.Text(client.CommandTextID))
+	}
+	pause := ""
+	if client.Pause.IsSet() {
+		pause = view.FormatDuration(client.Pause.Span)
+		activity = texts.Get("scene.paused") + " " + pause
+	}
+	ariaLabel := texts.Clauses(texts.Get("scene.client")+" "+rg.run.Name(id), activity)
+	rg.Group("data-testid", "client-"+strconv.Itoa(i+1), "data-node", strconv.Itoa(int(id)),
+		"role", "button", "tabindex", "0", "aria-label", ariaLabel, "style", "cursor:pointer;outline:none")
+	rg.drawHitArea(p, 14)
+	rg.drawClientSquare(i)
+	rg.drawClientLabel(id, p, activity, pause)
+	rg.Ungroup()
+}
+
+// drawClientSquare draws the square of client i: filled while it waits for an answer, red while it is paused.
+func (rg *ringDrawing) drawClientSquare(i int) {
+	p := rg.Clients[i]
+	client := &rg.state.Clients[i]
+	style := Style{Stroke: rg.Dim, Width: 1.5, Fill: rg.Paper}
+	if client.HasRequest {
+		style.Fill, style.Stroke = rg.Dim, rg.Dim
+	}
+	if client.Pause.IsSet() {
+		style = Style{Stroke: rg.Danger, Width: 1.5, Fill: rg.Paper}
+	}
+	rg.Rect(style, p.X-rg.ClientHalfSide, p.Y-rg.ClientHalfSide, 2*rg.ClientHalfSide, 2*rg.ClientHalfSide, 2)
+	if client.Pause.IsSet() {
+		rg.drawPauseBars(p, rg.ClientHalfSide)
+	}
+	if rg.isHighlighted(consensus.Client(i + 1)) {
+		highlight := Style{Stroke: rg.Accent, Width: 1.5}
+		rg.Rect(highlight, p.X-rg.ClientHalfSide-4, p.Y-rg.ClientHalfSide-4, 2*rg.ClientHalfSide+8, 2*rg.ClientHalfSide+8, 4)
+	}
+}
+
+// drawClientLabel writes a client's name beside it, with its activity or the length of its pause if there is space.
+func (rg *ringDrawing) drawClientLabel(id consensus.NodeID, p Point, activity, pause string) {
+	if rg.ClientHalfSide < clientLabelHalfSizeMin {
+		return
+	}
+	if pause != "" { // the label is outside the arc of the pause
+		label := Style{Fill: rg.Danger, FontSize: 10, Stroke: rg.Paper, Width: 3}
+		rg.Label(label, p.X+rg.ClientHalfSide+11, p.Y-1, rg.run.Name(id))
+		label.FontSize = 9
+		rg.Label(label, p.X+rg.ClientHalfSide+11, p.Y+9, shorten(pause, 36, 9, sansFont))
+	} else if len(rg.Clients) == 1 || rg.Clients[1].X-rg.Clients[0].X >= clientLabelGapMin {
+		text, widthMax := rg.run.Name(id), 44.
+		if len(rg.Clients) == 1 {
+			widthMax = rg.W/2 - 24
+		}
+		showsDetails := rg.labelling == labelsBeside || rg.labelling == labelsStacked
+		if activity != "" && widthMax > 60 && showsDetails {
+			text += "  " + activity
+		}
+		label := Style{Fill: rg.Dim, FontSize: 11, Stroke: rg.Paper, Width: 3}
+		rg.Label(label, p.X+rg.ClientHalfSide+7, p.Y+4, shorten(text, widthMax, 11, sansFont))
+	}
+}
+
+// isHighlighted reports whether a client or the service is selected, focused or under the pointer.
+func (rg *ringDrawing) isHighlighted(id consensus.NodeID) bool {
+	return rg.scene.Selected.Node == id || rg.scene.Hover.Node == id || rg.focusedNode == id
+}
+
+// fingerRadius is the radius of an area that a finger can hit, in pixels.
+const fingerRadius = 22
+
+// drawHitArea draws a nearly invisible disc, so that an element can be tapped between its strokes too.
+func (rg *ringDrawing) drawHitArea(p Point, radius float64) {
+	rg.Circle(Style{Fill: rg.Paper.withAlpha(.004)}, p, radius)
+}
+
+// drawCountdown draws an arc that begins at twelve o'clock. fraction is its share of a full circle.
+func (rg *ringDrawing) drawCountdown(s Style, p Point, radius, fraction float64) {
+	const twelveOClock = -math.Pi / 2
+	rg.Arc(s, p, radius, twelveOClock, twelveOClock+2*math.Pi*fraction)
+}
+
+// visibleArcMin is the smallest share of a circle that is still visible as an arc.
+const visibleArcMin = .002
+
+// SeatStatus describes the person and the tab that run a node in a live room. The trace does not record them.
+type SeatStatus struct {
+	PersonName string // "" if the relay runs the node
+	IsLocal    bool   // this tab runs the node
+	AwayLabel  string // shown while the node's tab is disconnected; otherwise ""
+	GoneLabel  string // shown after the node's tab was closed; otherwise ""
+}
+
+// drawTitle writes the title in the corner.
+func (rg *ringDrawing) drawTitle(text string) {
+	if text != "" {
+		style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 3, FontSize: 13, Bold: true}
+		rg.Label(style, 10, 18, shorten(text, rg.W/2-20, 13, sansFont))
+	}
+}

@@ -1,0 +1,427 @@
+package scene
+
+import (
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// attribute returns an attribute of a group, "" when it has none of that name.
+func attribute(s Shape, name string) string {
+	for i := 0; i+1 < len(s.Attributes); i += 2 {
+		if s.Attributes[i] == name {
+			return s.Attributes[i+1]
+		}
+	}
+	return ""
+}
+
+func nodesOf(list []Shape) (groups []Shape) {
+	for _, s := range list {
+		if s.Op == OpGroup && strings.HasPrefix(attribute(s, "data-testid"), "node-") {
+			groups = append(groups, s)
+		}
+	}
+	return groups
+}
+
+func TestEachNodeIsNamedForTestsAndScreenReaders(t *testing.T) {
+	s := sceneOf(t, "faults")
+	nodes := nodesOf(shapes(t, &Ring{}, 900, 500, s))
+	want := [][4]string{
+		{"node-1", "leader", "3", "N1, leader, term 3"},
+		{"node-2", "follower", "3", "N2, follower, term 3"},
+		{"node-3", "follower", "0", "N3, follower, term 0, writes to disk"},
+		{"node-4", "down", "3", "N4, down"},
+		{"node-5", "follower", "3", "N5, follower, term 3"},
+	}
+	if len(nodes) != len(want) {
+		t.Fatalf("%d nodes, want %d", len(nodes), len(want))
+	}
+	for i, n := range nodes {
+		got := [4]string{attribute(n, "data-testid"), attribute(n, "data-role"), attribute(n, "data-term"), attribute(n, "aria-label")}
+		if got != want[i] {
+			t.Errorf("node %d says %q, want %q", i+1, got, want[i])
+		}
+		if attribute(n, "role") != "button" || attribute(n, "tabindex") != "0" {
+			t.Errorf("node %d cannot be focused or is no button: %q", i+1, n.Attributes)
+		}
+	}
+}
+
+func TestScreenReadersHearChineseCommas(t *testing.T) {
+	texts.Use("zh", texts.File("zh"))
+	defer texts.Use(texts.English, texts.File(texts.English))
+	nodes := nodesOf(shapes(t, &Ring{}, 900, 500, sceneOf(t, "faults")))
+	if got := attribute(nodes[2], "aria-label"); got != "N3，跟随者，任期 0，正在写磁盘" {
+		t.Errorf("N3 says %q", got)
+	}
+}
+
+// People who speak to their computer choose a node by the words that they see at it.
+func TestTheNameOfANodeBeginsWithTheWordsAtIt(t *testing.T) {
+	for _, sample := range []string{"election", "faults", "long"} {
+		s := sceneOf(t, sample)
+		for _, s.Simplified = range []bool{false, true} {
+			name, words := "", 0
+			for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
+				switch {
+				case shape.Op == OpGroup:
+					name = ""
+					if strings.HasPrefix(attribute(shape, "data-testid"), "node-") {
+						name = attribute(shape, "aria-label")
+					}
+				case shape.Op == OpLabel && name != "":
+					before, after, found := strings.Cut(name, strings.TrimSpace(shape.Text))
+					if !found || !s.Simplified && strings.Trim(before, ", ") != "" {
+						t.Errorf("%s: %q stands at the node, but its name goes on with %q", sample, shape.Text, name)
+					}
+					name, words = after+" ", words+1
+				}
+			}
+			if words == 0 {
+				t.Errorf("%s: no words at the nodes", sample)
+			}
+		}
+	}
+}
+
+// The first lessons explain neither terms nor the kinds of messages.
+func TestPlainPicturesHaveNoUnexplainedSigns(t *testing.T) {
+	s := sceneOf(t, "faults")
+	signs := func(plain bool) (kinds, terms int) {
+		s.Simplified = plain
+		for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
+			if shape.Op == OpLabel && shape.Text == "AE" {
+				kinds++
+			}
+		}
+		for _, shape := range shapes(t, &Logs{}, 900, 200, s) {
+			if _, err := strconv.Atoi(shape.Text); shape.Op == OpLabel && err == nil && shape.Operands[1] > logsHeaderHeight {
+				terms++
+			}
+		}
+		return kinds, terms
+	}
+	if kinds, terms := signs(false); kinds == 0 || terms == 0 {
+		t.Errorf("usually there are %d kinds of messages and %d terms", kinds, terms)
+	}
+	if kinds, terms := signs(true); kinds != 0 || terms != 0 {
+		t.Errorf("a plain picture has %d kinds of messages and %d terms", kinds, terms)
+	}
+}
+
+func TestEachClientIsNamedToo(t *testing.T) {
+	s := sceneOf(t, "long")
+	for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
+		if attribute(shape, "data-testid") == "client-1" {
+			if got, want := attribute(shape, "aria-label"), "client C1, k4=116"; got != want {
+				t.Errorf("the client says %q, want %q", got, want)
+			}
+			return
+		}
+	}
+	t.Error("there is no client")
+}
+
+func TestCandidateShowsItsVotes(t *testing.T) {
+	s := sceneOf(t, "election")
+	var texts []string
+	dots := 0
+	inside := false
+	for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
+		switch shape.Op {
+		case OpGroup:
+			inside = attribute(shape, "data-node") == "2"
+		case OpLabel:
+			texts = append(texts, shape.Text)
+		case OpCircle:
+			if inside && shape.Operands[2] < 4 {
+				dots++
+			}
+		}
+	}
+	if !slices.Contains(texts, "candidate 1/3") || !slices.Contains(texts, "voted N2") {
+		t.Errorf("no tally and no vote among %q", texts)
+	}
+	if dots != 5 {
+		t.Errorf("%d dots in the candidate, want one for each node", dots)
+	}
+}
+
+// The arc of a timer shows the remaining share of its span. The elements do not change as time
+// passes: otherwise the browser would compute their layout for every repaint.
+func TestTimerArcShrinks(t *testing.T) {
+	s := sceneOf(t, "election")
+	last := 10.
+	var before []Shape
+	for range 20 {
+		s.Cursor.T += 5 * consensus.Millisecond
+		var sweep float64
+		ring := Ring{}
+		list := shapes(t, &ring, 900, 500, s)
+		p := ring.layout.Nodes[0]
+		elements := slices.IndexFunc(list, func(shape Shape) bool { return shape.Op == OpLayer && shape.Operands[0] == ringNodeLayer })
+		for _, shape := range list[:elements] {
+			if shape.Op == OpArc && math.Hypot(shape.Operands[0]-p.X, shape.Operands[1]-p.Y) < 1e-3 {
+				sweep = shape.Operands[4] - shape.Operands[3]
+			}
+		}
+		if sweep >= last || sweep <= 0 {
+			t.Fatalf("the arc of N1 sweeps %v after %v", sweep, last)
+		}
+		if before != nil && !reflect.DeepEqual(list[elements:], before) {
+			t.Fatalf("elements changed though nothing happened:\n%v\n%v", before, list[elements:])
+		}
+		last, before = sweep, list[elements:]
+	}
+}
+
+func TestRequestsAreFilledAndRepliesHollow(t *testing.T) {
+	r := newSample(3, 0)
+	at := 100 * consensus.Millisecond
+	r.Send(at, 1, 2, AppendEntries, 0, 1, 10*consensus.Millisecond, 0)
+	r.Send(at, 2, 3, AppendEntriesReply, consensus.FlagReply|consensus.FlagYes, 1, 10*consensus.Millisecond, 0)
+	r.Send(at, 3, 1, AppendEntries, consensus.FlagPayload, 1, 10*consensus.Millisecond, 0)
+	s := sceneAt(r.View(), at+5*consensus.Millisecond)
+	hue := pageTheme(false)
+	fill, _ := hue.coloursOfHue(1)
+	var filled, hollow []float64
+	for _, shape := range shapes(t, &Ring{}, 900, 500, s) {
+		if shape.Op == OpGroup {
+			break
+		}
+		if shape.Op == OpCircle {
+			switch {
+			case shape.Style.Fill == fill:
+				filled = append(filled, shape.Operands[2])
+			case shape.Style.Fill == hue.Paper && shape.Style.Stroke == fill:
+				hollow = append(hollow, shape.Operands[2])
+			}
+		}
+	}
+	if len(filled) != 2 || len(hollow) != 1 || filled[1] <= filled[0] {
+		t.Errorf("requests of radius %v (want two, the second larger: it carries commands), replies %v (want one)", filled, hollow)
+	}
+}
+
+func TestLostMessageLeavesACrossThatFades(t *testing.T) {
+	r := newSample(3, 0)
+	ms := consensus.Millisecond
+	r.Send(100*ms, 1, 2, AppendEntries, 0, 1, 10*ms, 2)
+	run := r.View()
+	crosses := func(at consensus.Time) (n int, alpha float64) {
+		for _, shape := range shapes(t, &Ring{}, 900, 500, sceneAt(run, at)) {
+			if shape.Op == OpGroup {
+				break
+			}
+			if shape.Op == OpLine && shape.Style.Stroke == pageTheme(false).Danger {
+				n, alpha = n+1, shape.Alpha
+			}
+		}
+		return n, alpha
+	}
+	if n, _ := crosses(104 * ms); n != 0 {
+		t.Error("a message shows its fate before it dies")
+	}
+	n, first := crosses(105 * ms)
+	if n != 2 {
+		t.Fatalf("%d strokes of a cross when it dies, want 2", n)
+	}
+	if _, later := crosses(111 * ms); later >= first || later == 0 {
+		t.Errorf("the cross is as visible 6 ms later: %v, %v", first, later)
+	}
+	if n, _ := crosses(120 * ms); n != 0 {
+		t.Error("the cross never goes")
+	}
+}
+
+func TestPickOnTheRing(t *testing.T) {
+	for _, name := range []string{"faults", "election9", "crowd", "work"} {
+		for _, size := range sizes[:6] {
+			s := sceneOf(t, name)
+			st := s.Run.State(s.Cursor.Events)
+			var r Ring
+			l := r.Layout(size[0], size[1], st)
+			for i, p := range l.Nodes {
+				if got := r.Pick(p, reachTouch, size[0], size[1], &s); got.Node != consensus.NodeID(i+1) && name != "crowd" {
+					t.Errorf("%s %v: the middle of node %d picks %+v", name, size, i+1, got)
+				}
+			}
+			for i := range st.Messages {
+				f := &st.Messages[i]
+				lane, _ := l.Lane(f.From, f.To)
+				got := r.Pick(lane.pointAt(flightProgress(f, s.Cursor.T)), reachMouse, size[0], size[1], &s)
+				other := st.Flight(got.Message)
+				if got.Message == f.ID {
+					continue
+				}
+				// Where several messages overlap, any of them may be selected.
+				if other == nil {
+					t.Errorf("%s %v: message %d picks %+v", name, size, f.ID, got)
+					continue
+				}
+				ol, _ := l.Lane(other.From, other.To)
+				if d := ol.pointAt(flightProgress(other, s.Cursor.T)).distanceTo(lane.pointAt(flightProgress(f, s.Cursor.T))); d > 8 {
+					t.Errorf("%s %v: message %d picks message %d, %.1f away", name, size, f.ID, other.ID, d)
+				}
+			}
+			for i, p := range l.Clients {
+				if got := r.Pick(p, reachMouse, size[0], size[1], &s); got.Node != consensus.Client(i+1) {
+					t.Errorf("%s %v: client %d picks %+v", name, size, i+1, got)
+				}
+			}
+			if got := r.Pick(Point{1, 1}, reachMouse, size[0], size[1], &s); got != (view.Pick{T: -1}) {
+				t.Errorf("%s %v: the empty corner picks %+v", name, size, got)
+			}
+		}
+	}
+}
+
+// A finger needs a target of 44 pixels: 22 around the centre.
+func TestFingersHitNodesAndMessages(t *testing.T) {
+	s := sceneOf(t, "election9")
+	var r Ring
+	l := r.Layout(320, 300, s.Run.State(s.Cursor.Events))
+	for i, p := range l.Nodes {
+		u := p.sub(l.Centre).unit()
+		if got := r.Pick(p.add(u.times(21)), reachTouch, 320, 300, &s); got.Node != consensus.NodeID(i+1) {
+			t.Errorf("21 pixels outside of node %d picks %+v", i+1, got)
+		}
+	}
+	run := newSample(3, 0)
+	run.Send(100, 1, 2, AppendEntries, 0, 1, 1000, 0)
+	s = sceneAt(run.View(), 600)
+	l = r.Layout(900, 500, s.Run.State(s.Cursor.Events))
+	lane, _ := l.Lane(1, 2)
+	p := lane.pointAt(.5).add(lane.directionAt(.5).turnRight().times(22))
+	if got := r.Pick(p, reachTouch, 900, 500, &s); got.Message != 1 {
+		t.Errorf("22 pixels beside a message picks %+v", got)
+	}
+}
+
+func TestSideOfALinkSaysItsDirection(t *testing.T) {
+	s := sceneOf(t, "partition")
+	var r Ring
+	l := r.Layout(900, 500, s.Run.State(s.Cursor.Events))
+	for _, link := range [][2]consensus.NodeID{{1, 2}, {2, 1}, {3, 4}, {4, 3}} {
+		lane, _ := l.Lane(link[0], link[1])
+		if got := r.Pick(lane.pointAt(.62), 6, 900, 500, &s); got.NetworkLink != link && got.Message == 0 {
+			t.Errorf("the lane of %v picks %+v", link, got)
+		}
+	}
+}
+
+// TestPickLines clicks the line between two nodes along its whole length, also where it crosses another one.
+func TestPickLines(t *testing.T) {
+	s := sceneOf(t, "election9")
+	var r Ring
+	l := r.Layout(700, 500, s.Run.State(s.Cursor.Events))
+	for i, a := range l.Nodes {
+		for j, b := range l.Nodes[:i] {
+			for part := .2; part <= .8; part += .05 {
+				p := Point{a.X + (b.X-a.X)*part, a.Y + (b.Y-a.Y)*part}
+				got := r.Pick(p, reachMouse, 700, 500, &s)
+				want := [2]consensus.NodeID{consensus.NodeID(j + 1), consensus.NodeID(i + 1)}
+				if back := [2]consensus.NodeID{want[1], want[0]}; got.Message == 0 && got.Node == 0 && got.NetworkLink != want && got.NetworkLink != back && !crossing(l, p, i, j) {
+					t.Errorf("at %v of the line between N%d and N%d, %v is picked", part, j+1, i+1, got.NetworkLink)
+				}
+			}
+		}
+	}
+}
+
+// crossing reports whether another line goes through a point.
+func crossing(l *Layout, p Point, i, j int) bool {
+	for a := range l.Nodes {
+		for b := range a {
+			if (a != i || b != j) && distanceToSegment(p, l.Nodes[a], l.Nodes[b]) < 1 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// TestNamesOfPeopleStayOnTheSurface tries the sizes of the ring on projectors, laptops and phones.
+func TestNamesOfPeopleStayOnTheSurface(t *testing.T) {
+	s := sceneOf(t, "faults")
+	for who, far := range map[string]string{"Dmitri": "Dmitri", "Alexandria Ocasio-Whitfield": "Alexandria", "欧阳娜娜": "欧阳娜娜", strings.Repeat("x", 40): "xxxxxxxxx"} {
+		marks := slices.Repeat([]SeatStatus{{PersonName: who, IsLocal: true}}, 5)
+		for _, size := range [][2]float64{{422, 360}, {450, 225}, {422, 480}, {390, 220}, {390, 400}, {600, 420}} {
+			for _, r := range []*Ring{{Seats: marks}, {Seats: marks, ForProjector: true}} {
+				named := 0
+				for _, shape := range shapes(t, r, size[0], size[1], s) {
+					if shape.Op != OpLabel {
+						continue
+					}
+					width := textWidth(shape.Text, float64(shape.Style.FontSize), false)
+					if left := shape.Operands[0] - width*float64(shape.Style.Align)/2; left < 0 || left+width > size[0] {
+						t.Errorf("on %v, %q reaches from %.0f to %.0f", size, shape.Text, left, left+width)
+					}
+					if strings.HasPrefix(shape.Text, far) {
+						named++
+					}
+				}
+				if r.ForProjector && named != len(marks) {
+					t.Errorf("on a projector of %v, %d nodes are named %q", size, named, far)
+				}
+			}
+		}
+	}
+}
+
+// The first lessons label a node with its role, which is longer than its name.
+func TestRolesStayOnTheSurface(t *testing.T) {
+	for _, size := range [][2]float64{{320, 200}, {390, 205}, {390, 335}, {390, 400}, {664, 240}} {
+		for nodes := 1; nodes <= 10; nodes++ {
+			l := newLayout(size[0], size[1], nodes, 2, false)
+			d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
+			d.List.Begin()
+			for _, p := range l.Nodes {
+				d.drawNodeLabels(0, p, &SeatStatus{}, "candidate", "", 0xff)
+			}
+			for _, s := range d.List.Shapes() {
+				width := textWidth(s.Text, float64(s.Style.FontSize), sansFont)
+				if left := s.Operands[0] - width*float64(s.Style.Align)/2; left < 0 || left+width > l.W || s.Text != "" && s.Operands[1] > l.H {
+					t.Errorf("%v, %d nodes: %q reaches from %.0f to %.0f at %.0f", size, nodes, s.Text, left, left+width, s.Operands[1])
+				}
+			}
+		}
+	}
+}
+
+// In a small ring of many nodes, no name is covered by a neighbour that leads.
+func TestNamesOfManyNodesStandClearOfOtherNodes(t *testing.T) {
+	for _, size := range [][2]float64{{390, 190}, {1066, 315}} {
+		for nodes := crowdedNodesMin; nodes <= 10; nodes++ {
+			l := newLayout(size[0], size[1], nodes, 2, false)
+			for i, p := range l.Nodes {
+				d := ringDrawing{Layout: &l, drawing: drawing{List: new(List), Theme: pageTheme(false)}}
+				d.List.Begin()
+				d.drawNodeLabels(0, p, &SeatStatus{}, "N1", "", 0xff)
+				for _, s := range d.List.Shapes() {
+					if s.Text == "" {
+						continue
+					}
+					middle := Point{s.Operands[0] + 8, s.Operands[1] - 4}
+					if s.Style.Align == End {
+						middle.X -= 16
+					}
+					for k, q := range l.Nodes {
+						if k != i && math.Hypot(middle.X-q.X, middle.Y-q.Y) < l.NodeRadius+outlineGap+8 { // a name is 16 pixels wide
+							t.Errorf("%v, %d nodes: N%d covers the name of N%d", size, nodes, k+1, i+1)
+						}
+					}
+				}
+			}
+		}
+	}
+}

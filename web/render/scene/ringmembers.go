@@ -1,0 +1,147 @@
+package scene
+
+import (
+	"math"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// isMember reports whether a node is in the current configuration and has not been removed.
+func (rg *ringDrawing) isMember(id consensus.NodeID) bool {
+	return rg.members.Kind(id) != consensus.NonMember && !rg.state.Removed.Has(id)
+}
+
+// downSymbolName returns the name of the symbol for a node that is down.
+func (rg *ringDrawing) downSymbolName(n *trace.Node) string {
+	if rg.state.Removed.Has(n.ID) {
+		return "gone"
+	}
+	return "down"
+}
+
+// drawBody draws the shape of a node that is up, and returns the colour for text on it. A voter is a full disc, a learner
+// a hollow one, a witness a diamond. A node outside the configuration is grey.
+func (rg *ringDrawing) drawBody(n *trace.Node, p Point, fill, ink RGBA) RGBA {
+	switch kind := rg.members.Kind(n.ID); {
+	case kind == consensus.Voter || rg.run.Role(n.Role).IsLeader:
+		rg.Circle(Style{Fill: fill}, p, rg.NodeRadius)
+	case kind == consensus.Witness:
+		rg.drawDiamond(Style{Fill: fill}, p, rg.NodeRadius*1.1)
+	case kind == consensus.Learner:
+		rg.Circle(Style{Fill: rg.Paper, Stroke: fill, Width: 3}, p, rg.NodeRadius-1.5)
+		return rg.Text
+	default:
+		rg.Circle(Style{Fill: rg.Faint}, p, rg.NodeRadius)
+		return rg.Dim
+	}
+	return ink
+}
+
+// jointHalfName returns the half of a joint configuration in which a node votes: "old", "new", "both", or "".
+func (rg *ringDrawing) jointHalfName(id consensus.NodeID) string {
+	switch inOld, inNew := rg.members.Outgoing.Has(id), rg.members.Voters.Has(id); {
+	case inOld && inNew:
+		return "both"
+	case inOld:
+		return "old"
+	case inNew && rg.members.IsJoint():
+		return "new"
+	}
+	return ""
+}
+
+// drawJointHalfLabel labels a node with the half of a joint configuration in which it votes.
+func (rg *ringDrawing) drawJointHalfLabel(id consensus.NodeID, p Point) {
+	word := rg.jointHalfName(id)
+	if word == "" {
+		return
+	}
+	text := texts.Get("scene." + word)
+	size := clamp(math.Round(rg.NodeRadius*.4), 10, 12)
+	width := textWidth(text, size, sansFont) + 8
+	y := p.Y + rg.NodeRadius + 4
+	border, ink := Style{Fill: rg.Paper, Stroke: rg.Text, Width: 1}, rg.Text
+	switch word {
+	case "new":
+		border.Fill, ink = rg.Text, rg.Paper
+	case "old":
+		border.DashOn, border.DashOff = 2, 2
+	}
+	rg.Rect(border, p.X-width/2, y-size/2-1.5, width, size+3, size/2)
+	rg.Label(Style{Fill: ink, FontSize: uint8(size), Align: Middle}, p.X, y+size*.33, text)
+}
+
+// drawJointQuorums draws the two quorums of a joint configuration in a corner, one row each.
+func (rg *ringDrawing) drawJointQuorums() {
+	if !rg.members.IsJoint() {
+		return
+	}
+	supporters := rg.jointSupporters()
+	step, firstDot := rg.jointRowsLayout()
+	rg.drawJointRow(texts.Get("scene.old"), rg.members.Outgoing, supporters, firstDot, step)
+	rg.drawJointRow(texts.Get("scene.new"), rg.members.Voters, supporters, Point{firstDot.X, firstDot.Y + (step + 2)}, step)
+}
+
+// jointSupporters returns the nodes that have the leader's last entry. Without a leader, it returns those that have voted
+// for the candidate with the most votes.
+func (rg *ringDrawing) jointSupporters() (supporters consensus.NodeSet) {
+	if _, id := rg.run.Leader(rg.state); id != consensus.None {
+		leader := rg.state.Node(id)
+		return view.NodesWithEntry(rg.state, leader.At(leader.LastIndex()), leader.LastIndex())
+	}
+	for i := range rg.state.Nodes {
+		if n := &rg.state.Nodes[i]; n.Up && rg.run.Role(n.Role).CollectsVotes && n.Tally.Len() > supporters.Len() {
+			supporters = n.Tally
+		}
+	}
+	return supporters
+}
+
+// drawJointRow draws a dot for each voter, filled for a supporter. The title is red while the supporters are no majority.
+func (rg *ringDrawing) drawJointRow(title string, voters, supporters consensus.NodeSet, firstDot Point, step float64) {
+	fontSize := uint8(step * .72)
+	majority := voters.Len()/2 + 1
+	label := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 3, FontSize: fontSize + 1, Align: End}
+	if supporters.Intersect(voters).Len() < majority {
+		label.Fill = rg.Danger
+	}
+	at := firstDot
+	rg.Label(label, at.X-step*.7, at.Y+step*.27, title+" ≥"+strconv.Itoa(majority))
+	for _, id := range voters.Members() {
+		dot, ink := Style{Fill: rg.Paper, Stroke: rg.Dim, Width: 1}, rg.Dim
+		if supporters.Has(id) {
+			dot.Fill, ink = rg.Dim, rg.Paper
+		}
+		rg.Circle(dot, at, step/2-1)
+		rg.Label(Style{Fill: ink, FontSize: fontSize, Mono: true, Align: Middle}, at.X, at.Y+step*.25, strconv.Itoa(int(id)))
+		at.X += step
+	}
+}
+
+// jointRowsLayout returns the distance between the voters in the rows of drawJointQuorums, and the centre of the first dot.
+func (rg *ringDrawing) jointRowsLayout() (step float64, firstDot Point) {
+	step = clamp(rg.W/40, 13, 18)
+	return step, Point{rg.W - step*float64(max(rg.members.Voters.Len(), rg.members.Outgoing.Len())), step}
+}
+
+// hasLease reports whether a node is an elected leader with a running timer, in a protocol that supports leases.
+func (rg *ringDrawing) hasLease(n *trace.Node) bool {
+	_, hasTimer := rg.run.ArcTimer(n)
+	role := rg.run.Role(n.Role)
+	isElectedLeader := role.IsLeader && !role.CollectsVotes && !rg.run.Protocol.Leaderless
+	return hasTimer && isElectedLeader && rg.run.Protocol.OptionIndexByPurpose(consensus.PurposeMaxClockDrift) >= 0
+}
+
+// drawLease draws the remaining time of a leader's lease: as an arc, and as a time on the inner side of the node.
+func (rg *ringDrawing) drawLease(timer trace.Timer, p Point) {
+	rg.drawCountdown(Style{Stroke: rg.Text, Width: 2.5, RoundEnds: true}, p, rg.outerArcRadius(), remainingFraction(timer, rg.now))
+	text := texts.Get("scene.lease", "left", view.FormatDurationTruncated(timer.Due-rg.now))
+	outward := rg.outwardDirection(p)
+	at := p.sub(outward.times(rg.NodeRadius + haloGap + 10))
+	style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 4, FontSize: 12, Align: Middle}
+	rg.Label(style, at.X-outward.X*textWidth(text, 12, sansFont)/2, at.Y+4, text)
+}

@@ -1,0 +1,119 @@
+package scene
+
+import (
+	"math"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+)
+
+// Pick returns what is at a point. It prefers what lies directly under the point, then the nearest message, node or
+// client within reach, then a link.
+func (r *Ring) Pick(p Point, reach float64, w, h float64, s *view.Scene) view.Pick {
+	st := s.Run.State(s.Cursor.Events)
+	layout := r.Layout(w, h, st)
+	message, messageDistance := layout.nearestMessage(p, st, s.Cursor.T)
+	const directHitPixels = 2
+	if messageDistance <= directHitPixels {
+		return view.Pick{Message: message, T: noTime}
+	}
+	if id := layout.nodeOrClientAt(p, reach, messageDistance); id != consensus.None {
+		return view.Pick{Node: id, T: noTime}
+	}
+	if exists, _ := s.Run.HasService(st); exists && layout.isOnService(p) {
+		return view.Pick{Node: consensus.Service, T: noTime}
+	}
+	if messageDistance <= reach {
+		return view.Pick{Message: message, T: noTime}
+	}
+	return view.Pick{NetworkLink: layout.linkAt(p, reach), T: noTime}
+}
+
+// nodeOrClientAt returns the first node or client that is within reach of p and nearer than distanceMax, or None.
+// A small one is within reach from further away, so that a finger can hit it.
+func (l *Layout) nodeOrClientAt(p Point, reach, distanceMax float64) consensus.NodeID {
+	nodeReach := min(distanceMax, max(reach/2, fingerRadius-l.NodeRadius-arcGap))
+	for i, centre := range l.Nodes {
+		if p.distanceTo(centre)-l.NodeRadius-arcGap < nodeReach {
+			return consensus.NodeID(i + 1)
+		}
+	}
+	clientReach := min(distanceMax, max(reach/2, fingerRadius-l.ClientHalfSide))
+	for i, centre := range l.Clients {
+		if p.distanceTo(centre)-l.ClientHalfSide < clientReach {
+			return consensus.Client(i + 1)
+		}
+	}
+	return consensus.None
+}
+
+// isOnService reports whether p is on the service, or on the label to its left.
+func (l *Layout) isOnService(p Point) bool {
+	const serviceHalfHeight, serviceLabelWidth = 20, 70
+	return math.Abs(p.Y-l.Service.Y) < serviceHalfHeight && p.X > l.Service.X-serviceLabelWidth
+}
+
+// linkAt returns the link at p, or the zero value. The visible line between two nodes has priority over the lanes beside
+// it, on which messages travel.
+func (l *Layout) linkAt(p Point, reach float64) view.NetworkLink {
+	const lineReachPixels = 3
+	if link := l.nearestLink(p, lineReachPixels, l.distanceToLine); link[0] != consensus.None {
+		return link
+	}
+	return l.nearestLink(p, reach*.8, l.distanceToLane)
+}
+
+// nearestMessage returns the message that is nearest to p at time t, and the distance to its edge. Messages that were
+// lost a moment ago count too. The distance is infinite if there is no message.
+func (l *Layout) nearestMessage(p Point, st *trace.State, t consensus.Time) (id uint32, distance float64) {
+	distance = math.Inf(1)
+	scale := messageScale(len(st.Messages), l.NodeRadius)
+	consider := func(f *trace.Flight, fraction float64) {
+		if lane, ok := l.Lane(f.From, f.To); ok {
+			if d := p.distanceTo(lane.pointAt(fraction)) - flightRadius(f, scale); d < distance {
+				id, distance = f.ID, d
+			}
+		}
+	}
+	for i := range st.Messages {
+		f := &st.Messages[i]
+		consider(f, l.laneFraction(st, f, flightProgress(f, t)))
+	}
+	for i := range st.LostMessages {
+		if f := &st.LostMessages[i]; t-f.LostAt < lossDuration(f) {
+			consider(&f.Flight, l.laneFractionOfLoss(st, f))
+		}
+	}
+	return id, distance
+}
+
+// nearestLink returns the nearest link within reach, as measured by the given function. The lane that is nearer to the
+// point decides the direction.
+func (l *Layout) nearestLink(
+	p Point, reach float64, distance func(p Point, from, to consensus.NodeID) float64,
+) (link view.NetworkLink) {
+	for i := range l.Nodes {
+		for j := range i {
+			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
+			if d := min(distance(p, from, to), distance(p, to, from)); d < reach {
+				if l.distanceToLane(p, to, from) < l.distanceToLane(p, from, to) {
+					from, to = to, from
+				}
+				reach, link = d, view.NetworkLink{from, to}
+			}
+		}
+	}
+	return link
+}
+
+// distanceToLine returns the distance of a point from the straight line between two nodes.
+func (l *Layout) distanceToLine(p Point, from, to consensus.NodeID) float64 {
+	return distanceToSegment(p, l.Nodes[from-1], l.Nodes[to-1])
+}
+
+// distanceToLane returns the distance of a point from the lane between two nodes.
+func (l *Layout) distanceToLane(p Point, from, to consensus.NodeID) float64 {
+	lane, _ := l.Lane(from, to)
+	return min(distanceToSegment(p, lane.From, lane.pointAt(.5)), distanceToSegment(p, lane.pointAt(.5), lane.To))
+}

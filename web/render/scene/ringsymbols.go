@@ -1,0 +1,212 @@
+package scene
+
+import (
+	"math"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+)
+
+// Sizes of the areas in which a symbol shows its tooltip, in pixels. They cover the drawn shapes only roughly, so they
+// need not match the painter.
+const (
+	lostMessageHalfSide                       = 8
+	linkHalfSide                              = 9
+	diskHalfSide                              = 8
+	crownHalfSide                             = 10
+	crownCentreHeight                         = 7 // above the base of the crown
+	maskHalfWidth, maskHalfHeight             = 14, 9
+	jointLabelHalfWidth, jointLabelHalfHeight = 16, 9
+	acceptedValueHalfHeight                   = 10
+)
+
+// TooltipAt returns what the symbol at a point means, in a sentence; "" when there is none.
+func (r *Ring) TooltipAt(p Point, w, h float64, s *view.Scene) string {
+	return explainSymbolAt(s.Run, r.prepare(new(List), w, h, s).symbols(), p)
+}
+
+// symbols returns the symbols of the ring, each with the area in which it shows its tooltip. Small areas come first, so
+// that a large one does not hide them.
+func (rg *ringDrawing) symbols() []symbol {
+	all := rg.messageSymbols()
+	for i := range rg.Nodes {
+		all = append(all, rg.nodeSymbols(&rg.state.Nodes[i], rg.Nodes[i])...)
+	}
+	if rg.members.IsJoint() {
+		step, firstDot := rg.jointRowsLayout()
+		centre := Point{firstDot.X, firstDot.Y + step/2}
+		all = append(all, symbol{name: "joint", centre: centre, halfSize: Point{rg.W - firstDot.X, step + 2}})
+	}
+	for _, w := range rg.Walls(rg.state) {
+		for _, p := range slices.Concat(w.Pieces...) {
+			all = append(all, squareSymbol("wall", p, wallHalfWidth+6))
+		}
+	}
+	all = append(all, rg.linkSymbols()...)
+	for _, p := range rg.Clients {
+		all = append(all, squareSymbol("client", p, rg.ClientHalfSide+3))
+	}
+	return all
+}
+
+func squareSymbol(name string, centre Point, halfSide float64, placeholders ...string) symbol {
+	return symbol{name: name, placeholders: placeholders, centre: centre, halfSize: Point{halfSide, halfSide}}
+}
+
+// messageSymbols returns the symbols of the messages that are in flight or were lost a moment ago.
+func (rg *ringDrawing) messageSymbols() (all []symbol) {
+	scale := messageScale(len(rg.state.Messages), rg.NodeRadius)
+	for i := range rg.state.Messages {
+		f := &rg.state.Messages[i]
+		if l, ok := rg.Lane(f.From, f.To); ok {
+			name, placeholders := rg.messageSymbol(f)
+			all = append(all, squareSymbol(name, l.pointAt(rg.laneFractionNow(f)), flightRadius(f, scale)+2, placeholders...))
+		}
+	}
+	for i := range rg.state.LostMessages {
+		f := &rg.state.LostMessages[i]
+		if l, ok := rg.Lane(f.From, f.To); ok && rg.now-f.LostAt < lossDuration(f) {
+			p := l.pointAt(rg.laneFractionOfLoss(rg.state, f))
+			all = append(all, squareSymbol("lost", p, lostMessageHalfSide, "cause", rg.run.CauseText(f.Cause, f.To)))
+		}
+	}
+	return all
+}
+
+// linkSymbols returns the symbols of the links that are cut or have settings of their own.
+func (rg *ringDrawing) linkSymbols() (all []symbol) {
+	for from := consensus.NodeID(1); int(from) <= len(rg.Nodes); from++ {
+		for to := consensus.NodeID(1); int(to) <= len(rg.Nodes); to++ {
+			name := "uneven"
+			if rg.state.Cuts[from].Has(to) {
+				name = "cut"
+			} else if !rg.hasLinkOverrides(from, to) {
+				continue
+			}
+			if l, ok := rg.Lane(from, to); ok {
+				placeholders := []string{"node", rg.run.Name(from), "peer", rg.run.Name(to)}
+				all = append(all, squareSymbol(name, l.pointAt(.5), linkHalfSide, placeholders...))
+			}
+		}
+	}
+	return all
+}
+
+// messageSymbol returns the name of the symbol for a message, and the placeholders of its texts.
+func (rg *ringDrawing) messageSymbol(f *trace.Flight) (name string, placeholders []string) {
+	placeholders = []string{
+		"short", shortMessageName(rg.run, f.Kind), "message", rg.run.MessageName(f.Kind),
+		"says", rg.run.MessageDescription(f.Kind),
+	}
+	switch {
+	case f.Lie != consensus.Honest:
+		_, description := rg.run.DescribeLie(f.Lie)
+		return "lie", []string{"node", rg.run.Name(f.From), "says", description}
+	case f.From.IsClient():
+		return "request", []string{"client", rg.run.Name(f.From)}
+	case f.To.IsClient():
+		return "answer", []string{"client", rg.run.Name(f.To)}
+	case rg.isSnapshot(f):
+		return "snapshot", placeholders
+	case f.Flags&consensus.FlagYes != 0:
+		return "yes", placeholders
+	case f.Flags&consensus.FlagNo != 0:
+		return "no", placeholders
+	case f.Flags&consensus.FlagReply != 0:
+		return "reply", placeholders
+	case f.Flags&consensus.FlagPayload != 0:
+		return "payload", placeholders
+	}
+	return "message", placeholders
+}
+
+// nodeSymbols returns the symbols on and around a node, each with the placeholders that describe the node.
+func (rg *ringDrawing) nodeSymbols(node *trace.Node, centre Point) (all []symbol) {
+	if node.Up {
+		all = rg.upNodeSymbols(node, centre)
+	} else if rg.scene.Cursor.Events > 0 { // before the first event, a node is not down: it has not started yet
+		all = []symbol{squareSymbol(rg.downSymbolName(node), centre, rg.NodeRadius)}
+	}
+	nodePlaceholders := []string{
+		"node", rg.run.Name(node.ID), "role", rg.run.RoleName(node.Role), "says", rg.run.RoleDescription(node.Role),
+		"termword", rg.run.TermWord(), "term", rg.run.TermText(node.Term), "indexword", rg.run.IndexWord(),
+	}
+	for i := range all {
+		all[i].placeholders = append(all[i].placeholders, nodePlaceholders...)
+	}
+	return all
+}
+
+// upNodeSymbols returns the symbols of a node that is up, the small ones first.
+func (rg *ringDrawing) upNodeSymbols(node *trace.Node, centre Point) (all []symbol) {
+	add := func(s symbol) { all = append(all, s) }
+	role := rg.run.Role(node.Role)
+	if role.IsLeader && !role.CollectsVotes {
+		add(squareSymbol("leads", Point{centre.X, centre.Y - rg.NodeRadius - outlineGap - crownCentreHeight}, crownHalfSide))
+	}
+	if node.Lies != nil {
+		add(symbol{name: "liar", centre: rg.maskCentre(centre), halfSize: Point{maskHalfWidth, maskHalfHeight}})
+	}
+	if node.Writing {
+		name := "disk"
+		if rg.run.WritesInBackground(rg.state, node) {
+			name = "disk-background"
+		}
+		add(squareSymbol(name, polar(centre, rg.NodeRadius+arcGap, math.Pi/4), diskHalfSide))
+	}
+	if node.Pause.IsSet() {
+		add(squareSymbol("paused", centre, rg.NodeRadius+outlineGap))
+	}
+	if rg.jointHalfName(node.ID) != "" {
+		labelCentre := Point{centre.X, centre.Y + rg.NodeRadius}
+		add(symbol{name: "half", centre: labelCentre, halfSize: Point{jointLabelHalfWidth, jointLabelHalfHeight}})
+	}
+	if membership := rg.run.MembershipSymbol(rg.state, node); membership != "" {
+		add(squareSymbol(membership, centre, rg.NodeRadius))
+	}
+	if text, chosen := rg.acceptedValue(node); text != "" && rg.NodeRadius >= chipNodeRadiusMin {
+		add(rg.acceptedValueSymbol(node, centre, text, chosen))
+	}
+	if timer, ok := rg.run.ArcTimer(node); ok && node.Members.Kind(node.ID) == consensus.Voter {
+		add(rg.timerSymbol(node, centre, timer))
+	}
+	if awaitsAcceptances, _ := rg.pendingAcceptances(node); role.CollectsVotes || awaitsAcceptances {
+		placeholders := []string{"have", rg.tallyText(node, role)}
+		add(symbol{name: "seeks", centre: centre, radius: rg.NodeRadius * voteDotsOffset, placeholders: placeholders})
+	}
+	if !rg.scene.Simplified {
+		add(squareSymbol("term", centre, rg.NodeRadius))
+	}
+	return all
+}
+
+// acceptedValueSymbol returns the symbol of the label with the value that a node has accepted.
+func (rg *ringDrawing) acceptedValueSymbol(node *trace.Node, centre Point, value string, chosen bool) symbol {
+	name := "chip"
+	if chosen {
+		name = "chip-chosen"
+	} else if rg.isLocked(node) {
+		name = "chip-locked"
+	}
+	return symbol{
+		name: name, centre: Point{centre.X, centre.Y + rg.NodeRadius*chipOffset},
+		halfSize:     Point{rg.NodeRadius, acceptedValueHalfHeight},
+		placeholders: []string{"command", value, "index", strconv.Itoa(int(rg.shownSlot))},
+	}
+}
+
+// timerSymbol returns the symbol of the arc that shows a node's timer or lease.
+func (rg *ringDrawing) timerSymbol(node *trace.Node, centre Point, timer trace.Timer) symbol {
+	timerID := uint8(slices.Index(node.Timers[:], timer))
+	name, radius := "timer", rg.NodeRadius+arcGap
+	if rg.hasLease(node) {
+		name, radius = "lease", rg.outerArcRadius()
+	}
+	return symbol{name: name, centre: centre, radius: radius, placeholders: []string{
+		"timer", rg.run.TimerName(timerID), "left", view.FormatDurationTruncated(timer.Due - rg.now),
+		"says", rg.run.TimerDescription(timerID),
+	}}
+}

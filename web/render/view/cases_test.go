@@ -1,0 +1,253 @@
+package view_test
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/jury"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/view"
+)
+
+// TestCases plays situations from bug reports about other implementations of Raft and Paxos. Each is a script in
+// testdata/cases.
+// The cases that production systems have a cure for get its name.
+func TestCasesHaveCures(t *testing.T) {
+	for name, want := range map[string]string{"07-deaf-follower": "PreVote", "08-deaf-leader": "CheckQuorum", "12-leader-disk-stall": "Leader writes while it sends"} {
+		s := playCase(t, name, "")
+		for at := 700 * ms; at < 3000*ms; at += 50 * ms {
+			if cure, _ := s.Cure(s.CursorAt(at)); !strings.Contains(cure.Label, want) {
+				t.Fatalf("%s at %v: the cure is %q, want %s", name, at, cure.Label, want)
+			}
+		}
+	}
+}
+
+func TestCases(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		with      string // further lines of the setup: the switch that makes the mistake, or the cure
+		never     string // no sentence of the feed has this
+		headlines map[consensus.Time]string
+		happens   []string // parts of sentences of the feed, in this order
+		broken    bool
+	}{
+		{
+			name: "00-run-misses-wrong-answer", broken: true,
+			headlines: map[consensus.Time]string{677 * ms: "C1 got a wrong answer: “22” for “get d”."},
+		},
+		{
+			name:      "01-two-votes-after-step-down",
+			headlines: map[consensus.Time]string{95 * ms: "N1 leads term 1."},
+			happens:   []string{"N2 has a new role: candidate", "N2 has a new role: follower", "N2 does not vote for N5 in term 1: it has already voted for N2."},
+		},
+		{
+			name:      "02-delayed-short-append",
+			headlines: map[consensus.Time]string{250 * ms: "N1 leads term 1."},
+			happens:   []string{"N2 appends entry 3", "N2 already has all entries that N1 sent, up to index 2.", "N2 applies index 3"},
+		},
+		{
+			name:      "05-stale-promise",
+			headlines: map[consensus.Time]string{203 * ms: "N1 asks for promises of ballot 2.N1."},
+			happens:   []string{"N1 starts phase 1 with ballot 2.N1", "N1 ignores a late message from N2 about ballot 1.N1.", "N1 must propose the value of ballot 1.N3 again"},
+		},
+		{
+			name:      "07-deaf-follower",
+			headlines: map[consensus.Time]string{740 * ms: "N1 tries to lead, but it hears too few nodes to win."},
+			happens:   []string{"becomes the leader of term 1 ", "becomes the leader of term 3 ", "becomes the leader of term 14 "},
+		},
+		{
+			name: "08-deaf-leader",
+			headlines: map[consensus.Time]string{
+				19_000 * ms: "N3 hears too few answers to decide anything. But its messages keep the others from replacing it.",
+			},
+			happens: []string{"C1 gives up"},
+		},
+		{
+			name:      "09-stale-read-old-leader",
+			headlines: map[consensus.Time]string{1600 * ms: "Two leaders: N3 (term 1) is cut off from the majority, N4 (term 2) can commit."},
+			happens:   []string{"“new”"},
+		},
+		{
+			name: "12-leader-disk-stall",
+			headlines: map[consensus.Time]string{
+				650 * ms:  "N3 leads term 1, but waits for its disk and sends nothing meanwhile.",
+				2000 * ms: "Two leaders: N3 (term 1) does not know about the newer one yet, N1 (term 2) can commit.",
+				4000 * ms: "N1 leads term 2. N1 did not hear from N3 in time and deposed it.",
+			},
+			happens: []string{"Disk write is now 3 s at N3.", "N1 becomes the leader of term 2", "N3 has a new role: follower"},
+		},
+		{
+			// A no-op of the leader would make N2 refuse N5 for its log.
+			name: "01-two-votes-after-step-down", with: "off raft.keep-vote\noff raft.noop-at-start",
+			happens: []string{"N2 has a new role: candidate", "N2 forgets its vote for N2", "N2 votes for N5 in term 1."},
+		},
+		{
+			name: "02-delayed-short-append", with: "off raft.append-new",
+			happens: []string{"N1 commits everything up to index 3", "N2 cuts its log after the message of N1 and loses entries 3 to 3"},
+		},
+		{
+			name: "05-stale-promise", with: "off synod.count-current-promises", broken: true,
+			happens: []string{"N1 counts the late promise of N2 for ballot 1.N1", "N1 knows that 2 acceptors accepted ballot 2.N1"},
+		},
+		{
+			name: "07-deaf-follower", with: "option pre-vote on", never: "starts an election in term 2",
+			happens: []string{"N3 becomes the leader of term 1 ", "gives N1 no pre-vote", "N3 commits everything up to index 5"},
+		},
+		{
+			name: "08-deaf-leader", with: "option check-quorum on", never: "C1 gives up",
+			happens: []string{"N3 steps down: no majority has answered", "N1 becomes the leader", "“ok”"},
+		},
+		{
+			name: "09-stale-read-old-leader", with: "option local-reads on", broken: true,
+			happens: []string{"N3 answers read 1 of C2 with its own state"},
+		},
+		{
+			name: "09-stale-read-old-leader", with: "option read-index on",
+			happens: []string{"N3 holds back read 1 of C2", "N4 answers read 1 of C2", "“new”"},
+		},
+		{
+			name: "12-leader-disk-stall", with: "option parallel-write on", never: "starts an election in term 2",
+			happens: []string{"Disk write is now 3 s at N3.", "N3 commits everything up to index 2", "N3 commits everything up to index 3"},
+		},
+		{
+			name:      "15-nine-in-three-groups",
+			headlines: map[consensus.Time]string{900 * ms: "The network is split: no node reaches 5 of 9 nodes, so nothing can be decided."},
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := playCase(t, c.name, c.with)
+			for at, want := range c.headlines {
+				if got := plain(s.Headline(s.CursorAt(at))); got != want {
+					t.Errorf("at %v the headline is %q, want %q", at, got, want)
+				}
+			}
+			toCome := c.happens
+			for i := range s.Len() {
+				sentence := plain(s.Sentence(i))
+				if len(toCome) > 0 && strings.Contains(sentence, toCome[0]) {
+					toCome = toCome[1:]
+				}
+				if c.never != "" && strings.Contains(sentence, c.never) {
+					t.Fatalf("this happens: %q", sentence)
+				}
+			}
+			if len(toCome) > 0 {
+				t.Errorf("this does not happen: %q", toCome[0])
+			}
+			if b, broken := s.FirstBreach(); broken != c.broken {
+				t.Errorf("a promise is broken: %v, want %v. %s", broken, c.broken, b.Text)
+			}
+		})
+	}
+}
+
+// playCase plays a script of testdata/cases. The lines of setup come before the script.
+func playCase(t *testing.T, name string, setup ...string) *view.Run {
+	text, err := os.ReadFile(filepath.Join("testdata", "cases", name+".txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, _ := play(t, strings.Join(setup, "\n")+"\n"+string(text))
+	return s
+}
+
+// play plays a script to its end, and checks the answers of its clients.
+func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
+	script, err := scenario.ParseFor(text, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := newRun(t, text).until(script.End())
+	var j jury.Jury
+	for question, told, more := r.run.NextAnswerCheck(); more; question, told, more = r.run.NextAnswerCheck() {
+		verdict, err := j.CheckAnswers(question)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.run.StoreVerdict(verdict, told)
+	}
+	return &r.run, script.End()
+}
+
+// The headline names the node that deposed a leader, but only if its own timeout did that to a leader that was up.
+func TestWhoDeposedTheLeader(t *testing.T) {
+	for script, want := range map[string]string{
+		"at 250ms latency n3 > n1 500ms":                                       "N1 did not hear from N3 in time and deposed it.",
+		"at 250ms disk n4 500ms":                                               "",
+		"at 250ms timeout n1":                                                  "",
+		"at 250ms crash n3\nat 700ms restart n3":                               "",
+		"engine multipaxos\nat 1ms timeout n3\nat 250ms latency n3 > n1 500ms": "N1 did not hear from N3 in time and deposed it.",
+	} {
+		s := &newRun(t, "nodes 5\n"+script+"\n").until(consensus.Second).run
+		got := s.Headline(s.CursorAt(consensus.Second))
+		if !strings.Contains(got, " leads ") || !strings.HasSuffix(got, want) || want == "" && strings.Contains(got, "deposed") {
+			t.Errorf("after %q the headline is %q, want %q", script, got, want)
+		}
+	}
+}
+
+// Two primaries are no reason for an alarm while nothing has failed and no client has asked.
+func TestHarmlessViolation(t *testing.T) {
+	for before, want := range map[string]bool{"": false, "at 1ms cut n1 > n2\n": true, "at 1ms request c1: set x 1\n": true} {
+		s := &newRun(t, "engine copying\nnodes 5\nclients 1\nlatency 10ms jitter 0s disk 1ms\n"+before+"at 5ms timeout n3\nat 6ms timeout n4\n").until(12 * ms).run
+		at := s.CursorAt(12 * ms)
+		if _, got := s.AlarmingBreach(at); got != want || len(s.Violations(at, 1)) == 0 {
+			t.Errorf("after %q, %v is alarming: %v", before, s.Violations(at, 1), got)
+		}
+	}
+}
+
+// The menu of a leader that receives no messages does not promise an answer.
+func TestDeafLeaderWaitsInVain(t *testing.T) {
+	s := playCase(t, "08-deaf-leader")
+	want := []string{"3 of 3 nodes have x=1. That is enough, but too few of their answers can reach N3."}
+	if got := s.WaitsFor(s.CursorAt(2000*ms), view.Pick{Node: 3}); !slices.Equal(got, want) {
+		t.Errorf("N3 waits for %q, want %q", got, want)
+	}
+}
+
+// The ring marks the settings that differ from those of the whole run, until they are reset.
+func TestUneven(t *testing.T) {
+	r := newRun(t, `nodes 3
+latency n3 200ms disk n1 3s loss n1 > n2 20%
+at 1ms latency n3 > n1 10ms
+at 1ms clock n1 offset -1s drift 100000ppm
+at 2ms latency 200ms
+at 2ms loss n2 0%
+at 2ms disk n1 200us
+at 2ms clock n1 offset 0 drift 0
+`)
+	uneven := func(at consensus.Time) (notes map[view.NetworkLink]string, links []view.NetworkLink) {
+		u := r.until(at).run.Overrides(r.run.State(r.run.Len()), false)
+		notes = map[view.NetworkLink]string{}
+		for way, words := range u.Labels {
+			notes[way] = plain(strings.Join(words, ", "))
+		}
+		for _, way := range []view.NetworkLink{{1, 2}, {1, 3}, {2, 1}, {2, 3}, {3, 1}, {3, 2}} {
+			if u.DifferingDials[way] != 0 {
+				links = append(links, way)
+			}
+		}
+		return notes, links
+	}
+	notes, links := uneven(ms)
+	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DifferingDials) > 0 {
+		t.Errorf("a staged run shows the links %v", u.DifferingDials)
+	}
+	if want := map[view.NetworkLink]string{{3}: "200 ms", {1}: "disk 3 s, 1 s behind · 10 % fast", {1, 2}: "loss 20 %"}; !reflect.DeepEqual(notes, want) {
+		t.Errorf("the notes are %q, want %q", notes, want)
+	}
+	if want := []view.NetworkLink{{1, 2}, {1, 3}, {2, 3}, {3, 2}}; !slices.Equal(links, want) {
+		t.Errorf("these links differ: %v, want %v", links, want)
+	}
+	if notes, links := uneven(2 * ms); len(notes)+len(links) > 0 {
+		t.Errorf("all is even again, but there are the notes %q and the links %v", notes, links)
+	}
+}

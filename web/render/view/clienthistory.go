@@ -1,0 +1,164 @@
+package view
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/texts"
+)
+
+// Bar is an operation of a client as a bar, from its request to its answer.
+type Bar struct {
+	Operation
+	From, To  float64 // fractions of the width, 0 to 1
+	Incorrect bool    // the answer is not linearizable
+	Lost      bool    // the write was acknowledged, and no leader has it any more
+}
+
+// laneSpanMin is the shortest time range that the lanes show.
+const laneSpanMin = 100 * consensus.Millisecond
+
+// Lane holds the operations of one client.
+type Lane struct {
+	Client consensus.NodeID
+	Bars   []Bar
+}
+
+// WrongAnswer is an answer that is not linearizable: a single server could not have given it.
+type WrongAnswer struct {
+	Event int
+	Text  string
+}
+
+// ClientHistory holds the requests and answers that clients saw, and whether they are linearizable.
+type ClientHistory struct {
+	Metrics
+	Verdict      string
+	WrongAnswers []WrongAnswer      // the latest first
+	Lanes        []Lane             // one for each client
+	Span         consensus.Duration // the time range of the lanes
+}
+
+// ClientHistory returns what clients saw before the cursor. The lanes show at most the last limit operations.
+func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
+	history := ClientHistory{Metrics: run.Metrics(at)}
+	isWrong, isLost := map[int]bool{}, run.lostWrites(at) // by the event of the answer
+	for _, a := range run.wrongAnswers(at) {
+		isWrong[int(a.AnswerEvent)] = true
+		history.WrongAnswers = append(history.WrongAnswers, WrongAnswer{int(a.AnswerEvent), run.describeWrongAnswer(a)})
+	}
+	slices.Reverse(history.WrongAnswers)
+	history.Verdict = run.historyVerdict(&history)
+	if ops := run.Operations(at, limit); len(ops) > 0 {
+		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
+		history.Lanes = run.clientLanes(at, history.Span, ops, isWrong, isLost)
+	}
+	return history
+}
+
+// historyVerdict returns a sentence about whether the answers are linearizable.
+func (run *Run) historyVerdict(history *ClientHistory) string {
+	switch {
+	case len(history.WrongAnswers) > 0:
+		return texts.Count("seen.odd", len(history.WrongAnswers))
+	case run.answerCheck.GaveUp:
+		return texts.Get("seen.too-many")
+	case history.Answered == 0:
+		return texts.Get("seen.none")
+	}
+	return texts.Get("seen.fine")
+}
+
+// clientLanes lays out operations as bars, in a time span that ends at the cursor. The keys of isWrong and isLost are
+// the events of answers.
+func (run *Run) clientLanes(at Cursor, span consensus.Duration, ops []Operation, isWrong, isLost map[int]bool) (lanes []Lane) {
+	begin := at.T - span
+	for i := range run.State(at.Events).Clients {
+		lane := Lane{Client: consensus.Client(i + 1)}
+		for _, o := range ops {
+			if o.Client != lane.Client {
+				continue
+			}
+			from := float64(o.InvokedAt-begin) / float64(span)
+			to := from + float64(o.Duration)/float64(span)
+			bar := Bar{Operation: o, From: from, To: to, Incorrect: isWrong[o.LastEvent], Lost: isLost[o.LastEvent]}
+			lane.Bars = append(lane.Bars, bar)
+		}
+		lanes = append(lanes, lane)
+	}
+	return lanes
+}
+
+// Wait is a period in which a client waited for an answer.
+type Wait struct {
+	From, To  consensus.Time
+	Incorrect bool // the answer is not linearizable
+}
+
+// Waits returns the periods between two moments in which a client waited for an answer, the latest first.
+func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wait) {
+	requests := run.index.requestsOf(client)
+	for i := len(requests) - 1; i >= 0; i-- {
+		request := &run.index.requests[requests[i]]
+		w := Wait{From: run.Event(int(request.invokeEvent)).T, To: to}
+		if request.endEvent != 0 {
+			w.To = min(to, run.Event(int(request.endEvent)-1).T)
+		}
+		if w.To < from {
+			break
+		}
+		if w.From >= to {
+			continue
+		}
+		w.From = max(w.From, from)
+		for _, a := range run.answerCheck.Anomalies {
+			endsThisWait := a.AnswerEvent+1 == request.endEvent && run.Event(int(a.AnswerEvent)).T <= to
+			w.Incorrect = w.Incorrect || endsThisWait
+		}
+		all = append(all, w)
+	}
+	return all
+}
+
+// lostWrites finds the acknowledged writes that no leader has any more, and returns the events of their answers.
+// No write is lost while all invariants hold. A write does not count if the trace cannot tell: when no log has ever
+// named it, as in the trace of a real system, or when it may be in a snapshot.
+func (run *Run) lostWrites(at Cursor) map[int]bool {
+	state := run.State(at.Events)
+	if state.ViolationCount == 0 {
+		return nil
+	}
+	inSomeLog, hiddenUpTo := run.requestsInLeaderLogs(state)
+	lost := map[int]bool{}
+	for _, request := range run.index.requests {
+		answered := request.endsBefore(at.Events) && run.Event(int(request.endEvent)-1).Kind == trace.Answer
+		if !answered || consensus.Index(request.logIndex) <= hiddenUpTo || inSomeLog[requestID{request.client, request.seq}] {
+			continue
+		}
+		if c := run.Machine.Command(run.Text(run.Event(int(request.invokeEvent)).D)); c == nil || !c.ReadOnly {
+			lost[int(request.endEvent)-1] = true
+		}
+	}
+	return lost
+}
+
+// requestsInLeaderLogs returns the requests in the log of any leader. Without a leader, it looks at all nodes that can
+// still run. hiddenUpTo is the highest index that one of them has only in a snapshot from another node, or 0.
+func (run *Run) requestsInLeaderLogs(state *trace.State) (requests map[requestID]bool, hiddenUpTo consensus.Index) {
+	holders := run.leaders(state)
+	if holders.Len() == 0 {
+		holders = consensus.FirstNodes(len(state.Nodes)).Minus(state.Removed)
+	}
+	requests = map[requestID]bool{}
+	for _, id := range holders.Members() {
+		n := state.Node(id)
+		for i, c := range n.Log {
+			requests[requestID{c.Client, c.Seq}] = true
+			if index := consensus.Index(i + 1); !c.HasEntry && index <= n.SnapshotIndex {
+				hiddenUpTo = max(hiddenUpTo, index)
+			}
+		}
+	}
+	return requests, hiddenUpTo
+}

@@ -1,0 +1,164 @@
+package view
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/texts"
+)
+
+// Cure is a suggested fix for a problem of a run: an option to switch on, or an unsafe operation as the last resort.
+type Cure struct {
+	Problem string // "disruption", "stuck-leader", "slow-disk", "stale-read" or "gone"
+	Text    string // what is wrong and what helps
+	Label   string // the text of the button
+
+	Option        int                   // the index of the option to switch on
+	WouldHelpFrom func() consensus.Time // returns when the option should have been switched on; nil for an operation
+	Operation     consensus.Operation   // the operation to carry out, if WouldHelpFrom is nil
+}
+
+// Cure returns a cure for the problem at the cursor. ok is false if there is no problem, or if the algorithm has no
+// unused cure for it.
+func (run *Run) Cure(at Cursor) (c Cure, ok bool) {
+	st, p := run.State(at.Events), run.Protocol
+	isOff := func(purpose consensus.Purpose) bool {
+		return p.OptionIndexByPurpose(purpose) >= 0 && !run.isOptionOn(st, purpose)
+	}
+	now := func() consensus.Time { return at.T }
+
+	if wrong := run.wrongAnswers(at); len(wrong) > 0 && run.readsUnsafely(st) {
+		answerEvent := int(wrong[0].AnswerEvent)
+		answer := run.Event(answerEvent)
+		beforeRequest := run.lazyTimeBefore(answerEvent, trace.Invoke, answer.Node)
+		return run.optionCure("stale-read", consensus.PurposeReadMode, answer.Peer, beforeRequest), true
+	}
+	if run.isQuorumLostForever(st) {
+		return run.lastResortCure(st)
+	}
+	if id := run.diskBoundLeader(st, at.T); id != consensus.None && isOff(consensus.PurposeTolerateSlowDisk) {
+		return run.optionCure("slow-disk", consensus.PurposeTolerateSlowDisk, id, run.lazyTimeBefore(at.Events, trace.Write, id)), true
+	}
+	if id := run.disruptor(st); id != consensus.None && isOff(consensus.PurposePreventDisruption) {
+		return run.optionCure("disruption", consensus.PurposePreventDisruption, id, now), true
+	}
+	if id := run.stuckLeader(st); id != consensus.None && isOff(consensus.PurposeCheckQuorum) {
+		return run.optionCure("stuck-leader", consensus.PurposeCheckQuorum, id, now), true
+	}
+	return c, false
+}
+
+// optionCure returns the cure that switches on the option with a purpose. node is the node that has the problem.
+func (run *Run) optionCure(problem string, purpose consensus.Purpose, node consensus.NodeID, wouldHelpFrom func() consensus.Time) Cure {
+	option := run.Protocol.OptionIndexByPurpose(purpose)
+	label, _ := run.OptionLabel(option)
+	return Cure{
+		Problem: problem, Option: option, WouldHelpFrom: wouldHelpFrom,
+		Text:  texts.Get("cure."+problem, "node", run.Name(node), "option", label),
+		Label: texts.Get("cure.do", "option", label),
+	}
+}
+
+// lazyTimeBefore returns a function that searches the first eventCount events for a node's last event of a kind. It
+// yields the last whole millisecond before that event. The search can be slow, so it runs only when the function is called.
+func (run *Run) lazyTimeBefore(eventCount int, kind trace.Kind, node consensus.NodeID) func() consensus.Time {
+	return func() consensus.Time {
+		for i := min(eventCount, run.Len()) - 1; i >= 0; i-- {
+			if e := run.Event(i); e.Kind == kind && e.Node == node {
+				return max(0, e.T-1) / consensus.Millisecond * consensus.Millisecond
+			}
+		}
+		return 0
+	}
+}
+
+// ReadOption returns the option that decides how reads are answered, or -1 if they go through the log.
+func (run *Run) ReadOption(st *trace.State) int {
+	for i, o := range slices.Backward(run.Protocol.Options) {
+		if o.Purpose == consensus.PurposeReadMode && run.Option(st, i) != 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// readsUnsafely reports whether an option is on with which reads can give stale answers.
+func (run *Run) readsUnsafely(st *trace.State) bool {
+	for i := range run.Protocol.Options {
+		if o := &run.Protocol.Options[i]; o.Purpose == consensus.PurposeReadMode && o.BreaksInvariant != "" && run.Option(st, i) != 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// lastResortCure returns the unsafe operation that makes a new cluster of the survivor with the best log.
+func (run *Run) lastResortCure(st *trace.State) (c Cure, ok bool) {
+	kind := slices.IndexFunc(run.Protocol.Operations, func(o consensus.OperationInfo) bool { return o.Unsafe })
+	if kind < 0 {
+		return c, false
+	}
+	info := &run.Protocol.Operations[kind]
+	isEligible := func(n *trace.Node) bool { return IsRunning(n) && slices.Contains(info.AppliesTo, n.Members.Kind(n.ID)) }
+	n := mostUpToDateNode(st, nodesWhere(st, isEligible))
+	if n == nil {
+		return c, false
+	}
+	return Cure{
+		Problem: "gone", Text: texts.Get("cure.gone", "node", run.Name(n.ID)), Label: texts.Say(info.Label),
+		Operation: consensus.Operation{Kind: uint8(kind), Node: n.ID},
+	}, true
+}
+
+// diskBoundLeader returns a leader that waits for its disk for longer than the timeout of another node, or None.
+func (run *Run) diskBoundLeader(st *trace.State, now consensus.Time) consensus.NodeID {
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		if !n.Writing || !run.Role(n.Role).IsLeader {
+			continue
+		}
+		for k := range st.Nodes {
+			if timer, ok := run.ArcTimer(&st.Nodes[k]); ok && k != i && timer.Span < n.DurableAt-now {
+				return n.ID
+			}
+		}
+	}
+	return consensus.None
+}
+
+// disruptor returns a node that cannot win an election, although its vote requests reach nodes that can. It returns
+// None if there is no such node.
+func (run *Run) disruptor(st *trace.State) consensus.NodeID {
+	_, leader := run.Leader(st)
+	members, electable := run.Members(st), run.electableNodes(st)
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		isCandidate := run.Role(n.Role).CollectsVotes
+		missesLeader := leader != consensus.None && !run.canSend(st, leader, n.ID) && n.Members.Kind(n.ID) == consensus.Voter
+		campaignsInVain := (isCandidate || missesLeader) && !electable.Has(n.ID)
+		campaignsWithoutVote := isCandidate && !members.HasVote(n.ID)
+		cannotWin := campaignsInVain || campaignsWithoutVote
+		if !IsRunning(n) || !cannotWin {
+			continue
+		}
+		if disturbed := run.receiversOf(st, n.ID).Intersect(electable).Minus(consensus.SetOf(n.ID)); disturbed.Len() > 0 {
+			return n.ID
+		}
+	}
+	return consensus.None
+}
+
+// stuckLeader returns a leader that cannot reach a quorum, if all nodes that could replace it still receive its
+// messages. Otherwise it returns None.
+func (run *Run) stuckLeader(st *trace.State) consensus.NodeID {
+	_, leader := run.Leader(st)
+	n, electable := st.Node(leader), run.electableNodes(st)
+	if n == nil || !IsRunning(n) || run.canDecide(st, n) {
+		return consensus.None
+	}
+	if electable.Len() == 0 || electable.Minus(run.receiversOf(st, leader)).Len() > 0 {
+		return consensus.None
+	}
+	return leader
+}

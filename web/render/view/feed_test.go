@@ -1,0 +1,429 @@
+package view_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// lesson is a run with an election, a request, a crash, a partition and a recovery.
+const lesson = `nodes 5
+seed 7
+at 300ms request c1: set x 3
+at 400ms crash n4
+at 450ms cut n2 > n3
+at 450ms cut n3 > n2
+at 460ms latency 12ms
+at 800ms restart n4
+at 830ms heal all
+at 860ms partition n1 n3 | n2 n4 n5
+at 900ms request c1: get x
+at 1100ms heal all
+at 1200ms off raft.vote-once
+at 1300ms clock n2 offset 5ms drift 200ppm
+at 1310ms option heartbeat 40ms
+at 1320ms loss n1 > n2 20%
+`
+
+func told(lines []view.Line) string {
+	var b strings.Builder
+	for _, l := range lines {
+		b.WriteString(l.Text)
+		if l.RuleName != "" {
+			b.WriteString(" [" + l.RuleName + "]")
+		}
+		b.WriteByte('\n')
+	}
+	return strings.ReplaceAll(b.String(), "\u202f", " ")
+}
+
+func TestARunWithRulesOffBeginsWithItsNodes(t *testing.T) {
+	r := newRun(t, "nodes 3\noff raft.vote-once\noff raft.majority-wins\n").until(ms)
+	if synopsis := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})); synopsis != "3 nodes start. There is no leader yet.\n" {
+		t.Errorf("the story is %q", synopsis)
+	}
+}
+
+func TestStoryOfALesson(t *testing.T) {
+	r := newRun(t, lesson).until(1500 * ms)
+	synopsis := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
+	at := 0
+	for _, want := range []string{
+		"5 nodes start. There is no leader yet.\n",
+		"N4 heard from no leader during its election timeout: it starts an election in term 1 and votes for itself. [Start an election after a timeout]\n",
+		"N5 votes for N4 in term 1. [One vote per term]\n",
+		"does not vote for N4",
+		"N4 becomes the leader of term 1 with 3 of 5 votes. [A majority elects the leader]\n",
+		"C1 requests “set x 3”.\n",
+		"[Leaders only append]\n",
+		"[Append only new entries]\n",
+		"[Commit with a majority]\n",
+		"C1 gets its answer from N4: “set x 3” returns “ok”.\n",
+		"N4 crashes. It loses its memory and keeps its disk.\n",
+		"2 links are cut.\n",
+		"Latency is now 12 ms.\n",
+		"becomes the leader of term 2",
+		"N4 restarts with",
+		"N4 restarts as a follower with the state from its disk: term 1, log up to index 2. [Restart from the disk]\n",
+		"2 links are healed.\n",
+		"The network is partitioned: N1 and N3 | N2, N4 and N5.\n",
+		"C1 requests “get x”.\n",
+		"returns “3”.\n",
+		"The partition ends.\n",
+		"The rule “One vote per term” is switched off: “A server votes for at most one candidate in each term: the first one that asks.” [One vote per term]\n",
+		"N2's clock is now 5 ms ahead · 0.02 % fast.\n",
+		"is now 40 ms.\n",
+		"Loss is now 20 % on the link from N1 to N2.\n",
+	} {
+		k := strings.Index(synopsis[at:], want)
+		if k < 0 {
+			t.Fatalf("%q is not told, or too early, in\n%s", want, synopsis)
+		}
+		at += k
+	}
+	for _, never := range []string{"hears from its leader", "bytes to its disk", "‹", "{", "restarts its election timeout"} {
+		if strings.Contains(synopsis, never) {
+			t.Errorf("the story says %q:\n%s", never, synopsis)
+		}
+	}
+}
+
+// Every kind of event has a sentence without unfilled placeholders.
+func TestEveryEventHasASentence(t *testing.T) {
+	r := newRun(t, lesson+"at 1400ms loss 30%\nat 1400ms copies 30%\nat 1500ms request c1: delete y\nat 1900ms crash n1\nat 1950ms crash n2\nat 2000ms crash n3\n").until(6000 * ms)
+	seen := map[trace.Kind]bool{}
+	for i := range r.run.Len() {
+		e := r.run.Event(i)
+		seen[e.Kind] = true
+		s := r.run.Sentence(i)
+		if s == "" || strings.ContainsAny(s, "{}‹›") || strings.Contains(s, "nobody sends") || !strings.HasSuffix(strings.TrimRight(s, "”"), ".") {
+			t.Fatalf("event %d (%v) is told as %q", i, e.Kind, s)
+		}
+		if e.Kind != trace.Rule && strings.Contains(s, "this version does not know") {
+			t.Fatalf("kind %v has no sentence", e.Kind)
+		}
+	}
+	for _, k := range []trace.Kind{trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Retry, trace.Apply, trace.Crash} {
+		if !seen[k] {
+			t.Errorf("the run has no %v: the test tests less than it says", k)
+		}
+	}
+	if r.run.Sentence(-1) != "" || r.run.Sentence(r.run.Len()) != "" {
+		t.Error("events that are not there have a sentence")
+	}
+}
+
+func TestFeedRoundTheCursor(t *testing.T) {
+	r := newRun(t, lesson).until(1500 * ms)
+	all := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
+	for n := 0; n <= r.run.Len(); n += 37 {
+		at := r.run.CursorAfter(n)
+		lines := r.run.Feed(at, view.FeedQuery{LinesBefore: 5, LinesAfter: 3})
+		before, after := 0, 0
+		for i, l := range lines {
+			if l.AfterCursor != (l.Event >= n) || l.AfterCursor && i < before {
+				t.Fatalf("after %d events: line %+v", n, l)
+			}
+			if l.AfterCursor {
+				after++
+			} else {
+				before++
+			}
+			if i > 0 && lines[i-1].Event >= l.Event {
+				t.Fatalf("lines %d and %d are out of order", i-1, i)
+			}
+		}
+		// These must be the same lines as in the whole feed, unless the limit cuts a group of
+		// equal lines.
+		whole := slices.IndexFunc(all, func(l view.Line) bool { return l.Event >= n })
+		if whole < 0 {
+			whole = len(all)
+		}
+		if want := min(5, whole); before < want {
+			t.Errorf("after %d events: %d lines before the cursor, want %d", n, before, want)
+		}
+		if want := min(3, len(all)-whole); after < want-1 {
+			t.Errorf("after %d events: %d lines behind the cursor, want %d", n, after, want)
+		}
+	}
+	if l := r.run.Feed(r.run.CursorAfter(3), view.FeedQuery{LinesBefore: 5, LinesAfter: 50, Until: 250 * ms}); l[len(l)-1].T > 250*ms {
+		t.Error("the feed tells what was not seen yet")
+	}
+	every := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 40, Level: view.Everything})
+	if len(every) != 40 || every[39].Event != r.run.Len()-1 || every[0].Event != r.run.Len()-40 {
+		t.Errorf("everything is %d lines", len(every))
+	}
+}
+
+// Steps forward and back stop at the same moments, each after a whole step of a node. They miss
+// no line of the synopsis.
+func TestStepsVisitTheStory(t *testing.T) {
+	r := newRun(t, lesson).until(1500 * ms)
+	s := &r.run
+	stops := []int{0}
+	for n := 0; ; {
+		next := s.NextStop(n, view.Synopsis)
+		if next == n {
+			break
+		}
+		if _, end := s.StepEvents(next - 1); end != next {
+			t.Fatalf("the step to %d ends within a step of a node, which ends at %d", next, end)
+		}
+		stops = append(stops, next)
+		n = next
+	}
+	if len(stops) < 50 {
+		t.Fatalf("only %d stops", len(stops))
+	}
+	back := []int{}
+	for n := s.Len(); n > 0; {
+		n = s.PrevStop(n, view.Synopsis)
+		back = append(back, n)
+	}
+	slices.Reverse(back)
+	if stops[len(stops)-1] == s.Len() {
+		back = append(back, s.Len())
+	}
+	if !slices.Equal(stops, back) {
+		t.Errorf("forward %v\nback    %v", stops, back)
+	}
+	for _, l := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
+		k, _ := slices.BinarySearch(stops, l.Event+1)
+		now := false
+		for _, m := range s.Feed(s.CursorAfter(stops[k]), view.FeedQuery{LinesBefore: 30}) {
+			now = now || m.InCurrentStep && m.Event == l.Event
+		}
+		if !now && l.MergedLines == 1 && !strings.Contains(l.Text, "links") {
+			t.Errorf("no step stops at %q", l.Text)
+		}
+	}
+	if s.NextStop(4, view.Everything) != 5 || s.PrevStop(4, view.Everything) != 3 || s.NextStop(s.Len(), view.Everything) != s.Len() || s.PrevStop(0, view.Everything) != 0 {
+		t.Error("single steps are not single")
+	}
+}
+
+func TestWhatIsSpoken(t *testing.T) {
+	r := newRun(t, lesson).until(1500 * ms)
+	s := &r.run
+	crash := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Crash })
+	if got := s.Announcement(crash, crash+1); got != s.Sentence(crash) {
+		t.Errorf("the crash is spoken as %q", got)
+	}
+	if got := s.Announcement(crash+20, crash+1); !strings.Contains(got, s.Sentence(crash)) || !strings.Contains(got, view.FormatTime(s.Event(crash).T)) {
+		t.Errorf("going back is spoken as %q", got)
+	}
+	if got := s.Announcement(40, 0); got != texts.Get("spoken.beginning") {
+		t.Errorf("the beginning is spoken as %q", got)
+	}
+	if got := s.Announcement(7, 7); got != texts.Get("spoken.end") {
+		t.Errorf("no step is spoken as %q", got)
+	}
+	if got := strings.Count(s.Announcement(0, s.Len()), ". "); got > 12 {
+		t.Errorf("a long way is spoken in %d sentences", got)
+	}
+}
+
+func TestEqualLinesAreShownAsOne(t *testing.T) {
+	r := newRun(t, "nodes 3\nseed 3\nat 1ms crash n2\nat 1ms crash n3\n").until(1000 * ms)
+	s := &r.run
+	lost := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Loss })
+	last := func(n int) string {
+		lines := s.Feed(s.CursorAfter(n), view.FeedQuery{LinesBefore: 1})
+		return lines[0].Text
+	}
+	if got := last(lost + 1); !strings.HasPrefix(got, "RequestVote from N1 to N") {
+		t.Errorf("the first loss is told as %q", got)
+	}
+	if got := last(s.NextStop(lost+1, view.Synopsis)); got != "2 messages of N1 are lost: the receivers are down." {
+		t.Errorf("both losses are told as %q", got)
+	}
+	if lines := s.Feed(s.CursorAfter(lost), view.FeedQuery{LinesAfter: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].AfterCursor {
+		t.Errorf("behind the cursor they are told as %+v", lines)
+	}
+}
+
+func TestWhyAClientAsksAgain(t *testing.T) {
+	r := newRun(t, "nodes 3\nseed 3\nat 1000ms request c1 via n1: set x 1\nat 2000ms request c1 via n2: get x\nat 2000ms cut n1 > n2\nat 2000ms cut n3 > n2\n").until(4000 * ms)
+	synopsis := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}))
+	if !strings.Contains(synopsis, "redirects C1 to N") || !strings.Contains(synopsis, "C1 asks N") {
+		t.Errorf("a client that is sent on is not told in\n%s", synopsis)
+	}
+	gone := newRun(t, "nodes 3\nseed 3\nat 900ms crash n1\nat 1000ms request c1 via n1: set x 1\n").until(2000 * ms)
+	if synopsis := told(gone.run.Feed(gone.end(), view.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "C1 got no answer in time and asks N2 for “set x 1” again.") {
+		t.Errorf("a client that waited in vain is not told in\n%s", synopsis)
+	}
+}
+
+func TestLitRulesAndCode(t *testing.T) {
+	r := newRun(t, lesson).until(1500 * ms)
+	s := &r.run
+	won, _ := s.Protocol.Rule("raft.majority-wins")
+	i := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Rule && e.Rule == won && e.Sub == 0 })
+	_, end := s.StepEvents(i)
+	at := s.CursorAfter(end)
+	lit := s.LastFiredRules(at, consensus.None)
+	noop, _ := s.Protocol.Rule("raft.noop-at-start")
+	if !lit.Has(won) || !lit.Has(noop) {
+		t.Errorf("lit are %b", lit)
+	}
+	if other := s.LastFiredRules(at, 2); other.Has(won) {
+		t.Error("N2 did not win")
+	}
+	blocks := s.Pseudocode(at, lit, true)
+	lines, lits := 0, 0
+	for _, b := range blocks {
+		for _, l := range b.Lines {
+			lines++
+			if l.Highlighted {
+				lits++
+				if !b.Highlighted {
+					t.Errorf("block %q is not lit though its line %q is", b.Title, l.Text)
+				}
+			}
+		}
+	}
+	if lines != len(s.Protocol.Pseudocode) || lits < 2 || lits > 6 {
+		t.Errorf("%d lines, %d lit", lines, lits)
+	}
+
+	once, _ := s.Protocol.Rule("raft.vote-once")
+	if v := s.RuleView(s.CursorAfter(100), once); v.Off || v.Name != "One vote per term" || v.Protects != "Election Safety" || v.EffectWhenOff == "" || v.Source == "" || !v.Switchable {
+		t.Errorf("the rule is explained as %+v", v)
+	}
+	if !s.RuleView(r.end(), once).Off {
+		t.Error("the rule is still on")
+	}
+	off := 0
+	for _, b := range s.Pseudocode(r.end(), 0, true) {
+		for _, l := range b.Lines {
+			if l.Highlighted {
+				t.Errorf("%q is lit by nothing", l.Text)
+			}
+			if l.Off {
+				off++
+			}
+		}
+	}
+	if off == 0 {
+		t.Error("no line is marked as switched off")
+	}
+	for i := range s.Protocol.Rules {
+		if v := s.RuleView(r.end(), consensus.RuleNumber(i+1)); v.Off != (v.ID == once) || v.Description == "" || v.Key == "" {
+			t.Errorf("rule %+v", v)
+		}
+	}
+	if s.RuleView(r.end(), 0) != (view.RuleView{}) || s.RuleView(r.end(), 999) != (view.RuleView{}) {
+		t.Error("rules that are not there are explained")
+	}
+}
+
+// Removed nodes ask for pre-votes after each timeout. The synopsis tells that once, and again after a fault.
+func TestPreVotesOfRemovedNodesAreToldOnce(t *testing.T) {
+	r := newRun(t, `nodes 5
+clients 0
+option pre-vote on
+at 10ms timeout n1
+at 100ms operator: remove n4
+at 200ms operator: remove n5
+at 4s crash n3
+`).until(5000 * ms)
+	var first, repeated, afterCrash []view.Line
+	for _, l := range r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
+		switch {
+		case l.T < 2000*ms:
+			first = append(first, l)
+		case l.T < 4000*ms:
+			repeated = append(repeated, l)
+		default:
+			afterCrash = append(afterCrash, l)
+		}
+	}
+	const refusal = "N1 gives N4 no pre-vote"
+	if strings.Count(told(first), refusal) != 1 || len(repeated) > 0 || strings.Count(told(afterCrash), refusal) != 1 {
+		t.Errorf("the story begins with\n%s\nrepeats\n%s\nand says after the crash\n%s", told(first), told(repeated), told(afterCrash))
+	}
+}
+
+func TestTheFeedShowsExactlyWhatIsAskedFor(t *testing.T) {
+	s := &newRun(t, everyAction).until(200 * ms).run
+	for _, level := range []view.Level{view.Synopsis, view.Everything} {
+		at := s.CursorAt(49 * ms)
+		few := s.Feed(at, view.FeedQuery{LinesAfter: 3, Level: level})
+		seen := s.Feed(at, view.FeedQuery{LinesAfter: 99, Level: level, Until: 50 * ms})
+		if len(few) != 3 || len(seen) == 0 || seen[len(seen)-1].T != 50*ms || len(s.Feed(s.CursorAfter(s.Len()), view.FeedQuery{LinesAfter: 3, Level: level})) > 0 {
+			t.Errorf("level %d: %d lines follow the cursor, and up to 50 ms these: %+v", level, len(few), seen)
+		}
+	}
+	for n := 1; n < 80; n++ {
+		first, end := s.StepEvents(n - 1)
+		for _, l := range s.Feed(s.CursorAfter(n), view.FeedQuery{LinesBefore: 9, LinesAfter: 9, Level: view.Everything}) {
+			if l.InCurrentStep != (l.Event >= first && l.Event < end) {
+				t.Fatalf("after %d events the line %+v is highlighted wrongly", n, l)
+			}
+		}
+	}
+}
+
+func TestTheCodeShowsTheRulesThatAreInUse(t *testing.T) {
+	for setup, want := range map[string]string{
+		"":                                 "",
+		"option pre-vote on":               "pre-vote",
+		"at 50ms operator: transfer n2":    "transfer",
+		"at 50ms option check-quorum on\n": "check-quorum",
+	} {
+		s := &newRun(t, "nodes 3\n"+strings.Replace(setup, "at 50ms", "at 1ms timeout n1\nat 50ms", 1)+"\n").until(100 * ms).run
+		st, used := s.State(s.Len()), map[string]bool{}
+		for i, r := range s.Protocol.Rules {
+			mechanism, inUse := r.Option+r.Operation, s.IsRuleInUse(st, consensus.RuleNumber(i+1))
+			if mechanism == "" && !inUse {
+				t.Errorf("the basic rule %s is not in use", r.ID)
+			}
+			used[mechanism] = used[mechanism] || inUse
+		}
+		for _, mechanism := range []string{"pre-vote", "transfer", "check-quorum"} {
+			if used[mechanism] != (mechanism == want) {
+				t.Errorf("with %q, %s is in use: %t", setup, mechanism, used[mechanism])
+			}
+		}
+	}
+}
+
+func TestAQuietPeriodHasNoEventsAndNoMessages(t *testing.T) {
+	const script = "option election-timeout-max 20s\noption election-timeout-min 10s\nlatency 1s\npatience 60s\nat 301ms request c1: set x 1\n"
+	for start, want := range map[string]bool{"301ms": true, "300ms": false} {
+		s := &newRun(t, strings.Replace(script, "301ms", start, 1)).until(1200 * ms).run
+		scale := view.NewScale(1200*ms, s)
+		if shortened := s.Timeline(100, scale, 1200*ms).QuietXs; scale.IsQuiet(100*ms) != want || scale.IsQuiet(1000*ms) || (len(shortened) == 1) != want {
+			t.Errorf("with a request at %s the timeline is shortened at %v", start, shortened)
+		}
+	}
+}
+
+// A paused room gets no further events, and neither does the end of a trace.
+func TestTheLastStepOfATraceIsToldAtOnce(t *testing.T) {
+	for _, script := range []string{lesson, "nodes 4\noption pre-vote on\nat 10ms timeout n1\nat 100ms operator: remove n4\n"} {
+		whole, growing := &newRun(t, script).until(1500*ms).run, newRun(t, script)
+		var single view.Run // gets one event at a time, also within a step
+		single.Open(whole.Protocol, whole.Machine, whole.Setup)
+		for i := range whole.Len() {
+			if err := single.AddEvents(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
+				t.Fatal(err)
+			}
+			at, last := whole.CursorAfter(i+1), view.FeedQuery{LinesBefore: 3}
+			if at != whole.CursorAt(at.T) {
+				continue
+			}
+			want := whole.Feed(at, last)
+			for _, s := range []*view.Run{&single, &growing.until(at.T).run} {
+				if got := s.Feed(at, last); !slices.Equal(got, want) {
+					t.Fatalf("at %v the feed ends with\n%swant\n%s", at.T, told(got), told(want))
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,331 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/texts"
+)
+
+// Headline describes in one or two sentences the state of the cluster at the cursor, for beginners.
+func (run *Run) Headline(at Cursor) string {
+	if at.T == 0 {
+		at = run.CursorAt(0) // nodes that have not started yet are not down
+	}
+	if b, ok := run.AlarmingBreach(at); ok {
+		return run.breachHeadline(at, b)
+	}
+	st := run.State(at.Events)
+	if staleWrite := run.describeStaleWrite(st); staleWrite != "" {
+		return staleWrite
+	}
+	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
+		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
+		return texts.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.B),
+			"result", run.TranslateAnswer(run.Text(e.D)))
+	}
+	if run.Source.FromLogs {
+		return run.importedHeadline(st)
+	}
+	if run.protocol().IsByzantine() {
+		return run.byzantineHeadline(at, st)
+	}
+	return run.collectClusterFacts(at, st).headline()
+}
+
+// breachHeadline names a broken promise. A notice on the page gives the details.
+func (run *Run) breachHeadline(at Cursor, b Breach) string {
+	if b.Trap.Headline != "" {
+		return b.Trap.Headline
+	}
+	if b.Index > 0 && b.Nodes[1].IsNode() {
+		conflict := texts.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),
+			"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(b.Index)))
+		return texts.Join(conflict, run.provenLiarsSentence(at))
+	}
+	return texts.Get("status.broken", "name", b.Name)
+}
+
+// clusterFacts holds the facts from which the headline of a run without broken promises is chosen.
+type clusterFacts struct {
+	*Run
+	cursor  Cursor
+	state   *trace.State
+	quorums consensus.Quorums
+
+	leader     *trace.Node    // nil if no node leads
+	term       consensus.Term // the leader's term; without a leader, the highest term
+	canCommit  bool           // the leader reaches a quorum
+	quorumSize int            // the quorum to commit; without a leader, the quorum to elect one
+
+	voters, upNodes  consensus.NodeSet
+	candidates       consensus.NodeSet // the nodes that try to become the leader
+	candidateTerm    consensus.Term
+	electionObstacle string // why no candidate can win; "" if one can
+	highestCommit    consensus.Index
+
+	textArgs []string // the names and values of the placeholders that most headlines have
+}
+
+func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
+	c := &clusterFacts{Run: run, cursor: at, state: st, quorums: run.Quorums(st)}
+	term, leader := run.Leader(st)
+	c.term, c.leader = term, st.Node(leader)
+	c.quorumSize = c.quorums.ElectionSize
+	if c.leader != nil {
+		c.canCommit = run.canDecide(st, c.leader)
+		c.quorumSize = c.quorums.DecisionSize
+	}
+	c.voters = consensus.FirstNodes(len(st.Nodes))
+	if canChangeMembers := len(run.Protocol.Operations) > 0; canChangeMembers {
+		c.voters = c.quorums.Voters()
+	}
+	c.upNodes = nodesWhere(st, func(n *trace.Node) bool { return n.Up })
+	c.candidates, c.candidateTerm = run.candidatesAndTerm(st)
+	c.electionObstacle = run.whyNobodyWins(st, c.candidates)
+	for i := range st.Nodes {
+		c.highestCommit = max(c.highestCommit, st.Nodes[i].Commit)
+	}
+	c.textArgs = c.commonTextArgs(leader)
+	return c
+}
+
+func (c *clusterFacts) commonTextArgs(leader consensus.NodeID) []string {
+	term := c.term
+	if c.leader == nil && c.candidates.Len() > 0 || c.proposersCompete() {
+		term = c.candidateTerm
+	}
+	return []string{
+		"node", c.Name(leader), "names", c.Names(c.candidates), "termword", c.TermWord(), "term", c.TermText(term),
+		"decided", FormatInt(int64(c.highestCommit)), "majority", itoa(int64(c.quorumSize)),
+		"down", itoa(int64(c.votersDown())), "nodes", itoa(int64(c.voters.Len())),
+	}
+}
+
+func (c *clusterFacts) votersDown() int { return c.voters.Minus(c.upNodes).Len() }
+
+// proposersCompete reports whether several nodes propose, in an algorithm without lasting leaders.
+func (c *clusterFacts) proposersCompete() bool {
+	return c.Protocol.Leaderless && c.candidates.Len() > 1
+}
+
+// quorumKey returns the key of a text, or of its variant for a quorum that is not a majority.
+func (c *clusterFacts) quorumKey(key string) string {
+	if c.quorumSize != c.voters.Len()/2+1 && !c.quorums.IsJoint() {
+		return key + "-quorum"
+	}
+	return key
+}
+
+// headline describes the most important fact about the cluster.
+func (c *clusterFacts) headline() string {
+	hasChallenger := !c.Protocol.Leaderless && c.candidates.Len() > 0
+	if c.canCommit && hasChallenger && isOvertaken(c.state, c.leader, c.quorums) {
+		return cmp.Or(c.electionObstacle, texts.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
+			"term", c.TermText(c.term), "names", c.Names(c.candidates), "newer", c.TermText(c.candidateTerm)))
+	}
+	if text := cmp.Or(c.describeMissingQuorum(), c.describeRivalLeaders(c.state, c.quorums)); text != "" {
+		return text
+	}
+	switch {
+	case c.proposersCompete():
+		return c.fillHeadline("seeks-many", c.Protocol.Headlines.ManyCandidates, c.textArgs)
+	case c.leader == nil:
+		return c.describeElection()
+	case !c.canCommit:
+		return c.describeBlockedLeader()
+	}
+	return c.describeLeader()
+}
+
+// describeMissingQuorum explains why no quorum can form. It returns "" if one can.
+func (c *clusterFacts) describeMissingQuorum() string {
+	q, running := c.quorums, nodesWhere(c.state, IsRunning)
+	isQuorum := q.CanElect
+	if c.leader != nil {
+		isQuorum = q.CanDecide
+	}
+	switch {
+	case c.isQuorumLostForever(c.state):
+		return texts.Get("status.gone")
+	case !isQuorum(c.upNodes) && q.IsJoint():
+		return texts.Count("status.no-majority-joint", c.votersDown(), c.textArgs...)
+	case !isQuorum(c.upNodes) && c.votersDown() == 1:
+		return texts.Get(c.slotsKey("status.needed-node-down"), c.textArgs...)
+	case !isQuorum(c.upNodes):
+		missingNodes := c.quorumSize - c.upNodes.Intersect(q.Acceptors).Len()
+		return texts.Count(c.slotsKey("status.no-majority"), missingNodes, c.textArgs...)
+	case !isQuorum(running):
+		paused := c.upNodes.Minus(running).Intersect(c.voters)
+		return texts.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
+	case c.canCommit || c.electableNodes(c.state).Len() > 0:
+		return ""
+	case c.Members(c.state) != consensus.Membership{Voters: c.state.InitialNodes}:
+		return texts.Get("status.no-voter")
+	}
+	return texts.Get("status.no-group", "majority", itoa(int64(q.ElectionSize)), "nodes", itoa(int64(c.voters.Len())))
+}
+
+// describeElection returns the headline of a cluster without a leader.
+func (c *clusterFacts) describeElection() string {
+	h := &c.Protocol.Headlines
+	preCandidates := nodesWhere(c.state, func(n *trace.Node) bool { return IsRunning(n) && c.Role(n.Role).IsPreVote })
+	switch {
+	case c.electionObstacle != "":
+		return c.electionObstacle
+	case c.candidates.Len() == 1:
+		return c.fillHeadline("seeks-one", h.OneCandidate, c.textArgs)
+	case c.isSplitVote(c.state, c.candidates, c.candidateTerm):
+		split := texts.Get("status.split-vote", "majority", itoa(int64(c.quorums.ElectionSize)))
+		return texts.Join(c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs), split)
+	case c.candidates.Len() > 1:
+		return c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs)
+	case preCandidates.Len() > 0:
+		preVote := texts.Count("status.polls", preCandidates.Len(), "names", c.Names(preCandidates))
+		return cmp.Or(c.whyNobodyWins(c.state, preCandidates), preVote)
+	case c.LacksRoles():
+		return texts.Get("status.no-notes")
+	case c.term == 0:
+		return c.fillHeadline("beginning", h.Beginning, c.textArgs)
+	}
+	return c.headlineWithDecided("idle", h.Idle, c.highestCommit, c.textArgs)
+}
+
+// describeBlockedLeader explains why the leader cannot commit, and which nodes can replace it.
+func (c *clusterFacts) describeBlockedLeader() string {
+	successor := ""
+	winners := c.candidates.Intersect(c.electableNodes(c.state))
+	if winners.Len() > 0 && c.candidateTerm > c.term && c.electionObstacle == "" {
+		successor = texts.Count("status.successor", winners.Len(), "names", c.Names(winners))
+	}
+	reachedNodes := c.receiversOf(c.state, c.leader.ID)
+	reachesAllVoters := nodesWhere(c.state, IsRunning).Intersect(c.quorums.Voters()).Minus(reachedNodes).Len() == 0
+	switch {
+	case !IsRunning(c.leader):
+		return texts.Join(texts.Get("status.paused", c.textArgs...)+texts.Get("list.stop"), successor)
+	case c.Protocol.Leaderless:
+		return texts.Get("status.proposer-alone", c.textArgs...)
+	case successor != "":
+		return texts.Join(texts.Get(c.quorumKey("status.cut-off"), c.textArgs...)+texts.Get("list.stop"), successor)
+	case reachesAllVoters && !c.isOptionOn(c.state, consensus.PurposeCheckQuorum):
+		return texts.Get("status.deaf-stays", c.textArgs...)
+	case c.quorums.CanDecide(reachedNodes):
+		return texts.Get("status.deaf", c.textArgs...)
+	}
+	return texts.Get(c.quorumKey("status.leader-alone"), c.textArgs...)
+}
+
+// describeLeader returns the headline of a cluster whose leader reaches a quorum.
+func (c *clusterFacts) describeLeader() string {
+	template := c.Protocol.Headlines.Leader
+	switch {
+	case c.diskBoundLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
+		return texts.Get("status.stalled", c.textArgs...)
+	case c.quorums.IsJoint():
+		return texts.Join(c.fillHeadline("leads", template, c.textArgs), texts.Get("status.joint"))
+	case c.votersDown() > 0:
+		down := texts.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
+		return texts.Join(c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs), down)
+	}
+	if deposed := c.describeDeposal(c.cursor, c.leader.ID); deposed != "" {
+		return texts.Join(c.fillHeadline("leads", template, c.textArgs), deposed)
+	}
+	return c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs)
+}
+
+// describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and
+// for algorithms in which several nodes may propose.
+func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) string {
+	leaderSet := run.leaders(st)
+	var leaders []*trace.Node
+	for _, id := range leaderSet.Members() {
+		leaders = append(leaders, st.Node(id))
+	}
+	if len(leaders) < 2 || run.protocol().Leaderless {
+		return ""
+	}
+	slices.SortStableFunc(leaders, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
+	if q.ElectionSize+q.DecisionSize <= q.Acceptors.Len() { // the quorums need not overlap, so two leaders can both commit
+		return texts.Get("status.split-brain", "names", run.Names(leaderSet))
+	}
+	var clauses []string
+	for i, n := range leaders {
+		isNewest := i == len(leaders)-1
+		clauses = append(clauses, run.describeRivalLeader(st, q, n, isNewest))
+	}
+	key := "status.leaders"
+	if len(leaders) == 2 {
+		key = "status.two-leaders"
+	}
+	return texts.Get(key, "n", itoa(int64(len(leaders))), "each", texts.Clauses(clauses[0], clauses[1:]...))
+}
+
+// describeRivalLeader returns a clause about whether one of several leaders can commit.
+func (run *Run) describeRivalLeader(st *trace.State, q consensus.Quorums, n *trace.Node, isNewest bool) string {
+	key := "status.outdated"
+	switch {
+	case !IsRunning(n):
+		key = "status.paused"
+	case !run.canDecide(st, n) && q.DecisionSize == q.Acceptors.Len()/2+1:
+		key = "status.cut-off"
+	case !run.canDecide(st, n):
+		key = "status.cut-off-quorum"
+	case isNewest:
+		key = run.slotsKey("status.can-commit")
+	}
+	return texts.Get(key, "node", run.Name(n.ID), "termword", run.TermWord(), "term", run.TermText(n.Term),
+		"majority", itoa(int64(q.DecisionSize)))
+}
+
+// slotsKey returns the key of a text, or of its variant for logs that consist of slots.
+func (run *Run) slotsKey(key string) string {
+	if run.protocol().HasSlots {
+		return key + "-slots"
+	}
+	return key
+}
+
+// headlineWithDecided is fillHeadline, followed by the protocol's sentence about what is decided.
+func (run *Run) headlineWithDecided(name, template string, decided consensus.Index, args []string) string {
+	text := run.fillHeadline(name, template, args)
+	if decidedSentence := run.protocol().Headlines.DecidedSuffix; decidedSentence != "" && decided > 0 {
+		text = texts.Join(text, run.fillHeadline("decided", decidedSentence, args))
+	}
+	return text
+}
+
+// fillHeadline fills in the placeholders of a protocol's headline. If the protocol has none, it uses the text
+// with the key "status."+name.
+func (run *Run) fillHeadline(name, template string, args []string) string {
+	if template == "" {
+		template = texts.Get("status." + name)
+	}
+	return texts.Fill(texts.Say(template), args...)
+}
+
+// candidatesAndTerm returns the nodes that try to become the leader, and their highest term. When terms are
+// plain numbers, only nodes with the highest term count, because the others have already lost. A
+// ballot belongs to one node, so then all of them count. In algorithms without lasting leaders,
+// nodes that propose count too.
+func (run *Run) candidatesAndTerm(st *trace.State) (set consensus.NodeSet, term consensus.Term) {
+	hasBallots := run.Protocol.TermBase != 0
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		role := run.Role(n.Role)
+		campaigns := role.CollectsVotes && !role.IsLeader && !role.IsPreVote
+		proposes := run.Protocol.Leaderless && (role.CollectsVotes || role.IsLeader)
+		isCandidate := campaigns || proposes
+		hasLost := n.Term < term && !hasBallots
+		if !IsRunning(n) || !isCandidate || hasLost {
+			continue
+		}
+		if n.Term > term && !hasBallots {
+			set = consensus.NodeSet{}
+		}
+		term = max(term, n.Term)
+		set.Add(n.ID)
+	}
+	return set, term
+}

@@ -1,0 +1,151 @@
+package view
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// index holds what is computed once for each event, so that no part of the page has to search the whole trace. It is
+// built again after a fork, which replaces the end of the trace.
+type index struct {
+	synopsis       []synopsisLine
+	block          block                // the step whose events are being added
+	hasRoles       bool                 // a node has changed its role or term
+	restartRule    consensus.RuleNumber // the rule with which a node starts
+	synopsisRules  consensus.RuleSet    // the rules that delay a commit or prove a lie; they are always in the synopsis
+	mechanismRules consensus.RuleSet    // the rules of options and operations; in the synopsis unless they are routine
+
+	messages []messageRecord // by send number-1
+
+	requests           []requestRecord                // the requests of all clients, in the order of their Invoke events
+	requestsByClient   [consensus.ClientsMax][]uint32 // indexes into requests
+	giveUpEvents       []uint32
+	refusalEvents      []uint32                       // the GiveUp events that are refusals
+	serviceWriteEvents [consensus.ClientsMax][]uint32 // by client: the Invoke events of writes to the outside service
+	clockRequestEvents []uint32                       // the Invoke events of consensus.Clock
+
+	addedNodeEvents []uint32 // the Added events that make the cluster larger
+	riskEvents      []uint32 // events that may void a promise of the algorithm; see LostPromises
+	firedRules      consensus.RuleSet
+
+	attemptsInSynopsis map[attempt]bool // since the last fault or changed setting
+
+	liars         liarIndex
+	quiet         quietIndex
+	leaderSpans   []leaderSpan // the periods of leaders and terms, in the order of time
+	eventsByMark  [markKindCount][]uint32
+	highestCommit consensus.Index // the highest index that any node has committed
+
+	metrics metricsIndex
+
+	ballotRanks map[consensus.Term]uint32 // the order in which ballots first appear; empty if terms are plain numbers
+	lastBallot  consensus.Term            // the last ballot that rankBallot saw
+}
+
+// messageRecord is what the index knows about a message. It has no pointers.
+type messageRecord struct {
+	sendEvent    uint32 // the number of its Send or Duplicate event, plus 1
+	endEvent     uint32 // the number of its Deliver or Loss event, plus 1; 0: none yet
+	causeMessage uint32 // the message whose arrival made a node send it; 0: none
+	isRoutine    bool   // nothing changed in the step that sent it
+}
+
+// newIndex returns the index of a run without events.
+func newIndex(run *Run) index {
+	x := index{leaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
+	x.metrics.decidedAhead = map[consensus.Index]bool{}
+	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
+	x.liars.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
+	if x.liars.evidenceRule != 0 {
+		x.synopsisRules = x.synopsisRules.With(x.liars.evidenceRule)
+	}
+	for i := range run.Protocol.Rules {
+		if r := &run.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
+			x.mechanismRules = x.mechanismRules.With(consensus.RuleNumber(i + 1))
+		}
+	}
+	for i := range run.Protocol.Roles {
+		if r, ok := run.Protocol.Rule(run.Protocol.Roles[i].CommitDelayRule); ok {
+			x.synopsisRules = x.synopsisRules.With(r)
+		}
+	}
+	return x
+}
+
+// add indexes event i. run.headState already includes the event.
+func (x *index) add(run *Run, i int, e *trace.Event) {
+	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
+	x.addToSynopsis(run, i, e)
+	x.trackMessage(i, e)
+	x.trackRequest(i, e)
+	x.recordMark(run, i, e)
+	x.trackLeader(run, e)
+	x.trackMechanisms(run, i, e)
+	x.quiet.add(e, run.headState)
+	x.liars.add(i, e, run.headState)
+	x.rankBallot(run, e)
+	x.metrics.add(run, i, e)
+}
+
+// message returns the record of a message; nil if it has not been sent.
+func (x *index) message(id uint32) *messageRecord {
+	if id == 0 || int64(id) > int64(len(x.messages)) || x.messages[id-1].sendEvent == 0 {
+		return nil
+	}
+	return &x.messages[id-1]
+}
+
+// isSendNumber reports whether event i can send a message with that number. Every message has an event, so a number
+// far above the number of events is malformed. Such a number must not make the index grow.
+func isSendNumber(id uint32, i int) bool {
+	const slack = 1024
+	return id > 0 && int64(id) <= int64(i)+slack
+}
+
+// trackMessage records the events at which a message is sent, and at which it arrives or is lost.
+func (x *index) trackMessage(i int, e *trace.Event) {
+	switch e.Kind {
+	case trace.Send, trace.Duplicate:
+		if !isSendNumber(e.ID, i) {
+			return
+		}
+		for len(x.messages) < int(e.ID) {
+			x.messages = append(x.messages, messageRecord{})
+		}
+		sent := messageRecord{sendEvent: uint32(i) + 1}
+		if original := x.message(e.A); e.Kind == trace.Duplicate && original != nil && e.A < e.ID {
+			sent.causeMessage, sent.isRoutine = original.causeMessage, original.isRoutine
+		} else if e.Kind == trace.Send && e.Node.IsNode() {
+			sent.causeMessage = x.metrics.causeOfStep[e.Node]
+		}
+		x.messages[e.ID-1] = sent
+	case trace.Deliver, trace.Loss:
+		if m := x.message(e.ID); m != nil && m.endEvent == 0 {
+			m.endEvent = uint32(i) + 1
+		}
+	}
+}
+
+// MessageEvents returns the events at which a message was sent (or copied), and at which it arrived or
+// was lost; -1 for an event that is not in the trace.
+func (run *Run) MessageEvents(id uint32) (sent, ended int) {
+	if m := run.index.message(id); m != nil {
+		return int(m.sendEvent) - 1, int(m.endEvent) - 1
+	}
+	return -1, -1
+}
+
+// IsRoutine reports whether nothing changed in the step that sent a message: it is a heartbeat, or the
+// answer to one.
+func (run *Run) IsRoutine(message uint32) bool {
+	m := run.index.message(message)
+	return m != nil && m.isRoutine
+}
+
+// countBefore returns how many of the ascending event numbers are below n.
+func countBefore(events []uint32, n int) int {
+	count, _ := slices.BinarySearch(events, uint32(n))
+	return count
+}

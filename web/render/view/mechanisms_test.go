@@ -1,0 +1,91 @@
+package view_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/view"
+)
+
+// With any election options, learners, witnesses, joint configurations, pauses and lost nodes, the headline says
+// that nothing can be decided only if that is so. If it reports no trouble, a request to the leader is answered.
+func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
+	changes := []string{
+		"operator: demote n2", "add n6\nat 100ms operator: add-witness n6", "operator: remove n3",
+		"add n6\nat 100ms add n7\nat 100ms operator: add-voter n6, add-voter n7, remove n2, remove n3",
+	}
+	hopeless := []string{"nothing can be", "gone for good", "lacks one of its two", "keep the others from replacing"}
+	said := map[string]int{}
+	for seed := range uint64(300) {
+		random := consensus.Rand(seed)
+		script := fmt.Sprintf("seed %d\noption auto-leave off\n", seed)
+		for _, option := range []string{"pre-vote", "leader-stickiness", "check-quorum"} {
+			script += fmt.Sprintf("option %s %d\n", option, random.Below(2))
+		}
+		script += "at 1ms timeout n1\nat 100ms " + changes[seed%4] + "\n"
+		nodes := 5 + strings.Count(script, "add n")
+		for node := 1; node <= nodes; node++ {
+			fault := []string{"crash n%d", "pause n%d 60s", "remove n%d", "partition n%d", "cut n%d > n1"}
+			if i := random.Below(9); i < 5 && (i < 4 || node > 1) {
+				script += "at 200ms " + fmt.Sprintf(fault[i], node) + "\n"
+			}
+		}
+		r := newRun(t, script).until(1500 * ms)
+		s := &r.run
+		headline, st := s.Headline(r.end()), s.State(s.Len())
+		sentences := []string{headline}
+		for _, n := range st.Nodes {
+			sentences = append(sentences, s.WaitsFor(r.end(), view.Pick{Node: n.ID})...)
+		}
+		for _, line := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
+			sentences = append(sentences, line.Text)
+		}
+		if text := strings.Join(sentences, "\n"); strings.ContainsAny(text, "{‹") {
+			t.Fatalf("%s%s", script, text)
+		}
+		_, leader := s.Leader(st)
+		via := max(leader, 1)
+		later := newRun(t, script+fmt.Sprintf("at 1.5s request c1 via n%d: set x 1\n", via)).until(3 * consensus.Second)
+		commits := false
+		for i := later.run.CountEventsUntil(1500 * ms); i < later.run.Len(); i++ {
+			commits = commits || later.run.Event(i).Kind == trace.Answer
+		}
+		for _, words := range hopeless {
+			if strings.Contains(headline, words) {
+				if said[words]++; commits {
+					t.Errorf("%s%q, but a request is answered", script, headline)
+				}
+			}
+		}
+		if _, trouble := s.Cure(r.end()); !trouble && strings.HasPrefix(headline, s.LeaderSentence(via, s.State(s.Len()).Node(via).Term)) {
+			if said["leads"]++; !commits {
+				t.Errorf("%s%q, but no request is answered", script, headline)
+			}
+		}
+	}
+	if len(said) <= len(hopeless) {
+		t.Errorf("the headlines only said %v", said)
+	}
+}
+
+// The feed tells when a mechanism holds somebody back, although nothing changes then.
+func TestFeedTellsWhatMechanismsDo(t *testing.T) {
+	for script, sentence := range map[string]string{
+		"option pre-vote on\nat 200ms cut n1 > n3":                        "N2 gives N3 no pre-vote: it heard the leader",
+		"option leader-stickiness on\nat 200ms cut n1 > n3":               "N2 ignores the vote request of N3",
+		"option lease-reads on\nat 200ms partition n1":                    "N1 has no lease any more",
+		"mark N1 leads.\nat 100ms operator: demote n3\nat 200ms crash n1": "N3 starts no election: it is a learner",
+		"wipe n2": "N2 stops.",
+		"crash n3\nat 200ms operator: transfer n3": "N1 gives up handing over to N3",
+	} {
+		r := newRun(t, "nodes 3\nat 1ms timeout n1\nat 50ms "+script+"\n").until(1000 * ms)
+		feed := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
+		if !slices.ContainsFunc(feed, func(l view.Line) bool { return strings.Contains(l.Text, sentence) }) {
+			t.Errorf("%s: the feed lacks %q", script, sentence)
+		}
+	}
+}

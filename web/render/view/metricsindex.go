@@ -1,0 +1,215 @@
+package view
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+const (
+	// trafficSpacing is the number of events between two stored counts of messages.
+	trafficSpacing = 512
+	// hopsMax bounds the number of hops of one decision.
+	hopsMax = 63
+)
+
+// metricsIndex is the part of index from which Metrics are computed.
+type metricsIndex struct {
+	trafficCheckpoints []traffic // element k counts the first k*trafficSpacing events
+	totalTraffic       traffic
+
+	causeOfStep       [consensus.NodesMax + 1]uint32   // by node: the message that caused its last step; 0: something else did
+	decisions         []decision                       // in the order of their events
+	decidedUpTo       consensus.Index                  // everything up to here is decided
+	decidedAhead      map[consensus.Index]bool         // the indexes above decidedUpTo that are decided too
+	lastDecidedSeq    [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
+	leadershipChanges []leadershipChange               // in the order of their events
+	answers           []answer                         // in the order of their events
+	retries           []retry                          // in the order of their events
+	candidacyEvents   []uint32                         // the events with which nodes became candidates
+	sortedLatencies   []consensus.Duration             // the latencies of answers[:len(sortedLatencies)], ascending
+}
+
+// traffic counts messages between nodes.
+type traffic struct {
+	sent, lost uint32
+	bytes      uint64
+}
+
+// add counts an event if it sends or loses a message between nodes.
+func (t *traffic) add(e *trace.Event) {
+	if e.Sub < uint8(consensus.KindEngine) {
+		return
+	}
+	switch e.Kind {
+	case trace.Send:
+		t.sent++
+		t.bytes += uint64(e.C)
+	case trace.Loss:
+		t.lost++
+	}
+}
+
+// decision records when a node first knew that an index is decided.
+type decision struct {
+	event         uint32
+	commandsSoFar uint32             // how many decisions up to this one are commands, each counted once
+	hops          uint8              // 0: not counted
+	latency       consensus.Duration // since the client's request; -1: not a client's command
+}
+
+// answer records that a client got an answer.
+type answer struct {
+	event   uint32
+	latency consensus.Duration
+}
+
+// retry records that a client sent its request again.
+type retry struct {
+	event  uint32
+	client consensus.NodeID
+}
+
+// leadershipChange records a change in whether there is a leader that can decide.
+type leadershipChange struct {
+	event      uint32
+	state      leaderState
+	changedAt  consensus.Time
+	vacantTime consensus.Duration // the total time in the state vacant before this change
+}
+
+// leaderState is whether a cluster has a leader that can decide, could elect one, or neither.
+type leaderState uint8
+
+const (
+	noneElectable leaderState = iota // no node could be elected
+	vacant                           // a node could be elected, but there is no leader
+	hasLeader                        // a leader reaches a quorum
+)
+
+// add updates the metrics with event i.
+func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
+	if i%trafficSpacing == 0 {
+		x.trafficCheckpoints = append(x.trafficCheckpoints, x.totalTraffic)
+	}
+	x.totalTraffic.add(e)
+	switch e.Kind {
+	case trace.Deliver:
+		x.setStepCause(e.Node, e.ID)
+	case trace.TimerFire:
+		x.setStepCause(e.Node, 0)
+	case trace.Boot, trace.Crash:
+		x.setStepCause(e.Node, 0)
+		x.trackLeadership(run, i, e.T)
+	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members, trace.Liar, trace.Dial:
+		if e.Kind == trace.Role && run.Role(e.Sub).CollectsVotes && !run.Protocol.Leaderless {
+			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
+		}
+		x.trackLeadership(run, i, e.T)
+	case trace.Commit:
+		if n := run.headState.Node(e.Node); n != nil {
+			for x.decidedUpTo < min(consensus.Index(e.A), n.LastIndex()) {
+				x.recordDecision(run, i, n, x.decidedUpTo+1)
+			}
+		}
+	case trace.Chosen:
+		if n := run.headState.Node(e.Node); n != nil && consensus.Index(e.A) > x.decidedUpTo && n.At(consensus.Index(e.A)).HasEntry {
+			x.recordDecision(run, i, n, consensus.Index(e.A))
+		}
+	case trace.Retry:
+		x.retries = append(x.retries, retry{uint32(i), e.Node})
+	case trace.Answer:
+		if request := run.index.lastRequest(e.Node); request != nil && int(request.endEvent) == i+1 {
+			x.answers = append(x.answers, answer{uint32(i), e.T - run.Event(int(request.invokeEvent)).T})
+		}
+	}
+}
+
+// setStepCause records the message that causes the current step of a node. 0 means that no message does.
+func (x *metricsIndex) setStepCause(node consensus.NodeID, message uint32) {
+	if node.IsNode() {
+		x.causeOfStep[node] = message
+	}
+}
+
+// recordDecision records that node n learns at event i that logIndex is decided. logIndex must be above decidedUpTo.
+func (x *metricsIndex) recordDecision(run *Run, i int, n *trace.Node, logIndex consensus.Index) {
+	if x.decidedAhead[logIndex] {
+		return
+	}
+	entry := n.At(logIndex)
+	d := decision{event: uint32(i), latency: -1}
+	if k := len(x.decisions); k > 0 {
+		d.commandsSoFar = x.decisions[k-1].commandsSoFar
+	}
+	if entry.HasEntry && entry.Client.IsClient() {
+		if client := entry.Client - consensus.ClientFirst; entry.Seq > x.lastDecidedSeq[client] {
+			x.lastDecidedSeq[client] = entry.Seq
+			d.commandsSoFar++
+		}
+		d.hops = x.countHops(run, n.ID, entry)
+		if request := run.index.findRequest(entry.Client, entry.Seq); request != nil {
+			d.latency = run.Event(i).T - run.Event(int(request.invokeEvent)).T
+		}
+	}
+	x.decisions = append(x.decisions, d)
+	x.markDecided(logIndex)
+}
+
+// markDecided adds an index above decidedUpTo to the decided ones, and advances decidedUpTo as far as possible.
+func (x *metricsIndex) markDecided(logIndex consensus.Index) {
+	x.decidedAhead[logIndex] = true
+	for x.decidedAhead[x.decidedUpTo+1] {
+		x.decidedUpTo++
+		delete(x.decidedAhead, x.decidedUpTo)
+	}
+}
+
+// countHops follows the causes of a node's last step back to a client's request, and returns the
+// number of messages between nodes on the way.
+func (x *metricsIndex) countHops(run *Run, node consensus.NodeID, entry trace.Cell) (hops uint8) {
+	clientRequest := run.index.findRequest(entry.Client, entry.Seq)
+	if clientRequest == nil {
+		return 0
+	}
+	for m := run.index.message(x.causeOfStep[node]); m != nil && hops < hopsMax; m = run.index.message(m.causeMessage) {
+		sendEvent := int(m.sendEvent) - 1
+		if sendEvent < int(clientRequest.invokeEvent) || run.Event(sendEvent).Sub < uint8(consensus.KindEngine) {
+			break
+		}
+		hops++
+	}
+	return hops
+}
+
+// trackLeadership records each change in whether there is a leader that can decide.
+func (x *metricsIndex) trackLeadership(run *Run, i int, t consensus.Time) {
+	if run.Protocol.Leaderless {
+		return
+	}
+	state := run.leaderStateOf(run.headState)
+	change := leadershipChange{event: uint32(i), state: state, changedAt: t}
+	if k := len(x.leadershipChanges); k > 0 {
+		last := &x.leadershipChanges[k-1]
+		if last.state == state {
+			return
+		}
+		change.vacantTime = last.vacantTime
+		if last.state == vacant {
+			change.vacantTime += t - last.changedAt
+		}
+	}
+	x.leadershipChanges = append(x.leadershipChanges, change)
+}
+
+// leaderStateOf classifies a state by its leader.
+func (run *Run) leaderStateOf(st *trace.State) leaderState {
+	for i := range st.Nodes {
+		if n := &st.Nodes[i]; run.Role(n.Role).IsLeader && run.canDecide(st, n) {
+			return hasLeader
+		}
+	}
+	if run.electableNodes(st).Len() > 0 {
+		return vacant
+	}
+	return noneElectable
+}

@@ -1,0 +1,85 @@
+package view
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+)
+
+// FigureStart returns the default moment at which a figure begins and a picture is taken: the first marker, or else
+// the first message. If the only marker comes after the first message, it may be the end of the run, so it is
+// ignored.
+func (run *Run) FigureStart(markers []scenario.Marker) Cursor {
+	start := run.firstMessageMidway()
+	if len(markers) > 1 || len(markers) == 1 && markers[0].At < start.T {
+		return run.CursorAt(markers[0].At)
+	}
+	return start
+}
+
+// firstMessageMidway returns the moment at which the first message between nodes is half-way. If there is no
+// such message, it returns the result of Opening.
+func (run *Run) firstMessageMidway() Cursor {
+	for i := range min(run.Len(), openingEventsMax) {
+		if e := run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
+			arrival := consensus.Time(trace.Wide(e.A, e.B))
+			return run.CursorAt(e.T + (arrival-e.T)/2)
+		}
+	}
+	return run.Opening()
+}
+
+// openingLeadTime is the time between the start of playback and the first timeout. At a speed of 1/100, a visitor has
+// more than a second to look around, and sees a leader within five seconds.
+const openingLeadTime = 12 * consensus.Millisecond
+
+// openingEventsMax bounds the events that are searched for the first timeout or message.
+const openingEventsMax = 4096
+
+// PosterLoopDuration is how long the animated poster of the first run plays before it starts again.
+const PosterLoopDuration = 15 * consensus.Second
+
+// Opening returns the moment at which a new run starts to play: shortly before the first election timeout, or
+// another timer that is drawn as an arc, expires. Nothing happens before that.
+func (run *Run) Opening() Cursor {
+	firstExpiry := run.firstArcExpiry()
+	for i := range min(run.Len(), openingEventsMax) {
+		e := run.Event(i)
+		if e.Kind == trace.TimerFire && run.hasArc(e.Sub) {
+			firstExpiry = e.T
+			break
+		}
+	}
+	return run.CursorAt(max(0, firstExpiry-openingLeadTime))
+}
+
+// hasArc reports whether a timer is drawn as an arc around its node.
+func (run *Run) hasArc(timer uint8) bool {
+	return int(timer) < len(run.Protocol.Timers) && run.Protocol.Timers[timer].DrawnAsArc
+}
+
+// firstArcExpiry returns when the first running timer with an arc will expire; 0 when there is none.
+func (run *Run) firstArcExpiry() consensus.Time {
+	var first consensus.Time
+	if run.headState == nil {
+		return 0
+	}
+	for i := range run.headState.Nodes {
+		for k, t := range run.headState.Nodes[i].Timers {
+			if t.IsSet() && run.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
+				first = t.Due
+			}
+		}
+	}
+	return first
+}
+
+// ArcTimer returns the timer that is drawn around a node, and whether such a timer is running.
+func (run *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
+	for i := range run.protocol().Timers {
+		if i < len(n.Timers) && run.Protocol.Timers[i].DrawnAsArc && n.Timers[i].IsSet() {
+			return n.Timers[i], true
+		}
+	}
+	return trace.Timer{}, false
+}

@@ -1,0 +1,153 @@
+package view
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/web/texts"
+)
+
+// isOptionOn reports whether the algorithm has an option for the given purpose, and that option is on.
+func (run *Run) isOptionOn(st *trace.State, purpose consensus.Purpose) bool {
+	return run.Option(st, run.Protocol.OptionIndexByPurpose(purpose)) != 0
+}
+
+// OptionIndex returns the index of an option in the protocol's table, or -1.
+func (run *Run) OptionIndex(name string) int {
+	return slices.IndexFunc(run.Protocol.Options, func(o consensus.OptionInfo) bool { return o.Name == name })
+}
+
+// Options returns the values of all options at a state.
+func (run *Run) Options(st *trace.State) []int64 {
+	values := make([]int64, len(run.Protocol.Options))
+	for i := range values {
+		values[i] = run.Option(st, i)
+	}
+	return values
+}
+
+// OptionsWith returns the values of all options after one of them is set. The options that choose how reads are
+// served exclude one another: setting one clears the others.
+func (run *Run) OptionsWith(st *trace.State, option int, value int64) []int64 {
+	values, table := run.Options(st), run.Protocol.Options
+	for i := range values {
+		if table[i].Purpose == consensus.PurposeReadMode && table[option].Purpose == consensus.PurposeReadMode {
+			values[i] = 0
+		}
+	}
+	values[option] = value
+	return values
+}
+
+// OptionChanges returns the actions that give the options these values.
+func (run *Run) OptionChanges(st *trace.State, values []int64) (actions []scenario.Action) {
+	for i, v := range values {
+		if v != run.Option(st, i) {
+			actions = append(actions, scenario.Action{Kind: scenario.SetOption, Text: run.Protocol.Options[i].Name, Value: v})
+		}
+	}
+	return actions
+}
+
+// Dial returns the value of a dial on the link between two nodes in a state. If to is None, it returns the value for
+// the node from. If both are None, it returns the value for the whole run.
+func (run *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) int64 {
+	var v int64
+	if int(d) < len(run.Setup.Dials) {
+		v = run.Setup.Dials[d]
+	}
+	for _, change := range st.Dials {
+		if change.Setting == uint8(d) && change.Covers(from, to) {
+			v = change.Value
+		}
+	}
+	return v
+}
+
+// Option returns the value of option number i of the protocol at a state.
+func (run *Run) Option(st *trace.State, i int) int64 {
+	if i < 0 || i >= len(run.Protocol.Options) {
+		return 0
+	}
+	v := run.Protocol.Options[i].Default
+	for _, o := range run.Setup.Options {
+		if o.Name == run.Protocol.Options[i].Name {
+			v = o.Value
+		}
+	}
+	for _, change := range st.Options {
+		if int(change.Setting) == i {
+			v = change.Value
+		}
+	}
+	return v
+}
+
+// OptionLabel returns the label and the explanation of an engine's option.
+func (run *Run) OptionLabel(i int) (label, description string) {
+	if i < 0 || i >= len(run.Protocol.Options) {
+		return texts.Get("option.unknown", "n", itoa(int64(i))), ""
+	}
+	o := &run.Protocol.Options[i]
+	return texts.Say(o.Label), texts.Say(o.Description)
+}
+
+// FormatOption writes the value of an engine's option with its unit.
+func (run *Run) FormatOption(i int, v int64) string {
+	if i < 0 || i >= len(run.Protocol.Options) {
+		return FormatInt(v)
+	}
+	switch run.Protocol.Options[i].Unit {
+	case "ms":
+		return FormatDuration(consensus.Duration(v))
+	case "on":
+		if v != 0 {
+			return texts.Get("word.on")
+		}
+		return texts.Get("word.off")
+	case "node":
+		if v == 0 {
+			return texts.Get("word.none")
+		}
+		return run.Name(consensus.NodeID(v))
+	case "":
+		return FormatInt(v)
+	}
+	return FormatInt(v) + thinSpace + run.Protocol.Options[i].Unit
+}
+
+// DialLabel returns the label and the explanation of a dial.
+func DialLabel(d scenario.Dial) (label, description string) {
+	info := d.Info()
+	if info == nil {
+		return texts.Get("dial.unknown", "n", itoa(int64(d))), ""
+	}
+	return texts.Get("dial." + info.Name), texts.Say(info.Description)
+}
+
+// FormatDial writes the value of a dial with its unit.
+func FormatDial(d scenario.Dial, v int64) string {
+	info := d.Info()
+	if info == nil {
+		return FormatInt(v)
+	}
+	const thousandths = 1000 // rates and bandwidths are stored in thousandths of the unit that is shown
+	switch info.Unit {
+	case scenario.UnitDuration:
+		return FormatDuration(consensus.Duration(v))
+	case scenario.UnitShare:
+		return FormatPercent(v)
+	case scenario.UnitRate:
+		if v == 0 {
+			return texts.Get("word.none")
+		}
+		return formatDecimal(v, thousandths) + thinSpace + texts.Get("unit.per-second")
+	case scenario.UnitBandwidth:
+		return formatDecimal(v, thousandths) + thinSpace + "Mbit/s"
+	case scenario.UnitChoice:
+		return texts.Get("choice." + scenario.FormatDial(d, v))
+	}
+	return FormatInt(v)
+}

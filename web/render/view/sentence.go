@@ -1,0 +1,290 @@
+package view
+
+import (
+	"math"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/texts"
+)
+
+// The meaning of the fields A to D and Rule depends on the kind of an event; see trace.Kind.
+
+// Sentence describes event i in a sentence. There is one for every kind of event.
+func (run *Run) Sentence(i int) string {
+	if i < 0 || i >= run.Len() {
+		return ""
+	}
+	e := run.Event(i)
+	if run.Source.FromLogs {
+		if sentence := run.importedSentence(i, e); sentence != "" {
+			return sentence
+		}
+	}
+	switch e.Kind {
+	case trace.Remark:
+		remark := run.Text(e.D)
+		return texts.Get("list.value", "name", run.Name(e.Node), "value", remark)
+	case trace.Rule:
+		return run.ruleSentence(e)
+	case trace.Violation:
+		name, _, broken := run.describeViolation(e)
+		return texts.Get("event.violation", "name", name, "broken", broken)
+	case trace.Liar:
+		return run.liarChangeSentence(e)
+	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie:
+		if isLyingSend(e) {
+			return run.lyingMessageSentence(i, e)
+		}
+		return run.networkSentence(e)
+	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
+		return run.clientSentence(i, e)
+	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
+		trace.Dial, trace.Option, trace.Switch, trace.Refused, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
+		return run.actionSentence(i, e)
+	case trace.Pause, trace.Wake, trace.Served:
+		return run.serviceSentence(e)
+	case trace.TimerSet, trace.TimerCancel, trace.TimerFire, trace.Write, trace.Sync, trace.WriteLost:
+		return run.timerOrDiskSentence(e)
+	}
+	return run.noteSentence(i, e)
+}
+
+// isLyingSend reports whether an event sends a message that a liar has made up or changed. In a Send event, the
+// field Rule is 0 unless the message is a lie.
+func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Rule != 0 }
+
+// networkSentence describes what happens to a message.
+func (run *Run) networkSentence(e *trace.Event) string {
+	from, to := e.Node, e.Peer
+	if e.Kind == trace.Deliver || e.Kind == trace.Loss {
+		from, to = to, from
+	}
+	args := []string{"from", run.Name(from), "to", run.Name(to), "message", run.MessageName(e.Sub), "number", itoa(int64(e.ID))}
+	switch e.Kind {
+	case trace.Deliver:
+		return texts.Get("event.deliver", args...)
+	case trace.Loss:
+		return texts.Get("event.loss", append(args, "cause", run.CauseText(trace.Cause(e.Rule), to))...)
+	case trace.Duplicate:
+		originalID := int64(e.A)
+		return texts.Get("event.duplicate", append(args, "of", itoa(originalID))...)
+	case trace.Lie:
+		return texts.Get("event.lie", args...)
+	case trace.Delay:
+		arrivalTime := consensus.Time(trace.Wide(e.A, e.B))
+		return texts.Get("event.delay", append(args, "time", run.FormatTime(arrivalTime))...)
+	}
+	switch consensus.MessageKind(e.Sub) {
+	case consensus.KindRequest:
+		return texts.Get("event.send-request", args...)
+	case consensus.KindReply:
+		return texts.Get("event.send-reply", args...)
+	}
+	return texts.Get("event.send",
+		append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
+}
+
+// yesNoSuffix returns the text for a reply that accepts or rejects, with a space in front. It returns "" for other messages.
+func yesNoSuffix(f consensus.MessageFlags) string {
+	switch {
+	case f&consensus.FlagYes != 0:
+		return " " + texts.Get("verdict.yes")
+	case f&consensus.FlagNo != 0:
+		return " " + texts.Get("verdict.no")
+	}
+	return ""
+}
+
+func (run *Run) timerOrDiskSentence(e *trace.Event) string {
+	node := run.Name(e.Node)
+	switch e.Kind {
+	case trace.TimerSet:
+		span := consensus.Time(trace.Wide(e.C, e.D))
+		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Sub), "span", FormatDuration(span))
+	case trace.TimerCancel:
+		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Sub))
+	case trace.TimerFire:
+		return texts.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Sub))
+	}
+	size := FormatSize(int64(e.A))
+	switch e.Kind {
+	case trace.Write:
+		return texts.Get("event.write", "node", node, "size", size)
+	case trace.Sync:
+		return texts.Get("event.sync", "node", node, "size", size)
+	}
+	if keptBytes := int64(e.B); keptBytes > 0 {
+		return texts.Get("event.write-torn", "node", node, "size", size, "kept", FormatSize(keptBytes))
+	}
+	return texts.Get("event.write-lost", "node", node, "size", size)
+}
+
+// lastReportedTerm returns the last term that a node has reported up to event i. It does not call Run.State, because
+// that would overwrite the state that a caller still uses.
+func (run *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
+	for ; i >= 0; i-- {
+		if e := run.Event(i); e.Kind == trace.Term && e.Node == node {
+			return e.Term
+		}
+	}
+	return 0
+}
+
+// noteSentence describes a change of state that an engine has reported.
+func (run *Run) noteSentence(i int, e *trace.Event) string {
+	node := run.Name(e.Node)
+	index := consensus.Index(e.A) // if the note is about a place in the log
+	args := []string{
+		"node", node, "peer", run.Name(e.Peer), "termword", run.TermWord(), "term", run.TermText(e.Term),
+		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(index)),
+	}
+	withCommand := func() []string {
+		return append(args, "command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
+	}
+	switch e.Kind {
+	case trace.Role:
+		// An own engine has no Rule event whose sentence names the term, so this sentence names it.
+		if role := run.Role(e.Sub); run.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
+			term := run.lastReportedTerm(i, e.Node)
+			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Sub), "term", run.TermText(term))
+		}
+		return run.algorithmText("event.role", append(args, "role", run.RoleName(e.Sub))...)
+	case trace.Term:
+		if slot := e.A; slot > 0 {
+			return run.algorithmText("event.term-at", args...)
+		}
+		return run.algorithmText("event.term", args...)
+	case trace.Vote:
+		if e.Peer == consensus.None {
+			return run.algorithmText("event.vote-none", args...)
+		}
+		return run.algorithmText("event.vote", args...)
+	case trace.Tally:
+		return run.algorithmText("event.tally", append(args, "nodes", run.Names(e.NodeSet()))...)
+	case trace.Leader:
+		if e.Peer == consensus.None {
+			return run.algorithmText("event.leader-none", args...)
+		}
+		return run.algorithmText("event.leader", args...)
+	case trace.Entry:
+		if e.Sub == trace.EntryLearned {
+			return run.algorithmText("event.entry-held", withCommand()...)
+		}
+		return run.algorithmText("event.entry", withCommand()...)
+	case trace.Truncate:
+		return run.algorithmText("event.truncate", args...)
+	case trace.Commit:
+		return run.algorithmText("event.commit", args...)
+	case trace.Chosen:
+		return run.algorithmText("event.chosen", args...)
+	case trace.Apply:
+		if e.Sub == trace.ApplyRepeated {
+			return run.algorithmText("event.apply-again", withCommand()...)
+		}
+		return run.algorithmText("event.apply", withCommand()...)
+	case trace.Progress:
+		next, match := int64(e.A), int64(e.B)
+		return run.algorithmText("event.progress", append(args, "next", FormatInt(next), "match", FormatInt(match))...)
+	case trace.Compact:
+		return run.algorithmText("event.compact", args...)
+	case trace.Members:
+		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
+		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", run.Names(e.NodeSet()))
+	}
+	return run.algorithmText("event.unknown", args...)
+}
+
+// EntryText describes the command of an entry, or the kind of an entry that has no command.
+func (run *Run) EntryText(client consensus.NodeID, seq uint32) string {
+	if client == consensus.None && seq == consensus.SeqRed { // a liar has invented the entry
+		return texts.Get("entry.red")
+	}
+	if client == consensus.None {
+		return texts.Get("entry." + EntryKind(seq))
+	}
+	if command := run.Command(client, seq); command != "" {
+		return texts.Get("entry.command", "client", run.Name(client), "command", quoteText(command))
+	}
+	return texts.Get("entry.request", "client", run.Name(client), "number", itoa(int64(seq)))
+}
+
+// EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op".
+// The result is the last part of a text key.
+func EntryKind(seq uint32) string {
+	switch seq {
+	case consensus.SeqMembership:
+		return "configuration"
+	case consensus.SeqJoint:
+		return "joint"
+	}
+	return "no-op"
+}
+
+// clientSentence describes a client's request, a retry, or the outcome.
+func (run *Run) clientSentence(i int, e *trace.Event) string {
+	seq := e.B
+	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(seq))}
+	command := run.Command(e.Node, seq)
+	if e.Kind == trace.Invoke {
+		command = run.Text(e.D)
+	}
+	args = append(args, "command", quoteText(command))
+	switch e.Kind {
+	case trace.Invoke:
+		if e.Node == consensus.Clock { // the leader proposes this command because a deadline has passed
+			return texts.Get("event.passed", args...)
+		}
+		if e.Peer == consensus.Service { // a write to the service outside the cluster
+			write := consensus.ParseServiceWrite(run.Text(e.D))
+			return texts.Get("event.write-service", append(args, "what", write.Resource, "token", run.tokenText(write.Token))...)
+		}
+		return texts.Get("event.invoke", args...)
+	case trace.Retry:
+		if run.followsRefusal(i) {
+			return texts.Get("event.retry-sent-on", args...)
+		}
+		return texts.Get("event.retry", args...)
+	case trace.Answer:
+		return texts.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.D))))...)
+	case trace.GiveUp:
+		attempts := int64(e.A)
+		return texts.Get("event.give-up", append(args, "attempts", itoa(attempts))...)
+	}
+	switch status, leaderHint := consensus.Status(e.Sub), e.A; {
+	case status == consensus.StatusNotLeader && leaderHint > 0 && leaderHint <= math.MaxUint8:
+		return texts.Get("event.refuse-leader", append(args, "leader", run.Name(consensus.NodeID(leaderHint)))...)
+	case status == consensus.StatusNotLeader:
+		return texts.Get("event.refuse-nobody", args...)
+	}
+	return texts.Get("event.refuse-busy", args...)
+}
+
+// followsRefusal reports whether the client of event i got a refusal in the event before it, at the same time.
+func (run *Run) followsRefusal(i int) bool {
+	if i <= 0 {
+		return false
+	}
+	previous, e := run.Event(i-1), run.Event(i)
+	return previous.Kind == trace.Refuse && previous.Node == e.Node && previous.T == e.T
+}
+
+// LeaderSentence says that a node leads a term, or that it proposes with a ballot.
+func (run *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
+	args := []string{"node", run.Name(node), "termword", run.TermWord(), "term", run.TermText(term)}
+	if run.Protocol.Leaderless {
+		return texts.Get("status.proposes", args...)
+	}
+	return run.fillHeadline("leads", run.protocol().Headlines.Leader, args)
+}
+
+// ruleSentence returns the sentence of a Rule event.
+func (run *Run) ruleSentence(e *trace.Event) string {
+	r := run.rule(e.Rule)
+	if r == nil || int(e.Sub) >= len(r.Sentences) {
+		return texts.Get("event.rule", "node", run.Name(e.Node), "n", itoa(int64(e.Rule)))
+	}
+	values := e.SentenceValues(run.Protocol)
+	values.Entry = run.EntryText(e.Peer, e.B)
+	return consensus.FillSentence(texts.Say(r.Sentences[e.Sub]), values)
+}

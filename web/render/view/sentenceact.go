@@ -1,0 +1,125 @@
+package view
+
+import (
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/web/texts"
+)
+
+// actionSentence describes a start, a fault, a repair or a changed setting.
+func (run *Run) actionSentence(i int, e *trace.Event) string {
+	args := []string{"node", run.Name(e.Node), "peer", run.Name(e.Peer)}
+	switch e.Kind {
+	case trace.Boot:
+		return run.bootSentence(i, e, args)
+	case trace.Crash:
+		if isTrap(e) {
+			return run.describeTrap(i).Sentence
+		}
+		if run.crashLosesDisk(i) {
+			return texts.Get("event.stop", args...)
+		}
+		return texts.Get("event.crash", args...)
+	case trace.Wipe:
+		return texts.Get("event.wipe", args...)
+	case trace.Added:
+		return texts.Get("event.added", args...)
+	case trace.Removed:
+		return texts.Get("event.removed", args...)
+	case trace.Operate:
+		return texts.Get("event.operate", append(args, "operations", run.describeOperations(run.Text(e.D)))...)
+	case trace.Cut:
+		return texts.Get("event.cut", args...)
+	case trace.Heal:
+		return texts.Get("event.heal", args...)
+	case trace.Partition:
+		return run.partitionSentence(i, e)
+	case trace.Clock:
+		return texts.Get("event.clock", append(args, "clock", FormatSkew(consensus.Time(trace.Wide(e.A, e.B)), int32(e.C)))...)
+	case trace.Dial:
+		return run.dialSentence(e)
+	case trace.Option:
+		label, _ := run.OptionLabel(int(e.Sub))
+		return texts.Get("event.option", "option", label, "value", run.FormatOption(int(e.Sub), trace.Wide(e.A, e.B)))
+	case trace.Switch:
+		if e.Sub == trace.SwitchedOff {
+			return texts.Get("event.switch-off", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
+		}
+		return texts.Get("event.switch-on", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
+	}
+	return texts.Get("event.refused", "why", texts.Sentence(run.Text(e.D)))
+}
+
+// bootSentence describes the start of the run, or the start or restart of a node. args name the node.
+func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
+	beginsRun := e.T == 0 && run.isFirstAfterSetup(i)
+	isNewNode := i > 0 && run.Event(i-1).Kind == trace.Added
+	switch {
+	case beginsRun && (run.Protocol.Leaderless || run.Protocol.IsByzantine()):
+		return texts.Count("event.begin-leaderless", run.NodesAfter(0))
+	case beginsRun:
+		return texts.Count("event.begin", run.NodesAfter(0))
+	case e.Sub == trace.BootFromDisk:
+		return texts.Get("event.restart", append(args, "size", FormatSize(int64(e.A)))...)
+	case e.T > 0 && !isNewNode:
+		return texts.Get("event.reboot", args...)
+	}
+	return texts.Get("event.boot", args...)
+}
+
+// dialSentence describes the change of a dial: a setting of the simulation, such as the latency.
+func (run *Run) dialSentence(e *trace.Event) string {
+	dial := scenario.Dial(e.Sub)
+	if dial == scenario.Service {
+		key := "event.service-fenced"
+		switch e.A {
+		case scenario.ServiceNone:
+			key = "event.service-none"
+		case scenario.ServiceOpen:
+			key = "event.service-open"
+		}
+		return texts.Get(key, "service", run.ServiceName())
+	}
+	key := "event.dial-disk"
+	switch info := dial.Info(); {
+	case e.Node == consensus.None:
+		key = "event.dial"
+	case e.Peer != consensus.None:
+		key = "event.dial-link"
+	case info != nil && info.Scope == scenario.PerLink:
+		key = "event.dial-links"
+	}
+	label, _ := DialLabel(dial)
+	value := FormatDial(dial, trace.Wide(e.A, e.B))
+	return texts.Get(key, "node", run.Name(e.Node), "peer", run.Name(e.Peer), "dial", label, "value", value)
+}
+
+// crashLosesDisk reports whether the crash at event i belongs to an action that wipes or removes the node.
+func (run *Run) crashLosesDisk(i int) bool {
+	crash := run.Event(i)
+	for i++; i < run.Len() && run.Event(i).T == crash.T; i++ {
+		if e := run.Event(i); e.ID == crash.ID && (e.Kind == trace.Wipe || e.Kind == trace.Removed) {
+			return true
+		}
+	}
+	return false
+}
+
+// partitionSentence describes a partition. The trace has one event for each group, and the sentence of the first
+// event lists all groups.
+func (run *Run) partitionSentence(i int, e *trace.Event) string {
+	if e.NodeSet().Len() == 0 {
+		return texts.Get("event.partition-end")
+	}
+	groups := []string{run.Names(e.NodeSet())}
+	if isFirstGroup := e.Sub == 0; !isFirstGroup {
+		return texts.Get("event.partition", "groups", groups[0])
+	}
+	for k := i + 1; k < run.Len() && run.Event(k).Kind == trace.Partition && run.Event(k).Sub != 0; k++ {
+		groups = append(groups, run.Names(run.Event(k).NodeSet()))
+	}
+	return texts.Get("event.partition", "groups", strings.Join(groups, " | "))
+}

@@ -1,0 +1,322 @@
+package view
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// Class is the topic of a line of the feed. It selects the symbol in front of the line.
+type Class uint8
+
+// Classes of lines.
+const (
+	ClassDetail    Class = iota // routine events, such as heartbeats
+	ClassRule                   // a rule fired, and nothing changed that has a class of its own
+	ClassElection               // roles, terms, votes, leaders
+	ClassLog                    // entries
+	ClassCommit                 // entries that are committed, chosen or applied
+	ClassClient                 // requests and answers
+	ClassLoss                   // messages that were lost, duplicated or delayed
+	ClassFault                  // faults and repairs
+	ClassSetting                // dials, options and rules that were changed
+	ClassViolation              // a broken invariant
+)
+
+// String returns the name of the class for style sheets.
+func (c Class) String() string {
+	if int(c) < len(classNames) {
+		return classNames[c]
+	}
+	return classNames[ClassDetail]
+}
+
+var classNames = [...]string{"detail", "rule", "election", "log", "commit", "client", "loss", "fault", "setting", "violation"}
+
+// synopsisLine is an event that belongs to the synopsis. The synopsis is all events that change something, without routine
+// events such as heartbeats.
+type synopsisLine struct {
+	event       uint32
+	repeatCount uint16 // how many equal lines come right before it; the feed shows them all as one
+	class       Class
+}
+
+// block collects the events of one step of one node: notes, timers that it set, messages that it
+// sent.
+type block struct {
+	followsBoot   bool     // this is the node's first step after a Boot
+	hasChanges    bool     // the state changed, or the step has a notable rule or message
+	class         Class    // the class of the most important change
+	pendingEvents []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
+	fallbackEvent uint32   // 1 + the index of the event that gets a line if no rule fired; 0: none
+	sendNumbers   []uint32
+
+	previewLines int // how many lines at the end of the synopsis come from previewBlock
+}
+
+// isBlockKind reports whether events of that kind are part of a block.
+func isBlockKind(k trace.Kind) bool {
+	return k.IsNote() || k == trace.TimerSet || k == trace.TimerCancel || k == trace.Send
+}
+
+// continuesBlock reports whether event i is in the same block as the event before it.
+func (run *Run) continuesBlock(i int) bool {
+	if i <= 0 || i >= run.Len() {
+		return false
+	}
+	previous, current := run.Event(i-1), run.Event(i)
+	return isBlockKind(previous.Kind) && isBlockKind(current.Kind) && previous.Node == current.Node && previous.T == current.T
+}
+
+// addToSynopsis adds a line for event i to the synopsis, unless the event is routine. Most events of a block get their
+// lines only when the block is closed.
+func (x *index) addToSynopsis(run *Run, i int, e *trace.Event) {
+	b := &x.block
+	x.removePreview()
+	if !isBlockKind(e.Kind) {
+		x.closeBlock(run)
+		if c := x.classOutsideBlock(run, i, e); c != ClassDetail {
+			x.addLine(run, i, c)
+			if c == ClassFault || c == ClassSetting {
+				clear(x.attemptsInSynopsis)
+			}
+		}
+		return
+	}
+	if !run.continuesBlock(i) {
+		x.closeBlock(run)
+		b.followsBoot = run.isFirstAfterBoot(i)
+	}
+	if run.Source.FromLogs || run.hasOwnEngine() && !b.followsBoot {
+		if c := run.classWithoutRules(e); c != ClassDetail {
+			x.addLine(run, i, c)
+		}
+	}
+	x.addToBlock(run, i, e)
+}
+
+// addToBlock records event i in the open block.
+func (x *index) addToBlock(run *Run, i int, e *trace.Event) {
+	b := &x.block
+	switch e.Kind {
+	case trace.Rule:
+		b.pendingEvents = append(b.pendingEvents, uint32(i))
+		isNotableRule := x.synopsisRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !run.isRoutineRule(e)
+		if isNotableRule || b.followsBoot { // the feed shows with which state a node starts
+			b.hasChanges = true
+		}
+	case trace.Role, trace.Term, trace.Vote, trace.Tally, trace.Leader:
+		b.recordChange(ClassElection)
+		if e.Kind == trace.Role || b.fallbackEvent == 0 {
+			b.fallbackEvent = uint32(i) + 1
+		}
+	case trace.Entry, trace.Truncate, trace.Compact:
+		b.recordChange(ClassLog)
+		b.fallbackEvent = uint32(i) + 1
+	case trace.Commit, trace.Chosen, trace.Apply:
+		b.recordChange(ClassCommit)
+		if e.Kind == trace.Commit {
+			b.fallbackEvent = uint32(i) + 1
+		}
+	case trace.Send:
+		b.sendNumbers = append(b.sendNumbers, e.ID)
+		if isLyingSend(e) {
+			b.pendingEvents = append(b.pendingEvents, uint32(i))
+		}
+		isClientMessage := e.Sub < uint8(consensus.KindEngine)
+		if e.Flags&(consensus.FlagNo|consensus.FlagPayload) != 0 || isClientMessage {
+			b.hasChanges = true
+		}
+	}
+}
+
+// isFirstAfterBoot reports whether the block that begins at event i is the first after its node's Boot.
+func (run *Run) isFirstAfterBoot(i int) bool {
+	for i--; i >= 0 && run.Event(i).Node == run.Event(i+1).Node; i-- {
+		switch run.Event(i).Kind {
+		case trace.Boot:
+			return true
+		case trace.Write, trace.Sync:
+		default:
+			return false
+		}
+	}
+	return false
+}
+
+// isFirstAfterSetup reports whether event i begins the run. Only the events for rules that the setup switches off come
+// before it.
+func (run *Run) isFirstAfterSetup(i int) bool {
+	for i > 0 && run.Event(i-1).Kind == trace.Switch {
+		i--
+	}
+	return i == 0
+}
+
+// recordChange records a change of class c in the block. The block keeps its most important class: ClassCommit, then
+// ClassElection, then ClassLog.
+func (b *block) recordChange(c Class) {
+	b.hasChanges = true
+	isFirstChange := b.class < ClassElection
+	if isFirstChange || c == ClassCommit || c == ClassElection && b.class == ClassLog {
+		b.class = c
+	}
+}
+
+// closeBlock ends the block. Whether its rules belong to the synopsis depends on all of its events.
+func (x *index) closeBlock(run *Run) {
+	b := &x.block
+	x.addBlockLines(run)
+	if b.hasChanges {
+		x.recordAttempts(run)
+	}
+	*b = block{pendingEvents: b.pendingEvents[:0], sendNumbers: b.sendNumbers[:0]}
+}
+
+// previewBlock adds the lines of the open block at the end of the trace, because that block may never be closed.
+// The next event removes these lines again, because it may continue the block.
+func (x *index) previewBlock(run *Run) {
+	linesBefore := len(x.synopsis)
+	x.addBlockLines(run)
+	x.block.previewLines = len(x.synopsis) - linesBefore
+}
+
+// removePreview undoes previewBlock.
+func (x *index) removePreview() {
+	x.synopsis = x.synopsis[:len(x.synopsis)-x.block.previewLines]
+	x.block.previewLines = 0
+}
+
+// addBlockLines adds the lines of the block to the synopsis if the block is notable. Otherwise it marks the block's
+// messages as routine.
+func (x *index) addBlockLines(run *Run) {
+	b := &x.block
+	isNotable := b.hasChanges && !x.onlyRepeatsAttempts(run)
+	for _, id := range b.sendNumbers {
+		if m := x.message(id); m != nil {
+			m.isRoutine = !isNotable
+		}
+	}
+	if !isNotable {
+		return
+	}
+	class := max(b.class, ClassRule)
+	for _, i := range b.pendingEvents {
+		e := run.Event(int(i))
+		// At time 0, one line covers the start of all nodes, so the restart rule gets no line.
+		isInitialStart := b.followsBoot && e.T <= 0 && e.Rule == x.restartRule
+		if e.Kind == trace.Send {
+			x.addLine(run, int(i), ClassFault)
+		} else if !run.isRoutineRule(e) && !isInitialStart {
+			x.addLine(run, int(i), class)
+		}
+	}
+	needsFallback := len(b.pendingEvents) == 0 && b.fallbackEvent > 0 && !b.followsBoot
+	if needsFallback && !run.Source.FromLogs && !run.hasOwnEngine() {
+		x.addLine(run, int(b.fallbackEvent)-1, class)
+	}
+}
+
+// isRoutineRule reports whether the outcome of a rule is routine.
+func (run *Run) isRoutineRule(e *trace.Event) bool {
+	r := run.rule(e.Rule)
+	return r != nil && r.QuietOutcomes&(1<<e.Sub) != 0
+}
+
+// classOutsideBlock returns the class of an event outside blocks; ClassDetail for a routine event.
+func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
+	switch e.Kind {
+	case trace.Loss:
+		if m := x.message(e.ID); trace.Cause(e.Rule) == trace.CauseDropped || m != nil && !m.isRoutine {
+			return ClassLoss
+		}
+	case trace.Duplicate:
+		// The network makes copies when a message is sent. A later copy was made by a person.
+		if original := x.message(e.A); original != nil && run.Event(int(original.sendEvent)-1).T != e.T {
+			return ClassFault
+		}
+	case trace.Delay, trace.Lie, trace.Liar:
+		return ClassFault
+	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
+		return ClassClient
+	case trace.Served:
+		if e.Sub == trace.ServedStale {
+			return ClassViolation
+		}
+		return ClassClient
+	case trace.Boot:
+		if e.T > 0 || run.isFirstAfterSetup(i) {
+			return ClassFault
+		}
+	case trace.Crash, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
+		return ClassFault
+	case trace.Partition:
+		if e.Sub == 0 { // only the first group of a partition gets a line
+			return ClassFault
+		}
+	case trace.Clock, trace.Dial, trace.Option, trace.Switch:
+		if byAction := e.ID > 0; e.T > 0 || i > 0 && byAction {
+			return ClassSetting
+		}
+	case trace.Added, trace.Operate:
+		return ClassSetting
+	case trace.Violation:
+		return ClassViolation
+	case trace.Remark:
+		return ClassRule
+	}
+	return ClassDetail
+}
+
+// repeatsMax bounds how many equal lines are shown as one.
+const repeatsMax = 9999
+
+// addLine adds event i to the synopsis.
+func (x *index) addLine(run *Run, i int, c Class) {
+	line := synopsisLine{event: uint32(i), class: c}
+	if len(x.synopsis) > 0 {
+		previous := x.synopsis[len(x.synopsis)-1]
+		if run.isRepetition(run.Event(int(previous.event)), run.Event(i)) && previous.repeatCount < repeatsMax {
+			line.repeatCount = previous.repeatCount + 1
+		}
+	}
+	x.synopsis = append(x.synopsis, line)
+}
+
+// isRepetition reports whether the feed shows two neighbouring events as one line.
+func (run *Run) isRepetition(a, b *trace.Event) bool {
+	if a.Kind != b.Kind {
+		return false
+	}
+	switch a.Kind {
+	case trace.Rule:
+		sameSlot := a.A == b.A || !run.Protocol.HasSlots
+		sameOutcome := a.Rule == b.Rule && a.Sub == b.Sub
+		sameNodes := a.Node == b.Node && a.Peer == b.Peer
+		return sameOutcome && sameNodes && a.Term == b.Term && sameSlot
+	case trace.Loss:
+		return a.Rule == b.Rule && a.Peer == b.Peer
+	case trace.Cut, trace.Heal:
+		return a.T == b.T
+	case trace.Retry, trace.Refuse:
+		return a.Node == b.Node && a.Peer == b.Peer
+	case trace.Violation:
+		return a.Sub == b.Sub
+	}
+	return false
+}
+
+// StepEvents returns the range of events that belong to the same step of a node as event i. An event
+// outside such steps forms a range of its own.
+func (run *Run) StepEvents(i int) (first, end int) {
+	if i < 0 || i >= run.Len() {
+		return 0, 0
+	}
+	first, end = i, i+1
+	for run.continuesBlock(first) {
+		first--
+	}
+	for run.continuesBlock(end) {
+		end++
+	}
+	return first, end
+}

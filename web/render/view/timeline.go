@@ -1,0 +1,194 @@
+package view
+
+import (
+	"slices"
+	"sort"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// leaderSpan is a part of the run with one leader, or without one.
+type leaderSpan struct {
+	start  consensus.Time
+	term   consensus.Term
+	leader consensus.NodeID
+}
+
+// MarkKind classifies the marks on the timeline.
+type MarkKind uint8
+
+// The kinds of marks.
+const (
+	MarkElection  MarkKind = iota // a leader was elected
+	MarkFault                     // something broke, or was lost in a crash
+	MarkRepair                    // something was repaired: restarted, healed
+	MarkCommit                    // the highest committed index grew
+	MarkViolation                 // an invariant was broken
+	markKindCount
+)
+
+// recordMark records the mark that event i causes on the timeline, if any.
+func (x *index) recordMark(run *Run, i int, e *trace.Event) {
+	add := func(kind MarkKind) { x.eventsByMark[kind] = append(x.eventsByMark[kind], uint32(i)) }
+	switch e.Kind {
+	case trace.Served:
+		if e.Sub == trace.ServedStale {
+			add(MarkFault)
+		}
+	case trace.Liar:
+		if consensus.Lie(e.Sub) == consensus.Honest {
+			add(MarkRepair)
+		} else {
+			add(MarkFault)
+		}
+	case trace.Wake, trace.Heal:
+		add(MarkRepair)
+	case trace.Crash, trace.Cut, trace.WriteLost, trace.Pause, trace.Wipe, trace.Removed, trace.Lie:
+		add(MarkFault)
+	case trace.Partition:
+		if e.Sub != 0 { // only the first group of a partition gets a mark
+			return
+		}
+		if e.NodeSet().Len() > 0 {
+			add(MarkFault)
+		} else { // an empty group heals the partition
+			add(MarkRepair)
+		}
+	case trace.Boot:
+		if e.T > 0 { // a restart
+			add(MarkRepair)
+		}
+	case trace.Loss:
+		if trace.Cause(e.Rule) == trace.CauseDropped {
+			add(MarkFault)
+		}
+	case trace.Role:
+		if run.Role(e.Sub).IsLeader {
+			add(MarkElection)
+		}
+	case trace.Commit, trace.Chosen:
+		if c := consensus.Index(e.A); c > x.highestCommit {
+			x.highestCommit = c
+			add(MarkCommit)
+		}
+	case trace.Violation:
+		add(MarkViolation)
+	}
+}
+
+// trackLeader begins a new span when the leader or the term has changed. Spans of length 0 are removed.
+func (x *index) trackLeader(run *Run, e *trace.Event) {
+	switch e.Kind {
+	case trace.Role, trace.Term, trace.Boot, trace.Crash:
+	default:
+		return // no other event changes the leader or the term
+	}
+	term, leader := run.Leader(run.headState)
+	last := &x.leaderSpans[len(x.leaderSpans)-1]
+	if last.term == term && last.leader == leader {
+		return
+	}
+	if last.start == e.T {
+		last.term, last.leader = term, leader
+		if n := len(x.leaderSpans); n > 1 && x.leaderSpans[n-2].term == term && x.leaderSpans[n-2].leader == leader {
+			x.leaderSpans = x.leaderSpans[:n-1]
+		}
+		return
+	}
+	x.leaderSpans = append(x.leaderSpans, leaderSpan{start: e.T, term: term, leader: leader})
+}
+
+// TimelineSpan is a part of the timeline in pixels, from X0 up to but not including X1.
+type TimelineSpan struct {
+	X0, X1 int
+	Term   consensus.Term
+	Leader consensus.NodeID // None: nobody led
+}
+
+// TimelineMark represents all marks of one kind within one pixel.
+type TimelineMark struct {
+	X          int
+	Kind       MarkKind
+	Count      int
+	FirstEvent int
+}
+
+// Timeline holds what the timeline shows. Its size depends on the width, not on the number of
+// events.
+type Timeline struct {
+	Width         int
+	Scale         Scale
+	CompressedEnd CompressedTime // the time at the right edge, with quiet periods shortened
+	QuietXs       []int          // the pixels at which quiet periods are shortened
+	Spans         []TimelineSpan // from left to right, without gaps
+	Marks         []TimelineMark // kind by kind, from left to right
+}
+
+// X returns the pixel of a moment.
+func (t *Timeline) X(at consensus.Time) int {
+	if t.CompressedEnd <= 0 {
+		return 0
+	}
+	return int(max(0, min(int64(t.Scale.Compress(at))*int64(t.Width)/int64(t.CompressedEnd), int64(t.Width))))
+}
+
+// timelineWidthMax is in pixels.
+const timelineWidthMax = 8192
+
+// Timeline returns a timeline that is width pixels wide. It shows the compressed time from 0 to compressedEnd.
+func (run *Run) Timeline(width int, scale Scale, compressedEnd CompressedTime) Timeline {
+	t := Timeline{Width: max(0, min(width, timelineWidthMax)), Scale: scale, CompressedEnd: max(0, compressedEnd)}
+	if run.headState == nil || t.Width == 0 || t.CompressedEnd == 0 {
+		return t
+	}
+	for _, period := range scale.quietPeriods {
+		t.QuietXs = append(t.QuietXs, t.X(period.from+(period.to-period.from)/2))
+	}
+	t.QuietXs = slices.Compact(t.QuietXs)
+	t.addSpans(run.index.leaderSpans)
+	for kind, events := range run.index.eventsByMark {
+		t.addMarks(run, MarkKind(kind), events)
+	}
+	return t
+}
+
+// addSpans converts the spans of a run to pixels. Each pixel shows the span that contains its first moment.
+func (t *Timeline) addSpans(spans []leaderSpan) {
+	endTime := t.Scale.Expand(t.CompressedEnd)
+	for x, spanIndex := 0, 0; x < t.Width; {
+		pixelTime := t.firstMoment(x)
+		spanIndex += sort.Search(len(spans)-spanIndex, func(i int) bool { return spans[spanIndex+i].start > pixelTime }) - 1
+		endX := t.Width
+		if spanIndex+1 < len(spans) && spans[spanIndex+1].start < endTime {
+			endX = max(t.X(spans[spanIndex+1].start), x+1)
+		}
+		span := TimelineSpan{X0: x, X1: endX, Term: spans[spanIndex].term, Leader: spans[spanIndex].leader}
+		if n := len(t.Spans); n > 0 && t.Spans[n-1].Term == span.Term && t.Spans[n-1].Leader == span.Leader {
+			t.Spans[n-1].X1 = endX
+		} else {
+			t.Spans = append(t.Spans, span)
+		}
+		x = endX
+	}
+}
+
+// addMarks adds the marks of one kind, at most one for each pixel.
+func (t *Timeline) addMarks(run *Run, kind MarkKind, events []uint32) {
+	endTime := t.Scale.Expand(t.CompressedEnd)
+	timeOf := func(i int) consensus.Time { return run.Event(int(events[i])).T }
+	for i := 0; i < len(events) && timeOf(i) <= endTime; {
+		x := min(t.X(timeOf(i)), t.Width-1)
+		next := i + sort.Search(len(events)-i, func(k int) bool {
+			return timeOf(i+k) > endTime || min(t.X(timeOf(i+k)), t.Width-1) > x
+		})
+		t.Marks = append(t.Marks, TimelineMark{X: x, Kind: kind, Count: next - i, FirstEvent: int(events[i])})
+		i = next
+	}
+}
+
+// firstMoment returns the first moment whose pixel is x.
+func (t *Timeline) firstMoment(x int) consensus.Time {
+	width, end := int64(t.Width), int64(t.CompressedEnd)
+	return t.Scale.Expand(CompressedTime((int64(x)*end + width - 1) / width))
+}
