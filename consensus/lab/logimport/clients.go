@@ -171,7 +171,7 @@ func (c *clientTable) reportOutcome(ended *client) {
 // checkAnswers looks for the first answer that is not linearizable.
 func (b *builder) checkAnswers() {
 	table := &b.clients
-	if table.answerChecker == nil || b.invariants.firstViolations[linearizability] != nil {
+	if table.answerChecker == nil || b.invariants.firstViolations[linearizableName] != nil {
 		return
 	}
 	table.answerChecker.CheckPending()
@@ -179,6 +179,6 @@ func (b *builder) checkAnswers() {
 		wrong := table.endedRequests[table.answerChecker.Anomalies[0].AnswerEvent]
 		explanation := phrase.Format("{1} asked “{2}” and got “{3}”. No order of the requests explains that.",
 			shownName(wrong.name, "C"), wrong.command, wrong.answer.Result)
-		b.invariants.firstViolations[linearizability] = &violation{wrong.endedAt, []string{explanation}}
+		b.invariants.firstViolations[linearizableName] = &violation{wrong.endedAt, []string{explanation}}
 	}
 }

@@ -69,7 +69,7 @@ func TestAnswersAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 		check := s.source.Checks[len(s.source.Checks)-1]
 		got := phrase.English(check.SkipReason)
 		if c.want == wrong {
-			got = strings.Join(s.broken()[linearizability], "")
+			got = strings.Join(s.broken()[linearizableName], "")
 		}
 		if got != c.want || check.SkipReason != "" && check.Violation != nil || s.count(trace.Invoke) != c.requests {
 			t.Errorf("%d requests are shown and the verdict is %+v, want %d and %q", s.count(trace.Invoke), check, c.requests, c.want)
@@ -86,7 +86,7 @@ func TestTheAnswersOfALateClientAreJudged(t *testing.T) {
 			records = append(records, Record{Node: client, Request: &Request{Command: "set x 1"}}, Record{Node: client, Answer: &Answer{Result: "ok"}})
 		}
 		records = append(records, Record{Node: "late", Request: &Request{Command: "get x"}}, Record{Node: "late", Answer: &Answer{Result: result}})
-		if broken := read(t, Options{}, lines(records...)).broken()[linearizability]; (broken != nil) != isWrong {
+		if broken := read(t, Options{}, lines(records...)).broken()[linearizableName]; (broken != nil) != isWrong {
 			t.Errorf("the late client reads %s: %q", result, broken)
 		}
 	}

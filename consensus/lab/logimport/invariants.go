@@ -18,7 +18,7 @@ const (
 	logMatching        = "Log Matching"
 	leaderCompleteness = "Leader Completeness"
 	stateMachineSafety = "State Machine Safety"
-	linearizability    = "Linearizability"
+	linearizableName   = "Linearizability"
 )
 
 const (

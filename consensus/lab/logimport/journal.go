@@ -113,7 +113,7 @@ func journalVerdicts(p *consensus.Protocol, events []trace.Event) (verdicts []fr
 		if violationAt >= 0 {
 			verdict.ViolatedAt, verdict.Violation = events[violationAt].T, []string{events[violationAt].Sentence(p)}
 		}
-		if violationAt >= 0 || invariant.Name != linearizability { // Events do not show that answers are linearizable.
+		if violationAt >= 0 || invariant.Name != linearizableName { // Events do not show that answers are linearizable.
 			verdicts = append(verdicts, verdict)
 		}
 	}

@@ -185,7 +185,7 @@ func TestAnswersAreJudged(t *testing.T) {
 	}{
 		{`"result":"ok"`, "1", false}, {`"result":"ok"`, "2", true}, {`"unknown":true`, "1", false}, {`"refused":true`, "1", true},
 	} {
-		if got := read(t, Options{}, fmt.Sprintf(file, c.write, c.read)).broken(); (got[linearizability] != nil) != c.wrong {
+		if got := read(t, Options{}, fmt.Sprintf(file, c.write, c.read)).broken(); (got[linearizableName] != nil) != c.wrong {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}
@@ -463,7 +463,7 @@ func TestOnlyTheBrokenInvariantOfAJournalIsReported(t *testing.T) {
 	if len(s.broken()) != 1 || s.source.Length != 4*consensus.Millisecond || s.source.Checks[0].ViolatedAt != s.source.Length {
 		t.Errorf("the journal is described as %+v", s.source)
 	}
-	if slices.ContainsFunc(s.source.Checks, func(c frame.Check) bool { return c.Name == linearizability }) {
+	if slices.ContainsFunc(s.source.Checks, func(c frame.Check) bool { return c.Name == linearizableName }) {
 		t.Error("the events of a journal are said to show that answers are linearizable")
 	}
 }

@@ -109,7 +109,7 @@ func (b *builder) verdicts() (checks []frame.Check) {
 		{Name: logMatching, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms)},
 		{Name: leaderCompleteness, SkipReason: cmp.Or(noLogs, noRoles, noTerms, noCommits)},
 		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
-		{Name: linearizability, SkipReason: noAnswers},
+		{Name: linearizableName, SkipReason: noAnswers},
 	} {
 		if firstViolation := b.invariants.firstViolations[check.Name]; firstViolation != nil {
 			check.SkipReason, check.ViolatedAt, check.Violation = "", firstViolation.brokenAt, firstViolation.sentences
