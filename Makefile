@@ -23,7 +23,7 @@ NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_w
 
 GENERATED_FROM := $(shell find web -name '*.vugu' -o -name 'doc.go')
 
-.PHONY: help run build quick release tidy test soak test-native test-race test-js test-browser check format vet \
+.PHONY: help run build quick release tidy test test-all test-extended test-race test-js soak check lint format vet \
 	lighthouse generated imports bench newest size clean experiments generate need-go need-node need-npm need-chromium need-browsers need-rust raft-rust
 
 help: ## list the targets
@@ -52,45 +52,57 @@ release: build ## build the program for the usual platforms into build/release, 
 	done
 	@cd build/release && sha256sum parley-* >SHA256SUMS && cat SHA256SUMS
 
-# The parts of `make test` run at the same time, since they spend much of it waiting. Missing
-# programs are installed first. With -short, tests leave out what only `make soak` does.
-# Their random cases are the same each time, so that unchanged code gets the same verdict; `make soak` draws new ones.
-TEST := RAPID_SEED=1 $(GO) test -short -timeout 40m
+# There are three tiers of tests:
+#
+#   make test       needs only Go and Chromium
+#   make test-all   adds the tests named TestExtended…, js/wasm and the race detector
+#   make soak       adds what -short leaves out: long random runs, and waiting in real time
+#
+# The first two use a fixed seed, so that unchanged code always gets the same verdict. Vetting is left to `make vet`.
+TEST := RAPID_SEED=1 $(GO) test -short -vet=off -timeout 20m
+BASIC := -skip '^TestExtended'
+EXTENDED := -run '^TestExtended'
 
 # The examples are a module of their own. With that tag, etcd's raft writes its own trace.
-EXAMPLES := $(GO) -C examples test -tags with_tla
+EXAMPLES := $(GO) -C examples test -vet=off -tags with_tla
 
-test: need-go need-node need-npm need-browsers need-rust build/generated ## run the tests: natively, with the race detector, as js/wasm and in browsers
-	@$(MAKE) --no-print-directory -j4 $(if $(filter output-sync,$(.FEATURES)),-Otarget) test-native test-race test-js test-browser
+# These list the packages that have tests, and those that have extended tests.
+HAS_TESTS := -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}'
+HAS_EXTENDED = $(sort $(dir $(shell find . -name '*_test.go' ! -path './examples/*' | xargs grep -l '^func TestExtended')))
 
 # Tests that start the program use this one instead of building another.
-test-native test-browser: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
+test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 
-test-native: quick
-	$(TEST) $$($(GO) list ./... | grep -v -e /server/browsertest -e /server/worker -e /server/relay -e /server/roomhttp)
-	$(EXAMPLES) -short ./...
+# The browser gets the machine to itself, because a room drops tabs that stall. It needs -count=1,
+# because Go's test cache does not notice when a script or a page has changed.
+test: need-chromium quick ## test every package, and the main paths in Chromium
+	@$(TEST) $(BASIC) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
+	@$(EXAMPLES) -short $(BASIC) $$($(GO) -C examples list -tags with_tla $(HAS_TESTS) ./...)
+	@$(TEST) $(BASIC) -count=1 ./internal/e2e
+
+test-all: test ## also test js/wasm, data races, Firefox, WebKit, workerd, Rust and the other browser paths
+	@$(MAKE) --no-print-directory test-extended
+
+test-extended: need-browsers need-rust worker test-js test-race ## run only what test-all adds to test
+	@$(TEST) $(EXTENDED) -count=1 $(filter-out ./internal/e2e/,$(HAS_EXTENDED))
+	@$(TEST) $(EXTENDED) -count=1 ./internal/e2e
 
 # What keeps live rooms is tested with the race detector, which needs a C compiler. A room itself
 # (server/room) starts no goroutine.
 RACE := ./server/relay/... ./server/room/roomhttp
 
 test-race: need-go
-	@if command -v $${CC:-cc} >/dev/null; then \
-		echo "CGO_ENABLED=1 $(TEST) -race $(RACE)"; CGO_ENABLED=1 $(TEST) -race $(RACE); \
-	else echo "There is no C compiler here: the tests run without the race detector."; $(TEST) $(RACE); fi
+	@.ci/need $${CC:-cc} build-essential "for the race detector"
+	@CGO_ENABLED=1 $(TEST) $(BASIC) -race $(RACE)
 
 # As js/wasm run the tests that compare results with recorded ones: a run and its link are the
 # same on every platform. All other tests would only repeat what they do natively.
 test-js: need-go need-node
-	$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/sim/replay/...
-	node --test npm/figure.test.mjs
-
-# -count=1, because Go does not notice when a script or a page has changed.
-test-browser: worker need-browsers
-	$(TEST) -count=1 ./internal/e2e ./server/cloudflare/...
+	@$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/sim/replay/...
+	@node --test --test-reporter=dot npm/figure.test.mjs
 
 soak: worker need-browsers need-rust ## run the long tests too: more storms, many rooms, ten thousand classes, random visitors, hibernation, an attack
-	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./consensus/... ./server/... ./cmd/... ./internal/... ./web/app/page/pagetest
+	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
@@ -119,7 +131,9 @@ lighthouse: quick need-node need-npm need-chromium ## judge the example article 
 	@cd build/lighthouse && npm ci --no-audit --no-fund --ignore-scripts --loglevel=error
 	PARLEY_LIGHTHOUSE=1 $(GO) test -count=1 -v -run '^TestLighthouse$$' ./internal/e2e
 
-check: format tidy vet generated test size newest ## everything a reviewer runs: format, go.mod, vet, generated files, tests, sizes, the newest Go
+check: test-all lint ## run all tests and all linters, as CI does
+
+lint: format tidy vet generated size newest ## check format, go.mod, vet, generated files, sizes and the newest Go
 
 newest: need-go need-chromium build/generated ## build the site with the newest release of Go, and open it in a browser
 	@release=go$$($(GO) list -m -f '{{.Version}}' go@latest); \
@@ -212,7 +226,8 @@ need-rust:
 		.ci/need /usr/lib/rustlib/wasm32-unknown-unknown libstd-rust-dev-wasm32 "$$why"; } || .ci/cargo --version
 
 need-chromium:
-	@[ -n "$$PARLEY_CHROMIUM" ] || .ci/need chromium chromium "to test the page in a real browser (or name another in PARLEY_CHROMIUM)"
+	@[ -n "$$PARLEY_CHROMIUM" ] || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null || \
+		.ci/need chromium chromium "to test the page in a real browser (or name another in PARLEY_CHROMIUM)"
 
 # Without Firefox or WebKit, their tests are skipped.
 need-browsers: need-chromium

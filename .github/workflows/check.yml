@@ -7,7 +7,7 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     # Debian has the browsers as packages. Chromium needs more shared memory than containers have by default.
     container:
       image: golang:1.26-trixie

@@ -37,7 +37,7 @@ func without(t *testing.T, programs string, s *Server) (held *Server, asked <-ch
 }
 
 // While the engine is held back, the first run plays, steps and jumps. Actions are applied when the engine has loaded.
-func TestFirstRunNeedsNoEngine(t *testing.T) {
+func TestExtendedFirstRunNeedsNoEngine(t *testing.T) {
 	t.Parallel()
 	s, asked, release := without(t, "engine.", Serve(t))
 	p := New(t, s)
@@ -66,7 +66,7 @@ func TestFirstRunNeedsNoEngine(t *testing.T) {
 
 // While the page's program is held back, the first run plays, pauses and jumps. The program continues from there, and
 // handles the buttons that were pressed.
-func TestPageWithoutItsProgram(t *testing.T) {
+func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	t.Parallel()
 	s, asked, release := without(t, "ui.", Serve(t))
 	p := New(t, s)
@@ -111,7 +111,7 @@ func TestPageWithoutItsProgram(t *testing.T) {
 	p.WaitFor("#play.i-pause")
 }
 
-func TestADroppedFileWaitsForTheProgram(t *testing.T) {
+func TestExtendedDroppedFileWaitsForTheProgram(t *testing.T) {
 	t.Parallel()
 	s, asked, release := without(t, "ui.", Serve(t))
 	p := New(t, s)
@@ -123,8 +123,8 @@ func TestADroppedFileWaitsForTheProgram(t *testing.T) {
 	p.WaitText("#live", "End")
 }
 
-// TestTheRingStaysInPlace compares where the nodes stand in the first picture and in the ring that replaces it.
-func TestTheRingStaysInPlace(t *testing.T) {
+// TestExtendedRingStaysInPlace compares where the nodes stand in the first picture and in the ring that replaces it.
+func TestExtendedRingStaysInPlace(t *testing.T) {
 	t.Parallel()
 	s, asked, release := without(t, "ui.", Serve(t))
 	p := New(t, s)

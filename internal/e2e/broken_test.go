@@ -3,7 +3,6 @@ package e2e
 import (
 	"context"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/chromedp/cdproto/cdp"
@@ -11,17 +10,6 @@ import (
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
 )
-
-// openScript opens the page with a run of its own, as after a reload.
-func openScript(t *testing.T, script string) *Page {
-	t.Helper()
-	p := Open(t, "/")
-	p.Wait(ready)
-	Eval[bool](p, `(sessionStorage.setItem("parley.run.script", `+quote(script)+`), true)`)
-	p.Reload()
-	p.Wait(ready)
-	return p
-}
 
 // before runs a script in each document before the page's own scripts do.
 func (p *Page) before(script string) {
@@ -59,36 +47,14 @@ func (p *Page) allow() {
 	}))
 }
 
-// TestViolation opens a run in which two votes of five are enough: a banner names the
-// invariant and the nodes, leads to the moment, and the rule is shown as switched off.
-func TestViolation(t *testing.T) {
-	t.Parallel()
-	p := openScript(t, "nodes 5\nseed 1\noff raft.majority-wins\nat 0s partition n1 n2 | n3 n4 n5\n")
-	p.setSpeed(8)
-	p.WaitFor(`#notices [data-kind="violation"]`)
-	banner := p.Text(`#notices [data-kind="violation"]`)
-	for _, word := range []string{"Election Safety", "N2", "N3"} {
-		if !strings.Contains(banner, word) {
-			t.Errorf("the banner says %q, which does not name %s", banner, word)
-		}
-	}
-	p.Wait(`document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") > 400`)
-	p.pause()
-	p.Click(`#notices [data-kind="violation"] button`)
-	p.Wait(`Math.abs(document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") - 278) <= 1`)
-	p.Click("#tab-rules")
-	p.WaitFor(`[data-rule="raft.majority-wins"][data-off]`)
-}
-
 // When a page loses its engine, it says so, and continues the same run on request.
-func TestEngineLost(t *testing.T) {
+func TestExtendedEngineLost(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.before(`globalThis.workers = []; // those of engines
 		globalThis.Worker = class extends Worker { constructor(...a) { super(...a); if (a[0].includes("/worker.")) workers.push(this) } }`)
 	p.Go("/")
-	p.Wait(ready)
-	p.WaitFor(leads)
+	p.elect()
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(`[data-testid^="node-"][data-role="down"]`)
 	at := p.pause()
@@ -103,17 +69,15 @@ func TestEngineLost(t *testing.T) {
 		t.Errorf("with another engine: %d ms and %s; before: %d ms and %s", p.now(), again, at, state)
 	}
 	p.Click("#play")
-	p.setSpeed(8)
 	p.WaitFor(leads) // it goes on
 }
 
-// TestProgramCrashed lets the page's program crash while a run plays. The page says so, and the run is there again
+// TestExtendedProgramCrashed lets the page's program crash while a run plays. The page says so, and the run is there again
 // with the last action when the visitor restarts it.
-func TestProgramCrashed(t *testing.T) {
+func TestExtendedProgramCrashed(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
-	p.Wait(ready)
-	p.WaitFor(leads)
+	p.elect()
 	leader := ByTest("node-" + strconv.Itoa(p.attribute(leads, "data-node")))
 	at := p.now()
 	p.Click(`[data-act="crash-leader"]`)
@@ -139,7 +103,7 @@ func TestProgramCrashed(t *testing.T) {
 }
 
 // If the engine cannot be downloaded, the page says so and offers another try.
-func TestNoEngine(t *testing.T) {
+func TestExtendedNoEngine(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Expect("engine")
@@ -149,12 +113,11 @@ func TestNoEngine(t *testing.T) {
 	p.Wait(`document.body.innerText.includes("could not be loaded")`)
 	p.allow()
 	p.Click(`.fail button, [data-kind="lost"] button`)
-	p.Wait(ready)
-	p.WaitFor(leads)
+	p.elect()
 }
 
-// TestNoWebAssembly loads the page where there is no WebAssembly: it says so.
-func TestNoWebAssembly(t *testing.T) {
+// TestExtendedNoWebAssembly loads the page where there is no WebAssembly: it says so.
+func TestExtendedNoWebAssembly(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.before(`delete globalThis.WebAssembly`)

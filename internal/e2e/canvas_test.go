@@ -15,7 +15,7 @@ const paused = "engine raft\nnodes 5\nclients 2\nseed 11\nloss 4% copies 2% reor
 
 // The canvases look the same whether a worker draws them or the page does. The second browser has no canvas for
 // workers.
-func TestCanvasWorker(t *testing.T) {
+func TestExtendedCanvasWorker(t *testing.T) {
 	t.Parallel()
 	look := func(p *Page) (png []byte) {
 		t.Helper()
@@ -59,7 +59,7 @@ func TestCanvasWorker(t *testing.T) {
 }
 
 // The worker gets more lists than it can draw. The definitions in the lists that it skips are not lost.
-func TestCanvasKeepsUp(t *testing.T) {
+func TestExtendedCanvasKeepsUp(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)
@@ -90,7 +90,7 @@ func TestCanvasKeepsUp(t *testing.T) {
 }
 
 // The static ring stays visible until the program has drawn the ring of the run.
-func TestStaticRing(t *testing.T) {
+func TestExtendedStaticRing(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.before(`

@@ -7,7 +7,7 @@ import (
 )
 
 // The page asks for the key of a server once, and again only when the server refuses the stored one.
-func TestCreateKey(t *testing.T) {
+func TestExtendedCreateKey(t *testing.T) {
 	const key = "芝麻 open"
 	t.Setenv("PARLEY_CREATE_KEY", key)
 	p := New(t, Serve(t))

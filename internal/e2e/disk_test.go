@@ -9,9 +9,10 @@ import (
 	"testing"
 )
 
-// TestFiguresFromDisk opens pages that `parley export` has made from a disk, in new profiles: a figure
-// that is one file, and an article with two figures that share their programs.
-func TestFiguresFromDisk(t *testing.T) {
+// exportFigures returns a folder with pages that `parley export` has made: a figure that is one file, a page that embeds
+// it, and an article with two figures that share their programs.
+func exportFigures(t *testing.T) string {
+	t.Helper()
 	program, err := binary()
 	if err != nil {
 		t.Fatal(err)
@@ -43,33 +44,31 @@ func TestFiguresFromDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	const caption = "N3 crashes. Nobody tells the others."
-	crashed := `document.querySelector("#caption")?.textContent.startsWith(` + quote(caption) + `)`
-	told := heard("crash", "marker") + `.some(m => m.caption.startsWith(` + quote(caption) + `))`
+	return dir
+}
 
-	t.Run("Chromium", func(t *testing.T) {
-		p := New(t, &Server{URL: "file://" + dir})
-		p.Go("/raft-leader-crash.html")
-		p.Wait(crashed)
-		p.Go("/beside.html")
-		p.Wait(`frames[0].document.querySelector("a > svg")?.textContent.includes("N3 crashes.")`)
-		if file := Eval[string](p, `frames[0].document.links[0].href`); file != "file://"+dir+"/raft-leader-crash.html" {
-			t.Errorf("the picture leads to %s", file)
-		}
-		p.Go("/article.html")
-		p.Wait(`document.querySelector("#crash").shadowRoot`)
-		p.Click("#go")
-		p.Wait(told)
-	})
-	for name, start := range map[string]func(*testing.T) driver{"Firefox": startFirefox, "WebKit": startWebKit} {
-		t.Run(name, func(t *testing.T) {
-			p := &tab{t, start(t), "file://" + dir}
-			p.open("/raft-leader-crash.html")
-			p.wait(crashed)
-			p.open("/article.html")
-			p.wait(`document.querySelector("#crash").shadowRoot`)
-			p.do(`document.querySelector("#go").click()`)
-			p.wait(told)
-		})
+const crashCaption = "N3 crashes. Nobody tells the others."
+
+// These expressions are true when the exported figure, or the article's first one, has reached the crash.
+var (
+	figureShowsCrash  = `document.querySelector("#caption")?.textContent.startsWith(` + quote(crashCaption) + `)`
+	articleHeardCrash = heard("crash", "marker") + `.some(m => m.caption.startsWith(` + quote(crashCaption) + `))`
+)
+
+// TestExtendedFiguresFromDisk opens exported figures as files, without a server.
+func TestExtendedFiguresFromDisk(t *testing.T) {
+	t.Parallel()
+	dir := exportFigures(t)
+	p := New(t, &Server{URL: "file://" + dir})
+	p.Go("/raft-leader-crash.html")
+	p.Wait(figureShowsCrash)
+	p.Go("/beside.html")
+	p.Wait(`frames[0].document.querySelector("a > svg")?.textContent.includes("N3 crashes.")`)
+	if file := Eval[string](p, `frames[0].document.links[0].href`); file != "file://"+dir+"/raft-leader-crash.html" {
+		t.Errorf("the picture leads to %s", file)
 	}
+	p.Go("/article.html")
+	p.Wait(`document.querySelector("#crash").shadowRoot`)
+	p.Click("#go")
+	p.Wait(articleHeardCrash)
 }

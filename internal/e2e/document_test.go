@@ -14,7 +14,7 @@ import (
 func TestDocument(t *testing.T) {
 	t.Parallel()
 	for _, pkg := range []string{"web/internal/dom"} {
-		program := filepath.Join(Top(), "build", "browsertest", filepath.Base(pkg)+".wasm")
+		program := filepath.Join(Top(), "build", "e2e", filepath.Base(pkg)+".wasm")
 		build := exec.Command("go", "test", "-c", "-o", program, "./"+pkg)
 		build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 		if out, err := build.CombinedOutput(); err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-// TestRoomDoor removes a member, which locks the room. The owner then refuses and admits their knocks, and changes the code.
-func TestRoomDoor(t *testing.T) {
+// TestExtendedRoomDoor removes a member, which locks the room. The owner then refuses and admits their knocks, and changes the code.
+func TestExtendedRoomDoor(t *testing.T) {
 	t.Parallel()
 	s := Serve(t)
 	anna := New(t, s)
@@ -30,7 +30,7 @@ func TestRoomDoor(t *testing.T) {
 	anna.Click(`#knocks [data-act="refuse"]`)
 	ben.WaitText("#room-says", "did not let you in")
 
-	anna.Click(`#rooming [data-act="start"]`)
+	anna.startRoom()
 	ben.Click(`#rooming [data-act="knock-again"]`)
 	anna.Click(`.roombar [data-act="knocks"]`)
 	anna.Click(`#knocks [data-act="admit"]`)

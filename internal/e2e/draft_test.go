@@ -8,9 +8,9 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-// TestAuthor makes a figure of a run by hand, puts it into an article on another site, which a phone shows,
+// TestExtendedAuthor makes a figure of a run by hand, puts it into an article on another site, which a phone shows,
 // and plays it to the end.
-func TestAuthor(t *testing.T) {
+func TestExtendedAuthor(t *testing.T) {
 	t.Parallel()
 	p := sendable(t)
 	p.Click("#draft")

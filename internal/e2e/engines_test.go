@@ -69,10 +69,10 @@ func (p *tab) click(selector string) {
 	p.do(`document.querySelector(` + quote(selector) + `).click()`)
 }
 
-// The front page, a scenario, a live room, a figure in an article, an own engine and a real trace also work in the engines of
-// Firefox and Safari.
-func TestEngines(t *testing.T) {
-	s := Serve(t)
+// The front page, a live room, a figure in an article, an own engine, a real trace and exported figures also work in
+// the engines of Firefox and Safari.
+func TestExtendedOtherBrowsers(t *testing.T) {
+	s, exported := Serve(t), exportFigures(t)
 	parley, err := binary()
 	if err != nil {
 		t.Fatal(err)
@@ -90,9 +90,6 @@ func TestEngines(t *testing.T) {
 			p.click(`[data-act="crash-leader"]`)
 			p.wait(`document.querySelector('[data-role="down"]')`)
 
-			p.open("/#s=raft-leader-crash")
-			p.wait(`document.querySelector("#headline")?.textContent.includes("leads")`)
-
 			p.click("#room")
 			p.click(`#rooming [data-act="create"]`)
 			p.wait(`document.querySelector("#room-name")`)
@@ -100,6 +97,8 @@ func TestEngines(t *testing.T) {
 				for (const type of ["input", "change"]) name.dispatchEvent(new Event(type, {bubbles: true}))`)
 			p.click(`#rooming [data-act="create"]`)
 			p.click(`#rooming [data-act="start"]`)
+			p.wait(`document.querySelector('.roombar [data-act="pause"]')`)
+			p.do(moveSpeedSlider(tenthSpeed))
 			p.wait(`document.querySelector(` + quote(leads) + `)`)
 
 			p.open("/example.html")
@@ -112,6 +111,14 @@ func TestEngines(t *testing.T) {
 
 			p.open("/#trace=etcd")
 			p.wait(`document.querySelector("#trace-checks")?.textContent.includes("Election Safety holds")`)
+
+			p.url = "file://" + exported
+			p.open("/raft-leader-crash.html")
+			p.wait(figureShowsCrash)
+			p.open("/article.html")
+			p.wait(`document.querySelector("#crash").shadowRoot`)
+			p.do(`document.querySelector("#go").click()`)
+			p.wait(articleHeardCrash)
 		})
 	}
 }
@@ -120,7 +127,7 @@ func TestEngines(t *testing.T) {
 func program(t *testing.T, env []string, name string, args ...string) *bufio.Reader {
 	t.Helper()
 	if _, err := exec.LookPath(name); err != nil {
-		t.Skipf("%v: `make test` installs it", err)
+		t.Skipf("%v: `make test-all` installs it", err)
 	}
 	cmd := exec.Command(name, args...)
 	cmd.Env = append(os.Environ(), env...)
@@ -234,7 +241,7 @@ type webkit struct{ session string }
 func startWebKit(t *testing.T) driver {
 	browsers, _ := filepath.Glob("/usr/lib/*/webkit2gtk-4.*/MiniBrowser")
 	if len(browsers) == 0 {
-		t.Skip("there is no WebKit: `make test` installs it")
+		t.Skip("there is no WebKit: `make test-all` installs it")
 	}
 	screen, err := program(t, nil, "Xvfb", "-displayfd", "1", "-screen", "0", "1440x900x24", "-nolisten", "tcp").ReadString('\n')
 	if err != nil {

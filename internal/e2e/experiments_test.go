@@ -2,8 +2,8 @@ package e2e
 
 import "testing"
 
-// TestExperiments repeats a figure of a paper in workers, changes an experiment, and opens one of its runs.
-func TestExperiments(t *testing.T) {
+// TestExtendedExperiments repeats a figure of a paper in workers, changes an experiment, and opens one of its runs.
+func TestExtendedExperiments(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/experiments/flexible-cost")
 	p.Wait(`!performance.getEntriesByType("resource").some((r) => r.name.includes(".wasm"))`)

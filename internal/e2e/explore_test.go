@@ -6,9 +6,9 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-// TestEveryOrder lets Parley try every order of events without a rule, and watches how a promise breaks, with the
+// TestExtendedEveryOrder lets Parley try every order of events without a rule, and watches how a promise breaks, with the
 // keyboard alone. The button keeps the focus.
-func TestEveryOrder(t *testing.T) {
+func TestExtendedEveryOrder(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)

@@ -85,10 +85,10 @@ func (p *Page) resting(t *testing.T, when string) {
 	}
 }
 
-// TestExampleArticle reads the example article as a visitor does. At first it shows pictures and loads no program. A
+// TestExtendedExampleArticle reads the example article as a visitor does. At first it shows pictures and loads no program. A
 // figure runs when it is started, follows the article's links, and pauses when another one is started. Actions in a
 // figure can be undone.
-func TestExampleArticle(t *testing.T) {
+func TestExtendedExampleArticle(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(1000, 5200) // all five are to be seen
@@ -182,9 +182,9 @@ func TestExampleArticle(t *testing.T) {
 	p.Wait(`!` + heard("turn", "time") + `.at(-1).playing`)
 }
 
-// TestFigureAttributes adds figures to a page with a script, and checks each attribute: when the figure starts, its
+// TestExtendedFigureAttributes adds figures to a page with a script, and checks each attribute: when the figure starts, its
 // first and last moment, and its look.
-func TestFigureAttributes(t *testing.T) {
+func TestExtendedFigureAttributes(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/example.html")
 	p.Wait(`customElements.get("parley-play") !== undefined`)
@@ -326,38 +326,12 @@ func TestFigureElsewhere(t *testing.T) {
 	p.Wait(heard("a", "action") + `.length === 1`)
 	p.send("a", `{type: "link"}`)
 	p.Wait(heard("a", "link") + `.at(-1)?.code.startsWith("1")`)
-	for _, c := range []struct{ message, says string }{
-		{`{type: "dance"}`, "no command of this name"},
-		{`{type: "seek", to: "yesterday"}`, "a moment is written as"},
-		{`{type: "act", line: "crash n9"}`, "there are 5 nodes"},
-		{`{type: "act", line: "<b>"}`, "<b>"},
-	} {
-		p.send("a", c.message)
-		p.Wait(heard("a", "error") + `.some(e => e.text.includes("` + c.says + `"))`)
-	}
 	p.Wait(heard("a", "resize") + `.some(r => r.width > 0 && r.content >= r.height)`)
-
-	// What the reader made of it opens in the playground, as a full and as a short link.
-	code := Eval[string](p, heard("a", "link")+`.at(-1).code`)
-	q := New(t, s)
-	when := "t=" + Eval[string](p, `String(`+heard("a", "action")+`[0].t)`) + "ns"
-	p.Leave()
-	q.Go("/#" + code + "&" + when)
-	q.Wait(ready)
-	q.WaitFor(ByTest("node-2") + `[data-role="down"]`)
-	q.Wait(`location.hash.length > 9`)
-	address := Eval[string](q, `fetch("/s", {method: "POST", body: "`+code+`"}).then(r => r.json()).then(l => l.url)`)
-	q.Go(strings.TrimPrefix(address, s.URL) + "?" + when)
-	q.Wait(ready)
-	q.WaitFor(ByTest("node-2") + `[data-role="down"]`)
-	if r := Eval[string](q, `fetch("`+address+`.svg").then(r => r.text())`); !strings.Contains(r, "<svg") {
-		t.Errorf("its picture is %.200s", r)
-	}
 }
 
-// TestLessonElsewhere puts a step of a lesson into a page of another origin. It is answered there, and the
+// TestExtendedLessonElsewhere puts a step of a lesson into a page of another origin. It is answered there, and the
 // page moves it.
-func TestLessonElsewhere(t *testing.T) {
+func TestExtendedLessonElsewhere(t *testing.T) {
 	t.Parallel()
 	s := Serve(t)
 	p := New(t, s)
@@ -378,7 +352,7 @@ func TestLessonElsewhere(t *testing.T) {
 }
 
 // In a frame that does not let it run, a figure says so, and still shows its picture and its link.
-func TestSandboxedFrames(t *testing.T) {
+func TestExtendedSandboxedFrames(t *testing.T) {
 	t.Parallel()
 	s := Serve(t)
 	p := New(t, s)

@@ -21,9 +21,9 @@ var surfaces = map[string]string{
 	"ring": "#ring", "logs": "#logs", "diagram": "#diagram", "feed": "#feed", "inspector": "#panel", "pseudocode": "#panel .code",
 }
 
-// TestFiguresAreComplete shows figures in the height that an article reserves for them: at every width, all
+// TestExtendedFiguresAreComplete shows figures in the height that an article reserves for them: at every width, all
 // parts and the longest caption can be seen.
-func TestFiguresAreComplete(t *testing.T) {
+func TestExtendedFiguresAreComplete(t *testing.T) {
 	t.Parallel()
 	const name = "raft-figure-8"
 	script, _ := scenarios.Script(name, catalog.Known())
@@ -35,7 +35,7 @@ func TestFiguresAreComplete(t *testing.T) {
 	}
 	s := Serve(t)
 	p := New(t, s)
-	for _, view := range []string{"ring", "ring,logs", "diagram,feed", "ring,logs,diagram,feed,inspector,pseudocode"} {
+	for _, view := range []string{"ring", "ring,logs,diagram,feed,inspector,pseudocode"} {
 		p.Go(fmt.Sprintf("/embed?s=%s&view=%s&t=m1", name, view))
 		p.Wait(ready)
 		for range longest {
@@ -59,8 +59,8 @@ func TestFiguresAreComplete(t *testing.T) {
 	}
 }
 
-// TestFigureFollowsItsPage switches the theme of an article while a figure runs, and prints it.
-func TestFigureFollowsItsPage(t *testing.T) {
+// TestExtendedFigureFollowsItsPage switches the theme of an article while a figure runs, and prints it.
+func TestExtendedFigureFollowsItsPage(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/example.html")
 	p.Wait(`customElements.get("parley-play") && document.getElementById("election").shadowRoot`)

@@ -2,15 +2,13 @@ package e2e
 
 import "testing"
 
-// TestKeysWhileDrawing presses keys that remove what has the focus while it is drawn. The browser then reports the
+// TestExtendedKeysWhileDrawing presses keys that remove what has the focus while it is drawn. The browser then reports the
 // lost focus in the middle of the drawing, which once ended the page.
-func TestKeysWhileDrawing(t *testing.T) {
+func TestExtendedKeysWhileDrawing(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.Size(1366, 650)
-	p.Wait(drawn)
-	p.setSpeed(100)
-	p.WaitFor(`#ring [data-role="leader"]`)
+	p.elect()
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(`[data-act="restart-all"]:enabled`)
 	p.Click(`[data-testid="client-1"]`)

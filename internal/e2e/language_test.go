@@ -14,10 +14,10 @@ func (p *Page) preferLanguage(tags string) {
 	p.do("prefer "+tags, command(emulation.SetUserAgentOverride, emulation.SetUserAgentOverrideParams{UserAgent: agent, AcceptLanguage: tags}))
 }
 
-// TestOtherLanguage opens each kind of page that has an address for each language, with a browser that prefers the
+// TestExtendedOtherLanguage opens each kind of page that has an address for each language, with a browser that prefers the
 // other one. Such a page leaves while its head is read, so the rest of its script runs in a document without a body.
 // That must write no error to the console.
-func TestOtherLanguage(t *testing.T) {
+func TestExtendedOtherLanguage(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	follow := func(language, from, to string) {
@@ -41,9 +41,9 @@ func TestOtherLanguage(t *testing.T) {
 	follow("zh", "/why#read-index", "/why/zh/stale-read") // a link from the playground
 }
 
-// TestLanguage opens the page with a Chinese browser and chooses English in the menu. Each time the page
+// TestExtendedLanguage opens the page with a Chinese browser and chooses English in the menu. Each time the page
 // downloads the texts of one language only, and remembers the choice.
-func TestLanguage(t *testing.T) {
+func TestExtendedLanguage(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.preferLanguage("zh-CN,zh")

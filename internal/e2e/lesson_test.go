@@ -21,8 +21,8 @@ func (p *Page) begin() {
 	p.ClickAt(5, 300)
 }
 
-// TestLessons takes a lesson with the mouse, one with the keyboard, and solves a challenge with a finger.
-func TestLessons(t *testing.T) {
+// TestLesson takes the first lesson from the catalog to its end.
+func TestLesson(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/learn")
 	p.Click(`[data-lesson="leader-election"]`)
@@ -47,9 +47,12 @@ func TestLessons(t *testing.T) {
 	p.still("What you know now")
 	p.Go("/learn")
 	p.WaitText(`[data-lesson="leader-election"] .state`, "Done")
+}
 
-	// The keys are those of a presenter's remote.
-	p.Go("/learn/leader-crash/1")
+// TestExtendedLessonInputs steps through a lesson with the keys of a presenter's remote, and solves a challenge on a touchscreen.
+func TestExtendedLessonInputs(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/learn/leader-crash/1")
 	p.begin()
 	p.still("N3 is the leader")
 	p.Press(kb.PageDown)
@@ -85,8 +88,8 @@ func TestLessons(t *testing.T) {
 		.every(box => box.top >= 0 && box.height > 100 && box.bottom <= innerHeight)`)
 }
 
-// TestAChallengeKeepsItsAnswer: nothing invites the reader to go on before they have tried, also while the page loads.
-func TestAChallengeKeepsItsAnswer(t *testing.T) {
+// TestExtendedChallengeKeepsItsAnswer: nothing invites the reader to go on before they have tried, also while the page loads.
+func TestExtendedChallengeKeepsItsAnswer(t *testing.T) {
 	t.Parallel()
 	s, asked, release := without(t, "ui.", Serve(t))
 	p := New(t, s)

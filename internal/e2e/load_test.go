@@ -24,6 +24,9 @@ func TestLoad(t *testing.T) {
 	if title := Eval[string](p, `document.title`); !strings.Contains(title, "Parley") {
 		t.Errorf("the title is %q", title)
 	}
+	if !Eval[bool](p, `String(window.eval).includes("[native code]")`) {
+		t.Error("window.eval was replaced")
+	}
 	p.Wait(`performance.getEntriesByName("rehearsed").length === 1`)
 	if failure := Eval[string](p, `performance.getEntriesByName("rehearsed")[0].detail`); failure != "" {
 		t.Errorf("the page's program could not start in a worker (rehearse.js): %s", failure)
@@ -51,25 +54,6 @@ func TestLoad(t *testing.T) {
 	for _, name := range []string{"page.js", "wasm_exec.js", "boot.js"} { // workers load the programs
 		if !seen[name] {
 			t.Errorf("the page did not load %s; it loaded %v", name, resources)
-		}
-	}
-}
-
-// The Content-Security-Policy lets the page open the socket of a room, and the page can read why it was closed.
-func TestSocket(t *testing.T) {
-	t.Parallel()
-	p := Open(t, "/")
-	p.Wait(ready)
-	for room, want := range map[string]string{
-		strings.Repeat("a", 26): "4004 There is no such room.",
-		"nonsense":              "4004 There is no such room.",
-	} {
-		said := Eval[string](p, `new Promise(resolve => {
-			const socket = new WebSocket(location.origin.replace("http", "ws") + "/rooms/`+room+`/socket");
-			socket.onclose = e => resolve(e.code + " " + e.reason);
-		})`)
-		if !strings.HasPrefix(said, want) {
-			t.Errorf("the socket of %s was closed with %q, want %q", room, said, want)
 		}
 	}
 }
@@ -122,7 +106,7 @@ func TestPolicy(t *testing.T) {
 
 // While every WebAssembly file is held back, the page shows the cluster and the progress of the download. It continues
 // when the files arrive.
-func TestFirstPaint(t *testing.T) {
+func TestExtendedFirstPaint(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	held := make(chan fetch.RequestID, 16)

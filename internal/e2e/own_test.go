@@ -25,9 +25,9 @@ func (p *Page) drop(name string) {
 	})()`)
 }
 
-// TestOwnEngineRunsAsInWazero records a run natively, in which an engine reads WASI's clock and randomness, grows its
+// TestExtendedOwnEngineRunsAsInWazero records a run natively, in which an engine reads WASI's clock and randomness, grows its
 // memory and traps in three ways. The link asks for the file, and the browser gets the same digest, also after a reload.
-func TestOwnEngineRunsAsInWazero(t *testing.T) {
+func TestExtendedOwnEngineRunsAsInWazero(t *testing.T) {
 	t.Parallel()
 	file, script := enginetest.BuildFaulty(t), filepath.Join(t.TempDir(), "run.txt")
 	const lines = `clients 5

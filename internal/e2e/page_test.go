@@ -35,7 +35,7 @@ type Page struct {
 }
 
 // markPrefix begins the lines that this package writes to the console, to find out how far it has read.
-const markPrefix = "browsertest mark "
+const markPrefix = "e2e mark "
 
 // watch runs in each document before its own scripts. It reports violations of the policy as errors, which the browser
 // does not always do.

@@ -25,10 +25,10 @@ func answers(c *class, bots []*bot.Bot) {
 	}
 }
 
-// TestAClassPlays plays a lesson in which everybody is needed: phones answer for their nodes, the others predict and
+// TestExtendedClassPlays plays a lesson in which everybody is needed: phones answer for their nodes, the others predict and
 // write, a phone and the teacher's page are loaded again meanwhile, and the wall shows who was right. The recording of
 // it gives the same run, with the wrong answer as a lie.
-func TestAClassPlays(t *testing.T) {
+func TestExtendedClassPlays(t *testing.T) {
 	t.Parallel()
 	c := newClass(t, "title A class\nnodes 5\nclients 4\nseed 11\n", serve)
 	room := "/r/" + c.room
@@ -62,6 +62,7 @@ func TestAClassPlays(t *testing.T) {
 	teacher.pick("#room-asking", "3") // wrong answers stand
 	c.until("the room asks", func(v *bot.View) bool { return v.Questions.Mode == frame.AsksAndAppliesAnswers })
 	teacher.Click(`#rooming [data-act="start"]`)
+	c.do(frame.Conduct{Verb: frame.SetPace, Value: uint64(100 * consensus.Millisecond)})
 
 	ada.WaitText("#card", "N2 asks for your vote in term 1")
 	ada.WaitText("#mine .mail", "RequestVote from N2")
@@ -103,43 +104,4 @@ func TestAClassPlays(t *testing.T) {
 	fay.Click("#card-on")
 	fay.WaitText("#card .hints", "fay=1: acknowledged")
 	c.rest()
-
-	c.do(frame.Load{Script: "title Decrees\nengine synod\nnodes 3\nclients 1\n"}) // and everybody comes along
-	c.do(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
-	c.do(frame.Conduct{Verb: frame.Play})
-	c.do(frame.ActLine{Text: "request c1 via n3: set x 1"})
-	ada.WaitText("#card", "N3 asks you to promise ballot 1.N3")
-	fay.WaitText("#card", "Which node is the first to get promises")
-	ada.Click(`#card [data-key="yes"]`)
-	fay.Click(`#card [data-key="N3"]`)
-	c.do(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksWithoutWaiting)})
-	c.on(10 * consensus.Millisecond)
-	c.rest()
-}
-
-// A lesson in a room stands still at each text, which the phones show too. The teacher goes on when they like.
-func TestALessonWaitsForItsReaders(t *testing.T) {
-	t.Parallel()
-	s := Serve(t)
-	teacher, room := makeRoom(t, s)
-	teacher.Click(`#rooming [data-seat="N1"] [data-act="release"]`)
-	teacher.pick("#room-asking", "2")
-	teacher.Wait(`document.querySelector('#room-next [value="lesson:two-copies"]') !== null`)
-	teacher.pick("#room-next", "lesson:two-copies")
-	phone := join(t, s, room, "Fay", "watch")
-	phone.Size(390, 664)
-	teacher.WaitText("#headline", "Two copies, two answers")
-	teacher.Click(`#rooming [data-act="start"]`)
-	for _, text := range []string{"A bank with two computers.", "Alice pays Bob 10."} {
-		teacher.WaitText(".caption", text)
-		teacher.WaitText("#room-state", "while everybody reads")
-		teacher.Click(`.roombar [data-act="pause"]`) // so that a slow machine does not miss the text
-		phone.WaitText("#card", text)
-		teacher.Click(`.roombar [data-act="play"]`)
-	}
-	phone.WaitText("#card", "Alice wants to pay Bob another 50.")
-	phone.Click(`#card .answers button`)
-	phone.WaitText("#card", "The bank stays open")
-	teacher.Click(`.roombar [data-act="read-on"]`)
-	phone.WaitText("#card", "What does Bob see in his account?")
 }

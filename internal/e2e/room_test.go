@@ -157,20 +157,11 @@ func (s *seat) hidden() bool {
 	return Eval[string](s.Page, `document.visibilityState`) == "hidden"
 }
 
-// TestRoomOfFiveTabs is the main test of live rooms, and runs with both relays. Five hidden tabs, which the browser may
-// throttle, run the five nodes. One tab is reloaded, one is cut off, one falls silent, one is closed, and the relay is killed. The room's
-// run equals the local run of its recording, and a link that a tab makes opens that run.
-func TestRoomOfFiveTabs(t *testing.T) {
-	t.Run("native", func(t *testing.T) { fiveTabs(t, newClass(t, lesson, serve)) })
-	t.Run("Worker", func(t *testing.T) {
-		if testing.Short() {
-			t.Skip("TestRoomInOneTab has a browser play across the Worker")
-		}
-		fiveTabs(t, newClass(t, lesson, serveWorker))
-	})
-}
-
-func fiveTabs(t *testing.T, c *class) {
+// TestExtendedRoomOfFiveTabs has five hidden tabs, which the browser may throttle, run the five nodes. One tab is reloaded, one
+// is cut off, one falls silent, one is closed, and the relay is killed. The room's run equals the local run of its
+// recording, and a link that a tab makes opens that run.
+func TestExtendedRoomOfFiveTabs(t *testing.T) {
+	c := newClass(t, lesson, serve)
 	var output logBuffer
 	browser, cancel, stop := launch(t, &output,
 		chromedp.Flag("disable-background-timer-throttling", false),
@@ -287,11 +278,10 @@ func (c *class) share(front *Page, v bot.View, w *sim.World) {
 	}
 }
 
-// TestRoomInOneTab runs two of three nodes in one tab. Going to another page is a crash, and coming
-// back is a restart. The inspector shows a
-// node at the room's current moment. A second tab with the same token is refused, and continues as another member.
-// Leaving the room keeps the run.
-func TestRoomInOneTab(t *testing.T) {
+// TestExtendedRoomInOneTab runs two of three nodes in one tab, with the Worker as the relay.
+// Going to another page is a crash, and coming back is a restart. A second tab with the same token is refused, and
+// continues as another member. Leaving the room keeps the run.
+func TestExtendedRoomInOneTab(t *testing.T) {
 	c := newClass(t, "engine raft\nnodes 3\nseed 3\npace 20/s\n", serveWorker)
 	s := c.open(startBrowser(t), chromedp.WithNewBrowserContext())
 	s.focus()

@@ -31,7 +31,7 @@ func Top() string {
 			return dir
 		}
 		if dir == filepath.Dir(dir) {
-			panic("browsertest: not inside the project's folder")
+			panic("e2e: not inside the project's folder")
 		}
 		dir = filepath.Dir(dir)
 	}
@@ -42,7 +42,7 @@ var binary = sync.OnceValues(func() (string, error) {
 	if built := os.Getenv("PARLEY_PROGRAM"); built != "" {
 		return built, nil
 	}
-	out := filepath.Join(Top(), "build", "browsertest", "parley")
+	out := filepath.Join(Top(), "build", "e2e", "parley")
 	for _, args := range [][]string{
 		{"run", "./internal/build/buildsite", "-quick"},
 		{"build", "-o", out, "./cmd/parley"},
@@ -63,8 +63,6 @@ type Server struct {
 	cmd    *exec.Cmd
 	exited chan error
 	stderr *logBuffer
-
-	local *cloudflare.Local // in the place of all that, if it is the Worker
 }
 
 // Serve starts the program on a free loopback port, with an empty data folder. It is
@@ -81,12 +79,6 @@ func serve(t testing.TB, data string) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return serveProgram(t, program, data)
-}
-
-// serveProgram starts a program in the place of the one that is built from the sources.
-func serveProgram(t testing.TB, program, data string) *Server {
-	t.Helper()
 	s := &Server{exited: make(chan error, 1), stderr: new(logBuffer)}
 	s.cmd = exec.Command(program, "serve", "-addr", "127.0.0.1:0", "-data", data)
 	s.cmd.Stderr = s.stderr
@@ -130,7 +122,7 @@ func serveWorker(t testing.TB, data string) *Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Server{URL: l.URL, local: l}
+	s := &Server{URL: l.URL}
 	t.Cleanup(func() {
 		if err := l.Stop(); err != nil {
 			t.Errorf("stop the Worker: %v; it says\n%s", err, l.Log())
@@ -141,10 +133,6 @@ func serveWorker(t testing.TB, data string) *Server {
 
 // Kill ends the server at once, as a crash of the machine would.
 func (s *Server) Kill() {
-	if s.local != nil {
-		_ = s.local.Kill()
-		return
-	}
 	_ = s.cmd.Process.Kill()
 	s.exited <- <-s.exited // so that stop need not wait
 }

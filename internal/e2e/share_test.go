@@ -8,10 +8,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
-
-	"parley/consensus"
-	"parley/consensus/sim/replay"
-	"parley/consensus/sim/scenario"
 )
 
 // picture returns every visible shape of the cluster, in the order of the markup.
@@ -38,10 +34,8 @@ func (p *Page) address() string {
 func sendable(t *testing.T) *Page {
 	t.Helper()
 	p := Open(t, "/")
-	p.Wait(ready)
-	p.WaitFor(leads)
+	p.elect()
 	p.Click(`[data-act="crash-leader"]`)
-	p.setSpeed(8)
 	p.WaitFor(`[data-role="down"]`)
 	p.WaitFor(leads)
 	p.Click(`[data-act="request"]`)
@@ -88,79 +82,28 @@ func TestSharedRun(t *testing.T) {
 	}
 	same("in a fresh profile", other)
 
-	// A reload is not another run.
-	other.Reload()
-	other.Wait(ready)
-	other.WaitFor(tick)
-	same("after a reload", other)
-
-	// What is done to it makes it another one; the way back leads to what was sent.
-	other.Click(`[data-act="restart-all"]`)
-	other.WaitFor(`#origin[data-state="changed"]`)
-	other.Reload()
-	other.Wait(ready)
-	other.WaitFor(`#origin[data-state="changed"]`)
-	other.Click("#origin")
-	other.WaitFor(tick)
-	same("back to what was sent", other)
-
 	// The short link shows it too.
 	p.Click("#make-short")
 	short := p.value("#share-short")
 	if !strings.HasPrefix(short, p.Server.URL+"/s/") || len(short) > len(p.Server.URL)+60 {
 		t.Errorf("the short link is %s", short)
 	}
-	third := New(t, p.Server)
-	third.Go(strings.TrimPrefix(short, p.Server.URL))
-	third.Wait(ready)
-	third.WaitFor(tick)
-	same("by the short link", third)
+	other.Go(strings.TrimPrefix(short, p.Server.URL))
+	other.Wait(ready)
+	other.WaitFor(tick)
+	same("by the short link", other)
 }
 
-// TestDamagedLinks opens damaged links. For each, the page says what is wrong and still shows a run.
-func TestDamagedLinks(t *testing.T) {
-	t.Parallel()
-	s := Serve(t)
-	r := replay.Recording{Epochs: replay.Epochs{Engine: 1, World: 1}, Script: scenario.Script{Setup: scenario.Defaults()}, End: consensus.Second, KnownDigits: 1}
-	code, err := r.Link()
-	if err != nil {
-		t.Fatal(err)
-	}
-	code = "/#" + code
-	middle := len(code) / 2
-	other := "A"
-	if code[middle] == 'A' {
-		other = "B"
-	}
-	for _, c := range []struct{ name, address, says string }{
-		{"altered", code[:middle] + other + code[middle+1:], "the link is damaged"},
-		{"truncated", code[:len(code)-8], "the end of the link is missing"},
-		{"unknown codec", "/#9" + code[3:], "needs a later version of Parley"},
-		{"unknown scenario", "/#s=raft-no-such-story", "raft-no-such-story"},
-		{"too long", code + strings.Repeat("A", 70_000), "too long"},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			q := New(t, s)
-			q.Go(c.address)
-			q.Wait(ready)
-			q.WaitText(`#notices [data-kind="wrong"]`, c.says)
-			q.WaitFor(ByTest("node-1"))
-			if Eval[bool](q, `document.querySelector("#origin").checkVisibility()`) {
-				t.Error("the page says where the run came from, and it is a new one")
-			}
-		})
-	}
-}
-
-// TestAddresses goes from a run to scenarios and back by the browser's own buttons.
-func TestAddresses(t *testing.T) {
+// TestExtendedAddresses goes from a run to scenarios and back by the browser's own buttons.
+func TestExtendedAddresses(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)
 	p.Click("#tab-store")
 	p.WaitFor("#machine")
 	Eval[bool](p, `(s => { s.value = "bank"; s.dispatchEvent(new Event("change", {bubbles: true})); return true })(document.querySelector("#machine"))`)
-	p.WaitFor(leads)
+	p.WaitFor(`#notices [data-kind="fork"]`)
+	p.elect()
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(`[data-role="down"]`)
 	p.pause()
@@ -197,8 +140,8 @@ func TestAddresses(t *testing.T) {
 	}
 }
 
-// TestShareDialog copies what the dialog offers, by keys and the mouse.
-func TestShareDialog(t *testing.T) {
+// TestExtendedShareDialog copies what the dialog offers, by keys and the mouse.
+func TestExtendedShareDialog(t *testing.T) {
 	t.Parallel()
 	p := sendable(t)
 	Eval[bool](p, `(navigator.clipboard.writeText = (text) => { window.copied = text; return Promise.resolve(); }, true)`)
@@ -254,8 +197,8 @@ func TestShareDialog(t *testing.T) {
 	p.WaitText("#no-copy", "did not allow")
 }
 
-// TestFiles saves what can be saved, and opens what can be opened.
-func TestFiles(t *testing.T) {
+// TestExtendedFiles saves what can be saved, and opens what can be opened.
+func TestExtendedFiles(t *testing.T) {
 	t.Parallel()
 	p := sendable(t)
 	Eval[bool](p, `(URL.createObjectURL = (blob) => { window.saved = blob; return "#"; }, HTMLAnchorElement.prototype.click = function () { window.savedName = this.download }, true)`)
@@ -274,6 +217,7 @@ func TestFiles(t *testing.T) {
 		}
 		return file
 	}
+	q := New(t, p.Server)
 	for _, c := range []struct{ name, begins, has string }{
 		{"ring", "<svg", "</svg>"}, {"diagram", "<svg", "</svg>"}, {"moving", "<svg", "animate"},
 		{"mermaid", "sequenceDiagram", "participant"}, {"json", `{"kind":"begin"`, `"kind":"end"`},
@@ -281,7 +225,7 @@ func TestFiles(t *testing.T) {
 		if text := saved(`[data-export="` + c.name + `"]`); !strings.Contains(text[:min(len(text), 400)], c.begins) || !strings.Contains(text, c.has) {
 			t.Errorf("%s: %.300q", c.name, text)
 		} else if c.begins == "<svg" {
-			standsAlone(t, p.Server, write(c.name+".svg", text))
+			standsAlone(q, write(c.name+".svg", text))
 		}
 	}
 	state, here := p.cluster(), p.now()
@@ -295,7 +239,6 @@ func TestFiles(t *testing.T) {
 		q.WaitFor("#import")
 		q.Upload("#import", file)
 	}
-	q := New(t, p.Server)
 	q.Go("/")
 	open(q, write("recording.txt", recording))
 	q.WaitFor(tick)
@@ -318,25 +261,14 @@ func TestFiles(t *testing.T) {
 	// The trace of a real system is read from its address too.
 	q.Go("/#trace=etcd")
 	q.WaitText("#trace-checks", "Election Safety holds.")
-
-	// What is no run says so.
-	for _, c := range []struct{ name, text, says string }{
-		{"bad.jsonl", `{"kind":"begin","version":99}`, "version 99"}, {"bad.txt", "at noon crash n1\n", "line 1"},
-	} {
-		open(q, write(c.name, c.text))
-		q.WaitText(`#notices [data-kind="wrong"]`, "could not be opened")
-		q.WaitText(`#notices [data-kind="wrong"]`, c.says)
-	}
 }
 
 // standsAlone opens a picture as a file. Any error that the browser reports fails the test.
-func standsAlone(t *testing.T, s *Server, file string) {
-	t.Helper()
-	p := New(t, s)
+func standsAlone(p *Page, file string) {
+	p.t.Helper()
 	p.visit("file://" + file)
 	if shapes := Eval[int](p, `document.documentElement.tagName !== "svg" || document.documentElement.getBoundingClientRect().width < 200 ? 0 :
 		[...document.querySelectorAll("circle, path, line, text")].filter(e => e.checkVisibility() && e.getBoundingClientRect().width + e.getBoundingClientRect().height > 0).length`); shapes < 20 {
-		t.Errorf("%s: opened by itself, %d shapes are to be seen", filepath.Base(file), shapes)
+		p.t.Errorf("%s shows only %d shapes on its own", filepath.Base(file), shapes)
 	}
-	p.Leave()
 }

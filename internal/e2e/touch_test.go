@@ -89,7 +89,7 @@ func TestTouch(t *testing.T) {
 }
 
 // The wheel scrolls the page when the logs or the diagram cannot scroll or zoom any further.
-func TestWheelIsLeftToThePage(t *testing.T) {
+func TestExtendedWheelIsLeftToThePage(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)
@@ -114,8 +114,8 @@ func TestWheelIsLeftToThePage(t *testing.T) {
 	t.Error("the diagram takes the wheel though it cannot zoom out any more")
 }
 
-// TestALowScreen: on a phone that is held sideways, the whole cluster is in sight, and stays there while the feed moves.
-func TestALowScreen(t *testing.T) {
+// TestExtendedLowScreen: on a phone that is held sideways, the whole cluster is in sight, and stays there while the feed moves.
+func TestExtendedLowScreen(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(664, 360)

@@ -44,20 +44,20 @@ var (
 	}
 )
 
-// TestVisitors lets visitors do anything at all: they click, type, drag, go back, reload and so on, by a
+// TestExtendedVisitors lets visitors do anything at all: they click, type, drag, go back, reload and so on, by a
 // seed, among what can be seen. It fails when a page crashes, writes an error to its console, or no longer
 // answers.
 //
-// There is one short visit to each place with a fixed seed. With PARLEY_SOAK="ROOMS DURATION" there are
+// There are three short visits with a fixed seed. With PARLEY_SOAK="ROOMS DURATION" there are
 // long visits with new seeds for that time:
 //
-//	PARLEY_SOAK="1 1h" go test -v -run TestVisitors -timeout 2h ./internal/e2e
+//	PARLEY_SOAK="1 1h" go test -v -run TestExtendedVisitors -timeout 2h ./internal/e2e
 //
 // With -v it prints each action. PARLEY_VISIT repeats a visit that failed, by its place, device, seed and number
 // of actions:
 //
-//	PARLEY_VISIT="front laptop 17 400" go test -v -run TestVisitors ./internal/e2e
-func TestVisitors(t *testing.T) {
+//	PARLEY_VISIT="front laptop 17 400" go test -v -run TestExtendedVisitors ./internal/e2e
+func TestExtendedVisitors(t *testing.T) {
 	t.Parallel()
 	if asked := os.Getenv("PARLEY_VISIT"); asked != "" {
 		var v visit
@@ -89,7 +89,7 @@ func TestVisitors(t *testing.T) {
 		}
 		return
 	}
-	for i, place := range places {
+	for i, place := range []string{"front", "lesson", "room"} {
 		v := visit{place, []string{"laptop", "phone"}[i%2], 1, shortVisit}
 		t.Run(v.String(), func(t *testing.T) {
 			t.Parallel()

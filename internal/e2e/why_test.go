@@ -2,9 +2,9 @@ package e2e
 
 import "testing"
 
-// TestWhy searches a question, predicts wrongly, waits for the run's answer, and takes the run apart. A link from the
+// TestExtendedWhy searches a question, predicts wrongly, waits for the run's answer, and takes the run apart. A link from the
 // playground then leads to the page about its option.
-func TestWhy(t *testing.T) {
+func TestExtendedWhy(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/why")
 	p.Type("#search", "split brain")

@@ -10,9 +10,9 @@ import (
 	"parley/server/relay/conformance"
 )
 
-// TestConformance checks that the Worker is a relay like the native one, and that a short link
+// TestExtendedConformance checks that the Worker is a relay like the native one, and that a short link
 // outlives it as its rooms do.
-func TestConformance(t *testing.T) {
+func TestExtendedConformance(t *testing.T) {
 	data := t.TempDir()
 	l, err := Start(Options{Folder: folder, DataFolder: data})
 	if errors.Is(err, ErrNotBuilt) {
@@ -48,7 +48,7 @@ func TestConformance(t *testing.T) {
 }
 
 // The test sets the key as a variable. The Worker cannot tell that from a secret.
-func TestCreateKey(t *testing.T) {
+func TestExtendedCreateKey(t *testing.T) {
 	variables := fmt.Sprintf(`"ORIGINS": %q, "CREATE_KEY": %q`, conformance.TrustedOrigin, conformance.CreateKey)
 	l := own(t, editedBuild(t, "wrangler.jsonc", `"ORIGINS": ""`, variables))
 	t.Parallel()

@@ -38,7 +38,7 @@ func checkLimit(t *testing.T, perMinute int, isAllowed func(from visitor) bool) 
 	}
 }
 
-func TestNewRoomsAreLimited(t *testing.T) {
+func TestExtendedNewRoomsAreLimited(t *testing.T) {
 	l := start(t)
 	t.Parallel()
 	checkLimit(t, 20, func(from visitor) bool {
@@ -167,7 +167,7 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 }
 
 // The requests of a class wait for each other, and all are answered.
-func TestAClassCallsTheAPIAtOnce(t *testing.T) {
+func TestExtendedClassCallsTheAPIAtOnce(t *testing.T) {
 	l := start(t) // not in parallel: on a busy machine, the last requests would give up
 	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
 	var pupils sync.WaitGroup
@@ -258,7 +258,7 @@ func dialRaw(t *testing.T, url, id string, from visitor) (*websocket.Conn, error
 }
 
 // A stranger ignores that the room has closed their sockets. These still count, and the class goes on.
-func TestClosedSocketsCount(t *testing.T) {
+func TestExtendedClosedSocketsCount(t *testing.T) {
 	l := start(t)
 	t.Parallel()
 	c, stranger, opened := open(t, l.URL, 2), newcomer(), 0
@@ -280,7 +280,7 @@ func TestClosedSocketsCount(t *testing.T) {
 	c.undisturbed()
 }
 
-func TestLongHeadsAreRefused(t *testing.T) {
+func TestExtendedLongHeadsAreRefused(t *testing.T) {
 	l := start(t)
 	t.Parallel()
 	for size, want := range map[int]int{15 << 10: http.StatusOK, 16 << 10: http.StatusRequestHeaderFieldsTooLarge} {

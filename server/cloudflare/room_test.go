@@ -164,7 +164,7 @@ func (c *class) pings(ctx context.Context) {
 // unchanged, and no member notices.
 func TestHibernation(t *testing.T) {
 	if testing.Short() {
-		t.Skip("it waits until an object is evicted; TestTrap restores rooms with open sockets too")
+		t.Skip("it waits until an object is evicted; TestExtendedTrap restores rooms with open sockets too")
 	}
 	l := start(t)
 	t.Parallel()
@@ -191,9 +191,9 @@ func TestHibernation(t *testing.T) {
 	c.undisturbed()
 }
 
-// TestTrap makes Go fail in one room. Its connections are closed with code 1011, and reconnect to the same run. The
+// TestExtendedTrap makes Go fail in one room. Its connections are closed with code 1011, and reconnect to the same run. The
 // other rooms of the isolate lose their program too, but their members do not notice.
-func TestTrap(t *testing.T) {
+func TestExtendedTrap(t *testing.T) {
 	_ = start(t) // or skip
 	t.Parallel()
 	l := own(t, failing(t))
@@ -351,8 +351,8 @@ func resident(t *testing.T, l *Local) int {
 	return n
 }
 
-// TestConnectionsAreLimited opens connections until the visitor has to wait, and then one from somewhere else.
-func TestConnectionsAreLimited(t *testing.T) {
+// TestExtendedConnectionsAreLimited opens connections until the visitor has to wait, and then one from somewhere else.
+func TestExtendedConnectionsAreLimited(t *testing.T) {
 	l := start(t)
 	t.Parallel()
 	url := "ws" + strings.TrimPrefix(l.URL, "http") + "/rooms/" + room.NewID() + "/socket"

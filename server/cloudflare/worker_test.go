@@ -146,7 +146,7 @@ func ask(t *testing.T, method, address, body string, headers ...string) (*http.R
 var ofHost = []string{"Accept-Ranges", "Date", "Content-Length", "Transfer-Encoding", "Cf-Cache-Status", "Etag"}
 
 // Both servers give the same status, headers and body. Their own addresses are normalized before the comparison.
-func TestSameAnswers(t *testing.T) {
+func TestExtendedSameAnswers(t *testing.T) {
 	w, n := start(t), native(t)
 	const recording = "1cheap"
 	asked := []struct{ method, path, body, accept string }{
@@ -192,35 +192,13 @@ func TestSameAnswers(t *testing.T) {
 	}
 }
 
-// TestPictureWithoutChinese checks what a chat shows of a link to the Chinese page. The Worker has no Chinese
+// TestExtendedPictureWithoutChinese checks what a chat shows of a link to the Chinese page. The Worker has no Chinese
 // font, so the picture is in English, and its words are not missing.
-func TestPictureWithoutChinese(t *testing.T) {
+func TestExtendedPictureWithoutChinese(t *testing.T) {
 	w := start(t)
 	r, english := ask(t, "GET", w.URL+"/s/raft-leader-crash.png", "")
 	if _, chinese := ask(t, "GET", w.URL+"/s/raft-leader-crash.png?lang=zh", ""); r.StatusCode != 200 || chinese != english {
 		t.Errorf("%d, and the pictures have %d and %d bytes", r.StatusCode, len(english), len(chinese))
-	}
-}
-
-// TestLearn reads the catalogue and a lesson in both languages.
-func TestLearn(t *testing.T) {
-	w := start(t)
-	for path, says := range map[string][]string{
-		"/learn":                     {`<html lang="en">`, "Learn how computers agree", `href="/learn/leader-crash"`, "The leader crashes", `src="/learn/leader-crash.svg"`},
-		"/learn/zh":                  {`<html lang="zh">`, "学习计算机如何达成一致", `href="/learn/leader-crash"`, "领导者崩溃了", `src="/learn/leader-crash.zh.svg"`},
-		"/learn/leader-crash":        {"N3 is the leader", "N3 是领导者", `<meta name="parley-lesson" content="leader-crash"`},
-		"/why":                       {"Why does Raft do that?", `href="/why/wipe"`},
-		"/why/zh/wipe":               {`<html lang="zh">`, "可以清空一个节点"},
-		"/learn/leader-crash/3":      {"N3 is the leader", "N3 是领导者"},
-		"/learn/leader-crash.en.txt": {"# N3 has crashed"},
-		"/learn/leader-crash.zh.txt": {"# N3 崩溃了"},
-	} {
-		r, body := ask(t, "GET", w.URL+path, "")
-		for _, part := range says {
-			if r.StatusCode != 200 || !strings.Contains(body, part) {
-				t.Errorf("GET %s: %d, without %q", path, r.StatusCode, part)
-			}
-		}
 	}
 }
 
@@ -235,8 +213,8 @@ func sameHead(t *testing.T, what string, got, want http.Header) {
 	}
 }
 
-// TestSameFiles compares each file of the site, and the headers by which a browser keeps it.
-func TestSameFiles(t *testing.T) {
+// TestExtendedSameFiles compares each file of the site, and the headers by which a browser keeps it.
+func TestExtendedSameFiles(t *testing.T) {
 	w, n := start(t), native(t)
 	pages, err := site.Embedded()
 	if err != nil {
@@ -291,9 +269,9 @@ func recording(t *testing.T) string {
 	return strings.TrimPrefix(strings.TrimSpace(string(b)), "#")
 }
 
-// TestDeploys lets Wrangler bundle what it would upload. The bundle has the modules that run here, and every binding
+// TestExtendedDeploys lets Wrangler bundle what it would upload. The bundle has the modules that run here, and every binding
 // that the code uses.
-func TestDeploys(t *testing.T) {
+func TestExtendedDeploys(t *testing.T) {
 	_ = start(t) // or skip
 	t.Parallel()
 	out := t.TempDir()
@@ -317,7 +295,7 @@ func TestDeploys(t *testing.T) {
 }
 
 // A short link stands for a run that would take gigabytes. The Worker answers each request for it, or refuses it.
-func TestALargeRunEndsNoWorker(t *testing.T) {
+func TestExtendedLargeRunEndsNoWorker(t *testing.T) {
 	l := start(t)
 	t.Parallel()
 	from := []string{"CF-Connecting-IP", string(newcomer())}

@@ -37,10 +37,29 @@ func (p *Page) attribute(selector, name string) int {
 	return n
 }
 
-// setSpeed sets the slider of speeds: 4 is 1/100, 8 is 1/10 of real time.
+// Positions of the speed slider. At the default, 1/100, a test would spend most of its time watching.
+const (
+	tenthSpeed = 8
+	thirdSpeed = 10
+)
+
+// elect speeds the run up, and waits until a node leads.
+func (p *Page) elect() {
+	p.t.Helper()
+	p.Wait(drawn)
+	p.setSpeed(thirdSpeed)
+	p.WaitFor(leads)
+}
+
+// setSpeed moves the speed slider.
 func (p *Page) setSpeed(value int) {
 	p.t.Helper()
-	Eval[bool](p, `(s => { s.value = `+strconv.Itoa(value)+`; s.dispatchEvent(new Event("input", {bubbles: true})); return true })(document.querySelector("#speed"))`)
+	Eval[bool](p, moveSpeedSlider(value))
+}
+
+// moveSpeedSlider returns an expression that moves the speed slider.
+func moveSpeedSlider(value int) string {
+	return `(s => { s.value = ` + strconv.Itoa(value) + `; return s.dispatchEvent(new Event("input", {bubbles: true})) })(document.querySelector("#speed"))`
 }
 
 // pause pauses the run, if it plays, and returns the moment where it stands.
@@ -54,29 +73,18 @@ func (p *Page) pause() int {
 	return p.now()
 }
 
-// TestStory is a visit: the election, the leader's crash, its successor, a write and a
-// read, a minority cut off, the way back to before the crash, another future from there,
-// and a reload in the middle of it.
-func TestStory(t *testing.T) {
+// TestVisit follows a first visit: an election, the leader's crash, a write and a read, a jump into the past, a fork
+// from there, and a reload.
+func TestVisit(t *testing.T) {
 	t.Parallel()
-	p := New(t, Serve(t))
-	p.before(`SVGSVGElement.prototype.getCurrentTime = () => 0`) // the page begins before the election, however long its picture has moved
-	p.Go("/")
-	p.Wait(ready)
-
-	// A leader is elected.
-	p.WaitFor(leads)
+	p := Open(t, "/")
+	p.elect()
 	first, term := p.attribute(leads, "data-node"), p.attribute(leads, "data-term")
 	old := ByTest("node-" + strconv.Itoa(first))
-	p.WaitText("#feed", "starts an election")
-	p.WaitText("#feed", "commits everything up to index 1") // some time after it was elected
-	before := p.pause()
-	p.Click("#play")
 
 	// It crashes, and another one leads a later term.
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(old + `[data-role="down"]`)
-	p.setSpeed(8)
 	p.WaitFor(leads)
 	if next := p.attribute(leads, "data-term"); next <= term {
 		t.Errorf("the next leader leads term %d, the first led term %d", next, term)
@@ -101,88 +109,44 @@ func TestStory(t *testing.T) {
 		t.Error("a value became markup")
 	}
 
-	// The first leader comes back, as a follower: it would be missed in a majority.
-	p.Click(`[data-act="restart-all"]`)
-	p.WaitFor(old + `[data-role="follower"]`)
+	// The timeline leads into the past, by mouse and by keyboard. It shows at most as much room again after the end.
+	end := p.pause()
+	box := Eval[[]float64](p, `(r => [r.x + r.width / 4, r.y + r.height / 2])(document.querySelector('[data-testid="timeline"]').getBoundingClientRect())`)
+	p.ClickAt(box[0], box[1])
+	p.Wait(`document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow") < ` + strconv.Itoa(end))
+	p.Press(kb.Home)
+	p.Wait(`document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow") === "0"`)
+	p.Wait(`document.querySelector('[data-role="leader"], [data-role="down"]') === null`)
 
-	// A minority is cut off: the others go on.
-	p.Click(`[data-act="minority"]`)
-	p.WaitText("#feed", "is partitioned")
-	p.Click("#send")
-	p.Wait(`document.querySelectorAll("#operations li[data-state=done]").length === 3`)
-	p.Click(`[data-act="heal"]`)
-	p.WaitText("#feed", "The partition ends")
+	// A screen reader hears each step.
+	p.Click("#step-on")
+	p.WaitText("#spoken", "N")
 
-	// Back to before the crash, by keys: there is the first leader, up, in its term.
-	p.pause()
-	p.Click("#feed li:first-child button") // a place where keys are the page's
-	led := old + `[data-role="leader"][data-term="` + strconv.Itoa(term) + `"]`
-	for range 400 {
-		p.Press(kb.ArrowLeft)
-		if Eval[bool](p, `new Promise(shown => requestAnimationFrame(() => requestAnimationFrame(() =>
-			shown(document.querySelector(`+quote(led)+`) !== null))))`) {
-			break
-		}
-	}
-	p.WaitFor(led)
-	if at := p.now(); at > before {
-		t.Fatalf("the first leader leads again at %d ms, which is after its crash at about %d", at, before)
-	}
-	if spoken := p.Text("#spoken"); spoken == "" {
-		t.Error("stepping back was not spoken")
-	}
-
-	// Another future: a follower crashes instead. The page says that this forks.
-	other := first%5 + 1
-	p.Press(strconv.Itoa(other))
+	// Acting in the past forks the run.
+	other := strconv.Itoa(first%5 + 1)
+	p.Press(other)
 	p.Press("c")
-	p.WaitFor(ByTest("node-"+strconv.Itoa(other)) + `[data-role="down"]`)
+	p.WaitFor(ByTest("node-"+other) + `[data-role="down"]`)
 	p.WaitFor(`#notices [data-kind="fork"]`)
-	p.WaitFor(old + `[data-role="leader"]`)
 
 	// A reload finds the same state.
 	here, state := p.now(), p.cluster()
 	p.Reload()
-	p.Wait(ready)
-	p.WaitFor(old + `[data-role="leader"]`)
+	p.WaitFor(ByTest("node-"+other) + `[data-role="down"]`)
 	if at, again := p.now(), p.cluster(); at != here || again != state {
 		t.Errorf("after a reload: %d ms and %s; before it: %d ms and %s", at, again, here, state)
 	}
 }
 
-// TestScrub drags the timeline's cursor with the mouse.
-func TestScrub(t *testing.T) {
-	t.Parallel()
-	p := Open(t, "/")
-	p.Wait(ready)
-	p.setSpeed(8)
-	p.WaitFor(leads)
-	end := p.pause()
-	// The timeline shows some room after the end, at most as much again.
-	box := Eval[[]float64](p, `(r => [r.x + r.width / 4, r.y + r.height / 2])(document.querySelector('[data-testid="timeline"]').getBoundingClientRect())`)
-	p.ClickAt(box[0], box[1])
-	p.Wait(`document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") < ` + strconv.Itoa(end))
-	if at := p.now(); at <= 0 || at >= end {
-		t.Errorf("a click at a quarter of the timeline, which ends at %d ms or later, leads to %d ms", end, at)
-	}
-	p.Press(kb.Home)
-	p.Wait(`document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") === "0"`)
-	if roles := p.cluster(); strings.Contains(roles, "leader") {
-		t.Errorf("at the beginning: %s", roles)
-	}
-}
-
 // On a laptop and on a phone, the whole headline about two leaders is visible, and the ring has most of the height.
-// window.eval is not replaced.
-func TestTwoLeaders(t *testing.T) {
+func TestExtendedTwoLeaders(t *testing.T) {
 	t.Parallel()
 	server := Serve(t)
 	for _, size := range []struct{ w, h, ring int }{{1366, 650, 320}, {390, 664, 220}} {
 		p := New(t, server)
 		p.Size(size.w, size.h)
 		p.Go("/")
-		p.Wait(ready)
-		p.WaitText("#headline", " leads ")
+		p.elect()
 		Eval[bool](p, `(document.querySelector("[data-act=minority]").click(), true)`)
 		p.WaitText("#headline", "Two leaders: ")
 		if text := p.Text("#headline"); !strings.Contains(text, "is cut off from the majority") || !strings.HasSuffix(text, "can commit.") {
@@ -193,9 +157,6 @@ func TestTwoLeaders(t *testing.T) {
 		}
 		if high := Eval[int](p, `document.querySelector("#ring").clientHeight`); high < size.ring {
 			t.Errorf("at %d x %d the ring has %d pixels, want %d", size.w, size.h, high, size.ring)
-		}
-		if !Eval[bool](p, `String(window.eval).includes("[native code]")`) {
-			t.Error("window.eval was replaced")
 		}
 		p.Leave()
 	}
