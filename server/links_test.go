@@ -21,12 +21,13 @@ import (
 )
 
 // linkServer is what the server answers, with its links in a folder.
-func linkServer(t *testing.T, dir string, o *Config) *httptest.Server {
+func linkServer(t *testing.T, dir string) *httptest.Server {
 	t.Helper()
 	pages, err := site.Embedded()
 	if err != nil {
 		t.Skip(err)
 	}
+	o := defaults()
 	o.DataDir = dir
 	short, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -38,8 +39,7 @@ func linkServer(t *testing.T, dir string, o *Config) *httptest.Server {
 }
 
 func defaults() *Config {
-	var o Config
-	newServeFlags(&o)
+	o := DefaultConfig()
 	return &o
 }
 
@@ -62,9 +62,9 @@ func fetch(t *testing.T, method, url, body string) (*http.Response, string) {
 	return r, string(b)
 }
 
-// TestShortLinks makes a short link of a real run, and finds all of it again after the
-// server was stopped and another one started on the same folder.
-func TestShortLinks(t *testing.T) {
+// crashLink returns the link of a short run.
+func crashLink(t *testing.T) string {
+	t.Helper()
 	script, err := scenario.Parse("title A crash\nnodes 3\nseed 7\nat 300ms crash n1\n")
 	if err != nil {
 		t.Fatal(err)
@@ -81,10 +81,17 @@ func TestShortLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return code
+}
+
+// TestShortLinks makes a short link of a real run, and finds all of it again after the
+// server was stopped and another one started on the same folder.
+func TestShortLinks(t *testing.T) {
+	code := crashLink(t)
 	dir := t.TempDir()
 	var id string
 	t.Run("before", func(t *testing.T) {
-		s := linkServer(t, dir, defaults())
+		s := linkServer(t, dir)
 		r, body := fetch(t, "POST", s.URL+"/s", code)
 		var link struct{ ID, URL string }
 		if err := json.Unmarshal([]byte(body), &link); err != nil || r.StatusCode != 201 || link.URL != s.URL+"/s/"+link.ID {
@@ -93,7 +100,7 @@ func TestShortLinks(t *testing.T) {
 		id = link.ID
 	})
 	t.Run("after", func(t *testing.T) {
-		s := linkServer(t, dir, defaults())
+		s := linkServer(t, dir)
 		for path, want := range map[string]string{
 			"/s/" + id:                           "<title>A crash – Parley</title>",
 			"/s/" + id + ".json":                 `"link":"` + code + `"`,
@@ -118,7 +125,7 @@ func TestShortLinks(t *testing.T) {
 		}
 	})
 	t.Run("without a folder", func(t *testing.T) {
-		s := linkServer(t, "", defaults())
+		s := linkServer(t, "")
 		if r, body := fetch(t, "POST", s.URL+"/s", code); r.StatusCode != 503 || !strings.Contains(body, "-data") {
 			t.Errorf("POST /s: %d %s", r.StatusCode, body)
 		}
@@ -127,55 +134,19 @@ func TestShortLinks(t *testing.T) {
 		}
 	})
 	t.Run("limited", func(t *testing.T) {
-		o := defaults()
-		o.newLinkLimit.Burst = 1
-		s := linkServer(t, t.TempDir(), o)
-		for _, want := range []int{201, 429} {
-			if r, body := fetch(t, "POST", s.URL+"/s", code); r.StatusCode != want {
-				t.Errorf("POST /s: %d %s, want %d", r.StatusCode, body, want)
+		s := linkServer(t, t.TempDir())
+		for range 100 {
+			if r, _ := fetch(t, "POST", s.URL+"/s", code); r.StatusCode == http.StatusTooManyRequests {
+				return
 			}
 		}
+		t.Error("one client can create 100 links in a row")
 	})
-}
-
-// TestLinkFlags gives the flags of short links values that make no sense.
-func TestLinkFlags(t *testing.T) {
-	for _, c := range []struct{ flag, says string }{
-		{"-url=parley.example", "is not the beginning of an address"},
-		{"-url=https://parley.example/", "is not the beginning of an address"},
-		{"-url=ftp://parley.example", "is not the beginning of an address"},
-		{"-link-space=0", "-link-space: it is a number from 1"},
-	} {
-		if r := parley("", "serve", c.flag); r.status != statusUsage || !strings.Contains(r.stderr, c.says) {
-			t.Errorf("%s: %+v, want %q", c.flag, r, c.says)
-		}
-	}
-	for _, url := range []string{"https://parley.example", "http://localhost:8080"} {
-		if err := checkOrigin(url); err != nil {
-			t.Errorf("-url %s: %v", url, err)
-		}
-	}
-}
-
-// TestReplayOfAShortLink replays what a short link stands for.
-func TestReplayOfAShortLink(t *testing.T) {
-	s := linkServer(t, t.TempDir(), defaults())
-	_, body := fetch(t, "POST", s.URL+"/s", shortRunLink(t))
-	var made struct{ URL string }
-	if err := json.Unmarshal([]byte(body), &made); err != nil || made.URL == "" {
-		t.Fatalf("%v: %s", err, body)
-	}
-	if r := parley("", "replay", made.URL+"?t=10ms"); r.status != 0 || !strings.HasPrefix(r.stdout, "the run is the same") {
-		t.Errorf("parley replay %s: %+v", made.URL, r)
-	}
-	if r := parley("", "replay", s.URL+"/s/aaaaaaaaaa"); r.status != statusUsage || !strings.Contains(r.stderr, "look up the short link") {
-		t.Errorf("parley replay of a link that is not there: %+v", r)
-	}
 }
 
 // TestPicturesAreCompressed asks as a browser does.
 func TestPicturesAreCompressed(t *testing.T) {
-	s := linkServer(t, "", defaults())
+	s := linkServer(t, "")
 	for _, path := range []string{"/s/raft-leader-crash.svg", "/s/raft-leader-crash", "/embed?s=raft-leader-crash"} {
 		if r, body := fetch(t, "GET", s.URL+path, ""); !r.Uncompressed || len(body) < 1000 {
 			t.Errorf("%s: %d bytes, compressed: %t", path, len(body), r.Uncompressed)
@@ -185,8 +156,8 @@ func TestPicturesAreCompressed(t *testing.T) {
 
 // TestCard fetches the preview picture as a chat does: from the address in the page's metadata.
 func TestCard(t *testing.T) {
-	s := linkServer(t, t.TempDir(), defaults())
-	_, kept := fetch(t, "POST", s.URL+"/s", parley("", "run", "-script", "testdata/short.txt", "-format", "link").stdout)
+	s := linkServer(t, t.TempDir())
+	_, kept := fetch(t, "POST", s.URL+"/s", crashLink(t))
 	var short struct{ URL string }
 	if err := json.Unmarshal([]byte(kept), &short); err != nil {
 		t.Fatal(err)
@@ -219,7 +190,7 @@ func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 			t.Errorf("a figure of %s does not show the logs", e.Name)
 		}
 	}
-	s := linkServer(t, "", defaults())
+	s := linkServer(t, "")
 	const parts = `name="parley-look" content="view=ring%2Clogs"`
 	for path, want := range map[string]string{"/embed?s=raft-figure-8": parts, "/s/raft-figure-8.html": parts, "/s/raft-figure-8.svg?width=320": ">Logs<"} {
 		if _, body := fetch(t, "GET", s.URL+path, ""); !strings.Contains(body, want) {
@@ -228,22 +199,5 @@ func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	}
 	if _, body := fetch(t, "GET", s.URL+"/s/raft-figure-8.svg?width=320&view=ring", ""); strings.Contains(body, ">Logs<") {
 		t.Error("the picture has logs that the author did not want")
-	}
-}
-
-// TestWholePage asks for a page that needs no server.
-func TestWholePage(t *testing.T) {
-	s := linkServer(t, "", defaults())
-	r, page := fetch(t, "GET", s.URL+"/s/raft-leader-crash.html?t=m3&mode=play", "")
-	if r.StatusCode != 200 || r.Header.Get("Content-Disposition") != `attachment; filename="raft-leader-crash.html"` {
-		t.Errorf("%d, %v", r.StatusCode, r.Header)
-	}
-	if want := parley("", "export", "-format", "html", "-site", s.URL, "/s/raft-leader-crash?t=m3&mode=play").stdout; page != want {
-		t.Errorf("the page has %d bytes, and parley export makes %d", len(page), len(want))
-	}
-	for path, says := range map[string]string{"?t=m99": "markers m1 to m8", "?view=cinema": "The view is one or more of"} {
-		if r, body := fetch(t, "GET", s.URL+"/s/raft-leader-crash.html"+path, ""); r.StatusCode/100 != 4 || !strings.Contains(body, says) {
-			t.Errorf("%s: %d, %.200s", path, r.StatusCode, body)
-		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"parley/server/internal/visitor"
 	"parley/server/relay/bot"
 	"parley/server/site"
 )
@@ -227,5 +228,20 @@ func TestNoRequestEscapesTheLimits(t *testing.T) {
 	}
 	if _ = r.Body.Close(); r.ContentLength != int64(len(file)) {
 		t.Error("OPTIONS * does not reach the handler")
+	}
+}
+
+func TestOnlyAProxyMayNameTheVisitor(t *testing.T) {
+	r := httptest.NewRequest("GET", "/", nil)
+	r.Header.Set("X-Forwarded-For", "203.0.113.7")
+	for _, behindProxy := range []bool{false, true} {
+		o := defaults()
+		o.BehindProxy = behindProxy
+		if named := o.visitorOf(r) == visitor.ClientByForwardedFor(r); named != behindProxy {
+			t.Errorf("behind a proxy: %t; the visitor is %s", behindProxy, o.visitorOf(r))
+		}
+		if limited := o.newPublicServer(nil, slog.Default()).ConnState != nil; limited == behindProxy {
+			t.Errorf("behind a proxy: %t; connections count for their own address: %t", behindProxy, limited)
+		}
 	}
 }

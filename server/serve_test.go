@@ -5,16 +5,19 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+	"testing/fstest"
 
 	"parley/server/site"
 )
@@ -142,7 +145,7 @@ func program(t *testing.T) string {
 		t.Skip("the site is not built; make test builds it first")
 	}
 	file := filepath.Join(t.TempDir(), "parley")
-	if out, err := exec.Command("go", "build", "-o", file, ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-o", file, "parley/cmd/parley").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	return file
@@ -193,3 +196,31 @@ func TestProgram(t *testing.T) {
 }
 
 func noRooms(context.Context) error { return nil }
+
+// Pages at the site's own address may make rooms, although a proxy has changed the host. Only with a data folder are they told
+// that rooms are kept.
+func TestTheConfigReachesTheRooms(t *testing.T) {
+	pages, err := site.New(fstest.MapFS{"index.html": {Data: []byte(`<title></title><meta name="description" content="">`)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, data := range []string{"", t.TempDir()} {
+		o := defaults()
+		o.DataDir, o.SiteURL, o.Origins, o.RelayLimits.RoomsPerVisitor = data, "https://parley.example", []string{"https://friend.example"}, 2
+		rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		created := fmt.Sprintf(`"kept":%t`, data != "")
+		for _, c := range [][2]string{{"https://stranger.example", "not by another site"}, {o.SiteURL, created}, {"https://friend.example", o.SiteURL + "/r/"}, {o.SiteURL, "many rooms"}} {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/rooms", strings.NewReader("nodes 1"))
+			r.Header.Set("Origin", c[0])
+			if site.Handler(pages, h).ServeHTTP(w, r); !strings.Contains(w.Body.String(), c[1]) {
+				t.Errorf("a page of %s gets %s, want %s", c[0], w.Body, c[1])
+			}
+		}
+		if err := rooms.Stop(t.Context()); err != nil {
+			t.Error(err)
+		}
+	}
+}

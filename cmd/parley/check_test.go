@@ -16,7 +16,7 @@ import (
 // TestCheckArticles checks the example that every site has, pages that parley export has made, and a page
 // with a run that is not true.
 func TestCheckArticles(t *testing.T) {
-	linkServer(t, "", defaults()) // skips the test if the site was not built
+	needSite(t)
 	posters := t.TempDir()
 	r := parley("", "check", "-v", "-posters", posters, "../../web/static/root/example.html", "../../web/static/root/example.zh.html")
 	if r.status != 0 || !strings.Contains(r.stdout, "figures and links, no mistakes") || !strings.Contains(r.stdout, "crash#m3: N3 crashes.") {

@@ -258,7 +258,7 @@ func TestBadCommands(t *testing.T) {
 		{[]string{"new"}, "", 2, "say what to make"},
 		{[]string{"new", "engine"}, "", 2, "name one folder"},
 		{[]string{"new", "engine", "-lang", "cobol", "x"}, "", 2, "the languages are go and rust"},
-		{[]string{"new", "engine", "-lang", "rust", "kits/rust"}, "", 2, "Cargo.toml exists already, so nothing was written"},
+		{[]string{"new", "engine", "-lang", "rust", "templates/rust"}, "", 2, "Cargo.toml exists already, so nothing was written"},
 		{[]string{"version", "now"}, "", 2, `takes flags only, not "now"`},
 
 		{[]string{"-adr", "x"}, "", 2, "flag provided but not defined: -adr"},

@@ -10,7 +10,7 @@ import (
 
 // TestPages makes pages that run without a server. A browser test opens them.
 func TestPages(t *testing.T) {
-	linkServer(t, "", defaults()) // skips the test if the site was not built
+	needSite(t)
 	page := parley("", "export", "-format", "html", "-site", "https://parley.example/", "/embed?s=raft-leader-crash&t=m3&mode=play")
 	if page.status != 0 {
 		t.Fatal(page.stderr)

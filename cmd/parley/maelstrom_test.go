@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -14,8 +13,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"parley/server/site"
 )
 
 // TestMaelstromNode is the node of TestMaelstrom. It confirms each request, and each read finds 99.
@@ -71,9 +68,7 @@ func TestMaelstrom(t *testing.T) {
 
 // TestMaelstromServesTheRun reads the trace as the page does, while the run goes on. Then it interrupts the run.
 func TestMaelstromServesTheRun(t *testing.T) {
-	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
-		t.Skip(err)
-	}
+	needSite(t)
 	ctx, interrupt := context.WithCancel(t.Context())
 	args := maelstromArgs(t, "-no-browser -addr 127.0.0.1:0 -time-limit 1h -seed 2", t.TempDir())
 	printed, stdout := io.Pipe()

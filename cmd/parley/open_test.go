@@ -3,15 +3,12 @@ package main
 import (
 	"bufio"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
-
-	"parley/server/site"
 )
 
 const twoLeadersTrace = `{"time":"2026-01-31T12:03:07.100Z","node":"b","term":2,"vote":"a"}
@@ -49,9 +46,7 @@ func TestOpenPrintsVerdicts(t *testing.T) {
 
 // A page gets each line when it is written. A page that is opened later gets all of them.
 func TestOpenServesATraceWhileItGrows(t *testing.T) {
-	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
-		t.Skip(err)
-	}
+	needSite(t)
 	ctx, stop := context.WithCancel(t.Context())
 	stdin, trace := io.Pipe()
 	printed, stdout := io.Pipe()

@@ -296,7 +296,7 @@ func testEndingRoom(t *testing.T, r Relay) {
 // continue from the last state that they received.
 func RunRestartTests(t *testing.T, r Relay) {
 	if r.Restart == nil {
-		t.Skip("only a program of its own is killed: see TestRoomsAreRestored of package main")
+		t.Skip("only a program of its own is killed: see TestRoomsAreRestored of package server")
 	}
 	if r.Client == nil {
 		r.Client = http.DefaultClient

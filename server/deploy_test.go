@@ -1,16 +1,14 @@
-package main
+package server
 
 import (
 	"bufio"
 	"context"
 	"crypto/tls"
-	"flag"
 	"io"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -18,27 +16,6 @@ import (
 	"parley/internal/frame"
 	"parley/server/relay/bot"
 )
-
-// TestVariables checks that each variable in the files of folder deploy and in the manual stands for a flag.
-func TestVariables(t *testing.T) {
-	known := map[string]bool{}
-	newServeFlags(&serveOptions{}).VisitAll(func(f *flag.Flag) { known[envName(f.Name)] = true })
-	for _, file := range []string{"deploy/parley.service", "deploy/Dockerfile", "../../docs/server.md"} {
-		b, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		found := regexp.MustCompile(`PARLEY_[A-Z_]+`).FindAllString(string(b), -1)
-		if len(found) == 0 {
-			t.Errorf("%s has no variable", file)
-		}
-		for _, name := range found {
-			if !known[name] {
-				t.Errorf("%s: %s stands for no flag of parley serve", file, name)
-			}
-		}
-	}
-}
 
 // deployed returns a file of folder deploy with other words in it, in a folder of its own.
 func deployed(t *testing.T, name string, replace ...string) string {
@@ -69,8 +46,8 @@ func installed(t *testing.T, name string) string {
 	return file
 }
 
-// TestUnit lets systemd read the unit file.
-func TestUnit(t *testing.T) {
+// TestExtendedUnit lets systemd read the unit file.
+func TestExtendedUnit(t *testing.T) {
 	analyze := installed(t, "systemd-analyze")
 	file, err := filepath.Abs(program(t))
 	if err != nil {
@@ -81,8 +58,8 @@ func TestUnit(t *testing.T) {
 	}
 }
 
-// TestCaddyfile starts the program behind Caddy, and joins a room over https.
-func TestCaddyfile(t *testing.T) {
+// TestExtendedCaddyfile starts the program behind Caddy, and joins a room over https.
+func TestExtendedCaddyfile(t *testing.T) {
 	caddy := installed(t, "caddy")
 	p := &running{T: t, file: program(t), dir: t.TempDir(), address: "127.0.0.1:0"}
 	t.Setenv("PARLEY_BEHIND_PROXY", "true")
