@@ -152,7 +152,8 @@ func (o *outcome) checkAgreement(t *testing.T, nodes consensus.NodeID) consensus
 	return first.Leader
 }
 
-func TestEngines(t *testing.T) {
+// TestExtendedEngines builds both templates with the commands of their READMEs, so it needs Rust.
+func TestExtendedEngines(t *testing.T) {
 	inGo, inRust := newProject(t, "go"), newProject(t, "rust")
 	inGo.run("go test")
 	inRust.run("cargo test")

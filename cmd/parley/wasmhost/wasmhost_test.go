@@ -58,39 +58,51 @@ at 1800ms crash n1
 at 1900ms restart n1
 `
 
-func TestOurAlgorithmsAsOwnEngines(t *testing.T) {
+// TestExampleEngine uses the committed Raft in Rust, which needs no compiler.
+func TestExampleEngine(t *testing.T) {
+	file := enginetest.Load(t, "../../../examples/raft-rust/raft.wasm")
+	survivesStorm(t, file)
+	clonesGoOnAlike(t, file)
+	linksNeedTheFile(t, file)
+}
+
+// TestExtendedOurAlgorithmsAsOwnEngines builds them for wasip1.
+func TestExtendedOurAlgorithmsAsOwnEngines(t *testing.T) {
 	for _, c := range [][]string{{"raft", "option snapshot-every 8"}, {"multipaxos"}} {
 		t.Run(c[0], func(t *testing.T) {
 			file := enginetest.Load(t, enginetest.BuildAlgorithm(t, c[0], c[1:]...))
-			w := start(t, file, storm)
-			w.RunUntil(3*consensus.Second, 0)
-			_, events := w.Drain()
-			checker, state, count := fuzz.NewAnswerChecker(w), trace.NewState(5, 2), map[trace.Kind]int{}
-			for i := range events {
-				checker.Observe(&events[i], uint32(i))
-				state.Apply(&events[i])
-				count[events[i].Kind]++
+			count := survivesStorm(t, file)
+			if c[0] == "raft" && (count[trace.Compact] == 0 || count[trace.Tally] == 0) {
+				t.Errorf("%d snapshots and %d counts of votes were noted", count[trace.Compact], count[trace.Tally])
 			}
-			if broken, _, _ := checker.BrokenPromise(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
-				t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.HaltReason())
-			}
-			for id := consensus.NodeID(1); id <= 5; id++ {
-				noted, _ := w.Inspect(id)
-				n := state.Node(id)
-				if n.Term != noted.Term || n.Role != noted.Role || n.Commit != noted.Commit || n.LastIndex() != noted.FirstIndex+consensus.Index(len(noted.Entries))-1 {
-					t.Errorf("%s has noted %+v, but the trace says %+v", id, noted, n)
-				}
-			}
-			passesEachTrial(t, *w.Setup())
-			if c[0] == "raft" {
-				if count[trace.Compact] == 0 || count[trace.Tally] == 0 {
-					t.Errorf("%d snapshots and %d counts of votes were noted", count[trace.Compact], count[trace.Tally])
-				}
-				clonesGoOnAlike(t, file)
-				linksNeedTheFile(t, file)
-			}
+			passesEachTrial(t, script(t, file, storm).Setup)
 		})
 	}
+}
+
+// survivesStorm checks that an engine stays correct under faults and that the trace agrees with its notes. It returns
+// the number of events of each kind.
+func survivesStorm(t *testing.T, file uint64) map[trace.Kind]int {
+	w := start(t, file, storm)
+	w.RunUntil(3*consensus.Second, 0)
+	_, events := w.Drain()
+	checker, state, count := fuzz.NewAnswerChecker(w), trace.NewState(5, 2), map[trace.Kind]int{}
+	for i := range events {
+		checker.Observe(&events[i], uint32(i))
+		state.Apply(&events[i])
+		count[events[i].Kind]++
+	}
+	if broken, _, _ := checker.BrokenPromise(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
+		t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.HaltReason())
+	}
+	for id := consensus.NodeID(1); id <= 5; id++ {
+		noted, _ := w.Inspect(id)
+		n := state.Node(id)
+		if n.Term != noted.Term || n.Role != noted.Role || n.Commit != noted.Commit || n.LastIndex() != noted.FirstIndex+consensus.Index(len(noted.Entries))-1 {
+			t.Errorf("%s has noted %+v, but the trace says %+v", id, noted, n)
+		}
+	}
+	return count
 }
 
 // passesEachTrial does the first run of each trial of the judge. TestJudgePasses in package main does all.
@@ -151,6 +163,7 @@ func linksNeedTheFile(t *testing.T, file uint64) {
 	}
 }
 
+// TestFaultyEngine is the only test outside the extended tier that compiles for another target.
 func TestFaultyEngine(t *testing.T) {
 	file := enginetest.Load(t, enginetest.BuildFaulty(t))
 	asking := func(seed string, commands ...string) *sim.World {

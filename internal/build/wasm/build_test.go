@@ -127,8 +127,8 @@ func main() {
 }
 `
 
-// TestRewrites runs a program before and after each rewrite. It does the same and is smaller.
-func TestRewrites(t *testing.T) {
+// TestExtendedRewrites runs a program before and after each rewrite. It does the same and is smaller.
+func TestExtendedRewrites(t *testing.T) {
 	node, err := exec.LookPath("node")
 	if err != nil {
 		t.Skip("node is missing: it runs js/wasm")

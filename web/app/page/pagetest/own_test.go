@@ -229,7 +229,8 @@ func TestLinkAsksForItsEngine(t *testing.T) {
 	expect(t, "with another file", p.chosenAlgorithm()+": "+p.actionsOf(0), "other.wasm: "+crash)
 }
 
-func TestFaultyEngine(t *testing.T) {
+// TestExtendedFaultyEngine builds its engine for wasip1.
+func TestExtendedFaultyEngine(t *testing.T) {
 	file, err := os.ReadFile(enginetest.BuildFaulty(t))
 	if err != nil {
 		t.Fatal(err)
