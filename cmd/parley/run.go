@@ -276,7 +276,7 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 		p.eventPrinter.Texts = append(p.eventPrinter.Texts, p.world.Text(uint32(i)))
 	}
 	if e.Kind == trace.Invoke {
-		p.commandByRequest[requestID{e.Node, e.B}] = p.eventPrinter.Texts[e.D]
+		p.commandByRequest[requestID{e.Node, e.Seq()}] = p.eventPrinter.Texts[e.TextID()]
 	}
 	return append(p.eventPrinter.Append(line, e), '\n')
 }

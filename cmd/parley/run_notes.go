@@ -37,7 +37,7 @@ func (n *runNotes) print(world *sim.World, out io.Writer) error {
 			continue
 		}
 		if action := world.Actions()[e.ID-1]; action.Kind == scenario.Operate { // e.ID counts the actions from 1
-			reason := phrase.English(world.Text(e.D))
+			reason := phrase.English(world.Text(e.TextID()))
 			fmt.Fprintf(out, "%q was refused: %s.\n", action, reason)
 		}
 	}

@@ -37,8 +37,8 @@ type Blocks struct {
 
 	faultyNodes     consensus.NodeSet // the nodes that have lied or have lost their disk
 	rulesEverOff    consensus.RuleSet
-	decisions       vector[decision] // by height
-	votes           vector[vote]     // each vote that any node has received or signed
+	decisions       vector[uint32, decision] // by height
+	votes           vector[uint32, vote]     // each vote that any node has received or signed
 	voteCount       uint32
 	lastSeqByClient [consensus.ClientsMax + 1]uint32 // the highest request numbers so far
 
@@ -73,11 +73,11 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 	switch {
 	case makesFaulty(e):
 		b.faultyNodes.Add(e.Node)
-	case e.Kind == trace.Switch && e.Sub == trace.SwitchedOff:
+	case e.Kind == trace.Switch && e.IsOff():
 		b.rulesEverOff = b.rulesEverOff.With(e.Rule)
 	case e.Kind == trace.Invoke && e.Node.SendsCommands():
 		c := e.Node - consensus.ClientFirst
-		b.lastSeqByClient[c] = max(b.lastSeqByClient[c], e.B)
+		b.lastSeqByClient[c] = max(b.lastSeqByClient[c], e.Seq())
 	case e.Kind == trace.Rule && e.Rule == b.statementRule:
 		b.recordVote(e)
 	case b.faultyNodes.Has(e.Node): // The remaining checks apply only to honest nodes.
@@ -90,39 +90,39 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 
 // makesFaulty reports whether the event shows that its node lies or has lost its disk.
 func makesFaulty(e *trace.Event) bool {
-	startsLying := e.Kind == trace.Liar && consensus.Lie(e.Sub) != consensus.Honest
+	startsLying := e.Kind == trace.Liar && e.Lie() != consensus.Honest
 	return startsLying || e.Kind == trace.Lie || e.Kind == trace.Wipe
 }
 
 // checkValidity checks that a client has made the request that a node has applied.
 func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
-	if client, seq := e.Peer, e.B; !client.SendsCommands() || seq > b.lastSeqByClient[client-consensus.ClientFirst] {
+	if client, seq := e.Peer, e.Seq(); !client.SendsCommands() || seq > b.lastSeqByClient[client-consensus.ClientFirst] {
 		b.reportedValidity = true
-		b.report(BlockValidity, trace.Event{Node: e.Node, A: e.A}, out)
+		b.report(BlockValidity, trace.Event{Node: e.Node, A: uint32(e.Index())}, out)
 	}
 }
 
 // recordVote records a vote that a node has received or signed. A liar's record of its own vote does not count,
 // because the liar may have sent another vote.
 func (b *Blocks) recordVote(e *trace.Event) {
-	signer, value := consensus.NodeID(e.A), e.C
-	if e.Sub == consensus.Proposal || signer == e.Node && b.faultyNodes.Has(signer) {
+	statement, signer := e.Outcome(), e.Signer()
+	if statement == consensus.Proposal || signer == e.Node && b.faultyNodes.Has(signer) {
 		return
 	}
-	isPrecommit := e.Sub == consensus.Precommit || e.Sub == consensus.PrecommitNil
-	*b.votes.writable(b.vectorOwner, b.voteCount) = vote{e.Term, value, signer, isPrecommit}
+	isPrecommit := statement == consensus.Precommit || statement == consensus.PrecommitNil
+	*b.votes.writable(b.vectorOwner, b.voteCount) = vote{e.Term, e.ValueHash(), signer, isPrecommit}
 	b.voteCount++
 }
 
 // checkAgreement compares a decision with the first one at its height.
 func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
-	height, value := uint32(e.Term/consensus.RoundsPerHeight), e.C
+	height, value := uint32(e.Term/consensus.RoundsPerHeight), e.ValueHash()
 	switch first := b.decisions.get(height); {
 	case first.node == consensus.None:
 		*b.decisions.writable(b.vectorOwner, height) = decision{value, e.Node}
 	case first.value != value && !b.reportedAgreement:
 		b.reportedAgreement = true
-		b.report(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A, B: height}, out)
+		b.report(BlockAgreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: uint32(e.Index()), B: height}, out)
 		b.reportGuilty(height, out)
 	}
 }

@@ -80,15 +80,15 @@ type Checker struct {
 
 	nodes            []node // by NodeID-1
 	leaders          consensus.NodeSet
-	leaderByTerm     map[consensus.Term]consensus.NodeID // the first leader of each term
-	replicaGroups    vector[replicaGroup]                // by index: the group of one term
-	otherTermGroups  map[position]replicaGroup           // the groups of all other terms
-	committedEntries vector[entry]                       // by index
-	commitSteps      []commitStep                        // ascending by upTo and by term, the last commitStepsMax of them
-	committedUpTo    uint32                              // entries up to here are in committedEntries
-	appliedEntries   vector[nodeEntry]                   // by index
-	entryNoteCount   uint32                              // of all nodes
-	entriesVisited   int                                 // entries visited in loops so far; tests bound it
+	leaderByTerm     map[consensus.Term]consensus.NodeID   // the first leader of each term
+	replicaGroups    vector[consensus.Index, replicaGroup] // by index: the group of one term
+	otherTermGroups  map[position]replicaGroup             // the groups of all other terms
+	committedEntries vector[consensus.Index, entry]        // by index
+	commitSteps      []commitStep                          // ascending by upTo and by term, the last commitStepsMax of them
+	committedUpTo    consensus.Index                       // entries up to here are in committedEntries
+	appliedEntries   vector[consensus.Index, nodeEntry]    // by index
+	entryNoteCount   uint32                                // of all nodes
+	entriesVisited   int                                   // entries visited in loops so far; tests bound it
 
 	restoringNode consensus.NodeID // the node that is noting its log after a Boot
 	isShared      bool             // a clone also uses leaderByTerm, otherTermGroups and commitSteps
@@ -97,10 +97,10 @@ type Checker struct {
 
 // node is the state of one node.
 type node struct {
-	log                  vector[entry]
-	baseIndex, lastIndex uint32 // the log is known from baseIndex+1 to lastIndex
-	restoredUpTo         uint32 // during a restart: the log has been noted again up to here
-	completeUpTo         uint32 // up to here the log was checked to have all committed entries
+	log                  vector[consensus.Index, entry]
+	baseIndex, lastIndex consensus.Index // the log is known from baseIndex+1 to lastIndex
+	restoredUpTo         consensus.Index // during a restart: the log has been noted again up to here
+	completeUpTo         consensus.Index // up to here the log was checked to have all committed entries
 	term                 consensus.Term
 	isLeader             bool
 	isStarting           bool                 // it has booted and not noted its state yet, because it repairs its disk first
@@ -116,11 +116,11 @@ type entry struct {
 	client consensus.NodeID
 }
 
-func entryOf(e *trace.Event) entry { return entry{e.Term, e.C, e.B, e.Peer} }
+func entryOf(e *trace.Event) entry { return entry{e.Term, e.ValueHash(), e.Seq(), e.Peer} }
 
 // position is an index and a term. Log Matching allows only one entry at a position.
 type position struct {
-	index uint32
+	index consensus.Index
 	term  consensus.Term
 }
 
@@ -137,7 +137,7 @@ type replicaGroup struct {
 // commitStep records that a node has advanced the commit index. The entries after the previous
 // step, up to index upTo, were committed in this term or earlier.
 type commitStep struct {
-	upTo uint32
+	upTo consensus.Index
 	term consensus.Term
 	node consensus.NodeID
 }
@@ -181,12 +181,12 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 		c.truncate(n, e, out)
 	case trace.Commit:
 		c.handleCommit(n, e, out)
-		if n.isLeader && n.isReconfigured() && n.knowsIndex(e.A) {
-			c.checkQuorum(n, c.replicasOf(e.A, n.log.get(e.A)), e, out)
+		if i := e.Index(); n.isLeader && n.isReconfigured() && n.knowsIndex(i) {
+			c.checkQuorum(n, c.replicasOf(i, n.log.get(i)), e, out)
 		}
 	case trace.Members:
-		if sets := n.members.Sets(); int(e.Sub) < len(sets) {
-			*sets[e.Sub] = e.NodeSet()
+		if sets := n.members.Sets(); e.MemberSet() < len(sets) {
+			*sets[e.MemberSet()] = e.NodeSet()
 		}
 	case trace.Tally:
 		if n.isReconfigured() {
@@ -206,12 +206,12 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 		c.beginRestore(n, e.Node)
 	case trace.Crash:
 		c.clearLeader(n, e.Node)
-		if e.Sub == trace.CrashTrapped {
+		if e.IsTrap() {
 			c.reportOnce(NoTrap, violationKey{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
 		}
 	case trace.Compact:
-		if e.A > n.lastIndex && e.A <= IndexMax {
-			c.resetLogAfter(n, e.A)
+		if e.Index() > n.lastIndex && e.Index() <= IndexMax {
+			c.resetLogAfter(n, e.Index())
 		}
 	}
 }
@@ -242,4 +242,6 @@ func roleLeads(roles []consensus.RoleInfo, role uint8) bool {
 }
 
 // indexLimit returns the highest index that is checked after a number of Entry notes, see AheadMax.
-func indexLimit(entryNoteCount uint32) uint32 { return min(entryNoteCount+AheadMax, IndexMax) }
+func indexLimit(entryNoteCount uint32) consensus.Index {
+	return consensus.Index(min(entryNoteCount+AheadMax, IndexMax))
+}

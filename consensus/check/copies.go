@@ -30,11 +30,11 @@ type Copies struct {
 	reporter
 	roles        []consensus.RoleInfo
 	nodes        []copyNode
-	requests     vector[requestState] // in the order in which they first appeared
+	requests     vector[uint32, requestState] // in the order in which they first appeared
 	requestCount uint32
 	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers
 	// that are far apart. Each of them then needs its own leaf of the vector, so these cells are kept small.
-	requestIndex      [consensus.ClientsMax]vector[uint32]
+	requestIndex      [consensus.ClientsMax]vector[uint32, uint32]
 	writesAtRisk      []request // acknowledged, not lost, and perhaps not in all logs
 	checkedWriteCount int       // the length of the prefix of writesAtRisk that a primary is known to have
 	isShared          bool      // a clone also uses writesAtRisk
@@ -45,8 +45,8 @@ type Copies struct {
 
 // copyNode is the state of one node.
 type copyNode struct {
-	log                  vector[request]
-	lastIndex            uint32
+	log                  vector[consensus.Index, request]
+	lastIndex            consensus.Index
 	isPrimary            bool
 	lastPrimary          consensus.NodeID // the primary that it followed last
 	takeoverCount        int              // how often it has become a primary
@@ -109,7 +109,7 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 
 // handleAnswer records that a write is acknowledged, and checks Durability.
 func (c *Copies) handleAnswer(e *trace.Event, out func(trace.Event)) {
-	r := request{e.B, e.Node}
+	r := request{e.Seq(), e.Node}
 	state := c.stateOf(r)
 	if state == nil || state.loggedBy.Len() == 0 || state.isAcknowledged {
 		return
@@ -119,14 +119,14 @@ func (c *Copies) handleAnswer(e *trace.Event, out func(trace.Event)) {
 	c.reportLostWrites(e, out)
 }
 
-// setEntry stores request e.B of client e.Peer at index e.A of a node's log.
+// setEntry stores a client's request in a node's log.
 func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
-	if e.A == 0 || e.A > indexLimit(c.entryNoteCount) {
+	if e.Index() == 0 || e.Index() > indexLimit(c.entryNoteCount) {
 		return
 	}
-	r := request{e.B, e.Peer}
-	*n.log.writable(c.vectorOwner, e.A) = r
-	n.lastIndex = max(n.lastIndex, e.A)
+	r := request{e.Seq(), e.Peer}
+	*n.log.writable(c.vectorOwner, e.Index()) = r
+	n.lastIndex = max(n.lastIndex, e.Index())
 	state := c.stateOf(r)
 	if state == nil {
 		return
@@ -137,13 +137,13 @@ func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
 	}
 }
 
-// truncate removes the entries from index e.A on from a node's log. The removed requests are at risk again.
+// truncate removes the end of a node's log. The removed requests are at risk again.
 func (c *Copies) truncate(n *copyNode, e *trace.Event) {
 	c.checkedWriteCount = 0
-	if e.A == 0 {
+	if e.Index() == 0 {
 		return
 	}
-	for ; n.lastIndex >= e.A; n.lastIndex-- {
+	for ; n.lastIndex >= e.Index(); n.lastIndex-- {
 		r := n.log.get(n.lastIndex)
 		if state := c.stateOf(r); state != nil {
 			state.loggedBy.Remove(e.Node)
@@ -155,19 +155,19 @@ func (c *Copies) truncate(n *copyNode, e *trace.Event) {
 
 // handleApply records that a node has carried out a request, and checks At Most Once.
 func (c *Copies) handleApply(e *trace.Event, out func(trace.Event)) {
-	state := c.stateOf(request{e.B, e.Peer})
-	if state == nil || e.Sub != 0 { // With trace.ApplyRepeated, the request has no effect.
+	state := c.stateOf(request{e.Seq(), e.Peer})
+	if state == nil || e.IsRepeated() {
 		return
 	}
 	if state.appliedBy.Has(e.Node) {
-		c.report(AtMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: e.A, B: e.B}, out)
+		c.report(AtMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: uint32(e.Index()), B: e.Seq()}, out)
 	}
 	state.appliedBy.Add(e.Node)
 }
 
 // forgetApplied clears which requests a node has carried out. After a start, the node carries out its whole log again.
 func (c *Copies) forgetApplied(n *copyNode, id consensus.NodeID) {
-	for i := uint32(1); i <= n.lastIndex; i++ {
+	for i := consensus.Index(1); i <= n.lastIndex; i++ {
 		if state := c.stateOf(n.log.get(i)); state != nil {
 			state.appliedBy.Remove(id)
 		}
@@ -188,7 +188,7 @@ func (c *Copies) followPrimary(n *copyNode, e *trace.Event, out func(trace.Event
 
 // setRole handles a new role of a node, and checks One Primary.
 func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
-	isPrimary := roleLeads(c.roles, e.Sub)
+	isPrimary := roleLeads(c.roles, e.Role())
 	if isPrimary == n.isPrimary {
 		return
 	}

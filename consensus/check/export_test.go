@@ -22,7 +22,7 @@ func Looked(w any) (looked, leaves int) {
 	return looked, leaves
 }
 
-func (v *vector[T]) leaves() (n int) {
+func (v *vector[K, T]) leaves() (n int) {
 	for _, b := range v.root {
 		if b == nil {
 			continue

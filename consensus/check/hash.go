@@ -17,7 +17,7 @@ func (c *Checker) Sum() uint64 {
 		leadersHash += mix(1, uint64(term), uint64(id))
 	}
 	h = mix(h, leadersHash, uint64(c.committedUpTo))
-	for i := uint32(1); i <= c.committedUpTo; i++ {
+	for i := consensus.Index(1); i <= c.committedUpTo; i++ {
 		h = c.committedEntries.get(i).addToHash(h)
 	}
 	for _, s := range c.commitSteps {
@@ -35,7 +35,7 @@ func (s *Slots) Sum() uint64 {
 	}
 	h = s.chosenValues.addToHash(h, hashValue)
 	ballotsHash := uint64(0) // It does not matter which of the two tables holds a ballot.
-	s.firstBallots.each(func(i uint32, a nodeEntry) { ballotsHash += mix(a.entry.addToHash(0), uint64(i)) })
+	s.firstBallots.each(func(i consensus.Index, a nodeEntry) { ballotsHash += mix(a.entry.addToHash(0), uint64(i)) })
 	for pos, a := range s.otherBallots { // any order: the hashes are added
 		ballotsHash += mix(a.entry.addToHash(0), uint64(pos.index))
 	}
@@ -78,8 +78,8 @@ func (e entry) addToHash(h uint64) uint64 {
 }
 
 // addToHash adds all values that are not zero to a hash.
-func (v *vector[T]) addToHash(h uint64, hashOf func(T) uint64) uint64 {
-	v.each(func(i uint32, cell T) { h = mix(h, uint64(i), hashOf(cell)) })
+func (v *vector[K, T]) addToHash(h uint64, hashOf func(T) uint64) uint64 {
+	v.each(func(i K, cell T) { h = mix(h, uint64(i), hashOf(cell)) })
 	return h
 }
 
@@ -92,7 +92,7 @@ func mix(h uint64, numbers ...uint64) uint64 {
 }
 
 // pack puts two numbers into one, which saves a round of mix.
-func pack(high, low uint32) uint64 { return uint64(high)<<32 | uint64(low) }
+func pack[N ~uint32](high, low N) uint64 { return uint64(high)<<32 | uint64(low) }
 
 // packFlags puts two flags into the lowest two bits.
 func packFlags(high, low bool) uint64 { return boolToBit(high)<<1 | boolToBit(low) }

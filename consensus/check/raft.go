@@ -10,7 +10,7 @@ import (
 // setRole handles a new role of a node, and checks the election if the node becomes a leader.
 func (c *Checker) setRole(n *node, e *trace.Event, out func(trace.Event)) {
 	n.isStarting = false
-	isLeader := roleLeads(c.roles, e.Sub)
+	isLeader := roleLeads(c.roles, e.Role())
 	elected := isLeader && !n.isLeader
 	if isLeader {
 		n.isLeader = true
@@ -62,7 +62,7 @@ func (c *Checker) checkElection(n *node, e *trace.Event, out func(trace.Event)) 
 }
 
 // knowsIndex reports whether index i is in the known part of the log.
-func (n *node) knowsIndex(i uint32) bool { return i > n.baseIndex && i <= n.lastIndex }
+func (n *node) knowsIndex(i consensus.Index) bool { return i > n.baseIndex && i <= n.lastIndex }
 
 // isReconfigured reports whether the node has noted a configuration since its start.
 func (n *node) isReconfigured() bool { return n.members.Voters != consensus.NodeSet{} }
@@ -77,7 +77,7 @@ func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Ev
 
 // replicasOf returns the nodes that have an entry at index i, in their logs or in a snapshot. The log of a node that is
 // starting is unknown, so that node may have it.
-func (c *Checker) replicasOf(i uint32, want entry) (nodes consensus.NodeSet) {
+func (c *Checker) replicasOf(i consensus.Index, want entry) (nodes consensus.NodeSet) {
 	for k := range c.nodes {
 		n := &c.nodes[k]
 		mayHaveIt := n.isStarting || i <= n.baseIndex
@@ -98,7 +98,7 @@ func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.
 		want := c.committedEntries.get(i)
 		if i > n.lastIndex || n.knowsIndex(i) && knownToDiffer(n.log.get(i), want) {
 			c.reportOnce(LeaderCompleteness, violationKey{node: id, term: n.term},
-				trace.Event{T: now, Node: id, Peer: c.committerOf(i), Term: n.term, A: i, B: uint32(want.term)}, out)
+				trace.Event{T: now, Node: id, Peer: c.committerOf(i), Term: n.term, A: uint32(i), B: uint32(want.term)}, out)
 			return
 		}
 		n.completeUpTo = i
@@ -106,7 +106,7 @@ func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.
 }
 
 // committedBefore returns the highest index that was committed in an earlier term, or 0.
-func (c *Checker) committedBefore(term consensus.Term) uint32 {
+func (c *Checker) committedBefore(term consensus.Term) consensus.Index {
 	for i := len(c.commitSteps) - 1; i >= 0; i-- {
 		if c.commitSteps[i].term < term {
 			return c.commitSteps[i].upTo
@@ -116,7 +116,7 @@ func (c *Checker) committedBefore(term consensus.Term) uint32 {
 }
 
 // committerOf returns a node that has committed index i, or None.
-func (c *Checker) committerOf(i uint32) consensus.NodeID {
+func (c *Checker) committerOf(i consensus.Index) consensus.NodeID {
 	for _, s := range c.commitSteps {
 		if s.upTo >= i {
 			return s.node
@@ -131,10 +131,10 @@ func knownToDiffer(a, b entry) bool { return a != b && a.term != 0 && b.term != 
 // sameRequest reports whether two entries are equal except for their terms.
 func sameRequest(a, b entry) bool { return a.client == b.client && a.seq == b.seq && a.hash == b.hash }
 
-// handleCommit records a node's new commit index e.A. It also checks the leaders of later terms,
+// handleCommit records a node's new commit index. It also checks the leaders of later terms,
 // which must have these entries already.
 func (c *Checker) handleCommit(n *node, e *trace.Event, out func(trace.Event)) {
-	upTo := min(e.A, n.lastIndex)
+	upTo := min(e.Index(), n.lastIndex)
 	if upTo == 0 {
 		return
 	}
@@ -182,26 +182,27 @@ func (c *Checker) addCommitStep(step commitStep) bool {
 	return true
 }
 
-// checkApplied checks State Machine Safety for the entry that a node has applied at index e.A.
+// checkApplied checks State Machine Safety for the entry that a node has applied.
 func (c *Checker) checkApplied(e *trace.Event, out func(trace.Event)) {
-	if !c.isWithinLimit(e.A) {
+	i := e.Index()
+	if !c.isWithinLimit(i) {
 		return
 	}
-	first, current := c.appliedEntries.get(e.A), entryOf(e)
+	first, current := c.appliedEntries.get(i), entryOf(e)
 	switch {
 	case first.node == consensus.None:
-		*c.appliedEntries.writable(c.vectorOwner, e.A) = nodeEntry{current, e.Node}
+		*c.appliedEntries.writable(c.vectorOwner, i) = nodeEntry{current, e.Node}
 	case !sameRequest(first.entry, current) || knownToDiffer(first.entry, current):
-		c.reportOnce(StateMachineSafety, violationKey{index: e.A},
-			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: e.A, B: uint32(first.term)}, out)
+		c.reportOnce(StateMachineSafety, violationKey{index: i},
+			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: uint32(i), B: uint32(first.term)}, out)
 	case first.term == 0 && current.term != 0: // The first node did not report the term, because it notes no log.
-		*c.appliedEntries.writable(c.vectorOwner, e.A) = nodeEntry{current, e.Node}
+		*c.appliedEntries.writable(c.vectorOwner, i) = nodeEntry{current, e.Node}
 	}
 }
 
-// setEntry stores an entry at index e.A of a node's log.
+// setEntry stores an entry in a node's log.
 func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
-	i, newEntry := e.A, entryOf(e)
+	i, newEntry := e.Index(), entryOf(e)
 	if !c.isWithinLimit(i) || newEntry.term == 0 {
 		return
 	}
@@ -234,23 +235,26 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 }
 
 // isWithinLimit reports whether a log can have reached index i by now; see AheadMax.
-func (c *Checker) isWithinLimit(i uint32) bool { return i > 0 && i <= indexLimit(c.entryNoteCount) }
+func (c *Checker) isWithinLimit(i consensus.Index) bool {
+	return i > 0 && i <= indexLimit(c.entryNoteCount)
+}
 
-// truncate removes the entries from index e.A on from a node's log.
+// truncate removes the end of a node's log.
 func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
-	if e.A == 0 || e.A > n.lastIndex {
+	i := e.Index()
+	if i == 0 || i > n.lastIndex {
 		return
 	}
-	c.removeEntriesFrom(n, e.A)
-	c.checkAppendOnly(n, e.A, e, out)
+	c.removeEntriesFrom(n, i)
+	c.checkAppendOnly(n, i, e, out)
 }
 
 // checkAppendOnly checks Leader Append-Only after an entry of the node was changed or removed. A leader may lack
 // committed entries now, so it also checks Leader Completeness.
-func (c *Checker) checkAppendOnly(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
+func (c *Checker) checkAppendOnly(n *node, i consensus.Index, e *trace.Event, out func(trace.Event)) {
 	if n.isLeader {
 		c.reportOnce(LeaderAppendOnly, violationKey{node: e.Node, term: n.term},
-			trace.Event{T: e.T, Node: e.Node, Term: n.term, A: i}, out)
+			trace.Event{T: e.T, Node: e.Node, Term: n.term, A: uint32(i)}, out)
 		c.checkCompleteness(n, e.Node, e.T, out)
 	}
 }
@@ -287,7 +291,7 @@ func (c *Checker) finishRestore() {
 }
 
 // removeEntriesFrom removes index i and all later ones from a node's log.
-func (c *Checker) removeEntriesFrom(n *node, i uint32) {
+func (c *Checker) removeEntriesFrom(n *node, i consensus.Index) {
 	for ; n.lastIndex >= i && n.lastIndex > n.baseIndex; n.lastIndex-- {
 		c.entriesVisited++
 		c.removeReplica(n, n.lastIndex)
@@ -300,13 +304,13 @@ func (c *Checker) removeEntriesFrom(n *node, i uint32) {
 }
 
 // resetLogAfter empties a node's log, and lets it continue after an index. The entries up to that index are unknown.
-func (c *Checker) resetLogAfter(n *node, baseIndex uint32) {
+func (c *Checker) resetLogAfter(n *node, baseIndex consensus.Index) {
 	c.removeEntriesFrom(n, n.baseIndex+1)
 	n.baseIndex, n.lastIndex, n.completeUpTo = baseIndex, baseIndex, baseIndex
 }
 
 // termBefore returns the term of the entry before index i, or 0 if it is unknown.
-func (n *node) termBefore(i uint32) consensus.Term {
+func (n *node) termBefore(i consensus.Index) consensus.Term {
 	if i <= n.baseIndex+1 {
 		return 0
 	}
@@ -314,7 +318,7 @@ func (n *node) termBefore(i uint32) consensus.Term {
 }
 
 // addReplica counts the replica of an entry that a node has appended at index i, and checks Log Matching.
-func (c *Checker) addReplica(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
+func (c *Checker) addReplica(n *node, i consensus.Index, e *trace.Event, out func(trace.Event)) {
 	added, prevTerm := n.log.get(i), n.termBefore(i)
 	group, inOtherTerms := c.findGroup(i, added.term)
 	switch {
@@ -336,7 +340,7 @@ func (c *Checker) addReplica(n *node, i uint32, e *trace.Event, out func(trace.E
 }
 
 // removeReplica is the reverse of addReplica.
-func (c *Checker) removeReplica(n *node, i uint32) {
+func (c *Checker) removeReplica(n *node, i consensus.Index) {
 	removed, prevTerm := n.log.get(i), n.termBefore(i)
 	group, inOtherTerms := c.findGroup(i, removed.term)
 	if group.replicaCount == 0 || !group.matches(removed, prevTerm) {
@@ -362,7 +366,7 @@ func termsMatch(a, b consensus.Term) bool { return a == b || a == 0 || b == 0 }
 
 // findGroup returns the group of a term at an index, and whether it belongs in otherTermGroups. Its
 // replicaCount is 0 if no node has such an entry.
-func (c *Checker) findGroup(i uint32, term consensus.Term) (group replicaGroup, inOtherTerms bool) {
+func (c *Checker) findGroup(i consensus.Index, term consensus.Term) (group replicaGroup, inOtherTerms bool) {
 	group = c.replicaGroups.get(i)
 	if group.replicaCount > 0 && group.term == term {
 		return group, false
@@ -379,7 +383,7 @@ func (c *Checker) findGroup(i uint32, term consensus.Term) (group replicaGroup, 
 }
 
 // storeGroup stores a group in the table that findGroup has selected.
-func (c *Checker) storeGroup(i uint32, group replicaGroup, inOtherTerms bool) {
+func (c *Checker) storeGroup(i consensus.Index, group replicaGroup, inOtherTerms bool) {
 	switch {
 	case !inOtherTerms:
 		*c.replicaGroups.writable(c.vectorOwner, i) = group
@@ -394,7 +398,7 @@ func (c *Checker) storeGroup(i uint32, group replicaGroup, inOtherTerms bool) {
 
 // reportMismatch reports a violation of Log Matching if another node still has a different entry at
 // index i.
-func (c *Checker) reportMismatch(n *node, i uint32, e *trace.Event, out func(trace.Event)) {
+func (c *Checker) reportMismatch(n *node, i consensus.Index, e *trace.Event, out func(trace.Event)) {
 	ours, ourPrevTerm := n.log.get(i), n.termBefore(i)
 	for j := range c.nodes {
 		other := &c.nodes[j]
@@ -404,7 +408,7 @@ func (c *Checker) reportMismatch(n *node, i uint32, e *trace.Event, out func(tra
 		theirs, theirPrevTerm := other.log.get(i), other.termBefore(i)
 		if theirs.term == ours.term && (theirs != ours || !termsMatch(theirPrevTerm, ourPrevTerm)) {
 			c.reportOnce(LogMatching, violationKey{term: ours.term, index: i},
-				trace.Event{T: e.T, Node: e.Node, Peer: consensus.NodeID(j + 1), Term: ours.term, A: i}, out)
+				trace.Event{T: e.T, Node: e.Node, Peer: consensus.NodeID(j + 1), Term: ours.term, A: uint32(i)}, out)
 			return
 		}
 	}

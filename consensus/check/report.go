@@ -22,7 +22,7 @@ type reporter struct {
 type violationKey struct {
 	node      consensus.NodeID
 	term      consensus.Term
-	index     uint32
+	index     consensus.Index
 	invariant string
 }
 

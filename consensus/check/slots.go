@@ -32,7 +32,7 @@ const (
 //   - No Gap Executed: Node executed slot A before slot B.
 //
 // Slots trusts the trace. A node's slots are those of its Entry notes since its last Boot.
-// An Entry note with Sub 0 is a new acceptance. A node has learned a slot when it
+// An Entry note is a new acceptance unless it WasLearned. A node has learned a slot when it
 // notes it as Chosen, or notes a Commit of this or a later slot.
 //
 // An event costs constant time on average, whatever a node notes. A slot further ahead
@@ -41,26 +41,26 @@ type Slots struct {
 	reporter
 	restartRule consensus.RuleNumber // the rule that a node notes at the end of its start
 
-	nodes           []slotNode                               // by NodeID-1
-	chosenValues    vector[nodeEntry]                        // by slot: the value that was learned first
-	firstBallots    vector[nodeEntry]                        // the value of the first ballot seen in each slot
-	otherBallots    map[position]nodeEntry                   // the values of all further ballots
-	commandHashes   [consensus.ClientsMax + 1]vector[uint32] // by client and request number: the hash plus 1; 0: unknown
-	lastSeqByClient [consensus.ClientsMax + 1]uint32         // the highest request numbers so far
-	entryNoteCount  uint32                                   // of all nodes
-	slotsVisited    int                                      // slots visited in loops so far; tests bound it
-	isShared        bool                                     // a clone also uses otherBallots
+	nodes           []slotNode                                       // by NodeID-1
+	chosenValues    vector[consensus.Index, nodeEntry]               // by slot: the value that was learned first
+	firstBallots    vector[consensus.Index, nodeEntry]               // the value of the first ballot seen in each slot
+	otherBallots    map[position]nodeEntry                           // the values of all further ballots
+	commandHashes   [consensus.ClientsMax + 1]vector[uint32, uint32] // by client and request number: the hash plus 1; 0: unknown
+	lastSeqByClient [consensus.ClientsMax + 1]uint32                 // the highest request numbers so far
+	entryNoteCount  uint32                                           // of all nodes
+	slotsVisited    int                                              // slots visited in loops so far; tests bound it
+	isShared        bool                                             // a clone also uses otherBallots
 	vectorOwner     *owner
 }
 
 // slotNode is the state of one node. A Boot resets everything except the promises and startCount.
 type slotNode struct {
-	log           vector[entry]
-	slotPromises  vector[consensus.Term] // by slot: the ballot promised for that slot alone
-	globalPromise consensus.Term         // the ballot promised for all slots
-	commitIndex   uint32
-	executedUpTo  uint32
-	executedEarly vector[bool] // by slot: it was executed out of order
+	log           vector[consensus.Index, entry]
+	slotPromises  vector[consensus.Index, consensus.Term] // by slot: the ballot promised for that slot alone
+	globalPromise consensus.Term                          // the ballot promised for all slots
+	commitIndex   consensus.Index
+	executedUpTo  consensus.Index
+	executedEarly vector[consensus.Index, bool] // by slot: it was executed out of order
 	startCount    int
 	isRestoring   bool // it has started and is noting the state from its disk
 }
@@ -80,7 +80,7 @@ func NewSlots(p *consensus.Protocol, nodeCount int) *Slots {
 func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Invoke:
-		s.recordRequest(e.Node, e.B)
+		s.recordRequest(e.Node, e.Seq())
 	case trace.Entry, trace.Chosen, trace.Commit, trace.Apply, trace.Term, trace.Boot, trace.Rule:
 		if i := int(e.Node) - 1; i >= 0 && i < len(s.nodes) {
 			s.observeNode(&s.nodes[i], e, out)
@@ -115,9 +115,9 @@ func (s *Slots) observeNode(n *slotNode, e *trace.Event, out func(trace.Event)) 
 	}
 }
 
-// observeSlot handles a note about slot e.A, unless that slot is too far ahead.
+// observeSlot handles a note about a slot, unless that slot is too far ahead.
 func (s *Slots) observeSlot(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	if e.A > indexLimit(s.entryNoteCount) {
+	if e.Slot() > indexLimit(s.entryNoteCount) {
 		return
 	}
 	switch e.Kind {
@@ -126,7 +126,7 @@ func (s *Slots) observeSlot(n *slotNode, e *trace.Event, out func(trace.Event)) 
 	case trace.Entry:
 		s.setEntry(n, e, out)
 	case trace.Chosen:
-		s.checkLearned(n, e.Node, e.A, out)
+		s.checkLearned(n, e.Node, e.Slot(), out)
 	case trace.Apply:
 		s.handleExecution(n, e, out)
 	}
@@ -135,7 +135,7 @@ func (s *Slots) observeSlot(n *slotNode, e *trace.Event, out func(trace.Event)) 
 // handleCommit checks the newly committed slots. It looks at each slot once after a Boot, and stops at the
 // first slot without a value.
 func (s *Slots) handleCommit(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	upTo := min(e.A, IndexMax)
+	upTo := min(e.Slot(), IndexMax)
 	for slot := n.commitIndex + 1; slot <= upTo; slot++ {
 		s.slotsVisited++
 		s.checkLearned(n, e.Node, slot, out)
@@ -146,27 +146,26 @@ func (s *Slots) handleCommit(n *slotNode, e *trace.Event, out func(trace.Event))
 	n.commitIndex = max(n.commitIndex, upTo)
 }
 
-// handlePromise records a promise for slot e.A, or for all slots if e.A is 0. It checks Promise Monotonicity.
+// handlePromise records a promise for one slot, or for all slots if the slot is 0. It checks Promise Monotonicity.
 func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	promised := n.globalPromise
-	if e.A > 0 {
-		promised = n.slotPromises.get(e.A)
-		*n.slotPromises.writable(s.vectorOwner, e.A) = e.Term
+	if e.Slot() > 0 {
+		promised = n.slotPromises.get(e.Slot())
+		*n.slotPromises.writable(s.vectorOwner, e.Slot()) = e.Term
 	} else {
 		n.globalPromise = e.Term
 	}
 	if e.Term < promised {
-		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
+		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(promised)}, out)
 	}
 }
 
-// setEntry stores a new value in slot e.A of a node, and checks Promise Monotonicity and One Value a Ballot.
+// setEntry stores a new value in a slot of a node, and checks Promise Monotonicity and One Value a Ballot.
 func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
-	*n.log.writable(s.vectorOwner, e.A) = v
-	isAcceptance := e.Sub == 0
-	if promised := max(n.globalPromise, n.slotPromises.get(e.A)); isAcceptance && e.Term < promised {
-		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: uint32(promised)}, out)
+	*n.log.writable(s.vectorOwner, e.Slot()) = v
+	if promised := max(n.globalPromise, n.slotPromises.get(e.Slot())); !e.WasLearned() && e.Term < promised {
+		s.reportViolation(PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(promised)}, out)
 	}
 	if n.isRestoring && n.startCount == 1 { // The value was on a disk when the run began.
 		s.recordRequest(v.client, v.seq)
@@ -176,36 +175,36 @@ func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 
 // checkOneValue checks One Value a Ballot for the value v of an Entry note.
 func (s *Slots) checkOneValue(v entry, e *trace.Event, out func(trace.Event)) {
-	first := s.firstBallots.get(e.A)
+	first := s.firstBallots.get(e.Slot())
 	if first.node != consensus.None && first.term != e.Term {
-		first = s.otherBallots[position{e.A, e.Term}]
+		first = s.otherBallots[position{e.Slot(), e.Term}]
 	}
 	switch {
 	case first.node == consensus.None:
 		s.rememberBallot(e)
 	case !sameRequest(first.entry, v):
-		s.reportViolation(OneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: e.A}, out)
+		s.reportViolation(OneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: uint32(e.Slot())}, out)
 	}
 }
 
 // rememberBallot stores the first value of a ballot in a slot.
 func (s *Slots) rememberBallot(e *trace.Event) {
 	a := nodeEntry{entryOf(e), e.Node}
-	if s.firstBallots.get(e.A).node == consensus.None {
-		*s.firstBallots.writable(s.vectorOwner, e.A) = a
+	if s.firstBallots.get(e.Slot()).node == consensus.None {
+		*s.firstBallots.writable(s.vectorOwner, e.Slot()) = a
 		return
 	}
 	if s.isShared {
 		s.otherBallots, s.isShared = maps.Clone(s.otherBallots), false
 	}
-	s.otherBallots[position{e.A, e.Term}] = a
+	s.otherBallots[position{e.Slot(), e.Term}] = a
 }
 
 // checkLearned checks the value that a node has learned for a slot.
-func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot uint32, out func(trace.Event)) {
+func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot consensus.Index, out func(trace.Event)) {
 	v := n.log.get(slot)
 	if ok := s.validate(v); !ok {
-		s.reportViolation(Validity, trace.Event{Node: id, Term: v.term, A: slot}, out)
+		s.reportViolation(Validity, trace.Event{Node: id, Term: v.term, A: uint32(slot)}, out)
 	}
 	s.checkAgreement(v, id, slot, out)
 }
@@ -220,7 +219,7 @@ func (s *Slots) validate(v entry) bool {
 	if !v.client.SendsCommands() || v.seq == 0 || v.seq > s.lastSeqByClient[c] {
 		return false
 	}
-	if v.seq > indexLimit(s.entryNoteCount) { // Storing hashes for such high numbers would take too much memory.
+	if consensus.Index(v.seq) > indexLimit(s.entryNoteCount) { // Hashes for such high numbers would take too much memory.
 		return true
 	}
 	return s.matchFirstCommand(v)
@@ -240,24 +239,24 @@ func (s *Slots) matchFirstCommand(v entry) bool {
 var emptyCommandHash = uint32(consensus.Hash(nil))
 
 // checkAgreement checks Agreement for a value that a node has learned or executed.
-func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot uint32, out func(trace.Event)) {
+func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot consensus.Index, out func(trace.Event)) {
 	first := s.chosenValues.get(slot)
 	if first.node == consensus.None {
 		*s.chosenValues.writable(s.vectorOwner, slot) = nodeEntry{v, id}
 		return
 	}
 	if !sameRequest(first.entry, v) {
-		s.reportViolation(Agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: slot}, out)
+		s.reportViolation(Agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: uint32(slot)}, out)
 	}
 }
 
-// handleExecution records that a node has executed slot e.A, and checks Agreement and No Gap Executed.
+// handleExecution records that a node has executed a slot, and checks Agreement and No Gap Executed.
 func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	s.checkAgreement(entryOf(e), e.Node, e.A, out)
-	if e.A != n.executedUpTo+1 {
-		s.reportViolation(NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: e.A, B: n.executedUpTo + 1}, out)
-		if e.A > n.executedUpTo {
-			*n.executedEarly.writable(s.vectorOwner, e.A) = true
+	s.checkAgreement(entryOf(e), e.Node, e.Slot(), out)
+	if e.Slot() != n.executedUpTo+1 {
+		s.reportViolation(NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(n.executedUpTo) + 1}, out)
+		if e.Slot() > n.executedUpTo {
+			*n.executedEarly.writable(s.vectorOwner, e.Slot()) = true
 		}
 		return
 	}
@@ -280,7 +279,7 @@ func (s *Slots) Clone() trace.Watcher {
 
 // reportViolation reports a violation, unless it was reported before.
 func (s *Slots) reportViolation(invariant string, v trace.Event, out func(trace.Event)) {
-	key := violationKey{node: v.Node, term: v.Term, index: v.A}
+	key := violationKey{node: v.Node, term: v.Term, index: v.Slot()}
 	if invariant == OneValueABallot || invariant == Agreement {
 		key.term = 0 // Report these once for each node and slot, whatever the ballot.
 	}

@@ -3,7 +3,7 @@ package check
 // vector is a growing list that is cheap to copy. Copies share their memory; a write to shared
 // memory first copies a few hundred bytes. It is a tree of branches and leaves. From high to low, the
 // bits of an index select the branch, the leaf in that branch, and the cell in that leaf. Values start as zero.
-type vector[T comparable] struct {
+type vector[K ~uint32, T comparable] struct {
 	owner *owner // of the root
 	root  []*branch[T]
 }
@@ -30,7 +30,7 @@ type leaf[T comparable] struct {
 }
 
 // get returns the value at i.
-func (v *vector[T]) get(i uint32) (cell T) {
+func (v *vector[K, T]) get(i K) (cell T) {
 	if branchIndex := i >> branchBits; int(branchIndex) < len(v.root) {
 		if b := v.root[branchIndex]; b != nil {
 			if l := b.leaves[i>>leafBits&leafMask]; l != nil {
@@ -42,7 +42,7 @@ func (v *vector[T]) get(i uint32) (cell T) {
 }
 
 // writable returns the address of the value at i, in memory that only the writer uses.
-func (v *vector[T]) writable(writer *owner, i uint32) *T {
+func (v *vector[K, T]) writable(writer *owner, i K) *T {
 	if branchIndex := i >> branchBits; int(branchIndex) < len(v.root) {
 		if b := v.root[branchIndex]; b != nil && b.owner == writer {
 			if l := b.leaves[i>>leafBits&leafMask]; l != nil && l.owner == writer {
@@ -54,7 +54,7 @@ func (v *vector[T]) writable(writer *owner, i uint32) *T {
 }
 
 // copyOnWrite is the slow path of writable. It allocates or copies the memory for an index.
-func (v *vector[T]) copyOnWrite(writer *owner, i uint32) *T {
+func (v *vector[K, T]) copyOnWrite(writer *owner, i K) *T {
 	branchIndex := int(i >> branchBits)
 	if v.owner != writer || branchIndex >= len(v.root) {
 		root := make([]*branch[T], max(len(v.root), branchIndex+1))
@@ -81,7 +81,7 @@ func (v *vector[T]) copyOnWrite(writer *owner, i uint32) *T {
 }
 
 // each calls f for all values that are not zero, in the order of their indexes.
-func (v *vector[T]) each(f func(i uint32, cell T)) {
+func (v *vector[K, T]) each(f func(i K, cell T)) {
 	var zero T
 	for branchIndex, b := range v.root {
 		if b == nil {
@@ -93,7 +93,7 @@ func (v *vector[T]) each(f func(i uint32, cell T)) {
 			}
 			for i, cell := range leaf.cells {
 				if cell != zero {
-					f(uint32(branchIndex<<branchBits|leafIndex<<leafBits|i), cell)
+					f(K(branchIndex<<branchBits|leafIndex<<leafBits|i), cell)
 				}
 			}
 		}

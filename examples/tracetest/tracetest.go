@@ -36,7 +36,7 @@ func Read(t *testing.T, file []byte) *Run {
 			for _, e := range f.Events {
 				run.FinalState.Apply(&e)
 				run.CountByKind[e.Kind]++
-				if e.Kind == trace.Role && protocol.Roles[e.Sub].IsLeader {
+				if e.Kind == trace.Role && protocol.Roles[e.Role()].IsLeader {
 					run.Elections = append(run.Elections, e)
 				}
 			}

@@ -41,11 +41,11 @@ func LinkWithCopies(t testing.TB) string {
 		}
 	}
 	largest := trace.Event{}
-	for largest.C < 20_000 && h.Head().Now() < 5*consensus.Second {
+	for largest.MessageSize() < 20_000 && h.Head().Now() < 5*consensus.Second {
 		wait(consensus.Millisecond)
 		_, events := h.Head().Drain()
 		for _, e := range events {
-			if e.Kind == trace.Send && e.C > largest.C {
+			if e.Kind == trace.Send && e.MessageSize() > largest.MessageSize() {
 				largest = e
 			}
 		}

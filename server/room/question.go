@@ -77,7 +77,7 @@ func (r *Room) trackElections(e *trace.Event) {
 	questions := &r.questions
 	switch {
 	case e.Kind == trace.Role:
-		questions.roles[e.Node-1] = e.Sub
+		questions.roles[e.Node-1] = e.Role()
 		if r.roleOf(e.Node).IsLeader {
 			questions.lastWonTerm = questions.campaignTerms[e.Node-1]
 		}
@@ -159,13 +159,13 @@ func (r *Room) setQuestionMode(mode frame.QuestionMode) {
 func (r *Room) onRequest(e *trace.Event) {
 	isCandidate := r.isCandidate(e.Node)
 	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool {
-		return uint8(m.Kind) == e.Sub && m.ReplyKind != 0
+		return m.Kind == e.MessageKind() && m.ReplyKind != 0
 	})
 	mayAskAboutEntries := e.Flags&consensus.FlagPayload != 0 && r.now >= r.questions.quietUntil
 	if !hasReply || (!isCandidate && !mayAskAboutEntries) {
 		return // heartbeats are not worth a question
 	}
-	arrival := consensus.Time(trace.Wide(e.A, e.B))
+	arrival := e.Arrival()
 	stopTime := arrival - 1            // the last moment before the request arrives
 	if isCandidate && r.lesson == "" { // a lesson asks everybody its own questions
 		r.askWhoWins(e, stopTime)

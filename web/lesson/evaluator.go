@@ -189,9 +189,9 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 		r, _ := ev.run.Protocol.Rule(c.object)
 		return e.Kind == trace.Rule && (c.object == "" || e.Rule == r)
 	case "asked":
-		return (e.Kind == trace.Invoke || e.Kind == trace.Retry) && (c.object == "" || ev.run.Command(e.Node, e.B) == c.object)
+		return (e.Kind == trace.Invoke || e.Kind == trace.Retry) && (c.object == "" || ev.run.Command(e.Node, e.Seq()) == c.object)
 	case "got":
-		return e.Kind == trace.Answer && (c.object == "" || ev.run.Text(e.D) == c.object)
+		return e.Kind == trace.Answer && (c.object == "" || ev.run.Text(e.TextID()) == c.object)
 	case "gave-up":
 		return e.Kind == trace.GiveUp
 	case "paused":
@@ -200,11 +200,11 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 		return e.Kind == trace.Wake
 	case "served":
 		if c.object == "taken" {
-			return e.Kind == trace.Served && e.Sub == trace.ServedStale
+			return e.Kind == trace.Served && e.Outcome() == trace.ServedStale
 		}
-		return e.Kind == trace.Served && e.Sub == trace.ServedRefused
+		return e.Kind == trace.Served && e.Outcome() == trace.ServedRefused
 	case "broke":
-		return e.Kind == trace.Violation && (c.object == "" || ev.run.Protocol.Invariants[e.Sub].ID == c.object)
+		return e.Kind == trace.Violation && (c.object == "" || ev.run.Protocol.Invariants[e.Invariant()].ID == c.object)
 	}
 	return false
 }
@@ -218,7 +218,7 @@ func (ev *Evaluator) isReadingBootEvent() bool {
 
 // isMessage reports whether an event is about a message of that name. "" matches any message between nodes.
 func (ev *Evaluator) isMessage(name string, e *trace.Event) bool {
-	info := ev.run.MessageInfo(e.Sub)
+	info := ev.run.MessageInfo(e.MessageKind())
 	isBetweenNodes := e.Node.IsNode() && e.Peer.IsNode()
 	return (name == "" && isBetweenNodes) || (info != nil && info.Name == name)
 }

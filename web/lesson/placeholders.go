@@ -105,7 +105,7 @@ func countNodeMessages(run *view.Run, first, end int) (count int) {
 func lastClientAnswer(run *view.Run, eventCount int) (string, bool) {
 	for i := eventCount - 1; i >= 0; i-- {
 		if e := run.Event(i); e.Kind == trace.Answer {
-			return run.TranslateAnswer(run.Text(e.D)), true
+			return run.TranslateAnswer(run.Text(e.TextID())), true
 		}
 	}
 	return "", false

@@ -100,7 +100,7 @@ func splitIntoLegs(run *view.Run, from, to consensus.Time) (legs []Leg) {
 	for i := first; i < run.Len() && run.Event(i).T <= to; i++ {
 		switch e := run.Event(i); {
 		case e.Kind == trace.Send && !run.IsRoutine(e.ID):
-			addBusyLeg(e.T, consensus.Time(trace.Wide(e.A, e.B))) // until the message arrives
+			addBusyLeg(e.T, e.Arrival())
 		case run.InSynopsis(i):
 			addBusyLeg(e.T, e.T+lingerTime)
 		}

@@ -72,17 +72,17 @@ func StepQuestion(run *view.Run, steps []Step, places []Place, step int, reveale
 // for the reader. revealed is true once the run has shown the answer.
 func (r *Request) Question(run *view.Run, personName string, revealed bool) Question {
 	sendIndex, _ := run.MessageEvents(r.MessageID)
-	if sendIndex < 0 || run.MessageInfo(run.Event(sendIndex).Sub) == nil {
+	if sendIndex < 0 || run.MessageInfo(run.Event(sendIndex).MessageKind()) == nil {
 		return Question{}
 	}
 	e := run.Event(sendIndex)
-	messageName, _, _ := strings.Cut(strings.ToLower(run.MessageInfo(e.Sub).Name), " ")
+	messageName, _, _ := strings.Cut(strings.ToLower(run.MessageInfo(e.MessageKind()).Name), " ")
 	introduction, nodeHeading := texts.Get("decide.you", "node", r.Node.String()), texts.Get("decide.mine")
 	if personName != "" {
 		introduction, nodeHeading = texts.Get("play.asked", "who", personName), r.Node.String()
 	}
 	questionText := texts.Or("decide."+run.Protocol.Name+"."+messageName, texts.Get("decide.any"),
-		"peer", r.Peer.String(), "message", run.MessageName(e.Sub), "term", run.TermText(e.Term))
+		"peer", r.Peer.String(), "message", run.MessageName(e.MessageKind()), "term", run.TermText(e.Term))
 	q := Question{Text: texts.Join(introduction, questionText), Options: YesOrNo("")}
 	header := [3]string{texts.Get("decide.node"), nodeHeading, r.Peer.String()}
 	q.Table = append([][3]string{header}, r.comparisonRows(run, e, messageName == "requestvote")...)

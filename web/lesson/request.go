@@ -63,7 +63,7 @@ func RequestOf(run *view.Run, messageID uint32) (r Request, answered bool) {
 		return r, false
 	}
 	e := run.Event(sendIndex)
-	r = Request{Node: e.Peer, Peer: e.Node, MessageID: messageID, ArrivesAt: consensus.Time(trace.Wide(e.A, e.B))}
+	r = Request{Node: e.Peer, Peer: e.Node, MessageID: messageID, ArrivesAt: e.Arrival()}
 	if endIndex < 0 || run.Event(endIndex).Kind != trace.Deliver { // the request is still on its way, or lost
 		return r, false
 	}

@@ -45,7 +45,7 @@ type topic struct {
 }
 
 // topicOf returns the topic of an event.
-func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.Rule, e.Sub} }
+func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.Rule, e.Outcome()} }
 
 // Story returns the files of a lesson that explains the end of a run: which nodes led, what failed, and where a rule
 // that is off would have made a difference. It also returns the cursor of each step, because many events can have
@@ -158,7 +158,7 @@ func disabledRuleStep(rule *view.RuleView, otherRules []string, outcome *Outcome
 func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	for i := range outcome.End.Events {
 		if e := run.Event(i); e.Kind == trace.Liar {
-			title, _ = run.DescribeLie(consensus.Lie(e.Sub))
+			title, _ = run.DescribeLie(e.Lie())
 			return title, run.Sentence(i)
 		}
 	}

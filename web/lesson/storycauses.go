@@ -101,8 +101,7 @@ func writeOf(run *view.Run, event int) int {
 // isWriteInterrupted reports whether a crash interrupted the disk write that began at an event.
 func isWriteInterrupted(run *view.Run, outcome *Outcome, writeEvent int) bool {
 	w := run.Event(writeEvent)
-	writeEnd := consensus.Time(trace.Wide(w.B, w.C))
-	for i := writeEvent + 1; i < outcome.End.Events && run.Event(i).T <= writeEnd; i++ {
+	for i := writeEvent + 1; i < outcome.End.Events && run.Event(i).T <= w.DurableAt(); i++ {
 		if e := run.Event(i); e.Kind == trace.WriteLost && e.Node == w.Node {
 			return true
 		}

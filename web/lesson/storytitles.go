@@ -90,7 +90,7 @@ func decisionTitle(run *view.Run, e *trace.Event) (title string, weight int) {
 // isSkippedCheck reports whether a node skips a check at an event: a rule is off that would have made it act differently.
 func isSkippedCheck(run *view.Run, event int) bool {
 	e := run.Event(event)
-	return e.Kind == trace.Rule && run.State(event).RulesOff.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].IsDecisive(e.Sub)
+	return e.Kind == trace.Rule && run.State(event).RulesOff.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].IsDecisive(e.Outcome())
 }
 
 // minorTitle returns a title for a line to which titleOf gives no weight.
@@ -117,7 +117,7 @@ func roleAfter(run *view.Run, event int) (role consensus.RoleInfo, term consensu
 			return role, 0 // the next rule or the next step of a node has begun
 		case trace.Role:
 			if next.Node == e.Node {
-				return run.Role(next.Sub), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
+				return run.Role(next.Role()), cmp.Or(e.Term, run.State(i + 1).Nodes[e.Node-1].Term)
 			}
 		}
 	}
@@ -129,7 +129,7 @@ func becameCandidate(run *view.Run, event int) bool {
 	e := run.Event(event)
 	for i := event - 1; i >= 0 && run.Event(i).Kind != trace.Rule && run.Event(i).T == e.T; i-- {
 		if earlier := run.Event(i); earlier.Kind == trace.Role && earlier.Node == e.Node {
-			return run.Role(earlier.Sub).CollectsVotes
+			return run.Role(earlier.Role()).CollectsVotes
 		}
 	}
 	return false

@@ -55,15 +55,15 @@ func (c *Collector) Add(e *trace.Event, textByID func(uint32) string) {
 			c.openByClient = map[consensus.NodeID]int{}
 		}
 		c.openByClient[e.Node] = len(c.ops)
-		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.B, Command: textByID(e.D), CallPosition: c.eventCount})
+		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.Seq(), Command: textByID(e.TextID()), CallPosition: c.eventCount})
 	case trace.Answer, trace.GiveUp:
 		i, isOpen := c.openByClient[e.Node]
-		if !isOpen || c.ops[i].Seq != e.B {
+		if !isOpen || c.ops[i].Seq != e.Seq() {
 			return // the answer belongs to no open operation
 		}
 		delete(c.openByClient, e.Node)
 		if o := &c.ops[i]; e.Kind == trace.Answer {
-			o.HasAnswer, o.Result, o.ReturnPosition = true, textByID(e.D), c.eventCount
+			o.HasAnswer, o.Result, o.ReturnPosition = true, textByID(e.TextID()), c.eventCount
 		}
 	}
 }
@@ -71,7 +71,7 @@ func (c *Collector) Add(e *trace.Event, textByID func(uint32) string) {
 // addClockEvent handles an event of a command of consensus.Clock. The command begins when the first node proposes it,
 // and ends when the first node applies it.
 func (c *Collector) addClockEvent(e *trace.Event, textByID func(uint32) string) {
-	i, known := c.clockOpsBySeq[e.B]
+	i, known := c.clockOpsBySeq[e.Seq()]
 	switch {
 	case e.Kind == trace.Apply && known && c.ops[i].ReturnPosition == 0:
 		c.ops[i].ReturnPosition = c.eventCount
@@ -79,8 +79,8 @@ func (c *Collector) addClockEvent(e *trace.Event, textByID func(uint32) string) 
 		if c.clockOpsBySeq == nil {
 			c.clockOpsBySeq = map[uint32]int{}
 		}
-		c.clockOpsBySeq[e.B] = len(c.ops)
-		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.B, Command: textByID(e.D), IsClockOp: true, CallPosition: c.eventCount})
+		c.clockOpsBySeq[e.Seq()] = len(c.ops)
+		c.ops = append(c.ops, Op{Client: e.Node, Seq: e.Seq(), Command: textByID(e.TextID()), IsClockOp: true, CallPosition: c.eventCount})
 	}
 }
 

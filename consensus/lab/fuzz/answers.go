@@ -41,22 +41,22 @@ func (c *AnswerChecker) Observe(e *trace.Event, number uint32) {
 	}
 	switch e.Kind {
 	case trace.Invoke:
-		command := c.world.Text(e.D)
+		command := c.world.Text(e.TextID())
 		if _, asksForSlot := c.world.Protocol().CutSlotCommand(command); !asksForSlot {
-			c.Invoke(e.Node, e.B, command)
+			c.Invoke(e.Node, e.Seq(), command)
 		}
 	case trace.Answer:
-		result := c.world.Text(e.D)
+		result := c.world.Text(e.TextID())
 		if c.world.Protocol().LacksResult(result) {
-			c.Abandon(e.Node, e.B)
+			c.Abandon(e.Node, e.Seq())
 			return
 		}
 		c.answerTimes[number] = e.T
-		c.Answer(e.Node, e.B, result, number)
+		c.Answer(e.Node, e.Seq(), result, number)
 	case trace.GiveUp:
-		c.Abandon(e.Node, e.B)
+		c.Abandon(e.Node, e.Seq())
 	case trace.Apply:
-		c.observeApply(e.Peer, e.B)
+		c.observeApply(e.Peer, e.Seq())
 	}
 }
 

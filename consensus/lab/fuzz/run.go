@@ -134,7 +134,7 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fin
 			e := &events[i]
 			if e.Kind != trace.Violation {
 				r.observeRule(e)
-			} else if found := newFinding(script, world.Protocol(), int(e.Sub), e.T, first+i); found != nil {
+			} else if found := newFinding(script, world.Protocol(), e.Invariant(), e.T, first+i); found != nil {
 				r.eventCount = first + i + 1
 				return found
 			}

@@ -74,10 +74,10 @@ func (p *progressTracker) trackFaults(e *trace.Event) {
 	case trace.Heal:
 		p.cutLinkCount--
 	case trace.Partition:
-		p.partitioned = e.Sub > 0 || e.NodeSet().Len() > 0
+		p.partitioned = e.Group() > 0 || e.NodeSet().Len() > 0
 	case trace.Dial:
 		defaults := scenario.Defaults().Dials
-		if key := (dialKey{scenario.Dial(e.Sub), e.Node, e.Peer}); trace.Wide(e.A, e.B) == defaults[e.Sub] {
+		if key := (dialKey{scenario.Dial(e.Setting()), e.Node, e.Peer}); e.Value() == defaults[e.Setting()] {
 			delete(p.changedDials, key)
 		} else {
 			p.changedDials[key] = true
@@ -99,8 +99,8 @@ func (p *progressTracker) trackProgress(e *trace.Event, roles []consensus.RoleIn
 		p.leadAttempts = 0
 		p.lastAnswerAt = e.T
 	case trace.Role:
-		p.isLeader[e.Node] = roles[e.Sub].IsLeader
-		if roles[e.Sub].CollectsVotes {
+		p.isLeader[e.Node] = roles[e.Role()].IsLeader
+		if roles[e.Role()].CollectsVotes {
 			p.leadAttempts++
 		}
 	}

@@ -126,7 +126,7 @@ func isInput(e *trace.Event) bool {
 }
 
 // isTornWrite reports whether a crash has left a part of a write on the disk.
-func isTornWrite(e *trace.Event) bool { return e.Kind == trace.WriteLost && e.B > 0 }
+func isTornWrite(e *trace.Event) bool { return e.Kind == trace.WriteLost && e.TornBytes() > 0 }
 
 // isInStep reports whether an event continues the notes of a node's step. Violations can occur between the notes.
 func isInStep(e *trace.Event, n node) bool {
@@ -339,8 +339,8 @@ type requestID struct {
 // requestHistory is what has happened to a request so far.
 type requestHistory struct {
 	command             string
-	isLogged, isApplied bool   // by any node
-	firstApplyIndex     uint32 // the log index at which it was first applied
+	isLogged, isApplied bool            // by any node
+	firstApplyIndex     consensus.Index // the log index at which it was first applied
 }
 
 // answerClue explains a wrong answer by what the nodes have applied. It returns nil if that explains nothing.
@@ -358,19 +358,19 @@ func (r *run) answerClue() *clue {
 		return histories[id]
 	}
 	for i := range r.events[:r.fault.eventIndex+1] {
-		switch e := &r.events[i]; e.Kind { // In each of these events, B is the number of the request.
+		switch e := &r.events[i]; e.Kind {
 		case trace.Invoke:
-			historyOf(e.Node, e.B).command = r.world.Text(e.D)
+			historyOf(e.Node, e.Seq()).command = r.world.Text(e.TextID())
 		case trace.Entry:
-			historyOf(e.Peer, e.B).isLogged = true
+			historyOf(e.Peer, e.Seq()).isLogged = true
 		case trace.Apply:
-			if h := historyOf(e.Peer, e.B); !h.isApplied {
-				h.isApplied, h.firstApplyIndex = true, e.A
+			if h := historyOf(e.Peer, e.Seq()); !h.isApplied {
+				h.isApplied, h.firstApplyIndex = true, e.Index()
 			} else if c := r.checkRepeatedApply(i, h); c != nil {
 				return c
 			}
 		case trace.Answer:
-			if c := r.checkAnswer(i, historyOf(e.Node, e.B)); c != nil {
+			if c := r.checkAnswer(i, historyOf(e.Node, e.Seq())); c != nil {
 				return c
 			}
 		}
@@ -381,14 +381,14 @@ func (r *run) answerClue() *clue {
 // checkRepeatedApply looks for a write that takes effect a second time. The event applies a request that was applied before.
 func (r *run) checkRepeatedApply(eventIndex int, h *requestHistory) *clue {
 	e := &r.events[eventIndex]
-	isExecuted := e.Sub == 0 && e.Peer.IsClient() // Sub marks a repeated request that the node has skipped.
-	isAtLaterIndex := e.A > h.firstApplyIndex
+	isExecuted := !e.IsRepeated() && e.Peer.IsClient()
+	isAtLaterIndex := e.Index() > h.firstApplyIndex
 	if !isAtLaterIndex || !isExecuted || r.world.Machine().IsRead(h.command) {
 		return nil
 	}
 	return &clue{id: "applied-twice", eventIndex: eventIndex,
 		text: phrase.Format("{1} carries out \"{2}\" a second time, at index {3}.",
-			e.Node.String(), h.command, int(e.A)),
+			e.Node.String(), h.command, int(e.Index())),
 		advice: phrase.Format("A client repeats a request when it gets no answer. Remember the last number and answer of each client, also in snapshots (section 8).")}
 }
 

@@ -54,8 +54,8 @@ type Judge struct {
 	reportsLog      bool // with a consensus.Note
 	setsFlagYes     bool // on its positive replies
 	makesSnapshots  bool
-	countsTicks     bool  // its first timer is a periodic tick, from which it derives its timeouts
-	heartbeatKind   uint8 // the kind of message that an idle leader sends when its timer expires
+	countsTicks     bool                  // its first timer is a periodic tick, from which it derives its timeouts
+	heartbeatKind   consensus.MessageKind // the kind of message that an idle leader sends when its timer expires
 }
 
 // New returns a judge for the engine of a setup, with its options and the rules that are off. It measures the engine
@@ -114,8 +114,8 @@ func (d *driver) measureElectionTime() consensus.Duration {
 		timeout = max(timeout, d.world.Now())
 	}
 	for i := range d.events {
-		if e := &d.events[i]; e.Kind == trace.TimerSet && e.Sub == firstTimerID {
-			timeout = max(timeout, consensus.Duration(trace.Wide(e.C, e.D)))
+		if e := &d.events[i]; e.Kind == trace.TimerSet && e.Timer() == firstTimerID {
+			timeout = max(timeout, e.Timeout())
 		}
 	}
 	return min(timeout+electionTimeStep-1, electionTimeMax) / electionTimeStep * electionTimeStep
@@ -133,7 +133,7 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 			j.reportsLog = true
 		case trace.TimerFire:
 			firedNode = e.Node
-			if e.Sub == firstTimerID {
+			if e.Timer() == firstTimerID {
 				expiries++
 			}
 		case trace.Deliver:
@@ -141,7 +141,7 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 			j.setsFlagYes = j.setsFlagYes || isYesReply(e)
 		case trace.Send:
 			if e.Node == firedNode && j.answersRequests {
-				j.heartbeatKind = e.Sub
+				j.heartbeatKind = e.MessageKind()
 			}
 		}
 	}

@@ -107,7 +107,7 @@ func (r *run) observeEvents() {
 		}
 		r.checkProgress(e)
 		if e.Kind == trace.Violation {
-			r.recordFault(r.judge.protocol.Invariants[e.Sub].ID, e.T)
+			r.recordFault(r.judge.protocol.Invariants[e.Invariant()].ID, e.T)
 		}
 	}
 	if r.world.HaltReason() != "" {
@@ -137,12 +137,12 @@ func (r *run) trackLeaders(e *trace.Event) {
 		r.leaders.Remove(e.Node)
 	case e.Kind == trace.Term:
 		r.terms[e.Node] = e.Term
-	case e.Kind == trace.Role && r.judge.protocol.Roles[e.Sub].IsLeader:
+	case e.Kind == trace.Role && r.judge.protocol.Roles[e.Role()].IsLeader:
 		r.leaders.Add(e.Node)
 	case e.Kind == trace.Role:
 		r.leaders.Remove(e.Node)
 	case isSendBetweenNodes && !r.judge.reportsRole:
-		if e.Sub == r.judge.heartbeatKind && e.Flags&consensus.FlagReply == 0 {
+		if e.MessageKind() == r.judge.heartbeatKind && e.Flags&consensus.FlagReply == 0 {
 			r.leaders.Add(e.Node)
 		} else if e.Term != r.terms[e.Node] {
 			r.leaders.Remove(e.Node)

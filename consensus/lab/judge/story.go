@@ -42,8 +42,8 @@ func (r *run) findClue() *clue {
 // panicText returns the message of the panic, or "" if the fault is not a panic.
 func (r *run) panicText() string {
 	for _, e := range slices.Backward(r.events[:r.fault.eventIndex+1]) {
-		if e.Kind == trace.Crash && e.Sub == trace.CrashTrapped && r.fault.id == check.NoTrap {
-			return r.world.Text(e.D)
+		if e.IsTrap() && r.fault.id == check.NoTrap {
+			return r.world.Text(e.TextID())
 		}
 	}
 	return ""
@@ -129,8 +129,8 @@ func (r *run) missedWrite() string {
 	}
 	answer := &r.events[anomaly.Contradicted[0]]
 	for _, e := range r.events {
-		if e.Kind == trace.Invoke && e.Node == answer.Node && e.B == answer.B {
-			return r.world.Text(e.D)
+		if e.Kind == trace.Invoke && e.Node == answer.Node && e.Seq() == answer.Seq() {
+			return r.world.Text(e.TextID())
 		}
 	}
 	return ""
@@ -186,7 +186,7 @@ func (r *run) describeFault() (title, sentence, advice string) {
 
 // unfinishedEngineAdvice is the advice for an engine that has never answered.
 func (r *run) unfinishedEngineAdvice() string {
-	hasCommitted := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Commit && e.A > 0 })
+	hasCommitted := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Commit && e.Index() > 0 })
 	switch {
 	case !r.judge.reportsRole:
 		return phrase.Format("Begin with elections (section 5.2), and note the role of each node, so that the judge can try them.")
@@ -248,7 +248,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 	name, peer := e.Node.String(), e.Peer.String()
 	switch e.Kind {
 	case trace.Crash:
-		if e.Sub != trace.CrashTrapped {
+		if !e.IsTrap() {
 			return phrase.Format("{1} crashes.", name)
 		}
 		if input := nr.lastInput; input.Kind == trace.Deliver && input.Peer.IsNode() {
@@ -257,7 +257,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 		}
 	case trace.WriteLost:
 		if isTornWrite(e) {
-			return phrase.Format("{1} was writing {2} bytes. Only the first {3} are on its disk.", name, int(e.A), int(e.B))
+			return phrase.Format("{1} was writing {2} bytes. Only the first {3} are on its disk.", name, int(e.DiskBytes()), int(e.TornBytes()))
 		}
 	case trace.Deliver:
 		if slices.Contains(nr.delayedMessageIDs, e.ID) {
@@ -280,7 +280,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 	case trace.Vote:
 		return nr.voteSentence(e)
 	case trace.Role:
-		if nr.judge.protocol.Roles[e.Sub].IsLeader {
+		if nr.judge.protocol.Roles[e.Role()].IsLeader {
 			return phrase.Format("{1} becomes the leader of term {2}.", name, int(nr.stateBefore.Node(e.Node).Term))
 		}
 	case trace.TimerFire:
@@ -289,7 +289,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 		}
 	case trace.Commit:
 		if nr.judge.protocol.Roles[nr.stateBefore.Node(e.Node).Role].IsLeader {
-			return phrase.Format("{1} commits up to index {2}.", name, int(e.A))
+			return phrase.Format("{1} commits up to index {2}.", name, int(e.Index()))
 		}
 	case trace.Send:
 		if c := nr.stateBefore.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
@@ -297,7 +297,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 		}
 	case trace.Answer:
 		return phrase.Format("{1} gets the answer \"{2}\" to \"{3}\" from {4}.",
-			name, nr.world.Text(e.D), nr.world.Text(nr.stateBefore.Client(e.Node).CommandTextID), peer)
+			name, nr.world.Text(e.TextID()), nr.world.Text(nr.stateBefore.Client(e.Node).CommandTextID), peer)
 	}
 	return ""
 }
@@ -320,7 +320,7 @@ func (nr *narrator) voteSentence(e *trace.Event) string {
 // messageName returns the name of the kind of a message between nodes.
 func (nr *narrator) messageName(e *trace.Event) string {
 	for _, m := range nr.judge.protocol.Messages {
-		if m.Kind == consensus.MessageKind(e.Sub) {
+		if m.Kind == e.MessageKind() {
 			return m.Name
 		}
 	}
@@ -350,8 +350,8 @@ func (nr *narrator) networkSentence(e *trace.Event) string {
 
 // dialSentence describes a changed setting. It returns "" for the settings of clients.
 func (nr *narrator) dialSentence(e *trace.Event) string {
-	dial := scenario.Dial(e.Sub)
-	value := scenario.FormatDial(dial, trace.Wide(e.A, e.B))
+	dial := scenario.Dial(e.Setting())
+	value := scenario.FormatDial(dial, e.Value())
 	switch {
 	case dial == scenario.Patience, dial == scenario.Pace:
 		return ""

@@ -48,7 +48,7 @@ type checker struct {
 }
 
 type entryKey struct {
-	index uint32
+	index consensus.Index
 	term  consensus.Term
 }
 
@@ -199,7 +199,7 @@ func (checks *invariantChecks) emitApplies(n *node, observe func(trace.Event)) {
 // setHash sets e.C to the hash of the entry's data. e.C stays 0 for unknown data, and for the first data that was
 // seen with this index and term. So unknown data causes no violation by itself.
 func (checks *invariantChecks) setHash(e *trace.Event, entry *logEntry) {
-	if key := (entryKey{e.A, e.Term}); checks.firstHashByEntry[key] == 0 && entry.hash != 0 {
+	if key := (entryKey{e.Index(), e.Term}); checks.firstHashByEntry[key] == 0 && entry.hash != 0 {
 		checks.firstHashByEntry[key] = entry.hash
 	} else if entry.hash != checks.firstHashByEntry[key] {
 		e.C = entry.hash
@@ -216,7 +216,7 @@ func (b *builder) observerFor(c *checker) func(trace.Event) {
 
 // reportViolation shows a violation, and keeps it if it is the first of its invariant.
 func (b *builder) reportViolation(c *checker, v trace.Event) {
-	name, index := c.protocol.Invariants[v.Sub].Name, uint64(v.A)+c.indexShift
+	name, index := c.protocol.Invariants[v.Invariant()].Name, uint64(v.Index())+c.indexShift
 	sentences := []string{b.violationSentence(name, &v, strconv.FormatUint(index, 10))}
 	if name == electionSafety {
 		sentences = append(sentences, b.explainTwoLeaders(&v))

@@ -109,7 +109,7 @@ func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watch
 func journalVerdicts(p *consensus.Protocol, events []trace.Event) (verdicts []frame.Check) {
 	for i, invariant := range p.Invariants {
 		verdict := frame.Check{Name: invariant.Name}
-		violationAt := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && int(e.Sub) == i })
+		violationAt := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && e.Invariant() == i })
 		if violationAt >= 0 {
 			verdict.ViolatedAt, verdict.Violation = events[violationAt].T, []string{events[violationAt].Sentence(p)}
 		}

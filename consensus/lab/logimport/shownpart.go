@@ -212,7 +212,7 @@ func (p *shownPart) addReady(e trace.Event) {
 // scheduleEnd inserts the Deliver or Loss of an expired message into endEvents, after all events of the same time.
 func (p *shownPart) scheduleEnd(send *pendingEvent) {
 	end := send.endEvent(send.endKind)
-	end.T = consensus.Time(trace.Wide(send.A, send.B))
+	end.T = send.Arrival()
 	if send.endKind == trace.Loss { // The message is shown as lost halfway.
 		end.T = (send.T + end.T) / 2
 	}

@@ -227,7 +227,7 @@ func (m *model) nextWatcher(watcherIndex, stepIndex uint32) uint32 {
 	next := uint32(0)
 	for i := range m.steps[stepIndex].events {
 		w.Observe(&m.steps[stepIndex].events[i], func(violation trace.Event) {
-			next = max(next, brokenBit|uint32(violation.Sub))
+			next = max(next, brokenBit|uint32(violation.Invariant()))
 		})
 	}
 	if next&brokenBit == 0 {

@@ -129,7 +129,7 @@ func (r *runRepeater) trackMessages(e *trace.Event) {
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node.IsClient() {
-			r.lastSeqByClient[e.Node-consensus.ClientFirst] = e.B
+			r.lastSeqByClient[e.Node-consensus.ClientFirst] = e.Seq()
 		}
 	case trace.Send:
 		if e.Node.IsNode() && e.Peer.IsNode() && len(r.unsentByNode[e.Node]) > 0 {
@@ -154,7 +154,7 @@ func (r *runRepeater) moveOf(e *trace.Event) Move {
 			return f.deliveryMove()
 		}
 	case trace.TimerFire:
-		return Move{Kind: Timeout, Node: e.Node, Timer: consensus.TimerID(e.Sub)}
+		return Move{Kind: Timeout, Node: e.Node, Timer: e.Timer()}
 	case trace.Boot:
 		return Move{Kind: Restart, Node: e.Node} // tryMove ignores it if the node is up.
 	case trace.Crash:
@@ -354,25 +354,25 @@ func (c *cluster) observe(e trace.Event) {
 	}
 	c.watcher.Observe(&e, func(violation trace.Event) {
 		if c.brokenInvariant == 0 {
-			c.brokenInvariant = violation.Sub + 1
+			c.brokenInvariant = uint8(violation.Invariant()) + 1
 		}
 	})
 }
 
 func (c *cluster) observeRole(e *trace.Event) {
 	c.leaders.Remove(e.Node)
-	if c.config.Algorithm.Protocol.Roles[e.Sub].IsLeader {
+	if c.config.Algorithm.Protocol.Roles[e.Role()].IsLeader {
 		c.leaders.Add(e.Node)
 	}
 }
 
 func (c *cluster) observeEntry(e *trace.Event) {
-	index, client, seq := e.A, e.Peer, e.B
+	index := e.Index()
 	if index == 0 || int(index) > len(c.logPrefixes) {
 		return
 	}
 	stored := &c.logPrefixes[index-1][e.Node-1]
-	written := logEntry{e.Term, uint32(client)<<24 + seq}
+	written := logEntry{e.Term, uint32(e.Peer)<<24 + e.Seq()}
 	if written.term < stored.term && written.request != stored.request {
 		c.replacedByOlder = true
 	}
@@ -390,7 +390,7 @@ func (c *cluster) observeRule(e *trace.Event) {
 
 // addOutcome adds the outcome of a rule to one of the two sets in c.outcomes.
 func (c *cluster) addOutcome(set int, e *trace.Event) {
-	seen, outcome := &c.outcomes[set][e.Rule%outcomeSetRules], uint16(1)<<(e.Sub%outcomesPerRule)
+	seen, outcome := &c.outcomes[set][e.Rule%outcomeSetRules], uint16(1)<<(e.Outcome()%outcomesPerRule)
 	c.addedOutcome = c.addedOutcome || *seen&outcome == 0
 	*seen |= outcome
 }

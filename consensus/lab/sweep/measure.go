@@ -186,11 +186,11 @@ func (r *run) electionBytes(w window) Point {
 	for _, e := range r.eventsIn(w) {
 		switch {
 		case e.Kind == trace.Role:
-			isCandidate[e.Node] = r.world.Protocol().Roles[e.Sub].CollectsVotes && !r.isElection(&e)
+			isCandidate[e.Node] = r.world.Protocol().Roles[e.Role()].CollectsVotes && !r.isElection(&e)
 		case e.Kind == trace.Crash:
 			isCandidate[e.Node] = false
 		case isSentBetweenNodes(&e) && (isCandidate[e.Node] || isCandidate[e.Peer]):
-			p.Value += int64(e.C) * One // C is the size of the message.
+			p.Value += int64(e.MessageSize()) * One
 		}
 	}
 	return p
@@ -223,7 +223,7 @@ func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
 		switch request := openRequests[clientIndex]; {
 		case e.Kind == trace.Invoke && e.T <= w.to:
 			openRequests[clientIndex] = e
-		case e.Kind == endKind && request != nil && request.B == e.B: // B is the number of the request.
+		case e.Kind == endKind && request != nil && request.Seq() == e.Seq():
 			waits = append(waits, Point{int64(e.T - request.T), request.T})
 			openRequests[clientIndex] = nil
 		}

@@ -207,5 +207,5 @@ func (r *run) lastLeader() consensus.NodeID {
 
 // isElection reports whether a node becomes the leader with this event.
 func (r *run) isElection(e *trace.Event) bool {
-	return e.Kind == trace.Role && r.world.Protocol().Roles[e.Sub].IsLeader
+	return e.Kind == trace.Role && r.world.Protocol().Roles[e.Role()].IsLeader
 }

@@ -7,8 +7,8 @@ import (
 	"parley/consensus"
 )
 
-// Apply changes the state by one event; event.go explains the fields of each kind. An event that makes no sense (for an
-// unknown node, or a message that is not in flight) changes only T.
+// Apply changes the state by one event. An event that makes no sense (for an unknown node, or a message that is not in
+// flight) changes only T.
 func (s *State) Apply(e *Event) {
 	s.T = e.T
 	switch e.Kind {
@@ -43,7 +43,7 @@ func (s *State) Apply(e *Event) {
 func (s *State) applyPause(e *Event) {
 	var pause Timer
 	if e.Kind == Pause {
-		pause.Due = consensus.Time(Wide(e.A, e.B))
+		pause.Due = e.Deadline()
 		pause.Span = pause.Due - e.T
 	}
 	if c := s.Client(e.Node); c != nil {
@@ -70,7 +70,7 @@ func (s *State) applyNodeLifecycle(n *Node, e *Event) {
 	case Removed:
 		s.Removed.Add(n.ID)
 	case Compact:
-		s.applySnapshot(n, consensus.Index(e.A))
+		s.applySnapshot(n, e.Index())
 	}
 }
 
@@ -92,13 +92,13 @@ func (s *State) applySnapshot(n *Node, i consensus.Index) {
 func (s *State) applyServed(e *Event) {
 	i := int(e.ID) - 1
 	isKnownOrNextResource := i >= 0 && i <= len(s.ServedWrites)
-	if e.Sub == ServedRefused || !isKnownOrNextResource || i >= ServedMax {
+	if e.Outcome() == ServedRefused || !isKnownOrNextResource || i >= ServedMax {
 		return
 	}
 	if i == len(s.ServedWrites) {
 		s.ServedWrites = append(s.ServedWrites, ServedWrite{})
 	}
-	s.ServedWrites[i] = ServedWrite{Client: e.Peer, TextID: e.D, IsStale: e.Sub == ServedStale}
+	s.ServedWrites[i] = ServedWrite{Client: e.Peer, TextID: e.TextID(), IsStale: e.Outcome() == ServedStale}
 }
 
 // applyNetwork applies an event of a message.
@@ -106,8 +106,8 @@ func (s *State) applyNetwork(e *Event) {
 	switch e.Kind {
 	case Send:
 		s.addFlight(Flight{
-			ID: e.ID, From: e.Node, To: e.Peer, Kind: e.Sub, Flags: e.Flags, Lie: consensus.Lie(e.Rule), Term: e.Term,
-			SentAt: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C,
+			ID: e.ID, From: e.Node, To: e.Peer, Kind: e.MessageKind(), Flags: e.Flags, Lie: e.Lie(), Term: e.Term,
+			SentAt: e.T, Start: e.T, Due: e.Arrival(), Size: e.MessageSize(),
 		})
 		if c := s.Client(e.Node); c != nil {
 			c.AskedNode = e.Peer
@@ -117,11 +117,11 @@ func (s *State) applyNetwork(e *Event) {
 	case Delay:
 		if f := s.Flight(e.ID); f != nil {
 			f.StartPosition = f.Position(e.T)
-			f.Start, f.Due = e.T, consensus.Time(Wide(e.A, e.B))
+			f.Start, f.Due = e.T, e.Arrival()
 		}
 	case Lie:
 		if f := s.Flight(e.ID); f != nil {
-			f.Kind, f.Flags, f.Term = e.Sub, e.Flags, e.Term
+			f.Kind, f.Flags, f.Term = e.MessageKind(), e.Flags, e.Term
 		}
 	case Deliver:
 		if i, ok := s.findFlight(e.ID); ok {
@@ -134,13 +134,13 @@ func (s *State) applyNetwork(e *Event) {
 
 // applyDuplicate adds a copy of a message. The copy starts at the present position of the original.
 func (s *State) applyDuplicate(e *Event) {
-	f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.Sub, Term: e.Term}
-	if original := s.Flight(e.A); original != nil {
+	f := Flight{SentAt: e.T, Flags: e.Flags, Kind: e.MessageKind(), Term: e.Term}
+	if original := s.Flight(e.OriginalID()); original != nil {
 		f = *original
 		f.StartPosition = original.Position(e.T)
 	}
-	f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.A
-	f.Start, f.Due = e.T, consensus.Time(Wide(e.B, e.C))
+	f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.OriginalID()
+	f.Start, f.Due = e.T, e.Arrival()
 	s.addFlight(f)
 }
 
@@ -150,7 +150,7 @@ func (s *State) applyLoss(e *Event) {
 	if !ok {
 		return
 	}
-	lost := LostFlight{Flight: s.Messages[i], LostAt: e.T, Cause: Cause(e.Rule)}
+	lost := LostFlight{Flight: s.Messages[i], LostAt: e.T, Cause: e.Cause()}
 	lost.LostPosition = lost.Position(e.T)
 	s.Messages = slices.Delete(s.Messages, i, i+1)
 	if len(s.LostMessages) == LostMax {
@@ -188,9 +188,9 @@ func (s *State) applyClient(e *Event) {
 	}
 	switch e.Kind {
 	case Invoke:
-		*c = ClientState{HasRequest: true, Seq: e.B, CommandTextID: e.D, InvokedAt: e.T}
+		*c = ClientState{HasRequest: true, Seq: e.Seq(), CommandTextID: e.TextID(), InvokedAt: e.T}
 	case Retry:
-		c.AskedNode, c.EarlierAttempts = e.Peer, e.A
+		c.AskedNode, c.EarlierAttempts = e.Peer, e.Attempts()
 	case Answer, GiveUp:
 		c.HasRequest, c.AskedNode = false, consensus.None
 	}
@@ -208,21 +208,21 @@ func (s *State) applyEnvironment(e *Event) {
 			s.Cuts[e.Node].Remove(e.Peer)
 		}
 	case Partition:
-		if e.Sub == 0 { // the first group of a new partition
+		if e.Group() == 0 { // a new partition begins
 			s.Groups = s.Groups[:0]
 		}
 		if g := e.NodeSet(); g.Len() > 0 && len(s.Groups) < consensus.NodesMax {
 			s.Groups = append(s.Groups, g)
 		}
 	case Dial:
-		s.Dials = addSettingChange(s.Dials, SettingChange{Setting: e.Sub, From: e.Node, To: e.Peer, Value: Wide(e.A, e.B)})
+		s.Dials = addSettingChange(s.Dials, SettingChange{Setting: e.Setting(), From: e.Node, To: e.Peer, Value: e.Value()})
 	case Option:
-		s.Options = addSettingChange(s.Options, SettingChange{Setting: e.Sub, Value: Wide(e.A, e.B)})
+		s.Options = addSettingChange(s.Options, SettingChange{Setting: e.Setting(), Value: e.Value()})
 	case Switch:
 		if e.Rule == 0 || e.Rule > 64 { // A RuleSet has 64 bits.
 			return
 		}
-		if e.Sub == SwitchedOff {
+		if e.IsOff() {
 			s.RulesOff = s.RulesOff.With(e.Rule)
 		} else {
 			s.RulesOff = s.RulesOff.Without(e.Rule)
@@ -246,15 +246,15 @@ func addSettingChange(changes []SettingChange, change SettingChange) []SettingCh
 func (n *Node) apply(e *Event, nodeCount int) {
 	switch e.Kind {
 	case TimerSet:
-		if e.Sub < consensus.TimersMax {
-			n.Timers[e.Sub] = Timer{Due: consensus.Time(Wide(e.A, e.B)), Span: consensus.Time(Wide(e.C, e.D))}
+		if e.Timer() < consensus.TimersMax {
+			n.Timers[e.Timer()] = Timer{Due: e.Deadline(), Span: e.Timeout()}
 		}
 	case TimerCancel, TimerFire:
-		if e.Sub < consensus.TimersMax {
-			n.Timers[e.Sub] = Timer{}
+		if e.Timer() < consensus.TimersMax {
+			n.Timers[e.Timer()] = Timer{}
 		}
 	case Write:
-		n.Writing, n.WriteBytes, n.DurableAt = true, e.A, consensus.Time(Wide(e.B, e.C))
+		n.Writing, n.WriteBytes, n.DurableAt = true, e.DiskBytes(), e.DurableAt()
 	case Sync:
 		n.Writing = e.T < n.DurableAt // there may be a later write in the background
 	case WriteLost:
@@ -263,12 +263,12 @@ func (n *Node) apply(e *Event, nodeCount int) {
 		n.clearVolatile()
 		n.Up, n.UpOrDownSince = false, e.T
 	case Role:
-		n.Role = e.Sub
-		if e.Sub == 0 { // the initial role, such as follower
+		n.Role = e.Role()
+		if n.Role == 0 { // the initial role, such as follower
 			n.Tally, n.Peers = consensus.NodeSet{}, n.Peers[:0]
 		}
 	case Term:
-		n.Term, n.PromisedSlot = e.Term, consensus.Index(e.A)
+		n.Term, n.PromisedSlot = e.Term, e.Slot()
 		n.applyLog(e)
 	case Vote:
 		n.Vote = e.Peer
@@ -277,8 +277,8 @@ func (n *Node) apply(e *Event, nodeCount int) {
 	case Leader:
 		n.Leader = e.Peer
 	case Members:
-		if sets := n.Members.Sets(); int(e.Sub) < len(sets) {
-			*sets[e.Sub], n.MembersIndex = e.NodeSet(), consensus.Index(e.Term)
+		if sets := n.Members.Sets(); e.MemberSet() < len(sets) {
+			*sets[e.MemberSet()], n.MembersIndex = e.NodeSet(), e.MembersIndex()
 		}
 	case Progress:
 		if e.Peer == 0 || int(e.Peer) > nodeCount {
@@ -287,20 +287,20 @@ func (n *Node) apply(e *Event, nodeCount int) {
 		for len(n.Peers) < nodeCount {
 			n.Peers = append(n.Peers, PeerProgress{})
 		}
-		n.Peers[e.Peer-1] = PeerProgress{Next: consensus.Index(e.A), Match: consensus.Index(e.B)}
+		n.Peers[e.Peer-1] = PeerProgress{Next: e.NextIndex(), Match: e.MatchIndex()}
 	case Liar:
-		n.Lies = n.Lies.With(consensus.Lie(e.Sub), e.NodeSet())
+		n.Lies = n.Lies.With(e.Lie(), e.NodeSet())
 		n.WasLiar = n.WasLiar || n.Lies != nil
 	case Clock:
-		n.ClockOffset, n.ClockDriftPPM = consensus.Time(Wide(e.A, e.B)), int32(e.C)
+		n.ClockOffset, n.ClockDriftPPM = e.ClockOffset(), e.DriftPPM()
 	default:
 		n.applyLog(e)
 	}
 }
 
-// applyLog applies an event that refers to the log index e.A.
+// applyLog applies an event that refers to a log index.
 func (n *Node) applyLog(e *Event) {
-	i := consensus.Index(e.A)
+	i := e.Index()
 	if i > LogMax {
 		return
 	}
@@ -315,7 +315,7 @@ func (n *Node) applyLog(e *Event) {
 		}
 		old := n.At(i)
 		c := Cell{
-			Term: e.Term, Client: e.Peer, Seq: e.B, Hash: e.C, HasEntry: true,
+			Term: e.Term, Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash(), HasEntry: true,
 			Chosen: old.Chosen, PromisedBallot: old.PromisedBallot,
 		}
 		if c != old { // Avoids copying a shared log when a restarted node reports all its entries again.

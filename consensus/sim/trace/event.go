@@ -8,6 +8,7 @@
 // Where to look:
 //
 //	event.go  the kinds of events and their fields, and the digest
+//	fields.go the accessors that name those fields
 //	codec.go  the bytes of an event
 //	log.go    the list of events and texts
 //	state.go  the cluster at one moment
@@ -164,7 +165,8 @@ const (
 	ServedRefused                       // it refused the write, because the fencing token is too old
 )
 
-// Event is one thing that happened. The comments of the kinds say what the fields mean.
+// Event is one thing that happened. The meaning of A to D and Sub depends on the Kind, so read them through accessors
+// such as [Event.Index] and [Event.Arrival]. Only code that builds or encodes events uses them directly.
 type Event struct {
 	T          consensus.Time
 	Term       consensus.Term
@@ -183,16 +185,6 @@ func Wide(lo, hi uint32) int64 { return int64(uint64(lo) | uint64(hi)<<32) }
 // Halves splits a number into two fields of an event. Wide joins them again.
 func Halves(v int64) (lo, hi uint32) { return uint32(v), uint32(uint64(v) >> 32) }
 
-// NodeSet returns the set in A to D (Tally, Partition, Members).
-func (e *Event) NodeSet() consensus.NodeSet {
-	return consensus.NodeSet{uint64(e.A) | uint64(e.B)<<32, uint64(e.C) | uint64(e.D)<<32}
-}
-
-// SetNodeSet stores a set in A to D.
-func (e *Event) SetNodeSet(s consensus.NodeSet) {
-	e.A, e.B, e.C, e.D = uint32(s[0]), uint32(s[0]>>32), uint32(s[1]), uint32(s[1]>>32)
-}
-
 // SentenceValues returns the values of the event for the sentences of a protocol. p may be nil.
 func (e *Event) SentenceValues(p *consensus.Protocol) consensus.SentenceValues {
 	values := consensus.SentenceValues{Node: e.Node, Peer: e.Peer, Term: e.Term, A: e.A, B: e.B, C: e.C, D: e.D}
@@ -207,10 +199,10 @@ func (e *Event) Sentence(p *consensus.Protocol) string {
 	rule := int(e.Rule) - 1
 	isKnownRule := rule >= 0 && rule < len(p.Rules)
 	switch {
-	case e.Kind == Violation && int(e.Sub) < len(p.Invariants):
-		return consensus.FillSentence(p.Invariants[e.Sub].Violation, e.SentenceValues(p))
-	case e.Kind == Rule && isKnownRule && int(e.Sub) < len(p.Rules[rule].Sentences):
-		return consensus.FillSentence(p.Rules[rule].Sentences[e.Sub], e.SentenceValues(p))
+	case e.Kind == Violation && e.Invariant() < len(p.Invariants):
+		return consensus.FillSentence(p.Invariants[e.Invariant()].Violation, e.SentenceValues(p))
+	case e.Kind == Rule && isKnownRule && int(e.Outcome()) < len(p.Rules[rule].Sentences):
+		return consensus.FillSentence(p.Rules[rule].Sentences[e.Outcome()], e.SentenceValues(p))
 	}
 	return ""
 }

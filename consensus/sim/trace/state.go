@@ -148,7 +148,7 @@ type ServedWrite struct {
 type Flight struct {
 	ID            uint32 // the send number: messages are numbered from 1 as they are sent
 	From, To      consensus.NodeID
-	Kind          uint8 // a consensus.MessageKind
+	Kind          consensus.MessageKind
 	Flags         consensus.MessageFlags
 	Lie           consensus.Lie // the lie that produced the message, or Honest
 	Term          consensus.Term

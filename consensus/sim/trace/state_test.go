@@ -98,14 +98,14 @@ func (o slow) messages() map[uint32]Flight {
 	for _, e := range o.events {
 		switch e.Kind {
 		case Send:
-			m[e.ID] = Flight{ID: e.ID, From: e.Node, To: e.Peer, Kind: e.Sub, Flags: e.Flags, Lie: consensus.Lie(e.Rule), Term: e.Term,
+			m[e.ID] = Flight{ID: e.ID, From: e.Node, To: e.Peer, Kind: e.MessageKind(), Flags: e.Flags, Lie: consensus.Lie(e.Rule), Term: e.Term,
 				SentAt: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C}
 		case Duplicate:
 			f, ok := m[e.A]
 			if ok {
 				f.StartPosition = f.Position(e.T)
 			} else {
-				f = Flight{Kind: e.Sub, Flags: e.Flags, Term: e.Term, SentAt: e.T}
+				f = Flight{Kind: e.MessageKind(), Flags: e.Flags, Term: e.Term, SentAt: e.T}
 			}
 			f.ID, f.From, f.To, f.CopyOf, f.Start, f.Due = e.ID, e.Node, e.Peer, e.A, e.T, consensus.Time(Wide(e.B, e.C))
 			m[e.ID] = f
@@ -116,7 +116,7 @@ func (o slow) messages() map[uint32]Flight {
 			}
 		case Lie:
 			if f, ok := m[e.ID]; ok {
-				f.Kind, f.Flags, f.Term = e.Sub, e.Flags, e.Term
+				f.Kind, f.Flags, f.Term = e.MessageKind(), e.Flags, e.Term
 				m[e.ID] = f
 			}
 		case Deliver, Loss:

@@ -53,41 +53,40 @@ func (p *Printer) describe(e *Event) string {
 	case Send, Deliver, Loss, Duplicate, Delay, Lie:
 		return p.describeMessage(e) + describeDelivery(e)
 	case TimerSet:
-		return p.timerName(e.Sub) + ": expires " + formatWideSeconds(e.A, e.B) +
-			", after " + consensus.Duration(Wide(e.C, e.D)).String()
+		return p.timerName(e.Timer()) + ": expires " + formatSeconds(e.Deadline()) + ", after " + e.Timeout().String()
 	case TimerCancel, TimerFire:
-		return p.timerName(e.Sub)
+		return p.timerName(e.Timer())
 	case Write:
-		return itoa(e.A) + " bytes, durable " + formatWideSeconds(e.B, e.C)
+		return itoa(e.DiskBytes()) + " bytes, durable " + formatSeconds(e.DurableAt())
 	case Sync:
-		return itoa(e.A) + " bytes"
+		return itoa(e.DiskBytes()) + " bytes"
 	case WriteLost:
-		return itoa(e.A) + " bytes, of which " + itoa(e.B) + " survived"
+		return itoa(e.DiskBytes()) + " bytes, of which " + itoa(e.TornBytes()) + " survived"
 	case Invoke, Retry, Answer, Refuse, GiveUp:
 		// An Invoke shows both the number and the command, because the sentences of rules name a request by its
 		// number. The other kinds show the command alone, if it is known.
-		if command := p.commandText(e.Node, e.B); command != "" && e.Kind != Invoke {
+		if command := p.commandText(e.Node, e.Seq()); command != "" && e.Kind != Invoke {
 			return strconv.Quote(command) + p.describeRequest(e)
 		}
-		return "request " + itoa(e.B) + p.describeRequest(e)
+		return "request " + itoa(e.Seq()) + p.describeRequest(e)
 	case Served:
-		return p.requestText(e.Peer, e.B) + ": " + p.text(e.D) +
-			textIf(e.Sub == ServedStale, ", without exclusion") + textIf(e.Sub == ServedRefused, ", refused")
+		return p.requestText(e.Peer, e.Seq()) + ": " + p.text(e.TextID()) +
+			textIf(e.Outcome() == ServedStale, ", without exclusion") + textIf(e.Outcome() == ServedRefused, ", refused")
 	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused,
 		Pause, Wake, Wipe, Added, Removed, Operate, Liar:
 		return p.describeAction(e) + textIf(e.ID != 0, " (action "+itoa(e.ID)+")")
 	case Remark:
-		return p.text(e.D)
+		return p.text(e.TextID())
 	case Rule:
 		if sentence := e.Sentence(p.Protocol); sentence != "" {
 			return p.ruleName(e.Rule) + ": " + sentence
 		}
-		return p.ruleName(e.Rule) + " outcome " + itoa(e.Sub)
+		return p.ruleName(e.Rule) + " outcome " + itoa(e.Outcome())
 	case Violation:
-		if int(e.Sub) < len(p.Protocol.Invariants) {
-			return p.Protocol.Invariants[e.Sub].ID + ": " + e.Sentence(p.Protocol)
+		if e.Invariant() < len(p.Protocol.Invariants) {
+			return p.Protocol.Invariants[e.Invariant()].ID + ": " + e.Sentence(p.Protocol)
 		}
-		return "invariant " + itoa(e.Sub)
+		return "invariant " + itoa(e.Invariant())
 	}
 	return p.describeNote(e)
 }
@@ -97,31 +96,31 @@ func describeDelivery(e *Event) string {
 	to, from := " to "+e.Peer.String(), " from "+e.Peer.String()
 	switch e.Kind {
 	case Send:
-		return to + ", " + itoa(e.C) + " bytes, arrives " + formatWideSeconds(e.A, e.B) +
-			textIf(e.Rule != 0, ", a lie: "+consensus.Lie(e.Rule).String())
+		return to + ", " + itoa(e.MessageSize()) + " bytes, arrives " + formatSeconds(e.Arrival()) +
+			textIf(e.Lie() != consensus.Honest, ", a lie: "+e.Lie().String())
 	case Loss:
-		return from + ": " + Cause(e.Rule).Description()
+		return from + ": " + e.Cause().Description()
 	case Duplicate:
-		return to + ", a copy of #" + itoa(e.A) + ", arrives " + formatWideSeconds(e.B, e.C)
+		return to + ", a copy of #" + itoa(e.OriginalID()) + ", arrives " + formatSeconds(e.Arrival())
 	case Lie:
 		return to + ", the opposite of what the rules say"
 	case Delay:
-		return to + ", now arrives " + formatWideSeconds(e.A, e.B)
+		return to + ", now arrives " + formatSeconds(e.Arrival())
 	}
 	return from
 }
 
 // describeNote returns the new value of the engine's variable that has changed.
 func (p *Printer) describeNote(e *Event) string {
-	index := cmp.Or(p.Protocol.IndexWord, "index") + " " + itoa(e.A)
+	index := cmp.Or(p.Protocol.IndexWord, "index") + " " + itoa(e.Index())
 	switch e.Kind {
 	case Role:
-		if int(e.Sub) < len(p.Protocol.Roles) {
-			return p.Protocol.Roles[e.Sub].Name
+		if int(e.Role()) < len(p.Protocol.Roles) {
+			return p.Protocol.Roles[e.Role()].Name
 		}
-		return itoa(e.Sub)
+		return itoa(e.Role())
 	case Term:
-		return p.Protocol.TermText(e.Term) + textIf(e.A != 0, ", "+index)
+		return p.Protocol.TermText(e.Term) + textIf(e.Slot() != 0, ", "+index)
 	case Vote:
 		return e.Peer.String() + " in " + p.termText(e.Term)
 	case Tally:
@@ -130,8 +129,8 @@ func (p *Printer) describeNote(e *Event) string {
 		return e.Peer.String()
 	case Entry, Apply:
 		return index + ", " + p.termText(e.Term) + ", " + p.describeEntry(e) +
-			textIf(e.Sub == ApplyRepeated && e.Kind == Apply, ", repeated") +
-			textIf(e.Sub == EntryLearned && e.Kind == Entry, ", learned")
+			textIf(e.Kind == Apply && e.IsRepeated(), ", repeated") +
+			textIf(e.Kind == Entry && e.WasLearned(), ", learned")
 	case Truncate:
 		return "from " + index
 	case Commit, Compact:
@@ -139,10 +138,10 @@ func (p *Printer) describeNote(e *Event) string {
 	case Chosen:
 		return index
 	case Members:
-		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
+		setName := consensus.MembershipSetNames[e.MemberSet()%len(consensus.MembershipSetNames)]
 		return setName + " " + cmp.Or(nodeList(e.NodeSet()), "none")
 	case Progress:
-		return e.Peer.String() + " next " + itoa(e.A) + ", match " + itoa(e.B)
+		return e.Peer.String() + " next " + itoa(e.NextIndex()) + ", match " + itoa(e.MatchIndex())
 	}
 	return ""
 }
@@ -151,13 +150,13 @@ func (p *Printer) describeNote(e *Event) string {
 func (p *Printer) describeEntry(e *Event) string {
 	switch {
 	case e.Peer != consensus.None:
-		return p.requestText(e.Peer, e.B)
-	case e.B == consensus.SeqRed:
+		return p.requestText(e.Peer, e.Seq())
+	case e.Seq() == consensus.SeqRed:
 		return consensus.Red
-	case e.B == consensus.SeqNoOp:
+	case e.Seq() == consensus.SeqNoOp:
 		return "no-op"
 	}
-	return textIf(e.B == consensus.SeqJoint, "joint ") + "configuration"
+	return textIf(e.Seq() == consensus.SeqJoint, "joint ") + "configuration"
 }
 
 // commandText returns the command of a request, or "" if it is not known.
@@ -180,54 +179,53 @@ func (p *Printer) requestText(client consensus.NodeID, seq uint32) string {
 func (p *Printer) describeRequest(e *Event) string {
 	switch e.Kind {
 	case Retry:
-		return " to " + e.Peer.String() + ", attempt " + itoa(e.A+1)
+		return " to " + e.Peer.String() + ", attempt " + itoa(e.Attempts()+1)
 	case Answer:
-		return " by " + e.Peer.String() + ": " + p.text(e.D)
+		return " by " + e.Peer.String() + ": " + p.text(e.TextID())
 	case Refuse:
-		return " by " + e.Peer.String() + ": " + consensus.Status(e.Sub).String() +
-			textIf(e.A != 0, ", try "+consensus.NodeID(e.A).String())
+		return " by " + e.Peer.String() + ": " + e.Status().String() +
+			textIf(e.LeaderHint() != consensus.None, ", try "+e.LeaderHint().String())
 	case GiveUp:
-		return " after " + itoa(e.A) + " attempt" + textIf(e.A != 1, "s")
+		return " after " + itoa(e.Attempts()) + " attempt" + textIf(e.Attempts() != 1, "s")
 	}
-	return ": " + p.text(e.D)
+	return ": " + p.text(e.TextID())
 }
 
 // describeAction returns the details of a fault, a repair or a changed setting.
 func (p *Printer) describeAction(e *Event) string {
-	value := Wide(e.A, e.B)
 	switch e.Kind {
 	case Boot:
-		if e.Sub == 0 {
+		if !e.IsFromDisk() {
 			return "for the first time"
 		}
-		return "from " + itoa(e.A) + " bytes on disk"
+		return "from " + itoa(e.DiskBytes()) + " bytes on disk"
 	case Crash:
-		return textIf(e.Sub == CrashTrapped, "by an error of its engine: "+p.text(e.D))
+		return textIf(e.IsTrap(), "by an error of its engine: "+p.text(e.TextID()))
 	case Liar:
-		return consensus.Lie(e.Sub).String() + textIf(e.NodeSet().Len() > 0, " to "+nodeList(e.NodeSet()))
+		return e.Lie().String() + textIf(e.NodeSet().Len() > 0, " to "+nodeList(e.NodeSet()))
 	case Cut, Heal:
 		return "link to " + e.Peer.String()
 	case Partition:
 		if e.NodeSet().Len() == 0 {
 			return "ends"
 		}
-		return "group " + itoa(int64(e.Sub)+1) + ": " + nodeList(e.NodeSet())
+		return "group " + itoa(e.Group()+1) + ": " + nodeList(e.NodeSet())
 	case Clock:
-		return "offset " + consensus.Duration(value).String() + ", drift " + itoa(int32(e.C)) + "ppm"
+		return "offset " + e.ClockOffset().String() + ", drift " + itoa(e.DriftPPM()) + "ppm"
 	case Dial:
-		name, text := "dial "+itoa(e.Sub), itoa(value)
+		name, text := "dial "+itoa(e.Setting()), itoa(e.Value())
 		if p.Dial != nil {
-			name, text = p.Dial(e.Sub, value)
+			name, text = p.Dial(e.Setting(), e.Value())
 		}
 		return name + textIf(e.Peer != consensus.None, " "+e.Node.String()+" > "+e.Peer.String()) + " " + text
 	case Option:
-		return p.describeOption(e.Sub, value)
+		return p.describeOption(e.Setting(), e.Value())
 	case Switch:
-		return p.ruleName(e.Rule) + textIf(e.Sub == SwitchedOff, " off") + textIf(e.Sub != SwitchedOff, " on")
+		return p.ruleName(e.Rule) + textIf(e.IsOff(), " off") + textIf(!e.IsOff(), " on")
 	case Refused, Operate:
-		return p.text(e.D)
+		return p.text(e.TextID())
 	case Pause:
-		return "until " + formatWideSeconds(e.A, e.B)
+		return "until " + formatSeconds(e.Deadline())
 	}
 	return ""
 }
@@ -235,17 +233,17 @@ func (p *Printer) describeAction(e *Event) string {
 // describeMessage returns the send number, the kind and the term of a message.
 func (p *Printer) describeMessage(e *Event) string {
 	sign := textIf(e.Flags&consensus.FlagYes != 0, "+") + textIf(e.Flags&consensus.FlagNo != 0, "-")
-	return "#" + itoa(e.ID) + " " + p.messageName(e.Sub) + sign + textIf(e.Term != 0, " "+p.termText(e.Term))
+	return "#" + itoa(e.ID) + " " + p.messageName(e.MessageKind()) + sign + textIf(e.Term != 0, " "+p.termText(e.Term))
 }
 
-func (p *Printer) messageName(kind uint8) string {
+func (p *Printer) messageName(kind consensus.MessageKind) string {
 	name := "kind " + itoa(kind)
 	clientMessages := []consensus.MessageInfo{
 		{Kind: consensus.KindRequest, Name: "Request"},
 		{Kind: consensus.KindReply, Name: "Reply"},
 	}
 	for _, m := range append(clientMessages, p.Protocol.Messages...) {
-		if uint8(m.Kind) == kind {
+		if m.Kind == kind {
 			name = m.Name
 		}
 	}
@@ -263,7 +261,7 @@ func (p *Printer) describeOption(i uint8, value int64) string {
 	return o.Name + " " + itoa(value)
 }
 
-func (p *Printer) timerName(i uint8) string {
+func (p *Printer) timerName(i consensus.TimerID) string {
 	if int(i) < len(p.Protocol.Timers) {
 		return p.Protocol.Timers[i].Name
 	}
@@ -306,7 +304,7 @@ func textIf(condition bool, text string) string {
 	return ""
 }
 
-func itoa[T ~uint8 | ~uint16 | ~uint32 | ~int32 | ~int64](n T) string {
+func itoa[T ~uint8 | ~uint16 | ~uint32 | ~int | ~int32 | ~int64](n T) string {
 	return strconv.FormatInt(int64(n), 10)
 }
 
@@ -314,9 +312,6 @@ func itoa[T ~uint8 | ~uint16 | ~uint32 | ~int32 | ~int64](n T) string {
 func nodeList(s consensus.NodeSet) string {
 	return textIf(s.Len() > 0, strings.ReplaceAll(s.String(), ",", ""))
 }
-
-// formatWideSeconds formats a time that an event holds in two halves.
-func formatWideSeconds(lo, hi uint32) string { return formatSeconds(consensus.Time(Wide(lo, hi))) }
 
 // formatSeconds returns a time with nine decimals, so that times are aligned.
 func formatSeconds(t consensus.Time) string {

@@ -131,7 +131,7 @@ func oversizedScript(t *testing.T) string {
 	}
 	_, events := w.Drain()
 	sends := slices.DeleteFunc(events, func(e trace.Event) bool { return e.Kind != trace.Send })
-	largest := slices.MaxFunc(sends, func(a, b trace.Event) int { return int(a.C) - int(b.C) }) // C is the size
+	largest := slices.MaxFunc(sends, func(a, b trace.Event) int { return int(a.MessageSize()) - int(b.MessageSize()) })
 	copyLine := fmt.Sprintf("at %dms copy %d\n", largest.T/consensus.Millisecond+1, largest.ID)
 	return script + strings.Repeat(copyLine, 1900) // the copies take 52 MB
 }

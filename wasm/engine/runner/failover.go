@@ -117,9 +117,9 @@ func (m *failoverMeter) observe(e *trace.Event) {
 			}
 		}
 	case trace.Apply:
-		client, requestNumber := e.Peer-consensus.ClientFirst, e.B
-		if e.Peer.IsClient() && requestNumber > m.lastAppliedRequest[client] {
-			m.lastAppliedRequest[client] = requestNumber
+		client := e.Peer - consensus.ClientFirst
+		if e.Peer.IsClient() && e.Seq() > m.lastAppliedRequest[client] {
+			m.lastAppliedRequest[client] = e.Seq()
 			m.appliedAfterCrash[client] = sinceCrash >= 0
 		}
 	case trace.Answer:
@@ -135,10 +135,10 @@ func (m *failoverMeter) observe(e *trace.Event) {
 // observeRole tracks the leaders, and records when the first candidate and the first leader appear after the crash.
 // It ignores algorithms without a leader.
 func (m *failoverMeter) observeRole(e *trace.Event, sinceCrash consensus.Duration) {
-	if m.protocol.Leaderless || int(e.Sub) >= len(m.protocol.Roles) {
+	if m.protocol.Leaderless || int(e.Role()) >= len(m.protocol.Roles) {
 		return
 	}
-	role := &m.protocol.Roles[e.Sub]
+	role := &m.protocol.Roles[e.Role()]
 	m.leaders.Remove(e.Node)
 	if role.IsLeader {
 		m.leaders.Add(e.Node)

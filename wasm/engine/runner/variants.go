@@ -85,7 +85,7 @@ func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
 		case e.Kind == trace.Answer:
 			run.Outage = max(run.Outage, e.T-lastAnswerAt)
 			lastAnswerAt = e.T
-		case e.Kind == trace.Role && w.Protocol().Roles[e.Sub].IsLeader:
+		case e.Kind == trace.Role && w.Protocol().Roles[e.Role()].IsLeader:
 			run.LeaderChanges++
 		}
 	}

@@ -244,7 +244,7 @@ func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Q
 func nodeAnswersHeading(run *view.Run, q *frame.Question) [3]string {
 	message := ""
 	if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
-		message = run.MessageName(run.Event(sent).Sub)
+		message = run.MessageName(run.Event(sent).MessageKind())
 	}
 	return [3]string{message, texts.Get("play.people"), texts.Get("play.rules")}
 }

@@ -61,7 +61,7 @@ func (c *Popover) addUpNodeButtons(p *page.Page, id consensus.NodeID) {
 	timerName := texts.Get("pop.no-timer")
 	timer, hasTimer := s.RunningTimer(node)
 	if hasTimer {
-		timerName = s.Run.TimerName(uint8(timer))
+		timerName = s.Run.TimerName(consensus.TimerID(timer))
 	}
 	c.addButton("timeout", "t", func() { p.ExpireTimer(id) }, "node", name, "timer", timerName).Disabled = !hasTimer
 	c.addButton("request", "r", func() { p.Requests.SendWrite(id) }, "node", name).Disabled = len(s.State().Clients) == 0

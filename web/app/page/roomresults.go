@@ -40,7 +40,7 @@ func (mode *roomMode) impersonalText(q *frame.Question) string {
 	sendIndex, _ := run.MessageEvents(q.Message)
 	sendEvent := run.Event(sendIndex)
 	return texts.Get("play.agrees", "node", q.Node.String(),
-		"message", run.MessageName(sendEvent.Sub), "peer", sendEvent.Node.String(),
+		"message", run.MessageName(sendEvent.MessageKind()), "peer", sendEvent.Node.String(),
 		"termword", run.TermWord(), "term", run.TermText(sendEvent.Term))
 }
 

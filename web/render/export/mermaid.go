@@ -115,7 +115,7 @@ func (m *mermaidWriter) writeEvents(first, end int, until consensus.Time) {
 			m.writeNote(e, describeEvent(m.run, i))
 		}
 		if e.Kind == trace.Commit || e.Kind == trace.Chosen {
-			m.highestCommit = consensus.Index(e.A)
+			m.highestCommit = e.Index()
 		}
 	}
 	m.writeCaptions(until)
@@ -135,17 +135,17 @@ func (m *mermaidWriter) writeCaptions(until consensus.Time) {
 func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 	switch e.Kind {
 	case trace.Role:
-		role := m.run.Role(e.Sub)
+		role := m.run.Role(e.Role())
 		return role.IsLeader || role.CollectsVotes
 	case trace.Commit, trace.Chosen:
-		return consensus.Index(e.A) > m.highestCommit
+		return e.Index() > m.highestCommit
 	case trace.Boot:
 		return e.T > 0
 	case trace.Crash, trace.Cut, trace.Heal, trace.Invoke, trace.Answer, trace.GiveUp, trace.Violation, trace.Switch,
 		trace.Pause, trace.Wake, trace.Served, trace.Liar, trace.Lie, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
 		return true
 	case trace.Partition:
-		return e.Sub == 0 // a partition has one event for each group, and only the first gets a note
+		return e.Group() == 0 // a partition has one event for each group, and only the first gets a note
 	}
 	return false
 }
@@ -154,7 +154,7 @@ func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 func describeEvent(run *view.Run, i int) string {
 	if e := run.Event(i); e.Kind == trace.Commit || e.Kind == trace.Chosen {
 		if n := run.State(i + 1).Node(e.Node); n != nil {
-			entry := n.At(consensus.Index(e.A))
+			entry := n.At(e.Index())
 			if command := run.Command(entry.Client, entry.Seq); entry.Client != consensus.None && command != "" {
 				return texts.Get("list.aside", "before", run.Sentence(i), "aside", command)
 			}
@@ -166,17 +166,17 @@ func describeEvent(run *view.Run, i int) string {
 // writeMessage writes the arrow of a Send.
 func (m *mermaidWriter) writeMessage(e *trace.Event, until consensus.Time) {
 	arrow := "-)"
-	text := m.run.MessageName(e.Sub)
+	text := m.run.MessageName(e.MessageKind())
 	if e.Flags&consensus.FlagReply != 0 {
 		arrow = "--)"
 	}
-	if consensus.MessageKind(e.Sub) >= consensus.KindEngine {
+	if !e.IsClientMessage() {
 		text = texts.Clauses(text, m.run.TermWord()+" "+m.run.TermText(e.Term))
 	}
 	if _, endIndex := m.run.MessageEvents(e.ID); endIndex >= 0 {
 		if end := m.run.Event(endIndex); end.Kind == trace.Loss && end.T <= until {
 			arrow = arrow[:len(arrow)-1] + "x"
-			text = texts.Get("list.aside", "before", text, "aside", m.run.CauseText(trace.Cause(end.Rule), e.Peer))
+			text = texts.Get("list.aside", "before", text, "aside", m.run.CauseText(end.Cause(), e.Peer))
 		}
 	}
 	m.writeLine("    ", participantName(e.Node), arrow, participantName(e.Peer), ": ", escapeMermaid(text))

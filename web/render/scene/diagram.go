@@ -271,7 +271,7 @@ func (d *diagramDrawing) drawEvent(eventNumber int, e *trace.Event) {
 			return
 		}
 	case trace.TimerFire:
-		if int(e.Sub) >= len(d.run.Protocol.Timers) || !d.run.Protocol.Timers[e.Sub].DrawnAsArc {
+		if int(e.Timer()) >= len(d.run.Protocol.Timers) || !d.run.Protocol.Timers[e.Timer()].DrawnAsArc {
 			return
 		}
 		d.Circle(Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}, p, min(size, 4))
@@ -316,7 +316,7 @@ func (d *diagramDrawing) drawCommit(e *trace.Event, p Point, size float64) bool 
 	}
 	previous.tickX = p.X
 	d.Line(tick, p.X, p.Y+1, p.X, p.Y+1+size)
-	text := indexLabel(d.run, consensus.Index(e.A))
+	text := indexLabel(d.run, e.Index())
 	half := textWidth(text, 9, monoFont) / 2
 	labelFits := d.laneHeight >= 24 && p.X-half > previous.labelEndX+2
 	if d.showsDetail && labelFits {

@@ -78,7 +78,7 @@ func (d *diagramDrawing) lineOf(id uint32) (line messageLine, send, ending *trac
 	if !senderHasLane || !receiverHasLane || send.T > d.rightEdgeTime() {
 		return line, nil, nil, false
 	}
-	drawnUntil, arrival := d.latestSeen, arrivalTime(send)
+	drawnUntil, arrival := d.latestSeen, send.Arrival()
 	if endIndex >= 0 && d.run.Event(endIndex).T <= d.latestSeen {
 		ending = d.run.Event(endIndex)
 		drawnUntil = ending.T
@@ -169,7 +169,7 @@ func (d *diagramDrawing) drawLabels() {
 	var labelPositions []Point
 	for _, l := range d.lines {
 		i, _ := d.run.MessageEvents(l.id)
-		name := shortMessageName(d.run, d.run.Event(i).Sub)
+		name := shortMessageName(d.run, d.run.Event(i).MessageKind())
 		p := lerp(l.from, l.to, .3)
 		fits := name != "" && l.from.distanceTo(l.to) > lineLengthMin && p.X > d.gutter+8
 		for _, q := range labelPositions {

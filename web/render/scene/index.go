@@ -46,7 +46,7 @@ func (x *EventIndex) addEvent(e *trace.Event, i int) {
 		if e.Kind != trace.Delay && e.ID == x.lastSendNumber+1 {
 			x.lastSendNumber++
 		}
-		x.longestFlight = max(x.longestFlight, arrivalTime(e)-e.T)
+		x.longestFlight = max(x.longestFlight, e.Arrival()-e.T)
 	case trace.Deliver:
 		if e.Node.IsNode() {
 			x.deliveries[e.Node-1] = append(x.deliveries[e.Node-1], uint32(i))
@@ -57,7 +57,7 @@ func (x *EventIndex) addEvent(e *trace.Event, i int) {
 		x.addChange(e)
 		x.endPauses(e.Node, e.T)
 	case trace.Pause:
-		x.pauses = append(x.pauses, pausePeriod{e.Node, e.T, consensus.Time(trace.Wide(e.A, e.B))})
+		x.pauses = append(x.pauses, pausePeriod{e.Node, e.T, e.Deadline()})
 	case trace.Wake:
 		x.endPauses(e.Node, e.T)
 	}
@@ -70,14 +70,6 @@ func (x *EventIndex) endPauses(id consensus.NodeID, t consensus.Time) {
 			p.to = min(p.to, t)
 		}
 	}
-}
-
-// arrivalTime returns when the message of a Send, Duplicate or Delay arrives.
-func arrivalTime(e *trace.Event) consensus.Time {
-	if e.Kind == trace.Duplicate {
-		return consensus.Time(trace.Wide(e.B, e.C))
-	}
-	return consensus.Time(trace.Wide(e.A, e.B))
 }
 
 // addChange records the state of a node after a start, a crash, or a change of its role or term.
@@ -97,7 +89,7 @@ func (x *EventIndex) addChange(e *trace.Event) {
 	case trace.Crash:
 		c.isUp, c.role = false, 0
 	case trace.Role:
-		c.role = e.Sub
+		c.role = e.Role()
 	case trace.Term:
 		c.term = e.Term
 	}

@@ -271,7 +271,7 @@ func (l *Layout) laneFractionOfLoss(st *trace.State, f *trace.LostFlight) float6
 }
 
 // shortMessageName returns the abbreviation of a kind of message.
-func shortMessageName(run *view.Run, kind uint8) string {
+func shortMessageName(run *view.Run, kind consensus.MessageKind) string {
 	if m := run.MessageInfo(kind); m != nil {
 		return m.Short
 	}

@@ -200,7 +200,7 @@ func (rg *ringDrawing) acceptedValueSymbol(node *trace.Node, centre Point, value
 
 // timerSymbol returns the symbol of the arc that shows a node's timer or lease.
 func (rg *ringDrawing) timerSymbol(node *trace.Node, centre Point, timer trace.Timer) symbol {
-	timerID := uint8(slices.Index(node.Timers[:], timer))
+	timerID := consensus.TimerID(slices.Index(node.Timers[:], timer))
 	name, radius := "timer", rg.NodeRadius+arcGap
 	if rg.hasLease(node) {
 		name, radius = "lease", rg.outerArcRadius()

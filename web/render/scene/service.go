@@ -75,7 +75,7 @@ func (rg *ringDrawing) drawServiceLabels(name, contents string, contentsInk RGBA
 // drawServiceWrite draws the mark of a write at the service. An accepted write is a square, and a refused one is a cross. A
 // large red square is a write that was accepted although its client had lost the lock.
 func (d *diagramDrawing) drawServiceWrite(e *trace.Event, p Point) {
-	switch e.Sub {
+	switch e.Outcome() {
 	case trace.ServedAccepted:
 		d.Rect(Style{Fill: d.Text}, p.X-3, p.Y-3, 6, 6, 1)
 	case trace.ServedStale:

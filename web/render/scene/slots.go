@@ -40,8 +40,7 @@ func (x *AcceptanceIndex) CatchUp(run *view.Run) {
 	}
 	for eventCount := run.Len(); x.eventsRead < eventCount; x.eventsRead++ {
 		e := run.Event(x.eventsRead)
-		isAcceptance := e.Kind == trace.Entry && e.Sub == 0 // Sub is 1 if the value was learned or read from disk
-		if slot := e.A; isAcceptance && slot > 0 && e.Node.IsNode() {
+		if e.Kind == trace.Entry && !e.WasLearned() && e.Slot() > 0 && e.Node.IsNode() {
 			x.addAcceptance(e, x.eventsRead)
 		}
 	}
@@ -49,7 +48,7 @@ func (x *AcceptanceIndex) CatchUp(run *view.Run) {
 
 // addAcceptance records the acceptance of event i. It ignores a slot that is too large to be genuine.
 func (x *AcceptanceIndex) addAcceptance(e *trace.Event, i int) {
-	slot := consensus.Index(e.A)
+	slot := e.Slot()
 	if slot > trace.LogMax || slot > consensus.Index(len(x.acceptances))+trace.GapMax {
 		return
 	}
@@ -57,7 +56,7 @@ func (x *AcceptanceIndex) addAcceptance(e *trace.Event, i int) {
 		x.acceptances = append(x.acceptances, nil)
 	}
 	x.acceptances[slot-1] = append(x.acceptances[slot-1], acceptance{
-		eventIndex: uint32(i), ballot: e.Term, value: commandID{seq: e.B, hash: e.C, client: e.Peer}, node: e.Node,
+		eventIndex: uint32(i), ballot: e.Term, value: commandID{seq: e.Seq(), hash: e.ValueHash(), client: e.Peer}, node: e.Node,
 	})
 }
 

@@ -35,7 +35,7 @@ func (run *Run) NextAnswerCheck() (command frame.CheckAnswers, progress CheckPro
 			continue
 		}
 		if e.Kind == trace.Apply && e.Peer.IsClient() {
-			progress.lastAppliedSeq[e.Peer-consensus.ClientFirst] = e.B
+			progress.lastAppliedSeq[e.Peer-consensus.ClientFirst] = e.Seq()
 		}
 		command.ClientEvents = append(command.ClientEvents, run.toClientEvent(progress.scannedEvents))
 	}
@@ -59,7 +59,7 @@ func (run *Run) needsChecking(e *trace.Event, progress *CheckProgress) bool {
 
 // isFirstApply reports whether an Apply event is about a client's request that no node has applied before.
 func (p *CheckProgress) isFirstApply(e *trace.Event) bool {
-	return e.Peer.IsClient() && e.B > p.lastAppliedSeq[e.Peer-consensus.ClientFirst]
+	return e.Peer.IsClient() && e.Seq() > p.lastAppliedSeq[e.Peer-consensus.ClientFirst]
 }
 
 // toClientEvent converts event i to the form in which it is sent to the worker.
@@ -67,13 +67,13 @@ func (run *Run) toClientEvent(i int) frame.ClientEvent {
 	e := run.Event(i)
 	switch {
 	case e.Kind == trace.Apply:
-		return frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.B}
-	case e.Kind == trace.Answer && run.Protocol.LacksResult(run.Text(e.D)):
-		return frame.ClientEvent{Kind: trace.GiveUp, Client: e.Node, Seq: e.B, EventIndex: uint32(i)}
+		return frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.Seq()}
+	case e.Kind == trace.Answer && run.Protocol.LacksResult(run.Text(e.TextID())):
+		return frame.ClientEvent{Kind: trace.GiveUp, Client: e.Node, Seq: e.Seq(), EventIndex: uint32(i)}
 	case isRefusal(e):
-		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.B, EventIndex: uint32(i)}
+		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.Seq(), EventIndex: uint32(i)}
 	}
-	return frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, EventIndex: uint32(i), Text: run.Text(e.D)}
+	return frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.Seq(), EventIndex: uint32(i), Text: run.Text(e.TextID())}
 }
 
 // isSlotProposal reports whether an event is about a command for a specific slot, such as "propose 1 red". Its answer is
@@ -86,7 +86,7 @@ func (run *Run) isSlotProposal(e *trace.Event) bool {
 	if run.Protocol.SlotCommand == "" || !client.IsClient() { // saves the search for the command
 		return false
 	}
-	_, asksForSlot := run.Protocol.CutSlotCommand(run.Command(client, e.B))
+	_, asksForSlot := run.Protocol.CutSlotCommand(run.Command(client, e.Seq()))
 	return asksForSlot
 }
 
@@ -115,13 +115,13 @@ func (run *Run) wrongAnswers(at Cursor) []frame.Anomaly {
 func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
 	answer := run.Event(int(anomaly.AnswerEvent))
 	args := []string{
-		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.B), "result", run.TranslateAnswer(run.Text(answer.D)),
+		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.Seq()), "result", run.TranslateAnswer(run.Text(answer.TextID())),
 	}
 	if len(anomaly.Contradicted) == 0 {
 		return texts.Get("seen.unexplained", args...)
 	}
 	other := run.Event(int(anomaly.Contradicted[0]))
-	args = append(args, "other", run.Name(other.Node), "othercommand", run.Command(other.Node, other.B))
+	args = append(args, "other", run.Name(other.Node), "othercommand", run.Command(other.Node, other.Seq()))
 	if anomaly.Lost {
 		return texts.Count("seen.lost", len(anomaly.Contradicted), args...)
 	}

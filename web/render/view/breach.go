@@ -45,9 +45,9 @@ func (run *Run) breachOfViolation(i int) Breach {
 		b.Trap = trap
 	}
 	p := run.protocol()
-	isAboutLogIndex := int(e.Sub) < len(p.Invariants) && strings.Contains(p.Invariants[e.Sub].Violation, p.IndexWord+" {a}")
+	isAboutLogIndex := e.Invariant() < len(p.Invariants) && strings.Contains(p.Invariants[e.Invariant()].Violation, p.IndexWord+" {a}")
 	if isAboutLogIndex {
-		b.Index = consensus.Index(e.A)
+		b.Index = e.Index()
 		b.Nodes = [2]consensus.NodeID{e.Node, e.Peer}
 	}
 	return b
@@ -62,7 +62,7 @@ func (run *Run) AlarmingBreach(at Cursor) (b Breach, isAlarming bool) {
 		return b, false
 	}
 	b = latest[0]
-	invariants, invariantIndex := run.protocol().Invariants, int(run.Event(b.Event).Sub)
+	invariants, invariantIndex := run.protocol().Invariants, run.Event(b.Event).Invariant()
 	unpromised := invariantIndex < len(invariants) && invariants[invariantIndex].NotGuaranteed
 	afterRequest := len(run.index.requests) > 0 && int(run.index.requests[0].invokeEvent) < b.Event
 	afterFault := countBefore(run.index.eventsByMark[MarkFault], b.Event) > 0

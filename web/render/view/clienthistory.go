@@ -133,10 +133,10 @@ func (run *Run) lostWrites(at Cursor) map[int]bool {
 	lost := map[int]bool{}
 	for _, request := range run.index.requests {
 		answered := request.endsBefore(at.Events) && run.Event(int(request.endEvent)-1).Kind == trace.Answer
-		if !answered || consensus.Index(request.logIndex) <= hiddenUpTo || inSomeLog[requestID{request.client, request.seq}] {
+		if !answered || request.logIndex <= hiddenUpTo || inSomeLog[requestID{request.client, request.seq}] {
 			continue
 		}
-		if c := run.Machine.Command(run.Text(run.Event(int(request.invokeEvent)).D)); c == nil || !c.ReadOnly {
+		if c := run.Machine.Command(run.Text(run.Event(int(request.invokeEvent)).TextID())); c == nil || !c.ReadOnly {
 			lost[int(request.endEvent)-1] = true
 		}
 	}

@@ -168,7 +168,7 @@ func (run *Run) repeatedSentence(e *trace.Event, count int) string {
 	case trace.Heal:
 		return texts.Count("feed.heal", count)
 	case trace.Loss:
-		return texts.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", run.causeTextForMany(trace.Cause(e.Rule)))
+		return texts.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", run.causeTextForMany(e.Cause()))
 	}
 	return ""
 }

@@ -97,7 +97,7 @@ func TestStateFromTheTraceAgreesWithTheWorld(t *testing.T) {
 			for i := range st.Messages {
 				f := &st.Messages[i]
 				m, ok := r.world.Message(f.ID)
-				if !ok || m.From != f.From || m.To != f.To || uint8(m.Kind) != f.Kind || m.Term != f.Term || m.Flags != f.Flags {
+				if !ok || m.From != f.From || m.To != f.To || m.Kind != f.Kind || m.Term != f.Term || m.Flags != f.Flags {
 					t.Fatalf("seed %d at %v: message %+v by the trace, %+v (%v) by the World", seed, at, f, m, ok)
 				}
 			}

@@ -23,8 +23,8 @@ func (run *Run) Headline(at Cursor) string {
 	}
 	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
 		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
-		return texts.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.B),
-			"result", run.TranslateAnswer(run.Text(e.D)))
+		return texts.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
+			"result", run.TranslateAnswer(run.Text(e.TextID())))
 	}
 	if run.Source.FromLogs {
 		return run.importedHeadline(st)

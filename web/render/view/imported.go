@@ -79,7 +79,7 @@ func (run *Run) classWithoutRules(e *trace.Event) Class {
 		return ClassElection
 	case e.Kind == trace.Truncate, e.Kind == trace.Entry && run.Role(run.headState.Node(e.Node).Role).IsLeader:
 		return ClassLog
-	case e.Kind == trace.Commit && e.A > 0 && (run.LacksRoles() || run.Role(run.headState.Node(e.Node).Role).IsLeader):
+	case e.Kind == trace.Commit && e.Index() > 0 && (run.LacksRoles() || run.Role(run.headState.Node(e.Node).Role).IsLeader):
 		return ClassCommit
 	}
 	return ClassDetail
@@ -89,7 +89,7 @@ func (run *Run) classWithoutRules(e *trace.Event) Class {
 // contains. It returns "" for all other events.
 func (run *Run) importedSentence(i int, e *trace.Event) string {
 	args := []string{
-		"node", run.Name(e.Node), "term", run.TermText(e.Term), "index", FormatInt(run.OriginalIndex(consensus.Index(e.A))),
+		"node", run.Name(e.Node), "term", run.TermText(e.Term), "index", FormatInt(run.OriginalIndex(e.Index())),
 	}
 	switch {
 	case e.Kind == trace.Boot && i == 0:
@@ -101,18 +101,18 @@ func (run *Run) importedSentence(i int, e *trace.Event) string {
 	case e.Kind == trace.Crash:
 		return texts.Get("real.crash", args...)
 	case e.Kind == trace.Role && e.Term > 0:
-		return texts.Get("real.role", append(args, "role", run.RoleName(e.Sub))...)
+		return texts.Get("real.role", append(args, "role", run.RoleName(e.Role()))...)
 	case e.Kind == trace.Entry && e.Term == 0:
 		return texts.Get("real.entry-at", args...)
-	case e.Kind == trace.Send && e.Term == 0 && e.Sub >= uint8(consensus.KindEngine):
+	case e.Kind == trace.Send && e.Term == 0 && !e.IsClientMessage():
 		return texts.Get("real.send", "from", run.Name(e.Node), "to", run.Name(e.Peer),
-			"message", run.MessageName(e.Sub), "verdict", yesNoSuffix(e.Flags))
+			"message", run.MessageName(e.MessageKind()), "verdict", yesNoSuffix(e.Flags))
 	case e.Kind == trace.GiveUp:
 		key := "real.give-up"
 		if isRefusal(e) {
 			key = "real.refused"
 		}
-		return texts.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.B)))...)
+		return texts.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.Seq())))...)
 	}
 	return ""
 }
@@ -148,7 +148,7 @@ func (run *Run) importedHeadline(st *trace.State) string {
 // importedMessageFields returns the fields of a real system's message.
 func (run *Run) importedMessageFields(send *trace.Event) RowGroup {
 	g := RowGroup{Title: texts.Get("group.contents")}
-	for line := range strings.Lines(run.Text(send.D)) {
+	for line := range strings.Lines(run.Text(send.TextID())) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
 		g.add(name, value)
 	}

@@ -115,7 +115,7 @@ func (x *index) trackMessage(i int, e *trace.Event) {
 			x.messages = append(x.messages, messageRecord{})
 		}
 		sent := messageRecord{sendEvent: uint32(i) + 1}
-		if original := x.message(e.A); e.Kind == trace.Duplicate && original != nil && e.A < e.ID {
+		if original := x.message(e.OriginalID()); e.Kind == trace.Duplicate && original != nil && e.OriginalID() < e.ID {
 			sent.causeMessage, sent.isRoutine = original.causeMessage, original.isRoutine
 		} else if e.Kind == trace.Send && e.Node.IsNode() {
 			sent.causeMessage = x.metrics.causeOfStep[e.Node]

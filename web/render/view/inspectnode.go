@@ -235,7 +235,7 @@ func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 			timeLeft := FormatDuration(truncateToMicros(max(0, t.Due-at.T)))
 			value = texts.Get("timer.running", "left", timeLeft, "span", FormatDuration(truncateToMicros(t.Span)))
 		}
-		g.add(run.TimerName(uint8(i)), value)
+		g.add(run.TimerName(consensus.TimerID(i)), value)
 	}
 	return g
 }

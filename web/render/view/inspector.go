@@ -104,9 +104,9 @@ func (run *Run) inspectMessage(inspection *Inspection, at Cursor, id uint32, det
 		return
 	}
 	send := run.Event(sent)
-	inspection.Title = texts.Get("inspect.message", "message", run.MessageName(send.Sub),
+	inspection.Title = texts.Get("inspect.message", "message", run.MessageName(send.MessageKind()),
 		"from", run.Name(send.Node), "to", run.Name(send.Peer))
-	inspection.Description = run.MessageDescription(send.Sub)
+	inspection.Description = run.MessageDescription(send.MessageKind())
 	flight := run.State(at.Events).Flight(id)
 	journey := RowGroup{Title: texts.Get("group.way")}
 	journey.add(texts.Get("field.sent"), run.FormatTime(send.T))
@@ -130,7 +130,7 @@ func (run *Run) envelopeRows(send *trace.Event, flight *trace.Flight) RowGroup {
 	envelope.add(texts.Get("field.from"), run.Name(send.Node))
 	envelope.add(texts.Get("field.to"), run.Name(send.Peer))
 	envelope.add(texts.Get("field.number"), itoa(int64(send.ID)))
-	if send.Sub >= uint8(consensus.KindEngine) {
+	if !send.IsClientMessage() {
 		envelope.add(run.TermWord(), run.TermText(send.Term))
 	}
 	if flight == nil {
@@ -160,7 +160,7 @@ func (run *Run) addFlightRows(journey *RowGroup, flight *trace.Flight, now conse
 func (run *Run) addOutcomeRows(journey *RowGroup, send, end *trace.Event) {
 	if end.Kind == trace.Loss {
 		journey.add(texts.Get("field.lost"), run.FormatTime(end.T))
-		journey.add(texts.Get("field.cause"), run.CauseText(trace.Cause(end.Rule), send.Peer))
+		journey.add(texts.Get("field.cause"), run.CauseText(end.Cause(), send.Peer))
 		return
 	}
 	travelTime := FormatDuration(truncateToMicros(end.T - send.T))
@@ -250,7 +250,7 @@ func (run *Run) inspectEvent(inspection *Inspection, i int) {
 	e := run.Event(i)
 	inspection.Title = texts.Get("inspect.event", "time", run.FormatTime(e.T))
 	inspection.Description = run.Sentence(i)
-	if isTrap(e) {
-		inspection.TrapReport = translateTrapReport(run.Text(e.D))
+	if e.IsTrap() {
+		inspection.TrapReport = translateTrapReport(run.Text(e.TextID()))
 	}
 }

@@ -55,7 +55,7 @@ func (run *Run) ProvenLiars(at Cursor) (set consensus.NodeSet) {
 // blamesLiar reports whether a violation names a liar.
 func (run *Run) blamesLiar(e *trace.Event) bool {
 	all := run.protocol().Invariants
-	return int(e.Sub) < len(all) && all[e.Sub].IdentifiesLiar
+	return e.Invariant() < len(all) && all[e.Invariant()].IdentifiesLiar
 }
 
 // DescribeLie returns the title of a lie, and what a liar then does in this algorithm.
@@ -100,7 +100,7 @@ func (run *Run) CellText(c trace.Cell) string {
 
 // liarChangeSentence describes an event with which a node starts or stops lying.
 func (run *Run) liarChangeSentence(e *trace.Event) string {
-	lie := consensus.Lie(e.Sub)
+	lie := e.Lie()
 	audience := run.Names(e.NodeSet())
 	if lie == consensus.Invent {
 		audience = texts.Get("lie.clients")
@@ -116,9 +116,9 @@ func (run *Run) liarChangeSentence(e *trace.Event) string {
 
 // lyingMessageSentence describes the message of event i, which is a lie, and what the lie needs to succeed.
 func (run *Run) lyingMessageSentence(i int, e *trace.Event) string {
-	lie := consensus.Lie(e.Rule)
+	lie := e.Lie()
 	args := []string{
-		"from", run.Name(e.Node), "to", run.Name(e.Peer), "message", run.MessageName(e.Sub),
+		"from", run.Name(e.Node), "to", run.Name(e.Peer), "message", run.MessageName(e.MessageKind()),
 		"termword", run.TermWord(), "term", run.TermText(e.Term),
 	}
 	text := texts.Or("event.lie."+lie.String(), texts.Get("event.lie"), args...)

@@ -49,7 +49,7 @@ func (run *Run) asAttempt(e *trace.Event) (a attempt, ok bool) {
 	if members.All().Has(e.Node) && (peer == nil || members.All().Has(e.Peer)) {
 		return attempt{}, false
 	}
-	a = attempt{rule: e.Rule, outcome: e.Sub, node: e.Node, peer: e.Peer, term: e.Term}
+	a = attempt{rule: e.Rule, outcome: e.Outcome(), node: e.Node, peer: e.Peer, term: e.Term}
 	if peer != nil {
 		a.peerTerm = peer.Term
 	}
@@ -103,7 +103,7 @@ func (run *Run) MembershipSymbol(st *trace.State, n *trace.Node) string {
 // isAddedService reports whether a node in the trace of a real system is a service that the members use.
 func (run *Run) isAddedService(id consensus.NodeID) bool {
 	i := int(id) - 1 - run.Setup.Nodes
-	return i >= 0 && i < len(run.index.addedNodeEvents) && run.Event(int(run.index.addedNodeEvents[i])).Sub == trace.AddedService
+	return i >= 0 && i < len(run.index.addedNodeEvents) && run.Event(int(run.index.addedNodeEvents[i])).IsService()
 }
 
 // describeOperations names the operations in the text of an action, with the labels of the menu.

@@ -37,13 +37,13 @@ type traffic struct {
 
 // add counts an event if it sends or loses a message between nodes.
 func (t *traffic) add(e *trace.Event) {
-	if e.Sub < uint8(consensus.KindEngine) {
+	if e.IsClientMessage() {
 		return
 	}
 	switch e.Kind {
 	case trace.Send:
 		t.sent++
-		t.bytes += uint64(e.C)
+		t.bytes += uint64(e.MessageSize())
 	case trace.Loss:
 		t.lost++
 	}
@@ -101,19 +101,19 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 		x.setStepCause(e.Node, 0)
 		x.trackLeadership(run, i, e.T)
 	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members, trace.Liar, trace.Dial:
-		if e.Kind == trace.Role && run.Role(e.Sub).CollectsVotes && !run.Protocol.Leaderless {
+		if e.Kind == trace.Role && run.Role(e.Role()).CollectsVotes && !run.Protocol.Leaderless {
 			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
 		}
 		x.trackLeadership(run, i, e.T)
 	case trace.Commit:
 		if n := run.headState.Node(e.Node); n != nil {
-			for x.decidedUpTo < min(consensus.Index(e.A), n.LastIndex()) {
+			for x.decidedUpTo < min(e.Index(), n.LastIndex()) {
 				x.recordDecision(run, i, n, x.decidedUpTo+1)
 			}
 		}
 	case trace.Chosen:
-		if n := run.headState.Node(e.Node); n != nil && consensus.Index(e.A) > x.decidedUpTo && n.At(consensus.Index(e.A)).HasEntry {
-			x.recordDecision(run, i, n, consensus.Index(e.A))
+		if n := run.headState.Node(e.Node); n != nil && e.Index() > x.decidedUpTo && n.At(e.Index()).HasEntry {
+			x.recordDecision(run, i, n, e.Index())
 		}
 	case trace.Retry:
 		x.retries = append(x.retries, retry{uint32(i), e.Node})
@@ -173,7 +173,7 @@ func (x *metricsIndex) countHops(run *Run, node consensus.NodeID, entry trace.Ce
 	}
 	for m := run.index.message(x.causeOfStep[node]); m != nil && hops < hopsMax; m = run.index.message(m.causeMessage) {
 		sendEvent := int(m.sendEvent) - 1
-		if sendEvent < int(clientRequest.invokeEvent) || run.Event(sendEvent).Sub < uint8(consensus.KindEngine) {
+		if sendEvent < int(clientRequest.invokeEvent) || run.Event(sendEvent).IsClientMessage() {
 			break
 		}
 		hops++

@@ -35,7 +35,7 @@ func (run *Run) RoleName(role uint8) string {
 func (run *Run) RoleDescription(role uint8) string { return texts.Say(run.Role(role).Description) }
 
 // MessageDescription returns what a kind of message is for; "" for an unknown one.
-func (run *Run) MessageDescription(kind uint8) string {
+func (run *Run) MessageDescription(kind consensus.MessageKind) string {
 	if m := run.MessageInfo(kind); m != nil {
 		return texts.Say(m.Description)
 	}
@@ -43,7 +43,7 @@ func (run *Run) MessageDescription(kind uint8) string {
 }
 
 // TimerDescription returns what happens when a timer expires; "" for an unknown one.
-func (run *Run) TimerDescription(timer uint8) string {
+func (run *Run) TimerDescription(timer consensus.TimerID) string {
 	if int(timer) >= len(run.Protocol.Timers) {
 		return ""
 	}
@@ -57,9 +57,9 @@ func (run *Run) Symbol(name string, args ...string) (label, description string) 
 }
 
 // MessageInfo returns the protocol's description of a kind of message; nil for an unknown one.
-func (run *Run) MessageInfo(kind uint8) *consensus.MessageInfo {
+func (run *Run) MessageInfo(kind consensus.MessageKind) *consensus.MessageInfo {
 	for i := range run.Protocol.Messages {
-		if m := &run.Protocol.Messages[i]; m.Kind == consensus.MessageKind(kind) {
+		if m := &run.Protocol.Messages[i]; m.Kind == kind {
 			return m
 		}
 	}
@@ -67,8 +67,8 @@ func (run *Run) MessageInfo(kind uint8) *consensus.MessageInfo {
 }
 
 // MessageName returns the name of a kind of message: "AppendEntries".
-func (run *Run) MessageName(kind uint8) string {
-	switch consensus.MessageKind(kind) {
+func (run *Run) MessageName(kind consensus.MessageKind) string {
+	switch kind {
 	case consensus.KindRequest:
 		return texts.Get("message.request")
 	case consensus.KindReply:
@@ -81,7 +81,7 @@ func (run *Run) MessageName(kind uint8) string {
 }
 
 // TimerName returns the name of a timer: "election timeout".
-func (run *Run) TimerName(timer uint8) string {
+func (run *Run) TimerName(timer consensus.TimerID) string {
 	if int(timer) >= len(run.Protocol.Timers) {
 		return texts.Get("timer.unknown", "n", itoa(int64(timer)))
 	}
@@ -123,11 +123,11 @@ func (run *Run) RuleDescription(id consensus.RuleNumber) string {
 // describeViolation returns the name of the invariant that a Violation event is about, its place in the
 // paper, and how it was broken.
 func (run *Run) describeViolation(e *trace.Event) (name, source, howBroken string) {
-	if int(e.Sub) >= len(run.Protocol.Invariants) {
-		name = texts.Get("invariant.unknown", "n", itoa(int64(e.Sub)))
+	if e.Invariant() >= len(run.Protocol.Invariants) {
+		name = texts.Get("invariant.unknown", "n", itoa(int64(e.Invariant())))
 		return name, "", name
 	}
-	info := &run.Protocol.Invariants[e.Sub]
+	info := &run.Protocol.Invariants[e.Invariant()]
 	name, source = texts.Say(info.Name), texts.Say(info.Source)
 	if run.Source.FromLogs {
 		return name, source, run.importedViolationText(e)

@@ -22,8 +22,7 @@ func (run *Run) FigureStart(markers []scenario.Marker) Cursor {
 func (run *Run) firstMessageMidway() Cursor {
 	for i := range min(run.Len(), openingEventsMax) {
 		if e := run.Event(i); e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode() {
-			arrival := consensus.Time(trace.Wide(e.A, e.B))
-			return run.CursorAt(e.T + (arrival-e.T)/2)
+			return run.CursorAt(e.T + (e.Arrival()-e.T)/2)
 		}
 	}
 	return run.Opening()
@@ -45,7 +44,7 @@ func (run *Run) Opening() Cursor {
 	firstExpiry := run.firstArcExpiry()
 	for i := range min(run.Len(), openingEventsMax) {
 		e := run.Event(i)
-		if e.Kind == trace.TimerFire && run.hasArc(e.Sub) {
+		if e.Kind == trace.TimerFire && run.hasArc(e.Timer()) {
 			firstExpiry = e.T
 			break
 		}
@@ -54,7 +53,7 @@ func (run *Run) Opening() Cursor {
 }
 
 // hasArc reports whether a timer is drawn as an arc around its node.
-func (run *Run) hasArc(timer uint8) bool {
+func (run *Run) hasArc(timer consensus.TimerID) bool {
 	return int(timer) < len(run.Protocol.Timers) && run.Protocol.Timers[timer].DrawnAsArc
 }
 
@@ -66,7 +65,7 @@ func (run *Run) firstArcExpiry() consensus.Time {
 	}
 	for i := range run.headState.Nodes {
 		for k, t := range run.headState.Nodes[i].Timers {
-			if t.IsSet() && run.hasArc(uint8(k)) && (first == 0 || t.Due < first) {
+			if t.IsSet() && run.hasArc(consensus.TimerID(k)) && (first == 0 || t.Due < first) {
 				first = t.Due
 			}
 		}

@@ -14,7 +14,7 @@ type requestRecord struct {
 	invokeEvent uint32
 	endEvent    uint32 // the number of its Answer or GiveUp event, plus 1; 0: still waiting
 	seq         uint32
-	logIndex    uint32 // the lowest index at which a log had it while its client waited; 0: none
+	logIndex    consensus.Index // the lowest index at which a log had it while its client waited; 0: none
 	client      consensus.NodeID
 }
 
@@ -28,8 +28,8 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 	}
 	if e.Kind == trace.Entry {
 		r := x.lastRequest(e.Peer)
-		if r != nil && r.seq == e.B && r.endEvent == 0 && (r.logIndex == 0 || e.A < r.logIndex) {
-			r.logIndex = e.A
+		if r != nil && r.seq == e.Seq() && r.endEvent == 0 && (r.logIndex == 0 || e.Index() < r.logIndex) {
+			r.logIndex = e.Index()
 		}
 	}
 	if !e.Node.IsClient() {
@@ -44,7 +44,7 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 			return
 		}
 		x.requestsByClient[client] = append(requests, uint32(len(x.requests)))
-		x.requests = append(x.requests, requestRecord{invokeEvent: uint32(i), seq: e.B, client: e.Node})
+		x.requests = append(x.requests, requestRecord{invokeEvent: uint32(i), seq: e.Seq(), client: e.Node})
 	case trace.Answer, trace.GiveUp:
 		if n := len(requests); n > 0 && x.requests[requests[n-1]].endEvent == 0 {
 			x.requests[requests[n-1]].endEvent = uint32(i) + 1
@@ -59,8 +59,8 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 }
 
 // isRefusal reports whether an event ends a request that a real system has definitely refused. Such an
-// event is a GiveUp whose number of attempts, A, is 0.
-func isRefusal(e *trace.Event) bool { return e.Kind == trace.GiveUp && e.A == 0 }
+// event is a GiveUp after 0 attempts.
+func isRefusal(e *trace.Event) bool { return e.Kind == trace.GiveUp && e.Attempts() == 0 }
 
 // requestsOf returns a client's requests as indexes into index.requests.
 func (x *index) requestsOf(client consensus.NodeID) []uint32 {
@@ -100,16 +100,16 @@ type requestID struct {
 func (run *Run) Command(client consensus.NodeID, seq uint32) string {
 	if client == consensus.Clock {
 		for i := len(run.index.clockRequestEvents) - 1; i >= 0; i-- {
-			if e := run.Event(int(run.index.clockRequestEvents[i])); e.B == seq {
-				return run.Text(e.D)
+			if e := run.Event(int(run.index.clockRequestEvents[i])); e.Seq() == seq {
+				return run.Text(e.TextID())
 			}
 		}
 	}
 	if request := run.index.findRequest(client, seq); request != nil {
-		return run.Text(run.Event(int(request.invokeEvent)).D)
+		return run.Text(run.Event(int(request.invokeEvent)).TextID())
 	}
 	if write := run.findServiceWrite(client, seq); write != nil {
-		return run.Text(write.D)
+		return run.Text(write.TextID())
 	}
 	return run.diskCommands[requestID{client, seq}]
 }
@@ -120,8 +120,8 @@ func (run *Run) findServiceWrite(client consensus.NodeID, seq uint32) *trace.Eve
 		return nil
 	}
 	writes := run.index.serviceWriteEvents[client-consensus.ClientFirst]
-	i := sort.Search(len(writes), func(i int) bool { return run.Event(int(writes[i])).B >= seq })
-	if i == len(writes) || run.Event(int(writes[i])).B != seq {
+	i := sort.Search(len(writes), func(i int) bool { return run.Event(int(writes[i])).Seq() >= seq })
+	if i == len(writes) || run.Event(int(writes[i])).Seq() != seq {
 		return nil
 	}
 	return run.Event(int(writes[i]))
@@ -169,7 +169,7 @@ func (run *Run) InvokedCommands(at Cursor) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		for _, request := range run.index.requests {
 			event := int(request.invokeEvent)
-			if event >= at.Events || !yield(event, run.Text(run.Event(event).D)) {
+			if event >= at.Events || !yield(event, run.Text(run.Event(event).TextID())) {
 				return
 			}
 		}
@@ -180,14 +180,14 @@ func (run *Run) InvokedCommands(at Cursor) iter.Seq2[int, string] {
 func (run *Run) describeRequest(request requestRecord, at Cursor) Operation {
 	e := run.Event(int(request.invokeEvent))
 	row := Operation{
-		Client: request.client, Command: run.Text(e.D), State: OpWaiting, Outcome: texts.Get("op.waiting"),
+		Client: request.client, Command: run.Text(e.TextID()), State: OpWaiting, Outcome: texts.Get("op.waiting"),
 		InvokedAt: e.T, Duration: at.T - e.T, InvokeEvent: int(request.invokeEvent), LastEvent: int(request.invokeEvent),
 	}
 	if request.endsBefore(at.Events) {
 		row.LastEvent = int(request.endEvent) - 1
 		end := run.Event(row.LastEvent)
 		row.Duration = end.T - e.T
-		switch text := run.Text(end.D); {
+		switch text := run.Text(end.TextID()); {
 		case end.Kind == trace.Answer:
 			row.State, row.Outcome = OpDone, run.TranslateAnswer(text)
 		case !isRefusal(end):

@@ -18,7 +18,7 @@ func (run *Run) LostPromises(at Cursor) (lost []LostPromise) {
 		lost = append(lost, LostPromise{texts.Get("promise.all"), texts.Get("promise.wiped", "names", run.Names(st.Wiped))})
 	}
 	if e := run.findUnsafeOperation(risks); e != nil {
-		operation := run.describeOperations(run.Text(e.D))
+		operation := run.describeOperations(run.Text(e.TextID()))
 		lost = append(lost, LostPromise{texts.Get("promise.all"), texts.Get("promise.forced", "operation", operation)})
 	}
 	return append(lost, run.promisesLostByOptions(st, risks)...)
@@ -28,7 +28,7 @@ func (run *Run) LostPromises(at Cursor) (lost []LostPromise) {
 func (run *Run) findUnsafeOperation(events []uint32) *trace.Event {
 	operations := run.Protocol.Operations
 	for _, i := range events {
-		if e := run.Event(int(i)); e.Kind == trace.Operate && int(e.Sub) < len(operations) && operations[e.Sub].Unsafe {
+		if e := run.Event(int(i)); e.Kind == trace.Operate && e.Operation() < len(operations) && operations[e.Operation()].Unsafe {
 			return e
 		}
 	}
@@ -70,7 +70,7 @@ func (run *Run) findClockFault(st *trace.State, events []uint32) (key string, no
 		case e.Kind == trace.TimerFire:
 			return "promise.timer", e.Node
 		case e.Kind == trace.Clock && e.Node.IsNode():
-			offset, drift := trace.Wide(e.A, e.B), int64(int32(e.C))
+			offset, drift := int64(e.ClockOffset()), int64(e.DriftPPM())
 			if max(drift, -drift) > driftMax {
 				return "promise.drift", e.Node
 			}

@@ -139,7 +139,7 @@ func (run *Run) checkEvent(e *trace.Event, previous consensus.Time, nodeCount in
 		return errors.New("happens after the end of all runs")
 	case !exists(e.Node) || (hasTwoEnds(e.Kind) && !exists(e.Peer)):
 		return errors.New("names a node that the run does not have")
-	case e.Kind == trace.Entry && consensus.Index(e.A) > trace.LogMax:
+	case e.Kind == trace.Entry && e.Index() > trace.LogMax:
 		return phrase.Errorf("has an index beyond {1}", itoa(int64(trace.LogMax)))
 	}
 	return nil

@@ -1,8 +1,6 @@
 package view
 
 import (
-	"math"
-
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/texts"
@@ -23,8 +21,7 @@ func (run *Run) Sentence(i int) string {
 	}
 	switch e.Kind {
 	case trace.Remark:
-		remark := run.Text(e.D)
-		return texts.Get("list.value", "name", run.Name(e.Node), "value", remark)
+		return texts.Get("list.value", "name", run.Name(e.Node), "value", run.Text(e.TextID()))
 	case trace.Rule:
 		return run.ruleSentence(e)
 	case trace.Violation:
@@ -52,7 +49,7 @@ func (run *Run) Sentence(i int) string {
 
 // isLyingSend reports whether an event sends a message that a liar has made up or changed. In a Send event, the
 // field Rule is 0 unless the message is a lie.
-func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Rule != 0 }
+func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Lie() != consensus.Honest }
 
 // networkSentence describes what happens to a message.
 func (run *Run) networkSentence(e *trace.Event) string {
@@ -60,22 +57,20 @@ func (run *Run) networkSentence(e *trace.Event) string {
 	if e.Kind == trace.Deliver || e.Kind == trace.Loss {
 		from, to = to, from
 	}
-	args := []string{"from", run.Name(from), "to", run.Name(to), "message", run.MessageName(e.Sub), "number", itoa(int64(e.ID))}
+	args := []string{"from", run.Name(from), "to", run.Name(to), "message", run.MessageName(e.MessageKind()), "number", itoa(int64(e.ID))}
 	switch e.Kind {
 	case trace.Deliver:
 		return texts.Get("event.deliver", args...)
 	case trace.Loss:
-		return texts.Get("event.loss", append(args, "cause", run.CauseText(trace.Cause(e.Rule), to))...)
+		return texts.Get("event.loss", append(args, "cause", run.CauseText(e.Cause(), to))...)
 	case trace.Duplicate:
-		originalID := int64(e.A)
-		return texts.Get("event.duplicate", append(args, "of", itoa(originalID))...)
+		return texts.Get("event.duplicate", append(args, "of", itoa(int64(e.OriginalID())))...)
 	case trace.Lie:
 		return texts.Get("event.lie", args...)
 	case trace.Delay:
-		arrivalTime := consensus.Time(trace.Wide(e.A, e.B))
-		return texts.Get("event.delay", append(args, "time", run.FormatTime(arrivalTime))...)
+		return texts.Get("event.delay", append(args, "time", run.FormatTime(e.Arrival()))...)
 	}
-	switch consensus.MessageKind(e.Sub) {
+	switch e.MessageKind() {
 	case consensus.KindRequest:
 		return texts.Get("event.send-request", args...)
 	case consensus.KindReply:
@@ -100,22 +95,21 @@ func (run *Run) timerOrDiskSentence(e *trace.Event) string {
 	node := run.Name(e.Node)
 	switch e.Kind {
 	case trace.TimerSet:
-		span := consensus.Time(trace.Wide(e.C, e.D))
-		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Sub), "span", FormatDuration(span))
+		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Timer()), "span", FormatDuration(e.Timeout()))
 	case trace.TimerCancel:
-		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Sub))
+		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Timer()))
 	case trace.TimerFire:
-		return texts.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Sub))
+		return texts.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Timer()))
 	}
-	size := FormatSize(int64(e.A))
+	size := FormatSize(int64(e.DiskBytes()))
 	switch e.Kind {
 	case trace.Write:
 		return texts.Get("event.write", "node", node, "size", size)
 	case trace.Sync:
 		return texts.Get("event.sync", "node", node, "size", size)
 	}
-	if keptBytes := int64(e.B); keptBytes > 0 {
-		return texts.Get("event.write-torn", "node", node, "size", size, "kept", FormatSize(keptBytes))
+	if e.TornBytes() > 0 {
+		return texts.Get("event.write-torn", "node", node, "size", size, "kept", FormatSize(int64(e.TornBytes())))
 	}
 	return texts.Get("event.write-lost", "node", node, "size", size)
 }
@@ -134,24 +128,23 @@ func (run *Run) lastReportedTerm(i int, node consensus.NodeID) consensus.Term {
 // noteSentence describes a change of state that an engine has reported.
 func (run *Run) noteSentence(i int, e *trace.Event) string {
 	node := run.Name(e.Node)
-	index := consensus.Index(e.A) // if the note is about a place in the log
 	args := []string{
 		"node", node, "peer", run.Name(e.Peer), "termword", run.TermWord(), "term", run.TermText(e.Term),
-		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(index)),
+		"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(e.Index())),
 	}
 	withCommand := func() []string {
-		return append(args, "command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.B, Hash: e.C}))
+		return append(args, "command", run.CellText(trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()}))
 	}
 	switch e.Kind {
 	case trace.Role:
 		// An own engine has no Rule event whose sentence names the term, so this sentence names it.
-		if role := run.Role(e.Sub); run.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
+		if role := run.Role(e.Role()); run.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
 			term := run.lastReportedTerm(i, e.Node)
-			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Sub), "term", run.TermText(term))
+			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Role()), "term", run.TermText(term))
 		}
-		return run.algorithmText("event.role", append(args, "role", run.RoleName(e.Sub))...)
+		return run.algorithmText("event.role", append(args, "role", run.RoleName(e.Role()))...)
 	case trace.Term:
-		if slot := e.A; slot > 0 {
+		if e.Slot() > 0 {
 			return run.algorithmText("event.term-at", args...)
 		}
 		return run.algorithmText("event.term", args...)
@@ -168,7 +161,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 		}
 		return run.algorithmText("event.leader", args...)
 	case trace.Entry:
-		if e.Sub == trace.EntryLearned {
+		if e.WasLearned() {
 			return run.algorithmText("event.entry-held", withCommand()...)
 		}
 		return run.algorithmText("event.entry", withCommand()...)
@@ -179,17 +172,17 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 	case trace.Chosen:
 		return run.algorithmText("event.chosen", args...)
 	case trace.Apply:
-		if e.Sub == trace.ApplyRepeated {
+		if e.IsRepeated() {
 			return run.algorithmText("event.apply-again", withCommand()...)
 		}
 		return run.algorithmText("event.apply", withCommand()...)
 	case trace.Progress:
-		next, match := int64(e.A), int64(e.B)
+		next, match := int64(e.NextIndex()), int64(e.MatchIndex())
 		return run.algorithmText("event.progress", append(args, "next", FormatInt(next), "match", FormatInt(match))...)
 	case trace.Compact:
 		return run.algorithmText("event.compact", args...)
 	case trace.Members:
-		setName := consensus.MembershipSetNames[int(e.Sub)%len(consensus.MembershipSetNames)]
+		setName := consensus.MembershipSetNames[e.MemberSet()%len(consensus.MembershipSetNames)]
 		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", run.Names(e.NodeSet()))
 	}
 	return run.algorithmText("event.unknown", args...)
@@ -223,11 +216,10 @@ func EntryKind(seq uint32) string {
 
 // clientSentence describes a client's request, a retry, or the outcome.
 func (run *Run) clientSentence(i int, e *trace.Event) string {
-	seq := e.B
-	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(seq))}
-	command := run.Command(e.Node, seq)
+	args := []string{"client", run.Name(e.Node), "node", run.Name(e.Peer), "n", itoa(int64(e.Seq()))}
+	command := run.Command(e.Node, e.Seq())
 	if e.Kind == trace.Invoke {
-		command = run.Text(e.D)
+		command = run.Text(e.TextID())
 	}
 	args = append(args, "command", quoteText(command))
 	switch e.Kind {
@@ -236,7 +228,7 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 			return texts.Get("event.passed", args...)
 		}
 		if e.Peer == consensus.Service { // a write to the service outside the cluster
-			write := consensus.ParseServiceWrite(run.Text(e.D))
+			write := consensus.ParseServiceWrite(run.Text(e.TextID()))
 			return texts.Get("event.write-service", append(args, "what", write.Resource, "token", run.tokenText(write.Token))...)
 		}
 		return texts.Get("event.invoke", args...)
@@ -246,14 +238,13 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 		}
 		return texts.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.D))))...)
+		return texts.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.TextID()))))...)
 	case trace.GiveUp:
-		attempts := int64(e.A)
-		return texts.Get("event.give-up", append(args, "attempts", itoa(attempts))...)
+		return texts.Get("event.give-up", append(args, "attempts", itoa(int64(e.Attempts())))...)
 	}
-	switch status, leaderHint := consensus.Status(e.Sub), e.A; {
-	case status == consensus.StatusNotLeader && leaderHint > 0 && leaderHint <= math.MaxUint8:
-		return texts.Get("event.refuse-leader", append(args, "leader", run.Name(consensus.NodeID(leaderHint)))...)
+	switch status := e.Status(); {
+	case status == consensus.StatusNotLeader && e.LeaderHint() != consensus.None:
+		return texts.Get("event.refuse-leader", append(args, "leader", run.Name(e.LeaderHint()))...)
 	case status == consensus.StatusNotLeader:
 		return texts.Get("event.refuse-nobody", args...)
 	}
@@ -281,10 +272,10 @@ func (run *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) strin
 // ruleSentence returns the sentence of a Rule event.
 func (run *Run) ruleSentence(e *trace.Event) string {
 	r := run.rule(e.Rule)
-	if r == nil || int(e.Sub) >= len(r.Sentences) {
+	if r == nil || int(e.Outcome()) >= len(r.Sentences) {
 		return texts.Get("event.rule", "node", run.Name(e.Node), "n", itoa(int64(e.Rule)))
 	}
 	values := e.SentenceValues(run.Protocol)
-	values.Entry = run.EntryText(e.Peer, e.B)
-	return consensus.FillSentence(texts.Say(r.Sentences[e.Sub]), values)
+	values.Entry = run.EntryText(e.Peer, e.Seq())
+	return consensus.FillSentence(texts.Say(r.Sentences[e.Outcome()]), values)
 }

@@ -16,7 +16,7 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 	case trace.Boot:
 		return run.bootSentence(i, e, args)
 	case trace.Crash:
-		if isTrap(e) {
+		if e.IsTrap() {
 			return run.describeTrap(i).Sentence
 		}
 		if run.crashLosesDisk(i) {
@@ -30,7 +30,7 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 	case trace.Removed:
 		return texts.Get("event.removed", args...)
 	case trace.Operate:
-		return texts.Get("event.operate", append(args, "operations", run.describeOperations(run.Text(e.D)))...)
+		return texts.Get("event.operate", append(args, "operations", run.describeOperations(run.Text(e.TextID())))...)
 	case trace.Cut:
 		return texts.Get("event.cut", args...)
 	case trace.Heal:
@@ -38,19 +38,19 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 	case trace.Partition:
 		return run.partitionSentence(i, e)
 	case trace.Clock:
-		return texts.Get("event.clock", append(args, "clock", FormatSkew(consensus.Time(trace.Wide(e.A, e.B)), int32(e.C)))...)
+		return texts.Get("event.clock", append(args, "clock", FormatSkew(e.ClockOffset(), e.DriftPPM()))...)
 	case trace.Dial:
 		return run.dialSentence(e)
 	case trace.Option:
-		label, _ := run.OptionLabel(int(e.Sub))
-		return texts.Get("event.option", "option", label, "value", run.FormatOption(int(e.Sub), trace.Wide(e.A, e.B)))
+		label, _ := run.OptionLabel(int(e.Setting()))
+		return texts.Get("event.option", "option", label, "value", run.FormatOption(int(e.Setting()), e.Value()))
 	case trace.Switch:
-		if e.Sub == trace.SwitchedOff {
+		if e.IsOff() {
 			return texts.Get("event.switch-off", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
 		}
 		return texts.Get("event.switch-on", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
 	}
-	return texts.Get("event.refused", "why", texts.Sentence(run.Text(e.D)))
+	return texts.Get("event.refused", "why", texts.Sentence(run.Text(e.TextID())))
 }
 
 // bootSentence describes the start of the run, or the start or restart of a node. args name the node.
@@ -62,8 +62,8 @@ func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
 		return texts.Count("event.begin-leaderless", run.NodesAfter(0))
 	case beginsRun:
 		return texts.Count("event.begin", run.NodesAfter(0))
-	case e.Sub == trace.BootFromDisk:
-		return texts.Get("event.restart", append(args, "size", FormatSize(int64(e.A)))...)
+	case e.IsFromDisk():
+		return texts.Get("event.restart", append(args, "size", FormatSize(int64(e.DiskBytes())))...)
 	case e.T > 0 && !isNewNode:
 		return texts.Get("event.reboot", args...)
 	}
@@ -72,10 +72,10 @@ func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
 
 // dialSentence describes the change of a dial: a setting of the simulation, such as the latency.
 func (run *Run) dialSentence(e *trace.Event) string {
-	dial := scenario.Dial(e.Sub)
+	dial := scenario.Dial(e.Setting())
 	if dial == scenario.Service {
 		key := "event.service-fenced"
-		switch e.A {
+		switch e.Value() {
 		case scenario.ServiceNone:
 			key = "event.service-none"
 		case scenario.ServiceOpen:
@@ -93,7 +93,7 @@ func (run *Run) dialSentence(e *trace.Event) string {
 		key = "event.dial-links"
 	}
 	label, _ := DialLabel(dial)
-	value := FormatDial(dial, trace.Wide(e.A, e.B))
+	value := FormatDial(dial, e.Value())
 	return texts.Get(key, "node", run.Name(e.Node), "peer", run.Name(e.Peer), "dial", label, "value", value)
 }
 
@@ -115,10 +115,10 @@ func (run *Run) partitionSentence(i int, e *trace.Event) string {
 		return texts.Get("event.partition-end")
 	}
 	groups := []string{run.Names(e.NodeSet())}
-	if isFirstGroup := e.Sub == 0; !isFirstGroup {
+	if e.Group() > 0 {
 		return texts.Get("event.partition", "groups", groups[0])
 	}
-	for k := i + 1; k < run.Len() && run.Event(k).Kind == trace.Partition && run.Event(k).Sub != 0; k++ {
+	for k := i + 1; k < run.Len() && run.Event(k).Kind == trace.Partition && run.Event(k).Group() > 0; k++ {
 		groups = append(groups, run.Names(run.Event(k).NodeSet()))
 	}
 	return texts.Get("event.partition", "groups", strings.Join(groups, " | "))

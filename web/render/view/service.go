@@ -32,23 +32,22 @@ func (run *Run) serviceSentence(e *trace.Event) string {
 	client := run.Name(e.Node)
 	switch {
 	case e.Kind == trace.Pause:
-		return texts.Get("event.pause", "client", client, "span", FormatDuration(consensus.Time(trace.Wide(e.A, e.B))-e.T))
+		return texts.Get("event.pause", "client", client, "span", FormatDuration(e.Deadline()-e.T))
 	case e.Kind == trace.Wake:
 		return texts.Get("event.wake", "client", client)
 	}
-	token, newestToken := e.A, e.C
 	key := "event.served-refused"
 	switch {
-	case e.Sub == trace.ServedAccepted:
+	case e.Outcome() == trace.ServedAccepted:
 		key = "event.served"
-	case e.Sub == trace.ServedStale && token == newestToken:
+	case e.Outcome() == trace.ServedStale && e.Token() == e.NewestToken():
 		key = "event.served-twice"
-	case e.Sub == trace.ServedStale:
+	case e.Outcome() == trace.ServedStale:
 		key = "event.served-lost"
 	}
-	resource := consensus.ParseServiceWrite(run.Text(e.D)).Resource
+	resource := consensus.ParseServiceWrite(run.Text(e.TextID())).Resource
 	return texts.Get(key, "service", run.ServiceName(), "client", run.Name(e.Peer),
-		"what", resource, "token", run.tokenText(token), "newest", run.tokenText(newestToken))
+		"what", resource, "token", run.tokenText(e.Token()), "newest", run.tokenText(e.NewestToken()))
 }
 
 // describeStaleWrite returns a sentence if the service has accepted a write from a client that had lost its lock.

@@ -122,8 +122,7 @@ func (x *index) addToBlock(run *Run, i int, e *trace.Event) {
 		if isLyingSend(e) {
 			b.pendingEvents = append(b.pendingEvents, uint32(i))
 		}
-		isClientMessage := e.Sub < uint8(consensus.KindEngine)
-		if e.Flags&(consensus.FlagNo|consensus.FlagPayload) != 0 || isClientMessage {
+		if e.Flags&(consensus.FlagNo|consensus.FlagPayload) != 0 || e.IsClientMessage() {
 			b.hasChanges = true
 		}
 	}
@@ -219,19 +218,19 @@ func (x *index) addBlockLines(run *Run) {
 // isRoutineRule reports whether the outcome of a rule is routine.
 func (run *Run) isRoutineRule(e *trace.Event) bool {
 	r := run.rule(e.Rule)
-	return r != nil && r.QuietOutcomes&(1<<e.Sub) != 0
+	return r != nil && r.QuietOutcomes&(1<<e.Outcome()) != 0
 }
 
 // classOutsideBlock returns the class of an event outside blocks; ClassDetail for a routine event.
 func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 	switch e.Kind {
 	case trace.Loss:
-		if m := x.message(e.ID); trace.Cause(e.Rule) == trace.CauseDropped || m != nil && !m.isRoutine {
+		if m := x.message(e.ID); e.Cause() == trace.CauseDropped || m != nil && !m.isRoutine {
 			return ClassLoss
 		}
 	case trace.Duplicate:
 		// The network makes copies when a message is sent. A later copy was made by a person.
-		if original := x.message(e.A); original != nil && run.Event(int(original.sendEvent)-1).T != e.T {
+		if original := x.message(e.OriginalID()); original != nil && run.Event(int(original.sendEvent)-1).T != e.T {
 			return ClassFault
 		}
 	case trace.Delay, trace.Lie, trace.Liar:
@@ -239,7 +238,7 @@ func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
 		return ClassClient
 	case trace.Served:
-		if e.Sub == trace.ServedStale {
+		if e.Outcome() == trace.ServedStale {
 			return ClassViolation
 		}
 		return ClassClient
@@ -250,7 +249,7 @@ func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 	case trace.Crash, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
 		return ClassFault
 	case trace.Partition:
-		if e.Sub == 0 { // only the first group of a partition gets a line
+		if e.Group() == 0 { // only the first group of a partition gets a line
 			return ClassFault
 		}
 	case trace.Clock, trace.Dial, trace.Option, trace.Switch:
@@ -289,8 +288,8 @@ func (run *Run) isRepetition(a, b *trace.Event) bool {
 	}
 	switch a.Kind {
 	case trace.Rule:
-		sameSlot := a.A == b.A || !run.Protocol.HasSlots
-		sameOutcome := a.Rule == b.Rule && a.Sub == b.Sub
+		sameSlot := a.Slot() == b.Slot() || !run.Protocol.HasSlots
+		sameOutcome := a.Rule == b.Rule && a.Outcome() == b.Outcome()
 		sameNodes := a.Node == b.Node && a.Peer == b.Peer
 		return sameOutcome && sameNodes && a.Term == b.Term && sameSlot
 	case trace.Loss:
@@ -300,7 +299,7 @@ func (run *Run) isRepetition(a, b *trace.Event) bool {
 	case trace.Retry, trace.Refuse:
 		return a.Node == b.Node && a.Peer == b.Peer
 	case trace.Violation:
-		return a.Sub == b.Sub
+		return a.Invariant() == b.Invariant()
 	}
 	return false
 }

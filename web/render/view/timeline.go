@@ -33,11 +33,11 @@ func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 	add := func(kind MarkKind) { x.eventsByMark[kind] = append(x.eventsByMark[kind], uint32(i)) }
 	switch e.Kind {
 	case trace.Served:
-		if e.Sub == trace.ServedStale {
+		if e.Outcome() == trace.ServedStale {
 			add(MarkFault)
 		}
 	case trace.Liar:
-		if consensus.Lie(e.Sub) == consensus.Honest {
+		if e.Lie() == consensus.Honest {
 			add(MarkRepair)
 		} else {
 			add(MarkFault)
@@ -47,7 +47,7 @@ func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 	case trace.Crash, trace.Cut, trace.WriteLost, trace.Pause, trace.Wipe, trace.Removed, trace.Lie:
 		add(MarkFault)
 	case trace.Partition:
-		if e.Sub != 0 { // only the first group of a partition gets a mark
+		if e.Group() > 0 { // only the first group of a partition gets a mark
 			return
 		}
 		if e.NodeSet().Len() > 0 {
@@ -60,15 +60,15 @@ func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 			add(MarkRepair)
 		}
 	case trace.Loss:
-		if trace.Cause(e.Rule) == trace.CauseDropped {
+		if e.Cause() == trace.CauseDropped {
 			add(MarkFault)
 		}
 	case trace.Role:
-		if run.Role(e.Sub).IsLeader {
+		if run.Role(e.Role()).IsLeader {
 			add(MarkElection)
 		}
 	case trace.Commit, trace.Chosen:
-		if c := consensus.Index(e.A); c > x.highestCommit {
+		if c := e.Index(); c > x.highestCommit {
 			x.highestCommit = c
 			add(MarkCommit)
 		}

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/trace"
 	"parley/web/texts"
 )
 
@@ -20,9 +19,6 @@ type Trap struct {
 // hasOwnEngine reports whether the nodes run own engines.
 func (run *Run) hasOwnEngine() bool { return run.Setup.File != 0 }
 
-// isTrap reports whether an event is the crash of an own engine.
-func isTrap(e *trace.Event) bool { return e.Kind == trace.Crash && e.Sub == trace.CrashTrapped }
-
 // LastTrap returns the last trap among the first eventCount events. If node is None, traps of all nodes count.
 func (run *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
 	if !run.hasOwnEngine() {
@@ -30,7 +26,7 @@ func (run *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
 	}
 	faults := run.index.eventsByMark[MarkFault]
 	for _, i := range slices.Backward(faults[:countBefore(faults, eventCount)]) {
-		if e := run.Event(int(i)); isTrap(e) && (node == consensus.None || node == e.Node) {
+		if e := run.Event(int(i)); e.IsTrap() && (node == consensus.None || node == e.Node) {
 			return run.describeTrap(int(i)), true
 		}
 	}
@@ -52,7 +48,7 @@ const errorRunesMax = 160
 // describeTrap describes the trap of event i.
 func (run *Run) describeTrap(i int) Trap {
 	e := run.Event(i)
-	t := Trap{T: e.T, Report: translateTrapReport(run.Text(e.D)), Headline: texts.Get("event.trap", "node", run.Name(e.Node))}
+	t := Trap{T: e.T, Report: translateTrapReport(run.Text(e.TextID())), Headline: texts.Get("event.trap", "node", run.Name(e.Node))}
 	message, location := parseTrapReport(t.Report)
 	if location != "" {
 		t.Headline = texts.Get("event.trap-at", "node", run.Name(e.Node), "where", location)

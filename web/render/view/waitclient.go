@@ -41,7 +41,7 @@ func (run *Run) replayRetries(request *requestRecord, at Cursor) (retries scenar
 		if e.Kind == trace.Retry {
 			retries.RecordAttempt(e.Peer)
 		} else {
-			retries.RecordRefusal(consensus.Status(e.Sub), consensus.NodeID(e.A), run.NodesAfter(lastEvent))
+			retries.RecordRefusal(e.Status(), e.LeaderHint(), run.NodesAfter(lastEvent))
 		}
 	}
 	return retries, lastEvent
@@ -67,7 +67,7 @@ func (run *Run) AwaitedCommand(at Cursor, client consensus.NodeID) string {
 	if o == nil {
 		return ""
 	}
-	return run.Text(run.Event(int(o.invokeEvent)).D)
+	return run.Text(run.Event(int(o.invokeEvent)).TextID())
 }
 
 // firstAskedNode returns the node to which a client first sent the request that began at event i.

@@ -69,7 +69,7 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 	sentence := func(e *trace.Event) string { return e.Sentence(p) }
 	text := func(name, description string) field {
 		return field{name: name, description: description, write: func(e *trace.Event) any {
-			return phrase.English(textByNumber(e.D))
+			return phrase.English(textByNumber(e.TextID()))
 		}}
 	}
 	verdict := inFlags(consensus.FlagYes | consensus.FlagNo)
@@ -176,7 +176,7 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			enum("dial", "its name", inSub, dialNames),
 			number("value", "nanoseconds, parts per million or thousandths per second", wide(inA, inB)),
 			derived("means", "the value with its unit", func(e *trace.Event) string {
-				return scenario.FormatDial(scenario.Dial(e.Sub), trace.Wide(e.A, e.B))
+				return scenario.FormatDial(scenario.Dial(e.Setting()), e.Value())
 			}), action}},
 		trace.Option: {"an option of the engine was set", []field{
 			enum("option", "its name", inSub, options),
