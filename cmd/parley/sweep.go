@@ -16,6 +16,7 @@ import (
 	"parley/consensus/lab/sweep"
 	"parley/consensus/sim/replay"
 	"parley/web/render/plot"
+	"parley/web/texts"
 )
 
 const sweepUsage = `usage: parley sweep [flags] LINK|FILE
@@ -73,7 +74,7 @@ func (o *sweepOptions) run(ctx context.Context, inv *invocation) error {
 func (o *sweepOptions) writeFiles(results sweep.Results) (err error) {
 	outputs := []struct{ name, content string }{
 		{o.csvFile, results.CSV()},
-		{o.svgFile, plot.SVG(results, o.plotWidth)},
+		{o.svgFile, plot.SVG(texts.For(texts.English), results, o.plotWidth)},
 		{o.resultsFile, results.String()},
 	}
 	for _, f := range outputs {
@@ -112,7 +113,7 @@ func printTables(w io.Writer, r sweep.Results) {
 		fmt.Fprintln(w, measure.Label)
 		const padding = 2
 		columns := tabwriter.NewWriter(w, 0, 0, padding, ' ', tabwriter.AlignRight)
-		for _, row := range plot.Table(r, m) {
+		for _, row := range plot.Table(texts.For(texts.English), r, m) {
 			for _, field := range row {
 				fmt.Fprint(columns, strings.ReplaceAll(field.Text, "\u00a0", " "), "\t")
 			}
@@ -121,7 +122,7 @@ func printTables(w io.Writer, r sweep.Results) {
 		_ = columns.Flush() // as with Fprintln, a closed output is no failure
 		fmt.Fprintln(w)
 	}
-	for _, paragraph := range plot.Advice(r) {
+	for _, paragraph := range plot.Advice(texts.For(texts.English), r) {
 		fmt.Fprintln(w, paragraph)
 	}
 }

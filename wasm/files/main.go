@@ -54,7 +54,7 @@ func makeFile(args []js.Value) any {
 }
 
 func useTexts(args []js.Value) any {
-	texts.Use("", args[0].String())
+	texts.SetPage("", args[0].String())
 	return nil
 }
 

@@ -24,7 +24,7 @@ type object = map[string]any
 
 func main() {
 	js.Global().Set("parleyUse", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		texts.Use("", args[0].String())
+		texts.SetPage("", args[0].String())
 		return nil
 	}))
 	js.Global().Set("parleySweep", js.FuncOf(func(_ js.Value, args []js.Value) any {
@@ -70,7 +70,7 @@ func handleRequest(request js.Value) (object, error) {
 	switch command {
 	case "open":
 		return object{
-			"runs": s.RunCount(), "measures": len(s.Measures), "form": plot.Form(s), "code": replay.TextCode(text),
+			"runs": s.RunCount(), "measures": len(s.Measures), "form": plot.Form(texts.Page(), s), "code": replay.TextCode(text),
 		}, nil
 	case "run":
 		return runBatch(s, request.Get("first").Int(), request.Get("count").Int())
@@ -83,7 +83,10 @@ func handleRequest(request js.Value) (object, error) {
 		return object{"csv": resultsOf(s, request).CSV()}, nil
 	default:
 		r := resultsOf(s, request)
-		return object{"svg": plot.SVG(r, request.Get("width").Int()), "tables": plot.HTML(r), "advice": plot.AdviceHTML(r)}, nil
+		return object{
+			"svg":    plot.SVG(texts.Page(), r, request.Get("width").Int()),
+			"tables": plot.HTML(texts.Page(), r), "advice": plot.AdviceHTML(texts.Page(), r),
+		}, nil
 	}
 }
 

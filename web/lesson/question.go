@@ -35,8 +35,8 @@ func (q *Question) Option(key string) Option {
 }
 
 // YesOrNo returns the options "yes" and "no", both with the same explanation.
-func YesOrNo(why string) []Option {
-	return []Option{{"yes", texts.Get("decide.yes"), why}, {"no", texts.Get("decide.no"), why}}
+func YesOrNo(lang *texts.Language, why string) []Option {
+	return []Option{{"yes", lang.Get("decide.yes"), why}, {"no", lang.Get("decide.no"), why}}
 }
 
 // StepQuestion returns the question of a Predict or Decide step. The steps and places are those of its run. revealed
@@ -52,7 +52,7 @@ func StepQuestion(run *view.Run, steps []Step, places []Place, step int, reveale
 	if steps[step].Kind == Decide {
 		q := place.Request.Question(run, "", revealed)
 		if revealed && text.Why != "" {
-			q.Options = YesOrNo(fill(text.Why, afterAnswer))
+			q.Options = YesOrNo(run.Lang, fill(text.Why, afterAnswer))
 		}
 		return q
 	}
@@ -77,17 +77,17 @@ func (r *Request) Question(run *view.Run, personName string, revealed bool) Ques
 	}
 	e := run.Event(sendIndex)
 	messageName, _, _ := strings.Cut(strings.ToLower(run.MessageInfo(e.MessageKind()).Name), " ")
-	introduction, nodeHeading := texts.Get("decide.you", "node", r.Node.String()), texts.Get("decide.mine")
+	introduction, nodeHeading := run.Lang.Get("decide.you", "node", r.Node.String()), run.Lang.Get("decide.mine")
 	if personName != "" {
-		introduction, nodeHeading = texts.Get("play.asked", "who", personName), r.Node.String()
+		introduction, nodeHeading = run.Lang.Get("play.asked", "who", personName), r.Node.String()
 	}
-	questionText := texts.Or("decide."+run.Protocol.Name+"."+messageName, texts.Get("decide.any"),
+	questionText := run.Lang.Or("decide."+run.Protocol.Name+"."+messageName, run.Lang.Get("decide.any"),
 		"peer", r.Peer.String(), "message", run.MessageName(e.MessageKind()), "term", run.TermText(e.Term))
-	q := Question{Text: texts.Join(introduction, questionText), Options: YesOrNo("")}
-	header := [3]string{texts.Get("decide.node"), nodeHeading, r.Peer.String()}
+	q := Question{Text: run.Lang.Join(introduction, questionText), Options: YesOrNo(run.Lang, "")}
+	header := [3]string{run.Lang.Get("decide.node"), nodeHeading, r.Peer.String()}
 	q.Table = append([][3]string{header}, r.comparisonRows(run, e, messageName == "requestvote")...)
 	if revealed {
-		q.Options, q.RightKey = YesOrNo(r.Explanation(run)), r.RightKey()
+		q.Options, q.RightKey = YesOrNo(run.Lang, r.Explanation(run)), r.RightKey()
 	}
 	return q
 }
@@ -103,19 +103,19 @@ func (r *Request) comparisonRows(run *view.Run, send *trace.Event, withVotes boo
 	}
 	vote := func(n *trace.Node) string {
 		if n.Vote == consensus.None || n.Term != send.Term {
-			return texts.Get("word.nobody")
+			return run.Lang.Get("word.nobody")
 		}
 		return n.Vote.String()
 	}
 	lastEntry := func(n *trace.Node) string {
 		if n.LastIndex() == 0 {
-			return texts.Get("decide.empty")
+			return run.Lang.Get("decide.empty")
 		}
 		index := n.LastIndex()
-		return texts.Get("decide.entry", "index", strconv.Itoa(int(index)), "term", run.TermText(n.At(index).Term))
+		return run.Lang.Get("decide.entry", "index", strconv.Itoa(int(index)), "term", run.TermText(n.At(index).Term))
 	}
 	if withVotes {
-		rows = append(rows, [3]string{texts.Get("decide.vote", "term", run.TermText(send.Term)), vote(node), vote(peer)})
+		rows = append(rows, [3]string{run.Lang.Get("decide.vote", "term", run.TermText(send.Term)), vote(node), vote(peer)})
 	}
-	return append(rows, [3]string{texts.Get("decide.log"), lastEntry(node), lastEntry(peer)})
+	return append(rows, [3]string{run.Lang.Get("decide.log"), lastEntry(node), lastEntry(peer)})
 }

@@ -4,7 +4,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // Request is a request from one node to another that was answered with yes or no. The reader
@@ -95,7 +94,7 @@ func (r *Request) Explanation(run *view.Run) string {
 	first, end := run.StepEvents(r.replyEvent)
 	for i := end - 1; i >= first; i-- {
 		if e := run.Event(i); e.Kind == trace.Rule && run.InSynopsis(i) {
-			return texts.Join(run.Sentence(i), run.RuleDescription(e.Rule))
+			return run.Lang.Join(run.Sentence(i), run.RuleDescription(e.Rule))
 		}
 	}
 	return ""

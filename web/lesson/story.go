@@ -56,7 +56,7 @@ func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
 	steps = slices.Insert(steps, 0, first)
 	steps = appendEnding(steps, run, &outcome)
 	stepsText, sections, cursors := formatSteps(steps)
-	return Files{stepsFile: stepsText, "run.txt": outcome.Script, texts.Language() + ".txt": header + sections}, cursors
+	return Files{stepsFile: stepsText, "run.txt": outcome.Script, run.Lang.Code() + ".txt": header + sections}, cursors
 }
 
 // middleSteps returns the steps between the introduction and the ending, within the bounds of a story.
@@ -75,11 +75,11 @@ func middleSteps(run *view.Run, outcome *Outcome) []storyStep {
 // appendEnding describes the stall or the broken promise at the end of a story. steps begins with the introduction.
 func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storyStep {
 	if outcome.StallReason != "" {
-		sentences := []string{texts.Get("stall." + outcome.StallReason), texts.Get("story.warning")}
-		return append(steps, storyStep{end: outcome.End, title: texts.Get("story.stall"), sentences: sentences})
+		sentences := []string{run.Lang.Get("stall." + outcome.StallReason), run.Lang.Get("story.warning")}
+		return append(steps, storyStep{end: outcome.End, title: run.Lang.Get("story.stall"), sentences: sentences})
 	}
-	title := texts.Get("story.broken", "name", outcome.Breach.Name)
-	text := texts.Join(outcome.Breach.Text, describeConflict(run, outcome))
+	title := run.Lang.Get("story.broken", "name", outcome.Breach.Name)
+	text := run.Lang.Join(outcome.Breach.Text, describeConflict(run, outcome))
 	last := &steps[len(steps)-1]
 	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight != weightSkippedCheck {
 		// The promise breaks at the time of the last step, so that step also describes the breach.
@@ -111,46 +111,46 @@ func formatSteps(steps []storyStep) (stepsText, sectionsText string, cursors []v
 // and affect the outcome. If no rule is off, it describes the first lie, if there is one.
 func firstStep(run *view.Run, outcome *Outcome) (header string, first storyStep) {
 	if rule, otherRules := mainDisabledRule(run, outcome); rule.Name != "" {
-		return disabledRuleHeader(&rule), disabledRuleStep(&rule, otherRules, outcome)
+		return disabledRuleHeader(run.Lang, &rule), disabledRuleStep(run.Lang, &rule, otherRules, outcome)
 	}
 	if title, lie := firstLie(run, outcome); title != "" {
-		header = "title: " + texts.Get("story.liar", "lie", title) + "\n" +
+		header = "title: " + run.Lang.Get("story.liar", "lie", title) + "\n" +
 			"about: " + lie + "\n" +
-			"learned: " + texts.Get("story.liar.learned") + "\n"
-		sentences := []string{lie, texts.Get("story.liar.watch", "name", outcome.Breach.Name)}
+			"learned: " + run.Lang.Get("story.liar.learned") + "\n"
+		sentences := []string{lie, run.Lang.Get("story.liar.watch", "name", outcome.Breach.Name)}
 		return header, storyStep{title: title, sentences: sentences}
 	}
-	header = "title: " + texts.Get("story.way") + "\n" +
-		"about: " + texts.Get("story.way") + "\n" +
-		"learned: " + texts.Get("story.other") + "\n"
-	return header, storyStep{title: texts.Get("story.start"), sentences: []string{texts.Get("story.shortest")}}
+	header = "title: " + run.Lang.Get("story.way") + "\n" +
+		"about: " + run.Lang.Get("story.way") + "\n" +
+		"learned: " + run.Lang.Get("story.other") + "\n"
+	return header, storyStep{title: run.Lang.Get("story.start"), sentences: []string{run.Lang.Get("story.shortest")}}
 }
 
 // disabledRuleHeader returns the header of the texts for a story about a rule that is off.
-func disabledRuleHeader(rule *view.RuleView) string {
-	consequence := texts.Get("wait.without", "without", rule.EffectWhenOff)
-	return "title: " + texts.Get("story.title", "rule", rule.Name) + "\n" +
+func disabledRuleHeader(lang *texts.Language, rule *view.RuleView) string {
+	consequence := lang.Get("wait.without", "without", rule.EffectWhenOff)
+	return "title: " + lang.Get("story.title", "rule", rule.Name) + "\n" +
 		"about: " + consequence + "\n" +
 		"read: " + rule.Source + "\n" +
-		"learned: " + texts.Join(consequence, texts.Get("story.learned", "says", rule.Description)) + "\n"
+		"learned: " + lang.Join(consequence, lang.Get("story.learned", "says", rule.Description)) + "\n"
 }
 
 // disabledRuleStep returns the first step of a story about a rule that is off.
-func disabledRuleStep(rule *view.RuleView, otherRules []string, outcome *Outcome) storyStep {
-	sentences := []string{texts.Get("story.rule", "name", rule.Name, "says", rule.Description)}
+func disabledRuleStep(lang *texts.Language, rule *view.RuleView, otherRules []string, outcome *Outcome) storyStep {
+	sentences := []string{lang.Get("story.rule", "name", rule.Name, "says", rule.Description)}
 	if rule.Source != "" {
-		sentences = append(sentences, texts.Get("story.source", "source", rule.Source))
+		sentences = append(sentences, lang.Get("story.source", "source", rule.Source))
 	}
 	switch {
 	case outcome.StallReason != "":
-		sentences = append(sentences, texts.Get("story.watch-stall"))
+		sentences = append(sentences, lang.Get("story.watch-stall"))
 	case outcome.breaksPromise():
-		sentences = append(sentences, texts.Get("story.watch", "name", outcome.Breach.Name))
+		sentences = append(sentences, lang.Get("story.watch", "name", outcome.Breach.Name))
 	}
 	if len(otherRules) > 0 {
-		sentences = append(sentences, texts.Get("story.others", "names", view.List(otherRules)))
+		sentences = append(sentences, lang.Get("story.others", "names", view.List(lang, otherRules)))
 	}
-	return storyStep{title: texts.Get("story.off"), sentences: sentences}
+	return storyStep{title: lang.Get("story.off"), sentences: sentences}
 }
 
 // firstLie returns the title of the first kind of lie that was assigned to a node, and a sentence about it. Both are ""

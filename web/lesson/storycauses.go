@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // decisiveSkippedChecks returns the skipped checks that led to the outcome, as a set of event indexes. A node skips a
@@ -165,7 +164,7 @@ func explainVoteByLogs(run *view.Run, event int) string {
 	if voterTerm == 0 || voterTerm >= candidateTerm {
 		return ""
 	}
-	return texts.Get("story.newer-log", "node", e.Node.String(), "peer", e.Peer.String(), "termword", run.TermWord(),
+	return run.Lang.Get("story.newer-log", "node", e.Node.String(), "peer", e.Peer.String(), "termword", run.TermWord(),
 		"own", run.TermText(voterTerm), "other", run.TermText(candidateTerm))
 }
 
@@ -199,7 +198,7 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 	if nodeCommand == peerCommand {
 		return ""
 	}
-	return texts.Get("story.rivals", "node", node.ID.String(), "own", nodeCommand, "peer", peer.ID.String(), "other", peerCommand)
+	return run.Lang.Get("story.rivals", "node", node.ID.String(), "own", nodeCommand, "peer", peer.ID.String(), "other", peerCommand)
 }
 
 // suspectRule is a rule that is off, with the evidence that it caused the outcome.

@@ -48,7 +48,7 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 			step.leader = e.Node
 		}
 	}
-	retitleRepeatedSkips(steps)
+	retitleRepeatedSkips(run.Lang, steps)
 	return steps
 }
 
@@ -62,14 +62,14 @@ func cursorAfterLine(run *view.Run, outcome *Outcome, line view.Line) view.Curso
 }
 
 // retitleRepeatedSkips gives each step about a skipped check, except the first, a title that marks it as a repetition.
-func retitleRepeatedSkips(steps []storyStep) {
+func retitleRepeatedSkips(lang *texts.Language, steps []storyStep) {
 	isRepeat := false
 	for i := range steps {
 		if steps[i].titleWeight != weightSkippedCheck {
 			continue
 		}
 		if isRepeat {
-			steps[i].title = texts.Get("story.missing-again")
+			steps[i].title = lang.Get("story.missing-again")
 		}
 		isRepeat = true
 	}
@@ -108,9 +108,9 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		case run.Event(line.Event).Kind == trace.Boot: // the start of the run explains nothing
 			continue
 		case isVote && elected[c]:
-			line.Text = texts.Join(line.Text, explainVoteByLogs(run, line.Event))
+			line.Text = run.Lang.Join(line.Text, explainVoteByLogs(run, line.Event))
 			voter := run.Event(line.Event).Node
-			title, weight = texts.Get("story.votes", "node", voter.String(), "peer", c.node.String()), weightVote
+			title, weight = run.Lang.Get("story.votes", "node", voter.String(), "peer", c.node.String()), weightVote
 		case relevantAnswers[line.Event], isAboutLogs(run, outcome) && changesLog(run, line.Event):
 			title, weight = minorTitle(run, line.Event), weightMinor
 		default:

@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // The weights of titles, from the least to the most important. A step gets the title with the highest weight.
@@ -31,24 +30,24 @@ func titleOf(run *view.Run, line view.Line, withAttempts, isDecisiveSkip bool) (
 	node := e.Node.String()
 	switch e.Kind {
 	case trace.Crash, trace.WriteLost:
-		return texts.Get("story.crash", "node", node), weightCrash
+		return run.Lang.Get("story.crash", "node", node), weightCrash
 	case trace.Boot:
 		if e.T > 0 {
-			return texts.Get("story.boot", "node", node), weightFault
+			return run.Lang.Get("story.boot", "node", node), weightFault
 		}
 	case trace.Partition, trace.Cut:
-		return texts.Get("story.cut"), weightFault
+		return run.Lang.Get("story.cut"), weightFault
 	case trace.Send: // the feed shows a Send event only if it is a lie
-		return texts.Get("story.lies", "node", node), weightLie
+		return run.Lang.Get("story.lies", "node", node), weightLie
 	case trace.Wipe:
-		return texts.Get("story.wipe", "node", node), weightCrash
+		return run.Lang.Get("story.wipe", "node", node), weightCrash
 	case trace.Operate:
-		return texts.Get("story.operate"), weightFault
+		return run.Lang.Get("story.operate"), weightFault
 	case trace.Heal:
-		return texts.Get("story.heal"), weightMinor
+		return run.Lang.Get("story.heal"), weightMinor
 	case trace.Rule:
 		if isDecisiveSkip {
-			return texts.Get("story.missing"), weightSkippedCheck
+			return run.Lang.Get("story.missing"), weightSkippedCheck
 		}
 		if run.Protocol.IsByzantine() { // such an algorithm has no elections, so its decisions get the titles
 			return decisionTitle(run, e)
@@ -65,7 +64,7 @@ func electionTitle(run *view.Run, event int, withAttempts bool) (title string, w
 	role, term := roleAfter(run, event)
 	switch {
 	case role.IsLeader:
-		return strings.TrimSuffix(run.LeaderSentence(node, term), texts.Get("list.stop")), weightLeader
+		return strings.TrimSuffix(run.LeaderSentence(node, term), run.Lang.Get("list.stop")), weightLeader
 	case isSkippedCheck(run, event): // a skipped check that did not lead to the outcome
 		return "", 0
 	case withAttempts && (role.CollectsVotes || becameCandidate(run, event)):
@@ -73,7 +72,7 @@ func electionTitle(run *view.Run, event int, withAttempts bool) (title string, w
 		if run.Protocol.Leaderless {
 			key = "story.prepares"
 		}
-		return texts.Get(key, "node", node.String()), weightCandidacy
+		return run.Lang.Get(key, "node", node.String()), weightCandidacy
 	}
 	return "", 0
 }
@@ -82,7 +81,7 @@ func electionTitle(run *view.Run, event int, withAttempts bool) (title string, w
 // Otherwise the weight is 0.
 func decisionTitle(run *view.Run, e *trace.Event) (title string, weight int) {
 	if decides, _ := run.Protocol.Rule(run.Protocol.Byzantine.DecisionRule); e.Rule == decides {
-		return texts.Get("story.decides", "node", e.Node.String()), weightVote
+		return run.Lang.Get("story.decides", "node", e.Node.String()), weightVote
 	}
 	return "", 0
 }
@@ -104,7 +103,7 @@ func minorTitle(run *view.Run, event int) string {
 	case occursBeforeRule(run, event, trace.Commit):
 		key = "story.commits"
 	}
-	return texts.Get(key, "node", run.Event(event).Node.String())
+	return run.Lang.Get(key, "node", run.Event(event).Node.String())
 }
 
 // roleAfter returns the role that a node takes right after an event, and its term. It returns zero values if the

@@ -3,6 +3,7 @@
 package texts
 
 import (
+	"cmp"
 	"embed"
 	"strings"
 	"sync"
@@ -26,8 +27,19 @@ func Codes() []string {
 	return codes
 }
 
+// For returns the language with a code, or English if there is no such language.
+func For(code string) *Language { return cmp.Or(languages()[code], languages()[English]) }
+
+var languages = sync.OnceValue(func() map[string]*Language {
+	all := map[string]*Language{}
+	for _, code := range Codes() {
+		all[code] = New(code, File(code))
+	}
+	return all
+})
+
 // Translate translates a phrase like Sentence, but into the language that a header Accept-Language asks for.
-// Servers use it, because their visitors have different languages. It also returns the code of the language.
+// It also returns the code of the language.
 func Translate(acceptLanguage, encodedPhrase string) (sentence, code string) {
 	for part := range strings.SplitSeq(strings.ToLower(acceptLanguage), ",") { // browsers send the preferred one first
 		code, _, _ = strings.Cut(strings.TrimSpace(part), ";")
@@ -35,23 +47,12 @@ func Translate(acceptLanguage, encodedPhrase string) (sentence, code string) {
 		if code == English {
 			break
 		}
-		if c := catalogues()[code]; c != nil {
-			return c.translatePhrase(encodedPhrase), code
+		if l := languages()[code]; l != nil {
+			return l.Sentence(encodedPhrase), code
 		}
 	}
 	return phrase.English(encodedPhrase), English
 }
-
-// catalogues returns the catalogues of all languages except English.
-var catalogues = sync.OnceValue(func() map[string]*catalogue {
-	all := map[string]*catalogue{}
-	for _, code := range Codes() {
-		if code != English {
-			all[code] = newCatalogue(code, File(code))
-		}
-	}
-	return all
-})
 
 // File returns the texts of a language as the page gets them: without comments, with short keys, and
 // in English where a translation is missing. It returns "" for an unknown language.

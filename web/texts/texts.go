@@ -3,10 +3,14 @@
 //
 // Algorithms, state machines and scripts describe themselves in English. That English text is the key of its
 // translation: see Say and Sentence. So a translation is never stale: a changed English text is a new key.
+//
+// Code that also runs on the server takes a [*Language], because concurrent requests can ask for different ones. Code
+// that runs only in a browser calls the package-level functions, which use the language of the [Page].
 package texts
 
 import (
 	"bytes"
+	"cmp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -15,36 +19,34 @@ import (
 // English is the code of the language that has every text.
 const English = "en"
 
-// catalogue holds the texts of one language.
-type catalogue struct {
+// Language holds the texts of one language. It is immutable, so goroutines can share it. A nil *Language stands for [Page].
+type Language struct {
 	code  string
 	texts map[string]string
 }
 
-// current is the catalogue in use, English at first. In the browser it is empty until Use is called.
-var current = newCatalogue(English, File(English))
-
-// Use makes a language the current one; file is what File returns for it. It must not run at the
-// same time as other functions of this package.
-func Use(code, file string) { current = newCatalogue(code, file) }
-
-// newCatalogue returns the catalogue of a language. file is what File returns for it.
-func newCatalogue(code, file string) *catalogue {
+// New returns a language with the texts of a file in the format of [Pack].
+func New(code, file string) *Language {
 	texts, _ := parse(file)
-	return &catalogue{code: code, texts: texts}
+	return &Language{code: code, texts: texts}
 }
 
-// Language returns the code of the current language: "en".
-func Language() string { return current.code }
+// Code returns the code of the language, such as "en".
+func (l *Language) Code() string { return cmp.Or(l, page).code }
+
+func (l *Language) lookup(key string) (text string, ok bool) {
+	text, ok = cmp.Or(l, page).texts[key]
+	return text, ok
+}
 
 // Get returns the text of a key with its placeholders filled; args are names and values in turn:
 // Get("status.leads", "node", "N3", "term", "2"). For an unknown key it returns the key in angle
 // quotes; a test makes sure that this never happens.
-func Get(key string, args ...string) string { return Or(key, "‹"+key+"›", args...) }
+func (l *Language) Get(key string, args ...string) string { return l.Or(key, "‹"+key+"›", args...) }
 
 // Or returns the text of an optional key, or else the given text.
-func Or(key, fallback string, args ...string) string {
-	if t, ok := current.texts[key]; ok {
+func (l *Language) Or(key, fallback string, args ...string) string {
+	if t, ok := l.lookup(key); ok {
 		fallback = t
 	}
 	return Fill(fallback, args...)
@@ -52,28 +54,28 @@ func Or(key, fallback string, args ...string) string {
 
 // Count returns the text of a key for a number. It uses the key with the number at its end (".1")
 // if the language has that, and otherwise the one with ".n". {n} is the number.
-func Count(key string, n int, args ...string) string {
+func (l *Language) Count(key string, n int, args ...string) string {
 	number := strconv.Itoa(n)
 	args = append([]string{"n", number}, args...)
-	if _, ok := current.texts[key+"."+number]; ok {
-		return Get(key+"."+number, args...)
+	if _, ok := l.lookup(key + "." + number); ok {
+		return l.Get(key+"."+number, args...)
 	}
-	return Get(key+".n", args...)
+	return l.Get(key+".n", args...)
 }
 
 // Join appends a sentence to another, with the separator of the language. Either may be "".
-func Join(before, next string) string {
+func (l *Language) Join(before, next string) string {
 	if before == "" || next == "" {
 		return before + next
 	}
-	return Get("list.sentences", "before", before, "next", next)
+	return l.Get("list.sentences", "before", before, "next", next)
 }
 
 // Clauses joins parts of a sentence, with the comma of the language. It leaves out empty parts.
-func Clauses(first string, others ...string) string {
+func (l *Language) Clauses(first string, others ...string) string {
 	for _, next := range others {
 		if next != "" {
-			first = Get("list.detail", "before", first, "detail", next)
+			first = l.Get("list.detail", "before", first, "detail", next)
 		}
 	}
 	return first

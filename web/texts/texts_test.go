@@ -47,28 +47,23 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// speak makes these texts the current ones until the test ends.
-func speak(t *testing.T, file string) {
-	was := current
-	t.Cleanup(func() { current = was })
-	Use("xx", Pack(file, ""))
-}
+func language(file string) *Language { return New("xx", Pack(file, "")) }
 
 func TestGetAndCount(t *testing.T) {
-	speak(t, "word.on = an\nrule.test.says = eigenes\nevent.begin.2 = zwei\nevent.begin.n = {n} Knoten\n")
-	if Get("word.on") != "an" || Or("rule.test.says", "own") != "eigenes" || Or("rule.test.without", "{a}", "a", "own") != "own" {
+	l := language("word.on = an\nrule.test.says = eigenes\nevent.begin.2 = zwei\nevent.begin.n = {n} Knoten\n")
+	if l.Get("word.on") != "an" || l.Or("rule.test.says", "own") != "eigenes" || l.Or("rule.test.without", "{a}", "a", "own") != "own" {
 		t.Error("a text is not that of the language")
 	}
-	if Count("event.begin", 2) != "zwei" || Count("event.begin", 3) != "3 Knoten" || Count("event.begin", 1) != "1 Knoten" {
+	if l.Count("event.begin", 2) != "zwei" || l.Count("event.begin", 3) != "3 Knoten" || l.Count("event.begin", 1) != "1 Knoten" {
 		t.Error("numbers are not counted as the language does")
 	}
-	if got := Get("no.such-key"); got != "‹no.such-key›" {
+	if got := l.Get("no.such-key"); got != "‹no.such-key›" {
 		t.Errorf("an unknown key is %q", got)
 	}
 }
 
 func TestSentence(t *testing.T) {
-	speak(t, `"leader" = 领导者
+	l := language(`"leader" = 领导者
 "{1} is down" = {1} 已停机
 "line {1}: {2}" = 第 {1} 行：{2}
 "the {1} of {2}" = {2} 的{1}
@@ -84,20 +79,20 @@ func TestSentence(t *testing.T) {
 		{phrase.Format("new: {1}", down), "new: N3 已停机"},
 		{"", ""},
 	} {
-		if got := Sentence(c[0]); got != c[1] {
+		if got := l.Sentence(c[0]); got != c[1] {
 			t.Errorf("%q is %q, want %q", c[0], got, c[1])
 		}
 	}
 }
 
 func TestNestedPhrasesStaySmall(t *testing.T) {
-	speak(t, `"{1} votes" = {1} 投票给 {1}`+"\n")
+	l := language(`"{1} votes" = {1} 投票给 {1}` + "\n")
 	for _, format := range []string{"{1} votes", "{1}{1}"} {
 		nested := "N1"
 		for range 18 {
 			nested = phrase.Format(format, nested)
 		}
-		if got := Sentence(nested); len(got) > 20*len(nested) {
+		if got := l.Sentence(nested); len(got) > 20*len(nested) {
 			t.Errorf("%d bytes of %q become %d", len(nested), format, len(got))
 		}
 	}
@@ -105,13 +100,33 @@ func TestNestedPhrasesStaySmall(t *testing.T) {
 
 // Each level of a phrase reads its whole text again. So only a few levels are translated.
 func TestDeepPhrasesStayEnglish(t *testing.T) {
-	speak(t, `"not {1}" = 非{1}`+"\n")
+	l := language(`"not {1}" = 非{1}` + "\n")
 	nested := "N1"
 	for range nestingMax + 3 {
 		nested = phrase.Format("not {1}", nested)
 	}
-	if got, want := Sentence(nested), strings.Repeat("非", nestingMax+1)+"not not N1"; got != want {
+	if got, want := l.Sentence(nested), strings.Repeat("非", nestingMax+1)+"not not N1"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// On the server, a call in the language of the page would put English words into a Chinese picture.
+func TestSharedCodeTakesItsLanguageAsAValue(t *testing.T) {
+	pageCall := regexp.MustCompile(`\btexts\.(Page|Get|Or|Count|Join|Clauses|Say|Sentence|Error)\b`)
+	for _, dir := range strings.Fields("../render/view ../render/scene ../render/export ../render/plot ../lesson ../../server/*/*") {
+		files, _ := filepath.Glob(dir + "/*.go")
+		if len(files) == 0 {
+			t.Errorf("%s has no Go files", dir)
+		}
+		for _, file := range files {
+			source, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if call := pageCall.Find(source); call != nil && !strings.HasSuffix(file, "_js.go") && !strings.HasSuffix(file, "_test.go") {
+				t.Errorf("%s uses %s; use the methods of a *Language, such as view.Run.Lang", file, call)
+			}
+		}
 	}
 }
 
@@ -211,7 +226,7 @@ func ofEngine(key string) bool {
 
 var (
 	// asked finds keys that the sources name completely.
-	asked = regexp.MustCompile(`(?:\btexts\.|\bText\.|\bcurrent\.|\bt\.)(Get|Fill|Count)\(\s*"([a-z0-9-]+(?:\.[a-z0-9-]+)*)"`)
+	asked = regexp.MustCompile(`(?:\btexts\.|\bText\.|\b[lL]ang\.|\bl\.|\bt\.)(Get|Fill|Count)\(\s*"([a-z0-9-]+(?:\.[a-z0-9-]+)*)"`)
 	// built finds keys that the sources build from a literal beginning.
 	built = regexp.MustCompile(`"([a-z0-9-]+(?:\.[a-z0-9-]+)*\.)"\s*\+`)
 	// literal finds every literal that might be a key: tables of keys have them.

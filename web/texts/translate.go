@@ -6,42 +6,32 @@ import (
 	"parley/internal/phrase"
 )
 
-// Say translates an English text of an algorithm, a machine or a script. A text without a translation stays English.
-func Say(english string) string { return current.translateText(english) }
-
-// translateText is Say in the language of the catalogue.
-func (c *catalogue) translateText(english string) string {
-	if t, ok := c.texts[shortKey(english)]; ok {
-		return t
-	}
-	return english
+// Say translates an English text of an algorithm, a machine or a script, and fills its placeholders as Get does. A text
+// without a translation stays English.
+func (l *Language) Say(english string, args ...string) string {
+	return l.Or(shortKey(english), english, args...)
 }
 
 // Sentence translates a phrase of the engine or the server: see package phrase.
-func Sentence(encodedPhrase string) string { return current.translatePhrase(encodedPhrase) }
+func (l *Language) Sentence(encodedPhrase string) string { return l.translateNested(encodedPhrase, 0) }
 
 // Error translates the message of an error.
-func Error(err error) string { return Sentence(phrase.Of(err)) }
-
-// translatePhrase is Sentence in the language of the catalogue.
-func (c *catalogue) translatePhrase(encodedPhrase string) string {
-	return c.translateNested(encodedPhrase, 0)
-}
+func (l *Language) Error(err error) string { return l.Sentence(phrase.Of(err)) }
 
 // nestingMax is how deep the values of a phrase are translated. Each level reads its whole text again, and untrusted
 // input can nest thousands of them.
 const nestingMax = 8
 
 // translateNested translates a phrase that is a value of depth other phrases.
-func (c *catalogue) translateNested(encodedPhrase string, depth int) string {
+func (l *Language) translateNested(encodedPhrase string, depth int) string {
 	if depth > nestingMax {
 		return phrase.English(encodedPhrase)
 	}
 	format, values := phrase.Split(encodedPhrase)
 	for i := range values {
-		values[i] = c.translateNested(values[i], depth+1)
+		values[i] = l.translateNested(values[i], depth+1)
 	}
-	if filled := fillNumbered(c.translateText(format), values); len(filled) <= growthFactorMax*len(encodedPhrase) {
+	if filled := fillNumbered(l.Say(format), values); len(filled) <= growthFactorMax*len(encodedPhrase) {
 		return filled
 	}
 	return phrase.English(encodedPhrase)

@@ -154,7 +154,10 @@ func (o *Options) encode(
 // drawPicture draws the run at a cursor. If hasUntil is set, the diagram shows the time range, and the ring is animated.
 func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool) ([]byte, error) {
 	run := &r.View
-	defer poster.UseLanguage(o.pictureLanguage(run, cursor))()
+	run.Lang = texts.For(o.Lang)
+	if o.Format == "png" && !raster.HasGlyphs(run.Headline(cursor)) {
+		run.Lang = texts.For(texts.English)
+	}
 	viewName := cmp.Or(o.View, "ring")
 	scheme := poster.Schemes[o.Theme]
 	picture := r.Scene(cursor)
@@ -181,15 +184,6 @@ func (o *Options) drawPicture(r *poster.Run, cursor view.Cursor, timeRange web.R
 		return raster.PNG(scene.Draw(viewName, picture, size.W, size.H), size.W, size.H, raster.SharpScale)
 	}
 	return web.Picture(viewName, picture, size, scheme), nil
-}
-
-// pictureLanguage returns o.Lang, or English for a png if the fonts lack the letters of that language.
-func (o *Options) pictureLanguage(run *view.Run, cursor view.Cursor) string {
-	defer poster.UseLanguage(o.Lang)()
-	if o.Format == "png" && !raster.HasGlyphs(run.Headline(cursor)) {
-		return texts.English
-	}
-	return o.Lang
 }
 
 // The default size of the diagram, in pixels.

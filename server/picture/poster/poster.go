@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
@@ -46,22 +45,6 @@ type Options struct {
 	// and the caption, see scene.FigureSVG. If it is 0, only one part is drawn.
 	Width       int
 	Interactive bool // the figure has controls with which its reader can act
-}
-
-// languageLock is locked while a picture is drawn, because package texts has one language at a time.
-var languageLock sync.Mutex
-
-// UseLanguage makes lang the language of package texts, or English if there is no such language. It holds languageLock
-// until the caller calls release.
-func UseLanguage(lang string) (release func()) {
-	languageLock.Lock()
-	if !slices.Contains(texts.Codes(), lang) {
-		lang = texts.English
-	}
-	if lang != texts.Language() {
-		texts.Use(lang, texts.File(lang))
-	}
-	return languageLock.Unlock
 }
 
 // OptionsError reports a mistake in the Options. The run itself may be valid.
@@ -123,7 +106,7 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
 func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
-	defer UseLanguage(options.Lang)()
+	r.View.Lang = texts.For(options.Lang)
 	s := r.Scene(at)
 	part, err := r.choosePart(options, &s)
 	if err != nil {
@@ -134,7 +117,7 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 		Scheme: Schemes[options.Theme],
 	}
 	if options.Width > 0 {
-		picture.Title = texts.Say(script.Title)
+		picture.Title = r.View.Lang.Say(script.Title)
 		f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
 		return scene.FigureSVG(s, f, options.Width, script.Markers, picture), nil
 	}
@@ -144,7 +127,7 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 // RingSVG draws the cluster at a moment, as lessons show it: without the settings of single network links. If showNames
 // is set, nodes show their names instead of their terms.
 func (r *Run) RingSVG(at view.Cursor, lang string, showNames bool, width, height float64) []byte {
-	defer UseLanguage(lang)()
+	r.View.Lang = texts.For(lang)
 	s := r.Scene(at)
 	s.Simplified = showNames
 	s.HidesOverrides = true
@@ -155,7 +138,7 @@ func (r *Run) RingSVG(at view.Cursor, lang string, showNames bool, width, height
 // view.PosterLoopDuration, and the caller must have advanced the run that far. boot.js adds the SVG and its controls
 // to the page.
 func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
-	defer UseLanguage(lang)()
+	r.View.Lang = texts.For(lang)
 	at := r.View.Opening()
 	return scene.AnimateRing(r.Scene(at), width, height, scene.MovingPicture{
 		Picture: scene.Picture{Title: r.World.Protocol().Title, Scheme: Schemes[theme], Transparent: true},
@@ -170,8 +153,6 @@ func FigureHeight(script *scenario.Script, parts string, interactive bool, width
 	if a, err := catalog.Algorithm(script.Setup.Engine); err == nil {
 		run.Protocol = a.Protocol
 	}
-	languageLock.Lock()
-	defer languageLock.Unlock()
 	f := scene.FigureOf(&run, script.Markers, parts, interactive)
 	for _, a := range script.Actions {
 		if a.Kind == scenario.Add {
@@ -221,17 +202,14 @@ type Moment struct {
 	Description string // the caption at this moment, or else a sentence about the state of the cluster
 	Scene       view.Scene
 	Part        string // "ring", "logs" or "diagram"
-
-	lang string
 }
 
 // Draw draws the moment on w by h pixels.
 func (m *Moment) Draw(w, h float64) scene.Drawing {
-	defer UseLanguage(m.lang)()
 	return scene.Draw(m.Part, m.Scene, w, h)
 }
 
-// Moment returns a moment of the run, in English.
+// Moment returns a moment of the run, in the language of r.View.
 func (r *Run) Moment(at view.Cursor, title, description string) *Moment {
 	return &Moment{Title: title, Description: description, Scene: r.Scene(at), Part: "ring"}
 }
@@ -245,10 +223,10 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 	if err != nil {
 		return nil, err
 	}
-	defer UseLanguage(options.Lang)()
-	m := &Moment{Title: texts.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at), lang: options.Lang}
+	r.View.Lang = texts.For(options.Lang)
+	m := &Moment{Title: r.View.Lang.Say(script.Title), Description: r.View.Headline(at), Scene: r.Scene(at)}
 	m.Scene.Dark = options.Theme == "dark"
-	m.Description = cmp.Or(view.CaptionAt(script.Markers, at.T), m.Description)
+	m.Description = cmp.Or(view.CaptionAt(r.View.Lang, script.Markers, at.T), m.Description)
 	m.Part, err = r.choosePart(options, &m.Scene)
 	return m, err
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 
 	"parley/consensus/sim/scenario"
@@ -174,14 +175,26 @@ func TestTitle(t *testing.T) {
 	}
 }
 
-// Each picture speaks the language that its look asks for.
-func TestLanguages(t *testing.T) {
+// Pictures that are drawn at the same time each have the language of their options.
+func TestConcurrentLanguages(t *testing.T) {
+	var wg sync.WaitGroup
 	for _, c := range []struct{ lang, leader string }{{"", ">leader<"}, {"zh", ">领导者<"}, {"tlh", ">leader<"}} {
-		svg, err := Draw(context.Background(), parse(t, story), Options{Moment: "800ms", Lang: c.lang}, ServerBudget)
-		if err != nil || !strings.Contains(string(svg), c.leader) {
+		script := parse(t, story)
+		options := Options{Moment: "800ms", Lang: c.lang, View: "ring,logs,feed", Width: Width}
+		alone, err := Draw(t.Context(), script, options, ServerBudget)
+		if err != nil || !bytes.Contains(alone, []byte(c.leader)) {
 			t.Errorf("in %q there is no %s: %v", c.lang, c.leader, err)
 		}
+		wg.Go(func() {
+			for range 20 {
+				if svg, err := Draw(t.Context(), script, options, ServerBudget); err != nil || !bytes.Equal(svg, alone) {
+					t.Errorf("the picture in %q changes while others are drawn: %v", c.lang, err)
+					return
+				}
+			}
+		})
 	}
+	wg.Wait()
 }
 
 // TestPostersOfFigures draws every combination of parts, narrow and wide: each has the height that the

@@ -3,7 +3,6 @@ package poster
 import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // LostPromises returns an English explanation for each promise (a guarantee of the algorithm) that no longer applies in w.
@@ -15,7 +14,6 @@ func LostPromises(w *sim.World, events []trace.Event) (lost []string, err error)
 	if err := r.addEvents(firstEventIndex, events); err != nil {
 		return nil, err
 	}
-	defer UseLanguage(texts.English)()
 	for _, promise := range r.View.LostPromises(r.View.CursorAt(w.Now())) {
 		lost = append(lost, promise.Label+". "+promise.Why)
 	}

@@ -79,10 +79,7 @@ var pagesTemplate string
 //	experiments/NAME.html, experiments/zh/NAME.html       an experiment; NAME.svg is its picture for articles
 //	experiments/figure.html, experiments/zh/figure.html   the page that an article shows in an iframe
 //	experiments.zh.txt                                    an asset: the texts that the page loads
-//
-// It changes the language of package texts while it works.
 func Site(folder fs.FS) (pages, assets map[string][]byte, err error) {
-	defer texts.Use(texts.Language(), texts.File(texts.Language()))
 	pages = map[string][]byte{"experiments/manual.txt": []byte(docs.Experiments + "\n" + docs.Scripts)}
 	assets = map[string][]byte{}
 	for _, lang := range texts.Codes() {
@@ -92,8 +89,7 @@ func Site(folder fs.FS) (pages, assets map[string][]byte, err error) {
 		}
 		allTexts := texts.File(lang) + pageTexts
 		assets["experiments."+lang+".txt"] = []byte(allTexts)
-		texts.Use(lang, allTexts)
-		b := builder{folder: folder, lang: lang, files: pages}
+		b := builder{folder: folder, lang: texts.New(lang, allTexts), files: pages}
 		if err := b.addAll(); err != nil {
 			return nil, nil, err
 		}
@@ -101,7 +97,7 @@ func Site(folder fs.FS) (pages, assets map[string][]byte, err error) {
 	return pages, assets, nil
 }
 
-// readTexts returns the texts of the experiments in a language, in the format that texts.Use takes.
+// readTexts returns the texts of the experiments in a language, in the format that texts.New takes.
 func readTexts(folder fs.FS, lang string) (string, error) {
 	english, err := fs.ReadFile(folder, "texts/en.txt")
 	if err != nil {
@@ -139,7 +135,7 @@ func address(lang, path string) string {
 }
 
 // pageText returns a text of the pages in the current language.
-func pageText(key string) string { return texts.Get(keyPrefix + key) }
+func (b *builder) pageText(key string) string { return b.lang.Get(keyPrefix + key) }
 
 // keyPrefix separates the keys in the folder experiments from those of the playground. Both are in one table.
 const keyPrefix = "x."
@@ -147,7 +143,7 @@ const keyPrefix = "x."
 // builder makes the files of one language.
 type builder struct {
 	folder    fs.FS
-	lang      string
+	lang      *texts.Language
 	templates *template.Template
 	files     map[string][]byte // the output, by path
 }
@@ -155,9 +151,9 @@ type builder struct {
 // addAll adds all pages and pictures of the builder's language.
 func (b *builder) addAll() error {
 	b.templates = template.Must(template.New("").Funcs(template.FuncMap{
-		"text": pageText, "address": address, "lang": func() string { return b.lang },
+		"text": b.pageText, "address": address, "lang": func() string { return b.lang.Code() },
 		"otherLanguages": func() []string {
-			return slices.DeleteFunc(texts.Codes(), func(code string) bool { return code == b.lang })
+			return slices.DeleteFunc(texts.Codes(), func(code string) bool { return code == b.lang.Code() })
 		},
 	}).Parse(pagesTemplate))
 	for _, name := range menuExperiments {
@@ -183,14 +179,14 @@ func (b *builder) addPapers() error {
 			sections[i].Experiments = append(sections[i].Experiments, e)
 		}
 	}
-	papersPage := pageData{Path: "papers", Title: pageText("papers.title"), About: pageText("papers.about"), Papers: sections}
+	papersPage := pageData{Path: "papers", Title: b.pageText("papers.title"), About: b.pageText("papers.about"), Papers: sections}
 	return b.addPage("papers", papersPage)
 }
 
 // addFigurePage adds the page that articles show in an iframe. It has no results, because its address holds the sweep.
 func (b *builder) addFigurePage() error {
 	empty := experiment{Name: menuExperiments[0], Own: true, Embedded: true}
-	figurePage := pageData{Path: "experiments/figure", Title: pageText("nav.experiments"), Embedded: true, Experiment: empty}
+	figurePage := pageData{Path: "experiments/figure", Title: b.pageText("nav.experiments"), Embedded: true, Experiment: empty}
 	return b.addPage("figure", figurePage)
 }
 
@@ -200,13 +196,13 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	if err != nil {
 		return experiment{}, err
 	}
-	e := renderExperiment(name, script, results)
+	e := b.renderExperiment(name, script, results)
 	p := pageData{
 		Path: "experiments/" + name, Menu: menuExperiments, Experiment: e,
-		Title: pageText(textKey + ".title"), About: pageText(textKey + ".about"), Limits: pageText(textKey + ".limits"),
+		Title: b.pageText(textKey + ".title"), About: b.pageText(textKey + ".about"), Limits: b.pageText(textKey + ".limits"),
 	}
 	p.Experiment.Own = true
-	b.files[b.filePath(p.Path)+".svg"] = []byte(plot.SVG(results, articleWidth))
+	b.files[b.filePath(p.Path)+".svg"] = []byte(plot.SVG(b.lang, results, articleWidth))
 	if err := b.addPage("page", p); err != nil {
 		return e, err
 	}
@@ -218,7 +214,7 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 }
 
 // renderExperiment makes the HTML of a sweep and its results. Package plot escapes all texts.
-func renderExperiment(name, script string, results sweep.Results) experiment {
+func (b *builder) renderExperiment(name, script string, results sweep.Results) experiment {
 	width := fullWidth
 	if len(results.Inputs) > 1 {
 		width = besideFormWidth
@@ -226,11 +222,11 @@ func renderExperiment(name, script string, results sweep.Results) experiment {
 	return experiment{
 		Name:   name,
 		Text:   script,
-		Form:   template.HTML(plot.Form(results.Sweep)),
-		Advice: template.HTML(plot.AdviceHTML(results)),
-		Wide:   template.HTML(plot.SVG(results, width)),
-		Narrow: template.HTML(plot.SVG(results, narrowWidth)),
-		Tables: template.HTML(plot.HTML(results)),
+		Form:   template.HTML(plot.Form(b.lang, results.Sweep)),
+		Advice: template.HTML(plot.AdviceHTML(b.lang, results)),
+		Wide:   template.HTML(plot.SVG(b.lang, results, width)),
+		Narrow: template.HTML(plot.SVG(b.lang, results, narrowWidth)),
+		Tables: template.HTML(plot.HTML(b.lang, results)),
 	}
 }
 
@@ -247,4 +243,6 @@ func (b *builder) addPage(templateName string, p pageData) error {
 }
 
 // filePath returns the path of a page's file, without an extension.
-func (b *builder) filePath(path string) string { return strings.TrimPrefix(address(b.lang, path), "/") }
+func (b *builder) filePath(path string) string {
+	return strings.TrimPrefix(address(b.lang.Code(), path), "/")
+}

@@ -87,18 +87,17 @@ func TestTranslations(t *testing.T) {
 		}
 		return all
 	}
-	defer texts.Use(texts.English, texts.File(texts.English))
 	for _, lang := range slices.DeleteFunc(texts.Codes(), func(code string) bool { return code == texts.English }) {
 		own, err := readTexts(folder, lang)
 		if err != nil {
 			t.Fatal(err)
 		}
-		texts.Use(lang, own+texts.File(lang))
+		language := texts.New(lang, own+texts.File(lang))
 		if a, b := keys(texts.English, `(x\.\S+)`), keys(lang, `(x\.\S+)`); !slices.Equal(a, b) {
 			t.Errorf("%s.txt has the keys\n%v\nand en.txt\n%v", lang, b, a)
 		}
 		for _, english := range needed {
-			if texts.Say(english) == english && !untranslated.MatchString(english) {
+			if language.Say(english) == english && !untranslated.MatchString(english) {
 				t.Errorf("%s.txt lacks: %q = ", lang, english)
 			}
 		}
@@ -111,7 +110,7 @@ func TestTranslations(t *testing.T) {
 }
 
 // speaker matches the functions whose first argument is shown to readers.
-var speaker = regexp.MustCompile(`^([sS]ay|Errorf|Format|New|addColumn|addStatistic|addPercentile|describe|attributes)$`)
+var speaker = regexp.MustCompile(`^(Say|Errorf|Format|New|addColumn|addStatistic|addPercentile|describe|attributes)$`)
 
 // sentencesIn returns the texts for readers in a package: arguments of speakers, and all whole sentences.
 func sentencesIn(t *testing.T, dir string) (all []string) {

@@ -154,6 +154,7 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 		}
 		site[file] = r.RingSVG(cursor, lang, isSimplified, poster.Width, poster.Height)
 	}
+	r.View.Lang = texts.For(texts.English)
 	preview := r.Moment(cursor, l.Text.Title, l.Text.About)
 	preview.Scene.Simplified = isSimplified
 	preview.Scene.HidesOverrides = true
@@ -219,6 +220,7 @@ func newFirstStepText(l *lesson.Lesson, lang string, r *poster.Run, places []les
 		if len(places) == 0 {
 			return lesson.BlankPlaceholders(text)
 		}
+		r.View.Lang = texts.For(lang)
 		v := lesson.ValuesAt(&r.View, l.Steps, places, 0, beforeAnswer)
 		text, _ = v.Fill(text)
 		return text

@@ -16,6 +16,7 @@ import (
 	"parley/server/site/lessons"
 	"parley/web/lesson"
 	"parley/web/render/snippet"
+	"parley/web/texts"
 )
 
 // cureRunName names the run that repeats the faults of a failure, with the protection against that failure switched on.
@@ -85,6 +86,7 @@ func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesso
 	if err != nil {
 		return nil, err
 	}
+	playback.View.Lang = texts.For(lang)
 	places, unreached := lesson.Locate(steps, &playback.View, end)
 	if unreached != "" {
 		return nil, errors.New("the run never comes to the step " + steps[len(places)].ID)

@@ -74,7 +74,7 @@ func start() {
 	b := &browser{document: js.Global().Get("document")}
 	b.html = b.document.Get("documentElement")
 	callback.Yield()
-	texts.Use(boot.Get("language").String(), boot.Get("texts").String())
+	texts.SetPage(boot.Get("language").String(), boot.Get("texts").String())
 	b.translateTitle()
 	workers, ports := b.newWorkers(boot.Get("engines").Length())
 	b.page = page.New(ports, storage{})

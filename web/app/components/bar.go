@@ -75,7 +75,7 @@ func newBar(p *page.Page, r *live.Room) Bar {
 		c.Seats = append(c.Seats, seatRow(r, i))
 	}
 	if ownNodes := r.NodesOf(r.MyNumber); ownNodes.Len() > 0 {
-		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(ownNodes))
+		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(texts.Page(), ownNodes))
 		c.fillRefusal(p.Side(), ownNodes)
 	}
 	if r.WhyCannotPlay() == "" && !r.ShowsPast {

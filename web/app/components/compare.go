@@ -79,7 +79,7 @@ func newNumbers(p *page.Page) Numbers {
 	if a.HasRun() && b.HasRun() {
 		one, other := a.Run.Metrics(a.Cursor), b.Run.Metrics(b.Cursor)
 		c.Verdict = comparisonVerdict(c.FirstTitle, c.SecondTitle, one, other)
-		c.Metrics = view.Compare(one, other)
+		c.Metrics = view.Compare(texts.Page(), one, other)
 		c.Difference = describeDifference(a, b)
 		c.Outages = newOutages(p, [2]string{c.FirstTitle, c.SecondTitle}, &one, &other)
 	}

@@ -138,12 +138,12 @@ func citePreset(d *Dial, preset *consensus.Preset, option string) {
 func newDial(p *page.Page, d scenario.Dial) Dial {
 	s := p.Side()
 	field := p.Forms.Dials[d]
-	label, description := view.DialLabel(d)
+	label, description := view.DialLabel(texts.Page(), d)
 	value := s.Dial(d)
 	dial := Dial{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	if !field.Dirty {
 		dial.Text = formatForDisplay(scenario.FormatDial(d, value))
-	} else if typed, err := view.ParseDial(d, field.Text); err == nil {
+	} else if typed, err := view.ParseDial(texts.Page(), d, field.Text); err == nil {
 		value = typed
 	}
 	stops := dialStops(d)

@@ -191,7 +191,7 @@ func (c *Popover) fillPartition(p *page.Page) {
 	c.Kind = "partition"
 	one, other := p.ChosenGroups()
 	c.Title = texts.Get("pop.partition")
-	c.Description = texts.Get("pop.partition.says", "one", view.ListNodes(one), "other", view.ListNodes(other))
+	c.Description = texts.Get("pop.partition.says", "one", view.ListNodes(texts.Page(), one), "other", view.ListNodes(texts.Page(), other))
 	for i := range s.State().Nodes {
 		id := consensus.NodeID(i + 1)
 		button := c.addButton("side", "", func() { p.ToggleChosenNode(id) }, "node", id.String())
@@ -229,7 +229,7 @@ func (c *Popover) fillLie(p *page.Page) {
 	c.Kind, c.Title = "lie", texts.Get("pop.lie.title", "node", id.String())
 	c.Description = texts.Get("pop.lie.usual")
 	if p.Popover.ChosenNodes.Len() > 0 {
-		c.Description = texts.Get("pop.lie.chosen", "names", view.ListNodes(p.Popover.ChosenNodes))
+		c.Description = texts.Get("pop.lie.chosen", "names", view.ListNodes(texts.Page(), p.Popover.ChosenNodes))
 	}
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {

@@ -25,7 +25,7 @@ func newGlossary(p *page.Page) Glossary {
 			protocols = append(protocols, s.Run.Protocol)
 		}
 	}
-	rows := view.FilterGlossary(view.Glossary(protocols...), p.GlossaryQuery)
+	rows := view.FilterGlossary(view.Glossary(texts.Page(), protocols...), p.GlossaryQuery)
 	if len(protocols) == 2 {
 		c.Description, c.PairedRows = texts.Get("compare.words.says"), rows
 		c.FirstTitle, c.SecondTitle = p.Player.Sides[0].Title(), p.Player.Sides[1].Title()

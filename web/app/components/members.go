@@ -94,7 +94,7 @@ func (row *SeatRow) addButtons(r *live.Room, s frame.Seat) {
 func memberRow(p *page.Page, r *live.Room, member *frame.Member) MemberRow {
 	row := MemberRow{Name: member.Name, State: "here", Description: texts.Get("room.watches")}
 	if nodes := r.NodesOf(member.Number); nodes.Len() > 0 {
-		row.Description = texts.Get("room.runs", "nodes", view.ListNodes(nodes))
+		row.Description = texts.Get("room.runs", "nodes", view.ListNodes(texts.Page(), nodes))
 	}
 	addClause := func(key string) { row.Description = texts.Clauses(row.Description, texts.Get(key)) }
 	if member.Owner {

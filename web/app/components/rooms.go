@@ -191,7 +191,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 	leave := confirmingButton(p, "leave", "leave", p.LeaveRoom)
 	isConfirming := p.RoomDialog.ConfirmKey == "leave"
 	if ownNodes := r.NodesOf(r.MyNumber); isConfirming && ownNodes.Len() > 0 && r.NodesCrashWithTab() {
-		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(ownNodes))
+		leave.Label = texts.Get("room.sure-leave-node", "nodes", view.ListNodes(texts.Page(), ownNodes))
 	}
 	isOtherOwner := func(m frame.Member) bool { return m.Owner && m.Number != r.MyNumber }
 	if isConfirming && c.IsOwner && r.OwnerKey == "" && !slices.ContainsFunc(r.Status.Members, isOtherOwner) {

@@ -40,7 +40,7 @@ func (c *Popover) addNodeSettings(id consensus.NodeID) {
 	c.addDialSetting("disk", scenario.DiskTime, id, consensus.None)
 	current := clockChoice{int64(n.ClockOffset), n.ClockDriftPPM}
 	addSetting(c, "clock", clockChoices, current, func(choice clockChoice) (string, scenario.Action) {
-		return view.FormatSkew(consensus.Duration(choice.offsetNanos), choice.driftPPM),
+		return view.FormatSkew(texts.Page(), consensus.Duration(choice.offsetNanos), choice.driftPPM),
 			scenario.Action{Kind: scenario.SetClock, Node: id, Value: choice.offsetNanos, Drift: choice.driftPPM}
 	}, "node", id.String())
 }
@@ -55,10 +55,10 @@ func (c *Popover) addNetworkSettings(a, b consensus.NodeID) {
 
 // addDialSetting adds the setting for a dial of a network link, or of a node if to is None.
 func (c *Popover) addDialSetting(name string, d scenario.Dial, from, to consensus.NodeID) {
-	label, description := view.DialLabel(d)
+	label, description := view.DialLabel(texts.Page(), d)
 	current := c.Side().Run.Dial(c.Side().State(), d, from, to)
 	addSetting(c, name, dialStops(d), current, func(value int64) (string, scenario.Action) {
-		return view.FormatDial(d, value), scenario.Action{Kind: scenario.SetDial, Dial: d, Node: from, Peer: to, Value: value}
+		return view.FormatDial(texts.Page(), d, value), scenario.Action{Kind: scenario.SetDial, Dial: d, Node: from, Peer: to, Value: value}
 	}, "node", from.String(), "peer", to.String(), "dial", label, "says", description)
 }
 

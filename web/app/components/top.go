@@ -64,7 +64,7 @@ func newTop(p *page.Page) Top {
 		CanOpenRoom:       running && traits.HasRoomButton,
 		RoomHint:          texts.Get("room.button.says"),
 		ThemeLabel:        themeLabel(p),
-		Language:          texts.Language(),
+		Language:          texts.Page().Code(),
 	}
 	if s.HasRun() {
 		c.Machines = machineChoices(p)

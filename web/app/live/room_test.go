@@ -378,16 +378,12 @@ func TestResultsAsATable(t *testing.T) {
 	}
 }
 
-func TestAWallIsNotCountedInAnyLanguage(t *testing.T) {
-	defer texts.Use(texts.English, texts.File(texts.English))
-	for _, language := range []string{texts.English, "zh"} {
-		texts.Use(language, texts.File(language))
-		r, _ := joined(anna, storage{})
-		state := class()
-		state.Members = append(state.Members, frame.Member{Number: 4, Name: ProjectorName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
-		if r.Receive(state); r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
-			t.Errorf("%s: %d people are there, and the wall is called %q", language, r.PresentCount(), r.NameOf(4))
-		}
+func TestAWallIsNotCounted(t *testing.T) {
+	r, _ := joined(anna, storage{})
+	state := class()
+	state.Members = append(state.Members, frame.Member{Number: 4, Name: ProjectorName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
+	if r.Receive(state); r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
+		t.Errorf("%d people are there, and the wall is called %q", r.PresentCount(), r.NameOf(4))
 	}
 }
 

@@ -52,7 +52,7 @@ func showRefusalAt(f *view.Field) func(why string) { return func(why string) { f
 
 // TurnDial sets a dial to what was typed.
 func (p *Page) TurnDial(d scenario.Dial, text string) {
-	value, err := view.ParseDial(d, text)
+	value, err := view.ParseDial(texts.Page(), d, text)
 	action := scenario.Action{Kind: scenario.SetDial, Dial: d, Value: value}
 	p.applyField(&p.Forms.Dials[d], text, err, value != p.Side().Dial(d), action)
 }
@@ -123,7 +123,7 @@ func (p *Page) checkParams() bool {
 	for i := range command.Params {
 		param := &command.Params[i]
 		field := p.Forms.Param(param)
-		field.Problem = view.ParamProblem(param, strings.TrimSpace(field.Text))
+		field.Problem = view.ParamProblem(texts.Page(), param, strings.TrimSpace(field.Text))
 		valid = valid && field.Problem == ""
 	}
 	return valid

@@ -170,7 +170,7 @@ func (p *Page) beginRuns(seed uint64, liars consensus.NodeSet, scriptFor func(*p
 func (p *Page) announceNewRun(seed uint64, liars consensus.NodeSet) {
 	text := texts.Get("notice.new-run", "seed", strconv.FormatUint(seed, 10))
 	if liars.Len() > 0 {
-		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.ListNodes(liars)))
+		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.ListNodes(texts.Page(), liars)))
 	}
 	p.History.offerUndo(text)
 }

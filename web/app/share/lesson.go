@@ -19,7 +19,7 @@ func (l *Lesson) figure(site string) snippet.Figure {
 	name := strings.TrimPrefix(l.Address, "learn/")
 	folder, _, _ := strings.Cut(name, "/")
 	picture := site + "/learn/" + folder + ".svg"
-	if lang := texts.Language(); lang != texts.English {
+	if lang := texts.Page().Code(); lang != texts.English {
 		picture = site + "/learn/" + folder + "." + lang + ".svg"
 	}
 	return snippet.Figure{

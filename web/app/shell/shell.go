@@ -33,12 +33,12 @@ var staticHTMLByID = map[string]string{
 const appPlaceholder = `<div id="app"></div>`
 
 // Render returns index.html with the page in it. The texts are English, and carry their keys so that boot.js can
-// translate them. Render must not run at the same time as other users of package texts.
+// translate them.
 func Render(index string) (string, error) {
 	if !strings.Contains(index, appPlaceholder) {
 		return "", errors.New("index.html has no " + appPlaceholder)
 	}
-	markup, err := renderWithKeys()
+	markup, err := renderComponents()
 	if err != nil {
 		return "", err
 	}
@@ -47,32 +47,26 @@ func Render(index string) (string, error) {
 		return "", err
 	}
 	app := document.FirstChild.LastChild.FirstChild // the first element in <body>
-	makeStatic(app)
+	makeStatic(app, keysByText())
 	var b strings.Builder
 	err = html.Render(&b, app)
 	return strings.Replace(index, appPlaceholder, b.String(), 1), err
 }
 
-// cutKey splits a text around the first key that renderWithKeys has written into it.
-func cutKey(s string) (before, key, after string, ok bool) {
-	before, rest, _ := strings.Cut(s, "‹")
-	key, after, ok = strings.Cut(rest, "›")
-	return before, key, after, ok
-}
-
-// keysToEnglish replaces the keys in a text with their English texts.
-func keysToEnglish(s string) string {
-	before, key, after, ok := cutKey(s)
-	if !ok {
-		return s
+// keysByText maps each English text that has a translation to its key. If several keys share a text, the first in
+// alphabetical order wins. At worst, a visitor then sees a synonym until the program starts.
+func keysByText() map[string]string {
+	keys := map[string]string{}
+	for _, line := range slices.Backward(slices.Sorted(strings.SplitSeq(texts.File(texts.English), "\n"))) {
+		key, text, ok := strings.Cut(line, " = ")
+		if ok && slices.ContainsFunc(texts.Codes(), func(code string) bool { return texts.For(code).Get(key) != text }) {
+			keys[text] = key
+		}
 	}
-	return before + texts.Get(key, "part", "") + keysToEnglish(after)
+	return keys
 }
 
-// renderWithKeys renders the components with an empty table of texts, so that texts.Get returns each key as "‹key›".
-func renderWithKeys() (string, error) {
-	texts.Use("", "")
-	defer texts.Use(texts.English, texts.File(texts.English))
+func renderComponents() (string, error) {
 	env, err := vugu.NewBuildEnv()
 	if err != nil {
 		return "", err
@@ -90,24 +84,19 @@ type noStorage struct{}
 func (noStorage) Store(_, _ string)  {}
 func (noStorage) Load(string) string { return "" }
 
-// makeStatic replaces the keys in an element with English, adds the static contents, and removes comments, tooltips
+// makeStatic labels the texts in an element with their keys, adds the static contents, and removes comments, tooltips
 // and hidden elements.
-func makeStatic(n *html.Node) {
+func makeStatic(n *html.Node, keys map[string]string) {
 	n.Attr = slices.DeleteFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "title" })
-	for i := range n.Attr {
-		n.Attr[i].Val = keysToEnglish(n.Attr[i].Val)
-	}
 	for _, child := range slices.Collect(n.ChildNodes()) {
 		isHidden := slices.ContainsFunc(child.Attr, func(a html.Attribute) bool { return a.Key == "hidden" })
 		switch {
 		case child.Type == html.CommentNode, isHidden:
 			n.RemoveChild(child)
 		case child.Type == html.ElementNode:
-			makeStatic(child)
-		case strings.Contains(child.Data, "‹"):
-			_, key, _, _ := cutKey(child.Data)
-			n.Attr = append(n.Attr, html.Attribute{Key: "data-text", Val: key})
-			child.Data = keysToEnglish(child.Data)
+			makeStatic(child, keys)
+		case keys[child.Data] != "":
+			n.Attr = append(n.Attr, html.Attribute{Key: "data-text", Val: keys[child.Data]})
 		}
 	}
 	for _, a := range n.Attr {

@@ -7,7 +7,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // MermaidMax is the largest number of messages and notes in a Mermaid diagram. Mermaid's renderers
@@ -22,7 +21,7 @@ func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
 	first, end := r.eventRange(run)
 	title := run.Protocol.Title + ", " + r.String()
 	if annotations.Title != "" {
-		title = texts.Say(annotations.Title)
+		title = run.Lang.Say(annotations.Title)
 	}
 	nodeCount := run.NodesAfter(end)
 	initialState := run.State(first)
@@ -124,7 +123,7 @@ func (m *mermaidWriter) writeEvents(first, end int, until consensus.Time) {
 // writeCaptions writes the pending captions up to a moment.
 func (m *mermaidWriter) writeCaptions(until consensus.Time) {
 	for len(m.pendingCaptions) > 0 && m.pendingCaptions[0].At <= until {
-		if text := texts.Say(m.pendingCaptions[0].Caption); text != "" {
+		if text := m.run.Lang.Say(m.pendingCaptions[0].Caption); text != "" {
 			m.writeNoteOver(m.allNodes, text)
 		}
 		m.pendingCaptions = m.pendingCaptions[1:]
@@ -156,7 +155,7 @@ func describeEvent(run *view.Run, i int) string {
 		if n := run.State(i + 1).Node(e.Node); n != nil {
 			entry := n.At(e.Index())
 			if command := run.Command(entry.Client, entry.Seq); entry.Client != consensus.None && command != "" {
-				return texts.Get("list.aside", "before", run.Sentence(i), "aside", command)
+				return run.Lang.Get("list.aside", "before", run.Sentence(i), "aside", command)
 			}
 		}
 	}
@@ -171,12 +170,12 @@ func (m *mermaidWriter) writeMessage(e *trace.Event, until consensus.Time) {
 		arrow = "--)"
 	}
 	if !e.IsClientMessage() {
-		text = texts.Clauses(text, m.run.TermWord()+" "+m.run.TermText(e.Term))
+		text = m.run.Lang.Clauses(text, m.run.TermWord()+" "+m.run.TermText(e.Term))
 	}
 	if _, endIndex := m.run.MessageEvents(e.ID); endIndex >= 0 {
 		if end := m.run.Event(endIndex); end.Kind == trace.Loss && end.T <= until {
 			arrow = arrow[:len(arrow)-1] + "x"
-			text = texts.Get("list.aside", "before", text, "aside", m.run.CauseText(end.Cause(), e.Peer))
+			text = m.run.Lang.Get("list.aside", "before", text, "aside", m.run.CauseText(end.Cause(), e.Peer))
 		}
 	}
 	m.writeLine("    ", participantName(e.Node), arrow, participantName(e.Peer), ": ", escapeMermaid(text))

@@ -27,9 +27,9 @@ var advisers = map[string]adviser{
 
 // Advice returns the advice of a sweep in paragraphs. The first paragraph is the summary. It returns nil if the sweep
 // names no adviser that fits it, or if some cell has no run yet.
-func Advice(r sweep.Results) []string {
+func Advice(lang *texts.Language, r sweep.Results) []string {
 	a, exists := advisers[r.Advice]
-	if !exists || !a.fits(findings{r}) {
+	if !exists || !a.fits(findings{r, lang}) {
 		return nil
 	}
 	for c := range r.Cells {
@@ -37,7 +37,7 @@ func Advice(r sweep.Results) []string {
 			return nil
 		}
 	}
-	return a.advise(findings{r})
+	return a.advise(findings{r, lang})
 }
 
 // fits reports whether a sweep has the measures and inputs that the adviser needs.
@@ -51,7 +51,10 @@ func (a *adviser) fits(f findings) bool {
 }
 
 // findings wraps the results of a sweep with the accessors that advisers need.
-type findings struct{ sweep.Results }
+type findings struct {
+	sweep.Results
+	lang *texts.Language
+}
 
 // sample returns the sample of a measure in one cell. The cell is given by its indexes on the two axes.
 func (f findings) sample(firstIndex, secondIndex, measure int) sample {
@@ -70,11 +73,13 @@ func (f findings) inputValue(name string) float64 {
 
 // valueLabel returns a value of an axis in words.
 func (f findings) valueLabel(axis, valueIndex int) string {
-	return formatSetting(f.Axes[axis].Values[valueIndex])
+	return formatSetting(f.lang, f.Axes[axis].Values[valueIndex])
 }
 
 // medianText returns the median of a sample of durations as text.
-func (s sample) medianText() string { return formatValue(s.percentile(50).value, "ms") }
+func (s sample) medianText(lang *texts.Language) string {
+	return formatValue(lang, s.percentile(50).value, "ms")
+}
 
 // timeoutFindings are the results of a sweep over election timeouts. Its methods take a timeout as an index on the
 // first axis.
@@ -102,7 +107,7 @@ func adviseTimeout(results findings) []string {
 	best := f.bestTimeout()
 	if best < 0 {
 		longest := len(f.Axes[0].Values) - 1
-		return []string{say("None of these timeouts is long enough."), f.objection(longest)}
+		return []string{results.lang.Say("None of these timeouts is long enough."), f.objection(longest)}
 	}
 	return []string{f.recommendation(best), f.justification(best), f.confidence(best)}
 }
@@ -138,15 +143,15 @@ func (f timeoutFindings) objection(timeout int) string {
 	const roundTripsMin = 5
 	switch name := f.valueLabel(0, timeout); {
 	case math.IsInf(f.leaderlessP95(timeout), 0):
-		return say("With {timeout}, elections do not end: votes need too long on this network.", "timeout", name)
+		return f.lang.Say("With {timeout}, elections do not end: votes need too long on this network.", "timeout", name)
 	case f.sample(timeout, caseCalm, measureElections).shareAboveZero() > 0,
 		f.sample(timeout, caseCalm, measureLeaderless).shareAboveZero() > 0:
-		return say("With {timeout}, the network alone makes followers depose a healthy leader.", "timeout", name)
+		return f.lang.Say("With {timeout}, the network alone makes followers depose a healthy leader.", "timeout", name)
 	case f.electionsPerDay(timeout) > f.inputValue("allowed"):
-		return say("With {timeout}, hanging disks would cause about {n} needless elections a day.",
-			"timeout", name, "n", formatValue(f.electionsPerDay(timeout), ""))
+		return f.lang.Say("With {timeout}, hanging disks would cause about {n} needless elections a day.",
+			"timeout", name, "n", formatValue(f.lang, f.electionsPerDay(timeout), ""))
 	case f.timeoutMs(timeout) < roundTripsMin*f.inputValue("rtt"):
-		return say("{timeout} is less than five round trips. It works in these runs, but leaves no margin for a real network; Ongaro's dissertation advises five to ten.",
+		return f.lang.Say("{timeout} is less than five round trips. It works in these runs, but leaves no margin for a real network; Ongaro's dissertation advises five to ten.",
 			"timeout", name)
 	}
 	return ""
@@ -155,26 +160,27 @@ func (f timeoutFindings) objection(timeout int) string {
 // recommendation returns the paragraph that names the settings to use.
 func (f timeoutFindings) recommendation(timeout int) string {
 	timeoutMs := f.timeoutMs(timeout)
-	return say("Use an election timeout of {timeout} to {twice}, and a heartbeat every {tenth}.",
-		"timeout", f.valueLabel(0, timeout), "twice", formatValue(2*timeoutMs, "ms"), "tenth", formatValue(timeoutMs/10, "ms"))
+	return f.lang.Say("Use an election timeout of {timeout} to {twice}, and a heartbeat every {tenth}.",
+		"timeout", f.valueLabel(0, timeout), "twice", formatValue(f.lang, 2*timeoutMs, "ms"),
+		"tenth", formatValue(f.lang, timeoutMs/10, "ms"))
 }
 
 // justification returns the paragraph about what the best timeout achieves, and why a shorter one is worse.
 func (f timeoutFindings) justification(best int) string {
 	crashes := f.sample(best, caseCrash, measureLeaderless)
-	effect := say("After a crash, the cluster then has no leader for a median of {median}; in 19 of 20 crashes for at most {slowest}.",
-		"median", crashes.medianText(), "slowest", formatValue(f.leaderlessP95(best), "ms"))
-	return texts.Join(effect, texts.Join(say("Why not shorter?"), f.whyNotShorter(best)))
+	effect := f.lang.Say("After a crash, the cluster then has no leader for a median of {median}; in 19 of 20 crashes for at most {slowest}.",
+		"median", crashes.medianText(f.lang), "slowest", formatValue(f.lang, f.leaderlessP95(best), "ms"))
+	return f.lang.Join(effect, f.lang.Join(f.lang.Say("Why not shorter?"), f.whyNotShorter(best)))
 }
 
 func (f timeoutFindings) whyNotShorter(best int) string {
 	if best == 0 {
-		return say("It is the shortest timeout that was tried.")
+		return f.lang.Say("It is the shortest timeout that was tried.")
 	}
 	if objection := f.objection(best - 1); objection != "" {
 		return objection
 	}
-	return say("With {timeout}, votes split so often that a new leader comes later.", "timeout", f.valueLabel(0, best-1))
+	return f.lang.Say("With {timeout}, votes split so often that a new leader comes later.", "timeout", f.valueLabel(0, best-1))
 }
 
 // confidence returns the paragraph about how certain the numbers for a timeout are.
@@ -183,16 +189,16 @@ func (f timeoutFindings) confidence(timeout int) string {
 	hangs := f.sample(timeout, caseHang, measureElections)
 	low, high := crashes.medianInterval()
 	_, hangShareMax := shareInterval(hangs.shareAboveZero(), float64(len(hangs)))
-	return say("How sure: each case had {runs} runs. With 95% confidence, that median is {interval}, and hanging disks cause at most {most} needless elections a day (measured: {n}).",
-		"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(low, high, "ms"),
-		"most", formatValue(hangShareMax*f.inputValue("hangs"), ""), "n", formatValue(f.electionsPerDay(timeout), ""))
+	return f.lang.Say("How sure: each case had {runs} runs. With 95% confidence, that median is {interval}, and hanging disks cause at most {most} needless elections a day (measured: {n}).",
+		"runs", strconv.Itoa(len(crashes)), "interval", formatInterval(f.lang, low, high, "ms"),
+		"most", formatValue(f.lang, hangShareMax*f.inputValue("hangs"), ""), "n", formatValue(f.lang, f.electionsPerDay(timeout), ""))
 }
 
 // adviseRegions reports which clusters survive the loss of a region. The first axis has the number of nodes, and the
 // second has the number of regions.
 func adviseRegions(f findings) []string {
 	const commit, progress = 0, 1 // the measures
-	paragraphs := []string{say("None of these clusters survives the loss of its largest region.")}
+	paragraphs := []string{f.lang.Say("None of these clusters survives the loss of its largest region.")}
 	foundSurvivor := false
 	for regionsIndex := range f.Axes[1].Values {
 		paragraph := ""
@@ -200,17 +206,17 @@ func adviseRegions(f findings) []string {
 			commits := f.sample(nodesIndex, regionsIndex, commit)
 			args := []string{
 				"nodes", f.valueLabel(0, nodesIndex), "regions", f.valueLabel(1, regionsIndex),
-				"median", commits.medianText(), "slowest", formatValue(commits.percentile(95).value, "ms"),
+				"median", commits.medianText(f.lang), "slowest", formatValue(f.lang, commits.percentile(95).value, "ms"),
 			}
 			stops := f.sample(nodesIndex, regionsIndex, progress).shareAboveZero() < 1
 			sentence := "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), and survive that loss."
 			if stops {
 				sentence = "{nodes} nodes in {regions} regions commit in {median} (95th percentile: {slowest}), but stop when the largest region is lost."
 			}
-			paragraph = texts.Join(paragraph, say(sentence, args...))
+			paragraph = f.lang.Join(paragraph, f.lang.Say(sentence, args...))
 			if !stops && !foundSurvivor {
 				foundSurvivor = true
-				paragraphs[0] = say("The smallest cluster that survives the loss of a region has {nodes} nodes in {regions} regions. A commit takes {median}.",
+				paragraphs[0] = f.lang.Say("The smallest cluster that survives the loss of a region has {nodes} nodes in {regions} regions. A commit takes {median}.",
 					args...)
 			}
 		}
@@ -218,8 +224,8 @@ func adviseRegions(f findings) []string {
 	}
 	runs := len(f.sample(0, 0, commit))
 	survivalShareMin, _ := shareInterval(1, float64(runs))
-	return append(paragraphs, say("How sure: each case had {runs} runs. A cluster survives if it did so in all of them. With 95% confidence, it then survives at least {share} of such losses.",
-		"runs", strconv.Itoa(runs), "share", formatValue(100*survivalShareMin, "%")))
+	return append(paragraphs, f.lang.Say("How sure: each case had {runs} runs. A cluster survives if it did so in all of them. With 95% confidence, it then survives at least {share} of such losses.",
+		"runs", strconv.Itoa(runs), "share", formatValue(f.lang, 100*survivalShareMin, "%")))
 }
 
 // adviseMechanisms compares runs without PreVote and CheckQuorum (the first value of the first axis) and runs with both
@@ -242,18 +248,19 @@ func adviseMechanisms(f findings) []string {
 			verdict = "They do harm."
 			worseCount++
 		}
-		paragraphs = append(paragraphs, texts.Join(say("{fault}. With neither, {without}. With both, {with}.",
-			"fault", f.valueLabel(1, fault), "without", describeOutage(without), "with", describeOutage(with)), say(verdict)))
+		paragraphs = append(paragraphs, f.lang.Join(f.lang.Say("{fault}. With neither, {without}. With both, {with}.",
+			"fault", f.valueLabel(1, fault), "without", describeOutage(f.lang, without), "with", describeOutage(f.lang, with)),
+			f.lang.Say(verdict)))
 	}
-	paragraphs[0] = say("In your network, PreVote and CheckQuorum together shorten the outage in {better} of {n} cases, and lengthen it in {worse}.",
+	paragraphs[0] = f.lang.Say("In your network, PreVote and CheckQuorum together shorten the outage in {better} of {n} cases, and lengthen it in {worse}.",
 		"better", strconv.Itoa(betterCount), "worse", strconv.Itoa(worseCount), "n", strconv.Itoa(len(f.Axes[1].Values)))
-	return append(paragraphs, say("How sure: each case had {runs} runs. A difference counts if the 95% confidence intervals of the medians do not overlap.",
+	return append(paragraphs, f.lang.Say("How sure: each case had {runs} runs. A difference counts if the 95% confidence intervals of the medians do not overlap.",
 		"runs", strconv.Itoa(len(f.sample(0, 0, outageMeasure)))))
 }
 
-func describeOutage(s sample) string {
+func describeOutage(lang *texts.Language, s sample) string {
 	if math.IsInf(s.percentile(50).value, 0) {
-		return say("the outage does not end")
+		return lang.Say("the outage does not end")
 	}
-	return say("clients wait {median}", "median", s.medianText())
+	return lang.Say("clients wait {median}", "median", s.medianText(lang))
 }

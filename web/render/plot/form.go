@@ -5,15 +5,16 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/sweep"
+	"parley/web/texts"
 )
 
 // Form returns the fields of a sweep's inputs as HTML. Each input also has a slider from 0 to 1000, which the page keeps
 // synchronised with its field.
-func Form(s *sweep.Sweep) string {
+func Form(lang *texts.Language, s *sweep.Sweep) string {
 	var b strings.Builder
 	formatNumber := func(n sweep.Number) string { return consensus.FormatDecimal(n.Value, sweep.One) }
 	for _, input := range s.Inputs {
-		label, unit := escape(say(input.Label)), input.Max.Unit
+		label, unit := escape(lang.Say(input.Label)), input.Max.Unit
 		b.WriteString(`<div class="input"><label><span>` + label + `</span>`)
 		b.WriteString(`<input type="number" step="any" required autocomplete="off" name="` + input.Name +
 			`" value="` + formatNumber(input.Value) +
@@ -26,8 +27,8 @@ func Form(s *sweep.Sweep) string {
 }
 
 // AdviceHTML returns the paragraphs of Advice as HTML.
-func AdviceHTML(r sweep.Results) (html string) {
-	for _, paragraph := range Advice(r) {
+func AdviceHTML(lang *texts.Language, r sweep.Results) (html string) {
+	for _, paragraph := range Advice(lang, r) {
 		html += "<p>" + escape(paragraph) + "</p>"
 	}
 	return html

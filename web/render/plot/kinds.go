@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"parley/consensus/lab/sweep"
+	"parley/web/texts"
 )
 
 // kind is a kind of plot.
@@ -75,7 +76,7 @@ func (p *picture) drawPlotArea(pn panel, heading string, vertical scale, unit st
 	for _, tick := range vertical.ticksFor(area.height / yTickSpacing) {
 		y := area.y(vertical.fraction(tick))
 		p.drawLine(gridColour.attributes(), area.x(0), y, area.x(1), y)
-		p.drawText(area.left-6, y+4, formatValue(tick, unit), alignedRight+smallFont+mutedColour.attributes())
+		p.drawText(area.left-6, y+4, formatValue(p.lang, tick, unit), alignedRight+smallFont+mutedColour.attributes())
 	}
 	p.y = area.y(0) + 6
 	return area
@@ -104,13 +105,14 @@ func paperValues(r sweep.Results, cell, measure int) []sweep.PaperValue {
 }
 
 // describeStatistic returns a text such as "median: 287 ms".
-func describeStatistic(statistic string, v float64, unit string) string {
-	return say("{name}: {value}", "name", say(statistic), "value", formatValue(v, unit))
+func describeStatistic(lang *texts.Language, statistic string, v float64, unit string) string {
+	return lang.Say("{name}: {value}", "name", lang.Say(statistic), "value", formatValue(lang, v, unit))
 }
 
 // drawPaperMark draws a diamond for a value that the paper reports.
 func (p *picture) drawPaperMark(x, y float64, cell int, v sweep.PaperValue) {
-	tooltip := cellName(p.Results, cell) + say("In the paper") + " – " + describeStatistic(v.Statistic, inUnits(v.Value), v.Measure.Unit)
+	tooltip := cellName(p.lang, p.Results, cell) + p.lang.Say("In the paper") + " – " + describeStatistic(p.lang,
+		v.Statistic, inUnits(v.Value), v.Measure.Unit)
 	const radius = 6
 	outline := `fill="none" stroke="currentColor" stroke-width="1.8" data-says="` + escape(tooltip) + `"`
 	p.fillPolygon(outline, x-radius, y, x, y-radius, x+radius, y, x, y+radius)
@@ -118,9 +120,10 @@ func (p *picture) drawPaperMark(x, y float64, cell int, v sweep.PaperValue) {
 
 // drawDistribution draws a cumulative distribution for each value of the first axis.
 func (p *picture) drawDistribution(pn panel) {
-	heading := say("Share of runs")
+	heading := p.lang.Say("Share of runs")
 	if secondAxis := p.Axes[1]; secondAxis.Name != "" {
-		heading = say("{name}: {value}", "name", say(secondAxis.Label), "value", formatSetting(secondAxis.Values[pn.secondIndex]))
+		heading = p.lang.Say("{name}: {value}", "name", p.lang.Say(secondAxis.Label),
+			"value", formatSetting(p.lang, secondAxis.Values[pn.secondIndex]))
 	}
 	area := p.drawPlotArea(pn, heading, linearScale(0, 25, 50, 75, 100), "%")
 	horizontal := p.scaleOf(pn.measure, func(s sample) []float64 { return []float64{s[0].value, s.largestFinite()} })
@@ -140,7 +143,7 @@ func (p *picture) drawHorizontalAxis(area plotArea, horizontal scale, measure in
 	m := p.Measures[measure]
 	labelsEnd := 0.0 // the right edge of the last label
 	for _, tick := range horizontal.ticksFor(area.width / xTickSpacing) {
-		x, label := area.x(horizontal.fraction(tick)), formatValue(tick, m.Unit)
+		x, label := area.x(horizontal.fraction(tick)), formatValue(p.lang, tick, m.Unit)
 		p.drawLine(gridColour.attributes(), x, area.y(0), x, area.y(1))
 		if x-textWidth(label)/2 >= labelsEnd {
 			p.drawText(x, p.y+fontSize, label, centred+smallFont+mutedColour.attributes())
@@ -148,7 +151,7 @@ func (p *picture) drawHorizontalAxis(area plotArea, horizontal scale, measure in
 		}
 	}
 	p.y += lineHeight
-	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, say(m.Label), centred)
+	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, p.lang.Say(m.Label), centred)
 }
 
 // drawCurve draws the distribution of a cell. The curve stays below 100% if some values are infinite.
@@ -164,25 +167,25 @@ func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) 
 				curve = append(curve, area.x(0), y)
 			}
 			curve = append(curve, x, y)
-			tooltip := cellName(p.Results, cell) + say("The other runs were still waiting at their end.")
+			tooltip := cellName(p.lang, p.Results, cell) + p.lang.Say("The other runs were still waiting at their end.")
 			p.drawEndlessMark(x, y, pointAttributes(tooltip, runPoint.run, measure))
 			break
 		}
 		curve = append(curve, x, y)
 		if percent%5 == 0 || percent == 99 {
-			tooltip := describePercentile(percent, runPoint.value, unit)
-			p.drawDot(x, y, 2, pointAttributes(cellName(p.Results, cell)+tooltip, runPoint.run, measure))
+			tooltip := describePercentile(p.lang, percent, runPoint.value, unit)
+			p.drawDot(x, y, 2, pointAttributes(cellName(p.lang, p.Results, cell)+tooltip, runPoint.run, measure))
 		}
 	}
 	p.drawLine(thickStroke, curve...)
 }
 
 // describePercentile returns a text such as "95% of the runs: at most 287 ms".
-func describePercentile(percent int, v float64, unit string) string {
+func describePercentile(lang *texts.Language, percent int, v float64, unit string) string {
 	if percent == 0 {
-		return describeStatistic("min", v, unit)
+		return describeStatistic(lang, "min", v, unit)
 	}
-	return say("{share}% of the runs: at most {value}", "share", strconv.Itoa(percent), "value", formatValue(v, unit))
+	return lang.Say("{share}% of the runs: at most {value}", "share", strconv.Itoa(percent), "value", formatValue(lang, v, unit))
 }
 
 // drawPaperMarksOfCurve draws the paper's values for a cell, each at the height of its statistic in the distribution.
@@ -209,24 +212,24 @@ func (p *picture) drawEndlessMark(x, y float64, attributes string) {
 // drawCategoryArea draws a plot area with a column for each value of the first axis.
 func (p *picture) drawCategoryArea(pn panel, vertical scale) (area plotArea, columnWidth float64) {
 	m, axis := p.Measures[pn.measure], p.Axes[0]
-	area = p.drawPlotArea(pn, say(m.Label), vertical, m.Unit)
+	area = p.drawPlotArea(pn, p.lang.Say(m.Label), vertical, m.Unit)
 	columnWidth = area.width / float64(len(axis.Values))
-	columnsPerLabel := max(int(math.Ceil(widestLabelLine(axis, columnWidth)/columnWidth)), 1)
+	columnsPerLabel := max(int(math.Ceil(widestLabelLine(p.lang, axis, columnWidth)/columnWidth)), 1)
 	height := 0.0
 	for i := 0; i < len(axis.Values); i += columnsPerLabel {
 		x := area.left + (float64(i)+0.5)*columnWidth
-		label := formatSetting(axis.Values[i])
+		label := formatSetting(p.lang, axis.Values[i])
 		height = max(height, p.drawParagraph(x, p.y, columnWidth, label, centred+smallFont+mutedColour.attributes()))
 	}
 	p.y += height
-	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, say(axis.Label), centred)
+	p.y += p.drawParagraph(area.x(0.5), p.y, area.width, p.lang.Say(axis.Label), centred)
 	return area, columnWidth
 }
 
 // widestLabelLine returns the width of the widest line when the values of an axis are wrapped to a column.
-func widestLabelLine(axis sweep.Axis, columnWidth float64) (widest float64) {
+func widestLabelLine(lang *texts.Language, axis sweep.Axis, columnWidth float64) (widest float64) {
 	for _, value := range axis.Values {
-		for _, line := range wrap(formatSetting(value), columnWidth) {
+		for _, line := range wrap(formatSetting(lang, value), columnWidth) {
 			widest = max(widest, 0.85*textWidth(line)) // the font is small, and textWidth overestimates
 		}
 	}
@@ -266,7 +269,7 @@ func (p *picture) drawQuantileSeries(area plotArea, vertical scale, columnWidth 
 			continue
 		}
 		attributes := func(statistic string, at runValue) string {
-			return pointAttributes(cellName(p.Results, cell)+describeStatistic(statistic, at.value, unit), at.run, measure)
+			return pointAttributes(cellName(p.lang, p.Results, cell)+describeStatistic(p.lang, statistic, at.value, unit), at.run, measure)
 		}
 		low, median, high := s.percentile(5), s.percentile(50), s.percentile(95)
 		if math.IsInf(median.value, 0) {
@@ -304,7 +307,8 @@ func (p *picture) drawBars(pn panel) {
 			if unit != "%" && !math.IsInf(mean, 0) {
 				linkedPoint = s.nearest(mean)
 			}
-			tooltip := cellName(p.Results, cell) + describeStatistic("mean", mean, unit) + " (" + formatInterval(low, high, unit) + ")"
+			tooltip := cellName(p.lang, p.Results, cell) + describeStatistic(p.lang, "mean", mean,
+				unit) + " (" + formatInterval(p.lang, low, high, unit) + ")"
 			attributes := seriesColour(series).attributes() + pointAttributes(tooltip, linkedPoint.run, pn.measure)
 			if math.IsInf(mean, 0) {
 				p.drawEndlessMark(x, area.y(1)-6, attributes)
@@ -321,15 +325,15 @@ func (p *picture) drawBars(pn panel) {
 
 // drawTable draws a row for each value of the first axis, and a column for each of the second.
 func (p *picture) drawTable(pn panel) {
-	p.y += p.drawParagraph(pn.left, p.y, pn.width, say(p.Measures[pn.measure].Label), `font-weight="600"`)
+	p.y += p.drawParagraph(pn.left, p.y, pn.width, p.lang.Say(p.Measures[pn.measure].Label), `font-weight="600"`)
 	columns, rowLabelWidth := p.Axes[1].Values, 0.27*pn.width
 	columnWidth := (pn.width - rowLabelWidth) / float64(len(columns))
 	columnCentre := func(column int) float64 { return pn.left + rowLabelWidth + (float64(column)+0.5)*columnWidth }
 	columnsTitleX := pn.left + (pn.width+rowLabelWidth)/2
-	p.y += p.drawParagraph(columnsTitleX, p.y, pn.width-rowLabelWidth, say(p.Axes[1].Label), centred+mutedColour.attributes())
-	headingHeight := p.drawParagraph(pn.left, p.y, rowLabelWidth, say(p.Axes[0].Label), mutedColour.attributes())
+	p.y += p.drawParagraph(columnsTitleX, p.y, pn.width-rowLabelWidth, p.lang.Say(p.Axes[1].Label), centred+mutedColour.attributes())
+	headingHeight := p.drawParagraph(pn.left, p.y, rowLabelWidth, p.lang.Say(p.Axes[0].Label), mutedColour.attributes())
 	for i, value := range columns {
-		height := p.drawParagraph(columnCentre(i), p.y, columnWidth, formatSetting(value), centred+smallFont)
+		height := p.drawParagraph(columnCentre(i), p.y, columnWidth, formatSetting(p.lang, value), centred+smallFont)
 		headingHeight = max(headingHeight, height)
 	}
 	p.y += headingHeight + 4
@@ -340,7 +344,7 @@ func (p *picture) drawTable(pn panel) {
 	}
 	for row, value := range p.Axes[0].Values {
 		p.drawLine(gridColour.attributes(), pn.left, p.y, pn.left+pn.width, p.y)
-		name := formatSetting(value)
+		name := formatSetting(p.lang, value)
 		height := max(float64(len(wrap(name, rowLabelWidth))), linesPerField)*lineHeight + 10
 		p.drawParagraph(pn.left, p.y+5, rowLabelWidth, name, "")
 		for i := range columns {
@@ -359,15 +363,15 @@ func (p *picture) drawField(area plotArea, cell, measure int) {
 		if unit == "ms" {
 			statistic, v = "median", s.percentile(50).value
 		}
-		tooltip := cellName(p.Results, cell) + describeStatistic(statistic, v, unit)
+		tooltip := cellName(p.lang, p.Results, cell) + describeStatistic(p.lang, statistic, v, unit)
 		attributes := fieldColour(v, unit).attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
 		p.drawRectangle(area.left, area.top, area.width, area.height, `rx="4" opacity=".16"`+attributes)
-		p.drawText(area.x(0.5), area.top+16, formatValue(v, unit), centred)
+		p.drawText(area.x(0.5), area.top+16, formatValue(p.lang, v, unit), centred)
 	} else if p.Cells[cell].Skipped {
-		p.drawText(area.x(0.5), area.top+16, say("not run"), centred+mutedColour.attributes())
+		p.drawText(area.x(0.5), area.top+16, p.lang.Say("not run"), centred+mutedColour.attributes())
 	}
 	for _, v := range paperValues(p.Results, cell, measure) {
-		p.drawText(area.x(0.5), area.top+33, say("paper: {value}", "value", formatPaperValue(v)), centred+smallFont)
+		p.drawText(area.x(0.5), area.top+33, p.lang.Say("paper: {value}", "value", formatPaperValue(p.lang, v)), centred+smallFont)
 	}
 }
 
@@ -384,12 +388,12 @@ func fieldColour(v float64, unit string) colour {
 }
 
 // formatPaperValue returns a value of a paper. A share of 100% is a check mark, and 0% is a cross.
-func formatPaperValue(v sweep.PaperValue) string {
+func formatPaperValue(lang *texts.Language, v sweep.PaperValue) string {
 	switch {
 	case v.Measure.Unit == "%" && v.Value == 100*sweep.One:
 		return "✓"
 	case v.Measure.Unit == "%" && v.Value == 0:
 		return "✗"
 	}
-	return formatValue(inUnits(v.Value), v.Measure.Unit)
+	return formatValue(lang, inUnits(v.Value), v.Measure.Unit)
 }

@@ -33,7 +33,7 @@ type shape struct {
 func shapesOf(t *testing.T, r sweep.Results) (all []shape) {
 	t.Helper()
 	var root shape
-	if err := xml.Unmarshal([]byte(strings.ReplaceAll(SVG(r, 900), "\u00a0", " ")), &root); err != nil {
+	if err := xml.Unmarshal([]byte(strings.ReplaceAll(SVG(nil, r, 900), "\u00a0", " ")), &root); err != nil {
 		t.Fatal(err)
 	}
 	var visit func(parent shape)
@@ -207,7 +207,7 @@ func TestTheNumbersOfAPlot(t *testing.T) {
 		}
 		return sixCellsValue(cell, seed, measure)
 	})
-	rows := Table(r, 1)
+	rows := Table(nil, r, 1)
 	for row, want := range map[int]string{
 		0: "a|b|runs|min|median|95th percentile|max|mean|95% interval of the mean|In the paper",
 		3: "q|u|20|304 ms@2|340 ms@56|376 ms@110|380 ms@116|342 ms|332 ms – 352 ms|max: 250 ms",
@@ -221,19 +221,19 @@ func TestTheNumbersOfAPlot(t *testing.T) {
 			t.Errorf("row %d is %s, want %s", row, got, want)
 		}
 	}
-	if other := Table(r, 0)[0]; len(other) != len(rows[0])-1 {
+	if other := Table(nil, r, 0)[0]; len(other) != len(rows[0])-1 {
 		t.Errorf("the measure that the paper lacks has the columns %v", other)
 	}
 	// The first run has the number 0, and is a button too.
-	if html := HTML(r); !strings.Contains(html, `<th scope="row">p</th><th scope="row">u</th><td>20</td><td><button type="button" data-run="0.1">104`) {
+	if html := HTML(nil, r); !strings.Contains(html, `<th scope="row">p</th><th scope="row">u</th><td>20</td><td><button type="button" data-run="0.1">104`) {
 		t.Errorf("the tables are %s", html)
 	}
 }
 
 func TestValuesInWords(t *testing.T) {
 	for want, got := range map[string]string{
-		"999 ms": formatValue(999.4, "ms"), "1 s": formatValue(999.5, "ms"), "12.3 s": formatValue(12345, "ms"), "0.0123 ms": formatValue(0.01234, "ms"),
-		"1230/s": formatValue(1234, "/s"), "1.5 ms": formatSetting("1.5ms"), "nodes": formatSetting("nodes"), "us": formatSetting("us"),
+		"999 ms": formatValue(nil, 999.4, "ms"), "1 s": formatValue(nil, 999.5, "ms"), "12.3 s": formatValue(nil, 12345, "ms"), "0.0123 ms": formatValue(nil, 0.01234, "ms"),
+		"1230/s": formatValue(nil, 1234, "/s"), "1.5 ms": formatSetting(nil, "1.5ms"), "nodes": formatSetting(nil, "nodes"), "us": formatSetting(nil, "us"),
 	} {
 		if strings.ReplaceAll(got, "\u00a0", " ") != want {
 			t.Errorf("%q, want %q", got, want)
@@ -248,7 +248,7 @@ func TestValuesInWords(t *testing.T) {
 
 func TestTheFormOfAnInput(t *testing.T) {
 	r := resultsOf(t, "measure commit\ninput rtt (<Trip>): 2ms from 100us to 1s", sixCellsValue)
-	if form := Form(r.Sweep); !strings.Contains(form, `name="rtt" value="2" min="0.1" max="1000" data-unit="ms"`) || strings.Contains(form, "<Trip>") {
+	if form := Form(nil, r.Sweep); !strings.Contains(form, `name="rtt" value="2" min="0.1" max="1000" data-unit="ms"`) || strings.Contains(form, "<Trip>") {
 		t.Errorf("the form is %s", form)
 	}
 }
@@ -330,7 +330,7 @@ func TestAdviceNeedsItsMeasuresAndInputs(t *testing.T) {
 		"advice unknown\nmeasure outage", "advice mechanisms\nmeasure commit", "advice regions\nmeasure commit",
 		"advice timeout\nmeasure leaderless\nmeasure elections",
 	} {
-		if advice := Advice(resultsOf(t, text, func(int, int, int) int64 { return 1 })); advice != nil {
+		if advice := Advice(nil, resultsOf(t, text, func(int, int, int) int64 { return 1 })); advice != nil {
 			t.Errorf("%q gets the advice %q", text, advice)
 		}
 	}

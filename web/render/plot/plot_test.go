@@ -68,14 +68,14 @@ func TestPlots(t *testing.T) {
 	for _, kind := range sweep.Plots {
 		text := "title <b>\nvary a (<b>): <b>, y\nvary b: 1, 2\nseeds 3\nmeasure commit\npaper commit mean 2ms\nplot " + kind
 		r := resultsOf(t, text, func(cell, seed, _ int) int64 { return int64(10*cell + seed) })
-		svg := SVG(r, 640)
-		if !strings.Contains(svg, "32\u00a0ms") || !strings.Contains(svg, `data-run="7.0"`) || strings.Contains(svg+HTML(r), "<b>") {
+		svg := SVG(nil, r, 640)
+		if !strings.Contains(svg, "32\u00a0ms") || !strings.Contains(svg, `data-run="7.0"`) || strings.Contains(svg+HTML(nil, r), "<b>") {
 			t.Errorf("%s: the median of the last cell is 32 ms in run 7:\n%s", kind, svg)
 		}
 		for _, odd := range []int64{0, sweep.Never, sweep.Missing} {
 			for _, log := range []string{"", " log"} {
 				r := resultsOf(t, text+log, func(_, _, _ int) int64 { return odd })
-				if all := SVG(r, 0) + HTML(r); strings.Contains(all, "NaN") || strings.Contains(all, "Inf") {
+				if all := SVG(nil, r, 0) + HTML(nil, r); strings.Contains(all, "NaN") || strings.Contains(all, "Inf") {
 					t.Errorf("%s%s of %d:\n%s", kind, log, odd, all)
 				}
 			}
@@ -103,12 +103,12 @@ func TestAdviceOnTimeouts(t *testing.T) {
 		{"5", "1ms"}:  {"timeout of 20\u00a0ms", "With 10\u00a0ms, hanging disks would cause about 10 needless"},
 		{"4", "1ms"}:  {"timeout of 40\u00a0ms", "With 20\u00a0ms, hanging disks would cause about 5 needless"},
 	} {
-		advice := Advice(resultsOf(t, text+"input allowed: "+inputs[0]+" from 0 to 10\ninput rtt: "+inputs[1]+" from 0s to 1s", value))
+		advice := Advice(nil, resultsOf(t, text+"input allowed: "+inputs[0]+" from 0 to 10\ninput rtt: "+inputs[1]+" from 0s to 1s", value))
 		if len(advice) != 3 || !strings.Contains(advice[0], want[0]) || !strings.Contains(advice[1], want[1]) {
 			t.Errorf("with the allowed elections and the round trip %s: %q, want %q", inputs, advice, want)
 		}
 	}
-	if advice := Advice(resultsOf(t, "measure commit\nadvice timeout", value)); advice != nil {
+	if advice := Advice(nil, resultsOf(t, "measure commit\nadvice timeout", value)); advice != nil {
 		t.Errorf("a sweep of another shape gets the advice %q", advice)
 	}
 }
@@ -116,7 +116,7 @@ func TestAdviceOnTimeouts(t *testing.T) {
 // expectAdvice checks that each paragraph of the advice contains a text.
 func expectAdvice(t *testing.T, r sweep.Results, want ...string) {
 	t.Helper()
-	advice := Advice(r)
+	advice := Advice(nil, r)
 	if !slices.EqualFunc(advice, want, func(a, b string) bool { return strings.Contains(strings.ReplaceAll(a, "\u00a0", " "), b) }) {
 		t.Errorf("the advice is %q, want %q", advice, want)
 	}
@@ -187,7 +187,7 @@ func TestIntervalsStayWithinWhatIsPossible(t *testing.T) {
 		"9.45% – 90.5%": {{0, 0}, {100, 1}}, // a share of runs
 		"0% – 100%":     {{1, 0}, {100, 1}}, // a share within each run
 	} {
-		if low, high := s.meanInterval("%"); formatInterval(low, high, "%") != want {
+		if low, high := s.meanInterval("%"); formatInterval(nil, low, high, "%") != want {
 			t.Errorf("the mean of %v is %v to %v, want %s", s, low, high, want)
 		}
 	}

@@ -1,6 +1,5 @@
 // Package plot shows the results of a sweep: as a picture in SVG, as a table, and as advice in words. The page, the
-// command line and the pre-rendered pictures of the site all use it. All its texts are in the current language of package
-// texts.
+// command line and the pre-rendered pictures of the site all use it.
 //
 // Where to look:
 //

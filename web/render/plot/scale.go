@@ -82,10 +82,10 @@ func (s scale) fraction(v float64) float64 {
 }
 
 // formatValue returns a value with three significant digits and its unit.
-func formatValue(v float64, unit string) string {
+func formatValue(lang *texts.Language, v float64, unit string) string {
 	switch {
 	case math.IsInf(v, 0):
-		return texts.Say("no end")
+		return lang.Say("no end")
 	case unit == "ms" && v >= 999.5: // it would be rounded to 1000 ms
 		v, unit = v/1000, "\u00a0s"
 	case unit == "ms":
@@ -96,18 +96,15 @@ func formatValue(v float64, unit string) string {
 }
 
 // formatSetting returns a value of a setting: a word in the reader's language, or a time with a space before its unit.
-func formatSetting(value string) string {
+func formatSetting(lang *texts.Language, value string) string {
 	number := strings.TrimRight(value, "mus") // without the unit s, ms or us
 	if number != value && number != "" && strings.Trim(number, "0123456789.") == "" {
 		return number + "\u00a0" + value[len(number):]
 	}
-	return texts.Say(value)
+	return lang.Say(value)
 }
 
-// say translates a text and fills in its placeholders.
-func say(english string, args ...string) string { return texts.Fill(texts.Say(english), args...) }
-
 // formatInterval returns a text such as "12 ms – 15 ms".
-func formatInterval(low, high float64, unit string) string {
-	return formatValue(low, unit) + " – " + formatValue(high, unit)
+func formatInterval(lang *texts.Language, low, high float64, unit string) string {
+	return formatValue(lang, low, unit) + " – " + formatValue(lang, high, unit)
 }

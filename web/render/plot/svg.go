@@ -45,6 +45,7 @@ const (
 type picture struct {
 	strings.Builder
 	sweep.Results
+	lang           *texts.Language
 	width          float64
 	y              float64 // the top of the space that is still free
 	hasEndlessMark bool    // a cross for an infinite value was drawn, so the caption must explain it
@@ -61,27 +62,27 @@ type panel struct {
 //
 // Each point has the attribute data-says with its value in words. If it shows one run, it also has data-run with the
 // numbers of the run and the measure, as "RUN.MEASURE".
-func SVG(r sweep.Results, width int) string {
-	p := &picture{Results: r, width: float64(max(width, pictureWidthMin)), y: margin}
+func SVG(lang *texts.Language, r sweep.Results, width int) string {
+	p := &picture{Results: r, lang: lang, width: float64(max(width, pictureWidthMin)), y: margin}
 	kind := kinds[r.Plot]
-	p.y += p.drawParagraph(margin, p.y, 0.88*(p.width-2*margin), say(r.Title), `font-weight="600"`) + 4 // bold letters are wider
+	p.y += p.drawParagraph(margin, p.y, 0.88*(p.width-2*margin), lang.Say(r.Title), `font-weight="600"`) + 4 // bold letters are wider
 	if kind.legendAxis != noAxis {
 		p.drawLegend(r.Axes[kind.legendAxis])
 	}
 	p.drawPanels(kind)
 	caption := p.captionText(kind)
 	p.y += p.drawParagraph(margin+tickLabelWidth, p.y, p.width-2*margin-tickLabelWidth, caption, mutedColour.attributes()) + margin
-	return p.svgDocument(say(r.Title) + " – " + caption)
+	return p.svgDocument(lang.Say(r.Title) + " – " + caption)
 }
 
 // captionText explains how to read the plot, and the marks in the panels that were drawn.
 func (p *picture) captionText(k kind) string {
-	caption := say(k.caption, "n", strconv.Itoa(p.finishedRunsPerCell()))
+	caption := p.lang.Say(k.caption, "n", strconv.Itoa(p.finishedRunsPerCell()))
 	if k.legendAxis != noAxis && p.hasPaperValues() {
-		caption = texts.Join(caption, say("◇ is the paper's value."))
+		caption = p.lang.Join(caption, p.lang.Say("◇ is the paper's value."))
 	}
 	if p.hasEndlessMark {
-		caption = texts.Join(caption, say("× stands for runs that were still waiting at their end."))
+		caption = p.lang.Join(caption, p.lang.Say("× stands for runs that were still waiting at their end."))
 	}
 	return caption
 }
@@ -116,12 +117,12 @@ func (p *picture) drawLegend(axis sweep.Axis) {
 	if axis.Name == "" {
 		return
 	}
-	label := say(axis.Label)
+	label := p.lang.Say(axis.Label)
 	p.drawText(margin, p.y+fontSize, label, mutedColour.attributes())
 	const swatchSpace, gap = 20, 12
 	x := margin + textWidth(label) + gap
 	for i, value := range axis.Values {
-		value = formatSetting(value)
+		value = formatSetting(p.lang, value)
 		width := swatchSpace + textWidth(value)
 		if x+width > p.width-margin {
 			x, p.y = margin, p.y+lineHeight+2
@@ -166,10 +167,10 @@ func pointAttributes(tooltip string, run, measure int) string {
 }
 
 // cellName returns the values of a cell's settings in words, followed by a line end if there are any.
-func cellName(r sweep.Results, cell int) (name string) {
+func cellName(lang *texts.Language, r sweep.Results, cell int) (name string) {
 	for i, axis := range r.Axes {
 		if axis.Name != "" {
-			name += say("{name}: {value}", "name", say(axis.Label), "value", formatSetting(r.Cells[cell].Values[i])) + "\n"
+			name += lang.Say("{name}: {value}", "name", lang.Say(axis.Label), "value", formatSetting(lang, r.Cells[cell].Values[i])) + "\n"
 		}
 	}
 	return name

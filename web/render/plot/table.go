@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus/lab/sweep"
+	"parley/web/texts"
 )
 
 // Field is the content of one row and column of a table. It is not called a cell, because a sweep has cells of its own.
@@ -17,10 +18,10 @@ type Field struct {
 func textField(text string) Field { return Field{Text: text, Run: -1} }
 
 // Table returns the numbers of a measure: a row of headings, and a row for each cell.
-func Table(r sweep.Results, measure int) [][]Field {
+func Table(lang *texts.Language, r sweep.Results, measure int) [][]Field {
 	rows, unit := make([][]Field, len(r.Cells)+1), r.Measures[measure].Unit
 	addColumn := func(heading string, field func(cell int) Field) {
-		rows[0] = append(rows[0], textField(say(heading)))
+		rows[0] = append(rows[0], textField(lang.Say(heading)))
 		for c := range r.Cells {
 			rows[c+1] = append(rows[c+1], field(c))
 		}
@@ -40,12 +41,12 @@ func Table(r sweep.Results, measure int) [][]Field {
 	}
 	addPercentile := func(heading string, percent int) {
 		addStatistic(heading, func(s sample) Field {
-			return Field{formatValue(s.percentile(percent).value, unit), s.percentile(percent).run}
+			return Field{formatValue(lang, s.percentile(percent).value, unit), s.percentile(percent).run}
 		})
 	}
 	for i, axis := range r.Axes {
 		if axis.Name != "" {
-			addColumn(axis.Label, func(c int) Field { return textField(formatSetting(r.Cells[c].Values[i])) })
+			addColumn(axis.Label, func(c int) Field { return textField(formatSetting(lang, r.Cells[c].Values[i])) })
 		}
 	}
 	addStatistic("runs", func(s sample) Field { return textField(strconv.Itoa(len(s))) })
@@ -53,16 +54,16 @@ func Table(r sweep.Results, measure int) [][]Field {
 	addPercentile("median", 50)
 	addPercentile("95th percentile", 95)
 	addPercentile("max", 100)
-	addStatistic("mean", func(s sample) Field { return textField(formatValue(s.mean(), unit)) })
+	addStatistic("mean", func(s sample) Field { return textField(formatValue(lang, s.mean(), unit)) })
 	addStatistic("95% interval of the mean", func(s sample) Field {
 		low, high := s.meanInterval(unit)
-		return textField(formatInterval(low, high, unit))
+		return textField(formatInterval(lang, low, high, unit))
 	})
 	if hasPaperValues {
 		addColumn("In the paper", func(c int) Field {
 			var values []string
 			for _, v := range paperValues(r, c, measure) {
-				values = append(values, say("{name}: {value}", "name", say(v.Statistic), "value", formatPaperValue(v)))
+				values = append(values, lang.Say("{name}: {value}", "name", lang.Say(v.Statistic), "value", formatPaperValue(lang, v)))
 			}
 			return textField(strings.Join(values, " · "))
 		})
@@ -72,11 +73,11 @@ func Table(r sweep.Results, measure int) [][]Field {
 
 // HTML returns the tables of all measures. A value of a run is a button with the attribute data-run, as in the
 // result of [SVG].
-func HTML(r sweep.Results) string {
+func HTML(lang *texts.Language, r sweep.Results) string {
 	var b strings.Builder
 	for m, measure := range r.Measures {
-		b.WriteString("<table><caption>" + escape(say(measure.Label)) + "</caption>")
-		for rowIndex, row := range Table(r, m) {
+		b.WriteString("<table><caption>" + escape(lang.Say(measure.Label)) + "</caption>")
+		for rowIndex, row := range Table(lang, r, m) {
 			b.WriteString("<tr>")
 			for column, f := range row {
 				switch text := escape(f.Text); {

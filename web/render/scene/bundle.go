@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/web/texts"
 )
 
 // When a diagram has so many messages that one cannot see single lines, it bundles them: a bar on the lane of each
@@ -45,7 +44,7 @@ func (d *diagramDrawing) drawBundles() {
 			d.Rect(Style{Fill: fill.withAlpha(.38)}, d.x(t), y-height/2, width, height, 0)
 		}
 	}
-	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: End}, d.w-6, 10, texts.Get("scene.received"))
+	d.Label(Style{Fill: d.Dim, Stroke: d.Paper, Width: 3, FontSize: 10, Align: End}, d.w-6, 10, d.run.Lang.Get("scene.received"))
 }
 
 // countBarMessages returns the number of messages of each bar, one lane after another. fullScale is the number for

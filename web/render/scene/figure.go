@@ -8,7 +8,6 @@ import (
 
 	"parley/consensus/sim/scenario"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // Figure describes what a figure in an article shows. Its height is computed from this description, so an article
@@ -29,7 +28,7 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 		HasSlots: run.Protocol.HasSlots, CanAct: canAct,
 	}
 	for _, marker := range markers {
-		f.Captions = append(f.Captions, texts.Say(marker.Caption))
+		f.Captions = append(f.Captions, run.Lang.Say(marker.Caption))
 	}
 	return f
 }

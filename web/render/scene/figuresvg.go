@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // FigureSVG returns a figure at one moment as a picture, as it looks in an article before it runs. The
@@ -104,7 +103,7 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title string)
 		case "head":
 			l.Label(Style{Fill: theme.Dim, FontSize: 12}, 12, 18, shorten(title, sec.w-24, 12, sansFont))
 		case "name":
-			name := texts.Get(partNameKeys[sec.namedPart])
+			name := s.Run.Lang.Get(partNameKeys[sec.namedPart])
 			l.Label(Style{Fill: theme.Text, FontSize: captionFontSize, Bold: true}, 12, 18, name)
 		case "caption":
 			w.writeCaption(s, markers)
@@ -145,7 +144,7 @@ func (w *textWriter) writeWrapped(text string, x float64, style Style) {
 
 // writeCaption writes the caption of the marker at this moment, or else the last line of the feed.
 func (w *textWriter) writeCaption(s *view.Scene, markers []scenario.Marker) {
-	text := cmp.Or(view.CaptionAt(markers, s.Cursor.T), s.Run.LastSentence(s.Cursor))
+	text := cmp.Or(view.CaptionAt(s.Run.Lang, markers, s.Cursor.T), s.Run.LastSentence(s.Cursor))
 	lines := wrap(text, w.w-captionPaddingX, captionFontSize, sansFont)
 	style := Style{Fill: w.theme.Text, FontSize: captionFontSize, Align: Middle}
 	for i, line := range lines {

@@ -6,7 +6,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // Logs draws the nodes' logs: one row for each node and one cell for each entry. A cell is solid
@@ -194,7 +193,7 @@ func (d *logsDrawing) drawSnapshot(snapshotIndex consensus.Index, top, height fl
 	left, right := max(d.x(1)+1, d.gutter-8), d.x(snapshotIndex+1)-3
 	d.Rect(Style{Fill: d.Faint, Stroke: d.Dim, Width: 1}, left, top, right-left, height, 3)
 	if height >= 9 {
-		text := texts.Get("scene.snapshot", "index", indexLabel(d.run, snapshotIndex))
+		text := d.run.Lang.Get("scene.snapshot", "index", indexLabel(d.run, snapshotIndex))
 		text = shorten(text, right-max(left, d.gutter)-8, 11, sansFont)
 		d.Label(Style{Fill: d.Text, FontSize: 11, Align: End}, right-6, top+height/2+4, text)
 	}

@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // fitsAppliedMark reports whether cells have space for the check mark of an applied entry.
@@ -146,7 +145,7 @@ func entryLabel(run *view.Run, c trace.Cell) string {
 		return run.Text(c.Hash)
 	}
 	if c.Client == consensus.None && !run.IsForged(c) {
-		return texts.Get("scene." + view.EntryKind(c.Seq))
+		return run.Lang.Get("scene." + view.EntryKind(c.Seq))
 	}
 	if s := run.CellCommand(c); s != "" {
 		return proposedValue(run, run.Machine.Short(s))

@@ -4,7 +4,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // drawPauseArc draws an arc that shows the remaining time of a pause.
@@ -44,7 +43,7 @@ func (d *diagramDrawing) drawPauses() {
 			d.Line(bar, fromX-1.5, y-4, fromX-1.5, y+4)
 			d.Line(bar, fromX+2.5, y-4, fromX+2.5, y+4)
 		}
-		text := texts.Get("scene.paused") + " " + view.FormatDuration(pause.to-pause.from)
+		text := d.run.Lang.Get("scene.paused") + " " + view.FormatDuration(pause.to-pause.from)
 		if textWidth(text, 10, sansFont) < toX-fromX-12 {
 			d.Label(Style{Fill: d.Danger, Stroke: d.Paper, Width: 3, FontSize: 10}, fromX+8, y-5, text)
 		}

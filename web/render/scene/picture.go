@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // Scheme selects the background for which a picture is made.
@@ -31,7 +30,7 @@ type Picture struct {
 func SVG(part string, s view.Scene, w, h float64, p Picture) []byte {
 	if p.Description == "" && part == "ring" {
 		for _, node := range describeNodes(&s) {
-			p.Description = texts.Join(p.Description, node+texts.Get("list.stop"))
+			p.Description = s.Run.Lang.Join(p.Description, node+s.Run.Lang.Get("list.stop"))
 		}
 	}
 	return renderThemes(w, h, p, func(out *svgPrinter, dark bool) {

@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // Layers of the ring. Everything that moves is on a canvas. The nodes are SVG elements above it, so
@@ -131,9 +130,9 @@ func (rg *ringDrawing) drawClient(i int) {
 	pause := ""
 	if client.Pause.IsSet() {
 		pause = view.FormatDuration(client.Pause.Span)
-		activity = texts.Get("scene.paused") + " " + pause
+		activity = rg.run.Lang.Get("scene.paused") + " " + pause
 	}
-	ariaLabel := texts.Clauses(texts.Get("scene.client")+" "+rg.run.Name(id), activity)
+	ariaLabel := rg.run.Lang.Clauses(rg.run.Lang.Get("scene.client")+" "+rg.run.Name(id), activity)
 	rg.Group("data-testid", "client-"+strconv.Itoa(i+1), "data-node", strconv.Itoa(int(id)),
 		"role", "button", "tabindex", "0", "aria-label", ariaLabel, "style", "cursor:pointer;outline:none")
 	rg.drawHitArea(p, 14)

@@ -57,9 +57,9 @@ func TestEachNodeIsNamedForTestsAndScreenReaders(t *testing.T) {
 }
 
 func TestScreenReadersHearChineseCommas(t *testing.T) {
-	texts.Use("zh", texts.File("zh"))
-	defer texts.Use(texts.English, texts.File(texts.English))
-	nodes := nodesOf(shapes(t, &Ring{}, 900, 500, sceneOf(t, "faults")))
+	s := sceneOf(t, "faults")
+	s.Run.Lang = texts.For("zh")
+	nodes := nodesOf(shapes(t, &Ring{}, 900, 500, s))
 	if got := attribute(nodes[2], "aria-label"); got != "N3，跟随者，任期 0，正在写磁盘" {
 		t.Errorf("N3 says %q", got)
 	}

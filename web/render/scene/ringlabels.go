@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // activityText returns the text below the name of a node that is up: its role or its current activity.
@@ -16,14 +15,14 @@ func (rg *ringDrawing) activityText(n *trace.Node, role consensus.RoleInfo) stri
 	awaitsAcceptances, _ := rg.pendingAcceptances(n)
 	switch membership := rg.run.MembershipSymbol(rg.state, n); {
 	case n.Pause.IsSet():
-		return texts.Get("scene.paused")
+		return rg.run.Lang.Get("scene.paused")
 	case role.CollectsVotes || awaitsAcceptances:
 		return rg.run.RoleName(n.Role) + " " + rg.tallyText(n, role)
 	case membership != "" && !role.IsLeader:
 		label, _ := rg.run.Symbol(membership)
 		return label
 	case !role.IsLeader && n.Vote != consensus.None && n.Leader == consensus.None:
-		return texts.Get("scene.voted") + " " + rg.run.Name(n.Vote)
+		return rg.run.Lang.Get("scene.voted") + " " + rg.run.Name(n.Vote)
 	}
 	return rg.run.RoleName(n.Role)
 }
@@ -32,38 +31,38 @@ func (rg *ringDrawing) activityText(n *trace.Node, role consensus.RoleInfo) stri
 // users of voice control can say what they see.
 func (rg *ringDrawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
 	seat := rg.seatStatus(n.ID)
-	description := texts.Clauses(rg.run.Name(n.ID), seat.PersonName, seat.AwayLabel, seat.GoneLabel)
+	description := rg.run.Lang.Clauses(rg.run.Name(n.ID), seat.PersonName, seat.AwayLabel, seat.GoneLabel)
 	if !n.Up {
 		switch {
 		case rg.scene.Cursor.Events > 0:
-			return texts.Clauses(description, texts.Get("scene."+rg.downSymbolName(n)))
+			return rg.run.Lang.Clauses(description, rg.run.Lang.Get("scene."+rg.downSymbolName(n)))
 		case seat.GoneLabel == "":
-			return texts.Clauses(description, texts.Get("scene.idle"))
+			return rg.run.Lang.Clauses(description, rg.run.Lang.Get("scene.idle"))
 		}
 		return description
 	}
 	roleName, activity := rg.run.RoleName(n.Role), rg.activityText(n, role)
 	switch {
 	case strings.HasPrefix(activity, roleName):
-		description = texts.Clauses(description, activity)
+		description = rg.run.Lang.Clauses(description, activity)
 	case rg.scene.Simplified:
-		description = texts.Clauses(description, roleName, activity)
+		description = rg.run.Lang.Clauses(description, roleName, activity)
 	default:
-		description = texts.Clauses(description, activity, roleName)
+		description = rg.run.Lang.Clauses(description, activity, roleName)
 	}
-	description = texts.Clauses(description, rg.run.TermWord()+" "+rg.run.TermText(n.Term))
+	description = rg.run.Lang.Clauses(description, rg.run.TermWord()+" "+rg.run.TermText(n.Term))
 	if text, chosen := rg.acceptedValue(n); text != "" && chosen {
-		description = texts.Clauses(description, texts.Get("scene.chosen")+" "+text)
+		description = rg.run.Lang.Clauses(description, rg.run.Lang.Get("scene.chosen")+" "+text)
 	} else if text != "" {
-		description = texts.Clauses(description, texts.Get("scene.accepted")+" "+text)
+		description = rg.run.Lang.Clauses(description, rg.run.Lang.Get("scene.accepted")+" "+text)
 	}
 	if half := rg.jointHalfName(n.ID); half != "" {
-		description = texts.Clauses(description, texts.Get("scene."+half))
+		description = rg.run.Lang.Clauses(description, rg.run.Lang.Get("scene."+half))
 	}
 	if n.Writing {
-		description = texts.Clauses(description, texts.Get("scene.writes"))
+		description = rg.run.Lang.Clauses(description, rg.run.Lang.Get("scene.writes"))
 	}
-	return texts.Clauses(description, rg.overrides.Labels[view.NetworkLink{n.ID}]...)
+	return rg.run.Lang.Clauses(description, rg.overrides.Labels[view.NetworkLink{n.ID}]...)
 }
 
 // fitName shortens the name of a person to a width: first to its first word, then with an ellipsis.

@@ -6,7 +6,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // addLiarNotes adds a red label to each node that lies, or that is proven to have lied.
@@ -16,9 +15,9 @@ func (rg *ringDrawing) addLiarNotes() {
 		n := &rg.state.Nodes[i]
 		switch {
 		case provenLiars.Has(n.ID):
-			rg.overrides.AddLabel(view.NetworkLink{n.ID}, texts.Get("scene.guilty"))
+			rg.overrides.AddLabel(view.NetworkLink{n.ID}, rg.run.Lang.Get("scene.guilty"))
 		case n.Lies != nil:
-			rg.overrides.AddLabel(view.NetworkLink{n.ID}, texts.Get("scene.lies"))
+			rg.overrides.AddLabel(view.NetworkLink{n.ID}, rg.run.Lang.Get("scene.lies"))
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
-	"parley/web/texts"
 )
 
 // isMember reports whether a node is in the current configuration and has not been removed.
@@ -60,7 +59,7 @@ func (rg *ringDrawing) drawJointHalfLabel(id consensus.NodeID, p Point) {
 	if word == "" {
 		return
 	}
-	text := texts.Get("scene." + word)
+	text := rg.run.Lang.Get("scene." + word)
 	size := clamp(math.Round(rg.NodeRadius*.4), 10, 12)
 	width := textWidth(text, size, sansFont) + 8
 	y := p.Y + rg.NodeRadius + 4
@@ -82,8 +81,8 @@ func (rg *ringDrawing) drawJointQuorums() {
 	}
 	supporters := rg.jointSupporters()
 	step, firstDot := rg.jointRowsLayout()
-	rg.drawJointRow(texts.Get("scene.old"), rg.members.Outgoing, supporters, firstDot, step)
-	rg.drawJointRow(texts.Get("scene.new"), rg.members.Voters, supporters, Point{firstDot.X, firstDot.Y + (step + 2)}, step)
+	rg.drawJointRow(rg.run.Lang.Get("scene.old"), rg.members.Outgoing, supporters, firstDot, step)
+	rg.drawJointRow(rg.run.Lang.Get("scene.new"), rg.members.Voters, supporters, Point{firstDot.X, firstDot.Y + (step + 2)}, step)
 }
 
 // jointSupporters returns the nodes that have the leader's last entry. Without a leader, it returns those that have voted
@@ -139,7 +138,7 @@ func (rg *ringDrawing) hasLease(n *trace.Node) bool {
 // drawLease draws the remaining time of a leader's lease: as an arc, and as a time on the inner side of the node.
 func (rg *ringDrawing) drawLease(timer trace.Timer, p Point) {
 	rg.drawCountdown(Style{Stroke: rg.Text, Width: 2.5, RoundEnds: true}, p, rg.outerArcRadius(), remainingFraction(timer, rg.now))
-	text := texts.Get("scene.lease", "left", view.FormatDurationTruncated(timer.Due-rg.now))
+	text := rg.run.Lang.Get("scene.lease", "left", view.FormatDurationTruncated(timer.Due-rg.now))
 	outward := rg.outwardDirection(p)
 	at := p.sub(outward.times(rg.NodeRadius + haloGap + 10))
 	style := Style{Fill: rg.Text, Stroke: rg.Paper, Width: 4, FontSize: 12, Align: Middle}

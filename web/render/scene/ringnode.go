@@ -8,7 +8,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // roleAttribute returns the role for tests and style sheets.
@@ -201,11 +200,11 @@ func (rg *ringDrawing) drawDownNode(n *trace.Node, p Point, seat *SeatStatus) {
 		rg.Circle(Style{Fill: rg.Paper, Stroke: rg.Dim, Width: 1.5, DashOn: 4, DashOff: 4}, p, rg.NodeRadius)
 	}
 	if rg.scene.Cursor.Events == 0 { // the run has not begun
-		rg.drawNodeLabels(n.ID, p, seat, rg.run.Name(n.ID), cmp.Or(seat.GoneLabel, texts.Get("scene.idle")), rg.Text)
+		rg.drawNodeLabels(n.ID, p, seat, rg.run.Name(n.ID), cmp.Or(seat.GoneLabel, rg.run.Lang.Get("scene.idle")), rg.Text)
 		return
 	}
 	rg.Cross(Style{Stroke: rg.Dim, Width: 2.5, RoundEnds: true}, p, rg.NodeRadius*.32)
-	rg.drawNodeLabels(n.ID, p, seat, rg.run.Name(n.ID), cmp.Or(seat.GoneLabel, texts.Get("scene."+rg.downSymbolName(n))), rg.Dim)
+	rg.drawNodeLabels(n.ID, p, seat, rg.run.Name(n.ID), cmp.Or(seat.GoneLabel, rg.run.Lang.Get("scene."+rg.downSymbolName(n))), rg.Dim)
 	rg.drawJointHalfLabel(n.ID, p)
 }
 

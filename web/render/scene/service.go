@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // drawService draws the service outside the cluster, if there is one, with the writes that it stores.
@@ -21,7 +20,7 @@ func (rg *ringDrawing) drawService() {
 		ink = rg.Danger
 	}
 	rg.Group("data-testid", "service", "data-node", strconv.Itoa(int(consensus.Service)), "data-lost", boolAttribute(hasStaleWrite),
-		"role", "button", "tabindex", "0", "aria-label", texts.Clauses(name, contents), "style", "cursor:pointer;outline:none")
+		"role", "button", "tabindex", "0", "aria-label", rg.run.Lang.Clauses(name, contents), "style", "cursor:pointer;outline:none")
 	rg.drawHitArea(rg.Service, fingerRadius)
 	rg.drawServiceBox(ink, fenced)
 	rg.drawServiceLabels(name, contents, ink)

@@ -6,7 +6,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/web/texts"
 )
 
 // answerCheck is the worker's verdict so far on whether the answers to clients are linearizable.
@@ -118,14 +117,14 @@ func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
 		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.Seq()), "result", run.TranslateAnswer(run.Text(answer.TextID())),
 	}
 	if len(anomaly.Contradicted) == 0 {
-		return texts.Get("seen.unexplained", args...)
+		return run.Lang.Get("seen.unexplained", args...)
 	}
 	other := run.Event(int(anomaly.Contradicted[0]))
 	args = append(args, "other", run.Name(other.Node), "othercommand", run.Command(other.Node, other.Seq()))
 	if anomaly.Lost {
-		return texts.Count("seen.lost", len(anomaly.Contradicted), args...)
+		return run.Lang.Count("seen.lost", len(anomaly.Contradicted), args...)
 	}
-	return texts.Get("seen.outdated", args...)
+	return run.Lang.Get("seen.outdated", args...)
 }
 
 // CountWrongAnswers returns how many answers among the events in [from, to) are not linearizable, and how many of them

@@ -9,22 +9,22 @@ import (
 
 // TranslateAnswer translates an answer that a client got. What clients have stored stays as it is.
 func (run *Run) TranslateAnswer(answer string) string {
-	return translateByFormat(answer, run.Protocol.Answers, run.Machine.Answers, consensus.TextFormats{consensus.ServiceRefusal})
+	return translateByFormat(run.Lang, answer, run.Protocol.Answers, run.Machine.Answers, consensus.TextFormats{consensus.ServiceRefusal})
 }
 
 // translateMachineValue translates the value of a field of the state machine.
 func (run *Run) translateMachineValue(value string) string {
-	return translateByFormat(value, run.Machine.FieldValues)
+	return translateByFormat(run.Lang, value, run.Machine.FieldValues)
 }
 
 // translateByFormat translates a text that was written from a format of these lists. It returns any other text unchanged.
-func translateByFormat(text string, lists ...consensus.TextFormats) string {
+func translateByFormat(lang *texts.Language, text string, lists ...consensus.TextFormats) string {
 	for _, formats := range lists {
 		if format, args, ok := formats.Decode(text); ok {
 			for i := 0; i < len(args); i += 2 {
-				args[i+1] = translatePlaceholder(args[i], args[i+1])
+				args[i+1] = translatePlaceholder(lang, args[i], args[i+1])
 			}
-			return texts.Fill(texts.Say(format), args...)
+			return lang.Say(format, args...)
 		}
 	}
 	return text
@@ -32,12 +32,12 @@ func translateByFormat(text string, lists ...consensus.TextFormats) string {
 
 // translatePlaceholder translates the two values that come from the description of a machine; see
 // consensus.MachineInfo.Answers. All other values are data.
-func translatePlaceholder(name, value string) string {
+func translatePlaceholder(lang *texts.Language, name, value string) string {
 	if name == "parameter" {
-		return texts.Say(value)
+		return lang.Say(value)
 	}
 	if others, last, isList := strings.Cut(value, " or "); isList && name == "commands…" {
-		return texts.Fill(texts.Say("{1} or {2}"), "1", others, "2", last)
+		return lang.Say("{1} or {2}", "1", others, "2", last)
 	}
 	return value
 }

@@ -12,24 +12,22 @@ import (
 	"parley/web/texts"
 )
 
-func useChinese(t *testing.T) {
-	texts.Use("zh", texts.File("zh"))
-	t.Cleanup(func() { texts.Use(texts.English, texts.File(texts.English)) })
-}
+var chinese = texts.For("zh")
 
 const synodWithoutLearningProposer = "engine synod\noption proposers 1\noption learners 2"
 
-// runCommands returns a run in which C1 has sent the commands, which are separated by semicolons.
+// runCommands returns a run, in Chinese, in which C1 has sent the commands, which are separated by semicolons.
 func runCommands(t *testing.T, setup, commands string) *run {
 	script := setup + "\nnodes 3\nclients 1\n"
 	for command := range strings.SplitSeq(commands, "; ") {
 		script += "at 400ms request c1: " + command + "\n"
 	}
-	return newRun(t, script).until(1500 * ms)
+	r := newRun(t, script).until(1500 * ms)
+	r.run.Lang = chinese
+	return r
 }
 
 func TestAnswersAreTranslatedButNotTheDataOfClients(t *testing.T) {
-	useChinese(t)
 	for _, c := range []struct{ setup, commands, want string }{
 		{"machine kv", "get x", "没有这个键"},
 		{"machine kv", "set x term; get x", "term"},
@@ -47,13 +45,12 @@ func TestAnswersAreTranslatedButNotTheDataOfClients(t *testing.T) {
 			t.Errorf("%q is answered %q, want %q", c.commands, got, c.want)
 		}
 	}
-	if got := newRun(t, "machine lock\n").run.TranslateAnswer("refused: 1 is older than 2"); got != "已拒绝：1 比 2 旧" {
+	if got := runCommands(t, "machine lock", "session s").run.TranslateAnswer("refused: 1 is older than 2"); got != "已拒绝：1 比 2 旧" {
 		t.Errorf("the refusal of the service is %q", got)
 	}
 }
 
 func TestStateOfAMachineIsTranslatedButNotTheDataOfClients(t *testing.T) {
-	useChinese(t)
 	for _, c := range []struct{ setup, commands, want string }{
 		{"machine kv", "set term leader", "term: leader"},
 		{"machine lock", "session leader; lock term leader", "term: leader 以令牌 1 持有它"},
@@ -74,12 +71,11 @@ func TestStateOfAMachineIsTranslatedButNotTheDataOfClients(t *testing.T) {
 
 // The fields of a message have no group, like those of the key-value store. They are not its state.
 func TestTheResultInAReplyIsTranslated(t *testing.T) {
-	useChinese(t)
 	r := runCommands(t, "machine kv", "get x")
 	send := r.run.Event(r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Send && e.Sub == uint8(consensus.KindReply) }))
 	reply := consensus.Message{Kind: consensus.KindReply, Data: append([]byte{1, 0, 0, 0, byte(consensus.StatusDone), 0}, "no such key"...)}
 	groups := r.run.Inspect(r.end(), view.Pick{Message: send.ID}, &frame.Detail{MessageID: send.ID, Fields: sim.DescribeClient(reply)}).Groups
-	if last := groups[len(groups)-1]; last.Title != texts.Get("group.contents") || !strings.HasSuffix(rows(last), texts.Say("result")+": 没有这个键") {
+	if last := groups[len(groups)-1]; last.Title != chinese.Get("group.contents") || !strings.HasSuffix(rows(last), chinese.Say("result")+": 没有这个键") {
 		t.Errorf("the reply shows %+v", last)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/web/texts"
 )
 
 // Breach is a broken promise: a violated invariant, or an answer that is not linearizable.
@@ -86,5 +85,5 @@ func (run *Run) FirstBreach() (b Breach, ok bool) {
 	if ok && b.Event <= i {
 		return b, true
 	}
-	return Breach{Event: i, T: run.Event(i).T, Name: texts.Get("seen.promise"), Text: run.describeWrongAnswer(anomalies[0])}, true
+	return Breach{Event: i, T: run.Event(i).T, Name: run.Lang.Get("seen.promise"), Text: run.describeWrongAnswer(anomalies[0])}, true
 }

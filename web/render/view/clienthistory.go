@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // Bar is an operation of a client as a bar, from its request to its answer.
@@ -61,13 +60,13 @@ func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
 func (run *Run) historyVerdict(history *ClientHistory) string {
 	switch {
 	case len(history.WrongAnswers) > 0:
-		return texts.Count("seen.odd", len(history.WrongAnswers))
+		return run.Lang.Count("seen.odd", len(history.WrongAnswers))
 	case run.answerCheck.GaveUp:
-		return texts.Get("seen.too-many")
+		return run.Lang.Get("seen.too-many")
 	case history.Answered == 0:
-		return texts.Get("seen.none")
+		return run.Lang.Get("seen.none")
 	}
-	return texts.Get("seen.fine")
+	return run.Lang.Get("seen.fine")
 }
 
 // clientLanes lays out operations as bars, in a time span that ends at the cursor. The keys of isWrong and isLost are

@@ -136,25 +136,25 @@ func formatDuration(v int64) string { return FormatDuration(truncateToMicros(con
 func formatHundredths(v int64) string { return formatDecimal(v, 100) }
 
 // Compare returns the metrics of two runs next to each other.
-func Compare(a, b Metrics) []Comparison {
+func Compare(lang *texts.Language, a, b Metrics) []Comparison {
 	rows := make([]Comparison, len(metricTable))
 	for i := range metricTable {
 		m := &metricTable[i]
-		rows[i] = m.compareRuns(&a, &b)
+		rows[i] = m.compareRuns(lang, &a, &b)
 		if i == 0 || metricTable[i-1].group != m.group {
-			rows[i].Group = texts.Get("metric.group." + m.group)
+			rows[i].Group = lang.Get("metric.group." + m.group)
 		}
 	}
 	return rows
 }
 
 // compareRuns returns the row of the metric, without the heading of its group.
-func (m *metric) compareRuns(a, b *Metrics) Comparison {
+func (m *metric) compareRuns(lang *texts.Language, a, b *Metrics) Comparison {
 	key := "metric." + m.key
 	valueA, valueB := m.value(a), m.value(b)
 	row := Comparison{
-		Key: m.key, Name: texts.Get(key), Description: texts.Get(key + ".says"),
-		A: m.formatOrDash(valueA), B: m.formatOrDash(valueB),
+		Key: m.key, Name: lang.Get(key), Description: lang.Get(key + ".says"),
+		A: m.formatOrDash(lang, valueA), B: m.formatOrDash(lang, valueB),
 	}
 	canRank := valueA >= 0 && valueB >= 0 && m.preference != noPreference
 	if canRank && row.A != row.B && !m.noise.explainsDifference(valueA, valueB, a, b) {
@@ -163,9 +163,9 @@ func (m *metric) compareRuns(a, b *Metrics) Comparison {
 	return row
 }
 
-func (m *metric) formatOrDash(value int64) string {
+func (m *metric) formatOrDash(lang *texts.Language, value int64) string {
 	if value < 0 {
-		return texts.Get("metric.none")
+		return lang.Get("metric.none")
 	}
 	return m.format(value)
 }

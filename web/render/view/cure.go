@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // Cure is a suggested fix for a problem of a run: an option to switch on, or an unsafe operation as the last resort.
@@ -55,8 +54,8 @@ func (run *Run) optionCure(problem string, purpose consensus.Purpose, node conse
 	label, _ := run.OptionLabel(option)
 	return Cure{
 		Problem: problem, Option: option, WouldHelpFrom: wouldHelpFrom,
-		Text:  texts.Get("cure."+problem, "node", run.Name(node), "option", label),
-		Label: texts.Get("cure.do", "option", label),
+		Text:  run.Lang.Get("cure."+problem, "node", run.Name(node), "option", label),
+		Label: run.Lang.Get("cure.do", "option", label),
 	}
 }
 
@@ -106,7 +105,7 @@ func (run *Run) lastResortCure(st *trace.State) (c Cure, ok bool) {
 		return c, false
 	}
 	return Cure{
-		Problem: "gone", Text: texts.Get("cure.gone", "node", run.Name(n.ID)), Label: texts.Say(info.Label),
+		Problem: "gone", Text: run.Lang.Get("cure.gone", "node", run.Name(n.ID)), Label: run.Lang.Say(info.Label),
 		Operation: consensus.Operation{Kind: uint8(kind), Node: n.ID},
 	}, true
 }

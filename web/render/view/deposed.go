@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // describeDeposal names the node whose timeout ended the term of the previous leader. It returns "" if that leader
@@ -37,7 +36,7 @@ func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 		if !run.stepBeganWithTimeout(int(i)) {
 			return ""
 		}
-		return texts.Get("status.deposed", "node", run.Name(e.Node), "old", run.Name(oldLeader))
+		return run.Lang.Get("status.deposed", "node", run.Name(e.Node), "old", run.Name(oldLeader))
 	}
 	return ""
 }

@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // Level selects how much the feed shows, and at which events the step buttons stop.
@@ -151,7 +150,7 @@ func (run *Run) feedLine(i int, class Class, mergedLines int, currentStep shownS
 		}
 	}
 	if r := run.rule(e.Rule); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
-		l.Rule, l.RuleName, l.Source = e.Rule, run.RuleName(e.Rule), texts.Say(r.Source)
+		l.Rule, l.RuleName, l.Source = e.Rule, run.RuleName(e.Rule), run.Lang.Say(r.Source)
 	}
 	if e.Kind == trace.Violation {
 		_, l.Source, _ = run.describeViolation(e)
@@ -164,11 +163,11 @@ func (run *Run) feedLine(i int, class Class, mergedLines int, currentStep shownS
 func (run *Run) repeatedSentence(e *trace.Event, count int) string {
 	switch e.Kind {
 	case trace.Cut:
-		return texts.Count("feed.cut", count)
+		return run.Lang.Count("feed.cut", count)
 	case trace.Heal:
-		return texts.Count("feed.heal", count)
+		return run.Lang.Count("feed.heal", count)
 	case trace.Loss:
-		return texts.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", run.causeTextForMany(e.Cause()))
+		return run.Lang.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", run.causeTextForMany(e.Cause()))
 	}
 	return ""
 }
@@ -193,8 +192,8 @@ func (run *Run) DescribeLastAction(until consensus.Time) string {
 		e := run.Event(int(line.event))
 		isAction := line.class == ClassFault || line.class == ClassSetting || e.Kind == trace.Invoke && e.Node.IsClient()
 		if isAction && e.T > 0 && e.T <= until {
-			return texts.Get("acts.last", "time", FormatDuration(e.T), "says", run.Sentence(int(line.event)))
+			return run.Lang.Get("acts.last", "time", FormatDuration(e.T), "says", run.Sentence(int(line.event)))
 		}
 	}
-	return texts.Get("acts.last.none")
+	return run.Lang.Get("acts.last.none")
 }

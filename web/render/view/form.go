@@ -15,25 +15,25 @@ var valueNormalizer = strings.NewReplacer(" ", "", "\u00a0", "", thinSpace, "", 
 
 // ParseDial reads the text in the field of a dial, as scenario.ParseDial does. If the text is
 // wrong, the error is a sentence that says why, in the language of the page.
-func ParseDial(d scenario.Dial, text string) (int64, error) {
+func ParseDial(lang *texts.Language, d scenario.Dial, text string) (int64, error) {
 	v, err := scenario.ParseDial(d, valueNormalizer.Replace(text))
 	if err == nil {
 		return v, nil
 	}
 	info := d.Info()
-	label, _ := DialLabel(d)
-	args := []string{"what", label, "min", FormatDial(d, info.Min), "max", FormatDial(d, info.Max)}
+	label, _ := DialLabel(lang, d)
+	args := []string{"what", label, "min", FormatDial(lang, d, info.Min), "max", FormatDial(lang, d, info.Max)}
 	switch info.Unit {
 	case scenario.UnitShare:
-		return 0, errors.New(texts.Get("form.share-wrong", args...))
+		return 0, errors.New(lang.Get("form.share-wrong", args...))
 	case scenario.UnitRate:
-		return 0, errors.New(texts.Get("form.rate-wrong", args...))
+		return 0, errors.New(lang.Get("form.rate-wrong", args...))
 	case scenario.UnitBandwidth:
-		return 0, errors.New(texts.Get("form.speed-wrong", args...))
+		return 0, errors.New(lang.Get("form.speed-wrong", args...))
 	case scenario.UnitChoice:
-		return 0, errors.New(texts.Get("form.choice-wrong", args...))
+		return 0, errors.New(lang.Get("form.choice-wrong", args...))
 	}
-	return 0, errors.New(texts.Get("form.span-wrong", args...))
+	return 0, errors.New(lang.Get("form.span-wrong", args...))
 }
 
 // ParseOption reads the text in the field of option number i of the protocol, as
@@ -49,36 +49,36 @@ func (run *Run) ParseOption(i int, text string) (int64, error) {
 	args := []string{"what", label, "min", run.FormatOption(i, o.Min), "max", run.FormatOption(i, o.Max)}
 	switch o.Unit {
 	case "ms":
-		return 0, errors.New(texts.Get("form.span-wrong", args...))
+		return 0, errors.New(run.Lang.Get("form.span-wrong", args...))
 	case "on":
-		return 0, errors.New(texts.Get("form.on-wrong", args...))
+		return 0, errors.New(run.Lang.Get("form.on-wrong", args...))
 	}
-	return 0, errors.New(texts.Get("form.number-wrong", args...))
+	return 0, errors.New(run.Lang.Get("form.number-wrong", args...))
 }
 
 // ParamProblem returns what is wrong with a value for a parameter of a command, or "".
-func ParamProblem(p *consensus.ParamInfo, text string) string {
-	args := []string{"what", Capitalize(texts.Say(p.Name)), "max", strconv.FormatInt(p.Max, 10)}
+func ParamProblem(lang *texts.Language, p *consensus.ParamInfo, text string) string {
+	args := []string{"what", Capitalize(lang.Say(p.Name)), "max", strconv.FormatInt(p.Max, 10)}
 	if text == "" {
 		if p.Keyword != "" {
 			return "" // a parameter with a keyword is optional
 		}
-		return texts.Get("form.word-empty", args...)
+		return lang.Get("form.word-empty", args...)
 	}
 	switch p.Kind {
 	case consensus.ParamNumber:
 		const bits = 63 // the number fits an int64
 		if n, err := strconv.ParseUint(text, 10, bits); err != nil || p.Max > 0 && n > uint64(p.Max) {
-			return texts.Get("form.count-wrong", args...)
+			return lang.Get("form.count-wrong", args...)
 		}
 		return ""
 	case consensus.ParamWord:
 		if strings.ContainsFunc(text, isSpaceOrInvisible) {
-			return texts.Get("form.word-blank", args...)
+			return lang.Get("form.word-blank", args...)
 		}
 	}
 	if p.Max > 0 && int64(len(text)) > p.Max {
-		return texts.Get("form.word-long", args...)
+		return lang.Get("form.word-long", args...)
 	}
 	return ""
 }

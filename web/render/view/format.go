@@ -93,21 +93,21 @@ func FormatPercent(ppm int64) string { return formatDecimal(ppm, 10_000) + thinS
 
 // FormatSkew describes the error of a clock in a few words: "1 s ahead", "10 % slow", or "exact".
 // drift is in parts per million.
-func FormatSkew(offset consensus.Duration, drift int32) string {
+func FormatSkew(lang *texts.Language, offset consensus.Duration, drift int32) string {
 	var words []string
 	switch {
 	case offset > 0:
-		words = append(words, texts.Get("clock.ahead", "value", FormatDuration(offset)))
+		words = append(words, lang.Get("clock.ahead", "value", FormatDuration(offset)))
 	case offset < 0:
-		words = append(words, texts.Get("clock.behind", "value", FormatDuration(-offset)))
+		words = append(words, lang.Get("clock.behind", "value", FormatDuration(-offset)))
 	}
 	switch {
 	case drift > 0:
-		words = append(words, texts.Get("clock.fast", "value", FormatPercent(int64(drift))))
+		words = append(words, lang.Get("clock.fast", "value", FormatPercent(int64(drift))))
 	case drift < 0:
-		words = append(words, texts.Get("clock.slow", "value", FormatPercent(-int64(drift))))
+		words = append(words, lang.Get("clock.slow", "value", FormatPercent(-int64(drift))))
 	}
-	return cmp.Or(strings.Join(words, " · "), texts.Get("clock.exact"))
+	return cmp.Or(strings.Join(words, " · "), lang.Get("clock.exact"))
 }
 
 // formatDecimal writes v/unit with three decimals below 10, two below 100, and otherwise one. It rounds down, and

@@ -42,8 +42,8 @@ func TestFormats(t *testing.T) {
 		{FormatPercent(1_000_000), "100 %"},
 		{FormatPercent(1), "0 %"},
 		{FormatPercent(100), "0.01 %"},
-		{FormatSkew(0, 0), "exact"},
-		{FormatSkew(0, -1000), "0.1 % slow"},
+		{FormatSkew(nil, 0, 0), "exact"},
+		{FormatSkew(nil, 0, -1000), "0.1 % slow"},
 	} {
 		if got := plain(c.got); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)

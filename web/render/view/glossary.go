@@ -23,13 +23,13 @@ type GlossaryWord struct {
 
 // Glossary compares the words of several algorithms, one row for each concept. It leaves out
 // concepts for which no algorithm has a word.
-func Glossary(algorithms ...*consensus.Protocol) []GlossaryRow {
+func Glossary(lang *texts.Language, algorithms ...*consensus.Protocol) []GlossaryRow {
 	var rows []GlossaryRow
 	for _, concept := range consensus.Concepts {
 		row := GlossaryRow{Concept: concept}
 		hasWord := false
 		for _, p := range algorithms {
-			w := glossaryWord(p, concept)
+			w := glossaryWord(lang, p, concept)
 			hasWord = hasWord || !w.IsMissing
 			row.Words = append(row.Words, w)
 		}
@@ -75,16 +75,16 @@ func stem(word string) string {
 }
 
 // glossaryWord returns an algorithm's word for a concept.
-func glossaryWord(p *consensus.Protocol, concept string) GlossaryWord {
-	w := GlossaryWord{Name: texts.Get("lexicon.none"), IsMissing: true}
+func glossaryWord(lang *texts.Language, p *consensus.Protocol, concept string) GlossaryWord {
+	w := GlossaryWord{Name: lang.Get("lexicon.none"), IsMissing: true}
 	for i := range p.Glossary {
 		info := &p.Glossary[i]
 		if info.Concept != concept {
 			continue
 		}
-		w.Description = texts.Say(info.Description)
+		w.Description = lang.Say(info.Description)
 		if info.Name != "" {
-			w.Name, w.IsMissing = texts.Say(info.Name), false
+			w.Name, w.IsMissing = lang.Say(info.Name), false
 		}
 	}
 	return w

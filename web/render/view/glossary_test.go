@@ -15,7 +15,7 @@ import (
 // says why it has none.
 func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 	protocols := []*consensus.Protocol{raft.Algorithm().Protocol, paxos.MultiPaxos().Protocol, paxos.Synod().Protocol}
-	rows := view.Glossary(protocols...)
+	rows := view.Glossary(nil, protocols...)
 	if len(rows) != len(consensus.Concepts) {
 		t.Errorf("%d rows for %d concepts", len(rows), len(consensus.Concepts))
 	}
@@ -56,17 +56,17 @@ func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
 			t.Errorf("%s has no word for its terms", p.Name)
 		}
 	}
-	if rows := view.Glossary(&consensus.Protocol{}, &consensus.Protocol{}); len(rows) != 0 {
+	if rows := view.Glossary(nil, &consensus.Protocol{}, &consensus.Protocol{}); len(rows) != 0 {
 		t.Errorf("algorithms without words have a legend: %+v", rows)
 	}
 	one := &consensus.Protocol{Glossary: []consensus.Word{{Concept: consensus.ConceptNoOp, Name: "nop"}}}
-	if rows := view.Glossary(one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].IsMissing {
+	if rows := view.Glossary(nil, one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].IsMissing {
 		t.Errorf("only one of them has a word: %+v", rows)
 	}
 }
 
 func TestWordsAreFoundByWhatTheyMean(t *testing.T) {
-	rows := view.Glossary(raft.Algorithm().Protocol)
+	rows := view.Glossary(nil, raft.Algorithm().Protocol)
 	if all := view.FilterGlossary(rows, " "); len(all) != len(rows) {
 		t.Errorf("without a text there are %d of %d rows", len(all), len(rows))
 	}

@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // Headline describes in one or two sentences the state of the cluster at the cursor, for beginners.
@@ -23,7 +22,7 @@ func (run *Run) Headline(at Cursor) string {
 	}
 	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
 		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
-		return texts.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
+		return run.Lang.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
 			"result", run.TranslateAnswer(run.Text(e.TextID())))
 	}
 	if run.Source.FromLogs {
@@ -41,11 +40,11 @@ func (run *Run) breachHeadline(at Cursor, b Breach) string {
 		return b.Trap.Headline
 	}
 	if b.Index > 0 && b.Nodes[1].IsNode() {
-		conflict := texts.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),
+		conflict := run.Lang.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),
 			"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(b.Index)))
-		return texts.Join(conflict, run.provenLiarsSentence(at))
+		return run.Lang.Join(conflict, run.provenLiarsSentence(at))
 	}
-	return texts.Get("status.broken", "name", b.Name)
+	return run.Lang.Get("status.broken", "name", b.Name)
 }
 
 // clusterFacts holds the facts from which the headline of a run without broken promises is chosen.
@@ -123,7 +122,7 @@ func (c *clusterFacts) quorumKey(key string) string {
 func (c *clusterFacts) headline() string {
 	hasChallenger := !c.Protocol.Leaderless && c.candidates.Len() > 0
 	if c.canCommit && hasChallenger && isOvertaken(c.state, c.leader, c.quorums) {
-		return cmp.Or(c.electionObstacle, texts.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
+		return cmp.Or(c.electionObstacle, c.Lang.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
 			"term", c.TermText(c.term), "names", c.Names(c.candidates), "newer", c.TermText(c.candidateTerm)))
 	}
 	if text := cmp.Or(c.describeMissingQuorum(), c.describeRivalLeaders(c.state, c.quorums)); text != "" {
@@ -149,23 +148,23 @@ func (c *clusterFacts) describeMissingQuorum() string {
 	}
 	switch {
 	case c.isQuorumLostForever(c.state):
-		return texts.Get("status.gone")
+		return c.Lang.Get("status.gone")
 	case !isQuorum(c.upNodes) && q.IsJoint():
-		return texts.Count("status.no-majority-joint", c.votersDown(), c.textArgs...)
+		return c.Lang.Count("status.no-majority-joint", c.votersDown(), c.textArgs...)
 	case !isQuorum(c.upNodes) && c.votersDown() == 1:
-		return texts.Get(c.slotsKey("status.needed-node-down"), c.textArgs...)
+		return c.Lang.Get(c.slotsKey("status.needed-node-down"), c.textArgs...)
 	case !isQuorum(c.upNodes):
 		missingNodes := c.quorumSize - c.upNodes.Intersect(q.Acceptors).Len()
-		return texts.Count(c.slotsKey("status.no-majority"), missingNodes, c.textArgs...)
+		return c.Lang.Count(c.slotsKey("status.no-majority"), missingNodes, c.textArgs...)
 	case !isQuorum(running):
 		paused := c.upNodes.Minus(running).Intersect(c.voters)
-		return texts.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
+		return c.Lang.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
 	case c.canCommit || c.electableNodes(c.state).Len() > 0:
 		return ""
 	case c.Members(c.state) != consensus.Membership{Voters: c.state.InitialNodes}:
-		return texts.Get("status.no-voter")
+		return c.Lang.Get("status.no-voter")
 	}
-	return texts.Get("status.no-group", "majority", itoa(int64(q.ElectionSize)), "nodes", itoa(int64(c.voters.Len())))
+	return c.Lang.Get("status.no-group", "majority", itoa(int64(q.ElectionSize)), "nodes", itoa(int64(c.voters.Len())))
 }
 
 // describeElection returns the headline of a cluster without a leader.
@@ -178,15 +177,15 @@ func (c *clusterFacts) describeElection() string {
 	case c.candidates.Len() == 1:
 		return c.fillHeadline("seeks-one", h.OneCandidate, c.textArgs)
 	case c.isSplitVote(c.state, c.candidates, c.candidateTerm):
-		split := texts.Get("status.split-vote", "majority", itoa(int64(c.quorums.ElectionSize)))
-		return texts.Join(c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs), split)
+		split := c.Lang.Get("status.split-vote", "majority", itoa(int64(c.quorums.ElectionSize)))
+		return c.Lang.Join(c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs), split)
 	case c.candidates.Len() > 1:
 		return c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs)
 	case preCandidates.Len() > 0:
-		preVote := texts.Count("status.polls", preCandidates.Len(), "names", c.Names(preCandidates))
+		preVote := c.Lang.Count("status.polls", preCandidates.Len(), "names", c.Names(preCandidates))
 		return cmp.Or(c.whyNobodyWins(c.state, preCandidates), preVote)
 	case c.LacksRoles():
-		return texts.Get("status.no-notes")
+		return c.Lang.Get("status.no-notes")
 	case c.term == 0:
 		return c.fillHeadline("beginning", h.Beginning, c.textArgs)
 	}
@@ -198,23 +197,23 @@ func (c *clusterFacts) describeBlockedLeader() string {
 	successor := ""
 	winners := c.candidates.Intersect(c.electableNodes(c.state))
 	if winners.Len() > 0 && c.candidateTerm > c.term && c.electionObstacle == "" {
-		successor = texts.Count("status.successor", winners.Len(), "names", c.Names(winners))
+		successor = c.Lang.Count("status.successor", winners.Len(), "names", c.Names(winners))
 	}
 	reachedNodes := c.receiversOf(c.state, c.leader.ID)
 	reachesAllVoters := nodesWhere(c.state, IsRunning).Intersect(c.quorums.Voters()).Minus(reachedNodes).Len() == 0
 	switch {
 	case !IsRunning(c.leader):
-		return texts.Join(texts.Get("status.paused", c.textArgs...)+texts.Get("list.stop"), successor)
+		return c.Lang.Join(c.Lang.Get("status.paused", c.textArgs...)+c.Lang.Get("list.stop"), successor)
 	case c.Protocol.Leaderless:
-		return texts.Get("status.proposer-alone", c.textArgs...)
+		return c.Lang.Get("status.proposer-alone", c.textArgs...)
 	case successor != "":
-		return texts.Join(texts.Get(c.quorumKey("status.cut-off"), c.textArgs...)+texts.Get("list.stop"), successor)
+		return c.Lang.Join(c.Lang.Get(c.quorumKey("status.cut-off"), c.textArgs...)+c.Lang.Get("list.stop"), successor)
 	case reachesAllVoters && !c.isOptionOn(c.state, consensus.PurposeCheckQuorum):
-		return texts.Get("status.deaf-stays", c.textArgs...)
+		return c.Lang.Get("status.deaf-stays", c.textArgs...)
 	case c.quorums.CanDecide(reachedNodes):
-		return texts.Get("status.deaf", c.textArgs...)
+		return c.Lang.Get("status.deaf", c.textArgs...)
 	}
-	return texts.Get(c.quorumKey("status.leader-alone"), c.textArgs...)
+	return c.Lang.Get(c.quorumKey("status.leader-alone"), c.textArgs...)
 }
 
 // describeLeader returns the headline of a cluster whose leader reaches a quorum.
@@ -222,15 +221,15 @@ func (c *clusterFacts) describeLeader() string {
 	template := c.Protocol.Headlines.Leader
 	switch {
 	case c.diskBoundLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
-		return texts.Get("status.stalled", c.textArgs...)
+		return c.Lang.Get("status.stalled", c.textArgs...)
 	case c.quorums.IsJoint():
-		return texts.Join(c.fillHeadline("leads", template, c.textArgs), texts.Get("status.joint"))
+		return c.Lang.Join(c.fillHeadline("leads", template, c.textArgs), c.Lang.Get("status.joint"))
 	case c.votersDown() > 0:
-		down := texts.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
-		return texts.Join(c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs), down)
+		down := c.Lang.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
+		return c.Lang.Join(c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs), down)
 	}
 	if deposed := c.describeDeposal(c.cursor, c.leader.ID); deposed != "" {
-		return texts.Join(c.fillHeadline("leads", template, c.textArgs), deposed)
+		return c.Lang.Join(c.fillHeadline("leads", template, c.textArgs), deposed)
 	}
 	return c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs)
 }
@@ -248,7 +247,7 @@ func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) strin
 	}
 	slices.SortStableFunc(leaders, func(a, b *trace.Node) int { return cmp.Compare(a.Term, b.Term) })
 	if q.ElectionSize+q.DecisionSize <= q.Acceptors.Len() { // the quorums need not overlap, so two leaders can both commit
-		return texts.Get("status.split-brain", "names", run.Names(leaderSet))
+		return run.Lang.Get("status.split-brain", "names", run.Names(leaderSet))
 	}
 	var clauses []string
 	for i, n := range leaders {
@@ -259,7 +258,7 @@ func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) strin
 	if len(leaders) == 2 {
 		key = "status.two-leaders"
 	}
-	return texts.Get(key, "n", itoa(int64(len(leaders))), "each", texts.Clauses(clauses[0], clauses[1:]...))
+	return run.Lang.Get(key, "n", itoa(int64(len(leaders))), "each", run.Lang.Clauses(clauses[0], clauses[1:]...))
 }
 
 // describeRivalLeader returns a clause about whether one of several leaders can commit.
@@ -275,7 +274,7 @@ func (run *Run) describeRivalLeader(st *trace.State, q consensus.Quorums, n *tra
 	case isNewest:
 		key = run.slotsKey("status.can-commit")
 	}
-	return texts.Get(key, "node", run.Name(n.ID), "termword", run.TermWord(), "term", run.TermText(n.Term),
+	return run.Lang.Get(key, "node", run.Name(n.ID), "termword", run.TermWord(), "term", run.TermText(n.Term),
 		"majority", itoa(int64(q.DecisionSize)))
 }
 
@@ -291,7 +290,7 @@ func (run *Run) slotsKey(key string) string {
 func (run *Run) headlineWithDecided(name, template string, decided consensus.Index, args []string) string {
 	text := run.fillHeadline(name, template, args)
 	if decidedSentence := run.protocol().Headlines.DecidedSuffix; decidedSentence != "" && decided > 0 {
-		text = texts.Join(text, run.fillHeadline("decided", decidedSentence, args))
+		text = run.Lang.Join(text, run.fillHeadline("decided", decidedSentence, args))
 	}
 	return text
 }
@@ -300,9 +299,9 @@ func (run *Run) headlineWithDecided(name, template string, decided consensus.Ind
 // with the key "status."+name.
 func (run *Run) fillHeadline(name, template string, args []string) string {
 	if template == "" {
-		template = texts.Get("status." + name)
+		template = run.Lang.Get("status." + name)
 	}
-	return texts.Fill(texts.Say(template), args...)
+	return run.Lang.Say(template, args...)
 }
 
 // candidatesAndTerm returns the nodes that try to become the leader, and their highest term. When terms are

@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/web/texts"
 )
 
 // SetSource stores the latest description of a trace from a file.
@@ -64,7 +63,7 @@ func (run *Run) OriginalIndex(i consensus.Index) int64 {
 // importedViolationText describes how a real system has broken an invariant.
 func (run *Run) importedViolationText(e *trace.Event) (text string) {
 	for sentence := range strings.SplitSeq(run.Text(e.ID), "\n") {
-		text = texts.Join(text, texts.Sentence(sentence))
+		text = run.Lang.Join(text, run.Lang.Sentence(sentence))
 	}
 	return text
 }
@@ -93,26 +92,26 @@ func (run *Run) importedSentence(i int, e *trace.Event) string {
 	}
 	switch {
 	case e.Kind == trace.Boot && i == 0:
-		return texts.Count("real.begin", run.NodesAfter(0))
+		return run.Lang.Count("real.begin", run.NodesAfter(0))
 	case e.Kind == trace.Boot && e.T == 0, e.Kind == trace.Added:
-		return texts.Get("real.there", args...)
+		return run.Lang.Get("real.there", args...)
 	case e.Kind == trace.Boot:
-		return texts.Get("real.boot", args...)
+		return run.Lang.Get("real.boot", args...)
 	case e.Kind == trace.Crash:
-		return texts.Get("real.crash", args...)
+		return run.Lang.Get("real.crash", args...)
 	case e.Kind == trace.Role && e.Term > 0:
-		return texts.Get("real.role", append(args, "role", run.RoleName(e.Role()))...)
+		return run.Lang.Get("real.role", append(args, "role", run.RoleName(e.Role()))...)
 	case e.Kind == trace.Entry && e.Term == 0:
-		return texts.Get("real.entry-at", args...)
+		return run.Lang.Get("real.entry-at", args...)
 	case e.Kind == trace.Send && e.Term == 0 && !e.IsClientMessage():
-		return texts.Get("real.send", "from", run.Name(e.Node), "to", run.Name(e.Peer),
-			"message", run.MessageName(e.MessageKind()), "verdict", yesNoSuffix(e.Flags))
+		return run.Lang.Get("real.send", "from", run.Name(e.Node), "to", run.Name(e.Peer),
+			"message", run.MessageName(e.MessageKind()), "verdict", yesNoSuffix(run.Lang, e.Flags))
 	case e.Kind == trace.GiveUp:
 		key := "real.give-up"
 		if isRefusal(e) {
 			key = "real.refused"
 		}
-		return texts.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.Seq())))...)
+		return run.Lang.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.Seq())))...)
 	}
 	return ""
 }
@@ -122,7 +121,7 @@ func (run *Run) importedEntryText(c trace.Cell) string {
 	if data := run.Text(c.Hash); data != "" {
 		return quoteText(data)
 	}
-	return texts.Get("real.entry")
+	return run.Lang.Get("real.entry")
 }
 
 // importedHeadline describes the state of a real cluster. It gives no reasons, because the trace may lack them.
@@ -130,24 +129,24 @@ func (run *Run) importedHeadline(st *trace.State) string {
 	candidates, term := run.candidatesAndTerm(st)
 	headline := ""
 	for _, id := range run.leaders(st).Members() {
-		headline = texts.Join(headline, run.LeaderSentence(id, st.Node(id).Term))
+		headline = run.Lang.Join(headline, run.LeaderSentence(id, st.Node(id).Term))
 	}
 	if candidates.Len() > 0 {
-		election := texts.Count("real.seeks", candidates.Len(), "names", run.Names(candidates), "term", run.TermText(term))
-		headline = texts.Join(headline, election)
+		election := run.Lang.Count("real.seeks", candidates.Len(), "names", run.Names(candidates), "term", run.TermText(term))
+		headline = run.Lang.Join(headline, election)
 	}
 	if run.Source.HasRoles {
-		headline = cmp.Or(headline, texts.Get("real.no-leader"))
+		headline = cmp.Or(headline, run.Lang.Get("real.no-leader"))
 	}
 	if down := nodesWhere(st, func(n *trace.Node) bool { return !n.Up }); down.Len() > 0 {
-		headline = texts.Join(headline, texts.Count("real.down", down.Len(), "names", run.Names(down)))
+		headline = run.Lang.Join(headline, run.Lang.Count("real.down", down.Len(), "names", run.Names(down)))
 	}
-	return cmp.Or(headline, texts.Count("real.nodes", len(st.Nodes)))
+	return cmp.Or(headline, run.Lang.Count("real.nodes", len(st.Nodes)))
 }
 
 // importedMessageFields returns the fields of a real system's message.
 func (run *Run) importedMessageFields(send *trace.Event) RowGroup {
-	g := RowGroup{Title: texts.Get("group.contents")}
+	g := RowGroup{Title: run.Lang.Get("group.contents")}
 	for line := range strings.Lines(run.Text(send.TextID())) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
 		g.add(name, value)

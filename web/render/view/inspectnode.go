@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/web/texts"
 )
 
 // machineGroup returns the state machine's group of fields with that name, or nil.
@@ -23,9 +22,9 @@ func (run *Run) machineGroup(name string) *consensus.GroupInfo {
 // machineTitle returns the heading of a group of the state machine. The unnamed group has the machine's title.
 func (run *Run) machineTitle(g *consensus.GroupInfo) string {
 	if g.Name == "" {
-		return texts.Say(run.Machine.Title)
+		return run.Lang.Say(run.Machine.Title)
 	}
-	return Capitalize(texts.Say(g.Name))
+	return Capitalize(run.Lang.Say(g.Name))
 }
 
 // machineRowsMax bounds the rows that are shown for one group of the state machine.
@@ -37,7 +36,7 @@ func (run *Run) MachineState(detail *frame.Detail) []RowGroup {
 	var groups []RowGroup
 	for i := range run.Machine.Groups {
 		info := &run.Machine.Groups[i]
-		g := RowGroup{Title: Capitalize(texts.Say(info.Name)), Description: texts.Say(info.Description)}
+		g := RowGroup{Title: Capitalize(run.Lang.Say(info.Name)), Description: run.Lang.Say(info.Description)}
 		fieldCount := 0
 		for _, f := range detail.Fields {
 			if f.Group != info.Name {
@@ -50,7 +49,7 @@ func (run *Run) MachineState(detail *frame.Detail) []RowGroup {
 			g.add(f.Name, run.translateMachineValue(f.Value))
 		}
 		if fieldCount > machineRowsMax {
-			g.add("…", texts.Count("store.more", fieldCount-machineRowsMax))
+			g.add("…", run.Lang.Count("store.more", fieldCount-machineRowsMax))
 		}
 		groups = append(groups, g)
 	}
@@ -70,22 +69,22 @@ func (run *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.Node
 	}
 	node := st.Node(id)
 	if node == nil {
-		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
+		inspection.Kind, inspection.Title = PickNothing, run.Lang.Get("inspect.gone")
 		return
 	}
 	if run.State(at.Events).Removed.Has(node.ID) {
-		inspection.Title = texts.Get("pop.node-gone", "node", run.Name(node.ID))
-		inspection.Description = texts.Get("event.removed", "node", run.Name(node.ID))
+		inspection.Title = run.Lang.Get("pop.node-gone", "node", run.Name(node.ID))
+		inspection.Description = run.Lang.Get("event.removed", "node", run.Name(node.ID))
 		return
 	}
 	run.fillNodeHeading(inspection, at, node)
 	if hasNoState := run.LacksRoles() && node.Term == 0 && node.LastIndex() == 0; hasNoState {
 		if run.Source.FromLogs {
-			inspection.Description = texts.Get("real.no-state")
+			inspection.Description = run.Lang.Get("real.no-state")
 			return
 		}
 		if node.Up {
-			inspection.Description = texts.Get("status.no-notes")
+			inspection.Description = run.Lang.Get("status.no-notes")
 		}
 	}
 	inspection.Groups = run.nodeGroups(at, node, detail)
@@ -94,12 +93,12 @@ func (run *Run) inspectNode(inspection *Inspection, at Cursor, id consensus.Node
 // fillNodeHeading fills in the title and the description: the role of a node, or since when and why it is down.
 func (run *Run) fillNodeHeading(inspection *Inspection, at Cursor, node *trace.Node) {
 	if node.Up {
-		inspection.Title = texts.Get("inspect.node", "node", run.Name(node.ID), "role", run.RoleName(node.Role))
+		inspection.Title = run.Lang.Get("inspect.node", "node", run.Name(node.ID), "role", run.RoleName(node.Role))
 		inspection.Description = run.RoleDescription(node.Role)
 		return
 	}
-	inspection.Title = texts.Get("inspect.down", "node", run.Name(node.ID))
-	inspection.Description = texts.Get("inspect.down.says", "time", run.FormatTime(node.UpOrDownSince))
+	inspection.Title = run.Lang.Get("inspect.down", "node", run.Name(node.ID))
+	inspection.Description = run.Lang.Get("inspect.down.says", "time", run.FormatTime(node.UpOrDownSince))
 	if trap, ok := run.LastTrap(at.Events, node.ID); ok && trap.T == node.UpOrDownSince {
 		inspection.Description = trap.Headline
 		inspection.TrapReport = trap.Report
@@ -163,10 +162,10 @@ func (run *Run) persistentRows(node *trace.Node) RowGroup {
 }
 
 func (run *Run) memberRows(node *trace.Node) RowGroup {
-	members := RowGroup{Title: texts.Get("group.configuration")}
+	members := RowGroup{Title: run.Lang.Get("group.configuration")}
 	for i, set := range node.Members.Sets() {
 		if node.MembersIndex > 0 && set.Len() > 0 {
-			members.add(texts.Say(consensus.MembershipSetNames[i]), strings.Join(namesOf(*set, run.Name), ", "))
+			members.add(run.Lang.Say(consensus.MembershipSetNames[i]), strings.Join(namesOf(*set, run.Name), ", "))
 		}
 	}
 	return members
@@ -213,27 +212,27 @@ func (run *Run) logSummary(n *trace.Node) string {
 		last--
 	}
 	if isOnlyInSnapshot(n, last) {
-		return texts.Get("log.snapshot-only", "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(last)))
+		return run.Lang.Get("log.snapshot-only", "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(last)))
 	}
 	if last == 0 {
-		return texts.Get("log.empty")
+		return run.Lang.Get("log.empty")
 	}
-	return texts.Get("log.summary", "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(last)),
+	return run.Lang.Get("log.summary", "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(last)),
 		"termword", run.TermWord(), "term", run.TermText(n.At(last).Term))
 }
 
 // timerRows returns the timers of a node with the time that is left on each.
 func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
-	g := RowGroup{Title: texts.Get("group.timers")}
+	g := RowGroup{Title: run.Lang.Get("group.timers")}
 	for i, t := range n.Timers {
 		mayBeUnused := i >= len(run.Protocol.Timers) || run.hasOwnEngine() // a visitor's engine need not use every timer
 		if !n.Up || !t.IsSet() && mayBeUnused {
 			continue
 		}
-		value := texts.Get("timer.stopped")
+		value := run.Lang.Get("timer.stopped")
 		if t.IsSet() {
 			timeLeft := FormatDuration(truncateToMicros(max(0, t.Due-at.T)))
-			value = texts.Get("timer.running", "left", timeLeft, "span", FormatDuration(truncateToMicros(t.Span)))
+			value = run.Lang.Get("timer.running", "left", timeLeft, "span", FormatDuration(truncateToMicros(t.Span)))
 		}
 		g.add(run.TimerName(consensus.TimerID(i)), value)
 	}
@@ -242,20 +241,20 @@ func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 
 // hostRows describes the disk and the clock of a node, and how often it has started.
 func (run *Run) hostRows(n *trace.Node, at Cursor) RowGroup {
-	g := RowGroup{Title: texts.Get("group.host")}
+	g := RowGroup{Title: run.Lang.Get("group.host")}
 	switch {
 	case n.Writing:
 		timeLeft := FormatDuration(truncateToMicros(max(0, n.DurableAt-at.T)))
-		g.add(texts.Get("field.disk"), texts.Get("disk.writing", "size", FormatSize(int64(n.WriteBytes)), "left", timeLeft))
+		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.writing", "size", FormatSize(int64(n.WriteBytes)), "left", timeLeft))
 	case n.Up:
-		g.add(texts.Get("field.disk"), texts.Get("disk.idle"))
+		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.idle"))
 	default:
-		g.add(texts.Get("field.disk"), texts.Get("disk.kept"))
+		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.kept"))
 	}
 	if n.ClockOffset != 0 || n.ClockDriftPPM != 0 {
-		g.add(texts.Get("field.clock"), FormatSkew(n.ClockOffset, n.ClockDriftPPM))
+		g.add(run.Lang.Get("field.clock"), FormatSkew(run.Lang, n.ClockOffset, n.ClockDriftPPM))
 	}
-	g.add(texts.Get("field.starts"), itoa(int64(n.BootCount)))
+	g.add(run.Lang.Get("field.starts"), itoa(int64(n.BootCount)))
 	return g
 }
 
@@ -264,7 +263,7 @@ const listedEntriesMax = 6
 
 // lastEntryRows describes the last entries of a node's log, the latest first.
 func (run *Run) lastEntryRows(n *trace.Node) RowGroup {
-	g := RowGroup{Title: texts.Get("group.log", "n", itoa(int64(min(listedEntriesMax, n.LastIndex()))))}
+	g := RowGroup{Title: run.Lang.Get("group.log", "n", itoa(int64(min(listedEntriesMax, n.LastIndex()))))}
 	for i := n.LastIndex(); i > 0 && n.LastIndex()-i < listedEntriesMax; i-- {
 		g.add(itoa(run.OriginalIndex(i)), run.describeEntry(n, i))
 	}
@@ -275,10 +274,10 @@ func (run *Run) lastEntryRows(n *trace.Node) RowGroup {
 func (run *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 	entry := n.At(i)
 	if isOnlyInSnapshot(n, i) {
-		return texts.Get("entry.in-snapshot")
+		return run.Lang.Get("entry.in-snapshot")
 	}
 	if !entry.HasEntry {
-		return texts.Get("entry.hole")
+		return run.Lang.Get("entry.hole")
 	}
 	stateKey := "entry.open"
 	switch {
@@ -287,7 +286,7 @@ func (run *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 	case n.Commit >= i || entry.Chosen:
 		stateKey = "entry.committed"
 	}
-	return texts.Get("entry.line", "command", run.CellText(entry), "termword", run.TermWord(),
+	return run.Lang.Get("entry.line", "command", run.CellText(entry), "termword", run.TermWord(),
 		"term", run.TermText(entry.Term), "state", run.algorithmText(stateKey))
 }
 
@@ -295,24 +294,24 @@ func (run *Run) describeEntry(n *trace.Node, i consensus.Index) string {
 func (run *Run) inspectClient(inspection *Inspection, st *trace.State, at Cursor, id consensus.NodeID) {
 	client := st.Client(id)
 	if client == nil {
-		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
+		inspection.Kind, inspection.Title = PickNothing, run.Lang.Get("inspect.gone")
 		return
 	}
-	inspection.Title = texts.Get("inspect.client", "client", run.Name(id))
-	inspection.Description = texts.Get("inspect.client.says")
-	g := RowGroup{Title: texts.Get("group.request")}
+	inspection.Title = run.Lang.Get("inspect.client", "client", run.Name(id))
+	inspection.Description = run.Lang.Get("inspect.client.says")
+	g := RowGroup{Title: run.Lang.Get("group.request")}
 	if client.Seq > 0 {
-		g.add(texts.Get("field.number"), itoa(int64(client.Seq)))
-		g.add(texts.Get("field.command"), quoteText(run.Text(client.CommandTextID)))
+		g.add(run.Lang.Get("field.number"), itoa(int64(client.Seq)))
+		g.add(run.Lang.Get("field.command"), quoteText(run.Text(client.CommandTextID)))
 	}
 	if client.HasRequest {
-		g.add(texts.Get("field.asked"), run.Name(client.AskedNode))
-		g.add(texts.Get("field.waiting"), FormatDuration(truncateToMicros(at.T-client.InvokedAt)))
+		g.add(run.Lang.Get("field.asked"), run.Name(client.AskedNode))
+		g.add(run.Lang.Get("field.waiting"), FormatDuration(truncateToMicros(at.T-client.InvokedAt)))
 	} else {
-		g.add(texts.Get("field.waiting"), texts.Get("word.no"))
+		g.add(run.Lang.Get("field.waiting"), run.Lang.Get("word.no"))
 	}
 	if client.Pause.IsSet() {
-		g.add(texts.Get("field.paused"), FormatDuration(truncateToMicros(max(0, client.Pause.Due-at.T))))
+		g.add(run.Lang.Get("field.paused"), FormatDuration(truncateToMicros(max(0, client.Pause.Due-at.T))))
 	}
 	inspection.Groups = append(inspection.Groups, g)
 }

@@ -7,7 +7,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/web/texts"
 )
 
 // Row is a name and a value of the inspector.
@@ -51,7 +50,7 @@ func (run *Run) Inspect(at Cursor, pick Pick, detail *frame.Detail) Inspection {
 	case PickEvent:
 		run.inspectEvent(&inspection, pick.Event-1)
 	default:
-		inspection.Title, inspection.Description = texts.Get("inspect.nothing"), texts.Get("inspect.nothing.says")
+		inspection.Title, inspection.Description = run.Lang.Get("inspect.nothing"), run.Lang.Get("inspect.nothing.says")
 	}
 	inspection.Groups = slices.DeleteFunc(inspection.Groups, func(g RowGroup) bool { return len(g.Rows) == 0 })
 	return inspection
@@ -65,25 +64,25 @@ func isDetailAbout(detail *frame.Detail, p Pick, at Cursor) bool {
 
 // fieldName returns the name of a field, in the protocol's own words if package texts has them.
 func (run *Run) fieldName(name string, args ...string) string {
-	return texts.Or("field."+run.Protocol.Name+"."+name, run.algorithmText("field."+name), args...)
+	return run.Lang.Or("field."+run.Protocol.Name+"."+name, run.algorithmText("field."+name), args...)
 }
 
 // groupTitle returns the heading of a group of fields, in the protocol's own words if package texts has them.
 func (run *Run) groupTitle(name string) string {
-	return texts.Or("group."+run.Protocol.Name+"."+name, run.algorithmText("group."+name))
+	return run.Lang.Or("group."+run.Protocol.Name+"."+name, run.algorithmText("group."+name))
 }
 
 // groupFields sorts the fields of a node or a message into groups. Fields without a group are listed under defaultTitle.
 func (run *Run) groupFields(detail *frame.Detail, defaultTitle string) []RowGroup {
 	var groups []RowGroup
 	for _, f := range detail.Fields {
-		title, name, value := defaultTitle, texts.Sentence(f.Name), texts.Sentence(f.Value)
+		title, name, value := defaultTitle, run.Lang.Sentence(f.Name), run.Lang.Sentence(f.Value)
 		if g := run.machineGroup(f.Group); g != nil && detail.MessageID == 0 {
 			title, name, value = run.machineTitle(g), f.Name, run.translateMachineValue(f.Value)
 		} else if f.Name == "result" {
 			value = run.TranslateAnswer(f.Value)
 		} else if f.Group != "" {
-			title = texts.Say(f.Group)
+			title = run.Lang.Say(f.Group)
 		}
 		k := slices.IndexFunc(groups, func(g RowGroup) bool { return g.Title == title })
 		if k < 0 {
@@ -99,17 +98,17 @@ func (run *Run) groupFields(detail *frame.Detail, defaultTitle string) []RowGrou
 func (run *Run) inspectMessage(inspection *Inspection, at Cursor, id uint32, detail *frame.Detail) {
 	sent, ended := run.MessageEvents(id)
 	if sent < 0 || sent >= at.Events {
-		inspection.Title = texts.Get("inspect.message-unsent", "number", itoa(int64(id)))
-		inspection.Description = texts.Get("inspect.message-unsent.says")
+		inspection.Title = run.Lang.Get("inspect.message-unsent", "number", itoa(int64(id)))
+		inspection.Description = run.Lang.Get("inspect.message-unsent.says")
 		return
 	}
 	send := run.Event(sent)
-	inspection.Title = texts.Get("inspect.message", "message", run.MessageName(send.MessageKind()),
+	inspection.Title = run.Lang.Get("inspect.message", "message", run.MessageName(send.MessageKind()),
 		"from", run.Name(send.Node), "to", run.Name(send.Peer))
 	inspection.Description = run.MessageDescription(send.MessageKind())
 	flight := run.State(at.Events).Flight(id)
-	journey := RowGroup{Title: texts.Get("group.way")}
-	journey.add(texts.Get("field.sent"), run.FormatTime(send.T))
+	journey := RowGroup{Title: run.Lang.Get("group.way")}
+	journey.add(run.Lang.Get("field.sent"), run.FormatTime(send.T))
 	if flight != nil {
 		run.addFlightRows(&journey, flight, at.T)
 	} else if ended >= 0 && ended < at.Events {
@@ -120,16 +119,16 @@ func (run *Run) inspectMessage(inspection *Inspection, at Cursor, id uint32, det
 		inspection.Groups = append(inspection.Groups, run.importedMessageFields(send))
 	}
 	if detail != nil {
-		inspection.Groups = append(inspection.Groups, run.groupFields(detail, texts.Get("group.contents"))...)
+		inspection.Groups = append(inspection.Groups, run.groupFields(detail, run.Lang.Get("group.contents"))...)
 	}
 }
 
 // envelopeRows describes the envelope of a message. flight is nil if the message has arrived or is lost.
 func (run *Run) envelopeRows(send *trace.Event, flight *trace.Flight) RowGroup {
-	envelope := RowGroup{Title: texts.Get("group.envelope")}
-	envelope.add(texts.Get("field.from"), run.Name(send.Node))
-	envelope.add(texts.Get("field.to"), run.Name(send.Peer))
-	envelope.add(texts.Get("field.number"), itoa(int64(send.ID)))
+	envelope := RowGroup{Title: run.Lang.Get("group.envelope")}
+	envelope.add(run.Lang.Get("field.from"), run.Name(send.Node))
+	envelope.add(run.Lang.Get("field.to"), run.Name(send.Peer))
+	envelope.add(run.Lang.Get("field.number"), itoa(int64(send.ID)))
 	if !send.IsClientMessage() {
 		envelope.add(run.TermWord(), run.TermText(send.Term))
 	}
@@ -137,10 +136,10 @@ func (run *Run) envelopeRows(send *trace.Event, flight *trace.Flight) RowGroup {
 		return envelope
 	}
 	if !run.Source.FromLogs {
-		envelope.add(texts.Get("field.size"), FormatSize(int64(flight.Size)))
+		envelope.add(run.Lang.Get("field.size"), FormatSize(int64(flight.Size)))
 	}
 	if flight.CopyOf != 0 {
-		envelope.add(texts.Get("field.copy"), itoa(int64(flight.CopyOf)))
+		envelope.add(run.Lang.Get("field.copy"), itoa(int64(flight.CopyOf)))
 	}
 	return envelope
 }
@@ -148,36 +147,36 @@ func (run *Run) envelopeRows(send *trace.Event, flight *trace.Flight) RowGroup {
 // addFlightRows adds where a message in flight is, and when it will arrive.
 func (run *Run) addFlightRows(journey *RowGroup, flight *trace.Flight, now consensus.Time) {
 	if flight.Due <= now {
-		journey.add(texts.Get("field.place"), texts.Get("place.inbox", "node", run.Name(flight.To)))
+		journey.add(run.Lang.Get("field.place"), run.Lang.Get("place.inbox", "node", run.Name(flight.To)))
 		return
 	}
 	timeLeft := FormatDuration(truncateToMicros(flight.Due - now))
-	journey.add(texts.Get("field.arrives"), texts.Get("arrives.in", "time", run.FormatTime(flight.Due), "left", timeLeft))
-	journey.add(texts.Get("field.place"), itoa(int64(flight.Position(now))*100/trace.Whole)+thinSpace+"%")
+	journey.add(run.Lang.Get("field.arrives"), run.Lang.Get("arrives.in", "time", run.FormatTime(flight.Due), "left", timeLeft))
+	journey.add(run.Lang.Get("field.place"), itoa(int64(flight.Position(now))*100/trace.Whole)+thinSpace+"%")
 }
 
 // addOutcomeRows adds when a message arrived, or when and why it was lost. end is its Deliver or Loss event.
 func (run *Run) addOutcomeRows(journey *RowGroup, send, end *trace.Event) {
 	if end.Kind == trace.Loss {
-		journey.add(texts.Get("field.lost"), run.FormatTime(end.T))
-		journey.add(texts.Get("field.cause"), run.CauseText(end.Cause(), send.Peer))
+		journey.add(run.Lang.Get("field.lost"), run.FormatTime(end.T))
+		journey.add(run.Lang.Get("field.cause"), run.CauseText(end.Cause(), send.Peer))
 		return
 	}
 	travelTime := FormatDuration(truncateToMicros(end.T - send.T))
-	journey.add(texts.Get("field.arrived"), texts.Get("arrived.after", "time", run.FormatTime(end.T), "span", travelTime))
+	journey.add(run.Lang.Get("field.arrived"), run.Lang.Get("arrived.after", "time", run.FormatTime(end.T), "span", travelTime))
 }
 
 // inspectLink fills in the state and the dials of a link, in both directions.
 func (run *Run) inspectLink(inspection *Inspection, at Cursor, a, b consensus.NodeID) {
 	st := run.State(at.Events)
-	inspection.Title = texts.Get("inspect.link", "one", run.Name(a), "other", run.Name(b))
-	inspection.Description = texts.Get("inspect.link.says")
+	inspection.Title = run.Lang.Get("inspect.link", "one", run.Name(a), "other", run.Name(b))
+	inspection.Description = run.Lang.Get("inspect.link.says")
 	inspection.Groups = append(inspection.Groups, run.linkRows(st, a, b), run.linkRows(st, b, a))
 }
 
 // linkRows describes one direction of a link.
 func (run *Run) linkRows(st *trace.State, from, to consensus.NodeID) RowGroup {
-	g := RowGroup{Title: texts.Get("group.link", "from", run.Name(from), "to", run.Name(to))}
+	g := RowGroup{Title: run.Lang.Get("group.link", "from", run.Name(from), "to", run.Name(to))}
 	stateKey := "link.open"
 	switch {
 	case st.Partitioned(from, to):
@@ -185,18 +184,18 @@ func (run *Run) linkRows(st *trace.State, from, to consensus.NodeID) RowGroup {
 	case from.IsNode() && int(from) < len(st.Cuts) && st.Cuts[from].Has(to):
 		stateKey = "link.cut"
 	}
-	g.add(texts.Get("field.state"), texts.Get(stateKey))
+	g.add(run.Lang.Get("field.state"), run.Lang.Get(stateKey))
 	inFlight := 0
 	for i := range st.Messages {
 		if st.Messages[i].From == from && st.Messages[i].To == to {
 			inFlight++
 		}
 	}
-	g.add(texts.Get("field.flying"), itoa(int64(inFlight)))
+	g.add(run.Lang.Get("field.flying"), itoa(int64(inFlight)))
 	for d := scenario.Latency; d.Info() != nil; d++ {
 		if d.Info().Scope == scenario.PerLink && !run.Source.FromLogs {
-			label, _ := DialLabel(d)
-			g.add(label, FormatDial(d, run.Dial(st, d, from, to)))
+			label, _ := DialLabel(run.Lang, d)
+			g.add(label, FormatDial(run.Lang, d, run.Dial(st, d, from, to)))
 		}
 	}
 	return g
@@ -208,18 +207,18 @@ func (run *Run) inspectEntry(inspection *Inspection, at Cursor, id consensus.Nod
 	n := st.Node(id)
 	titleArgs := []string{"node", run.Name(id), "indexword", run.IndexWord(), "index", itoa(run.OriginalIndex(logIndex))}
 	if n == nil || !n.At(logIndex).HasEntry {
-		inspection.Title = texts.Get("inspect.entry-gone", titleArgs...)
+		inspection.Title = run.Lang.Get("inspect.entry-gone", titleArgs...)
 		return
 	}
 	entry := n.At(logIndex)
-	inspection.Title = texts.Get("inspect.entry", titleArgs...)
+	inspection.Title = run.Lang.Get("inspect.entry", titleArgs...)
 	inspection.Description = run.describeEntry(n, logIndex)
-	g := RowGroup{Title: texts.Get("group.entry")}
+	g := RowGroup{Title: run.Lang.Get("group.entry")}
 	g.add(run.IndexWord(), itoa(run.OriginalIndex(logIndex)))
 	g.add(run.TermWord(), run.TermText(entry.Term))
-	g.add(texts.Get("field.command"), run.CellText(entry))
+	g.add(run.Lang.Get("field.command"), run.CellText(entry))
 	var withSameEntry, withOtherEntry consensus.NodeSet
-	byNode := RowGroup{Title: texts.Get("group.each")}
+	byNode := RowGroup{Title: run.Lang.Get("group.each")}
 	for k := range st.Nodes {
 		otherEntry := st.Nodes[k].At(logIndex)
 		if !otherEntry.HasEntry {
@@ -234,9 +233,9 @@ func (run *Run) inspectEntry(inspection *Inspection, at Cursor, id consensus.Nod
 			byNode.add(run.Name(st.Nodes[k].ID), run.describeEntry(&st.Nodes[k], logIndex))
 		}
 	}
-	g.add(texts.Get("field.same"), run.Names(withSameEntry))
+	g.add(run.Lang.Get("field.same"), run.Names(withSameEntry))
 	if withOtherEntry.Len() > 0 {
-		g.add(texts.Get("field.other"), run.Names(withOtherEntry))
+		g.add(run.Lang.Get("field.other"), run.Names(withOtherEntry))
 	}
 	inspection.Groups = append(inspection.Groups, g, byNode)
 }
@@ -244,13 +243,13 @@ func (run *Run) inspectEntry(inspection *Inspection, at Cursor, id consensus.Nod
 // inspectEvent fills in the sentence of event i.
 func (run *Run) inspectEvent(inspection *Inspection, i int) {
 	if i >= run.Len() {
-		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
+		inspection.Kind, inspection.Title = PickNothing, run.Lang.Get("inspect.gone")
 		return
 	}
 	e := run.Event(i)
-	inspection.Title = texts.Get("inspect.event", "time", run.FormatTime(e.T))
+	inspection.Title = run.Lang.Get("inspect.event", "time", run.FormatTime(e.T))
 	inspection.Description = run.Sentence(i)
 	if e.IsTrap() {
-		inspection.TrapReport = translateTrapReport(run.Text(e.TextID()))
+		inspection.TrapReport = translateTrapReport(run.Lang, run.Text(e.TextID()))
 	}
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // liarIndex is the part of index that holds the events about liars.
@@ -61,9 +60,9 @@ func (run *Run) blamesLiar(e *trace.Event) bool {
 // DescribeLie returns the title of a lie, and what a liar then does in this algorithm.
 func (run *Run) DescribeLie(lie consensus.Lie) (title, description string) {
 	if info := run.protocol().LieInfo(lie); info != nil {
-		return texts.Say(info.Title), texts.Say(info.Description)
+		return run.Lang.Say(info.Title), run.Lang.Say(info.Description)
 	}
-	return texts.Get("lie.honest"), texts.Get("lie.honest.says")
+	return run.Lang.Get("lie.honest"), run.Lang.Get("lie.honest.says")
 }
 
 // IsForged reports whether a liar has made up an entry, or has changed its command.
@@ -93,7 +92,7 @@ func (run *Run) CellText(c trace.Cell) string {
 		return run.importedEntryText(c)
 	}
 	if c.Client != consensus.None && run.IsForged(c) {
-		return texts.Get("entry.forged", "client", run.Name(c.Client), "command", quoteText(run.CellCommand(c)))
+		return run.Lang.Get("entry.forged", "client", run.Name(c.Client), "command", quoteText(run.CellCommand(c)))
 	}
 	return run.EntryText(c.Client, c.Seq)
 }
@@ -103,15 +102,15 @@ func (run *Run) liarChangeSentence(e *trace.Event) string {
 	lie := e.Lie()
 	audience := run.Names(e.NodeSet())
 	if lie == consensus.Invent {
-		audience = texts.Get("lie.clients")
+		audience = run.Lang.Get("lie.clients")
 	} else if e.NodeSet().Len() == 0 {
-		audience = texts.Get("lie.everybody")
+		audience = run.Lang.Get("lie.everybody")
 	}
 	if lie == consensus.Honest {
-		return texts.Get("event.honest", "node", run.Name(e.Node), "names", audience)
+		return run.Lang.Get("event.honest", "node", run.Name(e.Node), "names", audience)
 	}
 	_, description := run.DescribeLie(lie)
-	return texts.Join(texts.Get("event.liar", "node", run.Name(e.Node), "names", audience), description)
+	return run.Lang.Join(run.Lang.Get("event.liar", "node", run.Name(e.Node), "names", audience), description)
 }
 
 // lyingMessageSentence describes the message of event i, which is a lie, and what the lie needs to succeed.
@@ -121,12 +120,12 @@ func (run *Run) lyingMessageSentence(i int, e *trace.Event) string {
 		"from", run.Name(e.Node), "to", run.Name(e.Peer), "message", run.MessageName(e.MessageKind()),
 		"termword", run.TermWord(), "term", run.TermText(e.Term),
 	}
-	text := texts.Or("event.lie."+lie.String(), texts.Get("event.lie"), args...)
+	text := run.Lang.Or("event.lie."+lie.String(), run.Lang.Get("event.lie"), args...)
 	switch {
 	case !run.Protocol.IsByzantine():
-		return texts.Join(text, texts.Get("lie.believed", args...))
+		return run.Lang.Join(text, run.Lang.Get("lie.believed", args...))
 	case lie == consensus.TwoFaced && e.Flags&consensus.FlagPayload != 0:
-		return texts.Join(text, run.describeMissingVotes(i, e.Node))
+		return run.Lang.Join(text, run.describeMissingVotes(i, e.Node))
 	}
 	return text
 }
@@ -144,9 +143,9 @@ func (run *Run) describeMissingVotes(i int, liar consensus.NodeID) string {
 	}
 	missing := consensus.TwoThirds(len(st.Nodes)) - Liars(st).Len() - smaller.Len()
 	if missing <= 0 {
-		return texts.Get("lie.enough")
+		return run.Lang.Get("lie.enough")
 	}
-	return texts.Count(key, missing, "names", run.Names(larger))
+	return run.Lang.Count(key, missing, "names", run.Names(larger))
 }
 
 // liarStateBefore returns a state that holds only which nodes tell which lies before event i.
@@ -165,21 +164,21 @@ func (run *Run) byzantineHeadline(at Cursor, st *trace.State) string {
 	notSilent := nodesWhere(st, func(n *trace.Node) bool { return n.Up && !isSilentToAll(st, n) })
 	args := []string{"nodes", itoa(int64(len(st.Nodes))), "majority", itoa(int64(quorums.DecisionSize))}
 	if notSilent.Len() < quorums.DecisionSize {
-		return texts.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...)
+		return run.Lang.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...)
 	}
 	if paused := notSilent.Minus(nodesWhere(st, IsRunning)); notSilent.Len()-paused.Len() < quorums.DecisionSize {
-		return texts.Count("status.paused-majority", paused.Len(), "names", run.Names(paused))
+		return run.Lang.Count("status.paused-majority", paused.Len(), "names", run.Names(paused))
 	}
 	if !IsNetworkIntact(st) && run.electableNodes(st).Len() == 0 {
-		return texts.Get("status.no-group", args...)
+		return run.Lang.Get("status.no-group", args...)
 	}
 	roundSentence := run.describeHighestRound(st, notSilent)
 	liars := Liars(st)
 	switch proven, tolerated := run.ProvenLiars(at), consensus.LiarsMax(len(st.Nodes)); {
 	case liars.Len() > tolerated:
-		return texts.Count("status.too-many-liars", liars.Len(), append(args, "tolerated", itoa(int64(tolerated)))...)
+		return run.Lang.Count("status.too-many-liars", liars.Len(), append(args, "tolerated", itoa(int64(tolerated)))...)
 	case proven.Len() > 0:
-		return texts.Join(texts.Count("status.found-out", proven.Len(), "names", run.Names(proven)), roundSentence)
+		return run.Lang.Join(run.Lang.Count("status.found-out", proven.Len(), "names", run.Names(proven)), roundSentence)
 	}
 	return roundSentence
 }
@@ -208,7 +207,7 @@ func (run *Run) describeHighestRound(st *trace.State, notSilent consensus.NodeSe
 // provenLiarsSentence names the nodes that are to blame for a broken promise, or is "".
 func (run *Run) provenLiarsSentence(at Cursor) string {
 	if proven := run.ProvenLiars(at); proven.Len() > 0 {
-		return texts.Count("status.guilty", proven.Len(), "names", run.Names(proven))
+		return run.Lang.Count("status.guilty", proven.Len(), "names", run.Names(proven))
 	}
 	return ""
 }

@@ -6,7 +6,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // A mechanism is an optional part of an algorithm: an option such as PreVote, or an operation such as adding a member.
@@ -111,13 +110,13 @@ func (run *Run) describeOperations(text string) string {
 	operations, _ := (&scenario.Action{Text: text}).Operations(run.Protocol)
 	var labels []string
 	for _, o := range operations {
-		label := texts.Say(run.Protocol.Operations[o.Kind].Label)
+		label := run.Lang.Say(run.Protocol.Operations[o.Kind].Label)
 		if o.Node != consensus.None {
-			label = texts.Get("event.operation", "label", label, "node", run.Name(o.Node))
+			label = run.Lang.Get("event.operation", "label", label, "node", run.Name(o.Node))
 		}
 		labels = append(labels, label)
 	}
-	return List(labels)
+	return List(run.Lang, labels)
 }
 
 // IsRuleInUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its

@@ -389,7 +389,7 @@ func TestRoundTripsAreThoseOfThePapers(t *testing.T) {
 		for _, copies := range []string{"0", "100%"} { // copies that overtake the original change nothing
 			r := newRun(t, "engine "+engine+"\nnodes 5\nclients 1\nseed 6\npace 10/s\ncopies "+copies+"\n").until(4 * consensus.Second)
 			f := r.run.Metrics(r.end())
-			row := find(t, view.Compare(f, f), "round-trips")
+			row := find(t, view.Compare(nil, f, f), "round-trips")
 			if row.A != want || f.Commands < 20 {
 				t.Errorf("%s, %s copies: %s round trips for each of %d commands, want %s", engine, copies, row.A, f.Commands, want)
 			}
@@ -436,7 +436,7 @@ func TestMetricsAreCompared(t *testing.T) {
 		LeaderlessTime: 100 * ms, CommitLatency: 8 * ms, Answered: 10, MedianLatency: 10 * ms, WorstLatency: 30 * ms, FaultAt: -1, LeaderAfter: -1, LastSentAfter: -1, DecisionAfter: -1, ServedAfter: -1}
 	bad := good
 	bad.Hops, bad.FirstLeaderAt, bad.LeaderlessTime, bad.Answered, bad.MedianLatency, bad.MessagesSent = 4, 200*ms, -1, 9, 10*ms+500, 200
-	for _, c := range view.Compare(good, bad) {
+	for _, c := range view.Compare(nil, good, bad) {
 		want := map[string]int{"round-trips": -1, "first-leader": -1, "done": -1, "messages-each": -1}[c.Key]
 		if c.Better != want {
 			t.Errorf("%s: %s and %s: %d is better, want %d", c.Key, c.A, c.B, c.Better, want)
@@ -445,8 +445,8 @@ func TestMetricsAreCompared(t *testing.T) {
 			t.Errorf("%s is called %q: %q", c.Key, c.Name, c.Description)
 		}
 	}
-	for i, c := range view.Compare(bad, good) {
-		if back := view.Compare(good, bad)[i]; c.Better != -back.Better || c.A != back.B || c.B != back.A {
+	for i, c := range view.Compare(nil, bad, good) {
+		if back := view.Compare(nil, good, bad)[i]; c.Better != -back.Better || c.A != back.B || c.B != back.A {
 			t.Errorf("%s: %+v the one way and %+v the other", c.Key, c, back)
 		}
 	}
@@ -455,19 +455,19 @@ func TestMetricsAreCompared(t *testing.T) {
 	bad.FirstLeaderAt, bad.Answered, bad.MedianLatency = 199*ms, 100, 11*ms
 	good.Answered = 96
 	for _, key := range []string{"first-leader", "done", "median"} {
-		if c := find(t, view.Compare(good, bad), key); c.Better != 0 || c.A == c.B {
+		if c := find(t, view.Compare(nil, good, bad), key); c.Better != 0 || c.A == c.B {
 			t.Errorf("%s: %s and %s: %d is better, but the difference is noise", key, c.A, c.B, c.Better)
 		}
 	}
 	bad.FirstLeaderAt, bad.Answered, bad.MedianLatency = 201*ms, 110, 12*ms
 	for _, key := range []string{"first-leader", "done", "median"} {
-		if c := find(t, view.Compare(good, bad), key); c.Better == 0 {
+		if c := find(t, view.Compare(nil, good, bad), key); c.Better == 0 {
 			t.Errorf("%s: %s and %s are called the same", key, c.A, c.B)
 		}
 	}
 	none := view.Metrics{FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1, LeaderAfter: -1, LastSentAfter: -1, DecisionAfter: -1, ServedAfter: -1}
 	dashes := 0
-	for _, row := range view.Compare(none, none) {
+	for _, row := range view.Compare(nil, none, none) {
 		if row.A == texts.Get("metric.none") {
 			dashes++
 		}
@@ -476,7 +476,7 @@ func TestMetricsAreCompared(t *testing.T) {
 		t.Errorf("only %d metrics of no run are said to be none", dashes)
 	}
 	for key, want := range map[string]string{"sent": "100", "messages-each": "10", "rate": "11", "leaderless": "100 ms", "round-trips": "1"} {
-		if got := plain(find(t, view.Compare(good, good), key).A); got != want {
+		if got := plain(find(t, view.Compare(nil, good, good), key).A); got != want {
 			t.Errorf("%s is %q, want %q", key, got, want)
 		}
 	}
@@ -492,7 +492,7 @@ func TestTheNoisierRunDecidesWhatIsNoise(t *testing.T) {
 	} {
 		for _, noise := range [][2]consensus.Duration{{10 * ms, ms}, {ms, 10 * ms}} {
 			for gap, want := range map[consensus.Duration]int{-11 * ms: 1, -10 * ms: 0, 10 * ms: 0, 11 * ms: -1} {
-				if c := find(t, view.Compare(metrics(100*ms, noise[0]), metrics(100*ms+gap, noise[1])), key); c.Better != want {
+				if c := find(t, view.Compare(nil, metrics(100*ms, noise[0]), metrics(100*ms+gap, noise[1])), key); c.Better != want {
 					t.Errorf("%s: %s and %s with the noise %v: %d is better, want %d", key, c.A, c.B, noise, c.Better, want)
 				}
 			}

@@ -490,10 +490,10 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 	}{
 		{scenario.Latency, "12ms", int64(12 * ms), ""},
 		{scenario.Latency, "12", int64(12 * ms), ""},
-		{scenario.Latency, view.FormatDial(scenario.Latency, int64(12*ms)), int64(12 * ms), ""},
+		{scenario.Latency, view.FormatDial(nil, scenario.Latency, int64(12*ms)), int64(12 * ms), ""},
 		{scenario.LossRate, "2.5%", 25_000, ""},
 		{scenario.LossRate, " 2.5 % ", 25_000, ""},
-		{scenario.LossRate, view.FormatDial(scenario.LossRate, 25_000), 25_000, ""},
+		{scenario.LossRate, view.FormatDial(nil, scenario.LossRate, 25_000), 25_000, ""},
 		{scenario.Latency, "2,5 ms", int64(2500 * consensus.Microsecond), ""},
 		{scenario.DiskTime, "250 µs", int64(250 * consensus.Microsecond), ""},
 		{scenario.Pace, "20 /s", 20_000, ""},
@@ -504,7 +504,7 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		{scenario.LossRate, "101%", 0, "Loss must be a percentage from 0 % to 100 %, for example 2.5 %."},
 		{scenario.Pace, "", 0, "Request rate can be at most "},
 	} {
-		v, err := view.ParseDial(c.d, c.text)
+		v, err := view.ParseDial(nil, c.d, c.text)
 		if v != c.value || (err == nil) != (c.wrong == "") || err != nil && !strings.HasPrefix(plain(err.Error()), c.wrong) {
 			t.Errorf("%q for %v gives %d, %v", c.text, c.d, v, err)
 		}

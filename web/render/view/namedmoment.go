@@ -65,10 +65,10 @@ func (run *Run) Cursor(moment NamedMoment) Cursor {
 }
 
 // CaptionAt returns the translated caption of the marker at time t, or "". Of several captions, it returns the last.
-func CaptionAt(markers []scenario.Marker, t consensus.Time) string {
+func CaptionAt(lang *texts.Language, markers []scenario.Marker, t consensus.Time) string {
 	for _, marker := range slices.Backward(markers) {
 		if marker.At == t && marker.Caption != "" {
-			return texts.Say(marker.Caption)
+			return lang.Say(marker.Caption)
 		}
 	}
 	return ""

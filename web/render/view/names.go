@@ -12,32 +12,32 @@ import (
 // with "slots." for logs that consist of slots, and with "blocks." for algorithms that tolerate liars.
 func (run *Run) algorithmText(key string, args ...string) string {
 	if run.protocol().HasSlots {
-		return texts.Or("slots."+key, texts.Get(key), args...)
+		return run.Lang.Or("slots."+key, run.Lang.Get(key), args...)
 	}
 	if run.protocol().IsByzantine() {
-		return texts.Or("blocks."+key, texts.Get(key), args...)
+		return run.Lang.Or("blocks."+key, run.Lang.Get(key), args...)
 	}
-	return texts.Get(key, args...)
+	return run.Lang.Get(key, args...)
 }
 
 // RoleName returns the name of a role: "leader".
 func (run *Run) RoleName(role uint8) string {
 	if run.LacksRoles() {
-		return texts.Get("real.runs")
+		return run.Lang.Get("real.runs")
 	}
 	if int(role) >= len(run.Protocol.Roles) {
-		return texts.Get("role.unknown", "n", itoa(int64(role)))
+		return run.Lang.Get("role.unknown", "n", itoa(int64(role)))
 	}
-	return texts.Say(run.Protocol.Roles[role].Name)
+	return run.Lang.Say(run.Protocol.Roles[role].Name)
 }
 
 // RoleDescription returns what a node in a role does, in a sentence; "" for an unknown role.
-func (run *Run) RoleDescription(role uint8) string { return texts.Say(run.Role(role).Description) }
+func (run *Run) RoleDescription(role uint8) string { return run.Lang.Say(run.Role(role).Description) }
 
 // MessageDescription returns what a kind of message is for; "" for an unknown one.
 func (run *Run) MessageDescription(kind consensus.MessageKind) string {
 	if m := run.MessageInfo(kind); m != nil {
-		return texts.Say(m.Description)
+		return run.Lang.Say(m.Description)
 	}
 	return ""
 }
@@ -47,7 +47,7 @@ func (run *Run) TimerDescription(timer consensus.TimerID) string {
 	if int(timer) >= len(run.Protocol.Timers) {
 		return ""
 	}
-	return texts.Say(run.Protocol.Timers[timer].Description)
+	return run.Lang.Say(run.Protocol.Timers[timer].Description)
 }
 
 // Symbol returns a short label for a symbol of the scene, and a sentence that explains it. args are the names and values
@@ -70,29 +70,29 @@ func (run *Run) MessageInfo(kind consensus.MessageKind) *consensus.MessageInfo {
 func (run *Run) MessageName(kind consensus.MessageKind) string {
 	switch kind {
 	case consensus.KindRequest:
-		return texts.Get("message.request")
+		return run.Lang.Get("message.request")
 	case consensus.KindReply:
-		return texts.Get("message.reply")
+		return run.Lang.Get("message.reply")
 	}
 	if m := run.MessageInfo(kind); m != nil {
-		return texts.Say(m.Name)
+		return run.Lang.Say(m.Name)
 	}
-	return texts.Get("message.unknown", "n", itoa(int64(kind)))
+	return run.Lang.Get("message.unknown", "n", itoa(int64(kind)))
 }
 
 // TimerName returns the name of a timer: "election timeout".
 func (run *Run) TimerName(timer consensus.TimerID) string {
 	if int(timer) >= len(run.Protocol.Timers) {
-		return texts.Get("timer.unknown", "n", itoa(int64(timer)))
+		return run.Lang.Get("timer.unknown", "n", itoa(int64(timer)))
 	}
-	return texts.Say(run.Protocol.Timers[timer].Name)
+	return run.Lang.Say(run.Protocol.Timers[timer].Name)
 }
 
 // TermWord returns the protocol's word for its logical clock: "term".
-func (run *Run) TermWord() string { return texts.Say(cmp.Or(run.Protocol.TermWord, "term")) }
+func (run *Run) TermWord() string { return run.Lang.Say(cmp.Or(run.Protocol.TermWord, "term")) }
 
 // IndexWord returns the protocol's word for a place in the log: "index".
-func (run *Run) IndexWord() string { return texts.Say(cmp.Or(run.Protocol.IndexWord, "index")) }
+func (run *Run) IndexWord() string { return run.Lang.Say(cmp.Or(run.Protocol.IndexWord, "index")) }
 
 // rule returns a rule of the protocol; nil for an unknown number.
 func (run *Run) rule(r consensus.RuleNumber) *consensus.Rule {
@@ -108,7 +108,7 @@ func (run *Run) RuleName(id consensus.RuleNumber) string {
 	if r == nil {
 		return ""
 	}
-	return texts.Say(r.Title)
+	return run.Lang.Say(r.Title)
 }
 
 // RuleDescription returns what a rule demands.
@@ -117,22 +117,22 @@ func (run *Run) RuleDescription(id consensus.RuleNumber) string {
 	if r == nil {
 		return ""
 	}
-	return texts.Say(r.Description)
+	return run.Lang.Say(r.Description)
 }
 
 // describeViolation returns the name of the invariant that a Violation event is about, its place in the
 // paper, and how it was broken.
 func (run *Run) describeViolation(e *trace.Event) (name, source, howBroken string) {
 	if e.Invariant() >= len(run.Protocol.Invariants) {
-		name = texts.Get("invariant.unknown", "n", itoa(int64(e.Invariant())))
+		name = run.Lang.Get("invariant.unknown", "n", itoa(int64(e.Invariant())))
 		return name, "", name
 	}
 	info := &run.Protocol.Invariants[e.Invariant()]
-	name, source = texts.Say(info.Name), texts.Say(info.Source)
+	name, source = run.Lang.Say(info.Name), run.Lang.Say(info.Source)
 	if run.Source.FromLogs {
 		return name, source, run.importedViolationText(e)
 	}
-	return name, source, consensus.FillSentence(texts.Say(info.Violation), e.SentenceValues(run.Protocol))
+	return name, source, consensus.FillSentence(run.Lang.Say(info.Violation), e.SentenceValues(run.Protocol))
 }
 
 // InvariantName returns the name of invariant i.
@@ -152,7 +152,9 @@ func (run *Run) invariant(id string) *consensus.Invariant {
 }
 
 // ListNodes lists nodes by their IDs: "N1, N2 and N3". Run.Names also knows the names in the trace of a real system.
-func ListNodes(set consensus.NodeSet) string { return List(namesOf(set, consensus.NodeID.String)) }
+func ListNodes(lang *texts.Language, set consensus.NodeSet) string {
+	return List(lang, namesOf(set, consensus.NodeID.String))
+}
 
 // namesOf returns the names of the nodes in a set, in ascending order of the nodes.
 func namesOf(set consensus.NodeSet, name func(consensus.NodeID) string) (names []string) {
@@ -163,18 +165,18 @@ func namesOf(set consensus.NodeSet, name func(consensus.NodeID) string) (names [
 }
 
 // List joins names as a sentence does: "a, b and c". It returns "nobody" for an empty list.
-func List(names []string) string {
+func List(lang *texts.Language, names []string) string {
 	switch n := len(names); n {
 	case 0:
-		return texts.Get("word.nobody")
+		return lang.Get("word.nobody")
 	case 1:
 		return names[0]
 	default:
 		before := names[0]
 		for _, name := range names[1 : n-1] {
-			before = texts.Get("list.comma", "before", before, "next", name)
+			before = lang.Get("list.comma", "before", before, "next", name)
 		}
-		return texts.Get("list.and", "before", before, "last", names[n-1])
+		return lang.Get("list.and", "before", before, "last", names[n-1])
 	}
 }
 
@@ -187,15 +189,15 @@ var causeKeys = [...]string{
 // CauseText returns the reason why a message to a node was lost: "the link is cut".
 func (run *Run) CauseText(c trace.Cause, to consensus.NodeID) string {
 	if int(c) >= len(causeKeys) || causeKeys[c] == "" {
-		return texts.Get("cause.unknown")
+		return run.Lang.Get("cause.unknown")
 	}
-	return texts.Get("cause."+causeKeys[c], "to", run.Name(to))
+	return run.Lang.Get("cause."+causeKeys[c], "to", run.Name(to))
 }
 
 // causeTextForMany returns the reason why messages to several nodes were lost.
 func (run *Run) causeTextForMany(c trace.Cause) string {
 	if c == trace.CauseDown || c == trace.CauseFull {
-		return texts.Get("cause." + causeKeys[c] + "-many")
+		return run.Lang.Get("cause." + causeKeys[c] + "-many")
 	}
 	return run.CauseText(c, consensus.None)
 }
@@ -211,10 +213,10 @@ func (run *Run) Role(role uint8) consensus.RoleInfo {
 // Name returns the name of a node, of a client, or of the service: "N1", "the storage".
 func (run *Run) Name(id consensus.NodeID) string {
 	if id == consensus.Service {
-		return texts.Get("service.the", "service", run.ServiceName())
+		return run.Lang.Get("service.the", "service", run.ServiceName())
 	}
 	return cmp.Or(run.importedName(id), id.String())
 }
 
 // Names lists nodes in words: "N1, N2 and N3".
-func (run *Run) Names(set consensus.NodeSet) string { return List(namesOf(set, run.Name)) }
+func (run *Run) Names(set consensus.NodeSet) string { return List(run.Lang, namesOf(set, run.Name)) }

@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // requestRecord is a client's request and its answer. It has 20 bytes and no pointers.
@@ -180,7 +179,7 @@ func (run *Run) InvokedCommands(at Cursor) iter.Seq2[int, string] {
 func (run *Run) describeRequest(request requestRecord, at Cursor) Operation {
 	e := run.Event(int(request.invokeEvent))
 	row := Operation{
-		Client: request.client, Command: run.Text(e.TextID()), State: OpWaiting, Outcome: texts.Get("op.waiting"),
+		Client: request.client, Command: run.Text(e.TextID()), State: OpWaiting, Outcome: run.Lang.Get("op.waiting"),
 		InvokedAt: e.T, Duration: at.T - e.T, InvokeEvent: int(request.invokeEvent), LastEvent: int(request.invokeEvent),
 	}
 	if request.endsBefore(at.Events) {
@@ -191,11 +190,11 @@ func (run *Run) describeRequest(request requestRecord, at Cursor) Operation {
 		case end.Kind == trace.Answer:
 			row.State, row.Outcome = OpDone, run.TranslateAnswer(text)
 		case !isRefusal(end):
-			row.State, row.Outcome = OpUnknown, texts.Get("op.unknown")
+			row.State, row.Outcome = OpUnknown, run.Lang.Get("op.unknown")
 		case text == "":
-			row.State, row.Outcome = OpRefused, texts.Get("op.refused")
+			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused")
 		default:
-			row.State, row.Outcome = OpRefused, texts.Get("op.refused-why", "why", text)
+			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused-why", "why", text)
 		}
 	}
 	row.DurationText = FormatDuration(truncateToMicros(row.Duration))

@@ -88,10 +88,10 @@ func (run *Run) Option(st *trace.State, i int) int64 {
 // OptionLabel returns the label and the explanation of an engine's option.
 func (run *Run) OptionLabel(i int) (label, description string) {
 	if i < 0 || i >= len(run.Protocol.Options) {
-		return texts.Get("option.unknown", "n", itoa(int64(i))), ""
+		return run.Lang.Get("option.unknown", "n", itoa(int64(i))), ""
 	}
 	o := &run.Protocol.Options[i]
-	return texts.Say(o.Label), texts.Say(o.Description)
+	return run.Lang.Say(o.Label), run.Lang.Say(o.Description)
 }
 
 // FormatOption writes the value of an engine's option with its unit.
@@ -104,12 +104,12 @@ func (run *Run) FormatOption(i int, v int64) string {
 		return FormatDuration(consensus.Duration(v))
 	case "on":
 		if v != 0 {
-			return texts.Get("word.on")
+			return run.Lang.Get("word.on")
 		}
-		return texts.Get("word.off")
+		return run.Lang.Get("word.off")
 	case "node":
 		if v == 0 {
-			return texts.Get("word.none")
+			return run.Lang.Get("word.none")
 		}
 		return run.Name(consensus.NodeID(v))
 	case "":
@@ -119,16 +119,16 @@ func (run *Run) FormatOption(i int, v int64) string {
 }
 
 // DialLabel returns the label and the explanation of a dial.
-func DialLabel(d scenario.Dial) (label, description string) {
+func DialLabel(lang *texts.Language, d scenario.Dial) (label, description string) {
 	info := d.Info()
 	if info == nil {
-		return texts.Get("dial.unknown", "n", itoa(int64(d))), ""
+		return lang.Get("dial.unknown", "n", itoa(int64(d))), ""
 	}
-	return texts.Get("dial." + info.Name), texts.Say(info.Description)
+	return lang.Get("dial." + info.Name), lang.Say(info.Description)
 }
 
 // FormatDial writes the value of a dial with its unit.
-func FormatDial(d scenario.Dial, v int64) string {
+func FormatDial(lang *texts.Language, d scenario.Dial, v int64) string {
 	info := d.Info()
 	if info == nil {
 		return FormatInt(v)
@@ -141,13 +141,13 @@ func FormatDial(d scenario.Dial, v int64) string {
 		return FormatPercent(v)
 	case scenario.UnitRate:
 		if v == 0 {
-			return texts.Get("word.none")
+			return lang.Get("word.none")
 		}
-		return formatDecimal(v, thousandths) + thinSpace + texts.Get("unit.per-second")
+		return formatDecimal(v, thousandths) + thinSpace + lang.Get("unit.per-second")
 	case scenario.UnitBandwidth:
 		return formatDecimal(v, thousandths) + thinSpace + "Mbit/s"
 	case scenario.UnitChoice:
-		return texts.Get("choice." + scenario.FormatDial(d, v))
+		return lang.Get("choice." + scenario.FormatDial(d, v))
 	}
 	return FormatInt(v)
 }

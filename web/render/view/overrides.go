@@ -4,7 +4,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // NetworkLink is the link from one node to another. If the second node is None, it means the first node alone.
@@ -25,7 +24,7 @@ func (run *Run) Overrides(st *trace.State, ignoreDials bool) Overrides {
 	}
 	for i := range st.Nodes {
 		if n := &st.Nodes[i]; n.ClockOffset != 0 || n.ClockDriftPPM != 0 {
-			overrides.AddLabel(NetworkLink{n.ID}, FormatSkew(n.ClockOffset, n.ClockDriftPPM))
+			overrides.AddLabel(NetworkLink{n.ID}, FormatSkew(run.Lang, n.ClockOffset, n.ClockDriftPPM))
 		}
 	}
 	return overrides
@@ -41,7 +40,7 @@ func (run *Run) addDialOverrides(overrides *Overrides, st *trace.State) {
 		}
 		differs := change.Value != run.Dial(st, dial, consensus.None, consensus.None)
 		if differs {
-			overrides.AddLabel(link, texts.Get("uneven."+dial.String(), "value", FormatDial(dial, change.Value)))
+			overrides.AddLabel(link, run.Lang.Get("uneven."+dial.String(), "value", FormatDial(run.Lang, dial, change.Value)))
 		}
 		if change.To != consensus.None {
 			overrides.setDiffers(link, dial, differs)

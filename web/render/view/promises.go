@@ -4,7 +4,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // LostPromise is a promise that the algorithm no longer makes, although it may not be broken yet.
@@ -15,11 +14,11 @@ func (run *Run) LostPromises(at Cursor) (lost []LostPromise) {
 	st := run.State(at.Events)
 	risks := run.index.riskEvents[:countBefore(run.index.riskEvents, at.Events)]
 	if st.Wiped.Len() > 0 {
-		lost = append(lost, LostPromise{texts.Get("promise.all"), texts.Get("promise.wiped", "names", run.Names(st.Wiped))})
+		lost = append(lost, LostPromise{run.Lang.Get("promise.all"), run.Lang.Get("promise.wiped", "names", run.Names(st.Wiped))})
 	}
 	if e := run.findUnsafeOperation(risks); e != nil {
 		operation := run.describeOperations(run.Text(e.TextID()))
-		lost = append(lost, LostPromise{texts.Get("promise.all"), texts.Get("promise.forced", "operation", operation)})
+		lost = append(lost, LostPromise{run.Lang.Get("promise.all"), run.Lang.Get("promise.forced", "operation", operation)})
 	}
 	return append(lost, run.promisesLostByOptions(st, risks)...)
 }
@@ -51,8 +50,8 @@ func (run *Run) promisesLostByOptions(st *trace.State, risks []uint32) (lost []L
 				continue
 			}
 		}
-		args := []string{"name", texts.Say(invariant.Name), "option", texts.Say(o.Label), "node", run.Name(node)}
-		lost = append(lost, LostPromise{texts.Get("promise.one", args...), texts.Get(key, args...)})
+		args := []string{"name", run.Lang.Say(invariant.Name), "option", run.Lang.Say(o.Label), "node", run.Name(node)}
+		lost = append(lost, LostPromise{run.Lang.Get("promise.one", args...), run.Lang.Get(key, args...)})
 	}
 	return lost
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // CodeBlock is a box of the pseudocode.
@@ -54,7 +53,7 @@ func (run *Run) Pseudocode(at Cursor, highlight consensus.RuleSet, includeUnused
 	for i := range run.Protocol.Pseudocode {
 		source := &run.Protocol.Pseudocode[i]
 		used := includeUnused || len(source.Rules) == 0
-		line := CodeLine{Text: texts.Say(source.Text), Indent: int(source.Indent)}
+		line := CodeLine{Text: run.Lang.Say(source.Text), Indent: int(source.Indent)}
 		for _, id := range source.Rules {
 			if r, ok := run.Protocol.Rule(id); ok {
 				line.Rules = append(line.Rules, r)
@@ -66,8 +65,8 @@ func (run *Run) Pseudocode(at Cursor, highlight consensus.RuleSet, includeUnused
 		if !used {
 			continue
 		}
-		if n := len(blocks); n == 0 || blocks[n-1].Title != texts.Say(source.Block) {
-			blocks = append(blocks, CodeBlock{Title: texts.Say(source.Block)})
+		if n := len(blocks); n == 0 || blocks[n-1].Title != run.Lang.Say(source.Block) {
+			blocks = append(blocks, CodeBlock{Title: run.Lang.Say(source.Block)})
 		}
 		b := &blocks[len(blocks)-1]
 		b.Highlighted = b.Highlighted || line.Highlighted
@@ -96,14 +95,14 @@ func (run *Run) RuleView(at Cursor, id consensus.RuleNumber) RuleView {
 		return RuleView{}
 	}
 	v := RuleView{
-		ID: id, Key: r.ID, Name: run.RuleName(id), Source: texts.Say(r.Source), Description: run.RuleDescription(id),
+		ID: id, Key: r.ID, Name: run.RuleName(id), Source: run.Lang.Say(r.Source), Description: run.RuleDescription(id),
 		Switchable: r.Switchable, Off: run.State(at.Events).RulesOff.Has(id),
 	}
 	if r.Switchable {
-		v.EffectWhenOff = texts.Say(r.WhenOff)
+		v.EffectWhenOff = run.Lang.Say(r.WhenOff)
 	}
 	if inv := run.invariant(r.Protects); inv != nil {
-		v.Protects = texts.Say(inv.Name)
+		v.Protects = run.Lang.Say(inv.Name)
 	}
 	return v
 }

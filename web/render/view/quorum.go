@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // Members returns the configuration that is in force, which is the leader's. Without a leader, it returns the
@@ -104,10 +103,10 @@ func (run *Run) QuorumIssue(st *trace.State, option int) string {
 	wanted := int(run.Option(st, option))
 	switch {
 	case wanted != 0 && wanted != nextSize:
-		return texts.Get("quorum.refused", "set", FormatInt(int64(wanted)),
+		return run.Lang.Get("quorum.refused", "set", FormatInt(int64(wanted)),
 			"n", FormatInt(int64(next.Acceptors.Len())), "is", FormatInt(int64(size)))
 	case size != nextSize:
-		return texts.Get("quorum.later", "will", FormatInt(int64(nextSize)), "is", FormatInt(int64(size)))
+		return run.Lang.Get("quorum.later", "will", FormatInt(int64(nextSize)), "is", FormatInt(int64(size)))
 	}
 	return ""
 }

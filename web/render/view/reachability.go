@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // IsRunning reports whether a node is up and not paused.
@@ -89,9 +88,9 @@ func (run *Run) whyNobodyWins(st *trace.State, candidates consensus.NodeSet) (wh
 		givesUp := isTimerRunning && run.Protocol.TermBase == 0 // a proposer keeps its ballot after a timeout
 		switch {
 		case !reachesQuorum:
-			why = cmp.Or(why, texts.Count("status.too-few", candidates.Len(), "names", run.Names(candidates)))
+			why = cmp.Or(why, run.Lang.Count("status.too-few", candidates.Len(), "names", run.Names(candidates)))
 		case givesUp && needed >= timer.Span:
-			why = texts.Count("status.too-slow", candidates.Len(), "names", run.Names(candidates),
+			why = run.Lang.Count("status.too-slow", candidates.Len(), "names", run.Names(candidates),
 				"way", formatTimeLeft(needed), "timeout", formatTimeLeft(timer.Span))
 		default:
 			return ""

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
 	"parley/internal/phrase"
+	"parley/web/texts"
 )
 
 // A Run stores checkpoints of its state, at first one every checkpointSpacingMin events. When there are too many of them
@@ -25,7 +26,8 @@ type Run struct {
 	Protocol *consensus.Protocol
 	Machine  *consensus.MachineInfo
 	Setup    scenario.Setup
-	Source   frame.Source // describes the trace if it comes from a file
+	Source   frame.Source    // describes the trace if it comes from a file
+	Lang     *texts.Language // of all texts about the run; nil for the language of the page. Open keeps it.
 
 	diskCommands map[requestID]string // the commands that were on a disk at the beginning
 
@@ -51,7 +53,7 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 		machine = &consensus.MachineInfo{}
 	}
 	*run = Run{
-		Protocol: protocol, Machine: machine, Setup: setup, forkCount: run.forkCount + 1,
+		Protocol: protocol, Machine: machine, Setup: setup, Lang: run.Lang, forkCount: run.forkCount + 1,
 		checkpointSpacing: checkpointSpacingMin, cachedState: new(trace.State), cachedEventCount: -1,
 	}
 	run.headState = trace.NewState(setup.Nodes, setup.Clients)

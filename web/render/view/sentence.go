@@ -21,12 +21,12 @@ func (run *Run) Sentence(i int) string {
 	}
 	switch e.Kind {
 	case trace.Remark:
-		return texts.Get("list.value", "name", run.Name(e.Node), "value", run.Text(e.TextID()))
+		return run.Lang.Get("list.value", "name", run.Name(e.Node), "value", run.Text(e.TextID()))
 	case trace.Rule:
 		return run.ruleSentence(e)
 	case trace.Violation:
 		name, _, broken := run.describeViolation(e)
-		return texts.Get("event.violation", "name", name, "broken", broken)
+		return run.Lang.Get("event.violation", "name", name, "broken", broken)
 	case trace.Liar:
 		return run.liarChangeSentence(e)
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie:
@@ -60,33 +60,33 @@ func (run *Run) networkSentence(e *trace.Event) string {
 	args := []string{"from", run.Name(from), "to", run.Name(to), "message", run.MessageName(e.MessageKind()), "number", itoa(int64(e.ID))}
 	switch e.Kind {
 	case trace.Deliver:
-		return texts.Get("event.deliver", args...)
+		return run.Lang.Get("event.deliver", args...)
 	case trace.Loss:
-		return texts.Get("event.loss", append(args, "cause", run.CauseText(e.Cause(), to))...)
+		return run.Lang.Get("event.loss", append(args, "cause", run.CauseText(e.Cause(), to))...)
 	case trace.Duplicate:
-		return texts.Get("event.duplicate", append(args, "of", itoa(int64(e.OriginalID())))...)
+		return run.Lang.Get("event.duplicate", append(args, "of", itoa(int64(e.OriginalID())))...)
 	case trace.Lie:
-		return texts.Get("event.lie", args...)
+		return run.Lang.Get("event.lie", args...)
 	case trace.Delay:
-		return texts.Get("event.delay", append(args, "time", run.FormatTime(e.Arrival()))...)
+		return run.Lang.Get("event.delay", append(args, "time", run.FormatTime(e.Arrival()))...)
 	}
 	switch e.MessageKind() {
 	case consensus.KindRequest:
-		return texts.Get("event.send-request", args...)
+		return run.Lang.Get("event.send-request", args...)
 	case consensus.KindReply:
-		return texts.Get("event.send-reply", args...)
+		return run.Lang.Get("event.send-reply", args...)
 	}
-	return texts.Get("event.send",
-		append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(e.Flags))...)
+	return run.Lang.Get("event.send",
+		append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(run.Lang, e.Flags))...)
 }
 
 // yesNoSuffix returns the text for a reply that accepts or rejects, with a space in front. It returns "" for other messages.
-func yesNoSuffix(f consensus.MessageFlags) string {
+func yesNoSuffix(lang *texts.Language, f consensus.MessageFlags) string {
 	switch {
 	case f&consensus.FlagYes != 0:
-		return " " + texts.Get("verdict.yes")
+		return " " + lang.Get("verdict.yes")
 	case f&consensus.FlagNo != 0:
-		return " " + texts.Get("verdict.no")
+		return " " + lang.Get("verdict.no")
 	}
 	return ""
 }
@@ -95,23 +95,23 @@ func (run *Run) timerOrDiskSentence(e *trace.Event) string {
 	node := run.Name(e.Node)
 	switch e.Kind {
 	case trace.TimerSet:
-		return texts.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Timer()), "span", FormatDuration(e.Timeout()))
+		return run.Lang.Get("event.timer-set", "node", node, "timer", run.TimerName(e.Timer()), "span", FormatDuration(e.Timeout()))
 	case trace.TimerCancel:
-		return texts.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Timer()))
+		return run.Lang.Get("event.timer-cancel", "node", node, "timer", run.TimerName(e.Timer()))
 	case trace.TimerFire:
-		return texts.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Timer()))
+		return run.Lang.Get("event.timer-fire", "node", node, "timer", run.TimerName(e.Timer()))
 	}
 	size := FormatSize(int64(e.DiskBytes()))
 	switch e.Kind {
 	case trace.Write:
-		return texts.Get("event.write", "node", node, "size", size)
+		return run.Lang.Get("event.write", "node", node, "size", size)
 	case trace.Sync:
-		return texts.Get("event.sync", "node", node, "size", size)
+		return run.Lang.Get("event.sync", "node", node, "size", size)
 	}
 	if e.TornBytes() > 0 {
-		return texts.Get("event.write-torn", "node", node, "size", size, "kept", FormatSize(int64(e.TornBytes())))
+		return run.Lang.Get("event.write-torn", "node", node, "size", size, "kept", FormatSize(int64(e.TornBytes())))
 	}
-	return texts.Get("event.write-lost", "node", node, "size", size)
+	return run.Lang.Get("event.write-lost", "node", node, "size", size)
 }
 
 // lastReportedTerm returns the last term that a node has reported up to event i. It does not call Run.State, because
@@ -140,7 +140,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 		// An own engine has no Rule event whose sentence names the term, so this sentence names it.
 		if role := run.Role(e.Role()); run.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
 			term := run.lastReportedTerm(i, e.Node)
-			return texts.Get("real.role", "node", node, "role", run.RoleName(e.Role()), "term", run.TermText(term))
+			return run.Lang.Get("real.role", "node", node, "role", run.RoleName(e.Role()), "term", run.TermText(term))
 		}
 		return run.algorithmText("event.role", append(args, "role", run.RoleName(e.Role()))...)
 	case trace.Term:
@@ -183,7 +183,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 		return run.algorithmText("event.compact", args...)
 	case trace.Members:
 		setName := consensus.MembershipSetNames[e.MemberSet()%len(consensus.MembershipSetNames)]
-		return texts.Get("event.members", "node", node, "set", texts.Say(setName), "nodes", run.Names(e.NodeSet()))
+		return run.Lang.Get("event.members", "node", node, "set", run.Lang.Say(setName), "nodes", run.Names(e.NodeSet()))
 	}
 	return run.algorithmText("event.unknown", args...)
 }
@@ -191,15 +191,15 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 // EntryText describes the command of an entry, or the kind of an entry that has no command.
 func (run *Run) EntryText(client consensus.NodeID, seq uint32) string {
 	if client == consensus.None && seq == consensus.SeqRed { // a liar has invented the entry
-		return texts.Get("entry.red")
+		return run.Lang.Get("entry.red")
 	}
 	if client == consensus.None {
-		return texts.Get("entry." + EntryKind(seq))
+		return run.Lang.Get("entry." + EntryKind(seq))
 	}
 	if command := run.Command(client, seq); command != "" {
-		return texts.Get("entry.command", "client", run.Name(client), "command", quoteText(command))
+		return run.Lang.Get("entry.command", "client", run.Name(client), "command", quoteText(command))
 	}
-	return texts.Get("entry.request", "client", run.Name(client), "number", itoa(int64(seq)))
+	return run.Lang.Get("entry.request", "client", run.Name(client), "number", itoa(int64(seq)))
 }
 
 // EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op".
@@ -225,30 +225,30 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 	switch e.Kind {
 	case trace.Invoke:
 		if e.Node == consensus.Clock { // the leader proposes this command because a deadline has passed
-			return texts.Get("event.passed", args...)
+			return run.Lang.Get("event.passed", args...)
 		}
 		if e.Peer == consensus.Service { // a write to the service outside the cluster
 			write := consensus.ParseServiceWrite(run.Text(e.TextID()))
-			return texts.Get("event.write-service", append(args, "what", write.Resource, "token", run.tokenText(write.Token))...)
+			return run.Lang.Get("event.write-service", append(args, "what", write.Resource, "token", run.tokenText(write.Token))...)
 		}
-		return texts.Get("event.invoke", args...)
+		return run.Lang.Get("event.invoke", args...)
 	case trace.Retry:
 		if run.followsRefusal(i) {
-			return texts.Get("event.retry-sent-on", args...)
+			return run.Lang.Get("event.retry-sent-on", args...)
 		}
-		return texts.Get("event.retry", args...)
+		return run.Lang.Get("event.retry", args...)
 	case trace.Answer:
-		return texts.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.TextID()))))...)
+		return run.Lang.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.TextID()))))...)
 	case trace.GiveUp:
-		return texts.Get("event.give-up", append(args, "attempts", itoa(int64(e.Attempts())))...)
+		return run.Lang.Get("event.give-up", append(args, "attempts", itoa(int64(e.Attempts())))...)
 	}
 	switch status := e.Status(); {
 	case status == consensus.StatusNotLeader && e.LeaderHint() != consensus.None:
-		return texts.Get("event.refuse-leader", append(args, "leader", run.Name(e.LeaderHint()))...)
+		return run.Lang.Get("event.refuse-leader", append(args, "leader", run.Name(e.LeaderHint()))...)
 	case status == consensus.StatusNotLeader:
-		return texts.Get("event.refuse-nobody", args...)
+		return run.Lang.Get("event.refuse-nobody", args...)
 	}
-	return texts.Get("event.refuse-busy", args...)
+	return run.Lang.Get("event.refuse-busy", args...)
 }
 
 // followsRefusal reports whether the client of event i got a refusal in the event before it, at the same time.
@@ -264,7 +264,7 @@ func (run *Run) followsRefusal(i int) bool {
 func (run *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) string {
 	args := []string{"node", run.Name(node), "termword", run.TermWord(), "term", run.TermText(term)}
 	if run.Protocol.Leaderless {
-		return texts.Get("status.proposes", args...)
+		return run.Lang.Get("status.proposes", args...)
 	}
 	return run.fillHeadline("leads", run.protocol().Headlines.Leader, args)
 }
@@ -273,9 +273,9 @@ func (run *Run) LeaderSentence(node consensus.NodeID, term consensus.Term) strin
 func (run *Run) ruleSentence(e *trace.Event) string {
 	r := run.rule(e.Rule)
 	if r == nil || int(e.Outcome()) >= len(r.Sentences) {
-		return texts.Get("event.rule", "node", run.Name(e.Node), "n", itoa(int64(e.Rule)))
+		return run.Lang.Get("event.rule", "node", run.Name(e.Node), "n", itoa(int64(e.Rule)))
 	}
 	values := e.SentenceValues(run.Protocol)
 	values.Entry = run.EntryText(e.Peer, e.Seq())
-	return consensus.FillSentence(texts.Say(r.Sentences[e.Outcome()]), values)
+	return consensus.FillSentence(run.Lang.Say(r.Sentences[e.Outcome()]), values)
 }

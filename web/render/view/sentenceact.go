@@ -6,7 +6,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // actionSentence describes a start, a fault, a repair or a changed setting.
@@ -20,37 +19,37 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 			return run.describeTrap(i).Sentence
 		}
 		if run.crashLosesDisk(i) {
-			return texts.Get("event.stop", args...)
+			return run.Lang.Get("event.stop", args...)
 		}
-		return texts.Get("event.crash", args...)
+		return run.Lang.Get("event.crash", args...)
 	case trace.Wipe:
-		return texts.Get("event.wipe", args...)
+		return run.Lang.Get("event.wipe", args...)
 	case trace.Added:
-		return texts.Get("event.added", args...)
+		return run.Lang.Get("event.added", args...)
 	case trace.Removed:
-		return texts.Get("event.removed", args...)
+		return run.Lang.Get("event.removed", args...)
 	case trace.Operate:
-		return texts.Get("event.operate", append(args, "operations", run.describeOperations(run.Text(e.TextID())))...)
+		return run.Lang.Get("event.operate", append(args, "operations", run.describeOperations(run.Text(e.TextID())))...)
 	case trace.Cut:
-		return texts.Get("event.cut", args...)
+		return run.Lang.Get("event.cut", args...)
 	case trace.Heal:
-		return texts.Get("event.heal", args...)
+		return run.Lang.Get("event.heal", args...)
 	case trace.Partition:
 		return run.partitionSentence(i, e)
 	case trace.Clock:
-		return texts.Get("event.clock", append(args, "clock", FormatSkew(e.ClockOffset(), e.DriftPPM()))...)
+		return run.Lang.Get("event.clock", append(args, "clock", FormatSkew(run.Lang, e.ClockOffset(), e.DriftPPM()))...)
 	case trace.Dial:
 		return run.dialSentence(e)
 	case trace.Option:
 		label, _ := run.OptionLabel(int(e.Setting()))
-		return texts.Get("event.option", "option", label, "value", run.FormatOption(int(e.Setting()), e.Value()))
+		return run.Lang.Get("event.option", "option", label, "value", run.FormatOption(int(e.Setting()), e.Value()))
 	case trace.Switch:
 		if e.IsOff() {
-			return texts.Get("event.switch-off", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
+			return run.Lang.Get("event.switch-off", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
 		}
-		return texts.Get("event.switch-on", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
+		return run.Lang.Get("event.switch-on", "rule", run.RuleName(e.Rule), "says", run.RuleDescription(e.Rule))
 	}
-	return texts.Get("event.refused", "why", texts.Sentence(run.Text(e.TextID())))
+	return run.Lang.Get("event.refused", "why", run.Lang.Sentence(run.Text(e.TextID())))
 }
 
 // bootSentence describes the start of the run, or the start or restart of a node. args name the node.
@@ -59,15 +58,15 @@ func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
 	isNewNode := i > 0 && run.Event(i-1).Kind == trace.Added
 	switch {
 	case beginsRun && (run.Protocol.Leaderless || run.Protocol.IsByzantine()):
-		return texts.Count("event.begin-leaderless", run.NodesAfter(0))
+		return run.Lang.Count("event.begin-leaderless", run.NodesAfter(0))
 	case beginsRun:
-		return texts.Count("event.begin", run.NodesAfter(0))
+		return run.Lang.Count("event.begin", run.NodesAfter(0))
 	case e.IsFromDisk():
-		return texts.Get("event.restart", append(args, "size", FormatSize(int64(e.DiskBytes())))...)
+		return run.Lang.Get("event.restart", append(args, "size", FormatSize(int64(e.DiskBytes())))...)
 	case e.T > 0 && !isNewNode:
-		return texts.Get("event.reboot", args...)
+		return run.Lang.Get("event.reboot", args...)
 	}
-	return texts.Get("event.boot", args...)
+	return run.Lang.Get("event.boot", args...)
 }
 
 // dialSentence describes the change of a dial: a setting of the simulation, such as the latency.
@@ -81,7 +80,7 @@ func (run *Run) dialSentence(e *trace.Event) string {
 		case scenario.ServiceOpen:
 			key = "event.service-open"
 		}
-		return texts.Get(key, "service", run.ServiceName())
+		return run.Lang.Get(key, "service", run.ServiceName())
 	}
 	key := "event.dial-disk"
 	switch info := dial.Info(); {
@@ -92,9 +91,9 @@ func (run *Run) dialSentence(e *trace.Event) string {
 	case info != nil && info.Scope == scenario.PerLink:
 		key = "event.dial-links"
 	}
-	label, _ := DialLabel(dial)
-	value := FormatDial(dial, e.Value())
-	return texts.Get(key, "node", run.Name(e.Node), "peer", run.Name(e.Peer), "dial", label, "value", value)
+	label, _ := DialLabel(run.Lang, dial)
+	value := FormatDial(run.Lang, dial, e.Value())
+	return run.Lang.Get(key, "node", run.Name(e.Node), "peer", run.Name(e.Peer), "dial", label, "value", value)
 }
 
 // crashLosesDisk reports whether the crash at event i belongs to an action that wipes or removes the node.
@@ -112,14 +111,14 @@ func (run *Run) crashLosesDisk(i int) bool {
 // event lists all groups.
 func (run *Run) partitionSentence(i int, e *trace.Event) string {
 	if e.NodeSet().Len() == 0 {
-		return texts.Get("event.partition-end")
+		return run.Lang.Get("event.partition-end")
 	}
 	groups := []string{run.Names(e.NodeSet())}
 	if e.Group() > 0 {
-		return texts.Get("event.partition", "groups", groups[0])
+		return run.Lang.Get("event.partition", "groups", groups[0])
 	}
 	for k := i + 1; k < run.Len() && run.Event(k).Kind == trace.Partition && run.Event(k).Group() > 0; k++ {
 		groups = append(groups, run.Names(run.Event(k).NodeSet()))
 	}
-	return texts.Get("event.partition", "groups", strings.Join(groups, " | "))
+	return run.Lang.Get("event.partition", "groups", strings.Join(groups, " | "))
 }

@@ -4,7 +4,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // HasService reports whether there is a service outside the cluster at a state, and whether it checks
@@ -19,12 +18,12 @@ func (run *Run) HasService(st *trace.State) (exists, fenced bool) {
 
 // ServiceName returns the name of the service, such as "storage".
 func (run *Run) ServiceName() string {
-	return texts.Say(run.Machine.Service.Name)
+	return run.Lang.Say(run.Machine.Service.Name)
 }
 
 // tokenText formats a fencing token with the state machine's word for it, such as "token 33".
 func (run *Run) tokenText(token uint32) string {
-	return texts.Say(run.Machine.Service.TokenWord) + " " + itoa(int64(token))
+	return run.Lang.Say(run.Machine.Service.TokenWord) + " " + itoa(int64(token))
 }
 
 // serviceSentence describes a Pause, Wake or Served event.
@@ -32,9 +31,9 @@ func (run *Run) serviceSentence(e *trace.Event) string {
 	client := run.Name(e.Node)
 	switch {
 	case e.Kind == trace.Pause:
-		return texts.Get("event.pause", "client", client, "span", FormatDuration(e.Deadline()-e.T))
+		return run.Lang.Get("event.pause", "client", client, "span", FormatDuration(e.Deadline()-e.T))
 	case e.Kind == trace.Wake:
-		return texts.Get("event.wake", "client", client)
+		return run.Lang.Get("event.wake", "client", client)
 	}
 	key := "event.served-refused"
 	switch {
@@ -46,7 +45,7 @@ func (run *Run) serviceSentence(e *trace.Event) string {
 		key = "event.served-lost"
 	}
 	resource := consensus.ParseServiceWrite(run.Text(e.TextID())).Resource
-	return texts.Get(key, "service", run.ServiceName(), "client", run.Name(e.Peer),
+	return run.Lang.Get(key, "service", run.ServiceName(), "client", run.Name(e.Peer),
 		"what", resource, "token", run.tokenText(e.Token()), "newest", run.tokenText(e.NewestToken()))
 }
 
@@ -56,7 +55,7 @@ func (run *Run) describeStaleWrite(st *trace.State) string {
 	for _, write := range st.ServedWrites {
 		if write.IsStale {
 			resource := consensus.ParseServiceWrite(run.Text(write.TextID)).Resource
-			return texts.Get("status.exclusion", "client", run.Name(write.Client), "what", resource)
+			return run.Lang.Get("status.exclusion", "client", run.Name(write.Client), "what", resource)
 		}
 	}
 	return ""
@@ -66,29 +65,29 @@ func (run *Run) describeStaleWrite(st *trace.State) string {
 func (run *Run) inspectService(inspection *Inspection, st *trace.State) {
 	exists, fenced := run.HasService(st)
 	if !exists {
-		inspection.Kind, inspection.Title = PickNothing, texts.Get("inspect.gone")
+		inspection.Kind, inspection.Title = PickNothing, run.Lang.Get("inspect.gone")
 		return
 	}
-	inspection.Title = texts.Get("inspect.service", "service", run.ServiceName())
-	inspection.Description = texts.Say(run.Machine.Service.Description)
-	contents := RowGroup{Title: texts.Get("group.service")}
+	inspection.Title = run.Lang.Get("inspect.service", "service", run.ServiceName())
+	inspection.Description = run.Lang.Say(run.Machine.Service.Description)
+	contents := RowGroup{Title: run.Lang.Get("group.service")}
 	for _, stored := range st.ServedWrites {
 		write := consensus.ParseServiceWrite(run.Text(stored.TextID))
 		key := "service.holds"
 		if stored.IsStale {
 			key = "service.holds-lost"
 		}
-		value := texts.Get(key, "who", write.Holder, "client", run.Name(stored.Client), "token", run.tokenText(write.Token))
+		value := run.Lang.Get(key, "who", write.Holder, "client", run.Name(stored.Client), "token", run.tokenText(write.Token))
 		contents.add(write.Resource, value)
 	}
 	if len(contents.Rows) == 0 {
-		contents.add(texts.Get("store.nothing"), "")
+		contents.add(run.Lang.Get("store.nothing"), "")
 	}
-	tokens := RowGroup{Title: texts.Get("group.tokens")}
+	tokens := RowGroup{Title: run.Lang.Get("group.tokens")}
 	if fenced {
-		tokens.add(texts.Get("field.fencing"), texts.Get("word.on"))
+		tokens.add(run.Lang.Get("field.fencing"), run.Lang.Get("word.on"))
 	} else {
-		tokens.add(texts.Get("field.fencing"), texts.Get("word.off"))
+		tokens.add(run.Lang.Get("field.fencing"), run.Lang.Get("word.off"))
 	}
 	inspection.Groups = append(inspection.Groups, contents, tokens)
 }

@@ -1,7 +1,5 @@
 package view
 
-import "parley/web/texts"
-
 // stopAfter returns where the cursor stops when it steps to event i. That is the end of the event's block, so that
 // the user sees the messages that the block sends.
 func (run *Run) stopAfter(i int) int {
@@ -51,14 +49,14 @@ const announcedSentencesMax = 4
 func (run *Run) Announcement(from, to int) string {
 	from, to = max(0, min(from, run.Len())), max(0, min(to, run.Len()))
 	if to == 0 {
-		return texts.Get("spoken.beginning")
+		return run.Lang.Get("spoken.beginning")
 	}
 	if to < from {
 		sentence := run.announcedText(run.lastStepStart(to), to)
-		return texts.Get("spoken.back", "time", run.FormatTime(run.Event(to-1).T), "sentence", sentence)
+		return run.Lang.Get("spoken.back", "time", run.FormatTime(run.Event(to-1).T), "sentence", sentence)
 	}
 	if to == from {
-		return texts.Get("spoken.end")
+		return run.Lang.Get("spoken.end")
 	}
 	return run.announcedText(from, to)
 }
@@ -82,7 +80,7 @@ func (run *Run) announcedText(from, to int) string {
 	}
 	text := ""
 	for _, line := range run.index.synopsis[begin:end] {
-		text = texts.Join(text, run.Sentence(int(line.event)))
+		text = run.Lang.Join(text, run.Sentence(int(line.event)))
 	}
 	return text
 }

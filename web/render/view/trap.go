@@ -34,10 +34,10 @@ func (run *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
 }
 
 // translateTrapReport translates the lines of a report that Parley has written. The engine's lines stay unchanged.
-func translateTrapReport(text string) string {
+func translateTrapReport(lang *texts.Language, text string) string {
 	lines := strings.Split(text, "\n")
 	for i := range lines {
-		lines[i] = texts.Sentence(lines[i])
+		lines[i] = lang.Sentence(lines[i])
 	}
 	return strings.Join(lines, "\n")
 }
@@ -48,15 +48,16 @@ const errorRunesMax = 160
 // describeTrap describes the trap of event i.
 func (run *Run) describeTrap(i int) Trap {
 	e := run.Event(i)
-	t := Trap{T: e.T, Report: translateTrapReport(run.Text(e.TextID())), Headline: texts.Get("event.trap", "node", run.Name(e.Node))}
+	t := Trap{T: e.T, Report: translateTrapReport(run.Lang, run.Text(e.TextID())),
+		Headline: run.Lang.Get("event.trap", "node", run.Name(e.Node))}
 	message, location := parseTrapReport(t.Report)
 	if location != "" {
-		t.Headline = texts.Get("event.trap-at", "node", run.Name(e.Node), "where", location)
+		t.Headline = run.Lang.Get("event.trap-at", "node", run.Name(e.Node), "where", location)
 	}
 	if runes := []rune(message); len(runes) > errorRunesMax {
 		message = string(runes[:errorRunesMax]) + "…"
 	}
-	t.Sentence = texts.Join(t.Headline, texts.Get("event.trap.error", "what", message))
+	t.Sentence = run.Lang.Join(t.Headline, run.Lang.Get("event.trap.error", "what", message))
 	return t
 }
 

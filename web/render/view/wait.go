@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // WaitsFor describes what a node, a client or an entry waits for at a moment, one sentence for each
@@ -116,7 +115,7 @@ func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, ne
 		"have", itoa(int64(have)), "need", itoa(int64(need)),
 		"nodes", itoa(int64(w.QuorumsOf(w.state, n.Members).Acceptors.Len())),
 		"command", w.shortEntryText(c.Client, c.Seq), "index", FormatInt(int64(i)))
-	w.sentences = append(w.sentences, texts.Fill(texts.Say(r.WaitSentence), args...))
+	w.sentences = append(w.sentences, w.Lang.Say(r.WaitSentence, args...))
 }
 
 // nextToCommit returns the index of the entry that a leader should commit next, or 0. That is the first uncommitted
@@ -181,7 +180,7 @@ func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, bl
 	} else {
 		w.add("own-term", "termword", w.TermWord(), "term", w.TermText(leader.Term))
 	}
-	w.add("without", "without", texts.Say(w.rule(blockingRule).WhenOff))
+	w.add("without", "without", w.Lang.Say(w.rule(blockingRule).WhenOff))
 }
 
 // NodesWithEntry returns the nodes that have an entry at an index, with the same command and the same term or ballot.
@@ -241,8 +240,8 @@ func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSe
 		{"vote-missing", voteMissing}, {"voted", votedOtherwise}, {"are-later", inLaterTerm}, {"coming", inFlight}, {"refused", refused},
 	} {
 		if reason.set.Len() > 0 {
-			w.sentences = append(w.sentences, texts.Count("wait."+reason.key, reason.set.Len(),
-				"names", ListNodes(reason.set), "node", node.ID.String(), "termword", w.TermWord()))
+			w.sentences = append(w.sentences, w.Lang.Count("wait."+reason.key, reason.set.Len(),
+				"names", ListNodes(w.Lang, reason.set), "node", node.ID.String(), "termword", w.TermWord()))
 		}
 	}
 }

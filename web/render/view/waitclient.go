@@ -4,7 +4,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/texts"
 )
 
 // Attempt is what a waiting client does next if no answer comes.
@@ -162,7 +161,7 @@ func (w *waitReasons) describeLossSince(client consensus.NodeID, t consensus.Tim
 	for i := range w.state.LostMessages {
 		message := &w.state.LostMessages[i]
 		if message.SentAt >= t && (message.From == client || message.To == client) {
-			return texts.Get("event.loss", "message", w.MessageName(message.Kind),
+			return w.Lang.Get("event.loss", "message", w.MessageName(message.Kind),
 				"from", w.Name(message.From), "to", w.Name(message.To), "cause", w.CauseText(message.Cause, message.To))
 		}
 	}

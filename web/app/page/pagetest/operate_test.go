@@ -314,12 +314,11 @@ func TestTheMenuOfANodeSaysIfItIsNoVoter(t *testing.T) {
 
 // The inspector of a leader shows the state of each follower, in the visitor's language.
 func TestInspectorShowsTheProgressOfFollowers(t *testing.T) {
-	defer texts.Use(texts.English, texts.File(texts.English))
 	for lang, rows := range map[string][]string{
 		"en": {"progress[N2] replicate", "progress[N3] probe"}, "zh": {"复制状态[N2] 复制", "复制状态[N3] 探测"},
 	} {
-		texts.Use(lang, texts.File(lang))
 		p := pausedAt(t, "nodes 3\nat 0s crash n3\nat 1ms timeout n1\n", 200*ms)
+		p.Player.Sides[0].Run.Lang = texts.For(lang)
 		p.acted(func() { p.ChooseNode(1) })
 		p.ShowTab(page.TabInspect)
 		p.Screen() // asks the engine
