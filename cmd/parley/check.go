@@ -17,9 +17,7 @@ import (
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/server/site"
-	"parley/server/site/lessons"
-	"parley/server/site/why"
-	"parley/web/lesson"
+	"parley/server/site/pages"
 )
 
 const checkUsage = `usage: parley check [flags] PAGE|DIR…
@@ -80,7 +78,7 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 	folder, err := readLessons(arg)
 	hasLessons := err == nil
 	if hasLessons {
-		status = folder.check(ctx, stdout, transcript)
+		status = checkLessons(ctx, folder, stdout, transcript)
 	}
 	switch pages, err := o.readPages(ctx, arg); {
 	case err != nil:
@@ -111,36 +109,23 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 	return status
 }
 
-// lessonFolder holds the lessons of a folder, and its pages for /why.
-type lessonFolder struct {
-	lessons  map[string]lesson.Files
-	whyPages *why.Folder
-}
-
 // readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why.
-func readLessons(dir string) (f lessonFolder, err error) {
+func readLessons(dir string) (*pages.Content, error) {
 	if absolute, err := filepath.Abs(dir); err == nil { // so that "." has a name
 		dir = absolute
 	}
-	if f.whyPages, err = why.Read(os.DirFS(dir)); err != nil {
-		return f, err
-	}
-	f.lessons, err = lessons.Read(os.DirFS(dir), filepath.Base(dir))
-	if len(f.whyPages.Pages) > 0 {
-		return f, nil // such a folder needs no lessons
-	}
-	return f, err
+	return pages.Read(os.DirFS(dir), filepath.Base(dir))
 }
 
-// check prints the mistakes of the folder, and returns the exit status. If transcript is not nil, it gets the texts
+// checkLessons prints the mistakes of a folder, and returns the exit status. If transcript is not nil, it gets the texts
 // that readers see.
-func (f lessonFolder) check(ctx context.Context, stdout, transcript io.Writer) (status int) {
-	mistakes := append(lessons.Check(ctx, f.lessons, transcript), f.whyPages.Check(ctx, transcript)...)
+func checkLessons(ctx context.Context, folder *pages.Content, stdout, transcript io.Writer) (status int) {
+	mistakes := folder.Check(ctx, transcript)
 	for _, m := range mistakes {
 		fmt.Fprintln(stdout, m)
 		status = statusUsage
 	}
-	printSummary(stdout, formatCount(len(f.lessons)+len(f.whyPages.Pages), "lesson", "lessons"), len(mistakes))
+	printSummary(stdout, formatCount(len(folder.Lessons)+len(folder.Questions), "lesson", "lessons"), len(mistakes))
 	return status
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"io"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -11,6 +12,8 @@ import (
 	"testing"
 	"testing/fstest"
 	"unicode"
+
+	"parley/content"
 )
 
 // TestCheckArticles checks the example that every site has, pages that parley export has made, and a page
@@ -109,7 +112,7 @@ func TestCheckReadsTheLessonsAndThePagesOfAFolder(t *testing.T) {
 	if r := parley("", "check", dir); r.status != statusFailed || !strings.Contains(r.stderr, "has no pages") {
 		t.Errorf("an empty folder: %+v", r)
 	}
-	if err := os.CopyFS(filepath.Join(dir, "mine"), os.DirFS("../../content/lessons/leader-crash")); err != nil {
+	if err := os.CopyFS(filepath.Join(dir, "mine"), exampleLesson(t)); err != nil {
 		t.Fatal(err)
 	}
 	if r := parley("", "check", dir); r.status != statusOK || r.stdout != "1 lesson, no mistakes\n" {
@@ -163,4 +166,14 @@ func TestNoPosterReplacesAnother(t *testing.T) {
 			t.Errorf("%s is not the picture of %s: %v, %+v", name, moment, err, r)
 		}
 	}
+}
+
+// exampleLesson returns the files of a lesson that comes with Parley.
+func exampleLesson(t *testing.T) fs.FS {
+	t.Helper()
+	files, err := fs.Sub(content.Lessons, "lessons/leader-crash")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
 }

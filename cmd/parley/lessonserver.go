@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"net/http"
 	"path/filepath"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"time"
 
 	"parley/server/site"
-	"parley/server/site/lessons"
 )
 
 // lessonServer serves the site with the lessons of a folder, for their author. It makes their pages again when a file
@@ -61,28 +59,14 @@ func (s *lessonServer) reloadIfChanged(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	folder.check(ctx, s.stdout, nil)
-	files, err := s.buildFiles(ctx, folder)
+	checkLessons(ctx, folder, s.stdout, nil)
+	files, err := folder.Build(ctx, string(s.baseSite.File("index.html")))
 	if err != nil {
 		return err
 	}
 	addReloadScript(files)
 	s.siteWithLessons = s.baseSite.WithFiles(files)
 	return nil
-}
-
-// buildFiles returns the files that the site has for the lessons and the /why pages of a folder, by their paths.
-func (s *lessonServer) buildFiles(ctx context.Context, folder lessonFolder) (map[string][]byte, error) {
-	files, err := folder.whyPages.BuildSite(ctx)
-	if err != nil {
-		return nil, err
-	}
-	lessonFiles, err := lessons.Site(ctx, folder.lessons, string(s.baseSite.File("index.html")))
-	if err != nil {
-		return nil, err
-	}
-	maps.Copy(files, lessonFiles)
-	return files, nil
 }
 
 // addReloadScript adds reloadScript to the files, and makes each page load it.

@@ -22,7 +22,7 @@ func TestLessonsOfAnAuthor(t *testing.T) {
 		t.Skip(err)
 	}
 	dir := filepath.Join(t.TempDir(), "mine")
-	if err := os.CopyFS(dir, os.DirFS("../../content/lessons/leader-crash")); err != nil {
+	if err := os.CopyFS(dir, exampleLesson(t)); err != nil {
 		t.Fatal(err)
 	}
 	var told bytes.Buffer

@@ -2,8 +2,8 @@ package room
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/content"
 	"parley/internal/frame"
 )
 
@@ -55,12 +56,12 @@ func TestRandomClasses(t *testing.T) {
 
 // raftLessons returns the scripts of all runs of lessons that use Raft, as the tabs of these tests do.
 func raftLessons(t *testing.T) (scripts []string) {
-	files, err := filepath.Glob("../../content/lessons/*/*.txt")
+	files, err := fs.Glob(content.Lessons, "lessons/*/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range files {
-		b, err := os.ReadFile(name)
+		b, err := content.Lessons.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,9 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/server/site/experiments"
-	"parley/server/site/lessons"
-	"parley/server/site/why"
+	"parley/server/site/pages"
 )
 
 // siteSource holds the files that a site is built from: assets, whose names get a hash, and pages,
@@ -48,31 +46,20 @@ func (s *siteSource) addStaticFiles(root fs.FS) error {
 	})
 }
 
-// addLessons adds the catalogue, the pages and files of the lessons in a folder, and the pages under /why.
-func (s *siteSource) addLessons(folder, questionsFolder fs.FS) error {
-	lessonFiles, err := lessons.Read(folder, "")
+// addContent adds the pages of the lessons, questions and experiments, and the assets that they need.
+func (s *siteSource) addContent() error {
+	published, err := pages.Published()
 	if err != nil {
 		return err
 	}
-	pages, err := lessons.Site(context.Background(), lessonFiles, string(s.Pages["index.html"]))
-	if err != nil {
-		return err
+	files, err := published.Build(context.Background(), string(s.Pages["index.html"]))
+	for file, data := range files {
+		if name, isAsset := strings.CutPrefix(file, "assets/"); isAsset {
+			s.Assets[name] = data
+		} else {
+			s.Pages[file] = data
+		}
 	}
-	maps.Copy(s.Pages, pages)
-	questions, err := why.Read(questionsFolder)
-	if err != nil {
-		return err
-	}
-	pages, err = questions.BuildSite(context.Background())
-	maps.Copy(s.Pages, pages)
-	return err
-}
-
-// addExperiments adds the pages of the experiments in a folder, and /papers.
-func (s *siteSource) addExperiments(folder fs.FS) error {
-	pages, assets, err := experiments.Site(folder)
-	maps.Copy(s.Pages, pages)
-	maps.Copy(s.Assets, assets)
 	return err
 }
 

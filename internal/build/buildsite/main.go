@@ -84,11 +84,8 @@ func collectSource(workDir string) (*siteSource, error) {
 	if err := src.addScripts("web/static"); err != nil {
 		return nil, fmt.Errorf("bundle the scripts:\n%w", err)
 	}
-	if err := src.addLessons(os.DirFS("content/lessons"), os.DirFS("content/questions")); err != nil {
-		return nil, fmt.Errorf("make the pages of the lessons: %w", err)
-	}
-	if err := src.addExperiments(os.DirFS("content/experiments")); err != nil {
-		return nil, fmt.Errorf("make the pages of the experiments: %w", err)
+	if err := src.addContent(); err != nil {
+		return nil, fmt.Errorf("generate the pages of the content: %w", err)
 	}
 	return src, nil
 }

@@ -2,13 +2,13 @@ package pagetest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"parley/consensus"
-	"parley/server/site/lessons"
 	"parley/web/app/components"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -360,7 +360,7 @@ func TestSolutionsArePlayed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range lessons.Names(all) {
+	for _, name := range slices.Sorted(maps.Keys(all)) {
 		t.Run(name, func(t *testing.T) {
 			plan, _ := lesson.Parse(name, all[name], "en")
 			for i := range plan.Steps {

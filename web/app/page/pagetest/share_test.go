@@ -3,7 +3,6 @@ package pagetest
 import (
 	"context"
 	"maps"
-	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -11,7 +10,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/server/site/lessons"
+	"parley/server/site/pages"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/app/share"
@@ -158,14 +157,18 @@ func (o *outside) FetchLesson(name string, done func(files, why string)) {
 	delete(files, "zh.txt")
 	files[lesson.NextFile] = "paxos-duel\nThe duel"
 	if plan, _ := lesson.Parse(name, files, "en"); plan != nil {
-		files[lesson.MomentsFile], _ = lessons.Moments(context.Background(), plan, files)
+		files[lesson.MomentsFile], _ = pages.Moments(context.Background(), plan, files)
 	}
 	done(lesson.Bundle(files), "")
 }
 
 // allLessons returns the files of the lessons, by name.
 var allLessons = sync.OnceValues(func() (map[string]lesson.Files, error) {
-	return lessons.Read(os.DirFS("../../../../content/lessons"), "")
+	published, err := pages.Published()
+	if err != nil {
+		return nil, err
+	}
+	return published.Lessons, nil
 })
 
 func (o *outside) OpenTab(address string) bool {

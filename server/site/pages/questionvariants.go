@@ -1,4 +1,4 @@
-package why
+package pages
 
 import (
 	"cmp"
@@ -15,21 +15,21 @@ const firstScriptPart = "run.txt"
 
 // deriveVariants replaces each part that lists changes by the first script with these changes. "- LINE" removes a
 // line, and "+ LINE" adds one. So a variant has the same faults as the first run, except for the listed changes.
-func (p *Page) deriveVariants() {
-	for _, part := range slices.Sorted(maps.Keys(p.parts)) {
-		changes := statementsOf(p.parts[part])
+func (q *Question) deriveVariants() {
+	for _, part := range slices.Sorted(maps.Keys(q.parts)) {
+		changes := statementsOf(q.parts[part])
 		isVariant := len(changes) > 0 && (strings.HasPrefix(changes[0], "+ ") || strings.HasPrefix(changes[0], "- "))
 		if !isVariant {
 			continue
 		}
-		p.parts[part] = p.applyChanges(part, changes)
-		p.changesByPart[part] = changes
+		q.parts[part] = q.applyChanges(part, changes)
+		q.changesByPart[part] = changes
 	}
 }
 
 // applyChanges returns the first script with the changes that a part lists. It records invalid changes as mistakes.
-func (p *Page) applyChanges(part string, changes []string) string {
-	script := statementsOf(p.parts[firstScriptPart])
+func (q *Question) applyChanges(part string, changes []string) string {
+	script := statementsOf(q.parts[firstScriptPart])
 	for _, change := range changes {
 		sign, line, _ := strings.Cut(change, " ")
 		switch i := slices.Index(script, line); {
@@ -38,7 +38,7 @@ func (p *Page) applyChanges(part string, changes []string) string {
 		case sign == "-" && i >= 0:
 			script = slices.Delete(script, i, i+1)
 		default:
-			p.addMistake(p.firstLineByPart[part],
+			q.addMistake(q.firstLineByPart[part],
 				`"`+change+`" neither adds a line nor removes one that `+firstScriptPart+" has")
 		}
 	}

@@ -1,4 +1,4 @@
-package lessons
+package pages
 
 import (
 	"strings"
@@ -32,7 +32,7 @@ at 800ms off raft.vote-once
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Play(t.Context(), script, consensus.Second)
+	r, err := play(t.Context(), script, consensus.Second)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,12 +1,11 @@
-package lessons
+package pages
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	_ "embed"
 	"fmt"
 	"html/template"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,7 +22,7 @@ import (
 	"parley/web/texts"
 )
 
-// Site returns the files that a site has for lessons, by their paths:
+// addLessons adds these files:
 //
 //	learn/list.en.txt, list.zh.txt     a line for each lesson: its name, its part of the course and its title
 //	learn/index.html, learn/zh.html    the catalogue in each language
@@ -32,36 +31,53 @@ import (
 //	learn/leader-crash.svg, .zh.svg    its picture in each language
 //	learn/leader-crash.png             its link preview; parley.png is the preview of all other pages
 //	learn/leader-crash.first.zh.svg    the cluster at the first step, also first-narrow for phones
-//
-// indexHTML is the site's index.html. The page of each lesson is a modified copy of it.
-func Site(ctx context.Context, lessons map[string]lesson.Files, indexHTML string) (map[string][]byte, error) {
-	site := map[string][]byte{}
-	title, about := between(indexHTML, "<title>", "</title>"), between(indexHTML, `<meta name="description" content="`, `">`)
-	preview, err := raster.Card(poster.PlaceholderMoment(title, about), "")
-	if err != nil {
-		return nil, err
+func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) {
+	isEnglish := b.code == texts.English // the files that all languages share are added once, with the English ones
+	if isEnglish {
+		title, about := between(indexHTML, "<title>", "</title>"), between(indexHTML, `<meta name="description" content="`, `">`)
+		if b.files["learn/parley.png"], err = raster.Card(poster.PlaceholderMoment(title, about), ""); err != nil {
+			return err
+		}
 	}
-	site["learn/parley.png"] = preview
-	momentsFiles := map[string]string{} // the content of lesson.MomentsFile, by the name of the lesson
-	for _, lang := range texts.Codes() {
-		course := parseCourse(lessons, lang)
-		for i, l := range course {
-			files := lessons[l.Name]
-			if lang == texts.English {
-				if momentsFiles[l.Name], err = Moments(ctx, l, files); err == nil {
-					err = addPages(ctx, site, newLessonRuns(l, files), indexHTML)
-				}
-				if err != nil {
-					return nil, fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
-				}
+	course, list := parseCourse(b.Lessons, b.code), ""
+	for i, l := range course {
+		files := b.Lessons[l.Name]
+		if isEnglish {
+			if b.moments[l.Name], err = Moments(ctx, l, files); err == nil {
+				err = b.addLessonPage(ctx, newLessonRuns(l, files), indexHTML)
 			}
-			site["learn/"+l.Name+"."+lang+".txt"] = bundleLesson(l, files, lang, momentsFiles[l.Name], course[i+1:])
+			if err != nil {
+				return fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
+			}
 		}
-		if err := addCatalogue(site, course, lang); err != nil {
-			return nil, err
-		}
+		b.files["learn/"+l.Name+"."+b.code+".txt"] = bundleLesson(l, files, b.code, b.moments[l.Name], course[i+1:])
+		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
 	}
-	return site, nil
+	b.files["learn/list."+b.code+".txt"] = []byte(list)
+	return b.addCatalogue(course)
+}
+
+// addCatalogue adds the page that lists all lessons and scenarios.
+func (b *builder) addCatalogue(course []*lesson.Lesson) error {
+	type part struct {
+		Name    string
+		Lessons []*lesson.Lesson
+	}
+	var parts []part
+	for _, l := range course {
+		if n := len(parts); n == 0 || parts[n-1].Name != l.Part {
+			parts = append(parts, part{Name: l.Part})
+		}
+		last := &parts[len(parts)-1]
+		last.Lessons = append(last.Lessons, l)
+	}
+	return b.addPage("catalogue", page{
+		section: section{Script: "/assets/learn.js", Type: "website", Nav: []link{
+			{b.lang.Get("learn.playground"), "/"}, {b.lang.Get("top.questions"), b.address("why")},
+		}},
+		Path: "learn", Title: b.lang.Get("learn.heading"), TabTitle: b.lang.Get("learn.page"), Description: b.lang.Get("learn.about"),
+		Data: map[string]any{"Parts": parts, "Scenarios": scenarios.All()},
+	})
 }
 
 // bundleLesson returns the file that the page of a lesson downloads. moments is the content of lesson.MomentsFile.
@@ -79,29 +95,10 @@ func bundleLesson(l *lesson.Lesson, files lesson.Files, lang, moments string, la
 	return []byte(lesson.Bundle(bundle))
 }
 
-// addCatalogue adds the list of all lessons in a language, as a text file and as a page.
-func addCatalogue(site map[string][]byte, course []*lesson.Lesson, lang string) error {
-	list := ""
-	for _, l := range course {
-		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
-	}
-	site["learn/list."+lang+".txt"] = []byte(list)
-	page, err := cataloguePage(course, lang)
-	if err != nil {
-		return err
-	}
-	name := "index"
-	if lang != texts.English {
-		name = lang
-	}
-	site["learn/"+name+".html"] = page
-	return nil
-}
-
 // parseCourse returns the lessons in a language, in the order of the course. It leaves out lessons that cannot be parsed;
 // Check reports their mistakes.
 func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
-	for _, name := range Names(lessons) {
+	for _, name := range slices.Sorted(maps.Keys(lessons)) {
 		if l, problems := lesson.Parse(name, lessons[name], lang); len(problems) == 0 && len(l.Steps) > 0 {
 			course = append(course, l)
 		}
@@ -112,11 +109,11 @@ func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson
 	return course
 }
 
-// addPages adds the page of a lesson and its pictures in all languages.
-func addPages(ctx context.Context, site map[string][]byte, runs *lessonRuns, indexHTML string) error {
+// addLessonPage adds the page of a lesson and its pictures in all languages.
+func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML string) error {
 	l := runs.lesson
 	basePath := "learn/" + l.Name
-	if err := addCover(ctx, site, basePath, runs); err != nil {
+	if err := b.addCover(ctx, basePath, runs); err != nil {
 		return err
 	}
 	r, places, err := runs.locateUpTo(ctx, 0)
@@ -126,15 +123,15 @@ func addPages(ctx context.Context, site map[string][]byte, runs *lessonRuns, ind
 	for _, lang := range texts.Codes() {
 		for _, size := range firstStepSizes {
 			file := basePath + ".first" + size.name + "." + lang + ".svg"
-			site[file] = r.RingSVG(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
+			b.files[file] = r.RingSVG(cursorAfter(r, places, 0), lang, l.Steps[0].Simplified, size.width, size.height)
 		}
 	}
-	site[basePath+".html"], err = lessonPage(l, indexHTML, runs.files, r, places)
+	b.files[basePath+".html"], err = b.lessonPage(l, indexHTML, runs.files, r, places)
 	return err
 }
 
 // addCover adds the pictures that represent a lesson in the catalogue and in link previews.
-func addCover(ctx context.Context, site map[string][]byte, basePath string, runs *lessonRuns) error {
+func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRuns) error {
 	l := runs.lesson
 	step := coverStep(l)
 	r, places, err := runs.locateUpTo(ctx, step)
@@ -152,13 +149,13 @@ func addCover(ctx context.Context, site map[string][]byte, basePath string, runs
 		if lang == texts.English {
 			file = basePath + ".svg"
 		}
-		site[file] = r.RingSVG(cursor, lang, isSimplified, poster.Width, poster.Height)
+		b.files[file] = r.RingSVG(cursor, lang, isSimplified, poster.Width, poster.Height)
 	}
 	r.View.Lang = texts.For(texts.English)
 	preview := r.Moment(cursor, l.Text.Title, l.Text.About)
 	preview.Scene.Simplified = isSimplified
 	preview.Scene.HidesOverrides = true
-	site[basePath+".png"], err = raster.Card(preview, "")
+	b.files[basePath+".png"], err = raster.Card(preview, "")
 	return err
 }
 
@@ -171,18 +168,6 @@ func cursorAfter(r *poster.Run, places []lesson.Place, delay consensus.Duration)
 	return r.View.CursorAt(places[len(places)-1].Start + delay)
 }
 
-// Bold converts a text to HTML, in which the words between ** and ** are bold.
-func Bold(text string) template.HTML {
-	var b strings.Builder
-	for i, part := range strings.Split(template.HTMLEscapeString(text), "**") {
-		if isBold := i%2 == 1; isBold {
-			part = `<span class="bold">` + part + `</span>`
-		}
-		b.WriteString(part)
-	}
-	return template.HTML(b.String())
-}
-
 // firstStepSizes are the sizes of the picture of the first step: for a laptop and for a phone.
 var firstStepSizes = []struct {
 	name          string
@@ -192,35 +177,36 @@ var firstStepSizes = []struct {
 // lessonPage returns index.html with the title and the first step of the lesson. The page has these
 // texts in all languages, and the style sheet shows only the reader's language. So the page is in the right language
 // even before any JavaScript runs.
-func lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
+func (b *builder) lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Files, r *poster.Run, places []lesson.Place) ([]byte, error) {
 	var versions []firstStepText
 	titleByLanguage := map[string]string{}
 	for _, lang := range texts.Codes() {
 		translated, _ := lesson.Parse(l.Name, files, lang)
-		versions = append(versions, newFirstStepText(translated, lang, r, places))
+		versions = append(versions, newFirstStepText(translated, texts.For(lang), r, places))
 		titleByLanguage[lang] = translated.Text.Title
 	}
-	var card bytes.Buffer
 	isTask := l.Steps[0].Kind == lesson.Do // a task hides the buttons, because continuing would reveal the answer
-	if err := templates.ExecuteTemplate(&card, "card", map[string]any{"Versions": versions, "Task": isTask}); err != nil {
+	card, err := b.render("card", map[string]any{"Versions": versions, "Task": isTask})
+	if err != nil {
 		return nil, err
 	}
-	return adaptIndex(indexHTML, l, card.String(), titleByLanguage, isTask)
+	return adaptIndex(indexHTML, l, card, titleByLanguage, isTask)
 }
 
 // firstStepText is the first step of a lesson in one language, for the template "card".
 type firstStepText struct {
-	Lang, Number, Title string
-	Paragraphs          []template.HTML
+	Lang          *texts.Language
+	Number, Title string
+	Paragraphs    []template.HTML
 }
 
 // newFirstStepText fills the placeholders of the first step with the values of the run.
-func newFirstStepText(l *lesson.Lesson, lang string, r *poster.Run, places []lesson.Place) firstStepText {
+func newFirstStepText(l *lesson.Lesson, lang *texts.Language, r *poster.Run, places []lesson.Place) firstStepText {
 	fill := func(text string) string {
 		if len(places) == 0 {
 			return lesson.BlankPlaceholders(text)
 		}
-		r.View.Lang = texts.For(lang)
+		r.View.Lang = lang
 		v := lesson.ValuesAt(&r.View, l.Steps, places, 0, beforeAnswer)
 		text, _ = v.Fill(text)
 		return text
@@ -228,7 +214,7 @@ func newFirstStepText(l *lesson.Lesson, lang string, r *poster.Run, places []les
 	title := strings.ReplaceAll(fill(l.Steps[0].Text.Title), "**", "")
 	step := firstStepText{Lang: lang, Number: numberLabel(l, lang), Title: title}
 	for _, p := range l.Steps[0].Text.Paragraphs {
-		step.Paragraphs = append(step.Paragraphs, Bold(fill(p)))
+		step.Paragraphs = append(step.Paragraphs, bold(fill(p)))
 	}
 	return step
 }
@@ -275,7 +261,7 @@ func translateElements(indexHTML string) string {
 	return translatableElement.ReplaceAllStringFunc(indexHTML, func(element string) string {
 		m := translatableElement.FindStringSubmatch(element)
 		tagStart, key, otherAttributes := m[1], m[2], m[3]
-		return tagStart + otherAttributes + ">" + inAllLanguages(func(lang string) string { return lookupText(lang, key) })
+		return tagStart + otherAttributes + ">" + inAllLanguages(func(lang string) string { return texts.For(lang).Get(key) })
 	})
 }
 
@@ -291,12 +277,12 @@ func inAllLanguages(text func(lang string) string) (all string) {
 }
 
 // numberLabel returns a label such as "Lesson 7 · Raft".
-func numberLabel(l *lesson.Lesson, lang string) string {
+func numberLabel(l *lesson.Lesson, lang *texts.Language) string {
 	key := "learn.lesson"
 	if l.IsChallenge {
 		key = "learn.challenge"
 	}
-	return lookupText(lang, key, "n", l.Number, "part", lookupText(lang, "learn.part."+l.Part))
+	return lang.Get(key, "n", strconv.Itoa(l.Number), "part", lang.Get("learn.part."+l.Part))
 }
 
 // between returns the part of text between the first prefix and the next suffix.
@@ -335,7 +321,7 @@ func (lr *lessonRuns) locateUpTo(ctx context.Context, step int) (*poster.Run, []
 		if err != nil {
 			return nil, nil, err
 		}
-		if lr.runByName[name], err = Play(ctx, script, end); err != nil {
+		if lr.runByName[name], err = play(ctx, script, end); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -365,52 +351,4 @@ func Moments(ctx context.Context, l *lesson.Lesson, files lesson.Files) (moments
 		}
 	}
 	return moments, nil
-}
-
-//go:embed pages.html
-var pagesTemplate string
-
-var templates = template.Must(template.New("").Funcs(template.FuncMap{
-	"say": lookupText, "translate": translateTitle, "name": func(lang string) string { return languageNames[lang] },
-}).Parse(pagesTemplate))
-
-// languageNames are the names of the languages, each in its own language.
-var languageNames = map[string]string{"en": "English", "zh": "中文"}
-
-// lookupText returns the text with a key in a language, or the key if there is no such text. The values are pairs: the
-// name of a placeholder, and its replacement.
-func lookupText(lang, key string, values ...any) string {
-	text := cmp.Or(between("\n"+texts.File(lang), "\n"+key+" = ", "\n"), key)
-	args := make([]string, len(values))
-	for i, v := range values {
-		args[i] = fmt.Sprint(v)
-	}
-	return texts.Fill(text, args...)
-}
-
-// translateTitle returns the title of a scenario in a language.
-func translateTitle(lang, english string) string {
-	title, _ := texts.Translate(lang, english)
-	return title
-}
-
-// cataloguePage returns the page that lists all lessons and scenarios.
-func cataloguePage(course []*lesson.Lesson, lang string) ([]byte, error) {
-	type part struct {
-		Name    string
-		Lessons []*lesson.Lesson
-	}
-	var parts []part
-	for _, l := range course {
-		if n := len(parts); n == 0 || parts[n-1].Name != l.Part {
-			parts = append(parts, part{Name: l.Part})
-		}
-		last := &parts[len(parts)-1]
-		last.Lessons = append(last.Lessons, l)
-	}
-	var page bytes.Buffer
-	err := templates.ExecuteTemplate(&page, "catalogue", map[string]any{
-		"Lang": lang, "Languages": texts.Codes(), "Parts": parts, "Scenarios": scenarios.All(),
-	})
-	return page.Bytes(), err
 }

@@ -1,4 +1,4 @@
-package why
+package pages
 
 import (
 	"context"
@@ -13,7 +13,6 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/server/picture/poster"
-	"parley/server/site/lessons"
 	"parley/web/lesson"
 	"parley/web/render/snippet"
 	"parley/web/texts"
@@ -22,8 +21,8 @@ import (
 // cureRunName names the run that repeats the faults of a failure, with the protection against that failure switched on.
 const cureRunName = "cure"
 
-// run is one run of a page in one language, as the templates show it.
-type run struct {
+// questionRun is one run of a page in one language, as the templates show it.
+type questionRun struct {
 	Name, Title string
 	Situation   []template.HTML
 	Question    string
@@ -46,7 +45,7 @@ type choice struct {
 }
 
 type timelineItem struct {
-	At    string // a time of the run; "" for a symptom of a failure, see pageView.Symptoms
+	At    string // a time of the run; "" for a symptom of a failure, see questionView.Symptoms
 	Title string
 	Text  template.HTML
 }
@@ -56,7 +55,7 @@ type figure struct {
 	ID, Lang, Title, Code, From, Until, View string
 	Picture                                  string // the address of its pictures, without their width and extension
 	PictureTime                              string // the time of the run that these pictures show
-	Narrow, Wide                             int    // its heights in pixels, at narrowWidth and wideWidth
+	Narrow, Wide                             int    // its heights in pixels, at narrowFigureWidth and wideFigureWidth
 }
 
 // Style reserves the space of the figure, so nothing jumps when it starts.
@@ -69,20 +68,20 @@ func (f figure) Playground() string { return "/#" + f.Code + "&t=" + f.PictureTi
 
 // The widths of the pictures of a figure, in pixels.
 const (
-	narrowWidth = 320
-	wideWidth   = 640
+	narrowFigureWidth = 320
+	wideFigureWidth   = 640
 )
 
 // playRun plays the steps of one run, and fills the placeholders in their texts with values from the run.
-func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesson.Step, lang string) (*run, error) {
+func (q *Question) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesson.Step, lang string) (*questionRun, error) {
 	part := steps[0].Run + ".txt"
-	r := &run{Name: steps[0].Run, Script: statementsOf(p.parts[part]), Changes: p.changesByPart[part]}
+	r := &questionRun{Name: steps[0].Run, Script: statementsOf(q.parts[part]), Changes: q.changesByPart[part]}
 	var err error
-	if r.markedScript, err = scenario.ParseFor(p.parts[part], catalog.Known()); err != nil {
+	if r.markedScript, err = scenario.ParseFor(q.parts[part], catalog.Known()); err != nil {
 		return nil, err
 	}
-	end := lesson.ScriptLength(p.parts[part])
-	playback, err := lessons.Play(ctx, r.markedScript, end)
+	end := lesson.ScriptLength(q.parts[part])
+	playback, err := play(ctx, r.markedScript, end)
 	if err != nil {
 		return nil, err
 	}
@@ -104,20 +103,20 @@ func (p *Page) playRun(ctx context.Context, parsed *lesson.Lesson, steps []lesso
 }
 
 // newFigure returns the figure of a run whose steps have been added. It shows the time from the first step to the last.
-func (r *run) newFigure(lang, view string, places []lesson.Place, end consensus.Time) (f figure, err error) {
+func (r *questionRun) newFigure(lang, view string, places []lesson.Place, end consensus.Time) (f figure, err error) {
 	const interactive = false
 	f = figure{
 		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: view,
 		From: scenario.FormatSpan(places[0].Start), Until: scenario.FormatSpan(places[len(places)-1].End),
 	}
-	f.Narrow = poster.FigureHeight(&r.markedScript, view, interactive, narrowWidth)
-	f.Wide = poster.FigureHeight(&r.markedScript, view, interactive, wideWidth)
+	f.Narrow = poster.FigureHeight(&r.markedScript, view, interactive, narrowFigureWidth)
+	f.Wide = poster.FigureHeight(&r.markedScript, view, interactive, wideFigureWidth)
 	f.Code, err = encodeLink(r.markedScript, end)
 	return f, err
 }
 
 // addStep adds the texts and the markers of a step. The values are those before and after the step is answered.
-func (r *run) addStep(step *lesson.Step, place *lesson.Place, valuesBefore, valuesAfter *lesson.Values) {
+func (r *questionRun) addStep(step *lesson.Step, place *lesson.Place, valuesBefore, valuesAfter *lesson.Values) {
 	fill := func(v *lesson.Values, text string) string {
 		filled, _ := v.Fill(text) // Check reports unknown names
 		return filled
@@ -125,7 +124,7 @@ func (r *run) addStep(step *lesson.Step, place *lesson.Place, valuesBefore, valu
 	title := fill(valuesBefore, step.Text.Title)
 	r.addMarker(place.Start, title)
 	if step.Kind == lesson.Tell {
-		text := lessons.Bold(fill(valuesBefore, strings.Join(step.Text.Paragraphs, " ")))
+		text := bold(fill(valuesBefore, strings.Join(step.Text.Paragraphs, " ")))
 		r.Timeline = append(r.Timeline, timelineItem{scenario.FormatSpan(place.Start), title, text})
 		return
 	}
@@ -133,10 +132,10 @@ func (r *run) addStep(step *lesson.Step, place *lesson.Place, valuesBefore, valu
 	r.Question = fill(valuesBefore, step.Text.Question)
 	r.Answered = place.End
 	for _, paragraph := range step.Text.Paragraphs {
-		r.Situation = append(r.Situation, lessons.Bold(fill(valuesBefore, paragraph)))
+		r.Situation = append(r.Situation, bold(fill(valuesBefore, paragraph)))
 	}
 	for _, a := range step.Text.Answers {
-		c := choice{fill(valuesBefore, a.Text), lessons.Bold(fill(valuesAfter, a.Why)), a.Key == place.RightKey}
+		c := choice{fill(valuesBefore, a.Text), bold(fill(valuesAfter, a.Why)), a.Key == place.RightKey}
 		r.Choices = append(r.Choices, c)
 		if c.Right {
 			r.answerItem = timelineItem{scenario.FormatSpan(place.End), title, c.Why}
@@ -145,7 +144,7 @@ func (r *run) addStep(step *lesson.Step, place *lesson.Place, valuesBefore, valu
 	}
 }
 
-func (r *run) addMarker(at consensus.Time, caption string) {
+func (r *questionRun) addMarker(at consensus.Time, caption string) {
 	r.markedScript.Markers = append(r.markedScript.Markers, scenario.Marker{At: at, Caption: caption})
 }
 
@@ -171,10 +170,10 @@ func encodeLink(script scenario.Script, end consensus.Time) (string, error) {
 }
 
 // drawPictures adds two pictures of the figure to the site: one for phones, and one for wider screens.
-func (r *run) drawPictures(ctx context.Context, files map[string][]byte, basePath, pictureTime string) (err error) {
+func (r *questionRun) drawPictures(ctx context.Context, files map[string][]byte, basePath, pictureTime string) (err error) {
 	f := &r.Figure
 	f.Picture, f.PictureTime = "/"+basePath, pictureTime
-	for _, width := range []int{narrowWidth, wideWidth} {
+	for _, width := range []int{narrowFigureWidth, wideFigureWidth} {
 		options := poster.Options{Moment: pictureTime, View: f.View, Lang: f.Lang, Width: width}
 		file := fmt.Sprintf("%s.%d.svg", basePath, width)
 		if files[file], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
@@ -185,10 +184,10 @@ func (r *run) drawPictures(ctx context.Context, files map[string][]byte, basePat
 }
 
 // Adds reports whether a variant has added a line to the script of the first run.
-func (r run) Adds(line string) bool { return slices.Contains(r.Changes, "+ "+line) }
+func (r questionRun) Adds(line string) bool { return slices.Contains(r.Changes, "+ "+line) }
 
 // Removed returns the lines of the first run that a variant does not have.
-func (r run) Removed() (lines []string) {
+func (r questionRun) Removed() (lines []string) {
 	for _, change := range r.Changes {
 		if line, ok := strings.CutPrefix(change, "- "); ok {
 			lines = append(lines, line)

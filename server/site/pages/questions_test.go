@@ -1,8 +1,7 @@
-package why
+package pages
 
 import (
 	"html"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,32 +10,15 @@ import (
 
 	"parley/consensus/raft"
 	"parley/consensus/sim/replay"
-	"parley/web/texts"
+	"parley/content"
 )
-
-// published returns the pages of the repository.
-func published(t *testing.T) *Folder {
-	t.Helper()
-	f, err := Read(os.DirFS("../../../content/questions"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f
-}
-
-// TestPages plays every page in every language.
-func TestPages(t *testing.T) {
-	for _, m := range published(t).Check(t.Context(), nil) {
-		t.Error("lessons/why/" + m.Error())
-	}
-}
 
 // People have pasted these addresses into issues and chats. Add new ones, and never change one.
 func TestAddressesStay(t *testing.T) {
 	f := published(t)
 	for name := range strings.FieldsSeq(`not-committed two-leaders timed-out returning-node fsync odd disk-first stale-read wipe
 		add-node remove-leader joint removed-node snapshot lost-quorum cloudflare slow-disk deaf-leader prevote-alone kafka wiped-disk`) {
-		if f.pageByName(name) == nil {
+		if f.question(name) == nil {
 			t.Errorf("/why/%s is gone", name)
 		}
 	}
@@ -45,7 +27,7 @@ func TestAddressesStay(t *testing.T) {
 // The playground links each rule, option and operation of Raft to /why#ID. The overview passes the reader on.
 func TestEachPartOfRaftHasAPage(t *testing.T) {
 	explained := []string{"raft.malformed-ignored", "raft.time-through-log"} // these are not about Raft; the reader stays at the overview
-	for _, p := range published(t).Pages {
+	for _, p := range published(t).Questions {
 		explained = append(explained, p.Explains...)
 	}
 	var all []string
@@ -67,25 +49,25 @@ func TestEachPartOfRaftHasAPage(t *testing.T) {
 }
 
 // changed returns a folder with one page of the repository, in which a text is replaced once.
-func changed(t *testing.T, name, old, replacement string) (f *Folder, line int) {
+func changed(t *testing.T, name, old, replacement string) (f *Content, line int) {
 	t.Helper()
-	content, err := os.ReadFile("../../../content/questions/" + name + ".txt")
+	file, err := content.Questions.ReadFile("questions/" + name + ".txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := regexp.MustCompile(`(?m)^see .*`).ReplaceAllString(string(content), "see "+name)
+	text := regexp.MustCompile(`(?m)^see .*`).ReplaceAllString(string(file), "see "+name)
 	before, _, found := strings.Cut(text, old)
 	if !found {
 		t.Fatalf("the page %s has no %q", name, old)
 	}
-	if f, err = Read(fstest.MapFS{name + ".txt": {Data: []byte(strings.Replace(text, old, replacement, 1))}}); err != nil {
+	if f, err = Read(fstest.MapFS{name + ".txt": {Data: []byte(strings.Replace(text, old, replacement, 1))}}, ""); err != nil {
 		t.Fatal(err)
 	}
 	return f, 1 + strings.Count(before, "\n")
 }
 
-// TestMistakes changes a line of a page, and expects a message. If here is true, the message names that line.
-func TestMistakes(t *testing.T) {
+// TestQuestionMistakes changes a line of a page, and expects a message. If here is true, the message names that line.
+func TestQuestionMistakes(t *testing.T) {
 	for _, c := range []struct {
 		old, new, message string
 		here              bool
@@ -115,11 +97,11 @@ func TestMistakes(t *testing.T) {
 	}
 }
 
-// TestSite makes the files of one failure. Its HTML has everything that a reader without JavaScript needs.
-func TestSite(t *testing.T) {
+// TestQuestionPages makes the files of one failure. Its HTML has everything that a reader without JavaScript needs.
+func TestQuestionPages(t *testing.T) {
 	f, _ := changed(t, "kafka", "title: Kafka's", "title: <Kafka>'s")
 	f.glossaryText = "page | en | zh | Kafka\ntable | Things | 概念 | https://kafka.example\nkafka | Term | 任期 | leader epoch\n"
-	site, err := f.BuildSite(t.Context())
+	site, err := f.Build(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,19 +138,5 @@ func TestSite(t *testing.T) {
 	}
 	if recording, err := replay.ReadLink(address.Code); err != nil || len(recording.Script.Markers) != 4 {
 		t.Errorf("its run has the markers %v: %v", recording.Script.Markers, err)
-	}
-}
-
-// Each language has the labels of the English file, and the words file names no other label.
-func TestLabels(t *testing.T) {
-	english, _ := embedded.ReadFile("en.txt")
-	keys := regexp.MustCompile(`(?m)^(\S+) = `).FindAllStringSubmatch(string(english), -1)
-	keys = append(keys, regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).glossaryText, -1)...)
-	for _, lang := range texts.Codes() {
-		for _, key := range keys {
-			if pageLabel(lang, key[1]) == "" {
-				t.Errorf("%s.txt has no label %s", lang, key[1])
-			}
-		}
 	}
 }

@@ -1,4 +1,4 @@
-package lessons
+package pages
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,11 +24,24 @@ import (
 // goalTimeout is the virtual time within which a solution must reach its goal, counted from its last action.
 const goalTimeout = 5 * consensus.Second
 
-// Check plays all lessons in all languages and returns their mistakes, in the order of files and lines.
-// If transcript is not nil, it receives the texts that a reader sees.
-func Check(ctx context.Context, lessons map[string]lesson.Files, transcript io.Writer) (mistakes []lesson.Mistake) {
-	languages := Languages(lessons)
-	for _, name := range Names(lessons) {
+// languagesOf returns the languages in which at least one lesson has texts. English is the first.
+func languagesOf(lessons map[string]lesson.Files) []string {
+	codes := []string{texts.English}
+	for _, files := range lessons {
+		for _, code := range files.Languages() {
+			if !slices.Contains(codes, code) {
+				codes = append(codes, code)
+			}
+		}
+	}
+	slices.Sort(codes[1:])
+	return codes
+}
+
+// checkLessons is the part of Content.Check for lessons.
+func checkLessons(ctx context.Context, lessons map[string]lesson.Files, transcript io.Writer) (mistakes []lesson.Mistake) {
+	languages := languagesOf(lessons)
+	for _, name := range slices.Sorted(maps.Keys(lessons)) {
 		c := checker{ctx: ctx, files: lessons[name], transcript: transcript}
 		for _, lang := range languages {
 			if lessons[name][lang+".txt"] == "" && lang != texts.English {
@@ -77,14 +91,14 @@ func (c *checker) checkLanguage(name, lang string) {
 		return
 	}
 	c.printLine("\n%s (%s)\n%s", l.Text.Title, l.Text.File, l.Text.About)
-	for _, steps := range StepsByRun(l) {
+	for _, steps := range stepsByRun(l) {
 		c.checkRun(l, steps)
 	}
 	c.printLine("\nUnderstood: %s\nRead: %s", l.Text.Summary, l.Text.PaperSection)
 }
 
-// StepsByRun returns the steps of a lesson, with one list for each run.
-func StepsByRun(l *lesson.Lesson) (runs [][]lesson.Step) {
+// stepsByRun returns the steps of a lesson, with one list for each run.
+func stepsByRun(l *lesson.Lesson) (runs [][]lesson.Step) {
 	for i, s := range l.Steps {
 		if i == 0 || s.Run != l.Steps[i-1].Run {
 			runs = append(runs, nil)
@@ -106,7 +120,7 @@ func (c *checker) checkRun(l *lesson.Lesson, steps []lesson.Step) {
 		return
 	}
 	end := lesson.ScriptLength(c.files[file])
-	run, err := Play(c.ctx, script, end)
+	run, err := play(c.ctx, script, end)
 	if err != nil {
 		c.addMistake(file, 0, err.Error())
 		return
@@ -236,7 +250,7 @@ func (c *checker) checkSolution(l *lesson.Lesson, step *lesson.Step, place *less
 	if !ok {
 		return
 	}
-	run, err := Play(c.ctx, script, lastActionTime+goalTimeout)
+	run, err := play(c.ctx, script, lastActionTime+goalTimeout)
 	if err != nil {
 		c.addMistake("lesson.txt", step.Line, err.Error())
 		return
@@ -297,9 +311,9 @@ func (c *checker) parseScript(file, text string, line int) (scenario.Script, boo
 	return script, err == nil
 }
 
-// Play runs a script up to the time end. It checks whether the answers to clients are linearizable, and stores the
+// play runs a script up to the time end. It checks whether the answers to clients are linearizable, and stores the
 // verdicts in the run's View.
-func Play(ctx context.Context, script scenario.Script, end consensus.Time) (*poster.Run, error) {
+func play(ctx context.Context, script scenario.Script, end consensus.Time) (*poster.Run, error) {
 	r, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {
 		return nil, err

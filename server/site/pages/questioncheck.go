@@ -1,4 +1,4 @@
-package why
+package pages
 
 import (
 	"context"
@@ -9,40 +9,38 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
-	"parley/server/site/lessons"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
 
-// Check plays all pages in all languages and returns their mistakes. It writes what a reader sees to transcript, if
-// that is not nil.
-func (f *Folder) Check(ctx context.Context, transcript io.Writer) (mistakes []lesson.Mistake) {
-	for _, p := range f.Pages {
-		for _, m := range f.checkPage(ctx, p, transcript) {
-			m.File = p.Name + ".txt"
+// checkQuestions is the part of Check for questions and the glossary.
+func (c *Content) checkQuestions(ctx context.Context, transcript io.Writer) (mistakes []lesson.Mistake) {
+	for _, q := range c.Questions {
+		for _, m := range c.checkQuestion(ctx, q, transcript) {
+			m.File = q.Name + ".txt"
 			mistakes = append(mistakes, m)
 		}
 	}
-	if _, err := f.glossaryTables(texts.English); err != nil {
+	if _, err := c.glossaryTables(texts.English); err != nil {
 		mistakes = append(mistakes, lesson.Mistake{File: glossaryFile, Why: err.Error()})
 	}
 	return mistakes
 }
 
-// checkPage checks a page as a lesson. If that finds no mistakes, it also checks the additional requirements for pages.
-func (f *Folder) checkPage(ctx context.Context, p *Page, transcript io.Writer) []lesson.Mistake {
-	mistakes := slices.Clone(p.mistakes)
-	for _, m := range lessons.Check(ctx, map[string]lesson.Files{p.Name: p.parts}, transcript) {
+// checkQuestion checks a page as a lesson. If that finds no mistakes, it also checks the additional requirements for pages.
+func (c *Content) checkQuestion(ctx context.Context, q *Question, transcript io.Writer) []lesson.Mistake {
+	mistakes := slices.Clone(q.mistakes)
+	for _, m := range checkLessons(ctx, map[string]lesson.Files{q.Name: q.parts}, transcript) {
 		// The script of a variant is derived from another part, so its line numbers are not those of the file.
-		if part := path.Base(m.File); m.Line == 0 || p.changesByPart[part] != nil {
-			m.Line = p.firstLineByPart[part]
+		if part := path.Base(m.File); m.Line == 0 || q.changesByPart[part] != nil {
+			m.Line = q.firstLineByPart[part]
 		}
 		mistakes = append(mistakes, m)
 	}
 	if len(mistakes) > 0 {
 		return mistakes
 	}
-	for _, problem := range f.unmetRequirements(p) {
+	for _, problem := range c.unmetRequirements(q) {
 		mistakes = append(mistakes, lesson.Mistake{Why: problem})
 	}
 	return mistakes
@@ -53,51 +51,51 @@ type requireFunc func(isMet bool, problem string)
 
 // unmetRequirements returns a message for each requirement that a page does not meet. It checks only the requirements
 // that pages have in addition to those of lessons, so the page must already be a correct lesson.
-func (f *Folder) unmetRequirements(p *Page) (problems []string) {
+func (c *Content) unmetRequirements(q *Question) (problems []string) {
 	require := func(isMet bool, problem string) {
 		if !isMet {
 			problems = append(problems, problem)
 		}
 	}
-	f.checkHeader(p, require)
-	p.checkNotes(require)
-	p.checkRuns(require)
+	c.checkHeader(q, require)
+	q.checkNotes(require)
+	q.checkRuns(require)
 	return problems
 }
 
 // checkHeader checks the lines before the first part of a page.
-func (f *Folder) checkHeader(p *Page, require requireFunc) {
-	require(p.Number > 0 && (p.IsFailure() || len(p.ReaderGroups) > 0),
+func (c *Content) checkHeader(q *Question, require requireFunc) {
+	require(q.Number > 0 && (q.IsFailure() || len(q.ReaderGroups) > 0),
 		`the first line is "question 3 operating", "outage 1" or "warning 2"`)
-	require(len(p.Sources) > 0, `a line "source https://… its name" is missing`)
-	for _, name := range p.RelatedNames {
-		require(f.pageByName(name) != nil, "there is no page "+name)
+	require(len(q.Sources) > 0, `a line "source https://… its name" is missing`)
+	for _, name := range q.RelatedNames {
+		require(c.question(name) != nil, "there is no page "+name)
 	}
-	for _, id := range p.Explains {
-		require(controlLabel(p.protocol(), id) != "", "the algorithm has no rule, option or operation "+id)
+	for _, id := range q.Explains {
+		require(controlLabel(q.protocol(), id) != "", "the algorithm has no rule, option or operation "+id)
 	}
 }
 
 // checkNotes checks that each language has the required notes, with as many lines as in English.
-func (p *Page) checkNotes(require requireFunc) {
+func (q *Question) checkNotes(require requireFunc) {
 	requiredNotes := []string{"words", "advice"}
-	if p.IsFailure() {
+	if q.IsFailure() {
 		requiredNotes = noteNames
 	}
 	for _, lang := range texts.Codes() {
 		for _, name := range requiredNotes {
-			lineCount := len(p.notesByLanguage[lang][name])
+			lineCount := len(q.notesByLanguage[lang][name])
 			require(lineCount > 0, lang+`.txt has no line "`+name+`:"`)
-			require(lineCount == 0 || lineCount == len(p.notesByLanguage[texts.English][name]),
+			require(lineCount == 0 || lineCount == len(q.notesByLanguage[texts.English][name]),
 				lang+`.txt and en.txt differ in their number of lines "`+name+`:"`)
 		}
 	}
 }
 
 // checkRuns checks the number of runs, and the kinds of their steps.
-func (p *Page) checkRuns(require requireFunc) {
-	l, _ := lesson.Parse(p.Name, p.parts, texts.English)
-	runs := lessons.StepsByRun(l)
+func (q *Question) checkRuns(require requireFunc) {
+	l, _ := lesson.Parse(q.Name, q.parts, texts.English)
+	runs := stepsByRun(l)
 	variantCount := 0
 	for i, steps := range runs {
 		if steps[0].Run != cureRunName {
@@ -113,12 +111,12 @@ func (p *Page) checkRuns(require requireFunc) {
 	}
 	require(variantCount == 2 || variantCount == 3, "a page has two or three variants")
 	hasCure := len(runs) == variantCount+2 // the other two are the first run and the cure
-	require(p.IsFailure() == hasCure, `each failure has a run "`+cureRunName+`", and no question has one`)
+	require(q.IsFailure() == hasCure, `each failure has a run "`+cureRunName+`", and no question has one`)
 }
 
 // protocol returns the algorithm of the first run. If the script names no known algorithm, the result is empty.
-func (p *Page) protocol() *consensus.Protocol {
-	script, _ := scenario.ParseFor(p.parts[firstScriptPart], catalog.Known())
+func (q *Question) protocol() *consensus.Protocol {
+	script, _ := scenario.ParseFor(q.parts[firstScriptPart], catalog.Known())
 	if algorithm, err := catalog.Algorithm(script.Setup.Engine); err == nil {
 		return algorithm.Protocol
 	}

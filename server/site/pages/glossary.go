@@ -1,4 +1,4 @@
-package why
+package pages
 
 import (
 	"encoding/csv"
@@ -14,19 +14,19 @@ const glossaryFile = "words.txt"
 // glossaryTable is a table of the page /why/words.
 type glossaryTable struct {
 	Title   string
-	Systems []Link // the columns, each with a link to the system's documentation
+	Systems []link // the columns, each with a link to the system's documentation
 	Rows    []glossaryRow
 }
 
 // glossaryRow is one concept or setting.
 type glossaryRow struct {
-	Link           // Parley's term, and the page that explains it
+	link           // Parley's term, and the page that explains it
 	Names []string // the term of each system, in the order of Systems
 }
 
 // glossaryTables returns the tables of glossaryFile in a language.
-func (f *Folder) glossaryTables(lang string) (tables []glossaryTable, err error) {
-	rows, err := readGlossaryRows(f.glossaryText)
+func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error) {
+	rows, err := readGlossaryRows(c.glossaryText)
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
@@ -42,14 +42,14 @@ func (f *Folder) glossaryTables(lang string) (tables []glossaryTable, err error)
 		case row[0] == "table":
 			t := glossaryTable{Title: row[langColumn]}
 			for i := firstSystemColumn; i < len(row); i++ {
-				t.Systems = append(t.Systems, Link{header[i], row[i]})
+				t.Systems = append(t.Systems, link{header[i], row[i]})
 			}
 			tables = append(tables, t)
-		case len(tables) == 0 || f.pageByName(row[0]) == nil:
+		case len(tables) == 0 || c.question(row[0]) == nil:
 			return nil, errors.New(`a row begins with "table", or after that with the name of a page, not with ` + row[0])
 		default:
 			t := &tables[len(tables)-1]
-			t.Rows = append(t.Rows, glossaryRow{Link{row[langColumn], pageAddress(lang, row[0])}, row[firstSystemColumn:]})
+			t.Rows = append(t.Rows, glossaryRow{link{row[langColumn], address(lang, "why/"+row[0])}, row[firstSystemColumn:]})
 		}
 	}
 	return tables, nil
@@ -66,6 +66,14 @@ func readGlossaryRows(text string) ([][]string, error) {
 		}
 	}
 	return rows, err
+}
+
+// glossaryNote returns the key of the text for a cell such as "(none)", or "" if the cell holds a system's own term.
+func glossaryNote(cell string) string {
+	if !strings.HasPrefix(cell, "(") {
+		return ""
+	}
+	return "q.cell." + strings.Trim(cell, "()")
 }
 
 // withLineBreaks returns the name of a setting as HTML in which a line can end after each of its parts.

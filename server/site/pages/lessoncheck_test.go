@@ -1,25 +1,13 @@
-package lessons
+package pages
 
 import (
 	"context"
-	"os"
 	"strings"
 	"testing"
 	"testing/fstest"
 
 	"parley/web/lesson"
 )
-
-// TestLessons plays every lesson of the repository in every language.
-func TestLessons(t *testing.T) {
-	all, err := Read(os.DirFS("../../../content/lessons"), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, m := range Check(context.Background(), all, nil) {
-		t.Error("lessons/" + m.Error())
-	}
-}
 
 // Parts of a lesson without mistakes.
 const (
@@ -68,8 +56,8 @@ Crash it.
 `
 )
 
-// TestMistakes changes a line of the lesson above and expects a message with its file and line.
-func TestMistakes(t *testing.T) {
+// TestLessonMistakes changes a line of the lesson above and expects a message with its file and line.
+func TestLessonMistakes(t *testing.T) {
 	for _, c := range []struct{ old, new, says string }{
 		{"", "", ""},
 		{"when n3 is leader", "when n1 is leader", "a/lesson.txt:8: the run never comes to this step"},
@@ -119,7 +107,7 @@ func TestMistakes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		found := Check(context.Background(), all, nil)
+		found := all.Check(context.Background(), nil)
 		ok := c.says == "" && len(found) == 0
 		for _, m := range found {
 			ok = ok || c.says != "" && strings.HasPrefix(m.Error(), c.says)
@@ -135,7 +123,7 @@ func TestLanguages(t *testing.T) {
 	files := func(zh string) lesson.Files {
 		return lesson.Files{"lesson.txt": steps, "run.txt": run, "en.txt": english, "zh.txt": zh}
 	}
-	found := Check(context.Background(), map[string]lesson.Files{"a": files(english), "b": files("")}, nil)
+	found := checkLessons(context.Background(), map[string]lesson.Files{"a": files(english), "b": files("")}, nil)
 	if len(found) != 1 || found[0].Error() != "b/zh.txt: the file is missing; other lessons have it" {
 		t.Errorf("%v", found)
 	}

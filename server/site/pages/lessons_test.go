@@ -1,4 +1,4 @@
-package lessons
+package pages
 
 import (
 	"maps"
@@ -10,8 +10,8 @@ import (
 	"parley/web/lesson"
 )
 
-// TestSite makes the pages of a lesson and the catalogue.
-func TestSite(t *testing.T) {
+// TestLessonPages makes the pages of a lesson and the catalogue.
+func TestLessonPages(t *testing.T) {
 	index, err := os.ReadFile("../../../index.html")
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,8 @@ func TestSite(t *testing.T) {
 		other["lesson.txt"] = strings.Replace(steps, "lesson 1 raft", line, 1)
 		return other
 	}
-	site, err := Site(t.Context(), map[string]lesson.Files{"a": files, "b": numbered("lesson 3 raft"), "c": numbered("lesson 2 raft"), "d": numbered("lesson 9 why")}, page)
+	c := Content{Lessons: map[string]lesson.Files{"a": files, "b": numbered("lesson 3 raft"), "c": numbered("lesson 2 raft"), "d": numbered("lesson 9 why")}}
+	site, err := c.Build(t.Context(), page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +52,7 @@ func TestSite(t *testing.T) {
 }
 
 func TestBold(t *testing.T) {
-	if got := Bold("We call them **nodes**, and <b> is no **markup**."); got != `We call them <span class="bold">nodes</span>, and &lt;b&gt; is no <span class="bold">markup</span>.` {
+	if got := bold("We call them **nodes**, and <b> is no **markup**."); got != `We call them <span class="bold">nodes</span>, and &lt;b&gt; is no <span class="bold">markup</span>.` {
 		t.Errorf("the text is %s", got)
 	}
 }

@@ -1,10 +1,9 @@
-package experiments
+package pages
 
 import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,10 +12,9 @@ import (
 	"testing"
 
 	"parley/consensus/lab/sweep"
+	"parley/content"
 	"parley/web/texts"
 )
-
-var folder = os.DirFS("../../../content/experiments")
 
 // allNames returns the names of all sweeps of the site.
 func allNames() []string {
@@ -29,20 +27,21 @@ func allNames() []string {
 
 func stored(t *testing.T, name string) (string, sweep.Results) {
 	t.Helper()
-	text, r, err := readSweep(folder, name)
+	text, r, err := readSweep(published(t).experiments, name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return text, r
 }
 
-func TestPages(t *testing.T) {
-	pages, _, err := Site(folder)
+func TestExperimentPages(t *testing.T) {
+	c := Content{experiments: published(t).experiments}
+	pages, err := c.Build(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, content := range pages {
-		if _, missing, found := strings.Cut(string(content), "‹"); found {
+	for name, file := range pages {
+		if _, missing, found := strings.Cut(string(file), "‹"); found && !strings.HasSuffix(name, ".png") {
 			t.Errorf("%s lacks the text %.40s", name, missing)
 		}
 	}
@@ -81,14 +80,14 @@ func TestTranslations(t *testing.T) {
 		}
 	}
 	keys := func(lang, pattern string) (all []string) {
-		file, _ := os.ReadFile("../../../content/experiments/texts/" + lang + ".txt")
+		file, _ := content.Experiments.ReadFile("experiments/texts/" + lang + ".txt")
 		for _, m := range regexp.MustCompile("(?m)^"+pattern+" = ").FindAllStringSubmatch(string(file), -1) {
 			all = append(all, m[1])
 		}
 		return all
 	}
 	for _, lang := range slices.DeleteFunc(texts.Codes(), func(code string) bool { return code == texts.English }) {
-		own, err := readTexts(folder, lang)
+		own, err := readTexts(published(t).experiments, lang)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,0 +1,20 @@
+// Package content embeds the text files that the site and the programs are built from.
+package content
+
+import "embed"
+
+// Lessons has a folder under lessons/ for each lesson. docs/lessons.md describes the format.
+//
+//go:embed lessons
+var Lessons embed.FS
+
+// Questions has a file under questions/ for each page of /why. docs/why.md describes the format.
+//
+//go:embed questions
+var Questions embed.FS
+
+// Experiments has the sweeps under experiments/, with their stored results and the texts of their pages.
+// docs/experiments.md describes the format.
+//
+//go:embed experiments
+var Experiments embed.FS

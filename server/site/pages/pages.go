@@ -1,0 +1,176 @@
+// Package pages checks the lessons, questions and experiments in the folder content, and generates their pages: /learn,
+// /why, /experiments and /papers. It simulates every run, so a page cannot claim something that its run does not show.
+//
+//	content.go      reads and checks a folder of content
+//	pages.go        what all pages share: addresses, texts, and templates/base.html
+//	lesson*.go      /learn; docs/lessons.md describes the format
+//	question*.go    /why, where each page is a short lesson in one file; see docs/why.md
+//	glossary.go     /why/words, which compares Parley's terms with those of other systems
+//	experiments.go  /experiments and /papers; see docs/experiments.md
+package pages
+
+import (
+	"context"
+	"embed"
+	"html/template"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"parley/web/texts"
+)
+
+// These texts are not in package texts, because every visitor of the playground would then download them.
+//
+//go:embed templates texts
+var embedded embed.FS
+
+// languageNames are the names of the languages, each in its own language.
+var languageNames = map[string]string{"en": "English", "zh": "中文"}
+
+// Build returns all pages in all languages, and the files that they load, by their paths from the root of the site. It does
+// not verify what the pages claim; Check does that. indexHTML is the playground, which the page of each lesson adapts.
+func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byte, error) {
+	shared := builder{Content: c, files: map[string][]byte{}, moments: map[string]string{}}
+	for _, code := range texts.Codes() {
+		b, err := shared.inLanguage(code)
+		if err != nil {
+			return nil, err
+		}
+		if err := b.addLessons(ctx, indexHTML); err != nil {
+			return nil, err
+		}
+		if err := b.addQuestions(ctx); err != nil {
+			return nil, err
+		}
+		if err := b.addExperiments(); err != nil {
+			return nil, err
+		}
+	}
+	return shared.files, nil
+}
+
+// builder generates the files of one language.
+type builder struct {
+	*Content
+	files   map[string][]byte // the output, by path
+	moments map[string]string // the result of Moments for each lesson, which is the same in all languages
+
+	code      string
+	lang      *texts.Language
+	templates *template.Template
+}
+
+// inLanguage returns a builder for a language that shares its maps with b.
+func (b builder) inLanguage(code string) (*builder, error) {
+	pageTexts, err := readTexts(embedded, code)
+	if err != nil {
+		return nil, err
+	}
+	allTexts := texts.File(code)
+	if b.experiments != nil {
+		experimentTexts, err := readTexts(b.experiments, code)
+		if err != nil {
+			return nil, err
+		}
+		allTexts += experimentTexts
+		b.files["assets/experiments."+code+".txt"] = []byte(allTexts) // for the plots that a browser redraws
+	}
+	b.code, b.lang = code, texts.New(code, allTexts+pageTexts)
+	b.templates, err = template.New("").Funcs(template.FuncMap{
+		"lang": b.lang.Code, "say": b.lang.Get, "translate": b.lang.Say, "address": b.address, "addressIn": address,
+		"languageName": func(code string) string { return languageNames[code] },
+		"otherLanguages": func() []string {
+			return slices.DeleteFunc(texts.Codes(), func(other string) bool { return other == code })
+		},
+		"bold": bold, "breakable": withLineBreaks, "join": strings.Join, "glossaryNote": glossaryNote,
+	}).ParseFS(embedded, "templates/*.html")
+	return &b, err
+}
+
+// readTexts returns the texts in a folder's texts/CODE.txt, in the format that texts.New takes.
+func readTexts(folder fs.FS, code string) (string, error) {
+	english, err := fs.ReadFile(folder, "texts/en.txt")
+	if err != nil {
+		return "", err
+	}
+	translated, err := fs.ReadFile(folder, "texts/"+code+".txt")
+	return texts.Pack(string(translated), string(english)), err
+}
+
+// address returns the URL path of a page in a language. The code follows the first segment, except in English:
+// "why/wipe" is at /why/wipe and at /why/zh/wipe.
+func address(code, pagePath string) string {
+	if code == texts.English {
+		return "/" + pagePath
+	}
+	first, rest, _ := strings.Cut(pagePath, "/")
+	return path.Join("/", first, code, rest)
+}
+
+func (b *builder) address(pagePath string) string { return address(b.code, pagePath) }
+
+// filePath returns the path of a page's file, without an extension.
+func (b *builder) filePath(pagePath string) string {
+	file := b.address(pagePath)[1:]
+	if !strings.Contains(file, "/") {
+		file += "/index"
+	}
+	return file
+}
+
+// section holds what the pages of one part of the site have in common.
+type section struct {
+	Styles []string // the addresses of its style sheets, in addition to learn.css
+	Script string   // the address of its script
+	Texts  string   // the address of the texts that the script loads; "" if it needs none
+	Type   string   // the Open Graph type
+	Nav    []link   // the links in the header
+}
+
+// link is a text that leads to an address.
+type link struct{ Text, Address string }
+
+// page is the input of templates/base.html, and of the template of its body.
+type page struct {
+	section
+	Path               string // see address
+	Title, Description string
+	TabTitle           string // "" for Title followed by the name of the site
+	Image              string // the address of the link preview; "" for that of the site
+	Embedded           bool   // it is shown in an iframe, so it has no header
+	Data               any    // for the template of the body
+}
+
+// addPage adds a page whose body is the named template.
+func (b *builder) addPage(bodyTemplate string, p page) error {
+	body, err := b.render(bodyTemplate, p)
+	if err != nil {
+		return err
+	}
+	document, err := b.render("base.html", struct {
+		page
+		Body template.HTML
+	}{p, template.HTML(body)})
+	b.files[b.filePath(p.Path)+".html"] = []byte(document)
+	return err
+}
+
+func (b *builder) render(templateName string, data any) (string, error) {
+	var html strings.Builder
+	err := b.templates.ExecuteTemplate(&html, templateName, data)
+	return html.String(), err
+}
+
+// bold converts a text to HTML, in which the words between ** and ** are bold.
+func bold(text string) template.HTML {
+	var b strings.Builder
+	for i, part := range strings.Split(template.HTMLEscapeString(text), "**") {
+		if isBold := i%2 == 1; isBold {
+			part = `<span class="bold">` + part + `</span>`
+		}
+		b.WriteString(part)
+	}
+	return template.HTML(b.String())
+}

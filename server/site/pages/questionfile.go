@@ -1,0 +1,129 @@
+package pages
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/web/lesson"
+)
+
+// Question is a page under /why. It answers a frequent question, or explains a known failure.
+type Question struct {
+	Name         string   // the name of its file without .txt, which also ends its address
+	Kind         string   // one of questionKinds
+	Number       int      // its position among the questions, or among the failures
+	ReaderGroups []string // the groups of the overview in which it appears
+	Sources      []link
+	Explains     []string // IDs of rules, and names of options and operations
+	RelatedNames []string // names of related pages
+
+	// parts are the sections of the page's file. Each is padded with empty lines, to keep the line numbers of the file.
+	parts           lesson.Files
+	firstLineByPart map[string]int
+	changesByPart   map[string][]string            // the lines with + and - of a variant
+	notesByLanguage map[string]map[string][]string // the inner key is one of noteNames
+	mistakes        []lesson.Mistake
+}
+
+var (
+	// questionKinds has "question" first. The others are failures: an outage that has happened, or a warning by maintainers.
+	questionKinds = []string{"question", "outage", "warning"}
+	// readerGroups are the groups of the overview, by what a reader is doing.
+	readerGroups = []string{"implementing", "operating", "learning"}
+	// noteNames are the names of the notes: lines "name: text" that a page has and a lesson does not.
+	noteNames = []string{"words", "advice", "seen", "simplified"}
+)
+
+// partPrefix begins the line before each part of a file.
+const partPrefix = "=== "
+
+// question returns nil if there is no such page.
+func (c *Content) question(name string) *Question {
+	if i := slices.IndexFunc(c.Questions, func(q *Question) bool { return q.Name == name }); i >= 0 {
+		return c.Questions[i]
+	}
+	return nil
+}
+
+// IsFailure reports whether the page is about a failure.
+func (q *Question) IsFailure() bool { return q.Kind != questionKinds[0] }
+
+// sortGroup returns 0 for a question and 1 for a failure.
+func (q *Question) sortGroup() int {
+	if q.IsFailure() {
+		return 1
+	}
+	return 0
+}
+
+func (q *Question) addMistake(line int, message string) {
+	q.mistakes = append(q.mistakes, lesson.Mistake{Line: line, Why: message})
+}
+
+// parseQuestion splits the file of a page into the files of a lesson, and reads the lines that a lesson does not have.
+func parseQuestion(name, text string) *Question {
+	q := &Question{
+		Name: name, parts: lesson.Files{}, firstLineByPart: map[string]int{},
+		changesByPart: map[string][]string{}, notesByLanguage: map[string]map[string][]string{},
+	}
+	part := ""
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimSpace(line)
+		lineNumber := i + 1
+		switch nextPart, beginsPart := strings.CutPrefix(line, partPrefix); {
+		case beginsPart:
+			part = nextPart
+			q.parts[part] = strings.Repeat("\n", lineNumber)
+			q.firstLineByPart[part] = lineNumber
+		case part == "":
+			q.readHeaderLine(lineNumber, line)
+		default:
+			q.readPartLine(part, line)
+		}
+	}
+	q.deriveVariants()
+	return q
+}
+
+// readHeaderLine reads a line before the first part.
+func (q *Question) readHeaderLine(lineNumber int, line string) {
+	words := strings.Fields(line)
+	switch {
+	case len(words) == 0 || line[0] == '#':
+	case slices.Contains(questionKinds, words[0]) && len(words) > 1:
+		q.Kind, q.ReaderGroups = words[0], words[2:]
+		q.Number, _ = strconv.Atoi(words[1])
+		for _, r := range q.ReaderGroups {
+			if !slices.Contains(readerGroups, r) {
+				q.addMistake(lineNumber, "the readers of a question are "+strings.Join(readerGroups, ", ")+", not "+r)
+			}
+		}
+	case words[0] == "source" && len(words) > 2 && strings.HasPrefix(words[1], "https://"):
+		q.Sources = append(q.Sources, link{strings.Join(words[2:], " "), words[1]})
+	case words[0] == "explains":
+		q.Explains = append(q.Explains, words[1:]...)
+	case words[0] == "see":
+		q.RelatedNames = append(q.RelatedNames, words[1:]...)
+	default:
+		q.addMistake(lineNumber, `a page begins with lines such as "question 3 operating", "source https://… its name", `+
+			`"explains pre-vote" and "see wipe"`)
+	}
+}
+
+// readPartLine adds a line to its part. A note is stored separately, and leaves an empty line in the part.
+func (q *Question) readPartLine(part, line string) {
+	if name, text, _ := strings.Cut(line, ": "); slices.Contains(noteNames, name) {
+		q.addNote(part, name, text)
+		line = ""
+	}
+	q.parts[part] += line + "\n"
+}
+
+func (q *Question) addNote(part, name, text string) {
+	lang := strings.TrimSuffix(part, ".txt")
+	if q.notesByLanguage[lang] == nil {
+		q.notesByLanguage[lang] = map[string][]string{}
+	}
+	q.notesByLanguage[lang][name] = append(q.notesByLanguage[lang][name], text)
+}

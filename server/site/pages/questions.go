@@ -1,0 +1,200 @@
+package pages
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/server/picture/poster"
+	"parley/server/picture/raster"
+	"parley/web/lesson"
+	"parley/web/texts"
+)
+
+// questionView is a page in one language.
+type questionView struct {
+	*Question
+	Title, Description         string
+	basePath                   string // of its files, see builder.filePath
+	Conclusion, FurtherReading string
+	Notes                      map[string][]string // the key is one of noteNames
+	Symptoms                   []timelineItem      // only on a page about a failure
+	FirstRun                   *questionRun
+	Comparison                 []questionRun // for a failure: the failing run and the cure run, shown side by side
+	Variants                   []*questionRun
+	PlaygroundLinks            []link // the rules, options and operations in the playground
+	Related                    []link
+}
+
+// addQuestions adds these files:
+//
+//	why/index.html, why/zh.html            the overview in each language
+//	why/words.html, why/zh/words.html      the glossary
+//	why/wipe.html, why/zh/wipe.html        a page
+//	why/wipe.png                           the preview picture for links to the page
+//	why/wipe.run.640.svg                   the placeholder image shown while a figure loads; also as .320.svg
+func (b *builder) addQuestions(ctx context.Context) error {
+	if len(b.Questions) == 0 {
+		return nil
+	}
+	var views []*questionView
+	for _, q := range b.Questions {
+		v, err := b.addQuestion(ctx, q)
+		if err != nil {
+			return fmt.Errorf("make the page %s: %w", b.address("why/"+q.Name), err)
+		}
+		views = append(views, v)
+	}
+	p := page{
+		section: b.questionsSection(), Path: "why", Image: "/" + views[0].basePath + ".png",
+		Title: b.lang.Get("q.overview"), Description: b.lang.Get("q.overview.about"), Data: groupQuestions(views),
+	}
+	if err := b.addPage("questions", p); err != nil {
+		return err
+	}
+	tables, err := b.glossaryTables(b.code)
+	if err != nil {
+		return fmt.Errorf("read %s: %w", glossaryFile, err)
+	}
+	p.Path, p.Title, p.Description, p.Data = "why/words", b.lang.Get("q.words.title"), b.lang.Get("q.words.about"), tables
+	return b.addPage("glossary", p)
+}
+
+func (b *builder) questionsSection() section {
+	return section{Styles: []string{"/assets/why.css"}, Script: "/assets/why.js", Type: "article", Nav: []link{
+		{b.lang.Get("q.questions"), b.address("why")}, {b.lang.Get("q.lessons"), b.address("learn")},
+	}}
+}
+
+// addQuestion adds a page and its pictures.
+func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, error) {
+	parsed, mistakes := lesson.Parse(q.Name, q.parts, b.code)
+	if len(mistakes) > 0 {
+		return nil, mistakes[0]
+	}
+	if problems := b.unmetRequirements(q); len(problems) > 0 {
+		return nil, errors.New(problems[0])
+	}
+	v := &questionView{
+		Question: q, Title: parsed.Text.Title, Description: parsed.Text.About, basePath: b.filePath("why/" + q.Name),
+		Conclusion: parsed.Text.Summary, FurtherReading: parsed.Text.PaperSection, Notes: q.notesByLanguage[b.code],
+	}
+	for _, steps := range stepsByRun(parsed) {
+		r, err := q.playRun(ctx, parsed, steps, b.code)
+		if err == nil {
+			err = v.addRun(ctx, b.files, r)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	v.Symptoms = parseSymptoms(v.Notes["seen"])
+	v.PlaygroundLinks = q.playgroundLinks(b.lang, v.FirstRun.Figure)
+	for _, name := range q.RelatedNames {
+		v.Related = append(v.Related, link{b.question(name).title(b.code), b.address("why/" + name)})
+	}
+	preview, err := v.drawPreview(ctx, b.code)
+	if err != nil {
+		return nil, err
+	}
+	b.files[v.basePath+".png"] = preview
+	return v, b.addPage("question", page{
+		section: b.questionsSection(), Path: "why/" + q.Name, Image: "/" + v.basePath + ".png",
+		Title: v.Title, Description: v.Description, Data: v,
+	})
+}
+
+// parseSymptoms reads lines of the form "title | text".
+func parseSymptoms(lines []string) (symptoms []timelineItem) {
+	for _, line := range lines {
+		title, text, _ := strings.Cut(line, " | ")
+		symptoms = append(symptoms, timelineItem{Title: title, Text: bold(text)})
+	}
+	return symptoms
+}
+
+// playgroundLinks returns a link for each rule, option and operation that the page explains. Each link opens the run of
+// a figure in the playground.
+func (q *Question) playgroundLinks(lang *texts.Language, f figure) (links []link) {
+	for _, id := range q.Explains {
+		label := lang.Say(controlLabel(q.protocol(), id))
+		if slices.ContainsFunc(q.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
+			label = lang.Get("q.option", "name", label) // an option and its rule can have the same label
+		}
+		links = append(links, link{label, f.Playground() + "&show=" + id})
+	}
+	return links
+}
+
+// drawPreview returns the PNG that chats show for a link to the page.
+func (v *questionView) drawPreview(ctx context.Context, lang string) ([]byte, error) {
+	moment, err := poster.FindMoment(ctx, &v.FirstRun.markedScript, poster.Options{Lang: lang}, poster.LocalBudget)
+	if err != nil {
+		return nil, err
+	}
+	moment.Title, moment.Description = v.Title, v.Description
+	return raster.Card(moment, v.Question.title(texts.English))
+}
+
+// title returns the title of a page in a language.
+func (q *Question) title(lang string) string {
+	l, _ := lesson.Parse(q.Name, q.parts, lang)
+	return l.Text.Title
+}
+
+// addRun stores the first run in FirstRun and later ones in Variants, and draws their pictures. On a page about a
+// failure, the first run is also copied to Comparison, and the cure run (see cureRunName) goes only there.
+func (v *questionView) addRun(ctx context.Context, files map[string][]byte, r *questionRun) error {
+	basePath := v.basePath + "." + r.Name
+	if v.IsFailure() && (v.FirstRun == nil || r.Name == cureRunName) {
+		if err := v.addToComparison(ctx, files, basePath+"-end", *r); err != nil {
+			return err
+		}
+		r.Timeline = nil // the comparison shows it
+	}
+	switch {
+	case v.FirstRun == nil:
+		v.FirstRun = r
+	case r.Name == cureRunName:
+		return nil
+	default:
+		v.Variants = append(v.Variants, r)
+	}
+	return r.drawPictures(ctx, files, basePath, r.Figure.From)
+}
+
+// addToComparison adds a copy of the failing run or of the cure run to Comparison, with pictures of its end.
+func (v *questionView) addToComparison(ctx context.Context, files map[string][]byte, basePath string, r questionRun) error {
+	r.Figure.ID += "-end"
+	if r.Choices != nil {
+		r.Timeline = append([]timelineItem{r.answerItem}, r.Timeline...)
+	}
+	if err := r.drawPictures(ctx, files, basePath, r.Figure.Until); err != nil {
+		return err
+	}
+	v.Comparison = append(v.Comparison, r)
+	return nil
+}
+
+// questionGroup is a section of the overview.
+type questionGroup struct {
+	Name      string
+	Questions []*questionView
+}
+
+// groupQuestions returns a group for each of readerGroups, and one for the failures.
+func groupQuestions(views []*questionView) (groups []questionGroup) {
+	for _, name := range append(slices.Clone(readerGroups), "failures") {
+		g := questionGroup{Name: name}
+		for _, v := range views {
+			if slices.Contains(v.ReaderGroups, name) || v.IsFailure() && name == "failures" {
+				g.Questions = append(g.Questions, v)
+			}
+		}
+		groups = append(groups, g)
+	}
+	return groups
+}
