@@ -18,7 +18,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 	"parley/server/site"
 )
@@ -125,7 +124,7 @@ var attackers = [...]struct {
 			c.ask(frame.Conduct{Verb: frame.Claim, Node: node + 1})
 		}
 		for range 50 {
-			c.tell(&hosting.Done{Place: hosting.Place{Node: consensus.NodeID(1 + s.random.IntN(3)), Boot: 1 + s.random.Uint32N(3), Seq: s.random.Uint32N(9)}, Size: s.random.Uint32N(5 << 20), Effects: make([]byte, s.random.IntN(30_000))})
+			c.tell(&frame.Done{Place: frame.Place{Node: consensus.NodeID(1 + s.random.IntN(3)), Boot: 1 + s.random.Uint32N(3), Seq: s.random.Uint32N(9)}, Size: s.random.Uint32N(5 << 20), Effects: make([]byte, s.random.IntN(30_000))})
 		}
 		c.read(ctx, time.Second)
 	}},
@@ -149,7 +148,7 @@ var attackers = [...]struct {
 	{"sends signs of life to the class", 10, func(ctx context.Context, s *stranger) {
 		s.joins(ctx, bot.Config{Room: s.class})
 		for range 250 {
-			s.tell(hosting.ProbeReply{})
+			s.tell(frame.ProbeReply{})
 			s.rest(ctx, 20*time.Millisecond)
 		}
 		if s.ws != nil {
@@ -164,7 +163,7 @@ var attackers = [...]struct {
 		}
 		for i := 0; i < 400 && ctx.Err() == nil; i++ {
 			for _, ws := range sockets {
-				_ = ws.Write(ctx, websocket.MessageText, []byte(hosting.Ping))
+				_ = ws.Write(ctx, websocket.MessageText, []byte(frame.Ping))
 			}
 			s.rest(ctx, 25*time.Millisecond)
 		}
@@ -190,7 +189,7 @@ var attackers = [...]struct {
 		c := s.enter(ctx, "nodes 3\n")
 		if c.ws != nil {
 			if w, err := c.ws.Writer(ctx, websocket.MessageBinary); err == nil {
-				_, _ = w.Write(make([]byte, hosting.SizeMax-1))
+				_, _ = w.Write(make([]byte, frame.TabSizeMax-1))
 			}
 			s.rest(ctx, 10*time.Second)
 			_ = c.ws.CloseNow()
@@ -214,7 +213,7 @@ var attackers = [...]struct {
 		s.joins(ctx, bot.Config{Room: s.class})
 		s.ask(frame.Conduct{Verb: frame.Claim})
 		s.rest(ctx, 10*time.Millisecond)
-		s.tell(hosting.Bye{})
+		s.tell(frame.Bye{})
 		if s.ws != nil {
 			_ = s.ws.CloseNow()
 		}
@@ -327,8 +326,8 @@ func (s *stranger) enter(ctx context.Context, script string) *stranger {
 	return s
 }
 
-func (s *stranger) tell(f hosting.Frame) { s.say(hosting.Append(nil, f)) }
-func (s *stranger) ask(f frame.Frame)    { s.say(frame.Append(nil, 1, f)) }
+func (s *stranger) tell(f frame.Frame) { s.say(frame.Append(nil, 0, f)) }
+func (s *stranger) ask(f frame.Frame)  { s.say(frame.Append(nil, 1, f)) }
 
 func (s *stranger) say(b []byte) {
 	if s.ws != nil {

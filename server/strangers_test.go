@@ -15,7 +15,6 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -49,7 +48,7 @@ func (s *stranger) joins(ctx context.Context, at bot.Config) {
 	ws.SetReadLimit(-1)
 	s.ws = ws
 	s.room = &at
-	h := &hosting.Hello{Room: at.Room, Token: at.Token, Name: "Stranger", Instance: s.random.Uint64()}
+	h := &frame.Hello{Room: at.Room, Token: at.Token, Name: "Stranger", Instance: s.random.Uint64()}
 	for _, a := range catalog.TabAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
@@ -99,15 +98,15 @@ func (s *stranger) text(most int) string {
 }
 
 // answer is what a tab says about its nodes.
-func (s *stranger) answer() hosting.Frame {
-	at := hosting.Place{Node: s.node(), Boot: s.number(), Seq: s.number()}
+func (s *stranger) answer() frame.Frame {
+	at := frame.Place{Node: s.node(), Boot: s.number(), Seq: s.number()}
 	switch s.random.IntN(3) {
 	case 0:
-		return hosting.ProbeReply{}
+		return frame.ProbeReply{}
 	case 1:
-		return hosting.Bye{}
+		return frame.Bye{}
 	}
-	return &hosting.Done{Place: at, Size: s.random.Uint32N(5 << 20), Effects: make([]byte, s.random.IntN(30_000))}
+	return &frame.Done{Place: at, Size: s.random.Uint32N(5 << 20), Effects: make([]byte, s.random.IntN(30_000))}
 }
 
 // command is what a page asks a room for.

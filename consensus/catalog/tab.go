@@ -3,7 +3,7 @@ package catalog
 import (
 	"parley/consensus"
 	"parley/consensus/sim"
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/internal/phrase"
 	"parley/internal/tab"
 )
@@ -14,8 +14,8 @@ func TabAlgorithms() []tab.Algorithm {
 	for _, algorithm := range Algorithms() {
 		p := algorithm.Protocol
 		list = append(list, tab.Algorithm{
-			Algorithm: hosting.Algorithm{Name: p.Name, Epoch: p.Epoch, WorldEpoch: sim.Epoch},
-			New: func(id consensus.NodeID, config hosting.Config) (consensus.Engine, error) {
+			Algorithm: frame.Algorithm{Name: p.Name, Epoch: p.Epoch, WorldEpoch: sim.Epoch},
+			New: func(id consensus.NodeID, config frame.Config) (consensus.Engine, error) {
 				return newEngine(algorithm, id, config)
 			},
 		})
@@ -24,7 +24,7 @@ func TabAlgorithms() []tab.Algorithm {
 }
 
 // newEngine returns the engine of one node.
-func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config hosting.Config) (consensus.Engine, error) {
+func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config frame.Config) (consensus.Engine, error) {
 	mayRun := config.Nodes.Has(id) || len(algorithm.Protocol.Operations) > 0 // An operator can add a node later.
 	if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
 		return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)

@@ -49,3 +49,20 @@ func (f Questions) InBounds() bool {
 	return f.Mode <= AsksAndAppliesAnswers && f.MillisLeft <= AnswerMillisMax && f.LessonWait <= WaitsForReaders &&
 		!slices.ContainsFunc(f.List, func(q Question) bool { return q.Kind > QuestionFromLesson })
 }
+
+// InBounds reports whether the texts and lists are short enough.
+func (f *Hello) InBounds() bool {
+	return max(len(f.Room), len(f.Token)) <= TokenMax && len(f.Name) <= NameMax &&
+		len(f.Algorithms) <= AlgorithmsMax && len(f.LastPlaces) <= consensus.NodesMax &&
+		!slices.ContainsFunc(f.Algorithms, func(a Algorithm) bool { return len(a.Name) > TokenMax })
+}
+
+// InBounds reports whether the input has a known kind, and its data is short enough.
+func (f *Work) InBounds() bool {
+	in := &f.Input
+	return in.Kind >= consensus.InputStart && in.Kind <= consensus.InputOperations && len(in.Disk) <= DiskMax &&
+		len(in.Message.Data) <= consensus.MessageMax && len(in.Request.Command) <= consensus.CommandMax
+}
+
+// InBounds reports whether the ping interval is short enough.
+func (f Knocked) InBounds() bool { return f.PingMillis <= PingMillisMax }

@@ -6,23 +6,24 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/wire"
 )
 
-// frameTypes lists all types of frames. The position in the list is the number of the type, so add new types at the end.
-// There must be fewer than 64, because package hosting uses the numbers from 64 on.
+// frameTypes lists all types of frames. The position in the list is the number of the type, so a change needs a new
+// Version.
 var frameTypes = wire.Union{
+	// Between a tab and the relay.
+	&Hello{}, &Work{}, &Done{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocked{},
 	// Commands.
 	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckAnswers{},
-	MeasureFailover{}, Hunt{}, Explore{},
+	MeasureFailover{}, TryVariants{}, Hunt{}, Explore{}, Examine{}, LoadFile{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
-	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
-	Link{}, Library{}, AnswersChecked{}, Failover{}, Hunted{}, Explored{},
+	Ready{}, Opened{}, Source{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
+	Link{}, Library{}, AnswersChecked{}, Failover{}, VariantsTried{}, Hunted{}, Explored{}, Examined{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{},
-	// Commands and answers that were added later.
-	TryVariants{}, VariantsTried{}, Source{}, LoadFile{}, Examine{}, Examined{},
 }
 
 // ErrFrame is wrapped by every error of Decode.
@@ -37,19 +38,48 @@ func (m Malformed) Unwrap() error { return ErrFrame }
 // headerSize is the number of bytes before the body: version, type and request number.
 const headerSize = 6
 
-// TypeNumber returns the byte that names the type of f in its encoding.
-func TypeNumber(f Frame) byte { return frameTypes.TypeNumber(f) }
-
 // Append adds the encoding of f to b.
 func Append(b []byte, request uint32, f Frame) []byte {
-	b = append(b, Version, TypeNumber(f))
+	if w, ok := f.(*Work); ok {
+		trimmed := *w
+		trimmed.Input = usedFields(&w.Input)
+		f = &trimmed
+	}
+	b = append(b, Version, frameTypes.TypeNumber(f))
 	return frameTypes.Append(binary.LittleEndian.AppendUint32(b, request), f)
 }
 
+// usedFields returns an input with only the fields that its kind uses. A World leaves old values in the others.
+func usedFields(in *consensus.Input) consensus.Input {
+	out := consensus.Input{Kind: in.Kind, Now: in.Now}
+	switch in.Kind {
+	case consensus.InputStart:
+		out.Disk = in.Disk
+	case consensus.InputMessage:
+		out.Message = in.Message
+	case consensus.InputTimer:
+		out.Timer = in.Timer
+	case consensus.InputRequest:
+		out.Request = in.Request
+	case consensus.InputConfigure:
+		out.Settings = in.Settings
+	case consensus.InputOperations:
+		out.Operations = in.Operations
+	}
+	return out
+}
+
 // Decode reads the frame in b. The result shares no memory with b. An error is a Malformed.
+//
+// Decode accepts every type. The receiver must refuse those that its peer may not send.
 func Decode(b []byte) (request uint32, f Frame, err error) {
-	if err := CheckHeader(b, headerSize); err != nil {
-		return 0, nil, err
+	switch {
+	case len(b) < headerSize:
+		return 0, nil, Malformed("it is too short")
+	case len(b) > SizeMax:
+		return 0, nil, Malformed("it is too long")
+	case HasOtherVersion(b):
+		return 0, nil, Malformed("it has version " + strconv.Itoa(int(b[0])) + ", this program knows version " + strconv.Itoa(Version))
 	}
 	c := wire.Coder{In: b[headerSize:], Reading: true}
 	if f = frameTypes.Decode(&c, b[1]); f == nil {
@@ -58,17 +88,13 @@ func Decode(b []byte) (request uint32, f Frame, err error) {
 	return binary.LittleEndian.Uint32(b[2:]), f, nil
 }
 
-// CheckHeader checks the size and the version of an encoded frame. minSize is the size of its header in bytes.
-func CheckHeader(b []byte, minSize int) error {
-	switch {
-	case len(b) < minSize:
-		return Malformed("it is too short")
-	case len(b) > SizeMax:
-		return Malformed("it is too long")
-	case b[0] != Version:
-		return Malformed("it has version " + strconv.Itoa(int(b[0])) + ", this program knows version " + strconv.Itoa(Version))
-	}
-	return nil
+// HasOtherVersion reports whether b comes from a program with another version.
+func HasOtherVersion(b []byte) bool { return len(b) > 0 && b[0] != Version }
+
+// HasType reports whether the frame in b has the same type as one of the examples. It reads only the header, so a
+// receiver can refuse a frame before it pays for decoding it.
+func HasType(b []byte, examples ...Frame) bool {
+	return len(b) >= headerSize && slices.ContainsFunc(examples, func(f Frame) bool { return frameTypes.TypeNumber(f) == b[1] })
 }
 
 // EventList is a list of at most EventsMax events. Most bytes of a run are events, so they use the fixed-size

@@ -22,11 +22,17 @@ var update = flag.Bool("update", false, "write the layout of a new version")
 func example(f Frame) Frame {
 	v := reflect.New(reflect.TypeOf(f)).Elem()
 	fill(v, new(int))
+	if w, ok := v.Interface().(*Work); ok {
+		w.Input = usedFields(&w.Input)
+	}
 	return v.Interface()
 }
 
 func fill(v reflect.Value, count *int) {
 	switch *count++; v.Kind() {
+	case reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		fill(v.Elem(), count)
 	case reflect.Bool:
 		v.SetBool(true)
 	case reflect.String:
@@ -61,6 +67,11 @@ func TestFramesReadBack(t *testing.T) {
 		clear(input)
 		if err != nil || request != 0x01020304 || !reflect.DeepEqual(got, f) {
 			t.Errorf("%d %#v, %v\nwant %#v", request, got, err, f)
+		}
+		for _, other := range frameTypes {
+			if HasType(b, other) != (reflect.TypeOf(other) == reflect.TypeOf(f)) {
+				t.Errorf("HasType(%T, %T) = %v", f, other, HasType(b, other))
+			}
 		}
 		for n := range b {
 			if _, f, err := Decode(b[:n]); !errors.Is(err, ErrFrame) || f != nil {
@@ -151,6 +162,8 @@ func TestActLine(t *testing.T) {
 // layout describes everything in a type that decides its encoding.
 func layout(t reflect.Type) string {
 	switch t.Kind() {
+	case reflect.Pointer:
+		return layout(t.Elem())
 	case reflect.Struct:
 		var fields []string
 		for i := range t.NumField() {

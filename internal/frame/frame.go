@@ -1,6 +1,6 @@
 // Package frame is the protocol between a program that runs a World and one that shows it: commands
-// in one direction, events in the other. The page uses it with the engine in the Web Worker, and in
-// a live room the relay uses it with every tab. A frame is one encoded message.
+// in one direction, events in the other. The page uses it with the engine in the Web Worker. In a live
+// room, the relay uses it with every tab, and also has the tabs run its nodes. A frame is one encoded message.
 //
 // An own engine is an engine that a user has written (package plugin). A phrase is a text that can be translated
 // (package phrase).
@@ -12,6 +12,8 @@
 //	examine.go   the frames of the judge
 //	source.go    the frame that describes a trace from a file
 //	room.go      the frames of live rooms
+//	tab.go       the frames with which a tab connects and runs nodes; close codes
+//	effects.go   the encoding of an engine's effects
 //	question.go  the questions that a room asks
 //	rights.go    which actions a member may do
 //	shortcode.go the short code of a room
@@ -30,7 +32,7 @@
 // talk to the relay of today. Decode does not know the run: the receiver has to check, for example, that
 // the node of an action exists.
 //
-// # Conversation
+// # Page and worker
 //
 // The worker begins with one Ready. The answers to commands are:
 //
@@ -58,6 +60,8 @@
 // time, in pieces, to compare it with the digests in the link: send Verify again as long as the
 // Verdict is Checking.
 //
+// # Live rooms
+//
 // Join enters a live room, whose World runs at the relay. The answers are ConnStatus whenever the
 // connection changes, Wanted if the room needs another engine, or Joined and Room and then the
 // frames of Open. After that, the relay sends Events and Head as time goes on, Room after each
@@ -66,6 +70,26 @@
 // answered by Acted or Refused. Conduct and Load are answered by Room or Refused. After Load, the
 // frames of Open begin again. The relay sends Questions after each change of them. Choose is answered by
 // Questions or Refused.
+//
+// On the WebSocket, a tab (package tab) begins with Hello. The relay answers with Joined, Room and the part of the trace
+// that the tab lacks; or with Wanted; or it closes the socket with one of the Close codes. Opened precedes the trace if
+// the tab has none of it (TextCount is 0), or if its counts do not fit this room. The only text messages are Ping, which
+// a tab sends at the interval that Joined gives, and Pong. They have no version and do not depend on the room, so a
+// proxy can answer them while the relay sleeps.
+//
+// # Nodes in tabs
+//
+// The relay sends a tab one input for one node, and the tab answers with the effects of the step:
+//
+//	World.NextWork -> Work -> tab: Engine.Step -> Done -> World.Complete -> events to everybody
+//
+// The relay takes the same step with a copy of the engine. If the effects differ, it uses its own and takes the node
+// from the tab, so a tab cannot change the run. The World applies effects in the order in which it created the work, so
+// the recording of a room has the same digest when it is replayed in a single tab. A tab stores nothing: the disks
+// belong to the World, and the Work that starts a node carries its disk.
+//
+// A tab that reconnects reports the Place of each of its nodes. If its Instance is unchanged, it still has their
+// engines: the relay resends the unanswered Work, and the tab repeats its last Done instead of taking the step twice.
 package frame
 
 import (
@@ -75,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 30
+const Version = 31
 
 // Bounds of a frame.
 const (
@@ -89,7 +113,7 @@ const (
 	RecordingMax = 2 << 20
 )
 
-// Frame is one of the commands and answers of this package.
+// Frame is one of the types that codec.go lists. Hello, Work and Done are passed as pointers, all others as values.
 type Frame any
 
 // Commands.

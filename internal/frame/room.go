@@ -82,7 +82,7 @@ const (
 // their fields must not change.
 type (
 	// Joined reports that the tab is in the room, as this member. The tab needs the token to come
-	// back, and must keep it secret. The worker sends a ping (see package hosting) at the interval
+	// back, and must keep it secret. The worker sends a Ping at the interval
 	// PingMillis, because the relay closes silent connections.
 	Joined struct {
 		Room, Token string
@@ -121,7 +121,7 @@ type (
 	// ConnStatus reports the state of the connection to the relay.
 	ConnStatus struct {
 		State       ConnState
-		CloseCode   uint32 // if Closed: see package hosting; 0: the socket was never opened
+		CloseCode   uint32 // if Closed: such as CloseEnded; 0: the socket was never opened
 		Why         string // if Closed or Lost: the reason from the relay, or ""
 		RetryMillis uint32 // if Lost: the time until the next attempt
 	}

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // connState is the state of the connection.
@@ -54,7 +53,7 @@ func (t *Tab) SocketOpened(socket uint32) {
 		return
 	}
 	t.connState = connHelloSent
-	h := &hosting.Hello{
+	h := &frame.Hello{
 		Room: t.joinCommand.Room, Token: t.joinCommand.Token, Name: t.joinCommand.Name, Instance: t.instanceID,
 		RunNumber: t.position.runNumber, EventCount: t.position.eventCount, TextCount: t.position.textCount,
 		ActionCount: t.position.actionCount, LastPlaces: t.LastPlaces(),
@@ -62,7 +61,7 @@ func (t *Tab) SocketOpened(socket uint32) {
 	for _, a := range t.algorithms {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
-	t.platform.Send(hosting.Append(nil, h))
+	t.platform.Send(frame.Append(nil, 0, h))
 }
 
 // SocketClosed is called by the platform when the socket is closed or could not be opened. The close code and the reason
@@ -84,23 +83,23 @@ func (t *Tab) SocketClosed(socket uint32, code int, why string) {
 // isFinalCloseCode reports whether another attempt would fail for the same reason.
 func isFinalCloseCode(code int) bool {
 	switch code {
-	case hosting.CloseRateLimit, hosting.CloseIdle:
+	case frame.CloseRateLimit, frame.CloseIdle:
 		return false
 	case codeLeft, codeProtocolError, codeTooLarge:
 		return true
 	}
-	return code >= codeFirstOfHosting
+	return code >= codeFirstOfParley
 }
 
 // Close codes; see RFC 6455, section 7.4.
 const (
-	codeLeft           = 1000 // the tab has left the room
-	codeProtocolError  = 1002 // the other side could not read the bytes
-	codeTooLarge       = 1009 // a message was too large
-	codeServerError    = 1011 // the relay has failed; the reason says how
-	codeTryAgainLater  = 1013 // a limit of the relay is reached; the reason says which
-	codeReconnect      = 3000 // the tab will connect again; a browser may not send 1006
-	codeFirstOfHosting = 4000 // the first code of package hosting
+	codeLeft          = 1000 // the tab has left the room
+	codeProtocolError = 1002 // the other side could not read the bytes
+	codeTooLarge      = 1009 // a message was too large
+	codeServerError   = 1011 // the relay has failed; the reason says how
+	codeTryAgainLater = 1013 // a limit of the relay is reached; the reason says which
+	codeReconnect     = 3000 // the tab will connect again; a browser may not send 1006
+	codeFirstOfParley = 4000 // the first code of package frame
 )
 
 // leaveRoom leaves the room without another attempt, and sends the reason to the page.
@@ -222,7 +221,7 @@ func (t *Tab) acceptMessage(socket uint32) bool {
 // ReceivedText handles a text message from the socket. Only the answer to a ping is allowed; others are
 // reported.
 func (t *Tab) ReceivedText(socket uint32, s string) {
-	if t.acceptMessage(socket) && s != hosting.Pong {
+	if t.acceptMessage(socket) && s != frame.Pong {
 		t.platform.Report("the relay sent an unknown text message")
 	}
 }
@@ -232,43 +231,18 @@ func (t *Tab) ReceivedBinary(socket uint32, b []byte) {
 	if !t.acceptMessage(socket) {
 		return
 	}
-	switch {
-	case hosting.HasOtherVersion(b) && t.connState == connHelloSent:
-		t.platform.Close(hosting.CloseVersion)
-		t.leaveRoom(hosting.CloseVersion,
-			"the relay has version "+strconv.Itoa(int(b[0]))+", this page has version "+strconv.Itoa(hosting.Version))
-	case hosting.IsPageFrame(b):
-		request, f, err := frame.Decode(b)
-		if err != nil {
-			t.platform.Report("the relay sent a " + err.Error())
-			return
-		}
-		t.handleFrame(request, f, b)
-	default:
-		f, err := hosting.Decode(b)
-		if err != nil {
-			t.platform.Report("the relay sent a " + err.Error())
-			return
-		}
-		t.handleHostingFrame(f)
+	if frame.HasOtherVersion(b) && t.connState == connHelloSent {
+		t.platform.Close(frame.CloseVersion)
+		t.leaveRoom(frame.CloseVersion,
+			"the relay has version "+strconv.Itoa(int(b[0]))+", this page has version "+strconv.Itoa(frame.Version))
+		return
 	}
-}
-
-func (t *Tab) handleHostingFrame(f hosting.Frame) {
-	switch f := f.(type) {
-	case *hosting.Work:
-		t.handleWork(f)
-	case hosting.Forget:
-		t.removeNode(f.Node)
-	case hosting.Knocking:
-		t.connState = connKnocking
-		t.startPings(f.PingMillis)
-		t.reportConnState(frame.ConnStatus{State: frame.Knocking})
-	case hosting.Probe:
-		t.platform.Send(hosting.Append(nil, hosting.ProbeReply{}))
-	default:
-		t.platform.Report("the relay sent a frame that only a tab may send")
+	request, f, err := frame.Decode(b)
+	if err != nil {
+		t.platform.Report("the relay sent a " + err.Error())
+		return
 	}
+	t.handleFrame(request, f, b)
 }
 
 // truncateReason cuts a close reason to the bounds of a frame.

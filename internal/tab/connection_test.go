@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // lines returns the frames Line since the last call.
@@ -31,7 +30,7 @@ func TestJoining(t *testing.T) {
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket", Room: "r", Token: "t", Name: "Ada"})
 	b.open = true
 	b.tab.SocketOpened(b.socket)
-	h := b.took().(*hosting.Hello)
+	h := b.took().(*frame.Hello)
 	if h.Room != "r" || h.Token != "t" || h.Name != "Ada" || len(h.Algorithms) != 1 || h.Algorithms[0].Name != "raft" || h.EventCount+h.TextCount+h.ActionCount != 0 {
 		t.Errorf("it says %+v", h)
 	}
@@ -141,17 +140,17 @@ func TestNoAnswer(t *testing.T) {
 
 // Some close codes are final, after others the tab connects again.
 func TestCloseCodes(t *testing.T) {
-	comesBack := []int{1001, 1005, 1006, 1011, 1012, 1013, 1015, hosting.CloseRateLimit, hosting.CloseIdle}
+	comesBack := []int{1001, 1005, 1006, 1011, 1012, 1013, 1015, frame.CloseRateLimit, frame.CloseIdle}
 	gone := []int{
-		1000, 1002, 1009, hosting.CloseMalformed, hosting.CloseBadHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseUnknownToken,
-		hosting.CloseWrongSeat, hosting.CloseWrongEffects, hosting.CloseDuplicateTab, hosting.CloseEnded, hosting.CloseRemoved, 4999,
+		1000, 1002, 1009, frame.CloseMalformed, frame.CloseBadHello, frame.CloseVersion, frame.CloseNoRoom, frame.CloseUnknownToken,
+		frame.CloseWrongSeat, frame.CloseWrongEffects, frame.CloseDuplicateTab, frame.CloseEnded, frame.CloseRemoved, 4999,
 	}
 	for _, code := range append(slices.Clone(comesBack), gone...) {
 		b := newBench(t)
 		b.enter()
 		b.say(opened())
-		b.tell(start(1, 1, nil))
-		b.tell(timeout(1, 1, 2))
+		b.say(start(1, 1, nil))
+		b.say(timeout(1, 1, 2))
 		b.lines()
 		b.shut(code, "because")
 		l := b.lines()
@@ -178,8 +177,8 @@ func TestHere(t *testing.T) {
 	b := newBench(t)
 	b.enter()
 	b.say(opened())
-	b.tell(hosting.Probe{})
-	if _, ok := b.took().(hosting.ProbeReply); !ok {
+	b.say(frame.Probe{})
+	if _, ok := b.took().(frame.ProbeReply); !ok {
 		t.Error("it does not say that it is here")
 	}
 }
@@ -212,7 +211,7 @@ func TestPings(t *testing.T) {
 			t.Fatalf("after %d ms %d pings were sent, and the alarm is set for %d", passed, b.pings, b.alarm)
 		}
 		if n%2 == 0 {
-			b.tab.ReceivedText(b.socket, hosting.Pong)
+			b.tab.ReceivedText(b.socket, frame.Pong)
 		} else {
 			b.say(frame.Room{Pace: 1})
 		}
@@ -220,7 +219,7 @@ func TestPings(t *testing.T) {
 	b.lines()
 	passed = 0
 	for b.open && passed < 200_000 {
-		b.tab.ReceivedText(b.socket-1, hosting.Pong) // of another socket
+		b.tab.ReceivedText(b.socket-1, frame.Pong) // of another socket
 		beat()
 	}
 	if l := b.lines(); b.open || passed < 60_000 || passed > 90_000 || len(l) == 0 || l[len(l)-1].State != frame.Lost || b.alarm != 0 {
@@ -270,13 +269,13 @@ func TestLeaving(t *testing.T) {
 	b.tab.Leave()
 	b.enter()
 	b.say(opened())
-	b.tell(start(1, 1, nil))
+	b.say(start(1, 1, nil))
 	b.done()
 	b.tab.Leave()
-	if _, ok := b.took().(hosting.Bye); !ok || b.open || b.code != 1000 || b.tab.InRoom() {
+	if _, ok := b.took().(frame.Bye); !ok || b.open || b.code != 1000 || b.tab.InRoom() {
 		t.Fatalf("the socket is open: %v, it was closed with %d", b.open, b.code)
 	}
-	b.tell(timeout(1, 1, 2))
+	b.say(timeout(1, 1, 2))
 	b.tab.Wake()
 	if len(b.sent) > 0 || b.connects > 1 {
 		t.Error("it goes on")
@@ -300,12 +299,12 @@ func TestAnotherRoom(t *testing.T) {
 	b := newBench(t)
 	b.enter()
 	b.say(opened())
-	b.tell(start(1, 1, nil))
-	b.tell(timeout(1, 1, 2))
+	b.say(start(1, 1, nil))
+	b.say(timeout(1, 1, 2))
 	b.say(events(0, 3, 0, "x"))
 	b.sent = nil
 	b.tab.Join(frame.Join{Address: "wss://x/rooms/r/socket", Room: "q"})
-	if _, ok := b.took().(hosting.Bye); !ok || b.open {
+	if _, ok := b.took().(frame.Bye); !ok || b.open {
 		t.Fatal("the room before was not left")
 	}
 	if h := b.connect(); h.Room != "q" || h.Token != "" || h.EventCount+h.TextCount != 0 || len(h.LastPlaces) > 0 || h.Instance == b.first || len(b.sent) > 0 {
@@ -423,7 +422,7 @@ func TestAnotherTrace(t *testing.T) {
 			b := newBench(t)
 			b.enter()
 			b.say(opened())
-			b.tell(start(1, 1, nil))
+			b.say(start(1, 1, nil))
 			b.done()
 			b.say(events(0, 5, 0, "a", "b"))
 			b.say(f)
@@ -434,7 +433,7 @@ func TestAnotherTrace(t *testing.T) {
 			if h := b.connect(); h.EventCount+h.TextCount+h.ActionCount != 0 || h.Instance != b.first || len(h.LastPlaces) != 1 {
 				t.Errorf("it says %+v", h)
 			}
-			b.tell(timeout(1, 1, 2)) // its node goes on
+			b.say(timeout(1, 1, 2)) // its node goes on
 			if d := b.done(); d.Seq != 2 {
 				t.Errorf("answered was %+v", d.Place)
 			}
@@ -463,9 +462,9 @@ func TestNonsense(t *testing.T) {
 	b.enter()
 	b.say(opened())
 	said := len(b.said)
-	broken := hosting.Append(nil, start(1, 1, nil))
+	broken := frame.Append(nil, 0, start(1, 1, nil))
 	for i, p := range [][]byte{
-		nil, {1}, []byte("nonsense"), broken[:len(broken)-1], append(broken, 0), hosting.Append(nil, &hosting.Hello{}), hosting.Append(nil, hosting.Bye{}),
+		nil, {1}, []byte("nonsense"), broken[:len(broken)-1], append(broken, 0), frame.Append(nil, 0, &frame.Hello{}), frame.Append(nil, 0, frame.Bye{}),
 		frame.Append(nil, 0, frame.Failed{Why: "no"}), frame.Append(nil, 0, frame.Open{}), frame.Append(nil, 0, frame.ConnStatus{State: frame.Closed}),
 		frame.Append(nil, 0, events(0, 1, 0))[:20],
 	} {
@@ -488,7 +487,7 @@ func TestAnotherVersion(t *testing.T) {
 	p := frame.Append(nil, 0, frame.Joined{})
 	p[0]++
 	b.tab.ReceivedBinary(b.socket, p)
-	if l, ok := b.last().(frame.ConnStatus); !ok || l.State != frame.Closed || l.CloseCode != hosting.CloseVersion || b.open || b.tab.InRoom() {
+	if l, ok := b.last().(frame.ConnStatus); !ok || l.State != frame.Closed || l.CloseCode != frame.CloseVersion || b.open || b.tab.InRoom() {
 		t.Errorf("the page is told %#v", b.last())
 	}
 }
@@ -512,8 +511,8 @@ func TestAnotherEngine(t *testing.T) {
 // FuzzReceived checks that a tab does not panic and sends only valid frames, whatever a relay
 // sends.
 func FuzzReceived(f *testing.F) {
-	for _, e := range []hosting.Frame{start(1, 1, nil), start(1, 1, []byte("disk")), timeout(1, 1, 2), hosting.Forget{Node: 1}} {
-		f.Add(hosting.Append(nil, e), uint8(1))
+	for _, e := range []frame.Frame{start(1, 1, nil), start(1, 1, []byte("disk")), timeout(1, 1, 2), frame.Forget{Node: 1}} {
+		f.Add(frame.Append(nil, 0, e), uint8(1))
 	}
 	for _, e := range []frame.Frame{opened(), events(0, 2, 0, "x"), frame.Head{EventCount: 3}, frame.Wanted{}, frame.Joined{}, frame.Room{}} {
 		f.Add(frame.Append(nil, 0, e), uint8(2))
@@ -522,7 +521,7 @@ func FuzzReceived(f *testing.F) {
 		b := newBench(t)
 		b.enter()
 		b.say(opened())
-		b.tell(start(2, 1, nil))
+		b.say(start(2, 1, nil))
 		for range times % 4 {
 			b.tab.ReceivedBinary(b.socket, slices.Clone(p))
 		}
@@ -538,9 +537,9 @@ func TestAnOldSocketIsIgnored(t *testing.T) {
 	b.cut()
 	b.tab.Wake()
 	b.connect()
-	b.tab.ReceivedBinary(old, hosting.Append(nil, hosting.Probe{}))
+	b.tab.ReceivedBinary(old, frame.Append(nil, 0, frame.Probe{}))
 	b.tab.ReceivedText(old, "nonsense")
-	b.tab.SocketClosed(old, hosting.CloseEnded, "")
+	b.tab.SocketClosed(old, frame.CloseEnded, "")
 	if !b.tab.IsJoined() || len(b.sent) > 0 || len(b.reports) > 0 {
 		t.Errorf("joined: %v; %d answers; reports: %q", b.tab.IsJoined(), len(b.sent), b.reports)
 	}

@@ -12,13 +12,27 @@ type tracePosition struct {
 	digest                             trace.Digest // the digest of those events
 }
 
-// handleFrame handles a frame from the relay and passes it on to the page.
+// handleFrame handles a frame from the relay. Unless it is meant for the tab itself, the page gets it too.
 // It reports and drops types that a relay must not send.
 func (t *Tab) handleFrame(request uint32, f frame.Frame, encoded []byte) {
 	if request != 0 {
 		t.removePending(request)
 	}
 	switch f := f.(type) {
+	case *frame.Work:
+		t.handleWork(f)
+		return
+	case frame.Forget:
+		t.removeNode(f.Node)
+		return
+	case frame.Probe:
+		t.platform.Send(frame.Append(nil, 0, frame.ProbeReply{}))
+		return
+	case frame.Knocked:
+		t.connState = connKnocking
+		t.startPings(f.PingMillis)
+		t.reportConnState(frame.ConnStatus{State: frame.Knocking})
+		return
 	case frame.Joined:
 		t.handleJoined(f)
 	case frame.Wanted:

@@ -9,7 +9,6 @@ import (
 	"parley/consensus/raft"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/tab"
 )
 
@@ -107,11 +106,11 @@ func (b *bench) enter() {
 }
 
 // connect opens the socket, and answers Hello.
-func (b *bench) connect() hosting.Hello {
+func (b *bench) connect() frame.Hello {
 	b.t.Helper()
 	b.open = true
 	b.tab.SocketOpened(b.socket)
-	h, ok := b.took().(*hosting.Hello)
+	h, ok := b.took().(*frame.Hello)
 	if !ok {
 		b.t.Fatal("the first thing that the tab says is not Hello")
 	}
@@ -125,9 +124,6 @@ func (b *bench) connect() hosting.Hello {
 // say sends a frame to the tab.
 func (b *bench) say(f frame.Frame) { b.tab.ReceivedBinary(b.socket, frame.Append(nil, 0, f)) }
 
-// tell sends a frame of package hosting to the tab.
-func (b *bench) tell(f hosting.Frame) { b.tab.ReceivedBinary(b.socket, hosting.Append(nil, f)) }
-
 // cut loses the connection.
 func (b *bench) cut() { b.shut(1006, "") }
 
@@ -137,13 +133,13 @@ func (b *bench) shut(code int, why string) {
 }
 
 // took returns the next frame that the tab sent, or nil.
-func (b *bench) took() hosting.Frame {
+func (b *bench) took() frame.Frame {
 	b.t.Helper()
 	p := b.bytes()
 	if p == nil {
 		return nil
 	}
-	f, err := hosting.Decode(p)
+	_, f, err := frame.Decode(p)
 	if err != nil {
 		b.t.Fatalf("the tab sent %x: %v", p, err)
 	}

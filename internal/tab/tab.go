@@ -39,7 +39,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // Platform is what a tab needs from its browser. Its methods must not call back into the tab.
@@ -50,7 +49,7 @@ type Platform interface {
 	// Send sends a binary message through the open socket. It must not change the bytes, which may
 	// be sent again.
 	Send(b []byte)
-	// Ping sends hosting.Ping as a text message through the open socket.
+	// Ping sends frame.Ping as a text message through the open socket.
 	Ping()
 	// Close closes the socket with a close code, even if it is not open yet. The tab ignores
 	// everything that still comes from it.
@@ -65,9 +64,9 @@ type Platform interface {
 
 // Algorithm makes the engines of one algorithm that a tab can run.
 type Algorithm struct {
-	hosting.Algorithm
+	frame.Algorithm
 	// New makes the engine of one node. The error is a sentence for users.
-	New func(id consensus.NodeID, c hosting.Config) (consensus.Engine, error)
+	New func(id consensus.NodeID, c frame.Config) (consensus.Engine, error)
 }
 
 // Tab is one tab, in a room or in none. It is not safe for concurrent use. Make one with New.
@@ -93,7 +92,7 @@ type Tab struct {
 
 // New returns a tab that is in no room. The tab calls deliverToPage with each frame for its page, and with
 // the encoding of that frame, which may be kept. It announces its algorithms to the relay; there may be at
-// most hosting.AlgorithmsMax.
+// most frame.AlgorithmsMax.
 func New(p Platform, deliverToPage func(f frame.Frame, b []byte), algorithms []Algorithm) *Tab {
 	return &Tab{platform: p, deliverToPage: deliverToPage, algorithms: algorithms, instanceID: p.RandomBits()}
 }
@@ -113,7 +112,7 @@ func (t *Tab) Leave() {
 	case connOutOfRoom:
 		return
 	case connHelloSent, connKnocking, connJoined:
-		t.platform.Send(hosting.Append(nil, hosting.Bye{}))
+		t.platform.Send(frame.Append(nil, 0, frame.Bye{}))
 		t.platform.Close(codeLeft)
 	case connOpening:
 		t.platform.Close(codeLeft)
@@ -131,8 +130,8 @@ func (t *Tab) IsJoined() bool { return t.connState == connJoined }
 func (t *Tab) Events() (int, trace.Digest) { return int(t.position.eventCount), t.position.digest }
 
 // LastPlaces returns the place of the last input of each running node.
-func (t *Tab) LastPlaces() []hosting.Place {
-	var list []hosting.Place
+func (t *Tab) LastPlaces() []frame.Place {
+	var list []frame.Place
 	for _, n := range t.nodes {
 		list = append(list, n.lastPlace)
 	}

@@ -4,20 +4,20 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/internal/hosting"
+	"parley/internal/frame"
 )
 
 // node is a node that runs in this tab.
 type node struct {
 	engine        consensus.Engine
-	lastPlace     hosting.Place
+	lastPlace     frame.Place
 	lastInputHash uint64
 	doneFrames    [][]byte // the answer to the last input
 }
 
 // handleWork handles one input for a node. If it does not follow the last work of that node, relay and tab disagree, and
 // the tab drops its engines.
-func (t *Tab) handleWork(w *hosting.Work) {
+func (t *Tab) handleWork(w *frame.Work) {
 	i := slices.IndexFunc(t.nodes, func(n *node) bool { return n.lastPlace.Node == w.Node && n.lastPlace.Boot == w.Boot })
 	isStart := w.Input.Kind == consensus.InputStart
 	switch {
@@ -35,7 +35,7 @@ func (t *Tab) handleWork(w *hosting.Work) {
 }
 
 // answerAgain handles work that the engine has already done. Only the last work gets its answer again.
-func (t *Tab) answerAgain(n *node, w *hosting.Work) {
+func (t *Tab) answerAgain(n *node, w *frame.Work) {
 	switch {
 	case w.Seq < n.lastPlace.Seq || w.NoReply:
 	case hashInput(w) != n.lastInputHash:
@@ -46,14 +46,14 @@ func (t *Tab) answerAgain(n *node, w *hosting.Work) {
 }
 
 // hashInput returns a hash of an input, which is the same when the input is sent again.
-func hashInput(w *hosting.Work) uint64 {
+func hashInput(w *frame.Work) uint64 {
 	normalized := *w
 	normalized.NoReply = false
-	return consensus.Hash(hosting.Append(nil, &normalized))
+	return consensus.Hash(frame.Append(nil, 0, &normalized))
 }
 
 // startNode gives a node a new engine, which starts from the disk in w.
-func (t *Tab) startNode(w *hosting.Work) {
+func (t *Tab) startNode(w *frame.Work) {
 	if t.runAlgorithm == nil { // the relay should have sent Wanted
 		t.restartInstance("there is work for " + w.Node.String() + ", but this tab has no engine for it")
 		return
@@ -70,13 +70,13 @@ func (t *Tab) startNode(w *hosting.Work) {
 }
 
 // stepEngine gives an engine its next input, and sends the effects unless the World has continued without them.
-func (t *Tab) stepEngine(n *node, w *hosting.Work) {
+func (t *Tab) stepEngine(n *node, w *frame.Work) {
 	fx := &t.effects
 	fx.Reset()
 	n.lastPlace = w.Place
 	n.lastInputHash = hashInput(w)
 	n.engine.Step(&w.Input, fx)
-	n.doneFrames = hosting.EncodeDone(w.Place, fx)
+	n.doneFrames = frame.EncodeDone(w.Place, fx)
 	if !w.NoReply {
 		t.sendDone(n)
 	}

@@ -11,7 +11,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // nobody is the host of a World that has no engines.
@@ -35,7 +34,7 @@ type relay struct {
 	of    []int // the tab of each node, by NodeID-1
 	gone  []bool
 	own   []consensus.Engine
-	place []hosting.Place
+	place []frame.Place
 
 	cuts, reloads, lost int
 }
@@ -63,7 +62,7 @@ func newRelay(t *testing.T, seed uint64) *relay {
 	}
 	r := &relay{
 		t: t, w: w, draw: consensus.Rand(seed), of: []int{0, 1, 1}, gone: make([]bool, 2), own: make([]consensus.Engine, 3),
-		place: make([]hosting.Place, 3),
+		place: make([]frame.Place, 3),
 	}
 	for i := range r.place {
 		r.place[i].Node = consensus.NodeID(i + 1)
@@ -81,11 +80,11 @@ func (r *relay) enter(b *bench) {
 	b.draw = consensus.Rand(r.draw.Uint64())
 	b.enter()
 	b.say(opened())
-	r.catchUp(b, hosting.Hello{})
+	r.catchUp(b, frame.Hello{})
 }
 
 // catchUp sends a tab the missing part of the trace, and some events that it already has.
-func (r *relay) catchUp(b *bench, h hosting.Hello) {
+func (r *relay) catchUp(b *bench, h frame.Hello) {
 	r.drain()
 	for _, d := range r.did[h.ActionCount:] {
 		b.say(d)
@@ -126,14 +125,14 @@ func (r *relay) run() {
 			for i, b := range r.tabs {
 				if !r.gone[i] {
 					n, _ := b.tab.Events()
-					r.catchUp(b, hosting.Hello{EventCount: uint32(n), TextCount: uint32(len(b.log.Texts())), ActionCount: uint32(len(r.did))})
+					r.catchUp(b, frame.Hello{EventCount: uint32(n), TextCount: uint32(len(b.log.Texts())), ActionCount: uint32(len(r.did))})
 				}
 			}
 		}
 	}
 	for _, b := range r.tabs {
 		n, _ := b.tab.Events()
-		r.catchUp(b, hosting.Hello{EventCount: uint32(n), TextCount: uint32(len(b.log.Texts())), ActionCount: uint32(len(r.did))})
+		r.catchUp(b, frame.Hello{EventCount: uint32(n), TextCount: uint32(len(b.log.Texts())), ActionCount: uint32(len(r.did))})
 	}
 }
 
@@ -146,9 +145,9 @@ func (r *relay) work(k *sim.Work) {
 		at.Boot, at.Seq = at.Boot+1, 0
 	}
 	at.Seq++
-	w := &hosting.Work{Place: *at, At: k.At, Input: k.Input}
+	w := &frame.Work{Place: *at, At: k.At, Input: k.Input}
 	if k.Input.Kind == consensus.InputStart {
-		w.Config = hosting.Config{Nodes: k.Config.Nodes, Seed: k.Config.Seed, Settings: k.Config.Settings, Machine: "kv"}
+		w.Config = frame.Config{Nodes: k.Config.Nodes, Seed: k.Config.Seed, Settings: k.Config.Settings, Machine: "kv"}
 		r.own[i], _ = catalog.TabAlgorithms()[0].New(k.Node, w.Config)
 	}
 	var fx consensus.Effects
@@ -158,9 +157,9 @@ func (r *relay) work(k *sim.Work) {
 	case r.one(100):
 		r.gone[r.of[i]] = true // it closes before it has answered, and what follows is found otherwise
 		r.lost++
-		b.tell(w)
+		b.say(w)
 	default:
-		want := hosting.EncodeDone(*at, &fx)[0]
+		want := frame.EncodeDone(*at, &fx)[0]
 		if got := r.answer(b, w); !bytes.Equal(got, want) {
 			r.t.Fatalf("%+v was answered with\n%x, want\n%x", *at, got, want)
 		}
@@ -171,10 +170,10 @@ func (r *relay) work(k *sim.Work) {
 }
 
 // answer sends work, and returns the answer. Connections are lost in between, with or without the answer.
-func (r *relay) answer(b *bench, w *hosting.Work) []byte {
+func (r *relay) answer(b *bench, w *frame.Work) []byte {
 	r.t.Helper()
 	for {
-		b.tell(w)
+		b.say(w)
 		p := b.bytes()
 		if p == nil {
 			r.t.Fatalf("%+v is not answered; reports: %q", w.Place, b.reports)

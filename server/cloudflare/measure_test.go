@@ -22,7 +22,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -197,11 +196,11 @@ func look(t *testing.T, url, room string) *websocket.Conn {
 		t.Fatal(err)
 	}
 	ws.SetReadLimit(-1)
-	h := &hosting.Hello{Room: room, Name: "Looker", Instance: rand.Uint64()}
+	h := &frame.Hello{Room: room, Name: "Looker", Instance: rand.Uint64()}
 	for _, a := range catalog.TabAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
-	if err := ws.Write(context.Background(), websocket.MessageBinary, hosting.Append(nil, h)); err != nil {
+	if err := ws.Write(context.Background(), websocket.MessageBinary, frame.Append(nil, 0, h)); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = ws.CloseNow() })

@@ -47,7 +47,7 @@ export class Room extends DurableObject {
 
   constructor(ctx, env) {
     super(ctx, env);
-    // Pings (package hosting) are answered without waking the object.
+    // Pings (frame.Ping) are answered without waking the object.
     ctx.setWebSocketAutoResponse(new WebSocketRequestResponsePair("ping", "pong"));
   }
 

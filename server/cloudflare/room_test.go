@@ -17,7 +17,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 	"parley/server/room"
 
@@ -369,11 +368,11 @@ func TestExtendedConnectionsAreLimited(t *testing.T) {
 	for n := 1; ; n++ {
 		if code := opened("203.0.113.9"); code == websocket.StatusTryAgainLater {
 			break
-		} else if code != hosting.CloseNoRoom || n > 3*600 {
+		} else if code != frame.CloseNoRoom || n > 3*600 {
 			t.Fatalf("connection %d was closed with %d", n, code)
 		}
 	}
-	if code := opened("198.51.100.9"); code != hosting.CloseNoRoom {
+	if code := opened("198.51.100.9"); code != frame.CloseNoRoom {
 		t.Errorf("somebody else's connection was closed with %d", code)
 	}
 }

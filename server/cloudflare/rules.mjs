@@ -14,7 +14,7 @@ export const Closure = { noRoom: 0, bug: 1, otherVersion: 2, restart: 3, tooOfte
 const Output = { bytes: 0, length: 1, peer: 2, reportDrained: 3, queryPing: 4, close: 5, reason: 6, reasonLength: 7 };
 const outputSize = 8;
 
-// messageMax is the largest size of a message in bytes: hosting.SizeMax.
+// messageMax is the largest size of a message in bytes: frame.TabSizeMax.
 const messageMax = 32 << 10;
 
 // logStepMiB is by how much the memory has to grow before its size is logged again.

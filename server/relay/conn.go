@@ -9,7 +9,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/internal/limit"
 	"parley/server/room"
 )
@@ -46,7 +46,7 @@ const outgoingOverhead = 64
 func (o *outgoingMessage) size() int { return len(o.data) + outgoingOverhead }
 
 func newConn(r *Relay, ws *websocket.Conn, tcp *wire, address string) *conn {
-	ws.SetReadLimit(hosting.SizeMax)
+	ws.SetReadLimit(frame.TabSizeMax)
 	return &conn{
 		relay: r, ws: ws, tcp: tcp, clientAddress: address, visitor: limit.VisitorOf(address),
 		wakeWriter: make(chan struct{}, 1),
@@ -272,8 +272,8 @@ func (c *conn) readLoop() room.Ending {
 		switch {
 		case kind == websocket.MessageBinary:
 			c.runner.postEvent(connEvent{kind: eventFrame, conn: c, data: data})
-		case string(data) == hosting.Ping:
-			pong := outgoingMessage{kind: websocket.MessageText, data: []byte(hosting.Pong)}
+		case string(data) == frame.Ping:
+			pong := outgoingMessage{kind: websocket.MessageText, data: []byte(frame.Pong)}
 			c.enqueue(pong) // a full queue drops it, and the tab notices that
 			c.runner.postEvent(connEvent{kind: eventPing, conn: c})
 		default:

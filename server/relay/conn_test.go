@@ -13,7 +13,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/internal/limit"
 	"parley/server/room"
 )
@@ -31,7 +31,7 @@ func TestRoom(t *testing.T) {
 	two.say("c")
 	one.expect("c")
 	two.expect("c")
-	if err := one.ws.Write(context.Background(), websocket.MessageText, []byte(hosting.Ping)); err != nil {
+	if err := one.ws.Write(context.Background(), websocket.MessageText, []byte(frame.Ping)); err != nil {
 		t.Fatal(err)
 	}
 	one.say("!more")
@@ -43,7 +43,7 @@ func TestRoom(t *testing.T) {
 		}
 		got[string(f)] = kind
 	}
-	if got[hosting.Pong] != websocket.MessageText || got["heard"] == 0 || got["piece"] == 0 || got["drained"] == 0 {
+	if got[frame.Pong] != websocket.MessageText || got["heard"] == 0 || got["piece"] == 0 || got["drained"] == 0 {
 		t.Errorf("after a ping and a piece: %v", got)
 	}
 	_ = two.ws.Close(websocket.StatusNormalClosure, "")
@@ -75,9 +75,9 @@ func TestFramesThatAreNone(t *testing.T) {
 	if err := text.ws.Write(context.Background(), websocket.MessageText, []byte("hello")); err != nil {
 		t.Fatal(err)
 	}
-	text.closed(hosting.CloseMalformed, "text")
+	text.closed(frame.CloseMalformed, "text")
 	one.expect("one lost")
-	exact := strings.Repeat("y", hosting.SizeMax)
+	exact := strings.Repeat("y", frame.TabSizeMax)
 	one.say(exact)
 	one.expect(exact)
 }
@@ -100,7 +100,7 @@ func TestSlowReaders(t *testing.T) {
 // TestSilence checks that a connection is ended on which nothing happens.
 func TestSilence(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.IdleTimeout = 50 * time.Millisecond })})
-	b.dial(b.create(), nil).closed(hosting.CloseIdle, "Nothing has happened")
+	b.dial(b.create(), nil).closed(frame.CloseIdle, "Nothing has happened")
 }
 
 // TestTabClosesWhileTheRelayWrites closes a socket as a browser does for a closed tab: it sends the close frame and does not
@@ -108,7 +108,7 @@ func TestSilence(t *testing.T) {
 func TestTabClosesWhileTheRelayWrites(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.CloseTimeout = time.Hour })})
 	const masked, goingAway = "\x00\x00\x00\x00", "\x03\xe9"
-	frames := strings.Repeat("\x81"+string([]byte{0x80 | byte(len(hosting.Ping))})+masked+hosting.Ping, 500) + "\x88\x82" + masked + goingAway
+	frames := strings.Repeat("\x81"+string([]byte{0x80 | byte(len(frame.Ping))})+masked+frame.Ping, 500) + "\x88\x82" + masked + goingAway
 	for range 5 {
 		id := b.create()
 		other := b.enter(id, "")

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/internal/limit"
 	"parley/server/room"
 	"parley/server/room/roomhttp"
@@ -65,7 +65,7 @@ func TestOneVisitorTakesNotAllMemory(t *testing.T) {
 	one.closed(1013, "no memory")
 	two.say("!grow")
 	two.expect("grown", "full") // its run is ended
-	two.closed(hosting.CloseRunTooLarge, "more memory")
+	two.closed(frame.CloseRunTooLarge, "more memory")
 	b.enter(first, "abc") // it has only slept
 }
 
@@ -92,7 +92,7 @@ func TestALargeRoomIsNotOpened(t *testing.T) {
 	_ = store.Write("endless", []byte("{}\nendless"))
 	b := start(t, Config{Store: store})
 	for _, id := range []string{"large", "large", "endless", "endless"} {
-		b.dial(id, nil).closed(hosting.CloseRunTooLarge, "more memory than the server has")
+		b.dial(id, nil).closed(frame.CloseRunTooLarge, "more memory than the server has")
 	}
 }
 
@@ -132,7 +132,7 @@ func TestARunEndsBeforeItsRoomIsTooLarge(t *testing.T) {
 	b := start(t, Config{Limits: DefaultLimits().FitToMemory(400 << 20)})
 	newRoom := b.relay.newRoom
 	b.relay.newRoom = func(c room.Config, id, script, key string, now room.RealTime) (rules, error) {
-		if most := c.Limits.MemoryBytes + hosting.EffectsMax; most > b.relay.config.Limits.visitorMemoryMax() {
+		if most := c.Limits.MemoryBytes + frame.EffectsMax; most > b.relay.config.Limits.visitorMemoryMax() {
 			t.Errorf("a room may take %d MiB, which is more than its maker may", most>>20)
 		}
 		return newRoom(c, id, script, key, now)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/room/roomhttp"
 )
 
@@ -58,7 +58,7 @@ func TestMetrics(t *testing.T) {
 	id := b.create()
 	one := b.enter(id, "")
 	one.say("a", "!over")
-	one.closed(hosting.CloseNoRoom, "")
+	one.closed(frame.CloseNoRoom, "")
 	b.enter(b.create(), "")
 	r := bytes.NewBufferString("\n")
 	b.relay.WriteMetrics(r)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/room"
 	"parley/server/room/roomhttp"
 )
@@ -36,11 +35,11 @@ func TestOver(t *testing.T) {
 	one.say("a")
 	one.expect("a")
 	one.say("!over")
-	one.closed(hosting.CloseNoRoom, "has ended")
+	one.closed(frame.CloseNoRoom, "has ended")
 	if names, _ := b.relay.config.Store.Names(); len(names) > 0 {
 		t.Error("it is still stored")
 	}
-	b.dial(id, nil).closed(hosting.CloseNoRoom, "There is no such room")
+	b.dial(id, nil).closed(frame.CloseNoRoom, "There is no such room")
 	if _, err := b.relay.Find(context.Background(), id); !errors.Is(err, roomhttp.ErrNotFound) {
 		t.Errorf("it is found: %v", err)
 	}

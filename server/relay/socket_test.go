@@ -9,7 +9,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/room/roomhttp"
 )
 
@@ -17,8 +17,8 @@ import (
 func TestWhoIsNotLetIn(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.Connections, l.ConnsPerVisitor = 2, 3, 2 }), Origins: []string{"https://friend.example"}})
 	id := b.create()
-	b.dial("nonsense", nil).closed(hosting.CloseNoRoom, "There is no such room.")
-	b.dial(strings.Repeat("a", len(id)), nil).closed(hosting.CloseNoRoom, "There is no such room.")
+	b.dial("nonsense", nil).closed(frame.CloseNoRoom, "There is no such room.")
+	b.dial(strings.Repeat("a", len(id)), nil).closed(frame.CloseNoRoom, "There is no such room.")
 	one, two := b.dial(id, from("a")), b.dial(id, from("a"))
 	one.expect("so far ")
 	two.expect("so far ")
@@ -53,7 +53,7 @@ func TestEnteringIsLimited(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 20 })})
 	id := b.create()
 	for range 40 {
-		b.dial("none", from("192.0.2.1")).closed(hosting.CloseNoRoom, "")
+		b.dial("none", from("192.0.2.1")).closed(frame.CloseNoRoom, "")
 	}
 	for !strings.Contains(b.log.String(), "opened many connections") {
 		_, _, _ = b.dial("none", from("192.0.2.1")).ws.Read(t.Context())

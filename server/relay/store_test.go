@@ -13,7 +13,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/room"
 )
 
@@ -83,7 +83,7 @@ func TestSleep(t *testing.T) {
 		t.Errorf("a room that sleeps is about %v, %v", a, err)
 	}
 	_ = b.relay.writeRoom(id, summary{}, []byte("damaged"))
-	b.dial(id, nil).closed(hosting.CloseNoRoom, "another version")
+	b.dial(id, nil).closed(frame.CloseNoRoom, "another version")
 }
 
 // Rooms expire by the time for which the server has run, whatever the clock of the machine says. Their files go with them.
@@ -168,7 +168,7 @@ func TestARoomWhoseFileCannotBeRead(t *testing.T) {
 	store.fails.Store(false)
 	b.enter("class", "abc")
 	_ = store.Remove("gone")
-	b.dial("gone", nil).closed(hosting.CloseNoRoom, "There is no such room")
+	b.dial("gone", nil).closed(frame.CloseNoRoom, "There is no such room")
 	if _, err := b.relay.Find(t.Context(), "gone"); err == nil {
 		t.Error("a room without a file is found")
 	}

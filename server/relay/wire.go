@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 )
 
 // hijacker remembers the connection below a WebSocket, so that the relay can set deadlines on it. Without deadlines,
@@ -44,7 +44,7 @@ type wire struct {
 
 const (
 	// readCreditMax covers the largest message, and what the WebSocket library reads ahead.
-	readCreditMax = hosting.SizeMax + 16<<10
+	readCreditMax = frame.TabSizeMax + 16<<10
 	// framingBytes is the credit that a message earns for its headers, and for an occasional control frame.
 	framingBytes = 64
 	// controlFrameBurst is how many control frames a client may send at once. After that, it may send one a second.

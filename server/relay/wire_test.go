@@ -10,7 +10,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 )
 
 // Pings of WebSocket are answered, but a flood of them ends the connection.
@@ -39,7 +39,7 @@ func TestEmptyFragmentsEndAConnection(t *testing.T) {
 	}
 	one := b.dial(id, &websocket.DialOptions{HTTPClient: &http.Client{Transport: &http.Transport{DialContext: dial}}})
 	for range 5 {
-		largest := strings.Repeat("x", hosting.SizeMax)
+		largest := strings.Repeat("x", frame.TabSizeMax)
 		one.say(largest)
 		other.expect(largest)
 	}

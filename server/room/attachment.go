@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/wire"
 )
 
@@ -21,8 +20,8 @@ type attachment struct {
 	lastReceivedAt RealTime
 	runNumber      uint32
 
-	eventsSent, textsSent, actionsSent uint32          // how much of the trace the tab has
-	places                             []hosting.Place // see placesOfTab
+	eventsSent, textsSent, actionsSent uint32        // how much of the trace the tab has
+	places                             []frame.Place // see placesOfTab
 
 	// Only for attachedKnocking.
 	name     string
@@ -59,7 +58,7 @@ func (a *attachment) code(coder *wire.Coder) {
 	coder.Uint32(&a.eventsSent)
 	coder.Uint32(&a.textsSent)
 	coder.Uint32(&a.actionsSent)
-	wire.List(coder, &a.places, NodesMax, func(coder *wire.Coder, p *hosting.Place) {
+	wire.List(coder, &a.places, NodesMax, func(coder *wire.Coder, p *frame.Place) {
 		coder.Byte((*byte)(&p.Node))
 		coder.Uint32(&p.Boot)
 		coder.Uint32(&p.Seq)
@@ -109,7 +108,7 @@ func (r *Room) attachmentOf(c *conn) attachment {
 }
 
 // placesOfTab returns, for each node in a tab, the place of the last work that was sent to the tab.
-func (r *Room) placesOfTab(c *conn) (places []hosting.Place) {
+func (r *Room) placesOfTab(c *conn) (places []frame.Place) {
 	for i := range r.seats {
 		s := &r.seats[i]
 		switch t := s.currentTask; {
@@ -119,7 +118,7 @@ func (r *Room) placesOfTab(c *conn) (places []hosting.Place) {
 		case t != nil && t.sentAt != 0:
 			places = append(places, t.Place)
 		case s.boot > r.earlierBoots:
-			places = append(places, hosting.Place{Node: s.node, Boot: s.boot, Seq: r.lastCompletedSeq(s)})
+			places = append(places, frame.Place{Node: s.node, Boot: s.boot, Seq: r.lastCompletedSeq(s)})
 		}
 	}
 	return places
@@ -128,7 +127,7 @@ func (r *Room) placesOfTab(c *conn) (places []hosting.Place) {
 // differsLittleFrom reports whether the relay may keep the old attachment instead of a.
 func (a *attachment) differsLittleFrom(old *attachment) bool {
 	sameTab := a.state == old.state && a.memberNumber == old.memberNumber && a.workerInstance == old.workerInstance
-	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q hosting.Place) bool {
+	sameBoots := slices.EqualFunc(a.places, old.places, func(p, q frame.Place) bool {
 		return p.Node == q.Node && p.Boot == q.Boot
 	})
 	sameTrace := a.runNumber == old.runNumber && a.actionsSent == old.actionsSent
@@ -152,7 +151,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	}
 	if a.state == attachedKnocking {
 		r.addConn(&conn{
-			peer: p, visitor: Visitor(a.visitor), deadline: a.deadline, knock: &hosting.Hello{Name: a.name, Instance: a.workerInstance},
+			peer: p, visitor: Visitor(a.visitor), deadline: a.deadline, knock: &frame.Hello{Name: a.name, Instance: a.workerInstance},
 		})
 		return true
 	}
@@ -172,7 +171,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	r.resumeIfUnattended(now, m)
 	m.conn = c
 	r.stateChanged = true
-	r.resumeSeats(now, c, &hosting.Hello{Instance: a.workerInstance, LastPlaces: a.places})
+	r.resumeSeats(now, c, &frame.Hello{Instance: a.workerInstance, LastPlaces: a.places})
 	r.now = now
 	return true
 }

@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/wire"
 )
 
@@ -114,11 +113,11 @@ func TestReattachRefuses(t *testing.T) {
 	if late.asks != 0 || tabs[0].asks != 1 {
 		t.Errorf("they were asked %d and %d times", late.asks, tabs[0].asks)
 	}
-	if b := hosting.Append(nil, hosting.ProbeReply{}); true { // a sign of life sends the other one away
+	if b := frame.Append(nil, 0, frame.ProbeReply{}); true { // a sign of life sends the other one away
 		l.room.Receive(l.now, tabs[0].peer, b)
 		l.pump()
 	}
-	if late.open || late.code != hosting.CloseDuplicateTab || !tabs[0].open {
+	if late.open || late.code != frame.CloseDuplicateTab || !tabs[0].open {
 		t.Errorf("who came late was closed with %d, the first is open: %t", late.code, tabs[0].open)
 	}
 }
@@ -140,8 +139,8 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 		"a restart":      {func(a *attachment) { a.places[0].Boot++ }, true},
 		"no node":        {func(a *attachment) { a.places = nil }, true},
 	} {
-		old := attachment{state: attachedMember, eventsSent: 9, places: []hosting.Place{{Node: 1}}}
-		now := attachment{state: attachedMember, eventsSent: 9, places: []hosting.Place{{Node: 1}}}
+		old := attachment{state: attachedMember, eventsSent: 9, places: []frame.Place{{Node: 1}}}
+		now := attachment{state: attachedMember, eventsSent: 9, places: []frame.Place{{Node: 1}}}
 		if c.change(&now); now.differsLittleFrom(&old) == c.renews {
 			t.Errorf("%s: it is renewed: %t", name, !c.renews)
 		}
@@ -149,7 +148,7 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 }
 
 func TestAnAttachmentKeepsAllItsFields(t *testing.T) {
-	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, 6, 7, 8, []hosting.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
+	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, 6, 7, 8, []frame.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
 	written, read := wire.Coder{}, attachment{}
 	a.code(&written)
 	if read.code(&wire.Coder{In: written.Out, Reading: true}); !reflect.DeepEqual(read, a) {

@@ -2,7 +2,6 @@ package room
 
 import (
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/phrase"
 	"parley/server/internal/limit"
 )
@@ -74,7 +73,7 @@ func (r *Room) closeConn(c *conn, code int, reason string) {
 // closeAll closes all connections of a room that has ended.
 func (r *Room) closeAll() {
 	for _, c := range r.conns {
-		r.sendClose(c, hosting.CloseEnded, "the owner has ended this room")
+		r.sendClose(c, frame.CloseEnded, "the owner has ended this room")
 		delete(r.connByPeer, c.peer)
 	}
 	r.conns = nil
@@ -243,7 +242,7 @@ func (r *Room) isTracePrefix(runNumber uint32, events, texts, actions int) bool 
 }
 
 // resumeTrace continues the trace where a returning tab has stopped. It reports whether that is possible.
-func (r *Room) resumeTrace(c *conn, h *hosting.Hello) bool {
+func (r *Room) resumeTrace(c *conn, h *frame.Hello) bool {
 	events, texts, actions := int(h.EventCount), int(h.TextCount), int(h.ActionCount)
 	if texts == 0 || !r.isTracePrefix(h.RunNumber, events, texts, actions) {
 		return false

@@ -3,7 +3,7 @@ package room
 import (
 	"parley/consensus"
 	"parley/consensus/sim"
-	"parley/internal/hosting"
+	"parley/internal/frame"
 )
 
 // catchUpBytesMax is how many bytes of inputs a seat keeps for a tab that is behind.
@@ -14,7 +14,7 @@ const catchUpInputOverhead = 64
 
 // catchUp sends a tab the work that it has missed since its engine's last input (tabPlace). It reports whether the
 // tab can continue from there.
-func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {
+func (r *Room) catchUp(c *conn, s *seat, tabPlace frame.Place) bool {
 	missing, ok := r.missedInputs(s, tabPlace)
 	if !ok {
 		return false
@@ -32,7 +32,7 @@ func (r *Room) catchUp(c *conn, s *seat, tabPlace hosting.Place) bool {
 }
 
 // missedInputs returns the inputs that an engine at tabPlace lacks, and whether the seat still has all of them.
-func (r *Room) missedInputs(s *seat, tabPlace hosting.Place) ([]catchUpInput, bool) {
+func (r *Room) missedInputs(s *seat, tabPlace frame.Place) ([]catchUpInput, bool) {
 	completedSeq := r.lastCompletedSeq(s)
 	inputs := s.catchUpInputs
 	switch {
@@ -64,7 +64,7 @@ func (r *Room) keepInput(s *seat, w *sim.Work) {
 			return // a tab that has missed this start has to wait for the next one
 		}
 	}
-	encoded := r.encodeWork(w, hosting.Place{Node: s.node, Boot: s.boot, Seq: s.seq}, true /* noReply */)
+	encoded := r.encodeWork(w, frame.Place{Node: s.node, Boot: s.boot, Seq: s.seq}, true /* noReply */)
 	s.catchUpInputs = append(s.catchUpInputs, catchUpInput{s.seq, encoded})
 	s.catchUpBytes += len(encoded)
 	for s.catchUpBytes > catchUpBytesMax {

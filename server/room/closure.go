@@ -3,10 +3,10 @@ package room
 import (
 	"strings"
 
-	"parley/internal/hosting"
+	"parley/internal/frame"
 )
 
-// Close codes of RFC 6455. Package hosting has Parley's own.
+// Close codes of RFC 6455. Package frame has Parley's own.
 const (
 	closeNormal         = 1000
 	closeTooBig         = 1009
@@ -31,11 +31,11 @@ func (c *Closure) ShortReason() string {
 
 // The reasons for which a relay closes connections. The rules of a room have more reasons of their own.
 var (
-	CloseNoRoom       = &Closure{hosting.CloseNoRoom, "There is no such room. It has ended, or its address is wrong. Create a new one."}
-	CloseOtherVersion = &Closure{hosting.CloseNoRoom, "This room was made by another version of Parley and cannot go on. Create a new one."}
-	CloseTooLarge     = &Closure{hosting.CloseRunTooLarge, "This run needs more memory than the server has, and was ended. Create a new room."}
-	CloseIdle         = &Closure{hosting.CloseIdle, "Nothing has happened on this connection for a long time."}
-	CloseText         = &Closure{hosting.CloseMalformed, "This page sent text where a room takes binary frames. Load it again."}
+	CloseNoRoom       = &Closure{frame.CloseNoRoom, "There is no such room. It has ended, or its address is wrong. Create a new one."}
+	CloseOtherVersion = &Closure{frame.CloseNoRoom, "This room was made by another version of Parley and cannot go on. Create a new one."}
+	CloseTooLarge     = &Closure{frame.CloseRunTooLarge, "This run needs more memory than the server has, and was ended. Create a new room."}
+	CloseIdle         = &Closure{frame.CloseIdle, "Nothing has happened on this connection for a long time."}
+	CloseText         = &Closure{frame.CloseMalformed, "This page sent text where a room takes binary frames. Load it again."}
 	CloseLargeFrame   = &Closure{closeTooBig, "This page sent a frame that is too large. Load it again."}
 	CloseRestart      = &Closure{closeServiceRestart, "The server restarts. The page connects again by itself."}
 	CloseServerFull   = &Closure{closeTryAgainLater, "The server has as many connections as it allows. Try again later."}

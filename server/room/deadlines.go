@@ -1,6 +1,6 @@
 package room
 
-import "parley/internal/hosting"
+import "parley/internal/frame"
 
 // NextTickTime returns when Tick has to be called. It returns false if nothing is due.
 func (r *Room) NextTickTime() (RealTime, bool) {
@@ -117,9 +117,9 @@ func (r *Room) expireHellos(now RealTime) {
 		case c.waitingHello != nil:
 			r.replaceFirstTab(now, c)
 		case c.knock != nil:
-			r.closeConn(c, hosting.CloseLocked, "the room is locked, and nobody has let you in")
+			r.closeConn(c, frame.CloseLocked, "the room is locked, and nobody has let you in")
 		default:
-			r.closeConn(c, hosting.CloseBadHello, "nothing was said")
+			r.closeConn(c, frame.CloseBadHello, "nothing was said")
 		}
 	}
 }
@@ -133,7 +133,7 @@ func (r *Room) replaceFirstTab(now RealTime, second *conn) {
 		return
 	}
 	if m.conn != nil {
-		r.closeConn(m.conn, hosting.CloseDuplicateTab, "another tab sits here with the same token, and this one did not answer")
+		r.closeConn(m.conn, frame.CloseDuplicateTab, "another tab sits here with the same token, and this one did not answer")
 	}
 	r.connectMember(now, second, m, hello)
 }

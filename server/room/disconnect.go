@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // Ending is how a connection has ended. It decides whether the nodes of the tab crash.
@@ -145,10 +144,10 @@ func (r *Room) onCrash(id consensus.NodeID) {
 }
 
 // forgetFrame returns the frame that tells a tab to stop running a node.
-func forgetFrame(id consensus.NodeID) []byte { return hosting.Append(nil, hosting.Forget{Node: id}) }
+func forgetFrame(id consensus.NodeID) []byte { return frame.Append(nil, 0, frame.Forget{Node: id}) }
 
 // resumeSeats calls resumeSeat for each node of the member who has connected again.
-func (r *Room) resumeSeats(now RealTime, c *conn, hello *hosting.Hello) {
+func (r *Room) resumeSeats(now RealTime, c *conn, hello *frame.Hello) {
 	for i := range r.seats {
 		if s := &r.seats[i]; s.holder == c.member || s.runningMember == c.member {
 			r.resumeSeat(now, s, c, hello)
@@ -158,12 +157,12 @@ func (r *Room) resumeSeats(now RealTime, c *conn, hello *hosting.Hello) {
 
 // resumeSeat is called when the holder of a seat is connected again. The node continues if the tab can catch up.
 // Otherwise it crashes and starts in the tab.
-func (r *Room) resumeSeat(now RealTime, s *seat, c *conn, hello *hosting.Hello) {
+func (r *Room) resumeSeat(now RealTime, s *seat, c *conn, hello *frame.Hello) {
 	s.tabClosed = false
 	if !r.hasBegun() {
 		return
 	}
-	tabPlace := hosting.Place{}
+	tabPlace := frame.Place{}
 	for _, p := range hello.LastPlaces {
 		if p.Node == s.node && hello.Instance == s.workerInstance {
 			tabPlace = p
@@ -182,7 +181,7 @@ func (r *Room) resumeSeat(now RealTime, s *seat, c *conn, hello *hosting.Hello) 
 }
 
 // catchUpOrRestart sends a tab what it has missed and its unfinished task. If the tab cannot catch up, its node restarts.
-func (r *Room) catchUpOrRestart(now RealTime, s *seat, c *conn, tabPlace hosting.Place) {
+func (r *Room) catchUpOrRestart(now RealTime, s *seat, c *conn, tabPlace frame.Place) {
 	if caughtUp := r.catchUp(c, s, tabPlace); !caughtUp {
 		r.restartInTab(s)
 		return

@@ -9,7 +9,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // The others see how a member has left this time. How they left before does not matter.
@@ -343,7 +342,7 @@ func TestALateLieCostsTheNode(t *testing.T) {
 	eve := tabs[4]
 	l.until(Second)
 	eve.mute, eve.lie = false, func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second); eve.lie = nil }
-	if l.until(Second); eve.code != hosting.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
+	if l.until(Second); eve.code != frame.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
 		t.Errorf("the tab is closed with %d, and the seats are held by %s", eve.code, l.seatHolders())
 	}
 }
@@ -432,7 +431,7 @@ func TestANodeOnItsWayIsNotFree(t *testing.T) {
 
 // A disk that fits into no frame stays at the relay, which gets the seat without another crash.
 func TestADiskThatIsTooLargeForATab(t *testing.T) {
-	for size, where := range map[int]string{hosting.DiskMax: "Ben", hosting.DiskMax + 1: "-"} {
+	for size, where := range map[int]string{frame.DiskMax: "Ben", frame.DiskMax + 1: "-"} {
 		l, tabs := class(t, "nodes 5\n", 86)
 		tabs[0].conduct(frame.Play, 0, 0)
 		l.until(Second)

@@ -19,7 +19,7 @@
 //
 // # The protocol
 //
-// The frames are those of packages hosting and frame. A tab sends Hello first. The reply is Joined, Room, Opened if the
+// The frames are those of package frame. A tab sends Hello first. The reply is Joined, Room, Opened if the
 // tab has nothing of this room's trace, then the part of the trace that the tab lacks (Events, with each Did before the
 // events that follow from it), and a Head. A tab that comes back first gets the inputs that it has missed, as Work with
 // NoReply. Then it gets its unfinished Work again. A tab that lacks the algorithm gets Wanted, and is disconnected.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // Anybody who has the address of an open room can join it. A locked room lets in only its members and whoever has the
@@ -19,19 +18,19 @@ const ownerPlaces = 5
 const reasonRemoved = "the owner has removed you from this room"
 
 // handleNewcomer lets in a tab that is not a member yet, or makes it wait at the door.
-func (r *Room) handleNewcomer(now RealTime, c *conn, hello *hosting.Hello, isOwner bool) {
+func (r *Room) handleNewcomer(now RealTime, c *conn, hello *frame.Hello, isOwner bool) {
 	if !r.locked || isOwner {
 		r.admit(now, c, hello, isOwner)
 		return
 	}
-	c.knock = &hosting.Hello{Name: cleanName(hello.Name), Instance: hello.Instance}
+	c.knock = &frame.Hello{Name: cleanName(hello.Name), Instance: hello.Instance}
 	c.deadline = now + r.config.Limits.KnockTimeout
 	r.stateChanged = true
-	r.sendFrame(c, hosting.Append(nil, hosting.Knocking{PingMillis: r.config.Limits.pingMillis()}))
+	r.sendFrame(c, frame.Append(nil, 0, frame.Knocked{PingMillis: r.config.Limits.pingMillis()}))
 }
 
 // admit makes a tab a member. If the room is full, it closes the connection instead and returns false.
-func (r *Room) admit(now RealTime, c *conn, hello *hosting.Hello, isOwner bool) bool {
+func (r *Room) admit(now RealTime, c *conn, hello *frame.Hello, isOwner bool) bool {
 	places := r.config.Limits.Members
 	if isOwner {
 		places += ownerPlaces
@@ -65,7 +64,7 @@ func (r *Room) answerKnock(now RealTime, request *frame.Conduct) error {
 	case c == nil || c.knock == nil:
 		return errors.New("this person is no longer waiting")
 	case request.Verb == frame.Refuse:
-		r.closeConn(c, hosting.CloseRefused, "the owner did not let you in")
+		r.closeConn(c, frame.CloseRefused, "the owner did not let you in")
 	case !r.admit(now, c, c.knock, false):
 		return errors.New("this room is full")
 	}
@@ -98,10 +97,10 @@ func (r *Room) removeMember(owner, m *member) error {
 		return errors.New("you own this room: leave it if you want to go")
 	}
 	if c := r.secondTab(m); c != nil {
-		r.closeConn(c, hosting.CloseRemoved, reasonRemoved)
+		r.closeConn(c, frame.CloseRemoved, reasonRemoved)
 	}
 	if m.conn != nil {
-		r.closeConn(m.conn, hosting.CloseRemoved, reasonRemoved)
+		r.closeConn(m.conn, frame.CloseRemoved, reasonRemoved)
 	}
 	r.freeSeatsOf(m, owner)
 	r.forgetMember(m)

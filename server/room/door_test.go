@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // lockedRoom returns a locked room with its owner and one member.
@@ -26,7 +25,7 @@ func (l *lab) answerKnock(owner *tab, verb frame.Verb) {
 }
 
 // isAtDoor reports whether a tab is knocking, and has received no frame about the room.
-func (x *tab) isAtDoor() bool { return x.open && x.knocked && len(x.answers) == 0 }
+func (x *tab) isAtDoor() bool { return x.open && x.knocked && len(x.answers) == 1 && x.answers[0] == 1 }
 
 func (x *tab) isInside() bool { return x.open && x.joined.Member != 0 && x.opened > 0 }
 
@@ -47,7 +46,7 @@ func TestKnocking(t *testing.T) {
 
 	l.answerKnock(ada, frame.Admit)
 	l.answerKnock(ada, frame.Refuse)
-	if !cy.isInside() || eve.code != hosting.CloseRefused || !late.isAtDoor() {
+	if !cy.isInside() || eve.code != frame.CloseRefused || !late.isAtDoor() {
 		t.Errorf("admitted: %v; refused with code %d; still waiting: %v", cy.isInside(), eve.code, late.isAtDoor())
 	}
 	ada.conduct(frame.SetLocked, 0, 0)
@@ -61,14 +60,14 @@ func TestAKnockEnds(t *testing.T) {
 		do   func(*lab, *tab)
 		code int
 	}{
-		"nobody answers":      {func(l *lab, _ *tab) { l.until(DefaultLimits().KnockTimeout) }, hosting.CloseLocked},
-		"it sends a command":  {func(_ *lab, x *tab) { x.conduct(frame.SetLocked, 0, 0) }, hosting.CloseBadHello},
-		"it says Hello again": {func(l *lab, x *tab) { x.say(&hosting.Hello{Room: roomID}) }, hosting.CloseBadHello},
+		"nobody answers":      {func(l *lab, _ *tab) { l.until(DefaultLimits().KnockTimeout) }, frame.CloseLocked},
+		"it sends a command":  {func(_ *lab, x *tab) { x.conduct(frame.SetLocked, 0, 0) }, frame.CloseBadHello},
+		"it says Hello again": {func(l *lab, x *tab) { x.say(&frame.Hello{Room: roomID}) }, frame.CloseBadHello},
 		"it floods": {func(l *lab, x *tab) {
 			for range 10 {
 				l.room.Pinged(l.now, x.peer, l.now)
 			}
-		}, hosting.CloseRateLimit},
+		}, frame.CloseRateLimit},
 		"it leaves": {func(_ *lab, x *tab) { x.lose() }, 0},
 	} {
 		l, ada, _ := lockedRoom(t)
@@ -115,11 +114,11 @@ func TestRemovingAMemberLocksTheRoom(t *testing.T) {
 	l, tabs := class(t, classScript, 2)
 	ada, eve := tabs[0], tabs[1]
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: eve.joined.Member})
-	if l.until(Second); eve.code != hosting.CloseRemoved || !ada.room.Locked || ada.room.Seats[1].Member != 0 {
+	if l.until(Second); eve.code != frame.CloseRemoved || !ada.room.Locked || ada.room.Seats[1].Member != 0 {
 		t.Fatalf("closed with %d, room %+v", eve.code, ada.room)
 	}
 	eve.connect()
-	if l.until(Second); eve.code != hosting.CloseUnknownToken {
+	if l.until(Second); eve.code != frame.CloseUnknownToken {
 		t.Errorf("the old token gets code %d", eve.code)
 	}
 	if !l.guest("Eve").isAtDoor() {

@@ -3,14 +3,13 @@ package room
 import (
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/phrase"
 )
 
 // handleDone handles the effects that a tab has sent for its work, or a part of them.
-func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes int) {
+func (r *Room) handleDone(now RealTime, c *conn, part *frame.Done, frameBytes int) {
 	if !c.member.everHeldNodes.Has(part.Node) {
-		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("this is not the tab of {1}", part.Node.String()))
+		r.closeConn(c, frame.CloseWrongSeat, phrase.Format("this is not the tab of {1}", part.Node.String()))
 		return
 	}
 	s := r.seat(part.Node)
@@ -33,7 +32,7 @@ func (r *Room) handleDone(now RealTime, c *conn, part *hosting.Done, frameBytes 
 			r.handleLateEffects(now, c, s, t)
 		}
 	case isInvalid || isAhead:
-		r.closeConn(c, hosting.CloseWrongSeat, phrase.Format("{1} was never given that work", part.Node.String()))
+		r.closeConn(c, frame.CloseWrongSeat, phrase.Format("{1} was never given that work", part.Node.String()))
 	}
 	// Anything else has arrived before, or belongs to an engine that has crashed.
 }
@@ -53,7 +52,7 @@ func (r *Room) handleLateEffects(now RealTime, c *conn, s *seat, t *task) {
 
 // collectPart keeps a part of a tab's effects. It reports whether they are complete now. Effects do not count against
 // the rates of the connection, but the parts of long effects have a rate of their own.
-func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameBytes int) bool {
+func (r *Room) collectPart(c *conn, s *seat, t *task, part *frame.Done, frameBytes int) bool {
 	if t.hasAllEffects {
 		return false
 	}
@@ -65,21 +64,21 @@ func (r *Room) collectPart(c *conn, s *seat, t *task, part *hosting.Done, frameB
 		return false
 	}
 	if !t.isContinuedBy(part) {
-		r.closeConn(c, hosting.CloseMalformed, "a part of an answer does not follow the one before")
+		r.closeConn(c, frame.CloseMalformed, "a part of an answer does not follow the one before")
 		return false
 	}
 	c.frameBucket.Refund(r.config.Limits.frameRate(), 1)
 	c.byteBucket.Refund(r.config.Limits.byteRate(), frameBytes)
 	t.effects = append(t.effects, part.Effects...)
-	if total, largest := r.effectsBytes(); total > hosting.EffectsMax {
+	if total, largest := r.effectsBytes(); total > frame.EffectsMax {
 		r.discardEffects(largest)
 	}
 	return len(t.effects) == int(part.Size)
 }
 
 // allowPart counts a part of long effects, and reports whether their size and the rate of parts are allowed.
-func (r *Room) allowPart(m *member, part *hosting.Done) bool {
-	if part.Size > hosting.EffectsMax {
+func (r *Room) allowPart(m *member, part *frame.Done) bool {
+	if part.Size > frame.EffectsMax {
 		return false
 	}
 	if len(part.Effects) >= int(part.Size) {
@@ -89,7 +88,7 @@ func (r *Room) allowPart(m *member, part *hosting.Done) bool {
 }
 
 // isContinuedBy reports whether a part has the next bytes of the task's effects.
-func (t *task) isContinuedBy(part *hosting.Done) bool {
+func (t *task) isContinuedBy(part *frame.Done) bool {
 	received := len(t.effects)
 	return int(part.Offset) == received && len(part.Effects) > 0 && received+len(part.Effects) <= int(part.Size)
 }

@@ -5,16 +5,15 @@ import (
 
 	"parley/consensus/sim"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // handleHello lets a tab in, or closes its connection with the reason.
-func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
+func (r *Room) handleHello(now RealTime, c *conn, hello *frame.Hello) {
 	if hello.Room != r.id {
-		r.closeConn(c, hosting.CloseNoRoom, "there is no such room here")
+		r.closeConn(c, frame.CloseNoRoom, "there is no such room here")
 		return
 	}
-	algorithm := hosting.Algorithm{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
+	algorithm := frame.Algorithm{Name: r.protocol.Name, Epoch: r.protocol.Epoch, WorldEpoch: sim.Epoch}
 	if !slices.Contains(hello.Algorithms, algorithm) {
 		reply := frame.Wanted{Engine: algorithm.Name, EngineEpoch: algorithm.Epoch, WorldEpoch: algorithm.WorldEpoch}
 		r.sendFrame(c, frame.Append(nil, 0, reply))
@@ -29,24 +28,24 @@ func (r *Room) handleHello(now RealTime, c *conn, hello *hosting.Hello) {
 }
 
 // readmitMember connects a tab that has sent the token of a member, or closes its connection with the reason.
-func (r *Room) readmitMember(now RealTime, c *conn, hello *hosting.Hello) {
+func (r *Room) readmitMember(now RealTime, c *conn, hello *frame.Hello) {
 	m := r.memberByToken(hello.Token)
 	switch {
 	case m == nil:
-		r.closeConn(c, hosting.CloseUnknownToken, "nobody in this room has this token")
+		r.closeConn(c, frame.CloseUnknownToken, "nobody in this room has this token")
 	case m.conn == nil:
 		r.connectMember(now, c, m, hello)
 	case m.conn.workerInstance == hello.Instance:
 		old := m.conn
 		r.removeConn(now, old, Dropped)
-		r.sendClose(old, hosting.CloseDuplicateTab, "this tab has connected anew")
+		r.sendClose(old, frame.CloseDuplicateTab, "this tab has connected anew")
 		r.connectMember(now, c, m, hello)
 	case r.secondTab(m) != nil:
-		r.closeConn(c, hosting.CloseDuplicateTab, "another tab sits here with the same token")
+		r.closeConn(c, frame.CloseDuplicateTab, "another tab sits here with the same token")
 	default: // another tab uses the token; it keeps its place if it replies in time
 		c.waitingHello = hello
 		c.deadline = now + r.config.Limits.ProbeTimeout
-		r.sendFrame(m.conn, hosting.Append(nil, hosting.Probe{}))
+		r.sendFrame(m.conn, frame.Append(nil, 0, frame.Probe{}))
 	}
 }
 
@@ -61,12 +60,12 @@ func (r *Room) secondTab(m *member) *conn {
 // rejectSecondTab closes a second tab that waits to replace c. It is called when c has sent something, and so is alive.
 func (r *Room) rejectSecondTab(c *conn) {
 	if second := r.secondTab(c.member); second != nil {
-		r.closeConn(second, hosting.CloseDuplicateTab, "another tab sits here with the same token")
+		r.closeConn(second, frame.CloseDuplicateTab, "another tab sits here with the same token")
 	}
 }
 
 // connectMember connects a tab to its member, and sends it the room, the setup and its work. The trace follows.
-func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *hosting.Hello) {
+func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hello) {
 	if m.name == defaultName { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
 	}

@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // stranger is a connection that says whatever a test wants.
@@ -20,8 +19,8 @@ func (l *lab) stranger() *tab {
 	return x
 }
 
-func hello() *hosting.Hello {
-	return &hosting.Hello{Room: roomID, Name: "M", Instance: 1, Algorithms: []hosting.Algorithm{{Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}}}
+func hello() *frame.Hello {
+	return &frame.Hello{Room: roomID, Name: "M", Instance: 1, Algorithms: []frame.Algorithm{{Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}}}
 }
 
 // wait advances the room until the node's tab has work that it does not answer.
@@ -40,11 +39,11 @@ func (l *lab) wait(x *tab, node consensus.NodeID) {
 // A connection that violates the protocol is closed with the right code, and other members do not notice. The run is
 // that of its recording, which has the fate of the intruder's node as an action.
 func TestHostilePeers(t *testing.T) {
-	work := &hosting.Work{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}, Input: consensus.Input{Kind: consensus.InputTimer}}
-	done := func(node consensus.NodeID, boot, seq uint32) *hosting.Done {
-		return &hosting.Done{Place: hosting.Place{Node: node, Boot: boot, Seq: seq}}
+	work := &frame.Work{Place: frame.Place{Node: 1, Boot: 1, Seq: 1}, Input: consensus.Input{Kind: consensus.InputTimer}}
+	done := func(node consensus.NodeID, boot, seq uint32) *frame.Done {
+		return &frame.Done{Place: frame.Place{Node: node, Boot: boot, Seq: seq}}
 	}
-	old := hosting.Append(nil, hosting.Bye{})
+	old := frame.Append(nil, 0, frame.Bye{})
 	old[0]--
 	for name, c := range map[string]struct { // any order: each has a room of its own
 		code     int
@@ -53,18 +52,18 @@ func TestHostilePeers(t *testing.T) {
 	}{
 		"silent":            {code: 4001, stranger: func(l *lab, x *tab) { l.until(11 * Second) }},
 		"empty":             {code: 4000, stranger: func(l *lab, x *tab) { x.sends(nil) }},
-		"nonsense":          {code: 4000, stranger: func(l *lab, x *tab) { x.sends([]byte{frame.Version, 99, 1}) }},
-		"half a hello":      {code: 4000, stranger: func(l *lab, x *tab) { x.sends(hosting.Append(nil, hello())[:9]) }},
+		"nonsense":          {code: 4000, stranger: func(l *lab, x *tab) { x.sends([]byte{frame.Version, 99, 0, 0, 0, 0}) }},
+		"half a hello":      {code: 4000, stranger: func(l *lab, x *tab) { x.sends(frame.Append(nil, 0, hello())[:9]) }},
 		"command first":     {code: 4001, stranger: func(l *lab, x *tab) { x.act("crash n1") }},
 		"work first":        {code: 4001, stranger: func(l *lab, x *tab) { x.say(done(1, 1, 1)) }},
 		"old":               {code: 4002, stranger: func(l *lab, x *tab) { x.sends(old) }},
 		"another room":      {code: 4004, stranger: func(l *lab, x *tab) { h := hello(); h.Room = "z" + roomID[1:]; x.say(h) }},
 		"a wrong token":     {code: 4005, stranger: func(l *lab, x *tab) { h := hello(); h.Token = NewToken(); x.say(h) }},
-		"too large at once": {code: 1009, stranger: func(l *lab, x *tab) { x.sends(make([]byte, hosting.SizeMax+1)) }},
+		"too large at once": {code: 1009, stranger: func(l *lab, x *tab) { x.sends(make([]byte, frame.TabSizeMax+1)) }},
 		"another engine":    {code: 1000, stranger: func(l *lab, x *tab) { h := hello(); h.Algorithms[0].Epoch++; x.say(h) }},
 		"no engine":         {code: 1000, stranger: func(l *lab, x *tab) { h := hello(); h.Algorithms = nil; x.say(h) }},
 		"a second hello":    {code: 4001, member: func(l *lab, x *tab) { x.say(hello()) }},
-		"malformed":         {code: 4000, member: func(l *lab, x *tab) { x.sends([]byte{frame.Version, 66}) }},
+		"malformed":         {code: 4000, member: func(l *lab, x *tab) { x.sends(frame.Append(nil, 0, done(5, 1, 1))[:8]) }},
 		"half a command":    {code: 4000, member: func(l *lab, x *tab) { x.sends([]byte{frame.Version, 10, 0, 0}) }},
 		"a relay's frame":   {code: 4000, member: func(l *lab, x *tab) { x.say(work) }},
 		"an answer":         {code: 4000, member: func(l *lab, x *tab) { x.ask(frame.Refused{Why: "no"}) }},
@@ -77,15 +76,15 @@ func TestHostilePeers(t *testing.T) {
 		"before the first":  {code: 4006, member: func(l *lab, x *tab) { x.say(done(5, 1, 0)) }},
 		"a part too many": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
-			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 100, Offset: 9, Effects: []byte("part")})
+			x.say(&frame.Done{Place: l.room.seat(5).currentTask.Place, Size: 100, Offset: 9, Effects: []byte("part")})
 		}},
 		"a part too long": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
-			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 3, Effects: []byte("part")})
+			x.say(&frame.Done{Place: l.room.seat(5).currentTask.Place, Size: 3, Effects: []byte("part")})
 		}},
 		"an empty part": {code: 4000, member: func(l *lab, x *tab) {
 			l.wait(x, 5)
-			x.say(&hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 3})
+			x.say(&frame.Done{Place: l.room.seat(5).currentTask.Place, Size: 3})
 		}},
 		"wrong effects": {code: 4007, member: func(l *lab, x *tab) {
 			x.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
@@ -201,7 +200,7 @@ func TestALie(t *testing.T) {
 			eve.lie = lie
 			l.until(8 * Second)
 			want(t, ada, "crash n5", frame.WrongTabEffects, "restart n5", frame.SeatMoved)
-			if eve.code != hosting.CloseWrongEffects || !strings.Contains(eve.why, "the server runs the node now") {
+			if eve.code != frame.CloseWrongEffects || !strings.Contains(eve.why, "the server runs the node now") {
 				t.Errorf("the liar was closed with %d %q", eve.code, eve.why)
 			}
 			for _, x := range tabs[:4] {
@@ -268,7 +267,7 @@ func TestASecondTab(t *testing.T) {
 	if l.pump(); !second.open {
 		t.Errorf("a ping was taken for the answer: the second tab was closed with %d", second.code)
 	}
-	ben.say(hosting.ProbeReply{})
+	ben.say(frame.ProbeReply{})
 	l.pump()
 	if second.code != 4009 || !ben.open {
 		t.Errorf("the second tab was closed with %d", second.code)
@@ -360,7 +359,7 @@ func TestLongAnswers(t *testing.T) {
 
 // Tabs that send more than the effects of a step may take lose their nodes, and the run goes on as it was.
 func TestEndlessAnswers(t *testing.T) {
-	for name, size := range map[string]uint32{"more than is allowed": hosting.EffectsMax + 1, "without an end": hosting.EffectsMax} {
+	for name, size := range map[string]uint32{"more than is allowed": frame.EffectsMax + 1, "without an end": frame.EffectsMax} {
 		t.Run(name, func(t *testing.T) {
 			l, tabs := class(t, classScript, 8)
 			ada := tabs[0]
@@ -369,8 +368,8 @@ func TestEndlessAnswers(t *testing.T) {
 				node := consensus.NodeID(i + 4)
 				l.until(Second)
 				l.wait(eve, node)
-				part := hosting.Done{Place: l.room.seat(node).currentTask.Place, Size: size, Effects: make([]byte, 30<<10)}
-				for part.Offset < hosting.EffectsMax*2/3 {
+				part := frame.Done{Place: l.room.seat(node).currentTask.Place, Size: size, Effects: make([]byte, 30<<10)}
+				for part.Offset < frame.EffectsMax*2/3 {
 					eve.say(&part)
 					part.Offset += uint32(len(part.Effects))
 				}
@@ -378,7 +377,7 @@ func TestEndlessAnswers(t *testing.T) {
 			l.until(3 * Second)
 			l.rest(ada)
 			l.same()
-			if s := ada.room.Seats; s[3].Member != 0 || s[4].Member != 0 && size > hosting.EffectsMax || s[0].Member == 0 {
+			if s := ada.room.Seats; s[3].Member != 0 || s[4].Member != 0 && size > frame.EffectsMax || s[0].Member == 0 {
 				t.Errorf("the seats are %+v", s)
 			}
 		})
@@ -393,9 +392,9 @@ func TestAnUnfinishedAnswerHurtsNobodyElse(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	l.until(Second)
 	l.wait(eve, 5)
-	part := hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: hosting.EffectsMax}
+	part := frame.Done{Place: l.room.seat(5).currentTask.Place, Size: frame.EffectsMax}
 	others, _ := l.room.effectsBytes()
-	for fill := uint32(hosting.EffectsMax - others - 1); part.Offset < fill; { // so the answer of another tab exceeds the limit
+	for fill := uint32(frame.EffectsMax - others - 1); part.Offset < fill; { // so the answer of another tab exceeds the limit
 		part.Effects = make([]byte, min(31<<10, fill-part.Offset))
 		eve.say(&part)
 		part.Offset += uint32(len(part.Effects))
@@ -416,12 +415,12 @@ func TestPartsAreLimited(t *testing.T) {
 		tabs[0].conduct(frame.Play, 0, 0)
 		l.until(Second)
 		l.wait(eve, 5)
-		part := hosting.Done{Place: l.room.seat(5).currentTask.Place, Size: 1 << 20, Effects: []byte{0}}
+		part := frame.Done{Place: l.room.seat(5).currentTask.Place, Size: 1 << 20, Effects: []byte{0}}
 		for range 1000 {
 			eve.say(&part)
 			part.Offset += step
 		}
-		if l.pump(); eve.code != hosting.CloseRateLimit {
+		if l.pump(); eve.code != frame.CloseRateLimit {
 			t.Errorf("after 1000 parts at once, the connection is closed with %d", eve.code)
 		}
 	}

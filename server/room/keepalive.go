@@ -2,7 +2,6 @@ package room
 
 import (
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // When a computer falls asleep or loses its network, its socket may stay open. So each tab sends a ping every
@@ -24,7 +23,7 @@ const pingQueryTimeout = Second
 func (r *Room) Pinged(now RealTime, p Peer, pingedAt RealTime) {
 	r.now = now
 	if c := r.connByPeer[p]; c != nil && !r.endedByOwner {
-		if accepted := r.chargeMessage(now, c, len(hosting.Ping)); accepted {
+		if accepted := r.chargeMessage(now, c, len(frame.Ping)); accepted {
 			c.noteAlive(min(pingedAt, now))
 		}
 	}
@@ -49,7 +48,7 @@ func (r *Room) closeSilentConns(now RealTime) {
 			r.outs = append(r.outs, Out{Peer: c.peer, QueryPing: true})
 		case now >= c.pingQueriedAt+pingQueryTimeout:
 			r.removeConn(now, c, Dropped)
-			r.sendClose(c, hosting.CloseIdle, "nothing was heard of this tab for too long")
+			r.sendClose(c, frame.CloseIdle, "nothing was heard of this tab for too long")
 			i = -1 // the list has changed: begin again
 		}
 	}

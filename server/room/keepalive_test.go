@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 var silence = DefaultLimits().SilenceTimeout // 45 s
@@ -29,7 +28,7 @@ func TestSilentTabsAreNoticed(t *testing.T) {
 			t.Fatalf("who was silent for 44 s is closed with %d", noPings.code)
 		}
 		l.until(3 * Second)
-		if noPings.open || noPings.code != hosting.CloseIdle || noPings.why == "" {
+		if noPings.open || noPings.code != frame.CloseIdle || noPings.why == "" {
 			t.Errorf("who was silent for 47 s is closed with %d %q", noPings.code, noPings.why)
 		}
 		for _, x := range append([]*tab{viewer, talks}, tabs...) {
@@ -101,7 +100,7 @@ func TestARoomAtRestIsLeftAlone(t *testing.T) {
 		}
 		ben.conduct(frame.Rename, 0, 0)
 		l.until(3 * Second)
-		if ada.open || ada.code != hosting.CloseIdle {
+		if ada.open || ada.code != frame.CloseIdle {
 			t.Errorf("when somebody speaks, who was silent for an hour is closed with %d", ada.code)
 		}
 		for _, x := range tabs[1:] {

@@ -3,7 +3,7 @@ package room
 import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/server/internal/limit"
 )
 
@@ -93,7 +93,7 @@ func (l *Limits) frameRate() limit.Rate {
 
 // byteRate returns the rate of bytes of one connection. A burst is the amount of eight seconds, or one largest frame.
 func (l *Limits) byteRate() limit.Rate {
-	return limit.PerSecond(l.BytesPerSecond, max(8*l.BytesPerSecond, hosting.SizeMax))
+	return limit.PerSecond(l.BytesPerSecond, max(8*l.BytesPerSecond, frame.TabSizeMax))
 }
 
 // DefaultLimits returns limits for a class.

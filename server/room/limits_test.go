@@ -8,7 +8,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/internal/limit"
 )
 
@@ -70,20 +69,20 @@ func TestGuestsCannotPauseForLong(t *testing.T) {
 // A long frame that is full of lists is refused before it is decoded. The longest honest Hello is short enough.
 func TestLongListsAreNotDecoded(t *testing.T) {
 	token, name := strings.Repeat("t", frame.TokenMax), strings.Repeat("n", frame.NameMax)
-	longest := &hosting.Hello{
+	longest := &frame.Hello{
 		Room: token, Token: token, Name: name,
-		Algorithms: slices.Repeat([]hosting.Algorithm{{Name: "a-long-name", Epoch: 1000, WorldEpoch: 1000}}, hosting.AlgorithmsMax),
-		LastPlaces: slices.Repeat([]hosting.Place{{Node: 1, Boot: 1 << 31, Seq: 1 << 31}}, NodesMax),
+		Algorithms: slices.Repeat([]frame.Algorithm{{Name: "a-long-name", Epoch: 1000, WorldEpoch: 1000}}, frame.AlgorithmsMax),
+		LastPlaces: slices.Repeat([]frame.Place{{Node: 1, Boot: 1 << 31, Seq: 1 << 31}}, NodesMax),
 	}
-	if size := len(hosting.Append(nil, longest)); size > shortFrameBytesMax {
+	if size := len(frame.Append(nil, 0, longest)); size > shortFrameBytesMax {
 		t.Errorf("a Hello can have %d bytes", size)
 	}
-	l, flood := newLab(t, "nodes 3\n", 1), hosting.Append(nil, &hosting.Hello{LastPlaces: make([]hosting.Place, 10_000)})
+	l, flood := newLab(t, "nodes 3\n", 1), frame.Append(nil, 0, &frame.Hello{LastPlaces: make([]frame.Place, 10_000)})
 	allocations := testing.AllocsPerRun(1, func() {
 		l.room.Connect(l.now, 99, 0)
 		l.room.Receive(l.now, 99, flood)
 	})
-	if outs := l.room.TakeOuts(); allocations > 20 || len(outs) == 0 || outs[0].Close != hosting.CloseMalformed {
+	if outs := l.room.TakeOuts(); allocations > 20 || len(outs) == 0 || outs[0].Close != frame.CloseMalformed {
 		t.Errorf("after %.0f allocations the room answers %+v", allocations, outs)
 	}
 }
@@ -270,14 +269,14 @@ func TestExactLimits(t *testing.T) {
 		tabs = append(tabs, x)
 	}
 	for range 4 * l.c.Limits.FramesPerSecond {
-		tabs[0].say(hosting.ProbeReply{})
+		tabs[0].say(frame.ProbeReply{})
 	}
-	tabs[1].sends(make([]byte, hosting.SizeMax))
+	tabs[1].sends(make([]byte, frame.TabSizeMax))
 	if l.pump(); !tabs[0].open || tabs[1].code == closeTooBig {
 		t.Errorf("at the limits, connections are closed with %d and %d", tabs[0].code, tabs[1].code)
 	}
-	tabs[0].say(hosting.ProbeReply{})
-	if l.pump(); tabs[0].code != hosting.CloseRateLimit {
+	tabs[0].say(frame.ProbeReply{})
+	if l.pump(); tabs[0].code != frame.CloseRateLimit {
 		t.Errorf("after one frame too many, the connection is closed with %d", tabs[0].code)
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // ran runs the recording of an earlier run locally, and checks that it equals the run that the room had.
@@ -96,7 +95,7 @@ func TestLoadInTheMiddle(t *testing.T) {
 			ada.conduct(frame.SetQuestionMode, 0, 0)
 		}
 		l.until(3*Second + RealTime(i*17)*Millisecond)
-		ben.say(&hosting.Done{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}})
+		ben.say(&frame.Done{Place: frame.Place{Node: 2, Boot: 1, Seq: 1}})
 		ada.act("crash n1")
 		ada.ask(frame.Load{Script: classScript})
 		ada.conduct(frame.Play, 0, 0)

@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/phrase"
 )
 
@@ -269,7 +268,7 @@ func (r *Room) handOver(s *seat, newHolder *member) {
 	}
 	s.runningMember, s.tabBehind = newHolder, true
 	if c := s.tab(); c != nil {
-		if caughtUp := r.catchUp(c, s, hosting.Place{}); !caughtUp {
+		if caughtUp := r.catchUp(c, s, frame.Place{}); !caughtUp {
 			s.runningMember, s.tabBehind = nil, false
 		}
 	}

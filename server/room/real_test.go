@@ -9,7 +9,6 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/content/scenarios"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	browser "parley/internal/tab"
 
 	"pgregory.net/rapid"
@@ -61,7 +60,7 @@ func (p *page) Send(b []byte) {
 func (p *page) Ping() {
 	if !p.dead {
 		p.all.lab.room.Pinged(p.all.now, p.peer, p.all.now)
-		p.tab.ReceivedText(p.socket, hosting.Pong)
+		p.tab.ReceivedText(p.socket, frame.Pong)
 	}
 }
 

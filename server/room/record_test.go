@@ -13,7 +13,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // A record holds all of a room: the restored room is stored as the same bytes. A part of a record is refused.
@@ -214,10 +213,10 @@ func TestNames(t *testing.T) {
 // breaks, and the run stays that of the recording.
 func FuzzReceive(f *testing.F) {
 	f.Add([]byte{}, true)
-	f.Add(hosting.Append(nil, hello()), false)
+	f.Add(frame.Append(nil, 0, hello()), false)
 	for _, b := range [][]byte{
-		hosting.Append(nil, hosting.Bye{}),
-		hosting.Append(nil, &hosting.Done{Place: hosting.Place{Node: 2, Boot: 1, Seq: 1}}),
+		frame.Append(nil, 0, frame.Bye{}),
+		frame.Append(nil, 0, &frame.Done{Place: frame.Place{Node: 2, Boot: 1, Seq: 1}}),
 		frame.Append(nil, 1, frame.Conduct{Verb: frame.Claim, Node: 3}),
 		frame.Append(nil, 1, frame.ActLine{Text: "crash n1"}),
 	} {
@@ -264,13 +263,13 @@ func FuzzLies(f *testing.F) {
 		l.until(Second)
 		x.mute = true
 		text = text[:min(len(text), frame.NameMax)]
-		at := hosting.Place{Node: consensus.NodeID(node), Boot: boot, Seq: seq}
+		at := frame.Place{Node: consensus.NodeID(node), Boot: boot, Seq: seq}
 		for n := range uint32(4) {
 			switch at.Seq = seq + n; kind % 5 {
 			case 0:
-				x.say(&hosting.Done{Place: at, Size: uint32(value), Offset: uint32(value >> 32), Effects: []byte(text)})
+				x.say(&frame.Done{Place: at, Size: uint32(value), Offset: uint32(value >> 32), Effects: []byte(text)})
 			case 1:
-				x.say(hosting.ProbeReply{})
+				x.say(frame.ProbeReply{})
 			case 2:
 				x.ask(frame.ActLine{Text: text})
 			case 3:

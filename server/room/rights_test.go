@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // The owners decide what the others may do: watch, act on their own node, send requests as clients, or everything. Only
@@ -98,7 +97,7 @@ func TestTheKey(t *testing.T) {
 	back := l.newTab("Ada", l.owner) // who was removed knows the key
 	back.connect()
 	other.connect()
-	if l.until(Second); back.open || back.code != hosting.CloseUnknownToken || !other.open {
+	if l.until(Second); back.open || back.code != frame.CloseUnknownToken || !other.open {
 		t.Errorf("an owner who was removed is back: %d %s", back.code, back.why)
 	}
 	l.refuses(other, frame.Conduct{Verb: frame.Remove, Member: other.joined.Member}, "you own this room: leave it if you want to go")
@@ -108,7 +107,7 @@ func TestTheKey(t *testing.T) {
 func TestTheKeyOutlastsOthers(t *testing.T) {
 	l, tabs := class(t, classScript, 52)
 	tabs[0].ask(frame.Conduct{Verb: frame.Remove, Member: tabs[1].joined.Member})
-	tabs[2].say(hosting.Bye{})
+	tabs[2].say(frame.Bye{})
 	l.until(Second)
 	tabs[3].lose()
 	tabs[0].shut()

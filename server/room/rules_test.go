@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // said returns the last refusal of a tab, and forgets all.
@@ -211,7 +210,7 @@ func TestTheOwner(t *testing.T) {
 	ben.conduct(frame.End, 0, 0)
 	l.pump()
 	for _, x := range tabs {
-		if x.open || x.code != hosting.CloseEnded {
+		if x.open || x.code != frame.CloseEnded {
 			t.Errorf("%s was closed with %d", x.name, x.code)
 		}
 	}
@@ -519,7 +518,7 @@ func TestAMemberWithoutAName(t *testing.T) {
 	}
 	second := l.enter("Fay", x.token, "")
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: x.joined.Member})
-	if l.pump(); second.code != hosting.CloseRemoved {
+	if l.pump(); second.code != frame.CloseRemoved {
 		t.Errorf("the second tab is closed with %d", second.code)
 	}
 }
@@ -528,7 +527,7 @@ func TestByeCrashesTheNodeOfATab(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 16)
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.until(Second)
-	tabs[1].say(hosting.Bye{})
+	tabs[1].say(frame.Bye{})
 	if l.until(Second); tabs[1].code != closeNormal || tabs[0].room.Seats[1].State != frame.SeatGone {
 		t.Errorf("the tab is closed with %d, and its seat is %+v", tabs[1].code, tabs[0].room.Seats[1])
 	}

@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 
 	"pgregory.net/rapid"
 )
@@ -88,7 +87,7 @@ func TestAnySchedule(t *testing.T) {
 			case what == 11:
 				owner.ask(frame.Conduct{Verb: frame.GiveSeat, Node: node(), Member: x.joined.Member})
 			case what == 12:
-				x.say(hosting.Bye{})
+				x.say(frame.Bye{})
 			case what == 13:
 				l.kill()
 			case what == 14:

@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 // seat assigns a node to the member whose tab runs it, and tracks the work that was sent to that tab.
@@ -40,7 +39,7 @@ type catchUpInput struct {
 
 // task is a piece of work that was sent to a tab, or will be sent when the tab is back.
 type task struct {
-	hosting.Place
+	frame.Place
 	virtualTime consensus.Time
 	isStart     bool
 	frame       []byte

@@ -11,7 +11,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/phrase"
 )
 
@@ -70,7 +69,7 @@ func newLab(t tb, script string, seed uint64) *lab {
 	return l
 }
 
-// tab is a tab with real engines that follows the protocol of package hosting exactly.
+// tab is a tab with real engines that follows the protocol of package frame exactly.
 type tab struct {
 	l        *lab
 	name     string
@@ -152,20 +151,20 @@ func (x *tab) connect() {
 	x.peer, x.open, x.code, x.why, x.send, x.drained, x.kept, x.again = x.l.peers, true, 0, "", nil, false, nil, false
 	x.nextPing, x.pinged, x.asked = 0, 0, frame.Questions{}
 	x.l.room.Connect(x.l.now, x.peer, x.from)
-	h := hosting.Hello{
+	h := frame.Hello{
 		Room: roomID, Token: x.token, Name: x.name, Instance: x.instance,
-		Algorithms: []hosting.Algorithm{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}},
+		Algorithms: []frame.Algorithm{{Name: "synod", Epoch: 1, WorldEpoch: 1}, {Name: "raft", Epoch: 1, WorldEpoch: sim.Epoch}, {Name: "tendermint", Epoch: 1, WorldEpoch: sim.Epoch}},
 		RunNumber:  x.run, EventCount: uint32(x.log.Len()), TextCount: uint32(len(x.log.Texts())), ActionCount: uint32(len(x.dids)),
 	}
 	for id := consensus.NodeID(1); id <= NodesMax; id++ {
 		if e := x.engines[id]; e != nil {
-			h.LastPlaces = append(h.LastPlaces, hosting.Place{Node: id, Boot: e.boot, Seq: e.seq})
+			h.LastPlaces = append(h.LastPlaces, frame.Place{Node: id, Boot: e.boot, Seq: e.seq})
 		}
 	}
 	x.say(&h)
 }
 
-func (x *tab) say(f hosting.Frame) { x.sends(hosting.Append(nil, f)) }
+func (x *tab) say(f frame.Frame) { x.sends(frame.Append(nil, 0, f)) }
 
 // sends puts a frame on its way.
 func (x *tab) sends(frames ...[]byte) {
@@ -206,36 +205,24 @@ func (x *tab) shut() {
 
 // receive takes what the room sends.
 func (x *tab) receive(b []byte) {
-	if !hosting.IsPageFrame(b) {
-		f, err := hosting.Decode(b)
-		if err != nil {
-			x.l.t.Fatal(err)
-		}
-		_, asks := f.(hosting.Probe)
-		if x.mute && !asks {
-			x.missed = append(x.missed, b)
-			return
-		}
-		switch f := f.(type) {
-		case *hosting.Work:
-			x.work(f)
-		case hosting.Knocking:
-			x.knocked = true
-		case hosting.Forget:
-			delete(x.engines, f.Node)
-		case hosting.Probe:
-			x.asks++
-		default:
-			x.l.t.Fatalf("the room said %T", f)
-		}
-		return
-	}
 	request, f, err := frame.Decode(b)
 	if err != nil {
 		x.l.t.Fatal(err)
 	}
+	if x.mute && frame.HasType(b, &frame.Work{}, frame.Forget{}, frame.Knocked{}) {
+		x.missed = append(x.missed, b)
+		return
+	}
 	x.answers[request]++
 	switch f := f.(type) {
+	case *frame.Work:
+		x.work(f)
+	case frame.Knocked:
+		x.knocked = true
+	case frame.Forget:
+		delete(x.engines, f.Node)
+	case frame.Probe:
+		x.asks++
 	case frame.Joined:
 		x.joined, x.token = f, f.Token
 		x.nextPing = x.l.now + RealTime(f.PingMillis)*Millisecond
@@ -294,7 +281,7 @@ func (x *tab) receive(b []byte) {
 }
 
 // work does what the room asks for.
-func (x *tab) work(w *hosting.Work) {
+func (x *tab) work(w *frame.Work) {
 	e := x.engines[w.Node]
 	if e != nil && e.boot == w.Boot && e.seq == w.Seq && !w.NoReply {
 		x.sends(e.last...)
@@ -316,7 +303,7 @@ func (x *tab) work(w *hosting.Work) {
 	if x.lie != nil {
 		x.lie(&fx)
 	}
-	e.last = hosting.EncodeDone(w.Place, &fx)
+	e.last = frame.EncodeDone(w.Place, &fx)
 	x.longest = max(x.longest, len(e.last))
 	x.works++
 	if w.NoReply {
@@ -327,7 +314,7 @@ func (x *tab) work(w *hosting.Work) {
 }
 
 // newEngine makes the engine for a start.
-func (x *tab) newEngine(w *hosting.Work) consensus.Engine {
+func (x *tab) newEngine(w *frame.Work) consensus.Engine {
 	c, err := catalog.Config(scenario.Setup{Engine: x.algorithm, Machine: w.Config.Machine, Nodes: w.Config.Nodes.Len()})
 	if err != nil {
 		x.l.t.Fatal(err)

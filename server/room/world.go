@@ -8,7 +8,6 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 )
 
 const (
@@ -200,7 +199,7 @@ func (r *Room) assignEngine(s *seat, start *sim.Work) {
 		s.runningMember, s.workerInstance = s.holder, 0
 	}
 	s.catchUpInputs, s.catchUpBytes = nil, 0
-	if s.runningMember != nil && len(start.Input.Disk) > hosting.DiskMax { // no frame can carry it, so the relay gets the seat
+	if s.runningMember != nil && len(start.Input.Disk) > frame.DiskMax { // no frame can carry it, so the relay gets the seat
 		s.runningMember = nil
 		if !r.hasPendingMove(s) {
 			r.queueForNode(operation{kind: opMove, node: s.node, withoutCrash: true})
@@ -250,12 +249,12 @@ func (r *Room) transmitTask(now RealTime, s *seat) {
 }
 
 // encodeWork encodes w as a frame for the tab. The argument place numbers it.
-func (r *Room) encodeWork(w *sim.Work, place hosting.Place, noReply bool) []byte {
-	f := hosting.Work{Place: place, NoReply: noReply, At: w.At, Input: w.Input}
+func (r *Room) encodeWork(w *sim.Work, place frame.Place, noReply bool) []byte {
+	f := frame.Work{Place: place, NoReply: noReply, At: w.At, Input: w.Input}
 	if c := &w.Config; w.Input.Kind == consensus.InputStart {
-		f.Config = hosting.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
+		f.Config = frame.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
 	}
-	return hosting.Append(nil, &f)
+	return frame.Append(nil, 0, &f)
 }
 
 // completeWork completes the work that the World has handed out, unless a tab's effects are missing. It
@@ -309,7 +308,7 @@ func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.E
 	if !s.tabHasEngine() || (!hasEffects && !isOverdue) {
 		return &r.effectsBuffer, false
 	}
-	expected := hosting.AppendEffects(nil, &r.effectsBuffer)
+	expected := frame.AppendEffects(nil, &r.effectsBuffer)
 	if !hasEffects {
 		t.expectedHash = consensus.Hash(expected)
 		return &r.effectsBuffer, false
@@ -318,7 +317,7 @@ func (r *Room) verifyEffects(s *seat, t *task, hasEffects bool) (fx *consensus.E
 	if !bytes.Equal(t.effects, expected) {
 		return &r.effectsBuffer, true
 	}
-	fx, err := hosting.DecodeEffects(t.effects)
+	fx, err := frame.DecodeEffects(t.effects)
 	if err != nil {
 		panic("room: " + err.Error())
 	}
@@ -331,7 +330,7 @@ func (r *Room) rejectTab(now RealTime, s *seat) {
 	r.takeOver(s, frame.WrongTabEffects)
 	if tab != nil {
 		r.removeConn(now, tab, Closed)
-		r.sendClose(tab, hosting.CloseWrongEffects,
+		r.sendClose(tab, frame.CloseWrongEffects,
 			s.node.String()+"'s engine does not answer like this tab: the server runs the node now. Load the page again")
 	}
 }
@@ -359,7 +358,7 @@ func (r *Room) sendAhead(now RealTime) {
 		holderConnected := s.holder != nil && s.holder.conn != nil && !s.tabClosed
 		switch {
 		case s.currentTask != nil, r.currentWork != nil && r.currentWork.Node == w.Node: // the node has unfinished work
-		case isStart && holderConnected && !s.engineLost && len(w.Input.Disk) <= hosting.DiskMax:
+		case isStart && holderConnected && !s.engineLost && len(w.Input.Disk) <= frame.DiskMax:
 			s.runningMember = s.holder
 			r.sendWork(now, s, w, workAhead)
 		case !isStart && s.hasTabInSync():

@@ -7,7 +7,7 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/internal/tab"
 	"parley/wasm/engine/live"
 )
@@ -53,7 +53,7 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 
 func (p *platform) Connect(socket uint32, address string) { p.script.Call("connect", socket, address) }
 func (p *platform) Send(b []byte)                         { p.script.Call("send", arrayOf(b)) }
-func (p *platform) Ping()                                 { p.script.Call("send", hosting.Ping) }
+func (p *platform) Ping()                                 { p.script.Call("send", frame.Ping) }
 func (p *platform) Close(code int)                        { p.script.Call("close", code) }
 func (p *platform) SetAlarm(delay int)                    { p.script.Call("alarm", delay) }
 func (p *platform) Report(why string)                     { p.script.Call("report", why) }

@@ -24,7 +24,7 @@ import (
 	"unsafe"
 
 	"parley/consensus"
-	"parley/internal/hosting"
+	"parley/internal/frame"
 	"parley/internal/phrase"
 	"parley/server/internal/limit"
 	"parley/server/room"
@@ -77,7 +77,7 @@ const (
 
 // inputBytesMin is the smallest size of the input buffer. It is larger than a frame may be, so a frame that is too large
 // is recognized.
-const inputBytesMin = hosting.SizeMax + 1
+const inputBytesMin = frame.TabSizeMax + 1
 
 // reserveInput makes the input buffer large enough for size bytes, and returns its address.
 //
@@ -274,7 +274,8 @@ func receive(handle int32, nowMs float64, peer uint32, size int32) {
 	r, message := roomByHandle[handle], inputBuffer[:size]
 	failIfAsked(message)
 	r.hostEffort += messageEffort
-	if hosting.IsPageFrame(message) && r.chargeMaker(toRealTime(nowMs)) > debtMax {
+	isCommand := !frame.HasType(message, &frame.Hello{}, &frame.Done{}, frame.ProbeReply{}, frame.Bye{})
+	if isCommand && r.chargeMaker(toRealTime(nowMs)) > debtMax {
 		closeConn(r, nowMs, peer, room.CloseTooBusy)
 		return
 	}

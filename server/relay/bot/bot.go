@@ -20,7 +20,6 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/phrase"
 	"parley/internal/tab"
 )
@@ -299,7 +298,7 @@ func (b *Bot) dialAndRead(ctx context.Context, socket uint32, address string) {
 		b.post(func() { b.tab.SocketClosed(socket, closeBroken, reason) })
 		return
 	}
-	ws.SetReadLimit(frame.SizeMax + hosting.DiskMax)
+	ws.SetReadLimit(frame.SizeMax + frame.DiskMax)
 	defer func() { _ = ws.CloseNow() }()
 	b.post(func() { b.adoptSocket(ctx, socket, ws) })
 	b.readLoop(socket, ws)
@@ -341,7 +340,7 @@ func (b *Bot) readLoop(socket uint32, ws *websocket.Conn) {
 			b.post(func() { b.tab.ReceivedText(socket, string(data)) })
 			continue
 		}
-		if !hosting.IsPageFrame(data) {
+		if frame.HasType(data, &frame.Work{}) {
 			b.workCount.Add(1)
 		}
 		b.post(func() { b.tab.ReceivedBinary(socket, data) })
@@ -351,8 +350,8 @@ func (b *Bot) readLoop(socket uint32, ws *websocket.Conn) {
 // Send writes to the socket. It ignores errors, since readLoop reports a broken socket.
 func (p *platform) Send(data []byte) { p.write(websocket.MessageBinary, data) }
 
-// Ping sends the text message hosting.Ping.
-func (p *platform) Ping() { p.write(websocket.MessageText, []byte(hosting.Ping)) }
+// Ping sends the text message frame.Ping.
+func (p *platform) Ping() { p.write(websocket.MessageText, []byte(frame.Ping)) }
 
 func (p *platform) write(kind websocket.MessageType, data []byte) {
 	if p.ws != nil {

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -22,7 +21,7 @@ func testDoor(t *testing.T, r Relay) {
 	refused := c.knock("Eve")
 	c.answerKnock("Eve", frame.Refuse)
 	v := c.waitUntil(refused, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
-	if v.Connection.CloseCode != hosting.CloseRefused || v.Room.RunNumber != 0 {
+	if v.Connection.CloseCode != frame.CloseRefused || v.Room.RunNumber != 0 {
 		t.Errorf("a refused newcomer has %+v and %+v", v.Connection, v.Room)
 	}
 

@@ -11,7 +11,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -33,7 +32,7 @@ func checkCrashesAreLimited(t *testing.T, c *classroom) {
 	start := time.Now()
 	guest.takeSeat()
 	for range 30 {
-		guest.sendHosting(hosting.Bye{})
+		guest.send(frame.Bye{})
 		guest.expectClose(closeNormal)
 		reconnected := c.relay.dial(t, c.room.ID)
 		reconnected.token = guest.token

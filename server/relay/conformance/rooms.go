@@ -8,7 +8,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -108,7 +107,7 @@ func testPings(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 1, defaultScript)
 	s := r.dial(t, c.room.ID)
 	s.ping()
-	s.sendHosting(s.hello())
+	s.send(s.hello())
 	s.awaitFrame(func(f any) bool {
 		j, ok := f.(frame.Joined)
 		if ok && j.PingMillis == 0 {
@@ -119,7 +118,7 @@ func testPings(t *testing.T, r Relay) {
 	for range 5 {
 		s.ping()
 	}
-	s.sendRequest(frame.Conduct{Verb: frame.Claim, Node: 2}) // the client must still be in the room
+	s.send(frame.Conduct{Verb: frame.Claim, Node: 2}) // the client must still be in the room
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatInTab })
 }
 
@@ -206,7 +205,7 @@ func testRemovedMember(t *testing.T, r Relay) {
 	v := c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Joined.Member != 0 })
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Remove, Member: v.Joined.Member})
 	removed := c.waitUntil(firstGuest, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
-	if removed.Connection.CloseCode != hosting.CloseRemoved {
+	if removed.Connection.CloseCode != frame.CloseRemoved {
 		t.Errorf("the removed member was told %+v", removed.Connection)
 	}
 	c.waitUntil(ownerBot, func(v *bot.View) bool {
@@ -214,8 +213,8 @@ func testRemovedMember(t *testing.T, r Relay) {
 	})
 	s := r.dial(t, c.room.ID)
 	s.token = v.Joined.Token
-	s.sendHosting(s.hello())
-	s.expectClose(hosting.CloseUnknownToken)
+	s.send(s.hello())
+	s.expectClose(frame.CloseUnknownToken)
 	c.leaveRoom(firstGuest)
 	c.leaveRoom(c.knock("Bot 2"))
 	c.awaitMoreEvents(ownerBot, 100)
@@ -282,11 +281,11 @@ func testEndingRoom(t *testing.T, r Relay) {
 	}
 	for i := range c.bots {
 		v := c.waitUntil(i, func(v *bot.View) bool { return v.Connection.State == frame.Closed })
-		if v.Connection.CloseCode != hosting.CloseEnded || v.Connection.Why == "" {
+		if v.Connection.CloseCode != frame.CloseEnded || v.Connection.Why == "" {
 			t.Errorf("bot %d was sent away with %d, %q", i+1, v.Connection.CloseCode, v.Connection.Why)
 		}
 	}
-	r.dial(t, c.room.ID).expectClose(hosting.CloseNoRoom)
+	r.dial(t, c.room.ID).expectClose(frame.CloseNoRoom)
 	if status, _ := r.fetch(t, "GET", "/r/"+c.room.ID, ""); status != 404 {
 		t.Errorf("its page answers with %d", status)
 	}

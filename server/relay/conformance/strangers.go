@@ -17,7 +17,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/server/relay/bot"
 )
 
@@ -66,13 +65,11 @@ func (s *stranger) sendBytes(b []byte) {
 	_ = s.ws.Write(context.Background(), websocket.MessageBinary, b)
 }
 
-// sendHosting sends a frame of package hosting, and sendRequest sends one of package frame.
-func (s *stranger) sendHosting(f hosting.Frame) { s.sendBytes(hosting.Append(nil, f)) }
-func (s *stranger) sendRequest(f frame.Frame)   { s.sendBytes(frame.Append(nil, 1, f)) }
+func (s *stranger) send(f frame.Frame) { s.sendBytes(frame.Append(nil, 1, f)) }
 
 // hello returns a valid Hello.
-func (s *stranger) hello() *hosting.Hello {
-	h := &hosting.Hello{Room: s.roomID, Token: s.token, Name: "Stranger", Instance: rand.Uint64()}
+func (s *stranger) hello() *frame.Hello {
+	h := &frame.Hello{Room: s.roomID, Token: s.token, Name: "Stranger", Instance: rand.Uint64()}
 	for _, a := range catalog.TabAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
@@ -82,7 +79,7 @@ func (s *stranger) hello() *hosting.Hello {
 // join enters the room as a tab does.
 func (s *stranger) join() *stranger {
 	s.Helper()
-	s.sendHosting(s.hello())
+	s.send(s.hello())
 	s.awaitFrame(func(f any) bool {
 		j, ok := f.(frame.Joined)
 		s.token, s.memberNumber = j.Token, j.Member
@@ -101,12 +98,7 @@ func (s *stranger) awaitFrame(matches func(any) bool) {
 		if err != nil {
 			s.Fatalf("an expected frame did not come: %v", err)
 		}
-		var f any
-		if hosting.IsPageFrame(b) {
-			_, f, err = frame.Decode(b)
-		} else {
-			f, err = hosting.Decode(b)
-		}
+		_, f, err := frame.Decode(b)
 		if err != nil {
 			s.Fatalf("the relay sent %x: %v", b, err)
 		}
@@ -151,14 +143,14 @@ func (s *stranger) ping() {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
-	if err := s.ws.Write(ctx, websocket.MessageText, []byte(hosting.Ping)); err != nil {
+	if err := s.ws.Write(ctx, websocket.MessageText, []byte(frame.Ping)); err != nil {
 		s.Fatal(err)
 	}
 	for {
 		switch kind, b, err := s.ws.Read(ctx); {
 		case err != nil:
 			s.Fatalf("a ping was not answered: %v", err)
-		case kind == websocket.MessageText && string(b) != hosting.Pong:
+		case kind == websocket.MessageText && string(b) != frame.Pong:
 			s.Errorf("a ping was answered with %q", b)
 		case kind == websocket.MessageText:
 			return
@@ -175,69 +167,69 @@ type violation struct {
 
 // silentViolations are those that a relay notices only after some time.
 var silentViolations = []violation{
-	{"no Hello", hosting.CloseBadHello, func(*stranger, *classroom) {}},
-	{"half open", hosting.CloseIdle, func(s *stranger, _ *classroom) { s.join() }},
+	{"no Hello", frame.CloseBadHello, func(*stranger, *classroom) {}},
+	{"half open", frame.CloseIdle, func(s *stranger, _ *classroom) { s.join() }},
 }
 
 var violations = []violation{
-	{"another word first", hosting.CloseBadHello, func(s *stranger, _ *classroom) { s.sendHosting(hosting.Bye{}) }},
-	{"a command first", hosting.CloseBadHello, func(s *stranger, _ *classroom) { s.sendRequest(frame.ActLine{Text: "crash n1"}) }},
-	{"Hello twice", hosting.CloseBadHello, func(s *stranger, _ *classroom) { s.join().sendHosting(s.hello()) }},
-	{"old version", hosting.CloseVersion, func(s *stranger, _ *classroom) {
-		b := hosting.Append(nil, s.hello())
+	{"another word first", frame.CloseBadHello, func(s *stranger, _ *classroom) { s.send(frame.Bye{}) }},
+	{"a command first", frame.CloseBadHello, func(s *stranger, _ *classroom) { s.send(frame.ActLine{Text: "crash n1"}) }},
+	{"Hello twice", frame.CloseBadHello, func(s *stranger, _ *classroom) { s.join().send(s.hello()) }},
+	{"old version", frame.CloseVersion, func(s *stranger, _ *classroom) {
+		b := frame.Append(nil, 0, s.hello())
 		b[0]-- // the first byte is the version
 		s.sendBytes(b)
 	}},
 	{"no such engine", closeNormal, func(s *stranger, _ *classroom) {
 		h := s.hello()
 		h.Algorithms = h.Algorithms[1:]
-		s.sendHosting(h)
+		s.send(h)
 		s.awaitFrame(func(f any) bool {
 			w, ok := f.(frame.Wanted)
 			return ok && w.Engine == "raft"
 		})
 	}},
-	{"wrong room", hosting.CloseNoRoom, func(s *stranger, _ *classroom) {
+	{"wrong room", frame.CloseNoRoom, func(s *stranger, _ *classroom) {
 		h := s.hello()
 		h.Room = strings.Repeat("a", len(h.Room))
-		s.sendHosting(h)
+		s.send(h)
 	}},
-	{"wrong token", hosting.CloseUnknownToken, func(s *stranger, _ *classroom) {
+	{"wrong token", frame.CloseUnknownToken, func(s *stranger, _ *classroom) {
 		s.token = strings.Repeat("a", 32)
-		s.sendHosting(s.hello())
+		s.send(s.hello())
 	}},
-	{"replayed token", hosting.CloseDuplicateTab, func(s *stranger, c *classroom) {
+	{"replayed token", frame.CloseDuplicateTab, func(s *stranger, c *classroom) {
 		s.token = c.bots[1].View().Joined.Token
-		s.sendHosting(s.hello())
+		s.send(s.hello())
 	}},
-	{"malformed", hosting.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{hosting.Version, 64}) }},
-	{"nothing", hosting.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{hosting.Version}) }},
-	{"of no type", hosting.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{hosting.Version, 200, 0}) }},
-	{"text", hosting.CloseMalformed, func(s *stranger, _ *classroom) {
+	{"malformed", frame.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes(frame.Append(nil, 0, s.hello())[:9]) }},
+	{"nothing", frame.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{frame.Version}) }},
+	{"of no type", frame.CloseMalformed, func(s *stranger, _ *classroom) { s.join().sendBytes([]byte{frame.Version, 200, 0, 0, 0, 0}) }},
+	{"text", frame.CloseMalformed, func(s *stranger, _ *classroom) {
 		_ = s.join().ws.Write(context.Background(), websocket.MessageText, []byte("hello"))
 	}},
-	{"what only a relay says", hosting.CloseMalformed, func(s *stranger, _ *classroom) {
-		s.join().sendHosting(hosting.Forget{Node: 1})
+	{"what only a relay says", frame.CloseMalformed, func(s *stranger, _ *classroom) {
+		s.join().send(frame.Forget{Node: 1})
 	}},
-	{"what only a worker says", hosting.CloseMalformed, func(s *stranger, _ *classroom) {
-		s.join().sendRequest(frame.Refused{Why: "no"})
+	{"what only a worker says", frame.CloseMalformed, func(s *stranger, _ *classroom) {
+		s.join().send(frame.Refused{Why: "no"})
 	}},
 	{"oversized", closeTooBig, func(s *stranger, _ *classroom) {
-		go s.sendBytes(make([]byte, 4*hosting.SizeMax))
+		go s.sendBytes(make([]byte, 4*frame.TabSizeMax))
 	}},
-	{"effects for another's node", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
-		s.join().sendHosting(&hosting.Done{Place: hosting.Place{Node: 1, Boot: 1, Seq: 1}})
+	{"effects for another's node", frame.CloseWrongSeat, func(s *stranger, _ *classroom) {
+		s.join().send(&frame.Done{Place: frame.Place{Node: 1, Boot: 1, Seq: 1}})
 	}},
-	{"effects for a node that is not there", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
-		s.join().sendHosting(&hosting.Done{Place: hosting.Place{Node: 99, Boot: 1, Seq: 1}})
+	{"effects for a node that is not there", frame.CloseWrongSeat, func(s *stranger, _ *classroom) {
+		s.join().send(&frame.Done{Place: frame.Place{Node: 99, Boot: 1, Seq: 1}})
 	}},
-	{"effects of work that was never given", hosting.CloseWrongSeat, func(s *stranger, _ *classroom) {
+	{"effects of work that was never given", frame.CloseWrongSeat, func(s *stranger, _ *classroom) {
 		p := s.takeSeat()
 		p.Seq += 1000
-		s.sendHosting(&hosting.Done{Place: p})
+		s.send(&frame.Done{Place: p})
 	}},
-	{"effects that no engine has", hosting.CloseWrongEffects, func(s *stranger, _ *classroom) {
-		s.sendHosting(&hosting.Done{Place: s.takeSeat(), Size: 7, Effects: []byte("effects")})
+	{"effects that no engine has", frame.CloseWrongEffects, func(s *stranger, _ *classroom) {
+		s.send(&frame.Done{Place: s.takeSeat(), Size: 7, Effects: []byte("effects")})
 	}},
 }
 
@@ -248,7 +240,7 @@ var violations = []violation{
 func testFlooding(t *testing.T, r Relay) {
 	c := r.openClassroom(t, 2, defaultScript)
 	for name, b := range map[string][]byte{
-		"frames": hosting.Append(nil, hosting.ProbeReply{}),
+		"frames": frame.Append(nil, 0, frame.ProbeReply{}),
 		"bytes":  frame.Append(nil, 1, frame.ActLine{Text: "request c1: set x " + strings.Repeat("y", 15<<10)}),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -260,7 +252,7 @@ func testFlooding(t *testing.T, r Relay) {
 					}
 				}
 			}()
-			s.expectClose(hosting.CloseRateLimit)
+			s.expectClose(frame.CloseRateLimit)
 		})
 	}
 	c.playAtPace(consensus.Second)
@@ -268,12 +260,12 @@ func testFlooding(t *testing.T, r Relay) {
 	c.checkUndisturbed()
 }
 
-// takeSeat joins the room, claims the fourth node, and returns the hosting.Place that identifies the node's first input.
-func (s *stranger) takeSeat() (p hosting.Place) {
+// takeSeat joins the room, claims the fourth node, and returns the frame.Place that identifies the node's first input.
+func (s *stranger) takeSeat() (p frame.Place) {
 	s.Helper()
-	s.join().sendRequest(frame.Conduct{Verb: frame.Claim, Node: 4})
+	s.join().send(frame.Conduct{Verb: frame.Claim, Node: 4})
 	s.awaitFrame(func(f any) bool {
-		w, ok := f.(*hosting.Work)
+		w, ok := f.(*frame.Work)
 		if ok {
 			p = w.Place
 		}
@@ -348,25 +340,25 @@ func testLying(t *testing.T, r Relay) {
 }
 
 // sendLie sends a random well-formed frame. Its fields are plausible, slightly wrong, or at their bounds.
-func (s *stranger) sendLie(random *rand.Rand, firstWork hosting.Place) {
+func (s *stranger) sendLie(random *rand.Rand, firstWork frame.Place) {
 	pick := func(plausible uint32) uint32 {
 		values := []uint32{0, 1, plausible, plausible + 1, math.MaxInt32, math.MaxUint32}
 		return values[random.IntN(len(values))]
 	}
-	p := hosting.Place{Node: firstWork.Node, Boot: pick(firstWork.Boot), Seq: pick(firstWork.Seq)}
+	p := frame.Place{Node: firstWork.Node, Boot: pick(firstWork.Boot), Seq: pick(firstWork.Seq)}
 	switch random.IntN(6) {
 	case 0:
-		s.sendHosting(hosting.ProbeReply{})
+		s.send(frame.ProbeReply{})
 	case 1:
-		s.sendRequest(frame.Conduct{
+		s.send(frame.Conduct{
 			Verb: 1 + frame.Verb(random.IntN(int(frame.SetQuestionMode))),
 			Node: consensus.NodeID(pick(4)), Member: pick(1), Value: random.Uint64(), Text: "Liar",
 		})
 	case 2:
-		s.sendRequest(frame.ActLine{Text: "drop 1"})
+		s.send(frame.ActLine{Text: "drop 1"})
 	default:
-		s.sendHosting(&hosting.Done{
-			Place: p, Size: pick(hosting.EffectsMax), Offset: pick(1), Effects: make([]byte, random.IntN(1000)),
+		s.send(&frame.Done{
+			Place: p, Size: pick(frame.EffectsMax), Offset: pick(1), Effects: make([]byte, random.IntN(1000)),
 		})
 	}
 }
@@ -375,13 +367,13 @@ func (s *stranger) sendLie(random *rand.Rand, firstWork hosting.Place) {
 func testCorruptedFrames(t *testing.T, r Relay, c *classroom) {
 	random := rand.New(rand.NewPCG(1, 2))
 	frames := [][]byte{
-		hosting.Append(nil, hosting.Bye{}),
-		hosting.Append(nil, &hosting.Done{Place: hosting.Place{Node: 1, Boot: 1, Seq: 9}}),
+		frame.Append(nil, 0, frame.Bye{}),
+		frame.Append(nil, 0, &frame.Done{Place: frame.Place{Node: 1, Boot: 1, Seq: 9}}),
 		frame.Append(nil, 1, frame.Conduct{Verb: frame.Claim, Node: 1}), frame.Append(nil, 1, frame.ActLine{Text: "crash n2"}),
 	}
 	for range 60 {
 		s := r.dial(t, c.room.ID)
-		original := hosting.Append(nil, s.hello())
+		original := frame.Append(nil, 0, s.hello())
 		if random.IntN(3) > 0 {
 			s.join()
 			original = frames[random.IntN(len(frames))]
@@ -398,8 +390,8 @@ func testCorruptedFrames(t *testing.T, r Relay, c *classroom) {
 
 // testRefusedSockets checks which requests get no socket.
 func testRefusedSockets(t *testing.T, r Relay, c *classroom) {
-	r.dial(t, strings.Repeat("a", len(c.room.ID))).expectClose(hosting.CloseNoRoom)
-	r.dial(t, "nonsense").expectClose(hosting.CloseNoRoom)
+	r.dial(t, strings.Repeat("a", len(c.room.ID))).expectClose(frame.CloseNoRoom)
+	r.dial(t, "nonsense").expectClose(frame.CloseNoRoom)
 	for _, origin := range []string{"https://elsewhere.example", "null"} {
 		_, response, err := websocket.Dial(t.Context(), r.socketURL(c.room.ID), &websocket.DialOptions{
 			HTTPClient: r.Client, HTTPHeader: http.Header{"Origin": {origin}},

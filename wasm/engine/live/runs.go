@@ -7,7 +7,6 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/wasm/engine/runner"
 )
 
@@ -15,7 +14,7 @@ import (
 // only scripts. So the worker converts links and recordings to scripts, and scripts to links.
 
 // scriptBytesMax bounds a script in a frame for the relay. It leaves 16 bytes for the rest of the frame.
-const scriptBytesMax = hosting.SizeMax - 16
+const scriptBytesMax = frame.TabSizeMax - 16
 
 // loadRun asks the room to replace its run.
 func (w *Worker) loadRun(request uint32, f frame.Load) {

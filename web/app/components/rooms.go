@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/web/app/live"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -122,15 +121,15 @@ func (c *Rooms) addClosedButtons(p *page.Page, r *live.Room) {
 		leave = roomButton("keep", "", p.LeaveRoom)
 	}
 	switch r.Connection.CloseCode {
-	case hosting.CloseVersion:
+	case frame.CloseVersion:
 		c.Buttons = append(c.Buttons, roomButton("reload", "main", p.Reload), leave)
-	case hosting.CloseDuplicateTab:
+	case frame.CloseDuplicateTab:
 		c.Buttons = append(c.Buttons, joinAsNewMember, rejoin, leave)
-	case hosting.CloseUnknownToken, hosting.CloseRemoved:
+	case frame.CloseUnknownToken, frame.CloseRemoved:
 		c.Buttons = append(c.Buttons, joinAsNewMember, leave)
-	case hosting.CloseLocked, hosting.CloseRefused:
+	case frame.CloseLocked, frame.CloseRefused:
 		c.Buttons = append(c.Buttons, roomButton("knock-again", "main", rejoin.Do), leave)
-	case hosting.CloseNoRoom, hosting.CloseEnded, hosting.CloseRunTooLarge: // there is no room to rejoin
+	case frame.CloseNoRoom, frame.CloseEnded, frame.CloseRunTooLarge: // there is no room to rejoin
 		c.Buttons = append(c.Buttons, leave, createRoom)
 	default:
 		rejoin.Class = "main"

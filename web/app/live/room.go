@@ -7,7 +7,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/web/app/player"
 	"parley/web/texts"
 )
@@ -165,7 +164,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 	case frame.Acted: // an action has succeeded, so an earlier error is out of date
 		r.DropNotices(player.NoticeError)
 	case frame.Wanted: // this page has the algorithm, but another version of it
-		r.handleConnection(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseVersion})
+		r.handleConnection(frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseVersion})
 	default:
 		return false
 	}
@@ -178,11 +177,11 @@ func (r *Room) handleConnection(f frame.ConnStatus) {
 	r.NeedsRenderNow = true
 	if f.State == frame.Closed {
 		r.IsJoining = false
-		if r.keyIsOffered && f.CloseCode == hosting.CloseUnknownToken {
+		if r.keyIsOffered && f.CloseCode == frame.CloseUnknownToken {
 			r.dropOfferedKey()
 			return
 		}
-		isTokenRefused := f.CloseCode == hosting.CloseDuplicateTab || f.CloseCode == hosting.CloseUnknownToken
+		isTokenRefused := f.CloseCode == frame.CloseDuplicateTab || f.CloseCode == frame.CloseUnknownToken
 		if r.tokenIsBorrowed && isTokenRefused {
 			r.dropBorrowedToken(f)
 			return
@@ -203,7 +202,7 @@ func (r *Room) dropOfferedKey() {
 
 // dropBorrowedToken returns to the state before joining, so that the visitor is asked for a name.
 func (r *Room) dropBorrowedToken(closed frame.ConnStatus) {
-	if closed.CloseCode == hosting.CloseUnknownToken {
+	if closed.CloseCode == frame.CloseUnknownToken {
 		removeToken(r.storage, memberTokenList, r.ID, r.Token)
 	}
 	r.Token, r.tokenIsBorrowed = "", false
@@ -213,10 +212,10 @@ func (r *Room) dropBorrowedToken(closed frame.ConnStatus) {
 // forgetInvalidTokens forgets the token and the owner's key if the close code shows that they are no longer valid.
 func (r *Room) forgetInvalidTokens(closed frame.ConnStatus) {
 	switch closed.CloseCode {
-	case hosting.CloseRemoved:
+	case frame.CloseRemoved:
 		r.forgetOwnerKey()
 		r.removeStoredToken()
-	case hosting.CloseUnknownToken:
+	case frame.CloseUnknownToken:
 		if r.Token == "" { // a tab without a token has joined with the owner's key
 			r.forgetOwnerKey()
 		}

@@ -9,7 +9,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/web/app/player"
 	"parley/web/texts"
 )
@@ -221,9 +220,9 @@ func TestWhenTheKeyOfARoomIsForgotten(t *testing.T) {
 	}{
 		"a guest is removed":  {without(ben), "key", "token"},
 		"an owner is removed": {without(anna), "", "token"},
-		"this tab is removed": {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseRemoved}, "", ""},
-		"the token is stale":  {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}, "key", ""},
-		"a second tab":        {frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}, "key", "token"},
+		"this tab is removed": {frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseRemoved}, "", ""},
+		"the token is stale":  {frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseUnknownToken}, "key", ""},
+		"a second tab":        {frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseDuplicateTab}, "key", "token"},
 	} {
 		kept := storage{ownerKeyList: "xyz other abc key"}
 		r, _ := joined(cleo, kept)
@@ -344,7 +343,7 @@ func TestWhichNodeANewcomerAsksFor(t *testing.T) {
 
 // A tab that has borrowed the token of another one asks for a name if the token is in use or stale. It forgets only a stale one.
 func TestABorrowedToken(t *testing.T) {
-	for line, listed := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: hosting.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: ""} {
+	for line, listed := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: frame.CloseDuplicateTab}: "token", {State: frame.Closed, CloseCode: frame.CloseUnknownToken}: ""} {
 		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
 		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
 		r.BorrowToken()
@@ -494,7 +493,7 @@ func TestRoles(t *testing.T) {
 }
 
 func TestAKeyThatIsRefusedIsNotTriedAgain(t *testing.T) {
-	for code, want := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
+	for code, want := range map[frame.ConnStatus]string{{State: frame.Closed, CloseCode: frame.CloseUnknownToken}: "", {State: frame.Closed, CloseCode: 1006}: "key"} {
 		kept := storage{ownerKeyList: "abc key"}
 		r := New(player.New([]player.Port{new(relay)}), kept, "abc")
 		r.Receive(code)
@@ -520,8 +519,8 @@ func TestAQuestionWithoutAnswersIsKept(t *testing.T) {
 
 func TestAnOwnerLinkReplacesNothingUntilItIsAccepted(t *testing.T) {
 	for reply, want := range map[frame.Frame][]string{
-		frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken}: {"token", "key"},
-		frame.Joined{Member: anna, Token: "new token"}:                              {"new token", "offered"},
+		frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseUnknownToken}: {"token", "key"},
+		frame.Joined{Member: anna, Token: "new token"}:                            {"new token", "offered"},
 	} {
 		kept := storage{memberTokenList: "abc token", ownerKeyList: "abc key"}
 		OfferOwnerKey(kept, "abc", "offered")

@@ -9,7 +9,6 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/internal/tab"
 	"parley/server/room"
 	"parley/wasm/engine/live"
@@ -228,7 +227,7 @@ func (w workerPlatform) Send(b []byte) {
 func (w workerPlatform) Ping() {
 	if s := w.socket; s != nil {
 		s.toRoom(func(now room.RealTime) { s.room.Pinged(now, s.peer, now) })
-		s.toTab(func(t *tab.Tab) { t.ReceivedText(s.number, hosting.Pong) })
+		s.toTab(func(t *tab.Tab) { t.ReceivedText(s.number, frame.Pong) })
 	}
 }
 

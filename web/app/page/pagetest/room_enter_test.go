@@ -11,7 +11,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/content/scenarios"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/view"
@@ -239,7 +238,7 @@ func TestAReloadComesBackToItsPlace(t *testing.T) {
 		t.Errorf("with another engine: joined %+v, phase %d", again.joined, q.Player.Phase)
 	}
 	// A place that the room does not know any more is not tried for ever.
-	again.say(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseUnknownToken})
+	again.say(frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseUnknownToken})
 	if store["run.room.abc"] != "" {
 		t.Error("the token is still kept")
 	}
@@ -264,7 +263,7 @@ func TestAClosedTabComesBack(t *testing.T) {
 	if len(again.joined) != 1 || again.joined[0].Token != "secret" || q.Player.Phase != player.Running {
 		t.Fatalf("joined: %+v, phase %d", again.joined, q.Player.Phase)
 	}
-	for _, code := range []uint32{hosting.CloseDuplicateTab, hosting.CloseUnknownToken} {
+	for _, code := range []uint32{frame.CloseDuplicateTab, frame.CloseUnknownToken} {
 		other := newRelay()
 		other.refuses = code
 		q, _ = visit(t, other, closed())

@@ -10,7 +10,6 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
-	"parley/internal/hosting"
 	"parley/web/app/components"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -260,8 +259,8 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 
 func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	codes := []uint32{1000, 1009,
-		hosting.CloseMalformed, hosting.CloseBadHello, hosting.CloseVersion, hosting.CloseNoRoom, hosting.CloseUnknownToken, hosting.CloseWrongSeat, hosting.CloseWrongEffects,
-		hosting.CloseDuplicateTab, hosting.CloseEnded, hosting.CloseRemoved, hosting.CloseRunTooLarge}
+		frame.CloseMalformed, frame.CloseBadHello, frame.CloseVersion, frame.CloseNoRoom, frame.CloseUnknownToken, frame.CloseWrongSeat, frame.CloseWrongEffects,
+		frame.CloseDuplicateTab, frame.CloseEnded, frame.CloseRemoved, frame.CloseRunTooLarge}
 	said := map[string]uint32{}
 	for _, code := range append(codes, 4999) {
 		r := newRelay()
@@ -289,12 +288,12 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 		r.say(frame.ConnStatus{State: frame.Closed, CloseCode: code})
 		return p, out, r
 	}
-	if p, out, _ := after(hosting.CloseVersion); out != nil {
+	if p, out, _ := after(frame.CloseVersion); out != nil {
 		if press(t, p, "reload"); out.reloads != 1 {
 			t.Error("an old page is not loaded anew")
 		}
 	}
-	p, _, r := after(hosting.CloseDuplicateTab)
+	p, _, r := after(frame.CloseDuplicateTab)
 	press(t, p, "anew")
 	if v := p.Screen().Room; v.Kind != "join" || v.Page.RoomDialog.Name.Text != "Cleo" {
 		t.Errorf("who is there twice sees %+v", v)
@@ -308,7 +307,7 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	if n := len(r.joined); n != 2 || r.joined[1].Token != "secret" || p.Player.Phase != player.Running || p.Screen().Bar.State != "live" || p.RoomDialog.Open {
 		t.Errorf("tried again: %+v; the strip is %+v", r.joined, p.Screen().Bar)
 	}
-	p, out, _ := after(hosting.CloseNoRoom)
+	p, out, _ := after(frame.CloseNoRoom)
 	press(t, p, "another")
 	if v := p.Screen(); v.Room.Kind != "create" || !v.RoomDialog.Open || p.Room() != nil || out.address != "" {
 		t.Errorf("another room is made with %+v", v.Room)
@@ -437,7 +436,7 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 func TestWhoIsSentAwayMayComeAsSomebodyNew(t *testing.T) {
 	r := newRelay()
 	p, _ := inRoom(t, r)
-	r.say(frame.ConnStatus{State: frame.Closed, CloseCode: hosting.CloseRemoved})
+	r.say(frame.ConnStatus{State: frame.Closed, CloseCode: frame.CloseRemoved})
 	if v := p.Screen().Room; v.Kind != "closed" || !p.RoomDialog.Open || p.store["run.room.abc"] != "" {
 		t.Errorf("the dialog is %+v, the token %q", v, p.store["run.room.abc"])
 	}

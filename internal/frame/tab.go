@@ -1,49 +1,6 @@
-// Package hosting is the protocol between the World of a live room, which runs at a relay, and the
-// tabs that run its nodes. It uses the same WebSocket as package frame. The relay sends a tab one
-// input for one node (Work). The engine in the tab takes a step, and the tab answers with the
-// effects: messages, timers, answers to clients (Done). The World applies them:
-//
-//	World.NextWork -> Work -> tab: Engine.Step -> Done -> World.Complete -> events to everybody
-//
-// The relay takes the same step with a copy of the engine, and compares the effects. If they differ, it uses those of
-// the copy and takes the node from the tab. So a wrong answer of a tab cannot change the run.
-//
-// The World gets the effects in the order in which it created the work, and each action has a
-// virtual time. So the recording of a room gives the same digest when it runs in a single tab.
-//
-// hosting.go has the types of frames, codec.go their encoding, and effects.go the encoding of effects. Package tab is
-// the tab's side.
-//
-// # Encoding
-//
-// A frame has the Version in byte 0 and the type in byte 1. The body has the encoding of package
-// frame. Types below 64 are frames of that package, which the worker passes on to the page.
-//
-// # Conversation
-//
-// A tab begins with Hello. The relay answers with Joined, Room and the part of the trace that the
-// tab does not have; or with Wanted if the tab lacks the room's algorithm; or it closes the socket
-// with one of the codes below. Opened comes before the trace if the tab has no part of the trace (TextCount
-// is 0), or if its counts do not fit this room. A tab that connects again reports how much of the trace
-// it has, and the Place of each of its nodes. If Instance is the same as before, the tab still has their engines,
-// and the World continues.
-//
-// Boot counts the starts of a node, and Seq its inputs since the last start. The start itself has Seq 1. After a
-// lost connection, the relay sends the unanswered work again, and the tab repeats its last Done. The engine does
-// not take the same step twice. If NoReply is set, the World has continued without the tab: the
-// engine takes the step, but the tab does not answer.
-//
-// A tab stores nothing. The disks belong to the World, and the Work that starts a node carries its disk.
-//
-// All frames are binary messages. The only text messages are Ping, which a tab sends at the
-// interval that Joined gives, and Pong, the answer. They have no version and do not depend on the
-// room. So a proxy can answer them while the relay sleeps.
-package hosting
+package frame
 
-import (
-	"parley/consensus"
-	"parley/internal/frame"
-)
+import "parley/consensus"
 
 // The codes with which a relay closes a socket. It also uses those of RFC 6455: 1000 the tab has
 // left the room, 1001 the relay stops, 1009 a frame is too large, 1012 the relay restarts, 1013 the
@@ -72,10 +29,10 @@ const (
 	Pong = "pong"
 )
 
-// Bounds of the protocol.
+// Bounds of the frames in this file.
 const (
-	// SizeMax is the largest size of a frame from a tab in bytes.
-	SizeMax = 32 << 10
+	// TabSizeMax is the largest size of a frame from a tab in bytes.
+	TabSizeMax = 32 << 10
 	// AlgorithmsMax is the largest number of algorithms in a Hello.
 	AlgorithmsMax = 16
 	// DiskMax is the largest size of a disk in a start, in bytes. The relay runs a node whose disk is larger.
@@ -84,9 +41,7 @@ const (
 	EffectsMax = DiskMax + 1<<20
 )
 
-// Frame is *Hello, *Work, *Done, Forget, Bye, Probe, ProbeReply or Knocking.
-type Frame any
-
+// The frames with which a tab connects to the relay and runs its nodes. They never reach the page.
 type (
 	// Hello is the first frame of a tab.
 	Hello struct {
@@ -96,7 +51,7 @@ type (
 		RunNumber         uint32
 		EventCount        uint32 // the counts describe the part of that run that the tab has
 		TextCount         uint32
-		ActionCount       uint32  // one for each frame.Did
+		ActionCount       uint32  // one for each Did
 		LastPlaces        []Place // one for each node that runs in the tab
 	}
 	// Algorithm names an algorithm that a tab can run, with its behaviour epochs.
@@ -105,6 +60,7 @@ type (
 		Epoch, WorldEpoch uint32
 	}
 	// Place identifies one input of a node: Boot counts the starts of the node, Seq its inputs since the last start.
+	// The start itself has Seq 1.
 	Place struct {
 		Node      consensus.NodeID
 		Boot, Seq uint32
@@ -140,10 +96,7 @@ type (
 	Probe struct{}
 	// ProbeReply answers Probe.
 	ProbeReply struct{}
-	// Knocking answers the Hello of a newcomer if the room is locked. The tab sends only pings, at this interval, until it
-	// gets frame.Joined or is closed.
-	Knocking struct{ PingMillis uint32 }
+	// Knocked answers the Hello of a newcomer if the room is locked. The tab sends only pings, at this interval, until it
+	// gets Joined or is closed.
+	Knocked struct{ PingMillis uint32 }
 )
-
-// Version is the version of the protocol, the same as that of package frame.
-const Version = frame.Version

@@ -1,17 +1,16 @@
-package hosting
+package frame
 
 import (
 	"bytes"
 
 	"parley/consensus"
-	"parley/internal/frame"
 	"parley/internal/wire"
 )
 
 const (
-	doneHeaderBytesMax = 64                           // bytes reserved for the fields of a Done before its effects
-	partBytesMax       = SizeMax - doneHeaderBytesMax // bytes of effects in one Done
-	lengthMax          = 1 << 30                      // for lists and bytes in effects, which have no bounds of their own
+	doneHeaderBytesMax = 64                              // bytes reserved for the fields of a Done before its effects
+	partBytesMax       = TabSizeMax - doneHeaderBytesMax // bytes of effects in one Done
+	lengthMax          = 1 << 30                         // for lists and bytes in effects, which have no bounds of their own
 )
 
 // EncodeDone returns the encoded Done frames that carry the effects of one step. If the effects are
@@ -25,7 +24,7 @@ func EncodeDone(place Place, fx *consensus.Effects) [][]byte {
 	var frames [][]byte
 	for offset := 0; offset == 0 || offset < len(encoded); offset += partBytesMax {
 		part := encoded[offset:min(len(encoded), offset+partBytesMax)]
-		frames = append(frames, Append(nil, &Done{Place: place, Size: size, Offset: uint32(offset), Effects: part}))
+		frames = append(frames, Append(nil, 0, &Done{Place: place, Size: size, Offset: uint32(offset), Effects: part}))
 	}
 	return frames
 }
@@ -47,19 +46,19 @@ func AppendEffects(b []byte, fx *consensus.Effects) []byte {
 	c := wire.Coder{Out: b}
 	codeEffects(&c, fx)
 	if c.Problem != "" {
-		panic("hosting: " + c.Problem)
+		panic("frame: " + c.Problem)
 	}
 	return c.Out
 }
 
 // DecodeEffects reads effects, which share their memory with b. They can need fifty times as much memory as b, so the
-// caller must bound the length of untrusted bytes. An error is a frame.Malformed.
+// caller must bound the length of untrusted bytes. An error is a Malformed.
 func DecodeEffects(b []byte) (*consensus.Effects, error) {
 	c, fx := wire.Coder{In: b, Reading: true}, new(consensus.Effects)
 	codeEffects(&c, fx)
 	c.End()
 	if c.Problem != "" {
-		return nil, frame.Malformed(c.Problem)
+		return nil, Malformed(c.Problem)
 	}
 	return fx, nil
 }
