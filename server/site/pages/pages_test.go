@@ -45,7 +45,7 @@ func TestTextsAreComplete(t *testing.T) {
 		return keys
 	}
 	const definition = `(?m)^(\S+) = `
-	needed := append(find("texts/en.txt", definition), find("templates/questions.html", `say "(\S+)"`)...)
+	needed := append(find("texts/en.txt", definition), find("templates/questions.html", `say "([^"]+)"`)...)
 	for _, m := range regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).glossaryText, -1) {
 		needed = append(needed, glossaryNote(m[1]))
 	}
