@@ -13,7 +13,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/lab/fuzz"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -149,7 +149,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
-	observer := runObserver{answerChecker: fuzz.NewAnswerChecker(world)}
+	observer := runObserver{answerChecker: linearizability.NewMonitor(world)}
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
@@ -178,7 +178,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 // runObserver collects from the events of a run what is reported at its end.
 type runObserver struct {
 	notes           runNotes
-	answerChecker   *fuzz.AnswerChecker
+	answerChecker   *linearizability.Monitor
 	violationEvents int
 }
 
@@ -193,7 +193,7 @@ func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
 // verdict returns the number of violations, and an error that describes them, or nil if there are none. All wrong
 // answers to clients together count as one violation.
 func (o *runObserver) verdict() (violations int, description error) {
-	if promise, event, at := o.answerChecker.BrokenPromise(); promise != nil {
+	if promise, event, at := o.answerChecker.Violation(); promise != nil {
 		return o.violationEvents + 1, fmt.Errorf(
 			"%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability/oracle"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -89,12 +89,12 @@ func TestStormOfMachines(t *testing.T) {
 						t.Fatal(err)
 					}
 					w.RunUntil(s.Duration, 0)
-					var seen linear.Collector
+					var seen oracle.History
 					fence := fences{fenced: s.Setup.Dials[scenario.Service] == scenario.ServiceFenced}
 					_, events := w.Drain()
 					for i := range events {
 						e := &events[i]
-						seen.Add(e, w.Text)
+						seen.Observe(e, w)
 						fence.check(t, e)
 						if e.Kind == trace.Violation {
 							fail("%s", trace.Print(e, w.Protocol(), nil))
@@ -108,10 +108,10 @@ func TestStormOfMachines(t *testing.T) {
 							expired++
 						}
 					}
-					switch v := linear.Check(seen.Ops(), linear.ModelOf(m)); v.Outcome {
-					case linear.Broken:
+					switch v := oracle.Check(seen.Ops(), oracle.ModelOf(m)); v.Outcome {
+					case oracle.Broken:
 						fail("no single machine answers like this about %q", v.Key)
-					case linear.Undecided:
+					case oracle.Undecided:
 						undecided++
 					}
 					checkTokens(t, m.Info, seen.Ops())
@@ -142,10 +142,10 @@ func TestStormOfMachines(t *testing.T) {
 
 // checkTokens checks the fencing tokens that clients saw, without the machine: no two grants have
 // the same one, and a later holder has a larger one.
-func checkTokens(t *testing.T, m *consensus.MachineInfo, ops []linear.Op) {
+func checkTokens(t *testing.T, m *consensus.MachineInfo, ops []oracle.Op) {
 	type grant struct {
 		consensus.ServiceWrite
-		linear.Op
+		oracle.Op
 	}
 	var grants []grant
 	for _, o := range ops {

@@ -11,8 +11,7 @@
 //	hash.go    hashes of their states, for package explore
 //	vector.go  lists that are cheap to copy
 //
-// Two subpackages check that the answers to clients are linearizable: package linearizability during a run, and package
-// linear after it.
+// Package linearizability checks the answers to clients.
 package check
 
 import (

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability/oracle"
 	"parley/consensus/machine/kv"
 	"parley/consensus/paxos"
 	"parley/consensus/sim"
@@ -80,12 +80,12 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 		for seed := uint64(1); seed <= 12; seed++ {
 			w := world(t, alg, seed)
 			fold := trace.NewState(w.Setup().Nodes, w.Setup().Clients)
-			var seen linear.Collector
+			var seen oracle.History
 			for there := false; !there; {
 				there = w.RunUntil(10*consensus.Second, 10_000)
 				_, events := w.Drain()
 				for i := range events {
-					seen.Add(&events[i], w.Text)
+					seen.Observe(&events[i], w)
 					fold.Apply(&events[i])
 				}
 			}
@@ -122,7 +122,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 			if late > 0 {
 				t.Errorf("%s, seed %d: %d nodes are far behind four seconds after the last fault", alg.Protocol.Name, seed, late)
 			}
-			if v := linear.Check(seen.Ops(), linear.ModelOf(kv.Type())); v.Outcome != linear.Linearizable {
+			if v := oracle.Check(seen.Ops(), oracle.ModelOf(kv.Type())); v.Outcome != oracle.Linearizable {
 				t.Errorf("%s, seed %d: %s at key %q", alg.Protocol.Name, seed, v.Outcome, v.Key)
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability/oracle"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
@@ -90,13 +90,12 @@ func TestFaults(t *testing.T) {
 	} else if testing.Short() {
 		seeds = 300
 	}
-	model := linear.ModelOf(kv.Type())
+	model := oracle.ModelOf(kv.Type())
 	counts := map[trace.Kind]int{}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		s, calm := faults(seed)
 		w := world(t, s)
-		var clients linear.Collector
-		text := func(i uint32) string { return w.Text(i) }
+		var clients oracle.History
 		fail := func(format string, args ...any) {
 			t.Helper()
 			t.Errorf("seed %d: "+format, append([]any{seed}, args...)...)
@@ -109,7 +108,7 @@ func TestFaults(t *testing.T) {
 			for i := range events {
 				e := &events[i]
 				counts[e.Kind]++
-				clients.Add(e, text)
+				clients.Observe(e, w)
 				switch {
 				case e.Kind == trace.Violation:
 					fail("%s", trace.Print(e, w.Protocol(), nil))
@@ -118,7 +117,7 @@ func TestFaults(t *testing.T) {
 				}
 			}
 		}
-		if v := linear.Check(clients.Ops(), model); v.Outcome == linear.Broken {
+		if v := oracle.Check(clients.Ops(), model); v.Outcome == oracle.Broken {
 			fail("the history of %q is not linearizable: %+v", v.Key, v)
 		}
 		if late == 0 {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability/oracle"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
@@ -118,19 +118,19 @@ func (s *storm) drawOperations(p *consensus.Protocol) scenario.Action {
 func (s *storm) run(t *testing.T, observe func(*trace.Event)) {
 	t.Helper()
 	w := world(t, s.Script)
-	var clients linear.Collector
+	var clients oracle.History
 	for there := false; !there && !w.Full(); {
 		there = w.RunUntil(s.Duration, 10_000)
 		_, events := w.Drain()
 		for i := range events {
 			e := &events[i]
-			clients.Add(e, w.Text)
+			clients.Observe(e, w)
 			if observe(e); e.Kind == trace.Violation {
 				t.Fatalf("%s\nThe script:\n%s", trace.Print(e, w.Protocol(), nil), s.String())
 			}
 		}
 	}
-	if v := linear.Check(clients.Ops(), linear.ModelOf(kv.Type())); v.Outcome == linear.Broken {
+	if v := oracle.Check(clients.Ops(), oracle.ModelOf(kv.Type())); v.Outcome == oracle.Broken {
 		t.Fatalf("the history of %q is not linearizable\nThe script:\n%s", v.Key, s.String())
 	}
 }

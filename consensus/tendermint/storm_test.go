@@ -9,7 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/lab/fuzz"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 )
@@ -93,13 +93,13 @@ func storm(seed uint64, nodes, liars int) (scenario.Script, consensus.NodeSet) {
 }
 
 // play runs a script, and passes each event to observe until that returns false. It returns the checker of the answers.
-func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *fuzz.AnswerChecker {
+func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *linearizability.Monitor {
 	t.Helper()
 	w, err := catalog.Start(s)
 	if err != nil {
 		t.Fatal(err)
 	}
-	checker := fuzz.NewAnswerChecker(w)
+	checker := linearizability.NewMonitor(w)
 	for done := false; !done; {
 		done = w.RunUntil(s.Duration, 4096) || w.Full()
 		first, events := w.Drain()
@@ -160,7 +160,7 @@ func TestStorms(t *testing.T) {
 			}
 			return e.T <= enough
 		})
-		if broken, _, _ := checker.BrokenPromise(); broken != nil {
+		if broken, _, _ := checker.Violation(); broken != nil {
 			fail("clients got answers that no single machine gives")
 		}
 		runs++

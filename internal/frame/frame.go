@@ -94,8 +94,8 @@ package frame
 
 import (
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
-	"parley/consensus/sim/trace"
 )
 
 // Version is the version of the protocol. Decode refuses all others.
@@ -148,7 +148,7 @@ type (
 	CheckAnswers struct {
 		Machine      string
 		FromStart    bool
-		ClientEvents []ClientEvent
+		ClientEvents []linearizability.Event
 	}
 	// MeasureFailover asks how long clients wait when the node that serves them crashes. The worker measures that in a
 	// separate run with the setup of Script. The open run does not change.
@@ -257,12 +257,8 @@ type (
 		SameUntil  consensus.Time // up to this time, the run is the same
 		EventCount uint32         // number of events in the comparison
 	}
-	// AnswersChecked answers CheckAnswers with all anomalies so far. If GaveUp is set, there were too many possible
-	// states, and some answers were not checked.
-	AnswersChecked struct {
-		Anomalies []Anomaly
-		GaveUp    bool
-	}
+	// AnswersChecked answers CheckAnswers with the verdict on the whole run so far.
+	AnswersChecked linearizability.Verdict
 	// Failover answers MeasureFailover. Its durations count from the crash, and -1 means that this did not happen.
 	Failover struct {
 		Script        string // the run
@@ -308,24 +304,6 @@ type (
 	// Library lists the scenarios. The address of a scenario is #s=Name.
 	Library struct{ Entries []LibraryEntry }
 )
-
-// ClientEvent is an event in the life of a command: trace.Invoke, Answer or GiveUp of a client, or Invoke and Apply
-// of consensus.Clock. trace.Refuse ends a command that certainly never happens.
-type ClientEvent struct {
-	Kind       trace.Kind
-	Client     consensus.NodeID
-	Seq        uint32 // the number of the command
-	EventIndex uint32 // the position of the event in the trace
-	Text       string // the command or its answer
-}
-
-// Anomaly is an answer that no single machine could give. Contradicted has the acknowledged commands that it contradicts.
-// If Lost is set, the answer ignores these commands. Otherwise the answer is stale: it shows the state before them.
-type Anomaly struct {
-	AnswerEvent  uint32
-	Contradicted []uint32
-	Lost         bool
-}
 
 // VariantRun is the run of one variant of an algorithm under a fault.
 type VariantRun struct {

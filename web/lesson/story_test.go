@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/jury"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/content/scenarios"
@@ -39,12 +38,7 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	run = new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), script.Setup)
 	must(t, run.AddEvents(0, events, 0, texts))
-	var j jury.Jury
-	for question, progress, more := run.NextAnswerCheck(); more; question, progress, more = run.NextAnswerCheck() {
-		verdict, err := j.CheckAnswers(question)
-		must(t, err)
-		run.StoreVerdict(verdict, progress)
-	}
+	run.CheckAnswers(w.MachineType())
 	return run, run.CursorAt(script.End())
 }
 

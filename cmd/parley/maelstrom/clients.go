@@ -7,15 +7,17 @@ import (
 	"strconv"
 	"time"
 
+	"parley/consensus"
 	"parley/consensus/lab/logimport"
 	"parley/consensus/machine/kv"
 )
 
 // The clients change to a new key when the current one reaches one of these bounds. That keeps the check for
-// linearizability short: its time is exponential in the number of open requests.
+// linearizability within its budget: the possible states grow exponentially with the open requests, and with eight of
+// them the checker gives up on about one key in a thousand.
 const (
 	keyRequestsMax = 40 // requests that were not refused
-	keyOpenMax     = 8  // requests that wait for their answer, and writes or cas that have an unknown outcome
+	keyOpenMax     = 6  // requests that wait for their answer, and writes or cas that have an unknown outcome
 )
 
 // requestsMax bounds the requests of a run.
@@ -28,12 +30,13 @@ type workload struct {
 	clients []*client
 	// currentKey gets the requests. Some reads go to previousKey, to detect writes that were lost later.
 	currentKey, previousKey *key
-	eventCount              int  // the number of requests and answers so far
-	isDraining              bool // the time limit has passed; clients only wait for their last answers
+	eventCount              uint32 // the number of requests and answers so far
+	isDraining              bool   // the time limit has passed; clients only wait for their last answers
 }
 
 // client is a simulated client. It sends all its requests to the same node, as in Maelstrom.
 type client struct {
+	id        consensus.NodeID
 	name      string
 	node      *node
 	pendingOp *operation // nil while the client is idle
@@ -54,10 +57,11 @@ type operation struct {
 	key           *key
 	expectedValue int // only for cas
 
+	clientID               consensus.NodeID
 	clientName, nodeName   string
 	answer                 logimport.Answer
 	requestTime, endTime   time.Time
-	requestEvent, endEvent int // workload.eventCount at these two times
+	requestEvent, endEvent uint32 // workload.eventCount at these two times
 }
 
 // command returns the operation as a command of the machine kv. Keys get the prefix k, to distinguish them from values.
@@ -135,7 +139,7 @@ func (r *run) generateRequest() {
 func (r *run) beginRequest(c *client, op *operation) {
 	w := &r.workload
 	w.eventCount++
-	op.clientName, op.nodeName = c.name, c.node.name
+	op.clientID, op.clientName, op.nodeName = c.id, c.name, c.node.name
 	op.requestTime, op.requestEvent = r.wallTime(), w.eventCount
 	op.answer.Unknown = true
 	op.key.requestCount++

@@ -3,9 +3,12 @@ package maelstrom
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"testing"
 
+	"parley/consensus"
 	"parley/consensus/lab/logimport"
+	"parley/consensus/machine/kv"
 )
 
 func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
@@ -31,6 +34,31 @@ func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
 		if stays := r.workload.currentKey.number == 1; counted != c.want || stays != (c.want == 0) {
 			t.Errorf("%s: %d requests, want %d; the key stays: %t", name, counted, c.want, stays)
 		}
+	}
+}
+
+// The bounds of a key must keep the history within the checker's budget, even if all clients are busy and the store
+// applies their requests in any order.
+func TestTheBusiestWorkloadGetsAVerdict(t *testing.T) {
+	r, random := idleRun(t, consensus.ClientsMax), rand.New(rand.NewPCG(1, 2))
+	var store kv.KV
+	results := map[*operation]string{}
+	for len(r.workload.operations) < 5000 {
+		r.generateRequest()
+		c := r.workload.clients[random.IntN(consensus.ClientsMax)]
+		o := c.pendingOp
+		switch result, isApplied := results[o]; {
+		case o == nil:
+		case random.IntN(20) == 0:
+			r.endRequest(c, logimport.Answer{Unknown: true})
+		case !isApplied:
+			results[o] = string(store.Apply([]byte(o.command())))
+		default:
+			r.endRequest(c, logimport.Answer{Result: result})
+		}
+	}
+	if verdict := checkOrder(r.workload.operations); verdict.GaveUp || len(verdict.Anomalies) > 0 {
+		t.Errorf("%+v", verdict)
 	}
 }
 

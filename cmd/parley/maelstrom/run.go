@@ -29,6 +29,7 @@ import (
 	"strings"
 	"time"
 
+	"parley/consensus"
 	"parley/consensus/lab/logimport"
 )
 
@@ -123,7 +124,7 @@ func (r *run) createNodesAndClients() {
 		Nodes: nodeNames(r.nodes), Services: []string{linKV, linTSO}, Machine: "kv", Guessed: true,
 	}
 	for i := range r.Clients {
-		c := &client{name: "c" + strconv.Itoa(i+1), node: r.nodes[i%r.Nodes]}
+		c := &client{id: consensus.Client(i + 1), name: "c" + strconv.Itoa(i+1), node: r.nodes[i%r.Nodes]}
 		r.workload.clients = append(r.workload.clients, c)
 		about.Clients = append(about.Clients, c.name)
 	}

@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,7 +10,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/machine/kv"
 )
 
@@ -22,7 +23,7 @@ func (h *History) IsEmpty() bool { return len(h.operations) == 0 }
 // The verdicts other than success.
 var (
 	ErrNotLinearizable = errors.New("the answers are not linearizable")
-	errUndecided       = errors.New("the search for an order of the requests took too long, so there is no verdict. " +
+	errUndecided       = errors.New("the requests have too many possible orders, so there is no verdict. " +
 		"Choose a lower -concurrency")
 	errNoSuccess = errors.New("no write succeeded, so there is nothing to judge. Look at the logs of the nodes. " +
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
@@ -46,10 +47,11 @@ func (h *History) Check(w io.Writer) error {
 	fmt.Fprintf(w, "Requests: %d. Succeeded: %d. Refused: %d. Outcome unknown: %d.\n",
 		total, total-refused-unknown, refused, unknown)
 	switch verdict := checkOrder(h.operations); {
-	case verdict.Outcome == linear.Broken:
-		h.writeCounterexample(w, strings.TrimPrefix(verdict.Key, "k"))
+	case len(verdict.Anomalies) > 0:
+		wrong := slices.IndexFunc(h.operations, func(o *operation) bool { return o.endEvent == verdict.Anomalies[0].AnswerEvent })
+		h.writeCounterexample(w, h.operations[wrong].key)
 		return ErrNotLinearizable
-	case verdict.Outcome == linear.Undecided:
+	case verdict.GaveUp:
 		return errUndecided
 	case written == 0:
 		return errNoSuccess
@@ -60,18 +62,24 @@ func (h *History) Check(w io.Writer) error {
 
 // checkOrder searches for an order of the operations that explains their answers. It leaves out refused requests, because they
 // have no effect.
-func checkOrder(operations []*operation) linear.Verdict {
-	var history []linear.Op
+func checkOrder(operations []*operation) linearizability.Verdict {
+	var history []linearizability.Event
 	for _, o := range operations {
-		op := linear.Op{Command: o.command(), CallPosition: o.requestEvent}
-		if !o.answer.Unknown {
-			op.HasAnswer, op.Result, op.ReturnPosition = true, o.answer.Result, o.endEvent
+		if o.answer.Refused {
+			continue
 		}
-		if !o.answer.Refused {
-			history = append(history, op)
+		seq := uint32(o.number)
+		history = append(history,
+			linearizability.Event{Kind: linearizability.Invoke, Client: o.clientID, Seq: seq, Index: o.requestEvent, Text: o.command()})
+		if o.endEvent != 0 { // An interrupted run leaves requests open.
+			history = append(history, o.answer.Event(o.clientID, seq, o.endEvent))
 		}
 	}
-	return linear.Check(history, linear.ModelOf(kv.Type()))
+	slices.SortFunc(history, func(a, b linearizability.Event) int { return cmp.Compare(a.Index, b.Index) })
+	checker := linearizability.New(kv.Type())
+	checker.Add(history...)
+	checker.CheckPending()
+	return checker.Verdict
 }
 
 // dependsOn reports whether the operation has seen, or expects, the value that another one writes.
@@ -96,7 +104,7 @@ func shrink(operations []*operation) []*operation {
 		for i := len(operations) - 1; i >= 0; i-- {
 			rest := slices.Delete(slices.Clone(operations), i, i+1)
 			needed := slices.ContainsFunc(rest, func(o *operation) bool { return o.dependsOn(operations[i]) })
-			if !needed && checkOrder(rest).Outcome == linear.Broken {
+			if !needed && len(checkOrder(rest).Anomalies) > 0 {
 				operations = rest
 			}
 		}
@@ -105,10 +113,10 @@ func shrink(operations []*operation) []*operation {
 }
 
 // writeCounterexample writes the operations on a key that cannot be ordered.
-func (h *History) writeCounterexample(w io.Writer, key string) {
-	hasOtherKey := func(o *operation) bool { return strconv.Itoa(o.key.number) != key }
+func (h *History) writeCounterexample(w io.Writer, k *key) {
+	hasOtherKey := func(o *operation) bool { return o.key != k }
 	minimal := shrink(slices.DeleteFunc(slices.Clone(h.operations), hasOtherKey))
-	fmt.Fprintf(w, "Not linearizable: no order of these requests for key %s explains their answers.\n\n", key)
+	fmt.Fprintf(w, "Not linearizable: no order of these requests for key %d explains their answers.\n\n", k.number)
 	var lines strings.Builder // A terminal needs whole characters in each Write.
 	table := tabwriter.NewWriter(&lines, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "sent\tended\tclient\tnode\trequest\tanswer")

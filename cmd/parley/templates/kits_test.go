@@ -17,7 +17,7 @@ import (
 	"parley/cmd/parley/wasmhost/enginetest"
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/lab/fuzz"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/plugin"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
@@ -123,13 +123,13 @@ func play(lines string, until consensus.Time, modules ...*plugin.Module) *outcom
 	}
 	o.World = must(sim.New(config))
 	must(0, o.Schedule(script.Actions))
-	checker := fuzz.NewAnswerChecker(o.World)
+	checker := linearizability.NewMonitor(o.World)
 	o.RunUntil(until, 0)
 	_, o.events = o.Drain()
 	for i := range o.events {
 		checker.Observe(&o.events[i], uint32(i))
 	}
-	o.broken, _, _ = checker.BrokenPromise()
+	o.broken, _, _ = checker.Violation()
 	return o
 }
 

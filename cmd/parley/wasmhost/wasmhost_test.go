@@ -9,7 +9,7 @@ import (
 	"parley/cmd/parley/wasmhost/enginetest"
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/lab/fuzz"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/judge"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
@@ -86,13 +86,13 @@ func survivesStorm(t *testing.T, file uint64) map[trace.Kind]int {
 	w := start(t, file, storm)
 	w.RunUntil(3*consensus.Second, 0)
 	_, events := w.Drain()
-	checker, state, count := fuzz.NewAnswerChecker(w), trace.NewState(5, 2), map[trace.Kind]int{}
+	checker, state, count := linearizability.NewMonitor(w), trace.NewState(5, 2), map[trace.Kind]int{}
 	for i := range events {
 		checker.Observe(&events[i], uint32(i))
 		state.Apply(&events[i])
 		count[events[i].Kind]++
 	}
-	if broken, _, _ := checker.BrokenPromise(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
+	if broken, _, _ := checker.Violation(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
 		t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.HaltReason())
 	}
 	for id := consensus.NodeID(1); id <= 5; id++ {

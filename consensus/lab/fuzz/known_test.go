@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 )
 
@@ -33,7 +34,7 @@ func wanted() map[string]scenario.Setup {
 			s := scenario.Defaults()
 			s.Engine, s.RulesOff = a.Protocol.Name, []string{r.ID}
 			name := strings.Replace(r.ID, ".", "-without-", 1)
-			if !isAboutAnswers(r.Protects) {
+			if !linearizability.IsInvariant(r.Protects) {
 				list[name] = s
 				continue
 			}

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -127,7 +128,7 @@ func runScript(script scenario.Script, seeksStalls bool) (result runResult, err 
 // findViolation runs the World until an invariant breaks or a client gets a wrong answer. It returns nil if no promise
 // is broken.
 func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Finding {
-	checker := NewAnswerChecker(world)
+	checker := linearizability.NewMonitor(world)
 	for {
 		first, events, isLast := r.runBatch(world, script.Duration)
 		for i := range events {
@@ -140,9 +141,10 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fin
 			}
 			checker.Observe(e, uint32(first+i))
 		}
-		checker.CheckPending()
-		if len(checker.Anomalies) > 0 {
-			if found := firstWrongAnswer(checker, script); found != nil {
+		if violated, event, at := checker.Violation(); violated != nil {
+			p := world.Protocol()
+			invariant := slices.IndexFunc(p.Invariants, func(i consensus.Invariant) bool { return i.ID == violated.ID })
+			if found := newFinding(script, p, invariant, at, int(event)); found != nil {
 				return found
 			}
 		}
@@ -150,17 +152,6 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fin
 			return nil
 		}
 	}
-}
-
-// firstWrongAnswer describes the first anomaly of a checker. It returns nil if the algorithm promises nothing about answers.
-func firstWrongAnswer(checker *AnswerChecker, script scenario.Script) *Finding {
-	protocol := checker.world.Protocol()
-	invariant := linearizabilityIndex(protocol)
-	if invariant < 0 {
-		return nil
-	}
-	event := checker.Anomalies[0].AnswerEvent
-	return newFinding(script, protocol, invariant, checker.answerTimes[event], int(event))
 }
 
 // findStall runs the World to the end of the script. It returns nil if the cluster makes progress after the last fault.

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/content/scenarios"
@@ -59,7 +60,7 @@ func wantFoundAt(t *testing.T, f *Finding) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	j := NewAnswerChecker(w)
+	j := linearizability.NewMonitor(w)
 	w.RunUntil(f.Script.Duration, 0)
 	_, events := w.Drain()
 	for i := range events {
@@ -67,7 +68,7 @@ func wantFoundAt(t *testing.T, f *Finding) {
 	}
 	e := events[f.EventCount]
 	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
-	if promise, event, at := j.BrokenPromise(); isAboutAnswers(f.Failure) {
+	if promise, event, at := j.Violation(); linearizability.IsInvariant(f.Failure) {
 		shown = promise != nil && promise.ID == f.Failure && int(event) == f.EventCount && at == f.At
 	}
 	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {

@@ -13,7 +13,6 @@
 //	fault.go     the kinds of faults in them
 //	operator.go  operators, new nodes and options in them
 //	run.go       one run, until a promise breaks
-//	answers.go   whether clients got answers that a single machine could have given
 //	shrink.go    how a run becomes short
 //	hunt.go      search and shrink together
 //	stall.go     runs in which the cluster makes no progress
@@ -26,6 +25,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
 )
@@ -81,7 +81,7 @@ func New(setup scenario.Setup, seed uint64) (*Search, error) {
 			r := &s.protocol.Rules[i-1]
 			canBreakPromise = canBreakPromise || r.Protects != ""
 			canStall = canStall || r.NeededForLiveness
-			s.needsClients = s.needsClients || isAboutAnswers(r.Protects)
+			s.needsClients = s.needsClients || linearizability.IsInvariant(r.Protects)
 		}
 	}
 	switch {

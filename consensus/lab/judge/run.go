@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
@@ -45,7 +46,7 @@ type run struct {
 	world         *sim.World
 	events        []trace.Event
 	state         *trace.State
-	answerChecker *fuzz.AnswerChecker
+	answerChecker *linearizability.Monitor
 	fault         *fault
 
 	// These come from the notes of the engine. If it notes no roles, see trackLeaders.
@@ -69,7 +70,7 @@ func (j *Judge) newRun(script scenario.Script) (*run, error) {
 		return nil, err
 	}
 	state := trace.NewState(script.Setup.Nodes, script.Setup.Clients)
-	return &run{judge: j, world: w, state: state, answerChecker: fuzz.NewAnswerChecker(w)}, nil
+	return &run{judge: j, world: w, state: state, answerChecker: linearizability.NewMonitor(w)}, nil
 }
 
 // isOver reports whether the run has a fault or too many events.
@@ -124,7 +125,7 @@ func (r *run) recordFault(id string, at consensus.Time) {
 
 // checkAnswers looks for an answer that is not linearizable. Call it at the end of the run.
 func (r *run) checkAnswers() {
-	if invariant, event, at := r.answerChecker.BrokenPromise(); invariant != nil && (r.fault == nil || at < r.fault.time) {
+	if invariant, event, at := r.answerChecker.Violation(); invariant != nil && (r.fault == nil || at < r.fault.time) {
 		r.fault = &fault{invariant.ID, at, int(event)}
 	}
 }

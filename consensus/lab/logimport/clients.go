@@ -28,7 +28,7 @@ type clientTable struct {
 	hasDroppedRequest bool // a request found no free slot
 	hasClippedText    bool // a command or a result was changed by clip
 
-	endedRequests []*client // answerChecker gets the index in this list as the event number of an answer
+	endedRequests []*client // answerChecker gets the index in this list as the Index of an answer
 }
 
 // client is a client with its current or last request.
@@ -111,7 +111,7 @@ func (b *builder) beginRequest(slot int, r *Request) {
 	table.slots[slot] = c
 	table.requestCount++
 	if table.isChecking() {
-		table.answerChecker.Invoke(c.id, c.seq, c.command)
+		table.answerChecker.Add(linearizability.Event{Kind: linearizability.Invoke, Client: c.id, Seq: c.seq, Text: c.command})
 	}
 	b.emit(trace.Event{Kind: trace.Invoke, Node: c.id, Peer: c.server, B: c.seq, D: b.part.textNumber(c.command)})
 	if c.server != consensus.None {
@@ -130,7 +130,8 @@ func (b *builder) endRequest(slot int, answer Answer) {
 	c.isWaiting, c.endedAt = false, b.now
 	c.answer = Answer{Result: table.clipText(answer.Result), Unknown: answer.Unknown, Refused: answer.Refused}
 	if table.isChecking() {
-		table.reportOutcome(c)
+		table.answerChecker.Add(c.answer.Event(c.id, c.seq, uint32(len(table.endedRequests))))
+		table.endedRequests = append(table.endedRequests, c)
 	}
 	if b.options.Growing || table.requestCount%requestsPerCheck == 0 {
 		b.checkAnswers()
@@ -155,17 +156,15 @@ func (b *builder) showAnswer(c *client, from consensus.NodeID) {
 	b.emit(e)
 }
 
-// reportOutcome passes an ended request to answerChecker.
-func (c *clientTable) reportOutcome(ended *client) {
-	switch number := uint32(len(c.endedRequests)); {
-	case ended.answer.Refused:
-		c.answerChecker.Refuse(ended.id, ended.seq, number)
-	case ended.answer.Unknown:
-		c.answerChecker.Abandon(ended.id, ended.seq)
-	default:
-		c.answerChecker.Answer(ended.id, ended.seq, ended.answer.Result, number)
+// Event returns the event with which the answer ends a request in a history.
+func (a Answer) Event(client consensus.NodeID, seq, index uint32) linearizability.Event {
+	e := linearizability.Event{Kind: linearizability.Answer, Client: client, Seq: seq, Index: index, Text: a.Result}
+	if a.Refused {
+		e.Kind = linearizability.Refuse
+	} else if a.Unknown {
+		e.Kind = linearizability.Abandon
 	}
-	c.endedRequests = append(c.endedRequests, ended)
+	return e
 }
 
 // checkAnswers looks for the first answer that is not linearizable.

@@ -133,6 +133,9 @@ func (e *Event) TextID() uint32 { return e.D }
 // Attempts returns how often the client has sent its request before a Retry or GiveUp.
 func (e *Event) Attempts() uint32 { return e.A }
 
+// IsRefusal reports whether the event ends a request that a real system has definitely refused: a GiveUp without attempts.
+func (e *Event) IsRefusal() bool { return e.Kind == GiveUp && e.Attempts() == 0 }
+
 // Status returns why the request of a Refuse was refused.
 func (e *Event) Status() consensus.Status { return consensus.Status(e.Sub) }
 

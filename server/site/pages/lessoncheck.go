@@ -13,7 +13,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/jury"
 	"parley/consensus/sim/scenario"
 	"parley/server/picture/poster"
 	"parley/web/lesson"
@@ -321,16 +320,10 @@ func play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	if err := r.AdvanceToTime(ctx, end); err != nil {
 		return nil, err
 	}
-	var j jury.Jury
-	for {
-		command, progress, ok := r.View.NextAnswerCheck()
-		if !ok {
-			return r, nil
-		}
-		verdicts, err := j.CheckAnswers(command)
-		if err != nil {
-			return nil, err
-		}
-		r.View.StoreVerdict(verdicts, progress)
+	machine, err := catalog.Machine(script.Setup.Machine)
+	if err != nil {
+		return nil, err
 	}
+	r.View.CheckAnswers(machine)
+	return r, nil
 }

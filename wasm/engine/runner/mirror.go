@@ -4,7 +4,6 @@ import (
 	"math"
 
 	"parley/consensus"
-	"parley/consensus/catalog/jury"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
@@ -18,7 +17,7 @@ import (
 // at most up to the last head. It compares its own digest with those of the heads, and refuses to answer if they differ.
 type Mirror struct {
 	nodeCount int // the number of nodes after the last action
-	jury      jury.Jury
+	answers   answerChecker
 	script    string
 
 	run            *run
@@ -82,7 +81,7 @@ func (m *Mirror) Answer(f frame.Frame) frame.Frame {
 
 func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
 	if f, ok := f.(frame.CheckAnswers); ok {
-		return m.jury.CheckAnswers(f)
+		return m.answers.check(f)
 	}
 	if m.ensureRun() {
 		if f, ok := f.(frame.Inspect); ok {

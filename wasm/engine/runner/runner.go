@@ -4,7 +4,7 @@
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
 // a run, and mirror.go repeats the run of a live room to answer the same questions there. search.go,
 // explore.go, judge.go, failover.go and variants.go try other runs. record.go records the start of a run, which
-// the page plays while the worker loads.
+// the page plays while the worker loads. answers.go checks linearizability.
 package runner
 
 import (
@@ -14,7 +14,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/jury"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim"
@@ -37,7 +36,7 @@ type Runner struct {
 
 	run            *run         // nil: none is open
 	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
-	jury           jury.Jury
+	answers        answerChecker
 	examiner       examiner
 	currentHunt    *fuzz.Hunt           // nil: no hunt has begun
 	explorer       *modelcheck.Explorer // nil: no exploration has begun
@@ -105,7 +104,7 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		_, err := catalog.FindModule(f.Digest)
 		return f, err
 	case frame.CheckAnswers:
-		return r.jury.CheckAnswers(f)
+		return r.answers.check(f)
 	}
 	if r.run == nil {
 		return nil, errors.New("no run is open: send Open first")

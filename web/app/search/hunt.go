@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
 	"parley/web/app/player"
@@ -102,7 +103,7 @@ func (h *Hunter) ShortestScenario() string {
 		return h.shortestLieScenario()
 	}
 	name := strings.Replace(r.ID, ".", "-without-", 1)
-	if strings.HasSuffix(r.Protects, ".linearizability") {
+	if linearizability.IsInvariant(r.Protects) {
 		name += "-" + h.player.Side().Setup().Machine
 	}
 	return name

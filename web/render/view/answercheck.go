@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
 )
@@ -16,8 +17,8 @@ type answerCheck struct {
 
 // CheckProgress records how much of the clients' history the worker has been sent.
 type CheckProgress struct {
-	scannedEvents  int
-	lastAppliedSeq [consensus.ClientsMax]uint32 // by client: the number of its last request that a node has applied
+	scannedEvents int
+	filter        linearizability.Filter
 }
 
 // checkEventsMax bounds the events in one CheckAnswers command, so that the worker is soon free for other commands.
@@ -29,64 +30,23 @@ func (run *Run) NextAnswerCheck() (command frame.CheckAnswers, progress CheckPro
 	command = frame.CheckAnswers{Machine: run.Machine.Name, FromStart: run.answerCheck.scannedEvents == 0}
 	progress = run.answerCheck.CheckProgress
 	for ; progress.scannedEvents < run.Len() && len(command.ClientEvents) < checkEventsMax; progress.scannedEvents++ {
-		e := run.Event(progress.scannedEvents)
-		if !run.needsChecking(e, &progress) {
-			continue
+		i := progress.scannedEvents
+		if e, ok := progress.filter.Next(run.Event(i), uint32(i), run.Protocol, run.Text); ok {
+			command.ClientEvents = append(command.ClientEvents, e)
 		}
-		if e.Kind == trace.Apply && e.Peer.IsClient() {
-			progress.lastAppliedSeq[e.Peer-consensus.ClientFirst] = e.Seq()
-		}
-		command.ClientEvents = append(command.ClientEvents, run.toClientEvent(progress.scannedEvents))
 	}
 	return command, progress, len(command.ClientEvents) > 0
 }
 
-// needsChecking reports whether an event belongs to the history that the worker checks. Writes to the outside service do
-// not, because the cluster does not see them.
-func (run *Run) needsChecking(e *trace.Event, progress *CheckProgress) bool {
-	if e.Peer == consensus.Service || run.isSlotProposal(e) {
-		return false
+// CheckAnswers checks all answers in the trace, for programs that have no worker.
+func (run *Run) CheckAnswers(machine consensus.MachineType) {
+	checker := linearizability.New(machine)
+	run.answerCheck = answerCheck{}
+	for command, progress, ok := run.NextAnswerCheck(); ok; command, progress, ok = run.NextAnswerCheck() {
+		checker.Add(command.ClientEvents...)
+		checker.CheckPending()
+		run.StoreVerdict(frame.AnswersChecked(checker.Verdict), progress)
 	}
-	switch e.Kind {
-	case trace.Invoke, trace.Answer, trace.GiveUp:
-		return true
-	case trace.Apply:
-		return e.Peer == consensus.Clock || progress.isFirstApply(e)
-	}
-	return false
-}
-
-// isFirstApply reports whether an Apply event is about a client's request that no node has applied before.
-func (p *CheckProgress) isFirstApply(e *trace.Event) bool {
-	return e.Peer.IsClient() && e.Seq() > p.lastAppliedSeq[e.Peer-consensus.ClientFirst]
-}
-
-// toClientEvent converts event i to the form in which it is sent to the worker.
-func (run *Run) toClientEvent(i int) frame.ClientEvent {
-	e := run.Event(i)
-	switch {
-	case e.Kind == trace.Apply:
-		return frame.ClientEvent{Kind: e.Kind, Client: e.Peer, Seq: e.Seq()}
-	case e.Kind == trace.Answer && run.Protocol.LacksResult(run.Text(e.TextID())):
-		return frame.ClientEvent{Kind: trace.GiveUp, Client: e.Node, Seq: e.Seq(), EventIndex: uint32(i)}
-	case isRefusal(e):
-		return frame.ClientEvent{Kind: trace.Refuse, Client: e.Node, Seq: e.Seq(), EventIndex: uint32(i)}
-	}
-	return frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.Seq(), EventIndex: uint32(i), Text: run.Text(e.TextID())}
-}
-
-// isSlotProposal reports whether an event is about a command for a specific slot, such as "propose 1 red". Its answer is
-// the value chosen in that slot, so a model of the state machine cannot check it.
-func (run *Run) isSlotProposal(e *trace.Event) bool {
-	client := e.Node
-	if e.Kind == trace.Apply {
-		client = e.Peer
-	}
-	if run.Protocol.SlotCommand == "" || !client.IsClient() { // saves the search for the command
-		return false
-	}
-	_, asksForSlot := run.Protocol.CutSlotCommand(run.Command(client, e.Seq()))
-	return asksForSlot
 }
 
 // AllAnswersChecked reports whether the worker has checked every answer that is in the trace so far.
@@ -105,13 +65,13 @@ func (run *Run) StoreVerdict(verdict frame.AnswersChecked, progress CheckProgres
 }
 
 // wrongAnswers returns the answers before the cursor that are not linearizable.
-func (run *Run) wrongAnswers(at Cursor) []frame.Anomaly {
+func (run *Run) wrongAnswers(at Cursor) []linearizability.Anomaly {
 	all := run.answerCheck.Anomalies
 	return all[:sort.Search(len(all), func(i int) bool { return int(all[i].AnswerEvent) >= at.Events })]
 }
 
 // describeWrongAnswer returns a sentence that explains why an answer is not linearizable.
-func (run *Run) describeWrongAnswer(anomaly frame.Anomaly) string {
+func (run *Run) describeWrongAnswer(anomaly linearizability.Anomaly) string {
 	answer := run.Event(int(anomaly.AnswerEvent))
 	args := []string{
 		"client", run.Name(answer.Node), "command", run.Command(answer.Node, answer.Seq()), "result", run.TranslateAnswer(run.Text(answer.TextID())),

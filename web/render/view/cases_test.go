@@ -10,7 +10,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/jury"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/view"
 )
@@ -165,14 +164,7 @@ func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
 		t.Fatal(err)
 	}
 	r := newRun(t, text).until(script.End())
-	var j jury.Jury
-	for question, told, more := r.run.NextAnswerCheck(); more; question, told, more = r.run.NextAnswerCheck() {
-		verdict, err := j.CheckAnswers(question)
-		if err != nil {
-			t.Fatal(err)
-		}
-		r.run.StoreVerdict(verdict, told)
-	}
+	r.run.CheckAnswers(r.world.MachineType())
 	return &r.run, script.End()
 }
 

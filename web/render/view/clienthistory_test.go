@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/raft"
 	"parley/consensus/sim/trace"
 )
@@ -15,7 +16,7 @@ func TestUnjudged(t *testing.T) {
 	first, told, ok := r.run.NextAnswerCheck()
 	applied := 0
 	for _, m := range first.ClientEvents {
-		if m.Kind == trace.Apply && m.Client.IsClient() {
+		if m.Kind == linearizability.Apply && m.Client.IsClient() {
 			applied++
 		}
 	}

@@ -108,7 +108,7 @@ func (run *Run) importedSentence(i int, e *trace.Event) string {
 			"message", run.MessageName(e.MessageKind()), "verdict", yesNoSuffix(run.Lang, e.Flags))
 	case e.Kind == trace.GiveUp:
 		key := "real.give-up"
-		if isRefusal(e) {
+		if e.IsRefusal() {
 			key = "real.refused"
 		}
 		return run.Lang.Get(key, append(args, "command", quoteText(run.Command(e.Node, e.Seq())))...)

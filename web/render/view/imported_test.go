@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -96,7 +97,7 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 		t.Errorf("the requests are %q, and %d of them are unanswered", requests, unanswered)
 	}
 	command, _, _ := s.NextAnswerCheck()
-	if len(command.ClientEvents) != 4 || command.ClientEvents[1].Kind != trace.Refuse || command.ClientEvents[3].Kind != trace.GiveUp {
+	if len(command.ClientEvents) != 4 || command.ClientEvents[1].Kind != linearizability.Refuse || command.ClientEvents[3].Kind != linearizability.Abandon {
 		t.Errorf("the judge gets %+v", command.ClientEvents)
 	}
 }

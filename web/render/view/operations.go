@@ -50,16 +50,12 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 			if e.Kind == trace.GiveUp {
 				x.giveUpEvents = append(x.giveUpEvents, uint32(i))
 			}
-			if isRefusal(e) {
+			if e.IsRefusal() {
 				x.refusalEvents = append(x.refusalEvents, uint32(i))
 			}
 		}
 	}
 }
-
-// isRefusal reports whether an event ends a request that a real system has definitely refused. Such an
-// event is a GiveUp after 0 attempts.
-func isRefusal(e *trace.Event) bool { return e.Kind == trace.GiveUp && e.Attempts() == 0 }
 
 // requestsOf returns a client's requests as indexes into index.requests.
 func (x *index) requestsOf(client consensus.NodeID) []uint32 {
@@ -189,7 +185,7 @@ func (run *Run) describeRequest(request requestRecord, at Cursor) Operation {
 		switch text := run.Text(end.TextID()); {
 		case end.Kind == trace.Answer:
 			row.State, row.Outcome = OpDone, run.TranslateAnswer(text)
-		case !isRefusal(end):
+		case !end.IsRefusal():
 			row.State, row.Outcome = OpUnknown, run.Lang.Get("op.unknown")
 		case text == "":
 			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused")

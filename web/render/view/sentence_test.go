@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
 	"parley/web/render/view"
@@ -173,7 +174,7 @@ func TestAWrongAnswerCountsFromItsEventOn(t *testing.T) {
 	r := newRun(t, everyAction).until(200 * ms)
 	answer := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Answer })
 	_, progress, _ := r.run.NextAnswerCheck()
-	r.run.StoreVerdict(frame.AnswersChecked{Anomalies: []frame.Anomaly{{AnswerEvent: uint32(answer)}}}, progress)
+	r.run.StoreVerdict(frame.AnswersChecked{Anomalies: []linearizability.Anomaly{{AnswerEvent: uint32(answer)}}}, progress)
 	for events, want := range map[int]int{answer: 0, answer + 1: 1} {
 		before, _ := r.run.CountWrongAnswers(0, events)
 		after, lost := r.run.CountWrongAnswers(events, r.run.Len())

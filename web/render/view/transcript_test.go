@@ -190,7 +190,7 @@ func shown(s *view.Run, at view.Cursor) map[string]string {
 	for _, part := range []string{"headline", "cure", "promises", "violations", "clients"} {
 		all[part] = parts[part](s, at, view.Pick{})
 	}
-	for _, part := range []string{"waits", "inspector", "standing", "heard"} {
+	for _, part := range []string{"waits", "inspector", "standing"} {
 		for _, selection := range []string{"n1", "n3", "n2[2]", "c1", "n1-n2", "#9", "service"} {
 			all[part+" "+selection] = parts[part](s, at, pickOf(selection))
 		}

@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linear"
 	"parley/consensus/check/linearizability"
+	"parley/consensus/check/linearizability/oracle"
 	"parley/consensus/machine/kv"
 )
+
+type event = linearizability.Event
 
 // server plays a random history for a Checker. Each command takes effect at some moment after its request, or never.
 // The server sometimes gives a wrong answer, and the order of Apply may be wrong too.
@@ -19,7 +21,7 @@ type server struct {
 	rand    consensus.Rand
 	checker *linearizability.Checker
 	machine kv.KV
-	ops     []linear.Op // what clients have seen
+	ops     []oracle.Op // what clients have seen
 	open    []*command  // commands that have no answer, or may still take effect
 }
 
@@ -36,8 +38,8 @@ func (s *server) step(now int) {
 	client := []consensus.NodeID{consensus.Client(1), consensus.Client(2), consensus.Client(3), consensus.Clock}[s.rand.Below(4)]
 	waits := func(c *command) bool { return s.ops[c.op].Client == client && !c.left }
 	if s.rand.Below(3) == 0 && !slices.ContainsFunc(s.open, waits) || len(s.open) == 0 {
-		o := linear.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
-		s.checker.Invoke(o.Client, o.Seq, o.Command)
+		o := oracle.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
+		s.checker.Add(event{Kind: linearizability.Invoke, Client: o.Client, Seq: o.Seq, Text: o.Command})
 		s.ops, s.open = append(s.ops, o), append(s.open, &command{op: len(s.ops)})
 		return
 	}
@@ -53,19 +55,19 @@ func (s *server) advance(c *command, now int) bool {
 	switch draw := s.rand.Below(12); {
 	case draw == 0 && !o.IsClockOp:
 		c.left = true
-		s.checker.Abandon(o.Client, o.Seq)
-		s.checker.Answer(o.Client, o.Seq, "too late", 0)
+		s.checker.Add(event{Kind: linearizability.Abandon, Client: o.Client, Seq: o.Seq})
+		s.checker.Add(event{Kind: linearizability.Answer, Client: o.Client, Seq: o.Seq, Text: "too late"})
 	case draw == 1 && !o.IsClockOp && !c.left:
-		s.checker.Refuse(o.Client, o.Seq, 0)
+		s.checker.Add(event{Kind: linearizability.Refuse, Client: o.Client, Seq: o.Seq})
 		o.Command = "get x" // A read without an answer changes nothing, like a refused command.
 		return true
 	case draw < 4 && !o.IsClockOp:
-		s.checker.Apply(o.Client, o.Seq)
+		s.checker.Add(event{Kind: linearizability.Apply, Client: o.Client, Seq: o.Seq})
 	case !c.done:
 		c.done, c.result = true, string(s.machine.Apply([]byte(o.Command)))
 	case o.IsClockOp:
 		o.ReturnPosition = now
-		s.checker.Apply(o.Client, o.Seq)
+		s.checker.Add(event{Kind: linearizability.Apply, Client: o.Client, Seq: o.Seq})
 		return true
 	case c.left:
 		return true
@@ -73,8 +75,8 @@ func (s *server) advance(c *command, now int) bool {
 		if o.HasAnswer, o.Result, o.ReturnPosition = true, c.result, now; draw == 4 {
 			o.Result = []string{"1", "2", "ok", "no such key"}[s.rand.Below(4)]
 		}
-		s.checker.Answer(o.Client, o.Seq-1, "for an earlier request", 0)
-		s.checker.Answer(o.Client, o.Seq, o.Result, 0)
+		s.checker.Add(event{Kind: linearizability.Answer, Client: o.Client, Seq: o.Seq - 1, Text: "for an earlier request"})
+		s.checker.Add(event{Kind: linearizability.Answer, Client: o.Client, Seq: o.Seq, Text: o.Result})
 		return true
 	}
 	return false
@@ -98,7 +100,7 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 			}
 		}
 		s.checker.CheckPending()
-		want := linear.Check(s.ops, linear.ModelOf(m)).Outcome == linear.Broken
+		want := oracle.Check(s.ops, oracle.ModelOf(m)).Outcome == oracle.Broken
 		if len(s.checker.Anomalies) > 0 != want || s.checker.GaveUp {
 			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.checker.Anomalies, want, s.ops)
 		}
@@ -118,11 +120,11 @@ func explained(history string) string {
 	for i, line := range lines {
 		client, seq := consensus.Client(int(line[0]-'0')), uint32(i+1)
 		command, result, answered := strings.Cut(line[2:], " > ")
-		j.Invoke(client, seq, command)
+		j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: seq, Text: command})
 		if answered {
-			j.Answer(client, seq, result, uint32(i))
+			j.Add(event{Kind: linearizability.Answer, Client: client, Seq: seq, Text: result, Index: uint32(i)})
 		}
-		j.Abandon(client, seq)
+		j.Add(event{Kind: linearizability.Abandon, Client: client, Seq: seq})
 		j.CheckPending()
 	}
 	var all []string
@@ -180,17 +182,17 @@ func transcript(steps string, runOften bool) *linearizability.Checker {
 		switch verb, text, _ := strings.Cut(rest, " "); verb {
 		case "ask":
 			seq[client]++
-			j.Invoke(client, seq[client], text)
+			j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: seq[client], Text: text})
 		case "repeat":
-			j.Invoke(client, seq[client], text)
+			j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: seq[client], Text: text})
 		case "apply":
-			j.Apply(client, seq[client])
+			j.Add(event{Kind: linearizability.Apply, Client: client, Seq: seq[client]})
 		case "answer":
-			j.Answer(client, seq[client], text, uint32(i))
+			j.Add(event{Kind: linearizability.Answer, Client: client, Seq: seq[client], Text: text, Index: uint32(i)})
 		case "refuse":
-			j.Refuse(client, seq[client], uint32(i))
+			j.Add(event{Kind: linearizability.Refuse, Client: client, Seq: seq[client], Index: uint32(i)})
 		case "leave":
-			j.Abandon(client, seq[client])
+			j.Add(event{Kind: linearizability.Abandon, Client: client, Seq: seq[client]})
 		}
 		if runOften {
 			j.CheckPending()
@@ -274,8 +276,8 @@ func TestWrongAnswersCostLittle(t *testing.T) {
 				if n >= 400 {
 					command, result = "get a", "never written"
 				}
-				j.Invoke(consensus.ClientFirst, n+1, command)
-				j.Answer(consensus.ClientFirst, n+1, result, n)
+				j.Add(event{Kind: linearizability.Invoke, Client: consensus.ClientFirst, Seq: n + 1, Text: command})
+				j.Add(event{Kind: linearizability.Answer, Client: consensus.ClientFirst, Seq: n + 1, Text: result, Index: n})
 			}
 			if j.CheckPending(); len(j.Anomalies) != wrong {
 				t.Errorf("%d of %d wrong answers are found", len(j.Anomalies), wrong)
@@ -297,8 +299,8 @@ func BenchmarkJudge(b *testing.B) {
 			if i%3 == 0 {
 				command = "get x"
 			}
-			j.Answer(client, i-3, results[i%4], i)
-			j.Invoke(client, i+1, command)
+			j.Add(event{Kind: linearizability.Answer, Client: client, Seq: i - 3, Text: results[i%4], Index: i})
+			j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: i + 1, Text: command})
 			results[i%4] = string(m.Apply([]byte(command)))
 		}
 		if j.CheckPending(); len(j.Anomalies) > 0 || j.GaveUp {

@@ -1,20 +1,18 @@
-package jury_test
+package linearizability_test
 
 import (
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/jury"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
-	"parley/consensus/sim/trace"
-	"parley/internal/frame"
 )
 
 // history is what happens to four clients until they have asked 200 times, while the leader crashes
 // now and then.
-func history(b *testing.B, engine, machine string) (all []frame.ClientEvent) {
+func history(b *testing.B, engine, machine string) (all []event) {
 	s := scenario.Defaults()
 	s.Engine, s.Machine, s.Clients = engine, machine, 4
 	s.Dials[scenario.Pace] = 50_000
@@ -34,22 +32,21 @@ func history(b *testing.B, engine, machine string) (all []frame.ClientEvent) {
 	if err := w.Schedule(acts); err != nil {
 		b.Fatal(err)
 	}
-	applied := map[consensus.NodeID]uint32{}
+	var filter linearizability.Filter
 	for asked := 0; ; {
 		w.RunUntil(w.Now()+consensus.Second, 0)
-		_, events := w.Drain()
-		for i, e := range events {
-			switch {
-			case e.Kind == trace.Invoke && e.Node != consensus.Clock:
+		first, events := w.Drain()
+		for i := range events {
+			e, ok := filter.Next(&events[i], uint32(first+i), w.Protocol(), w.Text)
+			if !ok {
+				continue
+			}
+			if e.Kind == linearizability.Invoke && e.Client != consensus.Clock {
 				if asked++; asked > 200 {
 					return all
 				}
-			case e.Kind == trace.Apply && e.B > applied[e.Peer]:
-				e.Node, applied[e.Peer] = e.Peer, e.B
-			case e.Kind != trace.Invoke && e.Kind != trace.Answer && e.Kind != trace.GiveUp:
-				continue
 			}
-			all = append(all, frame.ClientEvent{Kind: e.Kind, Client: e.Node, Seq: e.B, EventIndex: uint32(i), Text: w.Text(e.D)})
+			all = append(all, e)
 		}
 	}
 }
@@ -60,13 +57,18 @@ func BenchmarkVerdict(b *testing.B) {
 		for _, m := range catalog.Known().Machines {
 			b.Run(engine+"/"+m.Name, func(b *testing.B) {
 				all := history(b, engine, m.Name)
+				machine, err := catalog.Machine(m.Name)
+				if err != nil {
+					b.Fatal(err)
+				}
 				odd := 0
 				for b.Loop() {
-					told, err := new(jury.Jury).CheckAnswers(frame.CheckAnswers{Machine: m.Name, FromStart: true, ClientEvents: all})
-					if err != nil || told.GaveUp {
-						b.Fatalf("%v %+v", err, told)
+					c := linearizability.New(machine)
+					c.Add(all...)
+					if c.CheckPending(); c.GaveUp {
+						b.Fatalf("%+v", c.Verdict)
 					}
-					odd = len(told.Anomalies)
+					odd = len(c.Anomalies)
 				}
 				b.ReportMetric(float64(odd), "odd")
 			})

@@ -1,4 +1,4 @@
-package linear_test
+package oracle_test
 
 import (
 	"slices"
@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/check/linear"
+	"parley/consensus/check/linearizability"
+	"parley/consensus/check/linearizability/oracle"
 	"parley/consensus/machine/kv"
 	"parley/consensus/raft"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
-	"parley/consensus/sim/trace"
 
 	"pgregory.net/rapid"
 )
@@ -23,9 +23,9 @@ func empty() consensus.Machine { return new(kv.KV) }
 //
 //	c1  [set x 1 > ok]
 //	c2       [get x > 1 ]
-func history(t *testing.T, drawn string) []linear.Op {
+func history(t *testing.T, drawn string) []oracle.Op {
 	t.Helper()
-	var ops []linear.Op
+	var ops []oracle.Op
 	for line := range strings.Lines(drawn) {
 		line = strings.TrimRight(line, "\n")
 		if strings.TrimSpace(line) == "" {
@@ -43,7 +43,7 @@ func history(t *testing.T, drawn string) []linear.Op {
 			if !ok {
 				t.Fatalf("no arrow in %q", line)
 			}
-			o := linear.Op{Client: client, Command: strings.TrimSpace(command), Result: strings.TrimSpace(answer), CallPosition: from, ReturnPosition: to, HasAnswer: true}
+			o := oracle.Op{Client: client, Command: strings.TrimSpace(command), Result: strings.TrimSpace(answer), CallPosition: from, ReturnPosition: to, HasAnswer: true}
 			if o.Result == "?" {
 				o.HasAnswer, o.Result, o.ReturnPosition = false, "", 0
 			}
@@ -51,74 +51,74 @@ func history(t *testing.T, drawn string) []linear.Op {
 			at = to + 1
 		}
 	}
-	slices.SortStableFunc(ops, func(a, b linear.Op) int { return a.CallPosition - b.CallPosition })
+	slices.SortStableFunc(ops, func(a, b oracle.Op) int { return a.CallPosition - b.CallPosition })
 	return ops
 }
 
 func TestHistories(t *testing.T) {
 	for _, c := range []struct {
 		name, drawn string
-		want        linear.Outcome
+		want        oracle.Outcome
 		bad         string // command of the first that does not fit
 	}{
-		{"nothing", ``, linear.Linearizable, ""},
+		{"nothing", ``, oracle.Linearizable, ""},
 		{"one after the other", `
-			c1 [set x 1 > ok] [get x > 1]`, linear.Linearizable, ""},
+			c1 [set x 1 > ok] [get x > 1]`, oracle.Linearizable, ""},
 		{"a read that is too old", `
 			c1 [set x 1 > ok] [set x 2 > ok]
-			c2                               [get x > 1]`, linear.Broken, "get x"},
+			c2                               [get x > 1]`, oracle.Broken, "get x"},
 		{"a read while it is written: the new value", `
 			c1 [set x 1        > ok]
-			c2      [get x > 1]`, linear.Linearizable, ""},
+			c2      [get x > 1]`, oracle.Linearizable, ""},
 		{"a read while it is written: none yet", `
 			c1 [set x 1                > ok]
-			c2      [get x > no such key]`, linear.Linearizable, ""},
+			c2      [get x > no such key]`, oracle.Linearizable, ""},
 		{"a new value and then the old one again", `
 			c1 [set x 1 > ok]  [set x 2                     > ok]
-			c2                      [get x > 2] [get x > 1]`, linear.Broken, "get x"},
+			c2                      [get x > 2] [get x > 1]`, oracle.Broken, "get x"},
 		{"a value nobody wrote", `
-			c1 [set x 1 > ok] [get x > 7]`, linear.Broken, "get x"},
+			c1 [set x 1 > ok] [get x > 7]`, oracle.Broken, "get x"},
 		{"nobody answered, and it happened", `
 			c1 [set x 1 > ?]
-			c2               [get x > 1]`, linear.Linearizable, ""},
+			c2               [get x > 1]`, oracle.Linearizable, ""},
 		{"nobody answered, and it did not happen", `
 			c1 [set x 1 > ?]
-			c2               [get x > no such key]`, linear.Linearizable, ""},
+			c2               [get x > no such key]`, oracle.Linearizable, ""},
 		{"nobody answered, and it happened late", `
 			c1 [set x 1 > ?]
-			c2               [get x > no such key] [get x > 1]`, linear.Linearizable, ""},
+			c2               [get x > no such key] [get x > 1]`, oracle.Linearizable, ""},
 		{"nobody answered, and it cannot unhappen", `
 			c1 [set x 1 > ?]
-			c2               [get x > 1] [get x > no such key]`, linear.Broken, "get x"},
+			c2               [get x > 1] [get x > no such key]`, oracle.Broken, "get x"},
 		{"it happened before it was asked", `
 			c1                           [set x 1 > ok]
-			c2 [get x > 1]`, linear.Broken, "get x"},
+			c2 [get x > 1]`, oracle.Broken, "get x"},
 		{"nobody answered what was asked too late", `
 			c1                [set x 1 > ?]
-			c2 [get x > 1]`, linear.Broken, "get x"},
+			c2 [get x > 1]`, oracle.Broken, "get x"},
 		{"it happened twice", `
 			c1 [cas x 0 1 > no such key] [set x 0 > ok] [cas x 0 1 > ok] [set x 2 > ok]
-			c2                                                                         [get x > 1]`, linear.Broken, "get x"},
+			c2                                                                         [get x > 1]`, oracle.Broken, "get x"},
 		{"two swaps of the same value", `
 			c1 [set x 0 > ok] [cas x 0 1 > ok]
-			c2                                 [cas x 0 2 > ok]`, linear.Broken, "cas x 0 2"},
+			c2                                 [cas x 0 2 > ok]`, oracle.Broken, "cas x 0 2"},
 		{"keys have nothing to do with one another", `
 			c1 [set x 1 > ok] [get y > no such key]
-			c2                                      [set y 1 > ok] [get x > 1]`, linear.Linearizable, ""},
+			c2                                      [set y 1 > ok] [get x > 1]`, oracle.Linearizable, ""},
 		{"one key is broken, the other is not", `
 			c1 [set x 1 > ok] [set y 1 > ok]
-			c2                               [get x > 1] [get y > 2]`, linear.Broken, "get y"},
+			c2                               [get x > 1] [get y > 2]`, oracle.Broken, "get y"},
 		{"a command that makes no sense", `
-			c1 [jump > there is no such command: say set, get, delete or cas]`, linear.Linearizable, ""},
+			c1 [jump > there is no such command: say set, get, delete or cas]`, oracle.Linearizable, ""},
 	} {
 		ops := history(t, c.drawn)
-		for _, m := range []linear.Model{linear.ModelOf(kv.Type()), {New: empty}} { // by key, and all in one
-			v := linear.Check(ops, m)
+		for _, m := range []oracle.Model{oracle.ModelOf(kv.Type()), {New: empty}} { // by key, and all in one
+			v := oracle.Check(ops, m)
 			if v.Outcome != c.want {
 				t.Errorf("%s: %s, want %s", c.name, v.Outcome, c.want)
 				continue
 			}
-			if c.want != linear.Broken {
+			if c.want != oracle.Broken {
 				continue
 			}
 			if m.Key != nil && v.Key != strings.Fields(c.bad)[1] {
@@ -130,7 +130,7 @@ func TestHistories(t *testing.T) {
 
 // byHand decides by trying every order of the operations, and every choice of those that
 // may not have happened.
-func byHand(ops []linear.Op, m consensus.Machine) bool {
+func byHand(ops []oracle.Op, m consensus.Machine) bool {
 	answered := false
 	for i := range ops {
 		answered = answered || ops[i].HasAnswer
@@ -160,20 +160,20 @@ func byHand(ops []linear.Op, m consensus.Machine) bool {
 }
 
 func TestCheckAgreesWithTryingEverything(t *testing.T) {
-	outcomes := map[linear.Outcome]int{}
+	outcomes := map[oracle.Outcome]int{}
 	for range 100 {
 		rapid.Check(t, agrees(outcomes))
-		if outcomes[linear.Broken] >= 400 && outcomes[linear.Linearizable] >= 400 {
+		if outcomes[oracle.Broken] >= 400 && outcomes[oracle.Linearizable] >= 400 {
 			return
 		}
 	}
 	t.Errorf("nearly all histories have the same outcome: %v", outcomes)
 }
 
-func agrees(outcomes map[linear.Outcome]int) func(*rapid.T) {
+func agrees(outcomes map[oracle.Outcome]int) func(*rapid.T) {
 	return func(t *rapid.T) {
 		n := rapid.IntRange(1, 6).Draw(t, "operations")
-		ops := make([]linear.Op, n)
+		ops := make([]oracle.Op, n)
 		for i := range ops {
 			o := &ops[i]
 			o.Client, o.CallPosition = consensus.Client(i+1), rapid.IntRange(0, 10).Draw(t, "from")*2
@@ -193,81 +193,68 @@ func agrees(outcomes map[linear.Outcome]int) func(*rapid.T) {
 				o.Result = ""
 			}
 		}
-		want := linear.Broken
+		want := oracle.Broken
 		if byHand(ops, empty()) {
-			want = linear.Linearizable
+			want = oracle.Linearizable
 		}
 		outcomes[want]++
-		for _, m := range []linear.Model{linear.ModelOf(kv.Type()), {New: empty}} {
-			if v := linear.Check(ops, m); v.Outcome != want {
+		for _, m := range []oracle.Model{oracle.ModelOf(kv.Type()), {New: empty}} {
+			if v := oracle.Check(ops, m); v.Outcome != want {
 				t.Fatalf("%s, want %s: %+v", v.Outcome, want, ops)
 			}
 		}
 	}
 }
 
-func TestCollector(t *testing.T) {
-	var l trace.Log
+func TestOps(t *testing.T) {
 	c1, c2 := consensus.Client(1), consensus.Client(2)
-	for _, e := range []struct {
-		e    trace.Event
-		text string
-	}{
-		{trace.Event{Kind: trace.Invoke, Node: c1, B: 1}, "set x 1"},
-		{trace.Event{Kind: trace.Send, Node: c1}, ""},
-		{trace.Event{Kind: trace.Invoke, Node: c2, B: 1}, "get x"},
-		{trace.Event{Kind: trace.Answer, Node: c2, B: 1, Peer: 3}, "1"},
-		{trace.Event{Kind: trace.Answer, Node: c2, B: 1, Peer: 3}, "again"},
-		{trace.Event{Kind: trace.GiveUp, Node: c1, B: 1}, ""},
-		{trace.Event{Kind: trace.Invoke, Node: c1, B: 2}, "get x"},
-		{trace.Event{Kind: trace.Answer, Node: c1, B: 1}, "late"},
-	} {
-		e.e.D = l.AddText(e.text)
-		l.Append(e.e)
-	}
-	want := []linear.Op{
+	h := oracle.History{Events: []linearizability.Event{
+		{Kind: linearizability.Invoke, Client: c1, Seq: 1, Text: "set x 1"},
+		{Kind: linearizability.Invoke, Client: c2, Seq: 1, Text: "get x"},
+		{Kind: linearizability.Apply, Client: c2, Seq: 1},
+		{Kind: linearizability.Answer, Client: c2, Seq: 1, Text: "1"},
+		{Kind: linearizability.Answer, Client: c2, Seq: 1, Text: "again"},
+		{Kind: linearizability.Abandon, Client: c1, Seq: 1},
+		{Kind: linearizability.Invoke, Client: c1, Seq: 2, Text: "get x"},
+		{Kind: linearizability.Answer, Client: c1, Seq: 1, Text: "late"},
+		{Kind: linearizability.Invoke, Client: c2, Seq: 2, Text: "set x 2"},
+		{Kind: linearizability.Refuse, Client: c2, Seq: 2},
+	}}
+	want := []oracle.Op{
 		{Client: c1, Seq: 1, Command: "set x 1", CallPosition: 1},
-		{Client: c2, Seq: 1, Command: "get x", HasAnswer: true, Result: "1", CallPosition: 3, ReturnPosition: 4},
+		{Client: c2, Seq: 1, Command: "get x", HasAnswer: true, Result: "1", CallPosition: 2, ReturnPosition: 4},
 		{Client: c1, Seq: 2, Command: "get x", CallPosition: 7},
 	}
-	var c linear.Collector
-	for i := range l.Len() {
-		c.Add(l.At(i), l.Text)
-	}
-	if got := c.Ops(); !slices.Equal(got, want) {
+	if got := h.Ops(); !slices.Equal(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}
 }
 
-// A command of the clock begins with its first proposal and has happened when the first node applies it. Writes to the
-// service are no operations of the cluster.
-func TestCollectorOfOwnCommands(t *testing.T) {
-	proposed := trace.Event{Kind: trace.Invoke, Node: consensus.Clock, B: 1}
-	applied := trace.Event{Kind: trace.Apply, Node: 1, Peer: consensus.Clock, B: 1}
-	var c linear.Collector
-	for _, e := range []trace.Event{
-		{Kind: trace.Invoke, Node: consensus.Client(1), Peer: consensus.Service, B: 1}, {Kind: trace.Answer, Node: consensus.Client(1), B: 1},
-		proposed, proposed, {Kind: trace.Apply, Peer: consensus.Client(1), B: 1}, {Kind: trace.Apply, Peer: consensus.Clock, B: 2},
-		applied, applied, {Kind: trace.Invoke, Node: consensus.Clock, B: 2},
-	} {
-		c.Add(&e, func(uint32) string { return "delete x" })
+// A command of the clock begins with its first proposal and has happened when the first node applies it.
+func TestOpsOfTheClock(t *testing.T) {
+	event := func(kind linearizability.Kind, seq uint32) linearizability.Event {
+		return linearizability.Event{Kind: kind, Client: consensus.Clock, Seq: seq, Text: "delete x"}
 	}
-	want := []linear.Op{
-		{Client: consensus.Clock, Seq: 1, Command: "delete x", IsClockOp: true, CallPosition: 3, ReturnPosition: 7},
+	proposed, applied, early := event(linearizability.Invoke, 1), event(linearizability.Apply, 1), event(linearizability.Apply, 2)
+	h := oracle.History{Events: []linearizability.Event{
+		early, early, proposed, proposed, early, applied, proposed, applied, event(linearizability.Invoke, 2),
+	}}
+	want := []oracle.Op{
+		{Client: consensus.Clock, Seq: 1, Command: "delete x", IsClockOp: true, CallPosition: 3, ReturnPosition: 6},
 		{Client: consensus.Clock, Seq: 2, Command: "delete x", IsClockOp: true, CallPosition: 9},
 	}
-	if got := c.Ops(); !slices.Equal(got, want) {
+	if got := h.Ops(); !slices.Equal(got, want) {
 		t.Fatalf("got %+v\nwant %+v", got, want)
 	}
-	// The first command has happened by moment 7, so a later read cannot see what it has deleted.
-	ops := append(want[:1], linear.Op{Command: "set x 1", Result: "ok", HasAnswer: true, CallPosition: 1, ReturnPosition: 2}, linear.Op{Command: "get x", Result: "1", HasAnswer: true, CallPosition: 8, ReturnPosition: 9})
-	if verdict := linear.Check(ops, linear.ModelOf(kv.Type())); verdict.Outcome != linear.Broken || verdict.Key != "x" {
+	// The first command has happened by moment 6, so a later read cannot see what it has deleted.
+	ops := append(want[:1], oracle.Op{Command: "set x 1", Result: "ok", HasAnswer: true, CallPosition: 1, ReturnPosition: 2}, oracle.Op{Command: "get x", Result: "1", HasAnswer: true, CallPosition: 8, ReturnPosition: 9})
+	if verdict := oracle.Check(ops, oracle.ModelOf(kv.Type())); verdict.Outcome != oracle.Broken || verdict.Key != "x" {
 		t.Errorf("the verdict is %+v", verdict)
 	}
 }
 
 // run plays a stormy Raft cluster and returns what its clients saw.
-func run(t *testing.T, seed uint64, off ...string) []linear.Op {
+func run(t *testing.T, seed uint64, off ...string) []oracle.Op {
 	t.Helper()
 	r := consensus.Rand(seed)
 	setup := scenario.Defaults()
@@ -298,10 +285,10 @@ func run(t *testing.T, seed uint64, off ...string) []linear.Op {
 		t.Fatal(err)
 	}
 	w.RunUntil(10*consensus.Second, 0)
-	var c linear.Collector
+	var c oracle.History
 	_, events := w.Drain()
 	for i := range events {
-		c.Add(&events[i], w.Text)
+		c.Observe(&events[i], w)
 	}
 	return c.Ops()
 }
@@ -316,7 +303,7 @@ func TestRaftIsLinearizableInStorms(t *testing.T) {
 				answered++
 			}
 		}
-		if v := linear.Check(ops, linear.ModelOf(kv.Type())); v.Outcome != linear.Linearizable {
+		if v := oracle.Check(ops, oracle.ModelOf(kv.Type())); v.Outcome != oracle.Linearizable {
 			t.Errorf("seed %d: %s at key %q", seed, v.Outcome, v.Key)
 		}
 	}
@@ -332,7 +319,7 @@ func TestWithoutItsRulesRaftIsNotLinearizable(t *testing.T) {
 		const seeds = 300
 		broken := false
 		for seed := uint64(0); seed < seeds && !broken; seed++ {
-			if broken = linear.Check(run(t, seed, rule), linear.ModelOf(kv.Type())).Outcome == linear.Broken; broken {
+			if broken = oracle.Check(run(t, seed, rule), oracle.ModelOf(kv.Type())).Outcome == oracle.Broken; broken {
 				t.Logf("without %s: seed %d", rule, seed)
 			}
 		}

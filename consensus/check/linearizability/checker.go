@@ -1,24 +1,33 @@
-// Package linearizability checks during a run that the answers to clients are linearizable: a single machine that carries out
-// one command after the other could have given them. Package linear checks the same after a run, with a library.
+// Package linearizability checks that the answers to clients are linearizable: a single machine that carries out one
+// command after the other could have given them (Herlihy and Wing, 1990).
 //
-// A [Checker] takes requests and answers in their order, and checks them with CheckPending. First it tries the order
-// in which nodes applied the commands. If a single machine gives the same answers in that order, the answers are right.
+// Every check takes the same route: a history of [Event] values goes into a [Checker], which has the [Verdict]. A [Filter]
+// extracts the history from a trace, and a [Monitor] joins the two for a running World. Histories of real systems are
+// built directly.
+//
+// The Checker first tries the order in which nodes applied the commands. If a single machine gives the same answers in
+// that order, the answers are right.
 // Otherwise the Checker keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
 // calls this just-in-time linearization). When an answer fits none of them, the Checker looks for an explanation: which
 // acknowledged commands must have been lost, or whether an answer was stale.
 //
-// search.go keeps the states, and this file has the explanations.
+// search.go keeps the states, and this file has the explanations. Package oracle gives tests a second opinion.
 package linearizability
 
 import "parley/consensus"
 
-// Checker checks one run. Make one with New.
-type Checker struct {
+// Verdict is the result of a check. A history is known to be linearizable only if both fields are zero.
+type Verdict struct {
 	// Anomalies are the answers that no single machine gives, in the order in which they were found. A later answer can
 	// change the explanation of an earlier anomaly.
 	Anomalies []Anomaly
 	// GaveUp says that there were too many possible states or anomalies. Some later answers were not checked.
 	GaveUp bool
+}
+
+// Checker checks one history. Make one with New.
+type Checker struct {
+	Verdict // as of the last CheckPending
 
 	machineType    consensus.MachineType
 	hasSinglePart  bool                     // the state has no independent parts
@@ -30,7 +39,7 @@ type Checker struct {
 	workSpent      int            // the cost of explanations so far, minus the refunds; see workMax
 }
 
-// Anomaly is an answer that no single machine gives. Its fields hold the event numbers that the caller passed in.
+// Anomaly is an answer that no single machine gives. It refers to events by their Event.Index.
 type Anomaly struct {
 	AnswerEvent uint32 // the wrong answer
 	// Contradicted are the answers of acknowledged commands that explain the anomaly. If Lost is set, the answer is as if
@@ -110,8 +119,21 @@ func New(m consensus.MachineType) *Checker {
 	return c
 }
 
-// Invoke records a request. A client has at most one open request at a time.
-func (c *Checker) Invoke(client consensus.NodeID, seq uint32, command string) {
+// Add appends events to the history. CheckPending checks them.
+func (c *Checker) Add(events ...Event) {
+	for _, e := range events {
+		switch e.Kind {
+		case Invoke:
+			c.invoke(e.Client, e.Seq, e.Text)
+		case Apply:
+			c.apply(e.Client, e.Seq)
+		case Answer, Abandon, Refuse:
+			c.end(e)
+		}
+	}
+}
+
+func (c *Checker) invoke(client consensus.NodeID, seq uint32, command string) {
 	if client == consensus.Clock && c.clockOpsBySeq[seq] != nil {
 		return // Several leaders may propose the same command.
 	}
@@ -139,9 +161,7 @@ func (c *Checker) findOrAddPart(command string) *part {
 	return p
 }
 
-// Apply records that a node has applied a command. A call for the first such node is enough. A command of consensus.Clock
-// has no answer, so it ends here.
-func (c *Checker) Apply(client consensus.NodeID, seq uint32) {
+func (c *Checker) apply(client consensus.NodeID, seq uint32) {
 	if client != consensus.Clock {
 		if o := c.latestByClient[client]; o != nil && o.seq == seq {
 			c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepApply})
@@ -152,31 +172,17 @@ func (c *Checker) Apply(client consensus.NodeID, seq uint32) {
 	}
 }
 
-// Answer records an answer and the number of its event.
-func (c *Checker) Answer(client consensus.NodeID, seq uint32, result string, event uint32) {
-	o := c.takeOpen(client, seq)
-	if o != nil {
-		o.hasResult, o.result = true, result
-		o.endEvent = event
-		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
+// end ends the open request of a client. If an earlier answer shows the effect of a refused command, the refusal is
+// the anomaly.
+func (c *Checker) end(e Event) {
+	o := c.openByClient[e.Client]
+	if o == nil || o.seq != e.Seq {
+		return
 	}
-}
-
-// Abandon records that a client has stopped waiting. Its command may have happened, or may still do so.
-func (c *Checker) Abandon(client consensus.NodeID, seq uint32) {
-	if o := c.takeOpen(client, seq); o != nil {
-		o.unconstrained = true
-		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
-	}
-}
-
-// Refuse records a reply that the command will never happen, and the number of its event. If an earlier answer shows
-// the effect of the command, the refusal is the anomaly.
-func (c *Checker) Refuse(client consensus.NodeID, seq uint32, event uint32) {
-	if o := c.takeOpen(client, seq); o != nil {
-		o.wasRefused, o.endEvent = true, event
-		c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
-	}
+	delete(c.openByClient, e.Client)
+	o.hasResult, o.unconstrained, o.wasRefused = e.Kind == Answer, e.Kind == Abandon, e.Kind == Refuse
+	o.result, o.endEvent = e.Text, e.Index
+	c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 }
 
 // CheckPending checks the steps since its last call. The check is faster if most requests already have their answers,
@@ -263,16 +269,6 @@ func (p *part) followApplyOrder(next step) bool {
 	}
 	resultMustMatch := next.kind != stepApply && !o.unconstrained && o.client != consensus.Clock
 	return !resultMustMatch || o.appliedResult == o.result
-}
-
-// takeOpen returns the open request of a client and closes it. It returns nil if that request is not open.
-func (c *Checker) takeOpen(client consensus.NodeID, seq uint32) *op {
-	o := c.openByClient[client]
-	if o == nil || o.seq != seq {
-		return nil
-	}
-	delete(c.openByClient, client)
-	return o
 }
 
 // explainAnomaly reports a wrong answer with its explanation. It changes the history so that later answers can still

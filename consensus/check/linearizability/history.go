@@ -1,0 +1,65 @@
+package linearizability
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// Event is one step of a history. A client has at most one open request at a time, and an event that refers to any
+// other request is ignored.
+type Event struct {
+	Kind   Kind
+	Client consensus.NodeID // consensus.Clock for a command that a leader proposes at a deadline
+	Seq    uint32           // the number of the client's request
+	Index  uint32           // identifies the event in an Anomaly; usually its position in the trace
+	Text   string           // the command of an Invoke, or the result of an Answer
+}
+
+// Kind says what happened to a request.
+type Kind uint8
+
+// The kinds of events.
+const (
+	Invoke  Kind = iota // the client sent the command
+	Apply               // a node applied it: a hint at the order, and the end of a command of consensus.Clock
+	Answer              // the client got the result
+	Abandon             // the client stopped waiting; the command may take effect at any later time, or never
+	Refuse              // the client was told that the command will never take effect
+)
+
+// Filter extracts the history from a trace. The zero value is ready for the first event.
+type Filter struct {
+	lastAppliedSeq [consensus.ClientsMax]uint32 // by client; every node applies a request, but only the first counts
+}
+
+// Next converts the next event of a trace, which is at the given index. It returns false if the event is not part of
+// the history. text looks up the texts of the trace.
+func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text func(uint32) string) (Event, bool) {
+	if e.Peer == consensus.Service {
+		return Event{}, false // The service is outside the cluster, so its writes never reach the state machine.
+	}
+	switch e.Kind {
+	case trace.Invoke:
+		// The answer to "propose 1 red" is the value chosen in that slot, which the state machine cannot predict.
+		command := text(e.TextID())
+		_, asksForSlot := p.CutSlotCommand(command)
+		return Event{Invoke, e.Node, e.Seq(), index, command}, !asksForSlot
+	case trace.Answer:
+		if result := text(e.TextID()); !p.LacksResult(result) {
+			return Event{Answer, e.Node, e.Seq(), index, result}, true
+		}
+		return Event{Abandon, e.Node, e.Seq(), index, ""}, true
+	case trace.GiveUp:
+		if e.IsRefusal() {
+			return Event{Refuse, e.Node, e.Seq(), index, ""}, true
+		}
+		return Event{Abandon, e.Node, e.Seq(), index, ""}, true
+	case trace.Apply:
+		isFirst := e.Peer.IsClient() && e.Seq() > f.lastAppliedSeq[e.Peer-consensus.ClientFirst]
+		if isFirst {
+			f.lastAppliedSeq[e.Peer-consensus.ClientFirst] = e.Seq()
+		}
+		return Event{Apply, e.Peer, e.Seq(), index, ""}, isFirst || e.Peer == consensus.Clock
+	}
+	return Event{}, false
+}

@@ -1,0 +1,57 @@
+package linearizability
+
+import (
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// World is the part of a sim.World that a Monitor needs.
+type World interface {
+	Protocol() *consensus.Protocol
+	MachineType() consensus.MachineType
+	Text(uint32) string
+}
+
+// Monitor checks the trace of a World while it runs.
+type Monitor struct {
+	*Checker
+	filter      Filter
+	protocol    *consensus.Protocol
+	text        func(uint32) string
+	answerTimes map[uint32]consensus.Time // by Event.Index
+}
+
+// NewMonitor returns a Monitor for a World that has just begun.
+func NewMonitor(w World) *Monitor {
+	return &Monitor{Checker: New(w.MachineType()), protocol: w.Protocol(), text: w.Text, answerTimes: map[uint32]consensus.Time{}}
+}
+
+// Observe takes the next event of the trace, which is at the given index.
+func (m *Monitor) Observe(e *trace.Event, index uint32) {
+	if event, ok := m.filter.Next(e, index, m.protocol, m.text); ok {
+		m.Add(event)
+		if event.Kind == Answer {
+			m.answerTimes[index] = e.T
+		}
+	}
+}
+
+// Violation checks the answers so far. It returns the invariant that they violate, with the index and time of the first
+// wrong answer. The invariant is nil if no answer is wrong, or if the algorithm does not list linearizability.
+func (m *Monitor) Violation() (invariant *consensus.Invariant, index uint32, at consensus.Time) {
+	if m.CheckPending(); len(m.Anomalies) == 0 {
+		return nil, 0, 0
+	}
+	index = m.Anomalies[0].AnswerEvent
+	for i := range m.protocol.Invariants {
+		if invariant := &m.protocol.Invariants[i]; IsInvariant(invariant.ID) {
+			return invariant, index, m.answerTimes[index]
+		}
+	}
+	return nil, 0, 0
+}
+
+// IsInvariant reports whether the invariant with this ID is linearizability.
+func IsInvariant(id string) bool { return strings.HasSuffix(id, ".linearizability") }

@@ -1,0 +1,29 @@
+package runner
+
+import (
+	"errors"
+
+	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
+	"parley/internal/frame"
+)
+
+// answerChecker answers frame.CheckAnswers. The page sends the history, because the worker has no World for a run that
+// was imported from logs.
+type answerChecker struct{ checker *linearizability.Checker }
+
+func (a *answerChecker) check(f frame.CheckAnswers) (frame.Frame, error) {
+	if f.FromStart {
+		machine, err := catalog.Machine(f.Machine)
+		if err != nil {
+			return nil, err
+		}
+		a.checker = linearizability.New(machine)
+	}
+	if a.checker == nil {
+		return nil, errors.New("the first moments of the run are missing")
+	}
+	a.checker.Add(f.ClientEvents...)
+	a.checker.CheckPending()
+	return frame.AnswersChecked(a.checker.Verdict), nil
+}
