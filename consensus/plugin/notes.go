@@ -24,7 +24,7 @@ const indexLimit = 1 << 20
 
 // noteBuilder turns the states that an engine reports into values of consensus.Note. An engine reports whole states, in any
 // order. The invariant checks need changes, in a fixed order: a leader steps down before its term or its log changes.
-// So flush compares the states when a step is over.
+// So flush compares the states when a step is over. The notes and their order are part of the digest of a run.
 type noteBuilder struct {
 	current, previous        reportedVariables // previous is the state at the last flush
 	log, previousLog         log
@@ -181,12 +181,8 @@ func (ns *noteBuilder) flush(self consensus.NodeID, out *consensus.Effects) {
 		ns.flushLog(out)
 	}
 	ns.flushVotes(self, out)
-	if current.role != previous.role {
-		out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: current.role})
-	}
-	if current.leader != previous.leader {
-		out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: current.leader})
-	}
+	out.SetRole(&previous.role, current.role)
+	out.SetLeader(&previous.leader, current.leader)
 	if current.commit != previous.commit {
 		out.Note(consensus.Note{Kind: consensus.NoteCommit, A: current.commit})
 	}

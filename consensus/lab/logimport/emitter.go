@@ -9,6 +9,9 @@ import (
 // events for the differences. So a new emitter emits the whole state, which is how the shown part of a trace begins.
 //
 // Events have small indexes, and real logs have large ones. So an emitter subtracts indexShift from each index.
+//
+// Package plugin also turns states into changes, but it compares two complete logs. Here a log has gaps and entries that
+// become known or unknown later, so logTail records what changed.
 type emitter struct {
 	indexShift uint64
 	nodes      [nodesMax]emittedNode
@@ -24,7 +27,7 @@ type emittedNode struct {
 func (em *emitter) eventIndex(i uint64) uint32 { return uint32(max(i, em.indexShift) - em.indexShift) }
 
 // emitTerm emits a change of the term. If the node is no longer the leader of its old term, it emits that first.
-// Call it before emitLog.
+// Call it before emitLog. Otherwise the checker sees a leader truncate its log.
 func (em *emitter) emitTerm(n *node, role uint8, emit func(trace.Event)) {
 	emitted := &em.nodes[n.id-1]
 	if emitted.role == leader && (role != leader || n.term != emitted.term) {
