@@ -21,29 +21,32 @@ WORKER := ./server/cloudflare/api ./server/links/kvstore
 # refuses more than 8 kB of them.
 NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_wasm_exec'
 
-GENERATED_FROM := $(shell find web -name '*.vugu' -o -name 'doc.go')
+# The Go code of the Vugu components is committed, so a fresh clone does not have to build the generator.
+COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu))
 
-.PHONY: help run build quick release tidy test test-all test-extended test-race test-js soak check lint format vet \
+.PHONY: help run build release tidy test test-all test-extended test-race test-js soak check lint format vet \
 	lighthouse generated imports bench newest size clean experiments generate need-go need-node need-npm need-chromium need-browsers need-rust raft-rust
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-run: quick ## build everything and serve it on http://localhost:8080 (ADDR=host:port)
+run: build ## build everything and serve it on http://localhost:8080 (ADDR=host:port)
 	@bin/parley serve -addr $(ADDR) -data $(DATA)
 
-build: need-go build/generated ## build bin/parley with the site in it; PLAIN=1 leaves out what makes programs smaller
-	@$(GO) run ./internal/build/buildsite
-	@$(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
-
-# quick builds in seconds instead of a minute. It compresses lightly, except for files that an
-# earlier build has compressed well.
-quick: need-go build/generated
-	@$(GO) run ./internal/build/buildsite -quick
-	@$(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
+# bin/parley embeds the site, so it is built last. Its large packages that do not need the site are compiled in the
+# meantime; the last step reports their errors. GOGC lets the compiler trade memory for time.
+build: need-go $(COMPONENTS) ## build bin/parley with the site in it; RELEASE=1 compresses the site as well as possible
+	@echo "[1/3] Compiling the site generator (the first build takes about a minute and a half in all)"
+	@GOGC=400 $(GO) build -ldflags='-s -w' -o build/site ./internal/build/site
+	@echo "[2/3] Building the site"
+	@export GOGC=400; $(GO) build ./server/relay ./server/links ./cmd/parley/wasmhost 2>/dev/null & \
+		build/site $(if $(RELEASE),-release); status=$$?; wait; exit $$status
+	@echo "[3/3] Compiling bin/parley"
+	@GOGC=400 $(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
 
 PLATFORMS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
+release: RELEASE := 1
 release: build ## build the program for the usual platforms into build/release, with checksums
 	@rm -rf build/release && mkdir -p build/release
 	@for platform in $(PLATFORMS); do \
@@ -75,7 +78,7 @@ test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 
 # The browser gets the machine to itself, because a room drops tabs that stall. It needs -count=1,
 # because Go's test cache does not notice when a script or a page has changed.
-test: need-chromium quick ## test every package, and the main paths in Chromium
+test: need-chromium build ## test every package, and the main paths in Chromium
 	@$(TEST) $(BASIC) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
 	@$(EXAMPLES) -short $(BASIC) $$($(GO) -C examples list -tags with_tla $(HAS_TESTS) ./...)
 	@$(TEST) $(BASIC) -count=1 ./internal/e2e
@@ -110,8 +113,8 @@ soak: worker need-browsers need-rust ## run the long tests too: more storms, man
 # these targets need npm. It installs the versions in the lock file.
 WRANGLER := WRANGLER_SEND_METRICS=false node node_modules/wrangler/bin/wrangler.js
 
-worker: quick need-node build/worker/node_modules/.package-lock.json ## build what runs on Cloudflare Workers
-	@$(GO) run ./internal/build/buildworker
+worker: build need-node build/worker/node_modules/.package-lock.json ## build what runs on Cloudflare Workers
+	@$(GO) run ./internal/build/cloudflare
 
 worker-run: worker ## build it and run it on this machine, with workerd, on http://localhost:8787 (WORKER_ADDR=host:port)
 	@cd build/worker && node local.mjs --address $(WORKER_ADDR)
@@ -126,7 +129,7 @@ build/worker/node_modules/.package-lock.json: server/cloudflare/package-lock.jso
 	@mkdir -p build/worker && cp server/cloudflare/package.json server/cloudflare/package-lock.json build/worker/
 	@cd build/worker && npm ci --no-audit --no-fund --ignore-scripts --silent && touch node_modules/.package-lock.json
 
-lighthouse: quick need-node need-npm need-chromium ## judge the example article with Lighthouse, which npm installs
+lighthouse: build need-node need-npm need-chromium ## judge the example article with Lighthouse, which npm installs
 	@mkdir -p build/lighthouse && cp internal/e2e/lighthouse/package*.json build/lighthouse/
 	@cd build/lighthouse && npm ci --no-audit --no-fund --ignore-scripts --loglevel=error
 	PARLEY_LIGHTHOUSE=1 $(GO) test -count=1 -v -run '^TestLighthouse$$' ./internal/e2e
@@ -135,7 +138,7 @@ check: test-all lint ## run all tests and all linters, as CI does
 
 lint: format tidy vet generated size newest ## check format, go.mod, vet, generated files, sizes and the newest Go
 
-newest: need-go need-chromium build/generated ## build the site with the newest release of Go, and open it in a browser
+newest: need-go need-chromium $(COMPONENTS) ## build the site with the newest release of Go, and open it in a browser
 	@release=go$$($(GO) list -m -f '{{.Version}}' go@latest); \
 	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release $(GO) test -count=1 -run '^TestBuilds$$' ./internal/e2e; \
 	else echo "The newest release of Go could not be downloaded: it was not tried."; fi
@@ -149,7 +152,7 @@ vet: need-go
 	$(GO) vet ./...
 	$(GO) -C examples vet ./...
 	$(JS) $(GO) vet $(BROWSER) $(WORKER)
-	GOOS=wasip1 GOARCH=wasm $(GO) vet ./server/cloudflare/room ./wasm/ours ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
+	GOOS=wasip1 GOARCH=wasm $(GO) vet ./server/cloudflare/room ./cmd/parley/wasmhost/enginetest/builtin ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
 	GOOS=windows $(GO) build -o /dev/null ./cmd/parley
 	@# Code that Vugu generates is exempt. `go tool staticcheck` would build staticcheck for
 	@# js/wasm; so go tool only prints where the program is.
@@ -178,17 +181,17 @@ MEASURE = test -run '^$$' -benchmem $(BENCH)
 AS_DOWNLOADED = GOROOT=$$($(GO) env GOROOT) $(JS) $(GO)
 MEASURED := ./consensus/... ./web/render/view/... ./web/render/scene/...
 
-bench: quick need-node need-chromium ## measure: natively, as js/wasm, in Chromium (BENCH="-bench World" for a part)
-	@$(GO) build -o build/bench ./internal/build/bench
+bench: build need-node need-chromium ## measure: natively, as js/wasm, in Chromium (BENCH="-bench World" for a part)
+	@$(GO) build -o build/benchexec ./internal/build/benchexec
 	$(GO) $(MEASURE) $(MEASURED)
-	$(AS_DOWNLOADED) $(MEASURE) -exec $(CURDIR)/build/bench $(MEASURED)
+	$(AS_DOWNLOADED) $(MEASURE) -exec $(CURDIR)/build/benchexec $(MEASURED)
 	$(GO) -C examples $(MEASURE) ./bench/raft
-	$(AS_DOWNLOADED) -C examples $(MEASURE) -exec $(CURDIR)/build/bench ./bench/raft
+	$(AS_DOWNLOADED) -C examples $(MEASURE) -exec $(CURDIR)/build/benchexec ./bench/raft
 	$(GO) $(MEASURE) -benchtime 5x ./server/relay
 	$(GO) $(MEASURE) -benchtime 1x -count=1 ./internal/e2e
 
-size: need-go build/generated ## print the sizes of the download; fail above a budget
-	@$(GO) run ./internal/build/buildsite -sizes
+size: need-go $(COMPONENTS) ## print the sizes of the download; fail above a budget
+	@$(GO) run ./internal/build/site -sizes
 
 experiments: need-go ## run the sweeps in the folder experiments, and store their results for the site
 	@$(GO) build -o build/sweep ./cmd/parley
@@ -201,11 +204,10 @@ raft-rust: need-rust ## build examples/raft-rust/raft.wasm again
 
 generate: need-go ## run all code generators
 	@$(GO) generate ./...
-	@mkdir -p build && touch build/generated
 
-build/generated: $(GENERATED_FROM)
-	@$(GO) generate ./web/...
-	@mkdir -p build && touch build/generated
+%_gen.go: %.vugu
+	@echo "Generating the Vugu components"
+	@$(GO) generate ./$(@D) && touch $(COMPONENTS)
 
 clean: ## remove everything that was built
 	rm -rf bin build

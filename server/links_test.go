@@ -14,9 +14,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/server/site"
 )
 

@@ -11,7 +11,7 @@ import (
 	"parley/internal/scripttest"
 	"parley/server/links"
 	"parley/server/picture/poster"
-	"parley/wasm/engine/runner"
+	"parley/wasm/app/runner"
 )
 
 // TestALargeRunEndsEverywhereAtTheSameEvent opens a short link to a run that would take gigabytes: in the

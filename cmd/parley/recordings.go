@@ -6,9 +6,9 @@ import (
 	"io"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
-	"parley/content/scenarios"
 )
 
 const replayUsage = `usage: parley replay LINK|FILE

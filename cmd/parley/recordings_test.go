@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay"
-	"parley/content/scenarios"
 	"parley/server/picture/export"
 )
 

@@ -13,11 +13,11 @@ import (
 	"parley/cmd/parley/article"
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace/journal"
-	"parley/content/scenarios"
 	"parley/server/links"
 )
 

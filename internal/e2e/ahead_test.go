@@ -36,39 +36,11 @@ func without(t *testing.T, programs string, s *Server) (held *Server, asked <-ch
 	return &Server{URL: front.URL}, wanted, release
 }
 
-// While the engine is held back, the first run plays, steps and jumps. Actions are applied when the engine has loaded.
-func TestExtendedFirstRunNeedsNoEngine(t *testing.T) {
-	t.Parallel()
-	s, asked, release := without(t, "engine.", Serve(t))
-	p := New(t, s)
-	p.Go("/")
-	p.Wait(drawn)
-	<-asked
-	p.WaitFor(leads)
-	const at = `Number(document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow"))`
-	p.Click("#play")
-	led := Eval[float64](p, at)
-	p.Click("#step-back")
-	p.Wait(fmt.Sprint(at, " < ", led))
-	p.Click(ByTest("timeline")) // its middle is before the election
-	p.Wait(`document.querySelector(` + quote(leads) + `) === null`)
-	p.Click("#live")
-	p.WaitFor(leads)
-	p.Click(`[data-act="crash-leader"]`)
-	p.WaitText(".notices", "still loading")
-	if Eval[bool](p, `document.querySelector('[data-role="down"]') !== null`) {
-		t.Error("a node is down without an engine")
-	}
-	release()
-	p.WaitFor(`[data-role="down"]`)
-	p.Wait(`!document.querySelector(".notices").textContent.includes("still loading")`)
-}
-
 // While the page's program is held back, the first run plays, pauses and jumps. The program continues from there, and
 // handles the buttons that were pressed.
 func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	t.Parallel()
-	s, asked, release := without(t, "ui.", Serve(t))
+	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
 	<-asked
@@ -113,7 +85,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 
 func TestExtendedDroppedFileWaitsForTheProgram(t *testing.T) {
 	t.Parallel()
-	s, asked, release := without(t, "ui.", Serve(t))
+	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
 	<-asked
@@ -126,7 +98,7 @@ func TestExtendedDroppedFileWaitsForTheProgram(t *testing.T) {
 // TestExtendedRingStaysInPlace compares where the nodes stand in the first picture and in the ring that replaces it.
 func TestExtendedRingStaysInPlace(t *testing.T) {
 	t.Parallel()
-	s, asked, release := without(t, "ui.", Serve(t))
+	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
 	<-asked

@@ -102,17 +102,18 @@ func TestExtendedProgramCrashed(t *testing.T) {
 	p.WaitFor(leader + `[data-role="down"]`)
 }
 
-// If the engine cannot be downloaded, the page says so and offers another try.
+// If the program cannot be downloaded, the page says so and offers another try.
 func TestExtendedNoEngine(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
-	p.Expect("engine")
+	p.Expect("parley: load")
 	p.Expect("Failed to load resource")
-	p.refuse("*engine*.wasm")
+	p.refuse("*/app.*.wasm")
 	p.Go("/")
 	p.Wait(`document.body.innerText.includes("could not be loaded")`)
 	p.allow()
-	p.Click(`.fail button, [data-kind="lost"] button`)
+	p.Click("#boot-again")
+	p.Wait(`document.documentElement?.dataset.ready === "yes"`)
 	p.elect()
 }
 

@@ -14,7 +14,7 @@ import (
 func serveBuilt(t *testing.T, name string, environment ...string) *Server {
 	t.Helper()
 	dist := filepath.Join(Top(), "build", "e2e", name)
-	build := exec.Command("go", "run", "./internal/build/buildsite", "-quick", "-out", dist)
+	build := exec.Command("go", "run", "./internal/build/site", "-out", dist)
 	build.Env = append(os.Environ(), environment...)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the site: %v\n%s", err, out)

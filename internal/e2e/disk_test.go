@@ -31,7 +31,7 @@ func exportFigures(t *testing.T) string {
 		strings.Replace(snippet, "<parley-play", `<parley-play id="crash"`, 1) + `<script>` + hearFigures + `</script>`
 	one := export("/embed?s=raft-leader-crash&t=m3")
 	for _, m := range regexp.MustCompile(`/assets/(\w+)\.\w+\.wasm`).FindAllStringSubmatch(one, -1) {
-		if m[1] != "ui" && m[1] != "engine" && strings.Contains(one, `"`+m[0]+`":`) {
+		if m[1] != "app" && strings.Contains(one, `"`+m[0]+`":`) {
 			t.Errorf("the figure contains %s, which it never loads", m[0])
 		}
 	}

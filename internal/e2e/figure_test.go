@@ -17,7 +17,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"parley/consensus/catalog"
-	"parley/content/scenarios"
+	"parley/consensus/catalog/scenarios"
 )
 
 // hearFigures records the messages of a page's figures in window.heard, by the id of the figure.

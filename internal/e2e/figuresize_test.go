@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"parley/consensus/catalog"
-	"parley/content/scenarios"
+	"parley/consensus/catalog/scenarios"
 	"parley/server/picture/poster"
 )
 

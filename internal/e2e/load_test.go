@@ -129,8 +129,8 @@ func TestExtendedFirstPaint(t *testing.T) {
 	if Eval[bool](p, ready) {
 		t.Error("the page says that it is ready, without its program")
 	}
-	if n := Eval[int](p, `performance.getEntriesByType("resource").filter(r => r.name.includes("ui.") && r.name.endsWith(".wasm")).length`); n != 0 {
-		t.Error("ui.wasm was not held back: this test tests nothing")
+	if n := Eval[int](p, `performance.getEntriesByType("resource").filter(r => r.name.includes("/app.") && r.name.endsWith(".wasm")).length`); n != 0 {
+		t.Error("app.wasm was not held back: this test tests nothing")
 	}
 	release := func(id fetch.RequestID) {
 		p.do("let WebAssembly come", chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {

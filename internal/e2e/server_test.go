@@ -44,7 +44,7 @@ var binary = sync.OnceValues(func() (string, error) {
 	}
 	out := filepath.Join(Top(), "build", "e2e", "parley")
 	for _, args := range [][]string{
-		{"run", "./internal/build/buildsite", "-quick"},
+		{"run", "./internal/build/site"},
 		{"build", "-o", out, "./cmd/parley"},
 	} {
 		cmd := exec.Command("go", args...)

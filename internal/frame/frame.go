@@ -18,7 +18,6 @@
 //	rights.go    which actions a member may do
 //	shortcode.go the short code of a room
 //	codec.go     the encoding; bounds.go has what Decode checks
-//	list.go      files of frames
 //
 // # Encoding
 //

@@ -84,7 +84,7 @@ func startNative(t *testing.T) relayUnder {
 		err = cmd.Start()
 	}
 	if err != nil {
-		t.Fatalf("%v (make quick builds it)", err)
+		t.Fatalf("%v (make build builds it)", err)
 	}
 	t.Cleanup(func() {
 		_ = cmd.Process.Signal(os.Interrupt)

@@ -2,7 +2,7 @@
 FROM golang:1.26 AS build
 WORKDIR /parley
 COPY . .
-RUN make build && mkdir /data
+RUN make build RELEASE=1 && mkdir /data
 
 FROM scratch
 COPY --from=build /parley/bin/parley /parley

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/internal/phrase"
 	"parley/server/picture/poster"
 	"parley/web/render/snippet"

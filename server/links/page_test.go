@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/content/scenarios"
+	"parley/consensus/catalog/scenarios"
 	"parley/web/render/snippet"
 	"parley/web/texts"
 )

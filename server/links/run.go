@@ -10,9 +10,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/internal/phrase"
 	"parley/server/internal/answer"
 	"parley/server/picture/poster"

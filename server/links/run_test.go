@@ -14,11 +14,11 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 	"parley/internal/phrase"
 	"parley/server/picture/offline"
 	"parley/server/picture/poster"

@@ -53,8 +53,8 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 
 // All downloads of figures hold the same programs. So a class gets them at once, however many others are unread.
 func TestDownloadsShareTheirPrograms(t *testing.T) {
-	embed := []byte(`<meta charset="utf-8">` + testEmbed + "/assets/ui.wasm")
-	files := fstest.MapFS{"embed.html": {Data: embed}, "licenses.txt": {}, "assets/ui.wasm.gz": {Data: make([]byte, 4<<20)}}
+	embed := []byte(`<meta charset="utf-8">` + testEmbed + "/assets/app.wasm")
+	files := fstest.MapFS{"embed.html": {Data: embed}, "licenses.txt": {}, "assets/app.wasm.gz": {Data: make([]byte, 4<<20)}}
 	h := mounted(t, Config{ReadSiteFile: files.ReadFile, PlaygroundHTML: []byte(testPage), EmbedHTML: embed})
 	begun, end := make(chan int), make(chan struct{})
 	var requests sync.WaitGroup

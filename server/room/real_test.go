@@ -6,8 +6,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 	"parley/internal/frame"
 	browser "parley/internal/tab"
 

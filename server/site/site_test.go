@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	wasm = "/assets/engine.0123456789ab.wasm"
+	wasm = "/assets/app.0123456789ab.wasm"
 	css  = "/assets/page.0123456789ab.css"
 )
 
@@ -178,7 +178,7 @@ func TestRefusals(t *testing.T) {
 		{"GET", "/assets/", "", 404, "no page"},
 		{"GET", "/assets", "", 404, "no page"},
 		{"GET", wasm + ".br", "", 404, "no page"},
-		{"GET", "/assets/engine.wasm", "", 404, "no page"},
+		{"GET", "/assets/app.wasm", "", 404, "no page"},
 		{"GET", "/%3Cscript%3E", "", 404, "no page"},
 		{"GET", "/../index.html", "", 404, "no page"},
 		{"HEAD", "/nothing", "", 404, ""},

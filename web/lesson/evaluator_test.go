@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 	"parley/web/render/view"
 )
 

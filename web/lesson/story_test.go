@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/web/render/view"
 )
 

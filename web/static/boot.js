@@ -1,13 +1,12 @@
 // The first script of the page, which runs before anything is painted. It restores the theme and the folded parts that
-// the visitor chose, starts the downloads of the page's program (wasm/ui), of an engine and of the texts, and shows
-// their progress. A first visitor sees a run that was recorded when the site was built, so its engine comes last.
+// the visitor chose, downloads the program (wasm/app) and the texts, and shows the progress. It then starts the program
+// twice: here as the page, and in a worker as its engine. Meanwhile, a first visitor sees an animated picture of the run.
 //
-// The build puts the addresses and sizes of files into these scripts as the object site (internal/build/buildsite).
+// The build puts the addresses and sizes of files into these scripts as the object site (internal/build/site).
 //
 // Only the page's program uses window.parley:
 //
-//   parley.prerecordedRun      the beginning of the first run, which plays until its engine is there
-//   parley.previewPosition     the moving picture of that run: the moment at which it is and the latest that was seen,
+//   parley.previewPosition     the moving picture of the run: the moment at which it is and the latest that was seen,
 //                              in seconds since its beginning, and whether it is playing; the page goes on from there
 //   parley.lesson              the name and the files of the lesson that the page is opened as
 //   parley.engines             the engines. Only the first is started here. Each has
@@ -28,10 +27,10 @@ import {pressAgain, replacePage} from "./boot/buttons.js";
 import {readDropped} from "./boot/dropped.js";
 import {engines, giveFiles} from "./boot/engines.js";
 import {firstTouch, loadLesson} from "./boot/lesson.js";
-import {figure, isFirstRun} from "./boot/opened.js";
+import {figure} from "./boot/opened.js";
 import {showPicture} from "./boot/picture.js";
 import {compile, rehearse, run} from "./boot/program.js";
-import {fail, forgetDownload, showFailure, showProgress} from "./boot/progress.js";
+import {fail, showFailure, showProgress} from "./boot/progress.js";
 import {language, loadTexts, parsed} from "./boot/texts.js";
 import {loadScript} from "./shared/script.js";
 import {stored} from "./shared/storage.js";
@@ -57,27 +56,13 @@ window.parley = {
     texts: "",
 };
 
-// loadRecord loads the beginning of the first run. Without it, the run waits for its engine.
-async function loadRecord() {
-    const response = isFirstRun && await fetch("/assets/first.bin");
-    if (response?.ok) {
-        window.parley.prerecordedRun = new Uint8Array(await response.arrayBuffer());
-    }
-}
-
 async function load(texts) {
     showPicture().catch(() => {}); // then the still picture stays
     const lesson = loadLesson().then((lesson) => window.parley.lesson = lesson);
     const touched = firstTouch();
     const compiled = compile();
-    compiled.then(() => {
-        performance.mark("compiled");
-        if (isFirstRun) {
-            engines[0].start("");
-            forgetDownload("engine.wasm"); // the run plays without it
-        }
-    }, () => {}); // reported below, when it is awaited
-    const rehearsed = Promise.all([compiled, texts, loadRecord().catch(() => {})]).then(async ([program]) => {
+    engines[0].start();
+    const rehearsed = Promise.all([compiled, texts]).then(async ([program]) => {
         await rehearse().catch(() => {}); // the page can do without
         return program;
     });
@@ -97,9 +82,6 @@ if (figure?.alone) {
 } else if (typeof WebAssembly !== "object" || !WebAssembly.instantiateStreaming) {
     fail("no-wasm", "WebAssembly.instantiateStreaming is missing");
 } else {
-    if (!isFirstRun) {
-        engines[0].start();
-    }
     load(texts).catch((error) => fail("load", String(error)));
 }
 

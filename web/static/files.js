@@ -1,28 +1,18 @@
-// A Web Worker that makes files of a run (wasm/files). outside.js starts it
-// when it is first needed, and sends
+// A Web Worker that makes files of a run (wasm/tools/export.go). outside.js starts it when it is first needed. Its first
+// message is {program, texts}, and the others are
 //
-//   {id, texts, make: frames, order}   the answer is {id, file: Uint8Array}
-//   {id, texts, draft: arguments}      for parleyDraft; the answer is {id, form, …}
-//   {id, texts, edit: arguments}       for parleyEdit; the answer is the same
+//   {id, make: frames, order}   the answer is {id, file: Uint8Array}
+//   {id, draft: arguments}      for parleyDraft; the answer is {id, form, …}
+//   {id, edit: arguments}       for parleyEdit; the answer is the same
 //
-// where texts are those of the visitor's language.
-//
-// If that fails, the answer is {id, why} with a sentence, or only {id} when the program could not
-// be loaded.
+// If that fails, the answer is {id, why} with a sentence, or only {id} if the program has stopped.
+import {startInstance} from "./shared/instance.js";
 
 importScripts("/assets/wasm_exec.js");
 
-const ready = new Promise((resolve, reject) => {
-    globalThis.parleyFilesReady = resolve;
-    const go = new Go();
-    WebAssembly.instantiateStreaming(fetch("/assets/files.wasm"), go.importObject)
-        .then((program) => go.run(program.instance))
-        .then(() => reject(new Error("the program ended")), reject);
-});
+let ready;
 
-async function answer({texts, make, order, draft, edit}) {
-    await ready;
-    parleyUse(texts);
+function answer({make, order, draft, edit}) {
     if (make) {
         const file = parleyMake(make, order);
         return typeof file === "string" ? {why: file} : {file};
@@ -31,12 +21,17 @@ async function answer({texts, make, order, draft, edit}) {
     return typeof state === "string" ? {why: state} : state;
 }
 
-onmessage = async (event) => {
-    const {id} = event.data;
+onmessage = async ({data}) => {
+    if (!ready) {
+        globalThis.parleyTexts = data.texts;
+        ready = startInstance(data.program, "export");
+        return;
+    }
     try {
-        postMessage({id, ...await answer(event.data)});
+        await ready;
+        postMessage({id: data.id, ...answer(data)});
     } catch (error) {
         console.warn("parley: " + error);
-        postMessage({id});
+        postMessage({id: data.id});
     }
 };

@@ -1,5 +1,5 @@
 // What the page's program calls, besides the browser itself.
-import "../dom/dom.js"; // window.parleyDOM
+import "../internal/dom/dom.js"; // window.parleyDOM
 import {outside} from "./page/outside.js";
 import * as painter from "./page/painter.js";
 

@@ -1,20 +1,33 @@
-// Loads and compiles the page's program in a worker, and runs its start there, where nothing of a page is real.
+// Loads and compiles the program in a worker, and runs its start there, where nothing of a page is real.
 // Chromium compiles each function of a program when it is called for the first time, and shares the result with
 // the page. So the page does not stand still while a thousand functions are compiled.
 //
 // Messages from here say how many bytes are {loaded}, give the {program} or say why it {failed}. Then boot.js sends
-// {language, texts, record}. The last message says that the rehearsal is over, and
-// why if it failed.
+// {language, texts}. The last message says that the rehearsal is over, and why if it failed.
 import {download} from "./shared/download.js";
+import {startInstance} from "./shared/instance.js";
 
 importScripts("/assets/wasm_exec.js");
 
+const tell = postMessage.bind(self);
 let program;
-download("/assets/ui.wasm", (loaded) => postMessage({loaded}))
+download("/assets/app.wasm", (loaded) => tell({loaded}))
     .then(WebAssembly.compileStreaming)
-    .then((compiled) => postMessage({program: program = compiled}), (error) => postMessage({failed: String(error)}));
+    .then((compiled) => tell({program: program = compiled}), (error) => tell({failed: String(error)}));
 
-onmessage = ({data}) => {
+onmessage = ({data}) => rehearse(data).then(() => end("the program has ended"), end);
+
+// startEngine starts an engine in this worker, so that the rehearsal has a run to render.
+async function startEngine() {
+    const early = [];
+    let deliver = (frame) => early.push(frame);
+    self.postMessage = (buffer) => deliver(new Uint8Array(buffer));
+    await startInstance(program, "engine");
+    return {listen: ({frame}) => early.forEach(deliver = frame), send: parleyReceive};
+}
+
+async function rehearse(data) {
+    const engine = await startEngine();
     // Whatever the program asks of a page is this object. It can be called, and has all properties.
     const known = {
         length: 0, matches: false, querySelector: () => null, getElementById: (id) => id === "pop" ? null : anything,
@@ -36,17 +49,16 @@ onmessage = ({data}) => {
                 end("");
             });
         },
-        parley: {...data, outside: anything, engines: [anything, anything], shown() {}},
+        parley: {...data, outside: anything, engines: [engine, anything], shown() {}},
     };
     page.window = page;
     for (const name in page) {
         Object.defineProperty(self, name, {value: page[name]});
     }
-    const go = new Go();
-    WebAssembly.instantiate(program, go.importObject).then((instance) => go.run(instance)).then(() => end("the program has ended"), end);
-};
+    await (await startInstance(program, "page")).ended;
+}
 
 function end(failure) {
-    postMessage(String(failure));
+    tell(String(failure));
     close();
 }

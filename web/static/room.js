@@ -1,5 +1,5 @@
 // What a live room needs from the browser: a WebSocket and a clock. The engine's worker
-// loads this script when it joins a room, and wasm/engine/rooms_js.go calls it. All decisions are
+// loads this script when it joins a room, and wasm/app/rooms.go calls it. All decisions are
 // made in package tab. A worker has the advantage that browsers do not slow down its clock while
 // the page is hidden.
 

@@ -1,20 +1,15 @@
-// A Web Worker that runs and draws experiments (wasm/sweeps). Its first message is {program, texts}. It answers each
+// A Web Worker that runs and draws experiments (wasm/tools/sweep.go). Its first message is {program, texts}. It answers each
 // further message, and sends {stopped} instead if the program has ended.
+import {startInstance} from "./shared/instance.js";
 
 importScripts("/assets/wasm_exec.js");
 
 let ready;
 
-async function start({program, texts}) {
-    const go = new Go();
-    go.env.GOGC = "400"; // little is alive, and each run leaves garbage
-    go.run(await WebAssembly.instantiate(program, go.importObject));
-    parleyUse(texts);
-}
-
 onmessage = async ({data}) => {
     if (!ready) {
-        ready = start(data);
+        globalThis.parleyTexts = data.texts;
+        ready = startInstance(data.program, "sweep", {GOGC: "400"}); // little is alive, and each run leaves garbage
         return;
     }
     try {

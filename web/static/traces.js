@@ -1,6 +1,7 @@
-// A Web Worker that reads one trace or journal (wasm/traces). Its only message is {file, from}, where file is a File or
-// an address on this site. It sends {frame} many times, or {why, known} if there is nothing to show, or {} if the program
-// could not be loaded.
+// A Web Worker that reads one trace or journal (wasm/tools/logimport.go). Its only message is {program, file, from}, where
+// file is a File or an address on this site. It sends {frame} many times, or {why, known} if there is nothing to show, or
+// {} if the program could not be started.
+import {startInstance} from "./shared/instance.js";
 
 importScripts("/assets/wasm_exec.js");
 
@@ -18,7 +19,7 @@ async function open(file) {
     return {stream: response.body, size: Number(response.headers.get("Content-Length")), growing: response.headers.has("Parley-Growing")};
 }
 
-// pieces returns a function that passes the next piece of a stream to a callback. See wasm/traces.
+// pieces returns a function that passes the next piece of a stream to a callback.
 function pieces(stream, growing) {
     const reader = stream.getReader();
     let next;
@@ -35,21 +36,21 @@ function pieces(stream, growing) {
     };
 }
 
-onmessage = async ({data: {file, from}}) => {
-    const go = new Go();
-    go.env.GOGC = "200"; // each line leaves garbage
-    const [opened, program] = await Promise.allSettled([open(file), WebAssembly.instantiateStreaming(fetch("/assets/traces.wasm"), go.importObject)]);
-    if (opened.reason || program.reason) {
-        postMessage(opened.reason ? {why: opened.reason.message, known: true} : {});
+onmessage = async ({data: {program, file, from}}) => {
+    const {stream, size, growing} = await open(file).catch((error) => {
+        postMessage({why: error.message, known: true});
+        return {};
+    });
+    if (!stream) {
         return;
     }
-    const {stream, size, growing} = opened.value;
     globalThis.parleyTrace = {
         from, size, growing,
         read: pieces(stream, growing),
         show: (frame) => postMessage({frame}, [frame.buffer]),
         refuse: (why, known) => postMessage({why, known}),
     };
-    await go.run(program.value.instance);
+    const env = {GOGC: "200"}; // each line leaves garbage
+    await startInstance(program, "logimport", env).then(({ended}) => ended, () => postMessage({}));
     close(); // that frees the program's memory
 };

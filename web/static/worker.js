@@ -1,12 +1,8 @@
-// The engine's Web Worker. It loads wasm/engine and carries frames (package frame) between it and
-// the page.
+// The engine's Web Worker. It runs wasm/app as an engine, and carries frames (package frame) between it and the page.
 //
-// The page sends frames as ArrayBuffers, and {files} with the files of own engines. The page
-// receives frames as ArrayBuffers, which the engine sends itself, and these objects:
-//
-//   {loaded}          bytes of the engine that have arrived
-//   {failed, detail}  the engine is lost: "load" or "stopped", with details for developers
-import {download} from "./shared/download.js";
+// The page sends the compiled {program}, frames as ArrayBuffers, and {files} with the files of plugins. It receives
+// frames, which the engine posts itself, and {failed, detail} when the engine is lost. failed is "load" or "stopped".
+import {startInstance} from "./shared/instance.js";
 import {guestImports, guests} from "./worker/guests.js";
 
 importScripts("/assets/wasm_exec.js");
@@ -29,7 +25,13 @@ globalThis.parleyRoom = function (tab) {
 
 globalThis.parleyGuests = guests;
 
+onmessageerror = () => postMessage({failed: "load", detail: "the worker could not receive the program"});
+
 onmessage = function (event) {
+    if ("program" in event.data) {
+        start(event.data.program).catch((error) => postMessage({failed: "load", detail: String(error)}));
+        return;
+    }
     if ("files" in event.data) {
         guests.files = event.data.files;
         return;
@@ -50,21 +52,16 @@ function stopped(error) {
     close();
 }
 
-async function load() {
-    const go = new Go();
+async function start(program) {
     globalThis.fs.writeSync = function (file, bytes) {
         printed = (printed + new TextDecoder().decode(bytes)).slice(-8000);
         return write(file, bytes);
     };
-    const response = await download("/assets/engine.wasm", (loaded) => postMessage({loaded}));
-    const program = await WebAssembly.instantiateStreaming(response, {...go.importObject, guests: guestImports});
-    guests.start(program.instance.exports);
-    const end = go.run(program.instance);
+    const {exports, ended} = await startInstance(program, "engine", {}, guestImports);
+    guests.start(exports);
     loading = false;
     for (const frame of waiting.splice(0)) {
         onmessage({data: frame});
     }
-    end.then(() => stopped("the engine ended"), stopped);
+    ended.then(() => stopped("the engine ended"), stopped);
 }
-
-load().catch((error) => postMessage({failed: "load", detail: String(error)}));

@@ -17,8 +17,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 )
 
 // TestLanguagesSayEverything finds every English text of an engine, a machine, a scenario or the
@@ -146,7 +146,7 @@ var speakers = []string{
 	"consensus/paxos", "consensus/raft", "consensus/primarybackup", "consensus/tendermint",
 	"consensus/catalog", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
 	"server/internal/answer", "server/links", "server/room", "server/room/roomhttp", "server/site",
-	"wasm/engine", "wasm/engine/live", "wasm/engine/runner", "wasm/files/maker", "web/render/scene", "web/render/view",
+	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/tools/maker", "web/render/scene", "web/render/view",
 }
 
 var (

@@ -6,10 +6,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 )
 
 // runScript tells which promise broke first and when. With a rule off, it ignores what the algorithm never promised.

@@ -10,9 +10,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 )
 
 var noon = time.Date(2026, 1, 31, 12, 3, 7, 0, time.UTC)

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 )
 
 func setup(engine string, off ...string) scenario.Setup {

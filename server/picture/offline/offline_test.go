@@ -14,11 +14,11 @@ func asset(name, ext string) string { return "/assets/" + name + hash + ext }
 func site() fstest.MapFS {
 	files := fstest.MapFS{"licenses.txt": {Data: []byte("Do <as> you like --> really.")}}
 	for name, content := range map[string]string{
-		asset("boot", "js"):     `load("` + asset("worker", "js") + `", "` + asset("draft", "js") + `", "</script>")`,
-		asset("worker", "js"):   `fetch("` + asset("engine", "wasm") + `")`,
-		asset("engine", "wasm"): "PRESENT",
-		asset("page", "css"):    "body{}",
-		asset("icon", "svg"):    "<svg/>",
+		asset("boot", "js"):   `load("` + asset("worker", "js") + `", "` + asset("draft", "js") + `", "</script>")`,
+		asset("worker", "js"): `fetch("` + asset("app", "wasm") + `")`,
+		asset("app", "wasm"):  "PRESENT",
+		asset("page", "css"):  "body{}",
+		asset("icon", "svg"):  "<svg/>",
 	} {
 		files[name[1:]] = &fstest.MapFile{Data: []byte(content)}
 	}
@@ -39,7 +39,7 @@ func TestWhole(t *testing.T) {
 	page := string(b)
 	for _, want := range []string{
 		`<style>` + "\nbody{}", `<base href="https://parley.example/">`, `<a id="open" href="/#1">`, `id="still" src="data:image/svg+xml;base64,`,
-		`load("/assets/worker`, `<\/script>")`, `"` + asset("engine", "wasm") + `":"H4sI`, "Do <as> you like -- > really.",
+		`load("/assets/worker`, `<\/script>")`, `"` + asset("app", "wasm") + `":"H4sI`, "Do <as> you like -- > really.",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("there is no %q in\n%s", want, page)
@@ -63,7 +63,7 @@ func TestFolder(t *testing.T) {
 	if _, again, _, err := other.WithSharedScript(); err != nil || again != name {
 		t.Errorf("the figures need %s and %s: %v", name, again, err)
 	}
-	if !strings.Contains(string(page), `<script src="`+name+`">`) || !strings.Contains(string(files), asset("engine", "wasm")) {
+	if !strings.Contains(string(page), `<script src="`+name+`">`) || !strings.Contains(string(files), asset("app", "wasm")) {
 		t.Errorf("the page does not load %s, or the engine is not in it", name)
 	}
 	if !strings.Contains(string(page), `<a id="open" hidden `) || strings.Contains(string(page), "<base") {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/content/scenarios"
+	"parley/consensus/catalog/scenarios"
 	"parley/server/picture/poster"
 	"parley/web/render/scene"
 )

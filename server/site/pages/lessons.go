@@ -13,8 +13,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/web/lesson"

@@ -64,14 +64,22 @@ type browser struct {
 
 // Run starts the page and does not return.
 func Run() {
-	callback.Do(start)
+	boot := js.Global().Get("parley")
+	b := &browser{document: js.Global().Get("document"), frameRequested: true} // no animation frame before show
+	callback.Do(func() { b.start(boot) })
+	// The preview keeps playing until the engine has opened the run that replaces it. Only the main goroutine can yield, so
+	// it polls instead of leaving show to the engine's callback.
+	preview := boot.Get("previewPosition")
+	for preview.Truthy() && (b.page.Player.Phase == player.Waiting || b.page.Player.Phase == player.Opening) {
+		callback.Yield()
+	}
+	callback.Do(func() { b.show(preview) })
 	select {} // everything else happens in callbacks
 }
 
-// start shows the page. That takes several tenths of a second on a phone, so it yields to the browser several times.
-func start() {
-	boot := js.Global().Get("parley")
-	b := &browser{document: js.Global().Get("document")}
+// start creates the page and asks the engine for its run. On a phone, start and show take several tenths of a second, so
+// they yield to the browser several times.
+func (b *browser) start(boot js.Value) {
 	b.html = b.document.Get("documentElement")
 	callback.Yield()
 	texts.SetPage(boot.Get("language").String(), boot.Get("texts").String())
@@ -85,23 +93,24 @@ func start() {
 	b.page.OnThemeChange = b.applyTheme
 
 	b.frameCallback = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
-	callback.Yield()
-	if prerecordedRun := boot.Get("prerecordedRun"); prerecordedRun.Truthy() {
-		b.page.PlayPrerecorded(bytesOf(prerecordedRun))
-		callback.Yield()
+	for _, w := range workers {
+		w.listen()
 	}
+	callback.Yield()
+}
+
+// show replaces the static page and starts the animation loop.
+func (b *browser) show(preview js.Value) {
 	b.renderFirst()
 	b.listenKeys()
 	b.listenPageHide()
 	if b.embedded == nil {
 		b.listenAddress()
 	}
-	if previewPosition := boot.Get("previewPosition"); previewPosition.Truthy() {
-		b.continuePlayback(previewPosition)
+	if preview.Truthy() {
+		b.continuePlayback(preview)
 	}
-	for _, w := range workers {
-		w.listen()
-	}
+	b.frameRequested = false
 	b.requestFrame()
 }
 

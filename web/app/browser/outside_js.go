@@ -149,7 +149,7 @@ func (o *outside) callAsync(name string, done func(args []js.Value), args ...any
 	o.Call(name, append(args, f)...)
 }
 
-// receiveTrace passes to the page a frame from the worker that reads trace files (wasm/traces).
+// receiveTrace passes to the page a frame from the worker that reads trace files (wasm/tools).
 func (b *browser) receiveTrace(array js.Value) {
 	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
 		b.page.ReportMalformed(err)

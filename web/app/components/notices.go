@@ -53,7 +53,6 @@ func newNotices(p *page.Page) (list []Notice) {
 
 // statusNotice returns the notice that is shown while the run is loading, or after its worker was lost.
 func statusNotice(p *page.Page) (notice Notice, ok bool) {
-	isOpening := p.Player.Phase == player.Opening
 	switch {
 	case p.Player.Phase == player.Lost:
 		return Notice{
@@ -65,9 +64,7 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 			Kind: "note", AriaRole: "status", Text: readingPercentText(p.Traces.PercentRead),
 			CanClose: true, Close: p.Traces.StopReading,
 		}, true
-	case p.Player.WaitsForWorker(), isOpening && p.Player.Sides[0].IsLoading():
-		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.coming")}, true
-	case isOpening && p.Player.Goal != nil && p.Player.Goal.Frontier > 0:
+	case p.Player.Phase == player.Opening && p.Player.Goal != nil && p.Player.Goal.Frontier > 0:
 		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.restoring")}, true
 	}
 	return Notice{}, false

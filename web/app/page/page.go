@@ -170,9 +170,6 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 		return
 	}
 	s := p.Player.Sides[worker]
-	if s.SkipIfPrerecorded(f, requestNumber) {
-		return
-	}
 	p.Player.NeedsRender, p.Player.NeedsPaint = true, true
 	switch f := f.(type) {
 	case frame.Ready:
@@ -187,13 +184,6 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 	p.storeScripts()
 	if p.Player.Phase == player.Running {
 		p.Traces.receiveEarlyFrames()
-	}
-}
-
-// PlayPrerecorded shows the first run from a record, while its worker is still being loaded.
-func (p *Page) PlayPrerecorded(record []byte) {
-	if err := p.Side().PlayPrerecorded(record, func(f frame.Frame, number uint32) { p.Receive(0, f, number) }); err != nil {
-		p.ReportMalformed(err)
 	}
 }
 

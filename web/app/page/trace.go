@@ -26,7 +26,7 @@ type Traces struct {
 	previous *savedTrace // the trace to return to if the run that replaces it is refused; may be nil
 }
 
-// traceProgress is the progress of the worker that reads a trace (wasm/traces).
+// traceProgress is the progress of the worker that reads a trace (wasm/tools).
 type traceProgress struct {
 	AwaitsPart  bool  // the worker has not reached the part to show yet
 	PercentRead uint8 // how much of the file was read so far

@@ -28,7 +28,7 @@ const (
 
 // Tick advances the run by a span of real time. It asks the worker for more events before they are needed.
 func (p *Player) Tick(elapsed consensus.Duration) {
-	if p.Phase != Running || p.WaitsForWorker() {
+	if p.Phase != Running {
 		return
 	}
 	defer p.ComputeAhead()
@@ -247,7 +247,7 @@ func (p *Player) endReasonKey() string {
 }
 
 // IsAnimating reports whether the next animation frame shows another moment.
-func (p *Player) IsAnimating() bool { return p.Phase == Running && p.Playing && !p.WaitsForWorker() }
+func (p *Player) IsAnimating() bool { return p.Phase == Running && p.Playing }
 
 // Toggle plays or pauses.
 func (p *Player) Toggle() {

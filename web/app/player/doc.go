@@ -9,7 +9,6 @@
 //	playback.go      jumps and steps
 //	side.go          one run at the moment that is shown
 //	worker.go        commands to the worker and their answers, and which algorithms it has
-//	ahead.go         a run that plays while its worker is being loaded
 //	script.go        changes to the text of a script
 //	files.go         the files of own engines
 //	split.go         the partitions that the page offers

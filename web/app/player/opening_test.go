@@ -77,24 +77,6 @@ func TestAnotherRunKeepsNothingOfTheOneBefore(t *testing.T) {
 	expect(t, "the side", []any{s.Cursor.T, s.Selected, s.Hover, s.Detail, s.Title()}, []any{consensus.Time(0), NoSelection, NoSelection, frame.Detail{}, "toy"})
 }
 
-func TestTheWorkerTakesOverWhereTheRecordEnds(t *testing.T) {
-	p, _ := playerOf(t, nil)
-	s := p.Side()
-	s.lastRecordedRequest = 2
-	for i, c := range []struct {
-		frame            frame.Frame
-		request          uint32
-		repeats, loading bool
-	}{
-		{frame.Head{}, 1, true, true}, {frame.Failed{}, 1, false, true}, {frame.Events{}, 2, true, true}, {frame.Head{}, 3, false, true},
-		{frame.Head{}, 2, true, false}, {frame.Head{}, 0, false, false},
-	} {
-		expect(t, fmt.Sprint("frame ", i), [2]bool{s.SkipIfPrerecorded(c.frame, c.request), s.IsLoading()}, [2]bool{c.repeats, c.loading})
-	}
-	s.Send(frame.ActLine{})
-	expect(t, "an action stops time after the worker has loaded", p.WaitsForWorker(), false)
-}
-
 // A restarted node boots only when the World advances.
 func TestAPausedRunShowsTheConsequencesOfAnAction(t *testing.T) {
 	for want, meanwhile := range map[int]func(*Player){2: func(*Player) {}, 1: func(p *Player) { p.JumpToEvent(0, 0) }} {

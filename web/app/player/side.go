@@ -33,13 +33,12 @@ type Side struct {
 	FileName       string   // the file of its own engine; "" if it has none
 	WorkerReady    bool     // the worker has started
 
-	detailQuery         frame.Inspect  // the last query of RequestDetail
-	detailRequest       uint32         // the number of that request
-	verdictRequest      uint32         // the number of the last frame.CheckAnswers request
-	lastRecordedRequest uint32         // the last request that PlayPrerecorded has answered; 0 once the worker has caught up
-	advancePending      bool           // an Advance request is pending
-	reachedGoal         bool           // the run that was opened has been computed up to its goal
-	lastActionTime      consensus.Time // the moment of the last action, until its consequences are shown; or noTime
+	detailQuery    frame.Inspect  // the last query of RequestDetail
+	detailRequest  uint32         // the number of that request
+	verdictRequest uint32         // the number of the last frame.CheckAnswers request
+	advancePending bool           // an Advance request is pending
+	reachedGoal    bool           // the run that was opened has been computed up to its goal
+	lastActionTime consensus.Time // the moment of the last action, until its consequences are shown; or noTime
 }
 
 func newSide(port Port, number int) *Side {

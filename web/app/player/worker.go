@@ -149,10 +149,20 @@ func (s *Side) RequestDetail(node consensus.NodeID, message uint32) {
 	s.detailRequest = Ask(s, query, func(d frame.Detail) { s.Detail = d }, IgnoreRefusal)
 }
 
+// HasPendingAction reports whether an action waits for its answer.
+func (s *Side) HasPendingAction() bool {
+	for _, r := range s.pending {
+		if _, ok := r.Command.(frame.ActLine); ok {
+			return true
+		}
+	}
+	return false
+}
+
 // restartWorker replaces the worker of a side. The page opens the side's script again when the worker is ready.
 func (p *Player) restartWorker(s *Side) {
 	s.DropRequests()
-	s.WorkerReady, s.lastRecordedRequest = false, 0
+	s.WorkerReady = false
 	p.Phase = Waiting
 	s.port.Restart()
 }

@@ -1,5 +1,5 @@
 // Package draft is the editor in which an author turns a run into a figure for an article. It needs no browser. The
-// program wasm/files runs it in a worker, so the page does not contain it. draft.js shows its form.
+// program wasm/tools runs it in a worker, so the page does not contain it. draft.js shows its form.
 //
 //	draft.go     the figure, and what the author does to it ([Draft.HandleCommand])
 //	caption.go   captions: they are the markers of the recording

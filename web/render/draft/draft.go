@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/web/render/snippet"
 	"parley/web/render/view"
 	"parley/web/texts"

@@ -8,11 +8,11 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
-	"parley/content/scenarios"
 	"parley/web/render/export"
 	"parley/web/render/view"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/content/scenarios"
+	"parley/consensus/catalog/scenarios"
 	"parley/web/render/scene"
 	"parley/web/render/view"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/web/render/view"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/trace"
-	"parley/content/scenarios"
 	"parley/web/render/view"
 )
 

@@ -1,13 +1,14 @@
 // The engines of the page, each in a Web Worker (worker.js).
-import {fail, expectDownload, forgetDownload, reportLoaded, restartProgress} from "./progress.js";
+import {compile} from "./program.js";
+import {fail, restartProgress} from "./progress.js";
 
 export let programListens = false; // the page's program takes what engines send
 
 let hasSent = false; // an engine has sent something
 let files = null; // those of own engines: Blobs by their digests
 
-// newEngine returns an engine. An engine with a name has a part in the progress bar.
-function newEngine(name) {
+// newEngine returns an engine. If the page shows its run, the page is not ready while the engine restarts.
+function newEngine(isShown) {
     let worker = null;
     let listener = null;
     let waiting = []; // frames, and failures as [kind, detail], until the page's program listens
@@ -26,7 +27,7 @@ function newEngine(name) {
     function reportFailure(kind, detail = "") {
         deliver([kind, detail]);
         if (!programListens) {
-            fail(kind === "stopped" ? "load" : kind, `${name}: ${detail}`);
+            fail(kind === "stopped" ? "load" : kind, `engine: ${detail}`);
         }
     }
 
@@ -34,7 +35,6 @@ function newEngine(name) {
         worker?.terminate();
         worker = null;
         waiting = [];
-        forgetDownload(name);
     }
 
     function sendFiles() {
@@ -45,9 +45,6 @@ function newEngine(name) {
 
     function start() {
         stop();
-        if (name) {
-            expectDownload(name, site.bytes["engine.wasm"]);
-        }
         let started;
         try {
             started = worker = new Worker("/assets/worker.js");
@@ -55,6 +52,7 @@ function newEngine(name) {
             reportFailure("blocked", String(error));
             return;
         }
+        compile().then((program) => started.postMessage({program}), () => {}); // boot.js reports the failure
         sendFiles();
         started.onmessage = ({data}) => {
             if (started !== worker) {
@@ -66,10 +64,8 @@ function newEngine(name) {
                     performance.mark("engine");
                 }
                 deliver(new Uint8Array(data));
-            } else if (data.failed) {
-                reportFailure(data.failed, data.detail);
             } else {
-                reportLoaded(name, data.loaded);
+                reportFailure(data.failed, data.detail);
             }
         };
         started.onerror = (event) => {
@@ -103,7 +99,7 @@ function newEngine(name) {
         },
         restart() {
             start();
-            if (name) {
+            if (isShown) {
                 restartProgress();
             }
         },
@@ -115,7 +111,7 @@ const searching = Math.min(Math.max(navigator.hardwareConcurrency - 1 || 1, 1), 
 
 // The first engine runs what the page shows, the second one a run to compare with. The others look for runs that break
 // a promise.
-export const engines = ["engine.wasm", "the other engine.wasm", ...Array(searching).fill("")].map(newEngine);
+export const engines = [true, true, ...Array(searching).fill(false)].map(newEngine);
 
 // giveFiles gives the files of own engines to all engines, also to those that start later.
 export function giveFiles(given) {

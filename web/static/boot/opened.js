@@ -9,7 +9,7 @@ export const lesson = about?.name === "parley-lesson" ? about.content : ""; // i
 // A reader who comes to another step of a lesson than its first one waits for the program.
 export const resumesLesson = Boolean(lesson && (location.hash || (location.pathname.split("/")[3] || stored("parley.lesson." + lesson)) > 1));
 
-// isFirstRun says that the page opens the run whose beginning was recorded when the site was built.
+// isFirstRun says that the page opens the run whose beginning was drawn when the site was built.
 export const isFirstRun = !figure && !about && location.hash.length < 2 && !hasRun();
 
 function hasRun() {

@@ -1,21 +1,30 @@
-// The page's program (wasm/ui).
+// The program that runs as the page and as its engines (wasm/app).
 import {download} from "../shared/download.js";
+import {startInstance} from "../shared/instance.js";
 import {figure} from "./opened.js";
-import {expectDownload, fail, reportLoaded} from "./progress.js";
+import {fail, reportLoaded} from "./progress.js";
 
+let compiled;
 let rehearsal; // the worker that compiles the program
 
-// compile loads and compiles the program. In Chromium a worker does that, because the page would stand still for the
+// compile returns the compiled program, which all instances share.
+export function compile() {
+    return compiled ??= load().then((program) => {
+        performance.mark("compiled");
+        return program;
+    });
+}
+
+// load downloads and compiles the program. In Chromium a worker does that, because the page would stand still for the
 // last part of it. An article may have many figures, and starts them one by one.
-export async function compile() {
-    expectDownload("ui.wasm", site.bytes["ui.wasm"]);
+async function load() {
     if (!navigator.userAgentData || figure) {
-        return WebAssembly.compileStreaming(await download("/assets/ui.wasm", (loaded) => reportLoaded("ui.wasm", loaded)));
+        return WebAssembly.compileStreaming(await download("/assets/app.wasm", reportLoaded));
     }
     rehearsal = new Worker("/assets/rehearse.js");
     return new Promise((resolve, reject) => {
         rehearsal.onmessage = ({data: {loaded, program, failed}}) => {
-            loaded && reportLoaded("ui.wasm", loaded);
+            loaded && reportLoaded(loaded);
             program && resolve(program);
             failed && reject(new Error(failed));
         };
@@ -37,23 +46,20 @@ export async function rehearse() {
             }
         };
         setTimeout(resolve, 3000);
-        const {language, texts, prerecordedRun} = window.parley;
-        rehearsal.postMessage({language, texts, prerecordedRun});
+        const {language, texts} = window.parley;
+        rehearsal.postMessage({language, texts});
     });
 }
 
-// run runs the program. It returns when the program waits for events.
+// run starts the page. It returns when the page waits for events.
 export async function run(program) {
-    const go = new Go();
+    performance.mark("run");
     // A garbage collection yields to the browser's timers between its pieces. With Go's default, which collects when
     // the heap has doubled, collections held the page up for 20 to 30 ms, five times while it loaded and sometimes in
     // the middle of a jump. So the page collects only when there is five times as much as is alive, and sooner near
     // 512 MiB.
-    go.env.GOGC = "400";
-    go.env.GOMEMLIMIT = "512MiB";
-    const instance = await WebAssembly.instantiate(program, go.importObject);
-    performance.mark("run");
-    go.run(instance).then(
+    const {ended} = await startInstance(program, "page", {GOGC: "400", GOMEMLIMIT: "512MiB"});
+    ended.then(
         () => fail("stopped", "the program ended"),
         (error) => fail("stopped", String(error)));
 }

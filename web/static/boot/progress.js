@@ -3,23 +3,12 @@
 import {sentences} from "./texts.js";
 
 const root = document.documentElement;
-const downloads = {}; // by name; size and loaded are in bytes
+let loaded = 0; // bytes of the program
 let failure = "";
 
-export function expectDownload(name, size) {
-    downloads[name] = {size, loaded: 0};
-}
-
-// forgetDownload takes a download out of the bar, because nobody waits for it.
-export function forgetDownload(name) {
-    delete downloads[name];
-}
-
-export function reportLoaded(name, loaded) {
-    if (downloads[name]) {
-        downloads[name].loaded = loaded;
-        showProgress();
-    }
+export function reportLoaded(bytes) {
+    loaded = bytes;
+    showProgress();
 }
 
 export function showProgress() {
@@ -27,14 +16,9 @@ export function showProgress() {
     if (!bar || failure) {
         return;
     }
-    let loaded = 0, size = 0;
-    for (const download of Object.values(downloads)) {
-        loaded += download.loaded;
-        size += Math.max(download.size, download.loaded);
-    }
-    bar.max = size || 1;
+    bar.max = site.bytes["app.wasm"];
     bar.value = loaded;
-    document.getElementById("boot-text").textContent = loaded >= size && size > 0
+    document.getElementById("boot-text").textContent = loaded >= bar.max
         ? sentences["boot.starting"]
         : sentences["boot.loading"].replace("{done}", Math.floor(100 * loaded / bar.max));
 }
@@ -57,7 +41,7 @@ export function showFailure() {
     }
 }
 
-// restartProgress shows the bar again, from its beginning.
+// restartProgress shows the bar again, until the page is ready.
 export function restartProgress() {
     failure = "";
     delete root.dataset.failed;

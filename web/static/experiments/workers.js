@@ -1,4 +1,5 @@
 // The workers of a page of experiments: one for each core. They start when they are first needed.
+import {loadTools} from "../shared/tools.js";
 
 export const cores = navigator.hardwareConcurrency || 2;
 
@@ -10,15 +11,16 @@ let started = 0;
 let loading; // the program and its texts
 
 async function load() {
-    const [program, texts] = await Promise.all([
-        WebAssembly.compileStreaming(fetch("/assets/sweeps.wasm")),
-        fetch(document.documentElement.dataset.texts).then((response) => response.ok ? response.text() : Promise.reject(new Error(response.url))),
-    ]);
-    return {program, texts};
+    const response = await fetch(document.documentElement.dataset.texts);
+    if (!response.ok) {
+        throw new Error(response.url);
+    }
+    const texts = await response.text();
+    return {program: await loadTools(texts), texts};
 }
 
-// ask gives a request to the next free worker and returns its answer. wasm/sweeps describes the requests. Runs wait
-// for all other requests, so that the page answers at once while it computes.
+// ask gives a request to the next free worker and returns its answer. wasm/tools/sweep.go describes the requests.
+// Runs wait for all other requests, so that the page answers at once while it computes.
 export async function ask(request) {
     const loaded = await (loading ??= load()).catch((error) => {
         loading = undefined; // the next request tries again

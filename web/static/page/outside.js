@@ -1,6 +1,7 @@
 // What the page's program (web/app/browser) needs from the browser and the server: the clipboard,
 // short links, live rooms, files. The page sends and fetches nothing else.
 import {loadScript} from "../shared/script.js";
+import {loadTools} from "../shared/tools.js";
 import {exampleEngine, findEngine, giveEngine, isEngine, isExample, keepEngine, readEngine} from "./enginefiles.js";
 
 const textMax = 2 << 20; // bytes of a script or a recording
@@ -143,8 +144,15 @@ export const outside = {
     },
 
     // ask sends a question to files.js, which it starts when necessary.
-    ask(question) {
-        this.worker ??= new Worker("/assets/files.js");
+    async ask(question) {
+        const {texts} = window.parley, program = await loadTools(texts).catch(() => {});
+        if (!program) {
+            return {};
+        }
+        if (!this.worker) {
+            this.worker = new Worker("/assets/files.js");
+            this.worker.postMessage({program, texts});
+        }
         const id = this.asked = (this.asked || 0) + 1;
         return new Promise((resolve) => {
             const hear = (event) => {
@@ -160,7 +168,7 @@ export const outside = {
             };
             this.worker.addEventListener("message", hear);
             this.worker.addEventListener("error", hear);
-            this.worker.postMessage({id, texts: window.parley.texts, ...question});
+            this.worker.postMessage({id, ...question});
         });
     },
 
@@ -199,7 +207,7 @@ export const outside = {
     },
 
     // readTrace reads a trace from a time on: a File, the one that the server has under a name, or with "" the last one
-    // that was shown. It calls take("frame", bytes) many times, or take("refused", why), or take("missing") when traces.js
+    // that was shown. It calls take("frame", bytes) many times, or take("refused", why), or take("missing") when the tools
     // could not be loaded.
     readTrace(trace, from) {
         const file = typeof trace === "string" ? trace && `/traces/${encodeURIComponent(trace)}.txt` : trace;
@@ -215,7 +223,8 @@ export const outside = {
                 this.take(data.why ? "refused" : "missing", data.why);
             }
         };
-        reader.postMessage({file: file || this.trace, from});
+        const request = {file: file || this.trace, from};
+        loadTools(window.parley.texts).then((program) => reader.postMessage({program, ...request}), () => reader.onmessage?.({}));
     },
 
     // stopTrace ends the reading of a trace.

@@ -1,4 +1,4 @@
-// Executes own engines for the worker's program (wasm/engine/guest_js.go). All rules for them are in package guest.
+// Executes own engines for the worker's program (wasm/app/plugin.go). All rules for them are in package guest.
 
 const instances = new Map(); // their exports, by number
 let lastNumber = 0;

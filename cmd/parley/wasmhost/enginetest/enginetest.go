@@ -29,7 +29,7 @@ func Build(t testing.TB, pkg string, flags ...string) string {
 func BuildAlgorithm(t testing.TB, algorithm string, setup ...string) string {
 	t.Helper()
 	lines := strings.ReplaceAll(strings.Join(setup, ";"), " ", "_")
-	return Build(t, "parley/wasm/ours", "-ldflags=-X main.algorithm="+algorithm+" -X main.setup="+lines)
+	return Build(t, "parley/cmd/parley/wasmhost/enginetest/builtin", "-ldflags=-X main.algorithm="+algorithm+" -X main.setup="+lines)
 }
 
 // BuildFaulty builds an engine that misbehaves on a client's command. Package faulty lists the commands.

@@ -10,11 +10,11 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 )
 
 var update = flag.Bool("update", false, "write the golden recordings of the present epochs that are missing; it never changes one")

@@ -17,8 +17,8 @@ import (
 	"parley/cmd/parley/wasmhost"
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/plugin"
-	"parley/content/scenarios"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/scene"
@@ -97,7 +97,7 @@ func (v *crowd) open(address string) *window {
 
 // beginnings open the windows of a test.
 var beginnings = []func(v *crowd){
-	func(v *crowd) { v.open("").page.PlayPrerecorded(record(v.t)) },
+	func(v *crowd) { v.open("") },
 	func(v *crowd) { v.open(v.anyScenario()) },
 	func(v *crowd) { v.open("learn/" + v.anyLessonStep()) },
 	(*crowd).openFigure,

@@ -7,7 +7,7 @@ import (
 
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/wasm/files/maker"
+	"parley/wasm/tools/maker"
 	"parley/web/render/draft"
 )
 

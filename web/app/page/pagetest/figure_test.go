@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/content/scenarios"
+	"parley/consensus/catalog/scenarios"
 	"parley/server/links"
 	"parley/server/picture/poster"
 	"parley/web/app/page"

@@ -8,7 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
-	"parley/wasm/engine/runner"
+	"parley/wasm/app/runner"
 	"parley/web/app/components"
 	"parley/web/app/page"
 	"parley/web/app/player"

@@ -11,7 +11,7 @@ import (
 	"parley/internal/frame"
 	"parley/internal/tab"
 	"parley/server/room"
-	"parley/wasm/engine/live"
+	"parley/wasm/app/live"
 )
 
 // internet connects pages with real workers and real rooms. It has one virtual clock. Each message waits in a pipe

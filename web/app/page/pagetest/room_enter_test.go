@@ -8,8 +8,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/scenario"
-	"parley/content/scenarios"
 	"parley/internal/frame"
 	"parley/web/app/page"
 	"parley/web/app/player"

@@ -1,0 +1,118 @@
+// Package scenarios holds the scenarios that come with Parley: well-known stories of consensus. Each is a script with a
+// title, a summary, and markers that explain the run. The name of a scenario is also its address:
+// #s=raft-first-election.
+//
+// For each rule that protects a guarantee, the library also has the shortest run that breaks it when the rule is off,
+// such as raft-without-vote-once. For each lie, it has the shortest run in which that lie breaks a guarantee, such as
+// raft-lie-two-faced. The search finds these runs (go test ./consensus/lab/fuzz -run TestKnown -find 2000). [All] does not
+// list them. The page offers such a run when its rule is off.
+//
+// The scripts are the files in content/scenarios. The comment at the top of a file is its summary.
+package scenarios
+
+import (
+	"strings"
+
+	"parley/consensus/sim/scenario"
+	"parley/content"
+)
+
+// Entry is a scenario of the library.
+type Entry struct {
+	Name    string // lower-case words joined by hyphens, the engine first
+	Engine  string
+	Machine string // the state machine, if the scenario is about one; otherwise ""
+	Title   string
+	Summary string // one or two sentences
+}
+
+// displayOrder is the order in which the scenarios are offered. It groups them by state machine or by algorithm.
+var displayOrder = [...]string{
+	"raft-first-election", "raft-leader-crash", "raft-split-vote", "raft-minority",
+	"raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "raft-double-vote", "raft-liar",
+	"raft-pre-vote", "raft-check-quorum", "raft-why-both", "raft-dropped-pre-vote", "raft-transfer",
+	"raft-learner", "raft-joint-consensus", "raft-leader-removed", "raft-removed-server", "raft-witness",
+	"raft-snapshot", "raft-read-index", "raft-lease-drift", "raft-paused-leader", "raft-wiped-disk",
+	"synod-chosen-unknown", "synod-duelling",
+	"multipaxos-new-leader", "multipaxos-gap",
+	"tendermint-first-block", "tendermint-liar", "tendermint-silent-third", "tendermint-two-liars", "tendermint-forgotten-lock",
+	"copying-lost-write", "copying-two-primaries", "copying-clock", "copying-all-repairs",
+	"copying-bank-lost-transfer", "raft-bank-same-faults", "raft-retried-request",
+	"copying-cache-lost-writes", "raft-cache-same-faults",
+	"copying-queue-lost-message", "raft-queue-same-faults",
+	"copying-lock-two-holders", "raft-lock-same-faults", "raft-lock-paused", "raft-lock-fenced",
+	"copying-files-two-leases", "raft-files-same-faults", "raft-chunk-primary",
+}
+
+// DefaultView returns the parts of the page that an embedded figure of the scenario shows by default. The result is a
+// value for the parameter "view" of a link. "" means the cluster alone.
+func DefaultView(name string) string {
+	switch name {
+	case "raft-liar", "raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "multipaxos-new-leader", "multipaxos-gap",
+		"raft-learner", "raft-joint-consensus", "raft-witness", "raft-snapshot", "raft-paused-leader", "raft-wiped-disk",
+		"raft-without-commit-majority", "raft-without-commit-only-current-term", "raft-without-consistency-check",
+		"raft-without-truncate-conflict", "raft-without-vote-up-to-date", "raft-without-append-new",
+		"raft-without-change-after-commit", "raft-without-leave-joint-after-commit", "raft-without-snapshot-configuration":
+		return "ring,logs"
+	}
+	return ""
+}
+
+// All returns all scenarios, in the order in which they are offered.
+func All() []Entry {
+	list := make([]Entry, len(displayOrder))
+	for i, name := range displayOrder {
+		list[i], _, _ = Find(name)
+	}
+	return list
+}
+
+// Find returns the scenario with that name and the text of its script. ok is false if there is no such scenario.
+func Find(name string) (e Entry, script string, ok bool) {
+	if file, err := content.Scenarios.ReadFile("scenarios/" + name + ".txt"); err == nil {
+		summary, script := cutSummary(string(file))
+		return Entry{
+			Name: name, Engine: setupValue(script, "engine"), Machine: setupValue(script, "machine"),
+			Title: setupValue(script, "title"), Summary: summary,
+		}, script, true
+	}
+	// Some names end in the name of a state machine. If that machine has no such run, use that of the default machine.
+	suffixStart := strings.LastIndexByte(name, '-') + 1
+	defaultMachine := scenario.Defaults().Machine
+	if strings.Contains(name, "-without-") && name[suffixStart:] != defaultMachine {
+		return Find(name[:suffixStart] + defaultMachine)
+	}
+	return Entry{}, "", false
+}
+
+// cutSummary returns the comment that a file begins with, as one line, and the rest of the file.
+func cutSummary(file string) (summary, script string) {
+	var words []string
+	for strings.HasPrefix(file, "#") {
+		var line string
+		line, file, _ = strings.Cut(file[1:], "\n")
+		words = append(words, strings.Fields(line)...)
+	}
+	return strings.Join(words, " "), file
+}
+
+// setupValue returns the rest of the line that begins with a keyword such as "engine". Listing the library would be
+// much slower if it parsed every script.
+func setupValue(script, keyword string) string {
+	_, rest, _ := strings.Cut("\n"+script, "\n"+keyword+" ")
+	line, _, _ := strings.Cut(rest, "\n")
+	return line
+}
+
+// Script returns the parsed script of the scenario with that name, or false if there is no such scenario.
+func Script(name string, catalog scenario.Catalog) (scenario.Script, bool) {
+	_, text, ok := Find(name)
+	if !ok {
+		return scenario.Script{}, false
+	}
+	s, err := scenario.ParseFor(text, catalog)
+	if err != nil {
+		panic("library: " + name + ": " + err.Error()) // a test parses all of them
+	}
+	return s, true
+}

@@ -1,0 +1,323 @@
+package scenarios_test
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/scenarios"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/content"
+)
+
+// stories say what each scenario has to show: the last moments at which these rules fired
+// with these outcomes (a part of the sentence) or a service got these writes, in that order, the invariants that break,
+// and what clients are answered, in the order of time. Nothing else may break.
+var stories = map[string]struct {
+	shows   []string
+	breaks  []string
+	answers []string // nil: not said
+}{
+	"raft-first-election": {shows: []string{
+		"N3 heard from no leader during its election timeout", "N4 votes for N3 in term 1", "N3 becomes the leader of term 1 with 3 of 5 votes",
+		"N3 commits everything up to index 2"}},
+	"raft-leader-crash": {shows: []string{
+		"N3 commits everything up to index 2", "N4 becomes the leader of term 2", "N4 commits everything up to index 4",
+		"N3 receives a newer term from N4"}},
+	"raft-split-vote": {shows: []string{
+		"N4 does not vote for N1 in term 1", "N1 neither won nor lost its election in time", "N2 receives the newer term 2 from N1 and ends its own election",
+		"N1 becomes the leader of term 2"}},
+	"raft-minority": {shows: []string{
+		"N1 becomes the leader of term 1", "N3 becomes the leader of term 2", "N3 commits everything up to index 3", "N1 receives the newer term 2 from N3, steps down",
+		"N1 removes its entry 2"}},
+	"raft-retried-request": {shows: []string{
+		"N1 commits everything up to index 2", "N2 becomes the leader of term 2", "N2 commits everything up to index 4", "it has already applied request 1 of C1"}},
+	"raft-figure-7": {shows: []string{
+		"N5 does not vote for N1 in term 8", "N1 becomes the leader of term 8", "N1 moves nextIndex for N7 back to 4", "N7 removes its entries 4 to 11",
+		"N7 learns from N1 that everything up to index 11 is committed"}},
+	"raft-figure-8": {shows: []string{
+		"N1 becomes the leader of term 4", "N5 becomes the leader of term 5", "N3 removes its entry 2: it is of term 2"}},
+	"raft-figure-8-broken": {shows: []string{
+		"N1 commits everything up to index 2", "N5 becomes the leader of term 5", "N3 removes its entry 2: it is of term 2"},
+		breaks: []string{"raft.leader-completeness", "raft.state-machine-safety"}},
+	"raft-double-vote": {shows: []string{
+		"N2 votes for N1 in term 1", "N1 becomes the leader of term 1", "N2 votes for N3 in term 1", "N3 becomes the leader of term 1"},
+		breaks: []string{"raft.election-safety"}},
+	"raft-liar": {shows: []string{"N1 commits everything up to index 2", "N5 becomes the leader of term 2"}, answers: []string{"C1 set x blue: ok", "C2 get x: red"},
+		breaks: []string{"raft.leader-completeness", "raft.log-matching", "raft.state-machine-safety"}},
+	"tendermint-first-block": {shows: []string{
+		"N1 proposes a block", "N4 decides", "no usable proposal of N2 in round 2.0", "N3 proposes a block", "precommitted it in round 2.1"}},
+	"tendermint-liar": {shows: []string{
+		"N4 prevotes for red", "N3 decides", "N3 holds two different proposals for round 1.0. N1 has signed both", "N4 decides the block with a value of C1"},
+		answers: []string{"C1 set x blue: ok", "C2 get x: blue"}},
+	"tendermint-silent-third": {shows: []string{"precommitted it in round 1.0", "precommitted it in round 2.0"},
+		answers: []string{"C1 set x 1: ok", "C1 set x 2: ok"}},
+	"tendermint-two-liars": {shows: []string{
+		"N3 decides the block with a value of C1", "N4 decides the block with red", "N1 has signed both", "N2 has signed both"},
+		breaks: []string{"tendermint.agreement", "tendermint.one-vote"}},
+	"tendermint-forgotten-lock": {shows: []string{"N3 decides the block with a value of C1", "N4 decides the block with red"},
+		breaks: []string{"tendermint.agreement", "tendermint.lock-respected"}},
+	"raft-pre-vote": {shows: []string{
+		"N3 neither won nor lost its election in time: it starts another one in term 3", "N1 receives the newer term 3 from N3, steps down",
+		"N3 becomes the leader of term 4", "N2 heard from no leader during its election timeout. It stays in term 4", "N1 gives N2 no pre-vote",
+		"N2 ends its election and becomes a follower: N3 already leads term 4"}},
+	"raft-check-quorum": {shows: []string{
+		"N3 appends entry 2 from N1", "N1 steps down: no majority has answered", "N2 becomes the leader of term 2", "N2 commits everything up to index 3"}},
+	"raft-why-both": {shows: []string{
+		"N2 gives N3 no pre-vote: it heard the leader", "N2 gives N4 no pre-vote: it heard the leader", "N1 steps down: no majority has answered",
+		"N4 becomes the leader of term 2", "N4 commits everything up to index 2", "N2 gives N1 no pre-vote"}},
+	"raft-dropped-pre-vote": {shows: []string{
+		"N1 appends request 1 of C1", "N3 has the pre-votes of a majority", "N1 restarts as a follower with the state from its disk: term 1",
+		"N3 drops the PreVote of N1", "N1 gives N3 no pre-vote: its own log is more up-to-date"}},
+	"raft-transfer": {shows: []string{
+		"N1 is handing over to N2, which must catch up first", "it sends TimeoutNow", "N2 starts an election in term 2 at once", "N2 becomes the leader of term 2"}},
+	"raft-learner": {shows: []string{
+		"a majority is now 2 of 3 voters", "N1 commits everything up to index 3", "N4 appends entries 1 to 3", "a majority is now 3 of 4 voters",
+		"N1 commits everything up to index 5: 3 of 4"}},
+	"raft-joint-consensus": {shows: []string{
+		"N1 appends a joint configuration at index 2", "N7 appends entries 1 to 2", "N3 appends entry 2", "3 old voters and 5 new voters have it",
+		"N1 leaves the joint configuration", "N1 commits everything up to index 3"}},
+	"raft-leader-removed": {shows: []string{
+		"N1 commits everything up to index 2: 2 of 3", "N1 steps down: the configuration at index 2 is committed", "N1 starts no election", "N2 becomes the leader of term 2"}},
+	"raft-removed-server": {shows: []string{
+		"N1 receives the newer term 2 from N4, steps down", "N1 becomes the leader of term 3", "N1 ignores the vote request of N4",
+		"N2 ignores the vote request of N4", "N3 ignores the vote request of N4"}},
+	"raft-witness": {shows: []string{
+		"N1 commits everything up to index 3: 2 of 3", "N3 does not vote for N2 in term 2", "N3 starts no election: it is a witness", "N1 becomes the leader of term 2",
+		"N2 appends entries 3 to 4"}},
+	"raft-snapshot": {shows: []string{
+		"N1 takes a snapshot of 35 bytes. It replaces the log up to index 4", "N1 no longer has entry 2, which N3 needs", "N3 has 16 of", "N3 has 32 of",
+		"N3 replaces its log and its state", "N3 appends entry 5"}},
+	"raft-read-index": {shows: []string{
+		"N1 holds back read 1", "N1 answers read 1 of C2", "N2 answers request 2 of C1", "N1 holds back read 2", "N1 rejects read 2"},
+		answers: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok"}},
+	"raft-lease-drift": {shows: []string{
+		"N1 answers read 1 of C2 alone", "N2 becomes the leader of term 2", "N1 answers read 2 of C2 alone", "N1 has no lease any more"},
+		answers: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok", "C2 get x: old"}},
+	"raft-paused-leader": {shows: []string{
+		"N3 becomes the leader of term 2", "N1 appends request 1 of C1", "N1 receives the newer term 2 from N3, steps down", "N1 removes its entry 2"},
+		answers: []string{"C2 set x new: ok"}},
+	"raft-wiped-disk": {shows: []string{
+		"N1 commits everything up to index 2: 3 of 5", "N3 starts as a follower, with an empty disk", "N3 votes for N5", "N5 becomes the leader of term 2"},
+		breaks:  []string{"raft.leader-completeness", "raft.state-machine-safety"},
+		answers: []string{"C1 set x 1: ok", "C2 get x: no such key"}},
+	"raft-lock-paused": {shows: []string{
+		"taken: write report c1 token 1", "N1 proposes to end deadline 1", "taken: write report c2 token 2", "lost: write report c1 token 1"}},
+	"raft-lock-fenced": {shows: []string{
+		"taken: write report c1 token 1", "N1 proposes to end deadline 1", "taken: write report c2 token 2", "refused: write report c1 token 1"}},
+	"raft-chunk-primary": {shows: []string{
+		"taken: write chunk-1 c1 version 1", "N1 proposes to end deadline 1", "taken: write chunk-1 c2 version 2", "refused: write chunk-1 c1 version 1"}},
+	"synod-chosen-unknown": {shows: []string{
+		"N3 accepts N1's proposal with ballot 1.N1 in slot 1", "N5 must propose the value of ballot 1.N1 again in slot 1", "Slot 1 is chosen: N5 knows"}},
+	"synod-duelling": {shows: []string{
+		"N5 stops phase 2 of its ballot 1.N5", "N1 stops phase 2 of its ballot 20.N1", "N5 was interrupted by a higher ballot in slot 1",
+		"Slot 1 is chosen: N1 knows"}},
+	"multipaxos-new-leader": {shows: []string{
+		"N3 accepts N1's proposal with ballot 1.N1 in slot 1", "N5 leads with ballot 2.N5", "N5 must propose the value of ballot 1.N1 again in slot 1", "Slot 2 is chosen: N5 knows"}},
+	"multipaxos-gap": {shows: []string{
+		"N2 accepts N1's proposal with ballot 1.N1 in slot 2", "N3 proposes a no-op in slot 1", "N3 must propose the value of ballot 1.N1 again in slot 2", "Slot 2 is chosen: N3 knows"}},
+	"copying-lost-write": {shows: []string{
+		"N1 answers request 1 of C1", "N2 has heard nothing from N1", "N1 removes its entry 1"},
+		breaks: []string{"copying.durability"}},
+	"copying-two-primaries": {shows: []string{
+		"N2 has heard nothing from N1", "N1 answers request 1 of C1", "N2 answers request 1 of C2", "N1 gives way to N2", "N1 removes its entry 1"},
+		breaks: []string{"copying.durability", "copying.one-primary"}},
+	"copying-clock": {shows: []string{
+		"N2 has heard nothing from N1", "N2 answers request 1 of C2", "N2 gives way to N1: takeover 100.N1 is later", "N2 removes its entry 2"},
+		breaks: []string{"copying.durability", "copying.newest-wins", "copying.one-primary"}},
+	"copying-all-repairs": {shows: []string{
+		"N1 answers request 1 of C1: 2 nodes have the write", "N2 has heard no primary either and agrees that N3 takes over", "N3 takes over: 2 nodes agree", "N2 removes its entry 1"},
+		breaks: []string{"copying.durability"}},
+
+	"copying-bank-lost-transfer": {shows: []string{
+		"N2 has heard nothing from N1", "N2 answers request 1 of C2", "N2 gives way to N1: takeover 100.N1 is later", "N2 removes its entry 1"},
+		breaks:  []string{"copying.durability", "copying.newest-wins", "copying.one-primary"},
+		answers: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 100"}},
+	"raft-bank-same-faults": {shows: []string{
+		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 commits everything up to index 3", "N1 receives the newer term 2 from N2, steps down"},
+		answers: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 150"}},
+	"copying-cache-lost-writes": {shows: []string{
+		"N1 answers request 1 of C1", "N1 answers request 1 of C2", "N2 has heard nothing from N1", "N2 answers request 1 of C3", "N1 gives way to N2", "N1 removes its entries 1 to 2"},
+		breaks:  []string{"copying.durability", "copying.one-primary"},
+		answers: []string{"C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 SET theme dark: ok", "C3 GET cart: (nil)"}},
+	"raft-cache-same-faults": {shows: []string{
+		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 answers request 1 of C1", "N1 removes its entries 2 to 3"},
+		answers: []string{"C3 SET theme dark: ok", "C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 GET cart: shoes"}},
+	"copying-queue-lost-message": {shows: []string{
+		"N1 answers request 1 of C1: 2 nodes have the write", "N3 has heard nothing from N1", "N2 removes its entry 1"},
+		breaks:  []string{"copying.durability"},
+		answers: []string{"C1 produce orders book: 1", "C2 fetch orders billing: there is no topic orders"}},
+	"raft-queue-same-faults": {shows: []string{
+		"N1 answers request 1 of C1", "N2 does not vote for N3 in term 2: its own log ends with index 2", "N2 becomes the leader of term 3"},
+		answers: []string{"C1 produce orders book: 1", "C2 fetch orders billing: 1 book"}},
+	"copying-files-two-leases": {shows: []string{
+		"N2 has heard nothing from N1", "N1 answers request 3 of C1", "N2 proposes to end deadline 1", "N2 answers request 2 of C2", "N1 gives way to N2", "N1 removes its entry 4"},
+		breaks:  []string{"copying.durability", "copying.one-primary"},
+		answers: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
+	"copying-lock-two-holders": {shows: []string{
+		"N2 has heard nothing from N1", "N1 answers request 2 of C1", "N2 answers request 2 of C2", "N1 gives way to N2", "N1 removes its entry 3"},
+		breaks:  []string{"copying.durability", "copying.one-primary"},
+		answers: []string{"C1 session a: ok", "C2 session b: ok", "C1 lock printer a: token 1", "C1 write printer a token 1: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok"}},
+	"raft-lock-same-faults": {shows: []string{
+		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 answers request 2 of C2"},
+		answers: []string{"C1 session a: ok", "C2 session b: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok", "C1 lock printer a: b holds it with token 1"}},
+	"raft-files-same-faults": {shows: []string{
+		"N1 answers request 2 of C1", "N2 becomes the leader of term 2", "N2 proposes to end deadline 1", "N2 answers request 1 of the clock", "N2 answers request 2 of C2"},
+		answers: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
+}
+
+// run runs a scenario under the eyes of the checks, and returns the sentences of its rules,
+// the invariants that broke, and what clients were answered.
+func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
+	t.Helper()
+	c, err := catalog.Config(s.Setup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, err := sim.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := w.Schedule(s.Actions); err != nil {
+		t.Fatal(err)
+	}
+	p, asked := w.Protocol(), map[consensus.NodeID]string{}
+	for done := false; !done; {
+		done = w.RunUntil(s.Duration, 10_000)
+		_, events := w.Drain()
+		for i := range events {
+			e := &events[i]
+			switch e.Kind {
+			case trace.Invoke:
+				asked[e.Node] = w.Text(e.D)
+			case trace.Answer:
+				answers = append(answers, e.Node.String()+" "+asked[e.Node]+": "+w.Text(e.D))
+			case trace.Rule:
+				told = append(told, consensus.FillSentence(p.Rules[e.Rule-1].Sentences[e.Sub], e.SentenceValues(p)))
+			case trace.Served:
+				told = append(told, [...]string{"taken", "lost", "refused"}[e.Sub]+": "+w.Text(e.D))
+			case trace.Violation:
+				broken = append(broken, p.Invariants[e.Sub].ID)
+			case trace.Refused:
+				t.Errorf("action %d could not be done: %s", e.ID, w.Text(e.D))
+			}
+		}
+	}
+	return told, slices.Compact(slices.Sorted(slices.Values(broken))), answers
+}
+
+// Each scenario shows what it is there for, and breaks what it says it breaks.
+func TestTheStoriesAreTrue(t *testing.T) {
+	for _, e := range scenarios.All() {
+		s, ok := scenarios.Script(e.Name, catalog.Known())
+		story, told := stories[e.Name]
+		if !ok || !told {
+			t.Errorf("%s: there is no such script, or nothing that it has to show", e.Name)
+			continue
+		}
+		sentences, broken, answers := run(t, s)
+		at := 0
+		for _, want := range story.shows {
+			i := slices.IndexFunc(sentences[at:], func(s string) bool { return strings.Contains(s, want) })
+			if i < 0 {
+				t.Errorf("%s: nothing says %q behind %q", e.Name, want, sentences[max(at-1, 0)])
+				break
+			}
+			at += i + 1
+		}
+		if !slices.Equal(broken, story.breaks) {
+			t.Errorf("%s: %q broke, want %q", e.Name, broken, story.breaks)
+		}
+		if story.answers != nil && !slices.Equal(answers, story.answers) {
+			t.Errorf("%s: the answers are %q, want %q", e.Name, answers, story.answers)
+		}
+	}
+	if len(stories) != len(scenarios.All()) {
+		t.Errorf("there are %d scenarios and %d stories", len(scenarios.All()), len(stories))
+	}
+}
+
+// What a system loses without consensus is shown on Raft, too: with the same nodes, network and
+// clients, and the same actions.
+func TestRaftGoesThroughTheSameFaults(t *testing.T) {
+	pairs := 0
+	for _, e := range scenarios.All() {
+		system, same := strings.CutSuffix(strings.TrimPrefix(e.Name, "raft-"), "-same-faults")
+		if !same {
+			continue
+		}
+		on, _ := scenarios.Script(e.Name, catalog.Known())
+		for _, other := range scenarios.All() {
+			if !strings.HasPrefix(other.Name, "copying-"+system+"-") {
+				continue
+			}
+			pairs++
+			without, _ := scenarios.Script(other.Name, catalog.Known())
+			for _, s := range []*scenario.Script{&on, &without} {
+				s.Setup.Engine, s.Setup.Options = "", nil
+			}
+			if !reflect.DeepEqual(on.Setup, without.Setup) || !reflect.DeepEqual(on.Actions, without.Actions) {
+				t.Errorf("%s does something else than %s", e.Name, other.Name)
+			}
+		}
+	}
+	if pairs < 5 {
+		t.Errorf("there are only %d pairs", pairs)
+	}
+}
+
+// Each one is whole: a title, a sentence, captions in its time, a name that tells its
+// engine, no more nodes than a page shows.
+func TestEachIsWhole(t *testing.T) {
+	for _, e := range scenarios.All() {
+		_, text, _ := scenarios.Find(e.Name)
+		s, err := scenario.ParseFor(text, catalog.Known())
+		if err != nil {
+			t.Errorf("%s: %v", e.Name, err)
+			continue
+		}
+		if e.Title == "" || e.Title != s.Title || e.Summary == "" || !strings.HasSuffix(e.Summary, ".") || e.Engine != s.Setup.Engine || !strings.HasPrefix(e.Name, e.Engine+"-") {
+			t.Errorf("%+v", e)
+		}
+		if s.Duration == 0 || s.Setup.Nodes > 9 || len(s.Markers) < 4 {
+			t.Errorf("%s: for %v, %d nodes, %d markers", e.Name, s.Duration, s.Setup.Nodes, len(s.Markers))
+		}
+		for _, m := range s.Markers {
+			if m.At > s.Duration || !strings.HasSuffix(m.Caption, ".") && !strings.HasSuffix(m.Caption, "?") {
+				t.Errorf("%s: the caption at %v ends late or without a full stop: %s", e.Name, m.At, m.Caption)
+			}
+		}
+	}
+	if _, ok := scenarios.Script("nothing", catalog.Known()); ok {
+		t.Error("there is a script of no name")
+	}
+	if _, _, ok := scenarios.Find("nothing"); ok {
+		t.Error("there is a text of no name")
+	}
+}
+
+// Every file is offered, except for the runs that the fuzzer has found.
+func TestEveryFileIsListed(t *testing.T) {
+	files, err := content.Scenarios.ReadDir("scenarios")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed := map[string]bool{}
+	for i, e := range scenarios.All() {
+		if e.Name == "" {
+			t.Errorf("scenario %d of displayOrder has no file", i)
+		}
+		listed[e.Name] = true
+	}
+	for _, file := range files {
+		name := strings.TrimSuffix(file.Name(), ".txt")
+		if !listed[name] && !strings.Contains(name, "-without-") && !strings.Contains(name, "-lie-") {
+			t.Errorf("%s is missing from displayOrder", name)
+		}
+	}
+}

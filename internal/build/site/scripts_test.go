@@ -1,0 +1,57 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+// bundled returns the assets and pages that addScripts makes of the real scripts beside other assets.
+func bundled(t *testing.T, others map[string]string) siteSource {
+	t.Helper()
+	s := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+	for name, content := range others {
+		s.Assets[name] = []byte(content)
+	}
+	if err := s.addScripts("../../../web/static"); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// Scripts know how large the programs are.
+func TestScriptsKnowSizes(t *testing.T) {
+	s := bundled(t, map[string]string{"app.wasm": "present"})
+	if boot := string(s.Assets["boot.js"]); !strings.Contains(boot, `"app.wasm":7`) {
+		t.Errorf("boot.js does not know the size of the program:\n%s", boot)
+	}
+}
+
+// Only the scripts that a page or a worker loads are files of the site. They contain their modules.
+func TestModulesAreBundled(t *testing.T) {
+	s := bundled(t, nil)
+	for name, script := range s.Assets {
+		if strings.Contains(name, "/") {
+			t.Errorf("the module %s is a file of the site", name)
+		}
+		if strings.Contains(string(script), "import ") {
+			t.Errorf("%s imports a module when it runs", name)
+		}
+	}
+	if !strings.Contains(string(s.Assets["rehearse.js"]), "getReader") {
+		t.Error("rehearse.js does not contain the module download.js")
+	}
+}
+
+// loaderMax is the largest size of the loader of figures, in bytes as it is sent: an article
+// waits for it.
+const loaderMax = 2400
+
+func TestLoaderIsSmall(t *testing.T) {
+	sent, err := brotliCache{dir: t.TempDir()}.compress(bundled(t, nil).Pages["embed.js"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := len(sent); n > loaderMax {
+		t.Errorf("/embed.js has %d bytes, at most %d are allowed", n, loaderMax)
+	}
+}

@@ -1,0 +1,241 @@
+// Package runner holds a run, and carries out the commands of a page (package frame) on it. It is the part of
+// the Web Worker that needs no browser, so tests run it natively.
+//
+// runner.go has the commands, link.go opens links and recordings, run.go answers questions about
+// a run, and mirror.go repeats the run of a live room to answer the same questions there. search.go,
+// explore.go, judge.go, failover.go and variants.go try other runs. answers.go checks linearizability.
+package runner
+
+import (
+	"errors"
+	"sort"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/lab/modelcheck"
+	"parley/consensus/sim"
+	"parley/consensus/sim/replay/rerun"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+	"parley/internal/phrase"
+)
+
+const (
+	// AdvanceEventsMax bounds the work for one Advance, so that the worker can soon handle the next command.
+	AdvanceEventsMax = 4 * frame.EventsMax
+	// textBytesPerFrame is a soft limit: the text that exceeds it is the last one of its frame.
+	textBytesPerFrame = frame.SizeMax / 4
+)
+
+// Runner has one run and answers frames about it. It is not safe for concurrent use.
+type Runner struct {
+	post func([]byte)
+
+	run            *run         // nil: none is open
+	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
+	answers        answerChecker
+	examiner       examiner
+	currentHunt    *fuzz.Hunt           // nil: no hunt has begun
+	explorer       *modelcheck.Explorer // nil: no exploration has begun
+
+	sentEvents, sentTexts int // how many events and texts the page has received
+}
+
+// New returns a Runner without a run. It sends frames with post.
+func New(post func([]byte)) *Runner { return &Runner{post: post} }
+
+// Ready reports to the page that the worker has started, and which algorithms and machines it has.
+func (r *Runner) Ready() {
+	ready, known := frame.Ready{Build: "parley"}, catalog.Known()
+	for _, p := range known.Protocols {
+		ready.Build += " " + p.Name + "/" + strconv.FormatUint(uint64(p.Epoch), 10)
+		if p.IsByzantine() {
+			ready.ByzantineAlgorithm = p.Name
+		}
+	}
+	for _, m := range known.Machines {
+		ready.Machines = append(ready.Machines, *m)
+	}
+	r.send(0 /* no request */, ready)
+}
+
+// Receive handles a frame and answers it. If the bytes are not a frame, the answer is Refused.
+func (r *Runner) Receive(b []byte) {
+	request, f, err := frame.Decode(b)
+	if err != nil {
+		r.send(request, Refusal(err))
+		return
+	}
+	r.Do(request, f)
+}
+
+// Do carries out a command and answers it. If the frame is not a command, the answer is Refused.
+func (r *Runner) Do(request uint32, command frame.Frame) {
+	answer, err := r.dispatch(request, command)
+	if err != nil {
+		answer = Refusal(err)
+	}
+	r.send(request, answer)
+}
+
+// dispatch carries out a command. If the command has several answers, it sends all but the last, and returns the last.
+func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, error) {
+	switch f := command.(type) {
+	case frame.Open:
+		return r.openScript(request, f)
+	case frame.OpenLink:
+		return r.openLink(request, f)
+	case frame.GetLibrary:
+		return listLibrary(), nil
+	case frame.MeasureFailover:
+		return measureFailover(f)
+	case frame.TryVariants:
+		return tryVariants(f)
+	case frame.Hunt:
+		return r.hunt(f)
+	case frame.Explore:
+		return r.explore(f)
+	case frame.Examine:
+		return r.examiner.examine(f)
+	case frame.LoadFile:
+		_, err := catalog.FindModule(f.Digest)
+		return f, err
+	case frame.CheckAnswers:
+		return r.answers.check(f)
+	}
+	if r.run == nil {
+		return nil, errors.New("no run is open: send Open first")
+	}
+	switch f := command.(type) {
+	case frame.Advance:
+		until := min(max(f.Until, 0), scenario.RunMax)
+		eventLimit := int(min(max(f.EventLimit, 1), AdvanceEventsMax))
+		r.run.history.RunUntil(until, eventLimit)
+		return r.sendEvents(request), nil
+	case frame.ActLine:
+		return r.performAction(request, f)
+	case frame.Verify:
+		return r.verify(f)
+	}
+	return r.run.answer(command)
+}
+
+// openScript opens the run of a script. After an error, the old run stays open.
+func (r *Runner) openScript(request uint32, f frame.Open) (frame.Frame, error) {
+	opened, err := newRun(f.Script)
+	if err != nil {
+		return refuseRun(err, f.Script, 0 /* until */), nil
+	}
+	return r.replaceRun(request, opened, nil /* not a recording */), nil
+}
+
+// refuseRun returns the answer for a script that cannot be opened. If only the file of its own engine is
+// missing, the answer has the script, so that the page can ask for the file and try again.
+func refuseRun(err error, script string, until consensus.Time) frame.Refused {
+	refused := Refusal(err)
+	if _, missing := errors.AsType[*catalog.MissingFileError](err); missing {
+		refused.Script, refused.Until = script, until
+	}
+	return refused
+}
+
+// replaceRun makes a run the open one, and sends its beginning. check is nil if the run is not a recording.
+func (r *Runner) replaceRun(request uint32, opened *run, check *rerun.Check) frame.Head {
+	r.run, r.recordingCheck = opened, check
+	r.sentEvents, r.sentTexts = 0, 0
+	s := &opened.script
+	r.send(request, frame.Opened{
+		Protocol: *opened.config.Algorithm.Protocol, Machine: *opened.config.Machine.Info,
+		Script: s.String(), Title: s.Title, Setup: s.Setup, Duration: s.Duration, Markers: s.Markers,
+	})
+	return r.sendEvents(request)
+}
+
+// performAction adds an action to the run. If its time is before the head of the run, the run forks.
+func (r *Runner) performAction(request uint32, f frame.ActLine) (frame.Frame, error) {
+	a, err := f.Action(r.run.history.Head().CurrentSetup())
+	if err == nil {
+		err = r.checkScriptSize(a)
+	}
+	if err != nil {
+		return nil, err
+	}
+	keptTexts := r.run.history.SeekTime(a.At).TextCount()
+	keptEvents, forked, err := r.run.history.Act(a)
+	if err != nil {
+		return nil, err
+	}
+	r.sentEvents, r.sentTexts = min(r.sentEvents, keptEvents), min(r.sentTexts, keptTexts)
+	r.send(request, frame.Acted{Line: a.String(), Forked: forked})
+	return r.sendEvents(request), nil
+}
+
+// checkScriptSize returns an error if the script would be too long with this action.
+func (r *Runner) checkScriptSize(a scenario.Action) error {
+	s := r.run.script
+	actions := r.run.history.Actions()
+	keptActions := sort.Search(len(actions), func(i int) bool { return actions[i].At > a.At })
+	s.Actions = append(actions[:keptActions:keptActions], a)
+	if n := len(s.String()); n > scenario.TextMax {
+		return phrase.Errorf("the script has {1} bytes, at most {2} are allowed", n, scenario.TextMax)
+	}
+	return nil
+}
+
+// sendEvents sends all new events and texts, and returns the Head that follows them.
+func (r *Runner) sendEvents(request uint32) frame.Head {
+	w := r.run.history.Head()
+	firstDrained, events := w.Drain()
+	if firstDrained > r.sentEvents {
+		panic("runner: some events were drained elsewhere")
+	}
+	events = events[min(r.sentEvents-firstDrained, len(events)):]
+	for len(events) > 0 || r.sentTexts < w.TextCount() {
+		f := frame.Events{First: uint32(r.sentEvents), FirstText: uint32(r.sentTexts)}
+		f.Texts = textsForFrame(w, r.sentTexts)
+		r.sentTexts += len(f.Texts)
+		eventCount := 0
+		if r.sentTexts == w.TextCount() { // texts come before the events that refer to them
+			eventCount = min(len(events), frame.EventsMax)
+		}
+		f.Events = events[:eventCount]
+		r.send(request, f)
+		r.sentEvents += eventCount
+		events = events[eventCount:]
+	}
+	return frame.Head{
+		Time: w.Now(), EventCount: uint32(w.EventCount()), Digest: uint64(w.Digest()),
+		State: headState(w), HaltReason: w.HaltReason(),
+	}
+}
+
+// textsForFrame returns as many texts of a World as fit in one frame, from number first on.
+func textsForFrame(w *sim.World, first int) (batch []string) {
+	size := 0
+	for i := first; i < w.TextCount() && size < textBytesPerFrame && len(batch) < frame.EventsMax; i++ {
+		text := w.Text(uint32(i))
+		batch = append(batch, text)
+		size += len(text)
+	}
+	return batch
+}
+
+// headState reports whether the run can continue, and if not, why.
+func headState(w *sim.World) frame.HeadState {
+	switch {
+	case w.HoldsTooMuch():
+		return frame.TooLarge
+	case w.Full():
+		return frame.Full
+	case w.Idle():
+		return frame.Idle
+	}
+	return frame.Running
+}
+
+// Refusal returns the answer to a command that has failed.
+func Refusal(err error) frame.Refused { return frame.Refused{Why: phrase.Of(err)} }
+
+func (r *Runner) send(request uint32, f frame.Frame) { r.post(frame.Append(nil, request, f)) }

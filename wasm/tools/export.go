@@ -1,0 +1,72 @@
+//go:build js
+
+package main
+
+import (
+	"syscall/js"
+
+	"parley/consensus"
+	"parley/internal/phrase"
+	"parley/wasm/tools/maker"
+	"parley/web/render/draft"
+	"parley/web/texts"
+)
+
+// web/static/files.js calls these functions:
+//
+//	parleyMake(frames, order)                 makes a file; order has the fields of maker.Order, in lower case
+//	parleyDraft(frames, site, code, example)  opens the editor of figures, see draft.New
+//	parleyEdit(what, value)                   changes the figure in the editor, see Draft.HandleCommand
+//
+// Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an object that draft.js shows. After an error, a
+// function returns the message as a string.
+
+// editedFigure is the figure in the editor. It is nil until the editor is opened.
+var editedFigure *draft.Draft
+
+func makeFile(args []js.Value) any {
+	order := args[1]
+	timeField := func(name string) consensus.Time { return consensus.Time(order.Get(name).Float()) }
+	request := maker.Order{
+		Kind: order.Get("kind").String(), From: timeField("from"), Until: timeField("until"), At: timeField("at"),
+		Events: order.Get("events").Int(), Frontier: timeField("frontier"), Dark: order.Get("dark").Bool(),
+	}
+	b, err := maker.Make(framesOf(args[0]), request)
+	if err != nil {
+		return phrase.Of(err)
+	}
+	return arrayOf(b)
+}
+
+func openEditor(args []js.Value) any {
+	siteURL, linkCode, scenarioName := args[1].String(), args[2].String(), args[3].String()
+	run, err := maker.DecodeRun(framesOf(args[0]))
+	if err == nil {
+		editedFigure, err = draft.New(siteURL, linkCode, scenarioName, run)
+	}
+	if err != nil {
+		return texts.Get("link.refused", "why", texts.Error(err))
+	}
+	return editorState(editedFigure)
+}
+
+func editFigure(args []js.Value) any {
+	editedFigure.HandleCommand(args[0].String(), args[1].String())
+	return editorState(editedFigure)
+}
+
+// editorState returns the state of the editor as an object for draft.js.
+func editorState(d *draft.Draft) any {
+	return map[string]any{
+		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
+		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
+	}
+}
+
+// framesOf copies an array of Uint8Arrays.
+func framesOf(arrays js.Value) (frames [][]byte) {
+	for i := range arrays.Length() {
+		frames = append(frames, bytesOf(arrays.Index(i)))
+	}
+	return frames
+}

@@ -1,0 +1,51 @@
+//go:build js
+
+// Command tools holds what few visitors need, so the site downloads it on demand (web/static/shared/tools.js). Each tool
+// runs in a Web Worker of its own. The only argument selects it:
+//
+//	export     makes files and figures of a run (web/static/files.js)
+//	sweep      runs and plots experiments (web/static/sweeps.js)
+//	logimport  reads a trace or journal (web/static/traces.js)
+package main
+
+import (
+	"os"
+	"syscall/js"
+
+	"parley/web/texts"
+)
+
+func main() {
+	switch os.Args[1] {
+	case "export":
+		exportFunc("parleyMake", makeFile)
+		exportFunc("parleyDraft", openEditor)
+		exportFunc("parleyEdit", editFigure)
+	case "sweep":
+		exportFunc("parleySweep", answerSweep)
+	case "logimport":
+		importLog()
+		return
+	}
+	texts.SetPage("", js.Global().Get("parleyTexts").String())
+	select {} // everything else happens in callbacks
+}
+
+// exportFunc makes f a global JavaScript function.
+func exportFunc(name string, f func(args []js.Value) any) {
+	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any { return f(args) }))
+}
+
+// bytesOf copies a Uint8Array.
+func bytesOf(a js.Value) []byte {
+	b := make([]byte, a.Length())
+	js.CopyBytesToGo(b, a)
+	return b
+}
+
+// arrayOf copies bytes into a new Uint8Array.
+func arrayOf(b []byte) js.Value {
+	a := js.Global().Get("Uint8Array").New(len(b))
+	js.CopyBytesToJS(a, b)
+	return a
+}

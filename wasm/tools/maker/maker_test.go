@@ -1,0 +1,73 @@
+package maker_test
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+	"parley/wasm/tools/maker"
+	"parley/web/render/view"
+)
+
+const script = "nodes 3\nclients 1\nseed 7\nat 400ms request c1: set x 1\nat 600ms crash n1\n"
+
+// run returns a run of a second as frames.
+func run(t *testing.T) (frames [][]byte, events int) {
+	t.Helper()
+	s, err := scenario.Parse(script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := catalog.Config(s.Setup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, err := sim.New(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := w.Schedule(s.Actions); err != nil {
+		t.Fatal(err)
+	}
+	log := new(trace.Log)
+	for done := false; !done; {
+		done = w.RunUntil(consensus.Second, 4096)
+		_, drained := w.Drain()
+		for i := range drained {
+			log.Append(drained[i])
+		}
+	}
+	for i := range w.TextCount() {
+		log.AddText(w.Text(uint32(i)))
+	}
+	a, err := catalog.Algorithm(s.Setup.Engine)
+	if err != nil {
+		t.Fatal(err)
+	}
+	opened := frame.Append(nil, 0, frame.Opened{Protocol: *a.Protocol, Script: s.String(), Setup: s.Setup})
+	return append([][]byte{opened}, view.EncodeFrames(log)...), log.Len()
+}
+
+func TestFilesOfEachKind(t *testing.T) {
+	frames, events := run(t)
+	for kind, has := range map[string]string{
+		"ring": "</svg>", "diagram": "</svg>", "moving": "<animate", "mermaid": "sequenceDiagram", "json": `"kind":"end"`,
+	} {
+		o := maker.Order{Kind: kind, From: 100_000_000, Until: 500_000_000, At: 300_000_000, Events: events / 2, Frontier: consensus.Second}
+		b, err := maker.Make(frames, o)
+		if err != nil || !strings.Contains(string(b), has) {
+			t.Errorf("%s: %v, %.200s; want something with %s", kind, err, b, has)
+		}
+	}
+	if _, err := maker.Make(frames, maker.Order{Kind: "exe"}); err == nil {
+		t.Error("a file of a kind that there is not was made")
+	}
+	if _, err := maker.Make(nil, maker.Order{Kind: "ring"}); err == nil {
+		t.Error("a file of no run was made")
+	}
+}
