@@ -36,7 +36,7 @@ run: build ## build everything and serve it on http://localhost:8080 (ADDR=host:
 # bin/parley embeds the site, so it is built last. Its large packages that do not need the site are compiled in the
 # meantime; the last step reports their errors. GOGC lets the compiler trade memory for time.
 build: need-go $(COMPONENTS) ## build bin/parley with the site in it; RELEASE=1 compresses the site as well as possible
-	@echo "[1/3] Compiling the site generator (the first build takes about a minute and a half in all)"
+	@echo "[1/3] Compiling the site generator (slow only the first time)"
 	@GOGC=400 $(GO) build -ldflags='-s -w' -o build/site ./internal/build/site
 	@echo "[2/3] Building the site"
 	@export GOGC=400; $(GO) build ./server/relay ./server/links ./cmd/parley/wasmhost 2>/dev/null & \

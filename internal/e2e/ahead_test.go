@@ -132,3 +132,20 @@ func TestExtendedRingStaysInPlace(t *testing.T) {
 		}
 	}
 }
+
+// The tools are downloaded only when they are needed, and the page shows the progress.
+func TestExtendedToolsLoadOnDemand(t *testing.T) {
+	t.Parallel()
+	s, asked, release := without(t, "tools.", Serve(t))
+	p := New(t, s)
+	p.Go("/")
+	p.Wait(drawn)
+	if len(asked) > 0 {
+		t.Error("the page requested the tools before it needed them")
+	}
+	p.drop("web/static/root/traces/etcd.txt")
+	p.WaitText("#tools-progress:popover-open", "Loading: 0")
+	release()
+	p.WaitText("#trace-checks", "Election Safety holds")
+	p.Wait(`!document.querySelector("#tools-progress")`)
+}

@@ -11,8 +11,8 @@ import (
 // downloads: look for unnecessary imports before you raise one. Each was set 5% above the measured size, so that it
 // catches mistakes and not every commit.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_000_000,
-	"tools.wasm": 1_600_000, // only for exports, experiments and log import
+	"app.wasm":   1_973_000,
+	"tools.wasm": 1_520_000, // only for exports, experiments and log import
 }
 
 // hashPart matches the hash in the name of an asset, and the extension after it.
