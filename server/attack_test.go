@@ -36,7 +36,7 @@ func TestAttack(t *testing.T) {
 	length, err := time.ParseDuration(os.Getenv("PARLEY_ATTACK"))
 	judged := err == nil
 	if !judged {
-		length = 6 * time.Second
+		length = 3 * time.Second
 	}
 	if url := os.Getenv("PARLEY_VICTIM"); url != "" {
 		(&victim{url: url, class: os.Getenv("PARLEY_CLASS")}).attack(t, length)

@@ -104,7 +104,11 @@ func TestChaosWithMechanisms(t *testing.T) {
 
 // A server survives messages and disks that are almost right, whatever they make it do.
 func TestAlteredInputsCauseNoPanic(t *testing.T) {
-	for seed := uint64(1); seed <= 20; seed++ {
+	seeds := uint64(20)
+	if testing.Short() {
+		seeds = 10
+	}
+	for seed := uint64(1); seed <= seeds; seed++ {
 		random, seq := consensus.Rand(seed), uint32(0)
 		c := newCluster(t, 3)
 		for i := optPreVote; i < optCount; i++ {
@@ -158,8 +162,8 @@ func (c *cluster) crashInAWrite(id consensus.NodeID, random *consensus.Rand) {
 // The properties of Figure 3 hold in every run.
 func TestChaosKeepsTheProperties(t *testing.T) {
 	leaders, commits, torn, seeds := 0, 0, 0, uint64(200)
-	if runtime.GOOS == "js" { // which is slower
-		seeds = 50
+	if testing.Short() || runtime.GOOS == "js" {
+		seeds = 80
 	}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		random, seq := consensus.Rand(seed), uint32(0)

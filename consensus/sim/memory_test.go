@@ -134,7 +134,11 @@ func TestMemoryFollowsTheCount(t *testing.T) {
 	if runtime.GOOS == "js" {
 		return // the memory of a browser is better spent
 	}
-	for seed := uint64(1); seed <= 8; seed++ {
+	seeds := uint64(8)
+	if testing.Short() {
+		seeds = 4
+	}
+	for seed := uint64(1); seed <= seeds; seed++ {
 		before := heap()
 		g := gluttonous(t, seed)
 		w, top := g.h.Head(), 0
@@ -272,7 +276,11 @@ func TestMemoryFollowsTheEstimateWithAnyEffects(t *testing.T) {
 		return
 	}
 	data := make([]byte, 20<<10)
-	for seed := uint64(1); seed <= 12; seed++ {
+	seeds := uint64(12)
+	if testing.Short() {
+		seeds = 5
+	}
+	for seed := uint64(1); seed <= seeds; seed++ {
 		random, before := consensus.Rand(seed), heap()
 		pick := func(values ...int) int { return values[random.Below(int64(len(values)))] }
 		s := quietSetup(8, 0)

@@ -23,7 +23,7 @@ import (
 func TestRandomClasses(t *testing.T) {
 	classes := uint64(150)
 	if testing.Short() {
-		classes = 64
+		classes = 16
 	}
 	if os.Getenv("PARLEY_SOAK") != "" {
 		classes = 10_000

@@ -11,7 +11,11 @@ import (
 
 // Whatever script an owner loads, the room does not fail, it can be restored, and its run is that of its recording.
 func TestExtremeScripts(t *testing.T) {
-	for seed := range uint64(20) {
+	seeds := uint64(20)
+	if testing.Short() {
+		seeds = 6
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			l, tabs := class(t, classScript, seed)
 			l.c.Limits.Events, l.room.config.Limits.Events = 20_000, 20_000

@@ -11,7 +11,11 @@ import (
 
 // Whatever an owner does to the machines, and whenever the relay is killed, the room does not fail and its run is that of its recording.
 func TestRandomMachines(t *testing.T) {
-	for seed := range uint64(12) {
+	seeds := uint64(12)
+	if testing.Short() {
+		seeds = 6
+	}
+	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))
 			l, tabs := class(t, classScript, seed)

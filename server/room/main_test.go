@@ -12,6 +12,9 @@ func TestMain(m *testing.M) {
 	flag.Parse()
 	if f := flag.Lookup("rapid.checks"); f != nil && f.Value.String() == f.DefValue {
 		flag.Set("rapid.checks", "30")
+		if testing.Short() {
+			flag.Set("rapid.checks", "12")
+		}
 	}
 	os.Exit(m.Run())
 }

@@ -275,7 +275,11 @@ func TestRealTabs(t *testing.T) {
 // While a phone sleeps, an action has to wait for the work that it was sent ahead. A page that starts again in that time
 // has no engine until its node has moved to it, and gets no work (page.Report fails the test).
 func TestAPageStartsAnewWhileAPhoneSleeps(t *testing.T) {
-	for seed := range uint64(40) {
+	seeds := uint64(40)
+	if testing.Short() {
+		seeds = 10
+	}
+	for seed := range seeds {
 		a := &pages{lab: newLab(t, classScript, seed)}
 		for i := range 5 {
 			p := &page{all: a}

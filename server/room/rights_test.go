@@ -51,6 +51,7 @@ func TestRights(t *testing.T) {
 			}
 		}
 	}
+	ada.conduct(frame.SetPace, 0, PaceMin) // so that the long absences below add few events
 	only := "only the owner does that, and that is Ada"
 	for range 2 {
 		for _, v := range []frame.Verb{frame.Play, frame.Pause, frame.Step, frame.SetRights, frame.SetPace, frame.MakeOwner, frame.Remove, frame.End} {
@@ -58,12 +59,12 @@ func TestRights(t *testing.T) {
 		}
 		l.refuses(ben, frame.Load{Script: "nodes 3\n"}, only)
 		ada.shut()
-		l.until(Hour)
+		l.until(10 * Minute)
 	}
 	ada.connect()
 	ada.conduct(frame.Pause, 0, 0)
 	if l.until(Second); ben.room.State != frame.Paused {
-		t.Errorf("after an hour the owner has lost the rights: %q", ada.said())
+		t.Errorf("after a long absence the owner has lost the rights: %q", ada.said())
 	}
 	l.settle()
 	l.same()

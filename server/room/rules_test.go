@@ -235,6 +235,8 @@ func TestExpiry(t *testing.T) {
 	}
 	ada.connect()
 	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	ada.conduct(frame.Pause, 0, 0)
 	l.until(25 * Hour)
 	if !ada.open || l.room.IsOver(l.now) {
 		t.Fatal("a room in which somebody is has expired")

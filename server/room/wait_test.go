@@ -21,7 +21,9 @@ func TestNobodyAsksTheQuestionOfTheLesson(t *testing.T) {
 		ada.ask(frame.Load{Script: lessonScript, Lesson: "leader-crash"})
 		ada.conduct(frame.ExpectStep, 0, uint64(due))
 		ada.conduct(frame.Play, 0, 0)
-		l.until(5 * Minute)
+		for end := l.now + 5*Minute; l.now < end && l.room.world.Now() < 300*consensus.Millisecond; {
+			l.until(Second)
+		}
 		if at := l.room.world.Now(); at < 300*consensus.Millisecond {
 			t.Errorf("with a question at %v, the World stands at %v after five minutes", due, at)
 		}

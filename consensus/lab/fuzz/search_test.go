@@ -56,6 +56,9 @@ func TestEachRuleIsNeeded(t *testing.T) {
 // TestRulesSuffice finds nothing while all rules are on.
 func TestRulesSuffice(t *testing.T) {
 	runs := 100
+	if testing.Short() {
+		runs = 40
+	}
 	if os.Getenv("PARLEY_SOAK") != "" {
 		runs = 100_000
 	}

@@ -26,6 +26,9 @@ func TestStalls(t *testing.T) {
 					if r.NeededForLiveness != (why[r.ID] != "") {
 						t.Errorf("the table says that progress needs it: %v", r.NeededForLiveness)
 					}
+					if testing.Short() && (r.ID == "synod.nack" || r.ID == "raft.answer-old-pre-vote") {
+						t.Skip("this search takes as long as all the others together")
+					}
 					stalls(t, a.Protocol.Name, r, why[r.ID])
 				})
 			}

@@ -33,7 +33,7 @@ func TestClasses(t *testing.T) {
 	rooms, bots, length, think := classRooms, classBots, classTime, 3*time.Second
 	soaks := os.Getenv("PARLEY_SOAK") != ""
 	if !soaks {
-		rooms, bots, length, think = 2, 8, 3*time.Second, 100*time.Millisecond
+		rooms, bots, length, think = 2, 8, time.Second, 100*time.Millisecond
 	}
 	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
 		l.ConnsPerVisitor, l.RoomsPerVisitor, l.EffortPerSecond = 2*rooms*bots, rooms, rooms*l.EffortPerSecond

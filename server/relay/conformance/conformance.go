@@ -7,6 +7,7 @@ import (
 	"context"
 	"net/http"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -25,6 +26,9 @@ type Relay struct {
 	// Restart kills it and starts it again at the same address, with the rooms that it has stored. It is nil for a relay
 	// inside the test's own process.
 	Restart func(t *testing.T)
+	// Concurrent runs all cases at once, since they mostly wait. It needs a relay whose limits for one client allow that,
+	// and no Restart.
+	Concurrent bool
 }
 
 // waitTimeout limits each wait. It is long enough for a busy machine.
@@ -36,6 +40,8 @@ func Run(t *testing.T, r Relay) {
 		r.Client = http.DefaultClient
 	}
 	checkSilence := startSilenceTest(t, r) // this case takes long, so it runs in parallel with the others
+	var cases sync.WaitGroup
+	defer cases.Wait()
 	for _, test := range []struct {
 		name string
 		run  func(*testing.T, Relay)
@@ -59,7 +65,11 @@ func Run(t *testing.T, r Relay) {
 		{"silence", checkSilence},
 		{"restart", RunRestartTests},
 	} {
-		t.Run(test.name, func(t *testing.T) { test.run(t, r) })
+		// t.Parallel would run only one case per processor.
+		cases.Go(func() { t.Run(test.name, func(t *testing.T) { test.run(t, r) }) })
+		if !r.Concurrent {
+			cases.Wait()
+		}
 	}
 }
 

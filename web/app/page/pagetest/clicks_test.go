@@ -38,7 +38,10 @@ var signOfABug = regexp.MustCompile(`ignored a message|another run than the room
 //
 // PARLEY_SEEDS=100-200 chooses other visitors.
 func TestImpatientVisitors(t *testing.T) {
-	first, end := 0, 16
+	first, end, steps := 0, 16, 300
+	if testing.Short() {
+		end, steps = len(beginnings), 100
+	}
 	if os.Getenv("PARLEY_SOAK") != "" {
 		end = 1000
 	}
@@ -53,7 +56,7 @@ func TestImpatientVisitors(t *testing.T) {
 			}()
 			v.findFiles()
 			beginnings[seed%len(beginnings)](v)
-			for range 300 {
+			for range steps {
 				v.step()
 			}
 			v.checkNothingHangs()

@@ -79,6 +79,9 @@ var moves = []deed{
 // future that was left: it shows what a page shows that has just opened the same script at the same moment.
 func TestRandomVisitors(t *testing.T) {
 	visitors := uint64(8)
+	if testing.Short() {
+		visitors = 3
+	}
 	if os.Getenv("PARLEY_SOAK") != "" {
 		visitors = 300
 	}
