@@ -46,7 +46,11 @@ func TestAttack(t *testing.T) {
 	h := v.honest(t)
 	before := v.memory(t)
 	calm := h.answers(t, min(length/6, time.Minute))
-	attack := exec.Command("nice", "-n", "19", os.Args[0], "-test.run", "TestAttack$", "-test.v") // from elsewhere, but for the processors
+	command := []string{os.Args[0], "-test.run", "TestAttack$", "-test.v"}
+	if judged { // Real attackers would not take the server's processors. In a short attack, other tests would starve them.
+		command = append([]string{"nice", "-n", "19"}, command...)
+	}
+	attack := exec.Command(command[0], command[1:]...)
 	attack.Env = append(os.Environ(), "PARLEY_VICTIM="+v.url, "PARLEY_CLASS="+v.class, "PARLEY_ATTACK="+length.String(), "GOMAXPROCS=1")
 	said := new(bytes.Buffer)
 	attack.Stdout, attack.Stderr = said, said

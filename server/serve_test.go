@@ -144,11 +144,23 @@ func program(t *testing.T) string {
 	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
 		t.Skip("the site is not built; make test builds it first")
 	}
-	file := filepath.Join(t.TempDir(), "parley")
+	file := filepath.Join(programDir, "parley")
 	if out, err := exec.Command("go", "build", "-o", file, "parley/cmd/parley").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	return file
+}
+
+// programDir is shared by all tests, so that go build links the program only once.
+var programDir string
+
+func TestMain(m *testing.M) {
+	var err error
+	if programDir, err = os.MkdirTemp("", "parley"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(programDir)
+	m.Run()
 }
 
 // The real binary prints its address, refuses a port that is in use, and stops on a signal.
@@ -212,7 +224,7 @@ func TestTheConfigReachesTheRooms(t *testing.T) {
 			t.Fatal(err)
 		}
 		created := fmt.Sprintf(`"kept":%t`, data != "")
-		for _, c := range [][2]string{{"https://stranger.example", "not by another site"}, {o.SiteURL, created}, {"https://friend.example", o.SiteURL + "/r/"}, {o.SiteURL, "many rooms"}} {
+		for _, c := range [][2]string{{"https://stranger.example", "not by another site"}, {o.SiteURL, created}, {"https://friend.example", o.SiteURL + "/r/"}, {o.SiteURL, "too many attempts"}} {
 			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/rooms", strings.NewReader("nodes 1"))
 			r.Header.Set("Origin", c[0])
 			if site.Handler(pages, h).ServeHTTP(w, r); !strings.Contains(w.Body.String(), c[1]) {

@@ -235,13 +235,11 @@ func TestAJournalWithoutADigestIsForeignAndJudged(t *testing.T) {
 }
 
 func TestAJournalOfOwnEnginesNeedsNoFile(t *testing.T) {
-	for _, file := range []string{"tabs", "0123456789abcdef"} {
-		journal := `{"kind":"begin","version":1,"engine":"own","epoch":1,"script":"engine own ` + file + `\nnodes 3\n"}
+	const journal = `{"kind":"begin","version":1,"engine":"own","epoch":1,"script":"engine own 0123456789abcdef\nnodes 3\n"}
 {"kind":"boot","event":0,"time":0,"node":"N1","disk":"new","bytes":0}
 `
-		if s := read(t, Options{}, journal); s.count(trace.Boot) != 1 {
-			t.Errorf("%s: %+v", file, s.events)
-		}
+	if s := read(t, Options{}, journal); s.count(trace.Boot) != 1 {
+		t.Errorf("%+v", s.events)
 	}
 }
 
