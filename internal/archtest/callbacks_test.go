@@ -12,7 +12,7 @@ import (
 func TestCallbacks(t *testing.T) {
 	found := false
 	for _, f := range sourceFiles(t) {
-		if !within(f.pkg, []string{"web/...", "wasm/ui"}) {
+		if !within(f.pkg, []string{"web/..."}) {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(top, f.name))

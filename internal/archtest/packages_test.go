@@ -147,12 +147,6 @@ func sourceFiles(t *testing.T) []sourceFile {
 	return files
 }
 
-// standard reports whether an import path belongs to Go's standard library: its first
-// part has no dot, and it is not this module.
-func standard(importPath string) bool {
-	first, _, _ := strings.Cut(importPath, "/")
-	return !strings.Contains(first, ".") && first != module
-}
 
 // within reports whether a package is in the list, or in a folder of the list that ends in /... .
 func within(pkg string, list []string) bool {
