@@ -10,6 +10,10 @@
 //
 // Read these files first. With the default options, they are all that runs:
 //
+// To add an option, add a constant, a row and a field in options.go; the page and scripts read the row. Its default must
+// keep the old behavior, or the epoch has to go up. If it makes a node do something new, add a rule to mechanism_rules.go
+// and a line to pseudocode.go, so that the page can explain it.
+//
 //	raft.go         the server's state, and Step, which dispatches each input
 //	election.go     terms, timeouts and votes               sections 5.1, 5.2, 5.4.1
 //	replication.go  AppendEntries at the leader             section 5.3

@@ -45,6 +45,14 @@
 // before it. An action in the past makes a fork: the World of that moment is cloned, the action is
 // done there, and the clone replaces the rest of the run.
 //
+// # Membership and Byzantine nodes
+//
+// The World adds, pauses, wipes and removes nodes, but knows nothing of configurations. An operator's request goes straight
+// to an engine. So a node can run without being a member, and a member can be gone for good.
+//
+// A Byzantine node runs an honest engine, and the World rewrites what it sends. No engine has code for misbehaving. A
+// message keeps its true sender, and only what that node signed itself can change, so engines need not compute signatures.
+//
 // # Where to look
 //
 //	world.go      the state of a World, and what can be read from it

@@ -18,6 +18,11 @@
 // When nobody has been in a room for a minute, the relay stores it and frees its memory. The next visitor wakes it. A
 // relay that was killed restores its rooms in the same way. A room that nobody has entered is only in memory.
 //
+// # Estimates and the backstop
+//
+// A room estimates its memory and effort by fixed rules that also work on Cloudflare. Any such rule misses something, so
+// this relay also measures. A miss then costs one room instead of the server.
+//
 // # Where to look
 //
 //	relay.go    starting and stopping

@@ -45,6 +45,12 @@
 // Owners may do everything, and decide what the others may do (rights.go). They can lock the room,
 // and then admit or refuse each newcomer (door.go).
 //
+// # Runs and lessons
+//
+// People, names, rights and the code belong to the room; the World and its trace belong to a run. An owner can load the next
+// run and take everybody along. The relay knows no lessons: an owner's page tells it where to stop, and which step to show
+// or ask there.
+//
 // # Where to look
 //
 //	room.go        the state of a room, and what the relay has to do (Out)

@@ -1,6 +1,9 @@
 // Package pages checks the lessons, questions and experiments in the folder content, and generates their pages: /learn,
 // /why, /experiments and /papers. It simulates every run, so a page cannot claim something that its run does not show.
 //
+// The results of experiments are committed, and a test compares them with fresh runs. So the build runs no sweep, and a
+// reader loads a program only to change or repeat one.
+//
 //	content.go      reads and checks a folder of content
 //	pages.go        what all pages share: addresses, texts, and templates/base.html
 //	lesson*.go      /learn; docs/lessons.md describes the format

@@ -10,6 +10,13 @@
 // The page is always in one [Mode]: the playground, a comparison, a figure in an article, a lesson or a live room. To
 // add a mode, write a type that embeds playground, and override what is different.
 //
+// A control belongs to the [Situation] for which it was rendered. If the state changes before the next render, events of the
+// old controls are ignored, so a handler in a room's dialog can rely on a room. Removing a field can still fire its change
+// event, so a component that such a handler uses must have its Page even while it is hidden.
+//
+// An action in the past starts a new branch of the run. A branch is only a recording and a moment, so the page keeps many of
+// them. The address bar holds the address of the run that is shown, or none.
+//
 //	mode.go      the interface, the playground and the comparison
 //	figure*.go   the page inside an article
 //	lesson*.go   the page as a lesson, its steps and its card

@@ -1,0 +1,32 @@
+package archtest
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// relativeLink matches a Markdown link to a file of the repository. If its text is code, group 1 is its last identifier.
+var relativeLink = regexp.MustCompile("(?:(\\w+)`)?\\]\\(([\\w./-]+)(?:#[\\w-]*)?\\)")
+
+// TestDocumentLinks checks that links lead to files, and that a Go file has the name that its link shows.
+func TestDocumentLinks(t *testing.T) {
+	documents, _ := filepath.Glob(filepath.Join(top, "*.md"))
+	manuals, _ := filepath.Glob(filepath.Join(top, "docs/*.md"))
+	for _, document := range append(documents, manuals...) {
+		text, err := os.ReadFile(document)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range relativeLink.FindAllStringSubmatch(string(text), -1) {
+			name, target := m[1], filepath.Join(filepath.Dir(document), m[2])
+			if _, err := os.Stat(target); err != nil {
+				t.Errorf("%s links to %s, which does not exist", document, m[2])
+			} else if source, _ := os.ReadFile(target); strings.HasSuffix(target, ".go") && !strings.Contains(string(source), name) {
+				t.Errorf("%s says that %s is in %s", document, name, m[2])
+			}
+		}
+	}
+}
