@@ -12,9 +12,9 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
+	"parley/internal/tab"
 	"parley/server/relay/bot"
 )
 
@@ -49,7 +49,7 @@ func (s *stranger) joins(ctx context.Context, at bot.Config) {
 	s.ws = ws
 	s.room = &at
 	h := &frame.Hello{Room: at.Room, Token: at.Token, Name: "Stranger", Instance: s.random.Uint64()}
-	for _, a := range catalog.TabAlgorithms() {
+	for _, a := range tab.AllAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	s.tell(h)
@@ -144,7 +144,7 @@ func (s *stranger) command() frame.Frame {
 // script returns a script for a large and busy room.
 func (s *stranger) script() string {
 	b := fmt.Sprintf("engine %s\nnodes %d\nclients %d\nseed %d\npace %d/s\nlatency %dms jitter %dms\n",
-		pick(s.random, catalog.TabAlgorithms()...).Algorithm.Name, 1+s.random.IntN(9), s.random.IntN(9), s.random.Uint32(), pick(s.random, 1, 100, 10_000), s.random.IntN(2000), s.random.IntN(60_000))
+		pick(s.random, tab.AllAlgorithms()...).Algorithm.Name, 1+s.random.IntN(9), s.random.IntN(9), s.random.Uint32(), pick(s.random, 1, 100, 10_000), s.random.IntN(2000), s.random.IntN(60_000))
 	for range pick(s.random, 0, 10, 300) {
 		b += fmt.Sprintf("at %dms crash n1\n", s.random.IntN(10_000))
 	}

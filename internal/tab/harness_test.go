@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/consensus/raft"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
@@ -35,7 +34,7 @@ type bench struct {
 
 func newBench(t *testing.T) *bench {
 	b := &bench{t: t, alarm: -1}
-	b.tab = tab.New(b, b.page, catalog.TabAlgorithms()[:1])
+	b.tab = tab.New(b, b.page, tab.AllAlgorithms()[:1])
 	return b
 }
 

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
+	"parley/internal/tab"
 )
 
 // nobody is the host of a World that has no engines.
@@ -148,7 +149,7 @@ func (r *relay) work(k *sim.Work) {
 	w := &frame.Work{Place: *at, At: k.At, Input: k.Input}
 	if k.Input.Kind == consensus.InputStart {
 		w.Config = frame.Config{Nodes: k.Config.Nodes, Seed: k.Config.Seed, Settings: k.Config.Settings, Machine: "kv"}
-		r.own[i], _ = catalog.TabAlgorithms()[0].New(k.Node, w.Config)
+		r.own[i], _ = tab.AllAlgorithms()[0].New(k.Node, w.Config)
 	}
 	var fx consensus.Effects
 	r.own[i].Step(&k.Input, &fx)

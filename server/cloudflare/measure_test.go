@@ -20,8 +20,8 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/internal/frame"
+	"parley/internal/tab"
 	"parley/server/relay/bot"
 )
 
@@ -197,7 +197,7 @@ func look(t *testing.T, url, room string) *websocket.Conn {
 	}
 	ws.SetReadLimit(-1)
 	h := &frame.Hello{Room: room, Name: "Looker", Instance: rand.Uint64()}
-	for _, a := range catalog.TabAlgorithms() {
+	for _, a := range tab.AllAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	if err := ws.Write(context.Background(), websocket.MessageBinary, frame.Append(nil, 0, h)); err != nil {

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/consensus/catalog/scenarios"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
@@ -127,7 +126,7 @@ func (p *page) crash() {
 
 func (p *page) start() {
 	p.queue, p.alarm = nil, 0
-	p.tab = browser.New(p, p.shown, catalog.TabAlgorithms())
+	p.tab = browser.New(p, p.shown, browser.AllAlgorithms())
 	p.tab.Join(frame.Join{Address: "ws://relay", Room: roomID, Token: p.token, Name: "P"})
 }
 

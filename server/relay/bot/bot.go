@@ -17,7 +17,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
 	"parley/internal/phrase"
@@ -90,7 +89,7 @@ func Join(config Config) *Bot {
 		alarm: time.NewTimer(time.Hour), // the tab resets it
 	}
 	b.view.answerByRequest = map[uint32]frame.Frame{}
-	b.tab = tab.New((*platform)(b), b.recordFrame, catalog.TabAlgorithms())
+	b.tab = tab.New((*platform)(b), b.recordFrame, tab.AllAlgorithms())
 	b.goroutines.Go(b.loop)
 	b.post(func() {
 		b.tab.Join(frame.Join{

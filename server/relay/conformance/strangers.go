@@ -15,8 +15,8 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/internal/frame"
+	"parley/internal/tab"
 	"parley/server/relay/bot"
 )
 
@@ -70,7 +70,7 @@ func (s *stranger) send(f frame.Frame) { s.sendBytes(frame.Append(nil, 1, f)) }
 // hello returns a valid Hello.
 func (s *stranger) hello() *frame.Hello {
 	h := &frame.Hello{Room: s.roomID, Token: s.token, Name: "Stranger", Instance: rand.Uint64()}
-	for _, a := range catalog.TabAlgorithms() {
+	for _, a := range tab.AllAlgorithms() {
 		h.Algorithms = append(h.Algorithms, a.Algorithm)
 	}
 	return h

@@ -6,7 +6,6 @@ package live
 import (
 	"errors"
 
-	"parley/consensus/catalog"
 	"parley/internal/frame"
 	"parley/internal/tab"
 	"parley/wasm/app/runner"
@@ -103,7 +102,7 @@ func (w *Worker) joinRoom(request uint32, f frame.Join) {
 			w.refuse(request, err)
 			return
 		}
-		w.tab = tab.New(p, w.forwardToPage, catalog.TabAlgorithms())
+		w.tab = tab.New(p, w.forwardToPage, tab.AllAlgorithms())
 	}
 	w.mirror = nil
 	w.tab.Join(f)

@@ -1,19 +1,19 @@
-package catalog
+package tab
 
 import (
 	"parley/consensus"
+	"parley/consensus/catalog"
 	"parley/consensus/sim"
 	"parley/internal/frame"
 	"parley/internal/phrase"
-	"parley/internal/tab"
 )
 
-// TabAlgorithms returns all algorithms of this program, for a tab that runs nodes.
-func TabAlgorithms() []tab.Algorithm {
-	var list []tab.Algorithm
-	for _, algorithm := range Algorithms() {
+// AllAlgorithms returns all algorithms of this program, for a tab that runs nodes.
+func AllAlgorithms() []Algorithm {
+	var list []Algorithm
+	for _, algorithm := range catalog.Algorithms() {
 		p := algorithm.Protocol
-		list = append(list, tab.Algorithm{
+		list = append(list, Algorithm{
 			Algorithm: frame.Algorithm{Name: p.Name, Epoch: p.Epoch, WorldEpoch: sim.Epoch},
 			New: func(id consensus.NodeID, config frame.Config) (consensus.Engine, error) {
 				return newEngine(algorithm, id, config)
@@ -29,7 +29,7 @@ func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config frame.
 	if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
 		return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)
 	}
-	machine, err := Machine(config.Machine)
+	machine, err := catalog.Machine(config.Machine)
 	if err != nil {
 		return nil, err
 	}
