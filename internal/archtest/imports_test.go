@@ -21,7 +21,7 @@ type group struct {
 var groups = []group{
 	{name: "tooling", pkgs: []string{
 		"cmd/...", "examples/...", "internal/build/...", "internal/e2e", "internal/archtest", "internal/scripttest",
-		"consensus/plugin/plugintest/...", "consensus/catalog/catalogtest",
+		"consensus/catalog/catalogtest",
 	}, mayImport: "contract algorithms machines trace sim check frame catalog lab tab content render app wasm server"},
 
 	{name: "contract", pkgs: []string{"consensus", "internal/phrase", "internal/wire", "internal/record"},
@@ -118,7 +118,7 @@ type restriction struct {
 var restrictions = []restriction{
 	{
 		pkgs:   []string{"consensus/...", "internal/frame", "internal/phrase", "internal/record", "internal/tab", "internal/wire"},
-		except: []string{"consensus/lab/logimport", "consensus/sim/scenario/scenariotest", "consensus/plugin/plugintest/..."},
+		except: []string{"consensus/lab/logimport", "consensus/sim/scenario/scenariotest", "consensus/check/linearizability/oracle"},
 		only: []string{
 			"bytes", "cmp", "compress/flate", "encoding/base64", "encoding/binary", "encoding/hex", "encoding/json", "errors", "hash/crc32",
 			"io", "io/fs", "iter", "maps", "math", "math/bits", "reflect", "runtime", "slices", "sort", "strconv", "strings", "sync",
