@@ -33,6 +33,9 @@ func TestJudgeTellsAFaultAndOpensItsRun(t *testing.T) {
 }
 
 func TestJudgePassesTheExampleEngine(t *testing.T) {
+	if testing.Short() {
+		t.Skip("TestJudgePasses in cmd/parley judges the same engine")
+	}
 	p, _ := firstVisit(t)
 	p.acted(p.EngineDialog.OpenExample)
 	judging := p.Screen().Engine.Judging

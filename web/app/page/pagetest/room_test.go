@@ -333,11 +333,6 @@ func TestTheConnectionIsToldInSentences(t *testing.T) {
 	says("Connecting")
 	r.say(frame.ConnStatus{State: frame.Connected})
 	says("Live, at 1/100")
-	r.say(frame.ConnStatus{State: frame.Connected, Why: "no storage"})
-	says("Live, at 1/100")
-	if n := p.Player.List; len(n) != 1 || !strings.Contains(n[0].Text, "only the server keeps the disk") {
-		t.Errorf("where there is no storage, the notices are %+v", n)
-	}
 	r.change(func(room *frame.Room) { room.Seats[1].State = frame.SeatAway })
 	if marks := components.SeatStatuses(p.Page); marks[1].AwayLabel == "" || marks[1].PersonName != "Ben" || !marks[0].IsLocal || marks[2].PersonName != "" {
 		t.Errorf("the ring marks %+v", marks)

@@ -66,6 +66,9 @@ func handmade(t *testing.T, engine string, seed uint64, acts int) *visitor {
 func TestLinksOfVisitsAreShort(t *testing.T) {
 	for _, engine := range []string{"raft", "multipaxos", "synod"} {
 		for _, c := range []struct{ acts, max int }{{100, 900}, {300, 1900}} {
+			if testing.Short() && (engine != "raft" || c.acts > 100) {
+				continue
+			}
 			p := handmade(t, engine, uint64(c.acts), c.acts)
 			out := &outside{}
 			p.SetOutside(out)

@@ -18,6 +18,9 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		{"raft.commit-only-current-term", "the rule against this is off", "Leader Completeness is broken"},
 		{"raft.truncate-conflict", "removing conflicts is off", "Log Matching is broken"},
 	} {
+		if testing.Short() && c.rule == "raft.commit-only-current-term" {
+			continue // this search is long
+		}
 		p := open(t, nil)
 		p.SetOutside(&outside{})
 		p.until("a leader", p.leads)

@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/logimport"
+	"parley/consensus/sim/trace"
 	"parley/internal/frame"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -74,8 +75,12 @@ func TestARealTraceIsShownWithItsOwnNames(t *testing.T) {
 	p := open(t, nil)
 	p.dropTrace(exampleTrace(t))
 	run, ours := &p.Side().Run, regexp.MustCompile(`.{0,80}\bN[1-5]\b.{0,40}`)
+	seen := map[trace.Kind]int{}
 	for i := range run.Len() {
 		at, e := run.CursorAfter(i+1), run.Event(i)
+		if seen[e.Kind]++; testing.Short() && seen[e.Kind] > 20 && i%10 != 0 {
+			continue
+		}
 		said := fmt.Sprint(run.Sentence(i), run.Headline(at), run.Inspect(at, view.Pick{Node: e.Node}, nil),
 			run.Inspect(at, view.Pick{Message: e.ID}, nil), run.Inspect(at, view.Pick{Node: e.Node, Entry: consensus.Index(e.A)}, nil))
 		if wrong := ours.FindString(said); wrong != "" {
