@@ -14,7 +14,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/server/site"
@@ -184,9 +184,9 @@ func TestCard(t *testing.T) {
 // figure, unless the address names other parts.
 func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	aboutLogs := regexp.MustCompile(`(?m) mark .*\b(logs?|entry|entries|slots?)\b`)
-	for _, e := range scenarios.All() {
-		_, script, _ := scenarios.Find(e.Name)
-		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(scenarios.DefaultView(e.Name), "logs") {
+	for _, e := range library.All() {
+		_, script, _ := library.Find(e.Name)
+		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(library.DefaultView(e.Name), "logs") {
 			t.Errorf("a figure of %s does not show the logs", e.Name)
 		}
 	}

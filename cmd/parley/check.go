@@ -17,7 +17,7 @@ import (
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/server/site"
-	"parley/server/site/pages"
+	"parley/server/site/sitegen"
 )
 
 const checkUsage = `usage: parley check [flags] PAGE|DIR…
@@ -110,16 +110,16 @@ func checkPages(ctx context.Context, checker *article.Checker, pages []*article.
 }
 
 // readLessons reads a folder. It is an error if the folder has neither lessons nor pages for /why.
-func readLessons(dir string) (*pages.Content, error) {
+func readLessons(dir string) (*sitegen.Content, error) {
 	if absolute, err := filepath.Abs(dir); err == nil { // so that "." has a name
 		dir = absolute
 	}
-	return pages.Read(os.DirFS(dir), filepath.Base(dir))
+	return sitegen.Read(os.DirFS(dir), filepath.Base(dir))
 }
 
 // checkLessons prints the mistakes of a folder, and returns the exit status. If transcript is not nil, it gets the texts
 // that readers see.
-func checkLessons(ctx context.Context, folder *pages.Content, stdout, transcript io.Writer) (status int) {
+func checkLessons(ctx context.Context, folder *sitegen.Content, stdout, transcript io.Writer) (status int) {
 	mistakes := folder.Check(ctx, transcript)
 	for _, m := range mistakes {
 		fmt.Fprintln(stdout, m)

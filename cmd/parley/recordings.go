@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 )
@@ -77,7 +77,7 @@ func linkCommand(ctx context.Context, c *invocation) error {
 	case s.isLink && s.isRecorded:
 		text = s.recording.TextFor(catalog.Known())
 	case s.isLink:
-		_, text, _ = scenarios.Find(s.address.Scenario)
+		_, text, _ = library.Find(s.address.Scenario)
 	case !s.isRecorded:
 		return notRecordedError(s)
 	default:
@@ -93,7 +93,7 @@ func linkCommand(ctx context.Context, c *invocation) error {
 
 // scenariosCommand lists the scenarios of the library.
 func scenariosCommand(_ context.Context, c *invocation) error {
-	for _, e := range scenarios.All() {
+	for _, e := range library.All() {
 		fmt.Fprintf(c.stdout, "%-22s %s\n    %s\n", e.Name, e.Title, e.Summary)
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/server/picture/export"
 )
@@ -229,7 +229,7 @@ func TestBillionEvents(t *testing.T) {
 // TestScenarios lists the scenarios, and prints, runs and exports each by its name.
 func TestScenarios(t *testing.T) {
 	golden(t, "scenarios.txt", parley("", "scenarios").stdout)
-	for _, e := range scenarios.All() {
+	for _, e := range library.All() {
 		link := "#s=" + e.Name
 		text := parley("", "link", link)
 		if _, _, err := replay.ReadTextFor(text.stdout, catalog.Known()); text.status != 0 || err != nil {

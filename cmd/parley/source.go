@@ -13,7 +13,7 @@ import (
 	"parley/cmd/parley/article"
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
@@ -172,7 +172,7 @@ func (s *source) readLink(ctx context.Context, link string) (err error) {
 	s.look = s.look.WithLinkDefaults(s.address)
 	if name := s.address.Scenario; name != "" {
 		var ok bool
-		if s.recording.Script, ok = scenarios.Script(name, catalog.Known()); !ok {
+		if s.recording.Script, ok = library.Script(name, catalog.Known()); !ok {
 			return fmt.Errorf("there is no scenario %q (see `parley scenarios`)", name)
 		}
 		return nil

@@ -32,7 +32,7 @@ var groups = []group{
 	{name: "machines", pkgs: []string{"consensus/machine/..."}, mayImport: "contract", because: "a state machine knows no algorithm"},
 	{name: "sim", pkgs: []string{"consensus/sim", "consensus/sim/replay/rerun"}, mayImport: "contract trace",
 		because: "the World gets its engines from the caller, and treats all of them alike"},
-	{name: "trace", pkgs: []string{"consensus/sim/...", "consensus/catalog/scenarios"}, mayImport: "contract content",
+	{name: "trace", pkgs: []string{"consensus/sim/...", "consensus/catalog/library"}, mayImport: "contract content",
 		because: "traces, scripts and recordings are read without a World"},
 	{name: "check", pkgs: []string{"consensus/check/..."}, mayImport: "contract trace",
 		because: "a check reads the trace, and does not trust what an engine says about itself"},
@@ -56,7 +56,9 @@ var groups = []group{
 
 // refusal returns why a package may not import another, or "" if it may.
 func refusal(pkg, target string) string {
-	groupOf := func(pkg string) int { return slices.IndexFunc(groups, func(g group) bool { return within(pkg, g.pkgs) }) }
+	groupOf := func(pkg string) int {
+		return slices.IndexFunc(groups, func(g group) bool { return within(pkg, g.pkgs) })
+	}
 	from, to := groupOf(pkg), groupOf(target)
 	if from < 0 || to < 0 {
 		return "one of them is in no group: add it to the table in imports_test.go"

@@ -17,7 +17,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 )
 
 // hearFigures records the messages of a page's figures in window.heard, by the id of the figure.
@@ -34,7 +34,7 @@ func heard(id, kind string) string {
 // captioned is true once a figure shows the caption of a marker of its scenario, counted from 1.
 func captioned(t *testing.T, figure, name string, marker int) string {
 	t.Helper()
-	script, ok := scenarios.Script(name, catalog.Known())
+	script, ok := library.Script(name, catalog.Known())
 	if !ok {
 		t.Fatalf("there is no scenario %s", name)
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/server/picture/poster"
 )
 
@@ -26,7 +26,7 @@ var surfaces = map[string]string{
 func TestExtendedFiguresAreComplete(t *testing.T) {
 	t.Parallel()
 	const name = "raft-figure-8"
-	script, _ := scenarios.Script(name, catalog.Known())
+	script, _ := library.Script(name, catalog.Known())
 	longest := 0
 	for i, m := range script.Markers {
 		if len(m.Caption) > len(script.Markers[longest].Caption) {

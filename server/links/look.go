@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
@@ -118,7 +118,7 @@ func (l Look) WithLinkDefaults(a replay.Address) Look {
 
 // WithScenarioView returns the look with an empty View set to the parts that the run's scenario needs.
 func (l Look) WithScenarioView(run *Run) Look {
-	l.View = cmp.Or(l.View, scenarios.DefaultView(run.scenarioName()))
+	l.View = cmp.Or(l.View, library.DefaultView(run.scenarioName()))
 	return l
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/web/render/snippet"
 	"parley/web/texts"
 )
@@ -116,7 +116,7 @@ func TestTheFigureOfAScenario(t *testing.T) {
 	h := mounted(t, c)
 	run, _ := FindScenario(name)
 	chinese, _ := texts.Translate("zh", run.Description)
-	look := `name="parley-look" content="` + url.Values{"view": {scenarios.DefaultView(name)}}.Encode()
+	look := `name="parley-look" content="` + url.Values{"view": {library.DefaultView(name)}}.Encode()
 	if _, page := ask(h, "GET", "/embed?lang=zh&s="+name, ""); chinese == run.Description || !strings.Contains(page, html.EscapeString(chinese)) || !strings.Contains(page, look) {
 		t.Errorf("the figure is %s", page)
 	}

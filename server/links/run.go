@@ -10,7 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
@@ -82,7 +82,7 @@ func Read(text string) (Run, error) {
 // FindScenario returns a scenario that comes with Parley, and whether there is one with this name.
 func FindScenario(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
-	entry, _, ok := scenarios.Find(name)
+	entry, _, ok := library.Find(name)
 	// The library ignores the suffix of some names, so also check that the link gives back the same name.
 	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name {
 		return Run{}, false
@@ -110,7 +110,7 @@ var scenarioScripts sync.Map
 func scenarioScript(name string) scenario.Script {
 	script, found := scenarioScripts.Load(name)
 	if !found {
-		script, _ = scenarios.Script(name, catalog.Known())
+		script, _ = library.Script(name, catalog.Known())
 		scenarioScripts.Store(name, script)
 	}
 	return script.(scenario.Script)

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
@@ -190,7 +190,7 @@ func TestReadRefuses(t *testing.T) {
 
 // Each scenario that comes with Parley has an address and a moment for its picture.
 func TestNamed(t *testing.T) {
-	for _, e := range scenarios.All() {
+	for _, e := range library.All() {
 		run, ok := FindScenario(e.Name)
 		if !ok || run.Title != e.Title || run.Description != e.Summary || run.Engine != e.Engine || run.Link != "s="+e.Name || !json.Valid(run.JSON()) {
 			t.Errorf("%s: %+v, %t", e.Name, run, ok)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
 	browser "parley/internal/tab"
@@ -339,8 +339,8 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 // Every run can become a room: with rules that are off, logs on the disks, any algorithm and machine, a
 // service and paused clients. Its tabs get the run at once and keep their connections.
 func TestEveryScenarioAsARoom(t *testing.T) {
-	for _, e := range scenarios.All() {
-		_, script, _ := scenarios.Find(e.Name)
+	for _, e := range library.All() {
+		_, script, _ := library.Find(e.Name)
 		a := &pages{lab: newLab(t, script, 7)}
 		setup := &a.lab.room.script.Setup
 		for i := range setup.Nodes {

@@ -1,5 +1,5 @@
 // Package lesson reads lessons and checks their questions and tasks against a run. A lesson is data that an author
-// writes, in the format that docs/lessons.md describes. The page plays lessons with this package, and server/site/pages
+// writes, in the format that docs/lessons.md describes. The page plays lessons with this package, and server/site/sitegen
 // checks them with it.
 //
 //	lesson.go        a lesson and its steps; parse.go: reading them from lesson.txt

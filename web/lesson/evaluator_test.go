@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
@@ -192,7 +192,7 @@ func TestEachBrokenPromiseHasItsOwnFact(t *testing.T) {
 		"raft-lock-paused":             "an old write was taken, no answer was wrong",
 		"raft-lock-fenced":             "an old write was refused, no answer was wrong",
 	} {
-		_, script, _ := scenarios.Find(name)
+		_, script, _ := library.Find(name)
 		run, end := play(t, script)
 		var got []string
 		for _, text := range facts {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/view"
@@ -72,7 +72,7 @@ func TestOutlinesOfStories(t *testing.T) {
 	must(t, err)
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n\n") {
 		name, want, _ := strings.Cut(paragraph, "\n")
-		_, script, _ := scenarios.Find(name)
+		_, script, _ := library.Find(name)
 		if got := outline(t, script); got != want {
 			t.Errorf("%s\n%s\nwant\n%s", name, got, want)
 		}

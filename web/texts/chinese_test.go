@@ -22,7 +22,7 @@ var rejected = map[string]string{
 func TestOneChineseWordForOneThing(t *testing.T) {
 	files, _ := filepath.Glob("../../content/lessons/*/zh.txt")
 	questions, _ := filepath.Glob("../../content/questions/*.txt")
-	for _, file := range append(append(files, questions...), "../../server/site/pages/texts/zh.txt", "../../content/experiments/texts/zh.txt", "zh.txt", "../static/root/example.zh.html", "../../README.zh.md") {
+	for _, file := range append(append(files, questions...), "../../server/site/sitegen/texts/zh.txt", "../../content/experiments/texts/zh.txt", "zh.txt", "../static/root/example.zh.html", "../../README.zh.md") {
 		b, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

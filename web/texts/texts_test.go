@@ -274,7 +274,7 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 			}
 			for _, k := range forms {
 				used[k] = true
-				if _, ok := texts[k]; !ok && !strings.HasPrefix(k, "q.") { // server/site/pages has those
+				if _, ok := texts[k]; !ok && !strings.HasPrefix(k, "q.") { // server/site/sitegen has those
 					t.Errorf("%s asks for %q, which en.txt does not have", path, k)
 				}
 			}
@@ -299,7 +299,7 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 		}
 		return nil
 	}
-	if err := errors.Join(filepath.WalkDir("..", look), filepath.WalkDir("../../index.html", look), filepath.WalkDir("../../server/site/pages", look)); err != nil {
+	if err := errors.Join(filepath.WalkDir("..", look), filepath.WalkDir("../../index.html", look), filepath.WalkDir("../../server/site/sitegen", look)); err != nil {
 		t.Fatal(err)
 	}
 	for key := range texts {

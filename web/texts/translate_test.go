@@ -17,7 +17,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 )
 
@@ -69,8 +69,8 @@ func said(t *testing.T) (all []string) {
 	for _, d := range scenario.DialTable {
 		add(d.Description)
 	}
-	for _, e := range scenarios.All() {
-		s, ok := scenarios.Script(e.Name, known)
+	for _, e := range library.All() {
+		s, ok := library.Script(e.Name, known)
 		if !ok {
 			t.Fatal("there is no scenario", e.Name)
 		}

@@ -6,7 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -16,7 +16,7 @@ import (
 func TestWhatARunFinds(t *testing.T) {
 	const twoLeaders = "nodes 3\njitter 0s\ndisk 0s\nfor 100ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
 	known := func(name string, off ...string) scenario.Script {
-		x, _ := scenarios.Script(name, catalog.Known())
+		x, _ := library.Script(name, catalog.Known())
 		x.Setup.RulesOff = append(x.Setup.RulesOff, off...)
 		return x
 	}

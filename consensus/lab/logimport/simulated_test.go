@@ -10,7 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 )
@@ -170,7 +170,7 @@ func TestTheRecordsOfABrokenRunBreakTheSameInvariant(t *testing.T) {
 	seen := map[string]bool{}
 	raft, _ := catalog.Algorithm("raft")
 	for _, rule := range raft.Protocol.Rules {
-		script, ok := scenarios.Script(strings.Replace(rule.ID, ".", "-without-", 1), catalog.Known())
+		script, ok := library.Script(strings.Replace(rule.ID, ".", "-without-", 1), catalog.Known())
 		if !ok {
 			continue
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -140,7 +140,7 @@ func TestFollowingRunsOfTheLibrary(t *testing.T) {
 		"raft-without-keep-vote", "raft-without-commit-only-current-term", "raft-without-change-after-commit", "raft-without-term-stale-reject",
 		"raft-without-truncate-conflict", "multipaxos-without-keep-promise", "synod-without-adopt-highest",
 	} {
-		x, _ := scenarios.Script(name, catalog.Known())
+		x, _ := library.Script(name, catalog.Known())
 		way, err := modelcheck.Follow(x)
 		if err != nil || way == nil || way.BrokenInvariant() != broken(t, x) {
 			t.Errorf("%s: %v, %v", name, way != nil, err)

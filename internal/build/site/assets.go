@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/server/site/pages"
+	"parley/server/site/sitegen"
 )
 
 // siteSource holds the files that a site is built from: assets, whose names get a hash, and pages,
@@ -48,7 +48,7 @@ func (s *siteSource) addStaticFiles(root fs.FS) error {
 
 // addContent adds the pages of the lessons, questions and experiments, and the assets that they need.
 func (s *siteSource) addContent() error {
-	published, err := pages.Published()
+	published, err := sitegen.Published()
 	if err != nil {
 		return err
 	}

@@ -10,14 +10,14 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/server/picture/poster"
 	"parley/web/render/scene"
 )
 
 func moment(t testing.TB, name string, l poster.Options) *poster.Moment {
 	t.Helper()
-	script, ok := scenarios.Script(name, catalog.Known())
+	script, ok := library.Script(name, catalog.Known())
 	if !ok {
 		t.Fatal(name)
 	}

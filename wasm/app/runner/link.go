@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/internal/frame"
@@ -46,7 +46,7 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 		rec, err = replay.ReadLink(address.Code)
 		linked.IsRecording = true
 		linked.End = rec.End
-	} else if script, ok := scenarios.Script(address.Scenario, catalog.Known()); ok {
+	} else if script, ok := library.Script(address.Scenario, catalog.Known()); ok {
 		rec.Script = script
 		linked.End = script.Duration
 		linked.Until = cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
@@ -94,7 +94,7 @@ func (r *Runner) verify(f frame.Verify) (frame.Frame, error) {
 
 // listLibrary lists the scenarios.
 func listLibrary() (f frame.Library) {
-	for _, e := range scenarios.All() {
+	for _, e := range library.All() {
 		f.Entries = append(f.Entries, frame.LibraryEntry(e))
 	}
 	return f

@@ -7,7 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
@@ -283,7 +283,7 @@ func TestALinkOfABillionEvents(t *testing.T) {
 func TestLibrary(t *testing.T) {
 	v := newViewer(t)
 	f, ok := v.send(frame.GetLibrary{}).(frame.Library)
-	if !ok || len(f.Entries) != len(scenarios.All()) {
+	if !ok || len(f.Entries) != len(library.All()) {
 		t.Fatalf("%.300v", v.last)
 	}
 	for _, e := range f.Entries {
@@ -312,7 +312,7 @@ func setupOf(t *testing.T, script string) string {
 }
 
 func TestALinkCanNameEachCaption(t *testing.T) {
-	s, _ := scenarios.Script("raft-lock-fenced", catalog.Known())
+	s, _ := library.Script("raft-lock-fenced", catalog.Known())
 	for marker := 1; marker <= len(s.Markers)+1; marker++ {
 		_, linked, err := ReadLink(replay.Address{Scenario: "raft-lock-fenced", Marker: marker}.String())
 		if exists := marker <= len(s.Markers); err != nil || linked.HasAt != exists || exists && linked.At != s.Markers[marker-1].At {

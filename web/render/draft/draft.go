@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/snippet"
@@ -54,7 +54,7 @@ func New(siteURL, linkCode, scenarioName string, run *view.Run) (*Draft, error) 
 	}
 	return &Draft{
 		siteURL: siteURL, scenarioName: scenarioName, run: run, original: rec, snippetFormat: snippet.Forms[0],
-		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: scenarios.DefaultView(scenarioName)}},
+		figure: figure{title: rec.Script.Title, captions: rec.Script.Markers, look: snippet.Look{View: library.DefaultView(scenarioName)}},
 	}, nil
 }
 
@@ -209,7 +209,7 @@ func (d *Draft) setPart(part string, visible bool) {
 		}
 	}
 	d.look.View = cmp.Or(strings.Join(list, ","), scenario.Views[0])
-	if d.look.View == scenario.Views[0] && scenarios.DefaultView(d.scenarioName) == "" {
+	if d.look.View == scenario.Views[0] && library.DefaultView(d.scenarioName) == "" {
 		d.look.View = "" // this is the default, so the attribute is not needed
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -280,7 +280,7 @@ func TestMermaidCrossesOnlyWhatIsLostWithinItsRange(t *testing.T) {
 }
 
 func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
-	s, _ := scenarios.Script("raft-lock-fenced", catalog.Known())
+	s, _ := library.Script("raft-lock-fenced", catalog.Known())
 	run, log, _, _ := run(t, s.String(), s.Duration)
 	i := slices.IndexFunc(log.Events(0, log.Len()), func(e trace.Event) bool { return e.Kind == trace.Served })
 	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/web/render/scene"
 	"parley/web/render/view"
 )
@@ -14,7 +14,7 @@ import (
 // exclusion was lost.
 func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 	const ms = consensus.Millisecond
-	_, script, _ := scenarios.Find("raft-lock-paused")
+	_, script, _ := library.Find("raft-lock-paused")
 	run := real(t, script, 800*ms)
 	ring, diagram := &scene.Ring{}, &scene.Diagram{EventIndex: new(scene.EventIndex)}
 	for _, c := range []struct {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/view"
 )
@@ -200,7 +200,7 @@ func shown(s *view.Run, at view.Cursor) map[string]string {
 
 // The first violations of this run only name the liars. A promise breaks later.
 func TestLiarsDoNotHideABrokenPromise(t *testing.T) {
-	_, script, _ := scenarios.Find("tendermint-two-liars")
+	_, script, _ := library.Find("tendermint-two-liars")
 	run, _ := play(t, script)
 	if _, broken := run.FirstBreach(); !broken {
 		t.Error("no promise is broken")
@@ -215,7 +215,7 @@ func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
 		"raft-figure-8-broken", "raft-joint-consensus", "raft-lock-paused", "raft-lease-drift", "raft-snapshot", "raft-wiped-disk",
 		"multipaxos-gap", "synod-duelling", "tendermint-two-liars", "copying-lost-write", "raft-lie-two-faced",
 	} {
-		_, script, _ := scenarios.Find(name)
+		_, script, _ := library.Find(name)
 		whole, _ := play(t, script)
 		events, texts := whole.Trace().Events(0, whole.Len()), whole.Trace().Texts()
 		add := func(s *view.Run, from, to int) {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
 )
@@ -39,7 +39,7 @@ func TestWhatRaftWaitsFor(t *testing.T) {
 }
 
 func TestWhyFigure8NeedsItsRule(t *testing.T) {
-	_, script, _ := scenarios.Find("raft-figure-8")
+	_, script, _ := library.Find("raft-figure-8")
 	checkWaits(t, script, []waits{
 		{90 * ms, node(1), "N1 does not commit index 2 yet: a majority has it, but it is of term 2, and N1 counts copies only for entries of term 4. It will be committed together with the first entry of term 4. There is no such entry yet. Without this rule: The leader commits an entry of an earlier term because a majority has it, but a later leader can still overwrite it."},
 		{90 * ms, entry(3, 2), "N1 does not commit index 2 yet: a majority has it, but it is of term 2, and N1 counts copies only for entries of term 4. It will be committed together with the first entry of term 4. There is no such entry yet. Without this rule: The leader commits an entry of an earlier term because a majority has it, but a later leader can still overwrite it."},
@@ -49,7 +49,7 @@ func TestWhyFigure8NeedsItsRule(t *testing.T) {
 
 // The synopsis tells that an entry is held back, although nothing changes then.
 func TestFeedTellsWhatIsHeldBack(t *testing.T) {
-	_, script, _ := scenarios.Find("raft-figure-8")
+	_, script, _ := library.Find("raft-figure-8")
 	r := newRun(t, script).until(101 * ms)
 	if synopsis := told(r.run.Feed(r.run.CursorAt(95*ms), view.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "N1 does not commit index 2 yet") {
 		t.Errorf("the rule of Figure 8 is not told in\n%s", synopsis)

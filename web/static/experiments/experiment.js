@@ -6,7 +6,7 @@ import {ask, Refusal} from "./workers.js";
 
 const fileWidth = 720; // of pictures that leave the page, in pixels
 
-// Experiment brings a finished picture to life (server/site/pages/templates/experiments.html). The text of its script is all that it
+// Experiment brings a finished picture to life (server/site/sitegen/templates/experiments.html). The text of its script is all that it
 // is about: an input changes that text, and a link holds it.
 //
 // It sends the events "opened" with the code of a new text, and "drawn".

@@ -10,7 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
@@ -33,8 +33,8 @@ not meant, it is a bug. If it is meant:
 // of each algorithm.
 func scripts() map[string]scenario.Script {
 	all := map[string]scenario.Script{}
-	for _, e := range scenarios.All() {
-		all[e.Name], _ = scenarios.Script(e.Name, catalog.Known())
+	for _, e := range library.All() {
+		all[e.Name], _ = library.Script(e.Name, catalog.Known())
 	}
 	for _, p := range catalog.Known().Protocols {
 		for seed := range uint64(4) {

@@ -17,7 +17,7 @@ import (
 	"parley/cmd/parley/wasmhost"
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/plugin"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -109,7 +109,7 @@ var beginnings = []func(v *crowd){
 	func(v *crowd) { v.openClass(page.NextLessonPrefix + v.anyLesson()) },
 }
 
-func (v *crowd) anyScenario() string { return "s=" + anyOf(v.internet, scenarios.All()).Name }
+func (v *crowd) anyScenario() string { return "s=" + anyOf(v.internet, library.All()).Name }
 
 func (v *crowd) anyLesson() string {
 	all, _ := allLessons()

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/server/links"
 	"parley/server/picture/poster"
 	"parley/web/app/page"
@@ -66,7 +66,7 @@ const leaderCrash = "s=raft-leader-crash"
 // TestAFigureBeginsWithItsPicture compares the moment of the picture that a server draws with the first one of the figure.
 func TestAFigureBeginsWithItsPicture(t *testing.T) {
 	addresses := []string{}
-	for _, e := range scenarios.All()[:8] {
+	for _, e := range library.All()[:8] {
 		addresses = append(addresses, "s="+e.Name)
 	}
 	p := open(t, nil)

@@ -8,7 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
 	"parley/web/app/page"
@@ -85,7 +85,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 
 // A new room gets the whole setup of the run that is shown: rules that are off, logs, options and dials.
 func TestARoomOfEveryScenario(t *testing.T) {
-	for _, e := range scenarios.All() {
+	for _, e := range library.All() {
 		p := open(t, nil)
 		out := &outside{}
 		p.SetOutside(out)
@@ -93,7 +93,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		p.acted(p.RoomDialog.Toggle)
 		p.RoomDialog.Name.Edit("Cleo")
 		press(t, p, "create")
-		of, _ := scenarios.Script(e.Name, catalog.Known())
+		of, _ := library.Script(e.Name, catalog.Known())
 		got, err := scenario.ParseFor(out.script, catalog.Known())
 		protocol := p.Side().Run.Protocol
 		of.Setup.Options = slices.DeleteFunc(of.Setup.Options, func(o scenario.Option) bool {

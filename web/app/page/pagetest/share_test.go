@@ -10,7 +10,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/server/site/pages"
+	"parley/server/site/sitegen"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/app/share"
@@ -160,14 +160,14 @@ func (o *outside) FetchLesson(name string, done func(files, why string)) {
 	delete(files, "zh.txt")
 	files[lesson.NextFile] = "paxos-duel\nThe duel"
 	if plan, _ := lesson.Parse(name, files, "en"); plan != nil {
-		files[lesson.MomentsFile], _ = pages.Moments(context.Background(), plan, files)
+		files[lesson.MomentsFile], _ = sitegen.Moments(context.Background(), plan, files)
 	}
 	done(lesson.Bundle(files), "")
 }
 
 // allLessons returns the files of the lessons, by name.
 var allLessons = sync.OnceValues(func() (map[string]lesson.Files, error) {
-	published, err := pages.Published()
+	published, err := sitegen.Published()
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-// Package pages checks the lessons, questions and experiments in the folder content, and generates their pages: /learn,
+// Package sitegen checks the lessons, questions and experiments in the folder content, and generates their pages: /learn,
 // /why, /experiments and /papers. It simulates every run, so a page cannot claim something that its run does not show.
 //
 // The results of experiments are committed, and a test compares them with fresh runs. So the build runs no sweep, and a
@@ -10,7 +10,7 @@
 //	question*.go    /why, where each page is a short lesson in one file; see docs/why.md
 //	glossary.go     /why/words, which compares Parley's terms with those of other systems
 //	experiments.go  /experiments and /papers; see docs/experiments.md
-package pages
+package sitegen
 
 import (
 	"context"

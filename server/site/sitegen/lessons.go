@@ -1,4 +1,4 @@
-package pages
+package sitegen
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
@@ -76,7 +76,7 @@ func (b *builder) addCatalogue(course []*lesson.Lesson) error {
 			{b.lang.Get("learn.playground"), "/"}, {b.lang.Get("top.questions"), b.address("why")},
 		}},
 		Path: "learn", Title: b.lang.Get("learn.heading"), TabTitle: b.lang.Get("learn.page"), Description: b.lang.Get("learn.about"),
-		Data: map[string]any{"Parts": parts, "Scenarios": scenarios.All()},
+		Data: map[string]any{"Parts": parts, "Scenarios": library.All()},
 	})
 }
 

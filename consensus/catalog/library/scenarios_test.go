@@ -1,4 +1,4 @@
-package scenarios_test
+package library_test
 
 import (
 	"reflect"
@@ -8,7 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/scenarios"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -213,8 +213,8 @@ func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
 
 // Each scenario shows what it is there for, and breaks what it says it breaks.
 func TestTheStoriesAreTrue(t *testing.T) {
-	for _, e := range scenarios.All() {
-		s, ok := scenarios.Script(e.Name, catalog.Known())
+	for _, e := range library.All() {
+		s, ok := library.Script(e.Name, catalog.Known())
 		story, told := stories[e.Name]
 		if !ok || !told {
 			t.Errorf("%s: there is no such script, or nothing that it has to show", e.Name)
@@ -237,8 +237,8 @@ func TestTheStoriesAreTrue(t *testing.T) {
 			t.Errorf("%s: the answers are %q, want %q", e.Name, answers, story.answers)
 		}
 	}
-	if len(stories) != len(scenarios.All()) {
-		t.Errorf("there are %d scenarios and %d stories", len(scenarios.All()), len(stories))
+	if len(stories) != len(library.All()) {
+		t.Errorf("there are %d scenarios and %d stories", len(library.All()), len(stories))
 	}
 }
 
@@ -246,18 +246,18 @@ func TestTheStoriesAreTrue(t *testing.T) {
 // clients, and the same actions.
 func TestRaftGoesThroughTheSameFaults(t *testing.T) {
 	pairs := 0
-	for _, e := range scenarios.All() {
+	for _, e := range library.All() {
 		system, same := strings.CutSuffix(strings.TrimPrefix(e.Name, "raft-"), "-same-faults")
 		if !same {
 			continue
 		}
-		on, _ := scenarios.Script(e.Name, catalog.Known())
-		for _, other := range scenarios.All() {
+		on, _ := library.Script(e.Name, catalog.Known())
+		for _, other := range library.All() {
 			if !strings.HasPrefix(other.Name, "copying-"+system+"-") {
 				continue
 			}
 			pairs++
-			without, _ := scenarios.Script(other.Name, catalog.Known())
+			without, _ := library.Script(other.Name, catalog.Known())
 			for _, s := range []*scenario.Script{&on, &without} {
 				s.Setup.Engine, s.Setup.Options = "", nil
 			}
@@ -274,8 +274,8 @@ func TestRaftGoesThroughTheSameFaults(t *testing.T) {
 // Each one is whole: a title, a sentence, captions in its time, a name that tells its
 // engine, no more nodes than a page shows.
 func TestEachIsWhole(t *testing.T) {
-	for _, e := range scenarios.All() {
-		_, text, _ := scenarios.Find(e.Name)
+	for _, e := range library.All() {
+		_, text, _ := library.Find(e.Name)
 		s, err := scenario.ParseFor(text, catalog.Known())
 		if err != nil {
 			t.Errorf("%s: %v", e.Name, err)
@@ -293,10 +293,10 @@ func TestEachIsWhole(t *testing.T) {
 			}
 		}
 	}
-	if _, ok := scenarios.Script("nothing", catalog.Known()); ok {
+	if _, ok := library.Script("nothing", catalog.Known()); ok {
 		t.Error("there is a script of no name")
 	}
-	if _, _, ok := scenarios.Find("nothing"); ok {
+	if _, _, ok := library.Find("nothing"); ok {
 		t.Error("there is a text of no name")
 	}
 }
@@ -308,7 +308,7 @@ func TestEveryFileIsListed(t *testing.T) {
 		t.Fatal(err)
 	}
 	listed := map[string]bool{}
-	for i, e := range scenarios.All() {
+	for i, e := range library.All() {
 		if e.Name == "" {
 			t.Errorf("scenario %d of displayOrder has no file", i)
 		}

@@ -1,4 +1,4 @@
-// Package scenarios holds the scenarios that come with Parley: well-known stories of consensus. Each is a script with a
+// Package library holds the scenarios that come with Parley: well-known stories of consensus. Each is a script with a
 // title, a summary, and markers that explain the run. The name of a scenario is also its address:
 // #s=raft-first-election.
 //
@@ -8,7 +8,7 @@
 // list them. The page offers such a run when its rule is off.
 //
 // The scripts are the files in content/scenarios. The comment at the top of a file is its summary.
-package scenarios
+package library
 
 import (
 	"strings"

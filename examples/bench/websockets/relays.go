@@ -1,6 +1,6 @@
 //go:build unix
 
-// Command relays serves rooms with another library, for BenchmarkFanOut of package relay. Its argument is
+// Command websockets serves rooms with another library, for BenchmarkFanOut of package relay. Its argument is
 // the library, gorilla or gws. It prints its address. The relays are written as in the libraries' own
 // examples. Their rooms have no rules, storage, limits or metrics: each message of a connection goes to all members
 // of its room.

@@ -1,4 +1,4 @@
-package pages
+package sitegen
 
 import (
 	"context"
